@@ -7,11 +7,12 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { brokenLinks } from './doc-links.ts'
-import { largeParts } from './large-parts.ts'
+import { largeFiles, largeTypes } from './large-parts.ts'
 import { lockViolations } from './lock-file.ts'
 import { packageFieldProblems } from './package-fields.ts'
 import { importsAgainstTheOrder } from './server-folders.ts'
 import type { SourceFile } from './source-file.ts'
+import { wrongWays } from './ways-through-the-code.ts'
 
 interface Rule {
   readonly name: string
@@ -137,6 +138,11 @@ const rules: readonly Rule[] = [
     name: "the server's folders import only from folders above them in the order of server-folders.ts",
     check: importsAgainstTheOrder,
   },
+  {
+    name: 'no class has more than 20 public members, but for those of authors and the deprecated ones',
+    check: (files) => largeTypes(files.filter(({ path }) => sources.test(path))),
+  },
+  { name: 'the ways through the code in ARCHITECTURE.md name functions that exist', check: wrongWays },
   { name: 'links in the docs lead somewhere', check: (files) => brokenLinks(root, files) },
   {
     name: 'the root package has the entries and dependencies of the packages in it',
@@ -157,4 +163,4 @@ for (const { name, check } of rules) {
 if (violationCount > 0) process.exitCode = 1
 
 // `npm run check` shows lines that begin with ⚠ even if all its steps pass.
-for (const warning of largeParts(files.filter(({ path }) => sources.test(path)))) console.log(`⚠ ${warning}`)
+for (const warning of largeFiles(files.filter(({ path }) => sources.test(path)))) console.log(`⚠ ${warning}`)

@@ -1,12 +1,14 @@
 /**
- * Finds large files and classes. They are warnings, not errors: a reviewer decides whether a file or class has more
- * than one job.
+ * Finds large files and classes. Large files are warnings, not errors: a reviewer decides whether a file has more than
+ * one job. Only what authors use may have more than 20 public members, and the old names in `deprecated.ts`.
  */
 import { parseAst } from 'vite'
 import type { SourceFile } from './source-file.ts'
 
 const MAX_LINES = 600
 const MAX_PUBLIC_MEMBERS = 20
+/** The objects that game authors get: a world, a step's context, rooms and the lobby. */
+const FOR_AUTHORS: ReadonlySet<string> = new Set(['World', 'Context', 'RulesRoom', 'LiveRoom', 'Lobby', 'LiveLobby'])
 
 interface ClassMember {
   readonly type: string
@@ -37,21 +39,23 @@ function largeClasses(node: unknown, path: string): string[] {
   if (node.type === 'ClassDeclaration' && isRecord(node.body) && Array.isArray(node.body.body)) {
     const { size } = publicMembers(node.body.body)
     const name = isRecord(node.id) ? String(node.id.name) : 'a class'
-    if (size > MAX_PUBLIC_MEMBERS)
-      found.push(
-        `${path}: ${name} has ${size} public members, more than ${MAX_PUBLIC_MEMBERS}. Does it have more than one job?`,
-      )
+    if (size > MAX_PUBLIC_MEMBERS && !FOR_AUTHORS.has(name))
+      found.push(`${path}: ${name} has ${size} public members. More than ${MAX_PUBLIC_MEMBERS} are more than one job.`)
   }
   return [...found, ...Object.values(node).flatMap((child) => largeClasses(child, path))]
 }
 
-export function largeParts(files: readonly SourceFile[]): string[] {
+export function largeFiles(files: readonly SourceFile[]): string[] {
   return files
-    .filter(({ path }) => path.endsWith('.ts'))
-    .flatMap(({ path, lines }) => {
-      const classes = largeClasses(parseAst(lines.join('\n'), { lang: 'ts' }), path)
-      return lines.length - 1 > MAX_LINES
-        ? [`${path} has ${lines.length - 1} lines, more than ${MAX_LINES}. Does it have more than one job?`, ...classes]
-        : classes
-    })
+    .filter(({ path, lines }) => path.endsWith('.ts') && lines.length - 1 > MAX_LINES)
+    .map(
+      ({ path, lines }) =>
+        `${path} has ${lines.length - 1} lines, more than ${MAX_LINES}. Does it have more than one job?`,
+    )
+}
+
+export function largeTypes(files: readonly SourceFile[]): string[] {
+  return files
+    .filter(({ path }) => path.endsWith('.ts') && !path.endsWith('/deprecated.ts'))
+    .flatMap(({ path, lines }) => largeClasses(parseAst(lines.join('\n'), { lang: 'ts' }), path))
 }

@@ -5,7 +5,10 @@ import { type CompiledGame, World } from '@tickmesh/shared/internal'
 
 interface Inside {
   readonly client: {
-    readonly screen: { readonly world: { readonly game: CompiledGame } }
+    readonly display: {
+      readonly screen: { readonly world: { readonly game: CompiledGame } }
+      readonly smoothing: { offsetOf(id: number, index: number): number }
+    }
     readonly prediction: {
       readonly present: Int32Array
       readonly tick: number
@@ -14,7 +17,6 @@ interface Inside {
       advance(...latchAndScreen: readonly unknown[]): void
       readonly counts: { readonly skippedTicks: number; readonly resimulatedTicks: number }
     }
-    readonly smoothing: { offsetOf(id: number, index: number): number }
   }
 }
 
@@ -24,10 +26,10 @@ export function clientOf<S extends Shape>(room: Room<S>) {
     ...client,
     prediction: client.prediction,
     /** Returns how far from its real place the entity is drawn, to smooth a correction. */
-    offsetOf: (id: number, index: number): number => client.smoothing.offsetOf(id, index),
+    offsetOf: (id: number, index: number): number => client.display.smoothing.offsetOf(id, index),
     /** Returns the world as this client predicts it now. */
     presentWorld(): Room<S>['debug']['server'] {
-      const world = new World(client.screen.world.game, { hidesServerFields: true })
+      const world = new World(client.display.screen.world.game, { hidesServerFields: true })
       world.load(client.prediction.present)
       return world.byName as unknown as Room<S>['debug']['server']
     },

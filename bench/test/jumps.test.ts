@@ -70,8 +70,8 @@ describe('screens', () => {
         })
         await lab.run(3_000)
         for (const outageMs of [300, 1_500]) {
-          const player = lab.host.roomNamed('main')?.players[0]
-          player?.link.close({ code: 'CONNECTION_LOST', message: '' })
+          const player = lab.host.runner.roomNamed('main')?.seats.players[0]
+          player?.connection.link.close({ code: 'CONNECTION_LOST', message: '' })
           await lab.run(outageMs + 2_000)
         }
         expect(page.stats.reconnects).toBe(2)

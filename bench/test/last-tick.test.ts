@@ -224,8 +224,8 @@ describe('what happens in the last tick of a match', () => {
         urls: [],
         append: (record: (typeof records)[number]) => void records.push(record),
       } as const
-      const core = lab.host.openRoom('main', { epoch: [1, 1, 1], created: {}, standby })
-      const replica = second.openReplica(core.keyframe())
+      const core = lab.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby })
+      const replica = second.openReplica(core.backup.keyframe())
       let isDead = false
       const tapServer = (link: Link): Link => {
         if (!isDead) return link
@@ -234,10 +234,10 @@ describe('what happens in the last tick of a match', () => {
       }
       const path = { rttMs: 60 }
       const { heard, seen } = witness(await lab.join({ path, tapServer, redials: () => path }))
-      await lab.runUntil(() => core.tickNumber === endTick, 3_000)
+      await lab.runUntil(() => core.match.tick === endTick, 3_000)
       expect(heard).toEqual([])
       isDead = true
-      lab.host.dropRoom('main', { code: 'CONNECTION_LOST', message: 'The server died.' })
+      lab.host.runner.dropRoom('main', { code: 'CONNECTION_LOST', message: 'The server died.' })
       for (const record of records) replica.append(record)
       second.restoreRoom(
         'main',

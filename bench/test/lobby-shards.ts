@@ -13,6 +13,7 @@ import type { CreateRequest, LocateAnswer } from '../../server/src/cluster/owner
 import type { AddressBudget } from '../../server/src/connections/address-budget.ts'
 import { LobbyServer } from '../../server/src/lobby/lobby-server.ts'
 import { type LobbyRuntime, LobbyService } from '../../server/src/lobby/lobby-service.ts'
+import type { LogLine } from '../../server/src/log/log-line.ts'
 import { lifeOf, membershipOf, testHash } from '../../server/test/cluster/lobby/lobby-net.ts'
 import { TestServer } from '../../server/test/raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../../server/test/test-game.ts'
@@ -68,7 +69,7 @@ export class LobbyShards {
       for (const { lobby, services, lister, server, isUp } of this.shards) {
         if (!isUp) continue
         for (const id of server.host.rooms.keys())
-          lister.list(id, EPOCH, server.host.roomNamed(id), { draining: false, holders: [] })
+          lister.list(id, EPOCH, server.host.runner.roomNamed(id), { draining: false, holders: [] })
         lobby.tick(this.scheduler.now())
         services.tick(this.scheduler.now())
       }
@@ -199,16 +200,12 @@ export class LobbyShards {
     })
     const service = new LobbyService(
       runtime,
-      {
-        reserve: async (room) => {
-          await new Promise<void>((resolve) => void scheduler.at(scheduler.now() + this.seatMs, resolve))
-          this.signing++
-          return server.host.reserve({ room, ms: 30_000 }).finally(() => {
-            this.signing--
-          })
-        },
-        identities: (asked) => desk.identities(asked),
-        summoned: (party, places) => desk.summoned(party, places),
+      async (room) => {
+        await new Promise<void>((resolve) => void scheduler.at(scheduler.now() + this.seatMs, resolve))
+        this.signing++
+        return server.host.reserve({ room, ms: 30_000 }).finally(() => {
+          this.signing--
+        })
       },
       true,
     )
@@ -216,10 +213,10 @@ export class LobbyShards {
       nowMs: () => scheduler.now(),
       wakeAt: (ms: number, run: () => void) => scheduler.at(ms, run),
     }
-    const onFailure = (error: unknown): void => {
-      throw error
+    const log = ({ message }: LogLine): void => {
+      throw new Error(message)
     }
-    const desk = new LobbyServer({ backend: service, timer, entropy: random, onFailure })
+    const desk = new LobbyServer({ backend: service, timer, entropy: random, log })
     const lister = new RoomLister(
       () => lobby,
       () => {},
@@ -231,12 +228,12 @@ export class LobbyShards {
       scheduler,
     )
     const shard = { life, lobby, services, server, desk, lister, isUp: true, view: membershipOf(0, [life]) }
-    queueMicrotask(() => service.attach())
+    queueMicrotask(() => service.attach(desk.parties))
     return shard
   }
 
   private locate(from: number, id: string): LocateAnswer {
-    const at = this.shards.findIndex(({ server, isUp }) => isUp && server.host.roomNamed(id) !== undefined)
+    const at = this.shards.findIndex(({ server, isUp }) => isUp && server.host.runner.roomNamed(id) !== undefined)
     if (at === -1) return { kind: 'none' }
     if (at === from) return { kind: 'here', id, epoch: EPOCH }
     return { kind: 'there', place: { id, owner: lifeOf(at), url: `ws://${lifeOf(at)}`, epoch: EPOCH } }
@@ -244,7 +241,7 @@ export class LobbyShards {
 
   private async create(from: number, { id = `room-${this.drawn++}`, attributes = {} }: CreateRequest) {
     if (this.locate(from, id).kind === 'none')
-      this.shards.find(({ isUp }) => isUp)?.server.host.openRoom(id, { created: attributes })
+      this.shards.find(({ isUp }) => isUp)?.server.host.runner.openRoom(id, { created: attributes })
     return this.locate(from, id)
   }
 }

@@ -166,7 +166,7 @@ describe('messages in both directions', () => {
       }
     }
     const joining = joinThrough<Walkers>(
-      shards.core.game as never,
+      shards.core.match.game as never,
       'ws://one.test',
       new TestHost(scheduler, 0, 60),
       open,
@@ -179,9 +179,9 @@ describe('messages in both directions', () => {
     expect(before).toBeGreaterThan(0)
     expect(before).toBeLessThan(2_000)
     isDead = true
-    shards.first.host.closeRoom('main', LOST)
+    shards.first.host.runner.closeRoom('main', LOST)
     for (const far of ends) far.close(LOST)
-    shards.second.host.restoreRoom('main', { epoch: SECOND, created: {} }, shards.replica)
+    shards.second.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, shards.replica)
     await run(10_000)
     expect(said.slice(0, before)).toEqual(numbersTo(before))
     expect(said.slice(before).at(-1)).toBe(1_999)

@@ -94,10 +94,7 @@ export async function withSyncTest<S extends Shape>(options: JoinOptions<S>): Pr
 /** Opens a link. Real clients use `dial`, tests their own function. */
 export type Dial = (url: string, options: DialOptions) => Promise<Link>
 
-/**
- * Connects, and joins as a player or spectator. After a reload it continues as the same player, if `resumeAfterReload`
- * asked for that.
- */
+/** Connects and joins, after a reload as the same player, if `resumeAfterReload` asked for that. */
 export async function connectAndJoin<S extends Shape>(
   game: Game<S>,
   url: string,

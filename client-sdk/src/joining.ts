@@ -5,16 +5,17 @@ import type { JoinOptions } from './join-options.ts'
 import { LiveRoom } from './live-room.ts'
 import type { ClientHost } from './play/client-host.ts'
 import { ClockSync } from './play/clock-sync.ts'
+import { kindOf } from './play/current-link.ts'
 import type { Prediction } from './play/prediction.ts'
 import type { RepeatTest } from './play/repeat-test.ts'
 import type { Room } from './room.ts'
-import type { Redial } from './session/attempt.ts'
+import { noRedial, type Redial } from './session/attempt.ts'
 import { followPage } from './session/follow-page.ts'
 import { Handshake, type HandshakeOwner, type Welcome } from './session/handshake.ts'
 import { type JoinAgainOptions, keepJoining } from './session/join-again.ts'
 import { RoomAddresses } from './session/room-addresses.ts'
 import type { SavedSession, Taken } from './session/saved-session.ts'
-import { kindOf, type Resume } from './session/session.ts'
+import type { Resume } from './session/session.ts'
 
 export interface Spectating {
   readonly delayMs: number
@@ -67,11 +68,8 @@ export function joinWith<S extends Shape>(
   options: HandshakeOptions<S>,
 ): Promise<Room<S>> {
   return new Promise((resolve, reject) => {
-    const joining = new Joining(game, link, host, options as HandshakeOptions<Shape>)
-    joining.run(
-      (room) => resolve(room as unknown as Room<S>),
-      (error) => reject(error),
-    )
+    const succeed = (room: LiveRoom) => resolve(room as unknown as Room<S>)
+    new Joining(game, link, host, options as HandshakeOptions<Shape>).run(succeed, reject)
   })
 }
 
@@ -99,7 +97,7 @@ export function helloOf<S extends Shape>(
   const who = { ...about, ...(room === undefined ? {} : { room }), ...(epoch === undefined ? {} : { epoch }) }
   if (before !== undefined && before.secret !== '') {
     const { secret, heard, prepare } = before
-    return { ...who, create: false, resume: secret, heard, ...(prepare === undefined ? {} : { prepare }) }
+    return { ...who, create: false, resume: secret, heard, ...(prepare === true ? { prepare } : {}) }
   }
   const said = {
     ...who,
@@ -126,8 +124,8 @@ class Joining implements HandshakeOwner {
   readonly #clock = new ClockSync()
   #room: LiveRoom | undefined
   #settled = false
-  #fail: (error: unknown) => void = () => {}
-  #succeed: (room: LiveRoom) => void = () => {}
+  /** Ends joining with the room, or with an error. */
+  #settle: (room: LiveRoom | undefined, error?: unknown) => void = () => {}
 
   constructor(game: Game, link: Link, host: ClientHost, options: HandshakeOptions<Shape>) {
     this.#game = game
@@ -156,18 +154,12 @@ class Joining implements HandshakeOwner {
     )
     const abort = () => this.#refuse(takenBack())
     options.signal?.addEventListener('abort', abort, { once: true })
-    const done = () => {
+    this.#settle = (room, error) => {
       this.#settled = true
       cancel()
       options.signal?.removeEventListener('abort', abort)
-    }
-    this.#succeed = (room) => {
-      done()
-      succeed(room)
-    }
-    this.#fail = (error) => {
-      done()
-      fail(error)
+      if (room === undefined) fail(error)
+      else succeed(room)
     }
     if (options.signal?.aborted === true) return abort()
     void this.#greet()
@@ -183,7 +175,7 @@ class Joining implements HandshakeOwner {
     }
   }
 
-  onWelcome(handshake: Handshake, welcome: Welcome): void {
+  onWelcome(welcome: Welcome, handshake: Handshake): void {
     const game = this.#game
     const host = this.#host
     const options = this.#options
@@ -214,7 +206,7 @@ class Joining implements HandshakeOwner {
       development: options.development ?? false,
       sample: sample as () => Readonly<Record<string, unknown>>,
       session: {
-        redial: options.redial,
+        redial: options.redial ?? noRedial,
         shown: shownBy(options.hello),
         hello: (resume = { secret: '', heard: 0 }) =>
           helloOf(game, options, { ...resume, room: welcome.roomId }, false, this.#where),
@@ -233,21 +225,17 @@ class Joining implements HandshakeOwner {
       },
     })
     this.#room = room
-    room.onClose((reason) => this.onEnd(handshake, reason))
+    room.onClose((reason) => this.onEnd(reason))
     const { saved, resumeAfterReload = false } = options
     if (host.page !== undefined && saved !== undefined) followPage(host.page, room, saved, resumeAfterReload)
     room.start()
     void room.whenReady().then(() => {
-      if (!this.#settled && room.open) this.#succeed(room)
+      if (!this.#settled && room.open) this.#settle(room)
     })
   }
 
-  async #again(
-    { id, session, created }: LiveRoom,
-    { signal, ticket }: JoinAgainOptions,
-    shortRooms: number,
-  ): Promise<object> {
-    const { again, saved } = this.#options
+  async #again({ id, created }: LiveRoom, { signal, ticket }: JoinAgainOptions, shortRooms: number): Promise<object> {
+    const { again, saved, redial = noRedial } = this.#options
     const changes = {
       room: id,
       urls: this.#where.known,
@@ -259,20 +247,18 @@ class Joining implements HandshakeOwner {
     }
     if (again !== undefined) return again(changes)
     const aborting = signal ?? new AbortController().signal
-    const link = await session.redial({ attempt: 0, better: false, url: this.#where.url, signal: aborting })
+    const link = await redial({ attempt: 0, better: false, url: this.#where.url, signal: aborting })
     return joinWith(this.#game, link, this.#host, changed(this.#options, changes))
   }
 
-  onBytes(): void {}
-
   /** Rejects `join` if the link or the room ends before the first snapshot. */
-  onEnd(_handshake: Handshake, { code, message }: CloseReason): void {
-    if (!this.#settled) this.#fail(new NetError(code, message, ''))
+  onEnd({ code, message }: CloseReason): void {
+    if (!this.#settled) this.#settle(undefined, new NetError(code, message, ''))
   }
 
   #refuse(error: unknown): void {
     if (this.#settled) return
-    this.#fail(error)
+    this.#settle(undefined, error)
     const reason = error instanceof NetError ? error.reason : ({ code: 'LEFT', message: '' } as const)
     this.#room?.end(reason)
     this.#handshake.drop(reason)

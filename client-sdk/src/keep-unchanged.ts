@@ -44,10 +44,7 @@ function movedItems(before: readonly unknown[], after: readonly unknown[]): read
 
 const textOf = (item: unknown) => (isNested(item) ? JSON.stringify(item) : undefined)
 
-/**
- * Returns the attributes after a patch from the server, or `before` if it changes nothing. A patch that does not fit
- * the attributes changes nothing.
- */
+/** The attributes after a patch, or `before` if it changes nothing or does not fit. */
 export function patched(before: Attributes, patch: AttributePatch): Attributes {
   return afterPatch(before, patch) ?? before
 }

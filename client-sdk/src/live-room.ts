@@ -16,8 +16,9 @@ import { type Handshake, isSnapshot, type Welcome } from './session/handshake.ts
 import type { JoinAgainOptions } from './session/join-again.ts'
 import { MessagesToServer } from './session/messages-to-server.ts'
 import { Notices } from './session/notices.ts'
+import type { OwnerChange } from './session/reconnects.ts'
 import { RoomAttributes } from './session/room-attributes.ts'
-import { type ConnectionState, Session, type SessionOptions, type SessionRoom } from './session/session.ts'
+import { CONNECTED, type ConnectionState, Session, type SessionOptions, type SessionRoom } from './session/session.ts'
 import { type RoomStats, statsOf } from './stats.ts'
 
 type Values = Readonly<Record<string, unknown>>
@@ -47,7 +48,7 @@ export class LiveRoom implements SessionRoom {
   readonly debug: { readonly server: Readonly<Record<string, unknown>>; readonly serverNowMs: number }
   open = true
   /** As `onConnection` reported it last. The session's own state also changes in planned moves, which no page notices. */
-  connection: ConnectionState
+  connection: ConnectionState = CONNECTED
   /** Keeps Vue from wrapping the room in a proxy, for which private fields do not work. */
   readonly [Symbol.toStringTag] = 'Room'
   readonly #game: CompiledGame
@@ -105,7 +106,6 @@ export class LiveRoom implements SessionRoom {
     this.#toServer = new MessagesToServer(game.tickRate, welcome.heard ?? 0, welcome.ahead)
     this.#exchange = new ClockExchange(host, clock, (message) => this.#sendControl(message))
     this.session = new Session(this, host, handshake, welcome, options.session)
-    this.connection = this.session.state
     this.client = new RoomClient(game, this.session.link, host, clock, {
       ...options,
       seat: welcome.seat,
@@ -129,7 +129,7 @@ export class LiveRoom implements SessionRoom {
         return clock.serverNow(host.now())
       },
     }
-    const { world } = this.client.screen
+    const { world } = this.client.display.screen
     this.#view = { ...world.byName, find: (id: number) => world.find(id) }
   }
 
@@ -195,10 +195,7 @@ export class LiveRoom implements SessionRoom {
     })
   }
 
-  /**
-   * Draws a display frame and passes it to the listeners. Without listeners it only moves playback forward, which is
-   * cheaper.
-   */
+  /** Draws a display frame for the listeners. Without any, it only moves playback forward, which is cheaper. */
   #drawFrame(): void {
     if (!this.open) return
     const nowMs = this.#host.now()
@@ -211,16 +208,17 @@ export class LiveRoom implements SessionRoom {
     this.#frameListeners.call(this.#view, {
       // Drawing has reported events, and may take long. Pages compute how old these are.
       nowMs: this.#host.now(),
-      tick: client.drawnTick,
-      viewTick: client.playback.viewTick,
+      tick: client.display.drawnTick,
+      viewTick: client.display.playback.viewTick,
       own: this.seat,
     })
   }
 
   #newestWorld(): World['byName'] {
-    const newest = this.client.frames.find(this.client.newestTick)
-    if (newest !== undefined && this.#loadedTick !== this.client.newestTick) this.#serverWorld.load(newest)
-    this.#loadedTick = this.client.newestTick
+    const { snapshots } = this.client
+    const newest = snapshots.find(snapshots.newestTick)
+    if (newest !== undefined && this.#loadedTick !== snapshots.newestTick) this.#serverWorld.load(newest)
+    this.#loadedTick = snapshots.newestTick
     return this.#serverWorld.byName
   }
 
@@ -230,11 +228,7 @@ export class LiveRoom implements SessionRoom {
     if (isSnapshot(bytes[0])) {
       // If a step throws, the error reaches the page, which still gets the room.
       try {
-        if (!this.client.onFrame(bytes, nowMs))
-          this.end({
-            code: 'MALFORMED',
-            message: 'the server sent a snapshot that cannot be decoded. Reload the page.',
-          })
+        if (!this.client.onFrame(bytes, nowMs)) this.#endMalformed('the server sent a snapshot that cannot be decoded')
       } finally {
         this.#reportReady()
       }
@@ -242,12 +236,12 @@ export class LiveRoom implements SessionRoom {
     }
     this.client.counts.controlIn += bytes.length
     const message = readServerMessage(bytes)
-    if (message === undefined)
-      return this.end({
-        code: 'MALFORMED',
-        message: 'the server sent a message that cannot be decoded. Reload the page.',
-      })
+    if (message === undefined) return this.#endMalformed('the server sent a message that cannot be decoded')
     this.#onControl(message, nowMs, bytes.length)
+  }
+
+  #endMalformed(problem: string): void {
+    this.end({ code: 'MALFORMED', message: `${problem}. Reload the page.` })
   }
 
   /** After `leave`, only confirmations matter: they show that the server is ready for more messages. */
@@ -269,10 +263,7 @@ export class LiveRoom implements SessionRoom {
         return this.#known.patch(message)
       case 'msg':
         if (!this.#messages.receive(message.i, message.v, byteLength))
-          this.end({
-            code: 'MALFORMED',
-            message: `message ${message.i} from the server does not match this game's definition. Reload the page.`,
-          })
+          this.#endMalformed(`message ${message.i} from the server does not match this game's definition`)
         return
       case 'pong':
         return this.session.answered(this.#exchange.onPong(message.id, message.serverMs, nowMs))
@@ -281,18 +272,10 @@ export class LiveRoom implements SessionRoom {
       case 'got':
         this.#toServer.got(message.heard)
         return this.#flush()
-      case 'standby':
-        this.session.stand(message.urls)
-        return this.#protect()
-      case 'moving':
-        return this.session.moving(message.url)
-      case 'moved':
-        return this.session.moved(message)
-      case 'bye':
-        this.#saidBye = true
-        return this.session.lose({ code: message.code, message: message.message })
       default:
-        return
+        if (message.t === 'bye') this.#saidBye = true
+        this.session.onMessage(message)
+        return this.#protect()
     }
   }
 
@@ -310,10 +293,10 @@ export class LiveRoom implements SessionRoom {
   }
 
   /** Continues over a new link. Returns false if it leads to another room or seat. */
-  continueWith(welcome: Welcome, sentMs: number, owner: 'same' | 'moved' | 'other'): boolean {
+  continueWith(welcome: Welcome, sentMs: number, owner: OwnerChange): boolean {
     const { client } = this
     // Spectators have no seat to resume: they join again. If the seed has changed, this is a new room with the same id.
-    const isSame = welcome.seed === this.#worldSeed && welcome.tick > client.newestTick - this.#game.tickRate
+    const isSame = welcome.seed === this.#worldSeed && welcome.tick > client.snapshots.newestTick - this.#game.tickRate
     if (welcome.seat !== this.seat || (welcome.resumed !== true && (this.seat > 0 || !isSame))) return false
     // What an earlier server said at its end does not count for this link.
     this.#saidBye = false
@@ -321,11 +304,7 @@ export class LiveRoom implements SessionRoom {
     // Another server answers only when it runs the room. That may take a while, so the answer cannot be used to measure
     // the clock.
     if (owner === 'same') this.#clock.onSample(sentMs, welcome.serverNowMs, welcome.serverNowMs, nowMs)
-    client.timeline.look(nowMs)
-    client.timeline.shift(welcome.epochMs, nowMs)
-    client.timeline.linkReplaced(nowMs)
-    if (owner !== 'same') client.ownerChanged(welcome.tick, owner === 'moved', nowMs)
-    else client.linkReplaced(nowMs)
+    client.continueWith(welcome.tick, welcome.epochMs, owner, nowMs)
     this.#protect()
     this.#exchange.burst()
     this.#messages.resume(welcome.said)
@@ -355,7 +334,7 @@ export class LiveRoom implements SessionRoom {
 
   press = (name: string, count = 1): void => {
     this.#mustPlay()
-    if (this.open) this.client.latch.press(name, count, this.client.playback.stamp, this.#host.now())
+    if (this.open) this.client.latch.press(name, count, this.client.display.playback.stamp, this.#host.now())
   }
 
   send = (name: string, values: Values = NOTHING): void => {
@@ -375,27 +354,14 @@ export class LiveRoom implements SessionRoom {
     this.session.link.send('reliable', bytes)
   }
 
-  onFrame = (listener: (view: never, frame: FrameInfo) => void): Unsubscribe => {
-    return this.#frameListeners.add(listener as (view: object, frame: FrameInfo) => void)
-  }
-  onAttributes = (listener: () => void): Unsubscribe => {
-    return this.#known.listeners.add(listener)
-  }
-  onPlayers = (listener: () => void): Unsubscribe => {
-    return this.#known.playerListeners.add(listener)
-  }
-  onNotice = (listener: (notice: Notice) => void): Unsubscribe => {
-    return this.#notices.on(listener)
-  }
-  onStall = (listener: (stall: Stall) => void): Unsubscribe => {
-    return this.#stallListeners.add(listener)
-  }
-  onConnection = (listener: (state: ConnectionState) => void): Unsubscribe => {
-    return this.#connectionListeners.add(listener)
-  }
-  onClose = (listener: (reason: CloseReason) => void): Unsubscribe => {
-    return this.#closeListeners.add(listener)
-  }
+  onFrame = (listener: (view: never, frame: FrameInfo) => void): Unsubscribe =>
+    this.#frameListeners.add(listener as (view: object, frame: FrameInfo) => void)
+  onAttributes = (listener: () => void): Unsubscribe => this.#known.listeners.add(listener)
+  onPlayers = (listener: () => void): Unsubscribe => this.#known.playerListeners.add(listener)
+  onNotice = (listener: (notice: Notice) => void): Unsubscribe => this.#notices.on(listener)
+  onStall = (listener: (stall: Stall) => void): Unsubscribe => this.#stallListeners.add(listener)
+  onConnection = (listener: (state: ConnectionState) => void): Unsubscribe => this.#connectionListeners.add(listener)
+  onClose = (listener: (reason: CloseReason) => void): Unsubscribe => this.#closeListeners.add(listener)
   onEvent = (name: string, listener: (values: never, info: EventInfo) => void): Unsubscribe => {
     checkDeclared('event', name, this.#game.events)
     return listenersOf(this.#eventListeners, name).add(listener as (values: Values, info: EventInfo) => void)
@@ -404,9 +370,8 @@ export class LiveRoom implements SessionRoom {
     checkDeclared('event', name, this.#game.events)
     return listenersOf(this.#withdrawnListeners, name).add(listener as (values: Values) => void)
   }
-  onMessage = (name: string, listener: (values: never) => void): Unsubscribe => {
-    return this.#messages.on(name, listener as (values: Values) => void)
-  }
+  onMessage = (name: string, listener: (values: never) => void): Unsubscribe =>
+    this.#messages.on(name, listener as (values: Values) => void)
 
   leave = (): Promise<void> => {
     if (this.#over !== undefined) this.end(LEFT)
@@ -467,7 +432,7 @@ export class LiveRoom implements SessionRoom {
 
   /** Draws the last moment of the match, and plays its last events, also in a hidden page. Then the room ends. */
   #showEnd(): void {
-    this.client.playback.skipToEnd()
+    this.client.display.playback.skipToEnd()
     try {
       this.#drawFrame()
     } finally {

@@ -1,6 +1,4 @@
-/**
- * The real clock, timers, display frames and page of a browser or of Node. All other client code gets them passed in.
- */
+/** The real clock, timers, display and page, in browsers and in Node. All other client code gets them passed in. */
 import type { ClientHost, ClientPage } from './play/client-host.ts'
 
 /** Without a display (Node), `requestFrame` is undefined and the room draws after each tick instead. */

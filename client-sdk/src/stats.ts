@@ -3,8 +3,9 @@
  * are current.
  */
 import type { ClockSync } from './play/clock-sync.ts'
+import type { CarrierKind } from './play/current-link.ts'
 import type { RoomClient } from './play/room-client.ts'
-import type { CarrierKind, Session } from './session/session.ts'
+import type { Session } from './session/session.ts'
 
 export interface RoomStats {
   /** What carries the messages now: a WebSocket, WebRTC, or a link of your own. */
@@ -129,17 +130,19 @@ export interface RoomStats {
 }
 
 export function statsOf(client: RoomClient, clock: ClockSync, session: Session): RoomStats {
-  const { counts, prediction, playback, smoothing, events, lead } = client
+  const { counts, prediction, events, lead } = client
+  const { playback, smoothing } = client.display
+  const { link, reconnects } = session
   return {
-    link: session.kind,
-    reconnects: session.reconnects,
-    moves: session.moves,
-    failovers: session.failovers,
+    link: link.kind,
+    reconnects: reconnects.count,
+    moves: reconnects.moves,
+    failovers: reconnects.failovers,
     rttMs: clock.delayMs,
     lastRttMs: counts.echoMs,
     jitterMs: clock.jitterMs,
     clockErrorBoundMs: clock.errorBoundMs,
-    serverTick: client.newestTick,
+    serverTick: client.snapshots.newestTick,
     predictedTick: prediction.tick,
     leadMs: lead.leadMs,
     inputDelayTicks: prediction.inputDelayTicks,

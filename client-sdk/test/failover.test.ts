@@ -88,14 +88,16 @@ describe('a room whose shard dies', () => {
     lab.a.die()
     await lab.run(300)
     const committedTick = lab.a.tick - 6
-    expect(room.client.newestTick).toBeGreaterThan(committedTick)
+    expect(room.client.snapshots.newestTick).toBeGreaterThan(committedTick)
     expect(room.client.events.committedTick).toBeLessThanOrEqual(committedTick)
     lab.b.goOnFrom(lab.a, committedTick, SECOND, 120)
     await lab.run(70)
     const { client } = room
-    expect(Math.max(client.newestTick, client.playback.newestTick, client.counts.newestHead)).toBe(committedTick)
+    expect(Math.max(client.snapshots.newestTick, client.display.playback.newestTick, client.counts.newestHead)).toBe(
+      committedTick,
+    )
     await lab.run(200)
-    expect(client.newestTick).toBeGreaterThan(committedTick)
+    expect(client.snapshots.newestTick).toBeGreaterThan(committedTick)
     expect(Math.min(...(lab.b.players[0]?.inputs ?? []).map(({ tick }) => tick))).toBe(committedTick + 1)
   })
 

@@ -1,15 +1,16 @@
 /** Remembers for which player code was called. Node passes that on to all code that runs after an `await`. */
 import { AsyncLocalStorage } from 'node:async_hooks'
-import type { Caller, Stay } from './room/stay.ts'
+import type { Caller, Stay } from './room/late-call.ts'
 
-export class AsyncCaller implements Caller {
-  readonly #stays = new AsyncLocalStorage<Stay | undefined>()
+/** All servers of the process share this one: in Node 20, each further storage makes every promise slower, for good. */
+const stays = new AsyncLocalStorage<Stay | undefined>()
 
+export const asyncCaller: Caller = {
   get stay(): Stay | undefined {
-    return this.#stays.getStore()
-  }
+    return stays.getStore()
+  },
 
   set stay(stay: Stay | undefined) {
-    this.#stays.enterWith(stay)
-  }
+    stays.enterWith(stay)
+  },
 }

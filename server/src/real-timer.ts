@@ -21,8 +21,7 @@ export interface RealTickTimerOptions {
 
 const NAP_MS = 0.3
 /**
- * On Linux, a blocking wait ends this much too late, in ms (timer slack). So the last wait before the due time is made
- * this much shorter.
+ * On Linux, a blocking wait ends this much too late, in ms (timer slack). So the last one is made this much shorter.
  */
 const NAP_OVERSLEEP_MS = 0.055
 /** How much CPU time one blocking nap costs, in ms. */
@@ -65,8 +64,7 @@ export class RealTickTimer implements TickTimer {
   }
 
   /**
-   * Blocks the process for a moment (a nap) if the due time is still `leftMs` away. Returns false if naps are turned
-   * off, or have used up their share of CPU time.
+   * Blocks the process for a moment, at most until the due time in `leftMs`. Returns false if naps are off or used up.
    */
   nap(leftMs: number, nowMs: number): boolean {
     if (!this.#mayNap(nowMs)) return false
@@ -85,10 +83,7 @@ export class RealTickTimer implements TickTimer {
   }
 }
 
-/**
- * One pending wake-up. Timers pass it to their callbacks as an argument, because creating new closures would cost
- * measurable time.
- */
+/** One pending wake-up. Timers pass it to their callbacks, because new closures would cost measurable time. */
 interface Wake {
   readonly timer: RealTickTimer
   readonly timeMs: number

@@ -5,7 +5,7 @@
 import { randomInt } from 'node:crypto'
 import type { ServerResponse } from 'node:http'
 import type { Game, Shape } from '@tickmesh/shared'
-import { AsyncCaller } from './async-caller.ts'
+import { asyncCaller } from './async-caller.ts'
 import type { LobbyApi } from './cluster/lobby/lobby-api.ts'
 import type { ClusterServer } from './cluster/server/cluster-server.ts'
 import type { ServeClusterOptions, ServerCluster } from './cluster/server/options.ts'
@@ -21,20 +21,21 @@ import { RoomHost } from './host/room-host.ts'
 import type { ServerStats } from './host/server-stats.ts'
 import type { OwnLobby } from './lobby/own-lobby.ts'
 import { failureLine } from './log/failure-line.ts'
-import { countedLog, type LineCounts } from './log/line-counts.ts'
+import { countedLog } from './log/line-counts.ts'
 import type { Log } from './log/log-line.ts'
 import { Dashboard } from './operations/dashboard/dashboard.ts'
 import { JournalFiles } from './operations/journal-files.ts'
-import { type DrainOptions, OPERATIONS_PATHS, Operations, type OpsOptions } from './operations/operations.ts'
+import { type DrainOptions, OPERATIONS_PATHS, Operations } from './operations/operations.ts'
 import { RefusalLog } from './operations/refusal-log.ts'
 import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
 import { RealTickTimer } from './real-timer.ts'
-import type { Room, Rules } from './room/api.ts'
+import type { Room, Rules } from './room/rules-api.ts'
 import type { ServeOptions } from './settings/serve-options.ts'
 import { listenOn } from './transport/choose-front.ts'
-import { type Rtc, setUpRtc } from './transport/choose-rtc.ts'
-import type { Front, FrontName } from './transport/front.ts'
+import { setUpRtc } from './transport/choose-rtc.ts'
+import { answerPlainly, type Front, type FrontName } from './transport/front.ts'
 import { guardedHandler } from './transport/guarded-handler.ts'
+import type { RtcRoute } from './transport/rtc-route.ts'
 import { watchStalls } from './watch-stalls.ts'
 
 export type { ServeOptions } from './settings/serve-options.ts'
@@ -99,28 +100,28 @@ export async function serve<S extends Shape>(
     ...ownLobby?.hostOptions,
     ...rest,
     ...(files === undefined ? {} : { record: (room: string) => files.record(room, new Date()) }),
+    ...outsideWorld(),
     timer: new RealTickTimer(),
-    caller: new AsyncCaller(),
     choreTimer: new RealTickTimer({ precisionMs: 0 }),
-    entropy: () => randomInt(2 ** 32),
-    wallMs: () => Date.now(),
+    caller: asyncCaller,
     development,
     syncTest: options.syncTest ?? development,
     log,
   })
   const watched = {
     host,
+    guard,
+    maxConnections: limits.maxConnections,
     lines,
-    doorkeeper: guard,
-    limits,
     cluster,
+    watch: () => watchStalls(host.runner, log, cluster !== undefined),
     close: (effectsMs?: number) => {
       ownLobby?.close()
       return close({ front, rtc, host, effectsMs }, cluster, files).finally(flush)
     },
   }
   ownLobby?.start(host as unknown as RoomHost)
-  const operations = operationsOf(watched, options.ops ?? {}, log)
+  const operations = new Operations(watched, options.ops ?? {}, log)
   const onDefect = (error: unknown): void => logLinkFailure(log, error)
   const rtc = await setUpRtc(options, {
     path,
@@ -132,19 +133,17 @@ export async function serve<S extends Shape>(
     accept: (link, entry) => host.accept(link, { ...entry, transport: 'webrtc' }),
   })
   /** These routes are tried in this order, before the game's own request handler. */
-  const routes: HttpRoute[] = [...operations.routes, rtc.route, new OriginRoute(path, guard)]
+  const routes: HttpRoute[] = [...operations.routes, rtc, new OriginRoute(path, guard)]
   routes.push(new VisitRoute(path, options))
   if (dashboard !== undefined) routes.push(dashboard.route)
   const knock = (visit: Visit) => guard.knock(visit, performance.now())
   let carrier = 'other'
   const front = await listenOn(options.transport ?? 'auto', log, {
+    ...limits,
     port: options.port ?? 0,
     host: options.host,
     path,
     tls,
-    maxMessageBytes: limits.maxMessageBytes,
-    maxBufferedBytes: limits.maxBufferedBytes,
-    idleMs: limits.idleMs,
     knock,
     ask: (visit, path) => guard.ask(visit, OPERATIONS_PATHS.has(path), performance.now()),
     whenTime: (address, go) => host.pages.when(address, go),
@@ -166,11 +165,11 @@ export async function serve<S extends Shape>(
   operations.started()
   const url = directUrl(nameOf(options.host), { path, ...about })
   log({ level: 'info', event: 'listening', message: `players connect at ${url}, by ${front.name}.`, ...about })
-  const server = serverOf({ url, front, rtc, host, cluster, ownLobby, operations })
+  const server = serverOf({ url, front, rtc, host, cluster: cluster?.operator, ownLobby, operations })
   if (cluster !== undefined) {
     // `resetLateness` sets `host.stats.ticks` to 0, but the dashboard needs a number that never decreases.
     const stats = () => ({ ...host.stats, ticks: host.counts.durations.count })
-    dashboard?.start({ url, cluster, stats })
+    dashboard?.start({ url, cluster: cluster.operator, stats })
   }
   return server
 }
@@ -200,13 +199,7 @@ function logLinkFailure(log: Log, error: unknown): void {
 }
 
 /** Creates the server's log. On a shard with a dashboard, the dashboard also shows the newest lines. */
-function watchedLog(options: ServeOptions): {
-  log: Log
-  lines: LineCounts
-  onRefused: RefusalLog['take']
-  flush: () => void
-  dashboard: Dashboard | undefined
-} {
+function watchedLog(options: ServeOptions) {
   const { log: write, flush } = serverLog(options)
   const { log: counted, lines } = countedLog(write)
   const { dashboard: wanted = true } = options.cluster ?? { dashboard: false }
@@ -223,7 +216,7 @@ function watchedLog(options: ServeOptions): {
 
 interface Made<S extends Shape> extends Pick<Server<S>, 'url' | 'cluster'> {
   readonly front: Front
-  readonly rtc: Rtc
+  readonly rtc: RtcRoute
   readonly host: RoomHost<S>
   readonly ownLobby: OwnLobby | undefined
   readonly operations: Operations
@@ -236,15 +229,15 @@ function serverOf<S extends Shape>({ url, front, rtc, host, cluster, ownLobby, o
     transport: front.name,
     cluster,
     rooms: host.rooms,
-    botDoor: host.botDoor,
+    botDoor: host.bots,
     get lobby() {
-      return cluster?.lobby ?? ownLobby?.api
+      return cluster?.lobby ?? ownLobby?.lobby
     },
     get stats() {
       return host.stats
     },
     get peerConnections() {
-      return rtc.peerCount()
+      return rtc.peerCount
     },
     resetLateness: () => host.resetLateness(),
     reserve: (seat) => host.reserve(seat),
@@ -253,26 +246,18 @@ function serverOf<S extends Shape>({ url, front, rtc, host, cluster, ownLobby, o
   }
 }
 
-interface Watched {
-  readonly host: Pick<RoomHost, 'rooms' | 'stats' | 'stalls' | 'people' | 'counts' | 'drain' | 'sendBotsAway'>
-  readonly lines: LineCounts
-  readonly doorkeeper: ConnectionGuard
-  readonly limits: Limits
-  readonly cluster: ClusterServer | undefined
-  close(effectsMs?: number): Promise<void>
+/** Clocks, timers and chance, which pure code gets from outside. */
+function outsideWorld() {
+  return { timer: new RealTickTimer({ precisionMs: 0 }), entropy: () => randomInt(2 ** 32), wallMs: () => Date.now() }
 }
 
 /** Cluster code is loaded only here, because most servers run alone. */
 async function shardOf(options: ServeClusterOptions, limits: Limits, log: Log): Promise<ClusterServer> {
   const { ClusterServer: ShardCluster } = await import('./cluster/server/cluster-server.ts')
-  const { ClusterNode } = await import('./cluster/node/cluster-node.ts')
   return new ShardCluster(options, {
     log,
     handshakeMs: limits.handshakeMs,
-    timer: new RealTickTimer({ precisionMs: 0 }),
-    entropy: () => randomInt(2 ** 32),
-    wallMs: () => Date.now(),
-    makeNode: (nodeOptions, host, nowMs) => new ClusterNode(nodeOptions, host, nowMs),
+    ...outsideWorld(),
   })
 }
 
@@ -285,54 +270,13 @@ async function lobbyOf<S extends Shape>({ maxPlayers }: Game<S>, log: Log): Prom
     log,
     maxPlayers,
     hash: (text) => h32(text),
-    timer: new RealTickTimer({ precisionMs: 0 }),
-    entropy: () => randomInt(2 ** 32),
-    wallMs: Date.now,
+    ...outsideWorld(),
   })
 }
 
-function operationsOf(
-  { host, lines, doorkeeper: guard, limits, cluster, close }: Watched,
-  options: OpsOptions,
-  log: Log,
-): Operations {
-  const moveAway = async (withinMs: number): Promise<void> => {
-    host.sendBotsAway()
-    await cluster?.moveAway(withinMs)
-  }
-  const server = {
-    maxConnections: limits.maxConnections,
-    lines,
-    watch: () => watchStalls(host, log, cluster !== undefined),
-    drain: (ms: number) => {
-      host.drain(ms)
-      cluster?.drain()
-    },
-    ...(cluster === undefined ? {} : { moveAway }),
-    close,
-    get cluster() {
-      return cluster?.figures
-    },
-    get stats() {
-      return host.stats
-    },
-    get people() {
-      return host.people
-    },
-    get counts() {
-      return host.counts
-    },
-    get refused() {
-      return guard.counts.refused
-    },
-  }
-  return new Operations(server, options, log)
-}
-
 function notFound(_request: unknown, response: ServerResponse): void {
-  const body = 'This is a Tickmesh game server without web pages. To serve pages, pass handleRequest to serve().\n'
-  response.writeHead(404, { 'Content-Type': 'text/plain; charset=utf-8', 'Content-Length': Buffer.byteLength(body) })
-  response.end(body)
+  const text = 'This is a Tickmesh game server without web pages. To serve pages, pass handleRequest to serve().'
+  answerPlainly(response, { status: 404, text })
 }
 
 function nameOf(host: string | undefined): string {
@@ -341,7 +285,7 @@ function nameOf(host: string | undefined): string {
 
 interface Closing {
   readonly front: Front
-  readonly rtc: Rtc
+  readonly rtc: RtcRoute
   readonly host: { close(): void; finished(effectsMs?: number): Promise<void> }
   readonly effectsMs: number | undefined
 }

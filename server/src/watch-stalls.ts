@@ -1,11 +1,11 @@
 /** Looks at the clocks of the process many times a second, and logs when it stood still. */
-import type { RoomHost } from './host/room-host.ts'
+import type { RoomRunner } from './host/room-runner.ts'
 import type { Log } from './log/log-line.ts'
 import { LOOK_EVERY_MS } from './tick/stall-watch.ts'
 
 /** Returns a function that ends the watch. */
 export function watchStalls(
-  { stalls, rooms }: Pick<RoomHost, 'stalls' | 'rooms'>,
+  { stalls, rooms }: Pick<RoomRunner, 'stalls' | 'rooms'>,
   log: Log,
   isShard: boolean,
 ): () => void {

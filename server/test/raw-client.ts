@@ -36,7 +36,7 @@ import {
   type WelcomeMessage,
 } from '@tickmesh/shared/internal'
 import { type HostOptions, RoomHost } from '../src/advanced.ts'
-import { AsyncCaller } from '../src/async-caller.ts'
+import { asyncCaller } from '../src/async-caller.ts'
 import type { LogLine, PeerInfo, Rules } from '../src/index.ts'
 
 export class TestServer<S extends Shape> {
@@ -56,7 +56,7 @@ export class TestServer<S extends Shape> {
         wakeAt: (timeMs, run) => scheduler.at(timeMs - this.spentMs, run),
       },
       seed: 1,
-      caller: new AsyncCaller(),
+      caller: asyncCaller,
       log: (line) => this.lines.push(line),
       ...options,
     })

@@ -37,12 +37,22 @@ export type {
   ReadonlyEntityView,
 } from './game/shape.ts'
 export { crc32 } from './journal/crc32.ts'
+export {
+  headRecord,
+  type JournalRecord,
+  packRecords,
+  RECORD_HEAD,
+  RECORD_KEYFRAME,
+  RECORD_SESSION,
+  RECORD_TICK,
+} from './journal/format.ts'
 export { continueFrom, copySnapshots } from './journal/go-on.ts'
 export type { JournalProblem } from './journal/journal-error.ts'
 export type { JournalNote } from './journal/journal-note.ts'
 export { JournalStream, type StreamMode } from './journal/journal-stream.ts'
-export { JournalWriter, type JournalWriterOptions } from './journal/journal-writer.ts'
-export type { JournalSink } from './journal/record-buffer.ts'
+export { type JournalSink, JournalWriter, type JournalWriterOptions } from './journal/journal-writer.ts'
+
+export { recordsOf } from './journal/open-journal.ts'
 export { Replica, type ReplicaHead } from './journal/replica.ts'
 export { hashTick } from './journal/world-difference.ts'
 export { POISON } from './link/buffer-pool.ts'
@@ -124,6 +134,18 @@ export {
 export { isCount, isRecord, isText, isWhole, type Parsed } from './wire/messages/message-checks.ts'
 export { decodeMessage, encodeMessage } from './wire/messages/message-codec.ts'
 export {
+  type Form,
+  flag,
+  is,
+  kindsOf,
+  listOf,
+  oneOf,
+  optional,
+  readerOf,
+  record,
+  where,
+} from './wire/messages/message-form.ts'
+export {
   CONTROL,
   INPUT,
   PROTOCOL_VERSION,
@@ -158,7 +180,7 @@ export {
 export { linearTick } from './wire/snapshots/snapshot-values.ts'
 export { advanceByMotion } from './world/advance.ts'
 export { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from './world/event-log.ts'
-export { SnapshotRing } from './world/history.ts'
+export { maxSnapshots, SnapshotRing } from './world/history.ts'
 export { FRACTION_ONE, interpolate } from './world/interpolate.ts'
 export { LOCKED_SHOWN, LOCKED_STALE } from './world/row-view.ts'
 export { copyRow, findRow } from './world/rows.ts'

@@ -97,7 +97,7 @@ export class Faults {
     network.healAll()
     for (const machine of machines) {
       if (machine.hung) machine.resume()
-      if (machine.process === undefined && (machine.index < shards || machine.lives > 0)) machine.start()
+      if (machine.process === undefined && (machine.index < shards || machine.boot > 0)) machine.start()
     }
   }
 
@@ -144,7 +144,10 @@ export class Faults {
       case 'churn':
         return this.#churn()
       case 'drain':
-        return this.#running()?.accept((process, nowMs) => process.drain(nowMs))
+        return this.#running()?.accept((process, nowMs) => {
+          process.played.drain()
+          process.node.drain(nowMs)
+        })
       case 'move':
         return this.#move()
       case 'cut-client':
@@ -299,12 +302,10 @@ export class Faults {
     const { machines } = this.#field
     const machine = machines[this.#random.int(0, machines.length - 1)]
     if (machine === undefined) return
-    if (machine.process === undefined) {
-      machine.start()
-      return
-    }
-    if (!this.#isSpared(machine) || machine.leaving) return
-    machine.leaving = true
+    const running = machine.process
+    if (running === undefined) return machine.start()
+    if (!this.#isSpared(machine) || running.isLeaving) return
+    running.isLeaving = true
     machine.accept((process, nowMs) => process.node.leave(nowMs))
     const { boot } = machine
     // After 5 s the process is stopped, even if its shard has not left the cluster yet.
@@ -323,7 +324,7 @@ export class Faults {
   #isSpared(machine: Machine): boolean {
     const alive = new Set<string>()
     for (const other of this.#field.machines) {
-      if (other !== machine && other.process !== undefined && !other.leaving) alive.add(other.process.life)
+      if (other !== machine && other.process !== undefined && !other.process.isLeaving) alive.add(other.process.life)
     }
     return this.#field
       .newestViews()

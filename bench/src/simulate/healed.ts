@@ -50,15 +50,15 @@ function compareMemberships(up: readonly Process[], wrong: string[]): void {
         `${who} has membership ${membership.generation}.${membership.number}, but shard ${up[0]?.index} has another`,
       )
     }
-    if (!process.node.mayAct(process.machine.localMs)) wrong.push(`${who} has no lease`)
+    if (!process.node.mayAct(process.machine.clock.localMs)) wrong.push(`${who} has no lease`)
   }
 }
 
 function compareGossip(up: readonly Process[], wrong: string[]): void {
-  const expected = up.map(({ machine, life: shardId }) => `${machine.name} ${shardId}`).sort()
+  const expected = up.map(({ machine, life: shardId }) => `${machine.self.name} ${shardId}`).sort()
   for (const process of up) {
     const alive: string[] = []
-    for (const member of process.node.status(process.machine.localMs).gossip.members) {
+    for (const member of process.node.status(process.machine.clock.localMs).gossip.members) {
       if (member.state === 'alive') alive.push(`${member.name} ${member.tags.life}`)
     }
     if (alive.sort().join() !== expected.join()) {
@@ -78,12 +78,12 @@ function compareLobbies(up: readonly Process[], wrong: string[]): void {
       const other = running.get(id)
       if (other !== undefined) wrong.push(`${id} runs on both shard ${other.index} and shard ${process.index}`)
       running.set(id, process)
-      const owned = process.node.owned.get(id)
+      const owned = process.node.rooms.owned.get(id)
       if (owned === undefined || compareEpochs(owned, epoch) !== 0) wrong.push(`${who} runs ${id}, but does not own it`)
     }
-    for (const id of process.node.owned.keys())
+    for (const id of process.node.rooms.owned.keys())
       if (!process.epochs().has(id)) wrong.push(`${who} owns ${id}, but does not run it`)
-    const { rooms, lobby } = process.node.status(process.machine.localMs)
+    const { rooms, lobby } = process.node.status(process.machine.clock.localMs)
     if (rooms.waiting > 0) wrong.push(`${who} has ${rooms.waiting} unanswered questions about rooms`)
     if (lobby.alarms > 0) wrong.push(`${who}'s lobby has ${lobby.alarms} alarms`)
     boundLobby(process, wrong)
@@ -120,7 +120,7 @@ function compareClocks(up: readonly Process[], wrong: string[]): void {
   let least = Number.POSITIVE_INFINITY
   let most = Number.NEGATIVE_INFINITY
   for (const { node, machine } of up) {
-    const clusterMs = node.clusterMs(machine.localMs)
+    const clusterMs = node.clusterMs(machine.clock.localMs)
     least = Math.min(least, clusterMs)
     most = Math.max(most, clusterMs)
   }

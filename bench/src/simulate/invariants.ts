@@ -27,7 +27,6 @@ interface RoomRecord {
   readonly holders: Map<Accused, RoomEpoch>
   acted: RoomEpoch | undefined
   actedBy: string
-  actedMs: number
   /** For each epoch, the id of the shard that owned the room. Only the newest 64 are kept. */
   readonly owners: Map<string, string>
 }
@@ -111,7 +110,6 @@ export class Invariants {
       room.acted = epoch
       room.actedBy = shard.life
     }
-    room.actedMs = this.#now()
     this.#lookAt(id, room, shard)
   }
 
@@ -143,12 +141,6 @@ export class Invariants {
     }
   }
 
-  /** Returns which shard ran the room last. */
-  actedLast(id: string): { readonly epoch: RoomEpoch; readonly life: string } | undefined {
-    const room = this.#rooms.get(id)
-    return room?.acted === undefined ? undefined : { epoch: room.acted, life: room.actedBy }
-  }
-
   #lookAt(id: string, room: RoomRecord, shard: Accused): void {
     if (room.holders.size < 2) return
     for (const [other, epoch] of room.holders) {
@@ -168,7 +160,7 @@ export class Invariants {
   #room(id: string): RoomRecord {
     let room = this.#rooms.get(id)
     if (room === undefined) {
-      room = { holders: new Map(), acted: undefined, actedBy: '', actedMs: 0, owners: new Map() }
+      room = { holders: new Map(), acted: undefined, actedBy: '', owners: new Map() }
       this.#rooms.set(id, room)
     }
     return room

@@ -2,24 +2,28 @@
  * The two clocks of a simulated machine. Timers use the local clock, which runs slightly too fast or too slow, but
  * never jumps. The wall clock can jump.
  */
+import type { VirtualScheduler } from '@tickmesh/shared/internal'
+
 export class MachineClock {
+  readonly #time: VirtualScheduler
   #rate: number
   #trueMs = 0
   #localMs: number
   #wallAheadMs: number
 
-  constructor(localAtZeroMs: number, rate: number, wallAheadMs: number) {
+  constructor(time: VirtualScheduler, localAtZeroMs: number, rate: number, wallAheadMs: number) {
+    this.#time = time
     this.#localMs = localAtZeroMs
     this.#rate = rate
     this.#wallAheadMs = wallAheadMs
   }
 
-  get rate(): number {
-    return this.#rate
+  get localMs(): number {
+    return this.#localMs + (this.#time.now() - this.#trueMs) * this.#rate
   }
 
-  localAt(trueMs: number): number {
-    return this.#localMs + (trueMs - this.#trueMs) * this.#rate
+  get wallMs(): number {
+    return this.localMs + this.#wallAheadMs
   }
 
   /** Returns the true time at which the local clock will show `localMs`, if its speed does not change until then. */
@@ -27,13 +31,9 @@ export class MachineClock {
     return this.#trueMs + (localMs - this.#localMs) / this.#rate
   }
 
-  wallAt(trueMs: number): number {
-    return this.localAt(trueMs) + this.#wallAheadMs
-  }
-
-  setRate(rate: number, trueMs: number): void {
-    this.#localMs = this.localAt(trueMs)
-    this.#trueMs = trueMs
+  setRate(rate: number): void {
+    this.#localMs = this.localMs
+    this.#trueMs = this.#time.now()
     this.#rate = rate
   }
 

@@ -2,9 +2,8 @@
  * A simulated machine with clocks, a disk, and the process of one shard, which can crash, freeze and restart. While the
  * process is frozen, its messages and timers wait. When it continues, they all happen at once.
  */
-import type { LocateAnswer, SavedMembership } from '@tickmesh/server/cluster'
+import type { SavedMembership } from '@tickmesh/server/cluster'
 import { SeededRandom } from '@tickmesh/shared'
-import type { ClientRequest, SimClient } from './client.ts'
 import type { MachineClock } from './machine-clock.ts'
 import { Process } from './process.ts'
 import type { ProcessHome, Surroundings } from './surroundings.ts'
@@ -15,11 +14,8 @@ const ROOM_TICK_MS = 50
 
 export class Machine implements ProcessHome {
   readonly index: number
-  readonly name: string
-  readonly address: string
-  readonly url: string
+  readonly self: ProcessHome['self']
   readonly clock: MachineClock
-  readonly around: Surroundings
   /**
    * What the shard has stored on disk about the cluster's members. It survives a crash. The shard writes it before it
    * answers a vote on a new list of members.
@@ -27,14 +23,11 @@ export class Machine implements ProcessHome {
   disk: SavedMembership | undefined
   process: Process | undefined
   boot = 0
-  /** When the frozen process continues, in the simulation's time. 0 if it is not frozen. */
-  hungUntilMs = 0
-  /** True while the shard is leaving the cluster. When its process then ends, it does not restart by itself. */
-  leaving = false
-  calm = false
-  lives = 0
+  readonly #around: Surroundings
   readonly #random: SeededRandom
   readonly #inbox: ((process: Process, nowMs: number) => void)[] = []
+  /** When the frozen process continues, in the simulation's time. 0 if it is not frozen. */
+  #hungUntilMs = 0
   /** True if rooms missed a tick while the process was frozen. */
   #roomsDue = false
   #wakeAtMs = Number.POSITIVE_INFINITY
@@ -44,63 +37,58 @@ export class Machine implements ProcessHome {
 
   constructor(index: number, clock: MachineClock, seed: number, around: Surroundings) {
     this.index = index
-    this.name = `shard-${index}`
-    this.address = `10.0.0.${index + 1}:7946`
-    this.url = `ws://10.0.0.${index + 1}:8080`
+    this.self = {
+      name: `shard-${index}`,
+      address: `10.0.0.${index + 1}:7946`,
+      url: `ws://10.0.0.${index + 1}:8080`,
+      zone: `zone-${index % 2}`,
+      weight: 1,
+      draining: false,
+    }
     this.clock = clock
-    this.around = around
+    this.#around = around
     this.#random = new SeededRandom(seed)
   }
 
-  get listening(): boolean {
-    return this.process !== undefined
-  }
-
   get hung(): boolean {
-    return this.hungUntilMs > this.around.time.now()
-  }
-
-  get localMs(): number {
-    return this.clock.localAt(this.around.time.now())
+    return this.#hungUntilMs > this.#around.time.now()
   }
 
   start(): void {
     if (this.process !== undefined) return
-    const { rules, time, trace } = this.around
+    const { rules, time, trace } = this.#around
     this.boot++
-    this.lives++
-    this.leaving = false
     const shardId = rules.shell.nextLife(() => this.#random.uint32(), this.#lastShardId)
     this.#lastShardId = shardId
-    this.hungUntilMs = 0
+    this.#hungUntilMs = 0
     this.#inbox.length = 0
     this.#wakeAtMs = Number.POSITIVE_INFINITY
     trace.add(time.now(), 'starts', this.index, shardId)
     if (this.#roomsDue) this.#ticking = false
     this.#roomsDue = false
-    this.process = new Process(this, shardId, new SeededRandom(this.#random.uint32()))
-    this.run(() => {})
+    this.process = new Process(this, this.#around, shardId, new SeededRandom(this.#random.uint32()))
+    this.#run(() => {})
   }
 
   /** Ends the process at once, like `kill -9`. */
   crash(why: string): void {
     const { process } = this
     if (process === undefined) return
-    this.around.trace.add(this.around.time.now(), why, this.index)
+    this.#around.trace.add(this.#around.time.now(), why, this.index)
     process.gone()
     this.process = undefined
     this.#inbox.length = 0
-    this.hungUntilMs = 0
+    this.#hungUntilMs = 0
   }
 
   /** Freezes the process for a while, like SIGSTOP followed by SIGCONT. */
   hang(forMs: number): void {
-    const { time, trace } = this.around
+    const { time, trace } = this.#around
     if (this.process === undefined || this.hung) return
     trace.add(time.now(), 'hangs', this.index, forMs)
-    this.hungUntilMs = time.now() + forMs
+    this.#hungUntilMs = time.now() + forMs
     const { boot } = this
-    time.at(this.hungUntilMs, () => {
+    time.at(this.#hungUntilMs, () => {
       if (this.boot === boot && this.process !== undefined) this.resume()
     })
   }
@@ -110,16 +98,16 @@ export class Machine implements ProcessHome {
    * first is random, as on a real system.
    */
   resume(): void {
-    this.around.trace.add(this.around.time.now(), 'continues', this.index)
-    this.hungUntilMs = 0
+    this.#around.trace.add(this.#around.time.now(), 'continues', this.index)
+    this.#hungUntilMs = 0
     const waiting = this.#inbox.splice(0)
     const due = [
-      () => this.run((process, nowMs) => process.node.tick(nowMs)),
+      () => this.#run((process, nowMs) => process.node.tick(nowMs)),
       () => {
         if (this.#roomsDue) this.#tickRooms()
       },
       () => {
-        for (const what of waiting) this.run(what)
+        for (const what of waiting) this.#run(what)
       },
     ]
     while (due.length > 0) due.splice(this.#random.int(0, due.length - 1), 1)[0]?.()
@@ -128,23 +116,14 @@ export class Machine implements ProcessHome {
   /** Runs `what` in the process now. If the process is frozen, runs it when the process continues. */
   accept(what: (process: Process, nowMs: number) => void): void {
     if (this.process === undefined) return
-    if (!this.hung) this.run(what)
+    if (!this.hung) this.#run(what)
     else if (this.#inbox.length < MAX_INBOX) this.#inbox.push(what)
   }
 
-  run(what: (process: Process, nowMs: number) => void): void {
-    const { process } = this
-    if (process === undefined) return
-    what(process, this.localMs)
-    process.lookAtLease()
-    if (process.ended !== undefined) this.#endLife(process.ended)
-    else this.#scheduleWake(process)
-  }
-
   setRate(rate: number): void {
-    this.clock.setRate(rate, this.around.time.now())
+    this.clock.setRate(rate)
     this.#wakeAtMs = Number.POSITIVE_INFINITY
-    if (!this.hung) this.run(() => {})
+    if (!this.hung) this.#run(() => {})
   }
 
   startTicking(): void {
@@ -153,22 +132,18 @@ export class Machine implements ProcessHome {
     this.#scheduleRoomTick()
   }
 
-  ask(request: ClientRequest, client: (answer: LocateAnswer, shardId: string) => void): void {
-    this.accept((process, nowMs) => {
-      const done = (answer: LocateAnswer) => client(answer, process.life)
-      if (request.kind === 'locate') process.node.locate(request.id ?? '', nowMs, done)
-      else process.node.create(request.id === undefined ? {} : { id: request.id }, nowMs, done)
-    })
+  #run(what: (process: Process, nowMs: number) => void): void {
+    const { process } = this
+    if (process === undefined) return
+    what(process, this.clock.localMs)
+    process.lookAtLease()
+    if (process.ended === undefined) return this.#scheduleWake(process)
+    this.crash(`shard ends: ${process.ended}`)
+    if (!process.isLeaving) this.#restartSoon()
   }
 
-  subscribe(room: string, client: SimClient): void {
-    this.accept((process) => process.subscribe(room, client))
-  }
-
-  #endLife(reason: string): void {
-    const { time } = this.around
-    this.crash(`shard ends: ${reason}`)
-    if (this.leaving) return
+  #restartSoon(): void {
+    const { time } = this.#around
     const { boot } = this
     time.at(time.now() + 50 + 200 * this.#random.next(), () => {
       if (this.boot === boot) this.start()
@@ -176,8 +151,8 @@ export class Machine implements ProcessHome {
   }
 
   #scheduleRoomTick(): void {
-    const { time } = this.around
-    const at = this.clock.trueAt(Math.floor(this.localMs / ROOM_TICK_MS + 1) * ROOM_TICK_MS)
+    const { time } = this.#around
+    const at = this.clock.trueAt(Math.floor(this.clock.localMs / ROOM_TICK_MS + 1) * ROOM_TICK_MS)
     // Rounding can make `at` the current time. The next tick must be later than that.
     time.at(Math.max(at, time.now() + 1), () => {
       if (this.hung) this.#roomsDue = true
@@ -188,14 +163,14 @@ export class Machine implements ProcessHome {
   #tickRooms(): void {
     this.#ticking = false
     this.#roomsDue = false
-    this.run((process, nowMs) => {
-      process.tickRooms(nowMs)
-      if (process.rooms.size > 0) this.startTicking()
+    this.#run((process, nowMs) => {
+      process.light.tick(nowMs)
+      if (process.light.running.size > 0) this.startTicking()
     })
   }
 
   #scheduleWake(process: Process): void {
-    const { time, invariants } = this.around
+    const { time, invariants } = this.#around
     const { nextMs } = process.node
     if (nextMs === Number.POSITIVE_INFINITY) return
     const nowMs = time.now()

@@ -21,8 +21,8 @@ export interface Weather {
 const FAIR: Readonly<Weather> = { delayMs: 0.3, jitterMs: 0.1, loss: 0, duplicate: 0, reorder: 0 }
 
 export interface Port {
-  /** False if no process runs on this machine. The machine then refuses connections. */
-  readonly listening: boolean
+  /** Undefined if no process runs on this machine. The machine then refuses connections. */
+  readonly process: object | undefined
   /** Counts how often the machine's process was started. A restart breaks all connections to it. */
   readonly boot: number
 }
@@ -56,13 +56,11 @@ export class Network {
   /** The number of messages that have been sent over connections and have not arrived yet. */
   waiting = 0
   sent = 0
-  lost = 0
   readonly #time: VirtualScheduler
   readonly #random: SeededRandom
   readonly #ports: Port[] = []
   /** For each direction between two machines: how many faults cut it at the moment. */
   readonly #cuts = new Map<number, number>()
-  readonly #lossy = new Map<number, number>()
   readonly #pipes = new Map<number, Pipe>()
   /** Machines that refuse connections although their process runs, as behind a firewall. Datagrams still reach them. */
   readonly #refused = new Set<number>()
@@ -89,10 +87,6 @@ export class Network {
     else this.#cuts.delete(key)
   }
 
-  spoil(from: number, to: number, loss: number): void {
-    this.#lossy.set(keyOf(from, to), loss)
-  }
-
   refuse(to: number, refuses: boolean): void {
     if (refuses) this.#refused.add(to)
     else this.#refused.delete(to)
@@ -101,21 +95,13 @@ export class Network {
   healAll(): void {
     this.#cuts.clear()
     this.#refused.clear()
-    this.#lossy.clear()
     this.weather = { ...FAIR }
-  }
-
-  isCut(from: number, to: number): boolean {
-    return this.#cuts.has(keyOf(from, to))
   }
 
   datagram(from: number, to: number, deliver: () => void): void {
     this.sent++
     const { weather } = this
-    if (this.#isLost(from, to)) {
-      this.lost++
-      return
-    }
+    if (this.#isLost(from, to)) return
     const late = weather.reorder > 0 && this.#random.next() < weather.reorder ? REORDER_MS * this.#random.next() : 0
     this.#arrive(from, to, this.delayMs() + late, deliver)
     if (weather.duplicate > 0 && this.#random.next() < weather.duplicate) {
@@ -136,7 +122,7 @@ export class Network {
       this.#pipes.set(key, pipe)
     }
     let arriveMs = this.#time.now() + this.delayMs()
-    const loss = this.#lossOf(from, to)
+    const { loss } = this.weather
     for (let stall = RETRANSMIT_MS; stall <= MAX_RETRANSMIT_MS && this.#random.next() < loss; stall *= 2)
       arriveMs += stall
     pipe.lastArriveMs = Math.max(pipe.lastArriveMs, arriveMs)
@@ -155,7 +141,7 @@ export class Network {
 
   #pump(from: number, to: number, pipe: Pipe, stallMs: number): void {
     const nowMs = this.#time.now()
-    if (this.isCut(from, to) || this.isCut(to, from)) {
+    if (this.#isCut(from, to) || this.#isCut(to, from)) {
       pipe.stalledMs += stallMs
       if (pipe.stalledMs > STREAM_TIMEOUT_MS) return this.#break(pipe, false)
       this.#time.at(nowMs + stallMs, () => this.#pump(from, to, pipe, Math.min(MAX_RETRANSMIT_MS, 2 * stallMs)))
@@ -166,7 +152,7 @@ export class Network {
       const segment = pipe.segments.shift()
       if (segment === undefined) break
       const port = this.#ports[to]
-      if (port?.listening !== true || port.boot !== segment.boot || this.#refused.has(to)) {
+      if (port?.process === undefined || port.boot !== segment.boot || this.#refused.has(to)) {
         pipe.segments.unshift(segment)
         return this.#break(pipe, true)
       }
@@ -191,20 +177,18 @@ export class Network {
 
   #arrive(from: number, to: number, delayMs: number, deliver: () => void): void {
     this.#time.at(this.#time.now() + delayMs, () => {
-      if (this.isCut(from, to)) this.lost++
-      else if (this.#ports[to]?.listening === true) deliver()
+      if (!this.#isCut(from, to) && this.#ports[to]?.process !== undefined) deliver()
     })
   }
 
   #isLost(from: number, to: number): boolean {
-    if (this.isCut(from, to)) return true
-    const loss = this.#lossOf(from, to)
+    if (this.#isCut(from, to)) return true
+    const { loss } = this.weather
     return loss > 0 && this.#random.next() < loss
   }
 
-  #lossOf(from: number, to: number): number {
-    const own = this.#lossy.size === 0 ? 0 : (this.#lossy.get(keyOf(from, to)) ?? 0)
-    return Math.max(own, this.weather.loss)
+  #isCut(from: number, to: number): boolean {
+    return this.#cuts.has(keyOf(from, to))
   }
 }
 

@@ -5,7 +5,8 @@
 import { compareMemberships, type Membership } from '@tickmesh/server/cluster'
 import { hash32, SeededRandom } from '@tickmesh/shared'
 import { VirtualScheduler } from '@tickmesh/shared/internal'
-import { type ClientRequest, type Gate, type LobbyNews, SimClient } from './client.ts'
+import { SimClient } from './client.ts'
+import { ClientGate } from './client-gate.ts'
 import type { FaultName } from './fault-names.ts'
 import { Faults } from './faults.ts'
 import { whatIsWrong } from './healed.ts'
@@ -70,7 +71,6 @@ const HEAL_MS = 45_000
 const CHECK_EVERY_MS = 500
 /** After it has recovered, the cluster must stay healthy for this long. */
 const STAYS_MS = 2_000
-const MAX_WAIT_MS = 3_000
 /** Virtual time advances in steps of 5 ms. Between two steps, the callbacks of resolved promises run. */
 const STEP_MS = 5
 /**
@@ -79,7 +79,7 @@ const STEP_MS = 5
  */
 const PROMISE_TURNS = 8
 
-class Run implements Gate {
+class Run {
   readonly settings: RunSettings
   readonly time = new VirtualScheduler({ maxPending: 500_000 })
   readonly trace = new Trace()
@@ -91,6 +91,7 @@ class Run implements Gate {
   readonly play: Play
   healedMs: number | undefined
   readonly #random: SeededRandom
+  #isCalm = false
   #newest: Membership[] = []
 
   constructor(settings: RunSettings) {
@@ -121,13 +122,9 @@ class Run implements Gate {
       { time, network, invariants, machines, shards, isPlayed },
       new SeededRandom(this.#random.uint32()),
     )
-    for (let index = 0; index < CLIENTS; index++) {
-      this.clients.push(new SimClient(this.time, new SeededRandom(this.#random.uint32()), this, this.invariants))
-    }
-  }
-
-  get count(): number {
-    return this.machines.length
+    const gate = new ClientGate(time, network, machines)
+    for (let index = 0; index < CLIENTS; index++)
+      this.clients.push(new SimClient(time, new SeededRandom(this.#random.uint32()), gate, invariants))
   }
 
   async run(): Promise<void> {
@@ -141,7 +138,7 @@ class Run implements Gate {
     await this.#passUntil(faultsEndMs)
     this.faults.heal()
     for (const client of this.clients) client.stop()
-    for (const machine of this.machines) machine.calm = true
+    this.#isCalm = true
     this.play.rest()
     await this.#awaitHealth(faultsEndMs)
     this.play.finish()
@@ -153,35 +150,6 @@ class Run implements Gate {
       time.runUntil(Math.min(timeMs, time.now() + STEP_MS))
       for (let turn = 0; turn < PROMISE_TURNS; turn++) await undefined
     }
-  }
-
-  ask(shard: number, request: ClientRequest, done: Parameters<Gate['ask']>[2]): void {
-    let answered = false
-    const answer: typeof done = (what, shardId) => {
-      if (answered) return
-      answered = true
-      done(what, shardId)
-    }
-    this.time.at(this.time.now() + MAX_WAIT_MS, () => answer(undefined, ''))
-    this.time.at(this.time.now() + this.network.delayMs(), () => {
-      this.machines[shard]?.ask(request, (what, shardId) => {
-        this.time.at(this.time.now() + this.network.delayMs(), () => answer(what, shardId))
-      })
-    })
-  }
-
-  subscribe(shard: number, room: string, client: SimClient): void {
-    this.time.at(this.time.now() + this.network.delayMs(), () => this.machines[shard]?.subscribe(room, client))
-  }
-
-  shardOf(url: string): number {
-    return this.machines.findIndex((machine) => machine.url === url)
-  }
-
-  tell(shard: number, news: LobbyNews): void {
-    this.time.at(this.time.now() + this.network.delayMs(), () => {
-      this.machines[shard]?.accept((process) => process.receive(news))
-    })
   }
 
   #buildMachines(): void {
@@ -201,16 +169,18 @@ class Run implements Gate {
       holders: this.settings.holders ?? (this.#random.next() < 0.7 ? 1 : 2),
       play: () => this.play,
       onView: (membership) => this.#onView(membership),
+      isCalm: () => this.#isCalm,
     }
     for (let index = 0; index < shards + SPARE_MACHINES; index++) {
       const clock = new MachineClock(
+        this.time,
         1_000 + 1e6 * this.#random.next(),
         this.faults.drawRate(),
         1.79e12 + 2_000 * this.#random.next(),
       )
       const machine = new Machine(index, clock, hash32(seed, index, 0xc0de, 1), around)
       this.machines.push(machine)
-      byAddress.set(machine.address, machine)
+      byAddress.set(machine.self.address, machine)
       this.network.attach(machine)
     }
   }

@@ -1,8 +1,8 @@
-import type { ClusterNode, Membership, SavedMembership } from '@tickmesh/server/cluster'
+import type { ClusterNode, ClusterNodeOptions, Membership, SavedMembership } from '@tickmesh/server/cluster'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import type { Invariants } from './invariants.ts'
 import type { MachineClock } from './machine-clock.ts'
-import type { Network } from './network.ts'
+import type { Network, Port } from './network.ts'
 import type { PlayGround } from './play/play-ground.ts'
 import type { SimRules } from './sim-rules.ts'
 import type { StepFaults } from './step-faults.ts'
@@ -25,24 +25,20 @@ export interface Surroundings {
   /** Returns the matches that real clients play. Call it only when all machines exist. */
   play(): PlayGround
   onView(membership: Membership): void
+  /** True once all faults have ended. Until then, light rooms end after a random time. */
+  isCalm(): boolean
 }
 
 /** What a simulated machine offers to its own process and to other machines. */
-export interface ProcessHome {
+export interface ProcessHome extends Port {
   readonly index: number
-  readonly name: string
-  readonly address: string
-  readonly url: string
+  /** What the shard tells the cluster about itself. */
+  readonly self: ClusterNodeOptions['self']
   readonly clock: MachineClock
-  readonly around: Surroundings
-  /** How often the process was started. */
-  readonly boot: number
-  /** True once all faults have ended. Until then, simulated rooms end after a random time. */
-  readonly calm: boolean
   readonly hung: boolean
-  readonly localMs: number
   disk: SavedMembership | undefined
   /** Runs `what` in the machine's process: now, or when the process is no longer frozen. */
   accept(what: (process: { readonly node: ClusterNode }, nowMs: number) => void): void
+  /** Starts to call the ticks of the light rooms, until none is left. */
   startTicking(): void
 }

@@ -1,7 +1,4 @@
-/**
- * Opens a link to a server: over a WebSocket, over WebRTC, or over whichever works. The code for WebRTC is loaded only
- * when it is needed.
- */
+/** Opens a link: a WebSocket, WebRTC, or whichever works. WebRTC's code is loaded only when it is needed. */
 import { NetError } from '@tickmesh/shared'
 import type { IceServersOption, Link, Scheduler } from '@tickmesh/shared/internal'
 import { connectWebSocket } from './websocket-link.ts'
@@ -54,6 +51,12 @@ async function dialWebRtc(url: string, options: DialOptions, timeoutMs: number):
   return connectWebRtc(url, { ...options, timeoutMs })
 }
 
+const OTHER_USED = { code: 'LEFT', message: 'another link opened first and is used instead.' } as const
+const CANCELLED = {
+  code: 'LEFT',
+  message: 'connecting was cancelled by `signal`. Connect again with a new one.',
+} as const
+
 /** Tries WebRTC. If it is slow to open, dials a WebSocket as well, and uses that if WebRTC fails. */
 class Race {
   readonly #url: string
@@ -87,23 +90,18 @@ class Race {
         return true
       }
       const take = (link: DialledLink): void => {
-        if (!settle()) return link.close({ code: 'LEFT', message: 'another link opened first and is used instead.' })
+        if (!settle()) return link.close(OTHER_USED)
         stop.abort()
-        if (this.#reserve !== link)
-          this.#reserve?.close({ code: 'LEFT', message: 'another link opened first and is used instead.' })
+        if (this.#reserve !== link) this.#reserve?.close(OTHER_USED)
         resolve(link)
       }
       const giveUp = (error: unknown): void => {
         if (!settle()) return
         stop.abort()
-        this.#reserve?.close({
-          code: 'LEFT',
-          message: 'connecting was cancelled by `signal`. Connect again with a new one.',
-        })
+        this.#reserve?.close(CANCELLED)
         reject(error)
       }
-      const onAbort = (): void =>
-        giveUp(new NetError('LEFT', 'connecting was cancelled by `signal`. Connect again with a new one.', ''))
+      const onAbort = (): void => giveUp(new NetError(CANCELLED.code, CANCELLED.message, ''))
       signal?.addEventListener('abort', onAbort, { once: true })
       if (signal?.aborted === true) return onAbort()
       const attempt = { ...options, signal: stop.signal }

@@ -22,17 +22,14 @@ export async function withReason<Result>(connect: (open: typeof dial) => Promise
   }
 }
 
-/**
- * Returns the error to report: `error` itself, or what the server says, such as ORIGIN_REFUSED with the origin and the
- * server's option.
- */
+/** Returns `error`, or what the server says instead, such as ORIGIN_REFUSED with the origin and the server's option. */
 export async function explained(error: unknown, url: string): Promise<unknown> {
   if (!(error instanceof NetError) || error.code !== 'CONNECT_FAILED') return error
   try {
     const [server] = usualUrl(url).replace('ws', 'http').split('?')
     // A page's request to its own server has an `Origin` header only if it is a POST.
     const signal = AbortSignal.timeout(ANSWER_MS)
-    const response = await fetch(`${server}/origin`, { method: 'POST', credentials: 'omit', signal })
+    const response = await fetch(`${server}/origin?tickmesh`, { method: 'POST', credentials: 'omit', signal })
     const { code, message } = (await response.json()) as { code?: unknown; message?: unknown }
     if (typeof code === 'string' && isErrorCode(code)) return new NetError(code, String(message), '')
   } catch {

@@ -1,7 +1,4 @@
-/**
- * The type of a WebRTC peer that both browsers and `node-datachannel` can provide. Importing `#webrtc` loads the
- * implementation for the platform.
- */
+/** What browsers and `node-datachannel` both provide. Importing `#webrtc` loads the platform's own. */
 import type { ChannelPort, IceServers, NativeChannelEvents } from '@tickmesh/shared/internal'
 
 /** Callbacks of a peer. The peer never calls them from inside one of its own methods, nor after `free`. */

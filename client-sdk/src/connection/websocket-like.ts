@@ -1,12 +1,6 @@
-/**
- * The type of a WebSocket that both browsers and the `ws` package can provide. Importing `#websocket` loads the
- * implementation for the platform.
- */
+/** What browsers and the `ws` package both provide. Importing `#websocket` loads the platform's own. */
 
-/**
- * The type of an event handler. It is written as a method, because TypeScript then also accepts handlers for more
- * specific events.
- */
+/** Written as a method, so that TypeScript also accepts handlers for more specific events. */
 type Handler<E> = { handle(event: E): void }['handle'] | null
 
 /** `data` is an ArrayBuffer, or a string if the server sent text. */

@@ -1,7 +1,4 @@
-/**
- * Sends chat lines at a pace that the lobby accepts: it ignores lines above two a second. The others wait here, also
- * while the lobby is not connected.
- */
+/** Sends at most two chat lines a second, as the lobby accepts. The others wait, also while it is not connected. */
 import { NetError } from '@tickmesh/shared'
 import { parseLobbyClientMessage } from '@tickmesh/shared/internal'
 import type { ClientHost } from '../play/client-host.ts'

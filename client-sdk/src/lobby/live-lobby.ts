@@ -1,7 +1,4 @@
-/**
- * The client's copy of a lobby: its lists, requests that wait for an answer, and reconnecting. Clock, timers and
- * dialling are passed in.
- */
+/** The client's copy of a lobby. Clock, timers and dialling are passed in. */
 import {
   type CloseReason,
   type LobbyAttributes,
@@ -46,10 +43,7 @@ interface Question {
   readonly reject: (error: NetError) => void
 }
 
-/**
- * Time limit for an answer. It is long, because a cluster does not answer for some seconds while it changes its list of
- * shards.
- */
+/** Long, because a cluster does not answer for some seconds while it changes its list of shards. */
 const ANSWER_MS = 15_000
 const PING_MS = 5_000
 const MAX_LINES = 200
@@ -304,10 +298,7 @@ export class LiveLobby implements Lobby {
     this.#onParty.call(undefined)
   }
 
-  /**
-   * Sends a ping from time to time, to notice if the connection is dead. A page that was hidden or asleep gives the server
-   * time to answer first.
-   */
+  /** Notices a dead connection by pings. A page that was hidden or asleep gives the server time to answer first. */
   #ping(): void {
     const { host } = this.#options
     const connection = this.#connection

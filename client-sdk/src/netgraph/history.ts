@@ -1,7 +1,4 @@
-/**
- * The last twenty seconds of a room's stats, which the net graph draws. `record` runs in each display frame and
- * allocates nothing.
- */
+/** The last twenty seconds of a room's stats. `record` runs in each display frame and allocates nothing. */
 import type { RoomStats } from '../stats.ts'
 
 /** Time between two samples. The history keeps `SLOTS` samples: 20.5 s in all. */
@@ -9,10 +6,7 @@ export const SLOT_MS = 64
 export const SLOTS = 320
 /** Rates are averaged over this many samples: about a second. */
 export const RATE_SLOTS = 16
-/**
- * Gaps of fewer samples than this are filled in, for slow displays. A longer pause, as in a hidden tab, is drawn as a
- * gap.
- */
+/** Shorter gaps are filled in, for slow displays. A longer pause, as in a hidden tab, is drawn as a gap. */
 const MAX_SKIPPED = 16
 
 /** Stats whose current value is recorded. NaN means unknown. */

@@ -1,7 +1,4 @@
-/**
- * The net graph: an overlay for development that shows how well a room's network and netcode work. It is a separate
- * entry point, so that only pages that use it download it.
- */
+/** The net graph: an overlay for development. It is an entry of its own, so that only pages that use it load it. */
 import type { RoomStats } from '../stats.ts'
 import type { BadNetwork } from './bad-network.ts'
 import { Canvas } from './canvas.ts'

@@ -11,9 +11,7 @@ export function roundUp(value: number): number {
   return 10 * power
 }
 
-/**
- * Formats with few digits, so that the text does not flicker: 0.12, 3.4, 56, 1234. A dash if the value is not known.
- */
+/** Few digits, so that the text does not flicker: 0.12, 3.4, 56, 1234. A dash if the value is not known. */
 export function figure(value: number): string {
   if (!Number.isFinite(value)) return '–'
   const size = Math.abs(value)

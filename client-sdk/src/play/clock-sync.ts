@@ -4,15 +4,9 @@
  */
 import { ClockDiscipline, ClockFilter } from '@tickmesh/shared/internal'
 
-/**
- * If a message seems to come from more than this far in the future, the local clock has probably stood still while the
- * machine slept.
- */
+/** If a message seems to come from later than this, the local clock probably stood still in a sleeping machine. */
 const IMPOSSIBLE_MS = 250
-/**
- * After this many messages in a row that seem to come from the future, the client corrects its estimate of the server's
- * clock.
- */
+/** The clock is corrected after this many messages in a row that seem to come from the future. */
 const BELIEVED = 3
 /** Inputs that are sent within this time after a correction of the clock are not used to measure the network. */
 const SETTLING_MS = 100
@@ -25,25 +19,16 @@ export class ClockSync {
   #delay = 0
   #jitter = 0
   #lastMs = Number.NaN
-  /**
-   * Local time at which the page last woke up after it was suspended. `#gapEndServerMs` is the same moment by the
-   * server's clock.
-   */
+  /** When the page last woke up after it was suspended, by its own clock and by the server's. */
   #gapEndMs = Number.NEGATIVE_INFINITY
   #gapEndServerMs = Number.NEGATIVE_INFINITY
   #unsettledMs = Number.NEGATIVE_INFINITY
-  /**
-   * How many messages in a row seemed to come from the future. `#aheadMs` is the smallest difference between the
-   * server's time and local time in these messages.
-   */
+  /** How many messages in a row seemed to come from the future, and by how much at least. */
   #impossible = 0
   #aheadMs = 0
   #stepCount = 0
 
-  /**
-   * Takes the four timestamps of a request and its answer. The client's clock gives `sentMs` and `receivedMs`, the
-   * server's clock the other two.
-   */
+  /** Takes the four timestamps of a request and its answer, in the order in which they were made. */
   onSample(sentMs: number, serverReceivedMs: number, serverSentMs: number, receivedMs: number): void {
     this.observe(receivedMs)
     // If the page was suspended after the request was sent, ignore the answer: it is unknown when it really arrived.
@@ -60,10 +45,7 @@ export class ClockSync {
     if (stepped || this.#unsettledMs === Number.POSITIVE_INFINITY) this.#unsettledMs = receivedMs + SETTLING_MS
   }
 
-  /**
-   * Call this for each message that says when the server sent it. If that time is in the future, the local clock may
-   * have stood still while the machine slept.
-   */
+  /** Call this for each message that says when it was sent: a time in the future shows a wrong clock. */
   onServerTime(serverMs: number, nowMs: number): void {
     this.observe(nowMs)
     if (!(serverMs - this.serverNow(nowMs) > IMPOSSIBLE_MS)) {
@@ -81,10 +63,7 @@ export class ClockSync {
     this.#endGap(nowMs)
   }
 
-  /**
-   * Call this whenever local time is read. Returns true if the page was suspended since the last call, as when the
-   * machine slept. All earlier measurements of the clock are then discarded.
-   */
+  /** Call this whenever local time is read. Returns true, and forgets all measurements, if the page was suspended. */
   observe(nowMs: number): boolean {
     const gap = this.#filter.observeLocalTime(nowMs)
     if (nowMs < this.#lastMs) this.#discipline.onLocalStep(this.#lastMs, nowMs)
@@ -93,10 +72,7 @@ export class ClockSync {
     return gap
   }
 
-  /**
-   * Call this when the page runs again after it was suspended. The clock is uncertain until the next answer of the
-   * server has corrected it.
-   */
+  /** The page runs again. The clock is uncertain until the server's next answer has corrected it. */
   #endGap(nowMs: number): void {
     this.#gapEndMs = nowMs
     this.#gapEndServerMs = this.serverNow(nowMs)
@@ -108,10 +84,7 @@ export class ClockSync {
     return localMs > this.#unsettledMs
   }
 
-  /**
-   * True if a message that the server sent at `serverMs` may have waited while the page was suspended. Its arrival time
-   * then says nothing about the network.
-   */
+  /** True if a message may have waited while the page was suspended, so that it says nothing about the network. */
   fellIntoGap(serverMs: number): boolean {
     return this.#impossible > 0 || serverMs <= this.#gapEndServerMs
   }
@@ -120,10 +93,7 @@ export class ClockSync {
     return this.#discipline.ready
   }
 
-  /**
-   * How often the clock was set to a new value at once, instead of being adjusted gradually. This includes the very
-   * first time.
-   */
+  /** How often the clock was set at once instead of gradually, including the first time. */
   get steps(): number {
     return this.#stepCount
   }

@@ -6,21 +6,36 @@ import type { Lane, Link } from '@tickmesh/shared/internal'
 
 export type Outlet = Pick<Link, 'ordered' | 'send'>
 
+/** What carries a room's messages. `other`: a link of your own, as for `joinOver`. */
+export type CarrierKind = 'websocket' | 'webrtc' | 'other'
+
+export function kindOf(link: (Link & { readonly kind?: CarrierKind }) | undefined): CarrierKind {
+  return link?.kind ?? 'other'
+}
+
 export class CurrentLink implements Outlet {
   ordered: boolean
+  kind: CarrierKind
   #link: Link | undefined
   /** A link to the server that the room will move to. Inputs are sent over this link as well. */
   also: Link | undefined
 
-  constructor(link: Link) {
+  constructor(link: Link, kind: CarrierKind) {
     this.#link = link
+    this.kind = kind
     this.ordered = link.ordered
   }
 
-  use(link: Link | undefined): void {
+  use(link: Link, kind: CarrierKind): void {
     this.#link = link
-    if (link !== undefined && link === this.also) this.also = undefined
-    if (link !== undefined) this.ordered = link.ordered
+    this.kind = kind
+    this.ordered = link.ordered
+    if (link === this.also) this.also = undefined
+  }
+
+  /** The link has ended, and there is no other one yet. */
+  drop(): void {
+    this.#link = undefined
   }
 
   send(lane: Lane, bytes: Uint8Array): void {

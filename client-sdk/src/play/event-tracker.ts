@@ -68,10 +68,7 @@ export class EventTracker {
     this.#known.beginPass()
   }
 
-  /**
-   * Call this if the snapshot of `tick` was as predicted. No tick is simulated again, so predicted events after `tick`
-   * stay valid. If the snapshot differs, call `beginPass` instead.
-   */
+  /** The snapshot of `tick` was as predicted, so later predicted events stay valid. Otherwise call `beginPass`. */
   keepPass(tick: number): void {
     this.#known.keepPass(tick)
   }
@@ -92,19 +89,14 @@ export class EventTracker {
     return this.seat !== 0 && seatOfKey(keyOf(event)) === this.seat
   }
 
-  /**
-   * Call this when a full snapshot of `tick` has arrived. It contains no events, so all predicted events up to `tick`
-   * count as confirmed.
-   */
+  /** A full snapshot of `tick` contains no events, so all predicted ones up to `tick` count as confirmed. */
   onGap(tick: number): void {
     for (const event of this.#known) if (event.tick <= tick) event.told = true
     if (this.#seenTick >= 0 && tick > this.#seenTick) this.untoldTicks += tick - this.#seenTick
     this.#seenTick = Math.max(this.#seenTick, tick)
   }
 
-  /**
-   * Call this when all standby servers have received the ticks up to `tick`. The events of these ticks are then final.
-   */
+  /** All standby servers have the ticks up to `tick`, so the events of these ticks are final. */
   committed(tick: number): void {
     if (tick <= this.committedTick) return
     this.committedTick = tick
@@ -125,10 +117,7 @@ export class EventTracker {
     else this.#listener.onEvent(event.name, event.values, { predicted: false, own, tick })
   }
 
-  /**
-   * Call this when another server continues the room after `tick`. What the old server reported about later ticks no
-   * longer counts.
-   */
+  /** Another server continues the room after `tick`: what the old one said about later ticks does not count. */
   forgetAfter(tick: number): void {
     this.#seenTick = Math.min(this.#seenTick, tick)
     this.committedTick = Math.min(this.committedTick, tick)

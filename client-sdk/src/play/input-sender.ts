@@ -12,7 +12,6 @@ import {
   type InputRing,
 } from '@tickmesh/shared/internal'
 import type { Outlet } from './current-link.ts'
-import { Outgoing } from './outgoing.ts'
 import type { PlayCounts } from './play-counts.ts'
 import { SentInputs } from './sent-inputs.ts'
 
@@ -41,14 +40,13 @@ export class InputSender {
   readonly #head: InputMessageHead
   readonly #encoder: InputEncoder
   readonly #writer = new ByteWriter()
-  readonly #outgoing = new Outgoing()
+  /** Links read the bytes only during `send`, so all messages can use the same buffer, and one view for each length. */
+  readonly #bytes = new Uint8Array(2048)
+  readonly #views: Uint8Array[] = []
   #knownTick = -1
   #receivedTick = -1
   #receivedMs = 0
-  /**
-   * The newest input when the link was last replaced. Until the server has it, press counters are sent with 16 bits
-   * instead of 8.
-   */
+  /** The newest input at the last change of links. Press counters have 16 bits until the server has it. */
   #replacedTick = -1
 
   constructor(game: CompiledGame, link: Outlet, seat: number, sources: InputSources, counts: PlayCounts) {
@@ -77,10 +75,7 @@ export class InputSender {
     this.#head.suspectTypes.fill(0)
   }
 
-  /**
-   * Call this when a snapshot has a wrong checksum. `motionTypes` has a 1 for each entity type whose predicted movement
-   * may be the cause. The next message tells the server.
-   */
+  /** Tells the server of a wrong checksum. `motionTypes` has a 1 for each type whose predicted movement may be why. */
   suspect(motionTypes: Uint8Array): void {
     const { suspectTypes } = this.#head
     for (let type = 0; type < motionTypes.length; type++) {
@@ -125,10 +120,7 @@ export class InputSender {
     if (repeats) this.repeatMs = nowMs + tickMs / 2
   }
 
-  /**
-   * On a lossy path each message is sent twice, half a tick apart. After a burst of losses, inputs then get through
-   * sooner.
-   */
+  /** On a lossy path, each message is sent twice, half a tick apart: bursts of losses then do less harm. */
   repeatIfDue(nowMs: number): void {
     if (nowMs < this.repeatMs) return
     this.repeatMs = Number.POSITIVE_INFINITY
@@ -146,14 +138,10 @@ export class InputSender {
     if (newestTick >= 0) this.#send(newestTick, nowMs)
   }
 
-  /**
-   * Sends the last `count` inputs up to `tick`. By default it sends one over a WebSocket, and over WebRTC all that the
-   * server may not have received, up to 12.
-   */
+  /** Sends the last `count` inputs up to `tick`. 0 means one over a WebSocket, else all that the server may lack. */
   #send(tick: number, nowMs: number, count = 0): void {
     const head = this.#head
     const writer = this.#writer
-    const outgoing = this.#outgoing
     const link = this.#link
     const watches = this.#watches
     const { prediction, playback } = this.#sources
@@ -172,10 +160,12 @@ export class InputSender {
     // Press counters are sent with 8 bits, or with 16 if the server may have missed many presses.
     const isNew = this.#knownTick < this.#replacedTick
     head.wideCounters = isNew || (!link.ordered && tick - this.#knownTick > this.#tickRate)
-    writer.start(outgoing.bytes)
+    writer.start(this.#bytes)
     writer.u8(INPUT)
     this.#encoder.encode(writer, prediction.inputs, head)
     this.#counts.bytesOut += writer.position
-    link.send('datagram', outgoing.view(writer.position))
+    const message = this.#views[writer.position] ?? this.#bytes.subarray(0, writer.position)
+    this.#views[writer.position] = message
+    link.send('datagram', message)
   }
 }

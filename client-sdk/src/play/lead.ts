@@ -12,41 +12,26 @@ export interface LeadOptions {
   readonly safetyMs: number
   readonly minMs: number
   readonly maxMs: number
-  /**
-   * To keep the lead within the limit of `limitTo`, the client accepts more late inputs: up to this many times
-   * `lateShare`.
-   */
+  /** To keep to the limit of `limitTo`, up to this many times `lateShare` is allowed. */
   readonly limitCost: number
 }
 
 export const DEFAULT_LEAD: LeadOptions = { lateShare: 0.006, safetyMs: 2, minMs: 2, maxMs: 1000, limitCost: 1.6 }
 
-/**
- * Over a WebSocket, one lost packet delays all messages after it. More late inputs are accepted there to keep the lead
- * short.
- */
+/** Over a WebSocket, one lost packet delays all after it. A short lead is worth more late inputs there. */
 export const ORDERED_LEAD: LeadOptions = { ...DEFAULT_LEAD, limitCost: 15 }
 
 /** How fast the lead can grow, in ms per ms. `FALL_RATE` is how fast it can shrink. */
 const RISE_RATE = 0.05
 const FALL_RATE = 0.03
-/**
- * The server reports how early inputs arrive. At most this many reports are remembered: enough for 30 s with 60 reports
- * a second.
- */
+/** At most this many reports of the server are remembered: 30 s with 60 reports a second. */
 const REPORTS = 2048
 const WINDOW_MS = 30_000
-/**
- * Right after joining, the client counts as having played for this long already. Otherwise a single burst of losses
- * would exceed `lateShare`.
- */
+/** At first, the client counts as having played for this long: one burst of losses must not exceed `lateShare`. */
 const FIRST_WINDOW_MS = 15_000
 /** The lead is long enough that no input is late in at least this share of the server's reports. */
 const USUAL_QUANTILE = 0.9
-/**
- * An interruption of the network makes many inputs late. At most this many of them are counted, so that a long but rare
- * interruption hardly changes the lead.
- */
+/** At most this many inputs of one interruption count, so that a long but rare one hardly changes the lead. */
 const MAX_LATE_AT_ONCE = 8
 const PRECISION_MS = 0.5
 
@@ -62,9 +47,7 @@ export class LeadController {
   /** How many inputs one report of the server covers, on average. */
   #inputsEach = 1
 
-  /**
-   * `initialMs` is a first guess of how far ahead the client must simulate, such as half the round trip plus a tick.
-   */
+  /** `initialMs` is a first guess, such as half the round trip plus a tick. */
   constructor(initialMs: number, tickMs: number, options: LeadOptions = DEFAULT_LEAD) {
     this.#options = options
     this.#tickMs = tickMs
@@ -100,10 +83,7 @@ export class LeadController {
     this.#wanted = this.#bounded(isLimited ? this.#limit : wishedMs)
   }
 
-  /**
-   * Sets the longest lead with which the server can still judge shots by what the player saw. The client exceeds it
-   * only if too many inputs would be late otherwise.
-   */
+  /** Sets the longest lead with which shots can be judged. It is exceeded only if too many inputs would be late. */
   limitTo(leadMs: number): void {
     this.#limit = leadMs
   }
@@ -128,10 +108,7 @@ export class LeadController {
     return high
   }
 
-  /**
-   * Returns how many of the remembered inputs would have been late if the client had always simulated `leadMs` ahead.
-   * Stops counting above `enough`.
-   */
+  /** Returns how many remembered inputs would have been late with this lead. Stops counting above `enough`. */
   #lateWith(leadMs: number, enough: number): number {
     let late = 0
     for (let rank = 0; late <= enough; rank++) {

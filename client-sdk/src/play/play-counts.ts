@@ -1,49 +1,27 @@
 /** Counters of a client's own play, shown in `room.stats`. */
 import type { FrameHead } from '@tickmesh/shared/internal'
 
-export interface PlayCounts {
-  /** Bytes of snapshots received. `controlIn` has the bytes of all other messages. */
-  bytesIn: number
-  controlIn: number
-  /** Bytes of inputs sent. `controlOut` has the bytes of all other messages. */
-  bytesOut: number
-  controlOut: number
-  frames: number
-  /** Snapshots of ticks that not all standby servers had received yet. If the server dies, such a tick may be lost. */
-  provisionalFrames: number
-  /** The newest tick for which a snapshot arrived, even if it could not be decoded. */
-  newestHead: number
-  framesLost: number
-  /** Share of the snapshots that were lost recently, 0 to 1, as a decaying mean. */
-  lostShare: number
-  lateInputs: number
-  refusedPresses: number
-  checkFailures: number
-  starvedFrames: number
-  drawnFrames: number
-  stalls: number
-  resyncs: number
-  overload: number
-  marginMs: number
-  echoMs: number
-  tickLateMs: number
-  latenessMs: number
-}
-
 const LOSS_SECONDS = 10
 /** Each snapshot says how many ticks after the previous one it was sent. This value means "this many or more". */
 const UNKNOWN_GAP = 32
 
-export function createCounts(): PlayCounts {
+export type PlayCounts = ReturnType<typeof createCounts>
+
+export function createCounts() {
   return {
+    /** Bytes of snapshots received. `controlIn` has the bytes of all other messages. */
     bytesIn: 0,
     controlIn: 0,
+    /** Bytes of inputs sent. `controlOut` has the bytes of all other messages. */
     bytesOut: 0,
     controlOut: 0,
     frames: 0,
+    /** Snapshots of ticks that not all standby servers had received yet. If the server dies, such a tick may be lost. */
     provisionalFrames: 0,
+    /** The newest tick for which a snapshot arrived, even if it could not be decoded. */
     newestHead: -1,
     framesLost: 0,
+    /** Share of the snapshots that were lost recently, 0 to 1, as a decaying mean. */
     lostShare: 0,
     lateInputs: 0,
     refusedPresses: 0,
@@ -60,10 +38,7 @@ export function createCounts(): PlayCounts {
   }
 }
 
-/**
- * Adds the counters in the header of a snapshot message. Call it only once for each tick, because a message may arrive
- * twice.
- */
+/** Adds the counters in a snapshot's header. Call it once for each tick, because a message may arrive twice. */
 export function countHead(counts: PlayCounts, head: FrameHead, snapshotRate: number): void {
   counts.lateInputs += head.lateInputs
   counts.refusedPresses += head.refusedPresses
@@ -76,10 +51,7 @@ export function countHead(counts: PlayCounts, head: FrameHead, snapshotRate: num
   counts.lostShare = Math.max(0, counts.lostShare + (share - counts.lostShare * (share + 1)) / remembered)
 }
 
-/**
- * Returns how many snapshots were lost between the newest known one and this one. Returns -1 if this one is older: it
- * was counted as lost, but was only late.
- */
+/** Returns how many snapshots were lost before this one, or -1 if this one was counted as lost, but was only late. */
 function lostBefore(counts: PlayCounts, { tick, usedCount }: FrameHead): number {
   const { newestHead } = counts
   if (tick < newestHead) return counts.framesLost > 0 ? -1 : 0

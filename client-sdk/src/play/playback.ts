@@ -22,27 +22,18 @@ const FALL_RATE = 0.05
 /** At most this many snapshots are remembered. This is enough for 30 s with 60 snapshots a second. */
 const ARRIVALS = 2048
 const WINDOW_MS = 30_000
-/**
- * Right after joining, the client counts as having played for this long already. Otherwise a single late snapshot would
- * exceed `STARVED_SHARE`.
- */
+/** At first, the client counts as having played for this long: one late snapshot must not exceed `STARVED_SHARE`. */
 const FIRST_WINDOW_MS = 15_000
 /** The delay is long enough that at least this share of the snapshots arrives in time. */
 const USUAL_QUANTILE = 0.9
 /** Snapshots right after joining are ignored, because full snapshots and bursts of messages delay them. */
 const SETTLING_MS = 1_000
-/**
- * A single very late snapshot must hardly change the delay. So its lateness is capped at this much above the smallest
- * recent one.
- */
+/** A snapshot's lateness counts up to this much above the smallest one, so that one very late one does little. */
 const MAX_EXCESS_MS = 200
 /** The screen may run out of snapshots for at most this share of the time. */
 const STARVED_SHARE = 0.003
 const SAFETY_MS = 2
-/**
- * To keep the delay within the limit of `limitTo`, the client accepts that the screen runs out of snapshots more often:
- * up to this many times `STARVED_SHARE`.
- */
+/** To keep to the limit of `limitTo`, the screen may run out of snapshots for this many times `STARVED_SHARE`. */
 const LIMIT_COST = 1.8
 /** If no new snapshot arrives, entities keep moving for this long. Then they stand still. */
 const MAX_EXTRAPOLATION_MS = 150
@@ -109,18 +100,12 @@ export class Playback {
     while (this.newestTick > tick) this.#ticks.pop()
   }
 
-  /**
-   * Sets the longest delay with which the server can still judge shots by what the player saw. The client exceeds it
-   * only if the screen would run out of snapshots too often otherwise.
-   */
+  /** Sets the longest delay with which shots can be judged. The client exceeds it only if the screen would run out. */
   limitTo(delayMs: number): void {
     this.#limit = delayMs
   }
 
-  /**
-   * Returns the shortest delay that would have been long enough in the last 30 seconds: the screen would have run out
-   * of snapshots, but for at most `budgetMs` in total.
-   */
+  /** Returns the shortest delay with which, in the last 30 s, the screen had run out for at most `budgetMs`. */
   #leastDelay(budgetMs: number): number {
     let sum = 0
     for (let rank = 0; ; rank++) {

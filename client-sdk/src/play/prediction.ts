@@ -32,16 +32,11 @@ import type { Smoothing } from './smoothing.ts'
 const KEPT_TICKS = 128
 /** Inputs are kept for at least this long, because a server that takes over the room may need them again. */
 const KEPT_INPUTS_S = 2
-/**
- * The client keeps the results of this many more ticks than it needs for a rollback, because snapshots may arrive late.
- */
+/** The results of this many more ticks than a rollback needs are kept, because snapshots may arrive late. */
 const SPARE_TICKS = 8
 const LEAST_ROLLBACK_TICKS = 64
 
-/**
- * Returns how many ticks the client may simulate again after a snapshot. The default is half a second, but at least 64
- * ticks.
- */
+/** Returns how many ticks may be simulated again: by default half a second, but at least 64 ticks. */
 function rollbackTicks(tickRate: number, delayTicks: number, asked: number | undefined): number {
   const wanted = asked ?? Math.max(LEAST_ROLLBACK_TICKS, Math.ceil(tickRate / 2))
   return Math.max(1, Math.min(KEPT_TICKS - SPARE_TICKS - delayTicks, Math.floor(wanted)))
@@ -61,17 +56,11 @@ export interface PredictionOptions {
   readonly events: EventTracker
   readonly smoothing: Smoothing
   readonly development: boolean
-  /**
-   * How many ticks may be simulated again for a snapshot. This also limits how far ahead of the newest snapshot the
-   * client predicts.
-   */
+  /** How many ticks may be simulated again. The client also predicts at most this far ahead of the newest snapshot. */
   readonly maxRollbackTicks?: number | undefined
   /** An input takes effect this many ticks after it was made; 0 by default. */
   readonly inputDelayTicks?: number | undefined
-  /**
-   * After each tick, this many of the newest ticks are simulated again to compare the results; 1 in development, else
-   * 0.
-   */
+  /** This many of the newest ticks are simulated again to compare the results; 1 in development, else 0. */
   readonly repeatTicks?: number | undefined
   /** The code for `repeatTicks`, passed in so that pages load it only if they use it. */
   readonly repeatTest?: typeof RepeatTest | undefined
@@ -162,10 +151,7 @@ export class Prediction {
     return this.#sim.predicts(view, world)
   }
 
-  /**
-   * Records the player's input for the next tick, and simulates the ticks that are due. `shown` is the moment that the
-   * screen shows.
-   */
+  /** Records the next tick's input, and simulates what is due. `shown` is the moment that the screen shows. */
   advance(latch: InputLatch, shown: ViewStamp): void {
     this.inputTick++
     this.#record(this.inputTick, latch, shown)
@@ -262,10 +248,7 @@ export class Prediction {
     if (this.#game.predict !== 'all') sim.inputs.setStamp(sim.seat, older, newer, fraction)
   }
 
-  /**
-   * Simulates one more tick without keeping the result. Display frames show a moment between the newest simulated tick
-   * and this one.
-   */
+  /** Simulates one more tick without keeping it. Display frames show a moment between the newest tick and this one. */
   tentative(latch: InputLatch, shown: ViewStamp): Int32Array {
     const sim = this.#tentativeSim
     sim.world.load(this.#sim.world.ints)
@@ -284,10 +267,7 @@ export class Prediction {
     return sim.world.ints
   }
 
-  /**
-   * Compares the server's snapshot of `tick` with the prediction. If they differ, simulates the later ticks again.
-   * Afterwards, the caller must confirm or withdraw events.
-   */
+  /** Compares a snapshot with the prediction, and corrects it. Then the caller must confirm or withdraw events. */
   onSnapshot(tick: number, snapshot: Int32Array): void {
     this.#snapshotTick = tick
     if (this.inputs.newestTick < 0) this.#countOn(snapshot)
@@ -339,10 +319,7 @@ export class Prediction {
     this.#computeTo(tick - this.inputDelayTicks)
   }
 
-  /**
-   * True if the snapshot is as predicted, so that later ticks need not be simulated again. The player's own held inputs
-   * may differ if the next tick sets them anyway.
-   */
+  /** True if nothing must be simulated again. The player's held inputs may differ if the next tick sets them anyway. */
   isAsPredicted(tick: number, predicted: Int32Array, snapshot: Int32Array): boolean {
     const { seatBase, seatRows, levels } = this.#game
     const firstLevel = seatBase + SEAT_LEVELS * seatRows
@@ -360,9 +337,7 @@ export class Prediction {
     return this.#sim.predicts(this.#sim.world.table(type.index).viewAt(row))
   }
 
-  /**
-   * True if an entity that this client predicts differs between `predicted` and the snapshot, which `#sim` has loaded.
-   */
+  /** True if an entity that this client predicts differs from the snapshot, which `#sim` has loaded. */
   #differs(predicted: Int32Array): boolean {
     for (const type of this.#game.entities) if (this.#typeDiffers(type, predicted)) return true
     return false

@@ -1,6 +1,4 @@
-/**
- * Predicts in which tick the server applies a press. A press that reaches the server late is applied in a later tick.
- */
+/** Predicts in which tick the server applies a press: if it reaches the server late, in a later one. */
 import { type CompiledGame, type InputRing, SEAT_LEVELS, TICK_STAMP } from '@tickmesh/shared/internal'
 
 export class PressOrder {
@@ -14,10 +12,7 @@ export class PressOrder {
     this.#seat = seat
   }
 
-  /**
-   * Returns the index of the input whose presses take effect in `tick`, or -1 if there is none. It is the oldest one
-   * with presses that are not applied yet. `world` is the state before `tick`.
-   */
+  /** The index of the oldest input whose presses `world`, the state before `tick`, does not have yet; -1 if none. */
   slotFor(tick: number, world: Int32Array): number {
     const inputs = this.#inputs
     let first = -1

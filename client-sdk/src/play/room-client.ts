@@ -1,149 +1,109 @@
 /**
- * The part of a room that runs in the client: decodes snapshots, runs the ticks, and composes what to draw. Clock,
- * timers and display are passed in, so the same code runs in browsers, in bots and on virtual time.
+ * The part of a room that runs in the client: runs its ticks, and takes in the server's snapshots. Clock, timers and
+ * display are passed in, so the same code runs in browsers, in bots and on virtual time.
  */
-import {
-  ByteReader,
-  type CompiledGame,
-  createFrameHead,
-  decodeFrameHead,
-  EventLog,
-  type FrameHead,
-  PROVISIONAL_SNAPSHOT,
-  packControl,
-  SnapshotDecoder,
-  SnapshotRing,
-  TAGGED_SNAPSHOT,
-} from '@tickmesh/shared/internal'
+import { type CompiledGame, type FrameHead, packControl } from '@tickmesh/shared/internal'
+import type { OwnerChange } from '../session/reconnects.ts'
 import type { ClientHost } from './client-host.ts'
 import type { ClockSync } from './clock-sync.ts'
 import type { Outlet } from './current-link.ts'
+import { Display } from './display.ts'
 import { EventTracker } from './event-tracker.ts'
 import { InputLatch } from './input-latch.ts'
 import { InputSender } from './input-sender.ts'
-import { KnownTicks } from './known-ticks.ts'
 import { DEFAULT_LEAD, LeadController, type LeadOptions, ORDERED_LEAD } from './lead.ts'
 import { countHead, createCounts, type PlayCounts } from './play-counts.ts'
 import type { PlayOptions } from './play-options.ts'
-import { Playback } from './playback.ts'
 import { Prediction } from './prediction.ts'
-import { Screen } from './screen.ts'
+import { ReceivedSnapshots } from './received-snapshots.ts'
 import { Smoothing } from './smoothing.ts'
 import { StallWatch } from './stall.ts'
 import { Timeline } from './timeline.ts'
 
-/**
- * How many snapshots are kept: to draw, to look up what the player saw when shooting, and to decode newer snapshots,
- * which arrive as differences from them.
- */
-const KEPT_TICKS = 128
 /** If the client is further behind than this, it skips ticks. Otherwise it would send many inputs that are too late. */
 const CATCH_UP_MS = 200
 /** The client checks the time at least this often. A much longer pause means that the page was suspended. */
 const MAX_WAIT_MS = 100
-/**
- * Input messages ask for a full snapshot when the client needs one. While none are sent, the client sends a separate
- * request at most this often.
- */
+/** Input messages ask for full snapshots. While none are sent, a request of its own is sent at most this often. */
 const FULL_REQUEST_MS = 250
 /** A snapshot may say how many ticks the standby servers are behind. This value means "this many or more". */
 const UNKNOWN_BEHIND = 255
-/**
- * When a player shoots, the picture on the screen may already be this old, so the server must rewind this much further.
- */
+/** When a player shoots, the picture may already be this old, so the server must rewind this much further. */
 const LOOK_MS = 35
 
 export class RoomClient {
-  readonly clock: ClockSync
-  readonly playback: Playback
+  readonly snapshots: ReceivedSnapshots
   readonly prediction: Prediction
-  readonly smoothing: Smoothing
+  readonly display: Display
   readonly events: EventTracker
-  readonly screen: Screen
   readonly latch: InputLatch
   readonly lead: LeadController
-  readonly counts: PlayCounts = createCounts()
-  readonly frames: SnapshotRing
-  newestTick = -1
   readonly timeline: Timeline
+  readonly counts: PlayCounts = createCounts()
   readonly #game: CompiledGame
+  readonly #tickMs: number
   readonly #link: Outlet
   readonly #host: ClientHost
+  readonly #clock: ClockSync
   readonly #options: PlayOptions
-  readonly #decoder: SnapshotDecoder
-  readonly #serverEvents: EventLog
-  readonly #head: FrameHead = createFrameHead()
-  readonly #reader = new ByteReader()
-  readonly #scratch: Int32Array
-  /** A snapshot arrives as the difference from an older one. For each snapshot, this has the tick of the older one. */
-  readonly #baselineOf = new Int32Array(KEPT_TICKS).fill(-1)
   readonly #sender: InputSender
   readonly #stall: StallWatch
-  readonly #knownHeads = new KnownTicks()
   #fullAskedMs = Number.NEGATIVE_INFINITY
   /** The last input that was late on purpose. It says nothing about the lead, so the first report of it is ignored. */
   #lateTick = -1
-  #drawnMs = Number.NaN
-  #drawnAt = 0
   #isOver = false
 
   constructor(game: CompiledGame, link: Outlet, host: ClientHost, clock: ClockSync, options: PlayOptions) {
     this.#game = game
+    this.#tickMs = 1000 / game.tickRate
     this.#link = link
     this.#host = host
-    this.clock = clock
+    this.#clock = clock
     this.#options = options
     this.timeline = new Timeline(clock, options.epochMs, this.#tickMs)
-    this.frames = new SnapshotRing(KEPT_TICKS, game.worldInts)
-    this.#scratch = new Int32Array(game.worldInts)
-    this.#decoder = new SnapshotDecoder(game)
-    this.#serverEvents = new EventLog(game, KEPT_TICKS)
-    this.playback = new Playback(game.tickRate, game.snapshotRate)
-    this.smoothing = new Smoothing(game)
+    this.snapshots = new ReceivedSnapshots(game, options.seat)
+    const smoothing = new Smoothing(game)
     this.events = new EventTracker(game, options.events)
     this.events.seat = options.seat
-    this.prediction = new (options.prediction ?? Prediction)(game, options.seat, this.frames, {
+    this.prediction = new (options.prediction ?? Prediction)(game, options.seat, this.snapshots, {
       ...options,
       events: this.events,
-      smoothing: this.smoothing,
+      smoothing,
       inputDelayTicks: options.inputDelayTicks ?? game.inputDelayTicks,
       repeatTicks: options.syncTestTicks,
     })
+    this.display = new Display(game, this.snapshots, this.prediction, smoothing, options.development)
     this.#stall = new StallWatch(options.onStall)
-    this.screen = new Screen(game, (view, world) => this.prediction.predicts(view, world), options.development)
     this.latch = new InputLatch(game, options.strictInputs ?? options.development)
     const firstLeadMs = options.seat === 0 ? 0 : clock.delayMs / 2 + this.#tickMs
     this.lead = new LeadController(firstLeadMs, this.#tickMs, leadOptions(link))
-    this.#sender = new InputSender(game, link, options.seat, this, this.counts)
+    const { prediction, counts } = this
+    this.#sender = new InputSender(game, link, options.seat, { prediction, playback: this.display.playback }, counts)
   }
 
   /**
-   * Call this when a new link is in use. Sends inputs again that the server may not have, and drops what was measured
-   * on the old link.
+   * Call this when a new link is in use, and the server there has the room at `tick`. Sends inputs again that it may not
+   * have. If it is another server, what the old one sent about later ticks no longer counts.
    */
-  linkReplaced(nowMs: number, committedTick?: number): void {
+  continueWith(tick: number, tickZeroMs: number, owner: OwnerChange, nowMs: number): void {
+    const { timeline, snapshots, events, counts } = this
+    timeline.look(nowMs)
+    timeline.shift(tickZeroMs, nowMs)
+    timeline.linkReplaced(nowMs)
+    if (owner !== 'same') {
+      snapshots.clear(tick)
+      this.display.playback.forgetAfter(tick)
+      events.forgetAfter(owner === 'moved' ? tick : Math.min(tick, events.committedTick))
+      counts.newestHead = Math.min(counts.newestHead, tick)
+    }
     this.lead.follow(leadOptions(this.#link))
     this.#fullAskedMs = Number.NEGATIVE_INFINITY
-    this.#sender.linkReplaced(nowMs, this.#oldestUseful(nowMs), committedTick)
+    this.#sender.linkReplaced(nowMs, this.#oldestUseful(nowMs), owner === 'same' ? undefined : tick)
   }
 
   /** The server refuses presses that are more than `maxRewindMs` late, so inputs before this tick are of no use to it. */
   #oldestUseful(nowMs: number): number {
-    return Math.ceil(this.serverTickAt(nowMs) - this.#options.maxRewindMs / this.#tickMs)
-  }
-
-  /**
-   * Call this when another server continues the room after `tick`. What the old server sent about later ticks no longer
-   * counts, and the inputs for them are sent again.
-   */
-  ownerChanged(tick: number, isMoved: boolean, nowMs: number): void {
-    this.frames.clear(tick)
-    this.newestTick = this.frames.newestTick
-    this.playback.forgetAfter(tick)
-    this.events.forgetAfter(isMoved ? tick : Math.min(tick, this.events.committedTick))
-    this.counts.newestHead = Math.min(this.counts.newestHead, tick)
-    this.#knownHeads.clear()
-    this.linkReplaced(nowMs, tick)
+    return Math.ceil(this.timeline.tickAt(nowMs) - this.#options.maxRewindMs / this.#tickMs)
   }
 
   /**
@@ -155,70 +115,52 @@ export class RoomClient {
     this.#isOver = true
     this.timeline.goOn()
     this.#dropOldEvents(nowMs)
-    this.events.finish(this.newestTick)
-    const { viewTick, delayMs } = this.playback
-    this.playback.lastTick = this.newestTick
-    return Math.max(0, Math.min(delayMs, (this.newestTick - viewTick) * this.#tickMs))
+    const { newestTick } = this.snapshots
+    const { playback } = this.display
+    this.events.finish(newestTick)
+    playback.lastTick = newestTick
+    return Math.max(0, Math.min(playback.delayMs, (newestTick - playback.viewTick) * this.#tickMs))
   }
 
   get ready(): boolean {
-    return this.newestTick >= 0
-  }
-
-  /** The moment at which predicted entities were drawn last, in ticks. */
-  get drawnTick(): number {
-    return this.#drawnAt
-  }
-
-  get #tickMs(): number {
-    return 1000 / this.#game.tickRate
-  }
-
-  serverTickAt(nowMs: number): number {
-    return this.timeline.tickAt(nowMs)
+    return this.snapshots.newestTick >= 0
   }
 
   /** Handles a snapshot message. Returns false if it is malformed. */
   onFrame(bytes: Uint8Array, nowMs: number): boolean {
-    this.counts.bytesIn += bytes.length
-    const head = this.#head
-    const reader = this.#reader
-    const isProvisional = bytes[0] === PROVISIONAL_SNAPSHOT
-    const behind = isProvisional ? (bytes[2] ?? 0) : 0
-    if (isProvisional && behind === 0) return false
-    reader.start(bytes, isProvisional ? 3 : bytes[0] === TAGGED_SNAPSHOT ? 2 : 1)
-    const near = this.newestTick >= 0 ? this.newestTick : 0
-    if (!decodeFrameHead(reader, head, this.#game.ticksPerSnapshot, near)) return false
+    const { snapshots, counts } = this
+    const { head } = snapshots
+    counts.bytesIn += bytes.length
+    if (!snapshots.readHead(bytes)) return false
     this.timeline.received(nowMs)
     this.#dropOldEvents(nowMs)
-    if (behind < UNKNOWN_BEHIND) this.events.committed(head.tick - behind)
+    if (snapshots.behind < UNKNOWN_BEHIND) this.events.committed(head.tick - snapshots.behind)
     const serverSentMs = this.timeline.tickZeroMs + head.tick * this.#tickMs + head.sendOffsetMs
-    this.clock.onServerTime(serverSentMs, nowMs)
-    if (this.#knownHeads.add(head.tick)) {
+    this.#clock.onServerTime(serverSentMs, nowMs)
+    // The head tells something even if the snapshot itself arrives too late.
+    if (snapshots.noteHead()) {
       this.#takeHead(head, serverSentMs, nowMs)
-      if (isProvisional) this.counts.provisionalFrames++
+      if (snapshots.behind > 0) counts.provisionalFrames++
     }
-    if (head.tick <= this.newestTick) {
+    const result = snapshots.decode(bytes)
+    if (result === 'malformed') return false
+    if (result === 'ok' || result === 'old') {
       if (head.baselineTick < 0) this.#sender.gotFull()
+      if (result === 'ok') this.#accept(head, nowMs)
       return true
     }
-    const baseline = head.baselineTick < 0 ? undefined : this.frames.find(head.baselineTick)
-    if (head.baselineTick >= 0 && baseline === undefined) {
-      this.#askForFull(nowMs)
-      return true
-    }
-    return this.#decode(bytes, baseline, nowMs)
+    if (result === 'wrong-body') this.#sender.suspect(snapshots.motionTypes)
+    if (result !== 'no-baseline') counts.checkFailures++
+    this.#askForFull(nowMs)
+    return true
   }
 
   #dropOldEvents(nowMs: number): void {
-    const shownTick = this.serverTickAt(nowMs) - this.playback.delayMs / this.#tickMs
+    const shownTick = this.timeline.tickAt(nowMs) - this.display.playback.delayMs / this.#tickMs
     this.events.oldestTick = Math.floor(shownTick) - this.#game.tickRate
   }
 
-  /**
-   * Asks the server for a full snapshot. Usually the next input message carries the request. If no inputs are sent for
-   * now, the request is a message of its own.
-   */
+  /** Asks for a full snapshot: in the next input message or, if none is sent for now, in a message of its own. */
   #askForFull(nowMs: number): void {
     this.#sender.needsFull = true
     if (this.inStep(nowMs) && !this.prediction.blocked) return
@@ -229,90 +171,45 @@ export class RoomClient {
     this.#link.send('reliable', request)
   }
 
-  /**
-   * Reads timestamps and counters from the header of a snapshot message, even if the snapshot itself arrives too late.
-   */
   #takeHead(head: FrameHead, serverSentMs: number, nowMs: number): void {
     const { counts } = this
     const sender = this.#sender
     const sentMs = head.echo < 0 ? Number.NaN : sender.sent.sentAt(head.echo)
     if (!Number.isNaN(sentMs)) {
-      this.clock.onSample(sentMs, serverSentMs - head.holdMs, serverSentMs, nowMs)
+      this.#clock.onSample(sentMs, serverSentMs - head.holdMs, serverSentMs, nowMs)
       counts.echoMs = nowMs - sentMs - head.holdMs
     }
     countHead(counts, head, this.#game.snapshotRate)
     sender.serverHas(head.newestInputTick)
     if (!Number.isNaN(head.marginMs)) {
       counts.marginMs = head.marginMs
-      const leadMs = sender.sent.leadUpTo(head.newestInputTick, this.clock)
+      const leadMs = sender.sent.leadUpTo(head.newestInputTick, this.#clock)
       if (this.#lateTick < 0 || head.newestInputTick < this.#lateTick)
         this.lead.onMargin(nowMs, head.marginMs, leadMs, sender.sent.sentInputs)
       else this.#lateTick = -1
     }
   }
 
-  #decode(bytes: Uint8Array, baseline: Int32Array | undefined, nowMs: number): boolean {
-    const head = this.#head
-    const reader = this.#reader
-    const scratch = this.#scratch
-    const { tick, baselineTick } = head
-    const bodyAt = reader.position
-    const bodyBytes = head.bodyBytes < 0 ? reader.left : head.bodyBytes
-    const builtOn = baseline === undefined ? tick : baselineTick
-    const earlier = this.frames.find(this.#baselineOf[builtOn % KEPT_TICKS] ?? -1)
-    const status = this.#decoder.decodeBody(
-      bytes,
-      bodyAt,
-      bodyBytes,
-      baseline,
-      builtOn,
-      tick,
-      scratch,
-      this.#serverEvents,
-      earlier,
-    )
-    if (status === 'ok') {
-      const tailAt = bodyAt + bodyBytes
-      const tail = this.#decoder.decodeTail(bytes, tailAt, bytes.length - tailAt, this.#options.seat, baseline, scratch)
-      if (tail === 'malformed') return false
-      if (tail === 'check-failed') {
-        this.counts.checkFailures++
-        this.#askForFull(nowMs)
-        return true
-      }
-    } else if (status === 'check-failed') {
-      this.counts.checkFailures++
-      this.#sender.suspect(this.#decoder.motionTypes)
-      this.#askForFull(nowMs)
-      return true
-    } else return false
-    if (baseline === undefined) {
-      this.#sender.gotFull()
-      this.events.onGap(tick)
-    }
-    this.#baselineOf[tick % KEPT_TICKS] = baselineTick
-    this.#accept(tick, nowMs)
-    return true
-  }
-
-  #accept(tick: number, nowMs: number): void {
-    this.frames.put(tick, this.#scratch)
-    this.newestTick = tick
+  #accept({ tick, baselineTick }: FrameHead, nowMs: number): void {
+    const { snapshots, prediction, events, lead } = this
+    const { playback } = this.display
+    const clock = this.#clock
+    if (baselineTick < 0) events.onGap(tick)
     this.#sender.received(tick, nowMs)
     this.counts.frames++
     const sentMs = this.timeline.tickZeroMs + tick * this.#tickMs
-    const latenessMs = this.clock.fellIntoGap(sentMs) ? Number.NaN : this.clock.serverNow(nowMs) - sentMs
+    const latenessMs = clock.fellIntoGap(sentMs) ? Number.NaN : clock.serverNow(nowMs) - sentMs
     this.counts.latenessMs = latenessMs
     const oldestMs = this.#options.maxRewindMs - LOOK_MS
-    this.playback.limitTo(oldestMs - this.lead.leadMs)
-    this.lead.limitTo(oldestMs - this.playback.delayMs)
+    playback.limitTo(oldestMs - lead.leadMs)
+    lead.limitTo(oldestMs - playback.delayMs)
     // Do not simulate further ahead than the client can predict from the newest snapshot.
-    const aheadMs = (this.prediction.maxAheadTicks + this.prediction.inputDelayTicks) * this.#tickMs
-    this.lead.boundTo(Math.max(aheadMs / 2, aheadMs - this.clock.delayMs / 2 - 2000 / this.#game.snapshotRate))
-    this.playback.onSnapshot(tick, latenessMs, nowMs)
-    this.events.onServer(this.#serverEvents, tick, this.events.committedTick)
-    if (this.inStep(nowMs)) this.prediction.onSnapshot(tick, this.#scratch)
-    this.events.withdraw(tick, this.prediction.isLate)
+    const aheadMs = (prediction.maxAheadTicks + prediction.inputDelayTicks) * this.#tickMs
+    lead.boundTo(Math.max(aheadMs / 2, aheadMs - clock.delayMs / 2 - 2000 / this.#game.snapshotRate))
+    playback.onSnapshot(tick, latenessMs, nowMs)
+    events.onServer(snapshots.events, tick, events.committedTick)
+    if (this.inStep(nowMs)) prediction.onSnapshot(tick, snapshots.newest)
+    events.withdraw(tick, prediction.isLate)
     this.runTicks(nowMs)
     this.#acknowledge(nowMs)
   }
@@ -327,7 +224,7 @@ export class RoomClient {
   /** Runs all ticks that are due, and returns the local time at which to call it again. */
   runTicks(nowMs: number): number {
     if (this.#isOver) return nowMs + this.#tickMs
-    this.clock.observe(nowMs)
+    this.#clock.observe(nowMs)
     this.timeline.look(nowMs)
     this.lead.advance(nowMs)
     if (!this.ready) return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
@@ -355,15 +252,12 @@ export class RoomClient {
   /** False while play stands still, because the server is paused or silent. No inputs are made then. */
   inStep(nowMs: number): boolean {
     if (this.timeline.stands) return false
-    return this.ready && this.serverTickAt(nowMs) - this.newestTick < this.prediction.maxAheadTicks
+    return this.ready && this.timeline.tickAt(nowMs) - this.snapshots.newestTick < this.prediction.maxAheadTicks
   }
 
-  /**
-   * The tick for which this player's input is due. It is ahead of the server's current tick, so that the input arrives
-   * in time.
-   */
+  /** The tick whose input is due: ahead of the server's current tick, so that the input arrives in time. */
   #playerTickAt(nowMs: number): number {
-    return this.serverTickAt(nowMs) + this.lead.leadMs / this.#tickMs
+    return this.timeline.tickAt(nowMs) + this.lead.leadMs / this.#tickMs
   }
 
   /** Continues play at tick `due`. The ticks before it get no inputs, because these would arrive too late. */
@@ -373,16 +267,16 @@ export class RoomClient {
       this.counts.stalls++
       this.lead.jump()
     }
-    const limit = this.newestTick + prediction.maxAheadTicks + prediction.inputDelayTicks
+    const limit = this.snapshots.newestTick + prediction.maxAheadTicks + prediction.inputDelayTicks
     prediction.skipTo(Math.max(prediction.inputTick, Math.min(due, limit) - 1))
   }
 
   #runTick(nowMs: number): void {
-    const { prediction, playback } = this
-    this.sample(nowMs)
+    const { prediction } = this
+    this.#sample(nowMs)
     this.latch.dropOld(nowMs)
     this.#giveUpOldPresses(nowMs)
-    prediction.advance(this.latch, playback.stamp)
+    prediction.advance(this.latch, this.display.playback.stamp)
     this.#sender.sendTick(prediction.inputTick, nowMs, this.#leadOf(prediction.inputTick, nowMs))
   }
 
@@ -398,55 +292,36 @@ export class RoomClient {
   }
 
   /** Reads the player's input. It is neutral while the page is hidden or not focused. */
-  sample(nowMs: number): void {
+  #sample(nowMs: number): void {
     if (this.#isOver) return
     if (this.#host.isAway()) this.latch.release()
-    else this.latch.take(this.#options.sample(), this.playback.stamp, nowMs)
+    else this.latch.take(this.#options.sample(), this.display.playback.stamp, nowMs)
   }
 
-  /**
-   * Returns how far ahead of the server's clock the input of `tick` was made. Timers may fire up to one tick late; that
-   * delay is not counted.
-   */
+  /** How far ahead of the server's clock an input was made. Timers may fire up to a tick late; that does not count. */
   #leadOf(tick: number, nowMs: number): number {
-    const actualMs = (tick - this.serverTickAt(nowMs)) * this.#tickMs
+    const actualMs = (tick - this.timeline.tickAt(nowMs)) * this.#tickMs
     return Math.min(this.lead.leadMs, actualMs + this.#tickMs)
   }
 
-  /** Advances playback to local time `nowMs` without drawing. Returns false until there is something to draw. */
+  /** Moves the display forward to local time `nowMs` without drawing. Returns false until there is something to draw. */
   look(nowMs: number): boolean {
     this.runTicks(nowMs)
     if (!this.ready) return false
-    this.sample(nowMs)
-    if (!this.playback.advance(this.serverTickAt(nowMs), nowMs)) return false
-    this.smoothing.decay(Number.isNaN(this.#drawnMs) ? 0 : nowMs - this.#drawnMs)
-    this.#drawnMs = nowMs
+    this.#sample(nowMs)
+    if (!this.display.advance(this.timeline.tickAt(nowMs), nowMs)) return false
+    const { playback } = this.display
     this.counts.drawnFrames++
-    if (this.playback.starved) this.counts.starvedFrames++
-    this.events.playUntil(this.playback.viewTick)
+    if (playback.starved) this.counts.starvedFrames++
+    this.events.playUntil(playback.viewTick)
     return true
   }
 
-  /**
-   * Composes the display frame for local time `nowMs` in `screen.world`. Returns false until there is something to
-   * draw.
-   */
+  /** Draws the display frame for local time `nowMs`. Returns false until there is something to draw. */
   draw(nowMs: number): boolean {
     if (!this.look(nowMs)) return false
-    const { playback, prediction } = this
-    if (this.#host.requestFrame === undefined) {
-      // Without a display, a program plays. It acts at once on what it sees, so the next tick, whose inputs may still
-      // change, must not be shown.
-      this.#drawnAt = prediction.tick
-      const { present } = prediction
-      return this.screen.compose(this.frames, playback.stamp, present, present, 0, this.smoothing)
-    }
-    const ahead = this.#playerTickAt(nowMs) - prediction.inputDelayTicks - prediction.tick
-    // Never draw an earlier moment than in the last frame, even if the server's time stands still.
-    const fraction = Math.min(1, Math.max(0, ahead, this.#drawnAt - prediction.tick))
-    this.#drawnAt = prediction.tick + fraction
-    const next = prediction.tentative(this.latch, playback.stamp)
-    return this.screen.compose(this.frames, playback.stamp, prediction.present, next, fraction, this.smoothing)
+    if (this.#host.requestFrame === undefined) return this.display.drawNewestTick()
+    return this.display.draw(this.#playerTickAt(nowMs) - this.prediction.inputDelayTicks, this.latch)
   }
 }
 

@@ -82,10 +82,7 @@ export class Screen {
     return true
   }
 
-  /**
-   * Copies the entities of one type into the frame: predicted ones from the prediction, all others from the server's
-   * snapshots. Both tables are sorted by id.
-   */
+  /** Copies the entities of one type from the prediction or the snapshots. Both tables are sorted by id. */
   #mergeTable(index: number, firstRow: number): void {
     const sides = this.#sides
     const past = this.#past.table(index)
@@ -114,10 +111,7 @@ export class Screen {
     out[HEADER_COUNTS + index] = to
   }
 
-  /**
-   * Finds entities that the last frame drew from the server's snapshots and this frame draws from the prediction, or
-   * the reverse. They slide from their old place to the new one.
-   */
+  /** Lets entities slide that were drawn from the snapshots and now from the prediction, or the reverse. */
   #noteSwitches(index: number, firstRow: number, smoothing: Smoothing): void {
     const drawn = this.#drawn
     const drawnSides = this.#drawnSides

@@ -2,10 +2,7 @@
 import type { ClockSync } from './clock-sync.ts'
 
 const KEPT = 256
-/**
- * The server reports how early inputs arrive. `leadUpTo` looks back at most this many ticks from the newest input of a
- * report.
- */
+/** `leadUpTo` looks back at most this many ticks from the newest input of a report. */
 const MAX_TOLD = 32
 
 export class SentInputs {

@@ -31,10 +31,7 @@ export class Smoothing {
   readonly #game: CompiledGame
   readonly #byRule: boolean
   readonly #offsets = new Map<number, Offsets>()
-  /**
-   * If there are more offsets than this, all are dropped. That can happen while no frames are drawn, as in a hidden
-   * tab.
-   */
+  /** With more offsets than this, all are dropped. That happens while no frames are drawn, as in a hidden tab. */
   readonly #most: number
   /** The greatest distance by which the last correction moved an entity, in the units of its fields. */
   lastCorrection = 0
@@ -52,10 +49,7 @@ export class Smoothing {
     return this.#offsets.size
   }
 
-  /**
-   * Call this when a correction has changed the world from `before` to `after`. The entities are then drawn in their
-   * old place, and slide to the new one. Returns how many predicted entities changed.
-   */
+  /** Lets entities slide after a correction of the world. Returns how many predicted entities it changed. */
   onCorrection(
     before: Int32Array,
     after: Int32Array,
@@ -135,18 +129,12 @@ export class Smoothing {
     if (known !== undefined) known.past = past
   }
 
-  /**
-   * Call this for an entity that is drawn from the server's snapshots. Corrections of the prediction do not concern it,
-   * so it must not slide.
-   */
+  /** An entity that is drawn from snapshots must not slide when the prediction is corrected. */
   onPast(id: number): void {
     if (this.#offsets.size > 0 && this.#offsets.get(id)?.past === false) this.#offsets.delete(id)
   }
 
-  /**
-   * The difference between the drawn and the real value of the field at `index`, in the smallest steps that the field
-   * can store.
-   */
+  /** The difference between the drawn and the real value of the field at `index`, in the field's smallest steps. */
   offsetOf(id: number, index: number): number {
     return this.#offsets.get(id)?.raw[index] ?? 0
   }

@@ -19,10 +19,7 @@ export type Stall =
       readonly skippedTicks: number
     }
 
-/**
- * After a stall, delayed snapshots arrive in bursts, and play may soon stop again. So a stall is over only when play
- * has run for this long.
- */
+/** Delayed snapshots arrive in bursts, and play may soon stop again. So a stall ends when play has run this long. */
 const STEADY_MS = 200
 /** If more time than this passes between two calls, the page itself was busy or suspended. */
 const BUSY_MS = 200
@@ -55,10 +52,7 @@ export class StallWatch {
     this.#report({ kind: 'waiting' })
   }
 
-  /**
-   * Call this regularly while play runs. `skippedTicks` is how many ticks were just skipped. Returns true when a stall
-   * is over.
-   */
+  /** Call this while play runs, with the number of ticks just skipped. Returns true when a stall is over. */
   goesOn(nowMs: number, skippedTicks: number): boolean {
     this.#calledMs = nowMs
     this.#suspectedMs = Number.NaN

@@ -11,15 +11,9 @@ import type { ClockSync } from './clock-sync.ts'
 const SILENT_MS = 200
 const UNUSUAL = 2
 const MOST_GAP_MS = 1_000
-/**
- * The longest recent gap between snapshots is remembered. With each snapshot, the remembered value shrinks by this
- * factor.
- */
+/** The longest recent gap between snapshots is remembered, and shrinks by this factor with each snapshot. */
 const FORGETTING = 0.95
-/**
- * If the estimated server tick is too high, it stands still until the server has caught up. If it is too high by more
- * than this, it jumps back at once instead.
- */
+/** A tick estimate that is too high stands still until the server has caught up, or jumps back if it is off by more. */
 const MOST_AHEAD_MS = 3_000
 /**
  * If more time than this passes between two checks, the page was suspended. The pause does not count as silence of the

@@ -24,6 +24,9 @@ export interface RedialOptions {
 /** Opens another link to the room. */
 export type Redial = (options: RedialOptions) => Promise<Link>
 
+/** Used if there is no `redial` function. A lost link then ends the room. */
+export const noRedial: Redial = () => Promise.reject(new Error('no `redial` function opens another link. Pass one.'))
+
 /**
  * Why the client opens another link. `again`: the old link was lost. `better`: the old link works, but WebRTC would be
  * better. `prepare`: the room is about to move to another server.
@@ -34,17 +37,22 @@ export interface Plan extends Pick<RedialOptions, 'attempt' | 'url'> {
   readonly purpose: Purpose
 }
 
-export interface AttemptOwner {
+/** How attempts open their links. */
+export interface Dialling {
   readonly redial: Redial
   readonly where: RoomAddresses
-  hello(isPrepared: boolean): object | Promise<object>
   wrap(link: Link): Link
+}
+
+export interface AttemptOwner {
+  /** Builds the first message. `isPrepared` is true if the room is about to move to the server that gets it. */
+  hello(isPrepared: boolean): object | Promise<object>
   /** Called before the client says hello on the new link. After that, the server may drop the old link. */
   onGreeting(attempt: Attempt): void
   /** Called when the server to which the room will move is ready for inputs. */
-  onAttemptReady(attempt: Attempt, link: Link): void
-  onAttemptWelcome(attempt: Attempt, handshake: Handshake, welcome: Welcome): void
-  onAttemptFailed(attempt: Attempt, reason: CloseReason): void
+  onReady(attempt: Attempt, link: Link): void
+  onWelcome(attempt: Attempt, handshake: Handshake, welcome: Welcome): void
+  onFailed(attempt: Attempt, reason: CloseReason): void
 }
 
 const LIMIT_MS = 5_000
@@ -53,17 +61,19 @@ export class Attempt implements HandshakeOwner {
   readonly plan: Plan
   /** The dialled link, before the page's `wrapLink` wraps it. */
   link: Link | undefined
-  readonly #owner: AttemptOwner
   readonly #host: ClientHost
+  readonly #dialling: Dialling
+  readonly #owner: AttemptOwner
   readonly #controller = new AbortController()
   #cancelLimit: () => void
   #handshake: Handshake | undefined
   #ended = false
 
-  constructor(owner: AttemptOwner, host: ClientHost, plan: Plan) {
-    this.#owner = owner
+  constructor(host: ClientHost, plan: Plan, dialling: Dialling, owner: AttemptOwner) {
     this.#host = host
     this.plan = plan
+    this.#dialling = dialling
+    this.#owner = owner
     this.#cancelLimit = host.at(host.now() + LIMIT_MS, () =>
       this.#fail({ code: 'TIMED_OUT', message: `no connection within ${LIMIT_MS} ms. The client tries again.` }),
     )
@@ -80,7 +90,7 @@ export class Attempt implements HandshakeOwner {
       const hello = await this.#owner.hello(purpose === 'prepare')
       if (this.#ended) return
       const { signal } = this.#controller
-      const link = await this.#owner.redial({ attempt, better: purpose === 'better', url, signal })
+      const link = await this.#dialling.redial({ attempt, better: purpose === 'better', url, signal })
       if (this.#ended) return link.close({ code: 'LEFT', message: '' })
       this.#greet(link, hello)
     } catch (error) {
@@ -91,37 +101,29 @@ export class Attempt implements HandshakeOwner {
   #greet(link: Link, hello: object): void {
     this.#cancelLimit()
     this.link = link
-    this.#handshake = new Handshake(
-      this.#owner.wrap(link),
-      this.#host,
-      this,
-      this.#owner.where,
-      this.plan.url,
-      LIMIT_MS,
-    )
+    const { where } = this.#dialling
+    this.#handshake = new Handshake(this.#dialling.wrap(link), this.#host, this, where, this.plan.url, LIMIT_MS)
     this.#owner.onGreeting(this)
     this.#handshake.greet(hello)
   }
 
-  onWelcome(handshake: Handshake, welcome: Welcome): void {
+  onWelcome(welcome: Welcome, handshake: Handshake): void {
     this.#ended = true
-    this.#owner.onAttemptWelcome(this, handshake, welcome)
+    this.#owner.onWelcome(this, handshake, welcome)
   }
 
-  onReady({ link }: Handshake): void {
-    this.#owner.onAttemptReady(this, link)
+  onReady(link: Link): void {
+    this.#owner.onReady(this, link)
   }
 
-  onBytes(): void {}
-
-  onEnd(_handshake: Handshake, reason: CloseReason): void {
+  onEnd(reason: CloseReason): void {
     this.#fail(reason)
   }
 
   #fail(reason: CloseReason): void {
     if (this.#ended) return
     this.cancel(reason)
-    this.#owner.onAttemptFailed(this, reason)
+    this.#owner.onFailed(this, reason)
   }
 
   cancel(reason: CloseReason): void {

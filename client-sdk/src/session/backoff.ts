@@ -8,10 +8,7 @@ const MOST_MS = 5_000
 const STANDBY_FIRST_MS = 100
 const STANDBY_MOST_MS = 1_600
 
-/**
- * Wait before an attempt, in ms. Attempt 0 starts at once. `random` is from 0 to below 1; `isProtected` is true if the
- * room has standbys.
- */
+/** Wait before an attempt, in ms. `random` is from 0 to below 1; `isProtected` means that there are standbys. */
 export function backoffMs(attempt: number, random: number, isProtected = false): number {
   if (attempt === 0) return 0
   if (isProtected) return (0.5 + random / 2) * Math.min(STANDBY_MOST_MS, STANDBY_FIRST_MS * 2 ** (attempt - 1))

@@ -1,7 +1,4 @@
-/**
- * Measures the server's clock with pings: several in quick succession after joining or reconnecting, later single ones
- * while play stands still or the link is silent.
- */
+/** Measures the server's clock with pings: several on a new link, later single ones while it is silent. */
 import type { ClientHost } from '../play/client-host.ts'
 import type { ClockSync } from '../play/clock-sync.ts'
 

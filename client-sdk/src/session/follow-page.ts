@@ -1,25 +1,13 @@
 /** Keeps or frees a player's seat when its page is left, reloaded, or shown again. */
+import type { LiveRoom } from '../live-room.ts'
 import type { ClientPage } from '../play/client-host.ts'
-import type { Unsubscribe } from '../room.ts'
 import type { SavedSession } from './saved-session.ts'
-import type { Session } from './session.ts'
-
-interface PagedRoom {
-  readonly id: string
-  readonly heard: number
-  readonly created?: object | undefined
-  readonly session: Session
-  /** Sends all messages that wait, because the page may end now. */
-  sendRest(): void
-  leave(): Promise<void>
-  onClose(listener: () => void): Unsubscribe
-}
 
 /**
  * A page that the browser may show again, by its Back button, loses its links and keeps its seat. So does a page that
  * is reloaded, if `staysOnReload`. Any other page leaves the room, which frees the seat at once.
  */
-export function followPage(page: ClientPage, room: PagedRoom, saved: SavedSession, staysOnReload: boolean): void {
+export function followPage(page: ClientPage, room: LiveRoom, saved: SavedSession, staysOnReload: boolean): void {
   const { session } = room
   let isAway = false
   const save = (): boolean => {

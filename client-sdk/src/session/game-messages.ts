@@ -12,10 +12,7 @@ import type { Unsubscribe } from '../room.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
-/**
- * At most this many messages from the server, of this many bytes, wait until the page listens for them. Beyond that,
- * new ones are dropped.
- */
+/** At most this many messages, of this many bytes in total, wait until the page listens. Later ones are dropped. */
 const MAX_UNHEARD = 8_192
 const MAX_UNHEARD_BYTES = 4_194_304
 
@@ -28,10 +25,7 @@ export class GameMessages {
   /** True once a message was dropped. */
   #isFull = false
   heard: number
-  /**
-   * How many of the next messages to skip. After reconnecting, the server may repeat messages that this client already
-   * has.
-   */
+  /** How many of the next messages to skip, because the server repeats them on a new link. */
   #again = 0
 
   /** `heard` is how many messages this client has received. */
@@ -97,10 +91,7 @@ export class GameMessages {
     return packControl({ t: 'msg', i: declared.index, v: encodeMessage(declared, values) })
   }
 
-  /**
-   * Continues on a new link. `said` is how many messages the server has sent to this client, before those that it now
-   * sends again.
-   */
+  /** Continues on a new link. `said` is how many messages the server had sent before those that it now repeats. */
   resume(said = this.heard): void {
     this.#again = Math.max(0, this.heard - said)
     this.heard = Math.max(this.heard, said)

@@ -2,7 +2,7 @@
  * One link to a room's server. Sends the first message (hello), waits until the server accepts the client (welcome),
  * and then passes messages to its owner. Reports the link's end once, and nothing after `drop`.
  */
-import { type CloseReason, NetError } from '@tickmesh/shared'
+import type { CloseReason } from '@tickmesh/shared'
 import {
   epochTag,
   type Lane,
@@ -28,16 +28,13 @@ export type Welcome = Extract<ServerMessage, { t: 'welcome' }>
 
 export interface HandshakeOwner {
   /** The server accepted the client. The handler may set another owner, which then gets all later messages. */
-  onWelcome(handshake: Handshake, welcome: Welcome): void
+  onWelcome?(welcome: Welcome, handshake: Handshake): void
   /** A message after the welcome. `bytes` is valid only during the call. */
-  onBytes(handshake: Handshake, bytes: Uint8Array): void
-  /**
-   * The room will move to this server, which is ready for it. The welcome follows when the room has arrived, which may
-   * take a while.
-   */
-  onReady?(handshake: Handshake): void
+  onBytes?(bytes: Uint8Array): void
+  /** This server is ready, and the room will move to it. The welcome follows when it has arrived. */
+  onReady?(link: Link): void
   /** The server refused the client or did not answer in time, or the link broke. The link is closed now. */
-  onEnd(handshake: Handshake, reason: CloseReason): void
+  onEnd(reason: CloseReason): void
 }
 
 export class Handshake implements LinkReceiver {
@@ -49,10 +46,7 @@ export class Handshake implements LinkReceiver {
   readonly #cancel: () => void
   readonly #where: RoomAddresses
   #welcomed = false
-  /**
-   * Snapshots carry a tag that changes when another server takes over the room. Those with another tag than this one
-   * are dropped.
-   */
+  /** Snapshots carry the tag of their room's server. Those with another tag than this are dropped. */
   #tag = NO_TAG
   #ended = false
 
@@ -71,13 +65,10 @@ export class Handshake implements LinkReceiver {
     this.owner = owner
     this.#where = where
     this.#cancel = host.at(host.now() + timeoutMs, () =>
-      this.#fail(
-        new NetError(
-          'TIMED_OUT',
-          `the server did not answer within ${Math.round(timeoutMs)} ms.`,
-          'Check your network and try again.',
-        ),
-      ),
+      this.#end({
+        code: 'TIMED_OUT',
+        message: `the server did not answer within ${Math.round(timeoutMs)} ms. Check your network and try again.`,
+      }),
     )
     link.attach(this)
   }
@@ -95,11 +86,11 @@ export class Handshake implements LinkReceiver {
     const isFrame = isSnapshot(kind)
     // Drop snapshots that arrive before the welcome, and those from a server that does not run the room (see `#tag`).
     if (isFrame && (!this.#welcomed || this.#tag !== (kind === SNAPSHOT ? NO_TAG : bytes[1]))) return
-    if (this.#welcomed) return this.owner.onBytes(this, bytes)
+    if (this.#welcomed) return this.owner.onBytes?.(bytes)
     const message = readServerMessage(bytes)
     if (message === undefined) {
-      const problem = `${this.url || 'the server'} does not answer like a Tickmesh server.`
-      this.#fail(new NetError('MALFORMED', problem, 'Check the URL.'))
+      const problem = `${this.url || 'the server'} does not answer like a Tickmesh server`
+      this.#end({ code: 'MALFORMED', message: `${problem}. Check the URL.` })
     } else if (message.t === 'refused' || message.t === 'bye') {
       this.#end(message)
     } else if (message.t === 'moved') {
@@ -117,10 +108,10 @@ export class Handshake implements LinkReceiver {
       this.#welcomed = true
       this.#tag = epochTag(message.epoch)
       this.#cancel()
-      this.owner.onWelcome(this, message)
+      this.owner.onWelcome?.(message, this)
     } else if (message.t === 'ready') {
       this.#cancel()
-      this.owner.onReady?.(this)
+      this.owner.onReady?.(this.link)
     }
   }
 
@@ -128,15 +119,11 @@ export class Handshake implements LinkReceiver {
     this.#end(reason)
   }
 
-  #fail({ reason }: NetError): void {
-    this.#end(reason)
-  }
-
   #end({ code, message }: CloseReason): void {
     if (this.#ended) return
     const reason = { code, message }
     this.drop(reason)
-    this.owner.onEnd(this, reason)
+    this.owner.onEnd(reason)
   }
 
   /** Closes the link. The owner gets no further calls. */

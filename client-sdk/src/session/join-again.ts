@@ -20,10 +20,7 @@ interface PatientOptions extends Pick<JoinAgainOptions, 'signal' | 'onRetry'> {
 
 const DEFAULT_TIMEOUT_MS = 120_000
 
-/**
- * Calls `join` until it succeeds, fails for good, or the time is over. `failures` is how many attempts came to nothing
- * before: the more there were, the longer is the first wait.
- */
+/** Calls `join` until it succeeds, fails for good, or the time is over. After `failures`, the first wait is longer. */
 export async function keepJoining<Joined>(
   host: ClientHost,
   join: () => Promise<Joined>,

@@ -26,10 +26,7 @@ export class MessagesToServer {
    */
   readonly #usualAhead: number
 
-  /**
-   * `confirmed` is how many messages from this client the server has applied, and `ahead` how many it lets the client
-   * send before it confirms them.
-   */
+  /** The server has applied `confirmed` messages of this client, and lets it send `ahead` before it confirms them. */
   constructor(tickRate: number, confirmed: number, ahead?: number) {
     this.#usualAhead = Math.max(40, Math.min(64, 100 - tickRate / 2))
     this.#confirmed = confirmed

@@ -12,13 +12,10 @@ import { retryResumeOf } from './retry-resume.ts'
 import type { RoomAddresses } from './room-addresses.ts'
 
 export interface RedialsOwner {
-  readonly where: RoomAddresses
   dial(plan: Plan): Attempt
   /** Attempt number `attempt` (from 1) starts in `waitMs`. Attempts at standbys are not reported. */
   onWait(attempt: number, waitMs: number): void
-  /**
-   * All attempts failed. `refusal` is the first answer with which a server refused the client; undefined if none did.
-   */
+  /** All attempts failed. `refusal` is the first answer with which a server refused the client, if one did. */
   onGivenUp(refusal: CloseReason | undefined): void
 }
 
@@ -37,15 +34,17 @@ const OVERRULE_MS = 1_000
 const NOTHING = () => {}
 
 export class Redials {
-  readonly #owner: RedialsOwner
   readonly #host: ClientHost
+  readonly #where: RoomAddresses
+  readonly #owner: RedialsOwner
   #slots: Slot[] = []
   #deadlineMs = 0
   #refusal: CloseReason | undefined
 
-  constructor(owner: RedialsOwner, host: ClientHost) {
-    this.#owner = owner
+  constructor(host: ClientHost, where: RoomAddresses, owner: RedialsOwner) {
     this.#host = host
+    this.#where = where
+    this.#owner = owner
   }
 
   /**
@@ -53,7 +52,7 @@ export class Redials {
    * attempts: the more there were, the longer is the first wait.
    */
   start(tries: number, deadlineMs: number, waitMs = this.#backoffMs(tries)): void {
-    const { where } = this.#owner
+    const where = this.#where
     this.#deadlineMs = deadlineMs
     this.#refusal = undefined
     const others = where.standbys.filter((url) => url !== where.newest)
@@ -68,16 +67,16 @@ export class Redials {
   }
 
   #backoffMs(tries: number): number {
-    return backoffMs(tries, this.#host.random(), this.#owner.where.isProtected)
+    return backoffMs(tries, this.#host.random(), this.#where.isProtected)
   }
 
   #again(slot: Slot, waitMs = this.#backoffMs(slot.tries)): void {
     const startMs = this.#host.now() + waitMs
     if (startMs > this.#deadlineMs) return this.#giveUp(slot)
-    if (waitMs > 0) this.#owner.where.rest()
+    if (waitMs > 0) this.#where.rest()
     const attempt = slot.tries++
     slot.cancel = this.#host.at(startMs, () => {
-      const url = slot.url ?? this.#owner.where.next(this.#slots.flatMap((other) => other.url ?? []))
+      const url = slot.url ?? this.#where.next(this.#slots.flatMap((other) => other.url ?? []))
       slot.attempt = this.#owner.dial({ attempt, url, purpose: 'again' })
     })
     if (slot.isFirst) this.#owner.onWait(slot.tries, waitMs)
@@ -97,7 +96,7 @@ export class Redials {
       this.#deadlineMs = Math.min(this.#deadlineMs, this.#host.now() + OVERRULE_MS)
       return this.#giveUp(slot)
     }
-    const { newest } = this.#owner.where
+    const { newest } = this.#where
     const isTaken = this.#slots.some((other) => other !== slot && (other.url ?? other.attempt?.plan.url) === newest)
     if (reason.code !== 'MOVED' || isTaken) return this.#again(slot)
     if (slot.url !== undefined) slot.url = newest

@@ -11,10 +11,7 @@ const MAX_KEPT = 6
 const MAX_STANDBYS = 2
 
 export class RoomAddresses {
-  /**
-   * URL of the server that accepted the client last; at first the URL that was joined. Empty if the room was joined
-   * over a link that was already open.
-   */
+  /** The server that accepted the client last; before that, the URL that was joined. Empty for a link of your own. */
   url: string
   epoch: EpochTriple | undefined
   /** Servers that can take over the room if its own dies, best first. */
@@ -48,10 +45,7 @@ export class RoomAddresses {
     return this.#known[0] ?? this.url
   }
 
-  /**
-   * The next address to dial. All known addresses take turns, because the shard that ran the room may be gone. Those in
-   * `taken` are left out.
-   */
+  /** The next address to dial, but for those in `taken`. All take turns, because the room's server may be gone. */
   next(taken: readonly string[] = []): string {
     const free = this.#known.filter((url) => !taken.includes(url))
     return free[this.#tries++ % free.length] ?? this.newest
@@ -62,10 +56,7 @@ export class RoomAddresses {
     return (/^wss:/.test(from) ? /^wss:/ : /^wss?:/).test(url)
   }
 
-  /**
-   * The server at `from` sends the client to `url`. Returns false if the client does not go there: after too many
-   * redirects, or if `url` is less secure.
-   */
+  /** The server at `from` sends the client to `url`. Returns false if that is less secure, or one redirect too many. */
   follow(from: string, { url, epoch }: Pick<Extract<ServerMessage, { t: 'moved' }>, 'url' | 'epoch'>): boolean {
     if (!this.leads(from, url) || ++this.#hops > MAX_HOPS) return false
     this.#found(url)
@@ -83,18 +74,12 @@ export class RoomAddresses {
     this.#tries = 0
   }
 
-  /**
-   * Call this when the client waits before its next attempt, or looks for another room. Redirects are then counted from 0
-   * again.
-   */
+  /** Counts redirects from 0 again. Call it before a wait, and when the client looks for another room. */
   rest(): void {
     this.#hops = 0
   }
 
-  /**
-   * Called when the server at `url` accepted the client. Returns false if that server no longer runs the room, because
-   * another one has taken over.
-   */
+  /** The server at `url` accepted the client. Returns false if another one has taken over the room since. */
   arrive(
     url: string,
     { epoch, standby = [] }: Pick<Extract<ServerMessage, { t: 'welcome' }>, 'epoch' | 'standby'>,
@@ -108,10 +93,7 @@ export class RoomAddresses {
     return true
   }
 
-  /**
-   * Replaces the list of standby servers. The client still remembers the former ones: they can say where the room is
-   * when all other addresses fail.
-   */
+  /** Replaces the standbys. The former ones stay known: they can say where the room is when all others fail. */
   stand(urls: readonly string[]): void {
     this.standbys = urls.filter((url) => this.leads(this.url, url)).slice(0, MAX_STANDBYS)
     const [newest = this.url, ...others] = this.#known.filter((url) => !this.standbys.includes(url))

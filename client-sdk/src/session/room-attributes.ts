@@ -16,10 +16,7 @@ export class RoomAttributes {
   #players = new Map<Seat, RoomPlayer>()
   /** True if the page may have the map `#players`. Then it is copied before it changes. */
   #isShown = false
-  /**
-   * Players from before the last welcome whom the server has not listed since. Its list may take several messages.
-   * Undefined if the list is complete.
-   */
+  /** Players that the server has not listed since the last welcome; undefined once its list is complete. */
   #unlisted: Set<Seat> | undefined
   #hasChanged = false
   #cameOrLeft = false
@@ -35,10 +32,7 @@ export class RoomAttributes {
     return this.#players
   }
 
-  /**
-   * Replaces all attributes by those in the welcome message of a new link. Changes may have been missed while there was
-   * no link.
-   */
+  /** A new link's welcome replaces all attributes, because changes may have been missed. */
   replace({ attributes, players, seat: own, playerId, ids = [[own, playerId]], connected }: Welcome): void {
     const idOf = new Map(ids)
     const isConnected = new Map(connected)

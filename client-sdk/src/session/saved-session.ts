@@ -23,10 +23,7 @@ export interface Kept extends Taken {
 export class SavedSession {
   readonly #page: ClientPage
   readonly #key: string
-  /**
-   * The attributes of the room of the session that `take` removed, even if its grace time was over. Perhaps the room is
-   * gone, and has to be made anew.
-   */
+  /** The attributes of the room of what `take` removed. If the room is gone, it is made anew with them. */
   created: PlainObject | undefined
   /** What `take` removed. */
   #taken: string | undefined
@@ -49,10 +46,7 @@ export class SavedSession {
     this.#page.write(this.#key, undefined)
   }
 
-  /**
-   * Reads the saved session and removes it, so that it is used only once. Undefined if there is none, or if its grace
-   * time is over.
-   */
+  /** Reads and removes the session, so that it is used only once. Undefined if its grace time is over. */
   take(): Taken | undefined {
     this.#taken = this.#page.read(this.#key)
     const [player = '', created] = (this.#taken ?? '').split('\n')

@@ -4,15 +4,17 @@
  * (docs/decisions/015-one-mechanism-resume.md).
  */
 import type { CloseReason } from '@tickmesh/shared'
-import type { Link, ServerMessage } from '@tickmesh/shared/internal'
+import type { ServerMessage } from '@tickmesh/shared/internal'
 import type { ClientHost } from '../play/client-host.ts'
-import { CurrentLink } from '../play/current-link.ts'
-import { Attempt, type AttemptOwner, type Plan, type Redial } from './attempt.ts'
+import { type CarrierKind, CurrentLink, kindOf } from '../play/current-link.ts'
+import { Attempt, type AttemptOwner, type Dialling, noRedial, type Plan } from './attempt.ts'
 import type { Handshake, HandshakeOwner, Welcome } from './handshake.ts'
-import { Redials, type RedialsOwner } from './redials.ts'
+import { type OwnerChange, Reconnects } from './reconnects.ts'
+import { Redials } from './redials.ts'
 import { retryResumeOf } from './retry-resume.ts'
-import { RoomAddresses } from './room-addresses.ts'
+import type { RoomAddresses } from './room-addresses.ts'
 import { DEFAULT_SILENCE_MS, SilenceWatch } from './silence-watch.ts'
+import { WebRtcRetries } from './webrtc-retries.ts'
 
 /** Whether a room is connected: `room.connection`, and what `room.onConnection` reports. */
 export interface ConnectionState {
@@ -26,9 +28,6 @@ export interface ConnectionState {
   readonly waitMs: number
 }
 
-/** What carries a room's messages. `other`: a link of your own, as for `joinOver`. */
-export type CarrierKind = 'websocket' | 'webrtc' | 'other'
-
 /** What the first message on a new link needs, so that the client continues as the same player. */
 export interface Resume {
   readonly secret: string
@@ -38,36 +37,25 @@ export interface Resume {
   readonly prepare?: boolean
 }
 
-export interface SessionOptions {
+export interface SessionOptions extends Dialling {
   /** The resume token with which the client joined, as after a page reload. Undefined for a new player. */
   readonly shown?: string | undefined
-  /** Opens another link. If it is left out, a lost link ends the room. */
-  readonly redial: Redial | undefined
-  /**
-   * Builds the first message on a new link. `resume` is undefined for spectators, because they join again instead of
-   * resuming.
-   */
+  /** Builds the first message on a new link. Spectators have no `resume`, because they join again instead. */
   hello(resume: Resume | undefined): object | Promise<object>
-  wrap(link: Link): Link
   readonly kind: CarrierKind
   readonly silenceMs: number | undefined
-  readonly where?: RoomAddresses | undefined
   /** True to try WebRTC again some time after it failed during play. */
   readonly prefersWebRtc: boolean
 }
 
 export interface SessionRoom {
-  readonly open: boolean
   /** Game messages received from the server, in total. */
   readonly heard: number
   /** Handles a message from the server. `bytes` is valid only during the call. */
   receive(bytes: Uint8Array): void
   ping(): void
-  /**
-   * Called when a new link is in use. `owner` is `same` if the room's epoch has not changed, `moved` if it has changed
-   * in a planned move, and otherwise `other`. Returns false if this is another room or seat.
-   */
-  continueWith(welcome: Welcome, sentMs: number, owner: 'same' | 'moved' | 'other'): boolean
+  /** Called when a new link is in use. Returns false if this is another room or seat. */
+  continueWith(welcome: Welcome, sentMs: number, owner: OwnerChange): boolean
   connectionChanged(state: ConnectionState): void
   end(reason: CloseReason): void
 }
@@ -81,57 +69,34 @@ const SLACK_MS = 20_000
 const SPECTATOR_MS = 30_000
 /** If a link worked for longer than this, the waits between attempts to reconnect start small again. */
 const STABLE_MS = 5_000
-/** Waits before WebRTC is tried again, while another link carries the room. The last wait repeats. */
-const BETTER_MS = [30_000, 120_000, 300_000] as const
-/**
- * In a room with standbys, a link counts as lost after at most this much silence, so that the client soon finds the
- * standby that takes over. A healthy server normally sends messages much more often.
- */
+/** In a room with standbys, this much silence means a lost link, so that the client soon finds the next server. */
 const PROTECTED_SILENCE_MS = 1_000
-/**
- * During a planned move, the client may lose the link to the old server before it hears that the room has moved. It
- * then waits this long for the new server to accept it, before it dials again.
- */
+/** If the old link ends during a planned move, the new server has this long to accept the client before it dials. */
 const HANDOVER_MS = 300
-/**
- * When the old server says that the room has moved, the client waits this long for the new server to accept it, before
- * it dials again. The new server may be busy, because all clients arrive at once.
- */
+/** The same if the old server has said that the room moved. The new one may be busy, as all clients come at once. */
 const MOVED_MS = 1_000
 /** Why the client closes links that it no longer needs. The code is not LEFT, because the player stays in the room. */
 const NOT_NEEDED: CloseReason = { code: 'REPLACED', message: 'another link of this client is in use.' }
 /** Why the client closes its links when the browser keeps the page for later. The server then keeps the seat. */
 const PAGE_LEFT: CloseReason = { code: 'CONNECTION_LOST', message: 'the page was left. Join again.' }
-const CONNECTED: ConnectionState = { state: 'connected', attempt: 0, waitMs: 0 }
+export const CONNECTED: ConnectionState = { state: 'connected', attempt: 0, waitMs: 0 }
 
-export class Session implements HandshakeOwner, AttemptOwner, RedialsOwner {
+export class Session {
   readonly link: CurrentLink
-  state: ConnectionState = CONNECTED
-  kind: CarrierKind
-  reconnects = 0
-  /**
-   * How many of the reconnects followed a planned move of the room. `failovers` counts those that followed a takeover
-   * by another server.
-   */
-  moves = 0
-  failovers = 0
-  readonly redial: Redial
+  readonly reconnects: Reconnects
   readonly where: RoomAddresses
   readonly #host: ClientHost
   readonly #room: SessionRoom
   readonly #options: SessionOptions
   readonly #silence: SilenceWatch
+  #state: ConnectionState = CONNECTED
   #handshake: Handshake | undefined
   readonly #redials: Redials
-  /**
-   * An attempt to open a second link while the old one still works: a better link to the same server, or a link to the
-   * server that the room will move to.
-   */
+  readonly #webRtc: WebRtcRetries
+  /** A second link while the old one still works: a better one, or one to the server that will get the room. */
   #aside: Attempt | undefined
   #secret: string
   #graceMs: number
-  #epoch: string
-  #url: string
   readonly #watches: boolean
   #attempts = 0
   #connectedMs: number
@@ -140,55 +105,73 @@ export class Session implements HandshakeOwner, AttemptOwner, RedialsOwner {
    * the link meanwhile. So it counts as working only when the server answers a later ping.
    */
   #heardAgainMs = Number.NaN
-  /**
-   * True if the client has asked to continue on a new link and has no answer yet. The server may already have dropped
-   * the old link.
-   */
+  /** True while the client waits for an answer on a new link. The server may have dropped the old one already. */
   #greeted = false
   /** Why the old link ended, if it ended while the client was changing to a better one. */
   #replaced: CloseReason | undefined
-  /** How often the client has tried to return to WebRTC; -1 if WebRTC has not failed. */
-  #betterTries = -1
   /** True during a planned move. The page then gets no connection events. */
   #isQuiet = false
   #cancelHandover = () => {}
-  #cancelBetter = () => {}
+  readonly #linkOwner: HandshakeOwner = {
+    onBytes: (bytes) => {
+      this.#silence.received(this.#host.now())
+      if (this.#reconnecting && Number.isNaN(this.#heardAgainMs)) {
+        this.#heardAgainMs = this.#host.now()
+        this.#room.ping()
+      }
+      this.#room.receive(bytes)
+    },
+    onEnd: (reason) => this.#lose(reason),
+  }
+  readonly #attemptOwner: AttemptOwner = {
+    hello: (isPrepared) => {
+      const resume = { secret: this.#secret, heard: this.#room.heard, prepare: isPrepared }
+      return this.#options.hello(this.#watches ? undefined : resume)
+    },
+    onGreeting: ({ plan }) => {
+      // From now on, the room's server may close the old link. Standbys and the server to which the room will move cannot
+      // do that.
+      if (plan.purpose !== 'prepare' && !this.where.standbys.includes(plan.url)) this.#greeted = true
+    },
+    onReady: (attempt, link) => {
+      if (attempt === this.#aside) this.link.also = link
+    },
+    onWelcome: (attempt, handshake, welcome) => this.#changeLink(attempt, handshake, welcome),
+    onFailed: (attempt, reason) => this.#attemptFailed(attempt, reason),
+  }
 
   constructor(room: SessionRoom, host: ClientHost, handshake: Handshake, welcome: Welcome, options: SessionOptions) {
     this.#room = room
     this.#host = host
     this.#options = options
-    this.redial =
-      options.redial ??
-      (() =>
-        Promise.reject(new Error('the link was lost, and there is no `redial` function to open another. Pass one.')))
-    this.where = options.where ?? new RoomAddresses('', welcome.epoch)
-    this.link = new CurrentLink(handshake.link)
+    this.where = options.where
+    this.link = new CurrentLink(handshake.link, options.kind)
     this.#handshake = handshake
-    handshake.owner = this
-    this.kind = options.kind
+    handshake.owner = this.#linkOwner
     this.#secret = secretAfter(welcome, options.shown ?? '')
     this.#watches = welcome.seat === 0
     this.#graceMs = welcome.graceMs ?? 0
     this.#connectedMs = host.now()
     this.#silence = new SilenceWatch(host.now())
-    this.#redials = new Redials(this, host)
-    this.#epoch = `${welcome.epoch}`
-    this.#url = handshake.url
-    this.where.stand(welcome.standby ?? [])
+    this.#redials = new Redials(host, this.where, {
+      dial: (plan) => this.#dial(plan),
+      onWait: (attempt, waitMs) => this.#waits(attempt, waitMs),
+      onGivenUp: (refusal) => this.#giveUp(refusal),
+    })
+    this.#webRtc = new WebRtcRetries(host, () => {
+      this.#aside ??= this.#dial({ attempt: 0, url: this.where.url, purpose: 'better' })
+    })
+    this.reconnects = new Reconnects(welcome.epoch, handshake.url)
     this.#setSilence()
   }
 
-  /**
-   * The resume token with which a reloaded page can continue as this player, and how long the server keeps the seat.
-   * Undefined if this seat cannot be resumed.
-   */
+  /** What a reloaded page needs to continue as this player. Undefined if this seat cannot be resumed. */
   get resumable(): { readonly secret: string; readonly graceMs: number } | undefined {
     return this.#secret === '' ? undefined : { secret: this.#secret, graceMs: this.#graceMs }
   }
 
   get #canRetry(): boolean {
-    return this.#options.redial !== undefined && (this.#watches || this.#secret !== '')
+    return this.#options.redial !== noRedial && (this.#watches || this.#secret !== '')
   }
 
   get isLinked(): boolean {
@@ -196,54 +179,36 @@ export class Session implements HandshakeOwner, AttemptOwner, RedialsOwner {
   }
 
   get #reconnecting(): boolean {
-    return this.state.state === 'reconnecting'
+    return this.#state.state === 'reconnecting'
   }
 
-  hello(isPrepared: boolean): object | Promise<object> {
-    const resume = { secret: this.#secret, heard: this.#room.heard, ...(isPrepared ? { prepare: true } : {}) }
-    return this.#options.hello(this.#watches ? undefined : resume)
+  #dial(plan: Plan): Attempt {
+    return new Attempt(this.#host, plan, this.#options, this.#attemptOwner)
   }
 
-  dial(plan: Plan): Attempt {
-    return new Attempt(this, this.#host, plan)
-  }
-
-  wrap(link: Link): Link {
-    return this.#options.wrap(link)
-  }
-
-  onWelcome(): void {}
-
-  onBytes(_handshake: Handshake, bytes: Uint8Array): void {
-    this.#silence.received(this.#host.now())
-    if (this.#reconnecting && Number.isNaN(this.#heardAgainMs)) {
-      this.#heardAgainMs = this.#host.now()
-      this.#room.ping()
-    }
-    this.#room.receive(bytes)
-  }
-
-  /** The server has answered a ping that was sent at `sentMs`. */
+  /** The server has answered a ping that was sent at `sentMs`. If the old link works again, stops reconnecting. */
   answered(sentMs: number): void {
-    if (this.#reconnecting && !this.#greeted && sentMs >= this.#heardAgainMs) this.#calm()
-  }
-
-  onEnd(_handshake: Handshake, reason: CloseReason): void {
-    this.lose(reason)
-  }
-
-  /** Call this when the old link works again. It stops the attempts to reconnect. */
-  #calm(): void {
+    if (!this.#reconnecting || this.#greeted || !(sentMs >= this.#heardAgainMs)) return
     this.#stopTrying(NOT_NEEDED)
     this.#report(CONNECTED)
-    this.#tryBetterLater()
+    this.#tryWebRtcLater()
   }
 
-  /** Call this when the link has ended, or when the server has announced that it will close it. */
-  lose(reason: CloseReason): void {
+  /** Handles the messages by which a server says where the room is, or that the link ends. Ignores all others. */
+  onMessage(message: ServerMessage): void {
+    if (message.t === 'standby') {
+      this.where.stand(message.urls)
+      this.#setSilence()
+    } else if (message.t === 'moving') this.#moving(message.url)
+    else if (message.t === 'moved') this.#moved(message)
+    else if (message.t === 'bye') this.#lose({ code: message.code, message: message.message })
+  }
+
+  /** The link has ended, or the server has announced that it will close it. */
+  #lose(reason: CloseReason): void {
     this.#handshake?.drop(reason)
     this.#handshake = undefined
-    this.link.use(undefined)
+    this.link.drop()
     // LEFT would mean that the client closed this link. It did not: a proxy or the browser did. Treat it as a lost
     // connection.
     const cause = reason.code === 'LEFT' ? ({ ...reason, code: 'CONNECTION_LOST' } as const) : reason
@@ -267,20 +232,20 @@ export class Session implements HandshakeOwner, AttemptOwner, RedialsOwner {
   }
 
   /** The room will move to `url`. An empty `url` means that the move was cancelled. */
-  moving(url: string): void {
+  #moving(url: string): void {
     const aside = this.#aside
     if (aside?.plan.url === url || this.#reconnecting || !this.#canRetry || this.#watches) return
     // If the client is changing to WebRTC, let it finish. If the room moves meanwhile, the server sends a `moved`
     // message.
     if (aside?.plan.purpose === 'better' && aside.greeted) return
     this.#stopAside(NOT_NEEDED)
-    if (url === '') return this.#tryBetterLater()
+    if (url === '') return this.#tryWebRtcLater()
     if (!this.where.leads(this.where.url, url)) return
-    this.#aside = this.dial({ attempt: this.kind === 'webrtc' ? 1 : 0, url, purpose: 'prepare' })
+    this.#aside = this.#dial({ attempt: this.link.kind === 'webrtc' ? 1 : 0, url, purpose: 'prepare' })
   }
 
   /** The room has moved, and this client is still connected to its old server. */
-  moved(message: Pick<Extract<ServerMessage, { t: 'moved' }>, 'url' | 'epoch'>): void {
+  #moved(message: Extract<ServerMessage, { t: 'moved' }>): void {
     // Nothing to do: the client is already connected to the new server.
     if (this.link.also !== undefined) return
     const reason = { code: 'MOVED', message: `the room moved to ${message.url}. Connect there.` } as const
@@ -288,20 +253,20 @@ export class Session implements HandshakeOwner, AttemptOwner, RedialsOwner {
       this.#isQuiet = true
       this.#attempts = 0
     }
-    this.lose(reason)
+    this.#lose(reason)
   }
 
   #begin(reason: CloseReason): void {
     this.#cancelHandover()
     const nowMs = this.#host.now()
     if (nowMs - this.#connectedMs > STABLE_MS) this.#attempts = 0
-    this.#cancelBetter()
-    this.state = { state: 'reconnecting', reason, attempt: 0, waitMs: 0 }
+    this.#webRtc.stop()
+    this.#state = { state: 'reconnecting', reason, attempt: 0, waitMs: 0 }
     this.#heardAgainMs = Number.NaN
     // The client may already have asked to continue over WebRTC. Then it waits for that answer instead of dialling
     // again.
     const { plan, greeted = false } = this.#aside ?? {}
-    if (plan?.purpose === 'better' && greeted) return this.#report({ ...this.state, attempt: ++this.#attempts })
+    if (plan?.purpose === 'better' && greeted) return this.#report({ ...this.#state, attempt: ++this.#attempts })
     this.#stopAside(reason)
     this.#redial()
   }
@@ -311,91 +276,62 @@ export class Session implements HandshakeOwner, AttemptOwner, RedialsOwner {
     this.#redials.start(this.#attempts, this.#host.now() + graceMs, waitMs)
   }
 
-  onWait(attempt: number, waitMs: number): void {
+  #waits(attempt: number, waitMs: number): void {
     this.#attempts = attempt
     if (waitMs > 0) this.#isQuiet = false
-    const { reason } = this.state
-    this.#report({ state: 'reconnecting', ...(reason === undefined ? {} : { reason }), attempt, waitMs })
+    this.#report({ ...this.#state, attempt, waitMs })
   }
 
-  onGivenUp(refusal: CloseReason | undefined): void {
-    const cause = this.state.reason ?? refusal ?? { code: 'CONNECTION_LOST', message: '' }
+  #giveUp(refusal: CloseReason | undefined): void {
+    const cause = this.#state.reason ?? refusal ?? { code: 'CONNECTION_LOST', message: '' }
     // If the link was lost with REPLACED or INTERNAL, report that instead of a later refusal.
     this.#room.end(cause.code === 'REPLACED' || cause.code === 'INTERNAL' ? cause : (refusal ?? cause))
   }
 
-  onGreeting({ plan }: Attempt): void {
-    // From now on, the room's server may close the old link. Standbys and the server to which the room will move cannot
-    // do that.
-    if (plan.purpose !== 'prepare' && !this.where.standbys.includes(plan.url)) this.#greeted = true
-  }
-
-  onAttemptReady(attempt: Attempt, link: Link): void {
-    if (attempt === this.#aside) this.link.also = link
-  }
-
-  onAttemptFailed(attempt: Attempt, reason: CloseReason): void {
+  #attemptFailed(attempt: Attempt, reason: CloseReason): void {
     if (attempt !== this.#aside) return this.#redials.failed(attempt, reason)
     this.#aside = undefined
     this.link.also = undefined
     if (this.#reconnecting) {
-      if (retryResumeOf(reason.code) === 'never') this.onGivenUp(reason)
+      if (retryResumeOf(reason.code) === 'never') this.#giveUp(reason)
       else this.#redial(reason.code === 'MOVED' ? 0 : undefined)
     } else if (this.#handshake === undefined) this.#begin(this.#replaced ?? reason)
-    else this.#tryBetterLater()
+    else this.#tryWebRtcLater()
   }
 
-  onAttemptWelcome(attempt: Attempt, handshake: Handshake, welcome: Welcome): void {
-    const isMoved = attempt.plan.purpose === 'prepare' || this.state.reason?.code === 'MOVED'
-    const isOtherOwner = this.#epoch !== `${welcome.epoch}`
-    this.#epoch = `${welcome.epoch}`
-    // The epoch also changes if a planned move fails and the room stays on its server.
-    const isElsewhere = isOtherOwner && (handshake.url !== this.#url || handshake.url === '')
-    this.#url = handshake.url
-    if (isElsewhere && isMoved) this.moves++
-    else if (isElsewhere) this.failovers++
+  #changeLink(attempt: Attempt, handshake: Handshake, welcome: Welcome): void {
+    const isMoved = attempt.plan.purpose === 'prepare' || this.#state.reason?.code === 'MOVED'
+    const owner = this.reconnects.add(welcome.epoch, handshake.url, isMoved)
     if (attempt.plan.purpose === 'prepare') this.#isQuiet = true
     if (attempt === this.#aside) this.#aside = undefined
     this.#stopTrying(NOT_NEEDED)
     const old = this.#handshake
-    const before = this.kind
+    if (this.link.kind === 'webrtc') this.#webRtc.failed()
     this.#handshake = handshake
-    handshake.owner = this
+    handshake.owner = this.#linkOwner
     old?.drop(NOT_NEEDED)
     this.#secret = secretAfter(welcome, this.#secret)
     this.#graceMs = welcome.graceMs ?? this.#graceMs
-    this.kind = kindOf(attempt.link)
-    this.link.use(handshake.link)
+    this.link.use(handshake.link, kindOf(attempt.link))
     this.#greeted = false
-    this.reconnects++
     this.#connectedMs = this.#host.now()
     this.#silence.received(this.#connectedMs)
     this.#setSilence()
-    if (!this.#room.continueWith(welcome, handshake.sentMs, !isOtherOwner ? 'same' : isMoved ? 'moved' : 'other'))
+    if (!this.#room.continueWith(welcome, handshake.sentMs, owner))
       return this.#room.end({
         code: 'RESUME_REFUSED',
         message: 'the server replaced this room with a new one. Join again.',
       })
     // A listener that was just called may have left the room.
     if (this.#handshake !== handshake) return
-    if (before === 'webrtc') this.#betterTries = Math.max(0, this.#betterTries)
-    this.#tryBetterLater()
+    this.#tryWebRtcLater()
     this.#report(CONNECTED)
     this.#isQuiet = false
   }
 
-  /**
-   * Tries WebRTC again some time after it failed during play. The waits grow with each try, even if WebRTC worked in
-   * between.
-   */
-  #tryBetterLater(): void {
-    this.#cancelBetter()
-    if (!this.#options.prefersWebRtc || this.#betterTries < 0 || this.kind === 'webrtc') return
-    const waitMs = BETTER_MS[Math.min(this.#betterTries, BETTER_MS.length - 1)] ?? 0
-    this.#cancelBetter = this.#host.at(this.#host.now() + waitMs, () => {
-      this.#betterTries++
-      this.#aside ??= this.dial({ attempt: 0, url: this.where.url, purpose: 'better' })
-    })
+  #tryWebRtcLater(): void {
+    if (this.#options.prefersWebRtc && this.link.kind !== 'webrtc') this.#webRtc.start()
+    else this.#webRtc.stop()
   }
 
   /** Checks whether the link is silent. Must be called several times a second. */
@@ -420,10 +356,7 @@ export class Session implements HandshakeOwner, AttemptOwner, RedialsOwner {
 
   /** Closes all links, because some browsers keep no page with open ones. The player can come back in the grace time. */
   suspend(): void {
-    this.#stopTrying(PAGE_LEFT)
-    this.#handshake?.drop(PAGE_LEFT)
-    this.#handshake = undefined
-    this.link.use(undefined)
+    this.close(PAGE_LEFT)
   }
 
   /** The browser shows the page again. */
@@ -433,18 +366,13 @@ export class Session implements HandshakeOwner, AttemptOwner, RedialsOwner {
     this.#begin(PAGE_LEFT)
   }
 
-  stand(urls: readonly string[]): void {
-    this.where.stand(urls)
-    this.#setSilence()
-  }
-
   #setSilence(): void {
     const { silenceMs = DEFAULT_SILENCE_MS } = this.#options
     this.#silence.limitMs = this.where.isProtected ? Math.min(silenceMs, PROTECTED_SILENCE_MS) : silenceMs
   }
 
   #report(state: ConnectionState): void {
-    this.state = state
+    this.#state = state
     if (!this.#isQuiet) this.#room.connectionChanged(state)
   }
 
@@ -457,7 +385,7 @@ export class Session implements HandshakeOwner, AttemptOwner, RedialsOwner {
 
   #stopTrying(reason: CloseReason): void {
     this.#redials.stop(reason)
-    this.#cancelBetter()
+    this.#webRtc.stop()
     this.#stopAside(reason)
   }
 
@@ -465,18 +393,11 @@ export class Session implements HandshakeOwner, AttemptOwner, RedialsOwner {
     this.#stopTrying(reason)
     this.#handshake?.drop(reason)
     this.#handshake = undefined
-    this.link.use(undefined)
+    this.link.drop()
   }
 }
 
-export function kindOf(link: (Link & { readonly kind?: CarrierKind }) | undefined): CarrierKind {
-  return link?.kind ?? 'other'
-}
-
-/**
- * Returns the resume token to use from now on. If a player resumes in a room with a grace time, an empty one means that
- * the old one stays valid.
- */
+/** The resume token from now on. If a player resumes, an empty one in the welcome means that the old one stays. */
 function secretAfter({ resume, resumed, graceMs = 0 }: Welcome, shown: string): string {
   return resume === '' && resumed === true && graceMs > 0 ? shown : resume
 }

@@ -1,7 +1,4 @@
-/**
- * Decides when a silent link counts as lost. If the page itself was suspended (a hidden tab, a sleeping machine), the
- * server first gets a moment to answer.
- */
+/** Decides when a silent link counts as lost. After a page was suspended, the server first gets time to answer. */
 export const DEFAULT_SILENCE_MS = 4_000
 /** If more time than this passes between two checks, the page was suspended. Hidden tabs still check once a second. */
 const SLEPT_MS = 1_500

@@ -59,7 +59,7 @@ describe('prediction', () => {
       expect(moved).toBeLessThan(1.5 + 30 * (1 - Math.exp(-17 / 80)))
     }
     const { x } = room.debug.server.boat.at(0)
-    const ahead = client.prediction.tick - client.newestTick
+    const ahead = client.prediction.tick - client.snapshots.newestTick
     expect(client.prediction.present).toBeDefined()
     expect(rawField(pond, client.prediction.present, 'boat', 1, 'x') / 256).toBeCloseTo(x + ahead, 0)
   })
@@ -199,7 +199,7 @@ describe('prediction', () => {
     })
     let last = ''
     room.onFrame(() => {
-      const { older, newer, fraction } = client.playback.stamp
+      const { older, newer, fraction } = client.display.playback.stamp
       last = `${older} ${newer} ${fraction}`
     })
     await lab.run(1000)
@@ -281,7 +281,7 @@ describe('prediction', () => {
       one.room.onFrame((view, { tick }) => {
         const other = [...view.boat].find((boat) => boat.owner === 2)
         const truth = [...one.room.debug.server.boat].find((boat) => boat.owner === 2)
-        at.push({ x: other?.x ?? 0, truth: truth?.x ?? 0, ahead: tick - one.client.newestTick })
+        at.push({ x: other?.x ?? 0, truth: truth?.x ?? 0, ahead: tick - one.client.snapshots.newestTick })
       })
       const { rollbacks } = one.room.stats
       await lab.run(1000)

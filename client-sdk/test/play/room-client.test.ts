@@ -78,7 +78,7 @@ describe('a client on a bad network', () => {
     await lab.run(1500)
     expect(player.fullRequests).toBeGreaterThan(0)
     expect(room.open).toBe(true)
-    expect(client.newestTick).toBeGreaterThan(lab.server.tick - 20)
+    expect(client.snapshots.newestTick).toBeGreaterThan(lab.server.tick - 20)
     const asked = player.fullRequests
     await lab.run(1000)
     expect(player.fullRequests).toBe(asked)
@@ -93,7 +93,7 @@ describe('a client on a bad network', () => {
     room.onEventWithdrawn('fired', () => heard.push('withdrawn'))
     room.press('fire')
     let broken = 0
-    const baseline = client.frames.find(client.newestTick)
+    const baseline = client.snapshots.find(client.snapshots.newestTick)
     if (baseline !== undefined) baseline[baseline.length - 1] = 1
     for (const entity of lab.server.sim.game.entities) {
       const field = entity.fields.find(({ name }) => name === 'x')
@@ -108,7 +108,7 @@ describe('a client on a bad network', () => {
     expect(room.stats.checkFailures).toBeGreaterThan(0)
     expect([...player.plainTypes]).toEqual([1, 1])
     expect(room.open).toBe(true)
-    expect(client.newestTick).toBeGreaterThan(lab.server.tick - 10)
+    expect(client.snapshots.newestTick).toBeGreaterThan(lab.server.tick - 10)
     expect(heard).toEqual(['fired'])
     const failures = room.stats.checkFailures
     await lab.run(1000)
@@ -129,7 +129,7 @@ describe('a client on a bad network', () => {
     player.lastFrameTick = lab.server.tick - 1
     await lab.run(1500)
     expect(player.messages.some(({ t }) => t === 'full')).toBe(true)
-    expect(client.newestTick).toBeGreaterThan(lab.server.tick - 10)
+    expect(client.snapshots.newestTick).toBeGreaterThan(lab.server.tick - 10)
     expect(player.inputs.length).toBeGreaterThan(last + 30)
     expect(room.open).toBe(true)
   })
@@ -172,7 +172,7 @@ describe('a client after a pause', () => {
     const fromMs = lab.server.now()
     await lab.run(3000)
     expect(densest(arrivals(client, fromMs))).toBeLessThanOrEqual(12)
-    expect(client.client.newestTick).toBeGreaterThan(lab.server.tick - 10)
+    expect(client.client.snapshots.newestTick).toBeGreaterThan(lab.server.tick - 10)
     expect(client.room.stats.marginMs).toBeGreaterThan(0)
     expect(arrivals(client, fromMs + 1500).length).toBeGreaterThan(80)
   })
@@ -234,9 +234,9 @@ describe('a client after a pause', () => {
     host.at = (timeMs, run) => at(timeMs + 500, run)
     player.muted = false
     player.wantsFull = true
-    const before = client.newestTick
-    while (client.newestTick === before) await lab.run(1)
-    const { newestTick } = client
+    const before = client.snapshots.newestTick
+    while (client.snapshots.newestTick === before) await lab.run(1)
+    const { newestTick } = client.snapshots
     await lab.run(45)
     expect(player.ackTick).toBe(newestTick)
   })
@@ -300,7 +300,7 @@ describe('a client', () => {
     const gaps: number[] = []
     one.room.onEvent('fired', (_values, { own, tick, predicted }) => {
       expect({ own, predicted }).toEqual({ own: false, predicted: false })
-      gaps.push(one.client.playback.viewTick - tick)
+      gaps.push(one.client.display.playback.viewTick - tick)
     })
     one.room.onFrame((_view, frame) => {
       viewTick = frame.viewTick
@@ -324,7 +324,7 @@ describe('a client', () => {
     let checked = 0
     one.room.onFrame((view) => {
       const other = [...view.boat].find((boat) => boat.owner === 2)
-      const { older, newer, fraction } = one.client.playback.stamp
+      const { older, newer, fraction } = one.client.display.playback.stamp
       const a = lab.server.history.find(older)
       const b = lab.server.history.find(newer)
       if (other === undefined || a === undefined || b === undefined || older === newer) return
@@ -359,16 +359,16 @@ describe('a client', () => {
     lab.server.will = undefined
     await lab.run(2000)
     expect(room.stats.corrections).toBeGreaterThan(5)
-    expect(client.smoothing.size).toBe(0)
+    expect(client.display.smoothing.size).toBe(0)
   })
 
   it('never throws on random bytes, and does not accept them as newer frames', async () => {
     const lab = new PondLab()
     const { client, player, host } = await lab.join()
     await lab.run(500)
-    const good = lab.server.frame(player, client.newestTick)
+    const good = lab.server.frame(player, client.snapshots.newestTick)
     const random = new SeededRandom(11)
-    const { newestTick } = client
+    const { newestTick } = client.snapshots
     let malformed = 0
     for (let n = 0; n < 100_000; n++) {
       let bytes: Uint8Array
@@ -384,6 +384,6 @@ describe('a client', () => {
       if (!client.onFrame(bytes, host.now())) malformed++
     }
     expect(malformed).toBeGreaterThan(20_000)
-    expect(client.newestTick - newestTick).toBeLessThan(10)
+    expect(client.snapshots.newestTick - newestTick).toBeLessThan(10)
   })
 })

@@ -1,13 +1,15 @@
 /** Names that `@tickmesh/server/cluster` exported in earlier releases. Old programs still import them. */
-import type { HostingNode } from './hosting/api.ts'
-import type { ShardCallbacks } from './hosting/shard-callbacks.ts'
+import type { HostingNode, ShardCallbacks } from './hosting/api.ts'
+import { HostedRooms as Rooms } from './hosting/hosted-rooms.ts'
 import type { Bootstrap, SavedMembership } from './membership/api.ts'
-import type { Membership } from './membership/membership.ts'
+import type { Membership, RoomEpoch } from './membership/membership.ts'
 import type { MembershipMessage } from './membership/messages.ts'
 import type { MembershipRules } from './membership/rules.ts'
 import type { MigrationCallbacks, StoppedAt } from './migration/migrate-api.ts'
-import type { CopyClaim, OwnershipCallbacks } from './ownership/api.ts'
-import type { ShardId } from './shard-id.ts'
+import { ClusterNode as Node } from './node/cluster-node.ts'
+import type { PeerEnvelope } from './node/cluster-node-api.ts'
+import type { CopyClaim, CreateRequest, LocateAnswer, OwnershipCallbacks } from './ownership/api.ts'
+import type { ClusterAddress, ShardId } from './shard-id.ts'
 import type { CopiedRoom, StandbyCallbacks } from './standby/standby-api.ts'
 
 export {
@@ -61,3 +63,88 @@ export type ViewMemory = SavedMembership
 export type ViewMessage = MembershipMessage
 /** @deprecated Use `MembershipRules`. */
 export type ViewRules = MembershipRules
+
+/** The node of a shard, with the members that earlier releases had. */
+export class ClusterNode extends Node {
+  /** @deprecated Use `rooms.owned`. */
+  get owned(): ReadonlyMap<string, RoomEpoch> {
+    return this.rooms.owned
+  }
+
+  /** @deprecated Use `rooms.locate` within `call`. */
+  locate(id: string, nowMs: number, done: (answer: LocateAnswer) => void): void {
+    this.rooms.locate(id, nowMs, done)
+  }
+
+  /** @deprecated Use `rooms.create` within `call`. */
+  create(request: CreateRequest, nowMs: number, done: (answer: LocateAnswer) => void): void {
+    this.rooms.create(request, nowMs, done)
+  }
+
+  /** @deprecated Use `network.packet`. */
+  gossipReceived(from: ClusterAddress, packet: Uint8Array, nowMs: number): void {
+    this.network.packet(from, packet, nowMs)
+  }
+
+  /** @deprecated Use `network.request`. */
+  gossipAsked(from: ClusterAddress, request: Uint8Array, nowMs: number): Uint8Array | 'more' | 'close' {
+    return this.network.request(from, request, nowMs)
+  }
+
+  /** @deprecated Use `network.answer`. */
+  gossipAnswered(id: number, answer: Uint8Array | undefined, nowMs: number): void {
+    this.network.answer(id, answer, nowMs)
+  }
+
+  /** @deprecated Use `network.message`. */
+  peerReceived(envelope: PeerEnvelope, nowMs: number, at?: ClusterAddress): void {
+    this.network.message(envelope, nowMs, at)
+  }
+
+  /** @deprecated Use `network.refused`. */
+  peerRefused(address: ClusterAddress, nowMs: number): void {
+    this.network.refused(address, nowMs)
+  }
+
+  /** @deprecated Use `network.endProven`. */
+  endProven(shardId: ShardId, nowMs: number): void {
+    this.network.endProven(shardId, nowMs)
+  }
+
+  /** @deprecated Use `network.seeds`. */
+  seedsChanged(seeds: readonly ClusterAddress[], nowMs: number): void {
+    this.network.seeds(seeds, nowMs)
+  }
+}
+
+/** @deprecated Use `ClusterNode`. */
+export type ClusterNodeApi = Pick<ClusterNode, keyof ClusterNode>
+
+/** The rooms of a shard. Earlier releases had its `callbacks` as members of their own. */
+export class HostedRooms extends Rooms implements ShardCallbacks {
+  readonly open = this.callbacks.open
+  readonly takeOver = this.callbacks.takeOver
+  readonly prepare = this.callbacks.prepare
+  readonly continued = this.callbacks.continued
+  readonly holds = this.callbacks.holds
+  readonly lost = this.callbacks.lost
+  readonly close = this.callbacks.close
+  readonly load = this.callbacks.load
+  readonly loadOf = this.callbacks.loadOf
+  readonly heldTo = this.callbacks.heldTo
+  readonly holdersChanged = this.callbacks.holdersChanged
+  readonly openReplica = this.callbacks.openReplica
+  readonly diverged = this.callbacks.diverged
+  readonly orphaned = this.callbacks.orphaned
+  readonly announce = this.callbacks.announce
+  readonly connected = this.callbacks.connected
+  readonly bestHaltMs = this.callbacks.bestHaltMs
+  readonly halt = this.callbacks.halt
+  readonly goOn = this.callbacks.goOn
+  readonly calledOff = this.callbacks.calledOff
+  readonly runsElsewhere = this.callbacks.runsElsewhere
+  readonly handedOver = this.callbacks.handedOver
+  readonly expect = this.callbacks.expect
+  readonly arrived = this.callbacks.arrived
+  readonly openAt = this.callbacks.openAt
+}

@@ -12,10 +12,8 @@ export { Swim } from './gossip/swim.ts'
 export type { Lifeguard, SwimHost, SwimOptions, SwimTimes } from './gossip/swim-api.ts'
 export { ALL_OF_LIFEGUARD, GAME_TIMES, LAN_TIMES, NO_LIFEGUARD } from './gossip/swim-times.ts'
 export { encodeTags } from './gossip/tags.ts'
-export type { HostedRoom, HostingCounts, HostingNode, KeptHost } from './hosting/api.ts'
-export { HostedRooms } from './hosting/hosted-rooms.ts'
+export type { HostedRoom, HostingCounts, HostingNode, KeptHost, ShardCallbacks } from './hosting/api.ts'
 export { RoomGate, type RoomSource } from './hosting/room-directory.ts'
-export type { ShardCallbacks } from './hosting/shard-callbacks.ts'
 export { Lobby, type LobbyOptions, type LobbyStatus } from './lobby/lobby.ts'
 export type { ChatLine, ListedRoom, LobbyApi, OwnRoom, Party, PartyApi, Presence } from './lobby/lobby-api.ts'
 export { type LobbyMessage, parseLobbyMessage } from './lobby/lobby-messages.ts'
@@ -36,18 +34,15 @@ export { type LeaseTimes, MEMBERSHIP_RULES, type MembershipRules } from './membe
 export { ASK_EVERY_MS, EVIDENCE_MS, LEASE_TIMES } from './membership/times.ts'
 export type {
   MigrationCallbacks,
-  MigrationsApi,
   MoveOutcome,
   MoveParts,
   MoveStatus,
   StoppedAt,
 } from './migration/migrate-api.ts'
 export { MOVE_RULES, MOVE_TIMES, type MoveRules, type MoveTimes } from './migration/migrate-rules.ts'
-export { Migrations } from './migration/migrations.ts'
+export { Migrations, type MigrationsApi } from './migration/migrations.ts'
 export { MovePlanner } from './migration/move-planner.ts'
-export { ClusterNode } from './node/cluster-node.ts'
 export type {
-  ClusterNodeApi,
   ClusterNodeHost,
   ClusterNodeOptions,
   ClusterStatus,
@@ -62,7 +57,7 @@ export { Ownership } from './ownership/ownership.ts'
 export { ROOM_RULES, type RoomRules } from './ownership/rules.ts'
 export type { PeerLane } from './protocol.ts'
 export { drawShardId, isShardId, type ShardId } from './shard-id.ts'
-export { Standby } from './standby/standby.ts'
-export type { CopiedRoom, JournalSource, StandbyApi, StandbyCallbacks, StandbyStatus } from './standby/standby-api.ts'
+export { Standby, type StandbyApi } from './standby/standby.ts'
+export type { CopiedRoom, JournalSource, StandbyCallbacks, StandbyStatus } from './standby/standby-api.ts'
 export { parseStandbyMessage, type StandbyMessage } from './standby/standby-messages.ts'
 export { STANDBY_RULES, type StandbyRules } from './standby/standby-rules.ts'

@@ -1,15 +1,23 @@
-/** Parsers for fields that occur in many messages between shards. They return undefined for anything invalid. */
-import { isCount, isRecord } from '@tickmesh/shared/internal'
+/** The forms of fields that occur in many messages between shards. */
+import { type Form, is, isCount, isRoomId, isText, readerOf, record } from '@tickmesh/shared/internal'
 import type { MembershipId, RoomEpoch } from './membership/membership.ts'
+import { isShardId, type ShardId } from './shard-id.ts'
 
-export function parseEpoch(value: unknown): RoomEpoch | undefined {
-  if (!isRecord(value)) return undefined
-  const { generation, view, k } = value
-  return isCount(generation) && isCount(view) && isCount(k) ? { generation, view, k } : undefined
+export const COUNT: Form<number> = is(isCount)
+export const ROOM_ID: Form<string> = is(isRoomId)
+export const SHARD_ID: Form<ShardId> = is(isShardId)
+/** For a field that its reader checks later. */
+export const UNCHECKED: Form<unknown> = (value) => value
+export const EPOCH = record<RoomEpoch>({ generation: COUNT, view: COUNT, k: COUNT })
+export const MEMBERSHIP_ID = record<MembershipId>({ generation: COUNT, number: COUNT })
+
+/** `most` is the greatest length in UTF-16 code units. */
+export function text(most: number): Form<string> {
+  return is((value): value is string => isText(value, most))
 }
 
-export function parseMembershipId(value: unknown): MembershipId | undefined {
-  if (!isRecord(value)) return undefined
-  const { generation, number } = value
-  return isCount(generation) && isCount(number) ? { generation, number } : undefined
+export function bytes(most: number): Form<Uint8Array> {
+  return is((value): value is Uint8Array => value instanceof Uint8Array && value.length <= most)
 }
+
+export const parseMembershipId = readerOf(MEMBERSHIP_ID)

@@ -1,6 +1,5 @@
 /**
- * Parses IP addresses, and groups them for limits: IPv4 addresses count one by one, IPv6 addresses by their /64
- * network, because one household has a whole /64. Also contains sets of addresses, for trusted proxies.
+ * Parses IP addresses, and groups them for limits: IPv6 addresses by their /64 network, because one household has one.
  */
 import { NetError } from '@tickmesh/shared'
 
@@ -83,10 +82,7 @@ interface Range {
   readonly bits: number
 }
 
-/**
- * A set of addresses, made from single addresses, ranges such as `10.0.0.0/8`, and the names `loopback`, `linklocal`,
- * `private`. Throws BAD_ARGUMENT for anything else.
- */
+/** Addresses, ranges such as `10.0.0.0/8`, and the names in `NAMED`. Throws BAD_ARGUMENT for anything else. */
 export class AddressSet {
   private readonly ranges: readonly Range[]
 
@@ -121,12 +117,10 @@ function startsAlike(groups: Groups, range: Range): boolean {
 }
 
 /**
- * Returns the client's address. This is the address of the peer, unless the peer is a trusted proxy. In that case the
- * address comes from the `X-Forwarded-For` header.
+ * Returns the client's address: that of the peer, or, behind trusted proxies, the one in the `X-Forwarded-For` header.
  *
- * Each proxy adds the address of its own peer at the end of this header. So the header is read from the end, and the
- * first address that is not a trusted proxy is the client's. The client can have forged everything before that. If the
- * text in that place is no address, the peer's address is returned.
+ * Each proxy adds the address of its own peer at the end. So the first address from the end that is no trusted proxy is
+ * the client's, who can have forged everything before it. If there is no address in that place, the peer's counts.
  */
 export function originalAddress(peer: string, forwardedFor: string | undefined, trusted: AddressSet): string {
   const own = parseAddress(peer)
@@ -144,7 +138,7 @@ export function originalAddress(peer: string, forwardedFor: string | undefined, 
 }
 
 /** Removes the port that some proxies add, as in `203.0.113.7:4711` or `[2001:db8::1]:4711`. */
-function withoutPort(text: string): string {
+export function withoutPort(text: string): string {
   const bracketed = /^\[([^\]]*)\](?::\d{1,5})?$/.exec(text)
   if (bracketed !== null) return bracketed[1] ?? ''
   return /^[\d.]+:\d{1,5}$/.test(text) ? text.slice(0, text.indexOf(':')) : text

@@ -1,7 +1,4 @@
-/**
- * Calls the game's `authenticate` hook to identify a client. The credential that the client sent never gets into the
- * log or into an error message.
- */
+/** Calls the game's `authenticate` hook. The client's credential never gets into the log or into an error message. */
 import { NetError } from '@tickmesh/shared'
 import { assertPlain } from '@tickmesh/shared/internal'
 import { failureLine } from '../log/failure-line.ts'
@@ -9,10 +6,7 @@ import type { Log, LogLine } from '../log/log-line.ts'
 
 /** What the `authenticate` hook learns about a client that wants to enter. */
 export interface AuthRequest {
-  /**
-   * The credential that the page passed to `join`, such as a session id or a token of an identity provider. Not checked
-   * yet.
-   */
+  /** The credential that the page passed to `join`, such as a session id. Not checked yet. */
   readonly auth: string | undefined
   /** The room that the client wants to join. Empty if it opens the lobby. */
   readonly room: string
@@ -45,10 +39,7 @@ export class CheckTimeout extends Error {
   }
 }
 
-/**
- * If the hook throws an error with one of these codes, its text is sent to the client. Other errors are only logged,
- * and the client gets INTERNAL.
- */
+/** Errors of the hook with these codes are sent to the client. Others are only logged, and the client gets INTERNAL. */
 const TELLABLE = new Set(['UNAUTHENTICATED', 'JOIN_REFUSED'])
 
 /** Returns the identity. Throws a NetError, which is sent to the client. */
@@ -58,6 +49,9 @@ export async function identify(
   signal: AbortSignal,
   log: Log,
 ): Promise<unknown> {
+  const { auth } = request
+  /** Errors of identity libraries often quote the credential. */
+  const withoutAuth = (text: string): string => (auth ? text.replaceAll(auth, '[auth]') : text)
   let identity: unknown
   const onAbort = (): void => {
     if (signal.reason instanceof CheckTimeout) log(tooSlow(signal.reason))
@@ -67,19 +61,14 @@ export async function identify(
     identity = await authenticate(request, signal)
     if (identity !== undefined) assertPlain(identity, 'the identity')
   } catch (error) {
-    if (error instanceof NetError && TELLABLE.has(error.code)) throw withoutAuth(error, request.auth)
-    if (!signal.aborted)
-      log(
-        withoutSecret(
-          failureLine(
-            'authenticate-failed',
-            'the authenticate hook threw an error, so a client was refused. Fix the hook, or return false to refuse a client on purpose. The cause',
-            error,
-            {},
-          ),
-          request.auth,
-        ),
-      )
+    if (error instanceof NetError && TELLABLE.has(error.code))
+      throw new NetError(error.code, withoutAuth(error.text), '')
+    if (!signal.aborted) {
+      const problem =
+        'the authenticate hook threw an error, so a client was refused. Fix the hook, or return false to refuse a client on purpose. The cause'
+      const line = failureLine('authenticate-failed', problem, error, {})
+      log({ ...line, message: withoutAuth(line.message), stack: withoutAuth(line.stack ?? '') })
+    }
     throw new NetError(
       'INTERNAL',
       'an internal error prevented the server from checking who you are.',
@@ -101,20 +90,4 @@ export async function identify(
 function tooSlow({ limitMs }: CheckTimeout): LogLine {
   const message = `the authenticate hook took longer than ${limitMs} ms, so a client was refused. Answer sooner, or raise the option limits.handshakeMs.`
   return { level: 'error', event: 'authenticate-slow', code: 'HANDSHAKE_TIMEOUT', message }
-}
-
-/** The text of this error is sent to the client and logged, so the credential is removed from it. */
-function withoutAuth({ code, text }: NetError, auth: string | undefined): NetError {
-  return new NetError(code, auth === undefined || auth === '' ? text : text.replaceAll(auth, '[auth]'), '')
-}
-
-/** Removes the credential from a log line, because errors of identity libraries often quote it. */
-function withoutSecret<Line extends object>(line: Line, secret: string | undefined): Line {
-  if (secret === undefined || secret === '') return line
-  return Object.fromEntries(
-    Object.entries(line).map(([key, value]) => [
-      key,
-      typeof value === 'string' ? value.replaceAll(secret, '[auth]') : value,
-    ]),
-  ) as Line
 }

@@ -1,14 +1,12 @@
 /**
- * Runs slow work that clients cause, such as creating a WebRTC peer, in the gaps between ticks, so that it delays no
- * tick. Jobs wait in a bounded queue, in which addresses take turns. On a server that is too busy to have gaps, one job
- * runs every `patienceMs` anyway.
+ * Runs slow work that clients cause, such as creating a WebRTC peer, in the gaps between ticks. Jobs wait in a bounded
+ * queue, in which addresses take turns.
  */
 import type { TickTimer } from '../tick/tick-timer.ts'
 
 export interface BackgroundWorkOptions {
   /**
-   * A job starts only if there is at least this much time before the next tick, in ms; 4 by default. Choose the longest
-   * time that a job may take.
+   * A job starts only this long before the next tick, in ms; 4 by default. Choose the longest time that a job may take.
    */
   readonly gapMs?: number
   /** If the ticks leave no time for jobs, one job runs anyway each time this many ms have passed; 100 by default. */
@@ -31,10 +29,7 @@ interface Waiting {
 export class BackgroundWork {
   readonly #timer: TickTimer
   readonly #nextTickMs: () => number
-  readonly #gapMs: number
-  readonly #patienceMs: number
-  readonly #maxPerAddress: number
-  readonly #maxWaiting: number
+  readonly #options: Required<BackgroundWorkOptions>
   /** The waiting jobs, in the order in which they will run. */
   readonly #waiting: Waiting[] = []
   #busyUntilMs = Number.NEGATIVE_INFINITY
@@ -44,10 +39,7 @@ export class BackgroundWork {
   /** `nextTickMs` returns when the next tick of any room is due. */
   constructor(timer: TickTimer, nextTickMs: () => number, options: BackgroundWorkOptions = {}) {
     this.#timer = timer
-    this.#gapMs = options.gapMs ?? 4
-    this.#patienceMs = options.patienceMs ?? 100
-    this.#maxPerAddress = options.maxPerAddress ?? 8
-    this.#maxWaiting = options.maxWaiting ?? 256
+    this.#options = { gapMs: 4, patienceMs: 100, maxPerAddress: 8, maxWaiting: 256, ...options }
     this.#nextTickMs = nextTickMs
   }
 
@@ -67,7 +59,7 @@ export class BackgroundWork {
     }
     let same = 0
     for (const waiting of this.#waiting) if (waiting.address === address) same++
-    if (same >= this.#maxPerAddress || this.#waiting.length >= this.#maxWaiting) return false
+    if (same >= this.#options.maxPerAddress || this.#waiting.length >= this.#options.maxWaiting) return false
     this.#waiting.splice(this.#placeOf(same), 0, { address, sinceMs: nowMs, go })
     this.#plan(nowMs)
     return true
@@ -88,7 +80,7 @@ export class BackgroundWork {
   }
 
   #hasTime(nowMs: number): boolean {
-    return nowMs >= this.#busyUntilMs && this.#nextTickMs() - nowMs >= this.#gapMs
+    return nowMs >= this.#busyUntilMs && this.#nextTickMs() - nowMs >= this.#options.gapMs
   }
 
   #do(go: () => void, nowMs: number): void {
@@ -104,7 +96,8 @@ export class BackgroundWork {
     // Check again after 1 ms. If there is no time before the next tick, check right after that tick instead, or after
     // `PAUSE_MS` if that is earlier.
     const nextMs = this.#nextTickMs()
-    const lookMs = nextMs - nowMs >= this.#gapMs ? nowMs + 1 : Math.max(nowMs, Math.min(nextMs, nowMs + PAUSE_MS)) + 0.5
+    const lookMs =
+      nextMs - nowMs >= this.#options.gapMs ? nowMs + 1 : Math.max(nowMs, Math.min(nextMs, nowMs + PAUSE_MS)) + 0.5
     this.#timer.wakeAt(Math.max(lookMs, this.#busyUntilMs), () => this.#look())
   }
 
@@ -113,7 +106,8 @@ export class BackgroundWork {
     const nowMs = this.#timer.nowMs()
     const first = this.#waiting[0]
     if (first === undefined) return
-    const isLong = nowMs - Math.max(first.sinceMs, this.#doneMs) >= this.#patienceMs && nowMs >= this.#busyUntilMs
+    const isLong =
+      nowMs - Math.max(first.sinceMs, this.#doneMs) >= this.#options.patienceMs && nowMs >= this.#busyUntilMs
     try {
       if (!this.#hasTime(nowMs) && !isLong) return
       this.#waiting.shift()

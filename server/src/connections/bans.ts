@@ -1,7 +1,4 @@
-/**
- * Refuses banned addresses and identities. All shards of a cluster share one list of bans. A ban only stops clients
- * from entering; to remove a player who is already in a room, kick it.
- */
+/** Refuses banned addresses and identities to enter. To remove a player who is already in a room, kick it. */
 import { NetError } from '@tickmesh/shared'
 import { countedAs, parseAddress } from './address.ts'
 
@@ -14,16 +11,13 @@ export class Bans {
   private addresses: ReadonlySet<string> = NOBODY
 
   /**
-   * `source` returns the banned addresses and identities. When the bans change, it must return a new set object; until
-   * then, the same one.
+   * `source` returns the banned addresses and identities: a new set object when they change, until then the same one.
    */
   constructor(source: () => ReadonlySet<string> | undefined) {
     this.source = source
   }
 
-  /**
-   * Throws JOIN_REFUSED if the address is banned. Pass an IPv6 address as its /64 network, such as `2001:db8:1:2::/64`.
-   */
+  /** Throws JOIN_REFUSED if the address is banned. An IPv6 address is given as its network: `2001:db8:1:2::/64`. */
   refuseAddress(address: string): void {
     const known = this.source() ?? NOBODY
     if (known !== this.known) {
@@ -33,10 +27,7 @@ export class Bans {
     if (this.known.size > 0 && this.addresses.has(address)) throw banned()
   }
 
-  /**
-   * Throws JOIN_REFUSED if the identity is banned. If the identity is an object, its `id` is compared. Only strings and
-   * numbers can be banned.
-   */
+  /** Throws JOIN_REFUSED if the identity, or its `id`, is banned. Only strings and numbers can be banned. */
   refuseIdentity(identity: unknown): void {
     const subject = typeof identity === 'object' && identity !== null && 'id' in identity ? identity.id : identity
     if (typeof subject !== 'string' && typeof subject !== 'number') return

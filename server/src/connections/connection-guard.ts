@@ -1,16 +1,15 @@
 /**
- * Decides whether the server accepts a new connection or HTTP request: checks the origin of the page, the limits for
- * one address, and the limits for all addresses together. It tracks at most `limits.maxAddresses` addresses, and
- * forgets inactive ones.
+ * Decides whether the server accepts a new connection or HTTP request, by the origin of the page, the limits for one
+ * address, and those for all together. It forgets inactive addresses.
  */
 import type { CloseReason, NetErrorCode } from '@tickmesh/shared'
 import { AddressSet, originalAddress, parseAddress } from './address.ts'
-import { AddressBudget } from './address-budget.ts'
-import type { Limits } from './limits.ts'
+import { AddressBudget, requestBucket } from './address-budget.ts'
+import { type Limits, pendingPerAddress } from './limits.ts'
 import { type AllowedOrigins, type IsOurs, isOriginAllowed, readOrigins } from './origins.ts'
 import { isThisMachine, OwnMachine } from './own-machine.ts'
-import { type RefusedVisit, refusalReport } from './refusal-report.ts'
-import { TokenBucket } from './token-bucket.ts'
+import { type RefusalReason, type RefusedVisit, refusalOf } from './refusals.ts'
+import type { TokenBucket } from './token-bucket.ts'
 import { WaitingMessages } from './waiting-messages.ts'
 
 export interface Visit {
@@ -42,19 +41,22 @@ export interface Entry {
   left(): void
 }
 
-/** Whether a connection is accepted. A refusal is sent as an HTTP answer with this status and message. */
-export type ConnectionAttempt =
-  | { readonly ok: false; readonly status: number; readonly code: NetErrorCode; readonly message: string }
-  | { readonly ok: true; readonly entry: Entry }
+/** Sent as an HTTP answer with this status and message. */
+interface Refused {
+  readonly ok: false
+  readonly status: number
+  readonly code: NetErrorCode
+  readonly message: string
+}
+
+/** Whether a connection is accepted. */
+export type ConnectionAttempt = Refused | { readonly ok: true; readonly entry: Entry }
 
 /**
- * Whether the server answers an ordinary HTTP request. For WebSocket and WebRTC connections there is
- * `ConnectionAttempt`. `address` is the client's address, for limits. It is undefined for health and metrics requests
- * from this machine, which have their own limit.
+ * Whether the server answers an ordinary HTTP request. `address` is undefined for health and metrics requests from this
+ * machine, which have their own limit.
  */
-export type Asking =
-  | { readonly ok: false; readonly status: number; readonly code: NetErrorCode; readonly message: string }
-  | { readonly ok: true; readonly address: string | undefined }
+export type Asking = Refused | { readonly ok: true; readonly address: string | undefined }
 
 export interface ConnectionGuardCounts {
   readonly connections: number
@@ -62,48 +64,34 @@ export interface ConnectionGuardCounts {
   readonly pending: number
   readonly addresses: number
   /** Refused connections and requests since the start, by reason. */
-  readonly refused: Readonly<Record<Refusal, number>>
+  readonly refused: Readonly<Record<RefusalReason, number>>
 }
-
-export type Refusal = 'origin' | 'perAddress' | 'rate' | 'pending' | 'full' | 'requests'
 
 /** Why the last connection was refused, and when. */
 interface LastRefusal {
-  refusal?: RefusedAttempt
+  refused?: Refused
   refusedMs?: number
 }
 
 interface Guest extends LastRefusal {
-  readonly address: string
-  readonly requests: TokenBucket
   readonly budget: AddressBudget
-  pending: number
 }
 
 type Arrival = Pick<Visit, 'peer' | 'forwardedFor'>
 
-type RefusedAttempt = Extract<ConnectionAttempt, { ok: false }>
-
 /** For this long after a refusal, a page can ask for the reason. */
 const EXPLAINED_MS = 5_000
-/**
- * In one burst, an address may send as many HTTP requests as it may send on average in this many seconds, because a
- * page loads many files.
- */
-const REQUEST_BURST_S = 4
-/** In one burst, an address may send at least `connectionsPerAddress` times this number of HTTP requests. */
-const REQUESTS_PER_CONNECTION = 3
 /** Inactive addresses are removed from the table at most this often, in ms, however many clients connect. */
 const SWEEP_EVERY_MS = 100
 /** A table with fewer addresses than this is not searched for inactive ones, unless it is full. */
 const LEAST_SWEPT = 256
+/** An origin in a message has at most this many characters, because a program can send any text as its origin. */
+const MAX_SHOWN_ORIGIN = 100
 
 export interface ConnectionGuardOptions {
   readonly origins: AllowedOrigins
   readonly trustedProxies: readonly string[]
-  /**
-   * Checks an address that another shard has signed. Returns the address, or undefined if the signature is not valid.
-   */
+  /** Returns the address that another shard has signed, or undefined if the signature is not valid. */
   readonly vouched?: ((signedAddress: string, visit: Visit) => string | undefined) | undefined
   /** Whether a host (with port) is, or was, another shard of the cluster. Pages from these hosts may connect, too. */
   readonly isOurs?: IsOurs | undefined
@@ -124,39 +112,18 @@ export interface ConnectionGuardOptions {
   readonly onHiddenPlayers?: (message: string) => void
 }
 
-/** An origin in a message has at most this many characters, because a program can send any text as its origin. */
-const MAX_SHOWN_ORIGIN = 100
-
 export class ConnectionGuard {
   private readonly limits: Limits
-  private readonly origins: AllowedOrigins
+  private readonly options: ConnectionGuardOptions
   private readonly trusted: AddressSet
-  private readonly vouched: ConnectionGuardOptions['vouched']
-  private readonly isOurs: ConnectionGuardOptions['isOurs']
-  private readonly development: boolean
-  private readonly onForeignPage: ConnectionGuardOptions['onForeignPage']
-  private readonly onRefused: ConnectionGuardOptions['onRefused']
-  private readonly expectsReturns: () => boolean
   /** Recognizes programs on this machine. Undefined: they are limited like all others. */
   private readonly ownMachine: OwnMachine | undefined
   private readonly guests = new Map<string, Guest>()
   /** For all visitors that are not in `guests`. */
   private readonly others: LastRefusal = {}
   private readonly waiting = new WaitingMessages()
-  private readonly refused: Record<Refusal, number> = {
-    origin: 0,
-    perAddress: 0,
-    rate: 0,
-    pending: 0,
-    full: 0,
-    requests: 0,
-  }
-  private readonly pendingPerAddress: number
-  private readonly requestBurst: number
-  /**
-   * Limits health and metrics requests from this machine. Their limit is separate, so that requests from clients cannot
-   * block them.
-   */
+  private readonly refused = { origin: 0, perAddress: 0, rate: 0, pending: 0, full: 0, requests: 0 }
+  /** Limits health and metrics requests from this machine, so that requests from clients cannot block them. */
   private readonly watchers: TokenBucket
   private connections = 0
   private pending = 0
@@ -166,24 +133,13 @@ export class ConnectionGuard {
   /** Throws BAD_ARGUMENT for malformed origins or proxy addresses. */
   constructor(limits: Limits, options: ConnectionGuardOptions) {
     this.limits = limits
-    this.origins = readOrigins(options.origins)
+    this.options = { ...options, origins: readOrigins(options.origins) }
     this.trusted = new AddressSet(options.trustedProxies)
-    this.vouched = options.vouched
-    this.isOurs = options.isOurs
-    this.development = options.development ?? false
-    this.onForeignPage = options.onForeignPage
-    this.onRefused = options.onRefused
-    this.expectsReturns = options.expectsReturns ?? (() => false)
     if (options.freesThisMachine === true) {
       const trustsProxy = this.trusted.has(parseAddress('127.0.0.1') ?? [])
       this.ownMachine = new OwnMachine(trustsProxy, options.onHiddenPlayers ?? (() => {}))
     }
-    this.pendingPerAddress = Math.max(1, Math.ceil(limits.connectionsPerAddress * limits.pendingShare))
-    this.requestBurst = Math.max(
-      limits.httpRequestsPerSecond * REQUEST_BURST_S,
-      limits.connectionsPerAddress * REQUESTS_PER_CONNECTION,
-    )
-    this.watchers = new TokenBucket(limits.httpRequestsPerSecond, this.requestBurst, 0)
+    this.watchers = requestBucket(limits, 0)
   }
 
   get counts(): ConnectionGuardCounts {
@@ -194,82 +150,37 @@ export class ConnectionGuard {
   knock(visit: Visit, nowMs: number): ConnectionAttempt {
     const foreign = this.refuseForeign(visit)
     if (foreign !== undefined) {
-      if (foreign.code === 'ORIGIN_REFUSED') this.onForeignPage?.(foreign.message)
+      if (foreign.code === 'ORIGIN_REFUSED') this.options.onForeignPage?.(foreign.message)
       this.refused.origin++
       return foreign
     }
-    const carriedFor = visit.voucher === undefined ? undefined : this.vouched?.(visit.voucher, visit)
+    const carriedFor = visit.voucher === undefined ? undefined : this.options.vouched?.(visit.voucher, visit)
+    const address = carriedFor ?? originalAddress(visit.peer, visit.forwardedFor, this.trusted)
     // Another shard has already judged whether a client that it proxies is a program on its own machine.
     const isOwn =
-      carriedFor === undefined ? this.ownMachine?.isOwn(visit) : this.ownMachine && isThisMachine(carriedFor)
-    const address = carriedFor ?? originalAddress(visit.peer, visit.forwardedFor, this.trusted)
-    const isCarried = carriedFor !== undefined
-    if (isOwn === true) {
-      const refusal = noted(this.others, this.refuseIfFull(visit, undefined), nowMs)
-      return refusal ?? { ok: true, entry: this.enter(undefined, address, isCarried) }
+      this.ownMachine !== undefined &&
+      (carriedFor === undefined ? this.ownMachine.isOwn(visit) : isThisMachine(carriedFor))
+    const guest = isOwn ? undefined : this.guestOf(address, nowMs)
+    const isAbove = guest !== undefined && guest.budget.connections >= this.limits.connectionsPerAddress
+    const limit = isOwn || guest !== undefined ? this.limitReached(guest?.budget, isAbove, nowMs) : 'maxAddresses'
+    if (limit !== undefined) {
+      const refused = this.refuse(limit, visit, isOwn ? undefined : address)
+      Object.assign(guest ?? this.others, { refused, refusedMs: nowMs })
+      return refused
     }
-    const guest = this.guestOf(address, nowMs)
-    if (guest === undefined) return noted(this.others, this.tooManyAddresses(visit, address), nowMs)
-    const isAbove = guest.budget.connections >= this.limits.connectionsPerAddress
-    const refusal =
-      isAbove && !this.expectsReturns()
-        ? this.tooManyConnections(visit, guest)
-        : (this.refuseAddress(visit, guest, nowMs) ?? this.refuseIfFull(visit, guest.address))
-    if (refusal === undefined) {
-      const refuseNew = isAbove ? () => this.tooManyConnections(visit, guest) : undefined
-      return { ok: true, entry: this.enter(guest, guest.address, isCarried, refuseNew) }
-    }
-    return noted(guest, refusal, nowMs)
+    const refuseNew = isAbove ? () => this.refuse('connectionsPerAddress', visit, address) : undefined
+    return { ok: true, entry: this.enter(guest?.budget, address, carriedFor !== undefined, refuseNew) }
   }
 
   /**
-   * Returns why a page could not connect a moment ago, or undefined. Browsers hide the answer to a refused WebSocket
-   * handshake, so pages ask again.
+   * Returns why a page could not connect a moment ago. Browsers hide the answer to a refused handshake, so pages ask.
    */
   whyRefused(visit: Visit, nowMs: number): { readonly code: NetErrorCode; readonly message: string } | undefined {
     const foreign = this.refuseForeign(visit)
     if (foreign !== undefined) return foreign
     const guest = this.guests.get(originalAddress(visit.peer, visit.forwardedFor, this.trusted))
-    const { refusal, refusedMs = Number.NEGATIVE_INFINITY } = guest ?? this.others
-    return nowMs - refusedMs < EXPLAINED_MS ? refusal : undefined
-  }
-
-  private refuseAddress(visit: Arrival, guest: Guest, nowMs: number): RefusedAttempt | undefined {
-    const { address, budget, pending } = guest
-    if (pending >= this.pendingPerAddress) return this.tooManyPending(this.about(visit, address, 'pendingShare'))
-    // Last, so that refused attempts do not count towards the rate.
-    if (budget.handshakes.take(1, nowMs)) return undefined
-    const message = `your address opens more than ${this.limits.handshakesPerSecond} connections per second. Try again in a second, or raise limits.handshakesPerSecond of the server.`
-    return this.refuse('rate', 429, 'TOO_FAST', message, this.about(visit, address, 'handshakesPerSecond'))
-  }
-
-  private tooManyConnections(visit: Arrival, { address, budget }: Guest): RefusedAttempt {
-    const message = `your address already has ${budget.connections} connections. Try again when one of them has ended, or raise limits.connectionsPerAddress of the server.`
-    const about = this.about(visit, address, 'connectionsPerAddress')
-    return this.refuse('perAddress', 429, 'TOO_MANY_CONNECTIONS', message, about)
-  }
-
-  private refuseIfFull(visit: Arrival, address: string | undefined): RefusedAttempt | undefined {
-    const { maxPending, maxConnections } = this.limits
-    if (this.pending >= maxPending) return this.tooManyPending(this.about(visit, address, 'maxPending'))
-    if (this.connections < maxConnections) return undefined
-    return this.refuse(
-      'full',
-      503,
-      'TOO_MANY_CONNECTIONS',
-      `the server has ${maxConnections} connections, its maximum. Try again later, or raise limits.maxConnections of the server.`,
-      this.about(visit, address, 'maxConnections'),
-    )
-  }
-
-  private tooManyPending(about: RefusedVisit): RefusedAttempt {
-    const message = 'too many clients are connecting at the moment. Try again in a second.'
-    return this.refuse('pending', 503, 'TOO_MANY_CONNECTIONS', message, about)
-  }
-
-  private tooManyAddresses(visit: Arrival, address: string): RefusedAttempt {
-    const message = `the server tracks ${this.limits.maxAddresses} client addresses, its maximum. Try again later, or raise limits.maxAddresses of the server.`
-    return this.refuse('full', 503, 'TOO_MANY_CONNECTIONS', message, this.about(visit, address, 'maxAddresses'))
+    const { refused, refusedMs = Number.NEGATIVE_INFINITY } = guest ?? this.others
+    return nowMs - refusedMs < EXPLAINED_MS ? refused : undefined
   }
 
   /** Returns why pages of this origin are refused, or undefined if they may connect. */
@@ -277,8 +188,41 @@ export class ConnectionGuard {
     return this.refuseForeign({ origin: page.origin, host: page.host })?.message
   }
 
-  private refuseForeign({ origin, host }: Pick<Visit, 'origin' | 'host'>): RefusedAttempt | undefined {
-    const isAllowed = isOriginAllowed(origin, host, this.origins, this.isOurs, this.development)
+  /** Checks an ordinary HTTP request. `isOperations` is true for health and metrics requests. */
+  ask(visit: Arrival, isOperations: boolean, nowMs: number): Asking {
+    const { peer, forwardedFor } = visit
+    if (isOperations && forwardedFor === undefined && isThisMachine(peer)) {
+      if (this.watchers.take(1, nowMs)) return { ok: true, address: undefined }
+      return this.refuse('httpRequestsPerSecond', visit, undefined)
+    }
+    if (this.ownMachine?.isOwn({ peer, forwardedFor }) === true) return { ok: true, address: peer }
+    const address = originalAddress(peer, forwardedFor, this.trusted)
+    const guest = this.guestOf(address, nowMs)
+    if (guest === undefined) return this.refuse('maxAddresses', visit, address)
+    if (guest.budget.requests.take(1, nowMs)) return { ok: true, address }
+    return this.refuse('httpRequestsPerSecond', visit, address)
+  }
+
+  /**
+   * Returns the limit that a new connection would exceed. `budget` is undefined for programs on this machine. `isAbove`:
+   * its address has as many connections as it may have.
+   */
+  private limitReached(
+    budget: AddressBudget | undefined,
+    isAbove: boolean,
+    nowMs: number,
+  ): RefusedVisit['limit'] | undefined {
+    if (isAbove && this.options.expectsReturns?.() !== true) return 'connectionsPerAddress'
+    if (budget !== undefined && budget.pending >= pendingPerAddress(this.limits)) return 'pendingShare'
+    // After the others of its address, so that refused attempts do not count towards the rate.
+    if (budget?.handshakes.take(1, nowMs) === false) return 'handshakesPerSecond'
+    if (this.pending >= this.limits.maxPending) return 'maxPending'
+    return this.connections >= this.limits.maxConnections ? 'maxConnections' : undefined
+  }
+
+  private refuseForeign({ origin, host }: Pick<Visit, 'origin' | 'host'>): Refused | undefined {
+    const { origins, isOurs, development } = this.options
+    const isAllowed = isOriginAllowed(origin, host, origins, isOurs, development)
     if (isAllowed === true) return undefined
     const shown = origin?.slice(0, MAX_SHOWN_ORIGIN).replace(/[^ -~]/g, '?')
     if (isAllowed === undefined) {
@@ -289,93 +233,65 @@ export class ConnectionGuard {
     return { ok: false, status: 403, code: 'ORIGIN_REFUSED', message }
   }
 
-  /**
-   * Checks an ordinary HTTP request, not a WebSocket or WebRTC connection. `isOperations` is true for health and
-   * metrics requests.
-   */
-  ask(visit: Arrival, isOperations: boolean, nowMs: number): Asking {
-    const { peer, forwardedFor } = visit
-    if (isOperations && forwardedFor === undefined && isThisMachine(peer)) {
-      return this.watchers.take(1, nowMs) ? { ok: true, address: undefined } : this.tooManyRequests(visit, undefined)
-    }
-    if (this.ownMachine?.isOwn({ peer, forwardedFor }) === true) return { ok: true, address: peer }
-    const address = originalAddress(peer, forwardedFor, this.trusted)
-    const guest = this.guestOf(address, nowMs)
-    if (guest === undefined) return this.tooManyAddresses(visit, address)
-    return guest.requests.take(1, nowMs) ? { ok: true, address } : this.tooManyRequests(visit, address)
-  }
-
-  private tooManyRequests(visit: Arrival, address: string | undefined): Asking & { readonly ok: false } {
-    const message = `your address sends more than ${this.limits.httpRequestsPerSecond} HTTP requests per second. Wait, or raise limits.httpRequestsPerSecond of the server.`
-    return this.refuse('requests', 429, 'TOO_FAST', message, this.about(visit, address, 'httpRequestsPerSecond'))
-  }
-
-  private about(visit: Arrival, address: string | undefined, limit: RefusedVisit['limit']): RefusedVisit {
-    const names = visit.forwardedFor !== undefined && visit.forwardedFor !== ''
-    return { limit, address, isUntrustedProxy: names && !this.trusted.has(parseAddress(visit.peer) ?? []) }
-  }
-
-  private refuse(
-    why: Refusal,
-    status: number,
-    code: NetErrorCode,
-    message: string,
-    about: RefusedVisit,
-  ): RefusedAttempt {
-    this.refused[why]++
-    this.onRefused?.(refusalReport(about, this.limits), code, about)
+  private refuse(limit: RefusedVisit['limit'], { peer, forwardedFor }: Arrival, address: string | undefined): Refused {
+    const isUntrustedProxy = Boolean(forwardedFor) && !this.trusted.has(parseAddress(peer) ?? [])
+    const visit = { limit, address, isUntrustedProxy }
+    const { reason, status, code, message, report } = refusalOf(
+      visit,
+      this.limits,
+      this.guests.get(address ?? '')?.budget.connections,
+    )
+    this.refused[reason]++
+    this.options.onRefused?.(report, code, visit)
     return { ok: false, status, code, message }
   }
 
   /** `refuseNew` is set for a connection above the limit. It counts for its address only once its player has returned. */
-  private enter(guest: Guest | undefined, address: string, carried: boolean, refuseNew?: () => CloseReason): Entry {
+  private enter(
+    budget: AddressBudget | undefined,
+    address: string,
+    carried: boolean,
+    refuseNew?: () => CloseReason,
+  ): Entry {
     let isPending = true
     let isIn = true
     let counted = refuseNew === undefined ? 1 : 0
-    this.count(guest, counted, 1, 1)
+    this.count(budget, counted, 1, 1)
     return {
       address,
-      ...(guest === undefined ? {} : { budget: guest.budget }),
+      ...(budget && { budget }),
       carried,
-      ...(refuseNew === undefined ? {} : { refuseNew }),
+      ...(refuseNew && { refuseNew }),
       admitted: () => {
-        if (isPending) this.count(guest, 1 - counted, 0, -1)
+        if (isPending) this.count(budget, 1 - counted, 0, -1)
         if (isPending) counted = 1
         isPending = false
       },
       left: () => {
-        if (isIn) this.count(guest, -counted, -1, isPending ? -1 : 0)
+        if (isIn) this.count(budget, -counted, -1, isPending ? -1 : 0)
         isIn = false
         isPending = false
       },
     }
   }
 
-  private count(guest: Guest | undefined, ofAddress: number, connections: number, pending: number): void {
-    if (guest !== undefined) {
-      guest.budget.connections += ofAddress
-      guest.pending += pending
+  private count(budget: AddressBudget | undefined, ofAddress: number, connections: number, pending: number): void {
+    if (budget !== undefined) {
+      budget.connections += ofAddress
+      budget.pending += pending
     }
     this.connections += connections
     this.pending += pending
   }
 
-  /**
-   * Returns what is known about an address, or adds the address. Returns undefined if the table is full and no address
-   * can be forgotten.
-   */
+  /** Returns what is known about an address, or adds it. Returns undefined if the table is full of active ones. */
   private guestOf(address: string, nowMs: number): Guest | undefined {
     const known = this.guests.get(address)
     if (known !== undefined) return known
-    const { limits } = this
-    if (this.guests.size >= Math.min(this.sweepAt, limits.maxAddresses)) this.sweep(nowMs)
-    if (this.guests.size >= limits.maxAddresses) return undefined
-    const guest: Guest = {
-      address,
-      requests: new TokenBucket(limits.httpRequestsPerSecond, this.requestBurst, nowMs),
-      budget: new AddressBudget(limits, nowMs, this.waiting),
-      pending: 0,
-    }
+    const { maxAddresses } = this.limits
+    if (this.guests.size >= Math.min(this.sweepAt, maxAddresses)) this.sweep(nowMs)
+    if (this.guests.size >= maxAddresses) return undefined
+    const guest: Guest = { budget: new AddressBudget(this.limits, nowMs, this.waiting) }
     this.guests.set(address, guest)
     return guest
   }
@@ -383,16 +299,7 @@ export class ConnectionGuard {
   private sweep(nowMs: number): void {
     if (nowMs - this.sweptMs < SWEEP_EVERY_MS) return
     this.sweptMs = nowMs
-    for (const [address, guest] of this.guests) {
-      const { requests, budget, pending } = guest
-      if (budget.connections === 0 && pending === 0 && requests.isFull(nowMs) && budget.isFull(nowMs))
-        this.guests.delete(address)
-    }
+    for (const [address, { budget }] of this.guests) if (budget.isUnused(nowMs)) this.guests.delete(address)
     this.sweepAt = Math.max(LEAST_SWEPT, this.guests.size * 2)
   }
-}
-
-function noted<Result extends RefusedAttempt | undefined>(last: LastRefusal, refusal: Result, nowMs: number): Result {
-  if (refusal !== undefined) Object.assign(last, { refusal, refusedMs: nowMs })
-  return refusal
 }

@@ -1,13 +1,7 @@
-/**
- * A part of the server that answers some HTTP requests on the players' port, such as health checks or WebRTC
- * signalling. The game's own request handler gets the requests that no route takes.
- */
+/** Answers some HTTP requests on the players' port, such as health checks. The game gets those that no route takes. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 
 export interface HttpRoute {
-  /**
-   * Returns true if this route answers the request, now or later. `path` has no query string. Must not throw, whatever
-   * the client sent.
-   */
+  /** Returns true if this route answers the request, now or later. `path` has no query. Must not throw. */
   take(request: IncomingMessage, response: ServerResponse, path: string): boolean
 }

@@ -2,13 +2,13 @@
 import type { MessageAllowance } from '../room/message-inbox.ts'
 import type { AddressBudget } from './address-budget.ts'
 import type { Limits } from './limits.ts'
-import { MessagePace } from './message-pace.ts'
+import { MessageBuckets } from './token-bucket.ts'
 
 export class ConnectionAllowance implements MessageAllowance {
   readonly maxMessages: number
   readonly maxBytes: number
   private readonly budget: AddressBudget | undefined
-  private readonly pace: MessagePace
+  private readonly pace: MessageBuckets
 
   constructor(limits: Limits, budget: AddressBudget | undefined, nowMs: number) {
     this.maxMessages = limits.maxWaitingMessages
@@ -17,7 +17,7 @@ export class ConnectionAllowance implements MessageAllowance {
     // As many as may wait are applied without a break, so that a level or a drawing arrives soon.
     const { messagesPerSecond, bytesPerSecond } = limits
     const bursts = { messageBurst: this.maxMessages, byteBurst: this.maxBytes }
-    this.pace = new MessagePace({ messagesPerSecond, bytesPerSecond, ...bursts }, 1, nowMs)
+    this.pace = new MessageBuckets({ messagesPerSecond, bytesPerSecond, ...bursts }, 1, nowMs)
   }
 
   keep(byteLength: number): boolean {
@@ -30,7 +30,7 @@ export class ConnectionAllowance implements MessageAllowance {
 
   apply(byteLength: number, nowMs: number): boolean {
     const { pace, budget } = this
-    if (pace.isSpent(nowMs) || budget?.pace.isSpent(nowMs) === true) return false
+    if (pace.isEmpty(nowMs) || budget?.pace.isEmpty(nowMs) === true) return false
     pace.spend(byteLength)
     budget?.pace.spend(byteLength)
     return true

@@ -1,7 +1,6 @@
 /**
- * Decides which web pages may connect. Browsers send the origin of the page. This check stops pages of other sites from
- * joining the game with a visitor's cookies or IP address. It does not keep out programs other than browsers: they send
- * no origin, and are accepted.
+ * Decides which web pages may connect, so that those of other sites do not join with a visitor's cookies or IP address.
+ * Programs other than browsers send no origin, and are accepted.
  */
 
 import { NetError } from '@tickmesh/shared'
@@ -40,10 +39,7 @@ export function isOriginAllowed(
   return page.host === host || LOCAL.has(page.hostname) || isOurs(page.host)
 }
 
-/**
- * Returns the origins as browsers send them: without a slash at the end, capitals and the usual port. Throws BAD_ARGUMENT
- * for an entry with a path or without a scheme.
- */
+/** Returns the origins as browsers send them. Throws BAD_ARGUMENT for an entry with a path or without a scheme. */
 export function readOrigins(allowed: AllowedOrigins): AllowedOrigins {
   if (allowed === '*') return allowed
   const remedy =

@@ -8,10 +8,7 @@ import { AddressSet, countedAs, PRIVATE_ADDRESSES, parseAddress } from './addres
 /** Headers with which a proxy says that it passes a request on. */
 export const PROXY_HEADERS = ['x-forwarded-for', 'forwarded', 'x-real-ip', 'via'] as const
 
-/**
- * Returns the `X-Forwarded-For` header. If there is none, but another header shows that the request came through a
- * proxy, returns an empty text. `header` returns a header of the request.
- */
+/** Returns the `X-Forwarded-For` header, or an empty text if only another header shows that there is a proxy. */
 export function forwardedForOf(header: (name: string) => string | undefined): string | undefined {
   const [first, ...others] = PROXY_HEADERS
   return header(first) ?? (others.some((name) => header(name) !== undefined) ? '' : undefined)

@@ -1,7 +1,4 @@
-/**
- * The URL paths at which the server takes players. Authors write addresses in many ways: with a slash at the end, or
- * only host and port, as in `ws://localhost:8080`.
- */
+/** The URL paths at which the server takes players. Authors also write them with a slash at the end, or not at all. */
 
 const USUAL_PATH = '/tickmesh'
 
@@ -12,11 +9,16 @@ export function webSocketPaths(path: string): readonly string[] {
 }
 
 /**
- * Returns the paths for HTTP requests of players, such as `/tickmesh/rtc` for the name `rtc`. A client that knows only
- * host and port asks at the usual path.
+ * Whether an HTTP request asks for one of the server's own answers, such as `rtc` at `/tickmesh/rtc`. `path` is the option
+ * `path` of the server. A client that knows only host and port asks at the usual path.
+ *
+ * A proxy may cut off its own path, so that `/arena/rtc?tickmesh` arrives as `/rtc?tickmesh` or `//rtc?tickmesh`. The
+ * query tells this request from one for the game's own path `/rtc`.
  */
-export function requestPaths(path: string, name: string): readonly string[] {
-  return [`${baseOf(path)}/${name}`, `${USUAL_PATH}/${name}`]
+export function asksFor(name: string, path: string, { url = '' }: { readonly url?: string | undefined }): boolean {
+  const [asked = '', query = ''] = url.split('?')
+  if (asked === `${baseOf(path)}/${name}` || asked === `${USUAL_PATH}/${name}`) return true
+  return (asked === `/${name}` || asked === `//${name}`) && query.split('&').includes('tickmesh')
 }
 
 function baseOf(path: string): string {

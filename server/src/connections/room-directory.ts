@@ -1,7 +1,4 @@
-/**
- * Finds out which shard of a cluster runs a room. A server without a cluster has no directory: it runs all its rooms
- * itself.
- */
+/** Finds out which shard of a cluster runs a room. A server without a cluster has no directory. */
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple, HelloMessage, Link } from '@tickmesh/shared/internal'
 
@@ -24,10 +21,7 @@ export type Found =
 
 /** Receives a client's messages after its session has handed the connection over, to another shard or to the lobby. */
 export interface ProxyConnection {
-  /**
-   * True if the client's room runs on another shard. The room then continues when this shard stops, and the client can
-   * reach it through another shard.
-   */
+  /** True if the client's room runs on another shard, and so continues when this one stops. */
   readonly outlivesUs?: boolean
   /** True until the other shard has answered a new player, who then has no seat yet. */
   readonly isEntering?: boolean
@@ -37,10 +31,7 @@ export interface ProxyConnection {
   close(reason: CloseReason, isByUs?: boolean): void
 }
 
-/**
- * Says whether a request was cancelled, for example because the client has disconnected. An `AbortSignal` can be passed
- * for this.
- */
+/** Says whether a request was cancelled, for example because the client has disconnected. An `AbortSignal` is one. */
 export interface Cancellation {
   readonly aborted: boolean
 }
@@ -75,17 +66,12 @@ export interface RoomDirectory {
   hasBuild?(schema: number): boolean
   /** Where new players may go while this shard stops. Undefined if no other shard takes them. */
   otherShard?(): OtherShard | undefined
-  /**
-   * Proxies a client to the shard that runs its room. Returns undefined if the client should connect to that shard
-   * itself.
-   */
+  /** Proxies a client to the shard that runs its room. Returns undefined if the client should connect there itself. */
   carry(hello: HelloMessage, link: Link, place: Elsewhere, from: ProxiedFrom): ProxyConnection | undefined
 }
 
 export interface ProxiedFrom {
   readonly address: string
-  /**
-   * True if another shard already proxies the client to this one. It is never proxied again, so routing cannot loop.
-   */
+  /** True if another shard already proxies the client. It is never proxied again, so routing cannot loop. */
   readonly carried: boolean
 }

@@ -1,7 +1,4 @@
-/**
- * Browsers get this instead of `tickets.ts`. A server in a page has no tickets, because only the page itself can join
- * it.
- */
+/** Browsers get this instead of `tickets.ts`. Only the page itself can join a server in it, so it needs no tickets. */
 import { NetError } from '@tickmesh/shared'
 import type { Tickets, TicketsOptions } from './tickets.ts'
 

@@ -35,10 +35,7 @@ export interface TicketRequest {
   readonly identity?: unknown
   /** How long the ticket is valid, in ms; 60,000 by default, MAX_TICKET_MS at most. */
   readonly ms?: number
-  /**
-   * The seat that the player should get. Only a ticket from `server.reserve` keeps the seat free; otherwise another
-   * player may take it first.
-   */
+  /** The seat that the player should get. Only a ticket from `server.reserve` keeps it free until then. */
   readonly seat?: number
   /** A unique id. By default a random one. */
   readonly id?: string
@@ -57,9 +54,7 @@ export interface Ticket {
 export interface Tickets {
   /** Signs a ticket. Throws BAD_ARGUMENT if a value is out of range. */
   issue(request: TicketRequest): Promise<string>
-  /**
-   * Verifies a ticket. Throws TICKET_INVALID or TICKET_EXPIRED. It does not check whether the ticket was used before.
-   */
+  /** Throws TICKET_INVALID or TICKET_EXPIRED. Does not check whether the ticket was used before. */
   verify(token: string): Promise<Ticket>
 }
 
@@ -93,19 +88,22 @@ export function makeTickets(options: TicketsOptions): Tickets {
   }
 }
 
+function refuse(problem: string, remedy: string): never {
+  throw new NetError('BAD_ARGUMENT', problem, remedy)
+}
+
 function checkedKeys(audience: string, keys: readonly TicketKey[]): ReadonlyMap<string, Uint8Array> {
-  const refuse = (problem: string, remedy: string) => new NetError('BAD_ARGUMENT', problem, remedy)
   if (audience === '')
-    throw refuse('tickets.audience is empty.', 'Name the servers for which tickets are valid, such as "arena".')
-  if (keys.length === 0) throw refuse('tickets.keys is empty.', 'Give at least one key.')
+    refuse('tickets.audience is empty.', 'Name the servers for which tickets are valid, such as "arena".')
+  if (keys.length === 0) refuse('tickets.keys is empty.', 'Give at least one key.')
   const secrets = new Map<string, Uint8Array>()
   for (const { id, secret } of keys) {
     const bytes = typeof secret === 'string' ? new TextEncoder().encode(secret) : secret
     if (id === '' || secrets.has(id))
-      throw refuse(`the ticket key id "${id}" is empty or used twice.`, 'Give each key its own id.')
+      refuse(`the ticket key id "${id}" is empty or used twice.`, 'Give each key its own id.')
     if (bytes.length < LEAST_SECRET_BYTES) {
       const problem = `the secret of the ticket key "${id}" has ${bytes.length} bytes, but needs at least ${LEAST_SECRET_BYTES}.`
-      throw refuse(problem, 'Make one with: openssl rand -base64 32')
+      refuse(problem, 'Make one with: openssl rand -base64 32')
     }
     secrets.set(id, bytes)
   }
@@ -118,16 +116,12 @@ async function issue(
   secrets: ReadonlyMap<string, Uint8Array>,
   nowMs: number,
 ): Promise<string> {
-  if (!isRoomId(room)) {
-    throw new NetError('BAD_ARGUMENT', `"${room}" is not a valid room id.`, 'Use 1 to 64 letters, digits, "_" and "-".')
-  }
-  if (seat !== undefined && !isSeat(seat)) {
-    throw new NetError('BAD_ARGUMENT', `"${seat}" is not a valid seat.`, 'Use a whole number from 1, or leave it out.')
-  }
+  if (!isRoomId(room)) refuse(`"${room}" is not a valid room id.`, 'Use 1 to 64 letters, digits, "_" and "-".')
+  if (seat !== undefined && !isSeat(seat))
+    refuse(`"${seat}" is not a valid seat.`, 'Use a whole number from 1, or leave it out.')
   if (identity !== undefined) assertPlain(identity, 'the identity')
-  if (!(ms > 0 && ms <= MAX_TICKET_MS)) {
-    throw new NetError('BAD_ARGUMENT', `a ticket cannot be valid for ${ms} ms.`, `Use 1 to ${MAX_TICKET_MS} ms.`)
-  }
+  if (!(ms > 0 && ms <= MAX_TICKET_MS))
+    refuse(`a ticket cannot be valid for ${ms} ms.`, `Use 1 to ${MAX_TICKET_MS} ms.`)
   const who =
     identity === undefined ? {} : typeof identity === 'string' ? { sub: identity } : { identity: copyPlain(identity) }
   const claims = { room, jti: id, ...(seat === undefined ? {} : { seat }), ...who }
@@ -137,14 +131,11 @@ async function issue(
     .setAudience(audience)
     .setExpirationTime((nowMs + ms) / 1000)
     .sign(secrets.get(keyId) ?? new Uint8Array())
-  if (token.length > MAX_TOKEN_LENGTH) {
-    const problem = `the ticket has ${token.length} characters, but at most ${MAX_TOKEN_LENGTH} can be sent.`
-    throw new NetError(
-      'BAD_ARGUMENT',
-      problem,
+  if (token.length > MAX_TOKEN_LENGTH)
+    refuse(
+      `the ticket has ${token.length} characters, but at most ${MAX_TOKEN_LENGTH} can be sent.`,
       'Use a smaller identity, such as an id, and look up the rest on the server.',
     )
-  }
   return token
 }
 

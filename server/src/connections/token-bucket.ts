@@ -1,8 +1,7 @@
 /**
- * A token bucket: allows an average rate, and a burst on top. Hot path: called several times per message. It counts
- * thousandths of tokens and whole milliseconds, because V8 stores small integers without allocating memory.
+ * Allows an average rate, and a burst on top. Hot path: called several times per message. It counts thousandths of tokens
+ * and whole milliseconds, because V8 stores small integers without allocating memory.
  */
-
 export class TokenBucket {
   private thousandths: number
   private readonly perMs: number
@@ -55,5 +54,44 @@ export class TokenBucket {
     this.lastMs = now
     const filled = this.thousandths + elapsedMs * this.perMs
     this.thousandths = filled < this.full ? filled : this.full
+  }
+}
+
+export interface MessageRates {
+  readonly messagesPerSecond: number
+  readonly messageBurst: number
+  readonly bytesPerSecond: number
+  readonly byteBurst: number
+}
+
+/** Allows a number and a size of messages per second, for one connection or one address. Hot path. */
+export class MessageBuckets {
+  private readonly messages: TokenBucket
+  private readonly bytes: TokenBucket
+
+  /** Allows `times` as much as the rates say. */
+  constructor(rates: MessageRates, times: number, nowMs: number) {
+    this.messages = new TokenBucket(rates.messagesPerSecond * times, rates.messageBurst * times, nowMs)
+    this.bytes = new TokenBucket(rates.bytesPerSecond * times, rates.byteBurst * times, nowMs)
+  }
+
+  /** Counts one message. Returns false if that is too much. */
+  take(byteLength: number, nowMs: number): boolean {
+    return this.messages.take(1, nowMs) && this.bytes.take(byteLength, nowMs)
+  }
+
+  /** True if the next message has to wait. */
+  isEmpty(nowMs: number): boolean {
+    return this.messages.isEmpty(nowMs) || this.bytes.isEmpty(nowMs)
+  }
+
+  /** Counts one message, also if it is larger than what is left. */
+  spend(byteLength: number): void {
+    this.messages.spend(1)
+    this.bytes.spend(byteLength)
+  }
+
+  isFull(nowMs: number): boolean {
+    return this.messages.isFull(nowMs) && this.bytes.isFull(nowMs)
   }
 }

@@ -26,9 +26,7 @@ export class UsedTickets {
     return this.expiry.has(id)
   }
 
-  /**
-   * Marks a ticket as used. Throws TICKET_USED if it was used before, and TOO_MANY_CONNECTIONS if the memory is full.
-   */
+  /** Throws TICKET_USED if the ticket was used before, and TOO_MANY_CONNECTIONS if the memory is full. */
   use(id: string, expiresMs: number, nowMs: number): void {
     if (this.expiry.has(id)) {
       throw new NetError(

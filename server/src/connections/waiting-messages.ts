@@ -1,7 +1,4 @@
-/**
- * Counts the game's messages that wait to be applied, and limits how much memory they take: for one address, and for
- * all addresses together.
- */
+/** Limits the game's messages that wait to be applied: those of one address, or of all together. */
 
 /** At most this many messages of all clients together may wait. */
 const MAX_MESSAGES = 524_288

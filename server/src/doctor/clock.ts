@@ -1,6 +1,7 @@
 /** Compares this machine's clock with those of others, by the `Date` headers of their answers. */
 import { TOLERANCE_S } from '../connections/tickets.ts'
 import { type Finding, ok, problem, warning } from './finding.ts'
+import type { Answer } from './network.ts'
 
 export interface ClockReading {
   /** Who answered. */
@@ -16,6 +17,12 @@ export interface ClockReading {
 const TOLERANCE_MS = TOLERANCE_S * 1_000
 /** A difference that no log reader minds. */
 const GOOD_MS = 2_000
+
+/** Returns the time that an answer shows, if it does. */
+export function clockIn({ headers, askedMs, answeredMs }: Answer, from: string): readonly ClockReading[] {
+  const dateMs = Date.parse(String(headers.date))
+  return Number.isNaN(dateMs) ? [] : [{ from, dateMs, askedMs, answeredMs }]
+}
 
 export function checkClock(readings: readonly ClockReading[], isShard: boolean): Finding | undefined {
   const code = 'CLOCK'

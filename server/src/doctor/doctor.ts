@@ -3,7 +3,7 @@ import { takeFlags } from '../settings/own-flags.ts'
 import type { Variables } from '../settings/read-settings.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
 import type { Examined } from './examine.ts'
-import { type Finding, problemOf } from './finding.ts'
+import { type Finding, problemOf, reportOf } from './finding.ts'
 
 /**
  * Says what will not work for players of a server with these options: addresses, ports, proxies, certificates, disks,
@@ -33,8 +33,7 @@ export async function askDoctor(
   variables: Variables,
   readOptions: (args: readonly string[], variables: Variables) => ServeOptions | Promise<ServeOptions>,
 ): Promise<DoctorReport> {
-  const { secretFiles } = await import('./secret-files.ts')
-  const { reportOf } = await import('./report.ts')
+  const { secretFiles } = await import('./files.ts')
   const { values, rest } = takeFlags(args, { json: { type: 'boolean' }, 'public-url': { type: 'string' } })
   const publicUrl = values['public-url'] || undefined
   let findings: readonly Finding[]

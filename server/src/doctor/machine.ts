@@ -1,8 +1,13 @@
 /** Checks the machine or container on which the server runs, and its Node. */
-import { type Finding, ok, problem, warning } from './finding.ts'
+import { readFile } from 'node:fs/promises'
+import { freemem, totalmem } from 'node:os'
+import { DEFAULT_LIMITS } from '../connections/limits.ts'
+import type { ServeOptions } from '../settings/serve-options.ts'
+import { findUws } from '../transport/uws-module.ts'
+import { type Finding, type Findings, ok, problem, warning } from './finding.ts'
 
 /** Returns the text of a file, or undefined if it cannot be read. */
-export type ReadText = (path: string) => Promise<string | undefined>
+type ReadText = (path: string) => Promise<string | undefined>
 
 const MB = 1024 ** 2
 const DAY_MS = 86_400_000
@@ -19,6 +24,23 @@ const NODE_ENDS: Readonly<Record<number, string>> = {
 }
 const OLDEST_NODE = [20, 19] as const
 const NODE_REMEDY = 'Install a Node with long-term support, from https://nodejs.org.'
+
+export async function* checkMachine(options: ServeOptions, isRunning: boolean): Findings {
+  const { transport, limits, development } = options
+  const { NODE_ENV } = process.env
+  const readText: ReadText = (path) => readFile(path, 'utf8').catch(() => undefined)
+  yield checkNode(process.version, Date.now())
+  yield checkDevelopment(development ?? NODE_ENV !== 'production', NODE_ENV)
+  const { maxConnections = DEFAULT_LIMITS.maxConnections } = limits ?? {}
+  const openFiles = checkOpenFiles(await readText('/proc/self/limits'), maxConnections)
+  if (openFiles !== undefined) yield openFiles
+  const cpu = await checkCpu(readText)
+  if (cpu !== undefined) yield cpu
+  yield checkMemory(seeMemory(), isRunning)
+  if (transport !== 'uWebSockets.js') return
+  const uws = await findUws()
+  yield checkWebSocketLibrary(uws.found ? undefined : uws.problem)
+}
 
 export function checkNode(version: string, nowMs: number): Finding {
   const [major = 0, minor = 0] = version.replace(/^v/, '').split('.').map(Number)
@@ -70,6 +92,15 @@ export interface SeenMemory {
 
 const LITTLE_MEMORY = 512 * MB
 const NEEDED_MEMORY = 192 * MB
+
+function seeMemory(): SeenMemory {
+  const limit = process.constrainedMemory?.() ?? 0
+  const total = totalmem()
+  // Without a limit, Node reports 0 or a number that is larger than any memory.
+  const totalBytes = limit > 0 && limit < total ? limit : total
+  const available = (process as { availableMemory?: () => number }).availableMemory?.() ?? freemem()
+  return { totalBytes, freeBytes: Math.min(totalBytes, available) }
+}
 
 export function checkMemory({ totalBytes, freeBytes }: SeenMemory, isRunning: boolean): Finding {
   const total = Math.round(totalBytes / MB)

@@ -3,22 +3,12 @@
  * balancer may send each request to another server. It sends none to a server whose health it has not checked yet, so the
  * requests are repeated for some seconds.
  */
-import type { Answer, Ask } from './asking.ts'
-import type { ClockReading } from './clock.ts'
+import { randomBytes } from 'node:crypto'
+import { type ClockReading, clockIn } from './clock.ts'
 import { type Finding, problem, textOf, warning } from './finding.ts'
-import type { Ingress, PublicServer } from './public-server.ts'
+import type { Answer, Ask, Network } from './network.ts'
+import { atPath, isProxyWithoutServer, leadsElsewhere, notTickmesh, type PublicServer } from './url-answers.ts'
 import type { ArrivedVisit, VisitAnswer } from './visit-route.ts'
-import { isProxyWithoutServer, leadsElsewhere, notTickmesh } from './wrong-way.ts'
-
-export interface VisitWorld {
-  readonly ask: Ask
-  /** How a marked request arrived at this server. Undefined if it did not. */
-  readonly arrived: (mark: string) => Promise<ArrivedVisit | undefined>
-  readonly drawMark: () => string
-  readonly nowMs: () => number
-  /** Resolves after `ms`. */
-  readonly pause: (ms: number) => Promise<unknown>
-}
 
 /** HAProxy and Caddy check a server's health every 2 s, as docs/proxies.md has it. nginx waits 10 s after an error. */
 const ROUNDS = 11
@@ -28,47 +18,43 @@ const MORE_VISITS = 4
 
 export interface Visited {
   /** Set if the URL does not lead here, or if that cannot be said. */
-  readonly finding?: Finding
-  readonly visit?: ArrivedVisit | undefined
-  readonly clocks: readonly ClockReading[]
+  readonly finding?: Finding | undefined
+  readonly visit?: ArrivedVisit
 }
 
-/** Sends marked requests until one arrives at this server. */
-export async function visitBy(url: URL, server: PublicServer, world: VisitWorld): Promise<Visited> {
+/** Sends marked requests until one arrives at this server. Adds the time of each answer to `clocks`. */
+export async function visitBy(
+  url: URL,
+  server: PublicServer,
+  clocks: ClockReading[],
+  { ask, pause }: Pick<Network, 'ask' | 'pause'>,
+): Promise<Visited> {
   const others = new Set<string>()
-  const clocks: ClockReading[] = []
   let refused: Answer | undefined
   for (let round = 0; round < ROUNDS; round++) {
-    if (round > 0) await world.pause(PAUSE_MS)
+    if (round > 0) await pause(PAUSE_MS)
     refused = undefined
-    for (let n = 0; n < (round === 0 ? FIRST_VISITS : MORE_VISITS) && refused === undefined; n++) {
-      const mark = world.drawMark()
-      const askedMs = world.nowMs()
-      const answer = await world.ask(visitUrl(url, mark), { method: 'POST' })
-      const visited = visitAnswer(answer)
+    for (let n = 0; n < (round === 0 ? FIRST_VISITS : MORE_VISITS); n++) {
+      const { mark, answer, visited } = await sendVisit(url, ask)
       if (visited === undefined) {
-        if (!isProxyWithoutServer(answer)) return { finding: await notTickmesh(url, answer, server, world.ask), clocks }
+        if (!isProxyWithoutServer(answer)) return { finding: await notTickmesh(url, answer, server, ask) }
         refused = answer
-        continue
+        break
       }
-      let visit: ArrivedVisit | undefined
+      clocks.push(...clockIn(answer, url.host))
       try {
-        visit = await world.arrived(mark)
+        const visit = await server.arrived(mark)
+        if (visit !== undefined) return { visit, finding: others.size === 0 ? undefined : sharedUrl(url, server) }
       } catch (error) {
-        return { finding: unsure(url, error), clocks }
+        return { finding: unsure(url, error) }
       }
-      const dateMs = answer.kind === 'answer' ? Date.parse(String(answer.headers.date)) : Number.NaN
-      if (Number.isFinite(dateMs)) clocks.push({ from: url.host, dateMs, askedMs, answeredMs: world.nowMs() })
-      if (visit !== undefined)
-        return others.size === 0 ? { visit, clocks } : sharedUrl(url, server.ingress, visit, clocks)
       others.add(visited.server)
     }
     // A server that says itself that it is not ready gets no requests. One that runs alone has no load balancer.
-    if (server.notReady !== undefined || (refused === undefined && server.ingress === undefined)) break
+    if (server.notReady || (refused === undefined && server.ingress === undefined)) break
   }
-  if (refused !== undefined && others.size === 0)
-    return { finding: await notTickmesh(url, refused, server, world.ask), clocks }
-  return { finding: leadsElsewhere(url, others.size, server), clocks }
+  if (refused !== undefined && others.size === 0) return { finding: await notTickmesh(url, refused, server, ask) }
+  return { finding: leadsElsewhere(url, others.size, server) }
 }
 
 function unsure(url: URL, error: unknown): Finding {
@@ -80,38 +66,44 @@ function unsure(url: URL, error: unknown): Finding {
   )
 }
 
-function sharedUrl(url: URL, ingress: Ingress, visit: ArrivedVisit, clocks: readonly ClockReading[]): Visited {
-  if (ingress === 'proxy') return { visit, clocks }
-  if (ingress === undefined) {
-    const message = `${url} leads to several servers in turn, which are no cluster.`
-    const effect =
-      'Friends who join the same room get into different ones, and players who lose the connection do not come back.'
-    const remedy = 'Send all players to one server, or make the servers shards of a cluster: set --cluster on all.'
-    return { finding: problem('PUBLIC_URL_SHARED', message, effect, remedy), visit, clocks }
-  }
-  const finding = problem(
+/** Several servers may share a URL if they pass players on to each other. */
+function sharedUrl(url: URL, { ingress }: PublicServer): Finding | undefined {
+  if (ingress === 'proxy') return undefined
+  if (ingress === 'redirect')
+    return problem(
+      'PUBLIC_URL_SHARED',
+      `${url} leads to several servers in turn, but this shard sends players to it who must reach exactly this shard.`,
+      'Players get into their rooms only by chance.',
+      'Set --ingress proxy on all shards, or give each a --public-url of its own.',
+    )
+  return problem(
     'PUBLIC_URL_SHARED',
-    `${url} leads to several servers in turn, but this shard sends players to it who must reach exactly this shard.`,
-    'Players get into their rooms only by chance.',
-    'Set --ingress proxy on all shards, or give each a --public-url of its own.',
+    `${url} leads to several servers in turn, which are no cluster.`,
+    'Friends who join the same room get into different ones, and players who lose the connection do not come back.',
+    'Send all players to one server, or make the servers shards of a cluster: set --cluster on all.',
   )
-  return { finding, visit, clocks }
 }
 
+/** Sends a marked request. `visited` is undefined if no Tickmesh server answers. */
+export async function sendVisit(url: URL, ask: Ask) {
+  const mark = randomBytes(16).toString('hex')
+  const answer = await ask(visitUrl(url, mark), { method: 'POST' })
+  return { mark, answer, visited: answer.status === 200 ? readVisit(answer) : undefined }
+}
+
+/** `url` is that at which players connect. */
 export function visitUrl(url: URL, mark: string): URL {
-  const to = new URL(url)
-  to.protocol = url.protocol === 'wss:' ? 'https:' : 'http:'
-  to.pathname = `${url.pathname.replace(/\/+$/, '')}/visit`
-  to.search = `?mark=${mark}`
+  const to = atPath(url, `${url.pathname.replace(/\/+$/, '')}/visit`)
+  to.protocol = url.protocol.replace('ws', 'http')
+  to.search = `?tickmesh&mark=${mark}`
   return to
 }
 
-export function visitAnswer(answer: Answer): VisitAnswer | undefined {
-  if (answer.kind === 'failed' || answer.status !== 200) return undefined
+/** Returns undefined if the answer does not come from a Tickmesh server. */
+export function readVisit({ body }: Answer): VisitAnswer | undefined {
   try {
-    const body: Partial<VisitAnswer> | null = JSON.parse(answer.body)
-    if (body?.tickmesh !== 'visit' || typeof body.server !== 'string') return undefined
-    return { tickmesh: 'visit', server: body.server }
+    const read: Partial<VisitAnswer> | null = JSON.parse(body)
+    return read?.tickmesh === 'visit' && typeof read.server === 'string' ? (read as VisitAnswer) : undefined
   } catch {
     return undefined
   }

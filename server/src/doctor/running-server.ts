@@ -1,51 +1,33 @@
-/** Talks to the server on its own machine: one that runs already, or one that was started for the checks. */
-import { randomBytes } from 'node:crypto'
+/** Talks to the server on its own machine, if it runs already. */
 import type { ServeOptions } from '../settings/serve-options.ts'
-import type { Ask } from './asking.ts'
 import { type Finding, ok, problem } from './finding.ts'
-import type { ArrivedVisit, VisitAnswer } from './visit-route.ts'
+import { readVisit, sendVisit, visitUrl } from './marked-visits.ts'
+import { type Ask, localHost } from './network.ts'
+import { atPath, type PublicServer } from './url-answers.ts'
 
-export class RunningServer {
-  readonly #base: string
-  readonly #path: string
-  readonly #headers: Readonly<Record<string, string>>
-  readonly #ask: Ask
-
-  constructor(options: Pick<ServeOptions, 'host' | 'path' | 'tls' | 'ops'>, port: number, ask: Ask) {
-    const { host = '0.0.0.0', path = '/tickmesh', tls, ops } = options
-    const name = host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '[::1]' : host.includes(':') ? `[${host}]` : host
-    const token = typeof ops?.metrics === 'object' ? ops.metrics.token : undefined
-    this.#base = `${tls === undefined ? 'http' : 'https'}://${name}:${port}`
-    this.#path = path.replace(/\/+$/, '')
-    this.#headers = token === undefined ? {} : { Authorization: `Bearer ${token}` }
-    this.#ask = ask
-  }
-
-  /** Returns false if another program has the port, or a server without this check. */
-  async isOurs(): Promise<boolean> {
-    const answer = await this.#ask(this.#visitUrl(drawMark()), { method: 'POST' })
-    return answer.kind === 'answer' && parse(answer.body) !== undefined
-  }
-
-  /** Returns how a marked request arrived, or undefined if it did not. Rejects if the server does not say. */
-  async arrived(mark: string): Promise<ArrivedVisit | undefined> {
-    const answer = await this.#ask(this.#visitUrl(mark), { headers: this.#headers })
-    if (answer.kind === 'failed') throw new Error(answer.message)
-    const seen = parse(answer.body)
-    if (seen === undefined)
-      throw new Error(`the server at ${this.#base} does not say what arrived (status ${answer.status})`)
-    return seen.visit
-  }
-
-  /** Returns why the server takes no new players, '' if it takes some, and undefined if it has no health checks. */
-  async notReady(): Promise<string | undefined> {
-    const answer = await this.#ask(new URL(`${this.#base}/readyz`))
-    if (answer.kind === 'failed' || ![200, 503].includes(answer.status)) return undefined
-    return answer.status === 200 ? '' : answer.body.trim()
-  }
-
-  #visitUrl(mark: string): URL {
-    return new URL(`${this.#base}${this.#path}/visit?mark=${mark}`)
+/** Returns undefined if another program has the port, or a server without this check. */
+export async function findRunningServer(options: ServeOptions, ask: Ask): Promise<PublicServer | undefined> {
+  const { port = 0, host = '0.0.0.0', path = '/tickmesh', tls, ops, cluster } = options
+  const name = localHost(host).replace(/^.*:.*$/, '[$&]')
+  const base = atPath(new URL(`${tls === undefined ? 'http' : 'https'}://${name}:${port}`), path)
+  if ((await sendVisit(base, ask)).visited === undefined) return undefined
+  const ready = await ask(atPath(base, '/readyz'))
+  const notReady = ready.status === 200 ? '' : ready.status === 503 ? ready.body.trim() : undefined
+  const token = typeof ops?.metrics === 'object' ? ops.metrics.token : undefined
+  const headers: Record<string, string> = token === undefined ? {} : { Authorization: `Bearer ${token}` }
+  return {
+    path,
+    port,
+    ingress: cluster && (cluster.ingress ?? 'redirect'),
+    isRunning: true,
+    notReady,
+    async arrived(mark) {
+      const answer = await ask(visitUrl(base, mark), { headers })
+      if (answer.failure !== undefined) throw new Error(answer.failure)
+      const read = readVisit(answer)
+      if (read !== undefined) return read.visit
+      throw new Error(`the server at ${base.origin} does not say what arrived (status ${answer.status})`)
+    },
   }
 }
 
@@ -71,17 +53,4 @@ export function checkReadiness(notReady: string): Finding {
     'Load balancers send players elsewhere.',
     REMEDIES.find(([reason]) => reason.test(notReady))?.[1] ?? 'Look at the log of the server.',
   )
-}
-
-export function drawMark(): string {
-  return randomBytes(16).toString('hex')
-}
-
-function parse(body: string): (Partial<VisitAnswer> & { readonly visit?: ArrivedVisit }) | undefined {
-  try {
-    const read: (Partial<VisitAnswer> & { readonly visit?: ArrivedVisit }) | null = JSON.parse(body)
-    return read?.tickmesh === 'visit' ? read : undefined
-  } catch {
-    return undefined
-  }
 }

@@ -5,9 +5,10 @@
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import type { Socket } from 'node:net'
+import { setTimeout as pause } from 'node:timers/promises'
 import { formatAddress } from '../cluster/gossip/addresses.ts'
-import { makePackets } from '../cluster/gossip/packets.ts'
-import { makeStreams } from '../cluster/gossip/streams.ts'
+import { Packets } from '../cluster/gossip/packets.ts'
+import { Streams } from '../cluster/gossip/streams.ts'
 import { decodeTags } from '../cluster/gossip/tags.ts'
 import { targetOf } from '../cluster/net/cluster-options.ts'
 import type { ClusterPort, PortReceiver } from '../cluster/net/cluster-port.ts'
@@ -49,7 +50,7 @@ const NOTHING = new Uint8Array(0)
 
 /** Sends pings from the shard's own port. */
 export class SeedPings {
-  readonly #packets = makePackets()
+  readonly #packets = new Packets()
   readonly #answered = new Map<number, () => void>()
 
   /** Pass these to the port. It answers nobody. */
@@ -67,21 +68,12 @@ export class SeedPings {
   async ping(port: Pick<ClusterPort, 'sendGossip'>, to: ClusterAddress): Promise<boolean> {
     const seqNo = randomInt(1, 2 ** 31)
     const ping = this.#packets.encode({ kind: 'ping', seqNo, node: '', source: undefined })
-    return await new Promise((resolve) => {
-      let left = PINGS
-      const end = (answered: boolean): void => {
-        clearInterval(timer)
-        this.#answered.delete(seqNo)
-        resolve(answered)
-      }
-      const send = (): void => {
-        if (left-- === 0) end(false)
-        else port.sendGossip(to, this.#packets.pack([ping], false))
-      }
-      const timer = setInterval(send, UDP_MS)
-      this.#answered.set(seqNo, () => end(true))
-      send()
-    })
+    const answered = new Promise<boolean>((resolve) => this.#answered.set(seqNo, () => resolve(true)))
+    for (let n = 0; n < PINGS; n++) {
+      port.sendGossip(to, this.#packets.pack([ping], false))
+      if (await Promise.race([answered, pause(UDP_MS, false, { ref: false })])) return true
+    }
+    return false
   }
 }
 
@@ -89,22 +81,18 @@ export class SeedPings {
 export async function askSeed(address: ClusterAddress, keyring: Keyring): Promise<SeedAnswer> {
   const target = targetOf(address)
   if (target === undefined) return { kind: 'closed', reason: 'this is no address' }
-  const streams = makeStreams()
+  const streams = new Streams()
   const request = streams.encode({ kind: 'pushPull', join: false, nodes: [], userState: NOTHING })
   let socket: Socket | undefined
-  let refusal = `no connection within ${TCP_MS / 1000} s`
-  let isConnected = false
+  let reason = `no connection within ${TCP_MS / 1000} s`
   const answer = await new Promise<unknown>((resolve) => {
-    socket = exchangeGossip(target, request, keyring, TCP_MS, resolve)
-    socket.on('connect', () => {
-      isConnected = true
-    })
-    socket.on('error', (error) => {
-      refusal = error.message
+    socket = exchangeGossip(target, request, keyring, TCP_MS, (result, error = reason) => {
+      reason = error
+      resolve(result)
     })
   })
   if (socket?.closed === false) await once(socket, 'close')
-  if (!isConnected) return { kind: 'closed', reason: refusal }
+  if (answer === 'closed') return { kind: 'closed', reason }
   if (!(answer instanceof Uint8Array)) return { kind: 'silent' }
   const read = streams.read(answer)
   if (read.kind !== 'message' || read.message.kind !== 'pushPull') return { kind: 'silent' }

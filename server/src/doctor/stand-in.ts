@@ -2,7 +2,7 @@
  * Listens at the players' port for the time of the checks, if the server does not run. It judges requests as the server
  * would, and asks players who come meanwhile to try again.
  */
-import type { ServerResponse } from 'node:http'
+import type { IncomingMessage, ServerResponse } from 'node:http'
 import { ConnectionGuard } from '../connections/connection-guard.ts'
 import { DEFAULT_LIMITS, limitsAddresses } from '../connections/limits.ts'
 import { makeTickets } from '../connections/tickets.ts'
@@ -11,14 +11,13 @@ import { MetricsRoute } from '../operations/metrics-route.ts'
 import { PrivateRoute } from '../operations/private-route.ts'
 import { spectatorLimits } from '../room/snapshots/spectator-limits.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
+import { guardedHandler } from '../transport/guarded-handler.ts'
 import { checkRtcOptions } from '../transport/rtc-options.ts'
 import { listenWs } from '../transport/ws-front.ts'
-import { type ArrivedVisit, VisitRoute } from './visit-route.ts'
+import type { PublicServer } from './url-answers.ts'
+import { VisitRoute } from './visit-route.ts'
 
-export interface StandIn {
-  readonly port: number
-  /** How a marked request arrived. Undefined if it did not. */
-  arrived(mark: string): ArrivedVisit | undefined
+export interface StandIn extends PublicServer {
   close(): Promise<void>
 }
 
@@ -30,7 +29,7 @@ const COME_BACK = {
 /** `ownPage` is the origin that a shard lets in because it is its own. Throws PORT_IN_USE, and BAD_ARGUMENT. */
 export async function startStandIn(options: ServeOptions, ownPage: string | undefined): Promise<StandIn> {
   checkOptions(options)
-  const { path = '/tickmesh', trustedProxies = [], origins = [], ops, port = 0, host, tls } = options
+  const { path = '/tickmesh', trustedProxies = [], origins = [], ops, port = 0, host, tls, cluster } = options
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
   const guard = new ConnectionGuard(limits, {
     origins: origins === '*' || ownPage === undefined ? origins : [...origins, ownPage],
@@ -42,15 +41,12 @@ export async function startStandIn(options: ServeOptions, ownPage: string | unde
   const metrics = new MetricsRoute({ contentType: 'text/plain', render: async () => 'tickmesh_doctor 1\n' }, token)
   // Proxies send nothing to a server that is not ready.
   const ready = { phase: 'serving', connections: 0, maxConnections: 1, rooms: 0, overloadedRooms: 0 } as const
-  const routes = [visits, metrics, new HealthRoute(() => ready)]
   const front = await listenWs({
+    ...limits,
     port,
     host,
     path,
     tls,
-    maxMessageBytes: limits.maxMessageBytes,
-    maxBufferedBytes: limits.maxBufferedBytes,
-    idleMs: limits.idleMs,
     knock: (visit) => guard.knock(visit, performance.now()),
     ask: (visit) => guard.ask(visit, false, performance.now()),
     whenTime: (_address, go) => {
@@ -61,16 +57,17 @@ export async function startStandIn(options: ServeOptions, ownPage: string | unde
       link.attach({ onMessage: () => {}, onClose: () => {} })
       link.close(COME_BACK)
     },
-    handleRequest(request, response) {
-      const [asked = ''] = (request.url ?? '').split('?')
-      if (routes.some((route) => route.take(request, response, asked))) return
-      // As the server, which has pages only to read. Then a wrong path does not look like a proxy without a server.
-      if (request.method === 'GET' || request.method === 'HEAD') comeBack(response)
-      else response.writeHead(405).end()
-    },
+    handleRequest: guardedHandler([visits, metrics, new HealthRoute(() => ready)], comeBack, () => {}),
     onDefect: () => {},
   })
-  return { port: front.port, arrived: (mark) => visits.arrived(mark), close: () => front.close() }
+  return {
+    path,
+    port: front.port,
+    ingress: cluster && (cluster.ingress ?? 'redirect'),
+    isRunning: false,
+    arrived: async (mark) => visits.arrived(mark),
+    close: () => front.close(),
+  }
 }
 
 /** Makes the checks of `serve` for options that the stand-in does not use. */
@@ -81,7 +78,9 @@ function checkOptions({ webrtc, spectators, tickets, cluster }: ServeOptions): v
   if (typeof cluster?.dashboard === 'object') new PrivateRoute('the dashboard token', cluster.dashboard.token)
 }
 
-function comeBack(response: ServerResponse): void {
+/** As the server, this has pages only to read. So a wrong path does not look like a proxy without a server. */
+function comeBack({ method }: IncomingMessage, response: ServerResponse): void {
+  if (method !== 'GET' && method !== 'HEAD') return void response.writeHead(405).end()
   response.writeHead(503, { 'Content-Type': 'text/plain; charset=utf-8', 'Retry-After': '10' })
   response.end(`${COME_BACK.message}\n`)
 }

@@ -1,13 +1,13 @@
 /**
- * Tells the doctor how its request arrived at the server. The doctor sends `POST <path>/visit?mark=...` to the public
- * URL, so the request passes all proxies. Then it asks the server itself, with `GET` and the same mark, what arrived.
- * Only programs on this machine get an answer to that, or those that have the metrics token.
+ * Tells the doctor how its request arrived at the server. The doctor sends `POST <path>/visit?tickmesh&mark=...` to the
+ * public URL, so the request passes all proxies. Then it asks the server itself, with `GET` and the same mark, what
+ * arrived. Only programs on this machine get an answer to that, or those that have the metrics token.
  */
 import { randomBytes } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { AddressSet, originalAddress, parseAddress } from '../connections/address.ts'
 import type { HttpRoute } from '../connections/http-route.ts'
-import { requestPaths } from '../connections/player-paths.ts'
+import { asksFor } from '../connections/player-paths.ts'
 import { visitorOf } from '../connections/visitor.ts'
 import { PrivateRoute } from '../operations/private-route.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
@@ -25,17 +25,19 @@ export interface ArrivedVisit {
   readonly host?: string | undefined
 }
 
-/** The answer to a marked request. `server` differs for each process. */
+/** The answer to a marked request, and to the question how it arrived. */
 export interface VisitAnswer {
   readonly tickmesh: 'visit'
+  /** Differs for each process. */
   readonly server: string
+  readonly visit?: ArrivedVisit | undefined
 }
 
 const MARK = /^[0-9a-f]{32}$/
 const MAX_VISITS = 32
 
 export class VisitRoute implements HttpRoute {
-  readonly #paths: readonly string[]
+  readonly #path: string
   readonly #trusted: AddressSet
   readonly #access: PrivateRoute
   /** The newest marked requests. The oldest is forgotten first. */
@@ -45,13 +47,13 @@ export class VisitRoute implements HttpRoute {
   /** `path` is the URL path at which clients connect. */
   constructor(path: string, { trustedProxies = [], ops }: Pick<ServeOptions, 'trustedProxies' | 'ops'>) {
     const token = typeof ops?.metrics === 'object' ? ops.metrics.token : undefined
-    this.#paths = requestPaths(path, 'visit')
+    this.#path = path
     this.#trusted = new AddressSet(trustedProxies)
     this.#access = new PrivateRoute('ops.metrics.token', token)
   }
 
-  take(request: IncomingMessage, response: ServerResponse, path: string): boolean {
-    if (!this.#paths.includes(path)) return false
+  take(request: IncomingMessage, response: ServerResponse): boolean {
+    if (!asksFor('visit', this.#path, request)) return false
     request.resume()
     response.on('error', () => response.destroy())
     const mark = /[?&]mark=([^&]*)/.exec(request.url ?? '')?.[1] ?? ''

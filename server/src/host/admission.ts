@@ -3,70 +3,37 @@
  * `admit` then gives the seat synchronously, so that a room never exceeds its capacity.
  */
 
-import { type LobbyAttributes, NetError } from '@tickmesh/shared'
+import { NetError } from '@tickmesh/shared'
 import { type HelloMessage, isRoomId, type Link, type LobbyHello } from '@tickmesh/shared/internal'
 import { MAX_TICKET_MS, makeTickets } from '#tickets'
-import { type AddressBudget, refuseIfOpensTooMany, SeatClaim } from '../connections/address-budget.ts'
-import { type Authenticate, identify } from '../connections/authentication.ts'
+import { type AddressBudget, SeatClaim } from '../connections/address-budget.ts'
+import { identify } from '../connections/authentication.ts'
 import { Bans } from '../connections/bans.ts'
 import type { Grant } from '../connections/grant.ts'
 import type { Limits } from '../connections/limits.ts'
-import type { RoomDirectory } from '../connections/room-directory.ts'
-import type { TicketKeys, Tickets, TicketsOptions } from '../connections/tickets.ts'
+import type { Tickets, TicketsOptions } from '../connections/tickets.ts'
 import { UsedTickets } from '../connections/used-tickets.ts'
 import type { Log } from '../log/log-line.ts'
-import type { LedgerSeat } from '../room/backup/session-ledger.ts'
+import type { TokenMaker } from '../room/backup/restore-room.ts'
 import { madeWith } from '../room/made-with.ts'
 import type { Participant } from '../room/participant.ts'
-import type { ServerPlayer } from '../room/player.ts'
-import type { Newcomer, ResumeToken } from '../room/resume-token.ts'
+import type { Newcomer } from '../room/resume-token.ts'
 import type { ServerRoom } from '../room/room.ts'
-import { SeatedPlayer } from '../room/seated-player.ts'
 import { checkDelay, type SpectatorLimits } from '../room/snapshots/spectator-limits.ts'
 import { takeSeatOfBot } from './bot-seats.ts'
 import { DEFAULT_ROOM, noRoom } from './default-room.ts'
+import type { EarlyConnection } from './early-connections.ts'
+import type { HostOptions, TicketSettings } from './host-options.ts'
 import { ResumeTokens } from './resume-tokens.ts'
 import { isHere, RoomRouting } from './room-routing.ts'
+import type { RoomRunner } from './room-runner.ts'
 
-/** How a server accepts join tickets. */
-export interface TicketSettings extends TicketKeys {
-  /** If true, players cannot join without a ticket. False by default. */
-  readonly required?: boolean
-}
-
-export interface AdmissionOptions {
-  readonly authenticate?: Authenticate
-  readonly tickets?: TicketSettings
-  /** Wall clock for the expiry of tickets, in ms since 1970. */
+/** The options of the host, with defaults, and with checked limits for spectators. */
+export interface AdmissionOptions extends Omit<HostOptions, 'spectators'> {
   readonly wallMs: () => number
-  readonly spectators: SpectatorLimits | undefined
-  /** Returns 32 unpredictable random bits. */
   readonly entropy: () => number
-  /** On a shard of a cluster: finds the shard that runs a room. */
-  readonly directory?: RoomDirectory
-  readonly banned?: () => ReadonlySet<string> | undefined
-  /** Without a lobby, clients cannot choose the attributes of a new room. */
-  readonly lobby?: object
-  readonly handleRequest?: { readonly hasFile?: (name: string) => boolean }
-}
-
-export interface AdmissionHost {
-  readonly game: { readonly maxPlayers: number }
-  readonly limits: Limits
   readonly log: Log
-  readonly clock: { nowMs(): number }
-  roomNamed(id: string): ServerRoom | undefined
-  /** Lets a new room have this id soon, if the last one has ended and only its effects still run. */
-  makeWay(id: string): void
-  /** Throws a NetError if the room cannot be created, for example because the server can run no more rooms. */
-  openRoom(id: string, about?: { readonly created: LobbyAttributes }): ServerRoom
-  /**
-   * Throws SERVER_STOPPING if the server has stopped, or NOT_READY if another shard takes its players. While it drains,
-   * throws only for new players (`isNew`), not for returning ones.
-   */
-  refuseIfStopping(isNew: boolean): void
-  /** Throws NOT_READY while this shard has no lease, the cluster's permission to run rooms. */
-  refuseIfFrozen(): void
+  readonly spectators: SpectatorLimits | undefined
 }
 
 export interface Reserve {
@@ -79,16 +46,14 @@ export interface Reserve {
 
 const NOTHING_TO_CHECK: Grant = {}
 const USUAL_RESERVATION_MS = 60_000
-/**
- * How many used tickets the server remembers. Tickets expire after 300 s at most, so this is enough for 300 joins per
- * second.
- */
+/** Tickets expire after 300 s at most, so this is enough for 300 joins per second. */
 const MAX_USED_TICKETS = 100_000
 
 export class Admission {
   readonly resumeTokens: ResumeTokens
   pending = 0
-  private readonly host: AdmissionHost
+  private readonly runner: RoomRunner
+  private readonly limits: Limits
   private readonly options: AdmissionOptions
   private readonly tickets: Tickets | undefined
   private readonly used = new UsedTickets(MAX_USED_TICKETS)
@@ -96,8 +61,9 @@ export class Admission {
   private readonly finder: RoomRouting | undefined
   private readonly bans: Bans
 
-  constructor(host: AdmissionHost, options: AdmissionOptions) {
-    this.host = host
+  constructor(runner: RoomRunner, limits: Limits, options: AdmissionOptions) {
+    this.runner = runner
+    this.limits = limits
     this.options = options
     this.resumeTokens = new ResumeTokens(options.entropy)
     this.bans = new Bans(options.banned ?? (() => undefined))
@@ -108,8 +74,8 @@ export class Admission {
   }
 
   /**
-   * Finds out who a client is, and whether another shard runs its room. Throws or rejects with a NetError, which is
-   * sent to the client. `signal` returns a signal that aborts when the client disconnects.
+   * Finds out who a client is, and whether another shard runs its room. The client gets the message of a NetError.
+   * `signal` returns a signal that aborts when the client disconnects.
    */
   check(
     hello: HelloMessage,
@@ -122,13 +88,12 @@ export class Admission {
     const look = finder?.look(hello, signal)
     if (finder !== undefined && look !== undefined && !isHere(look)) {
       const found = (): Promise<Grant> => finder.find(hello, look, { address, signal }, () => this.countRoom(budget))
-      // Returning players do not count against the limit of simultaneous checks: when a shard dies, all its players
-      // return at once.
+      // Returning players do not count as pending: when a shard dies, all of them return at once.
       if (hello.resume !== undefined) return found()
       this.refuseIfBusy()
       return this.bounded(signal(), found())
     }
-    if (hello.resume === undefined) this.host.refuseIfStopping(true)
+    if (hello.resume === undefined) this.runner.refuseIfStopping(true)
     const { authenticate } = this.options
     const isSlow = hello.resume === undefined && (hello.ticket !== undefined || authenticate !== undefined)
     if (isSlow) this.refuseIfBusy()
@@ -138,12 +103,12 @@ export class Admission {
 
   checkVisitor({ auth }: LobbyHello, address: string, signal: () => AbortSignal): Grant | Promise<Grant> {
     const { authenticate } = this.options
-    this.host.refuseIfStopping(true)
+    this.runner.refuseIfStopping(true)
     this.bans.refuseAddress(address)
     if (authenticate === undefined) return NOTHING_TO_CHECK
     this.refuseIfBusy()
     const request = { auth, room: '', options: undefined, address, spectate: false }
-    const asked = identify(authenticate, request, signal(), this.host.log)
+    const asked = identify(authenticate, request, signal(), this.options.log)
     return this.bounded(
       signal(),
       asked.then((identity) => this.grantTo(identity)),
@@ -166,7 +131,7 @@ export class Admission {
     if (authenticate === undefined) return NOTHING_TO_CHECK
     const { auth, room = DEFAULT_ROOM, options, spectate } = hello
     const request = { auth, room, options, address, spectate: spectate !== undefined }
-    const asked = identify(authenticate, request, signal(), this.host.log)
+    const asked = identify(authenticate, request, signal(), this.options.log)
     return asked.then((identity) => this.grantTo(identity))
   }
 
@@ -176,7 +141,7 @@ export class Admission {
   }
 
   private refuseIfBusy(): void {
-    if (this.pending < this.host.limits.pendingAuthentications) return
+    if (this.pending < this.limits.pendingAuthentications) return
     const problem = `the server is already checking ${this.pending} other players.`
     throw new NetError(
       'TOO_MANY_CONNECTIONS',
@@ -219,13 +184,10 @@ export class Admission {
     return { ticket, ...this.grantTo(ticket.identity) }
   }
 
-  /**
-   * Lets a client into its room, as a new player, a returning player or a spectator. Throws a NetError if that is not
-   * possible.
-   */
+  /** Lets a client into its room, as a new player, a returning player or a spectator, or throws a NetError. */
   admit(hello: HelloMessage, link: Link, grant: Grant, budget?: AddressBudget): Participant {
-    this.host.refuseIfStopping(hello.resume === undefined)
-    this.host.refuseIfFrozen()
+    this.runner.refuseIfStopping(hello.resume === undefined)
+    this.runner.lease.refuseIfFrozen()
     if (hello.resume !== undefined) return this.resume(hello, hello.resume, link, budget)
     const { ticket } = grant
     if (ticket === undefined) return this.place(hello, link, grant, budget)
@@ -240,12 +202,11 @@ export class Admission {
 
   private resume(hello: HelloMessage, secret: string, link: Link, budget?: AddressBudget): Participant {
     const { room, player, claim } = this.resumeTokens.find(secret)
-    this.bans.refuseIdentity(player.identity)
-    player.countsWarnings = hello.countsWarnings === true
-    player.hasOtherPage = this.isOtherPage(hello)
+    this.bans.refuseIdentity(player.who.identity)
+    player.connection.client = this.clientOf(hello)
     try {
       room.seats.resume(player, link, hello.heard, hello.prepare === true)
-      claim.returned(budget, this.host.clock.nowMs())
+      claim.returned(budget, this.options.timer.nowMs())
     } catch (error) {
       // Free the seat here: no connection belongs to it now, so no later disconnect would free it.
       room.seats.leave(player, {
@@ -254,54 +215,50 @@ export class Admission {
       })
       throw error
     }
-    return new SeatedPlayer(room, player, hello.prepare === true)
+    return room.connect(player, hello.prepare === true)
   }
 
-  /**
-   * Gives a new player a seat, or lets a spectator in. `budget` has the limits of the client's IP address. Leave it out
-   * for players with a ticket: these limits do not apply to them.
-   */
+  /** Gives a new player a seat, or lets a spectator in. With a ticket, no limits of its address (`budget`) apply. */
   private place(hello: HelloMessage, link: Link, grant: Grant, budget?: AddressBudget): Participant {
     const id = hello.room ?? grant.ticket?.room ?? DEFAULT_ROOM
     if (hello.spectate !== undefined) return this.placeSpectator(id, link, hello.spectate, grant)
-    const known = this.host.roomNamed(id)
+    const known = this.runner.roomNamed(id)
     const isBot = grant.isBot === true
     if (known === undefined && (hello.create === false || isBot)) throw noRoom(id)
     refuseIfTooMany(budget)
-    // In a cluster, clients get here only if their room runs on this shard. So the room has ended or moved in the
-    // meantime.
+    // In a cluster, clients get here only if the room runs on this shard. So it has just ended or moved.
     if (known === undefined && this.finder !== undefined) throw this.roomGone(id)
     const room = known ?? this.open(id, hello, budget)
     const claim = new SeatClaim(budget)
     const newcomer = this.newcomer(hello.options, grant, claim)
-    let player = room.seats.admit(link, newcomer)
-    if (player === undefined && !isBot && takeSeatOfBot(room)) player = room.seats.admit(link, newcomer)
+    const { seats } = room
+    let player = seats.admit(link, newcomer)
+    if (player === undefined && !isBot && takeSeatOfBot(seats)) player = seats.admit(link, newcomer)
     if (player === undefined) {
       newcomer.pass?.gone(false)
-      throw noSeat(id, this.host.game.maxPlayers)
+      throw noSeat(id, room.match.game.maxPlayers)
     }
-    player.countsWarnings = hello.countsWarnings === true
-    player.hasOtherPage = this.isOtherPage(hello)
+    player.connection.client = this.clientOf(hello)
     this.resumeTokens.placed(player.id, { room, player, claim })
-    return new SeatedPlayer(room, player)
+    return room.connect(player)
   }
 
-  private isOtherPage({ script }: HelloMessage): boolean {
-    return script !== undefined && this.options.handleRequest?.hasFile?.(script) === false
+  private clientOf({ script, countsWarnings }: HelloMessage) {
+    const hasOtherPage = script !== undefined && this.options.handleRequest?.hasFile?.(script) === false
+    return { countsWarnings: countsWarnings === true, hasOtherPage }
   }
 
   private roomGone(id: string): NetError {
-    this.host.makeWay(id)
+    this.runner.unfinished.makeWay(id)
     const problem = `the room "${id}" does not run on this shard at the moment.`
     return new NetError('NOT_READY', problem, 'It may have ended or moved. Try again in a second.')
   }
 
-  /** Creates the room that a client wants to join. */
   private open(id: string, hello: HelloMessage, budget: AddressBudget | undefined): ServerRoom {
     const takeBack = this.countRoom(budget)
     const created = this.options.lobby === undefined ? undefined : madeWith(hello.created)
     try {
-      return this.host.openRoom(id, created && { created })
+      return this.runner.openRoom(id, created && { created })
     } catch (error) {
       // A room whose game fails has cost the same time, so it counts.
       if (error instanceof NetError && error.code !== 'INTERNAL') takeBack()
@@ -309,13 +266,10 @@ export class Admission {
     }
   }
 
-  /**
-   * Counts a new room of the client's address, and returns a function that takes this back. Throws if the address has too
-   * many connections or creates too many rooms.
-   */
+  /** Counts a new room of an address, or throws if it has too many. Returns a function that takes this back. */
   private countRoom(budget: AddressBudget | undefined): () => void {
     refuseIfTooMany(budget)
-    refuseIfOpensTooMany(budget, this.host.clock.nowMs())
+    budget?.takeRoom(this.options.timer.nowMs())
     return () => budget?.returnRoom()
   }
 
@@ -328,35 +282,36 @@ export class Admission {
     return { id, identity, options, isBot, pass: this.resumeTokens.passFor(id, claim, onGone), ...of }
   }
 
-  /**
-   * Registers a player whose room another shard ran before. The player's resume token stays valid. Throws BAD_STATE if
-   * another player on this shard has the same id.
-   */
-  passOf(room: ServerRoom, { who, secrets }: LedgerSeat, player: () => ServerPlayer): ResumeToken {
-    const { id, ticketId } = who
-    if (this.resumeTokens.has(id)) {
-      throw new NetError(
-        'BAD_STATE',
-        `this shard already has another player with the id "${id}".`,
-        'Continue the room on another shard.',
-      )
+  /** Returns a function that registers the players of a room from another shard. Their old resume tokens stay valid. */
+  tokensOf(room: ServerRoom): TokenMaker {
+    return ({ who: { id, ticketId }, secrets }, player) => {
+      if (this.resumeTokens.has(id)) {
+        throw new NetError(
+          'BAD_STATE',
+          `this shard already has another player with the id "${id}".`,
+          'Continue the room on another shard.',
+        )
+      }
+      const nowMs = this.options.wallMs()
+      if (ticketId !== undefined) this.used.remember(ticketId, nowMs + MAX_TICKET_MS, nowMs)
+      const claim = new SeatClaim(undefined)
+      const pass = this.resumeTokens.passFor(id, claim, () => {}, secrets)
+      this.resumeTokens.placed(id, {
+        room,
+        claim,
+        get player() {
+          return player()
+        },
+      })
+      return pass
     }
-    const nowMs = this.options.wallMs()
-    if (ticketId !== undefined) this.used.remember(ticketId, nowMs + MAX_TICKET_MS, nowMs)
-    const claim = new SeatClaim(undefined)
-    const pass = this.resumeTokens.passFor(id, claim, () => {}, secrets)
-    this.resumeTokens.placed(id, {
-      room,
-      claim,
-      get player() {
-        return player()
-      },
-    })
-    return pass
   }
 
-  refuseAddress(address: string): void {
+  /** Lets a player connect before its room moves here, or throws a NetError. The returned function removes it again. */
+  prepare(hello: HelloMessage, address: string, arrival: EarlyConnection): () => void {
+    this.runner.refuseIfStopping(false)
     this.bans.refuseAddress(address)
+    return this.runner.early.arrive(hello, arrival)
   }
 
   private playerId(): string {
@@ -370,9 +325,9 @@ export class Admission {
   private placeSpectator(id: string, link: Link, delayMs: number, { ticket, identity }: Grant): Participant {
     const { spectators } = this.options
     checkDelay(spectators, delayMs)
-    const room = this.host.roomNamed(id)
+    const room = this.runner.roomNamed(id)
     if (room === undefined) throw noRoom(id)
-    room.rouse()
+    room.time.handle.rouse()
     const spectator = room.feed?.admit(link, { id: this.playerId(), identity }, delayMs)
     if (spectator === undefined) {
       const problem = `all ${spectators.max} places for spectators of the room "${id}" are taken.`
@@ -383,12 +338,9 @@ export class Admission {
     return spectator
   }
 
-  /**
-   * Reserves a seat, and returns the ticket with which a player can take it. Creates the room if needed; on a shard of
-   * a cluster the room must already run there.
-   */
+  /** Reserves a seat, and returns its ticket. Creates the room if needed, but not on a shard of a cluster. */
   async reserve({ room: id, identity, ms = USUAL_RESERVATION_MS }: Reserve): Promise<string> {
-    const { tickets, host } = this
+    const { tickets, runner } = this
     if (tickets === undefined) {
       throw new NetError(
         'BAD_STATE',
@@ -401,20 +353,20 @@ export class Admission {
     if (!(ms > 0 && ms <= MAX_TICKET_MS)) {
       throw new NetError('BAD_ARGUMENT', `a seat cannot be reserved for ${ms} ms.`, `Use 1 to ${MAX_TICKET_MS} ms.`)
     }
-    host.refuseIfStopping(true)
-    host.refuseIfFrozen()
-    const known = host.roomNamed(id)
+    runner.refuseIfStopping(true)
+    runner.lease.refuseIfFrozen()
+    const known = runner.roomNamed(id)
     if (known === undefined && this.finder !== undefined) throw this.roomGone(id)
-    const room = known ?? host.openRoom(id)
+    const { seats, match } = known ?? runner.openRoom(id)
     const ticketId = Array.from({ length: 4 }, () => this.options.entropy().toString(36)).join('')
-    const untilMs = host.clock.nowMs() + ms
-    let seat = room.seats.free.reserve(ticketId, untilMs)
-    if (seat === 0 && takeSeatOfBot(room)) seat = room.seats.free.reserve(ticketId, untilMs)
-    if (seat === 0) throw noSeat(id, host.game.maxPlayers)
+    const untilMs = this.options.timer.nowMs() + ms
+    let seat = seats.free.reserve(ticketId, untilMs)
+    if (seat === 0 && takeSeatOfBot(seats)) seat = seats.free.reserve(ticketId, untilMs)
+    if (seat === 0) throw noSeat(id, match.game.maxPlayers)
     try {
       return await tickets.issue({ room: id, identity, ms, seat, id: ticketId })
     } catch (error) {
-      room.seats.free.release(ticketId)
+      seats.free.release(ticketId)
       throw error
     }
   }

@@ -1,9 +1,10 @@
 /** Bots are clients in the server's own process. If a room is full, a bot gives its seat to a person. */
 import type { CloseReason } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
-import type { Room } from '../room/api.ts'
 import type { ServerPlayer } from '../room/player.ts'
-import type { ServerRoom } from '../room/room.ts'
+import type { Room } from '../room/rules-api.ts'
+import type { Seats } from '../room/seats.ts'
+import type { RoomRunner } from './room-runner.ts'
 
 /** Who has the seats of a room. */
 export interface Headcount {
@@ -33,29 +34,67 @@ const GAVE_WAY: CloseReason = { code: 'LEFT', message: 'The bot left, because a 
 const STOPPING: CloseReason = { code: 'LEFT', message: 'The bot left, because the server is stopping.' }
 const NOBODY: Headcount = { people: 0, bots: 0, reserved: 0 }
 
+/** Lets bots into the rooms, counts them, and removes them when the server stops. */
+export class Bots implements BotDoor {
+  readonly accept: (link: Link) => void
+  private readonly runner: RoomRunner
+  private areSentAway = false
+
+  constructor(runner: RoomRunner, accept: (link: Link) => void) {
+    this.runner = runner
+    this.accept = accept
+  }
+
+  get isOpen(): boolean {
+    return this.runner.state !== 'stopped' && !this.areSentAway
+  }
+
+  get rooms(): Iterable<string> {
+    const { rooms } = this.runner
+    return { [Symbol.iterator]: () => rooms.keys() }
+  }
+
+  find(room: string): Room | undefined {
+    return this.runner.forRules.get(room)
+  }
+
+  count(id: string): Headcount {
+    const room = this.runner.rooms.get(id)
+    return room === undefined ? NOBODY : countPlayers(room.seats)
+  }
+
+  /** How many players with a seat are no bots. */
+  get people(): number {
+    let people = 0
+    for (const { seats } of this.runner.rooms.values()) people += countPlayers(seats).people
+    return people
+  }
+
+  /** Removes all bots, and lets no more in. Call this when the server begins to stop. */
+  sendAway(): void {
+    this.areSentAway = true
+    for (const { seats } of this.runner.rooms.values())
+      for (const player of [...seats.players]) if (player.who.isBot === true) remove(seats, player, STOPPING)
+  }
+}
+
 /** Removes a bot, so that its seat is free at once. Returns false if the room has no bots. */
-export function takeSeatOfBot(room: ServerRoom): boolean {
-  const bot = room.seats.players.findLast(
-    (player) => player.isBot && !player.isJoining && player.leaveReason === undefined,
+export function takeSeatOfBot(seats: Seats): boolean {
+  const bot = seats.players.findLast(
+    ({ who, stay, leaveReason }) => who.isBot === true && !stay.isJoining && leaveReason === undefined,
   )
   if (bot === undefined) return false
-  remove(room, bot, GAVE_WAY)
+  remove(seats, bot, GAVE_WAY)
   return true
 }
 
-/** Removes all bots of a room, because the server stops or the room moves to another one. */
-export function removeBots(room: ServerRoom): void {
-  for (const player of [...room.seats.players]) if (player.isBot) remove(room, player, STOPPING)
-}
-
-function remove({ seats }: ServerRoom, bot: ServerPlayer, why: CloseReason): void {
-  bot.end(why)
+function remove(seats: Seats, bot: ServerPlayer, why: CloseReason): void {
+  bot.connection.end(why)
   seats.leave(bot, why)
 }
 
-export function countPlayers(room: ServerRoom | undefined): Headcount {
-  if (room === undefined) return NOBODY
-  const players = room.seats.players.filter(({ leaveReason }) => leaveReason === undefined)
-  const bots = players.filter(({ isBot }) => isBot).length
-  return { people: players.length - bots, bots, reserved: room.seats.free.taken - room.seats.players.length }
+function countPlayers({ players, free }: Seats): Headcount {
+  const staying = players.filter(({ leaveReason }) => leaveReason === undefined)
+  const bots = staying.filter(({ who }) => who.isBot === true).length
+  return { people: staying.length - bots, bots, reserved: free.taken - players.length }
 }

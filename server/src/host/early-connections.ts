@@ -19,10 +19,7 @@ interface Expected {
   readonly arrivals: Map<string, EarlyConnection>
 }
 
-/**
- * Before a resume token is checked, this shard's copy of the room computes its missing ticks, which may contain a newer
- * token of the player. This takes at most this many ms.
- */
+/** How long this shard's copy may compute missing ticks, which may contain a newer token, before a check, in ms. */
 const REPLAY_MS = 4
 const CALLED_OFF: CloseReason = {
   code: 'NOT_READY',
@@ -36,10 +33,7 @@ const AGAIN: CloseReason = {
 export class EarlyConnections {
   private readonly rooms = new Map<string, Expected>()
 
-  /**
-   * Announces that a room is about to move here. If the move is cancelled, pass undefined: the players who wait for the
-   * room are then disconnected.
-   */
+  /** Announces that a room is about to move here. Without a `replica`, the move is cancelled. */
   expect(room: string, replica: RoomReplica | undefined): void {
     const known = this.rooms.get(room)
     if (replica !== undefined) {
@@ -54,10 +48,7 @@ export class EarlyConnections {
     return this.rooms.get(room)?.arrivals.size ?? 0
   }
 
-  /**
-   * Registers a waiting player, and returns a function that removes the player again. Throws NOT_READY if the room is
-   * not about to move here, and RESUME_REFUSED if the resume token belongs to no player of the room.
-   */
+  /** Registers a waiting player, or throws NOT_READY or RESUME_REFUSED. The returned function removes it again. */
   arrive({ room = '', resume = '' }: HelloMessage, arrival: EarlyConnection): () => void {
     const expected = this.rooms.get(room)
     if (expected === undefined) {

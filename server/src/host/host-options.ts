@@ -1,21 +1,27 @@
 /** Options and counters of `RoomHost`, which runs all rooms of one server process. */
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
-import type { EpochTriple, Link, LobbyHello } from '@tickmesh/shared/internal'
+import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Authenticate } from '../connections/authentication.ts'
-import type { Limits } from '../connections/limits.ts'
-import type { ProxyConnection, RoomDirectory } from '../connections/room-directory.ts'
+import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
+import type { RoomDirectory } from '../connections/room-directory.ts'
+import type { TicketKeys } from '../connections/tickets.ts'
 import type { Log } from '../log/log-line.ts'
 import type { PlayCounts } from '../log/play-counts.ts'
 import type { Recording } from '../room/backup/journal-recorder.ts'
 import type { StandbyStream } from '../room/backup/standby-stream.ts'
-import type { SpectatorLimits } from '../room/snapshots/spectator-limits.ts'
-import type { Caller } from '../room/stay.ts'
+import type { Caller } from '../room/late-call.ts'
+import { type SpectatorLimits, spectatorLimits } from '../room/snapshots/spectator-limits.ts'
 import type { LogHistogram } from '../tick/log-histogram.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import type { TicketSettings } from './admission.ts'
-import type { LobbyConnection } from './session.ts'
+import type { LobbyDoor } from './lobby-door.ts'
 
 export const DEFAULT_MAX_ROOMS = 1000
+
+/** How a server accepts join tickets. */
+export interface TicketSettings extends TicketKeys {
+  /** If true, players cannot join without a ticket. False by default. */
+  readonly required?: boolean
+}
 
 export interface HostOptions {
   readonly timer: TickTimer
@@ -142,19 +148,11 @@ export interface HostCounts {
   readonly stalls: { readonly total: number; readonly repeated: number }
 }
 
-/** Takes over the connections of clients that open the lobby. */
-export interface LobbyDoor {
-  enter(hello: LobbyHello, link: Link, identity: unknown, connection: LobbyConnection): ProxyConnection
-}
-
 const MAX_REWIND_MS = 1000
 const MAX_GRACE_MS = 600_000
 
-/**
- * Returns the grace time: how long a disconnected player keeps its seat, in ms. Throws BAD_ARGUMENT if it or
- * `maxRewindMs` is out of range.
- */
-export function checkedGraceMs({ maxRewindMs = 500, graceMs = 15_000 }: HostOptions): number {
+/** Throws BAD_ARGUMENT if `graceMs` or `maxRewindMs` is out of range. */
+function checkedGraceMs({ maxRewindMs = 500, graceMs = 15_000 }: HostOptions): number {
   if (!(maxRewindMs >= 0 && maxRewindMs <= MAX_REWIND_MS)) {
     throw new NetError(
       'BAD_ARGUMENT',
@@ -168,15 +166,31 @@ export function checkedGraceMs({ maxRewindMs = 500, graceMs = 15_000 }: HostOpti
   return graceMs
 }
 
+/**
+ * How many messages a client may send before a confirmation: enough for a fast connection, and few enough to leave
+ * room for inputs on a slow one.
+ */
+const MESSAGES_AHEAD = 256
+
+/** Returns the options that all rooms of the server have. Throws BAD_ARGUMENT if one is out of range. */
 export function roomSettings(options: HostOptions) {
+  const limits = { ...DEFAULT_LIMITS, ...options.limits }
   return {
+    clock: options.timer,
+    timer: options.timer,
+    graceMs: checkedGraceMs(options),
+    spectators: spectatorLimits(options.spectators),
     development: options.development ?? false,
     syncTest: options.syncTest ?? false,
     maxRewindMs: options.maxRewindMs ?? 500,
     idleMs: options.roomIdleMs ?? 5000,
     build: options.build,
-    timer: options.timer,
     mayAct: options.mayAct,
     caller: options.caller,
+    onEffectsDone: options.onEffectsDone,
+    stuckMs: limits.stuckMs,
+    maxSilenceMs: limits.idleMs,
+    messagesAhead: Math.min(MESSAGES_AHEAD, limits.maxWaitingMessages),
+    fullFramesPerSecond: limits.fullFramesPerSecond,
   } as const
 }

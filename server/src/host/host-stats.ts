@@ -1,42 +1,34 @@
 /** Computes the figures of a room host for `stats` and metrics. */
 import type { NetErrorCode } from '@tickmesh/shared'
-import { addPlayCounts, type PlayCounts } from '../log/play-counts.ts'
-import type { ServerRoom } from '../room/room.ts'
+import { addPlayCounts } from '../log/play-counts.ts'
 import { countsOf } from '../room/room-counts.ts'
-import type { TickLoop } from '../tick/tick-loop.ts'
+import type { Admission } from './admission.ts'
 import type { HostCounts } from './host-options.ts'
+import type { RoomRunner } from './room-runner.ts'
 import type { ServerStats } from './server-stats.ts'
+import type { Sessions } from './sessions.ts'
 
-export interface CountedHost {
-  readonly cores: ReadonlyMap<string, ServerRoom>
-  readonly sessions: Iterable<{ readonly info: { readonly transport?: string } }> & { readonly clients: number }
-  readonly loop: TickLoop
-  readonly made: number
-  readonly dropped: number
-  readonly droppedByCode: ReadonlyMap<NetErrorCode, number>
-  /** Sums of the counters of all rooms that have ended or moved away. */
-  readonly past: PlayCounts
-  readonly stalls: HostCounts['stalls']
-  readonly admission: {
-    readonly pending: number
-    readonly resumeTokens: { readonly resumes: number; readonly refused: number }
-  }
-}
+type Dropped = ReadonlyMap<NetErrorCode, number>
 
-export function statsOf({ cores, sessions, loop, made, dropped, admission }: CountedHost): ServerStats {
+export function statsOf(
+  { rooms: all, loop, totals }: RoomRunner,
+  sessions: Sessions,
+  { pending, resumeTokens }: Admission,
+  dropped: Dropped,
+): ServerStats {
   const { lateness } = loop
-  const rooms = [...cores.values()].map((room) => room.stats)
+  const rooms = [...all.values()].map((room) => room.stats)
   return {
     rooms: rooms.length,
     connections: sessions.clients,
     players: rooms.reduce((sum, { players }) => sum + players, 0),
     away: rooms.reduce((sum, { away }) => sum + away, 0),
     spectators: rooms.reduce((sum, { spectators }) => sum + spectators, 0),
-    roomsMade: made,
-    authenticating: admission.pending,
-    resumes: admission.resumeTokens.resumes,
-    resumesRefused: admission.resumeTokens.refused,
-    peersDropped: dropped,
+    roomsMade: totals.rooms,
+    authenticating: pending,
+    resumes: resumeTokens.resumes,
+    resumesRefused: resumeTokens.refused,
+    peersDropped: [...dropped.values()].reduce((sum, count) => sum + count, 0),
     ticks: loop.ticks,
     tickLatenessP50Ms: lateness.quantile(0.5),
     tickLatenessP99Ms: lateness.quantile(0.99),
@@ -44,13 +36,17 @@ export function statsOf({ cores, sessions, loop, made, dropped, admission }: Cou
   }
 }
 
-export function countsOfHost({ cores, sessions, loop, droppedByCode, past, stalls }: CountedHost): HostCounts {
-  const play = { ...past }
+export function countsOfHost(
+  { rooms, loop, totals, stalls }: RoomRunner,
+  sessions: Sessions,
+  dropped: Dropped,
+  nowMs: number,
+): HostCounts {
+  const play = { ...totals.play }
   const overload = [0, 0, 0, 0]
-  for (const room of cores.values()) {
-    addPlayCounts(play, countsOf(room))
-    const level = room.stats.overload
-    overload[level] = (overload[level] ?? 0) + 1
+  for (const { seats, stats } of rooms.values()) {
+    addPlayCounts(play, countsOf(seats, stats))
+    overload[stats.overload] = (overload[stats.overload] ?? 0) + 1
   }
   const transports = new Map<string, number>()
   for (const { info } of sessions) {
@@ -58,5 +54,13 @@ export function countsOfHost({ cores, sessions, loop, droppedByCode, past, stall
     transports.set(transport, (transports.get(transport) ?? 0) + 1)
   }
   const { lateness, durations } = loop
-  return { play, overload, transports, dropped: droppedByCode, lateness, durations, stalls }
+  return {
+    play,
+    overload,
+    transports,
+    dropped,
+    lateness,
+    durations,
+    stalls: { total: stalls.count, repeated: stalls.repeated(nowMs) },
+  }
 }

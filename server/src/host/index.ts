@@ -3,9 +3,9 @@
  * a game's server themselves.
  */
 export type { Log, LogLine } from '../log/log-line.ts'
-export type { Player, Room, Rules } from '../room/api.ts'
+export type { Player, Room, Rules } from '../room/rules-api.ts'
 export type { TickTimer } from '../tick/tick-timer.ts'
 export type { BotDoor, Headcount } from './bot-seats.ts'
+export { RoomHost } from './deprecated.ts'
 export type { HostOptions } from './host-options.ts'
-export { RoomHost } from './room-host.ts'
 export type { PeerInfo } from './session.ts'

@@ -3,34 +3,34 @@
  * each tick and before snapshots are sent, so an expired lease is noticed even after the process stalled. While rooms
  * are paused, the lease is checked every 20 ms.
  */
+import { NetError } from '@tickmesh/shared'
 import type { Log } from '../log/log-line.ts'
+import type { TickLoop } from '../tick/tick-loop.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 
 const LOOK_EVERY_MS = 20
-
-export interface PausableLoop {
-  pause(): void
-  release(): void
-}
 
 export class LeaseWatch {
   frozen = false
   pauses = 0
   pausedMs = 0
   private sinceMs = 0
+  private readonly loop: TickLoop
   private readonly timer: TickTimer
   private readonly mayAct: () => boolean
   private readonly log: Log
   private cancelLook: (() => void) | undefined
   private stopped = false
 
-  constructor(timer: TickTimer, mayAct: (() => boolean) | undefined, log: Log) {
+  constructor(loop: TickLoop, timer: TickTimer, mayAct: (() => boolean) | undefined, log: Log) {
+    this.loop = loop
     this.timer = timer
     this.mayAct = mayAct ?? (() => true)
     this.log = log
   }
 
-  freeze(loop: PausableLoop): void {
+  /** Pauses all rooms. They continue by themselves when the lease is back. Idempotent. */
+  freeze(): void {
     if (this.frozen || this.stopped) return
     this.frozen = true
     this.pauses++
@@ -41,12 +41,11 @@ export class LeaseWatch {
       message:
         'this shard has no lease, so its rooms are paused until it gets one. If this lasts, check whether it can reach the other shards.',
     })
-    loop.pause()
-    this.look(loop)
+    this.loop.pause()
+    this.look()
   }
 
-  /** Lets all rooms continue, if the lease is back. */
-  thaw(loop: PausableLoop): void {
+  thaw(): void {
     if (!this.frozen || this.stopped || !this.mayAct()) return
     this.frozen = false
     this.cancelLook?.()
@@ -57,7 +56,14 @@ export class LeaseWatch {
       event: 'thawed',
       message: `this shard has a lease again: its rooms continue after a pause of ${Math.round(ms)} ms.`,
     })
-    loop.release()
+    this.loop.release()
+  }
+
+  /** Throws NOT_READY if this shard has no lease. */
+  refuseIfFrozen(): void {
+    if (!this.frozen && this.mayAct()) return
+    const problem = 'this shard has no lease at the moment, so its rooms are paused.'
+    throw new NetError('NOT_READY', problem, 'Try again in a second.')
   }
 
   stop(): void {
@@ -65,10 +71,10 @@ export class LeaseWatch {
     this.cancelLook?.()
   }
 
-  private look(loop: PausableLoop): void {
+  private look(): void {
     this.cancelLook = this.timer.wakeAt(this.timer.nowMs() + LOOK_EVERY_MS, () => {
-      this.thaw(loop)
-      if (this.frozen && !this.stopped) this.look(loop)
+      this.thaw()
+      if (this.frozen && !this.stopped) this.look()
     })
   }
 }

@@ -77,7 +77,6 @@ export class ResumeTokens {
     this.entropy = entropy
   }
 
-  /** Whether there are no players who could return. */
   get isEmpty(): boolean {
     return this.players.size === 0
   }
@@ -121,10 +120,7 @@ export class ResumeTokens {
     if (secrets !== undefined) secrets.place = place
   }
 
-  /**
-   * Finds the player for a resume token, `<player id>.<secret>`. Throws RESUME_REFUSED if the token is not valid; the
-   * player is not affected then.
-   */
+  /** Finds the player for a resume token, `<player id>.<secret>`. Throws RESUME_REFUSED if it is not valid. */
   find(resume: string): Place {
     const dot = resume.indexOf('.')
     const secrets = this.players.get(playerOf(resume))
@@ -140,10 +136,7 @@ export class ResumeTokens {
     return place
   }
 
-  /**
-   * Returns whether this is a valid resume token of the player `id`. `hashes` are those of the player's secrets.
-   * Compares in constant time.
-   */
+  /** Whether this is a valid resume token of the player `id`. Compares in constant time. */
   static fits(resume: string, id: string, hashes: SecretHashes): boolean {
     const dot = resume.indexOf('.')
     const fits = new Secrets(hashes).fits(hashOf(resume.slice(dot + 1)))

@@ -19,7 +19,6 @@ export interface Asker {
 
 type Look = Found | Promise<Found> | 'ticket'
 
-/** A new room that players have asked for. */
 interface Opening {
   askers: number
   isMade: boolean
@@ -47,16 +46,15 @@ export class RoomRouting {
     const room = roomOf(hello)
     if (room === undefined) return 'ticket'
     const found = this.directory.find(room, signal, hello.resume === undefined ? undefined : hello.epoch)
-    // The caller may refuse the client without awaiting this promise. Without a handler its rejection would end the
-    // process.
+    // The caller may not await this promise. Without a handler, its rejection would end the process.
     if (found instanceof Promise) found.catch(() => {})
     else if (found.kind === 'here') refuseIfStale(hello, found.epoch)
     return found
   }
 
   /**
-   * Completes a lookup that `look` started. `countRoom` counts a new room of the client's address, and returns a function
-   * that takes this back. It throws if the address may not create a room.
+   * Completes a lookup that `look` started. `countRoom` counts a new room of the client's address, or throws. It
+   * returns a function that takes this back.
    */
   async find(hello: HelloMessage, look: Look, who: Asker, countRoom: () => () => void): Promise<Grant> {
     const { address, signal } = who

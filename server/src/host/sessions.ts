@@ -41,7 +41,6 @@ export class Sessions {
     if (this.all.delete(session) && session.info.isBot === true) this.bots--
   }
 
-  /** Drops all sessions, and from now on every new one. */
   close(reason: CloseReason): void {
     this.closed = reason
     this.cancelCheck?.()

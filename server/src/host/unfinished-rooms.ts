@@ -3,35 +3,17 @@
  * stops waits for them, because its process often exits right after that. Effects of ended rooms have a common bound.
  */
 import type { Log } from '../log/log-line.ts'
+import type { Effects } from '../room/effects.ts'
+import type { Remains } from '../room/room.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 
-export interface EndedRoom {
-  readonly id: string
-  readonly hooks: RunningHooks
-  readonly effects: EndedEffects
-}
+type EndedEffects = Pick<Effects, 'size' | 'bytes' | 'hurry' | 'makeWay' | 'giveUp' | 'leaveToStandbys'>
 
-interface RunningHooks {
-  readonly running: number
-}
-
-interface EndedEffects {
-  readonly size: number
-  /** How much the data of the effects take, packed. */
-  readonly bytes: number
-  /** Tries failed effects again at once. */
-  hurry(): void
-  /** Lets another room have this room's id. */
-  makeWay(): void
-  giveUp(why: string): void
-  leaveToStandbys(): void
-}
-
-/** What is left of a room. It does not keep the room itself in memory. */
-interface Remains {
+interface UnfinishedRoom {
   readonly id: string
   readonly effects: EndedEffects
-  hooks: RunningHooks | undefined
+  /** Undefined once all `async` functions are done, or have taken too long. */
+  hooks: Remains['hooks'] | undefined
   readonly hooksUntilMs: number
 }
 
@@ -49,7 +31,7 @@ const MAX_NAMED = 10
 
 export class UnfinishedRooms {
   /** Those that ended first come first. */
-  private readonly rooms = new Set<Remains>()
+  private readonly rooms = new Set<UnfinishedRoom>()
   private readonly timer: TickTimer
   private readonly log: Log
 
@@ -58,8 +40,7 @@ export class UnfinishedRooms {
     this.log = log
   }
 
-  /** Call this when a room has ended. */
-  add({ id, hooks, effects }: EndedRoom): void {
+  add({ id, hooks, effects }: Pick<Remains, 'id' | 'hooks'> & { readonly effects: EndedEffects }): void {
     this.rooms.add({ id, effects, hooks, hooksUntilMs: this.timer.nowMs() + MAX_HOOKS_MS })
     this.forgetFinished()
     this.keepWithinBounds()

@@ -19,6 +19,7 @@ import {
   type SnapshotSource,
   seatOfKey,
 } from '@tickmesh/shared/internal'
+import { addBit, hasBit } from './bit-set.ts'
 import type { InterestGame } from './interest-game.ts'
 import type { ViewFinder } from './view-finder.ts'
 import type { Viewer } from './viewer.ts'
@@ -139,7 +140,7 @@ export class EventFilter implements EventSource {
       const slot = (tick % KEPT_TICKS) * words
       const count = log.count(tick)
       for (let n = 0; n < count; n++) {
-        if ((((viewer.events[slot + (n >> 5)] ?? 0) >> (n & 31)) & 1) === 1) this.starts[kept++] = log.at(tick, n)
+        if (hasBit(viewer.events, slot * 32 + n)) this.starts[kept++] = log.at(tick, n)
       }
       before[tick - from] = kept
     }
@@ -151,8 +152,7 @@ export class EventFilter implements EventSource {
     const count = log.count(tick)
     for (let word = 0; word < words; word++) viewer.events[slot + word] = 0
     for (let n = 0; n < count; n++) {
-      if (!this.isFor(viewer, log.at(tick, n), tick, now, current, told)) continue
-      viewer.events[slot + (n >> 5)] = (viewer.events[slot + (n >> 5)] ?? 0) | (1 << (n & 31))
+      if (this.isFor(viewer, log.at(tick, n), tick, now, current, told)) addBit(viewer.events, slot * 32 + n)
     }
   }
 
@@ -193,18 +193,16 @@ export class EventFilter implements EventSource {
     told: Int32Array,
   ): boolean {
     const at = this.placeOf(id, current)
-    if (at >= 0 && (((told[at >> 5] ?? 0) >> (at & 31)) & 1) === 0) return false
+    if (at >= 0 && !hasBit(told, at)) return false
     return (at >= 0 && tick === now) || this.wasTold(viewer, id)
   }
 
   private wasTold({ sent }: Viewer, id: number): boolean {
-    const record = sent.find(sent.newest)
-    const memory = record < 0 ? undefined : this.history.find(sent.newest)
+    const memory = this.history.find(sent.newest)
     const at = memory === undefined ? -1 : this.placeOf(id, memory)
-    if (at < 0) return false
-    const start = sent.start(record)
-    const end = start + sent.count(record)
-    for (let n = start; n < end; n++) if (sent.rows[n] === at) return sent.isThere(n)
+    const record = sent.find(sent.newest)
+    const end = sent.end(record)
+    for (let n = sent.start(record); n < end; n++) if (sent.rows[n] === at) return sent.isThere(n)
     return false
   }
 

@@ -1,11 +1,10 @@
 /**
- * Snapshot messages can leave out entities. Clients may then move these entities on by themselves. The server computes
- * the same movement here, to find out which entities look different on the clients than they are, and about how many
- * bits an update would take.
+ * Compares older snapshots with the current one, once for all clients. Snapshot messages can leave out entities, which
+ * clients then move by themselves. The server computes the same movement here, to find out which entities look different
+ * on the clients than they are, and about how many bits an update would take.
  */
 import { type Extrapolator, HEADER_COUNTS, type SnapshotSource } from '@tickmesh/shared/internal'
 import type { InterestGame, InterestTable } from './interest-game.ts'
-import type { RowMaps } from './row-maps.ts'
 
 /** The entity's real state is the same as on the clients. */
 export const CLEAN = 0
@@ -19,16 +18,22 @@ const FIELD_EIGHTHS = 18
 /** Estimated size of an updated entity, in eighths of a bit, without its fields. */
 const ROW_EIGHTHS = 16
 
+/** What clients show now of the snapshot of tick `asOf`. Entities have the same indices as in that snapshot. */
 class Expected {
   asOf = -1
-  at = -1
-  comparedAt = -1
+  /** The current index of each entity, as of tick `mappedAt`. -1: it no longer exists. */
+  readonly map: Int32Array
+  mappedAt = -1
+  /** The entities, moved to tick `movedTo`; -1: not copied from the snapshot yet. */
   readonly ints: Int32Array
+  movedTo = -1
+  /** CLEAN, DIFFERS or CHANGED for each entity, and the estimated size of an update, as of tick `movedTo`. */
   readonly state: Uint8Array
   readonly bits: Uint16Array
 
-  constructor(worldInts: number, total: number) {
-    this.ints = new Int32Array(worldInts)
+  constructor({ game, total }: InterestGame) {
+    this.map = new Int32Array(total)
+    this.ints = new Int32Array(game.worldInts)
     this.state = new Uint8Array(total)
     this.bits = new Uint16Array(total)
   }
@@ -37,28 +42,17 @@ class Expected {
 export class Expectations {
   private readonly setup: InterestGame
   private readonly history: SnapshotSource
-  private readonly maps: RowMaps
   private readonly extrapolator: Extrapolator
   private readonly slots: (Expected | undefined)[]
   private readonly moves: Uint8Array
-  /**
-   * For each entity type: since which tick clients no longer move these entities by themselves between updates, because
-   * `goPlain` was called. Infinity: it was not called.
-   */
+  /** For each entity type: the tick since which `goPlain` applies to it; else infinity. */
   private readonly plainSince: Float64Array
   private now = -1
   private current: Int32Array = new Int32Array(0)
 
-  constructor(
-    setup: InterestGame,
-    history: SnapshotSource,
-    capacity: number,
-    maps: RowMaps,
-    extrapolator: Extrapolator,
-  ) {
+  constructor(setup: InterestGame, history: SnapshotSource, capacity: number, extrapolator: Extrapolator) {
     this.setup = setup
     this.history = history
-    this.maps = maps
     this.extrapolator = extrapolator
     this.slots = Array.from({ length: capacity }, () => undefined)
     this.moves = new Uint8Array(setup.tables.length)
@@ -78,10 +72,7 @@ export class Expectations {
     if (this.now < (this.plainSince[type] ?? 0)) this.plainSince[type] = this.now + 1
   }
 
-  /**
-   * Returns whether clients have stopped moving some entity type by themselves since `tick` (see `goPlain`). Positions
-   * that they have computed since then may be wrong.
-   */
+  /** Returns whether `goPlain` began to apply after `tick`. Positions that clients computed since then may be wrong. */
   turnedPlainAfter(tick: number): boolean {
     for (let type = 0; type < this.plainSince.length; type++) {
       const since = this.plainSince[type] ?? 0
@@ -103,80 +94,82 @@ export class Expectations {
   }
 
   /**
-   * Returns the entities as clients show them now if their last update was in tick `asOf`. They are in the same order
-   * as in the snapshot of that tick. Returns undefined if the server no longer has that snapshot.
+   * Returns what clients show now of entities whose last update was in tick `asOf`. Returns undefined if the server no
+   * longer has that snapshot.
    */
   from(asOf: number): Expected | undefined {
-    const slot = asOf % this.slots.length
-    let expected = this.slots[slot]
-    if (expected !== undefined && expected.asOf === asOf && expected.comparedAt === this.now) return expected
-    if (expected === undefined) {
-      expected = new Expected(this.setup.game.worldInts, this.setup.total)
-      this.slots[slot] = expected
-    }
-    if (expected.asOf !== asOf || expected.at > this.now) {
+    const expected = this.mapped(asOf)
+    if (expected === undefined || expected.movedTo === this.now) return expected
+    if (expected.movedTo < 0 || expected.movedTo > this.now) {
       const truth = this.history.find(asOf)
       if (truth === undefined) return undefined
       expected.ints.set(truth)
-      expected.asOf = asOf
-      expected.at = asOf
+      expected.movedTo = asOf
     }
-    this.extrapolator.advance(expected.ints, expected.at, this.now, this.history, this.movesFrom(asOf))
-    expected.at = this.now
-    this.compare(expected)
+    this.extrapolator.advance(expected.ints, expected.movedTo, this.now, this.history, this.movesFrom(asOf))
+    expected.movedTo = this.now
+    for (const table of this.setup.tables) this.compare(table, expected)
     return expected
   }
 
-  private compare(expected: Expected): void {
-    const { tables } = this.setup
-    const map = this.maps.from(expected.asOf)
-    expected.comparedAt = this.now
-    if (map === undefined) return
-    for (let index = 0; index < tables.length; index++) {
-      const table = tables[index]
-      if (table === undefined) continue
-      const count = expected.ints[HEADER_COUNTS + index] ?? 0
-      this.compareMeta(table, expected, map, count)
-      for (let c = 0; c < table.columns.length; c++) {
-        this.compareColumn(table, table.columns[c] ?? 0, table.plan.fields[c]?.shift ?? 0, expected, map, count)
-      }
+  /**
+   * Returns an array that translates entity indices from the snapshot of `tick` to the current one. -1: the entity no
+   * longer exists. Returns undefined if the server no longer has the old snapshot.
+   */
+  mapFrom(tick: number): Int32Array | undefined {
+    return this.mapped(tick)?.map
+  }
+
+  private mapped(tick: number): Expected | undefined {
+    const slot = tick % this.slots.length
+    const known = this.slots[slot]
+    if (known?.asOf === tick && known.mappedAt === this.now) return known
+    const memory = this.history.find(tick)
+    if (memory === undefined) return undefined
+    const expected = known ?? new Expected(this.setup)
+    this.slots[slot] = expected
+    if (expected.asOf !== tick) expected.movedTo = -1
+    expected.asOf = tick
+    expected.mappedAt = this.now
+    for (const table of this.setup.tables) this.fillMap(table, memory, expected.map)
+    return expected
+  }
+
+  private fillMap({ first, index, plan: { ids } }: InterestTable, memory: Int32Array, map: Int32Array): void {
+    const { current } = this
+    const before = memory[HEADER_COUNTS + index] ?? 0
+    const count = current[HEADER_COUNTS + index] ?? 0
+    let row = 0
+    for (let at = 0; at < before; at++) {
+      const id = memory[ids + at] ?? 0
+      while (row < count && (current[ids + row] ?? 0) < id) row++
+      map[first + at] = row < count && current[ids + row] === id ? first + row : -1
     }
   }
 
-  private compareMeta(table: InterestTable, expected: Expected, map: Int32Array, count: number): void {
+  private compare({ first, index, plan, columns }: InterestTable, { ints, map, state, bits }: Expected): void {
     const { current } = this
-    const { ints, state, bits } = expected
-    const { first } = table
-    const { owners, flags } = table.plan
+    const { owners, flags } = plan
+    const count = ints[HEADER_COUNTS + index] ?? 0
     for (let row = 0; row < count; row++) {
       const now = (map[first + row] ?? -1) - first
-      let changed = CLEAN
-      if (now >= 0 && (ints[owners + row] !== current[owners + now] || ints[flags + row] !== current[flags + now])) {
-        changed = CHANGED
-      }
-      state[first + row] = changed
+      const isSame =
+        now < 0 || (ints[owners + row] === current[owners + now] && ints[flags + row] === current[flags + now])
+      state[first + row] = isSame ? CLEAN : CHANGED
       bits[first + row] = ROW_EIGHTHS
     }
-  }
-
-  private compareColumn(
-    table: InterestTable,
-    offset: number,
-    shift: number,
-    { ints, state, bits }: Expected,
-    map: Int32Array,
-    count: number,
-  ): void {
-    const { current } = this
-    const { first } = table
-    for (let row = 0; row < count; row++) {
-      const now = (map[first + row] ?? -1) - first
-      if (now < 0) continue
-      const residual = (((current[offset + now] ?? 0) - (ints[offset + row] ?? 0)) << shift) >> shift
-      if (residual === 0) continue
-      const at = first + row
-      if (state[at] === CLEAN) state[at] = DIFFERS
-      bits[at] = (bits[at] ?? 0) + FIELD_EIGHTHS + 8 * (32 - Math.clz32(residual < 0 ? -residual : residual))
+    for (let c = 0; c < columns.length; c++) {
+      const offset = columns[c] ?? 0
+      const shift = plan.fields[c]?.shift ?? 0
+      for (let row = 0; row < count; row++) {
+        const at = first + row
+        const now = (map[at] ?? -1) - first
+        if (now < 0) continue
+        const residual = (((current[offset + now] ?? 0) - (ints[offset + row] ?? 0)) << shift) >> shift
+        if (residual === 0) continue
+        if (state[at] === CLEAN) state[at] = DIFFERS
+        bits[at] = (bits[at] ?? 0) + FIELD_EIGHTHS + 8 * (32 - Math.clz32(residual < 0 ? -residual : residual))
+      }
     }
   }
 }

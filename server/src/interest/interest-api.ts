@@ -86,3 +86,9 @@ export interface InterestOf<S extends Shape, Room, Player> {
    */
   readonly maxStalenessMs?: number
 }
+
+/** The `interest` option for the server's own code, which does not know the game's types. */
+export interface UntypedInterest extends Omit<InterestOf<Shape, object, object>, 'visible' | 'priority'> {
+  visible?(room: object, viewer: object, entity: object): boolean
+  priority?(room: object, viewer: object, entity: object): number
+}

@@ -8,10 +8,11 @@ import {
   type CompiledGame,
   type FieldPlan,
   goesOnByItself,
+  maxSnapshots,
   type SnapshotLayout,
   type TypePlan,
 } from '@tickmesh/shared/internal'
-import type { UntypedInterest } from './interest-rule.ts'
+import type { UntypedInterest } from './interest-api.ts'
 
 export interface InterestTable {
   readonly plan: TypePlan
@@ -41,6 +42,8 @@ export interface InterestGame {
   readonly rule: UntypedInterest
   readonly tables: readonly InterestTable[]
   readonly total: number
+  /** For each entity: the index of its type in `tables`. */
+  readonly typeOf: Uint16Array
   readonly radius: number
   readonly leaveRadius: number
   readonly cell: number
@@ -54,6 +57,8 @@ const LEAVE_SHARE = 1.15
 const LEAST_CELL_SHARE = 1 / 16
 const DEFAULT_BUDGET_BYTES = 4_000
 export const DEFAULT_STALENESS_MS = 200
+/** A room keeps fewer snapshots than this for other reasons than `maxStalenessMs`. */
+const OTHER_SNAPSHOTS = 512
 
 function refuse(problem: string, remedy: string): NetError {
   return new NetError('BAD_ARGUMENT', `rules.interest${problem}`, remedy)
@@ -89,7 +94,15 @@ function positive(value: number | undefined, name: string, least: number): void 
   throw refuse(`.${name} is ${value}.`, least > 0 ? `Set it to at least ${least}.` : 'Set it to a number above 0.')
 }
 
-function checkRule(rule: UntypedInterest, tables: readonly InterestTable[]): void {
+/** The server keeps snapshots for as long as an entity on a client may be outdated. Refuses to keep too many. */
+function checkStaleness({ worldInts, tickRate }: CompiledGame, maxStalenessMs: number | undefined): void {
+  positive(maxStalenessMs, 'maxStalenessMs', 1)
+  const mostMs = Math.floor(((maxSnapshots(worldInts) - OTHER_SNAPSHOTS) * 1000) / tickRate)
+  if (maxStalenessMs !== undefined && maxStalenessMs > mostMs)
+    throw refuse(`.maxStalenessMs is ${maxStalenessMs}, which needs too much memory.`, `Set it to at most ${mostMs}.`)
+}
+
+function checkRule(game: CompiledGame, rule: UntypedInterest, tables: readonly InterestTable[]): void {
   const { grid, visible, always = [] } = rule
   if (grid === undefined && visible === undefined) {
     throw refuse(' does not say what a player can see.', 'Set `grid`, `visible`, or both.')
@@ -106,7 +119,7 @@ function checkRule(rule: UntypedInterest, tables: readonly InterestTable[]): voi
     )
   }
   positive(rule.budgetBytesPerSecond, 'budgetBytesPerSecond', 100)
-  positive(rule.maxStalenessMs, 'maxStalenessMs', 1)
+  checkStaleness(game, rule.maxStalenessMs)
   if (grid === undefined) return
   positive(grid.radius, 'grid.radius', 0)
   positive(grid.leaveRadius, 'grid.leaveRadius', grid.radius)
@@ -133,7 +146,9 @@ export function makeInterestGame(layout: SnapshotLayout, rule: UntypedInterest):
       'Lower the `max` of some types.',
     )
   }
-  checkRule(rule, tables)
+  checkRule(game, rule, tables)
+  const typeOf = new Uint16Array(total)
+  for (const { first, max, index } of tables) typeOf.fill(index, first, first + max)
   const radius = rule.grid?.radius ?? 0
   const leaveRadius = rule.grid?.leaveRadius ?? radius * LEAVE_SHARE
   const maxStalenessMs = rule.maxStalenessMs ?? DEFAULT_STALENESS_MS
@@ -143,6 +158,7 @@ export function makeInterestGame(layout: SnapshotLayout, rule: UntypedInterest):
     rule,
     tables,
     total,
+    typeOf,
     radius,
     leaveRadius,
     cell: rule.grid?.cell ?? leaveRadius / 2,

@@ -17,12 +17,12 @@ import {
 } from '@tickmesh/shared/internal'
 import { EventFilter } from './event-filter.ts'
 import { Expectations } from './expectations.ts'
+import type { UntypedInterest } from './interest-api.ts'
 import { type InterestGame, makeInterestGame } from './interest-game.ts'
-import type { UntypedInterest } from './interest-rule.ts'
 import { PastViews } from './past-views.ts'
 import { Projection } from './projection.ts'
-import { RowMaps } from './row-maps.ts'
 import { SeatPast } from './seat-past.ts'
+import { WAITING } from './sent-views.ts'
 import { SharedBodies } from './shared-bodies.ts'
 import { ViewFinder } from './view-finder.ts'
 import { ViewList } from './view-list.ts'
@@ -36,34 +36,19 @@ interface InterestSources {
   room(): object
 }
 
-/** What the codec needs to know about the part of the world that one client sees. */
-class Part implements BodyPart {
-  expected: Int32Array | undefined
-  readonly stage: Uint8Array
-  readonly seats: Int32Array
-  seatCount = 0
-  since: Int32Array
-
-  constructor({ stage, seats }: Projection) {
-    this.stage = stage
-    this.seats = seats
-    this.since = new Int32Array(stage.length)
-  }
-}
-
 export class Interest implements SeatViews {
   readonly setup: InterestGame
   readonly events: EventSource
   /** For each entity type: 1 if clients must not predict the movement of its entities between updates. */
   readonly plainTypes: Uint8Array
-  readonly part: Part
+  /** What the codec needs to know about the part of the world that one client sees. */
+  readonly part: BodyPart
   /**
    * The main parts of the snapshot messages that were encoded in this tick. Clients that see the same can share one.
    */
   readonly bodies: SharedBodies
   private readonly projection: Projection
   private readonly history: SnapshotSource
-  private readonly maps: RowMaps
   private readonly expectations: Expectations
   private readonly finder: ViewFinder
   private readonly list: ViewList
@@ -82,15 +67,14 @@ export class Interest implements SeatViews {
     this.setup = setup
     this.plainTypes = Uint8Array.from(setup.tables, ({ plan, goesOn }) => (plan.moves && !goesOn ? 1 : 0))
     this.history = history
-    this.maps = new RowMaps(setup, history, capacity)
-    this.expectations = new Expectations(setup, history, capacity, this.maps, extrapolator)
+    this.expectations = new Expectations(setup, history, capacity, extrapolator)
     this.finder = new ViewFinder(setup, world, () => sources.room())
-    this.list = new ViewList(setup, this.finder, this.maps, this.expectations, history)
+    this.list = new ViewList(setup, this.finder, this.expectations, history)
     this.filter = new EventFilter(setup, events, history, this.finder)
     this.events = this.filter
     const past = new PastViews(setup, history, this.expectations, extrapolator)
-    this.projection = new Projection(setup, history, this.expectations, past)
-    this.part = new Part(this.projection)
+    this.projection = new Projection(setup, this.list, history, this.expectations, past)
+    this.part = this.projection
     this.seatPast = new SeatPast(past, setup.game.worldInts)
     this.bodies = new SharedBodies(setup.game.seatRows)
     this.viewers = Array.from({ length: setup.game.seatRows }, () => undefined)
@@ -113,7 +97,6 @@ export class Interest implements SeatViews {
   begin(tick: number, current: Int32Array): void {
     this.now = tick
     this.current = current
-    this.maps.begin(tick, current)
     this.expectations.begin(tick, current)
     this.finder.begin()
     this.projection.begin(current)
@@ -141,16 +124,12 @@ export class Interest implements SeatViews {
    * predicts the movement of some entities wrongly: the message then updates every visible entity.
    */
   fill(viewer: Viewer, baselineTick: number, nowMs: number, exact: boolean): void {
-    const { list, projection, part, filter, now, current } = this
+    const { list, projection, filter, now, current } = this
     const memory = baselineTick < 0 ? undefined : this.history.find(baselineTick)
     this.baselineTick = memory === undefined ? -1 : baselineTick
     viewer.allow(nowMs)
     list.fill(viewer, this.baselineTick, now, current, exact)
-    projection.fill(viewer, list, this.baselineTick, memory, current)
-    projection.noteShown(viewer, now)
-    part.expected = list.exact ? undefined : projection.expected
-    part.since = viewer.since
-    part.seatCount = projection.seatCount
+    projection.fill(viewer, this.baselineTick, memory, now)
     if (memory === undefined) filter.startAt(viewer, now)
     else filter.show(viewer, baselineTick, now, current, list.has)
     this.bodies.describe(viewer, list, projection, filter, this.baselineTick, now)
@@ -166,16 +145,10 @@ export class Interest implements SeatViews {
       const at = start + i
       const k = list.base[i] ?? -1
       const place = list.place[i] ?? 0
+      const told = list.told[i] === 1
       sent.rows[at] = place
-      if (list.told[i] === 1) {
-        sent.lags[at] = 0
-        sent.origins[at] = place
-      } else if (k >= 0) {
-        sent.lags[at] = (list.baseLag[k] ?? 0) + since
-        sent.origins[at] = list.baseOrigin[k] ?? 0
-      } else {
-        sent.putWaiting(at, list.waitOf(i))
-      }
+      sent.lags[at] = told ? 0 : k >= 0 ? (list.baseLag[k] ?? 0) + since : WAITING
+      sent.origins[at] = (told ? place : k >= 0 ? list.baseOrigin[k] : list.waits[i]) ?? 0
     }
     viewer.spent(bytes, list)
   }

@@ -43,7 +43,7 @@ export class PastViews {
     for (let at = 0; at < HEADER_COUNTS; at++) out[at] = truth[at] ?? 0
     for (let at = game.seatBase; at < tables; at++) out[at] = truth[at] ?? 0
     const start = sent.start(record)
-    const end = start + sent.count(record)
+    const end = sent.end(record)
     this.fillRows(sent, start, end, truth, out)
     for (let lag = nextLag(sent, start, end, WAITING); lag > 0; lag = nextLag(sent, start, end, lag)) {
       this.continueRates(sent, start, end, tick, lag, out)

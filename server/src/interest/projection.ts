@@ -6,7 +6,7 @@
  * - `current`: what the client has after this message
  */
 import {
-  type FieldPlan,
+  type BodyPart,
   FLAG_ASLEEP,
   HEADER_COUNTS,
   linearTick,
@@ -20,10 +20,11 @@ import type { PastViews } from './past-views.ts'
 import type { ViewList } from './view-list.ts'
 import type { Viewer } from './viewer.ts'
 
-export class Projection {
+export class Projection implements BodyPart {
   readonly baseline: Int32Array
-  readonly expected: Int32Array
   readonly current: Int32Array
+  /** Undefined if the codec has to compute it from `baseline`, which then contains exactly what this client showed. */
+  expected: Int32Array | undefined
   /**
    * For each seat: 1 if the client sees an entity of this player now, or saw one in the snapshot `baseline`. Always 1
    * for the client's own seat.
@@ -32,90 +33,92 @@ export class Projection {
   /** The seats that have a 1 in `stage`. Only the first `seatCount` entries are valid. */
   readonly seats: Int32Array
   seatCount = 0
+  since: Int32Array
   private readonly setup: InterestGame
+  private readonly list: ViewList
   private readonly history: SnapshotSource
   private readonly expectations: Expectations
   private readonly past: PastViews
-  /**
-   * For each seat: 1 if the client saw an entity of this player in the snapshot `baseline`, or if it is the client's
-   * own seat.
-   */
+  /** The memory for `expected`. */
+  private readonly shown: Int32Array
+  /** Like `stage`, but only for the snapshot `baseline`, and only for now. */
   private readonly before: Uint8Array
-  /** For each seat: 1 if the client sees an entity of this player now, or if it is the client's own seat. */
   private readonly after: Uint8Array
-  private readonly expectedFrom: Int32Array[]
-  private readonly expectedRow: Int32Array
-  private readonly currentTold: Uint8Array
-  private readonly currentRow: Int32Array
+  /** The server's current snapshot. */
+  private truth: Int32Array = new Int32Array(0)
   /**
    * The tick whose list of players is in `baseline`; -1: none. If the next client needs the same tick, the list is not
    * copied again.
    */
   private presentAt = -1
+  /** How many entities of `list` are already in `baseline`, and in `current`. */
   private nextBase = 0
   private nextRow = 0
 
-  constructor(setup: InterestGame, history: SnapshotSource, expectations: Expectations, past: PastViews) {
+  constructor(
+    setup: InterestGame,
+    list: ViewList,
+    history: SnapshotSource,
+    expectations: Expectations,
+    past: PastViews,
+  ) {
     const { worldInts, seatRows } = setup.game
-    const most = Math.max(0, ...setup.tables.map(({ max }) => max))
     this.setup = setup
+    this.list = list
     this.history = history
     this.expectations = expectations
     this.past = past
     this.baseline = new Int32Array(worldInts)
-    this.expected = new Int32Array(worldInts)
+    this.shown = new Int32Array(worldInts)
     this.current = new Int32Array(worldInts)
     this.stage = new Uint8Array(seatRows)
     this.seats = new Int32Array(seatRows)
+    this.since = new Int32Array(seatRows)
     this.before = new Uint8Array(seatRows)
     this.after = new Uint8Array(seatRows)
-    this.expectedFrom = Array.from({ length: most }, () => this.expected)
-    this.expectedRow = new Int32Array(most)
-    this.currentTold = new Uint8Array(most)
-    this.currentRow = new Int32Array(most)
-    for (const { initial, offset } of setup.layout.levels) {
-      this.baseline.fill(initial, offset, offset + seatRows)
-      this.current.fill(initial, offset, offset + seatRows)
-    }
+    this.resetLevels(this.baseline)
+    this.resetLevels(this.current)
   }
 
   /** Prepares a new snapshot. Call this once, before `fill` is called for each client. */
-  begin(current: Int32Array): void {
-    this.fillFrame(current, this.current)
+  begin(truth: Int32Array): void {
+    this.truth = truth
+    this.fillFrame(truth, this.current)
     this.presentAt = -1
   }
 
   /**
-   * Fills `baseline`, `expected` and `current` for one client's message. `memory` is the server's snapshot at
-   * `baselineTick`, or undefined for a full snapshot.
+   * Fills `baseline`, `expected` and `current` for one client's message, as `list` describes it. `memory` is the
+   * server's snapshot at `baselineTick`, or undefined for a full snapshot.
    */
-  fill(
-    viewer: Viewer,
-    list: ViewList,
-    baselineTick: number,
-    memory: Int32Array | undefined,
-    current: Int32Array,
-  ): void {
+  fill({ seat, sent, since }: Viewer, baselineTick: number, memory: Int32Array | undefined, now: number): void {
+    const { list, truth } = this
+    const { tables } = this.setup
     this.clearStage()
     this.nextBase = 0
     this.nextRow = 0
+    this.expected = list.exact ? undefined : this.shown
     if (memory !== undefined) {
-      if (list.exact) this.fillExact(viewer, baselineTick)
+      if (list.exact) {
+        this.past.fill(sent, baselineTick, this.baseline)
+        this.resetLevels(this.baseline)
+      }
       if (this.presentAt !== baselineTick) this.fillFrame(memory, this.baseline)
       this.presentAt = baselineTick
-      this.showBefore(viewer.seat)
-      this.fillPresses(viewer.seat, memory, this.baseline)
+      this.show(seat, this.before)
+      this.fillPresses(seat, memory, this.baseline)
     }
-    this.showNow(viewer.seat)
-    this.fillPresses(viewer.seat, current, this.current)
-    const { tables } = this.setup
+    this.show(seat, this.after)
+    this.fillPresses(seat, truth, this.current)
     for (let index = 0; index < tables.length; index++) {
       const table = tables[index]
       if (table === undefined) continue
-      if (memory !== undefined) this.fillBaseline(viewer, table, list, baselineTick, memory, current)
-      this.fillCurrent(viewer, table, list, current)
+      const start = this.nextBase
+      if (memory !== undefined) this.fillBaseline(table, seat, baselineTick, memory)
+      this.fillCurrent(table, seat, start)
     }
-    this.fillLevels(memory, current)
+    this.fillLevels(memory)
+    this.noteShown(since, now)
   }
 
   wasShown(seat: number): boolean {
@@ -126,40 +129,17 @@ export class Projection {
     return this.after[seat] === 1
   }
 
-  noteShown({ since }: Viewer, now: number): void {
-    const { after } = this
+  private noteShown(since: Int32Array, now: number): void {
+    this.since = since
     for (let seat = 1; seat < since.length; seat++) {
-      if (after[seat] === 0) since[seat] = -1
+      if (this.after[seat] === 0) since[seat] = -1
       else if ((since[seat] ?? -1) < 0) since[seat] = now
     }
   }
 
-  /**
-   * Fills `baseline` with exactly what this client showed, except for the players' buttons and directions, which
-   * `fillLevels` adds.
-   */
-  private fillExact(viewer: Viewer, baselineTick: number): void {
-    const { levels } = this.setup.layout
-    this.past.fill(viewer.sent, baselineTick, this.baseline)
-    for (let l = 0; l < levels.length; l++) {
-      const level = levels[l]
-      if (level !== undefined) this.baseline.fill(level.initial, level.offset, level.offset + this.stage.length)
-    }
-  }
-
-  private showBefore(seat: number): void {
-    if (seat === 0 || this.before[seat] === 1) return
-    this.before[seat] = 1
-    this.addToStage(seat)
-  }
-
-  private showNow(seat: number): void {
-    if (seat === 0 || this.after[seat] === 1) return
-    this.after[seat] = 1
-    this.addToStage(seat)
-  }
-
-  private addToStage(seat: number): void {
+  private show(seat: number, when: Uint8Array): void {
+    if (seat === 0 || when[seat] === 1) return
+    when[seat] = 1
     if (this.stage[seat] === 1) return
     this.stage[seat] = 1
     this.seats[this.seatCount++] = seat
@@ -182,14 +162,23 @@ export class Projection {
     this.seatCount = 0
   }
 
-  private fillLevels(memory: Int32Array | undefined, current: Int32Array): void {
+  /** Makes the buttons and directions of all players neutral. `fillLevels` adds those that the client may know. */
+  private resetLevels(memory: Int32Array): void {
+    const { levels } = this.setup.layout
+    for (let l = 0; l < levels.length; l++) {
+      const level = levels[l]
+      if (level !== undefined) memory.fill(level.initial, level.offset, level.offset + this.stage.length)
+    }
+  }
+
+  private fillLevels(memory: Int32Array | undefined): void {
     const { levels } = this.setup.layout
     for (let n = 0; n < this.seatCount; n++) {
       const seat = this.seats[n] ?? 0
       for (let l = 0; l < levels.length; l++) {
         const at = (levels[l]?.offset ?? 0) + seat
         if (memory !== undefined && this.before[seat] === 1) this.baseline[at] = memory[at] ?? 0
-        if (this.after[seat] === 1) this.current[at] = current[at] ?? 0
+        if (this.after[seat] === 1) this.current[at] = this.truth[at] ?? 0
       }
     }
   }
@@ -208,152 +197,101 @@ export class Projection {
     for (let p = 0; p < presses.length; p++) to[first + p * seatRows] = from[first + p * seatRows] ?? 0
   }
 
-  private fillBaseline(
-    viewer: Viewer,
-    table: InterestTable,
-    list: ViewList,
-    baselineTick: number,
-    memory: Int32Array,
-    current: Int32Array,
-  ): void {
-    const { baseline, expectedFrom, expectedRow } = this
-    const { first, plan } = table
+  private fillBaseline(table: InterestTable, seat: number, baselineTick: number, memory: Int32Array): void {
+    const { baseline, list, shown } = this
+    const { first, max, index, plan, columns, ownerColumns, steady } = table
     const { ids, owners, flags } = plan
     const start = this.nextBase
-    const last = first + table.max
     let k = start
     let lag = -1
-    let truth: Int32Array = memory
-    let mixed = false
-    for (; k < list.baseCount && (list.basePlace[k] ?? 0) < last; k++) {
+    let updated: Int32Array = memory
+    for (; k < list.baseCount && (list.basePlace[k] ?? 0) < first + max; k++) {
       const to = k - start
       if (list.baseLag[k] !== lag) {
-        mixed ||= lag >= 0
         lag = list.baseLag[k] ?? 0
-        truth = this.expectations.from(baselineTick - lag)?.ints ?? memory
+        updated = this.expectations.from(baselineTick - lag)?.ints ?? memory
       }
       const row = (list.basePlace[k] ?? 0) - first
       const owner = memory[owners + row] ?? 0
-      this.showBefore(owner)
+      this.show(owner, this.before)
       baseline[ids + to] = memory[ids + row] ?? 0
       baseline[owners + to] = owner
       baseline[flags + to] = memory[flags + row] ?? 0
-      expectedFrom[to] = truth
-      expectedRow[to] = (list.baseOrigin[k] ?? 0) - first
-      if (owner === viewer.seat) copyColumns(table.ownerColumns, memory, row, baseline, to)
+      copyColumns(columns, updated, (list.baseOrigin[k] ?? 0) - first, shown, to)
+      if (owner === seat) copyColumns(ownerColumns, memory, row, baseline, to)
     }
-    const count = k - start
-    baseline[HEADER_COUNTS + table.index] = count
+    baseline[HEADER_COUNTS + index] = k - start
     this.nextBase = k
-    const { expected } = this
-    for (let c = 0; c < table.columns.length; c++) {
-      const offset = table.columns[c] ?? 0
-      if (mixed) {
-        for (let to = 0; to < count; to++)
-          expected[offset + to] = expectedFrom[to]?.[offset + (expectedRow[to] ?? 0)] ?? 0
-      } else {
-        for (let to = 0; to < count; to++) expected[offset + to] = truth[offset + (expectedRow[to] ?? 0)] ?? 0
-      }
-    }
-    // `fillExact` has already set the positions.
-    if (list.exact) return
-    for (let n = 0; n < table.steady.length; n++)
-      this.fillSteady(table, n, list, start, k, baselineTick, memory, current)
+    // With `exact`, `past` has already set the positions.
+    for (let n = 0; n < steady.length && !list.exact; n++) this.fillSteady(table, n, start, baselineTick, memory)
   }
 
+  /**
+   * Sets where the client showed entities with a steady movement at `baselineTick`. The client moves them with the
+   * velocity from their last update, which may not be the current one.
+   */
   private fillSteady(
-    table: InterestTable,
+    { first, plan, steady }: InterestTable,
     n: number,
-    list: ViewList,
     start: number,
-    end: number,
     baselineTick: number,
     memory: Int32Array,
-    current: Int32Array,
   ): void {
-    const pair = table.steady[n]
+    const { baseline, list, shown, truth } = this
+    const pair = steady[n]
     if (pair === undefined) return
     const { position, velocity } = pair
-    const { baseline } = this
-    for (let k = start; k < end; k++) {
+    const dt = 1 / this.setup.game.tickRate
+    for (let k = start; k < this.nextBase; k++) {
       const to = k - start
       const lag = list.baseLag[k] ?? 0
-      const now = list.baseNow[k] ?? -1
-      const row = (list.basePlace[k] ?? 0) - table.first
       if (lag === 0) {
+        const row = (list.basePlace[k] ?? 0) - first
         baseline[velocity.offset + to] = memory[velocity.offset + row] ?? 0
         baseline[position.offset + to] = memory[position.offset + row] ?? 0
         continue
       }
-      // The client moves the entity with the velocity from its last update, which may not be the current one.
-      const speed = this.expected[velocity.offset + to] ?? 0
+      const speed = shown[velocity.offset + to] ?? 0
       baseline[velocity.offset + to] = speed
-      if (now < 0 || current[velocity.offset + now - table.first] === speed) continue
-      this.carry(table, position, velocity, list, k, to, baselineTick)
+      const now = (list.baseNow[k] ?? -1) - first
+      // The codec reads the position only if the velocity has changed.
+      if (now < 0 || truth[velocity.offset + now] === speed) continue
+      const old = this.history.find(baselineTick - lag)
+      const row = (list.baseOrigin[k] ?? 0) - first
+      const isAsleep = ((old?.[plan.flags + row] ?? 0) & FLAG_ASLEEP) !== 0
+      let place = old?.[position.offset + row] ?? 0
+      for (let tick = 0; tick < lag && !isAsleep; tick++) place = linearTick(position, velocity, place, speed, dt)
+      baseline[position.offset + to] = place
     }
-  }
-
-  /**
-   * Sets where the client showed an entity at `baselineTick`: its position at the last update, moved forward since
-   * then.
-   */
-  private carry(
-    table: InterestTable,
-    position: FieldPlan,
-    velocity: FieldPlan,
-    list: ViewList,
-    k: number,
-    to: number,
-    baselineTick: number,
-  ): void {
-    const { baseline } = this
-    const lag = list.baseLag[k] ?? 0
-    const row = (list.baseOrigin[k] ?? 0) - table.first
-    const truth = this.history.find(baselineTick - lag)
-    const speed = baseline[velocity.offset + to] ?? 0
-    const out = position.offset + to
-    baseline[out] = truth?.[position.offset + row] ?? 0
-    if (((truth?.[table.plan.flags + row] ?? 0) & FLAG_ASLEEP) !== 0) return
-    const dt = 1 / this.setup.game.tickRate
-    for (let tick = 0; tick < lag; tick++) baseline[out] = linearTick(position, velocity, baseline[out] ?? 0, speed, dt)
   }
 
   /**
    * Fills `current` with the entities that the client has after this message: in their real state if the message
-   * updates them, otherwise as the client moves them by itself.
+   * updates them, otherwise as the client moves them by itself. `start` is where the type begins in the baseline.
    */
-  private fillCurrent(viewer: Viewer, table: InterestTable, list: ViewList, current: Int32Array): void {
-    const { currentTold, currentRow, expected } = this
-    const { first, plan } = table
+  private fillCurrent(table: InterestTable, seat: number, start: number): void {
+    const { list, truth, shown, current } = this
+    const { first, max, index, plan, columns, ownerColumns } = table
     const { ids, owners, flags } = plan
-    const last = first + table.max
-    const out = this.current
     let count = 0
     let i = this.nextRow
-    for (; i < list.count && (list.place[i] ?? 0) < last; i++) {
+    for (; i < list.count && (list.place[i] ?? 0) < first + max; i++) {
       const k = list.base[i] ?? -1
-      const told = list.told[i] === 1
-      if (k < 0 && !told) continue
+      const isUpdated = list.told[i] === 1
+      if (k < 0 && !isUpdated) continue
       const row = (list.place[i] ?? 0) - first
-      const owner = current[owners + row] ?? 0
-      this.showNow(owner)
-      out[ids + count] = current[ids + row] ?? 0
-      out[owners + count] = owner
-      out[flags + count] = current[flags + row] ?? 0
-      if (owner === viewer.seat) copyColumns(table.ownerColumns, current, row, out, count)
-      currentTold[count] = told ? 1 : 0
-      currentRow[count] = told ? row : k - (this.nextBase - (this.baseline[HEADER_COUNTS + table.index] ?? 0))
+      const owner = truth[owners + row] ?? 0
+      this.show(owner, this.after)
+      current[ids + count] = truth[ids + row] ?? 0
+      current[owners + count] = owner
+      current[flags + count] = truth[flags + row] ?? 0
+      if (isUpdated) copyColumns(columns, truth, row, current, count)
+      else copyColumns(columns, shown, k - start, current, count)
+      if (owner === seat) copyColumns(ownerColumns, truth, row, current, count)
       count++
     }
     this.nextRow = i
-    out[HEADER_COUNTS + table.index] = count
-    for (let c = 0; c < table.columns.length; c++) {
-      const offset = table.columns[c] ?? 0
-      for (let to = 0; to < count; to++) {
-        const at = offset + (currentRow[to] ?? 0)
-        out[offset + to] = (currentTold[to] === 1 ? current[at] : expected[at]) ?? 0
-      }
-    }
+    current[HEADER_COUNTS + index] = count
   }
 }
 

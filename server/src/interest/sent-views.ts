@@ -23,18 +23,11 @@ export class SentViews {
    * was never sent: how many ticks it has waited.
    */
   origins = new Uint16Array(CAPACITY * FIRST_STRIDE)
+  newest = -1
   private stride = FIRST_STRIDE
   private readonly ticks = new Int32Array(CAPACITY).fill(-1)
   private readonly counts = new Int32Array(CAPACITY)
-  /** Per snapshot: 1 if some entity that the client may see was not sent yet. */
-  private readonly waits = new Uint8Array(CAPACITY)
   private pushed = 0
-  newest = -1
-
-  clear(): void {
-    this.ticks.fill(-1)
-    this.newest = -1
-  }
 
   /**
    * Returns the `record` number of this tick's snapshot, which other methods need. -1: the snapshot is no longer
@@ -50,12 +43,14 @@ export class SentViews {
     return -1
   }
 
+  /** Returns the index in `rows` of the snapshot's first entity. */
   start(record: number): number {
     return record * this.stride
   }
 
-  count(record: number): number {
-    return this.counts[record] ?? 0
+  /** Returns the index in `rows` after the snapshot's last entity. For `record` -1 it equals `start`. */
+  end(record: number): number {
+    return record * this.stride + (this.counts[record] ?? 0)
   }
 
   /** Returns false if the client was not sent this entity yet. `at` is an index into `rows`. */
@@ -63,42 +58,27 @@ export class SentViews {
     return this.lags[at] !== WAITING
   }
 
-  hasWaiting(record: number): boolean {
-    return this.waits[record] === 1
-  }
-
-  /** Marks an entity as not sent yet. `at` is its index in `rows`, and `ticks` is how long it has waited. */
-  putWaiting(at: number, ticks: number): void {
-    this.lags[at] = WAITING
-    this.origins[at] = ticks
-    this.waits[(this.pushed - 1) & MASK] = 1
-  }
-
   /** Adds a snapshot, with space for `most` entities. Returns the index in `rows` for the first one. */
   push(tick: number, most: number): number {
-    if (most > this.stride) this.widen(most)
+    if (most > this.stride) this.widen(2 ** Math.ceil(Math.log2(most)))
     const slot = this.pushed & MASK
     this.pushed++
     this.newest = tick
     this.ticks[slot] = tick
     this.counts[slot] = most
-    this.waits[slot] = 0
     return slot * this.stride
   }
 
-  private widen(most: number): void {
-    const stride = 2 ** Math.ceil(Math.log2(most))
-    this.rows = this.wider(this.rows, stride)
-    this.lags = this.wider(this.lags, stride)
-    this.origins = this.wider(this.origins, stride)
-    this.stride = stride
-  }
-
-  private wider(old: Uint16Array<ArrayBuffer>, stride: number): Uint16Array<ArrayBuffer> {
-    const wide = new Uint16Array(CAPACITY * stride)
-    for (let slot = 0; slot < CAPACITY; slot++) {
-      wide.set(old.subarray(slot * this.stride, (slot + 1) * this.stride), slot * stride)
+  private widen(stride: number): void {
+    const widened = (old: Uint16Array) => {
+      const wide = new Uint16Array(CAPACITY * stride)
+      for (let slot = 0; slot < CAPACITY; slot++)
+        wide.set(old.subarray(slot * this.stride, (slot + 1) * this.stride), slot * stride)
+      return wide
     }
-    return wide
+    this.rows = widened(this.rows)
+    this.lags = widened(this.lags)
+    this.origins = widened(this.origins)
+    this.stride = stride
   }
 }

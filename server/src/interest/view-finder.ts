@@ -4,8 +4,9 @@
  * that it does not flicker at the edge. If the game has set no `grid`, distance does not matter.
  */
 import { HEADER_COUNTS, type World } from '@tickmesh/shared/internal'
+import { addBit, hasBit } from './bit-set.ts'
+import { EntityGroups } from './entity-groups.ts'
 import type { InterestGame } from './interest-game.ts'
-import { OwnerIndex } from './owner-index.ts'
 import { SpatialGrid } from './spatial-grid.ts'
 import type { Viewer } from './viewer.ts'
 
@@ -13,19 +14,19 @@ import type { Viewer } from './viewer.ts'
 const MOST_CENTRES = 64
 
 export class ViewFinder {
-  /** One bit for each entity: 1 if the current client sees the entity. */
+  /** The set of entities that the current client sees. */
   readonly seen: Int32Array
-  /**
-   * One bit for each entity: 1 if its distance from the client's viewpoint is between `radius` and `leaveRadius`. The
-   * client sees such an entity only if it already saw it before.
-   */
+  /** Entities between `radius` and `leaveRadius`. The client sees them only if it already saw them before. */
   private readonly around: Int32Array
-  readonly owned: OwnerIndex
-  readonly grid: SpatialGrid
+  /** All entities of types that everybody sees. */
+  private readonly always: Int32Array
+  /** All other entities. Without `grid`, the client sees them unless `visible` hides them. */
+  private readonly others: Int32Array
+  private readonly owned: EntityGroups
+  private readonly grid: SpatialGrid
   private readonly setup: InterestGame
   private readonly world: World
   private readonly room: () => object
-  private readonly everybodySees: Int32Array
   private readonly centreX = new Float64Array(MOST_CENTRES)
   private readonly centreY = new Float64Array(MOST_CENTRES)
   private centres = 0
@@ -41,35 +42,38 @@ export class ViewFinder {
     this.room = room
     this.seen = new Int32Array(words)
     this.around = new Int32Array(words)
-    this.everybodySees = new Int32Array(words)
-    this.owned = new OwnerIndex(setup)
+    this.always = new Int32Array(words)
+    this.others = new Int32Array(words)
+    this.owned = new EntityGroups(setup, setup.game.seatRows)
     this.grid = new SpatialGrid(setup)
   }
 
   /** Call this once per snapshot, before the next tick runs. */
   begin(): void {
     const { tables, rule } = this.setup
-    const { everybodySees, world } = this
-    this.owned.build(world.ints)
-    if (rule.grid !== undefined) this.grid.build(world)
-    everybodySees.fill(0)
-    for (let index = 0; index < tables.length; index++) {
-      const table = tables[index]
-      if (table?.always !== true) continue
-      const end = table.first + (world.ints[HEADER_COUNTS + index] ?? 0)
-      for (let at = table.first; at < end; at++)
-        everybodySees[at >> 5] = (everybodySees[at >> 5] ?? 0) | (1 << (at & 31))
+    const { owned, world } = this
+    const { ints } = world
+    this.always.fill(0)
+    this.others.fill(0)
+    for (const { first, index, plan, always } of tables) {
+      const count = ints[HEADER_COUNTS + index] ?? 0
+      for (let row = 0; row < count; row++) {
+        owned.groupOf[first + row] = ints[plan.owners + row] ?? 0
+        addBit(always ? this.always : this.others, first + row)
+      }
     }
+    owned.build(ints)
+    if (rule.grid !== undefined) this.grid.build(world)
   }
 
   /**
-   * Marks in `seen` the entities that the client sees now. `map` translates entity indices from the client's newest
+   * Puts into `seen` the entities that the client sees now. `map` translates entity indices from the client's newest
    * snapshot to the current one.
    */
   find(viewer: Viewer, map: Int32Array | undefined): void {
-    const { seen, around, setup, everybodySees } = this
-    const { rule } = setup
-    if (rule.grid === undefined) this.takeAll()
+    const { seen, around, always, owned } = this
+    const { grid, visible } = this.setup.rule
+    if (grid === undefined) seen.set(this.others)
     else {
       seen.fill(0)
       around.fill(0)
@@ -77,14 +81,10 @@ export class ViewFinder {
       for (let n = 0; n < this.centres; n++) this.grid.mark(this.centreX, this.centreY, n, seen, around)
       if (map !== undefined) this.keep(viewer, map)
     }
-    if (rule.visible !== undefined) this.ask(viewer)
-    for (let word = 0; word < seen.length; word++) seen[word] = (seen[word] ?? 0) | (everybodySees[word] ?? 0)
-    const { starts, rows } = this.owned
-    const end = starts[viewer.seat + 1] ?? 0
-    for (let n = starts[viewer.seat] ?? 0; n < end; n++) {
-      const at = rows[n] ?? 0
-      seen[at >> 5] = (seen[at >> 5] ?? 0) | (1 << (at & 31))
-    }
+    if (visible !== undefined) this.ask(viewer)
+    for (let word = 0; word < seen.length; word++) seen[word] = (seen[word] ?? 0) | (always[word] ?? 0)
+    const end = owned.starts[viewer.seat + 1] ?? 0
+    for (let n = owned.starts[viewer.seat] ?? 0; n < end; n++) addBit(seen, owned.items[n] ?? 0)
   }
 
   get rulesRoom(): object {
@@ -116,7 +116,7 @@ export class ViewFinder {
   }
 
   private findCentres(viewer: Viewer): void {
-    const { rule } = this.setup
+    const { rule, tables, typeOf } = this.setup
     this.centres = 0
     if (rule.center !== undefined) {
       const centre = rule.center(this.room(), viewer.forRules)
@@ -126,55 +126,31 @@ export class ViewFinder {
       this.centres = 1
       return
     }
-    const { starts, rows } = this.owned
+    const { starts, items } = this.owned
     const end = starts[viewer.seat + 1] ?? 0
     for (let n = starts[viewer.seat] ?? 0; n < end && this.centres < MOST_CENTRES; n++) {
-      const at = rows[n] ?? 0
-      if (!this.hasPlace(at)) continue
+      const at = items[n] ?? 0
+      const table = tables[typeOf[at] ?? 0]
+      if (table?.x === undefined || table.y === undefined) continue
       this.centreX[this.centres] = this.grid.x[at] ?? 0
       this.centreY[this.centres] = this.grid.y[at] ?? 0
       this.centres++
     }
   }
 
-  private hasPlace(at: number): boolean {
-    const { tables } = this.setup
-    for (let index = 0; index < tables.length; index++) {
-      const table = tables[index]
-      if (table !== undefined && at < table.first + table.max) return table.x !== undefined && table.y !== undefined
-    }
-    return false
-  }
-
-  private keep(viewer: Viewer, map: Int32Array): void {
+  /** Adds the entities in `around` that the client saw in its newest snapshot. */
+  private keep({ sent }: Viewer, map: Int32Array): void {
     const { seen, around } = this
-    const { sent } = viewer
     const record = sent.find(sent.newest)
-    if (record < 0) return
-    const start = sent.start(record)
-    const end = start + sent.count(record)
-    for (let n = start; n < end; n++) {
+    const end = sent.end(record)
+    for (let n = sent.start(record); n < end; n++) {
       const at = map[sent.rows[n] ?? 0] ?? -1
-      if (at >= 0 && (((around[at >> 5] ?? 0) >> (at & 31)) & 1) === 1)
-        seen[at >> 5] = (seen[at >> 5] ?? 0) | (1 << (at & 31))
-    }
-  }
-
-  private takeAll(): void {
-    const { seen, world } = this
-    const { tables } = this.setup
-    seen.fill(0)
-    this.centres = 0
-    for (let index = 0; index < tables.length; index++) {
-      const table = tables[index]
-      if (table === undefined) continue
-      const end = table.first + (world.ints[HEADER_COUNTS + index] ?? 0)
-      for (let at = table.first; at < end; at++) seen[at >> 5] = (seen[at >> 5] ?? 0) | (1 << (at & 31))
+      if (at >= 0 && hasBit(around, at)) addBit(seen, at)
     }
   }
 
   /** Removes the entities that the game's `visible` rule hides from this client. */
-  private ask(viewer: Viewer): void {
+  private ask({ seat, forRules }: Viewer): void {
     const { seen, world, setup } = this
     const { rule, tables } = setup
     const room = this.room()
@@ -184,11 +160,9 @@ export class ViewFinder {
       const count = world.ints[HEADER_COUNTS + index] ?? 0
       for (let row = 0; row < count; row++) {
         const at = table.first + row
-        const bit = 1 << (at & 31)
-        if (((seen[at >> 5] ?? 0) & bit) === 0) continue
-        if (world.ints[table.plan.owners + row] === viewer.seat) continue
-        if (rule.visible?.(room, viewer.forRules, world.table(index).viewAt(row)) !== true)
-          seen[at >> 5] = (seen[at >> 5] ?? 0) & ~bit
+        if (!hasBit(seen, at) || world.ints[table.plan.owners + row] === seat) continue
+        if (rule.visible?.(room, forRules, this.viewAt(index, row)) !== true)
+          seen[at >> 5] = (seen[at >> 5] ?? 0) & ~(1 << (at & 31))
       }
     }
   }

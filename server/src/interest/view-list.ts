@@ -6,14 +6,19 @@
  * order of importance, until the client's byte budget is used up.
  */
 import { SEAT_PRESENT, type SnapshotSource } from '@tickmesh/shared/internal'
+import { addBit } from './bit-set.ts'
 import { CLEAN, DIFFERS, type Expectations } from './expectations.ts'
-import type { InterestGame } from './interest-game.ts'
-import type { RowMaps } from './row-maps.ts'
+import type { InterestGame, InterestTable } from './interest-game.ts'
 import { RowQueue } from './row-queue.ts'
 import { WAITING } from './sent-views.ts'
 import type { ViewFinder } from './view-finder.ts'
 import type { Viewer } from './viewer.ts'
-import { Weights } from './weights.ts'
+
+/** Sending an entity to a client for the first time is this many times as important as an update. */
+const ENTER_WEIGHT = 4
+/** Estimated bits for a new entity's id, owner and flags, and for each of its fields without the bits of its value. */
+const ROW_BITS = 12
+const FIELD_BITS = 2
 
 export class ViewList {
   /**
@@ -21,25 +26,25 @@ export class ViewList {
    * only the differences from it.
    */
   baseCount = 0
-  /** For each entity in the client's baseline: its index in the server's snapshot at the baseline's tick. */
+  /** For each entity in the baseline: its index in the server's snapshot at the baseline's tick. */
   readonly basePlace: Int32Array
-  /** For each entity in the client's baseline: how many ticks before the baseline it was last updated. */
+  /** For each entity in the baseline: how many ticks before the baseline it was last updated. */
   readonly baseLag: Int32Array
-  /**
-   * For each entity in the client's baseline: the index that it had in the server's snapshot when it was last updated.
-   */
+  /** For each entity in the baseline: the index that it had in the server's snapshot when it was last updated. */
   readonly baseOrigin: Int32Array
-  /** For each entity in the client's baseline: its index in the server's current snapshot. -1: it no longer exists. */
+  /** For each entity in the baseline: its index in the server's current snapshot. -1: it no longer exists. */
   readonly baseNow: Int32Array
   /** How many entities the client may see now. */
   count = 0
   /** For each visible entity: its index in the server's current snapshot. */
   readonly place: Int32Array
-  /** For each visible entity: its index in the four `base...` arrays above. -1: it is not in the client's baseline. */
+  /** For each visible entity: its index in the four `base...` arrays above. -1: it is not in the baseline. */
   readonly base: Int32Array
   /** For each visible entity: 1 if this message updates it. */
   readonly told: Uint8Array
-  /** One bit for each entity of the current snapshot: 1 if the client has the entity after this message. */
+  /** For each visible entity that is not in the baseline: how many ticks it has waited to be sent. */
+  readonly waits: Uint16Array
+  /** The set of entities of the current snapshot that the client has after this message. */
   readonly has: Int32Array
   /**
    * True if this client may have moved some entities differently than other clients. The message is then computed from
@@ -50,34 +55,24 @@ export class ViewList {
   rowBits = 0
   private readonly setup: InterestGame
   private readonly finder: ViewFinder
-  private readonly maps: RowMaps
   private readonly expectations: Expectations
   private readonly history: SnapshotSource
-  private readonly weights: Weights
+  /** For each visible entity: how important it is to update it, and the estimated size of the update in bits. */
   private readonly scores: Float64Array
+  private readonly costs: Float64Array
   private readonly queue: RowQueue
   /** For each entity of the current snapshot that was never sent to this client: how many ticks it has waited. */
   private readonly waited: Uint16Array
-  private readonly waits: Uint16Array
   private readonly uneven: Uint8Array
-  /** For each visible entity: estimated size of an update, in bits. */
-  private readonly costs: Float64Array
 
-  constructor(
-    setup: InterestGame,
-    finder: ViewFinder,
-    maps: RowMaps,
-    expectations: Expectations,
-    history: SnapshotSource,
-  ) {
+  constructor(setup: InterestGame, finder: ViewFinder, expectations: Expectations, history: SnapshotSource) {
     const { total } = setup
     this.setup = setup
     this.finder = finder
-    this.maps = maps
     this.expectations = expectations
     this.history = history
-    this.weights = new Weights(setup, finder)
     this.scores = new Float64Array(total)
+    this.costs = new Float64Array(total)
     this.queue = new RowQueue(this.scores)
     this.basePlace = new Int32Array(total)
     this.baseLag = new Int32Array(total)
@@ -86,11 +81,10 @@ export class ViewList {
     this.place = new Int32Array(total)
     this.base = new Int32Array(total)
     this.told = new Uint8Array(total)
+    this.waits = new Uint16Array(total)
     this.has = new Int32Array((total + 31) >> 5)
     this.waited = new Uint16Array(total)
-    this.waits = new Uint16Array(total)
     this.uneven = new Uint8Array(total)
-    this.costs = new Float64Array(total)
   }
 
   /**
@@ -99,35 +93,30 @@ export class ViewList {
    */
   fill(viewer: Viewer, baselineTick: number, now: number, current: Int32Array, exact: boolean): void {
     const { sent } = viewer
-    this.exact = exact
-    const newest = sent.newest < 0 ? undefined : this.maps.from(sent.newest)
+    const newest = sent.newest < 0 ? undefined : this.expectations.mapFrom(sent.newest)
     this.finder.find(viewer, newest)
     this.takeBaseline(viewer, baselineTick)
     this.merge()
     const memory = baselineTick < 0 ? undefined : this.history.find(baselineTick)
-    if (memory !== undefined && this.markUneven(viewer, baselineTick, memory, current)) this.exact = true
+    const isUneven = memory !== undefined && this.markUneven(viewer, baselineTick, memory, current)
     const all = memory === undefined || exact || this.expectations.turnedPlainAfter(baselineTick)
-    if (all && memory !== undefined) this.exact = true
-    if (newest !== undefined) this.noteWaiting(viewer, newest, now)
+    this.exact = exact || isUneven || (all && memory !== undefined)
+    this.noteWaiting(viewer, newest, now)
     this.choose(viewer, baselineTick, now, current, all)
-    if (newest !== undefined) this.forgetWaiting(viewer, newest)
   }
 
-  private takeBaseline(viewer: Viewer, baselineTick: number): void {
-    const { sent } = viewer
+  private takeBaseline({ sent }: Viewer, baselineTick: number): void {
     this.baseCount = 0
     const record = baselineTick < 0 ? -1 : sent.find(baselineTick)
-    const map = record < 0 ? undefined : this.maps.from(baselineTick)
+    const map = record < 0 ? undefined : this.expectations.mapFrom(baselineTick)
     if (map === undefined) return
-    const start = sent.start(record)
-    const end = start + sent.count(record)
+    const end = sent.end(record)
     let kept = 0
-    for (let n = start; n < end; n++) {
-      const lag = sent.lags[n] ?? 0
-      if (lag === WAITING) continue
+    for (let n = sent.start(record); n < end; n++) {
+      if (!sent.isThere(n)) continue
       const place = sent.rows[n] ?? 0
       this.basePlace[kept] = place
-      this.baseLag[kept] = lag
+      this.baseLag[kept] = sent.lags[n] ?? 0
       this.baseOrigin[kept] = sent.origins[n] ?? 0
       this.baseNow[kept] = map[place] ?? -1
       kept++
@@ -164,22 +153,19 @@ export class ViewList {
    * has changed, has left, or was hidden from the client for a while. Returns true if there are any.
    */
   private markUneven({ since }: Viewer, baselineTick: number, memory: Int32Array, current: Int32Array): boolean {
-    const { tables, game } = this.setup
+    const { tables, typeOf, game } = this.setup
     const present = game.seatBase + SEAT_PRESENT * game.seatRows
     let any = false
-    let index = 0
-    let table = tables[0]
     for (let i = 0; i < this.count; i++) {
       this.uneven[i] = 0
       const k = this.base[i] ?? -1
-      if (k < 0) continue
       const place = this.place[i] ?? 0
-      while (table !== undefined && place >= table.first + table.max) table = tables[++index]
-      if (table === undefined) return any
-      const { owners } = table.plan
-      const owner = memory[owners + (this.basePlace[k] ?? 0) - table.first] ?? 0
+      const table = tables[typeOf[place] ?? 0]
+      if (k < 0 || table === undefined) continue
+      const owners = table.plan.owners - table.first
+      const owner = memory[owners + (this.basePlace[k] ?? 0)] ?? 0
       const from = owner === 0 ? 0 : (since[owner] ?? -1)
-      const stays = current[owners + place - table.first] === owner
+      const stays = current[owners + place] === owner
       if (stays && from >= 0 && from <= baselineTick && (owner === 0 || current[present + owner] !== 0)) continue
       this.uneven[i] = 1
       any = true
@@ -187,49 +173,30 @@ export class ViewList {
     return any
   }
 
-  private noteWaiting({ sent }: Viewer, map: Int32Array, now: number): void {
+  private noteWaiting({ sent }: Viewer, map: Int32Array | undefined, now: number): void {
+    this.waited.fill(0)
+    if (map === undefined) return
     const record = sent.find(sent.newest)
-    if (record < 0 || !sent.hasWaiting(record)) return
-    const start = sent.start(record)
-    const end = start + sent.count(record)
-    for (let n = start; n < end; n++) {
-      const at = sent.lags[n] === WAITING ? (map[sent.rows[n] ?? 0] ?? -1) : -1
+    const end = sent.end(record)
+    for (let n = sent.start(record); n < end; n++) {
+      const at = sent.isThere(n) ? -1 : (map[sent.rows[n] ?? 0] ?? -1)
       if (at >= 0) this.waited[at] = Math.min(WAITING, (sent.origins[n] ?? 0) + now - sent.newest)
     }
   }
 
-  private forgetWaiting({ sent }: Viewer, map: Int32Array): void {
-    const record = sent.find(sent.newest)
-    if (record < 0 || !sent.hasWaiting(record)) return
-    const start = sent.start(record)
-    const end = start + sent.count(record)
-    for (let n = start; n < end; n++) {
-      const at = sent.lags[n] === WAITING ? (map[sent.rows[n] ?? 0] ?? -1) : -1
-      if (at >= 0) this.waited[at] = 0
-    }
-  }
-
-  /** Returns how many ticks the visible entity with index `i` has waited to be sent for the first time. */
-  waitOf(i: number): number {
-    return this.waits[i] ?? 0
-  }
-
   private choose(viewer: Viewer, baselineTick: number, now: number, current: Int32Array, all: boolean): void {
-    const { queue, setup, weights } = this
-    const { tables } = setup
+    const { queue, setup } = this
+    const { tables, typeOf } = setup
     const bound = setup.maxStaleTicks - setup.game.ticksPerSnapshot
     queue.size = 0
     this.rowBits = 0
     this.has.fill(0)
-    let index = 0
-    let table = tables[0]
     let expectedOf = -1
     let expected: ReturnType<Expectations['from']>
     for (let i = 0; i < this.count; i++) {
       const place = this.place[i] ?? 0
-      while (table !== undefined && place >= table.first + table.max) table = tables[++index]
+      const table = tables[typeOf[place] ?? 0]
       if (table === undefined) return
-      const row = place - table.first
       const k = this.base[i] ?? -1
       let state = DIFFERS
       let age = 0
@@ -245,9 +212,9 @@ export class ViewList {
       } else {
         age = this.waited[place] ?? 0
         this.waits[i] = age
-        cost = weights.freshBits(table, row, current)
+        cost = freshBits(table, place - table.first, current)
       }
-      const own = current[table.plan.owners + row] === viewer.seat
+      const own = current[table.plan.owners + place - table.first] === viewer.seat
       if (all || own || state !== DIFFERS || age > bound || (k >= 0 && this.uneven[i] === 1)) {
         if (state !== CLEAN) this.rowBits += cost
         this.tell(i, place)
@@ -255,8 +222,8 @@ export class ViewList {
       }
       this.told[i] = 0
       this.costs[i] = cost
-      if (k >= 0) this.has[place >> 5] = (this.has[place >> 5] ?? 0) | (1 << (place & 31))
-      weights.score(viewer, table, place, k < 0, age, this.scores, i)
+      if (k >= 0) addBit(this.has, place)
+      this.score(viewer, table, i, age)
       queue.push(i)
     }
     while (queue.size > 0 && this.rowBits < viewer.allowedBits) {
@@ -268,6 +235,36 @@ export class ViewList {
 
   private tell(i: number, place: number): void {
     this.told[i] = 1
-    this.has[place >> 5] = (this.has[place >> 5] ?? 0) | (1 << (place & 31))
+    addBit(this.has, place)
   }
+
+  /**
+   * Sets the score of a visible entity: its importance, multiplied by the age of the state that the client has. The
+   * game's `priority` function returns the importance. Without that function it is 1, and up to 2 for near entities.
+   */
+  private score(viewer: Viewer, { index, first, x, y }: InterestTable, i: number, age: number): void {
+    const { rule, leaveRadius } = this.setup
+    const { finder } = this
+    const place = this.place[i] ?? 0
+    let weight = 1
+    if (rule.priority !== undefined) {
+      const said = rule.priority(finder.rulesRoom, viewer.forRules, finder.viewAt(index, place - first))
+      if (said > 0) weight = said
+    } else if (leaveRadius > 0 && x !== undefined && y !== undefined) {
+      finder.measure(place)
+      const share = (finder.squared[0] ?? 0) / (leaveRadius * leaveRadius)
+      if (share < 1) weight = 2 - share
+    }
+    this.scores[i] = ((this.base[i] ?? -1) < 0 ? weight * ENTER_WEIGHT : weight) * (age + 1)
+  }
+}
+
+/** Estimates how many bits it takes to send an entity that the client does not have yet. */
+function freshBits({ plan, columns }: InterestTable, row: number, current: Int32Array): number {
+  let bits = ROW_BITS
+  for (let c = 0; c < columns.length; c++) {
+    const difference = (current[(columns[c] ?? 0) + row] ?? 0) - (plan.fields[c]?.initial ?? 0)
+    bits += FIELD_BITS + 32 - Math.clz32(difference < 0 ? -difference : difference)
+  }
+  return bits
 }

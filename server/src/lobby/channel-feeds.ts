@@ -3,12 +3,10 @@
  * the client sorts it in before newer ones.
  */
 import type { LobbyLine } from '@tickmesh/shared'
-import type { LobbyServerMessage } from '@tickmesh/shared/internal'
 import type { ChatLine, LobbyApi } from '../cluster/lobby/lobby-api.ts'
+import type { LobbyClient } from './lobby-client.ts'
 
-export interface Listener {
-  sendMessage(message: LobbyServerMessage): void
-}
+const MAX_CHANNELS = 16
 
 /**
  * The most chat lines in one message. A line takes at most 1 KB, so a message stays below half the size that clients
@@ -17,7 +15,7 @@ export interface Listener {
 const MAX_AT_ONCE = 100
 
 interface Feed {
-  readonly listeners: Set<Listener>
+  readonly listeners: Set<LobbyClient>
   /** Ids of the chat lines that all listeners have received. */
   told: ReadonlySet<string>
 }
@@ -26,23 +24,25 @@ export class ChannelFeeds {
   private readonly feeds = new Map<string, Feed>()
 
   /** Sends the newest lines of a channel to a client, and from now on every new one. */
-  listen(listener: Listener, channel: string, lobby: LobbyApi | undefined): void {
+  listen(client: LobbyClient, channel: string, lobby: LobbyApi | undefined): void {
+    if (client.channels.has(channel) || client.channels.size >= MAX_CHANNELS) return
+    client.channels.add(channel)
     const feed = this.feeds.get(channel) ?? { listeners: new Set(), told: new Set() }
     this.feeds.set(channel, feed)
     this.reportChanges(channel, feed, lobby)
-    feed.listeners.add(listener)
-    sendLines([listener], channel, lobby?.lines(channel) ?? [])
+    feed.listeners.add(client)
+    sendLines([client], channel, lobby?.lines(channel) ?? [])
   }
 
-  drop(listener: Listener, channels: Iterable<string>): void {
-    for (const channel of channels) {
+  drop(client: LobbyClient): void {
+    for (const channel of client.channels) {
       const feed = this.feeds.get(channel)
-      feed?.listeners.delete(listener)
+      feed?.listeners.delete(client)
       if (feed?.listeners.size === 0) this.feeds.delete(channel)
     }
   }
 
-  update(lobby: LobbyApi): void {
+  update(lobby: LobbyApi | undefined): void {
     for (const [channel, feed] of this.feeds) this.reportChanges(channel, feed, lobby)
   }
 
@@ -55,7 +55,7 @@ export class ChannelFeeds {
   }
 }
 
-function sendLines(listeners: Iterable<Listener>, channel: string, lines: readonly ChatLine[]): void {
+function sendLines(listeners: Iterable<LobbyClient>, channel: string, lines: readonly ChatLine[]): void {
   for (let from = 0; from < lines.length; from += MAX_AT_ONCE) {
     const some = lines.slice(from, from + MAX_AT_ONCE).map(lineOf)
     for (const listener of listeners) listener.sendMessage({ t: 'lines', channel, lines: some })

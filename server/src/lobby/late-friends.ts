@@ -4,7 +4,7 @@
  */
 import { type LobbyPlace, NetError, type NetErrorCode } from '@tickmesh/shared'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
-import type { LobbyBackend } from './lobby-backend.ts'
+import type { LobbyBackend } from './lobby-service.ts'
 
 export interface LateFriendsOptions {
   readonly backend: LobbyBackend

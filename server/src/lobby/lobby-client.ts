@@ -1,21 +1,23 @@
 /**
- * One client in the lobby: answers its requests, and sends it changes. The client's session checks its rate limits,
- * then passes all its messages to this class.
+ * One client in the lobby: decodes its messages, limits its requests, and sends it changes. The client's session checks
+ * its rate limits, then passes all its messages to this class.
  */
-import { type LobbyFilter, type LobbyParty, type LobbyPlace, NetError, type NetErrorCode } from '@tickmesh/shared'
+import { type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
 import {
   CONTROL,
   decodeControl,
   type Link,
   type LobbyClientMessage,
   type LobbyServerMessage,
+  type Parsed,
   parseLobbyClientMessage,
 } from '@tickmesh/shared/internal'
 import type { ProxyConnection } from '../connections/room-directory.ts'
 import { TokenBucket } from '../connections/token-bucket.ts'
-import { packToClient } from '../room/player.ts'
+import type { LobbyConnection } from '../host/lobby-door.ts'
+import { packToClient } from '../room/player-connection.ts'
 
-export interface LobbyClientInfo {
+export interface LobbyClientInfo extends LobbyConnection {
   readonly id: string
   readonly name: string
   readonly identity: unknown
@@ -25,67 +27,35 @@ export interface LobbyClientInfo {
   readonly returns: boolean
   /** Whether the client joins all rooms at the address at which it reached the lobby. */
   readonly hidesUrls: boolean
-  /** Drops the client because of a message that it sent. */
-  refuse(code: NetErrorCode, message: string): void
-  /** Closes the connection because the client asked to leave. */
-  left(): void
-  /** Call this when the client creates a room. Throws TOO_FAST if its IP address creates too many. */
-  opens(): void
-  /** Call this after `opens` if the client has created no room after all. */
-  opensNone(): void
-  /** Closes the connection because the client has come back over another one. */
-  replaced(): void
+}
+
+/** Messages that the client's connection does not answer itself. */
+export type LobbyRequest = Exclude<LobbyClientMessage, { readonly t: 'leave' | 'ping' }>
+
+/** What a client gets as the answer to a request. */
+export interface LobbyAnswer {
+  readonly place?: LobbyPlace
+  readonly party?: LobbyParty | undefined
 }
 
 export interface LobbyClientHost {
   nowMs(): number
+  receive(client: LobbyClient, request: LobbyRequest): void
   /** The connection has ended. `isOver`: the client has said that it leaves for good. */
   left(client: LobbyClient, isOver: boolean): void
-  show(client: LobbyClient, filter: LobbyFilter): void
-  listen(client: LobbyClient, channel: string): void
-  say(client: LobbyClient, channel: string, text: string): void
-  /**
-   * `create`, `find`, `match` and the party functions throw or reject with a NetError, which is sent to the client.
-   * `onMade` is called when a room was created, also if the client gets no seat in it.
-   */
-  create(
-    client: LobbyClient,
-    message: Extract<LobbyClientMessage, { t: 'create' }>,
-    onMade: () => void,
-  ): Promise<LobbyPlace>
-  find(client: LobbyClient, room: string): Promise<LobbyPlace>
-  match(
-    client: LobbyClient,
-    message: Extract<LobbyClientMessage, { t: 'match' }>,
-    mayCreate: boolean,
-    onMade: () => void,
-  ): Promise<LobbyPlace>
-  createParty(client: LobbyClient): LobbyParty
-  joinParty(client: LobbyClient, code: string): Promise<LobbyParty>
-  leaveParty(client: LobbyClient): void
   failed(error: unknown): void
 }
 
-/** Chat lines that a client may send per second on average. */
+// What one client may do: how often per second on average (RATE), and how often at once (BURST).
 const CHAT_RATE = 2
-/** Chat lines that a client may send in one burst. */
 const CHAT_BURST = 6
-/**
- * Requests that a client may send per second on average. The limit is low, because one request may go to several
- * shards.
- */
+/** Low, because one request may go to several shards. */
 const ASK_RATE = 2
-/** Requests that a client may send in one burst. */
 const ASK_BURST = 8
-/**
- * Seats that a client may reserve per second on average. The limit is low, because each seat stays blocked for half a
- * minute.
- */
+/** Low, because each seat stays blocked for half a minute. */
 const SEAT_RATE = 0.25
-/** Seats that a client may reserve in one burst. */
 const SEAT_BURST = 8
 const MAX_OPEN_QUESTIONS = 8
-const MAX_CHANNELS = 16
 /** Limit for the bytes that are waiting to be sent to one client. Above it, the client is dropped. */
 const MAX_BUFFERED_BYTES = 262_144
 const NO_PARTY = 'null'
@@ -163,17 +133,19 @@ export class LobbyClient implements ProxyConnection {
 
   send(bytes: Uint8Array): void {
     if (this.gone) return
-    if (bytes[0] !== CONTROL) {
-      const problem = `a message to the lobby has the type ${bytes[0] ?? 'none'}, but must have ${CONTROL}. See PROTOCOL.md.`
-      return this.about.refuse('MALFORMED', problem)
-    }
-    const decoded = decodeControl(bytes.subarray(1))
-    if (!decoded.ok)
-      return this.about.refuse('MALFORMED', `malformed message to the lobby: ${decoded.problem}. See PROTOCOL.md.`)
-    const parsed = parseLobbyClientMessage(decoded.value)
+    const parsed = parse(bytes)
     if (!parsed.ok)
       return this.about.refuse('MALFORMED', `malformed message to the lobby: ${parsed.problem}. See PROTOCOL.md.`)
-    this.take(parsed.message)
+    const { message } = parsed
+    const nowMs = this.server.nowMs()
+    if (this.called !== undefined && nowMs >= this.called.atMs + HEARS_WITHIN_MS) this.called = undefined
+    if (message.t === 'leave') {
+      this.leaves = true
+      this.about.left()
+    } else if (message.t === 'ping')
+      this.link.send('reliable', packToClient({ t: 'pong', id: message.id, serverMs: nowMs }))
+    // If the client sends too many chat lines, they are ignored without an answer.
+    else if (message.t !== 'say' || this.chat.take(1, nowMs)) this.server.receive(this, message)
   }
 
   close(): void {
@@ -182,72 +154,8 @@ export class LobbyClient implements ProxyConnection {
     this.server.left(this, this.leaves)
   }
 
-  private take(message: LobbyClientMessage): void {
-    const { server } = this
-    const nowMs = server.nowMs()
-    if (this.called !== undefined && nowMs >= this.called.atMs + HEARS_WITHIN_MS) this.called = undefined
-    switch (message.t) {
-      case 'leave':
-        this.leaves = true
-        return this.about.left()
-      case 'ping':
-        return this.link.send('reliable', packToClient({ t: 'pong', id: message.id, serverMs: nowMs }))
-      case 'filter':
-        return server.show(this, message.filter)
-      case 'listen':
-        if (this.channels.size < MAX_CHANNELS) server.listen(this, message.channel)
-        return
-      case 'say':
-        // If the client sends too many chat lines, they are ignored without an answer.
-        if (this.chat.take(1, nowMs)) server.say(this, message.channel, message.text)
-        return
-      case 'party':
-        return this.answer(message.q, async () => ({ party: await this.changeParty(message.act, message.code) }))
-      case 'create':
-        return this.answer(message.q, async () => {
-          this.takeSeat()
-          this.about.opens()
-          return { place: await this.counted((onMade) => server.create(this, message, onMade)) }
-        })
-      case 'find':
-        return this.answer(message.q, async () => {
-          this.takeSeat()
-          return { place: await server.find(this, message.room) }
-        })
-      case 'match':
-        return this.answer(message.q, async () => {
-          this.takeSeat()
-          return { place: await this.match(message) }
-        })
-    }
-  }
-
-  /** If the client's address has created too many rooms, the search leads only to rooms that exist. */
-  private async match(message: Extract<LobbyClientMessage, { t: 'match' }>): Promise<LobbyPlace> {
-    const { about, server } = this
-    const refusal = refusalOf(() => about.opens())
-    if (refusal === undefined) return this.counted((onMade) => server.match(this, message, true, onMade))
-    try {
-      return await server.match(this, message, false, () => {})
-    } catch (error) {
-      // This shard knows the limit. The one that makes the matches does not.
-      throw error instanceof NetError && error.code === 'TOO_FAST' ? refusal : error
-    }
-  }
-
-  /** Call this after `about.opens`. It takes back what that has counted, unless `find` creates a room. */
-  private async counted(find: (onMade: () => void) => Promise<LobbyPlace>): Promise<LobbyPlace> {
-    let isMade = false
-    try {
-      return await find(() => {
-        isMade = true
-      })
-    } finally {
-      if (!isMade) this.about.opensNone()
-    }
-  }
-
-  private takeSeat(): void {
+  /** Throws TOO_FAST if the client reserves too many seats. */
+  takeSeat(): void {
     if (this.seats.take(1, this.server.nowMs())) return
     throw new NetError(
       'TOO_FAST',
@@ -256,17 +164,8 @@ export class LobbyClient implements ProxyConnection {
     )
   }
 
-  private async changeParty(act: 'create' | 'join' | 'leave', code = ''): Promise<LobbyParty | undefined> {
-    if (act === 'create') return this.server.createParty(this)
-    if (act === 'join') return this.server.joinParty(this, code)
-    this.server.leaveParty(this)
-    return undefined
-  }
-
-  private answer(
-    q: number,
-    ask: () => Promise<{ readonly place?: LobbyPlace; readonly party?: LobbyParty | undefined }>,
-  ): void {
+  /** Carries out a request unless there are too many, and sends the client the answer, or the NetError of `ask`. */
+  answer(q: number, ask: () => Promise<LobbyAnswer>): void {
     const refuse = (code: string, message: string): void => this.sendMessage({ t: 'answer', q, code, message })
     if (this.open >= MAX_OPEN_QUESTIONS || !this.asks.take(1, this.server.nowMs()))
       return refuse(
@@ -277,12 +176,7 @@ export class LobbyClient implements ProxyConnection {
     ask()
       .then(
         ({ place, party }) =>
-          this.sendMessage({
-            t: 'answer',
-            q,
-            ...(place === undefined ? {} : { place: this.shown(place) }),
-            ...(party === undefined ? {} : { party }),
-          }),
+          this.sendMessage({ t: 'answer', q, ...(place && { place: this.shown(place) }), ...(party && { party }) }),
         (error: unknown) => {
           if (error instanceof NetError) return refuse(error.code, error.text)
           this.server.failed(error)
@@ -295,12 +189,9 @@ export class LobbyClient implements ProxyConnection {
   }
 }
 
-function refusalOf(act: () => void): NetError | undefined {
-  try {
-    act()
-    return undefined
-  } catch (error) {
-    if (error instanceof NetError) return error
-    throw error
-  }
+function parse(bytes: Uint8Array): Parsed<LobbyClientMessage> {
+  if (bytes[0] !== CONTROL)
+    return { ok: false, problem: `it has the type ${bytes[0] ?? 'none'}, but must have ${CONTROL}` }
+  const decoded = decodeControl(bytes.subarray(1))
+  return decoded.ok ? parseLobbyClientMessage(decoded.value) : decoded
 }

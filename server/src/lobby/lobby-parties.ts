@@ -5,12 +5,11 @@
 import { type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
 import { AWAY } from '../cluster/lobby/listing.ts'
 import type { LobbyApi, Party, Presence } from '../cluster/lobby/lobby-api.ts'
+import type { SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import { AwayMembers } from './away-members.ts'
 import { LateFriends } from './late-friends.ts'
-import type { LobbyBackend, SeatFor } from './lobby-backend.ts'
-import type { LobbyClient } from './lobby-client.ts'
-import { LostMembers } from './lost-members.ts'
+import type { LobbyClient, LobbyClientInfo } from './lobby-client.ts'
+import type { LobbyBackend } from './lobby-service.ts'
 
 export interface LobbyPartiesOptions {
   readonly backend: LobbyBackend
@@ -19,6 +18,16 @@ export interface LobbyPartiesOptions {
   readonly onFailure: (error: unknown) => void
 }
 
+/** A party member who has lost the connection to this shard, and may come back. */
+interface AwayMember extends Pick<LobbyClientInfo, 'name' | 'identity'> {
+  /** The seat of this member in a match that has begun in the meantime, or just before the connection broke. */
+  place: LobbyPlace | undefined
+}
+
+/** Above that, a member who loses the connection leaves the party at once. */
+const MAX_AWAY = 5_000
+/** How long members keep their place in the party without a connection, also if their shard has died. */
+const LOST_AFTER_MS = 30_000
 /** How long a party may be unknown here after another shard has created it. */
 const HEARD_WITHIN_MS = 2_000
 /** How long a match waits for members who are just now connecting to another shard, because theirs has died. */
@@ -30,20 +39,24 @@ const HEARD_ALL_MS = 2_000
 
 export class LobbyParties {
   private readonly options: LobbyPartiesOptions
-  private readonly away = new AwayMembers()
-  private readonly lost = new LostMembers()
+  private readonly away = new Map<string, AwayMember>()
+  /** Since when members have had no connection to any shard, by id. */
+  private missing = new Map<string, number>()
   private readonly late: LateFriends
   /** Names of members, also of those whose shard has died. */
-  private names = new Map<string, string>()
+  private readonly names = new Map<string, string>()
   /** Until then, a party that is unknown here may exist. */
   private unsureUntilMs = 0
 
   constructor(options: LobbyPartiesOptions) {
     this.options = options
     const { backend, onFailure } = options
-    const identities = (asked: readonly string[]) => this.identities(asked)
-    const call = (party: string, places: ReadonlyMap<string, LobbyPlace>) => this.callAll(party, places)
-    this.late = new LateFriends({ backend, identities, call, onFailure })
+    this.late = new LateFriends({
+      backend,
+      identities: (asked) => this.identities(asked),
+      call: (party, places) => this.callAll(party, places),
+      onFailure,
+    })
   }
 
   /** Whether members may still come back, or friends may still be called. */
@@ -89,7 +102,8 @@ export class LobbyParties {
   disconnected(lobby: LobbyApi, client: LobbyClient, isOver: boolean): void {
     const { id, name, identity, returns } = client.about
     const party = lobby.parties.of(id)
-    if (party !== undefined && returns && !isOver && this.away.add(id, name, identity, client.unheardCall)) {
+    if (party !== undefined && returns && !isOver && this.away.size < MAX_AWAY) {
+      this.away.set(id, { name, identity, place: client.unheardCall })
       lobby.setPresent({ id, name, where: AWAY })
       return
     }
@@ -108,7 +122,9 @@ export class LobbyParties {
    * `before` is the client's earlier connection, if this shard has not noticed its end yet.
    */
   connected(client: LobbyClient, before: LobbyClient | undefined): void {
-    const place = this.away.take(client.about.id)?.place ?? before?.unheardCall
+    const { id } = client.about
+    const place = this.away.get(id)?.place ?? before?.unheardCall
+    this.away.delete(id)
     if (place !== undefined) client.call(place)
   }
 
@@ -116,7 +132,7 @@ export class LobbyParties {
   introduce(lobby: LobbyApi): void {
     const { backend, timer } = this.options
     this.unsureUntilMs = backend.isAlone ? 0 : timer.nowMs() + HEARD_ALL_MS
-    for (const { id, name } of this.away.all()) lobby.setPresent({ id, name, where: AWAY })
+    for (const [id, { name }] of this.away) lobby.setPresent({ id, name, where: AWAY })
   }
 
   /** Sends clients what has changed in their parties, and removes members who did not come back. */
@@ -133,20 +149,33 @@ export class LobbyParties {
       const party = lobby.parties.of(client.about.id)
       if (party !== undefined || isSure) client.sendParty(party && this.shown(party, people))
     }
-    for (const { id, place } of [...this.away.all()]) {
+    for (const [id, { place }] of this.away) {
       const party = lobby.parties.of(id)
-      const isBack = (people.get(id)?.where ?? AWAY) !== AWAY
+      const isBack = isHere(people.get(id))
       if (party !== undefined && !isBack) parties.add(party)
       else if (isBack || isSure) {
-        this.away.take(id)
+        this.away.delete(id)
         lobby.removePresent(id)
         // The member has come back to another shard, which does not know of the match.
         if (party !== undefined && place !== undefined) this.options.backend.summon(party.id, new Map([[id, place]]))
       }
     }
-    this.lost.look(parties, people, lobby, timer.nowMs())
+    this.removeLost(lobby, parties, people)
     this.late.look(lobby, timer.nowMs())
     this.forgetNames(parties)
+  }
+
+  private removeLost(lobby: LobbyApi, parties: ReadonlySet<Party>, people: ReadonlyMap<string, Presence>): void {
+    const nowMs = this.options.timer.nowMs()
+    const missing = new Map<string, number>()
+    for (const { id, members } of parties)
+      for (const member of members) {
+        if (isHere(people.get(member))) continue
+        const sinceMs = this.missing.get(member) ?? nowMs
+        if (nowMs - sinceMs > LOST_AFTER_MS) lobby.parties.leave(id, member)
+        else missing.set(member, sinceMs)
+      }
+    this.missing = missing
   }
 
   /**
@@ -168,7 +197,7 @@ export class LobbyParties {
   }
 
   /** Returns all members who need a seat: also those who joined through another shard a moment ago. */
-  async seatsOf(lobby: LobbyApi, { id, members: first }: Party): Promise<readonly SeatFor[]> {
+  async seatsOf(lobby: LobbyApi, { id, members: first }: Party): Promise<readonly SeekingPlayer[]> {
     const { backend, timer } = this.options
     const untilMs = timer.nowMs() + WAIT_FOR_MEMBERS_MS
     for (;;) {
@@ -222,25 +251,24 @@ export class LobbyParties {
         const person = people.get(member)
         if (person !== undefined) this.names.set(member, person.name)
         const name = this.names.get(member) ?? ''
-        return (person?.where ?? AWAY) === AWAY ? { id: member, name, away: true } : { id: member, name }
+        return isHere(person) ? { id: member, name } : { id: member, name, away: true }
       }),
     }
   }
 
   private forgetNames(parties: ReadonlySet<Party>): void {
-    const names = new Map<string, string>()
-    for (const { members } of parties)
-      for (const member of members) {
-        const name = this.names.get(member)
-        if (name !== undefined) names.set(member, name)
-      }
-    this.names = names
+    const members = new Set([...parties].flatMap((party) => party.members))
+    for (const id of this.names.keys()) if (!members.has(id)) this.names.delete(id)
   }
 
   private wait(): Promise<void> {
     const { timer } = this.options
     return new Promise((resolve) => void timer.wakeAt(timer.nowMs() + LOOK_AGAIN_MS, resolve))
   }
+}
+
+function isHere(person: Presence | undefined): boolean {
+  return person !== undefined && person.where !== AWAY
 }
 
 function peopleOf(lobby: LobbyApi): ReadonlyMap<string, Presence> {

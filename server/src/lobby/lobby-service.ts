@@ -4,19 +4,24 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type LobbyPlace, NetError, type NetErrorCode } from '@tickmesh/shared'
-import { isRoomId } from '@tickmesh/shared/internal'
+import { is, isRoomId, listOf, readerOf, record } from '@tickmesh/shared/internal'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
-import type { Seeker } from '../cluster/matchmaking/criteria.ts'
+import type { Seeker, SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
 import { SEATS } from '../cluster/matchmaking/matchmaker.ts'
 import type { Answer } from '../cluster/matchmaking/peer-calls.ts'
-import type { ClusterNodeApi } from '../cluster/node/cluster-node-api.ts'
+import type { Membership } from '../cluster/membership/membership.ts'
+import { ROOM_ID, UNCHECKED } from '../cluster/message-fields.ts'
 import type { MatchmakingService } from '../cluster/node/matchmaking-service.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN } from '../cluster/ownership/api.ts'
 import type { ShardId } from '../cluster/shard-id.ts'
-import type { LobbyBackend, NewRoom, SeatFor } from './lobby-backend.ts'
 
 /** The parts of a shard's cluster node that the lobby uses. */
-type LobbyNode = Pick<ClusterNodeApi, 'life' | 'lobby' | 'services' | 'view'>
+interface LobbyNode {
+  readonly life: ShardId
+  readonly lobby: LobbyApi
+  readonly services: MatchmakingService
+  readonly view: Membership | undefined
+}
 
 export interface LobbyRuntime {
   readonly node: LobbyNode | undefined
@@ -27,15 +32,19 @@ export interface LobbyRuntime {
   create(request: CreateRequest): Promise<LocateAnswer>
 }
 
-/** What other shards can request from this one. */
-export interface LobbyShard {
-  /** Reserves a seat in a room that runs here, and returns the ticket for it. Rejects with a NetError. */
-  reserve(room: string, identity: unknown): Promise<string>
+/** The members of parties that other shards ask for. */
+export interface LobbyMembers {
   /** `asked` has ids of clients, and ids of parties, which stand for all members. */
   identities(asked: readonly string[]): ReadonlyMap<string, unknown>
-  /** `party` is undefined if an older shard has called. */
-  summoned(party: string | undefined, places: ReadonlyMap<string, LobbyPlace>): void
+  /** Tells members which room their party joins. `party` is undefined if an older shard has called. */
+  call(party: string | undefined, places: ReadonlyMap<string, LobbyPlace>): void
 }
+
+/** The parts of the cluster that the lobby server uses. */
+export type LobbyBackend = Omit<LobbyService, 'attach'>
+
+/** Reserves a seat in a room that runs here, and returns the ticket for it. Rejects with a NetError. */
+export type ReserveSeat = (room: string, identity: unknown) => Promise<string>
 
 /** Name of the request for the identities of lobby clients on another shard. */
 const WHO = 'who'
@@ -50,96 +59,113 @@ const PATIENCE_MS = 9_000
 const ASK_AGAIN_MS = 250
 const MAX_IDS = 64
 
-export class LobbyService implements LobbyBackend {
+const ANY_TEXT = is((value): value is string => typeof value === 'string')
+const readIds = readerOf(listOf(ANY_TEXT, MAX_IDS))
+const readSummons = readerOf(listOf(listOf(ANY_TEXT, 8), MAX_IDS))
+const readSeatRequest = readerOf(
+  record<{ readonly room: string; readonly players: readonly Pick<SeekingPlayer, 'identity'>[] }>({
+    room: ROOM_ID,
+    players: listOf(record({ identity: UNCHECKED }), MAX_IDS),
+  }),
+)
+
+export class LobbyService {
   readonly #runtime: () => LobbyRuntime | undefined
-  readonly #shard: LobbyShard
+  readonly #reserve: ReserveSeat
   readonly #encrypts: boolean
   /** The services for which `attach` has already registered the request handlers. */
   #attached: MatchmakingService | undefined
 
   /** `tickets` is false if the cluster has no keys. Then no seats can be reserved. */
-  constructor(runtime: () => LobbyRuntime | undefined, shard: LobbyShard, tickets: boolean) {
+  constructor(runtime: () => LobbyRuntime | undefined, reserve: ReserveSeat, tickets: boolean) {
     this.#runtime = runtime
-    this.#shard = shard
+    this.#reserve = reserve
     this.#encrypts = tickets
   }
 
   /** Answers requests from other shards. Call this each time the shard has joined the cluster. */
-  attach(): void {
+  attach(members: LobbyMembers): void {
     const services = this.#runtime()?.node?.services
     if (services === undefined || services === this.#attached) return
     this.#attached = services
     services.calls.handle(SEATS, (body, _from, _nowMs, answer) => void this.#keepSeats(body).then(answer))
     services.calls.handle(WHO, (body, _from, _nowMs, answer) => {
-      const known = this.#shard.identities(textsOf(body))
+      const known = members.identities(readIds(body) ?? [])
       answer({ ok: true, body: [...known].map(([id, identity]) => [id, identity ?? null]) })
     })
     services.calls.handle(SUMMON, (body, _from, _nowMs, answer) => {
-      this.#shard.summoned(partyOf(body), placesOf(body))
+      members.call(...summonsOf(body))
       answer({ ok: true, body: null })
     })
   }
 
+  /** Undefined while this shard is not in the cluster. */
   get lobby(): LobbyApi | undefined {
     return this.#runtime()?.node?.lobby
   }
 
+  /** True if there are no other shards, which could know more than this one. */
   get isAlone(): boolean {
     return (this.#runtime()?.node?.services.others().length ?? 0) === 0
   }
 
+  /** How many seats a room has. */
   get maxPlayers(): number {
     return this.#runtime()?.node?.services.maxPlayers ?? 0
   }
 
-  create({ id, attributes, schema }: NewRoom, seat: SeatFor, onMade: () => void): Promise<LobbyPlace> {
-    let made = id
+  /**
+   * Creates a room and reserves a seat in it. `create`, `find` and `match` reject with a NetError, which is sent to the
+   * client. `onMade` is called when a room was created, also if no seat in it can be reserved then.
+   */
+  create(room: CreateRequest, seat: SeekingPlayer, onMade: () => void): Promise<LobbyPlace> {
+    let request = room
     return this.#patiently(async () => {
-      const request = { attributes, schema, ...(made === undefined ? {} : { id: made }) }
       const answer = (await this.#runtime()?.create(request)) ?? NOT_IN
       if (answer.kind === 'here' || answer.kind === 'there') {
         onMade()
         // If no seat can be reserved yet, the next attempt is for the same room.
-        made = answer.kind === 'here' ? answer.id : answer.place.id
+        request = { ...room, id: answer.kind === 'here' ? answer.id : answer.place.id }
       }
-      return this.#seatAt(answer, seat, id)
+      return this.#seatAt(answer, seat, room.id)
     })
   }
 
-  find(room: string, seat: SeatFor): Promise<LobbyPlace> {
-    return this.#patiently(() => this.#find(room, seat))
+  find(room: string, seat: SeekingPlayer): Promise<LobbyPlace> {
+    return this.#patiently(async () => {
+      const code = room.toUpperCase()
+      let found = await this.#runtime()?.locate(room)
+      // Players may type a room's code in lower case.
+      if (found?.kind === 'none' && code !== room) found = await this.#runtime()?.locate(code)
+      return this.#seatAt(found ?? NOT_IN, seat, room)
+    })
   }
 
-  async #find(room: string, seat: SeatFor): Promise<LobbyPlace> {
-    const code = room.toUpperCase()
-    let found = await this.#runtime()?.locate(room)
-    // Players may type a room's code in lower case.
-    if (found?.kind === 'none' && code !== room) found = await this.#runtime()?.locate(code)
-    return this.#seatAt(found ?? NOT_IN, seat, room)
-  }
-
+  /** Finds or creates a room for several players. Returns a place for each, in the same order. */
   match(seeker: Seeker, onMade: () => void): Promise<readonly LobbyPlace[]> {
-    return this.#patiently(() => this.#match(seeker, onMade))
+    return this.#patiently(async () => {
+      const { node, nowMs } = this.#needRuntime()
+      const found = await this.#asked((done) =>
+        node.services.matchmaker.seek(seeker, nowMs, (answer) => {
+          if (!answer.ok && answer.hasMadeRoom === true) onMade()
+          done(answer)
+        }),
+      )
+      const { room, url, tickets, isNew } = found as {
+        readonly room: string
+        readonly url: string
+        readonly tickets: string[]
+        readonly isNew?: boolean
+      }
+      if (isNew === true) onMade()
+      return tickets.map((ticket) => placeOf(room, url, ticket))
+    })
   }
 
-  async #match(seeker: Seeker, onMade: () => void): Promise<readonly LobbyPlace[]> {
-    const { node, nowMs } = this.#needRuntime()
-    const found = await this.#asked((done) =>
-      node.services.matchmaker.seek(seeker, nowMs, (answer) => {
-        if (!answer.ok && answer.hasMadeRoom === true) onMade()
-        done(answer)
-      }),
-    )
-    const { room, url, tickets, isNew } = found as {
-      readonly room: string
-      readonly url: string
-      readonly tickets: string[]
-      readonly isNew?: boolean
-    }
-    if (isNew === true) onMade()
-    return tickets.map((ticket) => placeOf(room, url, ticket))
-  }
-
+  /**
+   * Returns the identities of lobby clients that other shards serve. `asked` has their ids, and ids of parties, which
+   * stand for all members. Ids that no shard knows are left out.
+   */
   async identitiesOf(asked: readonly string[]): Promise<ReadonlyMap<string, unknown>> {
     const { node, nowMs } = this.#needRuntime()
     const { services } = node
@@ -158,6 +184,7 @@ export class LobbyService implements LobbyBackend {
     return known
   }
 
+  /** Tells lobby clients on the other shards which room their party joins. */
   summon(party: string, places: ReadonlyMap<string, LobbyPlace>): void {
     const { node, nowMs } = this.#needRuntime()
     const { services } = node
@@ -166,7 +193,7 @@ export class LobbyService implements LobbyBackend {
     this.#runtime()?.wake()
   }
 
-  async #seatAt(answer: LocateAnswer, seat: SeatFor, asked: string | undefined): Promise<LobbyPlace> {
+  async #seatAt(answer: LocateAnswer, seat: SeekingPlayer, asked: string | undefined): Promise<LobbyPlace> {
     const { node, nowMs } = this.#needRuntime()
     const what = asked === undefined ? 'the new room' : `the room "${asked}"`
     const { room, owner, url } = this.#whereIs(answer, node, what)
@@ -228,12 +255,7 @@ export class LobbyService implements LobbyBackend {
   #needRuntime(): { readonly node: LobbyNode; readonly nowMs: number } {
     const runtime = this.#runtime()
     const node = runtime?.node
-    if (runtime === undefined || node === undefined)
-      throw new NetError(
-        'NOT_READY',
-        'this shard is not in the cluster at the moment.',
-        'Try again, or connect to another shard.',
-      )
+    if (runtime === undefined || node === undefined) throw notInCluster()
     return { node, nowMs: runtime.nowMs() }
   }
 
@@ -242,16 +264,13 @@ export class LobbyService implements LobbyBackend {
    * and returns empty tickets.
    */
   async #keepSeats(body: unknown): Promise<Answer> {
-    const { room, players } = (body ?? {}) as { readonly room?: unknown; readonly players?: unknown }
-    if (!isRoomId(room) || !Array.isArray(players) || players.length === 0 || players.length > MAX_IDS)
+    const { room, players = [] } = readSeatRequest(body) ?? {}
+    if (room === undefined || players.length === 0)
       return refusal('BAD_ARGUMENT', 'the request for seats is malformed. Run the same version on all shards.')
     if (!this.#encrypts) return { ok: true, body: { tickets: players.map(() => '') } }
     const tickets: string[] = []
     try {
-      for (const player of players) {
-        const { identity } = (player ?? {}) as { readonly identity?: unknown }
-        tickets.push(await this.#shard.reserve(room, identity ?? undefined))
-      }
+      for (const { identity } of players) tickets.push(await this.#reserve(room, identity ?? undefined))
       return { ok: true, body: { tickets } }
     } catch (error) {
       // Seats that were reserved before the error become free when their tickets expire.
@@ -259,6 +278,17 @@ export class LobbyService implements LobbyBackend {
       return refusal('INTERNAL', 'an internal error prevented the shard from reserving a seat. Try again.')
     }
   }
+}
+
+/** Throws NOT_READY while this shard is not in the cluster. */
+export function lobbyOf({ lobby }: Pick<LobbyBackend, 'lobby'>): LobbyApi {
+  if (lobby === undefined) throw notInCluster()
+  return lobby
+}
+
+function notInCluster(): NetError {
+  const problem = 'this shard is not in the cluster at the moment.'
+  return new NetError('NOT_READY', problem, 'Try again, or connect to another shard.')
 }
 
 function refusal(code: NetErrorCode, message: string): Answer {
@@ -269,23 +299,12 @@ function placeOf(room: string, url: string, ticket: string): LobbyPlace {
   return ticket === '' ? { room, url } : { room, url, ticket }
 }
 
-function textsOf(value: unknown): string[] {
-  return Array.isArray(value) ? value.slice(0, MAX_IDS).filter((item) => typeof item === 'string') : []
-}
-
-/** All places of one message belong to the same party. Older shards do not name it. */
-function partyOf(value: unknown): string | undefined {
-  const first: unknown = Array.isArray(value) ? value[0] : undefined
-  const party: unknown = Array.isArray(first) ? first[4] : undefined
-  return typeof party === 'string' ? party : undefined
-}
-
-function placesOf(value: unknown): ReadonlyMap<string, LobbyPlace> {
-  const places = new Map<string, LobbyPlace>()
-  for (const entry of Array.isArray(value) ? value.slice(0, MAX_IDS) : []) {
-    const [id, room, url, ticket]: unknown[] = Array.isArray(entry) ? entry : []
-    if (typeof id === 'string' && isRoomId(room) && typeof url === 'string')
-      places.set(id, placeOf(room, url, typeof ticket === 'string' ? ticket : ''))
-  }
-  return places
+/**
+ * Reads which members of a party join which room, as `summon` sends it. All places of one message belong to the same
+ * party. Older shards do not name it.
+ */
+function summonsOf(body: unknown): readonly [party: string | undefined, places: ReadonlyMap<string, LobbyPlace>] {
+  const entries = (readSummons(body) ?? []).filter(([, room]) => isRoomId(room))
+  const places = entries.map(([id = '', room = '', url = '', ticket = '']) => [id, placeOf(room, url, ticket)] as const)
+  return [entries[0]?.[4], new Map(places)]
 }

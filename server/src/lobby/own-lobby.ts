@@ -5,20 +5,20 @@
 import { NetError } from '@tickmesh/shared'
 import { RoomLister } from '../cluster/hosting/room-lister.ts'
 import { Lobby } from '../cluster/lobby/lobby.ts'
-import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import { LOBBY_LIMITS, LOBBY_RULES } from '../cluster/lobby/lobby-rules.ts'
 import type { TextHash } from '../cluster/lobby/merkle.ts'
+import type { MatchHost } from '../cluster/matchmaking/matchmaker.ts'
 import type { Membership } from '../cluster/membership/membership.ts'
 import { MatchmakingService } from '../cluster/node/matchmaking-service.ts'
 import type { CreateRequest, LocateAnswer } from '../cluster/ownership/api.ts'
 import { drawRoomId } from '../cluster/ownership/placement.ts'
-import type { HostOptions, LobbyDoor } from '../host/host-options.ts'
+import type { HostOptions } from '../host/host-options.ts'
+import type { LobbyDoor } from '../host/lobby-door.ts'
 import type { RoomHost } from '../host/room-host.ts'
-import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { LobbyServer } from './lobby-server.ts'
-import { type LobbyRuntime, LobbyService } from './lobby-service.ts'
+import { type LobbyRuntime, LobbyService, type ReserveSeat } from './lobby-service.ts'
 
 export interface OwnLobbyOptions {
   readonly log: Log
@@ -30,7 +30,7 @@ export interface OwnLobbyOptions {
   readonly maxPlayers: number
 }
 
-type Host = Pick<RoomHost, 'openRoom' | 'reserve' | 'roomNamed' | 'rooms'>
+type Host = Pick<RoomHost, 'runner' | 'reserve'>
 
 const LIST_EVERY_MS = 250
 /** How long a seat is reserved for a player who has found the room in the lobby. */
@@ -41,7 +41,7 @@ const EPOCH = { generation: 1, view: 1, k: 1 }
 export class OwnLobby implements LobbyRuntime {
   readonly node: NonNullable<LobbyRuntime['node']>
   readonly #options: OwnLobbyOptions
-  readonly #lobby: Lobby
+  readonly lobby: Lobby
   readonly #server: LobbyServer
   readonly #lister: RoomLister
   #host: Host | undefined
@@ -53,8 +53,10 @@ export class OwnLobby implements LobbyRuntime {
     const nobody = { send: () => {} }
     const rules = { limits: LOBBY_LIMITS, rules: LOBBY_RULES }
     const lobby = new Lobby({ life, hash, random, clusterNowMs: wallMs, ...rules }, nobody)
+    const create: MatchHost['create'] = (request, _nowMs, done) =>
+      void this.create(request).then(done, (error: unknown) => done({ kind: 'unknown', why: String(error) }))
     const services = new MatchmakingService(
-      { life, random, maxPlayers, lobby, isSingleton: () => true, create: (...asked) => this.#createFor(...asked) },
+      { life, random, maxPlayers, lobby, isSingleton: () => true, create },
       nobody,
     )
     const view = aloneIn(life)
@@ -62,34 +64,16 @@ export class OwnLobby implements LobbyRuntime {
     services.viewInstalled(view, undefined)
     this.node = { life, view, lobby, services }
     this.#options = options
-    this.#lobby = lobby
+    this.lobby = lobby
     this.#lister = new RoomLister(
       () => lobby,
       (event, message) => log({ level: 'info', event, message }),
     )
-    const service = new LobbyService(
-      () => this,
-      {
-        reserve: (room, identity) =>
-          this.#needHost().reserve({ room, ms: SEAT_MS, ...(identity === undefined ? {} : { identity }) }),
-        identities: (ids) => this.#server.identities(ids),
-        summoned: (party, places) => this.#server.summoned(party, places),
-      },
-      true,
-    )
-    service.attach()
-    const problem =
-      'an internal error stopped the lobby from answering a request. Please report it with this stack. The cause'
-    this.#server = new LobbyServer({
-      timer,
-      entropy: random,
-      backend: service,
-      onFailure: (error) => log(failureLine('lobby-failed', problem, error, {})),
-    })
-  }
-
-  get api(): LobbyApi {
-    return this.#lobby
+    const reserve: ReserveSeat = (room, identity) =>
+      this.#needHost().reserve({ room, ms: SEAT_MS, ...(identity === undefined ? {} : { identity }) })
+    const service = new LobbyService(() => this, reserve, true)
+    this.#server = new LobbyServer({ timer, entropy: random, backend: service, log })
+    service.attach(this.#server.parties)
   }
 
   /** Options for the server's `RoomHost`. Tickets are signed with a random key, so only this process accepts them. */
@@ -104,7 +88,7 @@ export class OwnLobby implements LobbyRuntime {
     }
     return {
       lobby: door,
-      banned: () => this.#lobby.banned(),
+      banned: () => this.lobby.banned(),
       onRoomEnded: (room) => this.#lister.unlist(room),
       tickets: { audience: `tickmesh ${this.node.life}`, keys: [{ id: 'own', secret }] },
     }
@@ -126,27 +110,22 @@ export class OwnLobby implements LobbyRuntime {
   wake(): void {}
 
   async locate(id: string): Promise<LocateAnswer> {
-    return this.#needHost().roomNamed(id) === undefined ? { kind: 'none' } : { kind: 'here', id, epoch: EPOCH }
+    return this.#needHost().runner.roomNamed(id) === undefined ? { kind: 'none' } : { kind: 'here', id, epoch: EPOCH }
   }
 
   async create({ id = drawRoomId(this.#options.entropy), attributes = {} }: CreateRequest): Promise<LocateAnswer> {
-    const host = this.#needHost()
-    if (host.roomNamed(id) === undefined) host.openRoom(id, { created: attributes })
+    const { runner } = this.#needHost()
+    if (runner.roomNamed(id) === undefined) runner.openRoom(id, { created: attributes })
     this.#list()
     return { kind: 'here', id, epoch: EPOCH }
-  }
-
-  #createFor(request: CreateRequest, _nowMs: number, done: (answer: LocateAnswer) => void): void {
-    this.create(request).then(done, (error: unknown) => done({ kind: 'unknown', why: String(error) }))
   }
 
   /** Updates the list of rooms now, and again and again while there are clients in the lobby. */
   #list(): void {
     const { timer } = this.#options
-    const host = this.#needHost()
-    for (const id of host.rooms.keys())
-      this.#lister.list(id, EPOCH, host.roomNamed(id), { draining: false, holders: [] })
-    this.#lobby.tick(timer.nowMs())
+    const { runner } = this.#needHost()
+    for (const [id, room] of runner.rooms) this.#lister.list(id, EPOCH, room, { draining: false, holders: [] })
+    this.lobby.tick(timer.nowMs())
     this.#cancelListing ??= timer.wakeAt(timer.nowMs() + LIST_EVERY_MS, () => {
       this.#cancelListing = undefined
       if (this.#server.size > 0) this.#list()

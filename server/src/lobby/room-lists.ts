@@ -5,22 +5,16 @@
 import type { LobbyFilter, LobbyRoom } from '@tickmesh/shared'
 import type { LobbyServerMessage } from '@tickmesh/shared/internal'
 import { countRooms, isPrivate, listRooms, type RoomCount } from '../cluster/lobby/filters.ts'
-import type { ListedRoom, LobbyApi } from '../cluster/lobby/lobby-api.ts'
+import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
+import type { LobbyClient } from './lobby-client.ts'
+import { SentItems } from './sent-items.ts'
 
 type RoomsMessage = Extract<LobbyServerMessage, { t: 'rooms' }>
 
-export interface ListSubscriber {
-  sendMessage(message: LobbyServerMessage): void
-}
-
 interface List {
   readonly filter: LobbyFilter
-  readonly viewers: Set<ListSubscriber>
-  /**
-   * The rooms that the clients have in their lists, by id. The JSON text is compared to find out whether a room has
-   * changed.
-   */
-  shown: Map<string, { readonly room: LobbyRoom; readonly text: string }>
+  readonly viewers: Set<LobbyClient>
+  readonly sent: SentItems<LobbyRoom>
 }
 
 /**
@@ -37,27 +31,21 @@ const NOBODY: RoomCount = { rooms: 0, players: 0 }
 
 export class RoomLists {
   private readonly lists = new Map<string, List>()
-  private readonly byViewer = new Map<ListSubscriber, List>()
   private version = -1
   private counts: RoomCount = NOBODY
 
   /** Sends a client the rooms that match its filter. This replaces its previous list. */
-  show(viewer: ListSubscriber, filter: LobbyFilter, lobby: LobbyApi | undefined): void {
+  show(viewer: LobbyClient, filter: LobbyFilter, lobby: LobbyApi | undefined): void {
     this.drop(viewer)
     const list = this.listOf(filter)
-    if (list.viewers.size === 0 && lobby !== undefined) list.shown = listed(lobby, list.filter)
+    if (list.viewers.size === 0 && lobby !== undefined) list.sent.update(listed(lobby, list.filter))
     list.viewers.add(viewer)
-    this.byViewer.set(viewer, list)
-    const put = [...list.shown.values()].map(({ room }) => room)
-    for (const message of this.messages(true, put, [])) viewer.sendMessage(message)
+    for (const message of this.messages(true, list.sent.items, [])) viewer.sendMessage(message)
   }
 
-  drop(viewer: ListSubscriber): void {
-    const list = this.byViewer.get(viewer)
-    if (list === undefined) return
-    this.byViewer.delete(viewer)
-    list.viewers.delete(viewer)
-    if (list.viewers.size === 0) this.lists.delete(keyOf(list.filter))
+  drop(viewer: LobbyClient): void {
+    for (const [key, { viewers }] of this.lists)
+      if (viewers.delete(viewer) && viewers.size === 0) this.lists.delete(key)
   }
 
   /** Sends all clients what has changed since the last update. */
@@ -65,14 +53,10 @@ export class RoomLists {
     if (lobby === undefined || lobby.version === this.version) return
     this.version = lobby.version
     const before = this.counts
-    this.counts = countRooms(lobby.rooms()).get('') ?? NOBODY
+    this.counts = countRooms(lobby.rooms())
     const counted = before.rooms !== this.counts.rooms || before.players !== this.counts.players
     for (const list of this.lists.values()) {
-      const now = listed(lobby, list.filter)
-      const put: LobbyRoom[] = []
-      for (const [id, { room, text }] of now) if (list.shown.get(id)?.text !== text) put.push(room)
-      const gone = [...list.shown.keys()].filter((id) => !now.has(id))
-      list.shown = now
+      const { put, gone } = list.sent.update(listed(lobby, list.filter))
       if (put.length === 0 && gone.length === 0 && !counted) continue
       for (const message of this.messages(false, put, gone))
         for (const viewer of list.viewers) viewer.sendMessage(message)
@@ -84,7 +68,7 @@ export class RoomLists {
     const known = this.lists.get(key)
     if (known !== undefined) return known
     if (this.lists.size >= MAX_LISTS && key !== keyOf(NO_FILTER)) return this.listOf(NO_FILTER)
-    const list: List = { filter, viewers: new Set(), shown: new Map() }
+    const list: List = { filter, viewers: new Set(), sent: new SentItems() }
     this.lists.set(key, list)
     return list
   }
@@ -100,22 +84,11 @@ export class RoomLists {
   }
 }
 
-function listed(lobby: LobbyApi, filter: LobbyFilter): List['shown'] {
-  const shown: List['shown'] = new Map()
-  for (const room of listRooms(publicRooms(lobby), { sort: 'most-players', limit: DEFAULT_LIMIT, ...filter })) {
-    const seen = seenBy(room)
-    shown.set(room.id, { room: seen, text: JSON.stringify(seen) })
-  }
-  return shown
-}
-
-/** Leaves out the fields that clients may not see. */
-function seenBy({ id, state, players, maxPlayers, attributes }: ListedRoom): LobbyRoom {
-  return { id, state, players, maxPlayers, attributes }
-}
-
-function* publicRooms(lobby: LobbyApi): Generator<ListedRoom> {
-  for (const room of lobby.rooms()) if (!isPrivate(room)) yield room
+function listed(lobby: LobbyApi, filter: LobbyFilter): LobbyRoom[] {
+  const open = [...lobby.rooms()].filter((room) => !isPrivate(room))
+  const found = listRooms(open, { sort: 'most-players', limit: DEFAULT_LIMIT, ...filter })
+  // Clients may not see the other fields.
+  return found.map(({ id, state, players, maxPlayers, attributes }) => ({ id, state, players, maxPlayers, attributes }))
 }
 
 /** Returns the same key for equal filters, even if their fields are in a different order. */

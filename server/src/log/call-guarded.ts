@@ -1,9 +1,6 @@
 /** Calls functions of the game whose failure must not end the process. They may be `async`. */
 
-/**
- * Accepts every object with a `then` method, not only promises. Query builders of databases, for example, have one,
- * too.
- */
+/** Accepts every object with a `then` method, such as the query builders of databases. */
 export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function'
 }

@@ -31,9 +31,8 @@ export function plainTypeLine(
 }
 
 /**
- * Returns the reason that a player gets if the game's `onJoin` threw an error. Logs the error, unless the game refused
- * the player on purpose with JOIN_REFUSED. Any error only refuses this one player, so that bad join options cannot end
- * the match for others.
+ * Returns the reason that a player gets if the game's `onJoin` threw an error. Logs it, unless the game refused the
+ * player on purpose. Only this player is refused, so that bad join options cannot end the match for others.
  */
 export function turnedAway(log: Log, error: unknown, where: { room: string; player: string }): CloseReason {
   if (error instanceof NetError && error.code === 'JOIN_REFUSED') return error.reason

@@ -1,6 +1,5 @@
 /**
- * One log line of the server, for the game's logger. It never contains secrets, such as tickets or resume tokens, or
- * raw bytes from a client.
+ * One log line of the server. It never contains secrets, such as tickets or resume tokens, or raw bytes from a client.
  */
 export interface LogLine {
   readonly level: 'info' | 'warn' | 'error'

@@ -1,10 +1,7 @@
-/**
- * Answers `/healthz` (is the process alive?) and `/readyz` (may new players be sent here?), for load balancers and
- * process supervisors.
- */
+/** Answers `/healthz` (is the process alive?) and `/readyz` (may new players be sent here?), for load balancers. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { HttpRoute } from '../connections/http-route.ts'
-import { isOfThisMachine } from './private-route.ts'
+import { answerPlainly, isOfThisMachine } from './private-route.ts'
 
 export interface ReadinessSource {
   readonly phase: 'starting' | 'serving' | 'draining' | 'closed'
@@ -23,8 +20,6 @@ export interface ReadinessSource {
   readonly waitsFor?: string | undefined
 }
 
-/** HAProxy uses OPTIONS for health checks, unless it is told another method. */
-const READS: ReadonlySet<string | undefined> = new Set(['GET', 'HEAD', 'OPTIONS'])
 /** If more than this share of the rooms is overloaded, new players should go to another server. */
 const OVERLOADED_SHARE = 0.5
 
@@ -64,25 +59,4 @@ export class HealthRoute implements HttpRoute {
 /** HAProxy asks `OPTIONS /` if it is told no path. Browsers ask that, too, but name the request that they want to send. */
 function isDefaultCheck({ method, headers }: IncomingMessage, path: string): boolean {
   return method === 'OPTIONS' && (path === '/' || path === '*') && !('access-control-request-method' in headers)
-}
-
-/** Answers requests that change nothing with one line of text, and others with 405. */
-export function answerPlainly(
-  request: IncomingMessage,
-  response: ServerResponse,
-  status: number,
-  text: string,
-  headers: Readonly<Record<string, string>> = {},
-): void {
-  const isRead = READS.has(request.method)
-  const body = isRead ? `${text}\n` : 'Use GET.\n'
-  response.writeHead(isRead ? status : 405, {
-    'Content-Type': 'text/plain; charset=utf-8',
-    'Content-Length': Buffer.byteLength(body),
-    'Cache-Control': 'no-store',
-    'X-Content-Type-Options': 'nosniff',
-    ...(isRead ? {} : { Allow: 'GET, HEAD' }),
-    ...headers,
-  })
-  response.end(request.method === 'HEAD' ? undefined : body)
 }

@@ -1,7 +1,4 @@
-/**
- * Shows one of the server's own histograms as a Prometheus histogram. It is read only when metrics are requested, so
- * recording a value stays cheap.
- */
+/** Shows one of the server's own histograms as a Prometheus histogram, when metrics are requested. */
 import { Histogram, type Registry } from 'prom-client'
 import type { LogHistogram } from '../tick/log-histogram.ts'
 

@@ -1,7 +1,6 @@
 /**
  * Limits how much clients can make the server log. Of each kind of line (level, event and code) the first 5 per second
- * are logged. The rest are only counted, and one line then says how many there were. Effects that were given up are all
- * logged, because their data exist nowhere else.
+ * are logged, and the rest are counted. Effects that were given up are all logged: their data exist nowhere else.
  */
 import type { Log, LogLine } from '../log/log-line.ts'
 import { GIVEN_UP } from '../room/effect-problems.ts'
@@ -14,10 +13,7 @@ export interface LogLimitClock {
 
 const PER_SECOND = 5
 const SECOND_MS = 1_000
-/**
- * At most this many kinds of lines are counted separately. Further kinds are counted together. Normally there are only
- * few kinds, because clients cannot invent new ones.
- */
+/** Further kinds are counted together. Normally there are few, because clients cannot invent new ones. */
 const MAX_KINDS = 256
 const OTHERS = 'others'
 

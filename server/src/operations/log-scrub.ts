@@ -1,7 +1,4 @@
-/**
- * Removes secrets and control characters from log lines. The server's own code logs none, but the error messages of a
- * game's hooks may contain some. Applies to every line, whichever logger the game uses.
- */
+/** Removes secrets and control characters from log lines. Errors of a game's hooks may contain some. */
 import { stripVTControlCharacters } from 'node:util'
 import type { Log, LogLine } from '../log/log-line.ts'
 

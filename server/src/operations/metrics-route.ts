@@ -1,12 +1,16 @@
 /** Answers `/metrics`, for Prometheus. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { HttpRoute } from '../connections/http-route.ts'
-import { answerPlainly } from './health-route.ts'
-import { PrivateRoute } from './private-route.ts'
+import { answerPlainly, PrivateRoute } from './private-route.ts'
 
 export interface MetricsText {
   readonly contentType: string
   render(): Promise<string>
+}
+
+const REFUSALS = {
+  token: 'The metrics token is missing or wrong. Send it as "Authorization: Bearer <token>".',
+  machine: 'Metrics are only available from this machine. To open them, set a token in ops.metrics.token.',
 }
 
 export class MetricsRoute implements HttpRoute {
@@ -21,24 +25,9 @@ export class MetricsRoute implements HttpRoute {
 
   take(request: IncomingMessage, response: ServerResponse, path: string): boolean {
     if (path !== '/metrics') return false
-    const isRead = request.method === 'GET' || request.method === 'HEAD'
-    const refusal = this.access.refusal(request)
-    if (refusal === 'token')
-      answerPlainly(
-        request,
-        response,
-        401,
-        'The metrics token is missing or wrong. Send it as "Authorization: Bearer <token>".',
-        { 'WWW-Authenticate': 'Bearer' },
-      )
-    else if (refusal === 'machine') {
-      answerPlainly(
-        request,
-        response,
-        403,
-        'Metrics are only available from this machine. To open them, set a token in ops.metrics.token.',
-      )
-    } else if (!isRead) answerPlainly(request, response, 405, 'Use GET.', { Allow: 'GET, HEAD' })
+    if (this.access.refuses(request, response, REFUSALS)) return true
+    if (request.method !== 'GET' && request.method !== 'HEAD')
+      answerPlainly(request, response, 405, 'Use GET.', { Allow: 'GET, HEAD' })
     else void this.answer(request, response)
     return true
   }

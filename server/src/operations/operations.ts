@@ -1,13 +1,12 @@
 /** Health checks, metrics and a gentle stop for one server. */
-import type { ClusterFigures } from '../cluster/server/options.ts'
+import type { ClusterServer } from '../cluster/server/cluster-server.ts'
 import type { HttpRoute } from '../connections/http-route.ts'
-import type { HostCounts } from '../host/host-options.ts'
-import type { ServerStats } from '../host/server-stats.ts'
+import type { RoomHost } from '../host/room-host.ts'
 import type { LineCounts } from '../log/line-counts.ts'
 import type { Log } from '../log/log-line.ts'
 import { HealthRoute, notReady, type ReadinessSource } from './health-route.ts'
 import { MetricsRoute } from './metrics-route.ts'
-import { ServerMetrics } from './server-metrics.ts'
+import { type MetricsSource, ServerMetrics } from './server-metrics.ts'
 
 export const OPERATIONS_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz', '/metrics'])
 
@@ -22,26 +21,16 @@ export interface OpsOptions {
 }
 
 export interface OperatedServer {
-  readonly stats: ServerStats
-  /** How many players with a seat are no bots. */
-  readonly people: number
-  readonly counts: HostCounts
-  /** Refused connections and requests since the start, by reason. */
-  readonly refused: Readonly<Record<string, number>>
+  readonly host: Pick<RoomHost, 'stats' | 'counts' | 'bots' | 'drain'>
+  /** Counts refused connections and requests since the start, by reason. */
+  readonly guard: { readonly counts: { readonly refused: Readonly<Record<string, number>> } }
   readonly maxConnections: number
   /** Log lines since the start, by level. */
   readonly lines?: LineCounts
   /** Undefined on a server that is not part of a cluster. */
-  readonly cluster?: ClusterFigures | undefined
+  readonly cluster?: Pick<ClusterServer, 'figures' | 'moveAway' | 'drain'> | undefined
   /** Logs from now on when the process stands still. Returns a function that ends that. */
   watch?(): () => void
-  /**
-   * On a shard of a cluster: moves all rooms to other shards while they are played. Resolves when no room is left, or
-   * after `withinMs`.
-   */
-  moveAway?(withinMs: number): Promise<void>
-  /** Refuses new players from now on. Tells players and the game's `onDrain` that the server stops within `ms`. */
-  drain(ms: number): void
   /** Unfinished effects of the rules, such as saves, get at least `effectsMs` to succeed. */
   close(effectsMs?: number): Promise<void>
 }
@@ -53,8 +42,7 @@ export interface DrainOptions {
 
 const DRAIN_MS = 30_000
 /**
- * The share of the timeout that a draining shard spends on moving rooms to other shards. After that it tells the
- * remaining players that the server stops.
+ * The share of the timeout that a draining shard spends on moving rooms, before it tells players that the server stops.
  */
 const MOVING_SHARE = 0.6
 /** How often a draining server checks whether all players have left. */
@@ -101,31 +89,35 @@ export class Operations {
   }
 
   private async runDrain(timeoutMs: number): Promise<void> {
-    const { server, log } = this
+    const { host, cluster } = this.server
     if (this.closing !== undefined) return this.closing
     this.phase = 'draining'
     const endMs = performance.now() + timeoutMs
-    if (server.moveAway !== undefined) {
-      log({ level: 'info', event: 'draining', message: 'this shard is stopping and moves its rooms to other shards.' })
-      await server.moveAway(timeoutMs * MOVING_SHARE)
+    if (cluster !== undefined) {
+      const message = 'this shard is stopping and moves its rooms to other shards.'
+      this.log({ level: 'info', event: 'draining', message })
+      host.bots.sendAway()
+      await cluster.moveAway(timeoutMs * MOVING_SHARE)
       if (this.closing !== undefined) return this.closing
     }
     const leftMs = Math.max(0, Math.round(endMs - performance.now()))
-    if (server.moveAway === undefined || server.stats.rooms > 0) await this.sendAway(leftMs)
+    if (cluster === undefined || host.stats.rooms > 0) await this.sendAway(leftMs)
     return this.close(Math.max(0, endMs - performance.now()))
   }
 
   /** Tells players that the server stops, and waits until they have left, at most `timeoutMs`. */
   private async sendAway(timeoutMs: number): Promise<void> {
-    const { server, log } = this
-    const message = `the server stops within ${timeoutMs} ms. New players are refused; ${playersWere(server.people)} told.`
+    const { log } = this
+    const { host, cluster } = this.server
+    const message = `the server stops within ${timeoutMs} ms. New players are refused; ${playersWere(host.bots.people)} told.`
     log({ level: 'info', event: 'draining', message })
-    server.drain(timeoutMs)
+    host.drain(timeoutMs)
+    cluster?.drain()
     const untilMs = performance.now() + timeoutMs
-    while (this.closing === undefined && server.stats.players > 0 && performance.now() < untilMs) {
+    while (this.closing === undefined && host.stats.players > 0 && performance.now() < untilMs) {
       await new Promise((resolve) => setTimeout(resolve, Math.min(LOOK_EVERY_MS, timeoutMs)))
     }
-    const left = server.people
+    const left = host.bots.people
     const end = left === 0 ? 'all players have left' : `the time is over, and ${playersWere(left)} still here`
     log({ level: 'info', event: 'drained', message: `the server stops: ${end}.` })
   }
@@ -141,26 +133,28 @@ export class Operations {
   }
 
   private get readiness(): ReadinessSource {
-    const { stats, counts, maxConnections, cluster } = this.server
-    const { connections, rooms } = stats
-    const overloadedRooms = counts.overload[3] ?? 0
-    const { leaseLeftMs, waitsFor, hasCalmOthers } = cluster ?? {}
+    const { host, maxConnections, cluster } = this.server
+    const { connections, rooms } = host.stats
+    const { overload, stalls } = host.counts
+    const { leaseLeftMs, waitsFor, hasCalmOthers } = cluster?.figures ?? {}
     return {
       phase: this.phase,
       connections,
       maxConnections,
       rooms,
-      overloadedRooms,
-      stalls: counts.stalls.repeated,
+      overloadedRooms: overload[3] ?? 0,
+      stalls: stalls.repeated,
       hasCalmOthers,
       leaseLeftMs,
       waitsFor,
     }
   }
 
-  private get measured() {
-    const { stats, counts, refused, lines, cluster } = this.server
-    return { stats, counts, refused, lines, cluster, isReady: notReady(this.readiness) === undefined }
+  private get measured(): MetricsSource {
+    const { host, guard, lines, cluster } = this.server
+    const isReady = notReady(this.readiness) === undefined
+    const { refused } = guard.counts
+    return { stats: host.stats, counts: host.counts, refused, lines, cluster: cluster?.figures, isReady }
   }
 }
 

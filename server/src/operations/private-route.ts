@@ -1,14 +1,15 @@
 /**
- * Restricts access to pages for operators. Without a token only programs on this machine may read them; requests that
- * came through a proxy are refused, because they all seem to come from this machine. With a token, every request must
- * show it (`Authorization: Bearer ...`).
+ * Restricts pages for operators. Without a token only programs on this machine may read them, and no requests that came
+ * through a proxy, which all seem to come from here. With a token, every request must show it.
  */
 import { createHash, timingSafeEqual } from 'node:crypto'
-import type { IncomingMessage } from 'node:http'
+import type { IncomingMessage, ServerResponse } from 'node:http'
 import { NetError } from '@tickmesh/shared'
 import { isThisMachine, PROXY_HEADERS } from '../connections/own-machine.ts'
 
 const LEAST_TOKEN_LENGTH = 16
+/** HAProxy uses OPTIONS for health checks, unless it is told another method. */
+const READS: ReadonlySet<string | undefined> = new Set(['GET', 'HEAD', 'OPTIONS'])
 
 /** Why a request is refused: the token is missing or wrong, or the request is not from this machine. */
 export type Refusal = 'token' | 'machine'
@@ -29,6 +30,14 @@ export class PrivateRoute {
     if (this.token !== undefined) return hasToken(request, this.token) ? undefined : 'token'
     return isOfThisMachine(request) ? undefined : 'machine'
   }
+
+  /** Answers a request that is refused, with the text for its reason. Returns false if the request may read the page. */
+  refuses(request: IncomingMessage, response: ServerResponse, texts: Readonly<Record<Refusal, string>>): boolean {
+    const refusal = this.refusal(request)
+    if (refusal === 'token') answerPlainly(request, response, 401, texts.token, { 'WWW-Authenticate': 'Bearer' })
+    else if (refusal === 'machine') answerPlainly(request, response, 403, texts.machine)
+    return refusal !== undefined
+  }
 }
 
 function digest(text: string): Buffer {
@@ -45,4 +54,25 @@ function hasToken(request: IncomingMessage, token: Buffer): boolean {
 export function isOfThisMachine(request: IncomingMessage): boolean {
   if (PROXY_HEADERS.some((name) => request.headers[name] !== undefined)) return false
   return isThisMachine(request.socket.remoteAddress ?? '')
+}
+
+/** Answers requests that change nothing with one line of text, and others with 405. */
+export function answerPlainly(
+  request: IncomingMessage,
+  response: ServerResponse,
+  status: number,
+  text: string,
+  headers: Readonly<Record<string, string>> = {},
+): void {
+  const isRead = READS.has(request.method)
+  const body = isRead ? `${text}\n` : 'Use GET.\n'
+  response.writeHead(isRead ? status : 405, {
+    'Content-Type': 'text/plain; charset=utf-8',
+    'Content-Length': Buffer.byteLength(body),
+    'Cache-Control': 'no-store',
+    'X-Content-Type-Options': 'nosniff',
+    ...(isRead ? {} : { Allow: 'GET, HEAD' }),
+    ...headers,
+  })
+  response.end(request.method === 'HEAD' ? undefined : body)
 }

@@ -4,94 +4,81 @@
  * cannot be stopped.
  */
 import { type IntervalHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks'
-import { Gauge, type Registry } from 'prom-client'
 
 const SAMPLE_MS = 20
 const NANOSECONDS = 1e9
 
-interface Figure {
-  readonly name: string
-  readonly help: string
-  readonly read: (process: ProcessMetrics) => number
-}
-
-const FIGURES: readonly Figure[] = [
-  {
-    name: 'process_start_time_seconds',
-    help: 'When the process started, in Unix time.',
-    read: () => performance.timeOrigin / 1000,
-  },
-  {
-    name: 'process_resident_memory_bytes',
-    help: 'Resident memory of the process.',
-    read: () => process.memoryUsage.rss(),
-  },
-  { name: 'nodejs_heap_size_used_bytes', help: 'Heap memory in use.', read: () => process.memoryUsage().heapUsed },
-  {
-    name: 'nodejs_heap_size_total_bytes',
-    help: 'Total size of the heap.',
-    read: () => process.memoryUsage().heapTotal,
-  },
-  {
-    name: 'nodejs_external_memory_bytes',
-    help: 'Memory outside the heap that belongs to JavaScript objects.',
-    read: () => process.memoryUsage().external,
-  },
-  {
-    name: 'nodejs_eventloop_lag_p50_seconds',
-    help: 'Median delay of the event loop since the last request for metrics.',
-    read: (p) => p.delay(50),
-  },
-  {
-    name: 'nodejs_eventloop_lag_p99_seconds',
-    help: '99th percentile of the delay of the event loop since the last request for metrics.',
-    read: (p) => p.delay(99),
-  },
-  {
-    name: 'nodejs_eventloop_lag_max_seconds',
-    help: 'Greatest delay of the event loop since the last request for metrics.',
-    read: (p) => p.delay(100),
-  },
-  {
-    name: 'nodejs_eventloop_utilization_ratio',
-    help: 'Share of the time since the last request for metrics in which the event loop was busy.',
-    read: (p) => p.utilization,
-  },
+export const PROCESS_METRICS: readonly (readonly [
+  name: string,
+  help: string,
+  read: (measured: ProcessMetrics) => number,
+])[] = [
+  ['process_cpu_seconds_total', 'CPU time, user and system.', cpuSeconds],
+  ['process_start_time_seconds', 'When the process started, in Unix time.', () => performance.timeOrigin / 1000],
+  ['process_resident_memory_bytes', 'Resident memory of the process.', () => process.memoryUsage.rss()],
+  ['nodejs_heap_size_used_bytes', 'Heap memory in use.', () => process.memoryUsage().heapUsed],
+  ['nodejs_heap_size_total_bytes', 'Total size of the heap.', () => process.memoryUsage().heapTotal],
+  [
+    'nodejs_external_memory_bytes',
+    'Memory outside the heap that belongs to JavaScript objects.',
+    () => process.memoryUsage().external,
+  ],
+  [
+    'nodejs_eventloop_lag_p50_seconds',
+    'Median delay of the event loop since the last request for metrics.',
+    ({ delays }) => delays.p50,
+  ],
+  [
+    'nodejs_eventloop_lag_p99_seconds',
+    '99th percentile of the delay of the event loop since the last request for metrics.',
+    ({ delays }) => delays.p99,
+  ],
+  [
+    'nodejs_eventloop_lag_max_seconds',
+    'Greatest delay of the event loop since the last request for metrics.',
+    ({ delays }) => delays.max,
+  ],
+  [
+    'nodejs_eventloop_utilization_ratio',
+    'Share of the time since the last request for metrics in which the event loop was busy.',
+    ({ utilization }) => utilization,
+  ],
 ]
 
+/** Measures the event loop between two requests for metrics. */
 export class ProcessMetrics {
   utilization = 0
-  private readonly gauges: readonly (readonly [Gauge, Figure])[]
+  /** In seconds. */
+  delays = { p50: 0, p99: 0, max: 0 }
   private histogram: IntervalHistogram | undefined
   private before = performance.eventLoopUtilization()
-
-  constructor(registry: Registry) {
-    this.gauges = FIGURES.map((figure) => {
-      const { name, help } = figure
-      return [new Gauge({ name, help, registers: [registry] }), figure]
-    })
-  }
 
   update(): void {
     const now = performance.eventLoopUtilization()
     this.utilization = performance.eventLoopUtilization(now, this.before).utilization
     this.before = now
-    for (const [gauge, { read }] of this.gauges) gauge.set(read(this))
     if (this.histogram === undefined) {
       this.histogram = monitorEventLoopDelay({ resolution: SAMPLE_MS })
       this.histogram.enable()
-    } else this.histogram.reset()
-  }
-
-  /** The delay of the event loop in seconds. The histogram includes the sampling interval, so that is subtracted. */
-  delay(percentile: number): number {
-    const { histogram } = this
-    if (histogram === undefined || histogram.count === 0) return 0
-    return Math.max(0, histogram.percentile(percentile) / NANOSECONDS - SAMPLE_MS / 1000)
+      return
+    }
+    this.delays = { p50: delay(this.histogram, 50), p99: delay(this.histogram, 99), max: delay(this.histogram, 100) }
+    this.histogram.reset()
   }
 
   stop(): void {
     this.histogram?.disable()
     this.histogram = undefined
   }
+}
+
+/** The histogram includes the sampling interval, so that is subtracted. */
+function delay(histogram: IntervalHistogram, percentile: number): number {
+  if (histogram.count === 0) return 0
+  return Math.max(0, histogram.percentile(percentile) / NANOSECONDS - SAMPLE_MS / 1000)
+}
+
+function cpuSeconds(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1e6
 }

@@ -4,7 +4,7 @@
  * within a minute, then after 2, 4, 8 minutes, and so on up to an hour.
  */
 import type { NetErrorCode } from '@tickmesh/shared'
-import type { RefusedVisit } from '../connections/refusal-report.ts'
+import type { RefusedVisit } from '../connections/refusals.ts'
 import type { Log } from '../log/log-line.ts'
 import type { LogLimitClock } from './log-limit.ts'
 

@@ -10,7 +10,7 @@ import type { ServerStats } from '../host/server-stats.ts'
 import type { LineCounts } from '../log/line-counts.ts'
 import type { PlayCounts } from '../log/play-counts.ts'
 import { HistogramMetric } from './histogram-metric.ts'
-import { ProcessMetrics } from './process-metrics.ts'
+import { PROCESS_METRICS, ProcessMetrics } from './process-metrics.ts'
 
 export interface MetricsSource {
   readonly stats: ServerStats
@@ -23,22 +23,6 @@ export interface MetricsSource {
   readonly isReady: boolean
   /** Undefined on a server that is not part of a cluster. */
   readonly cluster?: ClusterFigures | undefined
-}
-
-interface Single {
-  readonly name: string
-  readonly help: string
-  readonly read: (source: MetricsSource) => number
-}
-
-interface Labelled {
-  readonly name: string
-  readonly help: string
-  readonly label: string
-  /** Values of the label that a counter always shows. Prometheus sees no increase from a series that did not exist to 1. */
-  readonly known?: readonly string[]
-  /** Returns the values of the label, such as error codes, each with its figure. No value may occur twice. */
-  readonly read: (source: MetricsSource) => Iterable<readonly [string, number]>
 }
 
 /** The codes with which a client can be refused or dropped. */
@@ -68,236 +52,126 @@ const CLIENT_CODES: readonly NetErrorCode[] = [
   'INTERNAL',
 ]
 
-const GAUGES: readonly Single[] = [
-  { name: 'tickmesh_ready', help: '1 if the server takes new players.', read: ({ isReady }) => (isReady ? 1 : 0) },
-  { name: 'tickmesh_rooms', help: 'Rooms.', read: ({ stats }) => stats.rooms },
-  {
-    name: 'tickmesh_players',
-    help: 'Players with a seat, including those who are away.',
-    read: ({ stats }) => stats.players,
-  },
-  {
-    name: 'tickmesh_players_away',
-    help: 'Players who lost their connection and whose seat is kept.',
-    read: ({ stats }) => stats.away,
-  },
-  { name: 'tickmesh_spectators', help: 'Spectators.', read: ({ stats }) => stats.spectators },
+/** Metrics whose names end with `_total` are counters, all others are gauges. */
+type Described = readonly [name: string, help: string]
+
+const METRICS: readonly (readonly [...Described, read: (source: MetricsSource) => number])[] = [
+  ['tickmesh_ready', '1 if the server takes new players.', ({ isReady }) => (isReady ? 1 : 0)],
+  ['tickmesh_rooms', 'Rooms.', ({ stats }) => stats.rooms],
+  ['tickmesh_players', 'Players with a seat, including those who are away.', ({ stats }) => stats.players],
+  ['tickmesh_players_away', 'Players who lost their connection and whose seat is kept.', ({ stats }) => stats.away],
+  ['tickmesh_spectators', 'Spectators.', ({ stats }) => stats.spectators],
+  ['tickmesh_rooms_created_total', 'Rooms created.', ({ stats }) => stats.roomsMade],
+  ['tickmesh_ticks_total', 'Ticks run in all rooms.', ({ counts }) => counts.durations.count],
+  [
+    'tickmesh_stalls_total',
+    'How often the process stood still for half a second or longer.',
+    ({ counts }) => counts.stalls.total,
+  ],
+  ['tickmesh_resumes_total', 'Players who came back to their seat.', ({ stats }) => stats.resumes],
+  ['tickmesh_resumes_refused_total', 'Attempts to come back that were refused.', ({ stats }) => stats.resumesRefused],
 ]
 
-const CLUSTER_GAUGES: readonly Single[] = [
-  {
-    name: 'tickmesh_cluster_view',
-    help: 'Number of the current membership within its generation; 0: none.',
-    read: ({ cluster }) => cluster?.view ?? 0,
-  },
-  {
-    name: 'tickmesh_cluster_members',
-    help: 'Shards in the current membership.',
-    read: ({ cluster }) => cluster?.members ?? 0,
-  },
-  {
-    name: 'tickmesh_cluster_lease_seconds',
-    help: 'Time until the lease expires; negative: time since it expired.',
-    read: ({ cluster }) => (cluster?.leaseLeftMs ?? 0) / 1000,
-  },
-  {
-    name: 'tickmesh_cluster_rooms_frozen',
-    help: 'Rooms that are paused because this shard has no lease.',
-    read: ({ cluster }) => cluster?.frozenRooms ?? 0,
-  },
-  {
-    name: 'tickmesh_cluster_rooms_unsafe',
-    help: 'Rooms of this shard that have no standby.',
-    read: ({ cluster }) => cluster?.unsafeRooms ?? 0,
-  },
-  {
-    name: 'tickmesh_cluster_rooms_held',
-    help: 'Rooms of other shards for which this shard is a standby.',
-    read: ({ cluster }) => cluster?.heldRooms ?? 0,
-  },
-  {
-    name: 'tickmesh_cluster_standby_lag_seconds',
-    help: 'How far the slowest standby of the rooms of this shard is behind.',
-    read: ({ cluster }) => (cluster?.standbyLagMs ?? 0) / 1000,
-  },
-  {
-    name: 'tickmesh_cluster_unsaved_seconds',
-    help: 'For how long the membership could not be saved to the disk; 0: it is saved.',
-    read: ({ cluster }) => (cluster?.unsavedMs ?? 0) / 1000,
-  },
-  {
-    name: 'tickmesh_cluster_rooms_unsaved',
-    help: 'Rooms of this shard whose journals cannot be written to the disk.',
-    read: ({ cluster }) => cluster?.unsavedRooms ?? 0,
-  },
-]
+const PLAY_METRICS: Readonly<Record<keyof PlayCounts, Described>> = {
+  skippedTicks: [
+    'tickmesh_ticks_skipped_total',
+    'Ticks by which rooms were delayed because the process could not keep up.',
+  ],
+  framesSent: ['tickmesh_frames_sent_total', 'Snapshot frames sent to players.'],
+  framesSkipped: [
+    'tickmesh_frames_skipped_total',
+    'Frames not sent because the connection of the player could not take them.',
+  ],
+  bytesSent: ['tickmesh_frame_bytes_sent_total', 'Bytes of frames sent to players.'],
+  bodiesEncoded: ['tickmesh_bodies_encoded_total', 'Frame bodies encoded. Players can share a body.'],
+  lateInputs: ['tickmesh_inputs_late_total', 'Inputs that arrived after their tick.'],
+  ignoredInputs: ['tickmesh_inputs_ignored_total', 'Inputs for ticks that were too far ahead or too long ago.'],
+  refusedPresses: ['tickmesh_presses_refused_total', 'Button presses that arrived too late to be applied.'],
+  clampedStamps: ['tickmesh_stamps_clamped_total', 'Impossible view stamps, which were clamped.'],
+  droppedEvents: ['tickmesh_events_dropped_total', 'Events of games that exceeded a limit.'],
+  droppedCommands: ['tickmesh_commands_dropped_total', 'Commands of games that exceeded a limit.'],
+  overflows: ['tickmesh_entities_overflowed_total', 'Entities that did not fit into the table of their type.'],
+}
 
-const CLUSTER_COUNTERS: readonly Single[] = [
-  {
-    name: 'tickmesh_cluster_pauses_total',
-    help: 'How often rooms were paused because this shard had no lease.',
-    read: ({ cluster }) => cluster?.pauses ?? 0,
-  },
-  {
-    name: 'tickmesh_cluster_undecryptable_total',
-    help: 'Messages and connections at the cluster port that no key of this shard decrypts.',
-    read: ({ cluster }) => cluster?.undecryptable ?? 0,
-  },
-  {
-    name: 'tickmesh_cluster_takeovers_total',
-    help: 'Rooms that this shard took over from shards that died.',
-    read: ({ cluster }) => cluster?.takenOver ?? 0,
-  },
-  {
-    name: 'tickmesh_cluster_moves_total',
-    help: 'Rooms that moved from this shard to others.',
-    read: ({ cluster }) => cluster?.moved ?? 0,
-  },
-]
+/** Figures whose names end with `Ms` are shown in seconds. */
+const CLUSTER_METRICS: Readonly<Record<Exclude<keyof ClusterFigures, 'hasCalmOthers' | 'waitsFor'>, Described>> = {
+  view: ['tickmesh_cluster_view', 'Number of the current membership within its generation; 0: none.'],
+  members: ['tickmesh_cluster_members', 'Shards in the current membership.'],
+  leaseLeftMs: ['tickmesh_cluster_lease_seconds', 'Time until the lease expires; negative: time since it expired.'],
+  frozenRooms: ['tickmesh_cluster_rooms_frozen', 'Rooms that are paused because this shard has no lease.'],
+  unsafeRooms: ['tickmesh_cluster_rooms_unsafe', 'Rooms of this shard that have no standby.'],
+  heldRooms: ['tickmesh_cluster_rooms_held', 'Rooms of other shards for which this shard is a standby.'],
+  standbyLagMs: [
+    'tickmesh_cluster_standby_lag_seconds',
+    'How far the slowest standby of the rooms of this shard is behind.',
+  ],
+  unsavedMs: [
+    'tickmesh_cluster_unsaved_seconds',
+    'For how long the membership could not be saved to the disk; 0: it is saved.',
+  ],
+  unsavedRooms: ['tickmesh_cluster_rooms_unsaved', 'Rooms of this shard whose journals cannot be written to the disk.'],
+  pauses: ['tickmesh_cluster_pauses_total', 'How often rooms were paused because this shard had no lease.'],
+  undecryptable: [
+    'tickmesh_cluster_undecryptable_total',
+    'Messages and connections at the cluster port that no key of this shard decrypts.',
+  ],
+  takenOver: ['tickmesh_cluster_takeovers_total', 'Rooms that this shard took over from shards that died.'],
+  moved: ['tickmesh_cluster_moves_total', 'Rooms that moved from this shard to others.'],
+}
 
-const LABELLED_GAUGES: readonly Labelled[] = [
-  {
-    name: 'tickmesh_connections',
-    help: 'Open connections.',
-    label: 'transport',
-    read: ({ counts }) => counts.transports,
-  },
-  {
-    name: 'tickmesh_rooms_overload',
-    help: 'Rooms by overload level: 0 is normal, 1 and 2 send fewer snapshots, 3 is overloaded.',
-    label: 'level',
-    read: ({ counts }) => counts.overload.map((rooms, level) => [String(level), rooms] as const),
-  },
-]
+/** Each value of a label, such as an error code, with its figure. No value may occur twice. */
+type LabelledFigures = Iterable<readonly [string, number]>
 
-const play =
-  (name: keyof PlayCounts) =>
-  ({ counts }: MetricsSource) =>
-    counts.play[name]
-
-const COUNTERS: readonly Single[] = [
-  { name: 'tickmesh_rooms_created_total', help: 'Rooms created.', read: ({ stats }) => stats.roomsMade },
-  { name: 'tickmesh_ticks_total', help: 'Ticks run in all rooms.', read: ({ counts }) => counts.durations.count },
-  {
-    name: 'tickmesh_ticks_skipped_total',
-    help: 'Ticks by which rooms were delayed because the process could not keep up.',
-    read: play('skippedTicks'),
-  },
-  {
-    name: 'tickmesh_stalls_total',
-    help: 'How often the process stood still for half a second or longer.',
-    read: ({ counts }) => counts.stalls.total,
-  },
-  { name: 'tickmesh_frames_sent_total', help: 'Snapshot frames sent to players.', read: play('framesSent') },
-  {
-    name: 'tickmesh_frames_skipped_total',
-    help: 'Frames not sent because the connection of the player could not take them.',
-    read: play('framesSkipped'),
-  },
-  { name: 'tickmesh_frame_bytes_sent_total', help: 'Bytes of frames sent to players.', read: play('bytesSent') },
-  {
-    name: 'tickmesh_bodies_encoded_total',
-    help: 'Frame bodies encoded. Players can share a body.',
-    read: play('bodiesEncoded'),
-  },
-  { name: 'tickmesh_inputs_late_total', help: 'Inputs that arrived after their tick.', read: play('lateInputs') },
-  {
-    name: 'tickmesh_inputs_ignored_total',
-    help: 'Inputs for ticks that were too far ahead or too long ago.',
-    read: play('ignoredInputs'),
-  },
-  {
-    name: 'tickmesh_presses_refused_total',
-    help: 'Button presses that arrived too late to be applied.',
-    read: play('refusedPresses'),
-  },
-  {
-    name: 'tickmesh_stamps_clamped_total',
-    help: 'Impossible view stamps, which were clamped.',
-    read: play('clampedStamps'),
-  },
-  {
-    name: 'tickmesh_events_dropped_total',
-    help: 'Events of games that exceeded a limit.',
-    read: play('droppedEvents'),
-  },
-  {
-    name: 'tickmesh_commands_dropped_total',
-    help: 'Commands of games that exceeded a limit.',
-    read: play('droppedCommands'),
-  },
-  {
-    name: 'tickmesh_entities_overflowed_total',
-    help: 'Entities that did not fit into the table of their type.',
-    read: play('overflows'),
-  },
-  { name: 'tickmesh_resumes_total', help: 'Players who came back to their seat.', read: ({ stats }) => stats.resumes },
-  {
-    name: 'tickmesh_resumes_refused_total',
-    help: 'Attempts to come back that were refused.',
-    read: ({ stats }) => stats.resumesRefused,
-  },
-]
-
-const LABELLED_COUNTERS: readonly Labelled[] = [
-  {
-    name: 'tickmesh_peers_dropped_total',
-    help: 'Clients dropped for breaking a rule or a limit, by error code.',
-    label: 'code',
-    known: CLIENT_CODES,
-    read: ({ counts }) => counts.dropped,
-  },
-  {
-    name: 'tickmesh_handshakes_refused_total',
-    help: 'Refused connections and HTTP requests, by reason.',
-    label: 'reason',
-    read: ({ refused }) => Object.entries(refused),
-  },
-  {
-    name: 'tickmesh_log_lines_total',
-    help: 'Log lines by level, including those that were held back or that the level left out.',
-    label: 'level',
-    read: ({ lines = { error: 0, warn: 0, info: 0 } }) => Object.entries(lines),
-  },
+const LABELLED_METRICS: readonly (readonly [
+  ...Described,
+  label: string,
+  read: (source: MetricsSource) => LabelledFigures,
+])[] = [
+  ['tickmesh_connections', 'Open connections.', 'transport', ({ counts }) => counts.transports],
+  [
+    'tickmesh_rooms_overload',
+    'Rooms by overload level: 0 is normal, 1 and 2 send fewer snapshots, 3 is overloaded.',
+    'level',
+    ({ counts }) => counts.overload.map((rooms, level) => [String(level), rooms]),
+  ],
+  [
+    'tickmesh_peers_dropped_total',
+    'Clients dropped for breaking a rule or a limit, by error code.',
+    'code',
+    // Prometheus sees no increase from a series that did not exist to 1.
+    ({ counts }) => new Map([...CLIENT_CODES.map((code) => [code, 0] as const), ...counts.dropped]),
+  ],
+  [
+    'tickmesh_handshakes_refused_total',
+    'Refused connections and HTTP requests, by reason.',
+    'reason',
+    ({ refused }) => Object.entries(refused),
+  ],
+  [
+    'tickmesh_log_lines_total',
+    'Log lines by level, including those that were held back or that the level left out.',
+    'level',
+    ({ lines = { error: 0, warn: 0, info: 0 } }) => Object.entries(lines),
+  ],
 ]
 
 export class ServerMetrics {
   private readonly registry = new Registry()
-  private readonly process = new ProcessMetrics(this.registry)
+  private readonly process = new ProcessMetrics()
   private readonly source: () => MetricsSource
-  private readonly setters: readonly ((source: MetricsSource) => void)[]
+  /** What the current request for metrics shows. */
+  private now: MetricsSource
 
   constructor(source: () => MetricsSource) {
     this.source = source
-    const registers = [this.registry]
-    const clustered = source().cluster !== undefined
-    this.setters = [
-      ...[...GAUGES, ...(clustered ? CLUSTER_GAUGES : [])].map(({ name, help, read }) => {
-        const gauge = new Gauge({ name, help, registers })
-        return (now: MetricsSource) => gauge.set(read(now))
-      }),
-      ...LABELLED_GAUGES.map(({ name, help, label, read }) => {
-        const gauge = new Gauge({ name, help, registers, labelNames: [label] })
-        return (now: MetricsSource) => {
-          gauge.reset()
-          for (const [value, count] of read(now)) gauge.set({ [label]: value }, count)
-        }
-      }),
-      ...[...COUNTERS, ...(clustered ? CLUSTER_COUNTERS : [])].map(({ name, help, read }) => {
-        const counter = new Counter({ name, help, registers })
-        return (now: MetricsSource) => setCounter(counter, {}, read(now))
-      }),
-      ...LABELLED_COUNTERS.map(({ name, help, label, known = [], read }) => {
-        const counter = new Counter({ name, help, registers, labelNames: [label] })
-        return (now: MetricsSource) => {
-          counter.reset()
-          for (const value of known) counter.inc({ [label]: value }, 0)
-          for (const [value, count] of read(now)) counter.inc({ [label]: value }, count)
-        }
-      }),
-      ...this.cpuCounter(),
-    ]
-    const { lateness, durations } = source().counts
+    this.now = source()
+    for (const [name, help, read] of METRICS) this.add(name, help, () => read(this.now))
+    for (const key of keysOf(PLAY_METRICS)) this.add(...PLAY_METRICS[key], () => this.now.counts.play[key])
+    for (const key of this.now.cluster === undefined ? [] : keysOf(CLUSTER_METRICS))
+      this.add(...CLUSTER_METRICS[key], () => (this.now.cluster?.[key] ?? 0) / (key.endsWith('Ms') ? 1000 : 1))
+    for (const [name, help, read] of PROCESS_METRICS) this.add(name, help, () => read(this.process))
+    for (const [name, help, label, read] of LABELLED_METRICS) this.add(name, help, () => read(this.now), label)
+    const { lateness, durations } = this.now.counts
     const lateHelp = 'How late ticks began.'
     new HistogramMetric(this.registry, 'tickmesh_tick_lateness_seconds', lateHelp, () => lateness)
     new HistogramMetric(this.registry, 'tickmesh_tick_duration_seconds', 'How long ticks took.', () => durations)
@@ -308,8 +182,7 @@ export class ServerMetrics {
   }
 
   render(): Promise<string> {
-    const now = this.source()
-    for (const set of this.setters) set(now)
+    this.now = this.source()
     this.process.update()
     return this.registry.metrics()
   }
@@ -319,20 +192,19 @@ export class ServerMetrics {
     this.registry.clear()
   }
 
-  private cpuCounter(): ((source: MetricsSource) => void)[] {
-    const help = 'CPU time, user and system.'
-    const counter = new Counter({ name: 'process_cpu_seconds_total', help, registers: [this.registry] })
-    return [
-      () => {
-        const { user, system } = process.cpuUsage()
-        setCounter(counter, {}, (user + system) / 1e6)
-      },
-    ]
+  private add(name: string, help: string, read: () => number | LabelledFigures, label?: string): void {
+    const Kind = name.endsWith('_total') ? Counter : Gauge
+    const labelNames = label === undefined ? [] : [label]
+    const metric: Counter | Gauge = new Kind({ name, help, labelNames, registers: [this.registry], collect })
+    function collect(): void {
+      metric.reset()
+      const figures = read()
+      if (typeof figures === 'number') metric.inc(figures)
+      else for (const [value, figure] of figures) metric.inc({ [`${label}`]: value }, figure)
+    }
   }
 }
 
-/** Sets a counter to a total that is counted elsewhere. */
-function setCounter(counter: Counter, labels: Record<string, string>, value: number): void {
-  counter.reset()
-  counter.inc(labels, value)
+function keysOf<Key extends string>(table: Readonly<Record<Key, unknown>>): readonly Key[] {
+  return Object.keys(table) as Key[]
 }

@@ -44,10 +44,7 @@ const WATCHDOG = `
     process.kill(process.pid, 'SIGKILL')
   }, workerData.afterMs)`
 
-/**
- * Drains the server at the first SIGTERM or SIGINT, then exits with code 0, or with 1 after an error. Returns a
- * function that removes the signal handlers.
- */
+/** Exits with code 0 after the drain, or with 1 after an error. Returns a function that removes the signal handlers. */
 export function stopOnSignals(server: Stoppable, options: StopOptions = {}): () => void {
   const { timeoutMs = TIMEOUT_MS, onStopping, onStopped } = options
   let first: { readonly signal: string; readonly atMs: number } | undefined

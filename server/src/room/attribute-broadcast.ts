@@ -4,9 +4,10 @@
  * players that the game's server code had when it sent the message.
  */
 import { AttributeChanges } from './attribute-changes.ts'
-import type { AttributeSet } from './attribute-set.ts'
-import { joinPlayers, type KnownSeat, knownPlayer, listPlayers, type PlayerList, partsOf } from './known-player.ts'
-import { packToClient, type ServerPlayer } from './player.ts'
+import type { Match } from './match.ts'
+import type { ServerPlayer } from './player.ts'
+import { packToClient } from './player-connection.ts'
+import { joinPlayers, type KnownSeat, knownPlayer, listPlayers, type PlayerList, partsOf } from './player-list.ts'
 import type { BroadcastChange } from './snapshots/broadcast-log.ts'
 
 /** When this many changes wait for a client, all clients get them. */
@@ -18,19 +19,15 @@ const ROOM = { id: '', connected: true }
 /** Called with each change, when all players have got it. Spectators get it later. */
 export type BroadcastListener = (bytes: Uint8Array, change: BroadcastChange) => void
 
-export interface BroadcastRoom {
-  readonly attributes: AttributeSet
-  readonly players: readonly ServerPlayer[]
-  readonly tickNumber: number
-}
-
 export class AttributeBroadcast {
-  private readonly room: BroadcastRoom
+  private readonly match: Match
+  private readonly players: readonly ServerPlayer[]
   private readonly onSent: BroadcastListener
   private readonly changes = new AttributeChanges()
 
-  constructor(room: BroadcastRoom, onSent: BroadcastListener = () => {}) {
-    this.room = room
+  constructor(match: Match, players: readonly ServerPlayer[], onSent: BroadcastListener) {
+    this.match = match
+    this.players = players
     this.onSent = onSent
   }
 
@@ -44,34 +41,32 @@ export class AttributeBroadcast {
   /** Call this before a message to all players, and after each tick. */
   tellAll(): void {
     this.collect()
-    const { changes, room } = this
+    const { changes } = this
     if (changes.count === 0) return
-    for (const player of room.players) this.update(player)
+    for (const player of this.players) this.update(player)
     const from = changes.end - changes.count
-    for (const { bytes, change } of changes.since(from, room.tickNumber)) this.onSent(bytes, change)
+    for (const { bytes, change } of changes.since(from, this.match.tick)) this.onSent(bytes, change)
     changes.clear()
   }
 
-  /**
-   * Call this when a player has joined. If the game's server code has sent a message while it joined, the others know
-   * it already.
-   */
+  /** Call this when a player has joined. The others may know it already, from a message during `onJoin`. */
   joined(player: ServerPlayer): void {
-    if (player.isAnnounced) return
-    player.isAnnounced = true
-    player.isKnownAway = player.away
+    if (player.known.isListed) return
+    player.known.isListed = true
+    player.known.isAway = player.away
     player.attributes.known = player.attributes.now
     this.changes.add(player.seat, undefined, knownPlayer(player))
   }
 
   left(player: ServerPlayer): void {
-    if (!player.isAnnounced) return
-    player.isAnnounced = false
+    if (!player.known.isListed) return
+    player.known.isListed = false
     this.changes.add(player.seat, knownPlayer(player), undefined)
   }
 
   private collect(): void {
-    const { attributes, players } = this.room
+    const { players } = this
+    const { attributes } = this.match
     if (attributes.changed) {
       const before = { ...ROOM, attributes: attributes.known }
       attributes.known = attributes.now
@@ -80,15 +75,15 @@ export class AttributeBroadcast {
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
       if (player === undefined) continue
-      if (player.isAnnounced) {
-        if (player.attributes.changed || player.isKnownAway !== player.away) this.collectFrom(player)
-      } else if (player.seated && !player.ended) this.joined(player)
+      if (player.known.isListed) {
+        if (player.attributes.changed || player.known.isAway !== player.away) this.collectFrom(player)
+      } else if (player.seated && player.connection.isOpen) this.joined(player)
     }
   }
 
   private collectFrom(player: ServerPlayer): void {
     const before = knownPlayer(player)
-    player.isKnownAway = player.away
+    player.known.isAway = player.away
     player.attributes.known = player.attributes.now
     this.changes.add(player.seat, before, knownPlayer(player))
   }
@@ -96,20 +91,18 @@ export class AttributeBroadcast {
   /** Sends all changes that a player has not got yet. Without a welcome it gets none: the welcome will contain them. */
   private update(player: ServerPlayer): void {
     const { changes } = this
-    if (!player.seated || !player.welcomed || player.ended || player.knownChanges >= changes.end) return
-    for (const { bytes } of changes.since(player.knownChanges, this.room.tickNumber)) player.send(bytes)
-    player.knownChanges = changes.end
+    const { seated, known, connection } = player
+    if (!seated || connection.welcome === 'missing' || !connection.isOpen || known.changes >= changes.end) return
+    for (const { bytes } of changes.since(known.changes, this.match.tick)) connection.send(bytes)
+    known.changes = changes.end
   }
 
-  /**
-   * Returns the list of players for a newcomer's welcome message, with the newcomer first. Players who do not fit into
-   * that message are in further messages.
-   */
+  /** Returns the list of players for a newcomer's welcome message, with the newcomer first. */
   roster(tick: number, newcomer: ServerPlayer): Roster {
     // A player gets this list over a new connection, so it is not away any more.
-    if (newcomer.isAnnounced && newcomer.isKnownAway !== newcomer.away) this.collectFrom(newcomer)
-    newcomer.knownChanges = this.changes.end
-    const others = this.room.players.filter((player) => player.isAnnounced && player !== newcomer)
+    if (newcomer.known.isListed && newcomer.known.isAway !== newcomer.away) this.collectFrom(newcomer)
+    newcomer.known.changes = this.changes.end
+    const others = this.players.filter((player) => player.known.isListed && player !== newcomer)
     return rosterOf(
       tick,
       [newcomer, ...others].map((player) => [player.seat, knownPlayer(player)] as const),
@@ -117,9 +110,6 @@ export class AttributeBroadcast {
   }
 }
 
-/**
- * Splits a list of players: the first ones fit into the welcome message, the others are packed into further messages.
- */
 export function rosterOf(tick: number, entries: readonly KnownSeat[]): Roster {
   const [first = [], ...others] = partsOf(entries)
   const more = others.map((part) => packToClient({ t: 'attr', tick, ...joinPlayers(part) }))

@@ -4,8 +4,8 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { type AttributePatch, diffAttributes } from '@tickmesh/shared/internal'
-import type { KnownPlayer } from './known-player.ts'
-import { packToClient } from './player.ts'
+import { packToClient } from './player-connection.ts'
+import type { KnownPlayer } from './player-list.ts'
 import type { BroadcastChange, SeatPatch } from './snapshots/broadcast-log.ts'
 
 interface Change {
@@ -13,7 +13,6 @@ interface Change {
   readonly seat: number
   /** Undefined: the player was not in the room. */
   readonly before: KnownPlayer | undefined
-  /** Undefined: the player has left. */
   readonly after: KnownPlayer | undefined
 }
 
@@ -48,7 +47,6 @@ export class AttributeChanges {
     this.answers.clear()
   }
 
-  /** Drops all changes, because every client has got them. */
   clear(): void {
     this.first += this.changes.length
     this.changes.length = 0
@@ -96,10 +94,7 @@ function packChanges(changes: readonly Change[], tick: number): readonly PackedC
   }
 }
 
-/**
- * Merges the changes of each seat into one. A message can name each seat only once. So if a new player has the seat of
- * one who left, this returns a second list.
- */
+/** Merges the changes of each seat. If a seat has got a new player, a second list follows: each names a seat once. */
 function mergeChanges(changes: readonly Change[]): (readonly Change[])[] {
   const lists: (readonly Change[])[] = []
   let bySeat = new Map<number, Change>()

@@ -62,10 +62,7 @@ export class AttributeSet {
     return this.owner === 'room' ? MAX_ROOM_BYTES : MAX_PLAYER_BYTES
   }
 
-  /**
-   * Replaces the top-level properties that `patch` contains, and removes those that are undefined there. Throws
-   * BAD_ARGUMENT if they are not plain data, or if all attributes together become too large.
-   */
+  /** Merges `patch`, where undefined removes a property. Throws BAD_ARGUMENT if it is not plain data, or too large. */
   merge(patch: Values): void {
     const name = `the attribute object of the ${this.owner}`
     assertFits(patch, name, MAX_VALUES, SHORTEN)

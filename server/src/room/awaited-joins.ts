@@ -14,7 +14,7 @@ interface Join {
 }
 
 /** What becomes of a player whose `onJoin` is over. */
-export interface JoinOutcome {
+interface JoinOutcome {
   accept(player: ServerPlayer): void
   refuse(player: ServerPlayer, error: unknown): void
 }
@@ -25,16 +25,17 @@ const MAX_JOIN_MS = 10_000
 export class AwaitedJoins {
   private joins: Join[] = []
   private readonly hooks: Hooks
+  private readonly outcome: JoinOutcome
 
-  constructor(hooks: Hooks) {
+  constructor(hooks: Hooks, outcome: JoinOutcome) {
     this.hooks = hooks
+    this.outcome = outcome
   }
 
   get size(): number {
     return this.joins.length
   }
 
-  /** How many `onJoin` are not done yet. */
   get pending(): number {
     return this.joins.reduce((count, { isDone }) => (isDone ? count : count + 1), 0)
   }
@@ -43,16 +44,15 @@ export class AwaitedJoins {
     return this.joins.map(({ player }) => player)
   }
 
-  /** `result` is what `onJoin` returned. */
   add(player: ServerPlayer, result: PromiseLike<unknown>, nowMs: number): void {
     const join: Join = { player, untilMs: nowMs + MAX_JOIN_MS, isDone: false, error: undefined }
     this.joins.push(join)
-    player.isJoining = true
+    player.stay.isJoining = true
     player.stay.runningHooks++
     const done = (error?: unknown): void => {
       join.isDone = true
       join.error = error
-      player.isJoining = false
+      player.stay.isJoining = false
       player.stay.runningHooks--
     }
     this.hooks.count(result).then(
@@ -60,7 +60,7 @@ export class AwaitedJoins {
       (error: unknown) => {
         done(error ?? new Error('rules.onJoin was rejected without a reason'))
         // The player has left, so there is no refusal that could log the error.
-        if (player.ended) this.hooks.failed('onJoin', error, player)
+        if (!player.connection.isOpen) this.hooks.failed('onJoin', error, player)
       },
     )
   }
@@ -73,11 +73,12 @@ export class AwaitedJoins {
   }
 
   /** Lets players in whose `onJoin` has succeeded, and refuses those for whom it failed or takes too long. */
-  settle(nowMs: number, outcome: JoinOutcome): void {
+  settle(nowMs: number): void {
+    const { outcome } = this
     // `remove` makes a new list, so this loop still sees everybody, in the order in which they came.
     for (const join of this.joins) {
       // If the connection has ended, the player leaves as soon as that is reported.
-      if (join.player.ended || (!join.isDone && nowMs < join.untilMs)) continue
+      if (!join.player.connection.isOpen || (!join.isDone && nowMs < join.untilMs)) continue
       const { player, isDone, error } = join
       this.remove(player)
       if (!isDone) outcome.refuse(player, tooSlow())

@@ -5,30 +5,31 @@
  */
 import { NetError } from '@tickmesh/shared'
 import type { TickTimer } from '../tick/tick-timer.ts'
+import type { PendingEffect } from './backup/session-notes.ts'
 
-export interface KeyedEffect {
-  readonly name: string
-  readonly key: string | undefined
-  readonly running: boolean
-  readonly room: EffectRoom
-}
-
-/** What this file needs of the room that an effect belongs to. */
-interface EffectRoom {
-  /** Tries all effects of the room with this key again at once, even those that have just failed. */
-  hurry(key: string): void
+export interface UnfinishedEffect extends PendingEffect {
+  /** The effects of the room that has started this one. */
+  readonly room: { hurry(key: string): void; finish(effect: UnfinishedEffect): void }
+  readonly bytes: number
+  running: boolean
+  startedMs: number
+  isSlow: boolean
+  /** How often the function was called. */
+  attempts: number
+  failures: number
+  dueMs: number
 }
 
 /** Less than an `async` `onJoin` may take, so that a player who waits in vain hears why. */
 const MAX_WAIT_MS = 8_000
 
-export class EffectKeys<Effect extends KeyedEffect = KeyedEffect> {
+export class EffectKeys {
   /** By key, oldest first. */
-  private readonly effects = new Map<string, Effect[]>()
+  private readonly effects = new Map<string, UnfinishedEffect[]>()
   /** By key, the functions that tell those who wait until no effect with this key is left. */
   private readonly waiting = new Map<string, Set<() => void>>()
 
-  add(effect: Effect): void {
+  add(effect: UnfinishedEffect): void {
     const { key } = effect
     if (key === undefined) return
     const others = this.effects.get(key)
@@ -36,7 +37,7 @@ export class EffectKeys<Effect extends KeyedEffect = KeyedEffect> {
     else others.push(effect)
   }
 
-  delete(effect: Effect): void {
+  delete(effect: UnfinishedEffect): void {
     const { key } = effect
     const all = key === undefined ? undefined : this.effects.get(key)
     if (key === undefined || all === undefined) return
@@ -50,14 +51,11 @@ export class EffectKeys<Effect extends KeyedEffect = KeyedEffect> {
   }
 
   /** Returns all unfinished effects with the same name and key, oldest first. */
-  like({ name, key }: Pick<KeyedEffect, 'name' | 'key'>): readonly Effect[] {
+  like({ name, key }: Pick<PendingEffect, 'name' | 'key'>): readonly UnfinishedEffect[] {
     return (key === undefined ? undefined : this.effects.get(key))?.filter((other) => other.name === name) ?? []
   }
 
-  /**
-   * Resolves when no effect with this key is unfinished. Rejects with TIMED_OUT after 8 s. The game may ignore the
-   * promise without harm.
-   */
+  /** Resolves when no effect with this key is unfinished. Rejects with TIMED_OUT after 8 s. */
   done(key: string, timer: TickTimer): Promise<void> {
     for (const room of new Set(this.effects.get(key)?.map((effect) => effect.room))) room.hurry(key)
     if (!this.effects.has(key)) return Promise.resolve()

@@ -1,15 +1,13 @@
 /** The texts that say which effects are lost, and which hold up the others. */
 import type { LogLine } from '../log/log-line.ts'
+import type { PendingEffect } from './backup/session-notes.ts'
+import type { UnfinishedEffect } from './effect-keys.ts'
 import { LimitError } from './limit-error.ts'
 
 /** The log never leaves out lines with this event, because each has data that exist nowhere else. */
 export const GIVEN_UP = 'effects-given-up'
 
-interface LostEffect {
-  readonly id?: string
-  readonly name: string
-  readonly data: unknown
-}
+type LostEffect = Pick<PendingEffect, 'name' | 'data'> & { readonly id?: string }
 
 /** This log line has everything that an operator needs to do the effect's work by hand. */
 export function givenUpLine(room: string, { id, name, data }: LostEffect, why: string): LogLine {
@@ -18,15 +16,13 @@ export function givenUpLine(room: string, { id, name, data }: LostEffect, why: s
   return { level: 'error', event: GIVEN_UP, message, room }
 }
 
-export interface StuckEffect {
-  readonly name: string
-  readonly running: boolean
-  readonly startedMs: number
-  readonly failures: number
-}
-
 /** `oldest` is the effect that has been unfinished for the longest time. */
-export function tooManyEffects(name: string, how: string, oldest: StuckEffect | undefined, nowMs: number): LimitError {
+export function tooManyEffects(
+  name: string,
+  how: string,
+  oldest: UnfinishedEffect | undefined,
+  nowMs: number,
+): LimitError {
   const problem = `this room already has ${how} unfinished effects, so it cannot start "${name}".${oldest === undefined ? '' : ` The oldest is rules.effects.${oldest.name}, which ${stateOf(oldest, nowMs)}.`}`
   return new LimitError(
     'BAD_STATE',
@@ -35,7 +31,7 @@ export function tooManyEffects(name: string, how: string, oldest: StuckEffect | 
   )
 }
 
-function stateOf({ running, startedMs, failures }: StuckEffect, nowMs: number): string {
+function stateOf({ running, startedMs, failures }: UnfinishedEffect, nowMs: number): string {
   if (running) return `has been running for ${Math.round((nowMs - startedMs) / 1000)} s`
   if (failures > 0) return `has failed ${failures} times. The log says why: look for "effect-failed"`
   return 'waits for its turn'

@@ -5,13 +5,11 @@
  */
 import { isThenable } from '../log/call-guarded.ts'
 import { failureLine } from '../log/failure-line.ts'
-import type { Log } from '../log/log-line.ts'
-import type { TickTimer } from '../tick/tick-timer.ts'
-import { effectNote, type SessionNote } from './backup/session-notes.ts'
-import { EffectKeys, type KeyedEffect } from './effect-keys.ts'
+import { effectNote, type PendingEffect, type SessionNote } from './backup/session-notes.ts'
+import { EffectKeys, type UnfinishedEffect } from './effect-keys.ts'
 import { givenUpLine, tooManyEffects } from './effect-problems.ts'
 import { type CheckedData, packedBytes } from './named-data.ts'
-import type { PendingEffect } from './pending-effect.ts'
+import type { RoomOptions } from './room-options.ts'
 
 /** What a function in `rules.effects` gets. */
 export interface Effect {
@@ -25,32 +23,6 @@ export interface Effect {
 }
 
 export type EffectRules = Readonly<Record<string, (effect: Effect) => void | Promise<void>>>
-
-interface Pending extends PendingEffect, KeyedEffect {
-  readonly key: string | undefined
-  readonly room: Effects
-  readonly bytes: number
-  running: boolean
-  startedMs: number
-  isSlow: boolean
-  /** How often the function was called. */
-  attempts: number
-  failures: number
-  dueMs: number
-}
-
-export interface EffectsOptions {
-  readonly room: string
-  readonly publicSeed: number
-  readonly rules: EffectRules | undefined
-  readonly log: Log
-  readonly timer: TickTimer | undefined
-  /** Shared by all rooms of the server. */
-  readonly keys?: EffectKeys<Pending> | undefined
-}
-
-/** The effects with a key of all rooms of a server. */
-export type ServerEffectKeys = EffectKeys<Pending>
 
 /** Standbys accept 4,096. */
 const MAX_PENDING = 4_000
@@ -69,7 +41,6 @@ const SLOW_MS = 30_000
 /** After this time, an effect with a key counts as failed. Otherwise one call that hangs would stop all newer saves. */
 const HANG_MS = 60_000
 
-/** What happens to effects after the room's end. */
 interface Afterlife {
   untilMs: number
   /** While standbys keep the effects. */
@@ -84,43 +55,43 @@ interface StandbyTime {
   readonly done: () => void
 }
 
+type EffectsOptions = Pick<RoomOptions, 'id' | 'publicSeed' | 'log' | 'timer' | 'effectKeys'>
+
 export class Effects {
   /** Started and finished effects that were not reported to the standbys yet. Undefined: the room has no standbys. */
   changes: SessionNote[] | undefined
   /** How much the data of all unfinished effects take, packed. */
   bytes = 0
+  private readonly rules: EffectRules
   private readonly options: EffectsOptions
-  private readonly keys: EffectKeys<Pending>
-  private readonly effects = new Map<string, Pending>()
-  /** The newest tick that started effects. */
+  private readonly keys: EffectKeys
+  private readonly effects = new Map<string, UnfinishedEffect>()
   private tick = -1
   /** How many effects the newest tick has started. Makes the ids of its effects unique. */
   private count = 0
   /** Why this server runs no effects of the room any more. */
   private stopped: string | undefined
-  /** Set once the room has ended. */
   private afterlife: Afterlife | undefined
   private cancelLook: (() => void) | undefined
 
-  constructor(options: EffectsOptions) {
-    this.options = options
-    this.keys = options.keys ?? new EffectKeys()
+  constructor(rules: EffectRules = {}, { effectKeys, id, publicSeed, log, timer }: EffectsOptions) {
+    this.rules = rules
+    // Effects outlive their room. The other options would keep it in memory.
+    this.options = { id, publicSeed, log, timer }
+    this.keys = effectKeys ?? new EffectKeys()
   }
 
   get pending(): readonly PendingEffect[] {
-    return [...this.effects.values()].map(({ id, tick, name, data, key }) => ({ id, tick, name, data, key }))
+    return [...this.effects.values()]
   }
 
   get size(): number {
     return this.effects.size
   }
 
-  /**
-   * Adds an effect that `tick` has started. Throws BAD_STATE if too many effects are unfinished. `data` is not copied,
-   * so the caller must not change it later.
-   */
+  /** Throws BAD_STATE if too many effects are unfinished. `data` is not copied, so do not change it later. */
   add(tick: number, name: string, { data, bytes }: CheckedData, key?: string): void {
-    const { room, publicSeed, log } = this.options
+    const { id: room, publicSeed, log } = this.options
     if (this.stopped !== undefined) return log(givenUpLine(room, { name, data }, this.stopped))
     const replaced = this.replacedBy(name, key)
     this.refuseIfFull(name, data, bytes, replaced)
@@ -150,33 +121,30 @@ export class Effects {
    * Returns the effect that a new one with this name and key replaces: at most two wait. The older of them stays, because
    * standbys may already have it. Otherwise a game that saves in each tick would never get anything saved.
    */
-  private replacedBy(name: string, key: string | undefined): Pending | undefined {
+  private replacedBy(name: string, key: string | undefined): UnfinishedEffect | undefined {
     const waiting = this.keys.like({ name, key }).filter(({ room, running }) => room === this && !running)
     return waiting.length > 1 ? waiting.at(-1) : undefined
   }
 
-  private refuseIfFull(name: string, data: unknown, bytes: number, replaced: Pending | undefined): void {
+  private refuseIfFull(name: string, data: unknown, bytes: number, replaced: UnfinishedEffect | undefined): void {
     const isFull = replaced === undefined && this.effects.size >= MAX_PENDING
     if (!isFull && this.bytes - (replaced?.bytes ?? 0) + bytes <= MAX_PENDING_BYTES) return
     const how = isFull ? `${MAX_PENDING}` : `${MAX_PENDING_BYTES / 2 ** 20} MiB of`
     const [oldest] = this.effects.values()
     const error = tooManyEffects(name, how, oldest, this.nowMs)
-    this.options.log(givenUpLine(this.options.room, { name, data }, error.text))
+    this.options.log(givenUpLine(this.options.id, { name, data }, error.text))
     throw error
   }
 
-  private keep({ id, tick, name, data, key }: PendingEffect, bytes: number): void {
+  private keep(pending: PendingEffect, bytes: number): void {
     const fresh = { running: false, startedMs: 0, isSlow: false, attempts: 0, failures: 0 }
-    const effect = { id, tick, name, data, key, room: this, bytes, dueMs: Number.NEGATIVE_INFINITY, ...fresh }
-    this.effects.set(id, effect)
+    const effect = { ...pending, key: pending.key, room: this, bytes, dueMs: Number.NEGATIVE_INFINITY, ...fresh }
+    this.effects.set(effect.id, effect)
     this.bytes += bytes
     this.keys.add(effect)
   }
 
-  /**
-   * Runs the effects of all ticks up to `committedTick`, the newest tick that all standbys have. Effects that have
-   * failed wait until their next attempt is due.
-   */
+  /** Runs the effects that are due, of all ticks up to the newest one that all standbys have. */
   run(committedTick: number, nowMs: number): void {
     if (this.stopped !== undefined) return
     for (const effect of this.effects.values()) {
@@ -186,7 +154,7 @@ export class Effects {
   }
 
   /** Drops an effect if a newer one with the same name and key can run instead. The next attempt is due as before. */
-  private isReplaced(effect: Pending, committedTick: number): boolean {
+  private isReplaced(effect: UnfinishedEffect, committedTick: number): boolean {
     if (effect.key === undefined) return false
     const alike = this.keys.like(effect)
     const newer = alike.findLast(({ room, tick, running }) => room === this && !running && tick <= committedTick)
@@ -197,19 +165,18 @@ export class Effects {
     return true
   }
 
-  private runIfDue(effect: Pending, nowMs: number): void {
+  private runIfDue(effect: UnfinishedEffect, nowMs: number): void {
     if (effect.dueMs > nowMs) return
     if (effect.key === undefined || !this.keys.like(effect).some(({ running }) => running)) this.perform(effect, nowMs)
   }
 
-  /** Reports a function that takes long. */
-  private watch(effect: Pending, nowMs: number): void {
+  private watch(effect: UnfinishedEffect, nowMs: number): void {
     const { name, key, startedMs, isSlow } = effect
     if (key !== undefined && nowMs - startedMs >= HANG_MS)
       return this.failed(effect, new Error(`it has not finished within ${HANG_MS / 1000} s.`), nowMs)
     if (isSlow || nowMs - startedMs < SLOW_MS) return
     effect.isSlow = true
-    const { log, room } = this.options
+    const { log, id: room } = this.options
     const again =
       key === undefined
         ? 'It runs again only if its promise rejects'
@@ -218,10 +185,9 @@ export class Effects {
     log({ level: 'warn', event: 'effect-slow', message, room })
   }
 
-  private perform(effect: Pending, nowMs: number): void {
-    const { rules, room } = this.options
+  private perform(effect: UnfinishedEffect, nowMs: number): void {
     const { id, name, data } = effect
-    const rule = rules?.[name]
+    const rule = this.rules[name]
     if (rule === undefined)
       return this.failed(
         effect,
@@ -233,7 +199,7 @@ export class Effects {
     effect.isSlow = false
     const attempt = ++effect.attempts
     try {
-      const result: unknown = rule({ id, room, data })
+      const result: unknown = rule({ id, room: this.options.id, data })
       if (!isThenable(result)) return this.done(effect)
       Promise.resolve(result).then(
         () => {
@@ -252,7 +218,7 @@ export class Effects {
     }
   }
 
-  private done(effect: Pending): void {
+  private done(effect: UnfinishedEffect): void {
     if (!this.effects.has(effect.id)) return
     for (const older of this.keys.like(effect)) {
       if (older === effect) break
@@ -262,23 +228,23 @@ export class Effects {
   }
 
   /** Forgets an effect that is done, or that a newer one has replaced. */
-  private finish(effect: Pending): void {
+  finish(effect: UnfinishedEffect): void {
     this.forget(effect)
     this.changes?.push(['effect-done', effect.id])
     this.endIfDone()
   }
 
-  private forget(effect: Pending): void {
+  private forget(effect: UnfinishedEffect): void {
     if (!this.effects.delete(effect.id)) return
     this.bytes -= effect.bytes
     this.keys.delete(effect)
   }
 
-  private failed(effect: Pending, error: unknown, nowMs: number): void {
+  private failed(effect: UnfinishedEffect, error: unknown, nowMs: number): void {
     effect.running = false
     effect.dueMs = nowMs + Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** effect.failures)
     effect.failures++
-    const { log, room } = this.options
+    const { log, id: room } = this.options
     // It may have been given up while it ran, or a newer one has replaced it.
     const next = this.effects.has(effect.id) ? 'will run again' : 'does not run again here'
     log(failureLine('effect-failed', `rules.effects.${effect.name} failed and ${next}`, error, { room }))
@@ -300,10 +266,7 @@ export class Effects {
     return timer === undefined ? Promise.resolve() : this.keys.done(key, timer)
   }
 
-  /**
-   * Drops all effects, because this shard is no longer responsible for them. Functions that are already running cannot
-   * be stopped.
-   */
+  /** Drops all effects, because another shard runs the room now. Functions that already run cannot be stopped. */
   stop(): void {
     this.stopped =
       'the room moved to another shard while the function that asked for it was waiting. Call room.effect before the first await'
@@ -316,10 +279,7 @@ export class Effects {
     this.cancelLook?.()
   }
 
-  /**
-   * Call this when the room has ended. Its unfinished effects continue for up to 10 minutes. `done` is called once, when
-   * the standbys need not keep them any more: when all have succeeded or were given up, or after a minute.
-   */
+  /** Call this when the room has ended. `done` is called once the standbys need not keep its effects any more. */
   outlive(nowMs: number, committedTick: () => number, done: () => void): void {
     this.changes = undefined
     this.afterlife = {
@@ -361,7 +321,7 @@ export class Effects {
 
   /** Gives up all effects, and logs what is lost. */
   giveUp(why: string): void {
-    const { log, room } = this.options
+    const { log, id: room } = this.options
     for (const effect of this.effects.values()) log(givenUpLine(room, effect, why))
     this.clear()
     this.endIfDone()

@@ -2,30 +2,26 @@
  * Chooses the seats of newcomers. Some seats are reserved for tickets. Seats for whose last player `async` functions of
  * the rules still run are given away last, because these functions may change what belongs to the seat.
  */
-import { LateCallError, type LateCalls } from './late-call.ts'
+import { LateCallError, type LateCalls, type Stay } from './late-call.ts'
 import type { ServerPlayer } from './player.ts'
 import type { Newcomer, Reservation } from './resume-token.ts'
-import type { Stay } from './stay.ts'
-
-interface FreeSeatsRoom {
-  readonly game: { readonly maxPlayers: number }
-  readonly options: { readonly clock: { nowMs(): number } }
-  readonly lateCalls: LateCalls
-}
 
 export class FreeSeats {
   readonly reservations = new Map<number, Reservation>()
   /** The last players who left while `async` functions ran for them, by seat. */
   private readonly lastStays = new Map<number, Stay>()
-  private readonly room: FreeSeatsRoom
+  private readonly maxPlayers: number
   private readonly players: readonly ServerPlayer[]
+  private readonly clock: { nowMs(): number }
+  private readonly lateCalls: LateCalls
 
-  constructor(room: FreeSeatsRoom, players: readonly ServerPlayer[]) {
-    this.room = room
+  constructor(maxPlayers: number, players: readonly ServerPlayer[], clock: { nowMs(): number }, lateCalls: LateCalls) {
+    this.maxPlayers = maxPlayers
     this.players = players
+    this.clock = clock
+    this.lateCalls = lateCalls
   }
 
-  /** How many seats are in use or reserved. */
   get taken(): number {
     this.forgetExpired()
     let taken = this.players.length + this.reservations.size
@@ -37,7 +33,7 @@ export class FreeSeats {
 
   /** How many seats are in use or reserved, without those of bots, which leave when people need them. */
   get takenByPeople(): number {
-    return this.players.reduce((count, { isBot }) => (isBot ? count - 1 : count), this.taken)
+    return this.players.reduce((count, { who }) => (who.isBot === true ? count - 1 : count), this.taken)
   }
 
   /** Reserves a seat for a ticket until `untilMs`. Returns the seat's number, or 0 if no seat is free. */
@@ -52,7 +48,6 @@ export class FreeSeats {
       if (known === ticketId) this.reservations.delete(seat)
   }
 
-  /** Returns the seat that is reserved for this newcomer's ticket. */
   reservedFor({ ticketId, wantedSeat = 0 }: Newcomer): Reservation | undefined {
     const reservation = this.reservations.get(wantedSeat)
     return reservation !== undefined && reservation.ticketId === ticketId && this.isUnused(wantedSeat)
@@ -60,13 +55,10 @@ export class FreeSeats {
       : undefined
   }
 
-  /**
-   * Returns `wanted` if that seat is free, or else the first free seat, or 0 if there is none. A seat counts as free if
-   * its player leaves in the next tick.
-   */
+  /** Returns `wanted` or the first free seat, or 0. A seat counts as free if its player leaves in the next tick. */
   freeSeat(wanted = 0): number {
     this.forgetExpired()
-    const { maxPlayers } = this.room.game
+    const { maxPlayers } = this
     if (wanted >= 1 && wanted <= maxPlayers && this.isFree(wanted)) return wanted
     let lateSeat = 0
     for (let seat = 1; seat <= maxPlayers; seat++) {
@@ -85,7 +77,6 @@ export class FreeSeats {
     return !this.players.some((player) => player.seat === seat && player.leaveReason === undefined)
   }
 
-  /** Call this when a player has left. */
   leftBy({ stay }: ServerPlayer): void {
     if (stay.runningHooks > 0) this.lastStays.set(stay.seat, stay)
   }
@@ -96,14 +87,14 @@ export class FreeSeats {
    * empty. Call this between two ticks: only then can such a function be at work.
    */
   refuseLateOwner(seat: number): void {
-    const asking = this.room.lateCalls.callingStay
+    const asking = this.lateCalls.callingStay
     const present = this.players.find((player) => player.seat === seat)
     const suspected = asking ?? present?.stay ?? this.lastStays.get(seat)
     if (suspected?.seat === seat && isLate(suspected)) throw new LateCallError('room.spawn')
   }
 
   private forgetExpired(): void {
-    const nowMs = this.room.options.clock.nowMs()
+    const nowMs = this.clock.nowMs()
     for (const { seat, untilMs } of this.reservations.values()) if (untilMs <= nowMs) this.reservations.delete(seat)
   }
 }

@@ -27,15 +27,9 @@ export interface InputBufferOptions {
 const REPEAT_MS = 150
 /** If one input has more presses of a button than this, they are refused, because no hand is that fast. */
 const MAX_PRESSES_AT_ONCE = 64
-/**
- * After a gap in the inputs of this length, the client's clock may have jumped. The server then measures again how
- * early the inputs usually arrive.
- */
+/** After such a gap in the inputs, the client's clock may have jumped, so `usualMarginMs` is measured anew. */
 const NEW_PACE_MS = 250
-/**
- * `usualMarginMs` says how early inputs usually arrive. When an input arrives earlier than that, the value grows by at
- * most this share of a tick.
- */
+/** When an input arrives earlier than usual, `usualMarginMs` grows by at most this share of a tick. */
 const MARGIN_UP = 0.06
 /** When an input arrives later than usual, `usualMarginMs` shrinks by at most this share of a tick. */
 const MARGIN_DOWN = 0.025
@@ -43,16 +37,10 @@ const MARGIN_DOWN = 0.025
 const FIRST_SAMPLES = 30
 /** With each of these first inputs, `usualMarginMs` moves by this share of its distance to the new value. */
 const FIRST_WEIGHT = 0.2
-/**
- * If `usualMarginMs` is below this on a new connection, a network stall has probably held up the first inputs. The next
- * input that is less late then replaces the value at once.
- */
+/** Below this on a new connection, a stall has held up the first inputs. The next, less late input then counts. */
 const HELD_UP_MS = -50
 
-/**
- * The state of an input buffer, apart from its inputs. Another shard needs it to continue the room. All numbers are
- * integers, except `usualMarginMs`.
- */
+/** What another shard needs besides the inputs. All numbers are integers, except `usualMarginMs`. */
 export interface InputStanding {
   readonly levelsTick: number
   readonly lateLevelTick: number
@@ -89,11 +77,10 @@ export class InputBuffer {
   private computed: number
   /** The player's held buttons and directions come from the input of this tick. -1: there was no input yet. */
   private levelsTick = -1
-  /**
-   * The newest tick whose input arrived too late. The next tick without an input uses the buttons of this late input.
-   */
+  /** The newest tick whose input came too late. The next tick without an input uses its buttons. */
   private lateLevelTick = -1
-  private neutral = true
+  /** True while held buttons and directions are neutral because inputs are missing. */
+  neutral = true
   /** All presses up to this tick were applied or refused; -1: none yet. */
   private pressTick = -1
   private hasLatePresses = false
@@ -106,7 +93,7 @@ export class InputBuffer {
   constructor(game: CompiledGame, computedTick: number, options: InputBufferOptions, plausibility: Plausibility) {
     this.plausibility = plausibility
     this.tickMs = 1000 / game.tickRate
-    this.maxRewindTicks = Math.floor(options.maxRewindMs / this.tickMs)
+    this.maxRewindTicks = Math.floor((options.maxRewindMs * game.tickRate) / 1000)
     this.repeatTicks = Math.floor(REPEAT_MS / this.tickMs)
     this.newPaceTicks = NEW_PACE_MS / this.tickMs
     // Enough space for inputs that arrive up to one second early or `maxRewindMs` late.
@@ -116,30 +103,21 @@ export class InputBuffer {
     this.computed = computedTick
   }
 
-  /**
-   * Call this when the player has reconnected. Drops its inputs for future ticks, because a reloaded page does not know
-   * them. A client that still has them sends them again.
-   */
+  /** Drops inputs for future ticks: a reloaded page does not know them, and other clients send them again. */
   newLink(): void {
     this.ring.baseCounters.set(this.counters)
     forgetInputs(this.ring, this.computed + 1)
     if (this.ring.newestTick < 0) this.allowEarlier()
   }
 
-  /**
-   * Each input says how often each button was pressed in total. Accepts totals that are a little smaller than those
-   * that the server knows already, because the client may repeat older inputs.
-   */
+  /** Accepts smaller press totals than those already known, because the client may repeat older inputs. */
   private allowEarlier(): void {
     const { baseCounters } = this.ring
     for (let i = 0; i < baseCounters.length; i++)
       baseCounters[i] = Math.max(0, (this.counters[i] ?? 0) - MAX_PRESSES_AT_ONCE)
   }
 
-  /**
-   * Call this when the room comes from another shard. `row` has the buttons and directions that the player held in the
-   * last tick there, and how often it had pressed each button.
-   */
+  /** Continues after another shard. `row` has the levels and press totals of the last tick there. */
   restore(row: Int32Array): void {
     const { levels, presses } = this.ring
     this.counters.set(row.subarray(levels, levels + presses))
@@ -148,7 +126,6 @@ export class InputBuffer {
     this.neutral = false
   }
 
-  /** Inputs for ticks before this one are no longer needed. */
   get oldestOpenTick(): number {
     const { computed, lateLevelTick, levelsTick, hasLatePresses, pressTick } = this
     const late = lateLevelTick > levelsTick ? lateLevelTick : computed
@@ -164,10 +141,7 @@ export class InputBuffer {
     Object.assign(this, standing)
   }
 
-  /**
-   * Call this for each input message, after its inputs were read into `ring` and `marginMs` was set. Updates how early
-   * the player's inputs usually arrive, and counts late ones.
-   */
+  /** Measures how early inputs come, and counts late ones. Call this once they are in `ring`, and `marginMs` is set. */
   arrived(head: InputMessageHead, newestBefore: number): void {
     const { newestTick, newMask } = head
     if (newestBefore >= 0 && newestTick - newestBefore > this.newPaceTicks) this.samples = 0
@@ -176,8 +150,7 @@ export class InputBuffer {
       const tick = newestTick - age
       const isLate = tick <= this.computed
       const earlyMs = this.marginMs - age * this.tickMs
-      // If the server is behind schedule, an input can arrive after its tick was due, but before the tick runs. That
-      // does not count as late.
+      // If the server is behind schedule, an input can come after its tick was due, but still in time.
       const marginMs = isLate ? earlyMs : Math.max(0, earlyMs)
       if (!(marginMs >= this.leastMarginMs)) this.leastMarginMs = marginMs
       if (isLate) this.noteLate(tick)
@@ -206,10 +179,6 @@ export class InputBuffer {
     this.samples++
   }
 
-  /**
-   * Gives the simulation what the player does in `tick`: held buttons, directions and presses, and which moment of the
-   * match the player's screen showed.
-   */
   resolve(tick: number, seat: number, sim: Simulation, stamps: ViewStamps, timing: ViewTiming): void {
     this.computed = tick
     const slot = this.ring.find(tick)
@@ -349,8 +318,7 @@ export class InputBuffer {
   }
 
   /**
-   * Refuses the presses of one input. If there were too many of them (`tooMany`), this counts as suspicious. If they
-   * were only late, it does not, because a bad network explains that.
+   * Refuses the presses of one input. `tooMany` is suspicious. Late ones are not, because a bad network explains them.
    */
   private refuse(slot: number, seat: number, sim: Simulation, tooMany: boolean): void {
     const refused = sim.applyPresses(seat, this.ring.rows, this.ring.rowOffset(slot), true)
@@ -372,11 +340,7 @@ export class InputBuffer {
     }
   }
 
-  /**
-   * With each input, the client says which moment of the match its screen showed: once for the whole input
-   * (`TICK_STAMP`), and sometimes separately for a button. Returns which of these statements applies to the new presses
-   * in the input.
-   */
+  /** Returns which view stamp of an input applies to its new presses: that of a button, or TICK_STAMP. */
   private stampOfPress(slot: number): number {
     const { ring } = this
     const row = ring.rowOffset(slot) + ring.levels
@@ -402,8 +366,7 @@ export class InputBuffer {
     const believed = stamps.resolve(older, values[at + 1] ?? -1, values[at + 2] ?? 0, tick, ofPress, timing)
     if (older >= 0) this.plausibility.weigh(STAMP_CLAMPED, 1)
     if (believed) return true
-    // A new connection is not measured well yet. So it is not suspicious if the client seems to be wrong about what its
-    // screen showed.
+    // A new connection is not measured well yet, so a wrong view stamp is not suspicious.
     const beyondMs = this.samples < FIRST_SAMPLES ? 0 : stamps.beyondMs
     this.plausibility.note(STAMP_CLAMPED, 1, beyondMs)
     return beyondMs === 0

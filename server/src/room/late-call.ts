@@ -1,7 +1,27 @@
 /** What the rules do for a player who has left, because an `async` function or a timer did not notice it. */
 import { NetError } from '@tickmesh/shared'
 import type { Log } from '../log/log-line.ts'
-import type { Caller, Stay, StayingPlayer } from './stay.ts'
+
+/** One player's time in a room. `async` functions of the rules may outlast it. */
+export interface Stay {
+  readonly seat: number
+  /** The room's check of calls for players who have left. Undefined for spectators. */
+  readonly lateCalls: LateCalls | undefined
+  /**
+   * - here: the player is in the room, is joining, or may still come back.
+   * - leaving: the player has left for good, but `onLeave` is not over yet.
+   * - gone: the player is not in the room any more, or did not get in.
+   */
+  state: 'here' | 'leaving' | 'gone'
+  /** True while an `async` `onJoin` runs for the player. It is not in the room yet, or has left already. */
+  isJoining: boolean
+  runningHooks: number
+}
+
+/** Knows for which player the running code of the rules was called, also after an `await`. */
+export interface Caller {
+  stay: Stay | undefined
+}
 
 export class LateCallError extends NetError {
   /** `call` is what the function has called, such as `room.send`. */
@@ -37,17 +57,14 @@ export class LateCalls {
     this.caller = caller
   }
 
-  /**
-   * Call this when the rules do something for a player. If the player has left, that has no effect. Its own `onJoin` is
-   * ended by an error then. In development, the log names the first call of each function.
-   */
-  check({ id, isJoining, stay }: StayingPlayer, call: string): void {
+  /** Call this when the rules do something for a player. If it has left, ends its `onJoin`, or warns in development. */
+  check(player: string, stay: Stay, call: string): void {
     if (stay.state !== 'gone') return
-    if (isJoining && this.caller?.stay === stay) throw new LateCallError(call)
+    if (stay.isJoining && this.caller?.stay === stay) throw new LateCallError(call)
     if (!this.development || this.warned.has(call)) return
     this.warned.add(call)
     const message = `${call} did nothing, because the player has left. After an \`await\` and in timers, look at \`player.hasLeft\` first.`
-    this.log({ level: 'warn', event: 'player-has-left', message, room: this.room, player: id })
+    this.log({ level: 'warn', event: 'player-has-left', message, room: this.room, player })
   }
 
   /** Returns the stay of the player for whom the rules run now, if it is in this room. */

@@ -6,24 +6,12 @@
 import type { CloseReason } from '@tickmesh/shared'
 import { isThenable } from '../log/call-guarded.ts'
 import { failureLine } from '../log/failure-line.ts'
-import type { Log } from '../log/log-line.ts'
 import type { Hooks } from './hooks.ts'
 import { LimitError } from './limit-error.ts'
-import type { LimitLog } from './limit-log.ts'
+import type { Match } from './match.ts'
 import type { ServerPlayer } from './player.ts'
-import type { UntypedRules } from './rules.ts'
-
-export interface InboxRoom {
-  readonly id: string
-  readonly game: { readonly toServer: readonly { readonly name: string }[]; readonly tickRate: number }
-  readonly rules: UntypedRules
-  readonly forRules: object
-  readonly hooks: Hooks
-  readonly limitLog: LimitLog
-  readonly options: { readonly log: Log; readonly development: boolean; readonly clock: { nowMs(): number } }
-  readonly paused: boolean
-  readonly closed: boolean
-}
+import type { RoomOptions } from './room-options.ts'
+import type { RoomTime } from './room-time.ts'
 
 /** What the connection of a player may do: how many of its messages may wait, and how fast they are applied. */
 export interface MessageAllowance {
@@ -61,20 +49,25 @@ const MESSAGE_COST = 64
 export class MessageInbox {
   /** How much was applied since clients last got a confirmation: bytes, and something for each message. */
   private unconfirmed = 0
-  private readonly room: InboxRoom
+  private readonly match: Match
+  private readonly hooks: Hooks
+  private readonly time: RoomTime
+  private readonly options: RoomOptions
   private readonly mostPerTick: number
-  /** What the next tick applies. */
   private messages: WaitingMessage[] = []
   /** What later ticks apply, for each player who sent more than one tick should apply. */
   private readonly backlogs = new Map<ServerPlayer, WaitingMessage[]>()
   /** Players whose messages had to be dropped. The next tick closes their connections. */
-  private readonly deaf: ServerPlayer[] = []
+  private readonly dropping: ServerPlayer[] = []
   /** Names of messages of which the log says that the rules do not handle them. */
   private readonly unhandled = new Set<string>()
 
-  constructor(room: InboxRoom) {
-    this.room = room
-    this.mostPerTick = Math.ceil(MOST_PER_SECOND / room.game.tickRate)
+  constructor(match: Match, hooks: Hooks, time: RoomTime, options: RoomOptions) {
+    this.match = match
+    this.hooks = hooks
+    this.time = time
+    this.options = options
+    this.mostPerTick = Math.ceil(MOST_PER_SECOND / match.game.tickRate)
   }
 
   /**
@@ -89,34 +82,33 @@ export class MessageInbox {
     byteLength: number,
     allowance: MessageAllowance,
   ): boolean {
-    const { room } = this
-    if (player.deaf || room.closed) return true
-    const isFull =
-      player.waitingMessages >= allowance.maxMessages || player.waitingBytes + byteLength > allowance.maxBytes
-    if (isFull && !room.paused) return false
+    const { messages } = player
+    if (messages.areDropped || this.match.isOver) return true
+    const isFull = messages.waiting >= allowance.maxMessages || messages.waitingBytes + byteLength > allowance.maxBytes
+    if (isFull && this.time.state === 'running') return false
     if (isFull || !allowance.keep(byteLength)) {
-      player.deaf = true
-      this.deaf.push(player)
+      messages.areDropped = true
+      this.dropping.push(player)
       return true
     }
-    player.waitingMessages++
-    player.waitingBytes += byteLength
+    messages.waiting++
+    messages.waitingBytes += byteLength
     const message = { player, index, values, byteLength, allowance }
     const backlog = this.backlogs.get(player)
     if (backlog !== undefined) backlog.push(message)
-    else if (player.dueMessages < this.mostPerTick && allowance.apply(byteLength, room.options.clock.nowMs()))
-      this.plan(message)
+    else if (messages.due < this.mostPerTick && allowance.apply(byteLength, this.time.nowMs())) this.plan(message)
     else this.backlogs.set(player, [message])
     return true
   }
 
   run(): void {
-    if (this.deaf.length > 0) for (const player of this.deaf.splice(0)) if (player.deaf) player.end(NO_MEMORY)
+    if (this.dropping.length > 0)
+      for (const { messages, connection } of this.dropping.splice(0)) if (messages.areDropped) connection.end(NO_MEMORY)
     if (this.messages.length > 0) {
       const { messages } = this
       this.messages = []
       for (const message of messages) {
-        message.player.dueMessages--
+        message.player.messages.due--
         this.apply(message)
       }
     }
@@ -132,10 +124,10 @@ export class MessageInbox {
 
   /** Applies everything that a player has sent. Call this before the player leaves. */
   finish(player: ServerPlayer): void {
-    if (player.waitingMessages === 0) return
+    if (player.messages.waiting === 0) return
     const due = this.messages.filter((message) => message.player === player)
     if (due.length > 0) this.messages = this.messages.filter((message) => message.player !== player)
-    player.dueMessages = 0
+    player.messages.due = 0
     const backlog = this.backlogs.get(player) ?? []
     this.backlogs.delete(player)
     for (const message of due) this.apply(message)
@@ -150,7 +142,6 @@ export class MessageInbox {
     for (const player of busy) this.finish(player)
   }
 
-  /** Drops everything, because the room has ended. */
   clear(): void {
     for (const message of this.messages) this.release(message)
     for (const backlog of this.backlogs.values()) for (const message of backlog) this.release(message)
@@ -159,14 +150,14 @@ export class MessageInbox {
   }
 
   private plan(message: WaitingMessage): void {
-    message.player.dueMessages++
+    message.player.messages.due++
     this.messages.push(message)
   }
 
   /** Chooses what the next tick applies of messages that had to wait. */
   private planBacklogs(): void {
     const { backlogs, mostPerTick } = this
-    const nowMs = this.room.options.clock.nowMs()
+    const nowMs = this.time.nowMs()
     const most = Math.max(1, Math.min(mostPerTick, Math.floor((mostPerTick * MOST_BACKLOGS_AT_ONCE) / backlogs.size)))
     for (const [player, backlog] of backlogs) {
       let count = 0
@@ -181,33 +172,34 @@ export class MessageInbox {
   }
 
   private release({ player, byteLength, allowance }: WaitingMessage): void {
-    player.waitingMessages--
-    player.waitingBytes -= byteLength
+    player.messages.waiting--
+    player.messages.waitingBytes -= byteLength
     allowance.release(byteLength)
   }
 
   private apply(message: WaitingMessage): void {
     const { player, index, values } = message
     this.release(message)
-    player.appliedMessages++
+    player.messages.applied++
     this.unconfirmed += message.byteLength + MESSAGE_COST
-    if (player.seated && !player.silenced) this.call(player, index, values)
+    if (player.seated && !player.messages.areIgnored) this.call(player, index, values)
   }
 
   private call(player: ServerPlayer, index: number, values: Readonly<Record<string, unknown>>): void {
-    const { room } = this
-    const name = room.game.toServer[index]?.name ?? ''
-    const handle = room.rules.messages?.[name]
+    const { hooks, options } = this
+    const { rules, room, checks } = hooks
+    const name = this.match.game.toServer[index]?.name ?? ''
+    const handle = rules.messages?.[name]
     if (!handle) return this.warnOfUnhandled(name)
-    const before = room.hooks.enter(player)
+    const before = hooks.enter(player)
     try {
-      const result = handle.call(room.rules.messages, room.forRules, player.forRules, values)
-      if (isThenable(result)) room.hooks.watch(result, `messages.${name}`, player)
+      const result = handle.call(rules.messages, room, player.forRules, values)
+      if (isThenable(result)) hooks.watch(result, `messages.${name}`, player)
     } catch (error) {
-      if (error instanceof LimitError) return room.limitLog.reached(`messages.${name}`, error, player.id)
+      if (error instanceof LimitError) return checks.caught(`messages.${name}`, error, player.id)
       // If the game's function throws, only the sender loses its seat. The match continues for all others.
-      const where = { room: room.id, player: player.id }
-      room.options.log(
+      const where = { room: options.id, player: player.id }
+      options.log(
         failureLine(
           'message-rule-failed',
           `rules.messages.${name} threw an error, so the sender was disconnected. Fix the function. The cause`,
@@ -215,18 +207,21 @@ export class MessageInbox {
           where,
         ),
       )
-      player.silenced = true
-      player.end({ code: 'INTERNAL', message: `The game's server code failed on the message "${name}". Join again.` })
+      player.messages.areIgnored = true
+      player.connection.end({
+        code: 'INTERNAL',
+        message: `The game's server code failed on the message "${name}". Join again.`,
+      })
     } finally {
-      room.hooks.exit(before)
+      hooks.exit(before)
     }
   }
 
   private warnOfUnhandled(name: string): void {
-    const { id, options } = this.room
-    if (!options.development || this.unhandled.has(name)) return
+    const { id, log, development } = this.options
+    if (!development || this.unhandled.has(name)) return
     this.unhandled.add(name)
     const message = `a player sent the message "${name}", but the rules do not handle it. Add the function rules.messages.${name}.`
-    options.log({ level: 'warn', event: 'message-not-handled', message, room: id })
+    log({ level: 'warn', event: 'message-not-handled', message, room: id })
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Counts the game's messages to one player, and keeps those that may not have arrived. If a connection is lost, they are
+ * Numbers the game's messages to one player, and keeps those that may not have arrived. If a connection is lost, they are
  * sent again over the next one.
  */
 
@@ -19,16 +19,21 @@ export class MessageLog {
   count = 0
   /** The messages with the numbers 1 to `forgotten` are no longer kept. */
   forgotten = 0
+  /** How many messages were sent, over all connections. The others have no connection yet. */
+  private sent = 0
+  private lostBefore = 0
   private readonly kept: Kept[] = []
   private bytes = 0
   private readonly keptMs: number
 
-  /**
-   * While the player is connected, messages older than `maxSilenceMs` have surely arrived: the connection of a client
-   * that is silent for longer is ended.
-   */
+  /** Older messages have surely arrived, because a client that is silent for longer than `maxSilenceMs` is dropped. */
   constructor(maxSilenceMs: number) {
     this.keptMs = maxSilenceMs + SPARE_MS
+  }
+
+  /** How many messages the player will never get. */
+  get lost(): number {
+    return this.lostBefore + Math.max(0, this.forgotten - this.sent)
   }
 
   /** Adds a message. It is not copied, so the caller must not change it later. */
@@ -36,6 +41,7 @@ export class MessageLog {
     this.kept.push({ message, atMs: nowMs })
     this.count++
     this.bytes += message.length
+    if (isConnected) this.sent = this.count
     while (this.kept.length > MAX_KEPT || (this.bytes > MAX_KEPT_BYTES && this.kept.length > 1)) this.forget()
     while (isConnected && nowMs - (this.kept[0]?.atMs ?? nowMs) > this.keptMs) this.forget()
   }
@@ -45,15 +51,24 @@ export class MessageLog {
     return this.kept[n - this.forgotten - 1]?.message
   }
 
-  /**
-   * Call this if another shard has already sent `count` messages to the player. The next message gets the number after
-   * that.
-   */
-  startAt(count: number): void {
-    this.kept.length = 0
-    this.bytes = 0
-    this.count = count
-    this.forgotten = count
+  /** Returns how many messages need not be sent again: the client has them (`heard`), or they are not kept. */
+  settled(heard = this.sent): number {
+    return Math.min(Math.max(heard, this.forgotten), this.count)
+  }
+
+  takeMissed(heard = this.sent): readonly Uint8Array[] {
+    this.lostBefore += Math.max(0, this.forgotten - heard)
+    const missed = this.kept.slice(this.settled(heard) - this.forgotten).map(({ message }) => message)
+    this.sent = this.count
+    return missed
+  }
+
+  /** Continues after the `count` messages of another shard. The `newest` of them may not have arrived. */
+  restore(count: number, newest: readonly Uint8Array[], nowMs: number): void {
+    this.count = count - newest.length
+    this.forgotten = this.count
+    for (const message of newest) this.add(message, nowMs, false)
+    this.sent = count
   }
 
   private forget(): void {

@@ -12,11 +12,8 @@ export interface Participant {
   /** True if messages over this connection are ignored, because the player has left or has another connection. */
   readonly ended: boolean
   /** Call this when a message shows that the client has received its welcome. */
-  heard(): void
-  /**
-   * Handles an input message. Its time of arrival must already be in `player.receivedAtMs`. Returns false if it is
-   * malformed.
-   */
+  welcomeReceived(): void
+  /** Returns false if the input message is malformed. Set `player.input.receivedAtMs` before. */
   receiveInput(bytes: Uint8Array): boolean
   /** Handles a message that the game defines. Returns false if too many messages of this player wait. */
   receiveMessage(
@@ -29,9 +26,6 @@ export interface Participant {
   serverMs(): number
   requestFull(nowMs: number): void
   end(reason: CloseReason): void
-  /**
-   * Call this when the connection has ended or is about to end. Set `isByServer` if a server has ended it, and not the
-   * player or its network.
-   */
+  /** Call this when the connection ends. `isByServer`: a server has ended it, not the player or its network. */
   leave(reason: CloseReason, isByServer?: boolean): void
 }

@@ -23,24 +23,15 @@ export const PRESS_TOO_FAST = 3
 export const DELAY_TOO_LONG = 4
 export const ACK_IMPOSSIBLE = 5
 export const INPUT_CONTRADICTS = 6
-/**
- * Counts separately what clients say about their screen at button presses. A cheat may lie only at these moments, which
- * would not stand out among all inputs.
- */
+/** View stamps of button presses count separately, because a cheat may lie only there. */
 const STAMP_OF_PRESS = SUSPICION_KINDS.length
 const LANES = STAMP_OF_PRESS + 1
 
 export const SHARE_SECONDS = 5
-/**
- * If there were fewer events than this, the share of suspicious ones is computed as if there were this many. Otherwise
- * a single suspicious event could make the share 100 %.
- */
+/** The share is computed from at least this many events, or a single suspicious one could make it 100 %. */
 export const LEAST_WEIGHED = 10
 
-/**
- * Up to this many presses of one button per second count as honest. A hand reaches about 15. A single burst of this
- * many presses counts as honest, too.
- */
+/** So many presses of one button per second, or at once, count as honest. A hand reaches about 15. */
 const PRESSES_PER_SECOND = 20
 
 export class Plausibility {
@@ -73,8 +64,8 @@ export class Plausibility {
   }
 
   /**
-   * Marks `count` of the events that `weigh` has counted as suspicious. `amount` says how bad they were, as a whole
-   * number. 0: a bad network may be the cause, so these events do not increase the share that `shareOf` returns.
+   * Marks counted events as suspicious. `amount`: how bad they were; 0 if a bad network may be the cause, which does
+   * not increase the share.
    */
   note(kind: number, count: number, amount: number): void {
     const at = this.second * LANES + kind
@@ -91,10 +82,7 @@ export class Plausibility {
     if (!possible) this.bad[at] = (this.bad[at] ?? 0) + 1
   }
 
-  /**
-   * Counts the presses of one button in the input of `tick`. Their rate is measured in ticks, not by when they arrived,
-   * so that a network stall does not make a player look too fast.
-   */
+  /** Counts presses by the ticks of their inputs, so that nobody looks too fast after a network stall. */
   pressed(button: number, count: number, tick: number): void {
     this.weigh(PRESS_TOO_FAST, count)
     const full = PRESSES_PER_SECOND * this.tickRate

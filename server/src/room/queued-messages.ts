@@ -15,7 +15,6 @@ export class QueuedMessages {
     this.bytes += message.length
   }
 
-  /** Drops the oldest messages until the rest is within both limits. */
   trim(): void {
     while (this.messages.length > MAX_HELD_MESSAGES || this.bytes > MAX_HELD_BYTES) {
       this.bytes -= this.messages.shift()?.length ?? 0

@@ -8,10 +8,7 @@ export interface SecretHashes {
 }
 
 export interface ResumeToken {
-  /**
-   * Returns a new resume token for a welcome. A client that presents it later continues as this player. If the token is
-   * empty, the player cannot resume.
-   */
+  /** Returns a new resume token for a welcome. Empty: the player cannot resume. */
   nextSecret(): string
   /** Call this once the client has certainly received the newest token. Older tokens become invalid. */
   secretArrived(): void
@@ -21,10 +18,7 @@ export interface ResumeToken {
   readonly secretChanges: number
   /** Returns hashes of the player's resume tokens, for another shard that continues the room. */
   secrets(): SecretHashes
-  /**
-   * Call this with `true` when the player's connection is lost but its seat is kept, and with `false` when the player
-   * is back.
-   */
+  /** Call this when the player's connection is lost but its seat is kept, and when the player is back. */
   away(isAway: boolean): void
   /** Call this when the player no longer has a seat. `hadSat` is false if its join did not succeed. */
   gone(hadSat: boolean): void
@@ -45,7 +39,6 @@ export interface Newcomer {
   readonly identity?: unknown
   /** Plain data from the client. The server has not checked them. */
   readonly options?: unknown
-  /** The id of the ticket with which the client joins. */
   readonly ticketId?: string
   /** The seat that the client's ticket reserves. */
   readonly wantedSeat?: number

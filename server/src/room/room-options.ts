@@ -3,9 +3,9 @@ import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Log } from '../log/log-line.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { StandbyStream } from './backup/standby-stream.ts'
-import type { ServerEffectKeys } from './effects.ts'
+import type { EffectKeys } from './effect-keys.ts'
+import type { Caller } from './late-call.ts'
 import type { SpectatorLimits } from './snapshots/spectator-limits.ts'
-import type { Caller } from './stay.ts'
 
 export interface RoomOptions {
   readonly id: string
@@ -20,10 +20,7 @@ export interface RoomOptions {
   readonly maxRewindMs: number
   /** A client that acknowledges no snapshot for this long is disconnected. */
   readonly stuckMs: number
-  /**
-   * How many full frames per second one client gets at most. A full frame contains the whole snapshot, not only
-   * changes.
-   */
+  /** How many frames with the whole snapshot one client gets per second at most. */
   readonly fullFramesPerSecond: number
   /** How long a client may be silent, in ms; 15,000 by default. */
   readonly maxSilenceMs?: number
@@ -39,43 +36,24 @@ export interface RoomOptions {
   readonly graceMs: number
   /** Limits for spectators. Undefined: nobody can watch. */
   readonly spectators: SpectatorLimits | undefined
-  /**
-   * In a cluster: the room's epoch, which tells its owners apart. Each new owner gets a greater one. If a move fails
-   * and the room stays here, it also gets a greater one. Undefined without a cluster.
-   */
+  /** In a cluster: the number of the room's owner. It also grows if a move fails and the room stays here. */
   epoch?: EpochTriple | undefined
   /** Plain data that the client gave when it created the room in the lobby. */
   readonly created?: Readonly<Record<string, unknown>> | undefined
-  /**
-   * Returns false while this shard has no lease. Another shard may then run the room, so this one sends no frames and
-   * runs no effects. Without this function, the room may always act. It is called several times per tick, so it must be
-   * fast.
-   */
+  /** Returns false while this shard has no lease, so another one may run the room. Called often, so it must be fast. */
   readonly mayAct?: (() => boolean) | undefined
   /** Cluster time is the time of `clock` plus this, in ms. Default: 0. */
   readonly clusterOffsetMs?: number | undefined
   /** Sends each tick to the room's standbys. Undefined: the room has no standbys. */
   readonly standby?: StandbyStream | undefined
-  /**
-   * Identifies the build of the game's code. Standbys with another build cannot compute the ticks themselves, so this
-   * shard sends them the result of each tick.
-   */
+  /** Identifies the game's code. Standbys with another build get the result of each tick, not its inputs. */
   readonly build?: string | undefined
-  /**
-   * Effects are what the game does outside of the match, such as saving a score. With this timer, failed effects are
-   * tried again after the room has ended. Without it, they get one last attempt.
-   */
+  /** Tries failed effects again after the room's end. Without it, they get one last attempt. */
   readonly timer?: TickTimer | undefined
   /** The unfinished effects with a key of all rooms of the server. */
-  readonly effectKeys?: ServerEffectKeys | undefined
-  /**
-   * Called once after the room's end, when every effect has succeeded or was given up, at the latest after a minute. The
-   * standbys may then drop their copies.
-   */
-  readonly onEffectsDone?: (() => void) | undefined
-  /**
-   * Called when the room has to end. If the room has standbys, this waits until they have the last tick, but at most
-   * for a second.
-   */
+  readonly effectKeys?: EffectKeys | undefined
+  /** Called once when the standbys may drop their copies: all effects are done, or the end was a minute ago. */
+  readonly onEffectsDone?: ((room: string) => void) | undefined
+  /** Called when the room has to end and its standbys have the last tick, or a second has passed. */
   readonly onEnd: (reason: CloseReason) => void
 }

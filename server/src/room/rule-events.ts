@@ -3,33 +3,24 @@
  * class passes the commands to the game's server code, and adds the events that this code emits to the tick.
  */
 import { NetError } from '@tickmesh/shared'
-import type { Simulation } from '@tickmesh/shared/internal'
 import { isThenable } from '../log/call-guarded.ts'
 import type { Hooks } from './hooks.ts'
-import type { LimitLog } from './limit-log.ts'
-import type { UntypedRules } from './rules.ts'
-
-export interface CommandedRoom {
-  readonly sim: Simulation
-  readonly rules: UntypedRules
-  readonly forRules: object
-  readonly hooks: Hooks
-  readonly limitLog: LimitLog
-  readonly closed: boolean
-}
+import type { Match } from './match.ts'
 
 export class RuleEvents {
-  private readonly room: CommandedRoom
+  private readonly match: Match
+  private readonly hooks: Hooks
   private events: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> }[] = []
   private inCommands = false
 
-  constructor(room: CommandedRoom) {
-    this.room = room
+  constructor(match: Match, hooks: Hooks) {
+    this.match = match
+    this.hooks = hooks
   }
 
   /** Adds an event to the current tick. Between two ticks, the event is added to the next one. */
   emit(name: string, fields: Readonly<Record<string, unknown>> = {}): void {
-    const { sim } = this.room
+    const { sim, isOver } = this.match
     if (!sim.game.events.some((event) => event.name === name)) {
       throw new NetError(
         'BAD_ARGUMENT',
@@ -38,12 +29,14 @@ export class RuleEvents {
       )
     }
     if (this.inCommands) sim.context.emit(name, fields)
-    else if (!this.room.closed) this.events.push({ name, fields: { ...fields } })
+    else if (!isOver) this.events.push({ name, fields: { ...fields } })
   }
 
   /** Calls the game's server code for each command of this tick. Call this after the steps of each tick. */
   run(): void {
-    const { sim, rules, forRules, hooks, limitLog } = this.room
+    const { hooks } = this
+    const { rules, room, checks } = hooks
+    const { sim } = this.match
     this.inCommands = true
     if (this.events.length > 0) {
       for (const { name, fields } of this.events) sim.context.emit(name, fields)
@@ -55,10 +48,10 @@ export class RuleEvents {
       if (command === undefined) continue
       const { name } = game.commands[command.index] ?? { name: '' }
       try {
-        const result = rules.commands?.[name]?.(forRules, command.values)
+        const result = rules.commands?.[name]?.(room, command.values)
         if (isThenable(result)) hooks.watch(result, `commands.${name}`)
       } catch (error) {
-        limitLog.reached(`commands.${name}`, error)
+        checks.caught(`commands.${name}`, error)
       }
     }
     this.inCommands = false

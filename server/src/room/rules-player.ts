@@ -1,7 +1,7 @@
 /** The `player` object that the game's server code gets. */
 import type { PlainObject } from '@tickmesh/shared/internal'
-import type { Player, PlayerStats } from './api.ts'
 import type { AttributeSet } from './attribute-set.ts'
+import type { Stay } from './late-call.ts'
 import {
   ACK_IMPOSSIBLE,
   DELAY_TOO_LONG,
@@ -10,25 +10,20 @@ import {
   PRESS_TOO_FAST,
   STAMP_CLAMPED,
 } from './plausibility.ts'
-import type { Stay } from './stay.ts'
+import type { PlayerConnection } from './player-connection.ts'
+import type { PlayerInput } from './player-input.ts'
+import type { Newcomer } from './resume-token.ts'
+import type { Player, PlayerStats } from './rules-api.ts'
+import type { ClientSnapshots } from './snapshots/client-snapshots.ts'
 
-interface FacedPlayer {
+interface PlayerParts {
   readonly seat: number
-  readonly id: string
-  readonly options: unknown
-  readonly identity: unknown
-  readonly isBot: boolean
-  readonly isEnding: boolean
-  readonly isJoining: boolean
+  readonly who: Newcomer
   readonly stay: Stay
   readonly attributes: AttributeSet
-  readonly trip: { readonly meanMs: number; readonly jitterMs: number }
-  readonly inputs: { readonly usualMarginMs: number; readonly lateInputs: number; readonly refusedPresses: number }
-  readonly plausibility: { readonly totals: ArrayLike<number> }
-  readonly bytesSent: number
-  readonly joinedAtMs: number
-  readonly framesSkipped: number
-  readonly lostMessages: number
+  readonly connection: PlayerConnection
+  readonly input: PlayerInput
+  readonly snapshots: ClientSnapshots
 }
 
 export class RulesPlayer implements Player {
@@ -37,60 +32,68 @@ export class RulesPlayer implements Player {
   readonly options: unknown
   readonly identity: unknown
   readonly isBot: boolean
-  readonly #core: FacedPlayer
+  readonly #parts: PlayerParts
   readonly #clock: { nowMs(): number }
+  readonly #joinedAtMs: number
 
-  constructor(core: FacedPlayer, clock: { nowMs(): number }) {
-    this.#core = core
+  constructor(parts: PlayerParts, clock: { nowMs(): number }) {
+    this.#parts = parts
     this.#clock = clock
-    this.seat = core.seat
-    this.id = core.id
-    this.options = core.options
-    this.identity = core.identity
-    this.isBot = core.isBot
+    this.#joinedAtMs = clock.nowMs()
+    this.seat = parts.seat
+    this.id = parts.who.id
+    this.options = parts.who.options
+    this.identity = parts.who.identity
+    this.isBot = parts.who.isBot === true
   }
 
   /** Call this when the rules do something for a player. `call` is what they have called, such as `room.send`. */
   static checkPresence(player: object, call: string): void {
-    if (#core in player) player.#core.stay.lateCalls?.check(player.#core, call)
+    if (!(#parts in player)) return
+    const { who, stay } = player.#parts
+    stay.lateCalls?.check(who.id, stay, call)
   }
 
   get hasLeft(): boolean {
-    return this.#core.stay.state !== 'here'
+    return this.#parts.stay.state !== 'here'
   }
 
   get connected(): boolean {
-    return !this.#core.isEnding
+    return !this.#parts.connection.isEnding
+  }
+
+  get idleMs(): number {
+    return this.#parts.input.idle.ms
   }
 
   get attributes(): Readonly<PlainObject> {
-    return this.#core.attributes.forRules
+    return this.#parts.attributes.forRules
   }
 
   setAttributes(patch: Readonly<Record<string, unknown>>): void {
     RulesPlayer.checkPresence(this, 'player.setAttributes')
-    this.#core.attributes.merge(patch)
+    this.#parts.attributes.merge(patch)
   }
 
   get stats(): PlayerStats {
-    const { trip, inputs, bytesSent, joinedAtMs, framesSkipped, lostMessages } = this.#core
-    const { totals } = this.#core.plausibility
-    const seconds = Math.max(1, (this.#clock.nowMs() - joinedAtMs) / 1000)
+    const { connection, snapshots, input } = this.#parts
+    const { totals } = input.plausibility
+    const seconds = Math.max(1, (this.#clock.nowMs() - this.#joinedAtMs) / 1000)
     return {
-      rttMs: trip.meanMs,
-      jitterMs: trip.jitterMs,
-      marginMs: inputs.usualMarginMs,
-      lateInputs: inputs.lateInputs,
+      rttMs: snapshots.trip.meanMs,
+      jitterMs: snapshots.trip.jitterMs,
+      marginMs: input.buffer.usualMarginMs,
+      lateInputs: input.buffer.lateInputs,
       ignoredInputs: totals[INPUT_IGNORED] ?? 0,
       contradictedInputs: totals[INPUT_CONTRADICTS] ?? 0,
       clampedStamps: totals[STAMP_CLAMPED] ?? 0,
-      refusedPresses: inputs.refusedPresses,
+      refusedPresses: input.buffer.refusedPresses,
       fastPresses: totals[PRESS_TOO_FAST] ?? 0,
       excessDelays: totals[DELAY_TOO_LONG] ?? 0,
       inventedAcks: totals[ACK_IMPOSSIBLE] ?? 0,
-      lostMessages,
-      bytesPerSecond: bytesSent / seconds,
-      framesSkipped,
+      lostMessages: connection.lostMessages,
+      bytesPerSecond: connection.bytesSent / seconds,
+      framesSkipped: snapshots.framesSkipped,
     }
   }
 }

@@ -1,65 +1,89 @@
 /** The `room` object that the game's server code gets. */
-import { NetError, type Shape } from '@tickmesh/shared'
+import { NetError } from '@tickmesh/shared'
 import { encodeMessage, type PlainObject, type View } from '@tickmesh/shared/internal'
-import type { Player, Room, RoomStats } from './api.ts'
+import type { TickHandle } from '../tick/tick-loop.ts'
+import type { AttributeBroadcast } from './attribute-broadcast.ts'
+import type { Effects } from './effects.ts'
+import type { Hooks } from './hooks.ts'
+import type { Match } from './match.ts'
 import { checkedData, checkedKey } from './named-data.ts'
-import { packToClient, type ServerPlayer } from './player.ts'
-import type { ServerRoom } from './room.ts'
+import type { ServerPlayer } from './player.ts'
+import { packToClient } from './player-connection.ts'
+import type { RoomEnd } from './room-end.ts'
 import { checkedListing, type RoomListing } from './room-listing.ts'
+import type { RoomOptions } from './room-options.ts'
+import type { RoomOutput } from './room-output.ts'
+import type { RuleEvents } from './rule-events.ts'
+import type { Player, RoomStats, Timer } from './rules-api.ts'
 import { RulesPlayer } from './rules-player.ts'
-import type { Timer } from './tick-timers.ts'
+import type { Seats } from './seats.ts'
+import type { SpectatorFeed } from './snapshots/spectator-feed.ts'
+import type { TickTimers } from './tick-timers.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
-/** Returns the `room` object that the game's server code gets, with the types of a certain game. */
-export function roomOf<S extends Shape>(core: ServerRoom): Room<S> {
-  return core.forRules as Room<S>
+export interface RulesParts {
+  readonly match: Match
+  readonly hooks: Hooks
+  readonly seats: Seats
+  readonly events: RuleEvents
+  readonly timers: TickTimers
+  readonly effects: Effects
+  readonly output: RoomOutput
+  readonly changes: AttributeBroadcast
+  readonly feed: SpectatorFeed | undefined
+  readonly end: RoomEnd
+  readonly handle: TickHandle
+  stats(): RoomStats
 }
 
 export class RulesRoom {
   readonly id: string
   readonly world: object
   readonly players: ReadonlyMap<number, Player>
-  readonly #core: ServerRoom
+  readonly options: Values
+  readonly #parts: RulesParts
+  readonly #options: RoomOptions
   #warned = false
 
-  constructor(core: ServerRoom) {
-    this.#core = core
-    this.id = core.id
-    this.world = core.sim.world.byName
-    this.players = core.seated
+  constructor(parts: RulesParts, options: RoomOptions) {
+    this.#parts = parts
+    this.#options = options
+    this.id = options.id
+    this.options = options.created ?? {}
+    this.world = parts.match.sim.world.byName
+    this.players = parts.seats.seated
   }
 
   get joining(): readonly Player[] {
-    return this.#core.seats.whoJoins
+    const { players } = this.#parts.seats.awaitedJoins
+    return players.flatMap(({ stay, forRules }) => (stay.state === 'here' ? [forRules] : []))
   }
 
   get tick(): number {
-    return this.#core.tickNumber
+    return this.#parts.match.tick
   }
 
   get attributes(): Readonly<PlainObject> {
-    return this.#core.attributes.forRules
+    return this.#parts.match.attributes.forRules
   }
 
   get stats(): RoomStats {
-    return this.#core.stats
+    return this.#parts.stats()
   }
 
   setAttributes(patch: Values): void {
-    this.#core.attributes.merge(patch)
-  }
-
-  get options(): Values {
-    return this.#core.options.created ?? {}
+    this.#parts.match.attributes.merge(patch)
   }
 
   list(listing: RoomListing): void {
-    this.#core.listing = checkedListing(this.#core.listing, listing)
+    const { match } = this.#parts
+    match.listing = checkedListing(match.listing, listing)
   }
 
   spawn(type: string, fields: Values = {}): View {
-    const { world } = this.#core.sim
+    const { match, seats } = this.#parts
+    const { world } = match.sim
     const table = world.byName[type]
     if (table === undefined) {
       const declared = Object.keys(world.byName).join(', ')
@@ -70,45 +94,45 @@ export class RulesRoom {
       )
     }
     const owner = (fields.owner ?? 0) as number
-    const { inTick, closed, seats } = this.#core
-    if (owner > 0 && !inTick && !closed) seats.free.refuseLateOwner(owner)
+    if (owner > 0 && !match.inTick && !match.isOver) seats.free.refuseLateOwner(owner)
     const view = world.spawnByRules(table.type.index, world.takeId(), owner)
     world.assign(view, fields)
     return view
   }
 
   despawn(entity: View): void {
-    this.#core.sim.world.despawn(entity)
+    this.#parts.match.sim.world.despawn(entity)
   }
 
   find(id: number): View | undefined {
-    return this.#core.sim.world.find(id)
+    return this.#parts.match.sim.world.find(id)
   }
 
   emit(event: string, fields?: Values): void {
-    this.#core.events.emit(event, fields)
+    this.#parts.events.emit(event, fields)
   }
 
   send(player: Player, message: string, values?: Values): void {
     const bytes = this.#pack(message, values)
-    this.#addressed(player, 'room.send')?.sendMessage(bytes)
+    this.#addressed(player, 'room.send')?.connection.sendMessage(bytes)
   }
 
   broadcast(message: string, values?: Values): void {
     const bytes = this.#pack(message, values)
-    this.#core.broadcast.tellAll()
-    for (const player of this.#core.players) if (player.seated) player.sendMessage(bytes)
-    this.#core.feed?.send(bytes)
+    const { changes, seats, feed } = this.#parts
+    changes.tellAll()
+    for (const { seated, connection } of seats.players) if (seated) connection.sendMessage(bytes)
+    feed?.send(bytes)
   }
 
   after(ms: number, run: () => void): Timer {
     this.#warnOfClosure()
-    return this.#core.timers.after(this.#core.tickNumber, ms, run)
+    return this.#parts.timers.after(this.tick, ms, run)
   }
 
   every(ms: number, run: () => void): Timer {
     this.#warnOfClosure()
-    return this.#core.timers.every(this.#core.tickNumber, ms, run)
+    return this.#parts.timers.every(this.tick, ms, run)
   }
 
   schedule(name: string, ms: number, data?: unknown): Timer {
@@ -120,48 +144,46 @@ export class RulesRoom {
   }
 
   effect(name: string, data?: unknown, { key }: { readonly key?: string | undefined } = {}): void {
-    const { effects, rules, openTick } = this.#core
-    const checked = checkedData('effects', rules.effects, name, data)
-    effects.add(openTick, name, checked, key === undefined ? undefined : checkedKey(key))
+    const { effects, hooks, match } = this.#parts
+    const checked = checkedData('effects', hooks.rules.effects, name, data)
+    effects.add(match.openTick, name, checked, key === undefined ? undefined : checkedKey(key))
   }
 
   effectsDone(key: string): Promise<void> {
-    return this.#core.effects.whenDone(checkedKey(key))
+    return this.#parts.effects.whenDone(checkedKey(key))
   }
 
   random(): number {
-    return this.#core.random.next()
+    return this.#parts.match.random.next()
   }
 
   warn(player: Player, message: string): void {
-    this.#addressed(player, 'room.warn')?.warn(message)
+    this.#addressed(player, 'room.warn')?.connection.warn(message)
   }
 
   kick(player: Player, message: string): void {
-    const core = this.#addressed(player, 'room.kick')
+    const kicked = this.#addressed(player, 'room.kick')
+    const { match, output, handle } = this.#parts
     // Between two ticks, what the player has sent arrived before the kick, so it still counts.
-    if (core !== undefined && this.#core.inTick) core.silenced = true
-    if (core !== undefined) this.#core.output.dismiss(core, { code: 'KICKED', message })
-    this.#core.rouse()
+    if (kicked !== undefined && match.inTick) kicked.messages.areIgnored = true
+    if (kicked !== undefined) output.dismiss(kicked, { code: 'KICKED', message })
+    handle.rouse()
   }
 
   close(message = 'The game closed the room.'): void {
-    this.#core.closeReason = { code: 'ROOM_CLOSED', message }
-    this.#core.rouse()
+    this.#parts.end.reason = { code: 'ROOM_CLOSED', message }
+    this.#parts.handle.rouse()
   }
 
   #schedule(name: string, ms: number, data: unknown, again: boolean): Timer {
-    const { timers, rules, tickNumber } = this.#core
-    const { data: plain } = checkedData('timers', rules.timers, name, data)
-    return timers.schedule(tickNumber, ms, again, name, plain)
+    const { timers, hooks } = this.#parts
+    const { data: plain } = checkedData('timers', hooks.rules.timers, name, data)
+    return timers.schedule(this.tick, ms, again, name, plain)
   }
 
-  /**
-   * In development, warns once if the game uses `after` or `every` in a room with standbys. Another shard that takes
-   * the room over cannot know the functions of these timers.
-   */
+  /** Warns once, in development, that another shard could not continue the timers of `after` and `every`. */
   #warnOfClosure(): void {
-    const { development, standby, log } = this.#core.options
+    const { development, standby, log } = this.#options
     if (this.#warned || !development || standby === undefined) return
     this.#warned = true
     const message =
@@ -172,15 +194,17 @@ export class RulesRoom {
   /** Finds the player for a message, and first sends it everything that has changed before this message. */
   #addressed(player: Player, call: string): ServerPlayer | undefined {
     RulesPlayer.checkPresence(player, call)
-    const found = this.#core.players.find(({ forRules }) => forRules === player)
-    if (found !== undefined) this.#core.broadcast.tell(found)
+    const { seats, changes } = this.#parts
+    const found = seats.players.find(({ forRules }) => forRules === player)
+    if (found !== undefined) changes.tell(found)
     return found
   }
 
   #pack(message: string, values?: Values): Uint8Array {
-    const declared = this.#core.game.toClient.find(({ name }) => name === message)
+    const { toClient } = this.#parts.match.game
+    const declared = toClient.find(({ name }) => name === message)
     if (declared === undefined) {
-      const names = this.#core.game.toClient.map(({ name }) => name).join(', ')
+      const names = toClient.map(({ name }) => name).join(', ')
       throw new NetError(
         'BAD_ARGUMENT',
         `there is no message "${message}" to clients.`,

@@ -1,8 +1,8 @@
 /** `Rules` without type parameters, for the server's own code. Game authors use the typed `Rules`. */
 import type { CloseReason } from '@tickmesh/shared'
-import type { UntypedInterest } from '../interest/interest-rule.ts'
-import type { Rules, Suspicion } from './api.ts'
+import type { UntypedInterest } from '../interest/interest-api.ts'
 import type { EffectRules } from './effects.ts'
+import type { Rules, Suspicion } from './rules-api.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
@@ -25,10 +25,7 @@ export interface UntypedRules {
   readonly interest?: UntypedInterest
 }
 
-/**
- * Checks that the game's server code fits the game. Throws if it handles a command or message that the game does not
- * declare, or if it does not handle a declared command.
- */
+/** Throws if the rules handle something that the game does not declare, or miss a declared command. */
 export function checkedRules(
   game: { readonly id: string; readonly commands: readonly Named[]; readonly toServer: readonly Named[] },
   typed: Rules,

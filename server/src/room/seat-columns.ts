@@ -20,9 +20,7 @@ export function readSeatRow(game: CompiledGame, ints: Int32Array, seat: number, 
     row[column] = ints[game.seatBase + (SEAT_LEVELS + column) * game.seatRows + seat] ?? 0
 }
 
-/**
- * Removes the entities that a seat owns. If `keep` is true, the entities stay in the world, but have no owner any more.
- */
+/** Removes the entities that a seat owns. With `keep`, they stay without an owner. */
 export function releaseEntities(sim: Simulation, seat: number, keep: boolean): void {
   for (const table of sim.world.tables) {
     for (let row = 0; row < table.count; row++) {

@@ -6,50 +6,23 @@
 import { NetError } from '@tickmesh/shared'
 import { cutText } from '@tickmesh/shared/internal'
 import { isThenable } from '../log/call-guarded.ts'
-import type { SessionNote } from './backup/session-notes.ts'
+import type { NamedTimer, SessionNote } from './backup/session-notes.ts'
+import type { Hooks } from './hooks.ts'
 import { LimitError } from './limit-error.ts'
-
-/** A timer that the game's server code has started. */
-export interface Timer {
-  /** Stops the timer. This is harmless if it has already run. */
-  cancel(): void
-}
-
-/** A timer that runs a function of `rules.timers`. */
-export interface NamedTimer {
-  readonly id: number
-  readonly dueTick: number
-  /** The timer runs again each time after this many ticks. 0: it runs only once. */
-  readonly everyTicks: number
-  readonly name: string
-  readonly data: unknown
-}
+import type { Timer } from './rules-api.ts'
 
 interface Waiting extends Timer {
   dueTick: number
   readonly everyTicks: number
   readonly run: () => unknown
   cancelled: boolean
-  readonly named: { readonly id: number; readonly name: string; readonly data: unknown } | undefined
-}
-
-/** Gets what an `async` function has returned, and its name. `repeating` is given if the timer will call it again. */
-export type TimerWatcher = (result: PromiseLike<unknown>, name: string, repeating?: RepeatingTimer) => void
-
-export interface RepeatingTimer {
-  readonly run: () => unknown
-  readonly named: { readonly name: string } | undefined
+  /** As it was when it was started: `dueTick` may be old. */
+  readonly named: NamedTimer | undefined
 }
 
 const MAX_TIMERS = 10_000
 /** What the log calls a function that `room.after` or `room.every` has got. */
 const UNNAMED = 'timers (a function of room.after or room.every)'
-
-/** Names the function of a timer for the log. If it has no name, returns how its code begins. */
-export function functionOf({ run, named }: RepeatingTimer): string {
-  if (named !== undefined) return `rules.timers.${named.name}`
-  return run.name === '' ? `the function of room.every that begins with "${cutText(`${run}`, 60)}"` : `${run.name}()`
-}
 
 export class TickTimers {
   /** All timers, sorted by when they are due. The next one is at the end. */
@@ -57,25 +30,13 @@ export class TickTimers {
   /** Changes of named timers that the standbys did not get yet. Undefined: the room has no standbys. */
   changes: SessionNote[] | undefined
   private readonly tickRate: number
-  private readonly runNamed: (name: string, data: unknown) => unknown
-  private readonly watch: TimerWatcher
-  private readonly failed: (name: string, error: unknown) => void
+  private readonly hooks: Hooks
   private nextId = 1
   private isOver = false
 
-  /** `failed` gets what a function throws. */
-  constructor(
-    tickRate: number,
-    runNamed: (name: string, data: unknown) => unknown = () => {},
-    watch: TimerWatcher = () => {},
-    failed: (name: string, error: unknown) => void = (_name, error) => {
-      throw error
-    },
-  ) {
+  constructor(tickRate: number, hooks: Hooks) {
     this.tickRate = tickRate
-    this.runNamed = runNamed
-    this.watch = watch
-    this.failed = failed
+    this.hooks = hooks
   }
 
   after(nowTick: number, ms: number, run: () => void): Timer {
@@ -92,10 +53,7 @@ export class TickTimers {
     return this.addNamed({ id: this.nextId, dueTick: nowTick + ticks, everyTicks: again ? ticks : 0, name, data })
   }
 
-  /**
-   * Restores a timer from another shard. Call this for all timers, in the order in which `named` returned them. An
-   * overdue timer runs in the next tick.
-   */
+  /** Restores a timer from another shard. Call this in the order of `named`. Overdue timers run in the next tick. */
   restore(timer: NamedTimer): void {
     this.addNamed(timer)
   }
@@ -119,14 +77,21 @@ export class TickTimers {
       if (next.everyTicks > 0) {
         next.dueTick += next.everyTicks
         this.insert(next)
-        this.call(next)
-      } else this.reportFailure(next)
-      try {
-        const result = next.run()
-        if (isThenable(result)) this.watch(result, nameOf(next), next.everyTicks > 0 ? next : undefined)
-      } catch (error) {
-        this.failed(nameOf(next), error)
-      }
+        this.noteStart(next)
+      } else this.noteEnd(next)
+      this.perform(next)
+    }
+  }
+
+  private perform(timer: Waiting): void {
+    const { hooks } = this
+    try {
+      const result = timer.run()
+      if (!isThenable(result)) return
+      const done = hooks.ended(result, nameOf(timer))
+      if (timer.everyTicks > 0) hooks.checks.repeated(timer, done, () => functionOf(timer))
+    } catch (error) {
+      hooks.checks.caught(nameOf(timer), error)
     }
   }
 
@@ -143,8 +108,10 @@ export class TickTimers {
     return Math.max(1, Math.round((ms * this.tickRate) / 1000))
   }
 
-  private addNamed({ id, dueTick, everyTicks, name, data }: NamedTimer): Timer {
-    const timer = this.add(dueTick, everyTicks, () => this.runNamed(name, data), { id, name, data })
+  private addNamed(named: NamedTimer): Timer {
+    const { id, dueTick, everyTicks, name, data } = named
+    const { hooks } = this
+    const timer = this.add(dueTick, everyTicks, () => hooks.rules.timers?.[name]?.(hooks.room, data), named)
     this.nextId = Math.max(this.nextId, id + 1)
     return timer
   }
@@ -169,20 +136,20 @@ export class TickTimers {
         const at = this.waiting.indexOf(timer)
         if (at < 0) return
         this.waiting.splice(at, 1)
-        this.reportFailure(timer)
+        this.noteEnd(timer)
       },
     }
     this.insert(timer)
-    this.call(timer)
+    this.noteStart(timer)
     return timer
   }
 
-  private call({ dueTick, everyTicks, named }: Waiting): void {
+  private noteStart({ dueTick, everyTicks, named }: Waiting): void {
     if (named !== undefined)
       this.changes?.push(['timer', named.id, dueTick, everyTicks, named.name, named.data ?? null])
   }
 
-  private reportFailure({ named }: Waiting): void {
+  private noteEnd({ named }: Waiting): void {
     if (named !== undefined) this.changes?.push(['timer-off', named.id])
   }
 
@@ -195,8 +162,7 @@ export class TickTimers {
       if ((waiting[middle]?.dueTick ?? 0) >= timer.dueTick) low = middle + 1
       else high = middle
     }
-    // The timer at the end of the list runs first. If several are due in the same tick, the newest must run last, so
-    // put it before the others.
+    // The last of the list runs first. Of those that are due in one tick, the newest must run last.
     while (low > 0 && waiting[low - 1]?.dueTick === timer.dueTick) low--
     waiting.splice(low, 0, timer)
   }
@@ -204,4 +170,10 @@ export class TickTimers {
 
 function nameOf({ named }: Waiting): string {
   return named === undefined ? UNNAMED : `timers.${named.name}`
+}
+
+/** Names the function of a timer for the log. If it has no name, returns how its code begins. */
+function functionOf({ run, named }: Waiting): string {
+  if (named !== undefined) return `rules.timers.${named.name}`
+  return run.name === '' ? `the function of room.every that begins with "${cutText(`${run}`, 60)}"` : `${run.name}()`
 }

@@ -21,9 +21,7 @@ export interface ViewTiming {
   /** How early the client's inputs usually arrive, in ms before their tick is due. */
   marginMs: number
   rttMs: number
-  /**
-   * How much the client's round trip varies, in ms. At most MAX_TRUSTED_JITTER_MS, because a client could fake more.
-   */
+  /** How much the round trip varies, in ms. At most MAX_TRUSTED_JITTER_MS, because a client could fake more. */
   jitterMs: number
   /** How far in the past the client says it draws other players, in ms. */
   delayMs: number
@@ -41,18 +39,12 @@ export interface ViewWindow {
 export const MAX_TRUSTED_JITTER_MS = 50
 /** A client may always be wrong by this much about which moment of the match its screen showed, in ms. */
 const LEAST_TOLERANCE_MS = 25
-/**
- * Some screens show only 30 pictures per second. So when a player presses a button, the picture on its screen may
- * already be this old, in ms.
- */
+/** With 30 display frames per second, the picture may be this old when a player presses a button, in ms. */
 const DISPLAY_FRAME_MS = 34
 /** A client may draw other players this much further in the past than its connection requires, in ms. */
 const MAX_EXTRA_DELAY_MS = 150
 
-/**
- * The connection counts as steady if the player's inputs usually arrive between 150 ms before their tick is due and 50
- * ms after it.
- */
+/** The connection is steady if inputs usually arrive between these margins, in ms. */
 const LEAST_STEADY_MARGIN_MS = -50
 const MOST_STEADY_MARGIN_MS = 150
 
@@ -69,10 +61,7 @@ export class ViewStamps {
   older = -1
   /** `resolve` sets this to the tick of the newer of the two snapshots. */
   newer = -1
-  /**
-   * Where the moment lies between `older` (0) and `newer` (FRACTION_ONE). If both are the same snapshot: by how many
-   * ticks the moment is later than the snapshot.
-   */
+  /** From `older` (0) to `newer` (FRACTION_ONE). If both are the same: by how many ticks the moment is later. */
   fraction = 0
   /** By how many ms the client was wrong about what its screen showed, rounded up. 0: not suspicious. */
   beyondMs = 0
@@ -86,15 +75,9 @@ export class ViewStamps {
   private lastTick = -1
   /** The latest moment of the match that the screen showed at any button press, in ticks. */
   private lastPressView = -1
-  /**
-   * Another shard has run the room before, so this one has not measured the player's connection yet. Up to this tick,
-   * it does not check how old the picture on the player's screen was.
-   */
+  /** Up to this tick after a takeover, the player's connection is not measured yet, so old pictures are possible. */
   private untimedTo = -1
-  /**
-   * Normally, a screen never goes back to an earlier moment of the match. If this is true, the next input may say so,
-   * because `lastView` comes from another shard and may be wrong.
-   */
+  /** `lastView` comes from another shard and may be wrong, so the next input may show an earlier moment. */
   private isGuessed = false
 
   constructor(sent: SentTicks, window: ViewWindow, tickMs: number, snapshotMs: number) {
@@ -104,10 +87,7 @@ export class ViewStamps {
     this.snapshotMs = snapshotMs
   }
 
-  /**
-   * Limits `timing.delayMs`, the delay with which the client says it draws other players, to what is possible. Returns
-   * by how many milliseconds it was too high, rounded up.
-   */
+  /** Limits `timing.delayMs` to what is possible. Returns by how many ms it was too high, rounded up. */
   boundDelay(timing: ViewTiming): number {
     const most = timing.rttMs / 2 + 3 * this.snapshotMs + 3 * timing.jitterMs + MAX_EXTRA_DELAY_MS
     if (!(timing.delayMs > 0)) timing.delayMs = 0
@@ -180,18 +160,12 @@ export class ViewStamps {
     this.isGuessed = false
   }
 
-  /**
-   * Call this for a tick whose input is missing if the player has sent no input for some time. What the player saw is
-   * then unknown, so the server uses its newest state.
-   */
+  /** Uses the newest state for a tick without an input, because what the player sees is unknown after a long gap. */
   showPresent(): void {
     this.keep(-1, -1, 0)
   }
 
-  /**
-   * Call this for a tick whose input is missing. Estimates what the player saw, as if the match had continued normally
-   * on its screen.
-   */
+  /** Estimates what the player sees in a tick without an input, as if the match had gone on on its screen. */
   continueFrom(tick: number): void {
     if (this.lastTick < 0) this.keep(-1, -1, 0)
     else this.nearest(Math.max(this.lastView + (tick - this.lastTick), this.window.oldestView))
@@ -240,10 +214,7 @@ export class ViewStamps {
     }
   }
 
-  /**
-   * Sets `older`, `newer` and `fraction` to the moment closest to `view` that the client could show with the snapshots
-   * it was sent. If it was sent none recently, uses the server's newest state.
-   */
+  /** Sets the moment closest to `view` that the sent snapshots can show. Without recent ones: the newest state. */
   private nearest(view: number): void {
     const { sent } = this
     const before = sent.atOrBefore(view)

@@ -58,46 +58,37 @@ function refuse(problem: string, remedy: string): never {
 
 /** Returns the text of each given flag, by its name. A flag that is given twice has its last value. */
 function readFlags(args: readonly string[]): Map<string, string> {
-  const known = new Map<string, 'string' | 'boolean'>()
+  /** What the value of each flag looks like. Empty for flags without a value. */
+  const shapes = new Map<string, string>()
   for (const { flag, kind, file } of SETTINGS.values()) {
-    known.set(flag, kind === onOrOff ? 'boolean' : 'string')
-    if (kind === onOrOff) known.set(`no-${flag}`, 'boolean')
-    if (file !== undefined) known.set(file, 'string')
+    shapes.set(flag, kind.shape)
+    if (kind === onOrOff) shapes.set(`no-${flag}`, '')
+    if (file !== undefined) shapes.set(file, 'FILE')
   }
-  const options = Object.fromEntries([...known].map(([name, type]) => [name, { type }]))
-  const { tokens } = parseArgs({ args: [...args], options, strict: false, tokens: true })
+  const types = [...shapes].map(([name, shape]) => [name, { type: shape === '' ? 'boolean' : 'string' }] as const)
+  const { tokens } = parseArgs({ args: [...args], options: Object.fromEntries(types), strict: false, tokens: true })
   const flags = new Map<string, string>()
   for (const token of tokens) {
     if (token.kind === 'positional')
       refuse(`"${token.value}" belongs to no flag.`, 'Write a flag before it, or leave it out.')
     if (token.kind !== 'option') continue
     const { name, rawName, value } = token
-    const type = known.get(name)
-    if (type === undefined || !rawName.startsWith('--'))
-      refuse(`${rawName} is no flag.`, `${suggestion(name, known.keys(), '--')}--help lists all flags.`)
-    if (type === 'string') {
+    const shape = shapes.get(name)
+    if (shape === undefined || !rawName.startsWith('--')) {
+      const nearest = nearestName(name, shapes.keys())
+      const hint = nearest === undefined ? '' : `Did you mean --${nearest}? `
+      refuse(`${rawName} is no flag.`, `${hint}--help lists all flags.`)
+    }
+    if (shape !== '') {
       if (value === undefined || (token.inlineValue === false && value.startsWith('--')))
-        refuse(`${rawName} has no value.`, `Write it behind the flag: ${rawName} ${shapeOf(name)}`)
+        refuse(`${rawName} has no value.`, `Write it behind the flag: ${rawName} ${shape}`)
       flags.set(name, value)
-    } else if (name.startsWith('no-') && !isSwitch(name)) {
+    } else if (name.startsWith('no-')) {
       if (value !== undefined) refuse(`${rawName} takes no value.`, `Write only ${rawName}.`)
       flags.set(name.slice('no-'.length), 'false')
     } else flags.set(name, value ?? 'true')
   }
   return flags
-}
-
-function isSwitch(name: string): boolean {
-  return [...SETTINGS.values()].some(({ flag }) => flag === name)
-}
-
-function shapeOf(name: string): string {
-  return [...SETTINGS.values()].find(({ flag }) => flag === name)?.kind.shape ?? 'FILE'
-}
-
-function suggestion(name: string, names: Iterable<string>, before: string): string {
-  const nearest = nearestName(name, names)
-  return nearest === undefined ? '' : `Did you mean ${before}${nearest}? `
 }
 
 /** An empty value counts as none, because scripts write `--zone "$ZONE"`. */

@@ -4,8 +4,7 @@
  */
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import { DEFAULT_SPECTATORS } from '../room/snapshots/spectator-limits.ts'
-import { origins, proxies, seeds } from './network-kinds.ts'
-import type { OptionPath } from './option-path.ts'
+import type { ServeOptions } from './serve-options.ts'
 import {
   choice,
   decimal,
@@ -13,12 +12,31 @@ import {
   list,
   namedKeys,
   onOrOff,
+  origins,
   portRange,
+  proxies,
+  seeds,
   text,
   textLike,
   type ValueKind,
   wholeNumber,
 } from './value-kinds.ts'
+
+/** Options with these values are set by one flag, although some are objects. */
+type Whole = string | number | boolean | readonly unknown[] | { readonly begin: number; readonly end: number }
+
+type PathBelow<Name extends string, Value> = Value extends (...given: never[]) => unknown
+  ? never
+  : Value extends Whole
+    ? Name
+    : `${Name}.${PathsOf<Value>}`
+
+type PathsOf<Options> = {
+  [Name in keyof Options & string]-?: PathBelow<Name, NonNullable<Options[Name]>>
+}[keyof Options & string]
+
+/** Every option of `serve` that is no function, such as `port` or `cluster.standby.holders`. */
+type OptionPath = PathsOf<ServeOptions>
 
 export interface Setting {
   /** Without the dashes. The variable has the same name: `--public-url` is `TICKMESH_PUBLIC_URL`. */
@@ -40,309 +58,248 @@ export interface Setting {
 type SettingPath = OptionPath | 'spectators'
 type Settings = { readonly [Path in SettingPath]?: Setting }
 
+type More = Omit<Setting, 'flag' | 'kind' | 'about'>
+
+function setting(flag: string, kind: ValueKind, about: string, more: More = {}): Setting {
+  return { flag, kind, about, ...more }
+}
+
 const port = wholeNumber(0, 65_535, 'PORT')
 const ms = (most: number, least = 0): ValueKind => wholeNumber(least, most, 'MS')
 const file = text('FILE')
 const folder = text('DIR')
 
 const listening = {
-  port: {
-    flag: 'port',
-    kind: port,
+  port: setting('port', port, 'the port for players: pages, WebSockets, health, metrics; 0 takes any free port', {
     variable: 'PORT',
-    about: 'the port for players: pages, WebSockets, health, metrics; 0 takes any free port',
-  },
-  host: { flag: 'host', kind: text('ADDRESS'), about: 'the address to listen on; by default all of the machine' },
-  path: {
-    flag: 'path',
-    kind: textLike('/PATH', /^\/[^\s?#]*$/, 'a path that begins with a slash, such as /tickmesh'),
-    usual: '/tickmesh',
-    about: 'where clients connect',
-  },
-  transport: {
-    flag: 'transport',
-    kind: choice('auto', 'ws', 'uWebSockets.js'),
-    usual: 'auto',
-    about: 'the WebSocket library; auto is ws. uWebSockets.js saves CPU, but must be installed, and knows no HTTP/1.0',
-  },
-  'tls.certFile': {
-    flag: 'tls-cert-file',
-    kind: file,
+  }),
+  host: setting('host', text('ADDRESS'), 'the address to listen on; by default all of the machine'),
+  path: setting(
+    'path',
+    textLike('/PATH', /^\/[^\s?#]*$/, 'a path that begins with a slash, such as /tickmesh'),
+    'where clients connect',
+    { usual: '/tickmesh' },
+  ),
+  transport: setting(
+    'transport',
+    choice('auto', 'ws', 'uWebSockets.js'),
+    'the WebSocket library; auto is ws. uWebSockets.js saves CPU, but must be installed, and knows no HTTP/1.0',
+    { usual: 'auto' },
+  ),
+  'tls.certFile': setting('tls-cert-file', file, 'the certificate, for a server that speaks HTTPS itself', {
     needs: 'tls.keyFile',
-    about: 'the certificate, for a server that speaks HTTPS itself',
-  },
-  'tls.keyFile': { flag: 'tls-key-file', kind: file, needs: 'tls.certFile', about: "the certificate's private key" },
-  trustedProxies: {
-    flag: 'trusted-proxies',
-    kind: proxies,
-    about: 'proxies whose X-Forwarded-For counts: addresses, ranges, loopback, linklocal, private',
-  },
-  origins: {
-    flag: 'origins',
-    kind: origins,
-    about: "web pages that may connect, besides those of the server's own host; * for all",
-  },
-} as const satisfies Settings
+  }),
+  'tls.keyFile': setting('tls-key-file', file, "the certificate's private key", { needs: 'tls.certFile' }),
+  trustedProxies: setting(
+    'trusted-proxies',
+    proxies,
+    'proxies whose X-Forwarded-For counts: addresses, ranges, loopback, linklocal, private',
+  ),
+  origins: setting('origins', origins, "web pages that may connect, besides those of the server's own host; * for all"),
+} satisfies Settings
 
 const rooms = {
-  maxRooms: { flag: 'max-rooms', kind: wholeNumber(1, 1_000_000), usual: 1_000, about: 'rooms at a time' },
-  roomIdleMs: {
-    flag: 'room-idle-ms',
-    kind: ms(86_400_000),
-    usual: 5_000,
-    about: 'how long a room without players is kept',
-  },
-  graceMs: {
-    flag: 'grace-ms',
-    kind: ms(600_000),
+  maxRooms: setting('max-rooms', wholeNumber(1, 1_000_000), 'rooms at a time', { usual: 1_000 }),
+  roomIdleMs: setting('room-idle-ms', ms(86_400_000), 'how long a room without players is kept', { usual: 5_000 }),
+  graceMs: setting('grace-ms', ms(600_000), 'how long a player who lost the connection keeps its seat', {
     usual: 15_000,
-    about: 'how long a player who lost the connection keeps its seat',
-  },
-  maxRewindMs: {
-    flag: 'max-rewind-ms',
-    kind: ms(1_000),
-    usual: 500,
-    about: 'how far back the server goes to judge a shot',
-  },
-  lobby: {
-    flag: 'lobby',
-    kind: onOrOff,
-    about: 'a list of rooms, quick match, parties and chat; always on in a cluster',
-  },
-  spectators: { flag: 'spectators', kind: onOrOff, about: 'lets clients watch without playing' },
-  'spectators.max': {
-    flag: 'spectators-max',
-    kind: wholeNumber(1, 1_000),
+  }),
+  maxRewindMs: setting('max-rewind-ms', ms(1_000), 'how far back the server goes to judge a shot', { usual: 500 }),
+  lobby: setting('lobby', onOrOff, 'a list of rooms, quick match, parties and chat; always on in a cluster'),
+  spectators: setting('spectators', onOrOff, 'lets clients watch without playing'),
+  'spectators.max': setting('spectators-max', wholeNumber(1, 1_000), 'spectators of one room', {
     usual: DEFAULT_SPECTATORS.max,
-    about: 'spectators of one room',
-  },
-  'spectators.minDelayMs': {
-    flag: 'spectators-min-delay-ms',
-    kind: ms(120_000),
-    usual: DEFAULT_SPECTATORS.minDelayMs,
-    about: 'how far behind the players spectators are at least',
-  },
-  'spectators.maxDelayMs': {
-    flag: 'spectators-max-delay-ms',
-    kind: ms(120_000),
+  }),
+  'spectators.minDelayMs': setting(
+    'spectators-min-delay-ms',
+    ms(120_000),
+    'how far behind the players spectators are at least',
+    { usual: DEFAULT_SPECTATORS.minDelayMs },
+  ),
+  'spectators.maxDelayMs': setting('spectators-max-delay-ms', ms(120_000), 'and at most, which costs memory', {
     usual: DEFAULT_SPECTATORS.maxDelayMs,
-    about: 'and at most, which costs memory',
-  },
-  'record.dir': { flag: 'record', kind: folder, about: 'records each match into a file there, for replays' },
-  development: {
-    flag: 'development',
-    kind: onOrOff,
-    about: "checks that find mistakes in the game's code; on unless NODE_ENV is production",
-  },
-  syncTest: {
-    flag: 'sync-test',
-    kind: onOrOff,
-    about: 'computes each tick twice, and compares; on with --development',
-  },
-} as const satisfies Settings
+  }),
+  'record.dir': setting('record', folder, 'records each match into a file there, for replays'),
+  development: setting(
+    'development',
+    onOrOff,
+    "checks that find mistakes in the game's code; on unless NODE_ENV is production",
+  ),
+  syncTest: setting('sync-test', onOrOff, 'computes each tick twice, and compares; on with --development'),
+} satisfies Settings
 
 const webrtc = {
-  webrtc: { flag: 'webrtc', kind: onOrOff, about: 'WebRTC besides WebSockets; needs the package node-datachannel' },
-  'webrtc.portRange': {
-    flag: 'webrtc-port-range',
-    kind: portRange,
-    about: 'UDP ports that players can reach; with one port, all share it. By default the system chooses',
-  },
-  'webrtc.publicAddress': {
-    flag: 'webrtc-public-address',
-    kind: list('IP,...'),
-    about: "where players reach this machine, if that is not the machine's own address",
-  },
-  'webrtc.publicPort': {
-    flag: 'webrtc-public-port',
-    kind: wholeNumber(1, 65_535, 'PORT'),
-    needs: 'webrtc.publicAddress',
-    about: 'the UDP port there, if a container or router gives the one of --webrtc-port-range another number',
-  },
-  'webrtc.bindAddress': {
-    flag: 'webrtc-bind-address',
-    kind: text('IP'),
-    about: "this machine's address for UDP; by default that of --host",
-  },
-  'webrtc.iceServers': {
-    flag: 'webrtc-ice-servers',
-    kind: list('URL,...'),
-    file: 'webrtc-ice-servers-file',
-    about: 'stun:host:port or turn:user:password@host:port',
-  },
-  'webrtc.maxPeers': {
-    flag: 'webrtc-max-peers',
-    kind: wholeNumber(1, 100_000),
-    usual: 1_000,
-    about: 'WebRTC connections at a time; further players take a WebSocket',
-  },
-} as const satisfies Settings
+  webrtc: setting('webrtc', onOrOff, 'WebRTC besides WebSockets; needs the package node-datachannel'),
+  'webrtc.portRange': setting(
+    'webrtc-port-range',
+    portRange,
+    'UDP ports that players can reach; with one port, all share it. By default the system chooses',
+  ),
+  'webrtc.publicAddress': setting(
+    'webrtc-public-address',
+    list('IP,...'),
+    "where players reach this machine, if that is not the machine's own address",
+  ),
+  'webrtc.publicPort': setting(
+    'webrtc-public-port',
+    wholeNumber(1, 65_535, 'PORT'),
+    'the UDP port there, if a container or router gives the one of --webrtc-port-range another number',
+    { needs: 'webrtc.publicAddress' },
+  ),
+  'webrtc.bindAddress': setting(
+    'webrtc-bind-address',
+    text('IP'),
+    "this machine's address for UDP; by default that of --host",
+  ),
+  'webrtc.iceServers': setting(
+    'webrtc-ice-servers',
+    list('URL,...'),
+    'stun:host:port or turn:user:password@host:port',
+    { file: 'webrtc-ice-servers-file' },
+  ),
+  'webrtc.maxPeers': setting(
+    'webrtc-max-peers',
+    wholeNumber(1, 100_000),
+    'WebRTC connections at a time; further players take a WebSocket',
+    { usual: 1_000 },
+  ),
+} satisfies Settings
 
 const tickets = {
-  'tickets.audience': {
-    flag: 'tickets-audience',
-    kind: text('NAME'),
+  'tickets.audience': setting('tickets-audience', text('NAME'), 'accepts tickets for servers of this name', {
     needs: 'tickets.keys',
-    about: 'accepts tickets for servers of this name',
-  },
-  'tickets.keys': {
-    flag: 'tickets-keys',
-    kind: namedKeys,
-    file: 'tickets-keys-file',
-    needs: 'tickets.audience',
-    about: 'keys that sign tickets, at least 32 bytes each; the first signs new ones',
-  },
-  'tickets.required': {
-    flag: 'tickets-required',
-    kind: onOrOff,
+  }),
+  'tickets.keys': setting(
+    'tickets-keys',
+    namedKeys,
+    'keys that sign tickets, at least 32 bytes each; the first signs new ones',
+    { file: 'tickets-keys-file', needs: 'tickets.audience' },
+  ),
+  'tickets.required': setting('tickets-required', onOrOff, 'lets in only players with a ticket', {
     needs: 'tickets.keys',
-    about: 'lets in only players with a ticket',
-  },
-} as const satisfies Settings
+  }),
+} satisfies Settings
 
 const operations = {
-  logLevel: {
-    flag: 'log-level',
-    kind: choice('silent', 'error', 'warn', 'info'),
-    about: 'the lowest level that is logged; by default that of the variable LOG_LEVEL, or else info',
-  },
-  'ops.health': { flag: 'health', kind: onOrOff, about: '/healthz and /readyz; on by default' },
-  'ops.metrics': { flag: 'metrics', kind: onOrOff, about: '/metrics for Prometheus; on by default, for this machine' },
-  'ops.metrics.token': {
-    flag: 'metrics-token',
-    kind: text('TOKEN'),
-    file: 'metrics-token-file',
-    about: 'lets other machines read /metrics with this token of at least 16 characters',
-  },
-} as const satisfies Settings
+  logLevel: setting(
+    'log-level',
+    choice('silent', 'error', 'warn', 'info'),
+    'the lowest level that is logged; by default that of the variable LOG_LEVEL, or else info',
+  ),
+  'ops.health': setting('health', onOrOff, '/healthz and /readyz; on by default'),
+  'ops.metrics': setting('metrics', onOrOff, '/metrics for Prometheus; on by default, for this machine'),
+  'ops.metrics.token': setting(
+    'metrics-token',
+    text('TOKEN'),
+    'lets other machines read /metrics with this token of at least 16 characters',
+    { file: 'metrics-token-file' },
+  ),
+} satisfies Settings
 
-const shard = <Of extends Omit<Setting, 'needs'>>(of: Of) => ({ ...of, needs: 'cluster.cluster' as const })
+/** A setting for shards of a cluster. */
+function shard(flag: string, kind: ValueKind, about: string, more: More = {}): Setting {
+  return setting(flag, kind, about, { ...more, needs: 'cluster.cluster' })
+}
 
 const cluster = {
-  'cluster.cluster': {
-    flag: 'cluster',
-    kind: text('NAME'),
-    about: 'makes this server a shard of the cluster with this name; shards of others are refused',
-  },
-  'cluster.name': shard({
-    flag: 'name',
-    kind: text('NAME'),
-    about: "the shard's name, the same after restarts; by default its address and port",
-  }),
-  'cluster.url': shard({
-    flag: 'public-url',
-    kind: text('URL'),
-    about: 'where clients reach this shard, such as wss://game-1.example; by default the address it listens on',
-  }),
-  'cluster.port': shard({
-    flag: 'cluster-port',
-    kind: port,
-    usual: 7946,
-    about: 'the port for other shards, UDP and TCP',
-  }),
-  'cluster.host': shard({
-    flag: 'cluster-host',
-    kind: text('IP'),
-    about: 'the address to listen on for other shards; by default that of --host. Without a key, it must be 127.0.0.1',
-  }),
-  'cluster.advertise': shard({
-    flag: 'advertise',
-    kind: text('IP[:PORT]'),
-    about: 'where other shards reach this one, if that is not the address it listens on',
-  }),
-  'cluster.join': shard({
-    flag: 'join',
-    kind: seeds,
-    about: 'addresses or DNS names of some other shards; tried until one answers',
-  }),
-  'cluster.found': shard({
-    flag: 'found',
-    kind: list('alone|join|NAME,...', 'alone', 'join'),
-    about: 'who may form a new cluster: this shard (usual without --join), none (usual with it), or most of these',
-  }),
-  'cluster.keys': shard({
-    flag: 'cluster-key',
-    kind: keys,
-    file: 'key-file',
-    about: 'keys of the cluster, base64 of 32 bytes each, one per line; the first encrypts',
-  }),
-  'cluster.dataDir': shard({
-    flag: 'data-dir',
-    kind: folder,
-    about: 'stores there what the shard must remember after a restart',
-  }),
-  'cluster.standby.holders': shard({
-    flag: 'standby',
-    kind: wholeNumber(0, 2),
-    usual: 1,
-    about: 'how many other shards keep a live copy of each match',
-  }),
-  'cluster.standby.mode': shard({
-    flag: 'standby-mode',
-    kind: choice('inputs', 'states'),
-    usual: 'inputs',
-    about: 'what they get for each tick; states for games that are not deterministic',
-  }),
-  'cluster.standby.build': shard({
-    flag: 'standby-build',
-    kind: text('VERSION'),
-    about: "the version of the game's code; by default a hash of its functions",
-  }),
-  'cluster.standby.journalDir': shard({
-    flag: 'journal-dir',
-    kind: folder,
-    about: 'also stores the matches there, so that they continue after all shards were restarted',
-  }),
-  'cluster.ingress': shard({
-    flag: 'ingress',
-    kind: choice('redirect', 'proxy'),
-    usual: 'redirect',
-    about: 'sends players whose room runs elsewhere to that shard, or passes their messages on',
-  }),
-  'cluster.zone': shard({
-    flag: 'zone',
-    kind: text('NAME'),
-    about: 'the rack or availability zone; copies of matches go to others',
-  }),
-  'cluster.weight': shard({
-    flag: 'weight',
-    kind: wholeNumber(1, 100),
+  'cluster.cluster': setting(
+    'cluster',
+    text('NAME'),
+    'makes this server a shard of the cluster with this name; shards of others are refused',
+  ),
+  'cluster.name': shard(
+    'name',
+    text('NAME'),
+    "the shard's name, the same after restarts; by default its address and port",
+  ),
+  'cluster.url': shard(
+    'public-url',
+    text('URL'),
+    'where clients reach this shard, such as wss://game-1.example; by default the address it listens on',
+  ),
+  'cluster.port': shard('cluster-port', port, 'the port for other shards, UDP and TCP', { usual: 7946 }),
+  'cluster.host': shard(
+    'cluster-host',
+    text('IP'),
+    'the address to listen on for other shards; by default that of --host. Without a key, it must be 127.0.0.1',
+  ),
+  'cluster.advertise': shard(
+    'advertise',
+    text('IP[:PORT]'),
+    'where other shards reach this one, if that is not the address it listens on',
+  ),
+  'cluster.join': shard('join', seeds, 'addresses or DNS names of some other shards; tried until one answers'),
+  'cluster.found': shard(
+    'found',
+    list('alone|join|NAME,...', 'alone', 'join'),
+    'who may form a new cluster: this shard (usual without --join), none (usual with it), or most of these',
+  ),
+  'cluster.keys': shard(
+    'cluster-key',
+    keys,
+    'keys of the cluster, base64 of 32 bytes each, one per line; the first encrypts',
+    { file: 'key-file' },
+  ),
+  'cluster.dataDir': shard('data-dir', folder, 'stores there what the shard must remember after a restart'),
+  'cluster.standby.holders': shard(
+    'standby',
+    wholeNumber(0, 2),
+    'how many other shards keep a live copy of each match',
+    { usual: 1 },
+  ),
+  'cluster.standby.mode': shard(
+    'standby-mode',
+    choice('inputs', 'states'),
+    'what they get for each tick; states for games that are not deterministic',
+    { usual: 'inputs' },
+  ),
+  'cluster.standby.build': shard(
+    'standby-build',
+    text('VERSION'),
+    "the version of the game's code; by default a hash of its functions",
+  ),
+  'cluster.standby.journalDir': shard(
+    'journal-dir',
+    folder,
+    'also stores the matches there, so that they continue after all shards were restarted',
+  ),
+  'cluster.ingress': shard(
+    'ingress',
+    choice('redirect', 'proxy'),
+    'sends players whose room runs elsewhere to that shard, or passes their messages on',
+    { usual: 'redirect' },
+  ),
+  'cluster.zone': shard('zone', text('NAME'), 'the rack or availability zone; copies of matches go to others'),
+  'cluster.weight': shard('weight', wholeNumber(1, 100), 'how many rooms this shard gets, compared with others', {
     usual: 10,
-    about: 'how many rooms this shard gets, compared with others',
   }),
-  'cluster.capacity': shard({
-    flag: 'capacity',
-    kind: wholeNumber(0, 1_000_000_000),
-    about: 'how many players it can take, for tools to see; limits nothing',
-  }),
-  'cluster.rebalance': shard({
-    flag: 'rebalance',
-    kind: onOrOff,
-    about: 'moves rooms to less busy shards while they are played; on by default',
-  }),
-  'cluster.dashboard': shard({
-    flag: 'dashboard',
-    kind: onOrOff,
-    about: 'the page /dashboard; on by default, for this machine',
-  }),
-  'cluster.dashboard.token': shard({
-    flag: 'dashboard-token',
-    kind: text('TOKEN'),
-    file: 'dashboard-token-file',
-    about: 'lets other machines open the dashboard with this token of at least 16 characters',
-  }),
-} as const satisfies Settings
+  'cluster.capacity': shard(
+    'capacity',
+    wholeNumber(0, 1_000_000_000),
+    'how many players it can take, for tools to see; limits nothing',
+  ),
+  'cluster.rebalance': shard(
+    'rebalance',
+    onOrOff,
+    'moves rooms to less busy shards while they are played; on by default',
+  ),
+  'cluster.dashboard': shard('dashboard', onOrOff, 'the page /dashboard; on by default, for this machine'),
+  'cluster.dashboard.token': shard(
+    'dashboard-token',
+    text('TOKEN'),
+    'lets other machines open the dashboard with this token of at least 16 characters',
+    { file: 'dashboard-token-file' },
+  ),
+} satisfies Settings
 
 const count = wholeNumber(0, 1_000_000_000)
 const rate = decimal(0, 1_000_000_000)
 const share = decimal(0, 1)
 
-const limit = (name: keyof Limits, kind: ValueKind, about: string): Setting => ({
-  flag: name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`),
-  kind,
-  about,
-  usual: DEFAULT_LIMITS[name],
-})
+function limit(name: keyof Limits, kind: ValueKind, about: string): Setting {
+  const flag = name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
+  return setting(flag, kind, about, { usual: DEFAULT_LIMITS[name] })
+}
 
 const limits = {
   'limits.maxConnections': limit('maxConnections', count, 'connections of all clients'),
@@ -367,7 +324,7 @@ const limits = {
   'limits.maxWaitingMessages': limit('maxWaitingMessages', count, "the game's messages of a player that wait"),
   'limits.maxWaitingBytes': limit('maxWaitingBytes', count, 'and their bytes'),
   'limits.fullFramesPerSecond': limit('fullFramesPerSecond', rate, 'full snapshots a second that a client may request'),
-} as const satisfies Settings
+} satisfies Settings
 
 export interface SettingsGroup {
   readonly title: string

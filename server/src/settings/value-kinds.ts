@@ -1,4 +1,6 @@
 /** What the value of a flag or variable may be, and how its text is read. */
+import { isIP } from 'node:net'
+import { AddressSet } from '../connections/address.ts'
 
 export interface ValueKind {
   /** Stands for the value in help texts, such as `PORT`. Empty for flags without a value. */
@@ -8,8 +10,6 @@ export interface ValueKind {
   /** Returns undefined if the text is not allowed. */
   read(text: string): unknown
 }
-
-const NUMBER = /^\d+(\.\d+)?$/
 
 export function text(shape: string): ValueKind {
   return { shape, allowed: 'a text', read: (given) => given }
@@ -21,14 +21,9 @@ export function textLike(shape: string, form: RegExp, allowed: string): ValueKin
 }
 
 export function wholeNumber(least: number, most: number, shape = 'N'): ValueKind {
-  return {
-    shape,
-    allowed: `a whole number from ${least} to ${most}`,
-    read(given) {
-      const value = NUMBER.test(given) ? Number(given) : Number.NaN
-      return Number.isInteger(value) && value >= least && value <= most ? value : undefined
-    },
-  }
+  const number = decimal(least, most)
+  const read = (given: string) => (Number.isInteger(number.read(given)) ? Number(given) : undefined)
+  return { shape, allowed: `a whole number from ${least} to ${most}`, read }
 }
 
 /** A number that may have decimal places, such as a rate or a share. */
@@ -37,7 +32,7 @@ export function decimal(least: number, most: number, shape = 'N'): ValueKind {
     shape,
     allowed: `a number from ${least} to ${most}`,
     read(given) {
-      const value = NUMBER.test(given) ? Number(given) : Number.NaN
+      const value = /^\d+(\.\d+)?$/.test(given) ? Number(given) : Number.NaN
       return value >= least && value <= most ? value : undefined
     },
   }
@@ -100,9 +95,48 @@ export const portRange: ValueKind = {
 }
 
 /** Returns the texts between the separators, without white space around them and without empty ones. */
-export function split(given: string, between: RegExp): string[] {
+function split(given: string, between: RegExp): string[] {
   return given
     .split(between)
     .map((item) => item.trim())
     .filter((item) => item !== '')
+}
+
+/** Web pages, as browsers name them: `https://game.example` also for `https://game.example/`. */
+export const origins: ValueKind = {
+  shape: 'URL,...',
+  allowed: '* or a list of pages such as https://game.example',
+  read(given) {
+    if (given === '*') return given
+    const pages = split(given, /,/).map(
+      (item) => /^https?:\/\/[^/?#]+\/?$/.test(item) && URL.canParse(item) && new URL(item).origin,
+    )
+    return pages.length === 0 || pages.includes(false) ? undefined : pages
+  },
+}
+
+/** The shards of `--join`: names or IP addresses, with a port or without. */
+export const seeds: ValueKind = {
+  shape: 'HOST:PORT,...',
+  allowed: 'a list of names or IP addresses, each with a port or without, such as game-1:7946',
+  read(given) {
+    const items = split(given, /,/)
+    const areSeeds = items.every((item) => isIP(item) !== 0 || /^(?:\[[0-9a-f:.]+\]|[\w.-]+)(?::\d{1,5})?$/i.test(item))
+    return areSeeds && items.length > 0 ? items : undefined
+  },
+}
+
+/** Addresses of proxies. */
+export const proxies: ValueKind = {
+  shape: 'ADDRESS,...',
+  allowed: 'a list of IP addresses, ranges such as 10.0.0.0/8, or loopback, linklocal, private',
+  read(given) {
+    const items = split(given, /,/)
+    try {
+      new AddressSet(items)
+      return items.length === 0 ? undefined : items
+    } catch {
+      return undefined
+    }
+  },
 }

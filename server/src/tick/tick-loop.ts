@@ -26,8 +26,16 @@ export interface TickedRoom {
   released?(heldMs: number): void
 }
 
-/** By default, a room may catch up with this much lost time, by running its overdue ticks in a row. */
+/**
+ * A room may catch up with this much lost time, by running its overdue ticks in a row. If more are overdue, its schedule
+ * is postponed.
+ */
 const CATCH_UP_MS = 60
+/**
+ * After running ticks for this long, the loop pauses, so that the process can handle network messages, even if more
+ * ticks are due.
+ */
+const MAX_RUN_MS = 8
 /** Ticks that take at least this long are reported to `onLongTick`. */
 const LONG_TICK_MS = 100
 /** Of a longer pause, no more skipped ticks than this are counted as late. */
@@ -36,16 +44,6 @@ const MAX_SKIPPED_COUNTED = 1_000
 const CATCH_UP_TICKS = 4
 
 export interface TickLoopOptions {
-  /**
-   * How many overdue ticks one room may run in a row. If more are overdue, the room's schedule is postponed. Default:
-   * as many ticks as the room has in 60 ms, but at least 4.
-   */
-  readonly maxCatchUpTicks?: number
-  /**
-   * After running ticks for this many ms, the loop pauses, so that the process can handle network messages, even if
-   * more ticks are due. Default: 8.
-   */
-  readonly maxRunMs?: number
   /** Called when a room's `tick` has thrown an error. The loop has already removed the room. */
   readonly onFailure: (room: TickedRoom, error: unknown) => void
   /** Called after a tick that took so long that the whole process stood still. */
@@ -59,36 +57,6 @@ export interface TickLoopOptions {
   readonly onPaused?: (() => void) | undefined
 }
 
-export interface TickHandle {
-  readonly rate: number
-  /** When tick 0 was due, in ms on the timer's clock. If the schedule is postponed, this time moves with it. */
-  readonly tickZeroMs: number
-  /** By how many ticks the schedule was postponed in total. */
-  readonly skippedTicks: number
-  dueMs(tick: number): number
-  /**
-   * Saves wake-ups for a room that nobody watches. The room runs its ticks in groups of `ticks`, at the time when the
-   * last tick of the group is due. The earlier ticks do not count as late.
-   */
-  doze(ticks: number): void
-  /** Ends `doze`: each tick runs when it is due again. Overdue ticks run at once. */
-  rouse(): void
-  /** Stops this room's ticks until `open` is called. This may be called from inside `tick`. */
-  pause(): void
-  /**
-   * Postpones the schedule of a paused room, so that its next tick is due within one interval from now. The room stays
-   * paused.
-   */
-  shift(): void
-  /**
-   * Continues the ticks of a paused room. If `shift` is true, the next tick is due within one interval from now.
-   * Otherwise it is due at its planned time. Returns by how many ticks the schedule was postponed.
-   */
-  open(shift: boolean): number
-  /** Removes the room from the loop. This may be called from inside `tick`, and more than once. */
-  remove(): void
-}
-
 /** The schedule of a room that has already run, perhaps on another shard. */
 export interface Timeline {
   /** When tick 0 was due, in ms on the timer's clock. */
@@ -96,30 +64,46 @@ export interface Timeline {
   readonly nextTick: number
 }
 
-class Entry implements TickHandle {
+/** The schedule of one room. */
+class Entry {
   readonly room: TickedRoom
   readonly rate: number
   nextTick: number
-  nextDueMs: number
+  nextDueMs = 0
   /** When the loop has to wake up for this room next, on the timer's clock. */
-  wakeMs: number
+  wakeMs = 0
   /** Ticks do not count as late before this time, because a dozing room delays them on purpose. */
   excusedMs = Number.NEGATIVE_INFINITY
-  dozingTicks = 1
+  /** When tick 0 was due, in ms on the timer's clock. If the schedule is postponed, this time moves with it. */
   tickZeroMs: number
+  /** By how many ticks the schedule was postponed in total. */
   skippedTicks = 0
   removed = false
   paused = false
-  readonly #owner: EntryOwner
+  #dozingTicks = 1
+  readonly #intervalMs: number
+  readonly #timer: TickTimer
+  readonly #place: (entry: Entry) => boolean
 
-  constructor(room: TickedRoom, rate: number, firstTick: number, firstDueMs: number, owner: EntryOwner) {
+  /**
+   * `place` is called when `wakeMs`, `paused` or `removed` has changed. It returns false if the ticks of all rooms are
+   * stopped.
+   */
+  constructor(
+    room: TickedRoom,
+    rate: number,
+    { tickZeroMs, nextTick }: Timeline,
+    timer: TickTimer,
+    place: (entry: Entry) => boolean,
+  ) {
     this.room = room
     this.rate = rate
-    this.nextTick = firstTick
-    this.tickZeroMs = firstDueMs - (firstTick * 1000) / rate
-    this.nextDueMs = this.dueMs(firstTick)
-    this.wakeMs = this.nextDueMs
-    this.#owner = owner
+    this.#intervalMs = 1000 / rate
+    this.tickZeroMs = tickZeroMs
+    this.nextTick = nextTick
+    this.#timer = timer
+    this.#place = place
+    this.plan(nextTick, timer.nowMs())
   }
 
   dueMs(tick: number): number {
@@ -131,10 +115,15 @@ class Entry implements TickHandle {
     this.nextTick = nextTick
     this.nextDueMs = this.dueMs(nextTick)
     this.wakeMs = this.nextDueMs
-    if (this.dozingTicks > 1 && this.nextDueMs > nowMs) {
-      this.wakeMs = this.dueMs(nextTick + this.dozingTicks - 1)
+    if (this.#dozingTicks > 1 && this.nextDueMs > nowMs) {
+      this.wakeMs = this.dueMs(nextTick + this.#dozingTicks - 1)
       this.excusedMs = this.wakeMs
     }
+  }
+
+  postpone(ticks: number): void {
+    this.skippedTicks += ticks
+    this.tickZeroMs += ticks * this.#intervalMs
   }
 
   /**
@@ -142,56 +131,76 @@ class Entry implements TickHandle {
    * number of ticks.
    */
   shiftTo(nowMs: number): number {
-    const intervalMs = 1000 / this.rate
-    const skipped = Math.max(0, Math.floor((nowMs - this.nextDueMs) / intervalMs) + 1)
-    this.skippedTicks += skipped
-    this.tickZeroMs += skipped * intervalMs
+    const skipped = Math.max(0, Math.floor((nowMs - this.nextDueMs) / this.#intervalMs) + 1)
+    this.postpone(skipped)
     this.excusedMs = Number.NEGATIVE_INFINITY
     this.plan(this.nextTick, nowMs)
     return skipped
   }
 
+  /**
+   * Saves wake-ups for a room that nobody watches. The room runs its ticks in groups of `ticks`, at the time when the
+   * last tick of the group is due. The earlier ticks do not count as late.
+   */
   doze(ticks: number): void {
-    if (this.removed || this.dozingTicks === ticks) return
-    this.dozingTicks = ticks
-    if (!this.paused) this.#owner.changePace(this)
+    if (this.removed || this.#dozingTicks === ticks) return
+    this.#dozingTicks = ticks
+    if (this.paused) return
+    const nowMs = this.#timer.nowMs()
+    this.excusedMs = Math.min(this.excusedMs, nowMs)
+    this.plan(this.nextTick, nowMs)
+    this.#place(this)
   }
 
+  /** Ends `doze`: each tick runs when it is due again. Overdue ticks run at once. */
   rouse(): void {
-    if (this.dozingTicks === 1) return
-    this.dozingTicks = 1
-    if (!this.paused && !this.removed) this.#owner.changePace(this)
+    this.doze(1)
   }
 
+  /** Stops this room's ticks until `open` is called. This may be called from inside `tick`. */
   pause(): void {
     if (this.removed || this.paused) return
     this.paused = true
-    this.#owner.takeOut(this)
+    this.#place(this)
   }
 
+  /**
+   * Postpones the schedule of a paused room, so that its next tick is due within one interval from now. The room stays
+   * paused.
+   */
   shift(): void {
-    if (this.paused) this.shiftTo(this.#owner.nowMs())
+    if (this.paused) this.shiftTo(this.#timer.nowMs())
   }
 
+  /**
+   * Continues the ticks of a paused room. If `shift` is true, the next tick is due within one interval from now.
+   * Otherwise it is due at its planned time. Returns by how many ticks the schedule was postponed.
+   */
   open(shift: boolean): number {
     if (this.removed || !this.paused) return 0
     this.paused = false
-    return this.#owner.putBack(this, shift)
+    const nowMs = this.#timer.nowMs()
+    const skipped = shift ? this.shiftTo(nowMs) : 0
+    this.plan(this.nextTick, nowMs)
+    if (!this.#place(this)) this.room.ticksPaused?.()
+    return skipped
   }
 
+  /** Removes the room from the loop. This may be called from inside `tick`, and more than once. */
   remove(): void {
     if (this.removed) return
     this.removed = true
-    if (!this.paused) this.#owner.takeOut(this)
+    if (!this.paused) this.#place(this)
   }
 }
 
-interface EntryOwner {
-  nowMs(): number
-  takeOut(entry: Entry): void
-  putBack(entry: Entry, shift: boolean): number
-  changePace(entry: Entry): void
-}
+/** What a room uses of its schedule. */
+export type TickHandle = Readonly<
+  Pick<
+    Entry,
+    'rate' | 'tickZeroMs' | 'skippedTicks' | 'dueMs' | 'doze' | 'rouse' | 'pause' | 'shift' | 'open' | 'remove'
+  >
+>
 
 export class TickLoop {
   /** Number of ticks that ran since the start or the last `resetLateness`. */
@@ -201,35 +210,20 @@ export class TickLoop {
   /** How long ticks took, in all rooms. */
   readonly durations = new LogHistogram()
   readonly #timer: TickTimer
-  readonly #maxCatchUpTicks: number | undefined
-  readonly #maxRunMs: number
-  readonly #onFailure: (room: TickedRoom, error: unknown) => void
-  readonly #onLongTick: ((room: TickedRoom, durationMs: number) => void) | undefined
+  readonly #options: TickLoopOptions
   /** A binary heap, ordered by when the loop has to wake up for each room. The room that comes next is at index 0. */
   readonly #heap: Entry[] = []
   #cancelWake: (() => void) | undefined
   #wakeMs = Number.POSITIVE_INFINITY
   #running = false
-  readonly #mayRun: (() => boolean) | undefined
-  readonly #onPaused: () => void
-  #isPaused = false
-  #heldMs = 0
+  /** Since when the ticks of all rooms are stopped; undefined if they run. */
+  #pausedMs: number | undefined
   readonly #onWake = (): void => this.#run()
-  readonly #owner: EntryOwner = {
-    nowMs: () => this.#timer.nowMs(),
-    takeOut: (entry) => this.#removeFromHeap(entry),
-    putBack: (entry, shift) => this.#putBack(entry, shift),
-    changePace: (entry) => this.#changePace(entry),
-  }
+  readonly #onChange = (entry: Entry): boolean => this.#place(entry)
 
   constructor(timer: TickTimer, options: TickLoopOptions) {
     this.#timer = timer
-    this.#maxCatchUpTicks = options.maxCatchUpTicks
-    this.#maxRunMs = options.maxRunMs ?? 8
-    this.#onFailure = options.onFailure
-    this.#onLongTick = options.onLongTick
-    this.#mayRun = options.mayRun
-    this.#onPaused = options.onPaused ?? (() => {})
+    this.#options = options
   }
 
   /**
@@ -237,12 +231,11 @@ export class TickLoop {
    * ticks are already stopped.
    */
   pause(): void {
-    if (this.#isPaused) return
-    this.#isPaused = true
-    this.#heldMs = this.#timer.nowMs()
+    if (this.#pausedMs !== undefined) return
+    this.#pausedMs = this.#timer.nowMs()
     this.#arm()
     for (const { room } of [...this.#heap]) room.ticksPaused?.()
-    this.#onPaused()
+    this.#options.onPaused?.()
   }
 
   /**
@@ -250,17 +243,15 @@ export class TickLoop {
    * so that they do not have to catch up. Does nothing if the ticks are not stopped.
    */
   release(): void {
-    if (!this.#isPaused) return
-    this.#isPaused = false
+    const pausedMs = this.#pausedMs
+    if (pausedMs === undefined) return
+    this.#pausedMs = undefined
     const nowMs = this.#timer.nowMs()
     const heap = this.#heap
-    const entries = heap.splice(0)
-    for (const entry of entries) {
-      entry.shiftTo(nowMs)
-      heap.push(entry)
-      siftUp(heap, heap.length - 1)
-    }
-    for (const { room } of entries) room.released?.(nowMs - this.#heldMs)
+    for (const entry of heap) entry.shiftTo(nowMs)
+    // A sorted array is a valid heap.
+    heap.sort((a, b) => a.wakeMs - b.wakeMs)
+    for (const { room } of [...heap]) room.released?.(nowMs - pausedMs)
     this.#arm()
   }
 
@@ -271,11 +262,7 @@ export class TickLoop {
 
   /** When the next tick will run, on the timer's clock. Infinite if there are no rooms, or if ticks are stopped. */
   get nextTickMs(): number {
-    return this.#isPaused ? Number.POSITIVE_INFINITY : (this.#heap[0]?.wakeMs ?? Number.POSITIVE_INFINITY)
-  }
-
-  get roomCount(): number {
-    return this.#heap.length
+    return this.#pausedMs === undefined ? (this.#heap[0]?.wakeMs ?? Number.POSITIVE_INFINITY) : Number.POSITIVE_INFINITY
   }
 
   /**
@@ -293,50 +280,37 @@ export class TickLoop {
     }
     const nowMs = this.#timer.nowMs()
     const firstDueMs = nowMs + phaseInWidestGap(this.#heap, nowMs, 1000 / rate)
-    const entry = new Entry(room, rate, firstTick, firstDueMs, this.#owner)
-    this.#insert(entry)
+    const timeline = { tickZeroMs: firstDueMs - (firstTick * 1000) / rate, nextTick: firstTick }
+    const entry = new Entry(room, rate, timeline, this.#timer, this.#onChange)
+    this.#place(entry)
     return entry
   }
 
   /** Adds a room that already has a schedule. The room is paused until `open` is called. */
-  addPaused(room: TickedRoom, rate: number, { tickZeroMs, nextTick }: Timeline): TickHandle {
-    const entry = new Entry(room, rate, nextTick, tickZeroMs + (nextTick * 1000) / rate, this.#owner)
+  addPaused(room: TickedRoom, rate: number, timeline: Timeline): TickHandle {
+    const entry = new Entry(room, rate, timeline, this.#timer, this.#onChange)
     entry.paused = true
     return entry
   }
 
-  #insert(entry: Entry): void {
-    this.#heap.push(entry)
-    siftUp(this.#heap, this.#heap.length - 1)
-    this.#arm()
-  }
-
-  #putBack(entry: Entry, shift: boolean): number {
-    const nowMs = this.#timer.nowMs()
-    const skipped = shift ? entry.shiftTo(nowMs) : 0
-    entry.plan(entry.nextTick, nowMs)
-    this.#insert(entry)
-    if (this.#isPaused) entry.room.ticksPaused?.()
-    return skipped
-  }
-
   #run(): void {
+    const { mayRun, onLongTick } = this.#options
     this.#wakeMs = Number.POSITIVE_INFINITY
     this.#cancelWake = undefined
     this.#running = true
     let nowMs = this.#timer.nowMs()
-    const untilMs = nowMs + this.#maxRunMs
+    const untilMs = nowMs + MAX_RUN_MS
     for (;;) {
       const entry = this.#heap[0]
-      if (entry === undefined || entry.wakeMs > nowMs || nowMs > untilMs || this.#isPaused) break
-      if (this.#mayRun !== undefined && !this.#mayRun()) {
+      if (entry === undefined || entry.wakeMs > nowMs || nowMs > untilMs || this.#pausedMs !== undefined) break
+      if (mayRun?.() === false) {
         this.pause()
         break
       }
       this.#runTick(entry, nowMs)
       const endMs = this.#timer.nowMs()
       this.durations.record(endMs - nowMs)
-      if (endMs - nowMs >= LONG_TICK_MS) this.#onLongTick?.(entry.room, endMs - nowMs)
+      if (endMs - nowMs >= LONG_TICK_MS) onLongTick?.(entry.room, endMs - nowMs)
       nowMs = endMs
     }
     this.#running = false
@@ -344,15 +318,12 @@ export class TickLoop {
   }
 
   #runTick(entry: Entry, nowMs: number): void {
-    const intervalMs = 1000 / entry.rate
+    const { rate, nextTick: tick } = entry
+    const intervalMs = 1000 / rate
     const due = Math.floor((nowMs - Math.max(entry.nextDueMs, entry.excusedMs)) / intervalMs) + 1
-    const most = this.#maxCatchUpTicks ?? Math.max(CATCH_UP_TICKS, Math.ceil((entry.rate * CATCH_UP_MS) / 1000))
-    const skipped = due > most ? due - most : 0
-    if (skipped > 0) {
-      entry.skippedTicks += skipped
-      entry.tickZeroMs += skipped * intervalMs
-    }
-    const tick = entry.nextTick
+    const most = Math.max(CATCH_UP_TICKS, Math.ceil((rate * CATCH_UP_MS) / 1000))
+    const skipped = Math.max(0, due - most)
+    if (skipped > 0) entry.postpone(skipped)
     const lateMs = Math.max(0, nowMs - Math.max(entry.dueMs(tick), entry.excusedMs))
     this.ticks++
     this.lateness.record(lateMs)
@@ -365,39 +336,34 @@ export class TickLoop {
       if (!entry.removed) entry.room.tick(tick, lateMs)
     } catch (error) {
       entry.remove()
-      this.#onFailure(entry.room, error)
+      this.#options.onFailure(entry.room, error)
     }
   }
 
   #arm(): void {
-    if (this.#running) return
-    const dueMs = this.#isPaused ? Number.POSITIVE_INFINITY : (this.#heap[0]?.wakeMs ?? Number.POSITIVE_INFINITY)
-    if (dueMs === this.#wakeMs) return
+    const dueMs = this.nextTickMs
+    if (this.#running || dueMs === this.#wakeMs) return
     this.#cancelWake?.()
     this.#wakeMs = dueMs
     this.#cancelWake = dueMs === Number.POSITIVE_INFINITY ? undefined : this.#timer.wakeAt(dueMs, this.#onWake)
   }
 
-  #changePace(entry: Entry): void {
-    const nowMs = this.#timer.nowMs()
-    entry.excusedMs = Math.min(entry.excusedMs, nowMs)
-    entry.plan(entry.nextTick, nowMs)
-    const at = this.#heap.indexOf(entry)
-    siftUp(this.#heap, at)
-    siftDown(this.#heap, at)
-    this.#arm()
-  }
-
-  #removeFromHeap(entry: Entry): void {
+  /**
+   * Moves an entry to its place in the heap, or takes it out if the room is paused or removed. Returns false if the
+   * ticks of all rooms are stopped.
+   */
+  #place(entry: Entry): boolean {
     const heap = this.#heap
-    const at = heap.indexOf(entry)
-    const last = heap.pop()
-    if (last !== undefined && last !== entry) {
-      heap[at] = last
-      siftUp(heap, at)
-      siftDown(heap, at)
+    let at = heap.indexOf(entry)
+    if (at < 0) at = heap.push(entry) - 1
+    if (entry.paused || entry.removed) {
+      const last = heap.pop()
+      if (last !== undefined && last !== entry) heap[at] = last
     }
+    siftUp(heap, at)
+    siftDown(heap, at)
     this.#arm()
+    return this.#pausedMs === undefined
   }
 }
 

@@ -9,10 +9,7 @@ import { listenWs } from './ws-front.ts'
 const INSTALL_IT =
   'To install it for Node 22, 24 or 26 on Linux with glibc 2.38 or newer, macOS or Windows: npm install --allow-git=all uNetworking/uWebSockets.js#v20.67.0'
 
-/**
- * Starts to listen. If uWebSockets.js was requested but cannot be used, `ws` listens instead, and the log says why.
- * Throws PORT_IN_USE if the port is taken.
- */
+/** If uWebSockets.js cannot be used, `ws` listens instead, and the log says why. Throws PORT_IN_USE. */
 export async function listenOn(
   transport: 'auto' | FrontName,
   log: Log,

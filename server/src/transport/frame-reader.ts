@@ -10,6 +10,7 @@ import type { ReadingMemory } from './socket-reading.ts'
 /** Length of the header of a masked frame with up to 125 payload bytes. */
 export const SHORT_HEADER_BYTES = 6
 
+const FINAL = 0x80
 const FINAL_BINARY = 0x82
 const MASKED = 0x80
 const LENGTH_16 = 126
@@ -17,10 +18,7 @@ const LENGTH_64 = 127
 
 export class FrameReader {
   readonly #maxPayload: number
-  /**
-   * Receives one message. `bytes` is only valid during the call. If the callback returns false, the rest of the chunk
-   * goes to `ws`.
-   */
+  /** `bytes` is only valid during the call. Returns false if the rest of the chunk must go to `ws`. */
   readonly #onMessage: (bytes: Uint8Array) => boolean
   readonly #passOn: (chunk: Buffer) => void
   readonly #memory: ReadingMemory
@@ -28,14 +26,9 @@ export class FrameReader {
   // The fields below track how far the parser of `ws` has read:
   /** Payload bytes of the parser's current frame that have not arrived yet. */
   #payloadLeft = 0
-  /** How many header bytes of the parser's current frame have arrived. */
+  /** The header of the parser's current frame, of which `#headerSeen` bytes have arrived. */
+  readonly #header = new Uint8Array(14)
   #headerSeen = 0
-  #headerLength = 2
-  /** Where the length field ends within the frame's header, in bytes. */
-  #lengthEnd = 2
-  #headerIsFinal = false
-  #headerIsData = false
-  #payloadLength = 0
   #inFragments = false
 
   /** `memory` is the read buffer that all sockets share. It also keeps reusable views of its bytes. */
@@ -82,10 +75,7 @@ export class FrameReader {
     return at
   }
 
-  /**
-   * Tracks where frames begin and end in the bytes that `ws` gets. The result is wrong only for malformed bytes, after
-   * which `ws` closes the connection anyway.
-   */
+  /** Tracks where frames end in the bytes that `ws` gets. After malformed bytes this is wrong, but `ws` closes then. */
   #follow(chunk: Buffer): void {
     const end = chunk.length
     let at = 0
@@ -102,22 +92,17 @@ export class FrameReader {
   }
 
   #followHeader(byte: number): void {
-    const index = this.#headerSeen++
-    if (index === 0) {
-      this.#headerIsFinal = byte >= 0x80
-      this.#headerIsData = (byte & 0x0f) < 8
-    } else if (index === 1) {
-      const length = byte & ~MASKED
-      this.#payloadLength = length < LENGTH_16 ? length : 0
-      this.#headerLength = 2 + (length === LENGTH_16 ? 2 : length === LENGTH_64 ? 8 : 0) + (byte >= MASKED ? 4 : 0)
-      this.#lengthEnd = length === LENGTH_16 ? 4 : length === LENGTH_64 ? 10 : 2
-    } else if (index < this.#lengthEnd) {
-      this.#payloadLength = this.#payloadLength * 256 + byte
-    }
-    if (this.#headerSeen < 2 || this.#headerSeen < this.#headerLength) return
+    const header = this.#header
+    header[this.#headerSeen++] = byte
+    const second = header[1] ?? 0
+    const short = second & ~MASKED
+    const lengthBytes = short === LENGTH_16 ? 2 : short === LENGTH_64 ? 8 : 0
+    if (this.#headerSeen < 2 || this.#headerSeen < 2 + lengthBytes + (second >= MASKED ? 4 : 0)) return
     this.#headerSeen = 0
-    this.#headerLength = 2
-    this.#payloadLeft = this.#payloadLength
-    if (this.#headerIsData) this.#inFragments = !this.#headerIsFinal
+    this.#payloadLeft = lengthBytes === 0 ? short : 0
+    for (let at = 2; at < 2 + lengthBytes; at++) this.#payloadLeft = this.#payloadLeft * 256 + (header[at] ?? 0)
+    const first = header[0] ?? 0
+    const isData = (first & 0x0f) < 8
+    if (isData) this.#inFragments = first < FINAL
   }
 }

@@ -15,38 +15,30 @@ export class FrameWriter {
 
   /** Returns false if the socket has more unsent bytes than its high-water mark. */
   write(socket: Duplex, bytes: Uint8Array): boolean {
-    const length = bytes.length
-    if (length > MAX_STRING_BYTES) {
-      return socket.write(largeFrame(bytes))
-    }
-    const scratch = this.#scratch
-    scratch[0] = FINAL_BINARY
-    let start = 2
-    if (length < LENGTH_16) {
-      scratch[1] = length
-    } else {
-      scratch[1] = LENGTH_16
-      scratch[2] = length >> 8
-      scratch[3] = length & 0xff
-      start = 4
-    }
-    scratch.set(bytes, start)
-    return socket.write(scratch.toString('latin1', 0, start + length), 'latin1')
+    const { length } = bytes
+    const isString = length <= MAX_STRING_BYTES
+    const frame = isString ? this.#scratch : Buffer.allocUnsafeSlow(length + 10)
+    const start = writeHead(frame, length)
+    const end = start + length
+    frame.set(bytes, start)
+    return isString ? socket.write(frame.toString('latin1', 0, end), 'latin1') : socket.write(frame.subarray(0, end))
   }
 }
 
-function largeFrame(bytes: Uint8Array): Buffer {
-  const length = bytes.length
-  const start = length > 0xffff ? 10 : 4
-  const frame = Buffer.allocUnsafeSlow(start + length)
+/** Returns the length of the head. */
+function writeHead(frame: Buffer, length: number): number {
   frame[0] = FINAL_BINARY
-  if (length > 0xffff) {
-    frame[1] = LENGTH_64
-    frame.writeBigUInt64BE(BigInt(length), 2)
-  } else {
-    frame[1] = LENGTH_16
-    frame.writeUInt16BE(length, 2)
+  if (length < LENGTH_16) {
+    frame[1] = length
+    return 2
   }
-  frame.set(bytes, start)
-  return frame
+  if (length <= 0xffff) {
+    frame[1] = LENGTH_16
+    frame[2] = length >> 8
+    frame[3] = length & 0xff
+    return 4
+  }
+  frame[1] = LENGTH_64
+  frame.writeBigUInt64BE(BigInt(length), 2)
+  return 10
 }

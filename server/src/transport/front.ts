@@ -3,7 +3,7 @@
  * connection guard, and passes other HTTP requests to a Node request handler. There are two implementations, one with
  * `ws` and one with uWebSockets.js; to a game they behave the same.
  */
-import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http'
 import { NetError } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import type { Asking, ConnectionAttempt, Entry, Visit } from '../connections/connection-guard.ts'
@@ -36,8 +36,8 @@ export interface FrontOptions {
   readonly maxMessageBytes: number
   readonly maxBufferedBytes: number
   /**
-   * A client that is silent for this many ms is disconnected by the server, which tells it the reason. The idle timeout
-   * of the WebSocket library must be longer, because the library gives no reason.
+   * The server disconnects clients that are silent for this many ms. The WebSocket library must wait longer, because it
+   * gives no reason.
    */
   readonly idleMs: number
   /** Called before each WebSocket handshake; decides whether to accept it. */
@@ -46,10 +46,7 @@ export interface FrontOptions {
    * Called before every HTTP request that is not a WebSocket handshake, with its path; decides whether to answer it.
    */
   readonly ask: (visit: Pick<Visit, 'peer' | 'forwardedFor'>, path: string) => Asking
-  /**
-   * Calls `go` in a gap between ticks, because answering an HTTP request may take long. Returns false if too many
-   * requests wait.
-   */
+  /** Calls `go` in a gap between ticks, because an answer may take long. Returns false if too many requests wait. */
   readonly whenTime: (address: string, go: () => void) => boolean
   /**
    * Receives each new connection. The callback must call `link.attach` before it returns. When the connection ends, the
@@ -85,10 +82,24 @@ export interface Refusal {
   readonly text: string
 }
 
-/**
- * Returns why a request is refused for the length of its body, or undefined if it is accepted. The length of a body in
- * chunks is unknown until it ends, so each front counts its bytes.
- */
+/** Returns what the client gets if the connection guard does not let it in. */
+export function refusalOf({ status, code, message }: Extract<Asking, { ok: false }>): Refusal {
+  return { status, text: `${code}: ${message}` }
+}
+
+/** Answers with one line of text. */
+export function answerPlainly(
+  response: ServerResponse,
+  { status, text }: Refusal,
+  headers?: OutgoingHttpHeaders,
+): void {
+  const body = `${text}\n`
+  const length = Buffer.byteLength(body)
+  response.writeHead(status, { 'Content-Type': 'text/plain; charset=utf-8', 'Content-Length': length, ...headers })
+  response.end(body)
+}
+
+/** Returns undefined if the length is accepted. For a body in chunks it is unknown, so each front counts its bytes. */
 export function refusedBody(length: string | undefined): Refusal | undefined {
   if (Number(length ?? 0) <= MAX_BODY_BYTES) return undefined
   return { status: 413, text: `The request body has ${length} bytes. Send at most ${MAX_BODY_BYTES}.` }

@@ -4,7 +4,7 @@ import type { HttpRoute } from '../connections/http-route.ts'
 import { callGuarded } from '../log/call-guarded.ts'
 import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
-import type { PageHandler, RequestHandler } from './front.ts'
+import { answerPlainly, type PageHandler, type RequestHandler } from './front.ts'
 
 /**
  * Passes each request to the first of the server's own routes that answers it, or else to the game's `handleRequest`. If
@@ -55,7 +55,5 @@ function answer(response: ServerResponse): void {
   if (response.headersSent) return void response.destroy()
   // They belong to the answer that was not sent.
   for (const name of response.getHeaderNames()) response.removeHeader(name)
-  const body = 'The server failed to answer this request. Its log says why.\n'
-  response.writeHead(500, { 'Content-Type': 'text/plain; charset=utf-8', 'Content-Length': Buffer.byteLength(body) })
-  response.end(body)
+  answerPlainly(response, { status: 500, text: 'The server failed to answer this request. Its log says why.' })
 }

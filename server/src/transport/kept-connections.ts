@@ -12,8 +12,7 @@ const MAX_KEPT = 1_024
 
 export class KeptConnections {
   /**
-   * All open connections, including those in a TLS handshake. When Node's server closes, it waits for them, but offers
-   * no list of them.
+   * All open connections, also those in a TLS handshake. Node's server waits for them when it closes, but has no list.
    */
   readonly sockets = new Set<Socket>()
   readonly #maxKept: number

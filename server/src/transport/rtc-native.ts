@@ -1,7 +1,4 @@
-/**
- * Loads the optional package `node-datachannel`. This file declares the types that the server needs from it, so that
- * programs compile without the package.
- */
+/** Loads the optional package `node-datachannel`, and declares its types, so that programs compile without it. */
 import { NetError } from '@tickmesh/shared'
 import {
   MAX_CHANNEL_MESSAGE_BYTES,
@@ -12,8 +9,8 @@ import {
 
 export interface NativePeer extends NativeChannelPeer {
   /**
-   * Also writes the answer and opens the UDP port. It throws if no port is free. Never call `setLocalDescription`
-   * instead: in that case it would abort the process.
+   * Also writes the answer and opens the UDP port, or throws. Never call `setLocalDescription` instead: without a free
+   * port, it would abort the process.
    */
   setRemoteDescription(sdp: string, type: 'offer'): void
   localDescription(): { readonly sdp: string } | null
@@ -33,8 +30,7 @@ export interface NativePeerConfig {
 export interface RtcNative {
   createPeer(config: NativePeerConfig): NativePeer
   /**
-   * Call this when a server no longer needs the library. When no server in the process needs it any more, its threads
-   * end. Further calls do nothing.
+   * Call this when a server no longer needs the library. Its threads end after the last one. Further calls do nothing.
    */
   release(): void
 }

@@ -1,7 +1,6 @@
 /**
- * Reads the offers (SDP, RFC 8866 and 8829) of WebRTC peers, and writes them anew. An offer is reduced to a few
- * checked values and written anew. Nothing else of the client's text reaches the native library, which may crash the
- * process on unexpected input.
+ * Reduces the offers (SDP, RFC 8866 and 8829) of WebRTC peers to a few checked values, and writes them anew. Nothing
+ * else of the client's text reaches the native library, which may crash the process on unexpected input.
  */
 import { isIP } from 'node:net'
 import { MAX_CHANNEL_MESSAGE_BYTES } from '@tickmesh/shared/internal'

@@ -18,8 +18,7 @@ export class RtcPeer {
   readonly #channels: NativeChannels
 
   /**
-   * Answers the client's offer. `offerSdp` must come from `writeOffer`. If the native library throws, closes the peer
-   * and throws the error again.
+   * `offerSdp` must come from `writeOffer`. If the native library throws, the peer is closed before this throws, too.
    */
   constructor(native: NativePeer, offerSdp: string, events: RtcPeerEvents, options: ChannelLinkOptions) {
     this.#native = native

@@ -4,10 +4,11 @@
  * the answer says so, and clients use a WebSocket.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { NetErrorCode } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import type { ConnectionGuard, Entry } from '../connections/connection-guard.ts'
 import type { HttpRoute } from '../connections/http-route.ts'
-import { requestPaths } from '../connections/player-paths.ts'
+import { asksFor } from '../connections/player-paths.ts'
 import { visitorOf } from '../connections/visitor.ts'
 import { playerAddress } from './rtc-reach.ts'
 import type { RtcTransport } from './rtc-transport.ts'
@@ -20,11 +21,8 @@ export interface RtcRouteOptions {
   readonly doorkeeper: Pick<ConnectionGuard, 'knock' | 'originProblem'>
   /** Undefined if WebRTC is off. */
   readonly transport: RtcTransport | undefined
-  /**
-   * Calls `go` in a gap between ticks, because creating a peer may take long. Returns false if too many requests wait.
-   * By default peers are created at once.
-   */
-  readonly whenTime?: (address: string, go: () => void) => boolean
+  /** Calls `go` in a gap between ticks, because creating a peer may take long. Returns false if too many requests wait. */
+  readonly whenTime: (address: string, go: () => void) => boolean
   /** Receives each open link. The callback must call `link.attach` before it returns, so that no message is lost. */
   readonly accept: (link: Link, entry: Entry) => void
 }
@@ -33,15 +31,23 @@ const MAX_BODY_BYTES = 16_384
 
 export class RtcRoute implements HttpRoute {
   readonly #options: RtcRouteOptions
-  readonly #paths: readonly string[]
 
   constructor(options: RtcRouteOptions) {
     this.#options = options
-    this.#paths = requestPaths(options.path, 'rtc')
   }
 
-  take(request: IncomingMessage, response: ServerResponse, path: string): boolean {
-    if (!this.#paths.includes(path) && !isWithoutPath(request, path)) return false
+  /** Number of peers, including those that are opening or closing. */
+  get peerCount(): number {
+    return this.#options.transport?.peerCount ?? 0
+  }
+
+  /** Closes all peers, after a moment in which they can receive their last messages. */
+  async close(): Promise<void> {
+    await this.#options.transport?.close()
+  }
+
+  take(request: IncomingMessage, response: ServerResponse): boolean {
+    if (!asksFor('rtc', this.#options.path, request)) return false
     const { origin } = request.headers
     response.setHeader('Vary', 'Origin')
     response.setHeader('Cache-Control', 'no-store')
@@ -70,9 +76,7 @@ export class RtcRoute implements HttpRoute {
 
   #whenTime(address: string): Promise<boolean> {
     return new Promise((resolve) => {
-      const { whenTime } = this.#options
-      if (whenTime === undefined) resolve(true)
-      else if (!whenTime(address, () => resolve(true))) resolve(false)
+      if (!this.#options.whenTime(address, () => resolve(true))) resolve(false)
     })
   }
 
@@ -85,35 +89,22 @@ export class RtcRoute implements HttpRoute {
       return refuse(response, knock.status, knock.code, knock.message)
     }
     const { entry } = knock
+    const leave = (status: number, code: NetErrorCode, message: string): void => {
+      entry.left()
+      refuse(response, status, code, message)
+    }
     const sdp = offerIn(await readBody(request, bodyTimeoutMs))
     if (sdp === undefined || response.destroyed) {
-      entry.left()
-      return refuse(
-        response,
-        400,
-        'MALFORMED',
-        `the request must contain {"sdp": offer} and have at most ${MAX_BODY_BYTES} bytes. Send it again, or connect by WebSocket.`,
-      )
+      const problem = `the request must contain {"sdp": offer} and have at most ${MAX_BODY_BYTES} bytes`
+      return leave(400, 'MALFORMED', `${problem}. Send it again, or connect by WebSocket.`)
     }
     // First, because a player may reach a TURN server that was not known before.
     await transport.refreshIceServers()
-    if (!transport.isOpenTo(playerAddress(visitor))) {
-      entry.left()
-      return refuse(
-        response,
-        503,
-        'NOT_READY',
-        'the server has no address for WebRTC that you can reach. Connect by WebSocket.',
-      )
-    }
+    if (!transport.isOpenTo(playerAddress(visitor)))
+      return leave(503, 'NOT_READY', 'the server has no address for WebRTC that you can reach. Connect by WebSocket.')
     if (!(await this.#whenTime(entry.address)) || response.destroyed) {
-      entry.left()
-      return refuse(
-        response,
-        503,
-        'TOO_MANY_CONNECTIONS',
-        'too many WebRTC connections are being made. Connect by WebSocket instead.',
-      )
+      const problem = 'too many WebRTC connections are being made. Connect by WebSocket instead.'
+      return leave(503, 'TOO_MANY_CONNECTIONS', problem)
     }
     const result = await transport.answer(
       sdp,
@@ -125,37 +116,26 @@ export class RtcRoute implements HttpRoute {
   }
 }
 
-/**
- * Whether the SDK asks at a proxy's path that the proxy cuts off: `/arena/rtc` arrives as `/rtc` or `//rtc`. The query
- * tells its request from one for the game's own path `/rtc`.
- */
-function isWithoutPath({ url = '' }: IncomingMessage, path: string): boolean {
-  return /^\/{1,2}rtc$/.test(path) && url.endsWith('?tickmesh')
-}
-
 /** Returns undefined if the body is too long, too slow or incomplete. */
 function readBody(request: IncomingMessage, timeoutMs: number): Promise<string | undefined> {
   return new Promise((resolve) => {
     const chunks: Buffer[] = []
     let byteLength = 0
-    const end = (body: string | undefined): void => {
+    const end = (): void => {
       clearTimeout(timer)
-      resolve(body)
+      resolve(request.complete && byteLength <= MAX_BODY_BYTES ? Buffer.concat(chunks).toString() : undefined)
     }
-    const timer = setTimeout(() => end(undefined), timeoutMs)
+    const timer = setTimeout(end, timeoutMs)
     request.on('data', (chunk: Buffer) => {
       byteLength += chunk.length
       if (byteLength <= MAX_BODY_BYTES) chunks.push(chunk)
-      else end(undefined)
+      else end()
     })
-    request.on('end', () => end(byteLength > MAX_BODY_BYTES ? undefined : Buffer.concat(chunks).toString()))
-    request.on('error', () => end(undefined))
-    request.on('close', () => end(undefined))
+    for (const event of ['end', 'error', 'close']) request.on(event, end)
   })
 }
 
-function offerIn(body: string | undefined): string | undefined {
-  if (body === undefined) return undefined
+function offerIn(body = ''): string | undefined {
   try {
     const { sdp } = JSON.parse(body) as { sdp?: unknown }
     return typeof sdp === 'string' ? sdp : undefined

@@ -11,7 +11,6 @@ import { PROBE_OFFER, readOffer, writeOffer } from './rtc-offer.ts'
 import { checkRtcOptions, nativeConfig, publicAddresses, type WebRtcOptions } from './rtc-options.ts'
 import { RtcPeer } from './rtc-peer.ts'
 import { canReach, namedAddresses } from './rtc-reach.ts'
-import { RtcTrouble } from './rtc-trouble.ts'
 import { udpProblem } from './udp-problem.ts'
 
 export interface RtcTransportOptions {
@@ -23,11 +22,8 @@ export interface RtcTransportOptions {
   /** How long a peer may take to answer a close, in ms; 2,000 by default. After that it is cut off. */
   readonly closeTimeoutMs?: number
   /** Receives errors that a link's receiver threw in `onMessage`. */
-  readonly onDefect?: (error: unknown) => void
-  /**
-   * Receives the reason, for the operator, why players cannot use WebRTC at the moment. Called at most once a minute for
-   * each kind of trouble.
-   */
+  readonly onDefect: (error: unknown) => void
+  /** Gets the reason, for operators, why players cannot use WebRTC: each kind of trouble at most once a minute. */
   readonly onTrouble?: (message: string) => void
 }
 
@@ -41,6 +37,20 @@ interface Refusal {
 /** The result of an offer. If `ok` is true, `answer` must be sent to the client. */
 export type OfferResult = { readonly ok: true; readonly answer: string } | Refusal
 
+function refusal(status: number, code: Refusal['code'], message: string): Refusal {
+  return { ok: false, status, code, message }
+}
+
+const STOPPING = refusal(503, 'TOO_MANY_CONNECTIONS', 'the server is stopping. Connect to another one.')
+const MALFORMED = refusal(
+  400,
+  'MALFORMED',
+  'the SDP is not an offer with data channels. Use the SDK, or connect by WebSocket.',
+)
+
+type Trouble = 'port' | 'address' | 'iceServers'
+
+const REPORT_AGAIN_MS = 60_000
 const DEFAULT_MAX_PEERS = 1_000
 const GATHER_TIMEOUT_MS = 1_000
 /** The native library says this if it can open no UDP port. */
@@ -58,7 +68,8 @@ export class RtcTransport {
   readonly #native: RtcNative
   readonly #options: RtcTransportOptions
   readonly #iceServers: RtcIceServers
-  readonly #trouble: RtcTrouble
+  /** When each kind of trouble was last reported. */
+  readonly #reportedMs = new Map<Trouble, number>()
   readonly #peers = new Set<RtcPeer>()
   #closed = false
 
@@ -85,9 +96,8 @@ export class RtcTransport {
   private constructor(native: RtcNative, options: RtcTransportOptions) {
     this.#native = native
     this.#options = options
-    this.#trouble = new RtcTrouble(options.onTrouble ?? (() => {}))
     this.#iceServers = new RtcIceServers(options.webrtc.iceServers ?? [], (error) =>
-      this.#trouble.report(
+      this.#report(
         'iceServers',
         () => `The function webrtc.iceServers failed: ${messageOf(error)}. The server goes on with the former list.`,
       ),
@@ -106,8 +116,16 @@ export class RtcTransport {
     }
   }
 
+  /** Calls `describe` only if it is time to report this again. */
+  async #report(trouble: Trouble, describe: () => string | Promise<string>): Promise<void> {
+    const nowMs = performance.now()
+    if (nowMs - (this.#reportedMs.get(trouble) ?? Number.NEGATIVE_INFINITY) < REPORT_AGAIN_MS) return
+    this.#reportedMs.set(trouble, nowMs)
+    this.#options.onTrouble?.(await describe())
+  }
+
   #reportPort(): Promise<void> {
-    return this.#trouble.report('port', async () => {
+    return this.#report('port', async () => {
       const problem = await udpProblem(this.#options.webrtc)
       return `WebRTC has no UDP port for players, so they connect by WebSocket. ${problem}`
     })
@@ -122,10 +140,7 @@ export class RtcTransport {
     return this.#iceServers.refresh()
   }
 
-  /**
-   * Returns false if a player with this address cannot reach the UDP ports, because players would get only addresses of
-   * this machine or of its own network.
-   */
+  /** Whether a player with this address can reach the UDP ports at the addresses that it would get. */
   isOpenTo(player: string): boolean {
     const { webrtc } = this.#options
     if (this.#iceServers.current.length > 0) return true
@@ -133,7 +148,7 @@ export class RtcTransport {
     if (canReach(addresses, player)) return true
     // A machine without a network has only players of its own, and they lose nothing.
     if (addresses.length > 0)
-      void this.#trouble.report(
+      void this.#report(
         'address',
         () =>
           `WebRTC names ${addresses.join(' and ')}, which players elsewhere cannot reach, so they connect by WebSocket. Set webrtc.publicAddress to the address at which players reach this machine.`,
@@ -147,50 +162,37 @@ export class RtcTransport {
    */
   async answer(sdp: string, accept: (link: Link) => void, onGone: () => void): Promise<OfferResult> {
     const { webrtc } = this.#options
-    const refuse = (status: number, code: Refusal['code'], message: string): Refusal => {
+    const refuse = (refusal: Refusal): Refusal => {
       onGone()
-      return { ok: false, status, code, message }
+      return refusal
     }
-    if (this.#closed) return refuse(503, 'TOO_MANY_CONNECTIONS', 'the server is stopping. Connect to another one.')
+    if (this.#closed) return refuse(STOPPING)
     const { maxPeers = DEFAULT_MAX_PEERS } = webrtc
     if (this.#peers.size >= maxPeers) {
       const problem = `the server already has ${this.#peers.size} WebRTC connections, its maximum. Connect by WebSocket, or raise webrtc.maxPeers.`
-      return refuse(503, 'TOO_MANY_CONNECTIONS', problem)
+      return refuse(refusal(503, 'TOO_MANY_CONNECTIONS', problem))
     }
     const offer = readOffer(sdp)
-    const malformed = 'the SDP is not an offer with data channels. Use the SDK, or connect by WebSocket.'
-    if (offer === undefined) return refuse(400, 'MALFORMED', malformed)
+    if (offer === undefined) return refuse(MALFORMED)
     let peer: RtcPeer
     try {
       peer = this.#openPeer(writeOffer(offer, this.#iceServers.current.length > 0), accept, onGone)
     } catch (error) {
-      if (!NO_PORT.test(messageOf(error))) return refuse(400, 'MALFORMED', malformed)
+      if (!NO_PORT.test(messageOf(error))) return refuse(MALFORMED)
       void this.#reportPort()
-      return refuse(503, 'NOT_READY', 'the server has no free UDP port. Connect by WebSocket.')
+      return refuse(refusal(503, 'NOT_READY', 'the server has no free UDP port. Connect by WebSocket.'))
     }
     const answer = await peer.answer(GATHER_TIMEOUT_MS)
-    if (answer === undefined)
-      return {
-        ok: false,
-        status: 503,
-        code: 'TOO_MANY_CONNECTIONS',
-        message: 'the server is stopping. Connect to another one.',
-      }
+    if (answer === undefined) return STOPPING
     if (!hasCandidates(answer)) {
       peer.link.onGone()
-      return { ok: false, status: 503, code: 'NOT_READY', message: 'the server has no network. Connect by WebSocket.' }
+      return refusal(503, 'NOT_READY', 'the server has no network. Connect by WebSocket.')
     }
     return { ok: true, answer: withPublicAddresses(answer, publicAddresses(webrtc), webrtc.publicPort) }
   }
 
   #openPeer(offer: string, accept: (link: Link) => void, onGone: () => void): RtcPeer {
-    const {
-      maxMessageBytes,
-      maxBufferedBytes,
-      openTimeoutMs,
-      closeTimeoutMs = 2_000,
-      onDefect = () => {},
-    } = this.#options
+    const { openTimeoutMs, onDefect, webrtc } = this.#options
     // Free the peer if it does not open in time. The library does not report that a peer has failed to connect.
     const tooLate = setTimeout(() => peer.link.onGone(), openTimeoutMs)
     const onOpen = (link: Link): void => {
@@ -207,11 +209,10 @@ export class RtcTransport {
       this.#peers.delete(peer)
       onGone()
     }
-    const limits = { scheduler, maxMessageBytes, maxBufferedBytes, closeTimeoutMs, onDefect }
     let peer: RtcPeer
     try {
-      const native = this.#native.createPeer(nativeConfig(this.#options.webrtc, this.#iceServers.current))
-      peer = new RtcPeer(native, offer, { onOpen, onFreed }, limits)
+      const native = this.#native.createPeer(nativeConfig(webrtc, this.#iceServers.current))
+      peer = new RtcPeer(native, offer, { onOpen, onFreed }, { ...this.#options, scheduler })
     } catch (error) {
       clearTimeout(tooLate)
       throw error

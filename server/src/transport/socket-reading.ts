@@ -7,9 +7,7 @@ import type { Duplex } from 'node:stream'
 import { TLSSocket } from 'node:tls'
 
 const READING_BYTES = 65_536
-/**
- * Messages of this length or longer get a new `Uint8Array` each time. For each shorter length, one is kept and reused.
- */
+/** For each length below this one, a `Uint8Array` is kept and reused. Longer messages get a new one each time. */
 const KEPT_VIEWS = 512
 
 /** The read buffer that all sockets of a process share. Each chunk is processed before the next read. */
@@ -24,10 +22,7 @@ export class ReadingMemory {
     this.#viewsAt = viewsAt
   }
 
-  /**
-   * Returns `length` bytes of a chunk, without copying them. The result is not a Buffer, so that its `slice` makes a
-   * copy.
-   */
+  /** Returns a part of a chunk without copying it. It is not a Buffer, so that its `slice` makes a copy. */
   view(chunk: Buffer, from: number, length: number): Uint8Array {
     if (chunk !== this.buffer || from !== this.#viewsAt || length >= KEPT_VIEWS)
       return new Uint8Array(chunk.buffer, chunk.byteOffset + from, length)
@@ -41,10 +36,7 @@ interface ReadingHandle {
   useUserBuffer(buffer: Buffer): void
 }
 
-/**
- * From now on, all data of the socket is read into `buffer`, and `onRead` is called with each length. Returns false and
- * changes nothing if the socket does not support this.
- */
+/** Reads all further data of the socket into `buffer`. Returns false if the socket does not support this. */
 export function readThrough(socket: Duplex, buffer: Buffer, onRead: (buffer: Buffer, length: number) => void): boolean {
   // This does not work for TLS, because decrypted data does not pass through the buffer.
   if (socket instanceof TLSSocket) return false

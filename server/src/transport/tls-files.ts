@@ -1,7 +1,4 @@
-/**
- * Reads a certificate and its key, and checks that they belong together. Without this check, uWebSockets.js would fail
- * to listen and not say why.
- */
+/** Reads a certificate and its key, and checks them. uWebSockets.js would fail to listen and not say why. */
 import { readFile } from 'node:fs/promises'
 import { createSecureContext } from 'node:tls'
 import { NetError } from '@tickmesh/shared'

@@ -1,7 +1,4 @@
-/**
- * Finds out why no UDP port can be opened. The native WebRTC library only says that it failed, so this tries to open one
- * itself.
- */
+/** Finds out why no UDP port can be opened, by trying it. The native WebRTC library only says that it failed. */
 import { createSocket } from 'node:dgram'
 import { isIP } from 'node:net'
 import type { WebRtcOptions } from './rtc-options.ts'

@@ -2,15 +2,15 @@
  * Listens on the players' port with uWebSockets.js, and passes plain HTTP requests to a Node request handler. All data
  * of a request must be read before its callback returns, because uWebSockets.js then discards it.
  */
-import { STATUS_CODES } from 'node:http'
 import type { Entry } from '../connections/connection-guard.ts'
 import { forwardedForOf } from '../connections/own-machine.ts'
 import { webSocketPaths } from '../connections/player-paths.ts'
-import { type Front, type FrontOptions, portInUse, type Refusal, VOUCHER_HEADER, wrongPath } from './front.ts'
+import { type Front, type FrontOptions, portInUse, refusalOf, VOUCHER_HEADER, wrongPath } from './front.ts'
 import { isPortTaken } from './port-check.ts'
 import { readTlsFiles } from './tls-files.ts'
+import { refuse } from './uws-answer.ts'
 import { joined, remoteAddressOf, UwsHttp } from './uws-http.ts'
-import { UwsLink, type UwsLinkOptions } from './uws-link.ts'
+import { UwsLink } from './uws-link.ts'
 import type { UwsApp, UwsBehaviour, UwsModule, UwsRequest, UwsResponse, UwsSocket } from './uws-module.ts'
 import { UwsOutbox } from './uws-outbox.ts'
 
@@ -23,10 +23,7 @@ const MAX_MESSAGE_BYTES = 65_536
 /** The default option for `listen` of uWebSockets.js. */
 const SHARED_PORT = 0
 
-/**
- * Resolves when the server accepts connections. Throws PORT_IN_USE, or BAD_ARGUMENT for certificates that cannot be
- * used.
- */
+/** Resolves when the server accepts connections. Throws PORT_IN_USE, or BAD_ARGUMENT for unusable certificates. */
 export async function listenUws(uws: UwsModule, options: FrontOptions): Promise<Front> {
   const { tls, path } = options
   if (tls !== undefined) await readTlsFiles(tls)
@@ -57,7 +54,7 @@ export async function listenUws(uws: UwsModule, options: FrontOptions): Promise<
 }
 
 function behaviour(uws: UwsModule, options: FrontOptions): UwsBehaviour {
-  const limits: UwsLinkOptions = { ...options, maxMessageBytes: Math.min(options.maxMessageBytes, MAX_MESSAGE_BYTES) }
+  const limits = { ...options, maxMessageBytes: Math.min(options.maxMessageBytes, MAX_MESSAGE_BYTES) }
   const outbox = new UwsOutbox()
   return {
     compression: uws.DISABLED,
@@ -88,10 +85,7 @@ function connectionOf(socket: UwsSocket): Connection {
   return socket.getUserData() as Connection
 }
 
-/**
- * The idle timeout of uWebSockets.js, in seconds, from 8 to 960. It is 8 s longer than `idleMs`, so that the server can
- * close the connection first and tell the client the reason.
- */
+/** In seconds, from 8 to 960. It is longer than `idleMs`, so that the server closes first and tells the client why. */
 function idleTimeoutS(idleMs: number): number {
   return Math.min(960, Math.max(8, Math.ceil(idleMs / 1000) + 8))
 }
@@ -110,17 +104,11 @@ function takeUpgrade(options: FrontOptions, response: UwsResponse, request: UwsR
     host: request.getHeader('host') || undefined,
     voucher: request.getHeader(VOUCHER_HEADER) || undefined,
   })
-  if (!knock.ok) return refuse(response, { status: knock.status, text: `${knock.code}: ${knock.message}` })
+  if (!knock.ok) return refuse(response, refusalOf(knock))
   const connection: Connection = { entry: knock.entry, link: undefined }
   const key = request.getHeader('sec-websocket-key')
   const [protocol = ''] = request.getHeader('sec-websocket-protocol').split(',')
   response.upgrade(connection, key, protocol.trim(), '', context)
-}
-
-function refuse(response: UwsResponse, { status, text }: Refusal): void {
-  response.writeStatus(`${status} ${STATUS_CODES[status] ?? 'Error'}`)
-  response.writeHeader('Content-Type', 'text/plain; charset=utf-8')
-  response.end(`${text}\n`, true)
 }
 
 /**

@@ -12,7 +12,6 @@ import {
   createServer,
   type IncomingMessage,
   type OutgoingHttpHeaders,
-  STATUS_CODES,
 } from 'node:http'
 import { type Duplex, duplexPair } from 'node:stream'
 import { forwardedForOf } from '../connections/own-machine.ts'
@@ -22,11 +21,11 @@ import {
   type FrontOptions,
   MAX_BODY_BYTES,
   MAX_HEADER_BYTES,
-  type Refusal,
+  refusalOf,
   refusedBody,
   TOO_MANY_WAIT,
 } from './front.ts'
-import { UwsAnswer } from './uws-answer.ts'
+import { refuse, UwsAnswer } from './uws-answer.ts'
 import type { UwsRequest, UwsResponse } from './uws-module.ts'
 
 const MAX_REQUESTS = 1_024
@@ -69,7 +68,7 @@ export class UwsHttp {
     const peer = remoteAddressOf(response)
     const forwardedFor = forwardedForOf((name) => joined(request, name))
     const asking = this.#options.ask({ peer, forwardedFor }, request.getUrl())
-    if (!asking.ok) return refuse(response, { status: asking.status, text: `${asking.code}: ${asking.message}` })
+    if (!asking.ok) return refuse(response, refusalOf(asking))
     const refusal = refusedBody(request.getHeader('content-length'))
     if (refusal !== undefined) return refuse(response, refusal)
     const asked = read(request, peer)
@@ -108,8 +107,8 @@ export class UwsHttp {
   }
 
   /**
-   * Counts the bytes that wait for slow readers. If there are too many, cuts some answers. This happens only in the
-   * next turn of the event loop, because uWebSockets.js may be in the middle of sending one of them.
+   * Counts the bytes that wait for slow readers. If there are too many, cuts some answers, but only in the next turn of
+   * the event loop, because uWebSockets.js may be in the middle of sending one of them.
    */
   #buffered(change: number): void {
     this.#heldBytes += change
@@ -197,12 +196,6 @@ function read(request: UwsRequest, peer: string): Asked {
     path: query === undefined || query === '' ? request.getUrl() : `${request.getUrl()}?${query}`,
     headers: { ...headers, connection: 'close' },
   }
-}
-
-function refuse(response: UwsResponse, { status, text }: Refusal): void {
-  response.writeStatus(`${status} ${STATUS_CODES[status] ?? 'Error'}`)
-  response.writeHeader('Content-Type', 'text/plain; charset=utf-8')
-  response.end(`${text}\n`, true)
 }
 
 /** Adds to a stream the properties of a socket that request handlers use. */

@@ -1,14 +1,6 @@
-/**
- * Listens on the players' port with Node's HTTP server and the package `ws`. Refused connections get an HTTP answer
- * with the reason.
- */
-import {
-  createServer,
-  type Server as HttpServer,
-  type IncomingMessage,
-  type ServerResponse,
-  STATUS_CODES,
-} from 'node:http'
+/** Listens on the players' port with Node's HTTP server and the package `ws`. Refused clients get the reason. */
+import { once } from 'node:events'
+import { createServer, type Server as HttpServer, STATUS_CODES } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
@@ -16,6 +8,7 @@ import { webSocketPaths } from '../connections/player-paths.ts'
 import { visitorOf } from '../connections/visitor.ts'
 import { limitBody } from './body-limit.ts'
 import {
+  answerPlainly,
   BODY_TOO_LONG,
   CUT_AFTER_MS,
   type Front,
@@ -23,6 +16,7 @@ import {
   MAX_HEADER_BYTES,
   portInUse,
   type Refusal,
+  refusalOf,
   refusedBody,
   TOO_MANY_WAIT,
   VOUCHER_HEADER,
@@ -35,10 +29,7 @@ import { WsTransport } from './ws-transport.ts'
 /** How long a new connection may take to send its request headers, in ms. */
 const HEADERS_TIMEOUT_MS = 10_000
 
-/**
- * Resolves when the server accepts connections. Throws PORT_IN_USE, or BAD_ARGUMENT for certificates that cannot be
- * used.
- */
+/** Resolves when the server accepts connections. Throws PORT_IN_USE, or BAD_ARGUMENT for unusable certificates. */
 export async function listenWs(options: FrontOptions): Promise<Front> {
   const { tls, handleRequest } = options
   const settings = {
@@ -56,53 +47,38 @@ export async function listenWs(options: FrontOptions): Promise<Front> {
     connections.answering(response)
     request.url = withoutOrigin(request.url)
     const [path = ''] = request.url.split('?')
+    const refuse = (refusal: Refusal): void => answerPlainly(response, refusal, { Connection: 'close' })
     const asking = options.ask(visitorOf(request), path)
-    if (!asking.ok) {
-      return answerPlainly(response, { status: asking.status, text: `${asking.code}: ${asking.message}` })
-    }
+    if (!asking.ok) return refuse(refusalOf(asking))
     const refusal = refusedBody(request.headers['content-length'])
-    if (refusal !== undefined) return answerPlainly(response, refusal)
+    if (refusal !== undefined) return refuse(refusal)
     if (request.headers['transfer-encoding'] !== undefined) {
       limitBody(request, () => {
         if (response.headersSent) response.destroy()
-        else answerPlainly(response, BODY_TOO_LONG)
+        else refuse(BODY_TOO_LONG)
       })
     }
     const go = (): void => {
       if (!request.socket.destroyed) handleRequest(request, response)
     }
     if (asking.address === undefined) go()
-    else if (!options.whenTime(asking.address, go)) answerPlainly(response, TOO_MANY_WAIT)
+    else if (!options.whenTime(asking.address, go)) refuse(TOO_MANY_WAIT)
   })
-  const transport = new WsTransport({
-    maxMessageBytes: options.maxMessageBytes,
-    maxBufferedBytes: options.maxBufferedBytes,
-    onDefect: options.onDefect,
-  })
+  const transport = new WsTransport(options)
   const paths = webSocketPaths(options.path)
-  http.on('upgrade', (request, socket, head) => takeUpgrade(options, paths, transport, request, socket, head))
+  http.on('upgrade', (request, socket, head) => {
+    socket.on('error', () => socket.destroy())
+    const [path = ''] = withoutOrigin(request.url).split('?')
+    if (!paths.includes(path)) return refuse(socket, wrongPath(options.path))
+    const voucher = request.headers[VOUCHER_HEADER]?.toString()
+    const knock = options.knock({ ...visitorOf(request), voucher })
+    if (!knock.ok) return refuse(socket, refusalOf(knock))
+    socket.once('close', () => knock.entry.left())
+    transport.handleUpgrade(request, socket, head, (link) => options.accept(link, knock.entry))
+  })
   await listen(http, options)
   const { port } = http.address() as AddressInfo
   return { name: 'ws', port, close: () => close(http, connections.sockets) }
-}
-
-function takeUpgrade(
-  options: FrontOptions,
-  paths: readonly string[],
-  transport: WsTransport,
-  request: IncomingMessage,
-  socket: Duplex,
-  head: Buffer,
-): void {
-  socket.on('error', () => socket.destroy())
-  const [path = ''] = withoutOrigin(request.url).split('?')
-  if (!paths.includes(path)) return refuse(socket, wrongPath(options.path))
-  const signedAddress = request.headers[VOUCHER_HEADER]
-  const vouched = typeof signedAddress === 'string' ? { voucher: signedAddress } : {}
-  const knock = options.knock({ ...visitorOf(request), ...vouched })
-  if (!knock.ok) return refuse(socket, { status: knock.status, text: `${knock.code}: ${knock.message}` })
-  socket.once('close', () => knock.entry.left())
-  transport.handleUpgrade(request, socket, head, (link) => options.accept(link, knock.entry))
 }
 
 /** Some proxies ask for `http://game.example/page` instead of `/page`. Returns the path and the query. */
@@ -111,32 +87,16 @@ function withoutOrigin(url = ''): string {
   return path.startsWith('/') || path === url ? path : `/${path}`
 }
 
-function answerPlainly(response: ServerResponse, { status, text }: Refusal): void {
-  const body = `${text}\n`
-  response.writeHead(status, {
-    'Content-Type': 'text/plain; charset=utf-8',
-    'Content-Length': Buffer.byteLength(body),
-    Connection: 'close',
-  })
-  response.end(body)
-}
-
 function refuse(socket: Duplex, { status, text }: Refusal): void {
   const body = `${text}\n`
   const head = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'Error'}\r\nConnection: close\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n`
   socket.end(head + body, () => socket.destroy())
 }
 
-function listen(http: HttpServer, { port, host }: FrontOptions): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const onError = (error: NodeJS.ErrnoException): void => {
-      reject(error.code === 'EADDRINUSE' ? portInUse(port, 'is used by another program') : error)
-    }
-    http.once('error', onError)
-    http.listen({ port, ...(host === undefined ? {} : { host }) }, () => {
-      http.removeListener('error', onError)
-      resolve()
-    })
+async function listen(http: HttpServer, { port, host }: FrontOptions): Promise<void> {
+  http.listen({ port, ...(host === undefined ? {} : { host }) })
+  await once(http, 'listening').catch((error: NodeJS.ErrnoException) => {
+    throw error.code === 'EADDRINUSE' ? portInUse(port, 'is used by another program') : error
   })
 }
 

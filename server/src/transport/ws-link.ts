@@ -4,50 +4,39 @@
  */
 import type { Duplex } from 'node:stream'
 import type { CloseReason } from '@tickmesh/shared'
-import type { Lane, Link, LinkReceiver } from '@tickmesh/shared/internal'
+import type { Lane, Link } from '@tickmesh/shared/internal'
 import { fromWebSocketClose, POISON, toWebSocketClose } from '@tickmesh/shared/internal'
 import type { RawData, WebSocket } from 'ws'
 import { FrameReader } from './frame-reader.ts'
 import type { FrameWriter } from './frame-writer.ts'
 import { type ReadingMemory, readThrough } from './socket-reading.ts'
+import { WebSocketLink, type WebSocketLinkOptions } from './web-socket-link.ts'
 
-export interface WsLinkOptions {
-  readonly maxMessageBytes: number
-  readonly maxBufferedBytes: number
+export interface WsLinkOptions extends WebSocketLinkOptions {
   readonly closeTimeoutMs: number
   readonly reading: ReadingMemory
-  /** Receives errors that the link's receiver threw in `onMessage`. Only this connection is closed then. */
-  readonly onDefect: (error: unknown) => void
 }
 
-/** Close codes from this one on say why a Tickmesh client or server has closed the connection. */
-const OUR_CODES = 4000
 /** The `readyState` of a WebSocket that may send. */
 const OPEN = 1
 
-export class WsLink implements Link {
-  readonly ordered = true
+export class WsLink extends WebSocketLink<WsLinkOptions> implements Link {
   readonly #ws: WebSocket
   readonly #socket: Duplex
   readonly #writer: FrameWriter
-  readonly #options: WsLinkOptions
   readonly #boundIsHigh: boolean
-  #receiver: LinkReceiver | undefined
-  #ended = false
   #closeTimer: NodeJS.Timeout | undefined
 
   constructor(ws: WebSocket, socket: Duplex, writer: FrameWriter, options: WsLinkOptions) {
+    super(options)
     this.#ws = ws
     this.#socket = socket
     this.#writer = writer
-    this.#options = options
     this.#boundIsHigh = options.maxBufferedBytes >= socket.writableHighWaterMark
     ws.on('message', (data, isBinary) => this.#onWsMessage(data, isBinary))
     ws.on('error', (error) => this.#onWsError(error))
     ws.on('close', (code, text) => this.#onWsClose(code, text.toString()))
-    ws.on('pong', () => {
-      if (!this.#ended) this.#receiver?.onPong?.()
-    })
+    ws.on('pong', () => this.onPong())
     this.#takeShortWay()
   }
 
@@ -55,45 +44,30 @@ export class WsLink implements Link {
     return this.#socket.writableLength
   }
 
-  attach(receiver: LinkReceiver): void {
-    this.#receiver = receiver
-  }
-
   send(_lane: Lane, bytes: Uint8Array): void {
     // Send nothing after a close frame. `ws` may have sent one already, although it emits 'close' only later.
-    if (this.#ended || this.#ws.readyState !== OPEN) return
+    if (this.isEnded || this.#ws.readyState !== OPEN) return
     // `write` returns true if less data waits than the socket's high-water mark. If `maxBufferedBytes` is at least as
     // high as that mark, it cannot be exceeded.
     if (this.#writer.write(this.#socket, bytes) && this.#boundIsHigh) return
-    if (this.#socket.writableLength > this.#options.maxBufferedBytes) this.#dropSlowReader()
+    if (this.#socket.writableLength <= this.options.maxBufferedBytes) return
+    this.endSlowReader()
+    this.#ws.terminate()
   }
 
   ping(): void {
-    if (!this.#ended && this.#ws.readyState === OPEN) this.#ws.ping()
+    if (!this.isEnded && this.#ws.readyState === OPEN) this.#ws.ping()
   }
 
   close(reason: CloseReason): void {
-    if (this.#ended) return
-    this.#end(reason)
+    if (this.isEnded) return
+    this.end(reason)
     const { code, text } = toWebSocketClose(reason)
     this.#ws.close(code, text)
     this.#limitClosing()
   }
 
-  /** Cuts the connection without a close frame: the frame would only wait behind the other unsent data. */
-  #dropSlowReader(): void {
-    const { maxBufferedBytes } = this.#options
-    this.#end({
-      code: 'TOO_SLOW',
-      message: `the client reads too slowly: more than ${maxBufferedBytes} bytes wait for it. Connect again.`,
-    })
-    this.#ws.terminate()
-  }
-
-  /**
-   * Replaces the listener through which `ws` reads the socket by one that handles plain frames itself and passes
-   * everything else on to `ws`.
-   */
+  /** Reads plain frames from the socket itself, in place of `ws`, which gets everything else. */
   #takeShortWay(): void {
     const socket = this.#socket
     const listeners = socket.listeners('data')
@@ -101,12 +75,12 @@ export class WsLink implements Link {
     // This version of `ws` reads the socket in an unknown way. Leave all frames to it, which is only slower.
     if (listeners.length !== 1 || parse === undefined) return
     const reader = new FrameReader(
-      this.#options.maxMessageBytes,
+      this.options.maxMessageBytes,
       (bytes) => {
-        this.#deliver(bytes)
-        return !this.#ended
+        this.#take(bytes)
+        return !this.isEnded
       },
-      this.#options.reading,
+      this.options.reading,
       (chunk) => {
         const wasOpen = this.#ws.readyState === OPEN
         // Copy the chunk: `ws` keeps incomplete messages, but the chunk's buffer is reused.
@@ -117,13 +91,13 @@ export class WsLink implements Link {
       },
     )
     let closing = false
-    const { reading } = this.#options
+    const { reading } = this.options
     const onData = (chunk: Buffer, length = chunk.length): void => {
       if (socket.destroyed) return
       if (!closing) reader.read(chunk, length)
       // `ws` must see the rest of the data to finish the closing handshake.
-      else if (this.#ended) Reflect.apply(parse, socket, [Buffer.from(chunk.subarray(0, length))])
-      closing ||= this.#ended || this.#ws.readyState !== OPEN
+      else if (this.isEnded) Reflect.apply(parse, socket, [Buffer.from(chunk.subarray(0, length))])
+      closing ||= this.isEnded || this.#ws.readyState !== OPEN
     }
     socket.removeListener('data', parse as (chunk: Buffer) => void)
     // `readThrough` does not see data that arrived together with the handshake. Such data come as a 'data' event.
@@ -131,28 +105,18 @@ export class WsLink implements Link {
     readThrough(socket, reading.buffer, onData)
   }
 
-  #deliver(bytes: Uint8Array): void {
-    if (this.#ended) return
-    try {
-      if (this.#receiver === undefined)
-        throw new Error('a message arrived before attach() was called. Call it in the accept callback.')
-      this.#receiver.onMessage('reliable', bytes)
-    } catch (error) {
-      this.#options.onDefect(error)
-      this.close({
-        code: 'INTERNAL',
-        message: 'The server has an error, so it had to disconnect you. Join again.',
-      })
-    }
+  #take(bytes: Uint8Array): void {
+    if (this.isEnded) return
+    this.deliver(bytes)
     // Overwrite the bytes, so that a receiver that wrongly keeps them notices it soon. For messages as short as inputs,
     // a loop is faster than `fill`.
     for (let i = 0; i < bytes.length; i++) bytes[i] = POISON
   }
 
   #onWsMessage(data: RawData, isBinary: boolean): void {
-    if (this.#ended) return
-    if (!isBinary) this.close({ code: 'MALFORMED', message: 'A text message arrived. Send only binary ones.' })
-    else if (data instanceof Uint8Array) this.#deliver(new Uint8Array(data.buffer, data.byteOffset, data.length))
+    if (this.isEnded) return
+    if (!isBinary) this.refuseText()
+    else if (data instanceof Uint8Array) this.#take(new Uint8Array(data.buffer, data.byteOffset, data.length))
   }
 
   #onWsError(error: Error & { code?: string }): void {
@@ -160,25 +124,18 @@ export class WsLink implements Link {
     if (error.code === undefined || !error.code.startsWith('WS_ERR_')) return
     // `ws` has already sent the peer a close frame for this error. So only report the end here, and limit how long the
     // peer may take to answer.
-    this.#end(fromWebSocketClose(closeCodeOf(error.code), ''))
+    this.end(fromWebSocketClose(closeCodeOf(error.code), ''))
     this.#limitClosing()
   }
 
   #onWsClose(code: number, text: string): void {
     clearTimeout(this.#closeTimer)
-    this.#end(fromWebSocketClose(code, text), code < OUR_CODES)
+    this.end(fromWebSocketClose(code, text), code)
   }
 
   /** Cuts off a client that does not finish the closing handshake in time. */
   #limitClosing(): void {
-    this.#closeTimer ??= setTimeout(() => this.#ws.terminate(), this.#options.closeTimeoutMs)
-  }
-
-  #end(reason: CloseReason, isCut = false): void {
-    if (this.#ended) return
-    this.#ended = true
-    // Call `onClose` later, because the receiver may be in the middle of calling this link.
-    process.nextTick(() => this.#receiver?.onClose(reason, isCut))
+    this.#closeTimer ??= setTimeout(() => this.#ws.terminate(), this.options.closeTimeoutMs)
   }
 }
 

@@ -54,8 +54,7 @@ export class WsTransport {
   }
 
   /**
-   * Completes the WebSocket handshake of an 'upgrade' event. `accept` gets the link, and must call `link.attach` before
-   * it returns. If the handshake is malformed, `accept` is not called.
+   * Completes the handshake of an 'upgrade' event, if it is sound. `accept` must call `link.attach` before it returns.
    */
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer, accept: (link: Link) => void): void {
     this.#server.handleUpgrade(request, socket, head, (ws) => {

@@ -40,7 +40,7 @@ const FIXED: readonly (readonly [row: string, path: string, constant: string, un
   ['unfinished effects of all ended rooms', 'server/src/host/unfinished-rooms.ts', 'MAX_EFFECT_BYTES =', 2 ** 20],
   ['`room.effectsDone`', 'server/src/room/effect-keys.ts', 'MAX_WAIT_MS =', 1000],
   ['`async` `onJoin`', 'server/src/room/awaited-joins.ts', 'MAX_JOIN_MS =', 1000],
-  ['`async` `onJoin`', 'server/src/room/preparation.ts', 'MAX_MS =', 1000],
+  ['`async` `onJoin`', 'server/src/room/lifecycle.ts', 'MAX_PREPARATION_MS =', 1000],
   ['events of one tick', 'shared/src/world/event-log.ts', 'maxPerTick ='],
   ['commands of one tick', 'shared/src/sim/step-context.ts', 'MAX_COMMANDS ='],
   ['presses of one button', 'client-sdk/src/play/input-latch.ts', 'MAX_PRESSES_A_TICK ='],

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import type { HostOptions } from '../../src/advanced.ts'
-import { AddressBudget, refuseIfOpensTooMany } from '../../src/connections/address-budget.ts'
+import { AddressBudget } from '../../src/connections/address-budget.ts'
 import { ConnectionGuard, type Visit } from '../../src/connections/connection-guard.ts'
 import { DEFAULT_LIMITS, type Limits } from '../../src/index.ts'
 import { TestServer } from '../raw-client.ts'
@@ -260,8 +260,8 @@ describe('limits', () => {
 
   it('name no time to wait to an address that may create no more rooms', () => {
     const budget = new AddressBudget({ ...DEFAULT_LIMITS, connectionsPerAddress: 4, roomsPerMinute: 0 }, 0)
-    refuseIfOpensTooMany(budget, 0)
-    expect(() => refuseIfOpensTooMany(budget, 60_000)).toThrow('0 per minute. Join an existing room.')
+    budget.takeRoom(0)
+    expect(() => budget.takeRoom(60_000)).toThrow('0 per minute. Join an existing room.')
   })
 
   it('are all in docs/limits.md, with their defaults', () => {

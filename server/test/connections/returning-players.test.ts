@@ -65,9 +65,9 @@ describe('players whose match moves to a shard that allows their address fewer c
   const shards = twoShards({}, { graceMs: 5_000 })
   const players = [1, 2, 3, 4].map(() => shards.first.join())
   play(shards, players, 30)
-  shards.first.host.dropRoom('main', LOST)
+  shards.first.host.runner.dropRoom('main', LOST)
   shards.run(400)
-  shards.second.host.restoreRoom('main', { epoch: SECOND, created: {}, standby: line() }, shards.replica)
+  shards.second.host.runner.restoreRoom('main', { epoch: SECOND, created: {}, standby: line() }, shards.replica)
   const school = new School(shards.second, { connectionsPerAddress: 2 })
   const back = players.map((player) => school.return(player))
 

@@ -6,7 +6,8 @@ function shards(...names: readonly string[]) {
 }
 
 function codes(found: 'alone' | 'join' | readonly string[], running: readonly string[], joins = true) {
-  return checkClusterPlan({ name: 'a', found, joins }, shards(...running)).map(({ level, code }) => `${level} ${code}`)
+  const findings = [...checkClusterPlan({ name: 'a', found, joins }, shards(...running))]
+  return findings.map(({ level, code }) => `${level} ${code}`)
 }
 
 test('three shards that can found their cluster again are well', () => {

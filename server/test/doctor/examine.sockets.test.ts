@@ -8,10 +8,11 @@ import { createServer } from 'node:http'
 import { type AddressInfo, connect, createServer as createTcpServer } from 'node:net'
 import { afterEach, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
-import { askByHttp } from '../../src/doctor/asking.ts'
+import type { ClockReading } from '../../src/doctor/clock.ts'
 import { checkCluster } from '../../src/doctor/cluster.ts'
 import { askDoctor, examineServer } from '../../src/doctor/doctor.ts'
 import type { Finding } from '../../src/doctor/finding.ts'
+import { askByHttp, NETWORK } from '../../src/doctor/network.ts'
 import { startStandIn } from '../../src/doctor/stand-in.ts'
 import { findPortFault } from '../../src/doctor/webrtc.ts'
 import { readSettings, type ServeOptions, serve } from '../../src/index.ts'
@@ -58,6 +59,15 @@ test.each(['ws', 'uWebSockets.js'] as const)(
   },
 )
 
+test('finds the server behind a proxy that cuts off its own path', async () => {
+  const options = { trustedProxies: ['loopback'] }
+  const server = await start(options)
+  const proxy = await proxyTo({ to: server.port, ownPath: '/arena' })
+  const publicUrl = `ws://127.0.0.1:${proxy.port}/arena`
+  const findings = await examineServer({ options: { ...LOOPBACK, ...options, port: server.port }, publicUrl })
+  expect(aboutNetwork(findings)).toContain('ok PUBLIC_URL')
+})
+
 test('finds the mistakes of a proxy and its server', async () => {
   const server = await start()
   const options = { ...LOOPBACK, port: server.port }
@@ -80,7 +90,7 @@ test('shows how requests arrive if the server does not run, and asks players to 
   expect(await askByHttp(new URL(`http://127.0.0.1:${standIn.port}/readyz`))).toMatchObject({ status: 200 })
   const mark = '0123456789abcdef0123456789abcdef'
   await askByHttp(new URL(`http://127.0.0.1:${proxy.port}/tickmesh/visit?mark=${mark}`), { method: 'POST' })
-  expect(standIn.arrived(mark)).toMatchObject({ isTrusted: true, host: `127.0.0.1:${proxy.port}` })
+  expect(await standIn.arrived(mark)).toMatchObject({ isTrusted: true, host: `127.0.0.1:${proxy.port}` })
   const player = new WebSocket(`ws://127.0.0.1:${proxy.port}/tickmesh`)
   const [, reason] = await once(player, 'close')
   expect(String(reason)).toMatch(/^SERVER_STOPPING: /)
@@ -225,15 +235,17 @@ test('compares the clock with that of a shard, but asks only at addresses that -
   const askedOf = async (seed: string) => {
     const asked: string[] = []
     const options = shard('b', [KEY], [seed]).cluster
-    const { clocks } = await checkCluster(options, false, {
-      lookUp: async () => [],
+    const clocks: ClockReading[] = []
+    const checks = checkCluster(options, false, clocks, {
+      ...NETWORK,
       isHere: () => false,
-      nowMs: Date.now,
       async ask(url) {
         asked.push(`${url}`)
-        return { kind: 'answer', status: 200, headers: { date: 'Tue, 01 Dec 2026 10:00:00 GMT' }, body: 'ok' }
+        const headers = { date: 'Tue, 01 Dec 2026 10:00:00 GMT' }
+        return { status: 200, headers, body: 'ok', askedMs: 0, answeredMs: 0 }
       },
     })
+    for await (const { level } of checks) expect(level).not.toBe('problem')
     return { asked, clocks: clocks.map(({ from, dateMs }) => [from, dateMs]) }
   }
   const near = await start(shard('a', [KEY]))

@@ -1,9 +1,12 @@
+import { isIP } from 'node:net'
 import { expect, test } from 'vitest'
-import type { Answer, Question } from '../../src/doctor/asking.ts'
-import type { PublicServer } from '../../src/doctor/public-server.ts'
-import { checkPublicUrl, type PublicUrlWorld } from '../../src/doctor/public-url.ts'
+import type { ClockReading } from '../../src/doctor/clock.ts'
+import type { Finding } from '../../src/doctor/finding.ts'
+import type { Answer, Network, Question } from '../../src/doctor/network.ts'
+import { checkPublicUrl } from '../../src/doctor/public-url.ts'
+import type { PublicServer } from '../../src/doctor/url-answers.ts'
 
-const NOW_MS = Date.UTC(2026, 5, 1)
+const NOW_MS = Date.now()
 const GOOD = {
   names: 'DNS:game.example',
   validFromMs: NOW_MS - 30 * 86_400_000,
@@ -19,14 +22,14 @@ const ARRIVED = {
 }
 
 function answer(status: number, body = '', headers = {}): Answer {
-  return { kind: 'answer', status, headers, body }
+  return { status, headers, body, askedMs: NOW_MS, answeredMs: NOW_MS }
 }
 
 function visitOf(server: string): Answer {
   return answer(200, JSON.stringify({ tickmesh: 'visit', server }), { date: new Date(NOW_MS).toUTCString() })
 }
 
-interface Internet extends Partial<Omit<PublicUrlWorld, 'ask'>> {
+interface Internet extends Partial<Omit<Network, 'ask'>> {
   /** What answers marked requests, in turn. */
   readonly visits?: readonly Answer[]
   /** What answers them once the proxy has checked the health of this server. */
@@ -41,17 +44,23 @@ async function check(given: string, internet: Internet = {}, server: Partial<Pub
   const { upgrade = answer(101), later, right, ...rest } = internet
   let { visits = [visitOf('this')] } = internet
   const asked: string[] = []
-  const here = new Set<string>()
+  const here = new Set<string | null>()
   let visit = 0
-  const seen = await checkPublicUrl(
+  const clocks: ClockReading[] = []
+  const checks = checkPublicUrl(
     given,
-    { path: '/tickmesh', port: 8080, ingress: undefined, isRunning: true, ...server },
     {
-      lookUp: async () => ['203.0.113.1'],
-      seeCertificate: async () => GOOD,
+      path: '/tickmesh',
+      port: 8080,
+      ingress: undefined,
+      isRunning: true,
       arrived: async (mark) => (here.has(mark) ? ARRIVED : undefined),
-      drawMark: () => `mark${visit}`,
-      nowMs: () => NOW_MS,
+      ...server,
+    },
+    clocks,
+    {
+      lookUp: async (host) => [isIP(host) === 0 ? '203.0.113.1' : host],
+      seeCertificate: async () => GOOD,
       isHere: (address) => address === '10.0.0.4',
       async pause() {
         if (later !== undefined) visits = later
@@ -60,21 +69,27 @@ async function check(given: string, internet: Internet = {}, server: Partial<Pub
         asked.push(`${method} ${url}`)
         if (method === 'GET') return upgrade
         if (right !== undefined && url.href.startsWith(right)) return visitOf('this')
-        const answered = visits[visit % visits.length] ?? answer(404)
-        if (answered.kind === 'answer' && answered.body.includes('"this"')) here.add(`mark${visit}`)
-        visit++
+        const answered = visits[visit++ % visits.length] ?? answer(404)
+        if (answered.body.includes('"this"')) here.add(url.searchParams.get('mark'))
         return answered
       },
       ...rest,
     },
   )
-  return { ...seen, asked, codes: seen.findings.filter(({ level }) => level !== 'ok').map(({ code }) => code) }
+  const findings: Finding[] = []
+  let step = await checks.next()
+  for (; step.done !== true; step = await checks.next()) findings.push(step.value)
+  const codes = findings.filter(({ level }) => level !== 'ok').map(({ code }) => code)
+  return { findings, codes, asked, clocks, visit: step.value }
 }
 
 test('is content with a URL that leads here, and adds the missing path', async () => {
   const { codes, asked, visit, clocks } = await check('wss://game.example')
   expect(codes).toEqual([])
-  expect(asked).toEqual(['POST https://game.example/tickmesh/visit?mark=mark0', 'GET wss://game.example/tickmesh'])
+  expect(asked.map((request) => request.replace(/[0-9a-f]{32}$/, 'M'))).toEqual([
+    'POST https://game.example/tickmesh/visit?tickmesh&mark=M',
+    'GET wss://game.example/tickmesh',
+  ])
   expect(visit).toEqual(ARRIVED)
   expect(clocks).toHaveLength(1)
 })
@@ -99,7 +114,7 @@ test('warns of a public URL without TLS, but not in a private network', async ()
 })
 
 test.each([
-  ['nothing listens', { kind: 'failed', code: 'ECONNREFUSED', message: 'connect ECONNREFUSED' }, 'PUBLIC_URL_CLOSED'],
+  ['nothing listens', { ...answer(0), failure: 'connect ECONNREFUSED' }, 'PUBLIC_URL_CLOSED'],
   ['it redirects', answer(301, '', { location: 'https://www.game.example/' }), 'PUBLIC_URL_REDIRECT'],
   ['the proxy finds no server', answer(502), 'PUBLIC_URL_NO_SERVER'],
   ['another program answers', answer(404, '<h1>Welcome to nginx!</h1>'), 'PUBLIC_URL_OTHER'],
@@ -120,10 +135,20 @@ test('says if a proxy does not pass on the upgrade to WebSocket', async () => {
 
 test('says if the server refuses its own page, because the proxy changes the host name', async () => {
   const arrived = async () => ({ ...ARRIVED, host: '127.0.0.1:8080' })
-  const { findings } = await check('wss://game.example', { upgrade: answer(403, 'ORIGIN_REFUSED'), arrived })
+  const { findings } = await check('wss://game.example', { upgrade: answer(403, 'ORIGIN_REFUSED') }, { arrived })
   expect(findings.at(-1)?.code).toBe('ORIGIN_REFUSED')
   expect(findings.at(-1)?.message).toContain('sends the host name 127.0.0.1:8080 instead of game.example')
   expect(findings.at(-1)?.remedy).toContain('--origins https://game.example')
+})
+
+test('asks only the server that the URL names, also if its path begins with two slashes', async () => {
+  const { asked, codes } = await check('wss://game.example//other.example', {
+    visits: [answer(404)],
+    upgrade: answer(404),
+  })
+  expect(codes).toEqual(['PUBLIC_URL_OTHER'])
+  expect(asked.length).toBeGreaterThan(3)
+  for (const request of asked) expect(request).toMatch(/^[A-Z]+ \w+:\/\/game\.example\//)
 })
 
 const OTHERS = { visits: [visitOf('other')] }
@@ -170,13 +195,13 @@ test.each([
   expect(findings.at(-1)).toMatchObject({ code: 'PUBLIC_URL_PATH', remedy: `Set --public-url ${right}.` })
 })
 
-test('says to write https if the port speaks TLS', async () => {
+test.each([
+  ['http://game.example:443', 'https://game.example:443'],
+  ['ws://game.example:443/arena', 'wss://game.example:443/arena'],
+])('says to write https if the port of %s speaks TLS, and keeps the path', async (given, right) => {
   const visits = [answer(400, 'Client sent an HTTP request to an HTTPS server.')]
-  const { findings } = await check('http://game.example:443', { visits, upgrade: answer(400) })
-  expect(findings.at(-1)).toMatchObject({
-    code: 'PUBLIC_URL_TLS',
-    remedy: 'Set --public-url https://game.example:443.',
-  })
+  const { findings } = await check(given, { visits, upgrade: answer(400) })
+  expect(findings.at(-1)).toMatchObject({ code: 'PUBLIC_URL_TLS', remedy: `Set --public-url ${right}.` })
 })
 
 test.each([
@@ -185,7 +210,8 @@ test.each([
   ['ERR_SSL_SSL/TLS_ALERT_HANDSHAKE_FAILURE', 'no certificate for game.example'],
 ])('explains the TLS error %s in words', async (code, text) => {
   const error = Object.assign(new Error('80DC61CCD37F0000:error:0A00010B:SSL routines'), { code })
-  const { findings } = await check('https://game.example', { seeCertificate: () => Promise.reject(error) })
+  const { findings } = await check('https://game.example/arena', { seeCertificate: () => Promise.reject(error) })
+  if (text === 'does not speak TLS') expect(findings.at(-1)?.remedy).toContain('http://game.example/arena, or')
   expect(findings.at(-1)?.message).toContain(text)
   expect(findings.at(-1)?.message).not.toContain('routines')
 })
@@ -199,5 +225,5 @@ test('a URL that several shards share works only if they pass players on', async
 
 test('says if the server does not tell what arrived', async () => {
   const arrived = () => Promise.reject(new Error('status 403'))
-  expect((await check('wss://game.example', { arrived })).codes).toEqual(['PUBLIC_URL_UNSURE'])
+  expect((await check('wss://game.example', {}, { arrived })).codes).toEqual(['PUBLIC_URL_UNSURE'])
 })

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { stripVTControlCharacters } from 'node:util'
 import { expect, test } from 'vitest'
-import { checkFolder } from '../../src/doctor/folders.ts'
-import { checkProxyTrust } from '../../src/doctor/proxy-trust.ts'
-import { reportOf } from '../../src/doctor/report.ts'
+import { checkFolder } from '../../src/doctor/files.ts'
+import { reportOf } from '../../src/doctor/finding.ts'
+import { checkProxyTrust } from '../../src/doctor/proxies.ts'
 import { checkSeed } from '../../src/doctor/seed.ts'
 
 test('writes the report that the docs show', () => {

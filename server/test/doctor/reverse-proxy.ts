@@ -16,6 +16,8 @@ export interface ProxySettings {
   readonly passesUpgrades?: boolean
   readonly passesHost?: boolean
   readonly namesPlayers?: boolean
+  /** Cuts this off from the start of paths. */
+  readonly ownPath?: string
 }
 
 export interface ReverseProxy {
@@ -25,7 +27,7 @@ export interface ReverseProxy {
 }
 
 export async function startProxy(settings: ProxySettings): Promise<ReverseProxy> {
-  const { passesUpgrades = true, passesHost = true, namesPlayers = true } = settings
+  const { passesUpgrades = true, passesHost = true, namesPlayers = true, ownPath = '' } = settings
   const send = (incoming: RequestOptions) =>
     request({ ...incoming, host: '127.0.0.1', port: settings.to, agent: false })
   const headersFor = (headers: IncomingHttpHeaders, isUpgrade: boolean): OutgoingHttpHeaders => {
@@ -38,8 +40,8 @@ export async function startProxy(settings: ProxySettings): Promise<ReverseProxy>
     }
   }
   const server: Server = createServer((incoming, outgoing) => {
-    const { method, url, headers } = incoming
-    const onward = send({ method, path: url, headers: headersFor(headers, false) })
+    const { method, url = '', headers } = incoming
+    const onward = send({ method, path: url.replace(ownPath, ''), headers: headersFor(headers, false) })
     onward.on('response', (answer) => {
       outgoing.writeHead(answer.statusCode ?? 502, answer.headers)
       answer.pipe(outgoing)
@@ -47,8 +49,8 @@ export async function startProxy(settings: ProxySettings): Promise<ReverseProxy>
     onward.on('error', () => outgoing.writeHead(502).end())
     incoming.pipe(onward)
   })
-  server.on('upgrade', ({ method, url, headers }, socket) => {
-    const onward = send({ method, path: url, headers: headersFor(headers, true) })
+  server.on('upgrade', ({ method, url = '', headers }, socket) => {
+    const onward = send({ method, path: url.replace(ownPath, ''), headers: headersFor(headers, true) })
     socket.on('error', () => {})
     onward.on('upgrade', (answer, far, first) => {
       const accept = answer.headers['sec-websocket-accept']

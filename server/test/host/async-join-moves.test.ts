@@ -23,11 +23,11 @@ const owners = (room: Room<Walkers>) => [...room.world.walker].map(({ owner }) =
 
 it('a player who is joining when its room moves is told to try again, and leaves nothing behind', async () => {
   const { shards, account, client } = joining()
-  const { late } = shards.core.halt()
+  const { late } = shards.core.lifecycle.stop()
   shards.run(10)
   expect(client.of('refused')[0]?.code).toBe('NOT_READY')
-  shards.second.host.restoreRoom('main', { epoch: SECOND, created: {} }, shards.replica, late)
-  shards.first.host.handOver('main', { url: 'ws://second', epoch: SECOND })
+  shards.second.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, shards.replica, late)
+  shards.first.host.runner.handOver('main', { url: 'ws://second', epoch: SECOND })
   account.resolve()
   await settled()
   shards.run(50)
@@ -51,15 +51,15 @@ it('a player with a ticket who is joining when its room moves finds its seat res
   await vi.waitUntil(() => first.host.stats.authenticating === 0)
   shards.run(100)
   expect([core.seats.players.length, core.seats.free.taken]).toEqual([1, 1])
-  const { late } = core.halt()
-  const next = second.host.restoreRoom('main', { epoch: SECOND, created: {} }, shards.replica, late)
+  const { late } = core.lifecycle.stop()
+  const next = second.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, shards.replica, late)
   expect([next.seats.players.length, next.seats.free.taken]).toEqual([0, 1])
 })
 
 it('a player who is joining when its shard dies leaves nothing behind on the next one', () => {
   const { shards } = joining()
-  shards.first.host.dropRoom('main', { code: 'CONNECTION_LOST', message: '' })
-  shards.second.host.restoreRoom('main', { epoch: SECOND, created: {} }, shards.replica)
+  shards.first.host.runner.dropRoom('main', { code: 'CONNECTION_LOST', message: '' })
+  shards.second.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, shards.replica)
   shards.run(100)
   const room = shards.room(shards.second)
   expect([owners(room), room.stats.players]).toEqual([[], 0])
@@ -67,10 +67,10 @@ it('a player who is joining when its shard dies leaves nothing behind on the nex
 
 it('a player who is joining when a move fails loses its place, but its seat is free again', async () => {
   const { shards, account, client } = joining()
-  shards.core.halt()
+  shards.core.lifecycle.stop()
   shards.run(10)
   expect(client.closed?.code).toBe('NOT_READY')
-  shards.core.goOn(SECOND)
+  shards.core.lifecycle.stay(SECOND)
   shards.run(100)
   account.resolve()
   await settled()

@@ -9,10 +9,10 @@ it('a room that was made with attributes keeps them if its shard dies before any
   const { first, second, replica, run } = twoShards({}, { roomIdleMs: 5_000 })
   for (let second = 0; second < 30; second++) run(1_000)
   expect(first.host.rooms.size).toBe(1)
-  second.host.restoreRoom('main', { epoch: SECOND, created: replica.head.created, standby: line() }, replica)
+  second.host.runner.restoreRoom('main', { epoch: SECOND, created: replica.head.created, standby: line() }, replica)
   second.run(MINUTE_MS)
   const room = second.host.rooms.get('main')
-  expect([room?.options, second.host.roomNamed('main')?.listing?.attributes]).toEqual([
+  expect([room?.options, second.host.runner.roomNamed('main')?.match.listing?.attributes]).toEqual([
     { mode: 'duel' },
     { mode: 'duel' },
   ])
@@ -22,14 +22,14 @@ it('a room that was made with attributes keeps them if its shard dies before any
 
 it('rooms that wait for their first player make place for others, the oldest first, and do not count as load', () => {
   const { host } = new TestServer(walkers, walkerRules, { maxRooms: 2 })
-  host.openRoom('one', { created: { mode: 'duel' } })
-  host.openRoom('two', { created: { mode: 'race' } })
+  host.runner.openRoom('one', { created: { mode: 'duel' } })
+  host.runner.openRoom('two', { created: { mode: 'race' } })
   expect(host.load).toBe(0)
-  host.openRoom('three')
+  host.runner.openRoom('three')
   expect([...host.rooms.keys()]).toEqual(['two', 'three'])
-  host.openRoom('four')
+  host.runner.openRoom('four')
   expect([[...host.rooms.keys()], host.load]).toEqual([['three', 'four'], 1])
-  expect(() => host.openRoom('five')).toThrow(/ROOM_FULL/)
+  expect(() => host.runner.openRoom('five')).toThrow(/ROOM_FULL/)
 })
 
 const lobby = { enter: () => ({ send() {}, close() {} }) }
@@ -43,15 +43,14 @@ function come(server: TestServer<Walkers>, hello: object): RawClient {
 
 it('a player who returns after a restart brings the attributes with which the lobby had made the room', () => {
   const before = new TestServer(walkers, walkerRules, { lobby })
-  before.host.openRoom('den', { created: { mode: 'quick', private: true } })
+  before.host.runner.openRoom('den', { created: { mode: 'quick', private: true } })
   const created = { mode: 'quick', private: true }
   expect(come(before, { room: 'den' }).welcome?.created).toEqual(created)
   const after = new TestServer(walkers, walkerRules, { lobby })
   expect(come(after, { room: 'den', created }).welcome?.created).toEqual(created)
-  expect([after.host.rooms.get('den')?.options, after.host.roomNamed('den')?.listing?.attributes]).toEqual([
-    created,
-    created,
-  ])
+  expect([after.host.rooms.get('den')?.options, after.host.runner.roomNamed('den')?.match.listing?.attributes]).toEqual(
+    [created, created],
+  )
   // Who comes later changes nothing.
   expect(come(after, { room: 'den', created: { mode: 'race' } }).welcome?.created).toEqual(created)
 })

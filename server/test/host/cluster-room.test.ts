@@ -23,7 +23,7 @@ function shard(options: Partial<HostOptions> = {}) {
     },
   )
   const onTick = { run: () => {} }
-  server.host.openRoom('main', { epoch: EPOCH, created: { mode: 'duel' } })
+  server.host.runner.openRoom('main', { epoch: EPOCH, created: { mode: 'duel' } })
   return { server, lease, onTick, room: () => server.host.rooms.get('main') }
 }
 

@@ -64,12 +64,12 @@ describe('a player who sends inputs over two links', () => {
           let oldest = first.nextTick(page) + 1
           let made = 0
           const changeHands = () => {
-            const stopped = core.halt()
+            const stopped = core.lifecycle.stop()
             shards.run(0)
             const cluster = { epoch: SECOND, created: {}, standby: line() }
-            second.host.restoreRoom('main', cluster, replica, isPlanned ? stopped.late : undefined)
-            if (isPlanned) first.host.handOver('main', { url: 'ws://second', epoch: SECOND })
-            else first.host.dropRoom('main', { code: 'CONNECTION_LOST', message: 'dead' })
+            second.host.runner.restoreRoom('main', cluster, replica, isPlanned ? stopped.late : undefined)
+            if (isPlanned) first.host.runner.handOver('main', { url: 'ws://second', epoch: SECOND })
+            else first.host.runner.dropRoom('main', { code: 'CONNECTION_LOST', message: 'dead' })
             old = undefined
             next ??= shards.resume(page)
             shards.run(1)
@@ -83,7 +83,7 @@ describe('a player who sends inputs over two links', () => {
           }
           for (const [n, step] of all.entries()) {
             if (isPlanned && n === 30 - aheadAt) {
-              second.host.expectRoom('main', replica)
+              second.host.runner.expectRoom('main', replica)
               next = shards.resume(page, { prepare: true })
             }
             if (n === 30) changeHands()

@@ -4,7 +4,6 @@
  */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { bestStopMs } from '../../src/room/backup/lifecycle.ts'
 import type { ServerRoom } from '../../src/room/room.ts'
 import type { RawClient } from '../raw-client.ts'
 import { line, play, SECOND, type TwoShards, twoShards } from './two-shards.ts'
@@ -15,10 +14,10 @@ const TICK_MS = 1000 / 60
 function takeOver(shards: TwoShards, afterMs = 400, late?: Uint8Array): ServerRoom {
   const { first, second, replica } = shards
   shards.run(0)
-  first.host.dropRoom('main', { code: 'CONNECTION_LOST', message: 'dead' })
+  first.host.runner.dropRoom('main', { code: 'CONNECTION_LOST', message: 'dead' })
   shards.run(afterMs)
   const cluster = { epoch: SECOND, created: replica.head.created, standby: line() }
-  return second.host.restoreRoom('main', cluster, replica, late)
+  return second.host.runner.restoreRoom('main', cluster, replica, late)
 }
 
 const shotsOf = (shards: TwoShards, server: TwoShards['first']): number[] =>
@@ -57,13 +56,17 @@ describe('a room whose shard died', () => {
     before.effect('score', { points: 3 })
     one.say('say', { text: 'hello', n: 1 })
     play(shards, [one, two], 30, [50])
-    const hash = shards.core.halt().hash
-    const tick = shards.core.tickNumber
+    const hash = shards.core.lifecycle.stop().hash
+    const tick = shards.core.match.tick
     const x = [...before.world.walker].map((walker) => walker.x)
-    const next = shards.core.random.state()
+    const next = shards.core.match.random.state()
     const core = takeOver(shards)
     expect(shards.replica.hash()).toBe(hash)
-    expect([core.tickNumber, core.listing, core.random.state()]).toEqual([tick, { attributes: { mode: 'duel' } }, next])
+    expect([core.match.tick, core.match.listing, core.match.random.state()]).toEqual([
+      tick,
+      { attributes: { mode: 'duel' } },
+      next,
+    ])
     const after = room(second)
     expect([...after.world.walker].map((walker) => walker.x)).toEqual(x)
     expect(after.attributes).toMatchObject({ map: 'hills' })
@@ -95,17 +98,17 @@ describe('a room whose shard died', () => {
     play(shards, clients, 30)
     const [one, two] = clients as [RawClient, RawClient]
     const core = takeOver(shards, 700)
-    const tick = core.tickNumber
+    const tick = core.match.tick
     const onOne = shards.resume(one)
     shards.run(100)
-    expect(core.tickNumber).toBe(tick)
+    expect(core.match.tick).toBe(tick)
     const onTwo = shards.resume(two)
     shards.run(20)
-    expect(core.tickNumber).toBe(tick)
+    expect(core.match.tick).toBe(tick)
     for (const client of [onOne, onTwo]) client.input(tick + 1, [0, 0])
     shards.run(50)
-    expect(core.tickNumber - tick).toBeGreaterThanOrEqual(2)
-    expect(core.tickNumber - tick).toBeLessThanOrEqual(4)
+    expect(core.match.tick - tick).toBeGreaterThanOrEqual(2)
+    expect(core.match.tick - tick).toBeLessThanOrEqual(4)
     const shiftedMs = (onTwo.of('notice').at(-1)?.epochMs ?? onTwo.welcome?.epochMs ?? 0) - (two.welcome?.epochMs ?? 0)
     expect(shiftedMs / TICK_MS).toBeCloseTo(Math.round(shiftedMs / TICK_MS), 5)
     expect(shiftedMs).toBeGreaterThan(810)
@@ -127,12 +130,12 @@ describe('a room whose shard died', () => {
     shards.run(0)
     play(shards, clients, 30)
     const core = takeOver(shards)
-    const tick = core.tickNumber
+    const tick = core.match.tick
     for (const client of clients) shards.resume(client)
     shards.run(140)
-    expect(core.tickNumber).toBe(tick)
+    expect(core.match.tick).toBe(tick)
     shards.run(40)
-    expect(core.tickNumber).toBeGreaterThan(tick)
+    expect(core.match.tick).toBeGreaterThan(tick)
     expect(shards.second.host.stats).toMatchObject({ players: 2, away: 0 })
   })
 
@@ -143,11 +146,11 @@ describe('a room whose shard died', () => {
     shards.run(0)
     play(shards, clients, 30)
     const core = takeOver(shards)
-    const tick = core.tickNumber
+    const tick = core.match.tick
     shards.run(295)
-    expect(core.tickNumber).toBe(tick)
+    expect(core.match.tick).toBe(tick)
     shards.run(50)
-    expect(core.tickNumber).toBeGreaterThan(tick)
+    expect(core.match.tick).toBeGreaterThan(tick)
     expect(second.host.stats).toMatchObject({ players: 2, away: 2 })
     shards.run(4_700)
     const again = shards.resume(clients[0] as RawClient)
@@ -180,6 +183,20 @@ describe('a room whose shard died', () => {
     expect(shards.resume(again).closed?.code).toBe('RESUME_REFUSED')
   })
 
+  it('frees the seat of a player who is removed while the room waits for it', () => {
+    const shards = twoShards()
+    const client = shards.first.join()
+    shards.run(0)
+    play(shards, [client], 5)
+    takeOver(shards)
+    const room = shards.room(shards.second)
+    const player = room.players.get(1)
+    if (player !== undefined) room.kick(player, 'out')
+    expect(shards.resume(client).closed?.code).toBe('RESUME_REFUSED')
+    shards.run(350)
+    expect(shards.calls).toEqual(['create', 'join 1', 'restore', 'leave 1'])
+  })
+
   it('frees the seats of bots that ran in the dead process at once, and does not wait for them', () => {
     const shards = twoShards()
     const { first, second } = shards
@@ -189,13 +206,13 @@ describe('a room whose shard died', () => {
     shards.run(0)
     play(shards, [...bots, client], 30)
     const core = takeOver(shards)
-    const tick = core.tickNumber
+    const tick = core.match.tick
     expect(second.host.botDoor.count('main')).toMatchObject({ people: 1, bots: 0 })
     const newcomer = second.connect()
     newcomer.hello({ room: 'main' })
     shards.resume(client).input(tick + 1, [0])
     shards.run(50)
-    expect(core.tickNumber).toBeGreaterThan(tick)
+    expect(core.match.tick).toBeGreaterThan(tick)
     expect(newcomer.welcome?.seat).toBe(1)
     expect(second.host.stats.players).toBe(2)
     expect(shards.calls.slice(5)).toEqual(['restore', 'leave 1', 'leave 2', 'leave 3', 'join 1'])
@@ -247,7 +264,7 @@ describe('a room whose shard died', () => {
           const made = presses.reduce((sum, count) => sum + count, 300)
           const core = takeOver(shards)
           const again = shards.resume(client)
-          again.sendAgain(core.tickNumber - 12)
+          again.sendAgain(core.match.tick - 12)
           shards.run(1_500)
           expect(again.closed).toBeUndefined()
           expect(shotsOf(shards, shards.second)).toEqual([made])
@@ -265,10 +282,10 @@ describe('a room whose shard died', () => {
     const x = new Map<number, number>()
     for (let n = 0; n < 60; n++) {
       play(shards, [client], 1, [100])
-      for (const walker of shards.room(first).world.walker) x.set(shards.core.tickNumber, walker.x)
+      for (const walker of shards.room(first).world.walker) x.set(shards.core.match.tick, walker.x)
     }
     const core = takeOver(shards)
-    const tick = core.tickNumber
+    const tick = core.match.tick
     const again = shards.resume(client)
     const seen = tick - 9
     again.interpolationDelayMs = 100
@@ -316,7 +333,7 @@ describe('a planned move', () => {
     const { first, second, replica } = shards
     let clients = [first.join(), first.join()]
     shards.run(0)
-    const from = shards.core.tickNumber
+    const from = shards.core.match.tick
     let core = shards.core
     const step = (n: number): void => {
       for (const [at, client] of clients.entries())
@@ -327,15 +344,20 @@ describe('a planned move', () => {
     for (let n = 0; n < 60; n++) {
       step(n)
       if (!moves || n !== 30) continue
-      second.host.expectRoom('main', replica)
+      second.host.runner.expectRoom('main', replica)
       const early = clients.map((client) => shards.resume(client, { prepare: true }))
       expect(early.map((client) => client.of('ready').length)).toEqual([1, 1])
-      expect(second.host.arrived('main')).toBe(2)
-      const stopped = core.halt()
+      expect(second.host.runner.arrived('main')).toBe(2)
+      const stopped = core.lifecycle.stop()
       shards.run(0)
       expect([replica.tick, replica.hash()]).toEqual([stopped.tick, stopped.hash])
-      core = second.host.restoreRoom('main', { epoch: SECOND, created: {}, standby: line() }, replica, stopped.late)
-      first.host.handOver('main', { url: 'ws://second', epoch: SECOND })
+      core = second.host.runner.restoreRoom(
+        'main',
+        { epoch: SECOND, created: {}, standby: line() },
+        replica,
+        stopped.late,
+      )
+      first.host.runner.handOver('main', { url: 'ws://second', epoch: SECOND })
       first.run(1)
       expect(clients.map(({ closed }) => closed?.code)).toEqual(['MOVED', 'MOVED'])
       expect(early.map(({ welcome }) => welcome?.resumed)).toEqual([true, true])
@@ -349,7 +371,7 @@ describe('a planned move', () => {
     const still = match(false)
     const moved = match(true)
     expect(moved.core).not.toBe(moved.shards.core)
-    expect(moved.core.tickNumber).toBe(still.core.tickNumber)
+    expect(moved.core.match.tick).toBe(still.core.match.tick)
     expect(moved.hashes).toEqual(still.hashes)
     expect(new Set(still.hashes).size).toBeGreaterThan(50)
     expect(moved.shards.calls).toEqual(['create', 'join 1', 'join 2', 'restore'])
@@ -364,12 +386,28 @@ describe('a planned move', () => {
     const { first, second, core, replica } = shards
     const client = first.join()
     shards.run(0)
-    const stopped = core.halt()
+    const stopped = core.lifecycle.stop()
     shards.run(0)
-    second.host.restoreRoom('main', { epoch: SECOND, created: {}, standby: line() }, replica, stopped.late)
-    first.host.dropRoom('main', { code: 'STALE_EPOCH', message: 'moved' })
+    second.host.runner.restoreRoom('main', { epoch: SECOND, created: {}, standby: line() }, replica, stopped.late)
+    first.host.runner.dropRoom('main', { code: 'STALE_EPOCH', message: 'moved' })
     shards.run(4_800)
     expect(shards.resume(client)).toMatchObject({ closed: undefined, welcome: { resumed: true, seat: 1 } })
+  })
+
+  it('that takes long is given as the reason why the room is late, and not that the machine is busy', () => {
+    const shards = twoShards()
+    const { first, second, core, replica } = shards
+    const client = first.join()
+    shards.run(0)
+    play(shards, [client], 20)
+    second.host.runner.expectRoom('main', replica)
+    shards.resume(client, { prepare: true })
+    const { late } = core.lifecycle.stop()
+    shards.run(150)
+    second.host.runner.restoreRoom('main', { epoch: SECOND, created: {}, standby: line() }, replica, late)
+    shards.run(100)
+    const lines = second.lines.filter(({ event }) => event === 'timeline-shifted')
+    expect(lines.map(({ message }) => message)).toEqual([expect.stringMatching(/normal after a move/)])
   })
 
   it('waits up to 300 ms for its players if none of them could connect in advance, and they miss nothing', () => {
@@ -378,46 +416,46 @@ describe('a planned move', () => {
     const client = first.join()
     shards.run(0)
     play(shards, [client], 20)
-    const stopped = core.halt()
+    const stopped = core.lifecycle.stop()
     shards.run(0)
-    const moved = second.host.restoreRoom(
+    const moved = second.host.runner.restoreRoom(
       'main',
       { epoch: SECOND, created: {}, standby: line() },
       replica,
       stopped.late,
     )
-    first.host.dropRoom('main', { code: 'STALE_EPOCH', message: 'moved' })
+    first.host.runner.dropRoom('main', { code: 'STALE_EPOCH', message: 'moved' })
     shards.run(200)
-    expect(moved.tickNumber).toBe(stopped.tick)
+    expect(moved.match.tick).toBe(stopped.tick)
     shards.resume(client).input(stopped.tick + 1, [0])
     shards.run(50)
-    expect(moved.tickNumber).toBeGreaterThan(stopped.tick)
+    expect(moved.match.tick).toBeGreaterThan(stopped.tick)
     expect(shards.calls).toEqual(['create', 'join 1', 'restore'])
   })
 
   it('best stops the room right after a snapshot, which is sent even if it is not committed yet', () => {
     const shards = twoShards()
-    const { first, core } = shards
+    const { first, core, standby } = shards
     const client = first.join()
     shards.run(0)
     play(shards, [client], 20)
-    while (core.tickNumber % 3 !== 1) play(shards, [client], 1)
-    const tick = core.tickNumber + 2
-    const nowMs = (): number => core.options.clock.nowMs()
-    const inMs = bestStopMs(core, nowMs()) - nowMs()
+    while (core.match.tick % 3 !== 1) play(shards, [client], 1)
+    const tick = core.match.tick + 2
+    const nowMs = (): number => core.time.nowMs()
+    const inMs = core.lifecycle.bestStopMs(nowMs()) - nowMs()
     expect(inMs).toBeGreaterThan(TICK_MS)
     expect(inMs).toBeLessThan(2 * TICK_MS + 2)
-    Object.assign(core.options.standby ?? {}, { heldTick: core.tickNumber })
+    Object.assign(standby, { heldTick: core.match.tick })
     shards.run(inMs)
-    expect([core.tickNumber, bestStopMs(core, nowMs())]).toEqual([tick, nowMs()])
+    expect([core.match.tick, core.lifecycle.bestStopMs(nowMs())]).toEqual([tick, nowMs()])
     expect(client.heads.at(-1)?.tick).toBe(tick - 3)
-    core.halt()
+    core.lifecycle.stop()
     shards.run(1)
     expect([client.heads.at(-1)?.tick, client.behinds.at(-1), client.statuses.at(-1)]).toEqual([tick, 2, 'ok'])
     shards.run(6)
-    expect(bestStopMs(core, nowMs()) - nowMs()).toBeGreaterThan(2 * TICK_MS)
+    expect(core.lifecycle.bestStopMs(nowMs()) - nowMs()).toBeGreaterThan(2 * TICK_MS)
     shards.run(100)
-    expect(bestStopMs(core, nowMs()) - nowMs()).toBeCloseTo(2)
+    expect(core.lifecycle.bestStopMs(nowMs()) - nowMs()).toBeCloseTo(2)
   })
 
   it('that fails lets the room continue here under a new epoch, and players resume without losing inputs', () => {
@@ -428,10 +466,10 @@ describe('a planned move', () => {
     play(shards, [client], 20)
     for (let n = 1; n <= 3; n++) client.input(first.nextTick(client) + n, [20], [1])
     shards.run(1)
-    const { tick } = core.halt()
+    const { tick } = core.lifecycle.stop()
     shards.run(200)
-    expect(core.tickNumber).toBe(tick)
-    core.goOn(SECOND)
+    expect(core.match.tick).toBe(tick)
+    core.lifecycle.stay(SECOND)
     first.run(1)
     expect(client.closed?.code).toBe('STALE_EPOCH')
     const again = first.connect()
@@ -441,11 +479,28 @@ describe('a planned move', () => {
     again.sendAgain(tick)
     expect(again.welcome).toMatchObject({ resumed: true, epoch: SECOND, tick })
     shards.run(500)
-    expect(core.tickNumber).toBeGreaterThan(tick + 20)
+    expect(core.match.tick).toBeGreaterThan(tick + 20)
     expect(again.statuses.every((status) => status === 'ok')).toBe(true)
     expect(again.heads.length).toBeGreaterThan(3)
     expect(shotsOf(shards, first)).toEqual([3])
     expect(shards.calls).toEqual(['create', 'join 1'])
+  })
+
+  it('that fails closes the connection of a player who was removed just before it', () => {
+    const shards = twoShards({ messages: { say: (room, player) => room.kick(player, 'out') } })
+    const { first, core, standby } = shards
+    const client = first.join()
+    shards.run(0)
+    play(shards, [client], 5)
+    Object.assign(standby, { heldTick: core.match.tick })
+    client.say('say', { text: '', n: 0 })
+    play(shards, [client], 2)
+    expect(client.closed).toBeUndefined()
+    core.lifecycle.stop()
+    core.lifecycle.stay(SECOND)
+    shards.run(400)
+    expect(client.closed).toBeDefined()
+    expect(shards.calls).toEqual(['create', 'join 1', 'leave 1'])
   })
 
   it('is announced to players who join or resume meanwhile, until it is cancelled', () => {
@@ -454,7 +509,7 @@ describe('a planned move', () => {
     const one = first.join()
     shards.run(0)
     play(shards, [one], 5)
-    core.announceMove('ws://second')
+    core.news.announceMove('ws://second')
     first.run(1)
     one.link.close({ code: 'CONNECTION_LOST', message: 'gone' })
     const resumed = () => {
@@ -468,13 +523,13 @@ describe('a planned move', () => {
     expect(urls(one)).toEqual(['ws://second'])
     const [again, two] = [resumed(), first.join()]
     expect([again, two].map(urls)).toEqual([['ws://second'], ['ws://second']])
-    core.announceMove('')
+    core.news.announceMove('')
     first.run(1)
     expect([again, two, first.join()].map(urls)).toEqual([['ws://second', ''], ['ws://second', ''], []])
-    core.announceMove('ws://second')
-    core.halt()
-    core.goOn(SECOND)
-    expect(core.movesTo).toBe('')
+    core.news.announceMove('ws://second')
+    core.lifecycle.stop()
+    core.lifecycle.stay(SECOND)
+    expect(core.news.movesTo).toBe('')
   })
 
   it('sends a client that connected early all messages since then, and says with which number they begin', () => {
@@ -486,16 +541,16 @@ describe('a planned move', () => {
     shards.run(0)
     client.say('say', { text: 'a', n: 1 })
     play(shards, [client], 5)
-    second.host.expectRoom('main', replica)
+    second.host.runner.expectRoom('main', replica)
     const early = shards.resume(client, { prepare: true })
     for (const text of ['b', 'c']) client.say('say', { text, n: 1 })
     play(shards, [client], 5)
     client.say('say', { text: 'd', n: 1 })
     shards.run(1)
-    const stopped = core.halt()
+    const stopped = core.lifecycle.stop()
     shards.run(0)
-    second.host.restoreRoom('main', { epoch: SECOND, created: {}, standby: line() }, replica, stopped.late)
-    first.host.handOver('main', { url: 'ws://second', epoch: SECOND })
+    second.host.runner.restoreRoom('main', { epoch: SECOND, created: {}, standby: line() }, replica, stopped.late)
+    first.host.runner.handOver('main', { url: 'ws://second', epoch: SECOND })
     shards.run(50)
     expect(client.of('msg').map(({ v }) => v[0])).toEqual(['a', 'b', 'c'])
     // The old shard stopped before it handled message `d`. The welcome says that three messages were handled. From this
@@ -512,15 +567,15 @@ describe('a planned move', () => {
     const clients = [first.join(), first.join()]
     shards.run(0)
     play(shards, clients, 20)
-    second.host.expectRoom('main', replica)
+    second.host.runner.expectRoom('main', replica)
     const [quiet, talker] = clients.map((client) => shards.resume(client, { prepare: true }))
     clients[1]?.say('say', { text: 'a', n: 1 })
     first.run(1)
-    const stopped = core.halt()
+    const stopped = core.lifecycle.stop()
     shards.run(0)
     const standby = { ...line(), heldTick: -1 }
-    second.host.restoreRoom('main', { epoch: SECOND, created: {}, standby }, replica, stopped.late)
-    first.host.handOver('main', { url: 'ws://second', epoch: SECOND })
+    second.host.runner.restoreRoom('main', { epoch: SECOND, created: {}, standby }, replica, stopped.late)
+    first.host.runner.handOver('main', { url: 'ws://second', epoch: SECOND })
     first.run(40)
     expect(quiet?.welcome).toMatchObject({ resumed: true, resume: '', graceMs: 5_000 })
     expect(talker?.welcome).toMatchObject({ resumed: true, resume: '', heard: 0 })
@@ -533,12 +588,12 @@ describe('a planned move', () => {
     const client = first.join()
     shards.run(0)
     play(shards, [client], 20)
-    second.host.expectRoom('main', replica)
+    second.host.runner.expectRoom('main', replica)
     const early = shards.resume(client, { prepare: true })
-    const stopped = core.halt()
+    const stopped = core.lifecycle.stop()
     shards.run(0)
-    second.host.restoreRoom('main', { epoch: SECOND, created: {}, standby: line() }, replica, stopped.late)
-    first.host.handOver('main', { url: 'ws://second', epoch: SECOND })
+    second.host.runner.restoreRoom('main', { epoch: SECOND, created: {}, standby: line() }, replica, stopped.late)
+    first.host.runner.handOver('main', { url: 'ws://second', epoch: SECOND })
     // The client sends this input before it receives the welcome. Then the link breaks, and the welcome is lost.
     early.input(first.nextTick(client), [0])
     first.run(2)
@@ -554,25 +609,25 @@ describe('a planned move', () => {
     const client = first.join()
     shards.run(0)
     expect(shards.resume(client, { prepare: true }).closed?.code).toBe('NOT_READY')
-    second.host.expectRoom('main', replica)
+    second.host.runner.expectRoom('main', replica)
     expect(shards.resume(client, { prepare: true, resume: `${client.welcome?.playerId}.bad` }).closed?.code).toBe(
       'RESUME_REFUSED',
     )
     const [early, twice] = [shards.resume(client, { prepare: true }), shards.resume(client, { prepare: true })]
     expect(early.closed?.code).toBe('REPLACED')
-    expect(second.host.arrived('main')).toBe(1)
+    expect(second.host.runner.arrived('main')).toBe(1)
     for (let n = 0; n < 100; n++) twice.input(first.nextTick(client), [0])
-    second.host.expectRoom('main', undefined)
+    second.host.runner.expectRoom('main', undefined)
     shards.run(1)
     expect(twice.closed?.code).toBe('NOT_READY')
-    expect(second.host.arrived('main')).toBe(0)
-    second.host.expectRoom('main', replica)
+    expect(second.host.runner.arrived('main')).toBe(0)
+    second.host.runner.expectRoom('main', replica)
     const waits = shards.resume(client, { prepare: true })
     for (let n = 0; n < 21; n++) shards.run(500)
     expect(waits.closed?.code).toBe('NOT_READY')
   })
 })
 
-function hashOf({ sim }: ServerRoom): number {
-  return sim.world.hash()
+function hashOf({ match }: ServerRoom): number {
+  return match.sim.world.hash()
 }

@@ -16,7 +16,7 @@ function start(other: OtherShard | undefined, found: Found | Promise<Found>, pro
     otherShard: () => other,
   }
   const server = new TestServer(walkers, walkerRules, { directory })
-  server.host.openRoom('main')
+  server.host.runner.openRoom('main')
   return server
 }
 

@@ -25,6 +25,8 @@ export interface TwoShards {
   readonly second: TestServer<Walkers>
   readonly core: ServerRoom
   readonly replica: RoomReplica
+  /** The stream from the first shard's room to the copy. */
+  readonly standby: StandbyStream
   readonly calls: string[]
   readonly trace: Trace
   readonly room: (server: TestServer<Walkers>) => Room<Walkers>
@@ -60,8 +62,8 @@ export function twoShards(rules: Partial<Rules<Walkers>> = {}, options: Partial<
   second.spentMs = OFFSET_MS
   const waiting: TickRecord[] = []
   const standby = line((record) => waiting.push(record))
-  const core = first.host.openRoom('main', { epoch: FIRST, created: { mode: 'duel' }, standby })
-  const replica = second.host.openReplica(core.keyframe())
+  const core = first.host.runner.openRoom('main', { epoch: FIRST, created: { mode: 'duel' }, standby })
+  const replica = second.host.runner.openReplica(core.backup.keyframe())
   const feed = (): void => {
     for (const record of waiting.splice(0)) replica.append(record)
     replica.replay(Number.POSITIVE_INFINITY)
@@ -71,6 +73,7 @@ export function twoShards(rules: Partial<Rules<Walkers>> = {}, options: Partial<
     second,
     core,
     replica,
+    standby,
     calls,
     trace,
     room: (server) => server.host.rooms.get('main') as Room<Walkers>,

@@ -3,6 +3,7 @@ import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { expect, it } from 'vitest'
 import { UnfinishedRooms } from '../../src/host/unfinished-rooms.ts'
+import type { Rules } from '../../src/index.ts'
 import { later, settled } from '../later.ts'
 import { TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
@@ -115,20 +116,28 @@ it('the effects of all ended rooms have a common bound: those of the oldest room
   expect(givenUp).toEqual(['a'])
 })
 
-it('a room that saved when it ended does not stay in memory until another room ends', async () => {
+/** Returns whether a room with these rules has left the memory, a second after it has ended. */
+async function isFreed(rules: Partial<Rules<Walkers>>): Promise<boolean> {
   setFlagsFromString('--expose_gc')
   const collectGarbage = runInNewContext('gc') as () => void
-  const save = later()
-  const server = new TestServer<Walkers>(walkers, { ...walkerRules, onDispose: () => save.promise })
-  const open = () => new WeakRef(server.host.openRoom('main'))
+  const server = new TestServer<Walkers>(walkers, { ...walkerRules, ...rules })
+  const open = () => new WeakRef(server.host.runner.openRoom('main'))
   const room = open()
   server.run(50)
-  server.host.closeRoom('main', { code: 'ROOM_CLOSED', message: '' })
-  save.resolve()
+  server.host.runner.closeRoom('main', { code: 'ROOM_CLOSED', message: '' })
   await settled()
   server.run(1_000)
   // A WeakRef keeps its object until the present job of the event loop is over.
   await new Promise((resolve) => setImmediate(resolve))
   collectGarbage()
-  expect(room.deref() === undefined).toBe(true)
+  return room.deref() === undefined
+}
+
+it('a room that saved when it ended does not stay in memory until another room ends', async () => {
+  expect(await isFreed({ onDispose: async () => {} })).toBe(true)
+})
+
+it('a room does not stay in memory while the server tries again to save its scores', async () => {
+  const save = () => Promise.reject(new Error('no database'))
+  expect(await isFreed({ onDispose: (room) => room.effect('save'), effects: { save } })).toBe(true)
 })

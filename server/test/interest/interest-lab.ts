@@ -29,7 +29,7 @@ import {
   type View,
 } from '@tickmesh/shared/internal'
 import { Interest } from '../../src/interest/interest.ts'
-import type { UntypedInterest } from '../../src/interest/interest-rule.ts'
+import type { UntypedInterest } from '../../src/interest/interest-api.ts'
 import type { Viewer } from '../../src/interest/viewer.ts'
 
 const SIZE = 1000

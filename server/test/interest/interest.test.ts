@@ -3,7 +3,7 @@ import { type EventLog, HEADER_COUNTS, seatOfKey } from '@tickmesh/shared/intern
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Interest } from '../../src/index.ts'
-import type { UntypedInterest } from '../../src/interest/interest-rule.ts'
+import type { UntypedInterest } from '../../src/interest/interest-api.ts'
 import { TestServer } from '../raw-client.ts'
 import { InterestLab } from './interest-lab.ts'
 
@@ -144,7 +144,7 @@ describe('interest', () => {
         const sent = client.viewer?.sent
         const record = sent?.find(lab.tick) ?? -1
         if (sent === undefined || record < 0) return
-        for (let at = sent.start(record); at < sent.start(record) + sent.count(record); at++) {
+        for (let at = sent.start(record); at < sent.end(record); at++) {
           const lag = sent.isThere(at) ? (sent.lags[at] ?? 0) : (sent.origins[at] ?? 0)
           if (lag > 0) waited++
           worstTicks = Math.max(worstTicks, lag)
@@ -176,7 +176,7 @@ describe('interest', () => {
         const sent = client.viewer?.sent
         const record = sent?.find(lab.tick) ?? -1
         if (sent === undefined || record < 0) return
-        for (let at = sent.start(record); at < sent.start(record) + sent.count(record); at++) {
+        for (let at = sent.start(record); at < sent.end(record); at++) {
           const table = lab.interest.setup.tables.findLast(({ first }) => first <= (sent.rows[at] ?? 0))
           const id =
             lab.history.find(lab.tick)?.[(table?.plan.ids ?? 0) + (sent.rows[at] ?? 0) - (table?.first ?? 0)] ?? 0
@@ -239,6 +239,7 @@ describe('a room with interest', () => {
     expect(make({ visible: () => true, always: ['tree' as 'bell'] })).toThrow(
       'Use the names of declared types: hiker, bell.',
     )
+    expect(make({ visible: () => true, maxStalenessMs: 1e12 })).toThrow('needs too much memory')
     const later = async () => true
     expect(make({ visible: later as unknown as () => boolean })).toThrow('rules.interest.visible is async.')
   })

@@ -16,8 +16,8 @@ import { describe, expect, it, vi } from 'vitest'
 import type { ChatLine, ListedRoom, LobbyApi, Party, Presence } from '../../src/cluster/lobby/lobby-api.ts'
 import type { Seeker } from '../../src/cluster/matchmaking/criteria.ts'
 import { schemaText } from '../../src/cluster/ownership/builds.ts'
-import type { LobbyBackend } from '../../src/lobby/lobby-backend.ts'
 import { LobbyServer } from '../../src/lobby/lobby-server.ts'
+import type { LobbyBackend } from '../../src/lobby/lobby-service.ts'
 import { TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
 
@@ -105,7 +105,7 @@ class Rig {
       wakeAt: (ms: number, run: () => void) => timer?.wakeAt(ms, run) ?? (() => {}),
     }
     const entropy = (): number => drawn++ * 7919
-    this.desk = new LobbyServer({ backend, timer: late, entropy, hidesUrls, onFailure: () => {} })
+    this.desk = new LobbyServer({ backend, timer: late, entropy, hidesUrls, log: () => {} })
     this.server = new TestServer(walkers, walkerRules, {
       limits,
       lobby: this.desk,

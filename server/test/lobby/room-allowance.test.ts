@@ -1,36 +1,31 @@
 /** Tests which rooms that lobby clients ask for count towards the limit of their address. */
 import { NetError } from '@tickmesh/shared'
-import { createLinkPair, packControl, VirtualScheduler } from '@tickmesh/shared/internal'
+import { createLinkPair, VirtualScheduler } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
+import type { LobbyApi } from '../../src/cluster/lobby/lobby-api.ts'
 import { LobbyClient, type LobbyClientHost } from '../../src/lobby/lobby-client.ts'
+import type { LobbyParties } from '../../src/lobby/lobby-parties.ts'
+import { LobbyRequests } from '../../src/lobby/lobby-requests.ts'
+import type { LobbyBackend } from '../../src/lobby/lobby-service.ts'
 
 const PLACE = { room: 'den', url: 'ws://a', ticket: 't' }
 
-/** Sends one request, and returns how many rooms are counted after the answer. */
+/** Carries out one request, and returns how many rooms are counted afterwards. */
 async function countedAfter(t: 'create' | 'match', find: (onMade: () => void) => Promise<typeof PLACE>) {
-  const [near, far] = createLinkPair(new VirtualScheduler(), {}, {})
-  near.attach({ onMessage: () => {}, onClose: () => {} })
+  const [, link] = createLinkPair(new VirtualScheduler(), {}, {})
   let counted = 0
   const nothing = (): void => {}
   const about = { id: 'ada', name: 'Ada', identity: undefined, schema: '', returns: true, hidesUrls: false }
-  const host: Partial<LobbyClientHost> = {
-    nowMs: () => 0,
-    create: (_client, _message, onMade) => find(onMade),
-    match: (_client, _message, _mayCreate, onMade) => find(onMade),
+  const rooms = { opens: () => counted++, opensNone: () => counted-- }
+  const connection = { ...about, ...rooms, refuse: nothing, left: nothing, replaced: nothing }
+  const client = new LobbyClient({ nowMs: () => 0 } as LobbyClientHost, link, connection, 0, false)
+  const backend: Partial<LobbyBackend> = {
+    lobby: { parties: { of: nothing } } as unknown as LobbyApi,
+    create: (_room, _seat, onMade) => find(onMade),
+    match: async (_seeker, onMade) => [await find(onMade)],
   }
-  const client = new LobbyClient(
-    host as LobbyClientHost,
-    far,
-    {
-      ...{ ...about, refuse: nothing, left: nothing, replaced: nothing },
-      opens: () => counted++,
-      opensNone: () => counted--,
-    },
-    0,
-    false,
-  )
-  client.send(packControl({ t, q: 1, ...(t === 'create' ? { code: false } : {}) }))
-  await new Promise((resolve) => setImmediate(resolve))
+  const requests = new LobbyRequests(backend as LobbyBackend, {} as LobbyParties, () => 0)
+  await requests.carryOut(client, { t, q: 1 }).catch((error: unknown) => expect(error).toBeInstanceOf(NetError))
   return counted
 }
 

@@ -94,12 +94,9 @@ it('a server whose players have left early gives the rest of the time to unfinis
   const { host } = new TestServer(walkers, walkerRules)
   const closed: number[] = []
   const server: OperatedServer = {
-    stats: host.stats,
-    people: 0,
-    counts: host.counts,
-    refused: {},
+    host,
+    guard: { counts: { refused: {} } },
     maxConnections: 1,
-    drain() {},
     close: async (effectsMs = 0) => void closed.push(effectsMs),
   }
   await new Operations(server, { metrics: false }, () => {}).drain({ timeoutMs: 1e9 })

@@ -74,9 +74,9 @@ describe('a room that another shard continues', () => {
     const shards = twoShards({ onRestore: () => level.promise, onTick: (room) => void ticks.push(room.tick) })
     const one = shards.first.join()
     shards.run(200)
-    const tick = shards.core.tickNumber
-    shards.first.host.dropRoom('main', { code: 'CONNECTION_LOST', message: '' })
-    const room = shards.second.host.restoreRoom('main', { epoch: SECOND, created: {} }, shards.replica)
+    const tick = shards.core.match.tick
+    shards.first.host.runner.dropRoom('main', { code: 'CONNECTION_LOST', message: '' })
+    const room = shards.second.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, shards.replica)
     ticks.length = 0
     const again = shards.resume(one)
     shards.run(1_000)
@@ -85,7 +85,7 @@ describe('a room that another shard continues', () => {
     await settled()
     shards.run(50)
     expect(ticks.slice(0, 3)).toEqual([tick + 1, tick + 2, tick + 3])
-    expect(room.players).toHaveLength(1)
+    expect(room.seats.players).toHaveLength(1)
   })
 
   it('runs no tick after it was stopped for a move, even if its async onCreate ends then', async () => {
@@ -93,12 +93,12 @@ describe('a room that another shard continues', () => {
     const ticks: number[] = []
     const { core, run } = twoShards({ onCreate: () => level.promise, onTick: (room) => void ticks.push(room.tick) })
     run(100)
-    core.halt()
+    core.lifecycle.stop()
     level.resolve()
     await settled()
     run(200)
     expect(ticks).toEqual([])
-    core.goOn(SECOND)
+    core.lifecycle.stay(SECOND)
     run(200)
     expect(ticks.slice(0, 3)).toEqual([1, 2, 3])
   })
@@ -108,17 +108,17 @@ describe('a room that another shard continues', () => {
     const ticks: number[] = []
     const shards = twoShards({ onRestore: () => level.promise, onTick: (room) => void ticks.push(room.tick) })
     shards.run(200)
-    const tick = shards.core.tickNumber
-    shards.first.host.dropRoom('main', { code: 'CONNECTION_LOST', message: '' })
-    const room = shards.second.host.restoreRoom('main', { epoch: SECOND, created: {} }, shards.replica)
+    const tick = shards.core.match.tick
+    shards.first.host.runner.dropRoom('main', { code: 'CONNECTION_LOST', message: '' })
+    const room = shards.second.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, shards.replica)
     ticks.length = 0
     shards.run(200)
-    const stopped = room.halt()
+    const stopped = room.lifecycle.stop()
     level.resolve()
     await settled()
     shards.run(200)
     expect([stopped.tick, ticks]).toEqual([tick, []])
-    room.goOn([1, 3, 1])
+    room.lifecycle.stay([1, 3, 1])
     shards.run(200)
     expect(ticks.slice(0, 3)).toEqual([tick + 1, tick + 2, tick + 3])
   })
@@ -133,9 +133,9 @@ describe('a room that another shard continues', () => {
       },
       onRestore: () => void calls.push('restore'),
     })
-    const replica = shards.second.host.openReplica(shards.core.keyframe())
-    shards.first.host.dropRoom('main', { code: 'CONNECTION_LOST', message: '' })
-    shards.second.host.restoreRoom('main', { epoch: SECOND, created: {} }, replica)
+    const replica = shards.second.host.runner.openReplica(shards.core.backup.keyframe())
+    shards.first.host.runner.dropRoom('main', { code: 'CONNECTION_LOST', message: '' })
+    shards.second.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, replica)
     shards.run(100)
     expect(calls).toEqual(['create 0', 'create 0'])
   })

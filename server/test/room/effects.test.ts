@@ -1,12 +1,13 @@
 /** Tests effects, named timers, and messages that are sent again after a player has reconnected. */
 import { describe, expect, it } from 'vitest'
+import type { LogLine } from '../../src/log/log-line.ts'
 import { unpackNotes } from '../../src/room/backup/session-notes.ts'
 import { Effects } from '../../src/room/effects.ts'
-import { TickTimers } from '../../src/room/tick-timers.ts'
 import { later, settled } from '../later.ts'
 import { TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
 import { LOST, protectedRoom } from './backup/standby-rig.ts'
+import { partsOf } from './parts-rig.ts'
 
 const NO_DATA = { data: null, bytes: 1 }
 
@@ -29,7 +30,7 @@ describe('an effect', () => {
     hold()
     room().effect('score', { points: 5 })
     tick(5)
-    const said = core.tickNumber - 4
+    const said = core.match.tick - 4
     expect(done).toEqual([])
     expect(stream.notes(stream.records.length - 5)).toContainEqual([
       'effect',
@@ -39,14 +40,14 @@ describe('an effect', () => {
       { points: 5 },
     ])
     hold(said)
-    const seed = (core.options.publicSeed >>> 0).toString(16).padStart(8, '0')
+    const seed = (core.match.seeds.publicSeed >>> 0).toString(16).padStart(8, '0')
     expect(done).toEqual([{ id: `main/${seed}/${said}/0`, room: 'main', data: { points: 5 } }])
     tick()
     expect(stream.notes(stream.records.length - 1)).toEqual([['effect-done', `main/${seed}/${said}/0`]])
     tick(100)
     hold()
     expect(done).toHaveLength(1)
-    expect(unpackNotes(core.keyframe().session)?.filter(([kind]) => kind === 'effect')).toEqual([])
+    expect(unpackNotes(core.backup.keyframe().session)?.filter(([kind]) => kind === 'effect')).toEqual([])
   })
 
   it('that fails is tried again after 1 s, 2 s and 4 s, with the same id', async () => {
@@ -192,13 +193,8 @@ describe('an effect', () => {
     const lines: string[] = []
     const ends: string[] = []
     const [good, bad] = [later(), later()]
-    const effects = new Effects({
-      room: 'r',
-      publicSeed: 1,
-      rules: { good: () => good.promise, bad: () => bad.promise },
-      log: ({ event }) => void lines.push(event),
-      timer: undefined,
-    })
+    const log = ({ event }: LogLine) => void lines.push(event)
+    const effects = new Effects({ good: () => good.promise, bad: () => bad.promise }, { id: 'r', publicSeed: 1, log })
     effects.add(1, 'good', NO_DATA)
     effects.add(1, 'bad', NO_DATA)
     effects.run(1, 0)
@@ -229,7 +225,7 @@ describe('an effect', () => {
   it('that late code starts after the room has moved is refused in the log', async () => {
     const { server, core } = protectedRoom({ effects: { score: () => {} } })
     const { forRules } = core
-    server.host.dropRoom('main', LOST)
+    server.host.runner.dropRoom('main', LOST)
     const late = forRules as ReturnType<typeof server.host.rooms.get>
     late?.effect('score', 1)
     expect(server.lines.at(-1)).toMatchObject({ event: 'effects-given-up', level: 'error', room: 'main' })
@@ -273,7 +269,7 @@ describe('an effect', () => {
     hold()
     room().effect('save', items)
     server.run(20)
-    const notes = unpackNotes(core.keyframe().session)
+    const notes = unpackNotes(core.backup.keyframe().session)
     expect(notes?.find(([kind]) => kind === 'effect')?.[4]).toEqual(items)
     hold()
     expect(saved).toEqual([items])
@@ -291,14 +287,7 @@ describe('an effect', () => {
 
   it('runs on the shard that restored it, and not on the one that stopped', () => {
     const done: string[] = []
-    const effects = () =>
-      new Effects({
-        room: 'r',
-        publicSeed: 1,
-        rules: { a: ({ id }) => void done.push(id) },
-        log: () => {},
-        timer: undefined,
-      })
+    const effects = () => new Effects({ a: ({ id }) => void done.push(id) }, { id: 'r', publicSeed: 1, log: () => {} })
     const [before, after] = [effects(), effects()]
     before.add(7, 'a', NO_DATA)
     for (const effect of before.pending) after.restore(effect)
@@ -324,7 +313,7 @@ describe('a named timer', () => {
       timers: { note: (of, data) => void ran.push([of.tick, data]) },
     })
     server.join()
-    const now = core.tickNumber
+    const now = core.match.tick
     const from = stream.records.length
     room().schedule('note', 50, 'once')
     const every = room().scheduleEvery('note', 100, { every: 1 })
@@ -349,7 +338,9 @@ describe('a named timer', () => {
 
   it('runs in the same order after it was restored', () => {
     const ran: string[] = []
-    const make = () => new TickTimers(60, (name) => void ran.push(name))
+    const names = ['first', 'b', 'a', 'd', 'c', 'last']
+    const timers = Object.fromEntries(names.map((name) => [name, () => void ran.push(name)]))
+    const make = () => partsOf({ timers }).timers
     const before = make()
     for (const name of ['b', 'a', 'd', 'c']) before.schedule(0, 100, false, name, null)
     before.schedule(0, 50, false, 'first', null)
@@ -357,7 +348,7 @@ describe('a named timer', () => {
     for (const timer of before.named()) after.restore(timer)
     after.schedule(0, 100, false, 'last', null)
     after.run(10)
-    expect(ran).toEqual(['first', 'b', 'a', 'd', 'c', 'last'])
+    expect(ran).toEqual(names)
   })
 
   it('is refused if it has no rule; timers with functions cause one warning', () => {

@@ -150,7 +150,7 @@ it('a game that saves in each tick gets its saves done, also if standbys are alw
   for (let n = 0; n < 60; n++) {
     room().effect('save', n, ANN)
     server.run(1000 / 60)
-    hold(core.tickNumber - 5)
+    hold(core.match.tick - 5)
   }
   expect(saved.length).toBeGreaterThan(5)
   expect(saved).toEqual([...saved].sort((a, b) => Number(a) - Number(b)))
@@ -179,7 +179,7 @@ it('standbys learn the key, and the shard that continues the room keeps the orde
   hold(-1)
   room().effect('save', 10, ANN)
   server.run(20)
-  expect(unpackNotes(core.keyframe().session)).toContainEqual([
+  expect(unpackNotes(core.backup.keyframe().session)).toContainEqual([
     'effect',
     expect.any(String),
     expect.any(Number),

@@ -127,3 +127,25 @@ it('the log says once that a tick had no room for more events and commands', () 
     expect.stringMatching(/because a tick has room for 4096\. Send one command/),
   ])
 })
+
+it('a warning about entities of the type `player` does not hide one about the attributes of players', () => {
+  const named = defineGame({
+    id: 'named',
+    tickRate: 60,
+    maxPlayers: 2,
+    input: {},
+    attributes: { room: {}, player: { notes: '' } },
+    entities: { player: { max: 1, fields: { x: fixed(0, 100, 1 / 256) } } },
+  })
+  const server = new TestServer(named, {
+    onJoin(room, player) {
+      room.spawn('player', { x: 1 })
+      room.spawn('player', { x: 2 })
+      room.after(100, () => player.setAttributes({ notes: 'x'.repeat(5_000) }))
+    },
+  })
+  server.play([server.join()], 20)
+  const events = server.lines.map(({ event }) => event)
+  expect(events).toContain('entity-not-spawned')
+  expect(events).toContain('attributes-nearly-full')
+})

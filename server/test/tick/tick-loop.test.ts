@@ -173,17 +173,18 @@ describe('the tick loop', () => {
 
   it('postpones all later ticks after a long stall, reports by how much, and skips no tick number', () => {
     const machine = new Machine()
-    const loop = new TickLoop(machine, { maxCatchUpTicks: 4, onFailure: fail })
+    const loop = new TickLoop(machine, { onFailure: fail })
     const room = new Counting()
     const handle = loop.add(room, 100)
     const { tickZeroMs } = handle
     room.onTick = (tick) => machine.work(tick === 10 ? 505 : 0)
     machine.scheduler.runUntil(2_000)
-    expect(room.shifted).toBe(46)
-    expect(handle.skippedTicks).toBe(46)
-    expect(handle.tickZeroMs).toBeCloseTo(tickZeroMs + 460, 6)
+    // At 100 ticks a second, the room may catch up with 6 ticks, which are 60 ms.
+    expect(room.shifted).toBe(44)
+    expect(handle.skippedTicks).toBe(44)
+    expect(handle.tickZeroMs).toBeCloseTo(tickZeroMs + 440, 6)
     expect(room.ticks).toEqual(room.ticks.map((_, n) => n + 1))
-    expect(room.lateMs.slice(10, 15).map(Math.round)).toEqual([35, 25, 15, 5, 0])
+    expect(room.lateMs.slice(10, 17).map(Math.round)).toEqual([55, 45, 35, 25, 15, 5, 0])
   })
 
   it('counts skipped ticks as late, so that operators see stalls, and reports the tick that caused one', () => {
@@ -242,7 +243,6 @@ describe('the tick loop', () => {
     const handles = Array.from({ length: 16 }, () => loop.add(new Counting(), 20))
     for (const [n, handle] of handles.entries()) if (n % 3 === 0) handle.remove()
     for (let n = 0; n < 6; n++) handles.push(loop.add(new Counting(), 20))
-    expect(loop.roomCount).toBe(16)
     const times: number[] = []
     machine.scheduler.runUntil(1_000)
     const second = new TickLoop(machine, { onFailure: fail })
@@ -282,7 +282,6 @@ describe('the tick loop', () => {
     expect(failures).toEqual([bad, error])
     expect(bad.ticks.length).toBe(1)
     expect(good.ticks.length).toBeGreaterThan(57)
-    expect(loop.roomCount).toBe(1)
   })
 
   it('lets a room remove itself and add others during a tick, and sets no timer without rooms', () => {
@@ -299,7 +298,7 @@ describe('the tick loop', () => {
     machine.scheduler.runUntil(1_000)
     expect(first.ticks).toEqual([1])
     expect(second.ticks.length).toBe(10)
-    expect(loop.roomCount).toBe(0)
+    expect(loop.nextTickMs).toBe(Number.POSITIVE_INFINITY)
     expect(machine.scheduler.pending).toBe(0)
   })
 

@@ -8,7 +8,13 @@ vi.mock('node-datachannel', () => {
 })
 
 const load = (webrtc: WebRtcOptions) =>
-  RtcTransport.load({ webrtc, maxMessageBytes: 16_384, maxBufferedBytes: 1_048_576, openTimeoutMs: 5_000 })
+  RtcTransport.load({
+    webrtc,
+    maxMessageBytes: 16_384,
+    maxBufferedBytes: 1_048_576,
+    openTimeoutMs: 5_000,
+    onDefect: () => {},
+  })
 
 it('the error says how to install node-datachannel if it cannot be loaded', async () => {
   await expect(load({})).rejects.toMatchObject({ code: 'BAD_STATE' })

@@ -107,7 +107,11 @@ export async function startRtcServer(options: Partial<RtcTransportOptions> = {})
     server.onLink?.(link)
     waiting.shift()?.(link)
   }
-  const route = new RtcRoute({ path: '/play', bodyTimeoutMs: 500, doorkeeper: gate, transport, accept })
+  const whenTime = (_address: string, go: () => void): boolean => {
+    go()
+    return true
+  }
+  const route = new RtcRoute({ path: '/play', bodyTimeoutMs: 500, doorkeeper: gate, transport, whenTime, accept })
   const paths: UdpPath[] = []
   const cuttable = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const chunks: Buffer[] = []
@@ -123,7 +127,7 @@ export async function startRtcServer(options: Partial<RtcTransportOptions> = {})
   const http = createServer((request, response) => {
     const [path = ''] = (request.url ?? '').split('?')
     if (path === '/cuttable/rtc') void cuttable(request, response)
-    else if (!route.take(request, response, path)) response.writeHead(404).end()
+    else if (!route.take(request, response)) response.writeHead(404).end()
   })
   await new Promise<void>((resolve) => http.listen(0, '127.0.0.1', resolve))
   const { port } = http.address() as AddressInfo

@@ -136,4 +136,16 @@ describe('the link over uWebSockets.js', () => {
     expect(socket.calls).toEqual(['cork', 'send', 'send', 'send', 'close', 'uncork'])
     expect(at.closes.map(({ code }) => code)).toEqual(['TOO_SLOW'])
   })
+
+  it.each([
+    [1006, true],
+    [4023, false],
+  ])('says whether the connection was cut, or closed for a reason of ours: code %i', async (code, isCut) => {
+    const { link } = open()
+    const ends: (boolean | undefined)[] = []
+    link.attach({ onMessage: () => {}, onClose: (_reason, wasCut) => ends.push(wasCut) })
+    link.ended(code, '')
+    await turn()
+    expect(ends).toEqual([isCut])
+  })
 })

@@ -11,6 +11,7 @@ const transport = await RtcTransport.load({
   maxMessageBytes: 65_536,
   maxBufferedBytes: 65_536,
   openTimeoutMs: 5_000,
+  onDefect: nothing,
 })
 const answer = async () => (await transport.answer(PROBE_OFFER, nothing, nothing)).ok
 const open = () =>

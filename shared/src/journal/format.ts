@@ -1,10 +1,14 @@
 /**
- * Constants of the journal file format, which docs/journal.md describes. In short:
+ * The format of journal files, which docs/journal.md describes. In short:
  *
  *     file      magic (8 bytes), version u16, then records
  *     record    kind u8, length varint, `length` bytes, u32 CRC-32 of all these
  *     order     head, keyframe, then ticks and keyframes, end
  */
+import { ByteWriter } from '../wire/bytes/byte-writer.ts'
+import { encodeControl } from '../wire/messages/control-codec.ts'
+import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-scan.ts'
+import { crc32 } from './crc32.ts'
 
 /**
  * The first bytes of every journal file. No UTF-8 text begins with the first byte, and the next three are the name
@@ -12,20 +16,22 @@
  * the damage is noticed.
  */
 export const JOURNAL_MAGIC: readonly number[] = [0x89, 0x54, 0x4d, 0x4a, 0x0d, 0x0a, 0x1a, 0x0a]
-export const JOURNAL_VERSION = 1
+export const JOURNAL_VERSION = 2
 
 export const RECORD_HEAD = 1
 export const RECORD_KEYFRAME = 2
 export const RECORD_TICK = 3
 export const RECORD_END = 4
+/** What else a shard needs to continue the room after the next record. Only in its restart files. */
+export const RECORD_SESSION = 5
 
-export const MAX_RECORD_FRAME_BYTES = 10
+/** Kind, length and checksum. */
+const MAX_FRAME_BYTES = 10
 
-/**
- * Time between two keyframes, which contain the whole world. To jump to a tick, a replay starts from the keyframe
- * before it. So it computes at most this much of the match.
- */
-export const KEYFRAME_EVERY_MS = 10_000
+export interface JournalRecord {
+  readonly kind: number
+  readonly content: Uint8Array
+}
 
 export interface JournalHead {
   readonly game: string
@@ -39,4 +45,31 @@ export interface JournalHead {
   readonly room: string
   /** When the recording began, as a text for people. '' if it is not known. */
   readonly startedAt: string
+}
+
+/** `head` must have at least the fields of `JournalHead`. */
+export function headRecord(head: object): JournalRecord {
+  return { kind: RECORD_HEAD, content: encodeControl(head, SERVER_CONTROL_LIMITS) }
+}
+
+/** Returns the next bytes of a file. The head is the first record of a file, so the magic is written before it. */
+export function packRecords(records: readonly JournalRecord[]): Uint8Array {
+  let most = JOURNAL_MAGIC.length + 2
+  for (const { content } of records) most += content.length + MAX_FRAME_BYTES
+  const bytes = new Uint8Array(most)
+  const writer = new ByteWriter().start(bytes)
+  for (const { kind, content } of records) {
+    if (kind === RECORD_HEAD) {
+      bytes.set(JOURNAL_MAGIC)
+      writer.position = JOURNAL_MAGIC.length
+      writer.u16(JOURNAL_VERSION)
+    }
+    const start = writer.position
+    writer.u8(kind)
+    writer.varint(content.length)
+    bytes.set(content, writer.position)
+    writer.position += content.length
+    writer.u32(crc32(bytes, start, writer.position))
+  }
+  return bytes.subarray(0, writer.position)
 }

@@ -1,32 +1,20 @@
 /**
- * Writes a running match as a stream of records. From these, other servers (standbys) compute a live copy of the match.
- * For each tick, call `beforeStep`, `afterStep` and `tick`, in this order.
+ * Writes a running match as a stream of records. From these, other servers (standbys) compute a live copy of the match,
+ * and recordings are replayed. For each tick, call `beforeStep`, `afterStep` and `tick`, in this order.
  *
- * There are three kinds of records. Each tick is written as `inputs` or as `states` (see `StreamMode`). docs/journal.md
- * describes the parts that also occur in journal files.
- *
- *     inputs     u8 1, a tick as in a journal file, counters
- *     states     u8 2, varint tick, screens, presses, changes of the world since the last tick, all events of the
- *                tick, notes, u32 hash, opaque, counters
- *     keyframe   a keyframe as in a journal file, screens, presses, past events, counters
- *
- * The other parts are:
- *
- *     screens       which two snapshots each player saw ("view stamps" in docs/journal.md)
- *     presses       the presses that this tick applies, for each player ("presses" in docs/journal.md)
- *     opaque        u8 1 and the game's `opaque` state as a blob, or u8 0 if the record does not contain it
- *     past events   for each tick with events, the newest first: its age in ticks + 1 as a varint, the events. Then
- *                   u8 0
- *     counters      the numbers from `saveProgress` that are not 0. For each: varint distance from the index of the
- *                   previous one (the first counts from -1), varint number. Then u8 0
+ * No record needs the game's server code: it contains what this code changed in the world before and after the steps.
+ * docs/journal.md describes the format.
  */
+import { NetError } from '../error.ts'
+import type { CompiledGame } from '../game/compiled.ts'
 import type { Simulation } from '../sim/simulation.ts'
-import type { ByteWriter } from '../wire/bytes/byte-writer.ts'
+import { STAMP_WIDTH } from '../sim/tick-inputs.ts'
+import { ByteWriter } from '../wire/bytes/byte-writer.ts'
+import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY } from '../world/event-log.ts'
 import type { SnapshotRing } from '../world/history.ts'
 import { progressWidth, saveProgress } from './go-on.ts'
 import { type JournalNote, packNote } from './journal-note.ts'
-import { PayloadBuffer } from './payload-buffer.ts'
-import { TickWriter, writeBlob } from './tick-writer.ts'
+import { hashTick, settleAll, writeDifference } from './world-difference.ts'
 
 /**
  * What the records of the stream contain. With `inputs`, they have the inputs of each tick, and standbys compute the
@@ -34,42 +22,58 @@ import { TickWriter, writeBlob } from './tick-writer.ts'
  */
 export type StreamMode = 'inputs' | 'states'
 
+/** The first byte of a tick's record. */
 export const STREAM_INPUTS = 1
 export const STREAM_STATES = 2
 
+const FIRST_BYTES = 16_384
+const MAX_BYTES = 2 ** 30
+
 export class JournalStream {
+  private readonly game: CompiledGame
   private readonly sim: Simulation
   private readonly history: SnapshotRing
-  private readonly ticks: TickWriter
-  private readonly payload = new PayloadBuffer()
+  private readonly nothing: Int32Array
+  /** The world at the end of the last tick (`ended`), just before the steps of this tick, and just after them. */
+  private readonly ended: Int32Array
+  private readonly before: Int32Array
+  private readonly after: Int32Array
+  private endedTick: number
   private readonly progress: Int32Array
-  private notes: readonly Uint8Array[] = []
-  private opaque: Uint8Array | undefined
+  private stepEvents = 0
   /**
    * True if the newest `opaque` state of the game was not sent to the standbys yet. In the mode `states`, it is sent
    * only once a second.
    */
   private opaqueIsOld = false
-  private readonly fillInputs = (writer: ByteWriter) => this.writeInputs(writer)
-  private readonly fillStates = (writer: ByteWriter) => this.writeStates(writer)
+  private readonly writer = new ByteWriter()
+  private bytes = new Uint8Array(FIRST_BYTES)
 
   /** Create this object between two ticks of the simulation. */
   constructor(sim: Simulation, history: SnapshotRing) {
+    const { game, world } = sim
+    this.game = game
     this.sim = sim
     this.history = history
-    this.ticks = new TickWriter(sim, history)
-    this.progress = new Int32Array(progressWidth(sim.game))
+    this.nothing = new Int32Array(game.worldInts)
+    this.ended = Int32Array.from(world.ints)
+    this.before = new Int32Array(game.worldInts)
+    this.after = new Int32Array(game.worldInts)
+    this.endedTick = world.tick
+    this.progress = new Int32Array(progressWidth(game))
     saveProgress(sim.context, this.progress)
   }
 
   /** Call this after joins, messages, timers and inputs were applied, just before the steps run. */
   beforeStep(): void {
-    this.ticks.beforeStep()
+    this.before.set(this.sim.world.ints)
   }
 
   /** Call this right after the steps, before the game's server code changes the world again. */
   afterStep(): void {
-    this.ticks.afterStep()
+    const { world, events } = this.sim
+    this.after.set(world.ints)
+    this.stepEvents = events.count(world.tick)
   }
 
   /**
@@ -78,35 +82,57 @@ export class JournalStream {
    * `inputs` can still contain the resulting world: standbys first need the newest `opaque` state of the game.
    */
   tick(notes: readonly JournalNote[], mode: StreamMode): Uint8Array {
-    const { ticks, sim } = this
-    const { opaque, tickRate } = sim.game
-    ticks.begin()
+    const { game, sim, ended, before, after } = this
+    const { tick, ints } = sim.world
+    const hasInputs = mode === 'inputs' && !this.opaqueIsOld
+    const hasOpaque = !hasInputs && game.opaque !== undefined && (mode === 'inputs' || tick % game.tickRate === 0)
+    if (!hasInputs) this.opaqueIsOld = game.opaque !== undefined && !hasOpaque
+    const opaque = hasOpaque ? this.saveOpaque() : undefined
+    const packed = notes.map(packNote)
+    const hash = hashTick(sim, tick)
+    settleAll(game, after)
     saveProgress(sim.context, this.progress)
-    this.notes = notes.map(packNote)
-    let bytes: Uint8Array
-    if (mode === 'inputs' && !this.opaqueIsOld) bytes = this.copy(this.fillInputs)
-    else {
-      const brings = opaque !== undefined && (mode === 'inputs' || ticks.tick % tickRate === 0)
-      this.opaque = brings ? ticks.saveOpaque() : undefined
-      this.opaqueIsOld = opaque !== undefined && !brings
-      bytes = this.copy(this.fillStates)
-    }
-    ticks.end()
-    return bytes
+    this.endedTick = tick
+    const record = this.pack((writer) => {
+      writer.u8(hasInputs ? STREAM_INPUTS : STREAM_STATES)
+      writer.varint(tick)
+      if (hasInputs) writeDifference(writer, game, ended, before)
+      this.writePlayers(writer)
+      writeDifference(writer, game, hasInputs ? after : ended, ints)
+      this.writeEvents(writer, tick, hasInputs ? this.stepEvents : 0)
+      writeBlobs(writer, packed)
+      writer.u32(hash)
+      if (!hasInputs) writeBlobs(writer, opaque === undefined ? [] : [opaque])
+      this.writeProgress(writer)
+    })
+    ended.set(ints)
+    return record
   }
 
   /**
-   * Returns everything that a standby needs to start its copy: the world, and past snapshots and events. Call this
-   * between two ticks. `notes` must describe all current players and attributes.
+   * Returns everything that is needed to continue after the newest tick: the world, and past snapshots and events. Call
+   * this between two ticks. `notes` must describe all current players and attributes.
    */
   keyframe(notes: readonly JournalNote[]): Uint8Array {
-    const { ticks } = this
-    const opaque = ticks.saveOpaque()
+    const { game, history, endedTick, ended } = this
+    const opaque = this.saveOpaque()
     const packed = notes.map(packNote)
-    return this.copy((writer) => {
-      ticks.writeKeyframe(writer, opaque, packed)
-      ticks.writePlayers(writer)
-      ticks.writeEventLog(writer)
+    return this.pack((writer) => {
+      writer.varint(endedTick)
+      writeDifference(writer, game, this.nothing, ended)
+      let newer = ended
+      for (let at = endedTick; at > endedTick - history.capacity && at >= 0; at--) {
+        const snapshot = history.find(at)
+        if (snapshot === undefined) continue
+        writer.varint(endedTick - at + 1)
+        writeDifference(writer, game, newer, snapshot)
+        newer = snapshot
+      }
+      writer.u8(0)
+      writeBlob(writer, opaque)
+      writeBlobs(writer, packed)
+      this.writePlayers(writer)
+      this.writeEventLog(writer)
       this.writeProgress(writer)
     })
   }
@@ -114,26 +140,89 @@ export class JournalStream {
   /** Returns the world at the end of an earlier tick, or undefined if that tick is too old. */
   stateAt(tick: number): Uint8Array | undefined {
     const snapshot = this.history.find(tick)
-    return snapshot === undefined ? undefined : this.copy((writer) => this.ticks.writeState(writer, tick, snapshot))
+    if (snapshot === undefined) return undefined
+    return this.pack((writer) => {
+      writer.varint(tick)
+      writeDifference(writer, this.game, this.nothing, snapshot)
+      this.writeEvents(writer, tick, 0)
+    })
   }
 
-  private copy(fill: (writer: ByteWriter) => void): Uint8Array {
-    const length = this.payload.write(fill)
-    return this.payload.bytes.slice(0, length)
+  /** Returns what `fill` writes. If the memory is too small, it grows and `fill` is called again. */
+  private pack(fill: (writer: ByteWriter) => void): Uint8Array {
+    const { writer } = this
+    fill(writer.start(this.bytes))
+    while (!writer.ok) {
+      if (this.bytes.length >= MAX_BYTES)
+        throw new NetError(
+          'TOO_LARGE',
+          `a record of the journal needs more than ${MAX_BYTES} bytes.`,
+          'Lower `max` of the entities.',
+        )
+      this.bytes = new Uint8Array(this.bytes.length * 2)
+      fill(writer.start(this.bytes))
+    }
+    return this.bytes.slice(0, writer.position)
   }
 
-  private writeInputs(writer: ByteWriter): void {
-    writer.u8(STREAM_INPUTS)
-    this.ticks.writeInputs(writer, this.notes)
-    this.writeProgress(writer)
+  private saveOpaque(): Uint8Array {
+    return this.game.opaque?.save(this.sim.context.opaque) ?? new Uint8Array(0)
   }
 
-  private writeStates(writer: ByteWriter): void {
-    writer.u8(STREAM_STATES)
-    this.ticks.writeStates(writer, this.notes)
-    writer.u8(this.opaque === undefined ? 0 : 1)
-    if (this.opaque !== undefined) writeBlob(writer, this.opaque)
-    this.writeProgress(writer)
+  /**
+   * Writes what each player pressed in this tick, and which two snapshots the player saw at that time. Held buttons and
+   * directions are already in the world.
+   */
+  private writePlayers(writer: ByteWriter): void {
+    const { inputs } = this.sim
+    const { seatRows, presses } = this.game
+    let last = 0
+    for (let seat = 1; seat < seatRows; seat++) {
+      const at = seat * STAMP_WIDTH
+      const older = inputs.stamps[at] ?? -1
+      if (older < 0) continue
+      writer.varint(seat - last)
+      writer.varint(this.endedTick - older)
+      writer.varint((inputs.stamps[at + 1] ?? -1) - older)
+      writer.varint(inputs.stamps[at + 2] ?? 0)
+      last = seat
+    }
+    writer.u8(0)
+    last = 0
+    for (let seat = 1; seat < seatRows; seat++) {
+      if (!inputs.hasPress(seat)) continue
+      writer.varint(seat - last)
+      writer.varint(inputs.pressTotals[seat] ?? 0)
+      for (let press = 0; press < presses.length; press++)
+        writer.varint(inputs.pressed[seat * presses.length + press] ?? 0)
+      last = seat
+    }
+    writer.u8(0)
+  }
+
+  private writeEventLog(writer: ByteWriter): void {
+    const { events } = this.sim
+    for (let at = this.endedTick; at > this.endedTick - events.historyTicks && at >= 0; at--) {
+      if (events.count(at) === 0) continue
+      writer.varint(this.endedTick - at + 1)
+      this.writeEvents(writer, at, 0)
+    }
+    writer.u8(0)
+  }
+
+  private writeEvents(writer: ByteWriter, tick: number, from: number): void {
+    const { game } = this
+    const { events } = this.sim
+    const count = events.count(tick)
+    writer.varint(count - from)
+    for (let n = from; n < count; n++) {
+      const at = events.at(tick, n)
+      const index = events.ints[at + EVENT_INDEX] ?? 0
+      writer.varint(index)
+      writer.varint(events.ints[at + EVENT_KEY] ?? 0)
+      const fields = game.events[index]?.fields.length ?? 0
+      for (let i = 0; i < fields; i++) writer.signedVarint(events.ints[at + EVENT_FIELDS + i] ?? 0)
+    }
   }
 
   private writeProgress(writer: ByteWriter): void {
@@ -147,4 +236,14 @@ export class JournalStream {
     }
     writer.u8(0)
   }
+}
+
+function writeBlob(writer: ByteWriter, blob: Uint8Array): void {
+  writer.varint(blob.length)
+  writer.raw(blob)
+}
+
+function writeBlobs(writer: ByteWriter, blobs: readonly Uint8Array[]): void {
+  writer.varint(blobs.length)
+  for (const blob of blobs) writeBlob(writer, blob)
 }

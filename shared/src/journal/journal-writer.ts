@@ -1,18 +1,20 @@
 /**
- * Records a match as a journal. For each tick, call `beforeStep`, `afterStep` and `endTick`, in this order.
- *
- * A replay does not run the game's server code. Instead, the journal contains what this code changed in the world
- * before and after the steps. A replay computes only the steps themselves, and must get the same result.
+ * Records a match in a journal file: the records that standbys get, too. For each tick, call `beforeStep`, `afterStep`
+ * and `endTick`, in this order.
  */
-import type { CompiledGame } from '../game/compiled.ts'
 import type { Simulation } from '../sim/simulation.ts'
-import type { ByteWriter } from '../wire/bytes/byte-writer.ts'
 import { encodeControl } from '../wire/messages/control-codec.ts'
 import type { SnapshotRing } from '../world/history.ts'
-import { type JournalHead, KEYFRAME_EVERY_MS, RECORD_END, RECORD_HEAD, RECORD_KEYFRAME, RECORD_TICK } from './format.ts'
-import { type JournalNote, packNote } from './journal-note.ts'
-import { type JournalSink, RecordBuffer } from './record-buffer.ts'
-import { TickWriter } from './tick-writer.ts'
+import { headRecord, type JournalRecord, packRecords, RECORD_END, RECORD_KEYFRAME, RECORD_TICK } from './format.ts'
+import type { JournalNote } from './journal-note.ts'
+import { JournalStream, type StreamMode } from './journal-stream.ts'
+
+/** Receives a journal's bytes, for example to write them to a file. */
+export interface JournalSink {
+  /** Receives the next bytes of the file, and may keep the array. */
+  write(bytes: Uint8Array): void
+  end(): void
+}
 
 export interface JournalWriterOptions {
   readonly sink: JournalSink
@@ -26,88 +28,77 @@ export interface JournalWriterOptions {
   readonly state: () => readonly JournalNote[]
 }
 
+/**
+ * Time between two keyframes, which contain the whole world. To jump to a tick, a replay starts from the keyframe
+ * before it. So it computes at most this much of the match.
+ */
+const KEYFRAME_EVERY_MS = 10_000
 /** How often records are passed to the sink, so that a crash loses little. */
 const FLUSH_EVERY_MS = 250
 const MAX_REASON_LENGTH = 500
 
 export class JournalWriter {
-  private readonly game: CompiledGame
   private readonly options: JournalWriterOptions
-  private readonly records: RecordBuffer
-  private readonly ticks: TickWriter
-  private readonly keyframeTicks: number
-  private readonly flushTicks: number
+  private readonly stream: JournalStream
+  /** Not passed to the sink yet. */
+  private records: JournalRecord[]
+  /** The newest recorded tick. */
+  private tick: number
   private keyframeTick = 0
-  private notes: readonly Uint8Array[] = []
   private closed = false
-  private readonly fillTick = (writer: ByteWriter) => this.ticks.writeInputs(writer, this.notes)
 
-  /** Create this object between two ticks of the simulation. It writes the first keyframe at once. */
+  /** Create this object between two ticks of the simulation. */
   constructor(options: JournalWriterOptions) {
-    const { sim, sink, history } = options
-    const { game } = sim
+    const { sim, history, secretSeed, room, startedAt = '' } = options
+    const { id: game, schemaHash: schema, tickRate, worldInts } = sim.game
     this.options = options
-    this.game = game
-    this.records = new RecordBuffer(sink)
-    this.ticks = new TickWriter(sim, history)
-    this.keyframeTicks = Math.ceil((KEYFRAME_EVERY_MS / 1000) * game.tickRate)
-    this.flushTicks = Math.ceil((FLUSH_EVERY_MS / 1000) * game.tickRate)
-    const head = this.head()
-    this.records.append(RECORD_HEAD, (writer) => writer.raw(head))
+    this.tick = sim.world.tick
+    this.stream = new JournalStream(sim, history)
+    const historyTicks = history.capacity
+    this.records = [headRecord({ game, schema, tickRate, worldInts, historyTicks, secretSeed, room, startedAt })]
     this.keyframe()
-  }
-
-  private head(): Uint8Array {
-    const { game, options } = this
-    const head: JournalHead = {
-      game: game.id,
-      schema: game.schemaHash,
-      tickRate: game.tickRate,
-      worldInts: game.worldInts,
-      historyTicks: options.history.capacity,
-      secretSeed: options.secretSeed,
-      room: options.room,
-      startedAt: options.startedAt ?? '',
-    }
-    return encodeControl(head)
   }
 
   /** Call this after joins, messages, timers and inputs were applied, just before the steps run. */
   beforeStep(): void {
-    this.ticks.beforeStep()
+    this.stream.beforeStep()
   }
 
   /** Call this right after the steps, before the game's server code changes the world again. */
   afterStep(): void {
-    this.ticks.afterStep()
+    this.stream.afterStep()
   }
 
-  /** Call this at the end of the tick, after `world.settle()`, and after the world was stored in `history`. */
-  endTick(notes: readonly JournalNote[]): void {
+  /**
+   * Call this at the end of the tick, after `world.settle()`, and after the world was stored in `history`. With the mode
+   * `states`, replays load the result of the tick instead of computing it.
+   */
+  endTick(notes: readonly JournalNote[], mode: StreamMode = 'inputs'): void {
     if (this.closed) return
-    const { ticks } = this
-    ticks.begin()
-    this.notes = notes.map(packNote)
-    this.records.append(RECORD_TICK, this.fillTick)
-    ticks.end()
-    if (ticks.tick - this.keyframeTick >= this.keyframeTicks) this.keyframe()
-    if (ticks.tick % this.flushTicks === 0) this.records.flush()
+    const { game, world } = this.options.sim
+    this.records.push({ kind: RECORD_TICK, content: this.stream.tick(notes, mode) })
+    this.tick = world.tick
+    if ((this.tick - this.keyframeTick) * 1000 >= KEYFRAME_EVERY_MS * game.tickRate) this.keyframe()
+    if (this.tick % Math.ceil((FLUSH_EVERY_MS / 1000) * game.tickRate) === 0) this.flush()
   }
 
   /** Ends the journal. Calling this again does nothing. */
   end(reason: string): void {
     if (this.closed) return
     this.closed = true
-    const bytes = encodeControl([this.ticks.tick, reason.slice(0, MAX_REASON_LENGTH)])
-    this.records.append(RECORD_END, (writer) => writer.raw(bytes))
-    this.records.end()
+    const end = [this.tick, reason.slice(0, MAX_REASON_LENGTH)]
+    this.records.push({ kind: RECORD_END, content: encodeControl(end) })
+    this.flush()
+    this.options.sink.end()
   }
 
   private keyframe(): void {
-    const { ticks } = this
-    this.keyframeTick = ticks.tick
-    const notes = this.options.state().map(packNote)
-    const opaque = ticks.saveOpaque()
-    this.records.append(RECORD_KEYFRAME, (writer) => ticks.writeKeyframe(writer, opaque, notes))
+    this.keyframeTick = this.tick
+    this.records.push({ kind: RECORD_KEYFRAME, content: this.stream.keyframe(this.options.state()) })
+  }
+
+  private flush(): void {
+    this.options.sink.write(packRecords(this.records))
+    this.records = []
   }
 }

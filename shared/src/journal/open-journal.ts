@@ -5,12 +5,27 @@
 import type { CompiledGame } from '../game/compiled.ts'
 import { ByteReader } from '../wire/bytes/byte-reader.ts'
 import { decodeControl } from '../wire/messages/control-codec.ts'
+import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-scan.ts'
 import { isObject } from '../wire/messages/plain-data.ts'
+import { maxSnapshots } from '../world/history.ts'
 import { crc32 } from './crc32.ts'
-import { JOURNAL_MAGIC, JOURNAL_VERSION, type JournalHead, RECORD_END, RECORD_HEAD, RECORD_KEYFRAME } from './format.ts'
+import {
+  JOURNAL_MAGIC,
+  JOURNAL_VERSION,
+  type JournalHead,
+  RECORD_END,
+  RECORD_HEAD,
+  RECORD_KEYFRAME,
+  RECORD_SESSION,
+  RECORD_TICK,
+} from './format.ts'
 import { JournalError } from './journal-error.ts'
+import { STREAM_INPUTS } from './journal-stream.ts'
 
+/** Where the content of a record is in its file. */
 export interface RecordPlace {
+  readonly kind: number
+  /** For keyframes and ticks. For others, the tick before them. */
   readonly tick: number
   readonly offset: number
   readonly length: number
@@ -43,17 +58,98 @@ export interface OpenOptions {
   readonly allowTruncated?: boolean
 }
 
-/** Servers keep the snapshots of about one second at most, or of this many ticks if that is longer. */
-const LEAST_HISTORY_TICKS = 64
-function maxHistoryTicks(game: CompiledGame): number {
-  return Math.max(game.tickRate, LEAST_HISTORY_TICKS) + 2 * game.ticksPerSnapshot + 2
-}
-
 const HEADER_BYTES = JOURNAL_MAGIC.length + 2
 
 export function openJournal(bytes: Uint8Array, game: CompiledGame, options: OpenOptions = {}): Journal {
+  const keyframes: RecordPlace[] = []
+  const ticks: RecordPlace[] = []
+  let head: JournalHead | undefined
+  let endReason: string | undefined
+  let offset = HEADER_BYTES
+  for (const place of recordsOf(bytes)) {
+    if (place.kind === RECORD_HEAD) head = readHead(bytes, place, game)
+    if (place.kind === RECORD_KEYFRAME) keyframes.push(place)
+    if (place.kind === RECORD_TICK) ticks.push(place)
+    if (place.kind === RECORD_END) endReason = readEnd(bytes, place)
+    offset = place.offset + place.length + 4
+  }
+  const [first] = keyframes
+  if (head === undefined || first === undefined) {
+    const problem = `the journal ends before its first keyframe, at byte ${offset}.`
+    const remedy = 'It contains nothing to replay. Use another recording.'
+    throw new JournalError('truncated', problem, { offset, remedy })
+  }
+  const lastTick = first.tick + ticks.length
+  if (endReason === undefined && options.allowTruncated !== true) {
+    const problem = `the journal has no end: the last complete record is tick ${lastTick}, up to byte ${offset}. The server crashed or is still recording, or the file was cut.`
+    throw new JournalError('truncated', problem, { offset })
+  }
+  return { game, bytes, head, keyframes, ticks, firstTick: first.tick, lastTick, endReason }
+}
+
+/**
+ * Finds the records of a file, for any game. Checks their checksums and their order. Ends at the last complete record.
+ * Throws JournalError at a damaged one.
+ */
+export function* recordsOf(bytes: Uint8Array): Generator<RecordPlace> {
   checkMagic(bytes)
-  return new RecordScan(bytes, game, options.allowTruncated === true).run()
+  const reader = new ByteReader()
+  let last: RecordPlace | undefined
+  /** The tick of the newest keyframe. */
+  let keyframeTick = -1
+  for (let at = HEADER_BYTES; at < bytes.length; ) {
+    const kind = reader.start(bytes, at).u8()
+    if (last?.kind === RECORD_END) throw corrupt(at, 'there are bytes after the end')
+    if (kind < RECORD_HEAD || kind > RECORD_SESSION) throw corrupt(at, `a record has the unknown kind ${kind}`)
+    const length = reader.varint()
+    if (!reader.ok) {
+      if (reader.left === 0) return
+      throw corrupt(at, 'a record has an invalid length')
+    }
+    const offset = reader.position
+    const end = offset + length
+    if (end + 4 > bytes.length) return
+    if (reader.start(bytes, end).u32() !== crc32(bytes, at, end)) throw corrupt(at, 'the checksum of a record is wrong')
+    if ((last === undefined) !== (kind === RECORD_HEAD))
+      throw corrupt(at, last === undefined ? 'the first record is not the head' : 'there is a second head')
+    let tick = last?.tick ?? 0
+    if (kind === RECORD_KEYFRAME || kind === RECORD_TICK) {
+      reader.start(bytes, offset, length)
+      if (kind === RECORD_TICK && versionOf(bytes) > 1) reader.u8()
+      const next = reader.varint()
+      if (!reader.ok || next > 0x7fff_ffff) throw corrupt(at, 'a record has no valid tick')
+      if (kind === RECORD_KEYFRAME) {
+        if (keyframeTick >= 0 && (next !== tick || next === keyframeTick))
+          throw corrupt(at, `the keyframe of tick ${next} is out of order`)
+        keyframeTick = next
+      } else {
+        if (keyframeTick < 0) throw corrupt(at, 'a tick comes before the first keyframe')
+        if (next !== tick + 1) throw corrupt(at, `tick ${next} follows tick ${tick}, but tick ${tick + 1} must follow`)
+      }
+      tick = next
+    }
+    last = { kind, tick, offset, length }
+    yield last
+    at = end + 4
+  }
+}
+
+/**
+ * Returns a keyframe or a tick as `JournalStream` wrote it. In format 1, ticks began without their kind, and the last
+ * parts were missing, which a replay does not need.
+ */
+export function recordAt({ bytes }: { readonly bytes: Uint8Array }, { kind, offset, length }: RecordPlace): Uint8Array {
+  const record = bytes.subarray(offset, offset + length)
+  if (versionOf(bytes) > 1) return record
+  const [before, after] = kind === RECORD_TICK ? [[STREAM_INPUTS], [0]] : [[], [0, 0, 0, 0]]
+  const whole = new Uint8Array(before.length + length + after.length)
+  whole.set(before)
+  whole.set(record, before.length)
+  return whole
+}
+
+function versionOf(bytes: Uint8Array): number {
+  return (bytes[JOURNAL_MAGIC.length] ?? 0) | ((bytes[JOURNAL_MAGIC.length + 1] ?? 0) << 8)
 }
 
 function checkMagic(bytes: Uint8Array): void {
@@ -72,138 +168,37 @@ function checkMagic(bytes: Uint8Array): void {
       offset: bytes.length,
       remedy: 'Copy the file again, or use another recording.',
     })
-  const version = (bytes[JOURNAL_MAGIC.length] ?? 0) | ((bytes[JOURNAL_MAGIC.length + 1] ?? 0) << 8)
-  if (version === JOURNAL_VERSION) return
-  const problem = `the journal has format ${version}, but this program reads format ${JOURNAL_VERSION}.`
+  const version = versionOf(bytes)
+  if (version >= 1 && version <= JOURNAL_VERSION) return
+  const problem = `the journal has format ${version}, but this program reads formats 1 to ${JOURNAL_VERSION}.`
   throw new JournalError('version', problem, { offset: JOURNAL_MAGIC.length })
 }
 
-class RecordScan {
-  private readonly bytes: Uint8Array
-  private readonly game: CompiledGame
-  private readonly allowTruncated: boolean
-  private readonly reader = new ByteReader()
-  private readonly keyframes: RecordPlace[] = []
-  private readonly ticks: RecordPlace[] = []
-  private head: JournalHead | undefined
-  private lastTick = 0
-  private endReason: string | undefined
-  private at = HEADER_BYTES
-
-  constructor(bytes: Uint8Array, game: CompiledGame, allowTruncated: boolean) {
-    this.bytes = bytes
-    this.game = game
-    this.allowTruncated = allowTruncated
-  }
-
-  run(): Journal {
-    const { bytes, game, keyframes, ticks } = this
-    let isWhole = true
-    while (this.at < bytes.length && isWhole) {
-      if (this.endReason !== undefined) throw this.corrupt('there are bytes after the end')
-      isWhole = this.record()
-    }
-    const { head, lastTick, endReason } = this
-    const [first] = keyframes
-    const where = { offset: this.at }
-    if (head === undefined || first === undefined) {
-      const problem = `the journal ends before its first keyframe, at byte ${this.at}.`
-      throw new JournalError('truncated', problem, {
-        ...where,
-        remedy: 'It contains nothing to replay. Use another recording.',
-      })
-    }
-    if (endReason === undefined && !this.allowTruncated) {
-      const problem = `the journal has no end: the last complete record is tick ${lastTick}, up to byte ${this.at}. The server crashed or is still recording, or the file was cut.`
-      throw new JournalError('truncated', problem, where)
-    }
-    return { game, bytes, head, keyframes, ticks, firstTick: first.tick, lastTick, endReason }
-  }
-
-  /** Reads one record. Returns false if the file ends before the record does. */
-  private record(): boolean {
-    const { bytes, at } = this
-    const reader = this.reader.start(bytes, at)
-    const kind = reader.u8()
-    if (kind < RECORD_HEAD || kind > RECORD_END) throw this.corrupt(`a record has the unknown kind ${kind}`)
-    const length = reader.varint()
-    if (!reader.ok) {
-      if (reader.left === 0) return false
-      throw this.corrupt('a record has an invalid length')
-    }
-    const offset = reader.position
-    if (length + 4 > bytes.length - offset) return false
-    const end = offset + length
-    if (reader.start(bytes, end).u32() !== crc32(bytes, at, end))
-      throw this.corrupt('the checksum of a record is wrong')
-    reader.start(bytes, offset, length)
-    this.take(kind, reader, offset, length)
-    this.at = end + 4
-    return true
-  }
-
-  private take(kind: number, reader: ByteReader, offset: number, length: number): void {
-    if (this.head === undefined || kind === RECORD_HEAD) {
-      if (this.head !== undefined || kind !== RECORD_HEAD)
-        throw this.corrupt(this.head === undefined ? 'the first record is not the head' : 'there is a second head')
-      this.head = this.readHead(this.bytes.subarray(offset, offset + length))
-    } else if (kind === RECORD_END) {
-      this.takeEnd(offset, length)
-    } else {
-      const tick = reader.varint()
-      if (!reader.ok || tick > 0x7fff_ffff) throw this.corrupt('a record has no valid tick')
-      this.takeTick(kind, { tick, offset: reader.position, length: offset + length - reader.position })
-    }
-  }
-
-  private takeTick(kind: number, place: RecordPlace): void {
-    const isFirst = this.keyframes.length === 0
-    if (kind === RECORD_KEYFRAME) {
-      const doubled = place.tick === this.keyframes.at(-1)?.tick
-      if (!isFirst && (place.tick !== this.lastTick || doubled))
-        throw this.corrupt(`the keyframe of tick ${place.tick} is out of order`)
-      this.keyframes.push(place)
-    } else {
-      if (isFirst) throw this.corrupt('a tick comes before the first keyframe')
-      if (place.tick !== this.lastTick + 1)
-        throw this.corrupt(
-          `tick ${place.tick} follows tick ${this.lastTick}, but tick ${this.lastTick + 1} must follow`,
-        )
-      this.ticks.push(place)
-    }
-    this.lastTick = place.tick
-  }
-
-  private takeEnd(offset: number, length: number): void {
-    const decoded = decodeControl(this.bytes.subarray(offset, offset + length))
-    const [tick, reason]: unknown[] = decoded.ok && Array.isArray(decoded.value) ? decoded.value : []
-    if (this.keyframes.length === 0 || tick !== this.lastTick || typeof reason !== 'string')
-      throw this.corrupt('the end record does not match the records before it')
-    this.endReason = reason
-  }
-
-  private readHead(bytes: Uint8Array): JournalHead {
-    const { game } = this
-    const decoded = decodeControl(bytes)
-    if (!decoded.ok || !isHead(decoded.value, maxHistoryTicks(game)))
-      throw this.corrupt('the head, which describes the game, cannot be read')
-    const head = decoded.value
-    const where = { offset: this.at }
-    if (head.game !== game.id)
-      throw new JournalError('game', `the journal is from the game "${head.game}", not from "${game.id}".`, where)
-    if (head.schema === game.schemaHash && head.worldInts === game.worldInts && head.tickRate === game.tickRate)
-      return head
-    const [theirs, ours] = [head.schema, game.schemaHash].map((hash) => hash.toString(16).padStart(8, '0'))
-    const problem = `the journal is from another build of ${head.game}: it has schema ${theirs} and ${head.tickRate} ticks per second, but this build has schema ${ours} and ${game.tickRate}.`
-    throw new JournalError('schema', problem, where)
-  }
-
-  private corrupt(problem: string): JournalError {
-    return new JournalError('corrupt', `the journal is damaged at byte ${this.at}: ${problem}.`, { offset: this.at })
-  }
+function readEnd(bytes: Uint8Array, { tick, offset, length }: RecordPlace): string {
+  const decoded = decodeControl(bytes.subarray(offset, offset + length))
+  const [lastTick, reason]: unknown[] = decoded.ok && Array.isArray(decoded.value) ? decoded.value : []
+  if (lastTick === tick && typeof reason === 'string') return reason
+  throw corrupt(offset, 'the end record does not match the records before it')
 }
 
-function isHead(value: unknown, maxTicks: number): value is JournalHead {
+function readHead(bytes: Uint8Array, { offset, length }: RecordPlace, game: CompiledGame): JournalHead {
+  const decoded = decodeControl(bytes.subarray(offset, offset + length), SERVER_CONTROL_LIMITS)
+  if (!decoded.ok || !isHead(decoded.value)) throw corrupt(offset, 'the head, which describes the game, cannot be read')
+  const head = decoded.value
+  if (head.game !== game.id)
+    throw new JournalError('game', `the journal is from the game "${head.game}", not from "${game.id}".`, { offset })
+  if (head.schema === game.schemaHash && head.worldInts === game.worldInts && head.tickRate === game.tickRate)
+    return head
+  const [theirs, ours] = [head.schema, game.schemaHash].map((hash) => hash.toString(16).padStart(8, '0'))
+  const problem = `the journal is from another build of ${head.game}: it has schema ${theirs} and ${head.tickRate} ticks per second, but this build has schema ${ours} and ${game.tickRate}.`
+  throw new JournalError('schema', problem, { offset })
+}
+
+function corrupt(offset: number, problem: string): JournalError {
+  return new JournalError('corrupt', `the journal is damaged at byte ${offset}: ${problem}.`, { offset })
+}
+
+function isHead(value: unknown): value is JournalHead {
   if (!isObject(value)) return false
   const { game, schema, tickRate, worldInts, historyTicks, secretSeed, room, startedAt } = value
   const numbers = [schema, tickRate, worldInts, historyTicks, secretSeed]
@@ -212,6 +207,6 @@ function isHead(value: unknown, maxTicks: number): value is JournalHead {
     numbers.every((number) => Number.isInteger(number)) &&
     typeof historyTicks === 'number' &&
     historyTicks > 0 &&
-    historyTicks <= maxTicks
+    historyTicks <= maxSnapshots(Number(worldInts))
   )
 }

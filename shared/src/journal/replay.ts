@@ -9,8 +9,8 @@ import { EVENT_FIELDS, EVENT_INDEX } from '../world/event-log.ts'
 import type { World } from '../world/world.ts'
 import { JournalError } from './journal-error.ts'
 import type { ReplayPlayer } from './journal-note.ts'
-import type { Journal, RecordPlace } from './open-journal.ts'
-import { TickReader } from './tick-reader.ts'
+import { type Journal, type RecordPlace, recordAt } from './open-journal.ts'
+import { Replica } from './replica.ts'
 
 /** An event that the game emitted, such as a shot. */
 export interface ReplayEvent {
@@ -22,19 +22,19 @@ export class Replay {
   readonly journal: Journal
   /** The world at the end of the current tick. */
   readonly world: World
-  private readonly ticks: TickReader
+  private readonly replica: Replica
   /** The last error. After an error, the world is not valid until a keyframe (a complete world) is loaded. */
   private failure: JournalError | undefined
 
   constructor(journal: Journal) {
     this.journal = journal
-    this.ticks = new TickReader(journal.game, journal.head, 'the journal')
-    this.world = this.ticks.sim.world
+    this.replica = new Replica(journal.game, journal.head, 'the journal')
+    this.world = this.replica.sim.world
     this.load(this.keyframeAt(journal.firstTick))
   }
 
   get tick(): number {
-    return this.ticks.tick
+    return this.replica.tick
   }
 
   get firstTick(): number {
@@ -46,16 +46,16 @@ export class Replay {
   }
 
   get players(): ReadonlyMap<Seat, ReplayPlayer> {
-    return this.ticks.book.players
+    return this.replica.book.players
   }
 
   get attributes(): Readonly<Record<string, unknown>> {
-    return this.ticks.book.attributes
+    return this.replica.book.attributes
   }
 
   /** The time of tick 0 in milliseconds, on the server's clock. In a cluster, on the clock that all shards share. */
   get epochMs(): number {
-    return this.ticks.book.epochMs
+    return this.replica.book.epochMs
   }
 
   /**
@@ -72,17 +72,22 @@ export class Replay {
   /** Computes the next tick. Returns false at the end of the journal. */
   step(): boolean {
     if (this.failure !== undefined) throw this.failure
-    const place = this.placeOfNext()
-    if (place === undefined) return false
-    const expected = this.compute(place)
-    if (expected !== this.ticks.hash()) throw this.fail(this.explain(place.tick))
-    this.checkKeyframe(place.tick)
+    if (this.tick === this.lastTick) return false
+    this.guarded(() => {
+      const isSame = this.applyNext()
+      const { tick } = this
+      if (!isSame) throw this.explain(tick)
+      const keyframe = this.keyframeAt(tick)
+      const difference = keyframe.tick === tick ? this.differenceTo(keyframe) : undefined
+      if (difference !== undefined)
+        throw new JournalError('diverged', `tick ${tick} differs from its keyframe in ${difference}.`, { tick })
+    })
     return true
   }
 
   /** The events of a tick, in order. Only those of recent ticks are kept. */
   events(tick: number): ReplayEvent[] {
-    const { events, game } = this.ticks.sim
+    const { events, game } = this.replica.sim
     const list: ReplayEvent[] = []
     for (let n = 0; n < events.count(tick); n++) {
       const at = events.at(tick, n)
@@ -109,45 +114,19 @@ export class Replay {
     return keyframes[low] as RecordPlace
   }
 
-  private placeOfNext(): RecordPlace | undefined {
-    return this.journal.ticks[this.tick - this.firstTick]
-  }
-
-  private load(place: RecordPlace): void {
+  private load(keyframe: RecordPlace): void {
     this.failure = undefined
-    this.noting(() => {
-      this.ticks.load(this.journal.bytes, place)
-      this.ticks.finish()
-    })
+    this.guarded(() => this.replica.load(recordAt(this.journal, keyframe), keyframe.offset))
   }
 
-  private compute(place: RecordPlace): number {
-    return this.noting(() => {
-      const expected = this.ticks.compute(this.journal.bytes, place)
-      this.ticks.finish()
-      return expected
-    })
+  /** Returns false if the result differs from the recording. */
+  private applyNext(): boolean {
+    const place = this.journal.ticks[this.tick - this.firstTick] as RecordPlace
+    return this.replica.apply(recordAt(this.journal, place), place.offset)
   }
 
-  private noting<T>(run: () => T): T {
-    try {
-      return run()
-    } catch (error) {
-      if (error instanceof JournalError) this.failure = error
-      throw error
-    }
-  }
-
-  private checkKeyframe(tick: number): void {
-    const keyframe = this.keyframeAt(tick)
-    if (keyframe.tick !== tick) return
-    const difference = this.differenceAt(keyframe)
-    if (difference === undefined) return
-    throw this.fail(new JournalError('diverged', `tick ${tick} differs from its keyframe in ${difference}.`, { tick }))
-  }
-
-  private differenceAt(keyframe: RecordPlace): string | undefined {
-    return this.noting(() => this.ticks.differenceTo(this.journal.bytes, keyframe))
+  private differenceTo(keyframe: RecordPlace): string | undefined {
+    return this.replica.differenceTo(recordAt(this.journal, keyframe), keyframe.offset)
   }
 
   /**
@@ -160,9 +139,8 @@ export class Replay {
     if (next === undefined)
       return new JournalError('diverged', `${problem}. No keyframe follows that could show the difference.`, { tick })
     try {
-      for (let place = this.placeOfNext(); this.tick < next.tick && place !== undefined; place = this.placeOfNext())
-        this.compute(place)
-      const difference = this.differenceAt(next) ?? 'none any more'
+      while (this.tick < next.tick) this.applyNext()
+      const difference = this.differenceTo(next) ?? 'none any more'
       return new JournalError(
         'diverged',
         `${problem}. Difference at the keyframe of tick ${next.tick}: ${difference}.`,
@@ -173,8 +151,12 @@ export class Replay {
     }
   }
 
-  private fail(error: JournalError): JournalError {
-    this.failure = error
-    return error
+  private guarded(run: () => void): void {
+    try {
+      run()
+    } catch (error) {
+      if (error instanceof JournalError) this.failure = error
+      throw error
+    }
   }
 }

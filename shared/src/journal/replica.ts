@@ -1,159 +1,380 @@
 /**
- * A live copy of a match. A standby computes it from the records that the room's owner sends. After each `apply`, the
- * copy has what the owner had at the end of that tick, and can take over from there. Only the game's `opaque` state can
- * be up to a second old, if the owner sends states instead of inputs.
+ * A copy of a match, which is computed from the records of `JournalStream`. They come from the server that runs the
+ * room, or from a file. After each `apply`, the copy has what the original had at the end of that tick, and can
+ * continue the match from there. Only the game's `opaque` state can be up to a second old, if the records contain states
+ * instead of inputs.
  */
 import type { CompiledGame } from '../game/compiled.ts'
-import type { Simulation } from '../sim/simulation.ts'
-import type { SnapshotRing } from '../world/history.ts'
+import { Simulation } from '../sim/simulation.ts'
+import { describeDifference } from '../sim/sync-test.ts'
+import { ByteReader } from '../wire/bytes/byte-reader.ts'
+import { EVENT_FIELDS } from '../world/event-log.ts'
+import { SnapshotRing } from '../world/history.ts'
+import { pressOffset } from '../world/input-view.ts'
 import { progressWidth, resumeAfter } from './go-on.ts'
 import { JournalError } from './journal-error.ts'
-import type { NoteBook } from './journal-note.ts'
+import { NoteBook, unpackNote } from './journal-note.ts'
 import { STREAM_INPUTS, STREAM_STATES } from './journal-stream.ts'
-import type { RecordPlace } from './open-journal.ts'
-import { TickReader } from './tick-reader.ts'
+import { DifferenceReader, hashTick, settleAll } from './world-difference.ts'
 
 export interface ReplicaHead {
   readonly historyTicks: number
   readonly secretSeed: number
 }
 
+const EVENT_TICKS = 128
+const MAX_NOTES = 65_536
+
 export class Replica {
   readonly sim: Simulation
   readonly history: SnapshotRing
-  readonly book: NoteBook
-  private readonly ticks: TickReader
+  readonly book = new NoteBook()
+  private readonly game: CompiledGame
+  private readonly source: string
+  private readonly reader = new ByteReader()
+  private readonly differences: DifferenceReader
+  private readonly scratch: Int32Array
   private readonly progress: Int32Array
+  private computedTick = 0
   /** `apply` throws this error until a keyframe is loaded. */
   private failure: JournalError | undefined
+  /**
+   * True if this copy of the world is known to be wrong. Recorded changes can then lead to values that are out of
+   * range. These are clamped, instead of throwing an error.
+   */
   private diverged = false
+  /** The tick of the record that is being read, and where the record is in its file. */
+  private readTick = 0
+  private offset = 0
 
-  constructor(game: CompiledGame, head: ReplicaHead) {
-    this.ticks = new TickReader(game, head, 'a record of the standby stream')
-    this.sim = this.ticks.sim
-    this.history = this.ticks.history
-    this.book = this.ticks.book
+  /** `source` says in error messages what is damaged. */
+  constructor(game: CompiledGame, head: ReplicaHead, source = 'a record of the standby stream') {
+    this.game = game
+    this.source = source
+    this.history = new SnapshotRing(head.historyTicks, game.worldInts)
+    this.sim = new Simulation(game, {
+      side: 'server',
+      development: false,
+      snapshots: this.history,
+      secretSeed: head.secretSeed,
+      eventTicks: EVENT_TICKS,
+    })
+    this.differences = new DifferenceReader(game)
+    this.scratch = new Int32Array(game.worldInts)
     this.progress = new Int32Array(progressWidth(game))
     this.failure = new JournalError('corrupt', 'the standby stream has no keyframe yet.', { remedy: 'Load one first.' })
   }
 
+  /** The last tick that was computed. */
   get tick(): number {
-    return this.ticks.tick
+    return this.computedTick
   }
 
   /**
    * Starts from a keyframe. If the keyframe is damaged, this throws JournalError `corrupt`, and the replica cannot be
-   * used until another one is loaded.
+   * used until another one is loaded. `offset`, for error messages: where the keyframe begins in its file.
    */
-  load(keyframe: Uint8Array): void {
-    const { ticks } = this
-    const place = this.placeOf(keyframe, 0)
-    this.diverged = false
+  load(keyframe: Uint8Array, offset = 0): void {
+    const { sim, history, reader, book } = this
+    const { world } = sim
+    reader.start(keyframe)
+    this.readPlace(offset)
     this.guarded(() => {
-      ticks.load(keyframe, place)
-      ticks.readPlayers()
-      ticks.readEventLog()
+      this.computedTick = this.readTick
+      this.diverged = false
+      book.clear()
+      history.clear()
+      sim.events.clear()
+      this.readWorld(world.ints)
+      if (world.tick !== this.readTick) throw this.damaged('the keyframe contains the world of another tick')
+      world.adopt()
+      this.readHistory()
+      const opaque = reader.raw(reader.varint())
+      this.readNotes()
+      this.countPresses()
+      this.loadOpaque(opaque)
+      this.readPlayers()
+      this.readEventLog()
       this.readProgress()
-      ticks.finish()
     })
     this.failure = undefined
   }
 
   /**
-   * Computes the next tick from a record that the room's owner sent. Returns false if the result differs from the
-   * owner's. Throws JournalError `corrupt` for a damaged record, and `diverged` if the game's code threw an error. In
-   * all these cases, load a new keyframe.
+   * Computes the next tick from its record. Returns false if the result differs from the original. Throws JournalError
+   * `corrupt` for a damaged record, and `diverged` if the game's code threw an error. In all these cases, load a new
+   * keyframe.
    */
-  apply(record: Uint8Array): boolean {
-    const { ticks } = this
+  apply(record: Uint8Array, offset = 0): boolean {
     if (this.failure !== undefined) throw this.failure
-    const place = this.placeOf(record, 1)
-    if (place.tick !== ticks.tick + 1) {
-      const problem = `the standby stream continues with tick ${place.tick}, but tick ${ticks.tick + 1} is next.`
-      throw new JournalError('corrupt', problem, {
-        tick: place.tick,
-        remedy: 'Apply that one, or load a new keyframe.',
-      })
+    const { sim, reader } = this
+    const kind = reader.start(record).u8()
+    if (kind !== STREAM_INPUTS && kind !== STREAM_STATES) throw this.misplaced(offset)
+    const tick = this.readPlace(offset)
+    if (tick !== this.tick + 1) {
+      const problem = `${this.source} is of tick ${tick}, but tick ${this.tick + 1} is next.`
+      throw new JournalError('corrupt', problem, { tick, remedy: 'Apply that one, or load a new keyframe.' })
     }
-    const isSame = this.guarded(() => {
-      const expected = record[0] === STREAM_STATES ? this.take(record, place) : ticks.compute(record, place)
+    this.guarded(() => {
+      if (kind === STREAM_INPUTS) this.compute(tick)
+      else this.takeResult(tick)
+      this.readEvents(tick)
+      this.readNotes()
+      const expected = reader.u32()
+      if (!reader.ok) throw this.damaged('it ends too early')
+      sim.world.tick = tick
+      this.countPresses()
+      this.computedTick = tick
+      this.history.put(tick, sim.world.ints)
+      if (kind === STREAM_STATES) this.readNewOpaque()
       this.readProgress()
-      ticks.finish()
-      return expected === ticks.hash()
+      if (expected !== this.hash()) this.diverged = true
     })
-    if (!isSame) this.diverged = true
-    ticks.isForeign = this.diverged
     return !this.diverged
   }
 
   /** A hash of the world and the events of the current tick. */
   hash(): number {
-    return this.ticks.hash()
+    return hashTick(this.sim, this.tick)
   }
 
   /**
-   * Finds out where this copy differs from the owner's room. `state` is what the owner's `JournalStream.stateAt`
+   * Finds out where this copy differs from the original. `state` is what the original's `JournalStream.stateAt`
    * returned for the current tick. Returns a text with the first difference, or undefined if there is none. Throws
    * JournalError `corrupt` if `state` is damaged.
    */
   explain(state: Uint8Array): string | undefined {
-    const { ticks } = this
-    const place = this.placeOf(state, 0)
-    if (place.tick !== ticks.tick) {
-      const problem = `the state is from tick ${place.tick}, not from tick ${ticks.tick}.`
-      throw new JournalError('corrupt', problem, { tick: place.tick, remedy: `Pass the state of tick ${ticks.tick}.` })
+    return this.differenceTo(state) ?? this.eventsDifference()
+  }
+
+  /** Like `explain`, but compares only the worlds. `state` can also be a keyframe. */
+  differenceTo(state: Uint8Array, offset = 0): string | undefined {
+    this.reader.start(state)
+    const tick = this.readPlace(offset)
+    if (tick !== this.tick) {
+      const problem = `the state is from tick ${tick}, not from tick ${this.tick}.`
+      throw new JournalError('corrupt', problem, { tick, remedy: `Pass the state of tick ${this.tick}.` })
     }
-    return ticks.differenceTo(state, place) ?? ticks.eventsDifference()
+    this.readWorld(this.scratch)
+    return describeDifference(this.game, this.scratch, this.sim.world.ints)
   }
 
-  /**
-   * Reads the tick number of a record. `skip` is 1 if a byte with the record's kind comes before it, and otherwise 0.
-   */
-  private placeOf(bytes: Uint8Array, skip: number): RecordPlace {
-    const { reader } = this.ticks
-    reader.start(bytes)
-    const kind = skip === 0 ? STREAM_INPUTS : reader.u8()
-    const tick = reader.varint()
-    if (!reader.ok || tick > 0x7fff_ffff || (kind !== STREAM_INPUTS && kind !== STREAM_STATES))
-      throw new JournalError('corrupt', 'a record of the standby stream has no valid kind and tick.', {
-        offset: 0,
-        remedy: 'Load a new keyframe.',
-      })
-    return { tick, offset: reader.position, length: bytes.length - reader.position }
+  private eventsDifference(): string | undefined {
+    const { sim, tick } = this
+    const { events } = sim
+    const from = events.at(tick, 0)
+    const mine = events.ints.slice(from, from + events.count(tick) * events.stride)
+    const count = events.count(tick)
+    events.begin(tick)
+    this.readEvents(tick)
+    const isSame = events.count(tick) === count && mine.every((int, at) => int === events.ints[from + at])
+    events.begin(tick)
+    for (let n = 0; n < count; n++) events.add(tick, 0, 0)
+    events.ints.set(mine, from)
+    return isSame ? undefined : 'its events'
   }
 
-  private take(record: Uint8Array, place: RecordPlace): number {
-    const { ticks } = this
-    const { reader } = ticks
-    const expected = ticks.take(record, place)
-    const brings = reader.u8()
-    if (brings > 1) throw ticks.damaged('the opaque state cannot be read')
-    if (brings === 1) ticks.loadOpaque(reader.raw(reader.varint()))
-    return expected
-  }
-
-  private readProgress(): void {
-    const { ticks, progress, sim } = this
-    const { reader } = ticks
-    progress.fill(0)
-    for (let at = -1; ; ) {
-      const gap = reader.varint()
-      if (gap === 0) break
-      at += gap
-      if (at >= progress.length)
-        throw ticks.damaged("the rules' counts of random numbers, spawns and events cannot be read")
-      progress[at] = reader.varint()
-    }
-    if (!reader.ok) throw ticks.damaged("the rules' counts of random numbers, spawns and events cannot be read")
-    resumeAfter(sim, ticks.tick, progress)
-  }
-
-  private guarded<T>(run: () => T): T {
+  private guarded(run: () => void): void {
     try {
-      return run()
+      run()
+      if (!this.reader.ok) throw this.damaged('it ends too early')
+      if (this.reader.left > 0) throw this.damaged(`it is ${this.reader.left} bytes too long`)
     } catch (error) {
       if (error instanceof JournalError) this.failure = error
       throw error
     }
+  }
+
+  /** Reads the tick with which the next part begins. */
+  private readPlace(offset: number): number {
+    const tick = this.reader.varint()
+    if (!this.reader.ok || tick > 0x7fff_ffff) throw this.misplaced(offset)
+    this.readTick = tick
+    this.offset = offset
+    return tick
+  }
+
+  private misplaced(offset: number): JournalError {
+    const problem = `${this.source} has no valid kind and tick.`
+    return new JournalError('corrupt', problem, { offset, remedy: 'Load a new keyframe.' })
+  }
+
+  private damaged(problem: string): JournalError {
+    const { offset, readTick: tick } = this
+    const where = `${this.source} is damaged at byte ${offset}, in tick ${tick}`
+    return new JournalError('corrupt', `${where}: ${problem}.`, { offset, tick })
+  }
+
+  /** Runs the steps of a tick with its recorded inputs. */
+  private compute(tick: number): void {
+    const { sim } = this
+    this.applyDifference('the changes before the steps cannot be read')
+    this.readPlayers()
+    try {
+      sim.step(tick)
+    } catch (error) {
+      throw new JournalError('diverged', `the game threw an error in tick ${tick}: ${String(error).slice(0, 200)}.`, {
+        tick,
+      })
+    }
+    settleAll(this.game, sim.world.ints)
+    this.applyDifference('the changes by rules cannot be read')
+  }
+
+  /** Loads the recorded result of a tick instead of computing the tick. */
+  private takeResult(tick: number): void {
+    this.readPlayers()
+    this.applyDifference('the world cannot be read')
+    this.sim.events.begin(tick)
+  }
+
+  private readWorld(into: Int32Array): void {
+    into.fill(0)
+    if (!this.differences.apply(this.reader, into)) throw this.damaged('the world of the keyframe cannot be read')
+  }
+
+  private applyDifference(problem: string): void {
+    const { world } = this.sim
+    if (!this.differences.apply(this.reader, world.ints, this.diverged)) throw this.damaged(problem)
+    world.adopt()
+  }
+
+  private readHistory(): void {
+    const { history, reader, scratch, readTick } = this
+    scratch.set(this.sim.world.ints)
+    for (let last = 0; ; ) {
+      const code = reader.varint()
+      if (code === 0 && reader.ok) return
+      const tick = readTick - (code - 1)
+      const isFit = reader.ok && code > last && code <= history.capacity && tick >= 0
+      if (!isFit || !this.differences.apply(reader, scratch))
+        throw this.damaged('the history of the keyframe cannot be read')
+      last = code
+      history.put(tick, scratch)
+    }
+  }
+
+  private readPlayers(): void {
+    const { inputs } = this.sim
+    inputs.clear()
+    this.readStamps()
+    this.readPresses()
+    if (!this.reader.ok) throw this.damaged('the inputs cannot be read')
+  }
+
+  private readStamps(): void {
+    const { reader, readTick } = this
+    const { seatRows } = this.game
+    for (let seat = 0; ; ) {
+      const gap = reader.varint()
+      if (gap === 0) return
+      seat += gap
+      const older = readTick - reader.varint()
+      const newer = older + reader.varint()
+      const fraction = reader.varint()
+      if (seat >= seatRows || older < 0 || newer > readTick || fraction > 255)
+        throw this.damaged(`the view stamp of seat ${seat} is invalid`)
+      this.sim.inputs.setStamp(seat, older, newer, fraction)
+    }
+  }
+
+  private readPresses(): void {
+    const { reader } = this
+    const { seatRows, presses } = this.game
+    const { inputs } = this.sim
+    for (let seat = 0; ; ) {
+      const gap = reader.varint()
+      if (gap === 0) return
+      seat += gap
+      const total = reader.varint()
+      if (seat >= seatRows) throw this.damaged(`presses belong to seat ${seat}, which does not exist`)
+      inputs.pressTotals[seat] = total
+      for (let press = 0; press < presses.length; press++)
+        inputs.pressed[seat * presses.length + press] = reader.varint()
+    }
+  }
+
+  private countPresses(): void {
+    const { game, sim } = this
+    for (let seat = 0; seat < game.seatRows; seat++) {
+      let total = 0
+      for (let press = 0; press < game.presses.length; press++)
+        total += sim.world.ints[pressOffset(game, press) + seat] ?? 0
+      sim.inputs.pressTotals[seat] = total
+    }
+  }
+
+  private readEventLog(): void {
+    const { reader, sim } = this
+    for (let last = 0; ; ) {
+      const code = reader.varint()
+      if (code === 0 && reader.ok) return
+      const tick = this.readTick - (code - 1)
+      if (!reader.ok || code <= last || code > sim.events.historyTicks || tick < 0)
+        throw this.damaged('the past events cannot be read')
+      last = code
+      sim.events.begin(tick)
+      this.readEvents(tick)
+    }
+  }
+
+  private readEvents(tick: number): void {
+    const { reader, game } = this
+    const { events } = this.sim
+    const count = reader.varint()
+    if (!reader.ok || count > events.maxPerTick) throw this.damaged('the events cannot be read')
+    for (let n = 0; n < count; n++) {
+      const event = game.events[reader.varint()]
+      const key = reader.varint()
+      if (event === undefined || !reader.ok) throw this.damaged(`event ${n + 1} of ${count} is invalid`)
+      const at = events.add(tick, event.index, key | 0)
+      for (let i = 0; i < event.fields.length; i++) {
+        const raw = reader.signedVarint()
+        if (at >= 0) events.ints[at + EVENT_FIELDS + i] = raw
+      }
+    }
+  }
+
+  private readNotes(): void {
+    const { reader, book } = this
+    const count = reader.varint()
+    if (!reader.ok) throw this.damaged('the changes of players and attributes cannot be read')
+    if (count > MAX_NOTES)
+      throw this.damaged(`it has ${count} changes of players and attributes, but at most ${MAX_NOTES} are possible`)
+    for (let n = 0; n < count; n++) {
+      const note = unpackNote(reader.raw(reader.varint()))
+      if (!reader.ok || note === undefined || !book.apply(note))
+        throw this.damaged(`change ${n + 1} of players and attributes is invalid, or contradicts an earlier one`)
+    }
+  }
+
+  private readNewOpaque(): void {
+    const count = this.reader.varint()
+    if (count > 1) throw this.damaged('the opaque state cannot be read')
+    if (count === 1) this.loadOpaque(this.reader.raw(this.reader.varint()))
+  }
+
+  private loadOpaque(bytes: Uint8Array): void {
+    const { game, sim } = this
+    if (!this.reader.ok) throw this.damaged('the opaque state cannot be read')
+    if (game.opaque === undefined) return
+    try {
+      game.opaque.load(sim.context.opaque, bytes)
+    } catch (error) {
+      throw this.damaged(`the opaque state cannot be loaded (${String(error).slice(0, 120)})`)
+    }
+  }
+
+  private readProgress(): void {
+    const { reader, progress } = this
+    progress.fill(0)
+    let at = -1
+    for (let gap = reader.varint(); gap !== 0; gap = reader.varint()) {
+      at += gap
+      progress[at] = reader.varint()
+    }
+    if (!reader.ok || at >= progress.length)
+      throw this.damaged("the rules' counts of random numbers, spawns and events cannot be read")
+    resumeAfter(this.sim, this.tick, progress)
   }
 }

@@ -22,40 +22,39 @@ function tablesBase(game: CompiledGame): number {
   return game.entities[0]?.base ?? game.worldInts
 }
 
-export class DifferenceWriter {
-  private readonly game: CompiledGame
-  private last = -1
-
-  constructor(game: CompiledGame) {
-    this.game = game
-  }
-
-  write(writer: ByteWriter, from: Int32Array, to: Int32Array): void {
-    const { game } = this
-    this.last = -1
-    this.span(writer, from, to, 0, tablesBase(game))
-    for (let index = 0; index < game.entities.length; index++) {
-      const type = game.entities[index]
-      if (type === undefined) continue
-      const count = Math.max(from[HEADER_COUNTS + index] ?? 0, to[HEADER_COUNTS + index] ?? 0)
-      for (let column = 0; column < type.columns; column++) {
-        const at = type.base + column * type.rows
-        this.span(writer, from, to, at, at + count)
-        this.span(writer, from, to, at + type.max, at + type.rows)
-      }
-    }
-    writer.u8(0)
-  }
-
-  private span(writer: ByteWriter, from: Int32Array, to: Int32Array, start: number, end: number): void {
-    for (let at = start; at < end; at++) {
-      const difference = ((to[at] ?? 0) - (from[at] ?? 0)) | 0
-      if (difference === 0) continue
-      writer.varint(at - this.last)
-      writer.signedVarint(difference)
-      this.last = at
+export function writeDifference(writer: ByteWriter, game: CompiledGame, from: Int32Array, to: Int32Array): void {
+  let last = writeSpan(writer, from, to, 0, tablesBase(game), -1)
+  for (let index = 0; index < game.entities.length; index++) {
+    const type = game.entities[index]
+    if (type === undefined) continue
+    const count = Math.max(from[HEADER_COUNTS + index] ?? 0, to[HEADER_COUNTS + index] ?? 0)
+    for (let column = 0; column < type.columns; column++) {
+      const at = type.base + column * type.rows
+      last = writeSpan(writer, from, to, at, at + count, last)
+      last = writeSpan(writer, from, to, at + type.max, at + type.rows, last)
     }
   }
+  writer.u8(0)
+}
+
+/** Returns the place of the last changed integer. */
+function writeSpan(
+  writer: ByteWriter,
+  from: Int32Array,
+  to: Int32Array,
+  start: number,
+  end: number,
+  last: number,
+): number {
+  let previous = last
+  for (let at = start; at < end; at++) {
+    const difference = ((to[at] ?? 0) - (from[at] ?? 0)) | 0
+    if (difference === 0) continue
+    writer.varint(at - previous)
+    writer.signedVarint(difference)
+    previous = at
+  }
+  return previous
 }
 
 /**

@@ -4,6 +4,17 @@
  */
 import { HEADER_TICK } from '../game/compiled.ts'
 
+const MIN_SNAPSHOTS = 2_048
+const MAX_BYTES = 2 ** 30
+
+/**
+ * Returns how many snapshots of `ints` integers a room may keep at most. Journals and other shards that claim more are
+ * damaged.
+ */
+export function maxSnapshots(ints: number): number {
+  return Math.max(MIN_SNAPSHOTS, Math.floor(MAX_BYTES / 4 / ints))
+}
+
 export class SnapshotRing {
   readonly capacity: number
   readonly #ints: number

@@ -1,4 +1,5 @@
 /** Tests journals of a bare simulation: which damage in a file is found, and how it is reported. */
+import { readFileSync } from 'node:fs'
 import {
   ByteReader,
   ByteWriter,
@@ -80,6 +81,22 @@ describe('a journal', () => {
     expect([...names].sort()).toEqual(['bang', 'shot'])
     expect(replay.attributes).toEqual({ round: TICKS / 50 })
     expect([...replay.players.values()][1]).toEqual({ seat: 2, id: 'id2', attributes: { name: 'P2' } })
+  })
+
+  it('of format 1 replays like a new recording of the same match, and damage in it is found', () => {
+    const first = new Uint8Array(readFileSync(new URL('./version-1.tickmesh', import.meta.url)))
+    expect([first[8], sound[8]]).toEqual([1, 2])
+    expect(outcome(first)).toBe('sound')
+    const [old, now] = [first, recordSim(6, 320)].map((bytes) => new Replay(openJournal(bytes, sparks)))
+    for (const tick of [320, 300, 310, 40, 0]) {
+      old?.seek(tick)
+      now?.seek(tick)
+      expect(old?.world.ints).toEqual(now?.world.ints)
+      expect(old?.players).toEqual(now?.players)
+    }
+    const hashOfTick9 = (payload: Uint8Array) => payload.fill(255, payload.length - 4)
+    const changed = forged(first, ({ start }) => start === partsOf(first)[10]?.start, hashOfTick9)
+    expect(outcome(changed)).toMatchObject({ what: 'diverged', tick: 9 })
   })
 
   it('uses the standard CRC-32', () => {

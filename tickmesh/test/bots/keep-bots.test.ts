@@ -316,7 +316,7 @@ const LOST = { code: 'CONNECTION_LOST', message: '' } as const
 it('a private room waits for friends of a player whose phone is locked, and their bots are back at once', async () => {
   let isRound = false
   const { lab, count } = matchWith({ ...still, mayChange: () => !isRound })
-  lab.host.openRoom('main', { created: { private: true, mode: 'duel' } })
+  lab.host.runner.openRoom('main', { created: { private: true, mode: 'duel' } })
   let link: Link | undefined
   const tapClient = (near: Link) => {
     link = near

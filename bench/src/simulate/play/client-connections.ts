@@ -10,12 +10,11 @@ import type { Network } from '../network.ts'
 
 /** The part of a shard's process that accepts players. */
 export interface ListeningProcess {
-  takeClient(link: Link, address: string): void
+  readonly played: { takeClient(link: Link, address: string): void }
 }
 
 export interface DialledMachine {
   readonly index: number
-  readonly url: string
   readonly boot: number
   accept(what: (process: ListeningProcess) => void): void
 }
@@ -144,7 +143,7 @@ export class ClientConnections {
 
   /** Adds a player to the network and returns its address there. */
   attach(): number {
-    return this.#ground.network.attach({ listening: true, boot: 1 })
+    return this.#ground.network.attach({ process: this, boot: 1 })
   }
 
   dial(client: number, url: string, { scheduler, timeoutMs = DEFAULT_TIMEOUT_MS, signal }: DialOptions): Promise<Link> {
@@ -174,7 +173,7 @@ export class ClientConnections {
         near.peer = far
         far.peer = near
         this.#keep(machine.index, near)
-        process.takeClient(far, `10.1.0.${client}`)
+        process.played.takeClient(far, `10.1.0.${client}`)
         network.stream(
           machine.index,
           client,

@@ -3,26 +3,29 @@
  * early. They wait while the process is frozen, and never fire once it has died.
  */
 import type { TickTimer } from '@tickmesh/server/advanced'
+import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import type { ProcessHome } from '../surroundings.ts'
 
 const LATE_MS = 0.15
 
 export class MachineTimer implements TickTimer {
   readonly #machine: ProcessHome
+  readonly #time: VirtualScheduler
   readonly #boot: number
 
-  constructor(machine: ProcessHome) {
+  constructor(machine: ProcessHome, time: VirtualScheduler) {
     this.#machine = machine
+    this.#time = time
     this.#boot = machine.boot
   }
 
   nowMs(): number {
-    return this.#machine.localMs
+    return this.#machine.clock.localMs
   }
 
   wakeAt(timeMs: number, run: () => void): () => void {
     const machine = this.#machine
-    const { time } = machine.around
+    const time = this.#time
     let wanted = true
     const cancel = time.at(Math.max(time.now(), machine.clock.trueAt(timeMs)) + LATE_MS, () => {
       if (machine.boot !== this.#boot) return

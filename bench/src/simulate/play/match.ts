@@ -6,6 +6,7 @@
 import { compareEpochs, type RoomEpoch } from '@tickmesh/server/cluster'
 import { type CompiledGame, Replica } from '@tickmesh/shared/internal'
 import { epochText, type Invariants } from '../invariants.ts'
+import { MatchEffects } from './match-effects.ts'
 
 /**
  * What a shard recorded about one tick: the inputs of all players, or a snapshot from which another shard can continue.
@@ -27,12 +28,6 @@ export interface MatchHead {
  */
 export type Continued = 'failover' | 'move' | 'return'
 
-/** An effect, such as saving a score, that the shard has sent to the external service. */
-interface CarriedOut {
-  readonly id: string
-  times: number
-}
-
 interface Kept extends TickOutcome {
   readonly epoch: RoomEpoch
 }
@@ -48,21 +43,18 @@ export class Match {
   setBacks = 0
   /** Why the match has ended, or undefined while it is played. */
   over: string | undefined
-  effectsTwice = 0
+  readonly effects: MatchEffects
   readonly #invariants: Invariants
   readonly #onSetBack: () => void
   readonly #game: CompiledGame
   readonly #head: MatchHead
   readonly #base: TickOutcome
   readonly #records = new Map<number, Kept>()
-  readonly #effects = new Map<number, CarriedOut>()
-  readonly #undone = new Set<string>()
   readonly #refused = new Map<string, number>()
   #newestTick: number
   /** False while the room may run without standbys. Every tick is then final at once. */
   #isProtected = true
   #finalTick = -1
-  /** The newest tick whose effects, such as saving a score, may be carried out. */
   #sentTick = -1
 
   constructor(
@@ -80,6 +72,7 @@ export class Match {
     this.#base = base
     this.#newestTick = base.tick
     this.#head = head
+    this.effects = new MatchEffects(room, head.publicSeed, invariants)
     this.#invariants = invariants
     this.#onSetBack = onSetBack
   }
@@ -98,7 +91,7 @@ export class Match {
     if (tick < this.#finalTick) {
       this.setBacks++
       this.#finalTick = tick
-      this.#undoEffects(tick)
+      this.effects.undoAfter(tick)
       this.#onSetBack()
     }
     this.continued[how]++
@@ -139,33 +132,9 @@ export class Match {
     this.committedTick = Math.max(this.committedTick, tick)
   }
 
-  #undoEffects(tick: number): void {
-    for (const [number, { id }] of this.#effects) {
-      if (this.#tickOf(id) <= tick) continue
-      this.#undone.add(id)
-      this.#effects.delete(number)
-    }
-  }
-
-  #tickOf(effectId: string): number {
-    return Number(effectId.slice(this.effectsBegin.length).split('/')[0])
-  }
-
-  carriedOut(id: string, number: number): void {
-    if (this.#undone.has(id)) return
-    const tick = this.#tickOf(id)
-    if (this.#isProtected && tick > this.#sentTick)
-      this.#invariants.accuse(
-        'effect of a tick that is not committed',
-        `${id}, but only ticks up to ${this.#sentTick} are committed`,
-      )
-    const known = this.#effects.get(number)
-    if (known === undefined) this.#effects.set(number, { id, times: 1 })
-    else if (known.id === id) {
-      known.times++
-      this.effectsTwice++
-    } else
-      this.#invariants.accuse('effect has two ids', `${this.room}: effect ${number} has the ids ${known.id} and ${id}`)
+  /** The newest tick whose effects, such as saving a score, may be carried out. */
+  get sentTick(): number {
+    return this.#isProtected ? this.#sentTick : Number.POSITIVE_INFINITY
   }
 
   /** Notes how many presses of this player the owner has refused so far, because they came too late. */
@@ -181,27 +150,6 @@ export class Match {
     let sum = 0
     for (const [key, count] of this.#refused) if (key.startsWith(`${seat} `)) sum += count
     return sum
-  }
-
-  get effectsBegin(): string {
-    return `${this.room}/${(this.#head.publicSeed >>> 0).toString(16).padStart(8, '0')}/`
-  }
-
-  get effects(): number {
-    return this.#effects.size
-  }
-
-  /**
-   * Checks that each of the match's `count` effects, such as saved scores, was carried out, and no others. Returns a
-   * description of the problem, or undefined.
-   */
-  wrongEffects(count: number): string | undefined {
-    for (let number = 1; number <= count; number++) {
-      if (!this.#effects.has(number)) return `effect ${number} of ${count} was never carried out`
-    }
-    return this.#effects.size > count
-      ? `${this.#effects.size} effects were carried out, but the match had only ${count}`
-      : undefined
   }
 
   /** Simulates the match again from its record, and counts the ticks whose result differs from the recorded one. */

@@ -54,9 +54,9 @@ export class Matches {
    * belongs to.
    */
   tookEffect(room: string, id: string, number: number): void {
-    const match = this.all.findLast((other) => other.room === room && id.startsWith(other.effectsBegin))
+    const match = this.all.findLast((other) => other.room === room && id.startsWith(other.effects.prefix))
     if (match === undefined) this.#invariants.accuse('effect of an unknown match', id)
-    else match.carriedOut(id, number)
+    else match.effects.stored(id, number, match.sentTick)
   }
 
   lost(room: string, epoch: RoomEpoch): void {

@@ -84,7 +84,7 @@ export class Play implements PlayGround {
     this.lines = new ClientConnections({
       network,
       time,
-      machineAt: (url) => machines.find((machine) => machine.url === url),
+      machineAt: (url) => machines.find(({ self }) => self.url === url),
     })
     const ground = {
       time,
@@ -92,7 +92,7 @@ export class Play implements PlayGround {
       shards,
       game: this.game,
       lines: this.lines,
-      urlOf: (shard: number) => machines[shard]?.url ?? '',
+      urlOf: (shard: number) => machines[shard]?.self.url ?? '',
       placeLost: (player: SimPlayer, reason: CloseReason) => this.#placeLost(player, reason),
     }
     for (const room of this.rooms) {
@@ -140,7 +140,7 @@ export class Play implements PlayGround {
       const { view: membership } = process.node
       const isMember = membership?.members.some(({ life: shardId }) => shardId === process.life) === true
       const isOf = held.epoch.view === epoch.view && held.epoch.k === epoch.k
-      if (isMember && isOf && process.node.mayAct(process.machine.localMs))
+      if (isMember && isOf && process.node.mayAct(process.machine.clock.localMs))
         return `shard ${index} has a copy up to tick ${held.tick}`
     }
     return undefined
@@ -161,7 +161,7 @@ export class Play implements PlayGround {
   #lookAtPlayer(player: SimPlayer, wrong: string[]): void {
     const { roomId, room, presses, sent, told } = player
     const who = `${roomId} ${player.name}`
-    const core = this.#ownerOf(roomId)?.process?.played.host.roomNamed(roomId)
+    const core = this.#ownerOf(roomId)?.process?.played.host.runner.roomNamed(roomId)
     if (room === undefined || !room.open) wrong.push(`${who} has not joined: ${player.joinError}`)
     else if (core === undefined) wrong.push(`no shard runs ${roomId}`)
     else if (room.connection.state !== 'connected')
@@ -169,9 +169,9 @@ export class Play implements PlayGround {
     else {
       const { serverTick, droppedPresses } = room.stats
       const refusedPresses = this.#refused(player)
-      if (core.tickNumber - serverTick > 30)
-        wrong.push(`${who} is at tick ${serverTick}, but the room at ${core.tickNumber}`)
-      const ints = core.history.find(serverTick)
+      if (core.match.tick - serverTick > 30)
+        wrong.push(`${who} is at tick ${serverTick}, but the room at ${core.match.tick}`)
+      const ints = core.match.history.find(serverTick)
       if (ints === undefined) return void wrong.push(`${who} is at tick ${serverTick}, which ${roomId} does not have`)
       const [truth, seen] = [tallyText(tallyWorld(this.game, ints)), tallyText(room.debug.server)]
       if (truth !== seen)
@@ -208,14 +208,14 @@ export class Play implements PlayGround {
   #lookAtRoom(room: string, wrong: string[]): void {
     const match = this.matches.of(room)
     const owner = this.#ownerOf(room)?.process
-    const core = owner?.played.host.roomNamed(room)
+    const core = owner?.played.host.runner.roomNamed(room)
     if (match === undefined || core === undefined || owner === undefined)
       return void wrong.push(`${room} is not running`)
-    const tick = core.tickNumber
-    const ints = core.history.find(tick)
+    const tick = core.match.tick
+    const ints = core.match.history.find(tick)
     if (ints === undefined) return void wrong.push(`${room} has no snapshot of tick ${tick}`)
     for (const table of tallyWorld(this.game, ints).table) {
-      const problem = match.wrongEffects(table.effects)
+      const problem = match.effects.problem(table.effects)
       if (problem !== undefined) wrong.push(`${room}: ${problem}`)
       if (table.offBeat > 0)
         wrong.push(`${room}: ${table.offBeat} of ${table.beats} beats of its timer came at the wrong tick`)
@@ -266,8 +266,8 @@ export class Play implements PlayGround {
       inputsTwice: inputs.twice,
       hashMismatches: this.#replayed?.mismatches ?? 0,
       failovers: sum(({ continued }) => continued.failover),
-      effects: sum(({ effects }) => effects),
-      effectsRepeated: sum(({ effectsTwice }) => effectsTwice),
+      effects: sum(({ effects }) => effects.count),
+      effectsRepeated: sum(({ effects }) => effects.repeated),
       setBacks: sum(({ setBacks }) => setBacks),
       moves: sum(({ continued }) => continued.move),
       movesReturned: sum(({ continued }) => continued.return),

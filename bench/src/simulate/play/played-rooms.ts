@@ -5,6 +5,7 @@
 import type { LogLine } from '@tickmesh/server'
 import { RoomHost } from '@tickmesh/server/advanced'
 import {
+  type ClusterNode,
   type HostedRoom,
   HostedRooms,
   type KeptHost,
@@ -13,11 +14,9 @@ import {
   RoomGate,
   type ShardCallbacks,
 } from '@tickmesh/server/cluster'
-import { SeededRandom } from '@tickmesh/shared'
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
 import { type Accused, epochText } from '../invariants.ts'
-import type { ProcessHome } from '../surroundings.ts'
-import type { ListeningProcess } from './client-connections.ts'
+import type { ProcessHome, Surroundings } from '../surroundings.ts'
 import { MachineTimer } from './machine-timer.ts'
 import type { PlayGround } from './play-ground.ts'
 import { type Tally, tallyRules } from './tally-game.ts'
@@ -25,13 +24,7 @@ import { type Tally, tallyRules } from './tally-game.ts'
 type TickRecord = Parameters<HostedRoom['standby']['append']>[0]
 
 export interface PlayedShard extends Accused {
-  readonly node: NonNullable<ReturnType<ConstructorParameters<typeof HostedRooms>[0]['life']>> & {
-    mayAct(nowMs: number): boolean
-    clusterMs(nowMs: number): number
-    roomEnded(id: string, nowMs: number): void
-    locate(id: string, nowMs: number, done: (answer: LocateAnswer) => void): void
-    create(request: { readonly id: string }, nowMs: number, done: (answer: LocateAnswer) => void): void
-  }
+  readonly node: ClusterNode
 }
 
 const MAX_ROOMS = 20
@@ -40,11 +33,13 @@ const PATIENCE_MS = 3_500
 const GRACE_MS = 120_000
 const ROOM_IDLE_MS = 5_000
 
-export class PlayedRooms implements ListeningProcess {
+export class PlayedRooms {
   readonly host: RoomHost<Tally>
+  /** What the cluster calls. Does the real work, and records it for the simulation's checks. */
   readonly callbacks: ShardCallbacks
   readonly running = new Map<string, RoomEpoch>()
   readonly #machine: ProcessHome
+  readonly #around: Surroundings
   readonly #shard: PlayedShard
   readonly #ground: PlayGround
   readonly #timer: MachineTimer
@@ -53,13 +48,14 @@ export class PlayedRooms implements ListeningProcess {
   /** For each room on this shard: on how many other shards it has a live copy. */
   readonly #standbys = new Map<string, number>()
 
-  constructor(machine: ProcessHome, shard: PlayedShard, seed: number, ground: PlayGround) {
+  constructor(machine: ProcessHome, around: Surroundings, shard: PlayedShard, entropy: () => number) {
+    const ground = around.play()
     this.#machine = machine
+    this.#around = around
     this.#shard = shard
     this.#ground = ground
-    this.#timer = new MachineTimer(machine)
-    const numbers = new SeededRandom(seed)
-    const { invariants, trace, time, rules } = machine.around
+    this.#timer = new MachineTimer(machine, around.time)
+    const { invariants, trace, time, rules } = around
     const note = (event: string, message: string): void => trace.add(time.now(), `${event}:`, machine.index, message)
     this.#gate = new RoomGate(() => this.#source(), {
       owned: (room) => this.#hosted.epochOf(room),
@@ -74,14 +70,14 @@ export class PlayedRooms implements ListeningProcess {
     })
     this.host = new RoomHost<Tally>(ground.game, tally, {
       timer: this.#timer,
-      entropy: () => numbers.uint32(),
+      entropy,
       graceMs: GRACE_MS,
       roomIdleMs: ROOM_IDLE_MS,
       maxRooms: MAX_ROOMS,
       directory: this.#gate,
-      mayAct: () => rules.play.mayAct(shard.node.mayAct(machine.localMs)),
+      mayAct: () => rules.play.mayAct(shard.node.mayAct(machine.clock.localMs)),
       build: 'simulated',
-      clusterMs: () => shard.node.clusterMs(machine.localMs),
+      clusterMs: () => shard.node.clusterMs(machine.clock.localMs),
       onRoomEnded: (room) => this.#hosted.ended(room),
       onEffectsDone: (room) => this.#ended(room),
       log: (line: LogLine) => {
@@ -101,7 +97,7 @@ export class PlayedRooms implements ListeningProcess {
       onOpened: (room) => this.#gate.opened(room),
       onLost: (room) => this.#lost(room),
     })
-    this.callbacks = this.#hosted
+    this.callbacks = this.#recorded(this.#hosted.callbacks)
     this.#listSoon()
   }
 
@@ -110,8 +106,8 @@ export class PlayedRooms implements ListeningProcess {
   }
 
   leaseChanged(held: boolean): void {
-    if (this.#machine.around.rules.play.mayAct(held)) this.host.thaw()
-    else if (this.host.rooms.size > 0) this.host.freeze()
+    if (this.#around.rules.play.mayAct(held)) this.host.runner.lease.thaw()
+    else if (this.host.rooms.size > 0) this.host.runner.lease.freeze()
   }
 
   closeAll(): void {
@@ -122,59 +118,62 @@ export class PlayedRooms implements ListeningProcess {
     this.#hosted.drain()
   }
 
-  // The simulated shard calls the public methods below. They do the real work, and record it for the simulation's
-  // checks.
-
-  heldTo(room: string, tick: number): void {
-    const epoch = this.running.get(room)
-    if (epoch !== undefined) this.#ground.matches.of(room)?.committed(epoch, tick, (this.#standbys.get(room) ?? 0) > 0)
-    this.#hosted.heldTo(room, this.#machine.around.rules.play.heldTick(tick))
-  }
-
-  holdersChanged(...given: Parameters<ShardCallbacks['holdersChanged']>): void {
-    const [room, standbys] = given
-    this.#standbys.set(room, standbys.length)
-    this.#hosted.holdersChanged(...given)
-  }
-
-  close(room: string, why: 'lost-ownership' | 'removed'): void {
-    this.#stops(room)
-    this.#hosted.close(room, why)
-  }
-
-  halt(room: string): ReturnType<ShardCallbacks['halt']> {
-    const halt = this.#hosted.halt(room)
-    if (halt !== undefined) this.#stops(room)
-    return halt
-  }
-
-  takeOver(room: string, epoch: RoomEpoch): boolean {
-    const isTaken = this.#hosted.takeOver(room, epoch)
-    // A room that is not in `running` had stopped here to move to another shard. The move failed, so it continues here.
-    if (isTaken && !this.running.has(room)) this.#returns(room, epoch)
-    return isTaken
-  }
-
-  goOn(room: string, epoch: RoomEpoch): void {
-    this.#hosted.goOn(room, epoch)
-    if (this.#hosted.epochOf(room) !== undefined) this.#returns(room, epoch)
+  #recorded(callbacks: ShardCallbacks): ShardCallbacks {
+    const { invariants, rules } = this.#around
+    return {
+      ...callbacks,
+      heldTo: (room, tick) => {
+        const epoch = this.running.get(room)
+        const hasStandby = (this.#standbys.get(room) ?? 0) > 0
+        if (epoch !== undefined) this.#ground.matches.of(room)?.committed(epoch, tick, hasStandby)
+        callbacks.heldTo(room, rules.play.heldTick(tick))
+      },
+      holdersChanged: (room, standbys, mode) => {
+        this.#standbys.set(room, standbys.length)
+        callbacks.holdersChanged(room, standbys, mode)
+      },
+      diverged: (room, tick, what) => {
+        callbacks.diverged(room, tick, what)
+        invariants.accuse('standby computed another state', `${room} tick ${tick}: ${what}`)
+      },
+      close: (room, why) => {
+        this.#stops(room)
+        callbacks.close(room, why)
+      },
+      halt: (room) => {
+        const stopped = callbacks.halt(room)
+        if (stopped !== undefined) this.#stops(room)
+        return stopped
+      },
+      takeOver: (room, epoch) => {
+        const isTaken = callbacks.takeOver(room, epoch)
+        // A room that is not in `running` had stopped here to move to another shard. The move failed, so it continues
+        // here.
+        if (isTaken && !this.running.has(room)) this.#returns(room, epoch)
+        return isTaken
+      },
+      goOn: (room, epoch) => {
+        callbacks.goOn(room, epoch)
+        if (this.#hosted.epochOf(room) !== undefined) this.#returns(room, epoch)
+      },
+    }
   }
 
   #returns(room: string, epoch: RoomEpoch): void {
     this.#runs(room, epoch)
-    this.#ground.matches.restored(room, epoch, this.host.roomNamed(room)?.tickNumber ?? -1, 'return')
+    this.#ground.matches.restored(room, epoch, this.host.runner.roomNamed(room)?.match.tick ?? -1, 'return')
   }
 
   #stops(room: string): void {
     if (!this.running.delete(room)) return
-    const { invariants, trace, time } = this.#machine.around
+    const { invariants, trace, time } = this.#around
     trace.add(time.now(), 'stops playing', this.#machine.index, room)
     invariants.closed(this.#shard, room)
   }
 
   #runs(room: string, epoch: RoomEpoch): void {
     this.running.set(room, epoch)
-    const { invariants, trace, time } = this.#machine.around
+    const { invariants, trace, time } = this.#around
     this.#standbys.delete(room)
     trace.add(time.now(), 'plays', this.#machine.index, `${room} ${epochText(epoch)}`)
     invariants.opened(this.#shard, room, epoch)
@@ -194,7 +193,7 @@ export class PlayedRooms implements ListeningProcess {
 
   #ticks(id: string): void {
     const epoch = this.running.get(id)
-    if (epoch !== undefined) this.#machine.around.invariants.acted(this.#shard, id, epoch)
+    if (epoch !== undefined) this.#around.invariants.acted(this.#shard, id, epoch)
   }
 
   #record(id: string, record: TickRecord): void {
@@ -207,12 +206,13 @@ export class PlayedRooms implements ListeningProcess {
   }
 
   #source(): ConstructorParameters<typeof RoomGate>[0] extends () => infer Source ? Source : never {
+    const { node } = this.#shard
     const ask = (question: (done: (answer: LocateAnswer) => void, nowMs: number) => void): Promise<LocateAnswer> =>
-      new Promise((resolve) => this.#machine.accept((_, nowMs) => question(resolve, nowMs)))
+      new Promise((resolve) => this.#machine.accept((_, nowMs) => node.call(nowMs, () => question(resolve, nowMs))))
     return {
-      mayAct: () => this.#shard.node.mayAct(this.#machine.localMs),
-      locate: (id) => ask((done, nowMs) => this.#shard.node.locate(id, nowMs, done)),
-      create: ({ id = '' }) => ask((done, nowMs) => this.#shard.node.create({ id }, nowMs, done)),
+      mayAct: () => node.mayAct(this.#machine.clock.localMs),
+      locate: (id) => ask((done, nowMs) => node.rooms.locate(id, nowMs, done)),
+      create: ({ id = '' }) => ask((done, nowMs) => node.rooms.create({ id }, nowMs, done)),
     }
   }
 
@@ -243,29 +243,28 @@ export class PlayedRooms implements ListeningProcess {
     }
     return {
       openRoom: (id, room) => {
-        const core = host.openRoom(id, tapped(id, room))
+        const core = host.runner.openRoom(id, tapped(id, room))
         const epoch = epochOf(room.epoch)
         this.#runs(id, epoch)
-        const { tick, journal } = core.keyframe()
-        const { secretSeed, publicSeed } = core.options
-        const head = { historyTicks: core.history.capacity, secretSeed, publicSeed }
+        const { tick, journal } = core.backup.keyframe()
+        const head = { historyTicks: core.match.history.capacity, ...core.match.seeds }
         matches.opened(id, epoch, { tick, journal: journal.slice() }, head)
         return core
       },
-      openReplica: (keyframe) => host.openReplica(keyframe),
+      openReplica: (keyframe) => host.runner.openReplica(keyframe),
       restoreRoom: (id, room, replica, late) => {
         const { tick } = replica
-        const core = host.restoreRoom(id, tapped(id, room), replica, late)
+        const core = host.runner.restoreRoom(id, tapped(id, room), replica, late)
         const epoch = epochOf(room.epoch)
         this.#runs(id, epoch)
         matches.restored(id, epoch, tick, late === undefined ? 'failover' : 'move')
         return core
       },
-      expectRoom: (id, replica) => host.expectRoom(id, replica),
-      arrived: (id) => host.arrived(id),
-      dropRoom: (id, reason) => host.dropRoom(id, reason),
-      handOver: (id, place) => host.handOver(id, place),
-      roomNamed: (id) => host.roomNamed(id),
+      expectRoom: (id, replica) => host.runner.expectRoom(id, replica),
+      arrived: (id) => host.runner.arrived(id),
+      dropRoom: (id, reason) => host.runner.dropRoom(id, reason),
+      handOver: (id, place) => host.runner.handOver(id, place),
+      roomNamed: (id) => host.runner.roomNamed(id),
       get load() {
         return host.load
       },

@@ -6,15 +6,13 @@
  * ones. With several, one wrong clock does less harm.
  */
 import { ClockFilter, PeerClock } from '@tickmesh/shared/internal'
-import type { Member, Membership } from '../membership/membership.ts'
+import type { Membership } from '../membership/membership.ts'
+import { compareAges } from '../membership/next-membership.ts'
 import type { Protocol, ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import { type ClockAnswer, type ClockMessage, MAX_FOLLOWED, UNSYNCHRONISED } from './clock-message.ts'
 
-/**
- * Each shard compares clocks with others at this interval. The first six rounds after a change of membership are
- * `QUICK_MS` apart.
- */
+/** The time between two comparisons. The first six after a change of membership are `QUICK_MS` apart. */
 const ROUND_MS = 1_000
 const QUICK_MS = 150
 const QUICK_ROUNDS = 6
@@ -29,17 +27,8 @@ const NO_ERROR_MS = 1e9
 
 interface Peer {
   readonly filter: ClockFilter
-  /** The member's position by age. 0 is the oldest member, whose time all others follow. */
-  rank: number
-  stratum: number
-  rootErrorMs: number
-  follows: readonly ShardId[]
-  heardMs: number
-}
-
-interface Question {
-  readonly to: ShardId
-  readonly sentMs: number
+  readonly answer: ClockAnswer
+  readonly heardMs: number
 }
 
 /**
@@ -61,18 +50,14 @@ export interface ClusterClockOptions {
 export class ClusterClock implements Protocol<ClockMessage> {
   readonly #shardId: ShardId
   readonly #host: ProtocolHost<ClockMessage>
-  /**
-   * Add this to the steady clock to get the time in ms since 1970. It is set once at the start, so that this time does
-   * not jump when somebody changes the wall clock.
-   */
+  /** Steady clock + this = ms since 1970. Set only at the start, so a change of the wall clock makes no jump. */
   readonly #baseMs: number
   readonly #clock = new PeerClock(UNSYNCHRONISED)
   readonly #peers = new Map<ShardId, Peer>()
-  readonly #questions = new Map<number, Question>()
+  readonly #questions = new Map<number, { readonly to: ShardId; readonly sentMs: number }>()
   #follows: readonly ShardId[] = []
-  #root: ShardId | undefined
-  #rank = Number.POSITIVE_INFINITY
-  #members: readonly ShardId[] = []
+  /** Each member's position by age. 0 is the oldest member, whose time all others follow. */
+  #ranks: ReadonlyMap<ShardId, number> = new Map()
   #round = 0
   #quickLeft = 0
   #questionId = 0
@@ -88,10 +73,7 @@ export class ClusterClock implements Protocol<ClockMessage> {
     return this.#nextMs
   }
 
-  /**
-   * 1 for the shard whose time all others follow, 2 for shards that follow it directly, and so on. `UNSYNCHRONISED`
-   * while this shard has no cluster time.
-   */
+  /** 1 for the shard whose time all others follow, 2 for its direct followers. `UNSYNCHRONISED`: has no time yet. */
   get stratum(): number {
     return this.#clock.stratum
   }
@@ -131,19 +113,12 @@ export class ClusterClock implements Protocol<ClockMessage> {
   }
 
   viewInstalled(membership: Membership, nowMs: number): void {
-    const byAge = [...membership.members].sort(olderFirst)
-    this.#root = byAge[0]?.life
-    this.#rank = byAge.findIndex(({ life: shardId }) => shardId === this.#shardId)
-    this.#members = byAge.map(({ life: shardId }) => shardId).filter((shardId) => shardId !== this.#shardId)
-    const stays = new Set(this.#members)
+    const byAge = [...membership.members].sort(compareAges)
+    this.#ranks = new Map(byAge.map(({ life: shardId }, rank) => [shardId, rank]))
     for (const shardId of this.#peers.keys()) {
-      if (stays.has(shardId)) continue
+      if (this.#ranks.has(shardId)) continue
       this.#peers.delete(shardId)
       this.#clock.forget(shardId)
-    }
-    for (const [rank, { life: shardId }] of byAge.entries()) {
-      const peer = this.#peers.get(shardId)
-      if (peer !== undefined) peer.rank = rank
     }
     this.#quickLeft = QUICK_ROUNDS
     this.#nextMs = nowMs
@@ -167,8 +142,9 @@ export class ClusterClock implements Protocol<ClockMessage> {
 
   /** Returns the shards to ask in this round: the oldest ones, and one of the others in turn. */
   #asked(): ShardId[] {
-    const oldest = this.#members.slice(0, MAX_FOLLOWED)
-    const others = this.#members.slice(MAX_FOLLOWED)
+    const members = [...this.#ranks.keys()].filter((shardId) => shardId !== this.#shardId)
+    const oldest = members.slice(0, MAX_FOLLOWED)
+    const others = members.slice(MAX_FOLLOWED)
     const other = others[this.#round % Math.max(1, others.length)]
     return other === undefined ? oldest : [...oldest, other]
   }
@@ -199,60 +175,48 @@ export class ClusterClock implements Protocol<ClockMessage> {
     if (question?.to !== from) return
     this.#questions.delete(answer.id)
     if (nowMs - question.sentMs > ANSWER_MS) return
-    const rank = this.#members.indexOf(from)
-    if (rank < 0) return
-    let peer = this.#peers.get(from)
-    if (peer === undefined) {
-      peer = { filter: new ClockFilter(), rank: 0, stratum: 0, rootErrorMs: 0, follows: [], heardMs: nowMs }
-      this.#peers.set(from, peer)
-    }
-    peer.rank = rank >= this.#rank ? rank + 1 : rank
-    peer.stratum = answer.stratum
-    peer.rootErrorMs = answer.rootErrorMs
-    peer.follows = answer.follows
-    peer.heardMs = nowMs
+    if (!this.#ranks.has(from)) return
+    const filter = this.#peers.get(from)?.filter ?? new ClockFilter()
+    this.#peers.set(from, { filter, answer, heardMs: nowMs })
     const sentMs = question.sentMs + this.#baseMs
     const receivedMs = nowMs + this.#baseMs
-    peer.filter.addSample(sentMs, answer.receivedMs, answer.sentMs, receivedMs)
+    filter.addSample(sentMs, answer.receivedMs, answer.sentMs, receivedMs)
     this.#choose(nowMs)
     if (!this.#follows.includes(from)) return
-    const standing = { id: from, stratum: peer.stratum, rootErrorMs: peer.rootErrorMs }
-    this.#clock.addSample(standing, sentMs, answer.receivedMs, answer.sentMs, receivedMs)
+    const { stratum, rootErrorMs } = answer
+    this.#clock.addSample({ id: from, stratum, rootErrorMs }, sentMs, answer.receivedMs, answer.sentMs, receivedMs)
     // The first answer sets the clock at once.
     if (this.#clock.rootErrorMs(receivedMs) === Number.POSITIVE_INFINITY) this.#clock.update(receivedMs)
   }
 
   /** Chooses which shards this one follows, preferably older ones. */
   #choose(nowMs: number): void {
-    if (this.#root === this.#shardId) {
+    const rankOf = (shardId: ShardId) => this.#ranks.get(shardId) ?? Number.POSITIVE_INFINITY
+    const ownRank = rankOf(this.#shardId)
+    if (ownRank === 0) {
       this.#follow([])
       this.#clock.stratum = 1
       return
     }
-    const usable: { readonly life: ShardId; readonly peer: Peer }[] = []
-    for (const [shardId, peer] of this.#peers)
-      if (this.#mayFollow(shardId, peer, nowMs)) usable.push({ life: shardId, peer })
-    const older = usable.filter(({ peer }) => peer.rank < this.#rank)
+    const usable = [...this.#peers].filter(([shardId, peer]) => this.#mayFollow(shardId, peer, nowMs))
+    const older = usable.filter(([shardId]) => rankOf(shardId) < ownRank)
     const chosen = (older.length > 0 ? older : usable)
-      .sort((a, b) => a.peer.stratum - b.peer.stratum || a.peer.rank - b.peer.rank)
+      .sort(([a, { answer }], [b, other]) => answer.stratum - other.answer.stratum || rankOf(a) - rankOf(b))
       .slice(0, MAX_FOLLOWED)
-    const highest = chosen.reduce((most, { peer }) => Math.max(most, peer.stratum), 0)
-    this.#follow(chosen.map(({ life: shardId }) => shardId))
-    this.#clock.stratum = chosen.length === 0 ? UNSYNCHRONISED : Math.min(UNSYNCHRONISED, highest + 1)
+    this.#follow(chosen.map(([shardId]) => shardId))
+    const strata = chosen.map(([, { answer }]) => answer.stratum)
+    this.#clock.stratum = chosen.length === 0 ? UNSYNCHRONISED : Math.min(UNSYNCHRONISED, Math.max(...strata) + 1)
   }
 
-  #mayFollow(shardId: ShardId, peer: Peer, nowMs: number): boolean {
-    if (nowMs - peer.heardMs > SILENT_MS || peer.stratum >= UNSYNCHRONISED - 1) return false
-    if (peer.rootErrorMs >= NO_ERROR_MS || peer.follows.includes(this.#shardId)) return false
-    return peer.stratum > 1 || shardId === this.#root
+  #mayFollow(shardId: ShardId, { answer, heardMs }: Peer, nowMs: number): boolean {
+    const { stratum, rootErrorMs, follows } = answer
+    if (nowMs - heardMs > SILENT_MS || stratum >= UNSYNCHRONISED - 1) return false
+    if (rootErrorMs >= NO_ERROR_MS || follows.includes(this.#shardId)) return false
+    return stratum > 1 || this.#ranks.get(shardId) === 0
   }
 
   #follow(shardIds: readonly ShardId[]): void {
     for (const shardId of this.#follows) if (!shardIds.includes(shardId)) this.#clock.forget(shardId)
     this.#follows = shardIds
   }
-}
-
-function olderFirst(a: Member, b: Member): number {
-  return a.since - b.since || (a.life < b.life ? -1 : 1)
 }

@@ -20,10 +20,7 @@ export function formatAddress({ ip, port }: Endpoint): ClusterAddress {
   return bytes.length === 4 ? `${bytes.join('.')}:${port}` : `[${formatIpv6(bytes)}]:${port}`
 }
 
-/**
- * Joins a host and a port as Node's sockets report them: `fe80::1%eth0` loses its zone, `::ffff:10.0.0.4` becomes
- * `10.0.0.4`.
- */
+/** Joins what Node's sockets report: `fe80::1%eth0` loses its zone, `::ffff:10.0.0.4` becomes `10.0.0.4`. */
 export function joinAddress(host: string, port: number): ClusterAddress {
   const [plain = ''] = host.split('%')
   const ip = plain.includes(':') ? parseIpv6(plain) : parseIpv4(plain)

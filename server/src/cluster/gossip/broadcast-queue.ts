@@ -4,10 +4,7 @@
  */
 
 interface Broadcast {
-  /**
-   * Name of the member that the message is about. A new message replaces the queued one with the same name. Messages
-   * with an empty name replace nothing.
-   */
+  /** The member that the message is about. A new message replaces the queued one. Empty: it replaces none. */
   readonly subject: string
   readonly bytes: Uint8Array
   readonly order: number

@@ -2,22 +2,14 @@
  * Gossip over TCP: regular exchanges of the whole member list with a random member, joining through seed addresses,
  * finding lost members again after a partition, and pings when no UDP packet is answered.
  */
-import type { ClusterEvent } from '../cluster-events.ts'
 import type { ClusterAddress } from '../shard-id.ts'
 import { type MemberRecord, type MemberTable, randomBelow } from './member-table.ts'
-import type { NodeState, Ping, StreamMessage } from './messages.ts'
+import type { Ping, PushPull } from './messages.ts'
+import type { SerfGossip } from './serf.ts'
 import type { StateRules } from './state-rules.ts'
+import { Streams } from './streams.ts'
+import type { SwimHost, SwimOptions } from './swim-api.ts'
 import { pushPullIntervalMs } from './swim-scaling.ts'
-import type { StreamCodec } from './wire-api.ts'
-
-export interface ExchangeHost {
-  exchange(to: ClusterAddress, request: Uint8Array, id: number): void
-  ackedOverTcp(seqNo: number): void
-  userBytes(bytes: Uint8Array, nowMs: number): void
-  userState(bytes: Uint8Array): void
-  refuse(reason: string): void
-  note(event: ClusterEvent, message: string): void
-}
 
 const MAX_OUTSTANDING = 256
 const FIRST_BACKOFF_MS = 500
@@ -27,39 +19,44 @@ const MAX_LOST = 256
 const LOST_FOR_MS = 24 * 3_600_000
 const NOTHING = new Uint8Array(0)
 
+export interface ExchangesParts {
+  readonly table: MemberTable
+  readonly rules: StateRules
+  readonly serf: SerfGossip
+}
+
 export class Exchanges {
-  readonly #intervalMs: number
+  readonly #options: SwimOptions
   readonly #table: MemberTable
   readonly #rules: StateRules
-  readonly #streams: StreamCodec
-  readonly #host: ExchangeHost
-  readonly #random: () => number
-  /** Open TCP exchanges by id. `purpose` is the sequence number of a ping, or `state` for an exchange of member lists. */
+  readonly #serf: SerfGossip
+  readonly #host: Pick<SwimHost, 'exchange' | 'note'>
+  readonly #refuse: (reason: string) => void
+  readonly #streams = new Streams()
+  /** Requests without an answer yet, by id. `purpose` is a ping's sequence number, or `state` for a member list. */
   readonly #outstanding = new Map<number, { readonly to: ClusterAddress; readonly purpose: number | 'state' }>()
   #nextId = 1
   #seeds: readonly ClusterAddress[] = []
-  /**
-   * Dead members that were deleted from the member table, by name. They may be alive behind a network partition, so
-   * this member still tries their addresses for 24 hours.
-   */
+  /** Deleted dead members, by name. They may live behind a partition, so this member tries them for 24 hours. */
   readonly #lost = new Map<string, { readonly address: ClusterAddress; readonly sinceMs: number }>()
   #joinMs = Number.NEGATIVE_INFINITY
   #backoffMs = FIRST_BACKOFF_MS
   #stateMs: number | undefined
+  /** This member's encoded list. It is encoded again only after a change. */
   #encoded: { readonly version: number; readonly join: boolean; readonly bytes: Uint8Array } | undefined
 
   constructor(
-    parts: { readonly table: MemberTable; readonly rules: StateRules; readonly streams: StreamCodec },
-    intervalMs: number,
-    host: ExchangeHost,
-    random: () => number,
+    options: SwimOptions,
+    { table, rules, serf }: ExchangesParts,
+    host: Pick<SwimHost, 'exchange' | 'note'>,
+    refuse: (reason: string) => void,
   ) {
-    this.#table = parts.table
-    this.#rules = parts.rules
-    this.#streams = parts.streams
-    this.#intervalMs = intervalMs
+    this.#options = options
+    this.#table = table
+    this.#rules = rules
+    this.#serf = serf
     this.#host = host
-    this.#random = random
+    this.#refuse = refuse
   }
 
   get nextMs(): number {
@@ -67,10 +64,6 @@ export class Exchanges {
     return this.#isAlone ? Math.min(stateMs, this.#joinMs) : stateMs
   }
 
-  /**
-   * Sets the addresses to join through. While this member knows no other live member, it tries them with growing
-   * delays. Setting the same seeds again changes nothing.
-   */
   setSeeds(seeds: readonly ClusterAddress[], nowMs: number): void {
     const others = seeds.filter((seed) => seed !== this.#table.self.address)
     const known = this.#seeds
@@ -80,21 +73,20 @@ export class Exchanges {
     this.#joinMs = nowMs
   }
 
+  /** Call this when a dead member was deleted from the member table. */
   lost({ name, address }: MemberRecord, nowMs: number): void {
     this.#lost.set(name, { address, sinceMs: nowMs })
-    if (this.#lost.size <= MAX_LOST) return
-    for (const oldest of this.#lost.keys()) {
-      this.#lost.delete(oldest)
-      break
-    }
+    const [oldest] = this.#lost.keys()
+    if (this.#lost.size > MAX_LOST && oldest !== undefined) this.#lost.delete(oldest)
   }
 
   tick(nowMs: number): void {
     if (this.#isAlone && nowMs >= this.#joinMs) this.#joinAll(nowMs)
-    this.#stateMs ??= nowMs + randomBelow(this.#random, pushPullIntervalMs(this.#intervalMs, this.#table.size))
+    const intervalMs = pushPullIntervalMs(this.#options.times.pushPullIntervalMs, this.#table.byName.size)
+    this.#stateMs ??= nowMs + randomBelow(this.#options.random, intervalMs)
     if (nowMs < this.#stateMs) return
-    this.#stateMs = nowMs + pushPullIntervalMs(this.#intervalMs, this.#table.size)
-    const [partner] = this.#table.sample(1, (record) => record.state === 'alive')
+    this.#stateMs = nowMs + intervalMs
+    const [partner] = this.#table.sample(1, ({ state }) => state === 'alive')
     if (partner !== undefined) this.#exchangeState(partner.address, false)
     this.#seekLost(nowMs)
   }
@@ -104,15 +96,12 @@ export class Exchanges {
     this.#exchange(to, this.#streams.encode(ping), ping.seqNo)
   }
 
-  /**
-   * Answers a request over TCP. `request` has all bytes received so far. Returns `more` if the request is not complete
-   * yet, and `close` to close the connection without an answer.
-   */
+  /** Answers a request. `request` has all bytes received so far. */
   asked(request: Uint8Array, nowMs: number): Uint8Array | 'more' | 'close' {
-    const read = this.#streams.read(request, this.#host.refuse)
+    const read = this.#streams.read(request, this.#refuse)
     if (read.kind === 'more') return 'more'
     if (read.kind === 'refused') {
-      this.#host.refuse(read.reason)
+      this.#refuse(read.reason)
       return 'close'
     }
     const { message } = read
@@ -120,54 +109,52 @@ export class Exchanges {
       case 'pushPull': {
         const before = this.#ownState(message.join)
         if (this.#merge(message, nowMs)) return before
-        return this.#streams.encode({
-          kind: 'error',
-          error: `this member belongs to the cluster "${this.#rules.cluster}"`,
-        })
+        const error = `this member belongs to the cluster "${this.#options.tags.cluster ?? ''}"`
+        return this.#streams.encode({ kind: 'error', error })
       }
       case 'ping':
-        if (message.node !== '' && message.node !== this.#table.self.name) {
-          this.#host.refuse('recipient')
-          return 'close'
-        }
-        return this.#streams.encode({ kind: 'ack', seqNo: message.seqNo, payload: NOTHING })
+        if (message.node === '' || message.node === this.#options.name)
+          return this.#streams.encode({ kind: 'ack', seqNo: message.seqNo, payload: NOTHING })
+        this.#refuse('recipient')
+        return 'close'
       case 'user':
-        this.#host.userBytes(message.bytes, nowMs)
+        this.#serf.receive(message.bytes, nowMs)
         return 'close'
       default:
         return 'close'
     }
   }
 
-  answered(id: number, answer: Uint8Array | undefined, nowMs: number): void {
+  /** Handles an answer. If it is an ack, returns the sequence number of the ping. */
+  answered(id: number, answer: Uint8Array | undefined, nowMs: number): number | undefined {
     const exchange = this.#outstanding.get(id)
-    if (exchange === undefined) return
-    const { to, purpose } = exchange
     this.#outstanding.delete(id)
-    if (answer === undefined) return
-    const read = this.#streams.read(answer, this.#host.refuse)
+    if (exchange === undefined || answer === undefined) return undefined
+    const { to, purpose } = exchange
+    const read = this.#streams.read(answer, this.#refuse)
     if (read.kind !== 'message') {
-      this.#host.refuse(read.kind === 'more' ? 'truncated' : read.reason)
-      return
+      this.#refuse(read.kind === 'more' ? 'truncated' : read.reason)
+      return undefined
     }
     const { message } = read
+    if (message.kind === 'ack' && purpose === message.seqNo) return purpose
     if (message.kind === 'error')
       this.#host.note(
         'refused',
         `the member at ${to} refused to exchange member lists: ${message.error}. Check that this address belongs to the cluster.`,
       )
-    else if (message.kind === 'ack' && purpose === message.seqNo) this.#host.ackedOverTcp(message.seqNo)
     else if (message.kind === 'pushPull' && purpose === 'state') this.#merge(message, nowMs)
-    else this.#host.refuse('answer')
+    else this.#refuse('answer')
+    return undefined
   }
 
   get #isAlone(): boolean {
     return this.#table.liveOthers === 0
   }
 
-  #merge(message: Extract<StreamMessage, { kind: 'pushPull' }>, nowMs: number): boolean {
+  #merge(message: PushPull, nowMs: number): boolean {
     if (!this.#rules.merge(message.nodes, nowMs)) return false
-    this.#host.userState(message.userState)
+    this.#serf.receiveState(message.userState)
     if (!this.#isAlone) {
       this.#backoffMs = FIRST_BACKOFF_MS
       this.#joinMs = nowMs + FIRST_BACKOFF_MS
@@ -176,12 +163,13 @@ export class Exchanges {
   }
 
   #joinAll(nowMs: number): void {
+    const { random } = this.#options
     const addresses = this.#absent(nowMs)
     // Varies the delay by up to 25 %, so that shards that start together do not all join at the same moment.
-    this.#joinMs = nowMs + this.#backoffMs * (0.75 + randomBelow(this.#random, 1_000) / 2_000)
+    this.#joinMs = nowMs + this.#backoffMs * (0.75 + randomBelow(random, 1_000) / 2_000)
     this.#backoffMs = Math.min(this.#backoffMs * 2, MAX_BACKOFF_MS)
     for (let i = 0; i < SEEDS_AT_ONCE && addresses.length > 0; i++) {
-      const [address] = addresses.splice(randomBelow(this.#random, addresses.length), 1)
+      const [address] = addresses.splice(randomBelow(random, addresses.length), 1)
       if (address !== undefined) this.#exchangeState(address, true)
     }
   }
@@ -192,24 +180,22 @@ export class Exchanges {
    */
   #seekLost(nowMs: number): void {
     if (this.#isAlone) return
+    const { random } = this.#options
     const addresses = this.#absent(nowMs)
-    if (addresses.length === 0) return
-    if (randomBelow(this.#random, this.#table.liveOthers + 1) >= addresses.length) return
-    const address = addresses[randomBelow(this.#random, addresses.length)]
+    if (addresses.length === 0 || randomBelow(random, this.#table.liveOthers + 1) >= addresses.length) return
+    const address = addresses[randomBelow(random, addresses.length)]
     if (address !== undefined) this.#exchangeState(address, true)
   }
 
-  /**
-   * Addresses to try when members are missing: seeds, dead members, and members that were deleted from the member
-   * table.
-   */
+  /** The addresses of missing members: seeds, dead members, and members that were deleted from the member table. */
   #absent(nowMs: number): ClusterAddress[] {
     const live = new Set<ClusterAddress>()
-    const absent = new Set<ClusterAddress>(this.#seeds)
-    for (const record of this.#table.byName.values()) {
-      if (record.isLive) live.add(record.address)
-      else if (record.state === 'dead') absent.add(record.address)
-      if (record.isLive) this.#lost.delete(record.name)
+    const absent = new Set(this.#seeds)
+    for (const { name, address, isLive, state } of this.#table.byName.values()) {
+      if (isLive) {
+        live.add(address)
+        this.#lost.delete(name)
+      } else if (state === 'dead') absent.add(address)
     }
     for (const [name, { address, sinceMs }] of this.#lost) {
       if (nowMs - sinceMs > LOST_FOR_MS) this.#lost.delete(name)
@@ -223,24 +209,19 @@ export class Exchanges {
   }
 
   #exchange(to: ClusterAddress, request: Uint8Array, purpose: number | 'state'): void {
-    if (this.#outstanding.size >= MAX_OUTSTANDING) {
-      for (const oldest of this.#outstanding.keys()) {
-        this.#outstanding.delete(oldest)
-        break
-      }
-    }
+    const [oldest] = this.#outstanding.keys()
+    if (this.#outstanding.size >= MAX_OUTSTANDING && oldest !== undefined) this.#outstanding.delete(oldest)
     const id = this.#nextId++
     this.#outstanding.set(id, { to, purpose })
     this.#host.exchange(to, request, id)
   }
 
-  /** The encoded member list of this member. It is encoded again only after a change. */
   #ownState(join: boolean): Uint8Array {
-    const { version } = this.#table
+    const { version, byName } = this.#table
     if (this.#encoded?.version === version && this.#encoded.join === join) return this.#encoded.bytes
-    const nodes: NodeState[] = []
-    for (const { name, endpoint, meta, incarnation, state, versions } of this.#table.byName.values())
-      nodes.push({ name, address: endpoint, meta, incarnation, state, versions })
+    const nodes = Array.from(byName.values(), ({ name, endpoint, meta, incarnation, state, versions }) => {
+      return { name, address: endpoint, meta, incarnation, state, versions }
+    })
     const bytes = this.#streams.encode({ kind: 'pushPull', join, nodes, userState: NOTHING })
     this.#encoded = { version, join, bytes }
     return bytes

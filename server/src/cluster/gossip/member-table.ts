@@ -1,8 +1,4 @@
-/**
- * All members that this one knows, including itself and dead members. Members are found by name, and probed in a random
- * order.
- */
-
+/** All known members, with this one and dead ones. They are found by name, and probed in a random order. */
 import type { GossipMember } from '../node/cluster-node-api.ts'
 import type { ClusterAddress } from '../shard-id.ts'
 import type { Endpoint, Versions, WireState } from './messages.ts'
@@ -15,23 +11,19 @@ export class MemberRecord implements GossipMember {
   readonly name: string
   address: ClusterAddress
   endpoint: Endpoint
-  meta: Uint8Array
+  meta: Uint8Array = new Uint8Array(0)
   versions: Versions
-  incarnation: number
-  state: WireState
+  incarnation = 0
+  state: WireState = 'dead'
   /** When the state last changed. */
-  stateMs: number
+  stateMs = 0
   #tags: Tags | undefined
 
   constructor(name: string, address: ClusterAddress, endpoint: Endpoint, versions: Versions) {
     this.name = name
     this.address = address
     this.endpoint = endpoint
-    this.meta = new Uint8Array(0)
     this.versions = versions
-    this.incarnation = 0
-    this.state = 'dead'
-    this.stateMs = 0
   }
 
   get tags(): Tags {
@@ -48,10 +40,7 @@ export class MemberRecord implements GossipMember {
     return this.state === 'alive' || this.state === 'suspect'
   }
 
-  /**
-   * Whether the member supports this version of memberlist's protocol. Version 3 adds pings over TCP, version 4 nacks,
-   * and version 5 checksums.
-   */
+  /** Version 3 of memberlist's protocol adds pings over TCP, version 4 nacks, and version 5 checksums. */
   speaks(version: number): boolean {
     return (this.versions[1] ?? 0) >= version
   }
@@ -64,14 +53,16 @@ export class MemberRecord implements GossipMember {
 
 export class MemberTable {
   readonly self: MemberRecord
+  /** Increases with each change. Increase it yourself after you have changed a member's record directly. */
+  version = 0
+  /** How many members besides this one are alive or suspected. */
+  liveOthers = 0
   readonly #random: () => number
   readonly #byName = new Map<string, MemberRecord>()
   /** How many members use each address. */
   readonly #addresses = new Map<ClusterAddress, number>()
   readonly #order: MemberRecord[] = []
   #probeAt = 0
-  #liveOthers = 0
-  #version = 0
 
   constructor(self: MemberRecord, random: () => number) {
     this.self = self
@@ -79,25 +70,9 @@ export class MemberTable {
     this.add(self)
   }
 
+  /** All known members, including this one and dead ones. */
   get byName(): ReadonlyMap<string, MemberRecord> {
     return this.#byName
-  }
-
-  /** The number of known members, including this one and dead ones. */
-  get size(): number {
-    return this.#order.length
-  }
-
-  get liveOthers(): number {
-    return this.#liveOthers
-  }
-
-  get version(): number {
-    return this.#version
-  }
-
-  get(name: string): MemberRecord | undefined {
-    return this.#byName.get(name)
   }
 
   isAddress(address: ClusterAddress): boolean {
@@ -113,17 +88,17 @@ export class MemberTable {
     const at = randomBelow(this.#random, order.length)
     order[order.length - 1] = order[at] ?? record
     order[at] = record
-    if (record !== this.self && record.isLive) this.#liveOthers++
-    this.#version++
+    if (record !== this.self && record.isLive) this.liveOthers++
+    this.version++
   }
 
   setState(record: MemberRecord, state: WireState, nowMs: number): void {
-    this.#version++
-    const was = record.isLive
-    const before = record.state
+    this.version++
+    if (record.state === state) return
+    const wasLive = record.isLive
     record.state = state
-    if (before !== state) record.stateMs = nowMs
-    if (record !== this.self && was !== record.isLive) this.#liveOthers += record.isLive ? 1 : -1
+    record.stateMs = nowMs
+    if (record !== this.self && wasLive !== record.isLive) this.liveOthers += record.isLive ? 1 : -1
   }
 
   setAddress(record: MemberRecord, address: ClusterAddress, endpoint: Endpoint): void {
@@ -131,17 +106,10 @@ export class MemberTable {
     record.address = address
     record.endpoint = endpoint
     this.#countAddress(address, 1)
-    this.#version++
+    this.version++
   }
 
-  touch(): void {
-    this.#version++
-  }
-
-  /**
-   * Returns the next member to probe; undefined if no other one is alive. When all members have had their turn, calls
-   * `beforeRound` and shuffles them.
-   */
+  /** The next member to probe, if any is alive. When all had their turn, calls `beforeRound` and shuffles them. */
   nextToProbe(beforeRound: () => void): MemberRecord | undefined {
     let wrapped = false
     for (;;) {
@@ -171,7 +139,7 @@ export class MemberTable {
       this.#byName.delete(name)
       this.#countAddress(address, -1)
     }
-    if (reaped.length > 0) this.#version++
+    if (reaped.length > 0) this.version++
     return reaped
   }
 

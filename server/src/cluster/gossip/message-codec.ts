@@ -1,10 +1,16 @@
 /** Converts single memberlist messages to and from maps. The keys are the field names that memberlist uses in Go. */
 import { isReachable } from './addresses.ts'
 import { Fields } from './fields.ts'
-import type { Endpoint, Message, NodeState, WireState } from './messages.ts'
-import { MAX_META_BYTES } from './messages.ts'
+import {
+  type Endpoint,
+  MAX_META_BYTES,
+  type Message,
+  type NodeState,
+  OUR_VERSIONS,
+  type Versions,
+  type WireState,
+} from './messages.ts'
 import type { LegacyMap, WritableRecord } from './msgpack-serf.ts'
-import { areCompatible } from './versions.ts'
 
 export const TYPE = {
   ping: 0,
@@ -131,4 +137,22 @@ function readSource(fields: Fields): Source {
 
 function whole(fields: Fields, message: Message): Message | string {
   return fields.sound ? message : 'malformed'
+}
+
+/**
+ * Whether each side supports the other's current versions. A member with wrong versions must not get into the member
+ * list: memberlist, which other members may run, would then refuse all further lists.
+ */
+function areCompatible(versions: Versions): boolean {
+  const [pMin = 0, pMax = 0, pNow = 0, dMin = 0, dMax = 0, dNow = 0] = versions
+  const [ourPMin = 0, ourPMax = 0, ourP = 0, ourDMin = 0, ourDMax = 0, ourD = 0] = OUR_VERSIONS
+  const isWithin = (version: number, least: number, most: number) => version >= least && version <= most
+  return (
+    versions.length === 6 &&
+    pMin > 0 &&
+    [pNow, ourP].every((version) => isWithin(version, pMin, pMax)) &&
+    [dNow, ourD].every((version) => isWithin(version, dMin, dMax)) &&
+    isWithin(pNow, ourPMin, ourPMax) &&
+    isWithin(dNow, ourDMin, ourDMax)
+  )
 }

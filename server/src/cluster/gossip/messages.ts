@@ -6,10 +6,7 @@ export interface Endpoint {
   readonly port: number
 }
 
-/**
- * Six bytes: the lowest, highest and current version of memberlist's protocol, then the same three for the protocol of
- * the application (here Serf).
- */
+/** The lowest, highest and current version of memberlist's protocol, then the same three for Serf's. */
 export type Versions = Uint8Array
 
 export interface Ping {

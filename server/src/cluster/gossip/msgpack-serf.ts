@@ -1,6 +1,6 @@
 /**
- * Reads and writes msgpack like an old version of Go's codec: byte arrays are written like strings, the type str8 is
- * not used, and map keys are sorted. The reader never throws, and limits depth, items and lengths.
+ * Msgpack for Serf, whose old Go codec writes bytes as strings, uses other type bytes than ours, and sorts map keys. The
+ * reader never throws, and limits depth, items and lengths.
  */
 import { readUtf8, writeUtf8 } from './utf8.ts'
 

@@ -16,7 +16,6 @@ import { LzwDecoder } from './lzw.ts'
 import { fieldsOf, readMessage, TYPE } from './message-codec.ts'
 import type { Message } from './messages.ts'
 import { LegacyReader, PACKET_LIMITS, writeLegacy } from './msgpack-serf.ts'
-import type { PacketReader, PacketWriter } from './wire-api.ts'
 
 const MAX_DECOMPRESSED_BYTES = 65_536
 const MAX_MESSAGES = 255
@@ -30,7 +29,9 @@ const CRC_BYTES = 5
 
 type Refused = (reason: string) => void
 
-class Packets implements PacketReader, PacketWriter {
+/** Each member needs its own, because the decoder reuses its buffers. */
+export class Packets {
+  /** How many bytes a packet needs for each message, in addition to the message itself. */
   readonly perMessageBytes = 2
   /** Bytes for the header and the checksum of a packet. */
   readonly perPacketBytes = 2 + CRC_BYTES
@@ -38,12 +39,13 @@ class Packets implements PacketReader, PacketWriter {
   /** How many more decompressed bytes the current packet may have. */
   #budget = 0
 
+  /** Returns all valid messages of a packet. Calls `refused` with a reason for each part that is left out. */
   read(packet: Uint8Array, refused: Refused): readonly Message[] {
     const messages: Message[] = []
     this.#budget = MAX_DECOMPRESSED_BYTES
     let body = packet
     if (packet[0] === TYPE.crc) {
-      const said = packet.length > CRC_BYTES ? readU32(packet, 1) : -1
+      const said = packet.length > CRC_BYTES ? viewOf(packet).getUint32(1) : -1
       if (said !== crc32(packet, CRC_BYTES, packet.length)) {
         refused('crc')
         return messages
@@ -98,6 +100,7 @@ class Packets implements PacketReader, PacketWriter {
     return text
   }
 
+  /** Encodes one message with its type byte, ready for `pack`. */
   encode(message: Message): Uint8Array {
     if (message.kind === 'user') {
       const bytes = new Uint8Array(message.bytes.length + 1)
@@ -110,6 +113,7 @@ class Packets implements PacketReader, PacketWriter {
     return Uint8Array.from(out)
   }
 
+  /** Builds a packet from 1 to 127 encoded messages. Set `crc` only if the receiver understands checksums. */
   pack(messages: readonly Uint8Array[], crc: boolean): Uint8Array {
     assert(messages.length > 0 && messages.length <= MAX_PARTS, 'a packet holds 1 to 127 messages')
     const start = crc ? CRC_BYTES : 0
@@ -136,23 +140,12 @@ class Packets implements PacketReader, PacketWriter {
     }
     if (crc) {
       packet[0] = TYPE.crc
-      writeU32(packet, 1, crc32(packet, CRC_BYTES, packet.length))
+      viewOf(packet).setUint32(1, crc32(packet, CRC_BYTES, packet.length))
     }
     return packet
   }
 }
 
-/** Creates a codec for packets. Each node needs its own, because the codec reuses its buffers. */
-export function makePackets(): PacketReader & PacketWriter {
-  return new Packets()
-}
-
-function readU32(bytes: Uint8Array, at: number): number {
-  return (
-    (((bytes[at] ?? 0) << 24) | ((bytes[at + 1] ?? 0) << 16) | ((bytes[at + 2] ?? 0) << 8) | (bytes[at + 3] ?? 0)) >>> 0
-  )
-}
-
-function writeU32(bytes: Uint8Array, at: number, value: number): void {
-  for (let i = 0; i < 4; i++) bytes[at + i] = (value >>> (24 - 8 * i)) & 255
+function viewOf(bytes: Uint8Array): DataView {
+  return new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
 }

@@ -3,84 +3,77 @@
  * member lists, refutes false claims about this member, and broadcasts each change. It refuses members of another
  * cluster, implausibly high incarnations, and members beyond the limit.
  */
-
-import type { ClusterEvent } from '../cluster-events.ts'
-import type { GossipMember } from '../node/cluster-node-api.ts'
-import type { ClusterAddress } from '../shard-id.ts'
 import { formatAddress } from './addresses.ts'
 import type { Awareness } from './awareness.ts'
 import { MAX_MEMBERS, MemberRecord, type MemberTable } from './member-table.ts'
-import type { Alive, Dead, Endpoint, Message, NodeState, Suspect } from './messages.ts'
+import type { Alive, Endpoint, Message, NodeState, Suspect } from './messages.ts'
+import type { Outbox } from './outbox.ts'
 import type { Suspicions } from './suspicions.ts'
+import type { SwimHost, SwimOptions } from './swim-api.ts'
 import { decodeTags, type Tags } from './tags.ts'
 
-export interface RulesHost {
-  /** Queues a message for all members. It replaces a queued message about the same `subject`. */
-  broadcast(subject: string, message: Message, nowMs: number): void
-  memberChanged(member: GossipMember, before: GossipMember | undefined): void
-  refuse(reason: string): void
-  note(event: ClusterEvent, message: string): void
-}
-
-/**
- * A member's incarnation is the version number of its state. It starts at the seconds since 1970, so a value above this
- * limit is implausible.
- */
+/** The greatest plausible incarnation. This version number of a member's state starts at the seconds since 1970. */
 const MAX_SANE_INCARNATION = 0xf000_0000
 const MAX_INCARNATION = 0xffff_ffff
-/**
- * A `suspect` or `dead` message is refused if its incarnation is greater than the last known one by more than this.
- * Such a jump is implausible.
- */
+/** The greatest plausible jump from the last known incarnation. */
 const NEAR = 1_024
 
-type Told = Pick<Alive, 'node' | 'incarnation' | 'address' | 'meta' | 'versions'>
-type Accused = Pick<Suspect, 'node' | 'incarnation' | 'from'>
+type Told = Omit<Alive, 'kind'>
+type Accused = Omit<Suspect, 'kind'>
+
+export interface RulesParts {
+  readonly table: MemberTable
+  readonly suspicions: Suspicions
+  readonly awareness: Awareness
+  readonly outbox: Outbox
+}
 
 export class StateRules {
-  leaving = false
   readonly #table: MemberTable
   readonly #suspicions: Suspicions
   readonly #awareness: Awareness
-  readonly #host: RulesHost
+  readonly #outbox: Outbox
+  readonly #host: Pick<SwimHost, 'memberChanged' | 'note'>
+  readonly #refuse: (reason: string) => void
+  /** Members with another value of the tag `cluster` are refused. Members without this tag are accepted. */
   readonly #cluster: string | undefined
   readonly #reapAfterMs: number
+  #hasLeft = false
 
-  /**
-   * Members with another value of the tag `cluster` than `settings.cluster` are refused. Members without this tag are
-   * accepted.
-   */
   constructor(
-    parts: { readonly table: MemberTable; readonly suspicions: Suspicions; readonly awareness: Awareness },
-    settings: { readonly cluster: string | undefined; readonly reapAfterMs: number },
-    host: RulesHost,
+    { tags, times }: SwimOptions,
+    { table, suspicions, awareness, outbox }: RulesParts,
+    host: Pick<SwimHost, 'memberChanged' | 'note'>,
+    refuse: (reason: string) => void,
   ) {
-    this.#table = parts.table
-    this.#suspicions = parts.suspicions
-    this.#awareness = parts.awareness
-    this.#cluster = settings.cluster
-    this.#reapAfterMs = settings.reapAfterMs
+    this.#table = table
+    this.#suspicions = suspicions
+    this.#awareness = awareness
+    this.#outbox = outbox
     this.#host = host
+    this.#refuse = refuse
+    this.#cluster = tags.cluster
+    this.#reapAfterMs = times.gossipToTheDeadMs
   }
 
   alive(told: Told, nowMs: number): void {
     if (told.node === this.#table.self.name) return this.#aliveSelf(told, nowMs)
-    const known = this.#table.get(told.node)
+    const known = this.#table.byName.get(told.node)
     const tags = known !== undefined && sameBytes(known.meta, told.meta) ? known.tags : (decodeTags(told.meta) ?? {})
     if (known !== undefined) {
       const same = sameEndpoint(known.endpoint, told.address)
       if (told.incarnation <= known.incarnation && (same || known.isLive)) return
       if (!same && !mayMove(known, told.incarnation, tags)) return this.#conflict(known, told.address)
     }
-    if (!isPlausible(known?.incarnation, told.incarnation)) return this.#host.refuse('incarnation')
-    if (this.#isForeign(tags)) return this.#host.refuse('cluster')
+    if (!isPlausible(known?.incarnation, told.incarnation)) return this.#refuse('incarnation')
+    if (this.#isForeign(tags)) return this.#refuse('cluster')
     const before = known?.snapshot()
     const record = known ?? this.#admit(told, nowMs)
     if (record === undefined) return
     this.#take(record, told, tags)
     this.#suspicions.end(record.name)
     this.#table.setState(record, 'alive', nowMs)
-    this.#host.broadcast(record.name, aliveOf(record), nowMs)
+    this.#outbox.broadcast(record.name, aliveOf(record), nowMs)
     this.#host.memberChanged(record, before)
   }
 
@@ -89,15 +82,15 @@ export class StateRules {
     if (known === undefined) return
     const { name } = known
     if (this.#suspicions.has(name)) {
-      if (this.#suspicions.confirm(name, told.from)) this.#host.broadcast(name, suspectOf(told), nowMs)
+      if (this.#suspicions.confirm(name, told.from)) this.#outbox.broadcast(name, { ...told, kind: 'suspect' }, nowMs)
       return
     }
     if (known.state !== 'alive') return
     const before = known.snapshot()
     known.incarnation = told.incarnation
     this.#table.setState(known, 'suspect', nowMs)
-    this.#suspicions.start(name, told.from, this.#table.size, nowMs)
-    this.#host.broadcast(name, suspectOf(told), nowMs)
+    this.#suspicions.start(name, told.from, this.#table.byName.size, nowMs)
+    this.#outbox.broadcast(name, { ...told, kind: 'suspect' }, nowMs)
     this.#host.memberChanged(known, before)
   }
 
@@ -109,14 +102,14 @@ export class StateRules {
     this.#suspicions.end(name)
     known.incarnation = told.incarnation
     this.#table.setState(known, told.from === name ? 'left' : 'dead', nowMs)
-    this.#host.broadcast(name, deadOf(told), nowMs)
+    this.#outbox.broadcast(name, { ...told, kind: 'dead' }, nowMs)
     this.#host.memberChanged(known, before)
   }
 
   /** Declares members dead whose suspicion has timed out. */
   suspicionsDue(nowMs: number): void {
     for (const name of this.#suspicions.due(nowMs)) {
-      const known = this.#table.get(name)
+      const known = this.#table.byName.get(name)
       this.#suspicions.end(name)
       if (known?.state !== 'suspect') continue
       this.dead({ node: name, incarnation: known.incarnation, from: this.#table.self.name }, nowMs)
@@ -127,11 +120,11 @@ export class StateRules {
   merge(states: readonly NodeState[], nowMs: number): boolean {
     for (const state of states) {
       if (state.state === 'dead' || state.state === 'left') continue
-      const known = this.#table.get(state.name)
+      const known = this.#table.byName.get(state.name)
       if (known !== undefined && sameBytes(known.meta, state.meta)) continue
       const tags = decodeTags(state.meta) ?? {}
       if (!this.#isForeign(tags)) continue
-      this.#host.refuse('cluster')
+      this.#refuse('cluster')
       this.#host.note(
         'refused',
         `${state.name} at ${formatAddress(state.address)} belongs to the cluster "${tags.cluster}", not to "${this.#cluster}". Give all shards of a cluster the same \`cluster\`, and each cluster its own key.`,
@@ -150,7 +143,7 @@ export class StateRules {
 
   remember(states: readonly NodeState[], nowMs: number): void {
     for (const { name, address, meta, versions, incarnation, state } of states) {
-      if (this.#table.get(name) !== undefined || this.#table.size >= MAX_MEMBERS) continue
+      if (this.#table.byName.get(name) !== undefined || this.#table.byName.size >= MAX_MEMBERS) continue
       const record = new MemberRecord(name, formatAddress(address), address, versions)
       record.setMeta(meta, undefined)
       record.incarnation = incarnation
@@ -170,13 +163,13 @@ export class StateRules {
 
   announce(nowMs: number): void {
     const { self } = this.#table
-    this.#host.broadcast(self.name, aliveOf(self), nowMs)
+    this.#outbox.broadcast(self.name, aliveOf(self), nowMs)
   }
 
   /** Broadcasts that this member has left. From now on, this member refutes no claims about itself. */
   announceLeft(nowMs: number): void {
     const { self } = this.#table
-    this.leaving = true
+    this.#hasLeft = true
     this.dead({ node: self.name, incarnation: self.incarnation, from: self.name }, nowMs)
   }
 
@@ -185,22 +178,22 @@ export class StateRules {
    * is about this member itself, this member announces that it is alive, unless it is leaving.
    */
   #accused(told: Accused, nowMs: number): MemberRecord | undefined {
-    const known = this.#table.get(told.node)
+    const known = this.#table.byName.get(told.node)
     if (known === undefined || told.incarnation < known.incarnation) return undefined
     if (known === this.#table.self) {
-      if (this.leaving) return told.from === told.node ? known : undefined
+      if (this.#hasLeft) return told.from === told.node ? known : undefined
       this.#refute(told.incarnation, nowMs)
       return undefined
     }
     // Only a member itself can raise its incarnation, so a message with a much higher one is false.
     if (told.incarnation <= known.incarnation + NEAR) return known
-    this.#host.refuse('incarnation')
+    this.#refuse('incarnation')
     return undefined
   }
 
   #aliveSelf(told: Told, nowMs: number): void {
     const { self } = this.#table
-    if (this.leaving || told.incarnation < self.incarnation) return
+    if (this.#hasLeft || told.incarnation < self.incarnation) return
     if (!sameEndpoint(self.endpoint, told.address)) return this.#conflict(self, told.address)
     const same = sameBytes(self.meta, told.meta) && sameBytes(self.versions, told.versions)
     if (told.incarnation > self.incarnation || !same) this.#refute(told.incarnation, nowMs)
@@ -210,7 +203,7 @@ export class StateRules {
     const own = this.#table.self.incarnation
     // To contradict the message, this member needs a higher incarnation than the message has. If that one is extremely
     // high, hardly any higher numbers are left, so the message is refused.
-    if (incarnation > own && incarnation > MAX_SANE_INCARNATION) return this.#host.refuse('incarnation')
+    if (incarnation > own && incarnation > MAX_SANE_INCARNATION) return this.#refuse('incarnation')
     this.#awareness.add(1)
     this.#raise(Math.max(own, incarnation), nowMs)
   }
@@ -218,14 +211,14 @@ export class StateRules {
   #raise(above: number, nowMs: number): void {
     const { self } = this.#table
     self.incarnation = Math.min(MAX_INCARNATION, above + 1)
-    this.#table.touch()
-    if (!this.leaving) this.#host.broadcast(self.name, aliveOf(self), nowMs)
+    this.#table.version++
+    if (!this.#hasLeft) this.#outbox.broadcast(self.name, aliveOf(self), nowMs)
   }
 
   #admit(told: Told, nowMs: number): MemberRecord | undefined {
-    if (this.#table.size >= MAX_MEMBERS) this.#table.reap(nowMs - this.#reapAfterMs)
-    if (this.#table.size >= MAX_MEMBERS) {
-      this.#host.refuse('members')
+    if (this.#table.byName.size >= MAX_MEMBERS) this.#table.reap(nowMs - this.#reapAfterMs)
+    if (this.#table.byName.size >= MAX_MEMBERS) {
+      this.#refuse('members')
       return undefined
     }
     const record = new MemberRecord(told.node, formatAddress(told.address), told.address, told.versions)
@@ -237,21 +230,16 @@ export class StateRules {
     record.incarnation = told.incarnation
     record.versions = told.versions
     record.setMeta(told.meta, tags)
-    const address: ClusterAddress = formatAddress(told.address)
+    const address = formatAddress(told.address)
     if (record.address !== address) this.#table.setAddress(record, address, told.address)
   }
 
   #conflict(known: MemberRecord, address: Endpoint): void {
-    this.#host.refuse('name')
+    this.#refuse('name')
     this.#host.note(
       'name',
       `the name ${known.name} belongs to ${known.address}, but ${formatAddress(address)} uses it too. Give each shard its own name.`,
     )
-  }
-
-  /** The name of the cluster that this member belongs to. */
-  get cluster(): string {
-    return this.#cluster ?? ''
   }
 
   #isForeign(tags: Tags): boolean {
@@ -259,10 +247,7 @@ export class StateRules {
   }
 }
 
-/**
- * Whether a member with the same name, but another address, may replace this one. It may if this one has left, or has
- * died and was restarted elsewhere.
- */
+/** Whether a member with another address may take over the name: this one has left, or died and was restarted. */
 function mayMove(known: MemberRecord, incarnation: number, tags: Tags): boolean {
   if (known.state === 'left') return true
   const newShardId = tags.life !== undefined && tags.life !== known.tags.life
@@ -275,14 +260,6 @@ function isPlausible(known: number | undefined, told: number): boolean {
 
 function aliveOf({ incarnation, name, endpoint, meta, versions }: MemberRecord): Message {
   return { kind: 'alive', incarnation, node: name, address: endpoint, meta, versions }
-}
-
-function suspectOf({ incarnation, node, from }: Accused): Suspect {
-  return { kind: 'suspect', incarnation, node, from }
-}
-
-function deadOf({ incarnation, node, from }: Accused): Dead {
-  return { kind: 'dead', incarnation, node, from }
 }
 
 function sameEndpoint(a: Endpoint, b: Endpoint): boolean {

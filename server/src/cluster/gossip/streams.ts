@@ -15,7 +15,6 @@ import { LzwDecoder } from './lzw.ts'
 import { fieldsOf, fieldsOfState, readMessage, readState, TYPE } from './message-codec.ts'
 import type { NodeState, StreamMessage } from './messages.ts'
 import { type LegacyLimits, LegacyReader, writeLegacy } from './msgpack-serf.ts'
-import type { StreamCodec, StreamRead } from './wire-api.ts'
 
 export interface StreamLimits {
   readonly maxNodes: number
@@ -27,11 +26,14 @@ export interface StreamLimits {
 
 const STREAM_LIMITS: StreamLimits = { maxNodes: 16_384, maxBytes: 8 * 1024 * 1024 }
 const MAX_ERROR_BYTES = 1024
-/**
- * The most keys and values that are read for each member of a list. Members have fewer today, but later versions may
- * add fields.
- */
+/** The most keys and values of a member in a list. Members have fewer today, but later versions may add fields. */
 const ITEMS_PER_NODE = 64
+
+/** `more`: the message is not complete yet. */
+export type StreamRead =
+  | { readonly kind: 'message'; readonly message: StreamMessage }
+  | { readonly kind: 'more' }
+  | { readonly kind: 'refused'; readonly reason: string }
 
 type Refused = (reason: string) => void
 const MORE: StreamRead = { kind: 'more' }
@@ -40,12 +42,13 @@ function no(reason: string): StreamRead {
   return { kind: 'refused', reason }
 }
 
-class Streams implements StreamCodec {
+/** Each member needs its own, because the decoder reuses its buffers. */
+export class Streams {
   readonly #limits: StreamLimits
   readonly #items: LegacyLimits
   readonly #lzw = new LzwDecoder()
 
-  constructor(limits: StreamLimits) {
+  constructor(limits = STREAM_LIMITS) {
     this.#limits = limits
     this.#items = { maxDepth: 4, maxItems: limits.maxNodes * ITEMS_PER_NODE, maxRawBytes: limits.maxBytes }
   }
@@ -77,6 +80,7 @@ class Streams implements StreamCodec {
     return bytes
   }
 
+  /** `bytes` has all that was received so far. `refused` gets the reason for each entry of a list that is left out. */
   read(bytes: Uint8Array, refused: Refused = () => {}): StreamRead {
     if (bytes.length > this.#limits.maxBytes) return no('size')
     if (bytes[0] !== TYPE.compress) return this.#message(bytes, refused)
@@ -140,9 +144,4 @@ class Streams implements StreamCodec {
     const bytes = reader.take(length)?.slice()
     return bytes === undefined ? MORE : { kind: 'message', message: { kind: 'user', bytes } }
   }
-}
-
-/** Creates a codec for TCP messages. Each node needs its own, because the codec reuses its buffers. */
-export function makeStreams(limits: StreamLimits = STREAM_LIMITS): StreamCodec {
-  return new Streams(limits)
 }

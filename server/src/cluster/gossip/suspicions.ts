@@ -1,8 +1,4 @@
-/**
- * The suspected members, who accuses them, and when each is declared dead. The timeout shrinks as more members confirm
- * the suspicion (Lifeguard).
- */
-
+/** The suspected members. The more others confirm a suspicion, the sooner the member is declared dead (Lifeguard). */
 import type { SwimTimes } from './swim-api.ts'
 import { expectedConfirmations, suspicionMinMs, suspicionTimeoutMs } from './swim-scaling.ts'
 

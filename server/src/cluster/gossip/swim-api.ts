@@ -1,8 +1,4 @@
-/**
- * The interface of gossip. It finds shards and reports suspicions, but never removes a shard from the membership. It
- * uses the SWIM protocol with the extension Lifeguard, and the message format of memberlist.
- */
-
+/** The options of gossip, and what it calls on its host. */
 import type { ClusterEvent } from '../cluster-events.ts'
 import type { GossipMember } from '../node/cluster-node-api.ts'
 import type { ClusterAddress } from '../shard-id.ts'
@@ -59,31 +55,4 @@ export interface SwimHost {
   /** Called when a member has joined, or has changed its tags or its state. */
   memberChanged(member: GossipMember, before: GossipMember | undefined): void
   note(event: ClusterEvent, message: string): void
-}
-
-export interface SwimApi {
-  tick(nowMs: number): void
-  readonly nextMs: number
-  received(from: ClusterAddress, packet: Uint8Array, nowMs: number): void
-  /** Answers a request over TCP. `more`: wait for more bytes. `close`: close the connection without an answer. */
-  asked(from: ClusterAddress, request: Uint8Array, nowMs: number): Uint8Array | 'more' | 'close'
-  answered(id: number, answer: Uint8Array | undefined, nowMs: number): void
-  /**
-   * Joins the cluster through these addresses. If none answers, it tries again with growing delays. It also joins again
-   * whenever no other member is left.
-   */
-  setSeeds(seeds: readonly ClusterAddress[], nowMs: number): void
-  setTags(tags: Readonly<Record<string, string>>, nowMs: number): void
-  leave(nowMs: number): void
-  readonly members: ReadonlyMap<string, GossipMember>
-  /** Lifeguard's health score, from 0 (healthy) to 7. */
-  readonly awareness: number
-  /** How many messages were refused, by reason. */
-  readonly refused: ReadonlyMap<string, number>
-  readonly counts: {
-    readonly packetsSent: number
-    readonly packetsReceived: number
-    readonly bytesSent: number
-    readonly bytesReceived: number
-  }
 }

@@ -20,10 +20,7 @@ export const LAN_TIMES: SwimTimes = {
   pushPullIntervalMs: 30_000,
 }
 
-/**
- * The default for shards. A dead shard is usually suspected within a second, and reported as dead about two seconds
- * later.
- */
+/** The default for shards. A dead shard is suspected within a second, and reported as dead two seconds later. */
 export const GAME_TIMES: SwimTimes = {
   probeIntervalMs: 500,
   probeTimeoutMs: 200,

@@ -1,30 +1,27 @@
 /**
- * Finds shards and suspects failures by gossip. This is the SWIM protocol with the extension Lifeguard, in the message
- * format of memberlist. It gets packets, TCP requests and the time, and returns packets and events. The same input with
- * the same `random` gives the same output. It never throws for input from the network.
+ * Finds shards and suspects failures by gossip. It never removes a shard from the membership. This is the SWIM protocol
+ * with the extension Lifeguard, in the message format of memberlist. It gets packets, TCP requests and the time, and
+ * returns packets and events. The same input with the same `random` gives the same output. It never throws for input
+ * from the network.
  *
  * Sources: Das, Gupta, Motivala: SWIM (2002); Dadgar, Phillips, Currey: Lifeguard (2017).
  */
 import { NetError } from '@tickmesh/shared'
 import type { ClusterAddress } from '../shard-id.ts'
-import { formatAddress, parseAddress } from './addresses.ts'
+import { parseAddress } from './addresses.ts'
 import { Awareness } from './awareness.ts'
 import { Exchanges } from './exchanges.ts'
-import { MemberRecord, MemberTable, randomBelow } from './member-table.ts'
-import { type Ack, type IndirectPing, type Message, type NodeState, OUR_VERSIONS, type Ping } from './messages.ts'
+import { MemberRecord, MemberTable } from './member-table.ts'
+import { type Message, type NodeState, OUR_VERSIONS } from './messages.ts'
 import { Outbox } from './outbox.ts'
-import { makePackets } from './packets.ts'
-import { type ProbeHost, Prober } from './prober.ts'
-import { Relays } from './relays.ts'
-import { SerfGossip } from './serf-gossip.ts'
+import { Packets } from './packets.ts'
+import { Prober } from './prober.ts'
+import { SerfGossip } from './serf.ts'
 import { StateRules } from './state-rules.ts'
-import { makeStreams } from './streams.ts'
 import { Suspicions } from './suspicions.ts'
-import type { SwimApi, SwimHost, SwimOptions } from './swim-api.ts'
+import type { SwimHost, SwimOptions } from './swim-api.ts'
 import { encodeTags } from './tags.ts'
-import type { PacketReader } from './wire-api.ts'
 
-const NO_PAYLOAD = new Uint8Array(0)
 /** How many rounds of gossip pass between Serf's leave message and memberlist's. Serf's must arrive first. */
 const GOODBYE_ROUNDS = 2
 /**
@@ -34,110 +31,84 @@ const GOODBYE_ROUNDS = 2
 const DEAF_INTERVALS = 2
 const MAX_DEAF_INTERVALS = 60
 
-export class Swim implements SwimApi {
+export class Swim {
+  /** How many messages were refused, by reason. */
   readonly refused: ReadonlyMap<string, number>
-  readonly #refused = new Map<string, number>()
   readonly #options: SwimOptions
-  readonly #host: SwimHost
+  readonly #packets = new Packets()
   readonly #table: MemberTable
   readonly #awareness: Awareness
   readonly #suspicions: Suspicions
-  readonly #rules: StateRules
-  readonly #prober: Prober
-  readonly #relays: Relays
-  readonly #exchanges: Exchanges
   readonly #outbox: Outbox
-  readonly #serf = new SerfGossip()
-  readonly #reader: PacketReader
-  readonly #refuse = (reason: string): void => {
-    this.#refused.set(reason, (this.#refused.get(reason) ?? 0) + 1)
-  }
-  /** A round of gossip starts only at this time plus a multiple of `gossipIntervalMs`. */
-  #gossipPhaseMs: number | undefined
-  #gossipMs = Number.POSITIVE_INFINITY
-  #leaveMs = Number.POSITIVE_INFINITY
+  readonly #serf: SerfGossip
+  readonly #rules: StateRules
+  readonly #exchanges: Exchanges
+  readonly #prober: Prober
+  readonly #refuse: (reason: string) => void
+  #isStarted = false
   #isLeaving = false
+  #leaveMs = Number.POSITIVE_INFINITY
   #packetsReceived = 0
-  #receivedMs = 0
   #bytesReceived = 0
+  #receivedMs = 0
 
   /** Throws BAD_ARGUMENT if the address is no IP address with a port, and TOO_LARGE if the tags do not fit. */
   constructor(options: SwimOptions, host: SwimHost) {
     const { times, lifeguard, random } = options
+    const refused = new Map<string, number>()
+    const refuse = (reason: string) => refused.set(reason, (refused.get(reason) ?? 0) + 1)
+    const table = new MemberTable(selfOf(options), random)
+    const awareness = new Awareness(times.awarenessMax, lifeguard.awareness)
+    const suspicions = new Suspicions(times, lifeguard.dynamicSuspicion)
+    const outbox = new Outbox(options, table, this.#packets, host)
+    const serf = new SerfGossip(outbox)
+    const rules = new StateRules(options, { table, suspicions, awareness, outbox }, host, refuse)
+    const exchanges = new Exchanges(options, { table, rules, serf }, host, refuse)
+    this.#prober = new Prober(options, { table, awareness, outbox, rules, exchanges }, host, refuse)
     this.#options = options
-    this.#host = host
-    this.refused = this.#refused
-    const packets = makePackets()
-    this.#reader = packets
-    this.#outbox = new Outbox(packets, times.retransmitMult, (to, packet) => host.sendPacket(to, packet))
-    this.#table = new MemberTable(selfOf(options), random)
-    this.#awareness = new Awareness(times.awarenessMax, lifeguard.awareness)
-    this.#suspicions = new Suspicions(times, lifeguard.dynamicSuspicion)
-    const table = this.#table
-    this.#rules = new StateRules(
-      { table, suspicions: this.#suspicions, awareness: this.#awareness },
-      { cluster: options.tags.cluster, reapAfterMs: times.gossipToTheDeadMs },
-      {
-        broadcast: (subject, message, nowMs) => this.#broadcast(subject, message, nowMs),
-        memberChanged: (member, before) => host.memberChanged(member, before),
-        refuse: this.#refuse,
-        note: (event, message) => host.note(event, message),
-      },
-    )
-    this.#prober = new Prober(times, table, this.#awareness, this.#probeHost(), random)
-    this.#relays = new Relays(times.probeTimeoutMs)
-    this.#exchanges = new Exchanges(
-      { table, rules: this.#rules, streams: makeStreams() },
-      times.pushPullIntervalMs,
-      {
-        exchange: (to, request, id) => host.exchange(to, request, id),
-        ackedOverTcp: (seqNo) => this.#prober.ackedOverTcp(seqNo),
-        userBytes: (bytes, nowMs) => this.#user(bytes, nowMs),
-        userState: (bytes) => this.#serf.receiveState(bytes),
-        refuse: this.#refuse,
-        note: (event, message) => host.note(event, message),
-      },
-      random,
-    )
+    this.refused = refused
+    this.#refuse = refuse
+    this.#table = table
+    this.#awareness = awareness
+    this.#suspicions = suspicions
+    this.#outbox = outbox
+    this.#serf = serf
+    this.#rules = rules
+    this.#exchanges = exchanges
   }
 
   get members(): ReadonlyMap<string, MemberRecord> {
     return this.#table.byName
   }
 
+  /** Lifeguard's health score, from 0 (healthy) to 7. */
   get awareness(): number {
     return this.#awareness.score
   }
 
-  get counts(): SwimApi['counts'] {
+  get counts() {
     const { packetsSent, bytesSent } = this.#outbox
     return { packetsSent, bytesSent, packetsReceived: this.#packetsReceived, bytesReceived: this.#bytesReceived }
   }
 
   get nextMs(): number {
-    const { nextMs: suspicionMs } = this.#suspicions
-    const nextMs = Math.min(this.#gossipMs, this.#relays.nextMs, suspicionMs, this.#leaveMs)
-    return this.#isLeaving ? nextMs : Math.min(nextMs, this.#prober.nextMs, this.#exchanges.nextMs)
+    const nextMs = Math.min(this.#outbox.nextMs, this.#prober.nextMs, this.#suspicions.nextMs, this.#leaveMs)
+    return this.#isLeaving ? nextMs : Math.min(nextMs, this.#exchanges.nextMs)
   }
 
   tick(nowMs: number): void {
-    if (this.#gossipPhaseMs === undefined) {
-      this.#gossipPhaseMs = nowMs + randomBelow(this.#options.random, this.#options.times.gossipIntervalMs)
-      this.#rules.announce(nowMs)
-    } else if (!this.#isLeaving) this.#noticeStall(nowMs - this.#prober.nextMs)
-    for (const { requester, requesterSeqNo: seqNo } of this.#relays.nacksDue(nowMs))
-      this.#outbox.sendAlone(requester, [{ kind: 'nack', seqNo }], false)
+    if (!this.#isStarted) this.#rules.announce(nowMs)
+    else if (!this.#isLeaving) this.#noticeStall(nowMs - this.#prober.nextMs)
+    this.#isStarted = true
     this.#awaitVoices(nowMs)
     this.#rules.suspicionsDue(nowMs)
     if (nowMs >= this.#leaveMs) {
       this.#leaveMs = Number.POSITIVE_INFINITY
       this.#rules.announceLeft(nowMs)
     }
-    if (!this.#isLeaving) {
-      this.#prober.tick(nowMs)
-      this.#exchanges.tick(nowMs)
-    }
-    if (nowMs >= this.#gossipMs) this.#gossip(nowMs)
+    this.#prober.tick(nowMs)
+    if (!this.#isLeaving) this.#exchanges.tick(nowMs)
+    this.#outbox.tick(nowMs)
   }
 
   /** Hot path: runs for every packet. */
@@ -145,21 +116,32 @@ export class Swim implements SwimApi {
     this.#packetsReceived++
     this.#receivedMs = nowMs
     this.#bytesReceived += packet.length
-    const messages = this.#reader.read(packet, this.#refuse)
+    const messages = this.#packets.read(packet, this.#refuse)
     for (let i = 0; i < messages.length; i++) {
       const message = messages[i]
       if (message !== undefined) this.#handle(from, message, nowMs)
     }
   }
 
+  /**
+   * Answers a request over TCP. `request` has all bytes received so far.
+   * - `more`: wait for more bytes
+   * - `close`: close the connection without an answer
+   */
   asked(_from: ClusterAddress, request: Uint8Array, nowMs: number): Uint8Array | 'more' | 'close' {
     return this.#exchanges.asked(request, nowMs)
   }
 
+  /** Call this with the answer to a request that the host has sent by `exchange`. */
   answered(id: number, answer: Uint8Array | undefined, nowMs: number): void {
-    this.#exchanges.answered(id, answer, nowMs)
+    const seqNo = this.#exchanges.answered(id, answer, nowMs)
+    if (seqNo !== undefined) this.#prober.ackedOverTcp(seqNo)
   }
 
+  /**
+   * Joins the cluster through these addresses. While this member knows no other live member, it tries them with growing
+   * delays. Setting the same seeds again changes nothing.
+   */
   setSeeds(seeds: readonly ClusterAddress[], nowMs: number): void {
     this.#exchanges.setSeeds(seeds, nowMs)
   }
@@ -177,8 +159,8 @@ export class Swim implements SwimApi {
   leave(nowMs: number): void {
     if (this.#isLeaving) return
     this.#isLeaving = true
-    this.#outbox.broadcastUser(this.#serf.leaveIntent(this.#options.name))
-    this.#alignGossip(nowMs)
+    this.#prober.stop()
+    this.#serf.leave(this.#options.name, nowMs)
     this.#leaveMs = nowMs + GOODBYE_ROUNDS * this.#options.times.gossipIntervalMs
   }
 
@@ -187,10 +169,7 @@ export class Swim implements SwimApi {
     this.#rules.remember(states, nowMs)
   }
 
-  /**
-   * Call this after a pause of this process. Answers may still be waiting to be read, so all members get more time to
-   * answer.
-   */
+  /** After a pause of this process, answers may still wait to be read. So all members get more time. */
   #noticeStall(lateMs: number): void {
     if (lateMs < this.#options.times.probeTimeoutMs) return
     this.#suspicions.delay(lateMs)
@@ -204,7 +183,7 @@ export class Swim implements SwimApi {
    */
   #awaitVoices(nowMs: number): void {
     const { lifeguard, times } = this.#options
-    if (!lifeguard.awareness || this.#table.size <= 3 || nowMs < this.#suspicions.nextMs) return
+    if (!lifeguard.awareness || this.#table.byName.size <= 3 || nowMs < this.#suspicions.nextMs) return
     const deafMs = nowMs - this.#receivedMs
     if (deafMs < DEAF_INTERVALS * times.probeIntervalMs || deafMs > MAX_DEAF_INTERVALS * times.probeIntervalMs) return
     this.#suspicions.delay(times.probeIntervalMs)
@@ -213,13 +192,13 @@ export class Swim implements SwimApi {
   #handle(from: ClusterAddress, message: Message, nowMs: number): void {
     switch (message.kind) {
       case 'ping':
-        return this.#ping(from, message)
+        return this.#prober.ping(from, message)
       case 'indirectPing':
-        return this.#indirectPing(from, message, nowMs)
+        return this.#prober.indirectPing(from, message, nowMs)
       case 'ack':
-        return this.#ack(message, nowMs)
+        return this.#prober.ack(message, nowMs)
       case 'nack':
-        return this.#prober.nacked(message.seqNo)
+        return this.#prober.nack(message)
       case 'suspect':
         return this.#rules.suspect(message, nowMs)
       case 'alive':
@@ -228,122 +207,8 @@ export class Swim implements SwimApi {
         return this.#rules.dead(message, nowMs)
       case 'user':
         // User messages are passed on to all members, so only members may send them.
-        if (this.#table.isAddress(from)) this.#user(message.bytes, nowMs)
+        if (this.#table.isAddress(from)) this.#serf.receive(message.bytes, nowMs)
         else this.#refuse('stranger')
-    }
-  }
-
-  #ping(from: ClusterAddress, { node, seqNo, source }: Ping): void {
-    if (node !== '' && node !== this.#options.name) return this.#refuse('recipient')
-    this.#reply(this.#replyTo(from, source), { kind: 'ack', seqNo, payload: NO_PAYLOAD })
-  }
-
-  #indirectPing(from: ClusterAddress, message: IndirectPing, nowMs: number): void {
-    const { seqNo, nack, source } = message
-    const requester = this.#replyTo(from, source)
-    const target = this.#table.get(message.node)
-    // This member pings only members, and only on behalf of members. Otherwise anyone could flood a third party through
-    // it.
-    if (target?.address !== formatAddress(message.target) || !this.#table.isAddress(requester))
-      return this.#refuse('relay')
-    const own = this.#prober.drawSeqNo()
-    if (!this.#relays.add(own, requester, seqNo, nack, nowMs)) return this.#refuse('relays')
-    this.#outbox.sendWithNews(target.address, this.#pingOf(target, own), this.#table.size)
-  }
-
-  #ack({ seqNo }: Ack, nowMs: number): void {
-    if (this.#prober.acked(seqNo, nowMs)) return
-    const relay = this.#relays.answered(seqNo)
-    if (relay !== undefined)
-      this.#reply(relay.requester, { kind: 'ack', seqNo: relay.requesterSeqNo, payload: NO_PAYLOAD })
-  }
-
-  /**
-   * Returns where to send the answer. A message can name an address for it, but this must be the address of a member.
-   * Otherwise the answer goes to the sender.
-   */
-  #replyTo(from: ClusterAddress, source: Ping['source']): ClusterAddress {
-    if (source === undefined) return from
-    const said = formatAddress(source)
-    return this.#table.isAddress(said) ? said : from
-  }
-
-  /** Only members get queued gossip along with the answer, so that a stranger cannot trigger long packets. */
-  #reply(to: ClusterAddress, message: Message): void {
-    if (this.#table.isAddress(to)) this.#outbox.sendWithNews(to, message, this.#table.size)
-    else this.#outbox.sendAlone(to, [message], false)
-  }
-
-  #user(bytes: Uint8Array, nowMs: number): void {
-    if (!this.#serf.receive(bytes)) return
-    this.#outbox.broadcastUser(bytes)
-    this.#alignGossip(nowMs)
-  }
-
-  #broadcast(subject: string, message: Message, nowMs: number): void {
-    this.#outbox.broadcast(subject, message)
-    this.#alignGossip(nowMs)
-  }
-
-  /** Plans the next round of gossip, unless one is already planned. */
-  #alignGossip(nowMs: number): void {
-    if (this.#gossipMs !== Number.POSITIVE_INFINITY || this.#gossipPhaseMs === undefined) return
-    const { gossipIntervalMs } = this.#options.times
-    const rounds = Math.max(0, Math.ceil((nowMs - this.#gossipPhaseMs) / gossipIntervalMs))
-    this.#gossipMs = this.#gossipPhaseMs + rounds * gossipIntervalMs
-  }
-
-  #gossip(nowMs: number): void {
-    const { gossipNodes, gossipToTheDeadMs } = this.#options.times
-    const members = this.#table.size
-    const hears = (record: MemberRecord) =>
-      record.isLive || (record.state === 'dead' && nowMs - record.stateMs <= gossipToTheDeadMs)
-    for (const record of this.#table.sample(gossipNodes, hears))
-      this.#outbox.sendNews(record.address, members, record.speaks(5))
-    this.#gossipMs = Number.POSITIVE_INFINITY
-    if (this.#outbox.waiting > 0) this.#alignGossip(nowMs + 1)
-  }
-
-  #pingOf(target: MemberRecord, seqNo: number): Ping {
-    const { endpoint, name } = this.#table.self
-    return { kind: 'ping', seqNo, node: target.name, source: { ip: endpoint.ip, port: endpoint.port, node: name } }
-  }
-
-  #probeHost(): ProbeHost {
-    const { lifeguard, times, name } = this.#options
-    return {
-      beforeRound: (nowMs) => {
-        for (const record of this.#table.reap(nowMs - times.gossipToTheDeadMs))
-          if (record.state === 'dead') this.#exchanges.lost(record, nowMs)
-      },
-      ping: (target, seqNo) => {
-        const ping = this.#pingOf(target, seqNo)
-        const { address, incarnation } = target
-        // Tells a suspected member about the suspicion, so that it can soon object (Lifeguard's buddy system).
-        if (lifeguard.buddy && target.state === 'suspect') {
-          const suspect: Message = { kind: 'suspect', incarnation, node: target.name, from: name }
-          this.#outbox.sendAlone(address, [ping, suspect], target.speaks(5))
-        } else this.#outbox.sendWithNews(address, ping, this.#table.size)
-      },
-      askRelay: (relay, target, seqNo, nack) => {
-        const { source } = this.#pingOf(target, seqNo)
-        const asked: IndirectPing = {
-          kind: 'indirectPing',
-          seqNo,
-          target: target.endpoint,
-          node: target.name,
-          nack,
-          source,
-        }
-        this.#outbox.sendWithNews(relay.address, asked, this.#table.size)
-      },
-      pingOverTcp: (target, seqNo) => this.#exchanges.ping(target.address, this.#pingOf(target, seqNo)),
-      failed: ({ name: node, incarnation }, nowMs) => this.#rules.suspect({ node, incarnation, from: name }, nowMs),
-      onlyTcp: (target) =>
-        this.#host.note(
-          'tcp',
-          `${target.name} answers over TCP, but not over UDP. Check that the firewall allows UDP.`,
-        ),
     }
   }
 }

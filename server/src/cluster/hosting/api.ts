@@ -1,17 +1,17 @@
 /** The interfaces between a shard's rooms, the room host and the cluster. */
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
-import type { StoppableRoom } from '../../room/backup/lifecycle.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { Keyframe, StandbyMode, StandbyStream } from '../../room/backup/standby-stream.ts'
+import type { ServerRoom } from '../../room/room.ts'
 import type { NoteEvent } from '../cluster-events.ts'
 import type { LobbyApi } from '../lobby/lobby-api.ts'
 import type { Membership } from '../membership/membership.ts'
-import type { StoppedAt } from '../migration/migrate-api.ts'
-import type { StandbyApi } from '../standby/standby-api.ts'
+import type { MigrationCallbacks } from '../migration/migrate-api.ts'
+import type { OwnershipCallbacks } from '../ownership/api.ts'
+import type { StandbyApi } from '../standby/standby.ts'
+import type { StandbyCallbacks } from '../standby/standby-api.ts'
 import type { JournalStore } from './journal-store.ts'
-import type { ListableRoom } from './room-lister.ts'
-import type { StreamedRoom } from './standby-stream.ts'
 
 export interface HostedRoom {
   readonly epoch: EpochTriple
@@ -19,14 +19,8 @@ export interface HostedRoom {
   readonly standby: StandbyStream
 }
 
-export interface KeptRoom extends StreamedRoom, ListableRoom, StoppableRoom {
-  readonly game: ListableRoom['game'] & StoppableRoom['game']
-  readonly connectedPlayers: number
-  announceMove(url: string): void
-  halt(): StoppedAt
-  goOn(epoch: EpochTriple): void
-  sendPlayersAway(reason: CloseReason): void
-}
+/** What the cluster uses of a room. */
+export type KeptRoom = Pick<ServerRoom, 'match' | 'seats' | 'news' | 'backup' | 'lifecycle' | 'committed'>
 
 /** The room host of this server, which creates, restores and closes rooms. */
 export interface KeptHost {
@@ -37,19 +31,17 @@ export interface KeptHost {
   expectRoom(id: string, replica: RoomReplica | undefined): void
   /** How many players have already connected here to a room that will move here. */
   arrived(id: string): number
-  /**
-   * Closes a room that another shard runs, or will run soon. The players are disconnected, and connect again. None of
-   * the game's own functions is called.
-   */
+  /** Closes a room that runs elsewhere from now on. Its players connect again. None of the game's functions is called. */
   dropRoom(id: string, reason: CloseReason): void
-  /**
-   * Call this when another shard has begun to run the room. Closes the room here, and sends its players to that shard.
-   */
+  /** Closes a room that another shard runs now, and sends its players there. */
   handOver(id: string, place: { readonly url: string; readonly epoch: EpochTriple }): void
   roomNamed(id: string): KeptRoom | undefined
   /** How busy the host is, from 0 to 1 (full). */
   readonly load: number
 }
+
+/** All functions that the cluster's protocols call on their shard. */
+export interface ShardCallbacks extends OwnershipCallbacks, StandbyCallbacks, MigrationCallbacks {}
 
 export interface HostingNode {
   readonly lobby: LobbyApi
@@ -64,25 +56,16 @@ export interface HostingOptions {
   /** Must be the clock that the cluster node uses. */
   readonly nowMs: () => number
   readonly mode: StandbyMode
-  /**
-   * Set this if clients can reach only one address. Shards then proxy clients to each other, and clients never get the
-   * address of another shard.
-   */
+  /** Whether shards proxy clients to each other. Clients then never get the address of another shard. */
   readonly carries?: boolean
-  /**
-   * Call this after calling a method of the cluster node, because the node may now have something to do earlier than
-   * planned.
-   */
+  /** Called after the use of a protocol of the node, which may now have something to do earlier than planned. */
   readonly wake: () => void
   readonly note: NoteEvent
   /** Writes journals to disk, so that rooms can continue after all shards were restarted. */
   readonly store?: JournalStore
   /** Called when a room starts to run here. Players who wait for it can join now. */
   readonly onOpened?: (room: string) => void
-  /**
-   * Called when a room was lost together with all its standbys. Only the shard that coordinates this room gets the
-   * call.
-   */
+  /** Called on the room's coordinator when a room was lost together with all its standbys. */
   readonly onLost?: (room: string) => void
 }
 

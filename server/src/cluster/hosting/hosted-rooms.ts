@@ -4,21 +4,20 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
-import { bestStopMs } from '../../room/backup/lifecycle.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
-import type { Keyframe, StandbyMode, StandbyReplica } from '../../room/backup/standby-stream.ts'
-import { compareEpochs, memberOf, type RoomEpoch } from '../membership/membership.ts'
-import type { MigrationCallbacks, StoppedAt } from '../migration/migrate-api.ts'
-import type { CopyClaim, OwnershipCallbacks } from '../ownership/api.ts'
+import { compareEpochs, type Member, memberOf, type RoomEpoch } from '../membership/membership.ts'
+import type { StoppedAt } from '../migration/migrate-api.ts'
+import type { CopyClaim } from '../ownership/api.ts'
 import type { ShardId } from '../shard-id.ts'
-import type { CopiedRoom, StandbyCallbacks } from '../standby/standby-api.ts'
 import {
   type HostedRoom,
   type HostingCounts,
+  type HostingNode,
   type HostingOptions,
   type KeptHost,
   type KeptRoom,
   NO_HOSTING,
+  type ShardCallbacks,
 } from './api.ts'
 import { RoomLister } from './room-lister.ts'
 import { NOT_YET, RoomStandbyStream } from './standby-stream.ts'
@@ -30,76 +29,214 @@ const NOT_OURS: CloseReason = {
   message: 'this server does not run the room any more. The client reconnects by itself.',
 }
 
-export class HostedRooms implements OwnershipCallbacks, StandbyCallbacks, MigrationCallbacks {
+interface Hosted {
+  epoch: RoomEpoch
+  readonly stream: RoomStandbyStream
+  /** The room's last tick, if it was stopped here because it moves to another shard. */
+  stoppedAfter: number | undefined
+}
+
+export class HostedRooms {
   readonly counts: { -readonly [K in keyof HostingCounts]: HostingCounts[K] } = { ...NO_HOSTING }
   readonly #options: HostingOptions
   readonly #host: KeptHost
-  readonly #epochs = new Map<string, RoomEpoch>()
-  readonly #streams = new Map<string, RoomStandbyStream>()
-  /** Rooms that were stopped here because they move to another shard. */
-  readonly #stopped = new Map<string, CopyClaim>()
+  readonly #rooms = new Map<string, Hosted>()
   /** Rooms from before this shard lost its place in the cluster. */
   readonly #stored: StoredRooms
   readonly #lister: RoomLister
   /** The room that is being taken over, with the time and the tick at which that began. */
   #begun: { readonly id: string; readonly ms: number; readonly tick: number | undefined } | undefined
-  #draining = false
+  #isDraining = false
 
   constructor(options: HostingOptions) {
     this.#options = options
     this.#host = options.host
     this.#stored = new StoredRooms(options)
-    this.#lister = new RoomLister(() => options.life()?.lobby, options.note)
+    this.#lister = new RoomLister(() => this.#node?.lobby, options.note)
   }
 
+  get #node(): HostingNode | undefined {
+    return this.#options.life()
+  }
+
+  /** Undefined if the room does not run here. */
   epochOf(id: string): RoomEpoch | undefined {
-    return this.#epochs.get(id)
+    const hosted = this.#rooms.get(id)
+    return hosted?.stoppedAfter === undefined ? hosted?.epoch : undefined
   }
 
   /** Whether this shard could take over a room that it does not run: it stopped the room for a move, or has a copy. */
   standsBy(id: string): boolean {
-    return this.#stopped.has(id) || this.#options.life()?.standby.held.has(id) === true
+    return this.#rooms.get(id)?.stoppedAfter !== undefined || this.#node?.standby.held.has(id) === true
   }
 
-  open(id: string, epoch: RoomEpoch, created: Readonly<Record<string, unknown>>): boolean {
-    if (this.#draining) return false
-    // If an older room with this id still runs here, it is closed first.
-    this.close(id, 'lost-ownership')
-    this.#stored.gaveUp(id, 'a new room has taken its name')
-    return this.#run(id, epoch, (about) => this.#host.openRoom(id, { ...about, created }))
+  /** A room has ended. It leaves the lobby, but keeps its standbys until the game has finished its work: see `over`. */
+  ended(id: string): void {
+    this.#lister.unlist(id)
   }
 
-  prepare(id: string, maxMs: number): boolean {
-    if (maxMs > 0) this.#begin(id)
-    const copy = this.#options.life()?.standby.replicaOf(id)
-    return copy instanceof RoomReplica ? copy.catchUp(maxMs) : this.#stored.prepare(id, maxMs)
+  /**
+   * The game has finished its work after the end of a room, such as saving scores. Returns whether the end must be
+   * reported to the cluster.
+   */
+  over(id: string): boolean {
+    return this.#forget(id, 'ended')
   }
 
-  continued(id: string): void {
-    this.#stored.continued(id)
+  /** This shard has left the cluster. Keeps the state of its rooms, unless others continue them (`isReplaced`). */
+  closeAll(isReplaced = false): void {
+    for (const id of [...this.#rooms.keys()]) this.#close(id, 'removed')
+    this.#stored.left(isReplaced)
+    this.#begun = undefined
+    this.#lister.clear()
+  }
+
+  /** Takes no new rooms from now on. */
+  drain(): void {
+    this.#isDraining = true
+  }
+
+  /** Updates the entries of this shard's rooms in the lobby. Call this a few times a second. */
+  list(): void {
+    this.#stored.look(this.#node?.view?.generation)
+    for (const [id, hosted] of this.#rooms) if (hosted.stoppedAfter === undefined) this.#list(id, hosted)
+  }
+
+  /** What the protocols of the cluster call. */
+  readonly callbacks = {
+    // Ownership
+    open: (id, epoch, created) => {
+      if (this.#isDraining) return false
+      // If an older room with this id still runs here, it is closed first.
+      this.#close(id, 'lost-ownership')
+      this.#stored.gaveUp(id, 'a new room has taken its name')
+      return this.#run(id, epoch, (about) => this.#host.openRoom(id, { ...about, created }))
+    },
+    prepare: (id, maxMs) => {
+      if (maxMs > 0) this.#begin(id)
+      const copy = this.#node?.standby.replicaOf(id)
+      return copy instanceof RoomReplica ? copy.catchUp(maxMs) : this.#stored.prepare(id, maxMs)
+    },
+    takeOver: (id, epoch) => this.#takeOver(id, epoch),
+    continued: (id) => this.#stored.continued(id),
+    holds: () => {
+      const claims = new Map<string, CopyClaim>()
+      const { view: membership, standby } = this.#node ?? {}
+      if (membership !== undefined)
+        for (const claim of this.#stored.claims(membership.generation)) claims.set(claim.id, claim)
+      for (const claim of standby?.held.values() ?? []) if (claim.isHolder) claims.set(claim.id, claim)
+      for (const [id, { epoch, stoppedAfter: tick }] of this.#rooms)
+        if (tick !== undefined && !isNewer(claims.get(id), epoch)) claims.set(id, { id, epoch, tick })
+      return [...claims.values()]
+    },
+    lost: (id) => {
+      this.counts.lost++
+      this.#options.note(
+        'room-lost',
+        `the room "${id}" is lost: the shard that ran it and all its standbys are gone. Its match cannot continue. With standby.holders set to 2, a room survives more failures`,
+      )
+      this.#options.onLost?.(id)
+    },
+    close: (id, why) => this.#close(id, why),
+    handedOver: (id, to, url, epoch) => {
+      if (this.#rooms.get(id)?.stoppedAfter === undefined) return
+      this.#lister.unlist(id)
+      this.#forget(id, 'moved')
+      if (this.#options.carries === true) this.#host.dropRoom(id, NOT_OURS)
+      else this.#host.handOver(id, { url, epoch: tripleOf(epoch) })
+      const name = this.#memberOf(to)?.name ?? to
+      this.#options.note('room-moved', `the room "${id}" has moved to the shard ${name} (${url})`)
+    },
+    load: () => (this.#isDraining ? 1 : this.#host.load),
+    loadOf: (shardId) => this.#node?.lobby.loadOf(shardId) ?? 0,
+
+    // Standbys
+    heldTo: (id, tick) => this.#rooms.get(id)?.stream.heldTo(tick),
+    holdersChanged: (id, standbys, mode) => {
+      const isTold = this.#options.carries !== true
+      const urls = isTold ? standbys.flatMap((shardId) => this.#memberOf(shardId)?.url ?? []) : []
+      this.#rooms.get(id)?.stream.holdersChanged(standbys, urls, mode)
+    },
+    openReplica: (id, _epoch, keyframe) => {
+      try {
+        return this.#host.openReplica(keyframe)
+      } catch (error) {
+        this.#options.note(
+          'cannot-stand-by',
+          `this shard cannot keep a copy of the room "${id}". The room's owner chooses another standby if there is one. The cause: ${String(error)}`,
+        )
+        return undefined
+      }
+    },
+    diverged: (id, tick, what) => {
+      const problem = `the room "${id}" and the copy on its standby differ in tick ${tick}: ${what}`
+      this.#options.note(
+        'not-deterministic',
+        `${problem}. The game is not deterministic, so standbys get states instead of inputs from now on. Fix its step function, or set standby.mode to "states"`,
+      )
+    },
+    orphaned: (copy, replica) => this.#stored.putCopy(copy, replica),
+
+    // Moves
+    announce: (id, url) => {
+      if (this.#options.carries !== true) this.#host.roomNamed(id)?.news.announceMove(url)
+    },
+    // Proxied players never connect to the target in advance. With 0 players, the move does not wait for them.
+    connected: (id) => {
+      if (this.#options.carries === true) return 0
+      const players = this.#host.roomNamed(id)?.seats.players ?? []
+      return players.filter(({ connection }) => connection.isOpen).length
+    },
+    bestHaltMs: (id) => {
+      const nowMs = this.#options.nowMs()
+      return this.#host.roomNamed(id)?.lifecycle.bestStopMs(nowMs) ?? nowMs
+    },
+    halt: (id) => {
+      const [room, hosted] = [this.#host.roomNamed(id), this.#rooms.get(id)]
+      if (room === undefined || hosted === undefined || hosted.stoppedAfter !== undefined) return undefined
+      const stopped = room.lifecycle.stop()
+      hosted.stoppedAfter = stopped.tick
+      return stopped
+    },
+    goOn: (id, epoch) => this.#goOn(id, epoch),
+    calledOff: (id) => this.#host.roomNamed(id)?.news.announceMove(''),
+    runsElsewhere: (id) => {
+      if (this.#options.carries === true) this.#host.roomNamed(id)?.seats.redial(NOT_OURS)
+    },
+    expect: (id, isExpected) => {
+      const replica = isExpected ? this.#node?.standby.replicaOf(id) : undefined
+      this.#host.expectRoom(id, replica instanceof RoomReplica ? replica : undefined)
+    },
+    arrived: (id) => this.#host.arrived(id),
+    openAt: (id, epoch, stopped) => this.#openAt(id, epoch, stopped),
+  } satisfies ShardCallbacks
+
+  #memberOf(shardId: ShardId): Member | undefined {
+    const membership = this.#node?.view
+    return membership && memberOf(membership, shardId)
   }
 
   /** Remembers when the takeover of a room began, and after which tick. */
   #begin(id: string): { readonly ms: number; readonly tick: number | undefined } {
     if (this.#begun?.id === id) return this.#begun
-    const copy = this.#options.life()?.standby.replicaOf(id)
+    const copy = this.#node?.standby.replicaOf(id)
     const tick = copy instanceof RoomReplica ? copy.replayed : this.#stored.tickOf(id)
     this.#begun = { id, ms: this.#options.nowMs(), tick }
     return this.#begun
   }
 
-  takeOver(id: string, epoch: RoomEpoch): boolean {
-    const stopped = this.#stopped.get(id)
+  #takeOver(id: string, epoch: RoomEpoch): boolean {
+    const hosted = this.#rooms.get(id)
     // Continues the room that was stopped here, unless this shard has since received a newer copy of it.
-    if (stopped !== undefined && !isNewer(this.#options.life()?.standby.held.get(id), stopped)) {
-      this.goOn(id, epoch)
-      // `goOn` does nothing if the room was closed in the meantime.
-      return this.#epochs.has(id)
+    if (hosted?.stoppedAfter !== undefined && !isNewer(this.#node?.standby.held.get(id), hosted.epoch)) {
+      this.#goOn(id, epoch)
+      // `#goOn` does nothing if the room was closed in the meantime.
+      return this.epochOf(id) !== undefined
     }
-    const { life: node, note, nowMs } = this.#options
+    const { note, nowMs } = this.#options
     const from = this.#begin(id)
     this.#begun = undefined
-    const replica = node()?.standby.takeOver(id, epoch, nowMs()) ?? this.#stored.take(id)
+    const replica = this.#node?.standby.takeOver(id, epoch, nowMs()) ?? this.#stored.take(id)
     if (!(replica instanceof RoomReplica) || !this.#restore(id, epoch, replica)) return false
     const ms = nowMs() - from.ms
     const ticks = replica.tick - (from.tick ?? replica.tick)
@@ -113,6 +250,31 @@ export class HostedRooms implements OwnershipCallbacks, StandbyCallbacks, Migrat
       `this shard has taken over the room "${id}" after tick ${replica.tick}, and computed ${ticks} ticks again for it`,
     )
     return true
+  }
+
+  #openAt(id: string, epoch: RoomEpoch, stopped: StoppedAt): boolean {
+    const { note, nowMs } = this.#options
+    const standby = this.#node?.standby
+    const replica = standby?.replicaOf(id)
+    if (standby === undefined || !(replica instanceof RoomReplica)) return false
+    try {
+      replica.replay(Number.POSITIVE_INFINITY)
+    } catch (error) {
+      note(
+        'replay-failed',
+        `cannot move the room "${id}" here, because this shard's copy cannot be restored. Its present owner continues it. The cause: ${String(error)}`,
+      )
+      return false
+    }
+    if (replica.tick !== stopped.tick || replica.hash() !== stopped.hash) {
+      note(
+        'room-not-moved',
+        `cannot move the room "${id}" here: this shard's copy differs from the original in tick ${stopped.tick}. Its present owner continues it`,
+      )
+      return false
+    }
+    if (standby.takeOver(id, epoch, nowMs()) !== replica) return false
+    return this.#restore(id, epoch, replica, stopped.late)
   }
 
   /** Continues a room on this shard, from a copy of it. */
@@ -131,61 +293,60 @@ export class HostedRooms implements OwnershipCallbacks, StandbyCallbacks, Migrat
         'replay-differs',
         `the room "${id}" continues from a copy that differs from the original since tick ${replica.diverged}: the game is not deterministic. Fix its step function, or set standby.mode to "states"`,
       )
-    this.close(id, 'lost-ownership')
+    this.#close(id, 'lost-ownership')
     const { created } = replica.head
     return this.#run(id, epoch, (about) => this.#host.restoreRoom(id, { ...about, created }, replica, late))
   }
 
   #run(id: string, epoch: RoomEpoch, open: (about: Omit<HostedRoom, 'created'>) => KeptRoom): boolean {
-    const { mode, note, store } = this.#options
+    const { mode, note, nowMs, store, wake } = this.#options
     const stream = new RoomStandbyStream(mode, (record) => {
-      const { life: node, nowMs, wake } = this.#options
-      node()?.standby.append(id, record, nowMs())
+      this.#node?.standby.append(id, record, nowMs())
       store?.record(id, record)
       wake()
     })
-    this.#epochs.set(id, epoch)
-    this.#streams.set(id, stream)
+    const hosted: Hosted = { epoch, stream, stoppedAfter: undefined }
+    this.#rooms.set(id, hosted)
     try {
       stream.room = open({ epoch: tripleOf(epoch), standby: stream })
     } catch (error) {
-      this.#epochs.delete(id)
-      this.#streams.delete(id)
+      this.#rooms.delete(id)
       note(
         'room-not-opened',
         `cannot start the room "${id}" on this shard. Another shard may run it instead. The cause: ${String(error)}`,
       )
       return false
     }
-    this.#protect(id, epoch, stream)
+    this.#node?.standby.protect(id, epoch, stream, nowMs())
     store?.began(id, epoch, () => stream.keyframe())
     // The lobby lists the room only now, when its listing is complete. Otherwise a private room could appear for a
     // moment, or matchmaking could miss the room's attributes.
-    this.#list(id, epoch)
+    this.#list(id, hosted)
     this.#options.onOpened?.(id)
     return true
   }
 
-  #protect(id: string, epoch: RoomEpoch, stream: RoomStandbyStream): void {
-    const { life: node, nowMs } = this.#options
-    node()?.standby.protect(id, epoch, stream, nowMs())
+  /** Continues a room that was stopped here. */
+  #goOn(id: string, epoch: RoomEpoch): void {
+    const [room, hosted] = [this.#host.roomNamed(id), this.#rooms.get(id)]
+    if (room === undefined || hosted === undefined) return
+    const { nowMs, note, onOpened } = this.#options
+    hosted.epoch = epoch
+    hosted.stoppedAfter = undefined
+    hosted.stream.heldTick = NOT_YET
+    room.lifecycle.stay(tripleOf(epoch))
+    this.#node?.standby.unprotect(id, 'moved', nowMs())
+    this.#node?.standby.protect(id, epoch, hosted.stream, nowMs())
+    onOpened?.(id)
+    note('room-goes-on', `the room "${id}" was not moved, and continues on this shard`)
   }
 
-  #unprotect(id: string, why: 'ended' | 'moved'): void {
-    const { life: node, nowMs } = this.#options
-    this.#streams.delete(id)
-    this.#options.store?.ended(id)
-    node()?.standby.unprotect(id, why, nowMs())
-  }
-
-  close(id: string, why: 'lost-ownership' | 'removed'): void {
-    const epoch = this.#epochs.get(id) ?? this.#stopped.get(id)?.epoch
-    if (epoch === undefined) return
-    this.#epochs.delete(id)
-    this.#stopped.delete(id)
+  #close(id: string, why: 'lost-ownership' | 'removed'): void {
+    const hosted = this.#rooms.get(id)
+    if (hosted === undefined) return
     this.#lister.unlist(id)
-    if (why === 'removed') this.#shelve(id, epoch)
-    this.#unprotect(id, 'moved')
+    if (why === 'removed') this.#shelve(id, hosted)
+    this.#forget(id, 'moved')
     this.#options.note(
       'room-taken',
       `closed the room "${id}", because this shard does not own it any more (${why}). Its players reconnect by themselves`,
@@ -193,11 +354,10 @@ export class HostedRooms implements OwnershipCallbacks, StandbyCallbacks, Migrat
     this.#host.dropRoom(id, NOT_OURS)
   }
 
-  #shelve(id: string, epoch: RoomEpoch): void {
+  #shelve(id: string, { epoch, stream }: Hosted): void {
     this.#options.store?.shelved(id)
     try {
-      const stream = this.#streams.get(id)
-      if (stream !== undefined) this.#stored.putRoom(id, epoch, stream.keyframe(), stream.standbys.length > 0)
+      this.#stored.putRoom(id, epoch, stream.keyframe(), stream.standbys.length > 0)
     } catch (error) {
       this.#options.note(
         'room-not-kept',
@@ -206,212 +366,22 @@ export class HostedRooms implements OwnershipCallbacks, StandbyCallbacks, Migrat
     }
   }
 
-  /**
-   * Call this when a room has ended. It disappears from the lobby, but keeps its standbys until the game has finished
-   * its work, such as saving scores.
-   */
-  ended(id: string): void {
-    this.#lister.unlist(id)
+  /** Returns false if the room was not hosted here. */
+  #forget(id: string, why: 'ended' | 'moved'): boolean {
+    if (!this.#rooms.delete(id)) return false
+    this.#options.store?.ended(id)
+    this.#node?.standby.unprotect(id, why, this.#options.nowMs())
+    return true
   }
 
-  /**
-   * Call this when the game has finished its work after the end of a room, such as saving scores. Returns whether the
-   * end must be reported to the cluster.
-   */
-  over(id: string): boolean {
-    const ran = this.#epochs.delete(id)
-    const wasOurs = this.#stopped.delete(id) || ran
-    if (wasOurs) this.#unprotect(id, 'ended')
-    return wasOurs
-  }
-
-  holds(): CopyClaim[] {
-    const claims = new Map<string, CopyClaim>()
-    const generation = this.#options.life()?.view?.generation
-    if (generation !== undefined) for (const claim of this.#stored.claims(generation)) claims.set(claim.id, claim)
-    for (const claim of this.#options.life()?.standby.held.values() ?? [])
-      if (claim.isHolder) claims.set(claim.id, claim)
-    for (const claim of this.#stopped.values()) if (!isNewer(claims.get(claim.id), claim)) claims.set(claim.id, claim)
-    return [...claims.values()]
-  }
-
-  lost(id: string): void {
-    this.counts.lost++
-    this.#options.note(
-      'room-lost',
-      `the room "${id}" is lost: the shard that ran it and all its standbys are gone. Its match cannot continue. With standby.holders set to 2, a room survives more failures`,
-    )
-    this.#options.onLost?.(id)
-  }
-
-  /**
-   * Call this when the shard has left the cluster. Closes its rooms, and forgets what it has listed in the lobby. It
-   * keeps their state, unless `isReplaced` says that other shards continue the rooms.
-   */
-  closeAll(isReplaced = false): void {
-    for (const id of [...this.#epochs.keys(), ...this.#stopped.keys()]) this.close(id, 'removed')
-    this.#stored.left(isReplaced)
-    this.#begun = undefined
-    this.#lister.clear()
-  }
-
-  drain(): void {
-    this.#draining = true
-  }
-
-  load(): number {
-    return this.#draining ? 1 : this.#host.load
-  }
-
-  loadOf(shardId: ShardId): number {
-    return this.#options.life()?.lobby.loadOf(shardId) ?? 0
-  }
-
-  /** Updates the entries of this shard's rooms in the lobby. Call this a few times a second. */
-  list(): void {
-    this.#stored.look(this.#options.life()?.view?.generation)
-    for (const [id, epoch] of this.#epochs) this.#list(id, epoch)
-  }
-
-  #list(id: string, epoch: RoomEpoch): void {
-    const about = { draining: this.#draining, holders: this.#streams.get(id)?.standbys ?? [] }
+  #list(id: string, { epoch, stream }: Hosted): void {
+    const about = { draining: this.#isDraining, holders: stream.standbys }
     this.#lister.list(id, epoch, this.#host.roomNamed(id), about)
-  }
-
-  // The standby protocol calls the following functions.
-
-  heldTo(room: string, tick: number): void {
-    this.#streams.get(room)?.heldTo(tick)
-  }
-
-  holdersChanged(room: string, standbys: readonly ShardId[], mode: StandbyMode): void {
-    const membership = this.#options.life()?.view
-    const isTold = this.#options.carries !== true
-    const urls = isTold ? standbys.flatMap((shardId) => (membership && memberOf(membership, shardId)?.url) ?? []) : []
-    this.#streams.get(room)?.holdersChanged(standbys, urls, mode)
-  }
-
-  openReplica(room: string, _epoch: RoomEpoch, keyframe: Keyframe): RoomReplica | undefined {
-    try {
-      return this.#host.openReplica(keyframe)
-    } catch (error) {
-      this.#options.note(
-        'cannot-stand-by',
-        `this shard cannot keep a copy of the room "${room}". The room's owner chooses another standby if there is one. The cause: ${String(error)}`,
-      )
-      return undefined
-    }
-  }
-
-  diverged(room: string, tick: number, what: string): void {
-    const problem = `the room "${room}" and the copy on its standby differ in tick ${tick}: ${what}`
-    this.#options.note(
-      'not-deterministic',
-      `${problem}. The game is not deterministic, so standbys get states instead of inputs from now on. Fix its step function, or set standby.mode to "states"`,
-    )
-  }
-
-  orphaned(copy: CopiedRoom, replica: StandbyReplica): boolean {
-    return this.#stored.putCopy(copy, replica)
-  }
-
-  // The protocol that moves rooms between shards calls the following functions.
-
-  announce(room: string, url: string): void {
-    if (this.#options.carries !== true) this.#host.roomNamed(room)?.announceMove(url)
-  }
-
-  connected(room: string): number {
-    // Proxied players never connect to the target in advance. With 0 players, the move does not wait for them.
-    return this.#options.carries === true ? 0 : (this.#host.roomNamed(room)?.connectedPlayers ?? 0)
-  }
-
-  bestHaltMs(room: string): number {
-    const running = this.#host.roomNamed(room)
-    const nowMs = this.#options.nowMs()
-    return running === undefined ? nowMs : bestStopMs(running, nowMs)
-  }
-
-  halt(room: string): StoppedAt | undefined {
-    const [running, epoch] = [this.#host.roomNamed(room), this.#epochs.get(room)]
-    if (running === undefined || epoch === undefined) return undefined
-    const stopped = running.halt()
-    this.#epochs.delete(room)
-    this.#stopped.set(room, { id: room, epoch, tick: stopped.tick })
-    return stopped
-  }
-
-  goOn(room: string, epoch: RoomEpoch): void {
-    const running = this.#host.roomNamed(room)
-    const stream = this.#streams.get(room)
-    if (running === undefined || stream === undefined) return
-    this.#stopped.delete(room)
-    const { life: node, nowMs, note } = this.#options
-    this.#epochs.set(room, epoch)
-    stream.heldTick = NOT_YET
-    running.goOn(tripleOf(epoch))
-    node()?.standby.unprotect(room, 'moved', nowMs())
-    this.#protect(room, epoch, stream)
-    this.#options.onOpened?.(room)
-    note('room-goes-on', `the room "${room}" was not moved, and continues on this shard`)
-  }
-
-  calledOff(room: string): void {
-    this.#host.roomNamed(room)?.announceMove('')
-  }
-
-  runsElsewhere(room: string): void {
-    if (this.#options.carries === true) this.#host.roomNamed(room)?.sendPlayersAway(NOT_OURS)
-  }
-
-  handedOver(room: string, to: ShardId, url: string, epoch: RoomEpoch): void {
-    if (!this.#stopped.delete(room)) return
-    this.#lister.unlist(room)
-    this.#unprotect(room, 'moved')
-    if (this.#options.carries === true) this.#host.dropRoom(room, NOT_OURS)
-    else this.#host.handOver(room, { url, epoch: tripleOf(epoch) })
-    const view = this.#options.life()?.view
-    const name = (view && memberOf(view, to)?.name) ?? to
-    this.#options.note('room-moved', `the room "${room}" has moved to the shard ${name} (${url})`)
-  }
-
-  expect(room: string, isExpected: boolean): void {
-    const replica = isExpected ? this.#options.life()?.standby.replicaOf(room) : undefined
-    this.#host.expectRoom(room, replica instanceof RoomReplica ? replica : undefined)
-  }
-
-  arrived(room: string): number {
-    return this.#host.arrived(room)
-  }
-
-  openAt(room: string, epoch: RoomEpoch, stopped: StoppedAt): boolean {
-    const { life: node, nowMs } = this.#options
-    const standby = node()?.standby
-    const replica = standby?.replicaOf(room)
-    if (standby === undefined || !(replica instanceof RoomReplica)) return false
-    try {
-      replica.replay(Number.POSITIVE_INFINITY)
-    } catch (error) {
-      this.#options.note(
-        'replay-failed',
-        `cannot move the room "${room}" here, because this shard's copy cannot be restored. Its present owner continues it. The cause: ${String(error)}`,
-      )
-      return false
-    }
-    if (replica.tick !== stopped.tick || replica.hash() !== stopped.hash) {
-      this.#options.note(
-        'room-not-moved',
-        `cannot move the room "${room}" here: this shard's copy differs from the original in tick ${stopped.tick}. Its present owner continues it`,
-      )
-      return false
-    }
-    if (standby.takeOver(room, epoch, nowMs()) !== replica) return false
-    return this.#restore(room, epoch, replica, stopped.late)
   }
 }
 
-function isNewer(held: CopyClaim | undefined, than: CopyClaim): boolean {
-  return held !== undefined && compareEpochs(held.epoch, than.epoch) > 0
+function isNewer(copy: CopyClaim | undefined, than: RoomEpoch): boolean {
+  return copy !== undefined && compareEpochs(copy.epoch, than) > 0
 }
 
 export function tripleOf({ generation, view, k }: RoomEpoch): EpochTriple {

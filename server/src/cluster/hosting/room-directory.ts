@@ -37,23 +37,14 @@ export interface RoomGateOptions {
   readonly owned: (room: string) => RoomEpoch | undefined
   /** Whether this shard could continue a room if its owner dies. */
   readonly standsBy: (room: string) => boolean
-  /**
-   * Whether the shard answers that runs the room. Returns undefined if clients connect to that shard themselves: they
-   * then know whether it answers.
-   */
+  /** Whether the room's shard answers. Undefined if clients connect there themselves, and so find out. */
   readonly answers?: (place: Elsewhere) => Promise<boolean> | undefined
   readonly nowMs: () => number
   /** Calls a function after a delay. The returned function cancels the call. */
   readonly after: (ms: number, run: () => void) => () => void
-  /**
-   * How long this shard tries to find the room of a player who connects, in ms. It must be shorter than the time limit
-   * of the handshake.
-   */
+  /** How long this shard looks for a player's room, in ms. Must be shorter than the time limit of the handshake. */
   readonly patienceMs: number
-  /**
-   * Proxies a client to the shard that runs its room. Returns undefined if the client should connect to that shard
-   * itself.
-   */
+  /** Proxies a client to the room's shard. Returns undefined if the client should connect there itself. */
   readonly carry?: (hello: HelloMessage, link: Link, place: Elsewhere, address: string) => ProxyConnection | undefined
   /** Where new players may go while this shard stops. */
   readonly otherShard?: () => OtherShard | undefined
@@ -62,10 +53,7 @@ export interface RoomGateOptions {
 const ASK_AGAIN_MS = 100
 /** If a shard does not answer within this time, the cluster may have named another owner of the room. */
 const ANSWER_MS = 300
-/**
- * A new player waits no longer than this for a shard that is not in the cluster or has no lease. The client then tries
- * again, and may reach another shard.
- */
+/** A new player waits only this long for a shard without a lease. The next attempt may reach another shard. */
 const OUTSIDE_MS = 2_000
 
 export class RoomGate implements RoomDirectory {
@@ -113,10 +101,7 @@ export class RoomGate implements RoomDirectory {
     for (const wake of this.waiting.get(room) ?? []) wake()
   }
 
-  /**
-   * Never proxies a connection that another shard has already proxied. Otherwise two shards could send it back and
-   * forth.
-   */
+  /** Never proxies a connection a second time. Otherwise two shards could send it back and forth. */
   carry(
     hello: HelloMessage,
     link: Link,

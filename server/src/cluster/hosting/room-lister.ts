@@ -6,9 +6,8 @@ import type { RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 
 export interface ListableRoom {
-  readonly listing: RoomListing | undefined
+  readonly match: { readonly listing: RoomListing | undefined; readonly game: { readonly maxPlayers: number } }
   readonly seats: { readonly free: { readonly takenByPeople: number } }
-  readonly game: { readonly maxPlayers: number }
 }
 
 /** Facts that the lobby shows about a room, but that the room itself does not know. */
@@ -55,8 +54,9 @@ export class RoomLister {
   }
 }
 
-function entryOf(id: string, epoch: RoomEpoch, { listing, seats, game }: ListableRoom, about: ListedAbout): OwnRoom {
+function entryOf(id: string, epoch: RoomEpoch, { match, seats }: ListableRoom, about: ListedAbout): OwnRoom {
   const { draining, holders: standbys } = about
+  const { listing, game } = match
   // Seats that are kept for disconnected players are included, because no other player gets them.
   const players = seats.free.takenByPeople
   const isFull = players >= game.maxPlayers

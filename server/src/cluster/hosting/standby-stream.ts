@@ -3,18 +3,12 @@
  * tick, and the room learns which ticks all of them have.
  */
 import type { Keyframe, StandbyMode, StandbyStream, TickRecord } from '../../room/backup/standby-stream.ts'
+import type { ServerRoom } from '../../room/room.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { JournalSource } from '../standby/standby-api.ts'
 
 /** A room whose ticks are sent to standbys. */
-export interface StreamedRoom {
-  keyframe(): Keyframe
-  stateAt(tick: number): Uint8Array | undefined
-  /** Called when more ticks have reached all standbys. `heldTick` is the last of them. */
-  committed(): void
-  /** Called when the addresses of the standbys have changed. */
-  standbyChanged(): void
-}
+export type StreamedRoom = Pick<ServerRoom, 'backup' | 'news' | 'committed'>
 
 /** The value of `heldTick` if no tick has reached all standbys yet. */
 export const NOT_YET = -1
@@ -43,11 +37,11 @@ export class RoomStandbyStream implements StandbyStream, JournalSource {
       throw new TypeError(
         'a keyframe was asked for before the room was created. This is a bug in Tickmesh: please report it.',
       )
-    return room.keyframe()
+    return room.backup.keyframe()
   }
 
   stateAt(tick: number): Uint8Array | undefined {
-    return this.room?.stateAt(tick)
+    return this.room?.backup.stateAt(tick)
   }
 
   heldTo(tick: number): void {
@@ -61,6 +55,6 @@ export class RoomStandbyStream implements StandbyStream, JournalSource {
     this.standbys = standbys
     if (urls.length === this.urls.length && urls.every((url, at) => url === this.urls[at])) return
     this.urls = urls
-    this.room?.standbyChanged()
+    this.room?.news.standbyChanged()
   }
 }

@@ -1,23 +1,29 @@
 /**
- * The rooms that this shard has kept from before it was restarted or lost its place in the cluster: on the shelf in
- * memory, and in journals on disk. If the cluster was started anew, their matches can continue from here.
+ * The rooms that this shard has kept from before it was restarted or lost its place in the cluster: in memory, and in
+ * journals on disk. If the cluster was started anew, because too many shards had died, their matches can continue from
+ * here. If it was not, the other shards have continued the rooms, and these are dropped.
  */
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { Keyframe, StandbyReplica } from '../../room/backup/standby-stream.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
+import { compareEpochs, type RoomEpoch } from '../membership/membership.ts'
 import type { CopyClaim } from '../ownership/api.ts'
 import type { CopiedRoom } from '../standby/standby-api.ts'
 import type { HostingOptions } from './api.ts'
-import { JournalReplay } from './journal-replay.ts'
-import { RoomShelf } from './room-shelf.ts'
+import type { StoredJournal } from './journal-store.ts'
 
 /** After the cluster was started anew, this shard offers it the rooms that it has kept for this long. */
 const STORED_MS = 60_000
+/** Further rooms are not kept in memory. */
+const MAX_KEPT = 20_000
+
+/** A room that ran here, or a copy of another shard's room. */
+type KeptRoom = Keyframe | RoomReplica
 
 export class StoredRooms {
   readonly #options: Pick<HostingOptions, 'host' | 'nowMs' | 'note' | 'store'>
-  readonly #shelf = new RoomShelf()
-  readonly #replay: JournalReplay
+  readonly #kept = new Map<string, { readonly claim: CopyClaim; readonly room: KeptRoom }>()
+  /** The room whose journal is being computed. Only one at a time. */
+  #restored: { readonly journal: StoredJournal; readonly replica: RoomReplica } | undefined
   /** Rooms that other shards continue. */
   readonly #continued = new Set<string>()
   /** Rooms that ran here when this shard lost its place, and of which no other shard had a complete copy. */
@@ -27,19 +33,33 @@ export class StoredRooms {
 
   constructor(options: Pick<HostingOptions, 'host' | 'nowMs' | 'note' | 'store'>) {
     this.#options = options
-    this.#replay = new JournalReplay(options.host, options.nowMs)
   }
 
   /** Keeps a room that ran here. `isCopied`: another shard has a complete copy. */
   putRoom(id: string, epoch: RoomEpoch, keyframe: Keyframe, isCopied: boolean): void {
     if (isCopied) this.#onlyHere.delete(id)
     else this.#onlyHere.add(id)
-    this.#shelf.putRoom(id, epoch, keyframe)
+    this.#keep({ id, epoch, tick: keyframe.tick }, keyframe)
   }
 
   /** Keeps this shard's copy of another shard's room. Returns false if the caller must close the copy. */
-  putCopy(copy: CopiedRoom, replica: StandbyReplica): boolean {
-    return this.#shelf.putCopy(copy, replica)
+  putCopy({ id, epoch, tick }: CopiedRoom, replica: StandbyReplica): boolean {
+    return replica instanceof RoomReplica && this.#keep({ id, epoch, tick }, replica)
+  }
+
+  #keep(claim: CopyClaim, room: KeptRoom): boolean {
+    const known = this.#kept.get(claim.id)
+    if (known === undefined ? this.#kept.size >= MAX_KEPT : compareEpochs(known.claim.epoch, claim.epoch) > 0)
+      return false
+    this.#forget(claim.id)
+    this.#kept.set(claim.id, { claim, room })
+    return true
+  }
+
+  #forget(id: string): void {
+    const room = this.#kept.get(id)?.room
+    this.#kept.delete(id)
+    if (room instanceof RoomReplica) room.close()
   }
 
   /**
@@ -57,8 +77,8 @@ export class StoredRooms {
       else if (isOver && !isContinued(claim)) this.gaveUp(claim.id, 'no shard has asked for it within a minute')
       else if (isOver || claim.epoch.generation >= generation) store?.drop(claim.id)
     }
-    for (const { id, epoch } of this.#shelf.claims) if (isOver || epoch.generation >= generation) this.#shelf.drop(id)
-    return [...(store?.found ?? []), ...this.#shelf.claims]
+    for (const [id, { claim }] of this.#kept) if (isOver || claim.epoch.generation >= generation) this.#forget(id)
+    return [...(store?.found ?? []), ...[...this.#kept.values()].map(({ claim }) => claim)]
   }
 
   /** Call this a few times a second. Drops the rooms when their time is over. */
@@ -87,9 +107,8 @@ export class StoredRooms {
 
   /** The tick after which this shard must compute the room again. */
   tickOf(id: string): number | undefined {
-    const shelved = this.#shelf.look(id)
-    if (shelved === undefined) return this.#options.store?.load(id)?.keyframe.tick
-    return shelved instanceof RoomReplica ? shelved.replayed : shelved.tick
+    const room = this.#kept.get(id)?.room ?? this.#options.store?.load(id)?.keyframe
+    return room instanceof RoomReplica ? room.replayed : room?.tick
   }
 
   /**
@@ -99,25 +118,26 @@ export class StoredRooms {
   prepare(id: string, maxMs: number): boolean {
     // Other rooms wait until this one is restored, so their time begins anew.
     if (this.#untilMs !== undefined) this.#untilMs = Math.max(this.#untilMs, this.#options.nowMs() + STORED_MS)
-    const shelved = this.#shelf.look(id)
-    if (shelved !== undefined) return !(shelved instanceof RoomReplica) || shelved.catchUp(maxMs)
-    return this.#options.store?.load(id) === undefined || this.#fromJournal(id, maxMs) !== 'later'
+    const room = this.#kept.get(id)?.room
+    if (room === undefined) return this.#fromJournal(id, maxMs) !== 'later'
+    return !(room instanceof RoomReplica) || room.catchUp(maxMs)
   }
 
   /** Returns the room, and forgets it if it was in memory. Its journal is replaced when the room runs. */
   take(id: string): RoomReplica | undefined {
-    const shelved = this.#fromShelf(id)
-    if (shelved !== undefined) return shelved
+    const kept = this.#fromMemory(id)
+    if (kept !== undefined) return kept
     const restored = this.#fromJournal(id, Number.POSITIVE_INFINITY)
-    this.#replay.end()
+    this.#restored = undefined
     return restored instanceof RoomReplica ? restored : undefined
   }
 
-  #fromShelf(id: string): RoomReplica | undefined {
-    const kept = this.#shelf.take(id)
-    if (kept === undefined || kept instanceof RoomReplica) return kept
+  #fromMemory(id: string): RoomReplica | undefined {
+    const room = this.#kept.get(id)?.room
+    this.#kept.delete(id)
+    if (room === undefined || room instanceof RoomReplica) return room
     try {
-      return this.#options.host.openReplica(kept)
+      return this.#options.host.openReplica(room)
     } catch (error) {
       this.#options.note(
         'replay-failed',
@@ -127,14 +147,26 @@ export class StoredRooms {
     }
   }
 
+  /** Computes ticks since the journal's keyframe for up to `maxMs`. Returns 'later' if there are more. */
   #fromJournal(id: string, maxMs: number): RoomReplica | 'later' | undefined {
-    const { store, note } = this.#options
+    const { store, note, host, nowMs } = this.#options
     const journal = store?.load(id)
     if (store === undefined || journal === undefined) return undefined
+    const untilMs = nowMs() + maxMs
     try {
-      return this.#replay.run(journal, maxMs) ?? 'later'
+      if (this.#restored?.journal !== journal) {
+        if (maxMs <= 0) return 'later'
+        this.#restored = { journal, replica: host.openReplica(journal.keyframe) }
+      }
+      const { replica } = this.#restored
+      for (const record of journal.records.slice(replica.tick - journal.keyframe.tick)) {
+        if (nowMs() >= untilMs) return 'later'
+        replica.append(record)
+        replica.replay(Number.POSITIVE_INFINITY)
+      }
+      return replica
     } catch (error) {
-      this.#replay.end()
+      this.#restored = undefined
       note(
         'journal-unreadable',
         `cannot restore the room "${id}" from its journal, which stays on disk as ${store.setAside(id)}. Another shard continues the room if it has a copy. The cause: ${String(error)}`,
@@ -148,8 +180,8 @@ export class StoredRooms {
    * continue its rooms.
    */
   left(isReplaced: boolean): void {
-    if (isReplaced) this.#shelf.clear()
-    this.#replay.end()
+    if (isReplaced) for (const id of this.#kept.keys()) this.#forget(id)
+    this.#restored = undefined
     this.#continued.clear()
     this.#untilMs = undefined
   }

@@ -3,14 +3,14 @@
  * entries. Only members of the cluster may have entries. The entries of a removed shard are deleted, so that the lobby
  * shows no dead rooms.
  */
-
-import type { Membership } from '../membership/membership.ts'
+import { NetError } from '@tickmesh/shared'
 import type { ShardId } from '../shard-id.ts'
-import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'
+import type { LobbyRules } from './lobby-rules.ts'
 import type { TextHash } from './merkle.ts'
-import type { Plain } from './plain.ts'
+import { canonical, type Plain } from './plain.ts'
 import { type MapChunk, type MapEntry, type MapVersion, ShardEntries } from './shard-entries.ts'
 
+/** Enough for `maxEntries` entries, twice as many deleted ones, and changes that are still on their way. */
 const MOST_TIMES = 4
 
 interface Replica {
@@ -33,58 +33,68 @@ export interface MapDigest {
   readonly root: string
 }
 
+export interface AllShardEntriesOptions {
+  readonly life: ShardId
+  readonly hash: TextHash
+  readonly rules: LobbyRules
+  readonly maxEntries: number
+  /** Whether a shard is a member of the cluster. */
+  readonly isMember: (shardId: ShardId) => boolean
+  /** Called for each key whose value changed, appeared or disappeared. */
+  readonly changed: (shardId: ShardId, key: string) => void
+}
+
 export class AllShardEntries {
   readonly own: ShardEntries
-  readonly #hash: TextHash
-  readonly #rules: LobbyRules
-  readonly #changed: (shardId: ShardId, key: string) => void
+  readonly #options: AllShardEntriesOptions
   readonly #replicas = new Map<ShardId, Replica>()
-  #membership: Membership | undefined
   resets = 0
-  readonly #maxEntries: number
   refused = 0
 
-  /** `changed` is called for each key whose value changed, appeared or disappeared. */
-  constructor(
-    own: ShardEntries,
-    {
-      hash,
-      rules,
-      limits,
-    }: { readonly hash: TextHash; readonly rules: LobbyRules; readonly limits: Pick<LobbyLimits, 'maxEntries'> },
-    changed: (shardId: ShardId, key: string) => void,
-  ) {
-    this.own = own
-    // Enough for `maxEntries` entries, twice as many deleted ones, and changes that are still on their way.
-    this.#maxEntries = MOST_TIMES * limits.maxEntries
-    this.#hash = hash
-    this.#rules = rules
-    this.#changed = changed
+  constructor(options: AllShardEntriesOptions) {
+    this.#options = options
+    this.own = this.#emptyMap(options.life)
   }
 
-  viewInstalled(membership: Membership): void {
-    this.#membership = membership
+  /** Call this when the membership has changed. */
+  removeStrangers(): void {
+    const { isMember, changed } = this.#options
     for (const [shardId, { shown }] of this.#replicas) {
-      if (this.#rules.acceptsLife(membership, shardId)) continue
+      if (isMember(shardId)) continue
       this.#replicas.delete(shardId)
-      for (const [key] of shown.live()) this.#changed(shardId, key)
+      for (const [key] of shown.live()) changed(shardId, key)
     }
+    for (const [key] of this.own.live()) changed(this.own.shardId, key)
   }
 
   /** The entries of this shard, and those that it has received from other members. */
   *shards(): IterableIterator<ShardEntries> {
-    if (this.#membership !== undefined && this.#rules.acceptsLife(this.#membership, this.own.shardId)) yield this.own
+    if (this.#options.isMember(this.own.shardId)) yield this.own
     for (const { shown } of this.#replicas.values()) yield shown
   }
 
   of(shardId: ShardId): ShardEntries | undefined {
     if (shardId !== this.own.shardId) return this.#replicas.get(shardId)?.shown
-    return this.#membership !== undefined && this.#rules.acceptsLife(this.#membership, shardId) ? this.own : undefined
+    return this.#options.isMember(shardId) ? this.own : undefined
   }
 
-  write(key: string, value: Plain): void {
-    this.own.write(key, value)
-    this.#changed(this.own.shardId, key)
+  /** Changes an entry of this shard, or deletes it if `value` is null. Returns false if it had this value already. */
+  write(key: string, value: Plain): boolean {
+    const { own } = this
+    const { maxEntries, changed } = this.#options
+    const before = own.get(key)
+    if (canonical(before) === canonical(value)) return false
+    if (own.tombstones >= 2 * maxEntries) own.collect(0, maxEntries)
+    const live = own.size - own.tombstones
+    if (before === null && live >= maxEntries)
+      throw new NetError(
+        'TOO_LARGE',
+        `cannot list another room or player: this shard already lists ${live}, the maximum.`,
+        'Run more shards.',
+      )
+    own.write(key, value)
+    changed(own.shardId, key)
+    return true
   }
 
   /**
@@ -93,39 +103,36 @@ export class AllShardEntries {
    */
   follow(chunk: MapChunk): 'taken' | 'old' | 'gap' | 'refused' {
     const { life: shardId } = chunk
+    const { isMember, maxEntries, changed } = this.#options
     if (shardId === this.own.shardId) return 'old'
-    if (this.#membership === undefined || !this.#rules.acceptsLife(this.#membership, shardId)) {
-      this.refused++
-      return 'refused'
-    }
+    if (!isMember(shardId)) return this.#refuse()
     const replica = this.#replicas.get(shardId) ?? { shown: this.#emptyMap(shardId), staged: undefined }
     this.#replicas.set(shardId, replica)
-    if (chunk.reset && chunk.target > replica.shown.version) {
+    if (chunk.reset) {
+      if (chunk.target <= replica.shown.version) return 'old'
       this.resets++
       replica.staged = this.#emptyMap(shardId)
-    } else if (chunk.reset) return 'old'
-    const map = replica.staged ?? replica.shown
-    if (map.size + chunk.entries.length > this.#maxEntries) {
-      this.refused++
-      return 'refused'
     }
+    const map = replica.staged ?? replica.shown
+    if (map.size + chunk.entries.length > MOST_TIMES * maxEntries) return this.#refuse()
     const { version } = map
-    const changed = map.follow(chunk)
-    if (changed === undefined) return 'gap'
+    const keys = map.follow(chunk)
+    if (keys === undefined) return 'gap'
     if (map.version === version) return 'old'
-    if (replica.staged === undefined) for (const key of changed) this.#changed(shardId, key)
+    if (replica.staged === undefined) for (const key of keys) changed(shardId, key)
     else if (replica.staged.complete) this.#showStaged(replica, replica.staged)
     return 'taken'
   }
 
   /** Tells how new this shard's copies of all entries are. Other shards compare this with their own copies. */
   digest(): MapDigest[] {
-    const found: MapDigest[] = [digestOf(this.own)]
-    for (const [shardId, { shown, staged }] of this.#replicas) {
-      if (staged === undefined) found.push(digestOf(shown))
-      else found.push({ life: shardId, version: staged.version, asOf: staged.asOf, root: '' })
-    }
-    return found
+    const maps = [this.own, ...[...this.#replicas.values()].map(({ shown, staged }) => staged ?? shown)]
+    return maps.map((map) => ({
+      life: map.shardId,
+      version: map.version,
+      asOf: map.asOf,
+      root: map.complete ? map.tree.root : '',
+    }))
   }
 
   /**
@@ -135,51 +142,51 @@ export class AllShardEntries {
   lackedBy(
     known: (shardId: ShardId) => MapVersion,
     budget: number,
-  ): { readonly chunks: readonly MapChunk[]; readonly bytes: number; readonly more: boolean } {
+  ): { readonly chunks: readonly MapChunk[]; readonly more: boolean } {
     const chunks: MapChunk[] = []
     let left = budget
     for (const map of this.shards()) {
       const found = map.chunk(known(map.shardId), left)
       if (found === undefined) continue
-      if (chunks.length > 0 && found.bytes > left) return { chunks, bytes: budget - left, more: true }
+      if (chunks.length > 0 && found.bytes > left) return { chunks, more: true }
       chunks.push(found.chunk)
       left -= found.bytes
-      if (found.chunk.upTo < map.version) return { chunks, bytes: budget - left, more: true }
+      if (found.chunk.upTo < map.version) return { chunks, more: true }
     }
-    return { chunks, bytes: budget - left, more: false }
+    return { chunks, more: false }
   }
 
   /**
-   * Forgets deletions that all members know, and the oldest ones if more than `max` are left. `heard(shardId)` is the
-   * version of that shard's entries that all members have.
+   * Forgets deletions that all members know, and the oldest ones if too many are left. `heard(shardId)` is the version
+   * of that shard's entries that all members have.
    */
-  collect(heard: (shardId: ShardId) => number, max: number): void {
-    this.own.collect(Math.min(heard(this.own.shardId), this.own.version), max)
-    for (const [shardId, { shown }] of this.#replicas) shown.collect(Math.min(heard(shardId), shown.version), max)
+  collect(heard: (shardId: ShardId) => number): void {
+    for (const map of [this.own, ...[...this.#replicas.values()].map(({ shown }) => shown)])
+      map.collect(Math.min(heard(map.shardId), map.version), this.#options.maxEntries)
   }
 
   /**
    * Repairs the copy of another shard's entries after changes were lost: replaces everything in the given hash buckets.
    */
-  mend(shardId: ShardId, version: number, buckets: ReadonlySet<number>, entries: readonly MapEntry[]): void {
+  mend(shardId: ShardId, version: number, buckets: readonly number[], entries: readonly MapEntry[]): void {
     const replica = this.#replicas.get(shardId)
     if (replica === undefined || replica.staged !== undefined || replica.shown.version !== version) return
-    for (const key of replica.shown.replaceBuckets(buckets, entries)) this.#changed(shardId, key)
+    for (const key of replica.shown.replaceBuckets(buckets, entries)) this.#options.changed(shardId, key)
   }
 
   #emptyMap(shardId: ShardId): ShardEntries {
-    return new ShardEntries(shardId, this.#hash, this.#rules)
+    return new ShardEntries(shardId, this.#options.hash, this.#options.rules)
+  }
+
+  #refuse(): 'refused' {
+    this.refused++
+    return 'refused'
   }
 
   #showStaged(replica: Replica, staged: ShardEntries): void {
-    const before = replica.shown
+    const keys = new Set([...replica.shown.live(), ...staged.live()].map(([key]) => key))
     replica.shown = staged
     replica.staged = undefined
-    for (const [key] of before.live()) if (staged.get(key) === null) this.#changed(before.shardId, key)
-    for (const [key] of staged.live()) this.#changed(before.shardId, key)
+    for (const key of keys) this.#options.changed(staged.shardId, key)
   }
-}
-
-function digestOf(map: ShardEntries): MapDigest {
-  return { life: map.shardId, version: map.version, asOf: map.asOf, root: map.complete ? map.root : '' }
 }

@@ -9,7 +9,7 @@ import type { Stamp } from './hybrid-clock.ts'
 import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'
 import type { Operation, OperationBody } from './operation.ts'
 import { type Plain, packedSize } from './plain.ts'
-import { type Dot, dominates, dotKey, type ReadonlyVector, type VersionVector } from './version-vector.ts'
+import { covers, type Dot, dotKey, type ReadonlyVector, type VersionVector } from './version-vector.ts'
 
 export interface CausalLogOptions {
   readonly life: ShardId
@@ -24,9 +24,7 @@ const BEFORE_ALL: MembershipId = { generation: 0, number: 0 }
 const MAX_FORGOTTEN = 4096
 
 export class CausalLog {
-  readonly #shardId: ShardId
-  readonly #rules: LobbyRules
-  readonly #limits: LobbyLimits
+  readonly #options: CausalLogOptions
   readonly #deliver: (operation: Operation) => void
   readonly #delivered: VersionVector = new Map()
   /** For each shard, the sequence number of its last operation that is applied here, but not stored. */
@@ -36,17 +34,10 @@ export class CausalLog {
   readonly #waiting = new Map<string, Operation>()
   #sentWith: VersionVector = new Map()
   #membership: MembershipId = BEFORE_ALL
-  /**
-   * How many operations arrived while too many others were waiting. Those that could not be applied at once were
-   * dropped. Peers send them again.
-   */
-  overflowed = 0
   waived = 0
 
-  constructor({ life: shardId, rules, limits }: CausalLogOptions, deliver: (operation: Operation) => void) {
-    this.#shardId = shardId
-    this.#rules = rules
-    this.#limits = limits
+  constructor(options: CausalLogOptions, deliver: (operation: Operation) => void) {
+    this.#options = options
     this.#deliver = deliver
   }
 
@@ -76,13 +67,21 @@ export class CausalLog {
     return this.counterOf(dot.life) >= dot.counter
   }
 
+  /** Whether exactly these operations were applied here. */
+  isLevelWith(vector: ReadonlyVector): boolean {
+    for (const [shardId, counter] of vector) if (this.counterOf(shardId) !== counter) return false
+    for (const [shardId, counter] of this.#delivered) if (vector.get(shardId) !== counter) return false
+    return true
+  }
+
   /** Creates an operation of this shard (a change to shared data), and applies it here at once. */
   say(body: OperationBody, stamp: Stamp): Operation {
     const needs: Dot[] = []
     for (const [shardId, counter] of this.#delivered)
-      if (shardId !== this.#shardId && this.#sentWith.get(shardId) !== counter) needs.push({ life: shardId, counter })
+      if (shardId !== this.#options.life && this.#sentWith.get(shardId) !== counter)
+        needs.push({ life: shardId, counter })
     const operation: Operation = {
-      dot: { life: this.#shardId, counter: this.counterOf(this.#shardId) + 1 },
+      dot: { life: this.#options.life, counter: this.counterOf(this.#options.life) + 1 },
       stamp,
       view: this.#membership,
       needs,
@@ -101,10 +100,8 @@ export class CausalLog {
     if (this.covers(operation.dot)) return true
     const name = dotKey(operation.dot)
     if (!this.#waiting.has(name)) {
-      if (this.#waiting.size >= this.#limits.maxBuffered) {
-        this.overflowed++
-        return this.#isDeliverable(operation) ? this.#acceptAndDrain(operation) : false
-      }
+      // Peers send an operation again that is dropped here.
+      if (this.#waiting.size >= this.#options.limits.maxBuffered && !this.#isDeliverable(operation)) return false
       this.#waiting.set(name, operation)
     }
     this.#drain()
@@ -119,7 +116,7 @@ export class CausalLog {
     known: ReadonlyVector,
     budget: number,
   ): { readonly operations: readonly Operation[]; readonly more: boolean } | 'whole' {
-    if (!dominates(known, this.#pruned)) return 'whole'
+    for (const [life, counter] of this.#pruned) if (!covers(known, { life, counter })) return 'whole'
     const operations: Operation[] = []
     let bytes = 0
     for (const source of [this.#log, this.#waiting.values()])
@@ -136,7 +133,7 @@ export class CausalLog {
   joined(vector: ReadonlyVector): void {
     for (const [shardId, counter] of vector) {
       // Ignores what the peer says about this shard's own operations, because this shard always knows them best.
-      if (counter <= this.counterOf(shardId) || shardId === this.#shardId) continue
+      if (counter <= this.counterOf(shardId) || shardId === this.#options.life) continue
       this.#pruned.set(shardId, Math.max(counter, this.#pruned.get(shardId) ?? 0))
       this.#delivered.set(shardId, counter)
     }
@@ -149,9 +146,10 @@ export class CausalLog {
    * the sequence number up to which all members have a shard's operations.
    */
   prune(heldByAll: (shardId: ShardId) => number): void {
-    const excess = this.#log.length - this.#limits.maxLog
+    const excess = this.#log.length - this.#options.limits.maxLog
+    const held = new Map([...this.authors()].map((shardId) => [shardId, heldByAll(shardId)]))
     this.#log = this.#log.filter(({ dot }, index) => {
-      if (index >= excess && dot.counter > heldByAll(dot.life)) return true
+      if (index >= excess && !covers(held, dot)) return true
       this.#pruned.set(dot.life, Math.max(dot.counter, this.#pruned.get(dot.life) ?? 0))
       return false
     })
@@ -162,17 +160,14 @@ export class CausalLog {
    * `max` lowest are returned, in ascending order.
    */
   waitingOf(shardId: ShardId, max: number): number[] {
-    const found: number[] = []
-    for (const { dot } of this.#waiting.values()) if (dot.life === shardId) found.push(dot.counter)
-    return found.sort((a, b) => a - b).slice(0, max)
+    const found = [...this.#waiting.values()].filter(({ dot }) => dot.life === shardId)
+    const counters = found.map(({ dot }) => dot.counter)
+    return counters.sort((a, b) => a - b).slice(0, max)
   }
 
   /** The shards whose operations are stored or waiting here. */
   authors(): Set<ShardId> {
-    const found = new Set<ShardId>()
-    for (const { dot } of this.#log) found.add(dot.life)
-    for (const { dot } of this.#waiting.values()) found.add(dot.life)
-    return found
+    return new Set([...this.#log, ...this.#waiting.values()].map(({ dot }) => dot.life))
   }
 
   /** Returns missing operations for which others wait: at most the next one of each shard. */
@@ -184,7 +179,7 @@ export class CausalLog {
       if (counter <= upTo && !this.#waiting.has(dotKey(dot))) found.set(dotKey(dot), dot)
     }
     for (const { dot, needs, view: membership } of this.#waiting.values()) {
-      if (!this.#rules.mayFollow(this.#membership, membership)) continue
+      if (!this.#options.rules.mayFollow(this.#membership, membership)) continue
       look(dot.life, dot.counter - 1)
       for (const need of needs) look(need.life, need.counter)
     }
@@ -194,13 +189,8 @@ export class CausalLog {
   /** Skips an operation that no member has any more, so that later ones need not wait for it. */
   waive(dot: Dot): void {
     this.waived++
-    this.receive({
-      dot,
-      stamp: { wallMs: 0, count: 0, life: dot.life },
-      view: BEFORE_ALL,
-      needs: [],
-      body: { kind: 'waived' },
-    })
+    const stamp = { wallMs: 0, count: 0, life: dot.life }
+    this.receive({ dot, stamp, view: BEFORE_ALL, needs: [], body: { kind: 'waived' } })
   }
 
   /** Call this for a removed shard when no member needs its operations any more. */
@@ -216,14 +206,8 @@ export class CausalLog {
   }
 
   #isDeliverable({ dot, needs, view: membership }: Operation): boolean {
-    if (!this.#rules.mayFollow(this.#membership, membership)) return false
-    return this.#rules.isNext(this.counterOf(dot.life), dot.counter) && needs.every((need) => this.covers(need))
-  }
-
-  #acceptAndDrain(operation: Operation): boolean {
-    this.#accept(operation)
-    this.#drain()
-    return true
+    if (!this.#options.rules.mayFollow(this.#membership, membership)) return false
+    return this.#options.rules.isNext(this.counterOf(dot.life), dot.counter) && needs.every((need) => this.covers(need))
   }
 
   #drain(): void {

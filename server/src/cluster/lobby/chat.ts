@@ -5,81 +5,77 @@
 
 import { compareStamps, type Stamp } from './hybrid-clock.ts'
 import type { ChatLine } from './lobby-api.ts'
+import type { LobbyLimits } from './lobby-rules.ts'
+import type { HashTree, Leaf } from './merkle.ts'
+import { canonical } from './plain.ts'
 
 export interface StampedLine extends ChatLine {
   readonly stamp: Stamp
 }
 
-export interface LineWatcher {
-  kept(line: StampedLine): void
-  dropped(line: StampedLine): void
-}
-
 export class ChatLines {
-  readonly #watcher: LineWatcher
-  readonly #perChannel: number
-  readonly #inAll: number
+  readonly #tree: HashTree
+  readonly #limits: Pick<LobbyLimits, 'maxLines' | 'maxLinesPerChannel'>
   readonly #channels = new Map<string, StampedLine[]>()
   #count = 0
 
-  constructor(watcher: LineWatcher, perChannel: number, inAll: number) {
-    this.#watcher = watcher
-    this.#perChannel = perChannel
-    this.#inAll = inAll
-  }
-
-  get size(): number {
-    return this.#count
+  /** `tree` has the hashes of all lines. */
+  constructor(tree: HashTree, limits: Pick<LobbyLimits, 'maxLines' | 'maxLinesPerChannel'>) {
+    this.#tree = tree
+    this.#limits = limits
   }
 
   of(channel: string): readonly StampedLine[] {
     return this.#channels.get(channel) ?? []
   }
 
-  *all(): IterableIterator<StampedLine> {
-    for (const lines of this.#channels.values()) yield* lines
+  all(): StampedLine[] {
+    return [...this.#channels.values()].flat()
   }
 
   /** Adds a line, unless it is already here or too old. */
   add(line: StampedLine): void {
     const lines = this.#channels.get(line.channel) ?? []
-    let at = lines.length
-    while (at > 0) {
-      const order = compareStamps(lines[at - 1]?.stamp ?? line.stamp, line.stamp)
-      if (order === 0) return
-      if (order < 0) break
-      at--
-    }
-    if (at === 0 && lines.length >= this.#perChannel) return
+    const { maxLines, maxLinesPerChannel } = this.#limits
+    const at = lines.findLastIndex(({ stamp }) => compareStamps(stamp, line.stamp) <= 0) + 1
+    const previous = lines[at - 1]
+    if (previous === undefined && lines.length >= maxLinesPerChannel) return
+    if (previous !== undefined && compareStamps(previous.stamp, line.stamp) === 0) return
     lines.splice(at, 0, line)
     this.#channels.set(line.channel, lines)
     this.#count++
-    this.#watcher.kept(line)
-    if (lines.length > this.#perChannel) this.#dropFirst(line.channel, lines)
-    else if (this.#count > this.#inAll) this.#dropOldest()
+    this.#tree.add(this.#leafOf(line))
+    if (lines.length > maxLinesPerChannel) this.#dropFirst(line.channel)
+    else if (this.#count > maxLines) this.#dropOldest()
   }
 
   clear(): void {
-    for (const line of this.all()) this.#watcher.dropped(line)
+    for (const line of this.all()) this.#tree.remove(this.#leafOf(line))
     this.#channels.clear()
     this.#count = 0
   }
 
   #dropOldest(): void {
-    let oldest: StampedLine[] | undefined
-    for (const lines of this.#channels.values()) {
-      const [first] = lines
-      const [least] = oldest ?? []
-      if (first !== undefined && (least === undefined || compareStamps(first.stamp, least.stamp) < 0)) oldest = lines
-    }
-    if (oldest?.[0] !== undefined) this.#dropFirst(oldest[0].channel, oldest)
+    let oldest: StampedLine | undefined
+    for (const [first] of this.#channels.values())
+      if (first !== undefined && (oldest === undefined || compareStamps(first.stamp, oldest.stamp) < 0)) oldest = first
+    if (oldest !== undefined) this.#dropFirst(oldest.channel)
   }
 
-  #dropFirst(channel: string, lines: StampedLine[]): void {
-    const line = lines.shift()
+  #dropFirst(channel: string): void {
+    const lines = this.#channels.get(channel)
+    const line = lines?.shift()
     if (line === undefined) return
-    if (lines.length === 0) this.#channels.delete(channel)
+    if (lines?.length === 0) this.#channels.delete(channel)
     this.#count--
-    this.#watcher.dropped(line)
+    this.#tree.remove(this.#leafOf(line))
   }
+
+  #leafOf(line: StampedLine): Leaf {
+    return this.#tree.leafOf(line.id, lineText(line))
+  }
+}
+
+export function lineText({ id, channel, from, text, stamp }: StampedLine): string {
+  return canonical(['line', channel, id, stamp.wallMs, stamp.count, from, text])
 }

@@ -8,10 +8,10 @@
  * Source: Almeida, Shoker, Baquero: Delta state replicated data types (2018).
  */
 import { compareStamps, type Stamp } from './hybrid-clock.ts'
-import type { Plain } from './plain.ts'
+import type { HashTree, Leaf } from './merkle.ts'
+import type { OperationBody, StoreName } from './operation.ts'
+import { canonical, type Plain } from './plain.ts'
 import { type Dot, dotKey } from './version-vector.ts'
-
-export type StoreName = 'settings' | 'bans' | 'parties'
 
 export interface DotEntry {
   readonly store: StoreName
@@ -21,31 +21,25 @@ export interface DotEntry {
   readonly value: Plain
 }
 
-/** Returns whether a shard knows the operation with this id. */
-export type Covered = (dot: Dot) => boolean
-
-/** Called when an entry is added or deleted, to update the hash tree. */
-export interface StoreWatcher {
-  kept(entry: DotEntry): void
-  dropped(entry: DotEntry): void
-}
-
 export class DotStore {
-  readonly #watcher: StoreWatcher
+  readonly #name: StoreName
+  readonly #tree: HashTree
   readonly #byDot = new Map<string, DotEntry>()
   readonly #byKey = new Map<string, Set<DotEntry>>()
   version = 0
 
-  constructor(watcher: StoreWatcher) {
-    this.#watcher = watcher
-  }
-
-  get size(): number {
-    return this.#byDot.size
+  /** `tree` has the hashes of all entries. */
+  constructor(name: StoreName, tree: HashTree) {
+    this.#name = name
+    this.#tree = tree
   }
 
   has(key: string): boolean {
     return this.#byKey.has(key)
+  }
+
+  get size(): number {
+    return this.#byKey.size
   }
 
   keys(): IterableIterator<string> {
@@ -62,11 +56,12 @@ export class DotStore {
   }
 
   /**
-   * The ids of a key's entries. To delete the key, delete exactly these. Entries that another shard adds at the same
-   * time are then kept.
+   * Returns the operation that sets a key, or deletes it if `value` is undefined. It replaces exactly the entries that
+   * this shard knows. Entries that another shard adds at the same time are kept.
    */
-  dotsOf(key: string): Dot[] {
-    return this.of(key).map(({ dot }) => dot)
+  change(key: string, value: Plain | undefined, replaced: readonly DotEntry[] = this.of(key)): OperationBody {
+    const removes = replaced.map(({ dot }) => dot)
+    return { kind: 'store', store: this.#name, adds: value !== undefined, key, value: value ?? null, removes }
   }
 
   add(entry: DotEntry): void {
@@ -77,7 +72,7 @@ export class DotStore {
     if (group === undefined) this.#byKey.set(entry.key, new Set([entry]))
     else group.add(entry)
     this.version++
-    this.#watcher.kept(entry)
+    this.#tree.add(this.#leafOf(entry))
   }
 
   remove(dot: Dot): void {
@@ -89,17 +84,14 @@ export class DotStore {
     group?.delete(entry)
     if (group?.size === 0) this.#byKey.delete(entry.key)
     this.version++
-    this.#watcher.dropped(entry)
+    this.#tree.remove(this.#leafOf(entry))
   }
 
-  /**
-   * Merges another shard's complete store into this one. If only one side has an entry, the entry is either new, or the
-   * other side has deleted it. It was deleted if the other side knows its id, as `theyCover` and `weCover` tell.
-   */
-  join(theirs: readonly DotEntry[], theyCover: Covered, weCover: Covered): void {
-    const names = new Set(theirs.map(({ dot }) => dotKey(dot)))
-    for (const entry of [...this.#byDot.values()])
-      if (!names.has(dotKey(entry.dot)) && theyCover(entry.dot)) this.remove(entry.dot)
-    for (const entry of theirs) if (!weCover(entry.dot)) this.add(entry)
+  #leafOf(entry: DotEntry): Leaf {
+    return this.#tree.leafOf(dotKey(entry.dot), entryText(entry))
   }
+}
+
+export function entryText({ store, dot, stamp, key, value }: DotEntry): string {
+  return canonical([store, key, dotKey(dot), stamp.wallMs, stamp.count, value])
 }

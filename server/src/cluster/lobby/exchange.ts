@@ -3,18 +3,17 @@
  * addition, this shard and a random member compare versions every 200 ms, and send each other what is missing
  * (Scuttlebutt, van Renesse et al., 2008). If the hashes of their data still differ, the data is repaired.
  */
-
-import type { Membership } from '../membership/membership.ts'
+import { idOf, type Membership } from '../membership/membership.ts'
 import type { ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { AllShardEntries } from './all-shard-entries.ts'
-import type { CausalLog } from './causal-log.ts'
 import {
   type DeltaMessage,
   type DigestMessage,
   type KnownDigest,
   type LobbyMessage,
   MAX_WAITING,
+  type MendMessage,
   type WholeMessage,
 } from './lobby-messages.ts'
 import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'
@@ -22,9 +21,9 @@ import type { Operation } from './operation.ts'
 import { afterChunk, type Peer, Peers, UNKNOWN } from './peers.ts'
 import { packedSize } from './plain.ts'
 import type { MapChunk, MapEntry } from './shard-entries.ts'
-import type { SharedState, WholeState } from './shared-state.ts'
+import type { SharedState } from './shared-state.ts'
 import { cutWhole, WholeAssembly } from './snapshots.ts'
-import { covers, dominates, type ReadonlyVector, sortedPairs } from './version-vector.ts'
+import { vectorOf } from './version-vector.ts'
 
 export interface ExchangeOptions {
   readonly life: ShardId
@@ -32,11 +31,8 @@ export interface ExchangeOptions {
   readonly random: () => number
   readonly limits: LobbyLimits
   readonly rules: LobbyRules
-  readonly maps: AllShardEntries
-  readonly log: CausalLog
-  readonly state: SharedState
-  /** Called after another shard's whole state was merged. */
-  readonly joined: (state: WholeState) => void
+  /** Whether a shard is a member of the cluster. */
+  readonly isMember: (shardId: ShardId) => boolean
 }
 
 /** The version that a peer has of its own entries: always the newest, so they are never sent back to it. */
@@ -48,10 +44,13 @@ const MEND_EVERY_MS = 500
 
 export class Exchange {
   readonly #options: ExchangeOptions
+  readonly #entries: AllShardEntries
+  readonly #state: SharedState
   readonly #host: ProtocolHost<LobbyMessage>
   readonly #peers: Peers
   readonly #assembly: WholeAssembly
-  readonly #idleSince = new Map<ShardId, number>()
+  /** Since when no member has used anything of a removed shard. */
+  #idleSince: ReadonlyMap<ShardId, number> = new Map()
   #outbox: Operation[] = []
   #membership: Membership | undefined
   #nowMs = 0
@@ -63,8 +62,15 @@ export class Exchange {
   alarms = 0
   mended = 0
 
-  constructor(options: ExchangeOptions, host: ProtocolHost<LobbyMessage>) {
+  constructor(
+    options: ExchangeOptions,
+    entries: AllShardEntries,
+    state: SharedState,
+    host: ProtocolHost<LobbyMessage>,
+  ) {
     this.#options = options
+    this.#entries = entries
+    this.#state = state
     this.#host = host
     this.#peers = new Peers(options.life, options.rules)
     this.#assembly = new WholeAssembly(options.limits.maxSnapshotParts)
@@ -77,11 +83,11 @@ export class Exchange {
   viewInstalled(membership: Membership, nowMs: number): void {
     this.#membership = membership
     this.#nowMs = nowMs
-    this.#options.log.viewInstalled(membership)
+    this.#state.log.viewInstalled(membership)
     this.#peers.viewInstalled(membership)
-    this.#exchangeMs = nowMs + this.#options.limits.exchangeEveryMs
-    this.#pushMs = Math.min(this.#pushMs, nowMs + this.#options.limits.pushAfterMs)
     const { limits, random } = this.#options
+    this.#exchangeMs = nowMs + limits.exchangeEveryMs
+    this.changed()
     for (const peer of this.#peers.some(limits.pushTo, random)) this.#sendDigest(peer.life, 'both')
   }
 
@@ -120,24 +126,25 @@ export class Exchange {
       case 'whole':
         return this.#wholeCame(peer, message)
       case 'mend':
-        return this.#mendAsked(peer, message.version, message.leaves)
+        return this.#mendAsked(peer, message)
       case 'mended':
         this.mended++
-        return this.#options.maps.mend(from, message.version, new Set(message.buckets), message.entries)
+        return this.#entries.mend(from, message.version, message.buckets, message.entries)
     }
   }
 
   #push(): void {
     this.#pushMs = Number.POSITIVE_INFINITY
-    const { maps, limits, random } = this.#options
+    const { limits, random } = this.#options
+    const { own } = this.#entries
     const operations = this.#outbox.splice(0).slice(0, 32)
     const chunks = new Map<string, MapChunk | undefined>()
     for (const peer of this.#peers.some(limits.pushTo, random)) {
       const at = `${peer.pushed.version} ${peer.pushed.asOf}`
-      if (!chunks.has(at)) chunks.set(at, maps.own.chunk(peer.pushed, limits.maxMessageBytes / 2)?.chunk)
+      if (!chunks.has(at)) chunks.set(at, own.chunk(peer.pushed, limits.maxMessageBytes / 2)?.chunk)
       const chunk = chunks.get(at)
       if (chunk === undefined && operations.length === 0) continue
-      const more = chunk !== undefined && chunk.upTo < maps.own.version
+      const more = chunk !== undefined && chunk.upTo < own.version
       if (chunk !== undefined) peer.pushed = afterChunk(peer.pushed, chunk)
       const sent = chunk === undefined ? [] : [chunk]
       this.#host.send(peer.life, { type: 'delta', maps: sent, operations, goal: more ? 'more' : 'push' }, 'stream')
@@ -157,13 +164,13 @@ export class Exchange {
     let gap = false
     let gained = false
     for (const chunk of maps) {
-      const outcome = this.#options.maps.follow(chunk)
+      const outcome = this.#entries.follow(chunk)
       if (outcome === 'gap') gap = true
       else if (outcome === 'taken') gained = true
     }
     for (const operation of operations) {
-      if (!this.#options.log.covers(operation.dot)) gained = true
-      if (!this.#options.log.receive(operation)) gap = true
+      if (!this.#state.log.covers(operation.dot)) gained = true
+      if (!this.#state.log.receive(operation)) gap = true
     }
     if (goal === 'end' || (goal === 'more' && !gained)) return this.#sendDigest(peer.life, 'nothing')
     if (goal === 'push' && !gap) return
@@ -173,13 +180,12 @@ export class Exchange {
   }
 
   #sendDelta(peer: Peer): void {
-    const { maps, log, limits } = this.#options
-    const budget = limits.maxMessageBytes - 1024
-    const lacked = log.lackedBy(peer.vector, budget / 2)
+    const budget = this.#options.limits.maxMessageBytes - 1024
+    const lacked = this.#state.log.lackedBy(peer.vector, budget / 2)
     if (lacked === 'whole') this.#sendWhole(peer)
     const { operations, more } = lacked === 'whole' ? { operations: [], more: false } : lacked
     const known = (shardId: ShardId) => (shardId === peer.life ? ALL : (peer.maps.get(shardId) ?? UNKNOWN))
-    const found = maps.lackedBy(known, budget / 2)
+    const found = this.#entries.lackedBy(known, budget / 2)
     if (found.chunks.length === 0 && operations.length === 0) return
     for (const chunk of found.chunks)
       if (chunk.life === this.#options.life) peer.pushed = afterChunk(known(chunk.life), chunk)
@@ -191,46 +197,29 @@ export class Exchange {
     const membership = this.#membership
     if (membership === undefined || this.#nowMs < peer.wholeMs + WHOLE_EVERY_MS) return
     peer.wholeMs = this.#nowMs
-    const { log, state, limits } = this.#options
-    const vector = sortedPairs(log.delivered).map(([shardId, counter]) => ({ life: shardId, counter }))
-    const head = { vector, view: { generation: membership.generation, number: membership.number }, id: ++this.#wholeId }
-    for (const part of cutWhole(state.whole(), head, limits.maxMessageBytes - 1024))
+    const head = { view: idOf(membership), id: ++this.#wholeId }
+    for (const part of cutWhole(this.#state.whole(), head, this.#options.limits.maxMessageBytes - 1024))
       this.#host.send(peer.life, part, 'stream')
   }
 
   #wholeCame(peer: Peer, message: WholeMessage): void {
     const whole = this.#assembly.take(peer.life, message, this.#nowMs)
-    if (whole === undefined) return
-    const { log, state, joined, rules } = this.#options
-    if (this.#membership === undefined || !rules.mayFollow(this.#membership, message.view)) return
-    const vector = new Map(whole.vector.map(({ life: shardId, counter }) => [shardId, counter]))
-    if (this.#mendFrom === peer.life && sameKnowledge(log.delivered, vector)) {
+    if (whole === undefined || this.#membership === undefined) return
+    if (!this.#options.rules.mayFollow(this.#membership, message.view)) return
+    if (this.#mendFrom === peer.life && this.#state.log.isLevelWith(whole.vector)) {
       this.#mendFrom = undefined
       this.mended++
-      state.replace(whole.state)
-    } else {
-      state.join(
-        whole.state,
-        (dot) => covers(vector, dot),
-        (dot) => log.covers(dot),
-      )
-      joined(whole.state)
-      log.joined(vector)
-    }
+      this.#state.replace(whole)
+    } else this.#state.join(whole)
     this.#sendDigest(peer.life, 'nothing')
   }
 
   #sendDigest(to: ShardId, asks: DigestMessage['asks']): void {
     const membership = this.#membership
     if (membership === undefined) return
-    const { maps, log, state } = this.#options
-    const { generation, number } = membership
-    const root = log.waiting === 0 ? state.root : ''
-    this.#host.send(
-      to,
-      { type: 'digest', view: { generation, number }, asks, maps: maps.digest(), held: this.#held(), root },
-      'stream',
-    )
+    const root = this.#state.log.waiting === 0 ? this.#state.root : ''
+    const digest = { view: idOf(membership), asks, maps: this.#entries.digest(), held: this.#held(), root }
+    this.#host.send(to, { type: 'digest', ...digest }, 'stream')
   }
 
   /**
@@ -238,30 +227,28 @@ export class Exchange {
    * waiting.
    */
   #held(): KnownDigest[] {
-    const { log, state } = this.#options
+    const { log } = this.#state
     const shardIds = new Set([...log.delivered.keys(), ...(log.waiting > 0 ? log.authors() : [])])
     let authors: Set<ShardId> | undefined
     return [...shardIds].map((shardId) => {
       const counter = log.counterOf(shardId)
-      if (this.#isMember(shardId)) return { life: shardId, counter, waiting: [], used: true }
-      authors ??= new Set([...state.authors(), ...log.authors()])
+      if (this.#options.isMember(shardId)) return { life: shardId, counter, waiting: [], used: true }
+      authors ??= this.#state.authors()
       return { life: shardId, counter, waiting: log.waitingOf(shardId, MAX_WAITING), used: authors.has(shardId) }
     })
   }
 
   #lacksSomethingOf(digest: DigestMessage): boolean {
-    const { maps, log } = this.#options
+    const { isMember } = this.#options
     return (
-      digest.held.some(({ life: shardId, counter }) => counter > log.counterOf(shardId)) ||
-      digest.maps.some(
-        ({ life: shardId, version }) => this.#isMember(shardId) && version > (maps.of(shardId)?.version ?? 0),
-      )
+      digest.held.some((dot) => !this.#state.log.covers(dot)) ||
+      digest.maps.some(({ life, version }) => isMember(life) && version > (this.#entries.of(life)?.version ?? 0))
     )
   }
 
   #compareRoots(peer: Peer, digest: DigestMessage): void {
-    const { maps, log, state, life: self } = this.#options
-    const mine = new Map(maps.digest().map((each) => [each.life, each]))
+    const { life: self } = this.#options
+    const mine = new Map(this.#entries.digest().map((each) => [each.life, each]))
     for (const { life: shardId, version, root } of digest.maps) {
       const own = mine.get(shardId)
       if (own === undefined || root === '' || own.root === '' || own.version !== version || own.root === root) continue
@@ -269,37 +256,27 @@ export class Exchange {
       const author = this.#peers.get(shardId)
       if (shardId === self || author === undefined || this.#nowMs < author.mendMs + MEND_EVERY_MS) continue
       author.mendMs = this.#nowMs
-      const leaves = maps.of(shardId)?.tree.leaves() ?? []
+      const leaves = this.#entries.of(shardId)?.tree.leaves() ?? []
       this.#host.send(shardId, { type: 'mend', version, leaves }, 'stream')
     }
-    if (digest.root === '' || log.waiting > 0 || digest.root === state.root || !this.#knowsTheSame(digest)) return
+    const { log, root } = this.#state
+    if (digest.root === '' || log.waiting > 0 || digest.root === root) return
+    // The hashes of two shards can be compared only if both have applied the same operations.
+    if (!log.isLevelWith(vectorOf(digest.held))) return
     this.alarms++
     if (peer.life > self) return
     this.#mendFrom = peer.life
     this.#sendDigest(peer.life, 'whole')
   }
 
-  /** Whether both shards have applied the same operations. Only then can their hashes be compared. */
-  #knowsTheSame(digest: DigestMessage): boolean {
-    const { log } = this.#options
-    const theirs = new Map(digest.held.map(({ life: shardId, counter }) => [shardId, counter]))
-    for (const [shardId, counter] of theirs) if (log.counterOf(shardId) !== counter) return false
-    for (const [shardId, counter] of log.delivered) if (theirs.get(shardId) !== counter) return false
-    return true
-  }
-
-  #isMember(shardId: ShardId): boolean {
-    return this.#membership !== undefined && this.#options.rules.acceptsLife(this.#membership, shardId)
-  }
-
-  #mendAsked(peer: Peer, version: number, leaves: readonly number[]): void {
-    const { maps, limits } = this.#options
-    if (version !== maps.own.version) return
+  #mendAsked(peer: Peer, { version, leaves }: MendMessage): void {
+    const { own } = this.#entries
+    if (version !== own.version) return
     const buckets: number[] = []
     const entries: MapEntry[] = []
-    let left = limits.maxMessageBytes - 1024
-    for (const bucket of maps.own.tree.differing(leaves)) {
-      const found = maps.own.inBuckets(new Set([bucket]))
+    let left = this.#options.limits.maxMessageBytes - 1024
+    for (const bucket of own.tree.differing(leaves)) {
+      const found = own.inBucket(bucket)
       for (const { key, value } of found) left -= 48 + packedSize(key) + packedSize(value)
       if (left < 0 && buckets.length > 0) break
       buckets.push(bucket)
@@ -309,19 +286,12 @@ export class Exchange {
   }
 
   #tidy(): void {
-    const { maps, log, state, limits } = this.#options
-    maps.collect((shardId) => this.#peers.leastVersion(shardId), limits.maxEntries)
-    const least = new Map<ShardId, number>()
-    log.prune((shardId) => {
-      const known = least.get(shardId) ?? this.#peers.leastCounter(shardId)
-      least.set(shardId, known)
-      return known
-    })
+    const { log } = this.#state
+    this.#entries.collect((shardId) => this.#peers.leastVersion(shardId))
+    log.prune((shardId) => this.#peers.leastCounter(shardId))
     this.#waive()
-    this.#peers.forgetAll((shardId) => !log.delivered.has(shardId) && !this.#isMember(shardId))
-    const removed = [...log.delivered.keys()].filter((shardId) => !this.#isMember(shardId))
-    if (removed.length === 0) return this.#idleSince.clear()
-    this.#forgetIdle(removed, new Set([...state.authors(), ...log.authors()]))
+    this.#peers.forgetAll((shardId) => !log.delivered.has(shardId) && !this.#options.isMember(shardId))
+    this.#forgetIdle()
   }
 
   /**
@@ -329,32 +299,28 @@ export class Exchange {
    * can reveal more missing operations, so there are several rounds.
    */
   #waive(): void {
-    const { log, rules } = this.#options
+    const { isMember, rules } = this.#options
+    const { log } = this.#state
     for (let rounds = 0; rounds < MAX_WAIVER_ROUNDS && log.waiting > 0; rounds++) {
-      let waived = false
-      for (const dot of log.missing()) {
-        if (!rules.mayWaive(this.#isMember(dot.life), this.#peers.holding(dot))) continue
-        log.waive(dot)
-        waived = true
-      }
-      if (!waived) return
+      const lost = log.missing().filter((dot) => rules.mayWaive(isMember(dot.life), this.#peers.holding(dot)))
+      if (lost.length === 0) return
+      for (const dot of lost) log.waive(dot)
     }
   }
 
-  #forgetIdle(removed: readonly ShardId[], authors: ReadonlySet<ShardId>): void {
-    const { log, limits } = this.#options
+  /** Forgets removed shards of which no member has used anything for a while. */
+  #forgetIdle(): void {
+    const { isMember, limits } = this.#options
+    const { log } = this.#state
+    const removed = [...log.delivered.keys()].filter((shardId) => !isMember(shardId))
+    const authors = removed.length === 0 ? undefined : this.#state.authors()
+    const idleSince = new Map<ShardId, number>()
     for (const shardId of removed) {
-      if (authors.has(shardId) || !this.#peers.allDoneWith(shardId, log.counterOf(shardId)))
-        this.#idleSince.delete(shardId)
-      else if (!this.#idleSince.has(shardId)) this.#idleSince.set(shardId, this.#nowMs)
-      else if (this.#nowMs >= (this.#idleSince.get(shardId) ?? 0) + limits.forgetAfterMs) {
-        this.#idleSince.delete(shardId)
-        log.forget(shardId)
-      }
+      if (authors?.has(shardId) || !this.#peers.allDoneWith(shardId, log.counterOf(shardId))) continue
+      const sinceMs = this.#idleSince.get(shardId) ?? this.#nowMs
+      if (this.#nowMs >= sinceMs + limits.forgetAfterMs) log.forget(shardId)
+      else idleSince.set(shardId, sinceMs)
     }
+    this.#idleSince = idleSince
   }
-}
-
-function sameKnowledge(a: ReadonlyVector, b: ReadonlyVector): boolean {
-  return dominates(a, b) && dominates(b, a)
 }

@@ -39,18 +39,9 @@ export function listRooms(rooms: Iterable<ListedRoom>, filter: LobbyFilter): Lis
   return filter.limit === undefined ? found : found.slice(0, Math.max(0, filter.limit))
 }
 
-/**
- * Counts rooms and players for each value of an attribute. The keys are the values as text. Rooms without the attribute
- * are counted under the key ''. If no attribute is given, all rooms are counted under this key.
- */
-export function countRooms(rooms: Iterable<ListedRoom>, attribute?: string): Map<string, RoomCount> {
-  const counts = new Map<string, RoomCount>()
-  for (const room of rooms) {
-    const value = attribute === undefined ? '' : String(attributeOf(room, attribute) ?? '')
-    const before = counts.get(value)
-    counts.set(value, { rooms: (before?.rooms ?? 0) + 1, players: (before?.players ?? 0) + room.players })
-  }
-  return counts
+export function countRooms(rooms: Iterable<ListedRoom>): RoomCount {
+  const counts = [...rooms].map(({ players }) => players)
+  return { rooms: counts.length, players: counts.reduce((sum, players) => sum + players, 0) }
 }
 
 function attributeOf(room: ListedRoom, name: string): Value | undefined {

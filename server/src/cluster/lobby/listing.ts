@@ -3,9 +3,10 @@
  * the entry with the newest epoch counts. The list also remembers which rooms changed recently. Player counts are for
  * display only: a room's owner decides whether a seat is free.
  */
-import { isCount, isRecord, isText } from '@tickmesh/shared/internal'
-import { compareEpochs, type Membership } from '../membership/membership.ts'
-import { isShardId, type ShardId } from '../shard-id.ts'
+import { is, isRecord, listOf, oneOf, optional, readerOf, record } from '@tickmesh/shared/internal'
+import { compareEpochs, type Member } from '../membership/membership.ts'
+import { COUNT, SHARD_ID, text } from '../message-fields.ts'
+import type { ShardId } from '../shard-id.ts'
 import type { AllShardEntries } from './all-shard-entries.ts'
 import type { ListedRoom, OwnRoom, Presence } from './lobby-api.ts'
 import type { Plain } from './plain.ts'
@@ -18,44 +19,26 @@ export const AWAY = ''
 
 export interface ListingOptions {
   readonly maxChanges: number
-  /**
-   * Decides what happens to a listed room whose owner was removed. True: it is shown as recovering, until another shard
-   * lists it or `lost` is called. False: it disappears.
-   */
-  readonly recovers: (room: ListedRoom) => boolean
+  /** Returns undefined for a shard that is no member of the cluster. */
+  readonly memberOf: (shardId: ShardId) => Member | undefined
+  /** See `LobbyOptions`. */
+  readonly recovers: ((room: ListedRoom) => boolean) | undefined
 }
 
 export class Listing {
+  readonly rooms = new Map<string, ListedRoom>()
+  readonly #entries: Pick<AllShardEntries, 'of' | 'shards'>
   readonly #options: ListingOptions
-  readonly #rooms = new Map<string, ListedRoom>()
   readonly #presences = new Map<string, Presence>()
-  #maps: AllShardEntries | undefined
-  #urls: ReadonlyMap<ShardId, string> = new Map()
   /**
    * Ids of the rooms that changed last, the newest at the end. Each change adds one id, and increases `version` by one.
    */
   #changes: string[] = []
   version = 0
 
-  constructor(options: ListingOptions) {
+  constructor(entries: Pick<AllShardEntries, 'of' | 'shards'>, options: ListingOptions) {
+    this.#entries = entries
     this.#options = options
-  }
-
-  /** Sets the published data of all shards, from which the list of rooms is made. */
-  show(maps: AllShardEntries): void {
-    this.#maps = maps
-  }
-
-  viewInstalled(membership: Membership): void {
-    this.#urls = new Map(membership.members.map(({ life: shardId, url }) => [shardId, url]))
-  }
-
-  rooms(): IterableIterator<ListedRoom> {
-    return this.#rooms.values()
-  }
-
-  room(id: string): ListedRoom | undefined {
-    return this.#rooms.get(id)
   }
 
   /**
@@ -75,46 +58,48 @@ export class Listing {
     return [...new Set(this.#changes.slice(from))]
   }
 
+  /** Call this when an entry of a shard has changed, appeared or disappeared. */
   changed(shardId: ShardId, key: string): void {
     if (key.startsWith(ROOM_KEY)) this.#roomChanged(key)
     else if (key.startsWith(PRESENCE_KEY)) {
-      const presence = presenceOf(key.slice(PRESENCE_KEY.length), this.#maps?.of(shardId)?.get(key) ?? null)
+      const presence = readPresence(this.#entries.of(shardId)?.get(key))
       if (presence === undefined) this.#presences.delete(`${shardId}/${key}`)
-      else this.#presences.set(`${shardId}/${key}`, presence)
+      else this.#presences.set(`${shardId}/${key}`, { id: key.slice(PRESENCE_KEY.length), ...presence })
     }
   }
 
+  /** Removes a room that is shown as recovering, because no shard has continued it. */
   lost(id: string): void {
-    if (this.#rooms.get(id)?.state === 'recovering') this.#show(id, undefined)
+    if (this.rooms.get(id)?.state === 'recovering') this.#show(id, undefined)
   }
 
   #roomChanged(key: string): void {
     const id = key.slice(ROOM_KEY.length)
     let best: ListedRoom | undefined
-    for (const map of this.#maps?.shards() ?? []) {
-      const room = roomOf(id, map.shardId, this.#urls.get(map.shardId) ?? '', map.get(key))
-      if (room === undefined) continue
+    for (const map of this.#entries.shards()) {
+      const published = publishedRoom(map.get(key))
+      if (published === undefined) continue
+      const owner = map.shardId
+      const room = { id, owner, url: this.#options.memberOf(owner)?.url ?? '', ...published }
       const order = best === undefined ? 1 : compareEpochs(room.epoch, best.epoch)
       if (best === undefined || order > 0 || (order === 0 && room.owner > best.owner)) best = room
     }
-    const before = this.#rooms.get(id)
+    const before = this.rooms.get(id)
     if (best !== undefined || before === undefined) return this.#show(id, best)
-    const removed = !this.#urls.has(before.owner) && this.#options.recovers(before)
-    this.#show(id, removed ? { ...before, state: 'recovering' } : undefined)
+    const { memberOf, recovers } = this.#options
+    const isRecovering = memberOf(before.owner) === undefined && recovers?.(before) === true
+    this.#show(id, isRecovering ? { ...before, state: 'recovering' } : undefined)
   }
 
   #show(id: string, room: ListedRoom | undefined): void {
-    if (room === undefined && !this.#rooms.delete(id)) return
-    if (room !== undefined) this.#rooms.set(id, room)
+    if (room === undefined && !this.rooms.delete(id)) return
+    if (room !== undefined) this.rooms.set(id, room)
     this.version++
     this.#changes.push(id)
     if (this.#changes.length > this.#options.maxChanges * 2)
       this.#changes = this.#changes.slice(-this.#options.maxChanges)
   }
 }
-
-/** The most standbys that an entry may name. A room whose entry names more is not listed. */
-const MAX_HOLDERS = 4
 
 /** What a shard publishes in the lobby about one of its rooms. */
 export function roomValue({ epoch, state, players, maxPlayers, attributes, holders: standbys = [] }: OwnRoom): Plain {
@@ -123,26 +108,32 @@ export function roomValue({ epoch, state, players, maxPlayers, attributes, holde
   return standbys.length === 0 ? entry : { ...entry, holders: [...standbys] }
 }
 
-function roomOf(id: string, owner: ShardId, url: string, value: Plain): ListedRoom | undefined {
-  if (!isRecord(value)) return undefined
-  const { epoch, state, players, maxPlayers, attributes, holders: standbys = [] } = value
-  if (!Array.isArray(epoch) || !epoch.every(isCount) || !isRecord(attributes)) return undefined
-  const [generation = 0, view = 0, k = 0] = epoch
-  if (!isState(state)) return undefined
-  if (!isCount(players) || !isCount(maxPlayers)) return undefined
-  const flat: Record<string, string | number | boolean> = {}
-  for (const [name, item] of Object.entries(attributes))
-    if (typeof item === 'string' || typeof item === 'number' || typeof item === 'boolean') flat[name] = item
-  if (!Array.isArray(standbys) || standbys.length > MAX_HOLDERS || !standbys.every(isShardId)) return undefined
-  const room = { id, owner, url, epoch: { generation, view, k }, state, players, maxPlayers, attributes: flat } as const
-  return standbys.length === 0 ? room : { ...room, holders: standbys }
+type PublishedRoom = Omit<OwnRoom, 'id'>
+type RoomValue = Omit<PublishedRoom, 'epoch' | 'attributes'> & {
+  readonly epoch: readonly number[]
+  readonly attributes: Readonly<Record<string, unknown>>
 }
 
-function isState(value: unknown): value is ListedRoom['state'] {
-  return value === 'open' || value === 'full' || value === 'closed' || value === 'recovering' || value === 'lost'
-}
+/** The most standbys that an entry may name. A room whose entry names more is not listed. */
+const MAX_HOLDERS = 4
+const readRoom = readerOf(
+  record<RoomValue>({
+    epoch: listOf(COUNT, 3),
+    state: oneOf('open', 'full', 'closed', 'recovering', 'lost'),
+    players: COUNT,
+    maxPlayers: COUNT,
+    attributes: is(isRecord),
+    holders: optional(listOf(SHARD_ID, MAX_HOLDERS)),
+  }),
+)
+const readPresence = readerOf(record<Omit<Presence, 'id'>>({ name: text(256), where: text(256) }))
 
-function presenceOf(id: string, value: Plain): Presence | undefined {
-  if (!isRecord(value) || !isText(value.name, 256) || !isText(value.where, 256)) return undefined
-  return { id, name: value.name, where: value.where }
+function publishedRoom(value: Plain): PublishedRoom | undefined {
+  const room = readRoom(value)
+  if (room === undefined) return undefined
+  const [generation = 0, view = 0, k = 0] = room.epoch
+  const attributes: Record<string, string | number | boolean> = {}
+  for (const [name, item] of Object.entries(room.attributes))
+    if (typeof item === 'string' || typeof item === 'number' || typeof item === 'boolean') attributes[name] = item
+  return { ...room, epoch: { generation, view, k }, attributes }
 }

@@ -2,9 +2,10 @@
  * The messages between the lobbies of two shards, and their parser. A message seldom has more than 48 kB. The parser
  * accepts only messages whose fields all have the right form.
  */
-import { isCount, isRecord, isText } from '@tickmesh/shared/internal'
+import { flag, is, kindsOf, listOf, oneOf, readerOf, record, where } from '@tickmesh/shared/internal'
 import type { MembershipId } from '../membership/membership.ts'
-import { isShardId, type ShardId } from '../shard-id.ts'
+import { COUNT, MEMBERSHIP_ID, SHARD_ID, text } from '../message-fields.ts'
+import type { ShardId } from '../shard-id.ts'
 import type { MapDigest } from './all-shard-entries.ts'
 import type { StampedLine } from './chat.ts'
 import type { DotEntry } from './dot-store.ts'
@@ -99,183 +100,97 @@ export interface MendedMessage {
 export type LobbyMessage = DigestMessage | DeltaMessage | WholeMessage | MendMessage | MendedMessage
 
 const MAX_ITEMS = 4096
-const MAX_KEY = 256
-const MAX_TEXT = 2048
-const MAX_NEEDS = 4096
 /** The most operations in `KnownDigest.waiting`. */
 export const MAX_WAITING = 64
 
-export function parseLobbyMessage(value: unknown): LobbyMessage | undefined {
-  if (!isRecord(value)) return undefined
-  switch (value.type) {
-    case 'digest':
-      return isDigest(value) ? value : undefined
-    case 'delta':
-      return isDelta(value) ? value : undefined
-    case 'whole':
-      return isWhole(value) ? value : undefined
-    case 'mend':
-      return isMend(value) ? value : undefined
-    case 'mended':
-      return isMended(value) ? value : undefined
-    default:
-      return undefined
-  }
-}
+const KEY = text(256)
+const TEXT = text(2048)
+const ROOT = text(16)
+const VALUE = is(isPlain)
+const STORE = oneOf('settings', 'bans', 'parties')
+const DOT = record<Dot>({ life: SHARD_ID, counter: COUNT })
+const DOTS = listOf(DOT, MAX_ITEMS)
+const STAMP = record<Stamp>({ wallMs: COUNT, count: COUNT, life: SHARD_ID })
+const MAP_ENTRIES = listOf(record<MapEntry>({ key: KEY, sequence: COUNT, value: VALUE }), MAX_ITEMS)
+const MAP_CHUNK = where(
+  record<MapChunk>({
+    life: SHARD_ID,
+    from: COUNT,
+    upTo: COUNT,
+    target: COUNT,
+    asOf: COUNT,
+    reset: flag,
+    entries: MAP_ENTRIES,
+  }),
+  isInOrder,
+)
+const OPERATION = record<Operation>({
+  dot: where(DOT, ({ counter }) => counter > 0),
+  stamp: STAMP,
+  view: MEMBERSHIP_ID,
+  needs: DOTS,
+  body: kindsOf<OperationBody, 'kind'>('kind', {
+    line: { channel: KEY, from: KEY, text: TEXT },
+    store: { store: STORE, adds: flag, key: KEY, value: VALUE, removes: DOTS },
+    waived: {},
+  }),
+})
 
-type Loose<Message> = { readonly [Key in keyof Message]: unknown }
+/**
+ * Returns undefined for anything that is not a valid message, such as one from an incompatible version.
+ *
+ * Fields that this version does not know are lost, and no hash covers them. So later versions must put new data into
+ * `value`, which every version keeps, passes on and hashes as it is.
+ */
+export const parseLobbyMessage = readerOf(
+  where(
+    kindsOf<LobbyMessage, 'type'>('type', {
+      digest: {
+        view: MEMBERSHIP_ID,
+        asks: oneOf('both', 'mine', 'whole', 'nothing'),
+        maps: listOf(record<MapDigest>({ life: SHARD_ID, version: COUNT, asOf: COUNT, root: ROOT }), MAX_ITEMS),
+        held: listOf(
+          record<KnownDigest>({ life: SHARD_ID, counter: COUNT, waiting: listOf(COUNT, MAX_WAITING), used: flag }),
+          MAX_ITEMS,
+        ),
+        root: ROOT,
+      },
+      delta: {
+        maps: listOf(MAP_CHUNK, MAX_ITEMS),
+        operations: listOf(OPERATION, MAX_ITEMS),
+        goal: oneOf('push', 'more', 'end'),
+      },
+      whole: {
+        view: MEMBERSHIP_ID,
+        id: COUNT,
+        part: COUNT,
+        parts: COUNT,
+        vector: DOTS,
+        entries: listOf(record<DotEntry>({ store: STORE, dot: DOT, stamp: STAMP, key: KEY, value: VALUE }), MAX_ITEMS),
+        lines: listOf(
+          record<StampedLine>({ id: text(40), channel: KEY, from: KEY, text: TEXT, atMs: COUNT, stamp: STAMP }),
+          MAX_ITEMS,
+        ),
+      },
+      mend: { version: COUNT, leaves: where(listOf(COUNT, LEAVES * 2), ({ length }) => length === LEAVES * 2) },
+      mended: {
+        version: COUNT,
+        buckets: listOf(
+          where(COUNT, (bucket) => bucket < LEAVES),
+          LEAVES,
+        ),
+        entries: MAP_ENTRIES,
+      },
+    }),
+    (message) => message.type !== 'whole' || message.part < message.parts,
+  ),
+)
 
-function isDigest(value: Record<string, unknown>): value is Record<string, unknown> & DigestMessage {
-  const { view, asks, maps, held, root } = value as Loose<DigestMessage>
-  return (
-    isMembershipId(view) &&
-    (asks === 'both' || asks === 'mine' || asks === 'whole' || asks === 'nothing') &&
-    isListOf(maps, MAX_ITEMS, isMapDigest) &&
-    isListOf(held, MAX_ITEMS, isKnownDigest) &&
-    isText(root, 16)
-  )
-}
-
-function isDelta(value: Record<string, unknown>): value is Record<string, unknown> & DeltaMessage {
-  const { maps, operations, goal } = value as Loose<DeltaMessage>
-  return (
-    isListOf(maps, MAX_ITEMS, isChunk) &&
-    isListOf(operations, MAX_ITEMS, isOperation) &&
-    (goal === 'push' || goal === 'more' || goal === 'end')
-  )
-}
-
-function isWhole(value: Record<string, unknown>): value is Record<string, unknown> & WholeMessage {
-  const { view, id, part, parts, vector, entries, lines } = value as Loose<WholeMessage>
-  return (
-    isMembershipId(view) &&
-    isCount(id) &&
-    isCount(part) &&
-    isCount(parts) &&
-    part < parts &&
-    isListOf(vector, MAX_ITEMS, isDot) &&
-    isListOf(entries, MAX_ITEMS, isDotEntry) &&
-    isListOf(lines, MAX_ITEMS, isLine)
-  )
-}
-
-function isMend(value: Record<string, unknown>): value is Record<string, unknown> & MendMessage {
-  return (
-    isCount(value.version) &&
-    Array.isArray(value.leaves) &&
-    value.leaves.length === LEAVES * 2 &&
-    value.leaves.every(isCount)
-  )
-}
-
-function isMended(value: Record<string, unknown>): value is Record<string, unknown> & MendedMessage {
-  return (
-    isCount(value.version) &&
-    isListOf(value.buckets, LEAVES, (bucket): bucket is number => isCount(bucket) && bucket < LEAVES) &&
-    isListOf(value.entries, MAX_ITEMS, isMapEntry)
-  )
-}
-
-function isListOf<Item>(value: unknown, max: number, isItem: (item: unknown) => item is Item): value is Item[] {
-  return Array.isArray(value) && value.length <= max && value.every(isItem)
-}
-
-function isMembershipId(value: unknown): value is MembershipId {
-  return isRecord(value) && isCount(value.generation) && isCount(value.number)
-}
-
-function isMapDigest(value: unknown): value is MapDigest {
-  return (
-    isRecord(value) && isShardId(value.life) && isCount(value.version) && isCount(value.asOf) && isText(value.root, 16)
-  )
-}
-
-function isKnownDigest(value: unknown): value is KnownDigest {
-  return (
-    isRecord(value) &&
-    isShardId(value.life) &&
-    isCount(value.counter) &&
-    isListOf(value.waiting, MAX_WAITING, isCount) &&
-    typeof value.used === 'boolean'
-  )
-}
-
-function isMapEntry(value: unknown): value is MapEntry {
-  return isRecord(value) && isText(value.key, MAX_KEY) && isCount(value.sequence) && isPlain(value.value)
-}
-
-function isChunk(value: unknown): value is MapChunk {
-  if (!isRecord(value) || !isShardId(value.life) || typeof value.reset !== 'boolean') return false
-  const { from, upTo, target, asOf, entries } = value
-  if (!isCount(from) || !isCount(upTo) || !isCount(target) || from > upTo || upTo > target) return false
-  if (!isCount(asOf)) return false
-  if (!isListOf(entries, MAX_ITEMS, isMapEntry)) return false
+function isInOrder({ from, upTo, target, entries }: MapChunk): boolean {
   let last = from
   for (const { sequence } of entries) {
-    if (sequence <= last || sequence > upTo) return false
+    if (sequence <= last) return false
     last = sequence
   }
-  return true
-}
-
-function isDot(value: unknown): value is Dot {
-  return isRecord(value) && isShardId(value.life) && isCount(value.counter)
-}
-
-function isStamp(value: unknown): value is Stamp {
-  return isRecord(value) && isCount(value.wallMs) && isCount(value.count) && isShardId(value.life)
-}
-
-function isStoreName(value: unknown): boolean {
-  return value === 'settings' || value === 'bans' || value === 'parties'
-}
-
-function isDotEntry(value: unknown): value is DotEntry {
-  return (
-    isRecord(value) &&
-    isStoreName(value.store) &&
-    isDot(value.dot) &&
-    isStamp(value.stamp) &&
-    isText(value.key, MAX_KEY) &&
-    isPlain(value.value)
-  )
-}
-
-function isLine(value: unknown): value is StampedLine {
-  return (
-    isRecord(value) &&
-    isText(value.id, 40) &&
-    isText(value.channel, MAX_KEY) &&
-    isText(value.from, MAX_KEY) &&
-    isText(value.text, MAX_TEXT) &&
-    isCount(value.atMs) &&
-    isStamp(value.stamp)
-  )
-}
-
-function isBody(value: unknown): value is OperationBody {
-  if (!isRecord(value)) return false
-  if (value.kind === 'waived') return true
-  if (value.kind === 'line')
-    return isText(value.channel, MAX_KEY) && isText(value.from, MAX_KEY) && isText(value.text, MAX_TEXT)
-  return (
-    value.kind === 'store' &&
-    isStoreName(value.store) &&
-    typeof value.adds === 'boolean' &&
-    isText(value.key, MAX_KEY) &&
-    isPlain(value.value) &&
-    isListOf(value.removes, MAX_ITEMS, isDot)
-  )
-}
-
-function isOperation(value: unknown): value is Operation {
-  return (
-    isRecord(value) &&
-    isDot(value.dot) &&
-    value.dot.counter > 0 &&
-    isStamp(value.stamp) &&
-    isMembershipId(value.view) &&
-    isListOf(value.needs, MAX_NEEDS, isDot) &&
-    isBody(value.body)
-  )
+  return last <= upTo && upTo <= target
 }

@@ -10,15 +10,9 @@ import { compareStamps, type Stamp } from './hybrid-clock.ts'
 export interface LobbyRules {
   /** Whether to accept a shard's data. True only if the shard is a member of the cluster. */
   acceptsLife(membership: Membership, shardId: ShardId): boolean
-  /**
-   * Compares two writes of one shard to the same key by their sequence numbers. Returns true if `a` is the newer write,
-   * whose value counts.
-   */
+  /** If a shard has written a key twice: whether the write with the sequence number `a` replaces that with `b`. */
   newer(a: number, b: number): boolean
-  /**
-   * Two shards have written the same setting at the same time. Returns whether the write with stamp `a` wins over the
-   * one with stamp `b`. Only one of them may win, or the shards would disagree.
-   */
+  /** If two shards have written a setting at the same time: whether `a` wins. All shards must decide this alike. */
   lastWriter(a: Stamp, b: Stamp): boolean
   /**
    * Whether a deleted entry can be forgotten completely: only if all members know that it was deleted.
@@ -33,15 +27,9 @@ export interface LobbyRules {
    * - `collected`: deletions up to this version are forgotten here
    */
   mustReset(asOf: number, collected: number): boolean
-  /**
-   * Whether an operation is the next one of its shard. `counter` is its sequence number, and `delivered` that of the
-   * last operation that was applied.
-   */
+  /** Whether the operation `counter` of a shard is the next one after `delivered`, the last that was applied. */
   isNext(delivered: number, counter: number): boolean
-  /**
-   * Whether data from a shard with the membership `theirs` can be used now. If `theirs` is newer than `mine`, the data
-   * must wait.
-   */
+  /** Whether data from a shard with the membership `theirs` can be used now. Data from a newer one must wait. */
   mayFollow(mine: MembershipId, theirs: MembershipId): boolean
   /**
    * Whether to skip a missing operation: only if its author was removed and no member has it. `holds` says for each
@@ -91,10 +79,7 @@ export interface LobbyLimits {
   readonly exchangeEveryMs: number
   /** How long a new change waits, so that several are sent together. */
   readonly pushAfterMs: number
-  /**
-   * New changes are sent to at most this many random members. The others get them by the regular exchange, every
-   * `exchangeEveryMs`.
-   */
+  /** New changes are sent to at most this many random members. The others get them by the regular exchange. */
   readonly pushTo: number
   /** A timestamp from another shard is ignored if it is further ahead of cluster time than this. */
   readonly maxClockAheadMs: number

@@ -3,15 +3,14 @@
  * each other every change.
  */
 import { NetError } from '@tickmesh/shared'
-import { type Membership, oldestOf } from '../membership/membership.ts'
+import { type Membership, memberOf, oldestOf } from '../membership/membership.ts'
 import type { Protocol, ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import { AllShardEntries } from './all-shard-entries.ts'
-import { CausalLog } from './causal-log.ts'
+import { Bans } from './bans.ts'
 import type { StampedLine } from './chat.ts'
 import { drawCode } from './code.ts'
 import { Exchange } from './exchange.ts'
-import { HybridClock } from './hybrid-clock.ts'
 import { Listing, LOAD_KEY, PRESENCE_KEY, ROOM_KEY, roomValue } from './listing.ts'
 import type { ChatLine, ListedRoom, LobbyApi, OwnRoom, Presence } from './lobby-api.ts'
 import type { LobbyMessage } from './lobby-messages.ts'
@@ -19,9 +18,10 @@ import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'
 import { rootOf, type TextHash } from './merkle.ts'
 import type { Operation, OperationBody } from './operation.ts'
 import { Parties } from './parties.ts'
-import { canonical, isPlain, type Plain, packedSize } from './plain.ts'
-import { ShardEntries } from './shard-entries.ts'
-import { SharedState, type WholeState } from './shared-state.ts'
+import { canonical, isPlain, type Plain, problemOf } from './plain.ts'
+import { Settings } from './settings.ts'
+import type { ShardEntries } from './shard-entries.ts'
+import { SharedState } from './shared-state.ts'
 import { dotKey } from './version-vector.ts'
 
 export interface LobbyOptions {
@@ -65,41 +65,50 @@ export interface LobbyStatus {
 
 const TIDY_PARTIES_MS = 10_000
 const PARTY_CODE_LENGTH = 7
+const MAX_ID_LENGTH = 128
+const MAX_CHANNEL_LENGTH = 256
 
 export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
-  readonly #options: LobbyOptions
-  readonly #clock: HybridClock
-  readonly #state: SharedState
-  readonly #log: CausalLog
-  readonly #maps: AllShardEntries
-  readonly #listing: Listing
-  readonly #exchange: Exchange
   readonly parties: Parties
+  readonly #options: LobbyOptions
+  /** What each shard publishes about itself. */
+  readonly #entries: AllShardEntries
+  readonly #listing: Listing
+  /** What all shards may write. */
+  readonly #state: SharedState
+  readonly #settings: Settings
+  readonly #bans: Bans
+  readonly #exchange: Exchange
   #membership: Membership | undefined
   #tidyMs = 0
 
   constructor(options: LobbyOptions, host: ProtocolHost<LobbyMessage>) {
     this.#options = options
-    const { life: shardId, hash, random, limits, rules } = options
-    this.#clock = new HybridClock(shardId, limits.maxClockAheadMs)
-    this.#state = new SharedState({ hash, rules, limits })
-    this.#log = new CausalLog({ life: shardId, rules, limits }, (operation) => this.#deliver(operation))
-    this.#listing = new Listing({ maxChanges: limits.maxChanges, recovers: options.recovers ?? (() => false) })
-    const changed = (of: ShardId, key: string) => this.#listing.changed(of, key)
-    this.#maps = new AllShardEntries(new ShardEntries(shardId, hash, rules), { hash, rules, limits }, changed)
-    this.#listing.show(this.#maps)
-    const joined = (whole: WholeState) => this.#follow(whole)
-    const parts = { maps: this.#maps, log: this.#log, state: this.#state }
-    this.#exchange = new Exchange({ life: shardId, random, limits, rules, ...parts, joined }, host)
-    const newId = () => drawCode(random, PARTY_CODE_LENGTH)
-    this.parties = new Parties(this.#state.parties, limits.maxPartySize, newId, (body) => this.#send(body))
+    const { limits, random, rules, recovers } = options
+    const isMember = (shardId: ShardId) => this.#isMember(shardId)
+    const changed = (shardId: ShardId, key: string) => this.#listing.changed(shardId, key)
+    this.#entries = new AllShardEntries({ ...options, maxEntries: limits.maxEntries, isMember, changed })
+    this.#listing = new Listing(this.#entries, {
+      maxChanges: limits.maxChanges,
+      memberOf: (shardId) => this.#membership && memberOf(this.#membership, shardId),
+      recovers,
+    })
+    this.#state = new SharedState(options)
+    this.#exchange = new Exchange({ ...options, isMember }, this.#entries, this.#state, host)
+    const { settings, bans, parties } = this.#state.stores
+    const send = (body: OperationBody) => this.#send(body)
+    this.#settings = new Settings(settings, { limits, rules }, send)
+    this.#bans = new Bans(bans, limits.maxBans, send)
+    this.parties = new Parties(parties, limits.maxPartySize, () => drawCode(random, PARTY_CODE_LENGTH), send)
+  }
+
+  #isMember(shardId: ShardId): boolean {
+    return this.#membership !== undefined && this.#options.rules.acceptsLife(this.#membership, shardId)
   }
 
   viewInstalled(membership: Membership, _before: Membership | undefined, nowMs: number): void {
     this.#membership = membership
-    this.#listing.viewInstalled(membership)
-    this.#maps.viewInstalled(membership)
-    for (const [key] of this.#maps.own.live()) this.#listing.changed(this.#options.life, key)
+    this.#entries.removeStrangers()
     this.#exchange.viewInstalled(membership, nowMs)
   }
 
@@ -111,16 +120,10 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
     this.#exchange.tick(nowMs)
     if (nowMs < this.#tidyMs + TIDY_PARTIES_MS) return
     this.#tidyMs = nowMs
-    if (this.#membership !== undefined && oldestOf(this.#membership)?.life === this.#options.life)
-      this.#tidyParties(this.#membership)
-  }
-
-  #tidyParties(membership: Membership): void {
-    const present = new Set<string>()
-    for (const { id } of this.present()) present.add(id)
-    const { acceptsLife } = this.#options.rules
+    if (this.#membership === undefined || oldestOf(this.#membership)?.life !== this.#options.life) return
+    const present = new Set([...this.present()].map(({ id }) => id))
     this.parties.tidy(
-      (shardId) => !acceptsLife(membership, shardId),
+      (shardId) => this.#isMember(shardId),
       (player) => present.has(player),
     )
   }
@@ -130,30 +133,31 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
   }
 
   rooms(): IterableIterator<ListedRoom> {
-    return this.#listing.rooms()
+    return this.#listing.rooms.values()
   }
 
   room(id: string): ListedRoom | undefined {
-    return this.#listing.room(id)
+    return this.#listing.rooms.get(id)
   }
 
   put(room: OwnRoom): void {
     const value = roomValue(room)
     const { maxValueBytes } = this.#options.limits
-    if (room.id.length > 128 || !isPlain(value) || packedSize({ ...room.attributes }) > maxValueBytes)
+    const tooLong = room.id.length > MAX_ID_LENGTH ? `its id has ${room.id.length} characters` : undefined
+    const problem = tooLong ?? problemOf(isPlain(value) ? { ...room.attributes } : undefined, maxValueBytes)
+    if (problem !== undefined)
       throw new NetError(
         'TOO_LARGE',
-        `cannot list the room ${room.id.slice(0, 128)}: ${misfit('id', room.id, 128, isPlain(value) ? { ...room.attributes } : undefined)}.`,
-        `Use at most 128 characters for the id. Use text, numbers and booleans as attributes, with ${maxValueBytes} bytes in all.`,
+        `cannot list the room ${room.id.slice(0, MAX_ID_LENGTH)}: ${problem}.`,
+        `Use at most ${MAX_ID_LENGTH} characters for the id. Use text, numbers and booleans as attributes, with ${maxValueBytes} bytes in all.`,
       )
-    this.#write(ROOM_KEY + room.id, value)
+    this.#publish(ROOM_KEY + room.id, value)
   }
 
   remove(id: string): void {
-    this.#write(ROOM_KEY + id, null)
+    this.#publish(ROOM_KEY + id, null)
   }
 
-  /** Removes a room that is shown as recovering, because no shard has continued it. */
   lost(id: string): void {
     this.#listing.lost(id)
   }
@@ -167,23 +171,22 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
   }
 
   setLoad(load: number): void {
-    this.#write(LOAD_KEY, Math.round(Math.min(1, Math.max(0, load)) * 64) / 64)
+    this.#publish(LOAD_KEY, Math.round(Math.min(1, Math.max(0, load)) * 64) / 64)
   }
 
   loadOf(shardId: ShardId): number {
-    const load = this.#maps.of(shardId)?.get(LOAD_KEY)
+    const load = this.#entries.of(shardId)?.get(LOAD_KEY)
     return typeof load === 'number' ? load : 0
   }
 
   say(channel: string, from: string, text: string): ChatLine {
-    const body = {
-      kind: 'line',
-      channel: channel.slice(0, 256),
-      from: from.slice(0, 256),
+    const line = {
+      channel: channel.slice(0, MAX_CHANNEL_LENGTH),
+      from: from.slice(0, MAX_CHANNEL_LENGTH),
       text: text.slice(0, this.#options.limits.maxLineLength),
-    } as const
-    const { dot, stamp } = this.#send(body)
-    return { id: dotKey(dot), channel: body.channel, from: body.from, text: body.text, atMs: stamp.wallMs }
+    }
+    const { dot, stamp } = this.#send({ kind: 'line', ...line })
+    return { id: dotKey(dot), ...line, atMs: stamp.wallMs }
   }
 
   lines(channel: string): readonly StampedLine[] {
@@ -191,11 +194,12 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
   }
 
   setPresent({ id, name, where }: Presence): void {
-    this.#write(PRESENCE_KEY + id.slice(0, 128), { name: name.slice(0, 128), where: where.slice(0, 128) })
+    const value = { name: name.slice(0, MAX_ID_LENGTH), where: where.slice(0, MAX_ID_LENGTH) }
+    this.#publish(PRESENCE_KEY + id.slice(0, MAX_ID_LENGTH), value)
   }
 
   removePresent(id: string): void {
-    this.#write(PRESENCE_KEY + id.slice(0, 128), null)
+    this.#publish(PRESENCE_KEY + id.slice(0, MAX_ID_LENGTH), null)
   }
 
   present(): IterableIterator<Presence> {
@@ -203,75 +207,49 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
   }
 
   set(key: string, value: unknown): void {
-    const { settings } = this.#state
-    const { maxSettings, maxValueBytes } = this.#options.limits
-    const adds = value !== undefined
-    if (!adds && !settings.store.has(key)) return
-    const plain = value ?? null
-    if (key.length > 256 || !isPlain(plain) || packedSize(plain) > maxValueBytes)
-      throw new NetError(
-        'BAD_ARGUMENT',
-        `cannot store the setting ${key.slice(0, 256)}: ${misfit('key', key, 256, plain)}.`,
-        `Use text, numbers, booleans, lists and plain objects, with at most ${maxValueBytes} bytes in all, and at most 256 characters for the key.`,
-      )
-    if (adds && !settings.store.has(key) && settings.keys().length >= maxSettings)
-      throw new NetError(
-        'TOO_LARGE',
-        `cannot add the setting ${key}: there are already ${maxSettings}, the maximum.`,
-        'Delete some by setting them to undefined.',
-      )
-    this.#send({ kind: 'store', store: 'settings', adds, key, value: plain, removes: settings.store.dotsOf(key) })
+    this.#settings.set(key, value)
   }
 
   get(key: string): unknown {
-    return this.#state.settings.get(key)
+    return this.#settings.get(key)
   }
 
   ban(subject: string): void {
-    const { bans } = this.#state
-    const key = subject.slice(0, 256)
-    if (bans.has(key)) return
-    if (bans.elements().size >= this.#options.limits.maxBans)
-      throw new NetError(
-        'TOO_LARGE',
-        `cannot ban ${key}: there are already ${this.#options.limits.maxBans} bans, the maximum.`,
-        'Remove old bans, or keep them in your own accounts.',
-      )
-    this.#send({ kind: 'store', store: 'bans', adds: true, key, value: null, removes: [] })
+    this.#bans.add(subject)
   }
 
   unban(subject: string): void {
-    const { bans } = this.#state
-    const key = subject.slice(0, 256)
-    if (!bans.has(key)) return
-    this.#send({ kind: 'store', store: 'bans', adds: false, key, value: null, removes: bans.store.dotsOf(key) })
+    this.#bans.remove(subject)
   }
 
   banned(): ReadonlySet<string> {
-    return this.#state.bans.elements()
+    return this.#bans.all()
   }
 
   get root(): string {
-    const roots = [...this.#maps.shards()]
-      .filter(({ version }) => version > 0)
-      .map(({ shardId, root }) => `${shardId} ${root}`)
+    const roots = this.#written().map(({ shardId, tree }) => `${shardId} ${tree.root}`)
     return rootOf(this.#options.hash, [...roots.sort(), this.#state.root].join())
   }
 
   /** All shared data as one text. Two shards with the same data have exactly the same text. */
   dump(): string {
-    const maps = [...this.#maps.shards()].filter(({ version }) => version > 0)
-    const texts = maps.map((map) => {
+    const texts = this.#written().map((map) => {
       const entries = [...map.live()].map(([key, value]) => canonical([key, value])).sort()
       return `${map.shardId} ${map.version}\n${entries.join('\n')}`
     })
-    const counters =
-      this.#membership?.members.map(({ life: shardId }) => `${shardId} ${this.#log.counterOf(shardId)}`) ?? []
+    const members = this.#membership?.members ?? []
+    const counters = members.map(({ life: shardId }) => `${shardId} ${this.#state.log.counterOf(shardId)}`)
     return [...texts.sort(), counters.sort().join(), ...this.#state.canonical()].join('\n')
   }
 
+  /** The entries of all shards that have published anything. */
+  #written(): ShardEntries[] {
+    return [...this.#entries.shards()].filter(({ version }) => version > 0)
+  }
+
   status(): LobbyStatus {
-    const maps = [...this.#maps.shards()]
+    const maps = [...this.#entries.shards()]
+    const { log, clock } = this.#state
     return {
       lives: maps.length,
       entries: maps.reduce((sum, { size }) => sum + size, 0),
@@ -279,53 +257,23 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
       root: this.root,
       alarms: this.#exchange.alarms,
       mended: this.#exchange.mended,
-      resets: this.#maps.resets,
-      refused: this.#exchange.refused + this.#maps.refused,
-      operations: this.#log.length,
-      waiting: this.#log.waiting,
-      waived: this.#log.waived,
-      counters: this.#log.delivered.size,
-      absurdTimes: this.#clock.refused,
+      resets: this.#entries.resets,
+      refused: this.#exchange.refused + this.#entries.refused,
+      operations: log.length,
+      waiting: log.waiting,
+      waived: log.waived,
+      counters: log.delivered.size,
+      absurdTimes: clock.refused,
     }
   }
 
-  #write(key: string, value: Plain): void {
-    const { own } = this.#maps
-    const before = own.get(key)
-    if (before === value || (before !== null && value !== null && canonical(before) === canonical(value))) return
-    const { maxEntries } = this.#options.limits
-    if (own.tombstones >= 2 * maxEntries) own.collect(0, maxEntries)
-    if (before === null && own.liveSize >= maxEntries)
-      throw new NetError(
-        'TOO_LARGE',
-        `cannot list another room or player: this shard already lists ${own.liveSize}, the maximum.`,
-        'Run more shards.',
-      )
-    this.#maps.write(key, value)
-    this.#exchange.changed()
+  #publish(key: string, value: Plain): void {
+    if (this.#entries.write(key, value)) this.#exchange.changed()
   }
 
   #send(body: OperationBody): Operation {
-    const operation = this.#log.say(body, this.#clock.draw(this.#options.clusterNowMs()))
+    const operation = this.#state.write(body)
     this.#exchange.changed(operation)
     return operation
   }
-
-  #deliver(operation: Operation): void {
-    if (operation.body.kind !== 'waived' && operation.dot.life !== this.#options.life)
-      this.#clock.follow(operation.stamp, this.#options.clusterNowMs())
-    this.#state.apply(operation)
-  }
-
-  #follow({ entries, lines }: WholeState): void {
-    const now = this.#options.clusterNowMs()
-    for (const { stamp } of entries) this.#clock.follow(stamp, now)
-    for (const { stamp } of lines) this.#clock.follow(stamp, now)
-  }
-}
-
-/** Says why the value of a setting, or the attributes of a room, cannot be stored. */
-function misfit(what: 'id' | 'key', name: string, most: number, value: unknown): string {
-  if (name.length > most) return `its ${what} has ${name.length} characters`
-  return isPlain(value) ? `its data take ${packedSize(value)} bytes` : 'its data are not plain data'
 }

@@ -12,18 +12,10 @@ export const LEAVES = 64
  * An entry's bucket, and two hashes of the entry, `a` and `b`. The checksums of a bucket are the sum of all `a` and the
  * sum of all `b` in it.
  */
-export interface LeafPart {
+export interface Leaf {
   readonly bucket: number
   readonly a: number
   readonly b: number
-}
-
-export function leafPart(hash: TextHash, key: string, text: string): LeafPart {
-  return { bucket: bucketOf(hash, key), a: hash(`a${key} ${text}`) >>> 0, b: hash(`b${key} ${text}`) >>> 0 }
-}
-
-export function bucketOf(hash: TextHash, key: string): number {
-  return (hash(key) >>> 0) % LEAVES
 }
 
 export class HashTree {
@@ -36,16 +28,20 @@ export class HashTree {
     this.#hash = hash
   }
 
-  add(part: LeafPart): void {
-    this.#root = undefined
-    this.#sums[part.bucket * 2] = (this.#sums[part.bucket * 2] ?? 0) + part.a
-    this.#sums[part.bucket * 2 + 1] = (this.#sums[part.bucket * 2 + 1] ?? 0) + part.b
+  /** `key` decides on the bucket. `text` is the entry's whole content. */
+  leafOf(key: string, text: string): Leaf {
+    const hash = (of: string) => this.#hash(of) >>> 0
+    return { bucket: hash(key) % LEAVES, a: hash(`a${key} ${text}`), b: hash(`b${key} ${text}`) }
   }
 
-  remove(part: LeafPart): void {
+  add({ bucket, a, b }: Leaf): void {
     this.#root = undefined
-    this.#sums[part.bucket * 2] = (this.#sums[part.bucket * 2] ?? 0) - part.a
-    this.#sums[part.bucket * 2 + 1] = (this.#sums[part.bucket * 2 + 1] ?? 0) - part.b
+    this.#sums[bucket * 2] = (this.#sums[bucket * 2] ?? 0) + a
+    this.#sums[bucket * 2 + 1] = (this.#sums[bucket * 2 + 1] ?? 0) + b
+  }
+
+  remove({ bucket, a, b }: Leaf): void {
+    this.add({ bucket, a: -a, b: -b })
   }
 
   leaves(): number[] {

@@ -3,10 +3,11 @@
  * delivered in causal order.
  */
 import type { MembershipId } from '../membership/membership.ts'
-import type { StoreName } from './dot-store.ts'
 import type { Stamp } from './hybrid-clock.ts'
 import type { Plain } from './plain.ts'
 import type { Dot } from './version-vector.ts'
+
+export type StoreName = 'settings' | 'bans' | 'parties'
 
 export type OperationBody =
   | { readonly kind: 'line'; readonly channel: string; readonly from: string; readonly text: string }
@@ -21,6 +22,9 @@ export type OperationBody =
     }
   /** Takes the place of an operation that was lost, because no shard has it any more. It changes nothing. */
   | { readonly kind: 'waived' }
+
+/** Applies a change here, and sends it to all other shards. */
+export type SendOperation = (body: OperationBody) => Operation
 
 export interface Operation {
   readonly dot: Dot

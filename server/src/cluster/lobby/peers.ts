@@ -2,7 +2,6 @@
  * Stores which data each other shard has, according to its last report (digest). Once all of them have received a
  * change, this shard need not keep it for them any more.
  */
-
 import type { Membership, MembershipId } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 import { type DigestMessage, type KnownDigest, MAX_WAITING } from './lobby-messages.ts'
@@ -45,24 +44,15 @@ export class Peers {
       if (shardId !== this.#shardId && !this.#peers.has(shardId)) this.#peers.set(shardId, newPeer(shardId))
   }
 
-  get size(): number {
-    return this.#peers.size
-  }
-
   get(shardId: ShardId): Peer | undefined {
     return this.#peers.get(shardId)
   }
 
-  all(): IterableIterator<Peer> {
-    return this.#peers.values()
-  }
-
+  /** Returns this many random peers, or all if there are fewer. */
   some(count: number, random: () => number): Peer[] {
     const left = [...this.#peers.values()]
     if (left.length <= count) return left
-    const found: Peer[] = []
-    while (found.length < count) found.push(...left.splice((random() >>> 0) % left.length, 1))
-    return found
+    return Array.from({ length: count }, () => left.splice((random() >>> 0) % left.length, 1)).flat()
   }
 
   heard(peer: Peer, digest: DigestMessage): void {
@@ -80,17 +70,13 @@ export class Peers {
 
   /** The newest version of a shard's entries that all other shards are known to have. */
   leastVersion(shardId: ShardId): number {
-    let least = Number.POSITIVE_INFINITY
-    for (const peer of this.#peers.values())
-      if (peer.life !== shardId) least = Math.min(least, peer.maps.get(shardId)?.version ?? 0)
-    return least
+    const others = [...this.#peers.values()].filter(({ life }) => life !== shardId)
+    return Math.min(...others.map(({ maps }) => maps.get(shardId)?.version ?? 0))
   }
 
   /** Returns the sequence number up to which all other shards are known to have the shard's operations. */
   leastCounter(shardId: ShardId): number {
-    let least = Number.POSITIVE_INFINITY
-    for (const peer of this.#peers.values()) least = Math.min(least, peer.vector.get(shardId) ?? 0)
-    return least
+    return Math.min(...[...this.#peers.values()].map(({ vector }) => vector.get(shardId) ?? 0))
   }
 
   /**
@@ -112,12 +98,11 @@ export class Peers {
    * that they have none of its operations after number `counter`.
    */
   allDoneWith(shardId: ShardId, counter: number): boolean {
-    for (const peer of this.#peers.values()) {
-      if (!this.#counts(peer)) return false
+    return [...this.#peers.values()].every((peer) => {
       const held = peer.held.get(shardId)
-      if (held !== undefined && (held.used || held.counter > counter || held.waiting.length > 0)) return false
-    }
-    return true
+      const isDone = held === undefined || (!held.used && held.counter <= counter && held.waiting.length === 0)
+      return isDone && this.#counts(peer)
+    })
   }
 
   #counts(peer: Peer): boolean {
@@ -134,7 +119,7 @@ export function afterChunk(known: MapVersion, { from, upTo, asOf }: MapChunk): M
 }
 
 function newPeer(shardId: ShardId): Peer {
-  const never = Number.NEGATIVE_INFINITY
+  const never = { wholeMs: -Infinity, askedMs: -Infinity, mendMs: -Infinity }
   return {
     life: shardId,
     maps: new Map(),
@@ -142,8 +127,6 @@ function newPeer(shardId: ShardId): Peer {
     view: undefined,
     vector: new Map(),
     pushed: UNKNOWN,
-    wholeMs: never,
-    askedMs: never,
-    mendMs: never,
+    ...never,
   }
 }

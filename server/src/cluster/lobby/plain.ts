@@ -32,6 +32,13 @@ function isList(value: readonly Plain[] | { readonly [key: string]: Plain }): va
   return Array.isArray(value)
 }
 
+/** Says why the lobby cannot store these data, or returns undefined if it can. */
+export function problemOf(data: unknown, maxBytes: number): string | undefined {
+  if (!isPlain(data)) return 'its data are not plain data'
+  const bytes = packedSize(data)
+  return bytes > maxBytes ? `its data take ${bytes} bytes` : undefined
+}
+
 /** Returns an upper bound for the size of the value in msgpack, in bytes. */
 export function packedSize(value: Plain): number {
   if (value === null || typeof value === 'boolean') return 1

@@ -7,7 +7,7 @@
  */
 import type { ShardId } from '../shard-id.ts'
 import type { LobbyRules } from './lobby-rules.ts'
-import { bucketOf, HashTree, type LeafPart, leafPart, type TextHash } from './merkle.ts'
+import { HashTree, type Leaf, type TextHash } from './merkle.ts'
 import { canonical, type Plain, packedSize } from './plain.ts'
 
 /**
@@ -51,67 +51,52 @@ export interface MapVersion {
 }
 
 interface Kept extends MapEntry {
-  readonly leaf: LeafPart
+  readonly leaf: Leaf
   readonly size: number
-  superseded: boolean
 }
 
 const ENTRY_OVERHEAD = 48
 
 export class ShardEntries {
   readonly shardId: ShardId
-  readonly #hash: TextHash
+  /** Hashes of the entries. Tombstones are not included, because shards drop them at different times. */
+  readonly tree: HashTree
   readonly #rules: LobbyRules
   readonly #entries = new Map<string, Kept>()
   /** All entries, sorted by sequence number. Outdated ones are removed only when there are many of them. */
   #order: Kept[] = []
-  #superseded = 0
-  #tree: HashTree
-  #tombstones: Kept[] = []
-  #waiting = 0
+  /** The oldest first. */
+  #tombstones = new Set<Kept>()
   version = 0
-  target = 0
+  #target = 0
   #asOf = 0
   /**
    * The version of the newest deletion that was forgotten here. A shard that may have missed a forgotten deletion needs
    * a complete new copy.
    */
-  collected = 0
+  #collected = 0
 
   constructor(shardId: ShardId, hash: TextHash, rules: LobbyRules) {
     this.shardId = shardId
-    this.#hash = hash
+    this.tree = new HashTree(hash)
     this.#rules = rules
-    this.#tree = new HashTree(hash)
   }
 
   get complete(): boolean {
-    return this.version >= this.target
+    return this.version >= this.#target
   }
 
   get asOf(): number {
     return Math.max(this.version, this.#asOf)
   }
 
+  /** Includes tombstones. */
   get size(): number {
     return this.#entries.size
   }
 
   get tombstones(): number {
-    return this.#waiting
-  }
-
-  get liveSize(): number {
-    return this.#entries.size - this.#waiting
-  }
-
-  /** Hash of the entries. Tombstones are not included, because shards drop them at different times. */
-  get root(): string {
-    return this.#tree.root
-  }
-
-  get tree(): HashTree {
-    return this.#tree
+    return this.#tombstones.size
   }
 
   get(key: string): Plain {
@@ -125,7 +110,6 @@ export class ShardEntries {
   /** Changes an entry. Only the shard that publishes these entries may call this. `null` deletes the entry. */
   write(key: string, value: Plain): void {
     this.version++
-    this.target = this.version
     this.#keep({ key, sequence: this.version, value })
   }
 
@@ -135,14 +119,14 @@ export class ShardEntries {
    */
   chunk(known: MapVersion, budget: number): { readonly chunk: MapChunk; readonly bytes: number } | undefined {
     if (known.version >= this.version) return undefined
-    const reset = known.version > 0 && this.#rules.mustReset(known.asOf, this.collected)
+    const reset = known.version > 0 && this.#rules.mustReset(known.asOf, this.#collected)
     const from = reset ? 0 : known.version
     const entries: MapEntry[] = []
     let bytes = ENTRY_OVERHEAD
     let upTo = this.version
     for (let i = this.#indexAfter(from); i < this.#order.length; i++) {
       const entry = this.#order[i]
-      if (entry === undefined || entry.superseded) continue
+      if (entry === undefined || !this.#isCurrent(entry)) continue
       if (entries.length > 0 && bytes + entry.size > budget) {
         upTo = entries.at(-1)?.sequence ?? from
         break
@@ -150,7 +134,7 @@ export class ShardEntries {
       bytes += entry.size
       entries.push({ key: entry.key, sequence: entry.sequence, value: entry.value })
     }
-    const target = Math.max(this.version, this.target)
+    const target = Math.max(this.version, this.#target)
     return { chunk: { life: this.shardId, from, upTo, target, asOf: this.asOf, reset, entries }, bytes }
   }
 
@@ -159,11 +143,10 @@ export class ShardEntries {
     if (chunk.from > this.version) return undefined
     if (chunk.upTo <= this.version) return []
     if (this.version === 0) this.#asOf = chunk.asOf
-    const changed: string[] = []
-    for (const entry of chunk.entries)
-      if (entry.sequence > this.version && entry.sequence <= chunk.upTo && this.#keep(entry)) changed.push(entry.key)
+    const news = chunk.entries.filter(({ sequence }) => sequence > this.version && sequence <= chunk.upTo)
+    const changed = news.filter((entry) => this.#keep(entry)).map(({ key }) => key)
     this.version = chunk.upTo
-    this.target = Math.max(this.target, chunk.target)
+    this.#target = Math.max(this.#target, chunk.target)
     return changed
   }
 
@@ -172,90 +155,57 @@ export class ShardEntries {
    * forgotten, too. A shard that did not receive a forgotten deletion needs a complete new copy.
    */
   collect(minAcknowledged: number, max = Number.POSITIVE_INFINITY): void {
-    if (this.#waiting === 0) return
-    const kept: Kept[] = []
-    let excess = this.#waiting - max
+    let excess = this.#tombstones.size - max
     for (const entry of this.#tombstones) {
-      if (entry.superseded) continue
-      if (excess-- > 0 || this.#rules.mayCollect(minAcknowledged, entry.sequence)) {
-        this.#supersede(entry)
-        this.#entries.delete(entry.key)
-        this.collected = Math.max(this.collected, entry.sequence)
-      } else kept.push(entry)
+      if (excess-- <= 0 && !this.#rules.mayCollect(minAcknowledged, entry.sequence)) continue
+      this.#drop(entry)
+      this.#collected = Math.max(this.#collected, entry.sequence)
     }
-    this.#tombstones = kept
   }
 
-  /** All entries in these hash buckets, including tombstones. */
-  inBuckets(buckets: ReadonlySet<number>): MapEntry[] {
-    const found: MapEntry[] = []
-    for (const { key, sequence, value, leaf } of this.#entries.values())
-      if (buckets.has(leaf.bucket)) found.push({ key, sequence, value })
-    return found
+  /** All entries in this hash bucket, including tombstones. */
+  inBucket(bucket: number): MapEntry[] {
+    const found = [...this.#entries.values()].filter(({ leaf }) => leaf.bucket === bucket)
+    return found.map(({ key, sequence, value }) => ({ key, sequence, value }))
   }
 
   /**
    * Repairs a copy that lost changes: replaces everything in these hash buckets by `entries`. Returns the keys of all
    * old and new entries in the buckets.
    */
-  replaceBuckets(buckets: ReadonlySet<number>, entries: readonly MapEntry[]): string[] {
-    const changed = new Set<string>()
-    const replaced = new ShardEntries(this.shardId, this.#hash, this.#rules)
-    for (const kept of [...this.#entries.values()])
-      if (buckets.has(kept.leaf.bucket)) {
-        changed.add(kept.key)
-        this.#supersede(kept)
-        this.#entries.delete(kept.key)
-      } else replaced.#keep(kept)
-    for (const entry of entries) {
-      changed.add(entry.key)
-      replaced.#keep(entry)
-    }
-    this.#entries.clear()
-    for (const [key, kept] of replaced.#entries) this.#entries.set(key, kept)
-    this.#order = replaced.#order.sort((a, b) => a.sequence - b.sequence)
-    this.#tombstones = replaced.#tombstones
-    this.#waiting = replaced.#waiting
-    this.#tree = replaced.#tree
-    this.#superseded = 0
-    return [...changed]
+  replaceBuckets(buckets: readonly number[], entries: readonly MapEntry[]): ReadonlySet<string> {
+    const old = [...this.#entries.values()].filter(({ leaf }) => buckets.includes(leaf.bucket))
+    for (const entry of old) this.#drop(entry)
+    for (const entry of entries) this.#keep(entry)
+    this.#order = [...this.#entries.values()].sort((a, b) => a.sequence - b.sequence)
+    this.#tombstones = new Set(this.#order.filter(({ value }) => value === null))
+    return new Set([...old, ...entries].map(({ key }) => key))
   }
 
-  #keep(entry: MapEntry): boolean {
-    const before = this.#entries.get(entry.key)
-    if (before !== undefined && !this.#rules.newer(entry.sequence, before.sequence)) return false
-    if (before !== undefined) this.#supersede(before)
-    this.#entries.delete(entry.key)
-    const { key, sequence, value } = entry
-    const kept: Kept = { key, sequence, value, superseded: false, size: this.#sizeOf(entry), leaf: this.#leafOf(entry) }
-    this.#entries.set(key, kept)
-    this.#order.push(kept)
-    if (value === null) {
-      this.#tombstones.push(kept)
-      this.#waiting++
-    } else this.#tree.add(kept.leaf)
+  /** Returns false if a newer value is known. */
+  #keep({ key, sequence, value }: MapEntry): boolean {
+    const before = this.#entries.get(key)
+    if (before !== undefined && !this.#rules.newer(sequence, before.sequence)) return false
+    if (before !== undefined) this.#drop(before)
+    const size = ENTRY_OVERHEAD + packedSize(key) + packedSize(value)
+    const entry = { key, sequence, value, size, leaf: this.tree.leafOf(key, `${sequence} ${canonical(value)}`) }
+    this.#entries.set(key, entry)
+    this.#order.push(entry)
+    if (value === null) this.#tombstones.add(entry)
+    else this.tree.add(entry.leaf)
     return true
   }
 
-  #sizeOf(entry: MapEntry): number {
-    return ENTRY_OVERHEAD + packedSize(entry.key) + packedSize(entry.value)
+  #drop(entry: Kept): void {
+    this.#entries.delete(entry.key)
+    if (entry.value === null) this.#tombstones.delete(entry)
+    else this.tree.remove(entry.leaf)
+    if (this.#order.length > 2 * this.#entries.size + 64)
+      this.#order = this.#order.filter((each) => this.#isCurrent(each))
   }
 
-  #leafOf({ key, sequence, value }: MapEntry): LeafPart {
-    if (value === null) return { bucket: bucketOf(this.#hash, key), a: 0, b: 0 }
-    return leafPart(this.#hash, key, `${sequence} ${canonical(value)}`)
-  }
-
-  #supersede(entry: Kept): void {
-    entry.superseded = true
-    if (entry.value === null) this.#waiting--
-    else this.#tree.remove(entry.leaf)
-    this.#superseded++
-    if (this.#superseded > 64 && this.#superseded > this.#order.length / 2) {
-      this.#order = this.#order.filter((each) => !each.superseded)
-      this.#tombstones = this.#tombstones.filter((each) => !each.superseded)
-      this.#superseded = 0
-    }
+  #isCurrent(entry: Kept): boolean {
+    return this.#entries.get(entry.key) === entry
   }
 
   #indexAfter(sequence: number): number {

@@ -3,104 +3,114 @@
  * operations have the same data and the same hash. Instead of single operations, a shard can also merge the whole state
  * of another shard.
  */
-import { ChatLines, type StampedLine } from './chat.ts'
-import { type Covered, type DotEntry, DotStore, type StoreName } from './dot-store.ts'
+import type { ShardId } from '../shard-id.ts'
+import { CausalLog } from './causal-log.ts'
+import { ChatLines, lineText, type StampedLine } from './chat.ts'
+import { type DotEntry, DotStore, entryText } from './dot-store.ts'
+import { HybridClock, type Stamp } from './hybrid-clock.ts'
 import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'
-import { LwwMap } from './lww-map.ts'
-import { HashTree, type LeafPart, leafPart, type TextHash } from './merkle.ts'
-import type { Operation } from './operation.ts'
-import { OrSet } from './or-set.ts'
-import { PartyBook } from './party.ts'
-import { canonical } from './plain.ts'
-import { dotKey } from './version-vector.ts'
+import { HashTree, type TextHash } from './merkle.ts'
+import type { Operation, OperationBody, StoreName } from './operation.ts'
+import { covers, dotKey, type ReadonlyVector } from './version-vector.ts'
 
 export interface WholeState {
   readonly entries: readonly DotEntry[]
   readonly lines: readonly StampedLine[]
+  /** The operations that led to this state. */
+  readonly vector: ReadonlyVector
 }
 
 export interface SharedStateOptions {
+  readonly life: ShardId
   readonly hash: TextHash
-  readonly rules: LobbyRules
+  readonly clusterNowMs: () => number
   readonly limits: LobbyLimits
+  readonly rules: LobbyRules
 }
 
 export class SharedState {
-  readonly settings: LwwMap
-  readonly bans: OrSet
-  readonly parties: PartyBook
+  readonly log: CausalLog
+  readonly clock: HybridClock
   readonly lines: ChatLines
-  readonly #stores: Readonly<Record<StoreName, DotStore>>
+  readonly stores: Readonly<Record<StoreName, DotStore>>
+  readonly #options: SharedStateOptions
   readonly #tree: HashTree
 
-  constructor({ hash, rules, limits }: SharedStateOptions) {
+  constructor(options: SharedStateOptions) {
+    const { life, hash, limits } = options
     const tree = new HashTree(hash)
     this.#tree = tree
-    const entryPart = (entry: DotEntry): LeafPart => leafPart(hash, dotKey(entry.dot), entryText(entry))
-    const linePart = (line: StampedLine): LeafPart => leafPart(hash, line.id, lineText(line))
-    const watcher = {
-      kept: (entry: DotEntry) => tree.add(entryPart(entry)),
-      dropped: (entry: DotEntry) => tree.remove(entryPart(entry)),
+    this.#options = options
+    this.clock = new HybridClock(life, limits.maxClockAheadMs)
+    this.lines = new ChatLines(tree, limits)
+    this.stores = {
+      settings: new DotStore('settings', tree),
+      bans: new DotStore('bans', tree),
+      parties: new DotStore('parties', tree),
     }
-    this.#stores = { settings: new DotStore(watcher), bans: new DotStore(watcher), parties: new DotStore(watcher) }
-    this.settings = new LwwMap(this.#stores.settings, rules)
-    this.bans = new OrSet(this.#stores.bans)
-    this.parties = new PartyBook(this.#stores.parties)
-    this.lines = new ChatLines(
-      { kept: (line) => tree.add(linePart(line)), dropped: (line) => tree.remove(linePart(line)) },
-      limits.maxLinesPerChannel,
-      limits.maxLines,
-    )
+    this.log = new CausalLog(options, (operation) => this.#apply(operation))
   }
 
   get root(): string {
     return this.#tree.root
   }
 
-  /** Call this once for each operation, in causal order. */
-  apply(operation: Operation): void {
-    const { body, stamp, dot } = operation
+  /** Changes the data here, and returns the operation that other shards need to do the same. */
+  write(body: OperationBody): Operation {
+    return this.log.say(body, this.clock.draw(this.#options.clusterNowMs()))
+  }
+
+  #apply({ body, stamp, dot }: Operation): void {
+    if (body.kind === 'waived') return
+    if (dot.life !== this.#options.life) this.#follow(stamp)
     if (body.kind === 'line') {
       const { channel, from, text } = body
       this.lines.add({ id: dotKey(dot), channel, from, text, atMs: stamp.wallMs, stamp })
-    } else if (body.kind === 'store') {
-      const store = this.#stores[body.store]
+    } else {
+      const store = this.stores[body.store]
       for (const removed of body.removes) store.remove(removed)
       if (body.adds) store.add({ store: body.store, dot, stamp, key: body.key, value: body.value })
     }
   }
 
+  #follow(stamp: Stamp): void {
+    this.clock.follow(stamp, this.#options.clusterNowMs())
+  }
+
   whole(): WholeState {
-    const { settings, bans, parties } = this.#stores
-    return {
-      entries: [...settings.entries(), ...bans.entries(), ...parties.entries()],
-      lines: [...this.lines.all()],
-    }
-  }
-
-  join(other: WholeState, theyCover: Covered, weCover: Covered): void {
-    for (const name of ['settings', 'bans', 'parties'] as const) {
-      const theirs = other.entries.filter(({ store }) => store === name)
-      this.#stores[name].join(theirs, theyCover, weCover)
-    }
-    for (const line of other.lines) this.lines.add(line)
-  }
-
-  /** Replaces all data by that of another shard. This repairs a state that has lost changes. */
-  replace(other: WholeState): void {
-    for (const store of Object.values(this.#stores)) for (const { dot } of [...store.entries()]) store.remove(dot)
-    for (const entry of other.entries) this.#stores[entry.store].add(entry)
-    this.lines.clear()
-    for (const line of other.lines) this.lines.add(line)
+    const entries = Object.values(this.stores).flatMap((store) => [...store.entries()])
+    return { entries, lines: this.lines.all(), vector: this.log.delivered }
   }
 
   /**
-   * Ids of the shards that wrote the present settings, bans and parties. The lobby must not forget these shards, even
-   * if they were removed.
+   * Merges another shard's whole state into this one. If only one side has an entry, the entry is either new, or the
+   * other side has deleted it. It was deleted if the other side knows the operation that created it.
    */
-  authors(): Set<string> {
-    const found = new Set<string>()
-    for (const store of Object.values(this.#stores)) for (const { dot } of store.entries()) found.add(dot.life)
+  join({ entries, lines, vector }: WholeState): void {
+    const theirs = new Set(entries.map(({ dot }) => dotKey(dot)))
+    for (const store of Object.values(this.stores))
+      for (const { dot } of [...store.entries()]) if (!theirs.has(dotKey(dot)) && covers(vector, dot)) store.remove(dot)
+    for (const entry of entries) if (!this.log.covers(entry.dot)) this.stores[entry.store].add(entry)
+    for (const line of lines) this.lines.add(line)
+    for (const { stamp } of [...entries, ...lines]) this.#follow(stamp)
+    this.log.joined(vector)
+  }
+
+  /** Replaces all data by that of another shard. This repairs a state that has lost changes. */
+  replace({ entries, lines }: WholeState): void {
+    for (const store of Object.values(this.stores)) for (const { dot } of [...store.entries()]) store.remove(dot)
+    for (const entry of entries) this.stores[entry.store].add(entry)
+    this.lines.clear()
+    for (const line of lines) this.lines.add(line)
+  }
+
+  /**
+   * Ids of the shards that wrote the present settings, bans and parties, or whose operations are still stored here. The
+   * lobby must not forget these shards, even if they were removed.
+   */
+  authors(): Set<ShardId> {
+    const found = this.log.authors()
+    for (const store of Object.values(this.stores)) for (const { dot } of store.entries()) found.add(dot.life)
     return found
   }
 
@@ -108,12 +118,4 @@ export class SharedState {
     const { entries, lines } = this.whole()
     return [...entries.map(entryText), ...lines.map(lineText)].sort()
   }
-}
-
-function entryText({ store, dot, stamp, key, value }: DotEntry): string {
-  return canonical([store, key, dotKey(dot), stamp.wallMs, stamp.count, value])
-}
-
-function lineText({ id, channel, from, text, stamp }: StampedLine): string {
-  return canonical(['line', channel, id, stamp.wallMs, stamp.count, from, text])
 }

@@ -8,42 +8,41 @@ import type { DotEntry } from './dot-store.ts'
 import type { WholeMessage } from './lobby-messages.ts'
 import { packedSize } from './plain.ts'
 import type { WholeState } from './shared-state.ts'
-import type { Dot } from './version-vector.ts'
+import { dotsOf, vectorOf } from './version-vector.ts'
 
 const ITEM_OVERHEAD = 220
+const DOT_SIZE = 48
+/** While a shard sends its state, another one can begin only if the first has been silent for this long. */
+const SILENT_MS = 2_000
 
 export function cutWhole(
   state: WholeState,
-  { vector, view: membership, id }: Pick<WholeMessage, 'vector' | 'view' | 'id'>,
+  head: Pick<WholeMessage, 'view' | 'id'>,
   budget: number,
-): WholeMessage[] {
-  const cut: { entries: DotEntry[]; lines: StampedLine[] }[] = [{ entries: [], lines: [] }]
-  const forItems = Math.max(budget - vector.length * 48, budget / 4)
-  let left = forItems
-  const partFor = (size: number) => {
-    left -= size
-    let last = cut.at(-1)
-    if (last === undefined || (left < 0 && last.entries.length + last.lines.length > 0)) {
-      last = { entries: [], lines: [] }
-      cut.push(last)
-      left = forItems - size
+): readonly WholeMessage[] {
+  const vector = dotsOf(state.vector)
+  const perPart = Math.max(budget - vector.length * DOT_SIZE, budget / 4)
+  let part: { entries: DotEntry[]; lines: StampedLine[] } = { entries: [], lines: [] }
+  let left = perPart
+  const parts = [part]
+  const makeRoom = (size: number): void => {
+    if (size > left && left < perPart) {
+      part = { entries: [], lines: [] }
+      left = perPart
+      parts.push(part)
     }
-    return last
+    left -= size
   }
-  for (const entry of state.entries)
-    partFor(ITEM_OVERHEAD + packedSize(entry.key) + packedSize(entry.value)).entries.push(entry)
-  for (const line of state.lines)
-    partFor(ITEM_OVERHEAD + packedSize([line.channel, line.from, line.text])).lines.push(line)
-  return cut.map(({ entries, lines }, part) => ({
-    type: 'whole',
-    view: membership,
-    id,
-    part,
-    parts: cut.length,
-    vector: part === 0 ? vector : [],
-    entries,
-    lines,
-  }))
+  for (const entry of state.entries) {
+    makeRoom(ITEM_OVERHEAD + packedSize(entry.key) + packedSize(entry.value))
+    part.entries.push(entry)
+  }
+  for (const line of state.lines) {
+    makeRoom(ITEM_OVERHEAD + packedSize([line.channel, line.from, line.text]))
+    part.lines.push(line)
+  }
+  const about = { type: 'whole', ...head, parts: parts.length } as const
+  return parts.map((items, index) => ({ ...about, part: index, vector: index === 0 ? vector : [], ...items }))
 }
 
 export class WholeAssembly {
@@ -58,33 +57,28 @@ export class WholeAssembly {
 
   /**
    * Takes one part of a state, and returns the whole state after its last part. Parts of different shards are never
-   * mixed: while one shard sends its state, parts from others are ignored. If that shard is silent for two seconds,
-   * another one can begin.
+   * mixed: while one shard sends its state, parts from others are ignored.
    */
-  take(
-    from: ShardId,
-    message: WholeMessage,
-    nowMs: number,
-  ): { readonly vector: readonly Dot[]; readonly state: WholeState } | undefined {
+  take(from: ShardId, message: WholeMessage, nowMs: number): WholeState | undefined {
     if (message.parts > this.#maxParts) return undefined
     const [first] = this.#parts
-    const goesOn = first !== undefined && this.#from === from && first.id === message.id
-    if (!goesOn) {
-      if (message.part !== 0 || (first !== undefined && this.#from !== from && nowMs < this.#lastMs + 2_000))
-        return undefined
+    if (first !== undefined && this.#from === from && first.id === message.id) {
+      if (message.part !== this.#parts.length || message.parts !== first.parts) return undefined
+    } else {
+      const isBusy = first !== undefined && this.#from !== from && nowMs < this.#lastMs + SILENT_MS
+      if (message.part !== 0 || isBusy) return undefined
       this.#parts = []
       this.#from = from
     }
-    if (message.part !== this.#parts.length || (first !== undefined && goesOn && message.parts !== first.parts))
-      return undefined
     this.#parts.push(message)
     this.#lastMs = nowMs
     if (this.#parts.length < message.parts) return undefined
     const whole = this.#parts
     this.#parts = []
     return {
-      vector: whole[0]?.vector ?? [],
-      state: { entries: whole.flatMap(({ entries }) => entries), lines: whole.flatMap(({ lines }) => lines) },
+      entries: whole.flatMap(({ entries }) => entries),
+      lines: whole.flatMap(({ lines }) => lines),
+      vector: vectorOf(whole[0]?.vector ?? []),
     }
   }
 }

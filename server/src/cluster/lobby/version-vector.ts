@@ -21,12 +21,11 @@ export function covers(vector: ReadonlyVector, dot: Dot): boolean {
   return (vector.get(dot.life) ?? 0) >= dot.counter
 }
 
-/** Whether `a` includes all operations that `b` includes. */
-export function dominates(a: ReadonlyVector, b: ReadonlyVector): boolean {
-  for (const [shardId, counter] of b) if ((a.get(shardId) ?? 0) < counter) return false
-  return true
+/** Returns the newest operation of each shard, sorted by shard. */
+export function dotsOf(vector: ReadonlyVector): Dot[] {
+  return [...vector].sort(([a], [b]) => (a < b ? -1 : 1)).map(([life, counter]) => ({ life, counter }))
 }
 
-export function sortedPairs(vector: ReadonlyVector): [ShardId, number][] {
-  return [...vector].sort(([a], [b]) => (a < b ? -1 : 1))
+export function vectorOf(dots: readonly Dot[]): ReadonlyVector {
+  return new Map(dots.map(({ life, counter }) => [life, counter]))
 }

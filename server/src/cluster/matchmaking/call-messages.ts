@@ -2,7 +2,8 @@
  * Requests between shards, and their replies. The parser does not check `body`. The code that handles the request or
  * reply must check it.
  */
-import { isCount, isText } from '@tickmesh/shared/internal'
+import { flag, kindsOf, optional, readerOf } from '@tickmesh/shared/internal'
+import { COUNT, text, UNCHECKED } from '../message-fields.ts'
 
 export interface CallMessage {
   readonly k: 'call'
@@ -25,16 +26,9 @@ export interface ReplyMessage {
 
 export type CallsMessage = CallMessage | ReplyMessage
 
-const MAX_METHOD_LENGTH = 32
-const MAX_CODE_LENGTH = 64
-
-export function parseCallsMessage(value: unknown): CallsMessage | undefined {
-  if (typeof value !== 'object' || value === null) return undefined
-  const { k, id, method, code, body, hasMadeRoom } = value as Readonly<Record<string, unknown>>
-  if (!isCount(id)) return undefined
-  if (k === 'call') return isText(method, MAX_METHOD_LENGTH) ? { k, id, method, body } : undefined
-  if (k !== 'reply') return undefined
-  if (code === undefined) return { k, id, body }
-  if (!isText(code, MAX_CODE_LENGTH)) return undefined
-  return { k, id, code, body, ...(hasMadeRoom === true ? { hasMadeRoom } : {}) }
-}
+export const parseCallsMessage = readerOf(
+  kindsOf<CallsMessage, 'k'>('k', {
+    call: { id: COUNT, method: text(32), body: UNCHECKED },
+    reply: { id: COUNT, code: optional(text(64)), body: UNCHECKED, hasMadeRoom: optional(flag) },
+  }),
+)

@@ -1,8 +1,19 @@
 /** What players want from quick match, and how well a room suits them. */
 import type { LobbyAttributes } from '@tickmesh/shared'
-import { isLobbyAttributes, isRecord, isText } from '@tickmesh/shared/internal'
+import {
+  flag,
+  is,
+  isLobbyAttributes,
+  isText,
+  listOf,
+  optional,
+  readerOf,
+  record,
+  where,
+} from '@tickmesh/shared/internal'
 import { isPrivate } from '../lobby/filters.ts'
 import type { ListedRoom } from '../lobby/lobby-api.ts'
+import { text, UNCHECKED } from '../message-fields.ts'
 
 export interface Seeker {
   /** A group of players who stay together, at most as many as a room has seats. */
@@ -47,23 +58,21 @@ export function suitability(room: ListedRoom, seeker: Seeker, taken: number): nu
   return distance > seeker.skillRange ? undefined : fullness + 2 * (1 - distance / (seeker.skillRange + 1))
 }
 
+const PLAYERS = listOf(record<SeekingPlayer>({ id: text(MAX_TEXT), identity: UNCHECKED }), MAX_PARTY)
+const readSeeker = readerOf(
+  record<Partial<Seeker> & Pick<Seeker, 'players'>>({
+    players: where(PLAYERS, ({ length }) => length > 0),
+    attributes: optional(is(isAttributes)),
+    skill: optional(is((value): value is number => Number.isFinite(value))),
+    skillRange: optional(is((value): value is number => typeof value === 'number' && value >= 0)),
+    mayCreate: optional(flag),
+    schema: optional(text(MAX_TEXT)),
+  }),
+)
+
 export function parseSeeker(value: unknown): Seeker | undefined {
-  if (!isRecord(value)) return undefined
-  const { players, attributes = {}, skill, skillRange = DEFAULT_SKILL_RANGE, mayCreate, schema } = value
-  if (!Array.isArray(players) || players.length === 0 || players.length > MAX_PARTY) return undefined
-  const seeking: SeekingPlayer[] = []
-  for (const player of players) {
-    if (!isRecord(player) || !isText(player.id, MAX_TEXT)) return undefined
-    seeking.push({ id: player.id, identity: player.identity })
-  }
-  if (!isAttributes(attributes)) return undefined
-  if (skill !== undefined && !Number.isFinite(skill)) return undefined
-  if (typeof skillRange !== 'number' || !(skillRange >= 0)) return undefined
-  const rest = {
-    ...(mayCreate === false ? { mayCreate } : {}),
-    ...(isText(schema, MAX_TEXT) ? { schema } : {}),
-  }
-  return { players: seeking, attributes, skill: skill as number | undefined, skillRange, ...rest }
+  const seeker = readSeeker(value)
+  return seeker && { attributes: {}, skill: undefined, skillRange: DEFAULT_SKILL_RANGE, ...seeker }
 }
 
 function isAttributes(value: unknown): value is LobbyAttributes {

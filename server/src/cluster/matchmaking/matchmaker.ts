@@ -38,8 +38,9 @@ const MAX_TRIES = 6
 const MAX_REMEMBERED = 1_000
 /** A placeholder for the epoch of rooms that are not in the room list yet. It is never compared. */
 const NO_EPOCH = { generation: 0, view: 0, k: 0 }
+const MALFORMED = 'the match request is malformed. Check its players, attributes, skill and skillRange.'
 const TOO_MANY = 'no room fits, and your address creates too many. Try again in a minute.'
-const NOBODY = 'quick match is not available at the moment.'
+const UNAVAILABLE = notReady('quick match is not available at the moment.')
 
 interface Promised {
   /** The number of taken seats in the room, including those that the room list does not show yet. */
@@ -49,33 +50,34 @@ interface Promised {
   readonly made: ListedRoom | undefined
 }
 
+/** A group of players that wants seats in a room, and where to send the answer. */
+interface Search {
+  readonly seeker: Seeker
+  readonly answer: (answer: Answer) => void
+}
+
 export class Matchmaker {
-  private readonly host: MatchHost
+  readonly #host: MatchHost
   /**
    * What the room list does not show yet, by room id: seats that this matchmaker has given away, and rooms that it has
    * created.
    */
-  private readonly promised = new Map<string, Promised>()
-  private readonly waiting: { readonly seeker: Seeker; readonly answer: (answer: Answer) => void }[] = []
-  private making = false
+  readonly #promised = new Map<string, Promised>()
+  readonly #waiting: Search[] = []
+  #isCreating = false
 
   constructor(host: MatchHost) {
-    this.host = host
+    this.#host = host
     host.calls.handle(MATCH, (body, from, nowMs, answer) => {
-      const parsed = parseSeeker(body)
-      // Shards of earlier releases do not say which schema their players have. It is their own.
-      const seeker = parsed && { ...parsed, schema: parsed.schema ?? host.schemaOf(from) }
-      if (seeker === undefined)
-        answer({
-          ok: false,
-          code: 'BAD_ARGUMENT',
-          message: 'the match request is malformed. Check its players, attributes, skill and skillRange.',
-        })
-      else if (seeker.players.length > host.maxPlayers) {
-        const message = `${seeker.players.length} players want to stay together, but a room has ${host.maxPlayers} seats. Split the group.`
+      const seeker = parseSeeker(body)
+      const count = seeker?.players.length ?? 0
+      if (seeker === undefined) answer({ ok: false, code: 'BAD_ARGUMENT', message: MALFORMED })
+      else if (count > host.maxPlayers) {
+        const message = `${count} players want to stay together, but a room has ${host.maxPlayers} seats. Split the group.`
         answer({ ok: false, code: 'BAD_ARGUMENT', message })
-      } else if (!host.isSingleton(nowMs)) answer(notReady(NOBODY))
-      else this.find(seeker, nowMs, answer)
+      } else if (!host.isSingleton(nowMs)) answer(UNAVAILABLE)
+      // Shards of earlier releases do not say which schema their players have. It is their own.
+      else this.#find({ seeker: { ...seeker, schema: seeker.schema ?? host.schemaOf(from) }, answer }, nowMs)
     })
   }
 
@@ -84,47 +86,38 @@ export class Matchmaker {
    * player, in the same order, or an error. `isNew` is true if the room was created for these players.
    */
   seek(seeker: Seeker, nowMs: number, done: (answer: Answer) => void): void {
-    const to = this.host.singleton()
-    if (to === undefined) done(notReady(NOBODY))
-    else this.host.calls.ask(to, MATCH, seeker, nowMs, done, 8_000)
+    const to = this.#host.singleton()
+    if (to === undefined) done(UNAVAILABLE)
+    else this.#host.calls.ask(to, MATCH, seeker, nowMs, done, 8_000)
   }
 
-  private find(
-    seeker: Seeker,
-    nowMs: number,
-    answer: (answer: Answer) => void,
-    refusals: readonly string[] = [],
-  ): void {
-    this.forget(nowMs)
+  #find(search: Search, nowMs: number, refusals: readonly string[] = []): void {
+    for (const [id, { untilMs }] of this.#promised) if (untilMs <= nowMs) this.#promised.delete(id)
     // The room list can be out of date, so a room may refuse. After several refusals, a new room is created.
-    const room = refusals.length < MAX_TRIES ? this.best(seeker, refusals) : undefined
-    if (room === undefined) return this.make(seeker, nowMs, answer)
-    this.promise(room, seeker.players.length, nowMs)
-    this.takeSeats(room.id, room.owner, seeker, nowMs, (taken) => {
-      if (taken.ok || taken.code === 'BAD_ARGUMENT') return answer(taken)
+    const room = refusals.length < MAX_TRIES ? this.#best(search.seeker, refusals) : undefined
+    if (room === undefined) return this.#create(search, nowMs)
+    this.#takeSeats(room, search.seeker, nowMs, (taken) => {
+      if (taken.ok || taken.code === 'BAD_ARGUMENT') return search.answer(taken)
       // The room is full or gone by now, or its shard did not answer. Try the next best room.
-      this.unpromise(room.id, seeker.players.length)
-      this.find(seeker, this.host.calls.nowMs, answer, [...refusals, room.id])
+      this.#find(search, this.#host.calls.nowMs, [...refusals, room.id])
     })
   }
 
-  private best(seeker: Seeker, refusals: readonly string[]): ListedRoom | undefined {
+  #best(seeker: Seeker, refusals: readonly string[]): ListedRoom | undefined {
+    const { lobby, schemaOf } = this.#host
     let best: ListedRoom | undefined
     let most = Number.NEGATIVE_INFINITY
     const look = (room: ListedRoom): void => {
-      const known = this.promised.get(room.id)?.seats ?? 0
+      const known = this.#promised.get(room.id)?.seats ?? 0
       const score = suitability(room, seeker, Math.max(0, known - room.players))
-      if (score === undefined || refusals.includes(room.id)) return
-      if (!runsSchema(room.owner, seeker.schema, this.host.schemaOf)) return
+      if (score === undefined || refusals.includes(room.id) || !runsSchema(room.owner, seeker.schema, schemaOf)) return
       // Of equally good rooms, always choose the one with the lowest id.
       if (score < most || (score === most && best !== undefined && best.id < room.id)) return
       most = score
       best = room
     }
-    for (const room of this.host.lobby.rooms()) look(room)
-    for (const [id, { made }] of this.promised) {
-      if (made !== undefined && this.host.lobby.room(id) === undefined) look(made)
-    }
+    for (const room of lobby.rooms()) look(room)
+    for (const [id, { made }] of this.#promised) if (made !== undefined && lobby.room(id) === undefined) look(made)
     return best
   }
 
@@ -132,94 +125,77 @@ export class Matchmaker {
    * Creates a room, but only one at a time. Requests that arrive meanwhile wait, because they may find a seat in the
    * new room.
    */
-  private make(seeker: Seeker, nowMs: number, answer: (answer: Answer) => void): void {
-    if (this.making) {
-      if (this.waiting.length >= MAX_REMEMBERED) return answer(notReady(NOBODY))
-      this.waiting.push({ seeker, answer })
+  #create(search: Search, nowMs: number): void {
+    const { seeker, answer } = search
+    if (this.#isCreating) {
+      if (this.#waiting.length >= MAX_REMEMBERED) answer(UNAVAILABLE)
+      else this.#waiting.push(search)
       return
     }
     if (seeker.mayCreate === false) return answer({ ok: false, code: 'TOO_FAST', message: TOO_MANY })
-    this.making = true
-    const { skill, attributes: wanted, schema } = seeker
-    const attributes = skill === undefined ? wanted : { ...wanted, skill }
-    const request = { attributes, ...(schema === undefined ? {} : { schema }) }
-    this.host.create(request, nowMs, (made) => {
-      this.making = false
-      const nowMs = this.host.calls.nowMs
-      const place = this.placeOf(made)
-      if (made.kind === 'unknown' && made.code !== undefined)
-        answer({ ok: false, code: made.code, message: `${made.why}. Reload the page.` })
-      else if (place === undefined) answer(notReady('no shard could create a room.'))
-      else {
-        const { maxPlayers } = this.host
-        const made = {
-          ...place,
-          url: '',
-          epoch: NO_EPOCH,
-          state: 'open',
-          players: 0,
-          maxPlayers,
-          attributes,
-        } as const
-        this.promise(made, seeker.players.length, nowMs, made)
-        this.takeSeats(
-          place.id,
-          place.owner,
-          seeker,
-          nowMs,
-          (taken) => {
-            if (taken.ok) return answer(taken)
-            // The room stays open for a while, and the next search finds it.
-            this.unpromise(place.id, seeker.players.length)
-            answer({ ...taken, hasMadeRoom: true })
-          },
-          true,
-        )
-      }
-      for (const waits of this.waiting.splice(0)) this.find(waits.seeker, nowMs, waits.answer)
+    this.#isCreating = true
+    const { skill, schema } = seeker
+    const attributes = skill === undefined ? seeker.attributes : { ...seeker.attributes, skill }
+    this.#host.create({ attributes, ...(schema !== undefined && { schema }) }, nowMs, (created) => {
+      this.#isCreating = false
+      this.#created(created, attributes, search)
+      for (const waiting of this.#waiting.splice(0)) this.#find(waiting, this.#host.calls.nowMs)
     })
   }
 
-  private placeOf(made: LocateAnswer): { readonly id: string; readonly owner: ShardId } | undefined {
-    if (made.kind === 'there') return made.place
-    return made.kind === 'here' ? { id: made.id, owner: this.host.life } : undefined
+  #created(created: LocateAnswer, attributes: ListedRoom['attributes'], { seeker, answer }: Search): void {
+    const { life, maxPlayers, calls } = this.#host
+    if (created.kind === 'unknown' && created.code !== undefined)
+      return answer({ ok: false, code: created.code, message: `${created.why}. Reload the page.` })
+    if (created.kind !== 'here' && created.kind !== 'there') return answer(notReady('no shard could create a room.'))
+    const { id, owner } = created.kind === 'there' ? created.place : { id: created.id, owner: life }
+    const room = { id, owner, url: '', epoch: NO_EPOCH, state: 'open', players: 0, maxPlayers, attributes } as const
+    this.#takeSeats(
+      room,
+      seeker,
+      calls.nowMs,
+      (taken) => {
+        // If there was no seat, the room stays open for a while, and the next search finds it.
+        answer(taken.ok ? taken : { ...taken, hasMadeRoom: true })
+      },
+      room,
+    )
   }
 
-  private takeSeats(
-    room: string,
-    owner: ShardId,
-    seeker: Seeker,
+  /**
+   * Asks the room's shard for seats. Until it answers, and for a while after that, they count as taken. `made` is the
+   * room again if this matchmaker has just created it.
+   */
+  #takeSeats(
+    { id: room, owner, players: listed }: ListedRoom,
+    { players }: Seeker,
     nowMs: number,
     done: (answer: Answer) => void,
-    isNew = false,
+    made?: ListedRoom,
   ): void {
-    const url = this.host.urlOf(owner)
-    if (url === undefined) return done(notReady(NOBODY))
-    this.host.calls.ask(owner, SEATS, { room, players: seeker.players }, nowMs, (answer) => {
-      if (!answer.ok) return done(answer)
+    this.#promise(room, listed, players.length, nowMs, made)
+    const fail = (answer: Answer) => {
+      const promised = this.#promised.get(room)
+      if (promised !== undefined) promised.seats = Math.max(0, promised.seats - players.length)
+      done(answer)
+    }
+    const url = this.#host.urlOf(owner)
+    if (url === undefined) return fail(UNAVAILABLE)
+    this.#host.calls.ask(owner, SEATS, { room, players }, nowMs, (answer) => {
+      if (!answer.ok) return fail(answer)
       const { tickets } = (answer.body ?? {}) as { readonly tickets?: unknown }
-      if (!Array.isArray(tickets) || tickets.length !== seeker.players.length) return done(notReady(NOBODY))
-      done({ ok: true, body: { room, url, tickets: tickets.map(String), ...(isNew ? { isNew } : {}) } })
+      if (!Array.isArray(tickets) || tickets.length !== players.length) return fail(UNAVAILABLE)
+      done({ ok: true, body: { room, url, tickets: tickets.map(String), ...(made && { isNew: true }) } })
     })
   }
 
-  private promise(room: ListedRoom, seats: number, nowMs: number, made?: ListedRoom): void {
-    const known = this.promised.get(room.id)
+  #promise(id: string, listed: number, seats: number, nowMs: number, made: ListedRoom | undefined): void {
+    const known = this.#promised.get(id)
+    const untilMs = nowMs + SETTLE_MS
     if (known !== undefined) {
-      known.seats = Math.max(known.seats, room.players) + seats
-      known.untilMs = nowMs + SETTLE_MS
-    } else if (this.promised.size < MAX_REMEMBERED) {
-      this.promised.set(room.id, { seats: room.players + seats, untilMs: nowMs + SETTLE_MS, made })
-    }
-  }
-
-  private unpromise(id: string, seats: number): void {
-    const known = this.promised.get(id)
-    if (known !== undefined) known.seats = Math.max(0, known.seats - seats)
-  }
-
-  private forget(nowMs: number): void {
-    for (const [id, { untilMs }] of this.promised) if (untilMs <= nowMs) this.promised.delete(id)
+      known.seats = Math.max(known.seats, listed) + seats
+      known.untilMs = untilMs
+    } else if (this.#promised.size < MAX_REMEMBERED) this.#promised.set(id, { seats: listed + seats, untilMs, made })
   }
 }
 

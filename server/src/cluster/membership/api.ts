@@ -1,7 +1,4 @@
-/**
- * The interface of the membership protocol: which shards are members, whether this shard has a lease, and the options
- * and events around both.
- */
+/** The options, events and status of the membership protocol. */
 import type { ClusterEvent } from '../cluster-events.ts'
 import type { ClusterAddress, ShardId } from '../shard-id.ts'
 import type { Member, Membership } from './membership.ts'
@@ -102,9 +99,9 @@ export type Evidence = 'silent' | 'refused' | 'leaseless' | 'leaving' | 'replace
 export interface MemberStatus {
   readonly member: Member
   /** Why this shard would vote to remove the member; undefined if it would not, or is no voter. */
-  readonly evidence: Evidence | undefined
+  readonly evidence?: Evidence | undefined
   /** Time since the last round trip with the member; undefined for this shard itself, or if this shard is no voter. */
-  readonly roundTripAgeMs: number | undefined
+  readonly roundTripAgeMs?: number | undefined
 }
 
 export interface MembershipStatus {
@@ -117,40 +114,4 @@ export interface MembershipStatus {
   readonly survives: number
   /** What this shard waits for, in words, if it has no lease. */
   readonly waitsFor?: string | undefined
-}
-
-export interface MembershipApi {
-  readonly view: Membership | undefined
-  /**
-   * When this shard's lease ends, on the local clock; -Infinity if it has none. The shard may run its rooms only before
-   * this time. Check it in each tick, before sending output, and after every pause of the process.
-   */
-  readonly leaseEndMs: number
-  /**
-   * Until this time, on the local clock, this shard must not take over rooms of removed members: they may still have a
-   * lease.
-   */
-  readonly takeoverFromMs: number
-  /**
-   * Tells the protocol which shards gossip has found. Until this shard is a member, it asks them to let it join, or
-   * starts a cluster with them.
-   */
-  knowShards(shards: readonly KnownShard[], nowMs: number): void
-  /** Reports that a connection from this shard to the member was refused or reset. */
-  connectionRefused(shardId: ShardId, nowMs: number): void
-  /** Reports that a supervisor on the member's host saw its process end. */
-  endProven(shardId: ShardId, nowMs: number): void
-  /**
-   * Opens a connection to a member that gossip suspects to be dead. If the member's process has ended, the connection
-   * is refused. That counts as evidence; the suspicion alone does not.
-   */
-  look(shardId: ShardId, nowMs: number): void
-  /** Asks the voters to change this shard's weight, zone or draining state in the membership. */
-  describe(change: Partial<Pick<Member, 'weight' | 'draining' | 'zone'>>, nowMs: number): void
-  /**
-   * Gives up the lease permanently, and asks the voters to remove this shard. The `removed` event follows once they
-   * have done so. It may never come if no majority of the voters can be reached.
-   */
-  leave(nowMs: number): void
-  status(nowMs: number): MembershipStatus
 }

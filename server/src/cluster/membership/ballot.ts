@@ -6,36 +6,36 @@
  * it would not propose that change itself. A proposer that is free to choose removes only members that a majority of
  * the voters wants to remove.
  */
-
-import type { PeerLane } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
+import type { FailureDetector } from './failure-detector.ts'
 import { idOf, type Membership, type MembershipId, majorityOf } from './membership.ts'
 import type { Ballot, BallotMessage } from './messages.ts'
 import {
   chooseChange,
   compareShardIds,
-  MAX_CHANGES,
-  MAX_JOINS,
   type MemberChange,
   type MembershipChange,
   type NewMember,
 } from './next-membership.ts'
+import type { PendingChanges } from './pending-changes.ts'
 
 type Promised = Extract<BallotMessage, { kind: 'promise' }>
 type Accepted = Extract<BallotMessage, { kind: 'accepted' }>
 
 export interface BallotVoter {
-  send(to: ShardId, message: BallotMessage, lane: PeerLane): void
-  backs(): ShardId[]
-  joins(): NewMember[]
-  changes(): MemberChange[]
+  readonly failureDetector: FailureDetector
+  readonly pendingChanges: PendingChanges
   /** Saves this voter's vote. After that, the voter must grant no more leases under the current membership. */
   voting(change: MembershipChange): void
   /** Returns what this voter knows about the leases of the members to remove. It is sent along with the vote. */
   testify(removals: readonly ShardId[], nowMs: number): Pick<Accepted, 'ages' | 'proofs' | 'refused'>
   /** Called when a majority of the voters has accepted the change. */
   decided(change: MembershipChange, votes: readonly Accepted[], nowMs: number): void
-  random(): number
+}
+
+export interface BallotHost {
+  /** The message may be lost, repeated or out of order. */
+  send(to: ShardId, message: BallotMessage): void
 }
 
 /**
@@ -59,10 +59,7 @@ interface Attempt {
 const RESEND_MS = 100
 /** A ballot has failed if its two phases together take longer than this. */
 const GIVE_UP_MS = 1_000
-/**
- * If some voters want to remove a member, but not a majority yet, the proposer waits this long for the opinions of
- * further voters.
- */
+/** How long the proposer waits for more opinions, if some voters want to remove a member, but no majority yet. */
 const GATHER_MS = 150
 /** After a message from another voter's ballot, a voter waits this long before it starts its own ballot. */
 const YIELD_MS = 300
@@ -75,19 +72,16 @@ const RANK_DELAY_MS = 50
 const LONGEST_BATCH_MS = 600
 const UNFINISHED_MS = 400
 const LONGEST_RETRY_MS = 4_000
-/**
- * Limits how fast round numbers can grow. A message whose round is more than this above the highest known round is
- * ignored. Otherwise one faulty message could use up all numbers.
- */
+/** Messages with a round further ahead than this are ignored. Otherwise one faulty one could use up all numbers. */
 export const MAX_ROUNDS_AHEAD = 1_000_000
-/** Messages that may be longer than this are sent over a stream, because they may not fit a datagram. */
-const DATAGRAM_BYTES = 1_000
 
 export class NextMembershipBallot {
   readonly #membership: Membership
   readonly #id: MembershipId
   readonly #self: ShardId
+  readonly #random: () => number
   readonly #voter: BallotVoter
+  readonly #host: BallotHost
   readonly #needed: number
   #promised: Ballot | undefined
   #accepted: { readonly ballot: Ballot; readonly change: MembershipChange } | undefined
@@ -101,18 +95,22 @@ export class NextMembershipBallot {
   #startMs = Number.POSITIVE_INFINITY
   #done = false
 
-  constructor(membership: Membership, self: ShardId, voter: BallotVoter) {
+  constructor(
+    membership: Membership,
+    { life: self, random }: { readonly life: ShardId; readonly random: () => number },
+    voter: BallotVoter,
+    host: BallotHost,
+  ) {
     this.#membership = membership
     this.#id = idOf(membership)
     this.#self = self
+    this.#random = random
     this.#voter = voter
+    this.#host = host
     this.#needed = majorityOf(membership.voters.length)
   }
 
-  /**
-   * When this voter starts its next ballot, as computed by the last `tick`. Infinity if none is planned, or if a ballot
-   * is under way.
-   */
+  /** When this voter starts its next ballot. Infinity if none is planned, or if one is under way. */
   get startMs(): number {
     return this.#startMs
   }
@@ -159,7 +157,8 @@ export class NextMembershipBallot {
     this.#highestRound = Math.max(this.#highestRound, message.ballot.round)
     switch (message.kind) {
       case 'prepare':
-        return this.#prepare(from, message.ballot, nowMs)
+        if (this.#follow(from, message.ballot, nowMs)) this.#sendPromise(from, message.ballot, nowMs)
+        return
       case 'accept':
         return this.#accept(from, message.ballot, message.change, nowMs)
       case 'promise':
@@ -172,15 +171,6 @@ export class NextMembershipBallot {
     }
   }
 
-  #prepare(from: ShardId, ballot: Ballot, nowMs: number): void {
-    if (this.#promised !== undefined && compareBallots(ballot, this.#promised) < 0) {
-      return this.#send(from, { kind: 'overtaken', view: this.#id, ballot, by: this.#promised }, nowMs)
-    }
-    this.#promised = ballot
-    this.#heedOther(ballot, nowMs)
-    this.#sendPromise(from, ballot, nowMs)
-  }
-
   /** Tells the voter that runs the ballot about new evidence, by sending it this voter's promise again. */
   #promiseAgain(nowMs: number): void {
     const ballot = this.#promised
@@ -189,22 +179,13 @@ export class NextMembershipBallot {
   }
 
   #sendPromise(to: ShardId, ballot: Ballot, nowMs: number): void {
-    const joins = this.#voter.joins().slice(0, MAX_JOINS)
-    const changes = this.#voter.changes().slice(0, MAX_CHANGES)
-    const accepted = this.#accepted
-    this.#send(
-      to,
-      { kind: 'promise', view: this.#id, ballot, accepted, backs: this.#voter.backs(), joins, changes },
-      nowMs,
-    )
+    const { joins, changes } = this.#voter.pendingChanges
+    const backs = this.#voter.failureDetector.backs()
+    this.#send(to, { kind: 'promise', view: this.#id, ballot, accepted: this.#accepted, backs, joins, changes }, nowMs)
   }
 
   #accept(from: ShardId, ballot: Ballot, change: MembershipChange, nowMs: number): void {
-    if (this.#promised !== undefined && compareBallots(ballot, this.#promised) < 0) {
-      return this.#send(from, { kind: 'overtaken', view: this.#id, ballot, by: this.#promised }, nowMs)
-    }
-    this.#promised = ballot
-    this.#heedOther(ballot, nowMs)
+    if (!this.#follow(from, ballot, nowMs)) return
     if (this.#accepted === undefined || compareBallots(this.#accepted.ballot, ballot) < 0) {
       this.#accepted = { ballot, change }
       this.#voter.voting(change)
@@ -215,13 +196,19 @@ export class NextMembershipBallot {
   }
 
   /**
-   * Another voter runs a ballot. So this voter starts none for a while, and gives up its own ballot if that has a lower
-   * number.
+   * Promises to take part in no lower ballot. Returns false if this voter has promised that for a higher one. If it is
+   * another voter's ballot, this one starts none for a while, and gives up its own if that is lower.
    */
-  #heedOther(ballot: Ballot, nowMs: number): void {
-    if (ballot.life === this.#self) return
+  #follow(from: ShardId, ballot: Ballot, nowMs: number): boolean {
+    if (this.#promised !== undefined && compareBallots(ballot, this.#promised) < 0) {
+      this.#send(from, { kind: 'overtaken', view: this.#id, ballot, by: this.#promised }, nowMs)
+      return false
+    }
+    this.#promised = ballot
+    if (ballot.life === this.#self) return true
     this.#notBeforeMs = Math.max(this.#notBeforeMs, nowMs + YIELD_MS)
     if (this.#attempt !== undefined && compareBallots(this.#attempt.ballot, ballot) < 0) this.#fail(nowMs)
+    return true
   }
 
   #start(nowMs: number): void {
@@ -233,25 +220,26 @@ export class NextMembershipBallot {
       promises: new Map(),
       votes: new Map(),
       change: undefined,
-      resendMs: nowMs + RESEND_MS,
+      resendMs: nowMs,
     }
-    this.#sendToAll({ kind: 'prepare', view: this.#id, ballot }, () => false, nowMs)
+    this.#ask(this.#attempt, nowMs)
   }
 
   #continue(attempt: Attempt, nowMs: number): void {
     if (nowMs - attempt.startedMs >= GIVE_UP_MS) return this.#fail(nowMs)
     if (attempt.change === undefined) this.#close(attempt, nowMs)
-    if (this.#attempt !== attempt || nowMs < attempt.resendMs) return
+    if (this.#attempt === attempt && nowMs >= attempt.resendMs) this.#ask(attempt, nowMs)
+  }
+
+  /** Sends the message of the ballot's present phase to the voters that have not answered it. */
+  #ask(attempt: Attempt, nowMs: number): void {
     attempt.resendMs = nowMs + RESEND_MS
-    const { ballot, change } = attempt
-    if (change === undefined) {
-      this.#sendToAll({ kind: 'prepare', view: this.#id, ballot }, (shardId) => attempt.promises.has(shardId), nowMs)
-    } else
-      this.#sendToAll(
-        { kind: 'accept', view: this.#id, ballot, change },
-        (shardId) => attempt.votes.has(shardId),
-        nowMs,
-      )
+    const { ballot, change, promises, votes } = attempt
+    const phase = change === undefined ? ({ kind: 'prepare' } as const) : ({ kind: 'accept', change } as const)
+    const answers = change === undefined ? promises : votes
+    const others = this.#membership.voters.filter((shardId) => shardId !== this.#self)
+    for (const shardId of [...others, this.#self])
+      if (!answers.has(shardId)) this.#send(shardId, { ...phase, view: this.#id, ballot }, nowMs)
   }
 
   #promise(from: ShardId, message: Promised, nowMs: number): void {
@@ -287,8 +275,7 @@ export class NextMembershipBallot {
     }
     if (change === undefined) return this.#fail(nowMs)
     attempt.change = change
-    attempt.resendMs = nowMs + RESEND_MS
-    this.#sendToAll({ kind: 'accept', view: this.#id, ballot: attempt.ballot, change }, () => false, nowMs)
+    this.#ask(attempt, nowMs)
   }
 
   #vote(from: ShardId, message: Accepted, nowMs: number): void {
@@ -305,20 +292,14 @@ export class NextMembershipBallot {
   #fail(nowMs: number): void {
     this.#attempt = undefined
     this.#failures++
-    const delayMs = Math.min(LONGEST_RETRY_MS, 100 * 1.7 ** this.#failures) * (0.5 + this.#voter.random() / 2 ** 32)
+    const delayMs = Math.min(LONGEST_RETRY_MS, 100 * 1.7 ** this.#failures) * (0.5 + (this.#random() >>> 0) / 2 ** 32)
     this.#notBeforeMs = Math.max(this.#notBeforeMs, nowMs + delayMs)
     this.#reasonSinceMs = Math.min(this.#reasonSinceMs, nowMs)
   }
 
-  #sendToAll(message: BallotMessage, except: (shardId: ShardId) => boolean, nowMs: number): void {
-    for (const shardId of this.#membership.voters)
-      if (shardId !== this.#self && !except(shardId)) this.#send(shardId, message, nowMs)
-    if (!except(this.#self)) this.#send(this.#self, message, nowMs)
-  }
-
   #send(to: ShardId, message: BallotMessage, nowMs: number): void {
     if (to === this.#self) this.receive(to, message, nowMs)
-    else this.#voter.send(to, message, roughBytes(message) > DATAGRAM_BYTES ? 'stream' : 'datagram')
+    else this.#host.send(to, message)
   }
 }
 
@@ -328,27 +309,4 @@ export function compareBallots(a: Ballot, b: Ballot): number {
 
 export function sameBallot(a: Ballot, b: Ballot): boolean {
   return compareBallots(a, b) === 0
-}
-
-/** An upper bound for the encoded size of the message, in bytes. */
-function roughBytes(message: BallotMessage): number {
-  if (message.kind === 'promise') {
-    const { accepted, backs, joins, changes } = message
-    return (
-      250 + 18 * backs.length + joinBytes(joins) + 80 * changes.length + (accepted ? changeBytes(accepted.change) : 0)
-    )
-  }
-  if (message.kind === 'accept') return 250 + changeBytes(message.change)
-  return message.kind === 'accepted' ? 250 + 11 * message.ages.length : 250
-}
-
-function changeBytes({ removals, joins, changes, voters }: MembershipChange): number {
-  return 60 + 18 * (removals.length + voters.length) + joinBytes(joins) + 80 * changes.length
-}
-
-function joinBytes(joins: readonly NewMember[]): number {
-  let bytes = 0
-  for (const { name, address, url, zone } of joins)
-    bytes += 90 + 3 * (name.length + address.length + url.length + zone.length)
-  return bytes
 }

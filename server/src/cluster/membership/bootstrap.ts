@@ -8,7 +8,7 @@
  * the others are no majority.
  */
 import type { ShardId } from '../shard-id.ts'
-import type { KnownShard, SavedMembership } from './api.ts'
+import type { KnownShard, MembershipOptions, SavedMembership } from './api.ts'
 import { compareBallots, MAX_ROUNDS_AHEAD, sameBallot } from './ballot.ts'
 import { blockingOf, type Membership, majorityOf, memberOf } from './membership.ts'
 import type { Ballot, BootstrapMessage } from './messages.ts'
@@ -23,28 +23,8 @@ export interface BootstrapHost {
   /** The other shards that gossip has found. Each name occurs once. */
   others(): readonly KnownShard[]
   remember(memory: SavedMembership): void
-  /**
-   * Called when this shard has decided the first membership of a new cluster. If this shard is not in it, it must join
-   * like any other.
-   */
+  /** This shard has decided the first membership of a new cluster. If it is not in it, it must join. */
   founded(membership: Membership, nowMs: number): void
-  random(): number
-  wallMs(): number
-}
-
-export interface BootstrapOptions {
-  readonly cluster: string
-  /**
-   * The names of the shards that may start the cluster. Other shards start no ballot, but they answer ballots, because
-   * they may remember an earlier cluster.
-   */
-  readonly names: readonly string[]
-  readonly memory: SavedMembership | undefined
-  /**
-   * How long the shard waits after its start before it takes part in ballots, so that leases from before a restart have
-   * ended.
-   */
-  readonly waitMs: number
 }
 
 interface Attempt {
@@ -64,7 +44,10 @@ const RETRY_MS = 400
 const POSTPONE_MS = 2_000
 
 export class BootstrapProtocol {
-  readonly #options: BootstrapOptions
+  readonly #options: MembershipOptions
+  readonly #names: readonly string[]
+  /** After its start, the shard waits until its leases from before a restart have ended. */
+  readonly #waitMs: number
   readonly #host: BootstrapHost
   #startMs = Number.POSITIVE_INFINITY
   #notBeforeMs = Number.NEGATIVE_INFINITY
@@ -74,8 +57,11 @@ export class BootstrapProtocol {
   #highestRound = 0
   #done = false
 
-  constructor(options: BootstrapOptions, host: BootstrapHost) {
+  /** `names`: the shards that may start the cluster. Others only answer, as they may remember an earlier cluster. */
+  constructor(options: MembershipOptions, names: readonly string[], host: BootstrapHost) {
     this.#options = options
+    this.#names = names
+    this.#waitMs = options.times.leaseMs * options.times.clockBound
     this.#host = host
   }
 
@@ -95,15 +81,15 @@ export class BootstrapProtocol {
   tick(nowMs: number): void {
     if (this.#done) return
     if (this.#startMs === Number.POSITIVE_INFINITY) {
-      const rank = Math.max(0, this.#options.names.indexOf(this.#host.self().name))
-      this.#startMs = nowMs + this.#options.waitMs
+      const rank = Math.max(0, this.#names.indexOf(this.#host.self().name))
+      this.#startMs = nowMs + this.#waitMs
       this.#notBeforeMs = this.#startMs + rank * RANK_DELAY_MS
     }
     const attempt = this.#attempt
     if (attempt !== undefined) return this.#continue(attempt, nowMs)
     if (nowMs < this.#notBeforeMs || !this.#mayPropose()) return
     this.#highestRound++
-    const ballot = { round: this.#highestRound, life: this.#host.self().life }
+    const ballot = { round: this.#highestRound, life: this.#options.life }
     this.#attempt = {
       ballot,
       startedMs: nowMs,
@@ -111,9 +97,9 @@ export class BootstrapProtocol {
       votes: new Set(),
       quorums: [],
       view: undefined,
-      resendMs: nowMs + RESEND_MS,
+      resendMs: nowMs,
     }
-    this.#sendToAll({ kind: 'found-prepare', ballot }, nowMs)
+    this.#ask(this.#attempt, nowMs)
   }
 
   receive(from: ShardId, message: BootstrapMessage, nowMs: number): void {
@@ -137,12 +123,9 @@ export class BootstrapProtocol {
   }
 
   #mayPropose(): boolean {
-    const { names } = this.#options
-    const { name } = this.#host.self()
-    if (!names.includes(name)) return false
-    let known = 1
-    for (const other of this.#host.others()) if (names.includes(other.name)) known++
-    return known >= majorityOf(names.length)
+    const isNamed = ({ name }: { readonly name: string }) => this.#names.includes(name)
+    const others = this.#host.others().filter(isNamed).length
+    return isNamed(this.#host.self()) && others + 1 >= majorityOf(this.#names.length)
   }
 
   #prepare(from: ShardId, ballot: Ballot, nowMs: number): void {
@@ -171,20 +154,24 @@ export class BootstrapProtocol {
   }
 
   #heedOther(ballot: Ballot, nowMs: number): void {
-    if (ballot.life === this.#host.self().life) return
+    if (ballot.life === this.#options.life) return
     this.#notBeforeMs = Math.max(this.#notBeforeMs, nowMs + RETRY_MS)
     if (this.#attempt !== undefined && compareBallots(this.#attempt.ballot, ballot) < 0) this.#fail(nowMs)
   }
 
   #continue(attempt: Attempt, nowMs: number): void {
-    if (nowMs - attempt.startedMs >= this.#options.waitMs / 2) return this.#fail(nowMs)
-    if (nowMs < attempt.resendMs) return
+    if (nowMs - attempt.startedMs >= this.#waitMs / 2) return this.#fail(nowMs)
+    if (nowMs >= attempt.resendMs) this.#ask(attempt, nowMs)
+  }
+
+  /** Sends the message of the ballot's present phase to all known shards. */
+  #ask(attempt: Attempt, nowMs: number): void {
     attempt.resendMs = nowMs + RESEND_MS
     const { ballot, view: membership } = attempt
-    this.#sendToAll(
-      membership ? { kind: 'found-accept', ballot, view: membership } : { kind: 'found-prepare', ballot },
-      nowMs,
-    )
+    const message: BootstrapMessage =
+      membership === undefined ? { kind: 'found-prepare', ballot } : { kind: 'found-accept', ballot, view: membership }
+    for (const { life: shardId } of this.#host.others()) this.#send(shardId, message, nowMs)
+    this.#send(this.#options.life, message, nowMs)
   }
 
   #promise(from: ShardId, message: Promised, nowMs: number): void {
@@ -198,8 +185,7 @@ export class BootstrapProtocol {
     const names = new Set([...attempt.promises.values()].map(({ member }) => member.name))
     if (!this.#suffices(names, attempt.quorums)) return
     attempt.view = this.#choose(attempt, memories)
-    attempt.resendMs = nowMs + RESEND_MS
-    this.#sendToAll({ kind: 'found-accept', ballot: attempt.ballot, view: attempt.view }, nowMs)
+    this.#ask(attempt, nowMs)
   }
 
   #choose(attempt: Attempt, memories: readonly SavedMembership[]): Membership {
@@ -211,7 +197,7 @@ export class BootstrapProtocol {
     for (const { member } of attempt.promises.values()) byName.set(member.name, member)
     if (newest !== undefined && !isDead(newest.view, byName)) return newest.view
     const below = Math.max(newest?.view.generation ?? -1, ...memories.map(({ generation }) => generation))
-    return firstMembership(this.#options.cluster, [...byName.values()], below, this.#host.wallMs())
+    return firstMembership(this.#options.cluster, [...byName.values()], below, this.#options.wallMs())
   }
 
   #vote(from: ShardId, ballot: Ballot, nowMs: number): void {
@@ -223,7 +209,7 @@ export class BootstrapProtocol {
     if (!this.#suffices(attempt.votes, attempt.quorums)) return
     const { view: membership } = attempt
     this.postpone(nowMs)
-    this.#done = memberOf(membership, this.#host.self().life) !== undefined
+    this.#done = memberOf(membership, this.#options.life) !== undefined
     this.#host.founded(membership, nowMs)
   }
 
@@ -233,23 +219,17 @@ export class BootstrapProtocol {
    */
   #suffices(names: ReadonlySet<string>, remembered: readonly (readonly string[])[]): boolean {
     const among = (quorum: readonly string[]) => quorum.filter((name) => names.has(name)).length
-    const { names: list } = this.#options
-    if (among(list) < majorityOf(list.length)) return false
+    if (among(this.#names) < majorityOf(this.#names.length)) return false
     return remembered.every((quorum) => quorum.length === 0 || among(quorum) >= blockingOf(quorum.length))
   }
 
   #fail(nowMs: number): void {
     this.#attempt = undefined
-    this.#notBeforeMs = Math.max(this.#notBeforeMs, nowMs + RETRY_MS * (0.5 + this.#host.random() / 2 ** 32))
-  }
-
-  #sendToAll(message: BootstrapMessage, nowMs: number): void {
-    for (const { life: shardId } of this.#host.others()) this.#send(shardId, message, nowMs)
-    this.#send(this.#host.self().life, message, nowMs)
+    this.#notBeforeMs = Math.max(this.#notBeforeMs, nowMs + RETRY_MS * (0.5 + (this.#options.random() >>> 0) / 2 ** 32))
   }
 
   #send(to: ShardId, message: BootstrapMessage, nowMs: number): void {
-    if (to === this.#host.self().life) this.receive(to, message, nowMs)
+    if (to === this.#options.life) this.receive(to, message, nowMs)
     else this.#host.send(to, message)
   }
 }

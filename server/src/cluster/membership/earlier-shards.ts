@@ -1,7 +1,4 @@
-/**
- * Knows which shards the cluster had before it was started anew. Those that have not joined yet may still bring matches
- * back.
- */
+/** Shards of the cluster before its last restart. Those that are missing may still bring matches back. */
 import type { SavedMembership } from './api.ts'
 import type { Membership } from './membership.ts'
 

@@ -1,18 +1,28 @@
 /**
  * The decided memberships as one shard knows them: the newest one, the latest changes that led to it, and the ids of
- * removed shards. It advances by one decided change at a time, or jumps to a complete newer membership.
+ * removed shards. Brings other shards up to date, and asks them for what this one lacks.
  */
 import type { ShardId } from '../shard-id.ts'
-import { compareMemberships, type Membership, type MembershipId, memberOf } from './membership.ts'
+import { compareMemberships, idOf, type Membership, type MembershipId, memberOf } from './membership.ts'
 import { type ChainMessage, MAX_CHAIN, MAX_REMOVED } from './messages.ts'
 import { applyChange, type MembershipChange } from './next-membership.ts'
 
+/** Each shard gets at most one message in this time. */
+const SEND_AGAIN_MS = 250
+const MAX_SENT = 4_096
+
 export class MembershipHistory {
+  readonly #send: (to: ShardId, message: ChainMessage) => void
   #membership: Membership | undefined
   /** The latest changes, oldest first. The last one led to the current membership. */
   readonly #changes: MembershipChange[] = []
   /** Ids of removed shards, oldest first. */
   readonly #removed = new Set<ShardId>()
+  readonly #sentMs = new Map<ShardId, number>()
+
+  constructor(send: (to: ShardId, message: ChainMessage) => void) {
+    this.#send = send
+  }
 
   get view(): Membership | undefined {
     return this.#membership
@@ -25,9 +35,9 @@ export class MembershipHistory {
   /** Jumps to a newer membership when the changes that lead to it are not known. */
   start(membership: Membership, removed: readonly ShardId[]): void {
     this.#changes.length = 0
-    for (const member of this.#membership?.members ?? [])
-      if (memberOf(membership, member.life) === undefined) this.#forget(member.life)
-    for (const shardId of removed) if (memberOf(membership, shardId) === undefined) this.#forget(shardId)
+    const before = this.#membership?.members.map(({ life: shardId }) => shardId) ?? []
+    for (const shardId of [...before, ...removed])
+      if (memberOf(membership, shardId) === undefined) this.#noteRemoval(shardId)
     this.#membership = membership
   }
 
@@ -37,33 +47,43 @@ export class MembershipHistory {
     this.#membership = applyChange(this.#membership, change)
     this.#changes.push(change)
     if (this.#changes.length > MAX_CHAIN) this.#changes.shift()
-    for (const shardId of change.removals) this.#forget(shardId)
+    for (const shardId of change.removals) this.#noteRemoval(shardId)
     return this.#membership
   }
 
   /**
-   * Returns the message that brings a shard with the membership `from` up to date, or undefined if it is up to date
-   * already.
+   * Sends a shard the memberships that it is missing.
+   * - `from`: the newest membership that the shard has; undefined if it has none
    * - `restMs`: for this long from now, rooms of removed members must not be taken over
    */
-  since(from: MembershipId | undefined, restMs: number): ChainMessage | undefined {
+  update(to: ShardId, from: MembershipId | undefined, restMs: number, nowMs: number): void {
     const membership = this.#membership
-    if (membership === undefined) return undefined
-    if (from !== undefined && compareMemberships(from, membership) >= 0) return undefined
+    if (membership === undefined || !this.#maySend(to, nowMs)) return
+    if (from !== undefined && compareMemberships(from, membership) >= 0) return
     const missing = membership.number - (from?.number ?? 0)
-    if (from === undefined || from.generation !== membership.generation || missing > this.#changes.length) {
-      return { kind: 'whole', view: membership, removed: [...this.#removed] }
-    }
-    return { kind: 'chain', base: from, changes: this.#changes.slice(-missing), restMs }
+    if (from === undefined || from.generation !== membership.generation || missing > this.#changes.length)
+      this.#send(to, { kind: 'whole', view: membership, removed: [...this.#removed] })
+    else
+      this.#send(to, { kind: 'chain', base: from, changes: this.#changes.slice(-missing), restMs: Math.max(0, restMs) })
   }
 
-  #forget(shardId: ShardId): void {
+  /** Asks another shard for newer memberships. */
+  fetch(from: ShardId, nowMs: number): void {
+    if (this.#membership === undefined || !this.#maySend(from, nowMs)) return
+    this.#send(from, { kind: 'fetch', view: idOf(this.#membership) })
+  }
+
+  #maySend(to: ShardId, nowMs: number): boolean {
+    if (nowMs - (this.#sentMs.get(to) ?? Number.NEGATIVE_INFINITY) < SEND_AGAIN_MS) return false
+    if (this.#sentMs.size >= MAX_SENT) this.#sentMs.clear()
+    this.#sentMs.set(to, nowMs)
+    return true
+  }
+
+  #noteRemoval(shardId: ShardId): void {
     this.#removed.delete(shardId)
     this.#removed.add(shardId)
-    if (this.#removed.size <= MAX_REMOVED) return
-    for (const oldest of this.#removed) {
-      this.#removed.delete(oldest)
-      return
-    }
+    const [oldest] = this.#removed
+    if (this.#removed.size > MAX_REMOVED && oldest !== undefined) this.#removed.delete(oldest)
   }
 }

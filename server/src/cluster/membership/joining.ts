@@ -4,34 +4,25 @@
  */
 import type { ShardId } from '../shard-id.ts'
 import type { KnownShard, MembershipEvents, MembershipOptions } from './api.ts'
-import { BootstrapProtocol, firstMembership } from './bootstrap.ts'
-import { Joiner } from './joiner.ts'
+import { type BootstrapHost, BootstrapProtocol, firstMembership } from './bootstrap.ts'
 import { blockingOf, idOf, type Membership } from './membership.ts'
 import type { BootstrapMessage, MembershipMessage } from './messages.ts'
-import type { NewMember } from './next-membership.ts'
 import { startedAnew } from './saved-membership.ts'
 import { whyNoMembership } from './waiting.ts'
 
-export interface JoiningHost {
+export interface JoiningHost extends Pick<BootstrapHost, 'self' | 'founded'> {
   send(to: ShardId, message: MembershipMessage): void
-  self(): NewMember
-  /**
-   * Called when this shard has decided the first membership of a new cluster. If this shard is not in it, it must join
-   * like any other.
-   */
-  founded(membership: Membership, nowMs: number): void
 }
 
+const FIRST_RETRY_MS = 250
+const LONGEST_RETRY_MS = 2_000
 const FOUNDING_EVERY_MS = 50
 /**
  * How long a shard listens before it starts a cluster alone. If it was a voter of a running cluster before a restart,
  * the other members still send it lease requests, one every 100 ms. Then it should join them.
  */
 const LISTEN_MS = 350
-/**
- * The last shard of a cluster starts it again alone. If it may start clusters only together with others, it first gives
- * them this long to do so.
- */
+/** The last shard of a cluster starts it again alone. Others that may start it together get this much time first. */
 const LAST_ONE_MS = 2_000
 /** How long a shard waits before it starts a new cluster, after it noticed that another cluster runs. */
 const PUT_OFF_MS = 5_000
@@ -42,7 +33,14 @@ export class Joining {
   readonly #options: MembershipOptions
   readonly #host: JoiningHost
   readonly #events: Pick<MembershipEvents, 'note' | 'remember'>
-  readonly #joiner: Joiner
+  /** The other shards that gossip has found. */
+  #known: readonly KnownShard[] = []
+  /** The voters of a cluster that this shard can join. */
+  #voters: readonly ShardId[] = []
+  /** Counts requests to join. It starts at random, so that not all new shards ask the same one first. */
+  #turn: number
+  #retryMs = FIRST_RETRY_MS
+  #nextJoinMs = Number.NEGATIVE_INFINITY
   #bootstrap: BootstrapProtocol | undefined
   /** The shards that may start a cluster together, by name. */
   #founders: readonly string[] = []
@@ -55,11 +53,7 @@ export class Joining {
     this.#options = options
     this.#host = host
     this.#events = events
-    this.#joiner = new Joiner(options.life, options.random() >>> 0)
-  }
-
-  get known(): readonly KnownShard[] {
-    return this.#joiner.known
+    this.#turn = (options.random() >>> 0) % 1_024
   }
 
   get phase(): 'founding' | 'joining' {
@@ -69,17 +63,18 @@ export class Joining {
   /** What this shard waits for, in words. */
   get waitsFor(): string {
     const { memory } = this.#options
-    const present = new Set([this.#host.self().name, ...this.known.map(({ name }) => name)])
+    const present = new Set([this.#host.self().name, ...this.#known.map(({ name }) => name)])
     return whyNoMembership({ list: this.#founders, memory, present })
   }
 
   know(shards: readonly KnownShard[]): void {
-    this.#joiner.know(shards)
+    if (shards.length > this.#known.length) this.#joinSoon()
+    this.#known = shards.filter(({ life: shardId }) => shardId !== this.#options.life)
   }
 
   /** Call this once, before anything else. */
   start(nowMs: number): void {
-    const { founding: bootstrap, memory, cluster, times } = this.#options
+    const { founding: bootstrap, memory } = this.#options
     const { name } = this.#host.self()
     const remembered = [...(memory?.voterNames ?? []), ...(memory?.nextVoterNames ?? [])]
     let names: readonly string[] = bootstrap.kind === 'list' ? bootstrap.names : []
@@ -98,18 +93,13 @@ export class Joining {
       )
     }
     this.#founders = names
-    this.#bootstrap = new BootstrapProtocol(
-      { cluster, names, memory, waitMs: times.leaseMs * times.clockBound },
-      {
-        send: (to, message) => this.#host.send(to, message),
-        self: () => this.#host.self(),
-        others: () => this.#otherNames(),
-        remember: (written) => this.#events.remember(written),
-        founded: (membership, at) => this.#host.founded(membership, at),
-        random: () => this.#options.random() >>> 0,
-        wallMs: () => this.#options.wallMs(),
-      },
-    )
+    this.#bootstrap = new BootstrapProtocol(this.#options, names, {
+      send: (to, message) => this.#host.send(to, message),
+      self: () => this.#host.self(),
+      others: () => this.#otherNames(),
+      remember: (written) => this.#events.remember(written),
+      founded: (membership, at) => this.#host.founded(membership, at),
+    })
   }
 
   /** Returns the time at which to call this again. */
@@ -119,22 +109,19 @@ export class Joining {
       return nowMs
     }
     this.#bootstrap?.tick(nowMs)
-    const to = this.#joiner.next(nowMs)
-    if (to !== undefined) this.#host.send(to, { kind: 'join', member: this.#host.self(), forwarded: false })
-    return Math.max(nowMs + 1, Math.min(this.#joiner.nextMs, nowMs + FOUNDING_EVERY_MS))
+    if (nowMs >= this.#nextJoinMs) this.#askToJoin(nowMs)
+    return Math.max(nowMs + 1, Math.min(this.#nextJoinMs, nowMs + FOUNDING_EVERY_MS))
   }
 
   receive(from: ShardId, message: BootstrapMessage, nowMs: number): void {
     this.#bootstrap?.receive(from, message, nowMs)
   }
 
-  /**
-   * Call this when another shard has sent the list of its cluster's voters. `live`: that shard has a lease, so its
-   * cluster runs, and this shard must not start a second one.
-   */
+  /** Another shard has sent its cluster's voters. `live`: it has a lease, so this shard must start no other cluster. */
   votersLearned(voters: readonly ShardId[], live: boolean, nowMs: number): void {
     if (live) this.predecessorAsked(nowMs)
-    this.#joiner.votersLearned(voters)
+    if (voters.join() !== this.#voters.join()) this.#joinSoon()
+    this.#voters = voters
   }
 
   /** Call this when it is clear that another cluster runs. This shard then waits before it starts a new one. */
@@ -143,32 +130,24 @@ export class Joining {
     if (this.#aloneMs !== Number.POSITIVE_INFINITY) this.#aloneMs = Math.max(this.#aloneMs, nowMs + PUT_OFF_MS)
   }
 
-  /**
-   * Asks two random shards for a newer membership. Returns false if so many voters have restarted that no shard can get
-   * a lease any more.
-   */
+  /** Asks two random shards for a newer membership. False: too many voters have restarted to give a lease again. */
   searchNewer(membership: Membership): boolean {
-    const { known } = this
-    const shardIds = [...membership.members, ...known].map(({ life: shardId }) => shardId)
+    const shardIds = [...membership.members, ...this.#known].map(({ life: shardId }) => shardId)
     for (let i = 0; i < 2; i++) {
       const to = shardIds[(this.#options.random() >>> 0) % shardIds.length]
       if (to !== undefined) this.#host.send(to, { kind: 'fetch', view: idOf(membership) })
     }
     return (
-      membership.voters.filter((voter) => startedAnew(membership, voter, known)).length <
+      membership.voters.filter((voter) => startedAnew(membership, voter, this.#known)).length <
       blockingOf(membership.voters.length)
     )
   }
 
-  /**
-   * If this shard started its cluster alone and is still the only member, it looks for another cluster. It may have
-   * belonged to one before it lost its data.
-   */
+  /** Looks for the cluster to which this shard may have belonged before it lost its data, and started one alone. */
   lookBeyond(membership: Membership, nowMs: number): void {
     if (!this.#isLone(membership) || nowMs < this.#beyondMs) return
     this.#beyondMs = nowMs + LOOK_BEYOND_MS
-    const { known } = this
-    const to = known[(this.#options.random() >>> 0) % Math.max(1, known.length)]
+    const to = this.#known[(this.#options.random() >>> 0) % Math.max(1, this.#known.length)]
     const { life: shardId } = this.#options
     if (to !== undefined) this.#host.send(to.life, { kind: 'found-prepare', ballot: { round: 0, life: shardId } })
   }
@@ -183,10 +162,27 @@ export class Joining {
   ): boolean {
     if (!this.#isLone(membership) || !live || voters.length < 2 || other.generation === membership.generation)
       return false
-    const voterNames = this.known.filter(({ life: shardId }) => voters.includes(shardId)).map(({ name }) => name)
+    const voterNames = this.#known.filter(({ life: shardId }) => voters.includes(shardId)).map(({ name }) => name)
     if (voterNames.length === 0) return false
     this.#events.remember({ generation: other.generation, number: other.number, voterNames })
     return true
+  }
+
+  #askToJoin(nowMs: number): void {
+    // Every second request goes to any known shard, because the list of voters may be out of date.
+    const hasVoters = this.#voters.length > 0
+    const all = new Set([...this.#voters, ...this.#known.map(({ life: shardId }) => shardId)])
+    const asked = hasVoters && this.#turn % 2 === 0 ? this.#voters : [...all]
+    const to = asked[(hasVoters ? this.#turn >> 1 : this.#turn) % Math.max(1, asked.length)]
+    this.#turn++
+    this.#nextJoinMs = nowMs + this.#retryMs
+    this.#retryMs = Math.min(LONGEST_RETRY_MS, this.#retryMs * 1.3)
+    if (to !== undefined) this.#host.send(to, { kind: 'join', member: this.#host.self(), forwarded: false })
+  }
+
+  #joinSoon(): void {
+    this.#retryMs = FIRST_RETRY_MS
+    this.#nextJoinMs = Number.NEGATIVE_INFINITY
   }
 
   #isLone(membership: Membership): boolean {
@@ -202,14 +198,11 @@ export class Joining {
     this.#host.founded(firstMembership(cluster, [this.#host.self()], below, this.#options.wallMs()), nowMs)
   }
 
-  /**
-   * The other shards that gossip has found, one for each name. If several have the same name, the last one in the list
-   * counts.
-   */
+  /** The other shards, one for each name. If several have the same name, the last one counts. */
   #otherNames(): KnownShard[] {
     const byName = new Map<string, KnownShard>()
     const { name } = this.#host.self()
-    for (const shard of this.#joiner.known) if (shard.name !== name) byName.set(shard.name, shard)
+    for (const shard of this.#known) if (shard.name !== name) byName.set(shard.name, shard)
     return [...byName.values()]
   }
 }

@@ -8,10 +8,7 @@ import { idOf, type Membership, type MembershipId } from './membership.ts'
 import type { AskMessage } from './messages.ts'
 import type { LeaseTimes, MembershipRules } from './rules.ts'
 
-/**
- * The shard asks for its lease about ten times a second, and remembers when it sent the last 64 requests. These cover
- * more than six seconds, far longer than any lease.
- */
+/** Remembers when the last 64 requests were sent. These cover six seconds, far longer than any lease. */
 const KEPT = 64
 
 export class LeaseHolder {
@@ -19,10 +16,7 @@ export class LeaseHolder {
   readonly #times: LeaseTimes
   #membership: MembershipId = { generation: 0, number: 0 }
   #voters: readonly ShardId[] = []
-  /**
-   * For each voter, in the order of the membership: the sequence number of the last lease request that it answered; -1
-   * if there is none.
-   */
+  /** For each voter, in the order of the membership: the last request that it answered; -1 if there is none. */
   #gotSeqs: number[] = []
   /** For each voter, in the order of the membership: when its newest grant ends. */
   #ends: number[] = []

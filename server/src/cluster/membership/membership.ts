@@ -58,9 +58,14 @@ export function majorityOf(count: number): number {
   return Math.floor(count / 2) + 1
 }
 
-/** The smallest number of voters that can prevent a majority: without them, the other voters are too few. */
-export function blockingOf(count: number): number {
-  return count - majorityOf(count) + 1
+/** How many voters can fail at once while the others still have a majority. */
+export function survivableLosses(voters: number): number {
+  return voters - majorityOf(voters)
+}
+
+/** The smallest number of voters without which the others are no majority. */
+export function blockingOf(voters: number): number {
+  return survivableLosses(voters) + 1
 }
 
 /** Returns a negative number if `a` is older than `b`. */
@@ -81,12 +86,21 @@ export function memberOf(membership: Membership, shardId: ShardId): Member | und
   return membership.members.find((member) => member.life === shardId)
 }
 
-/**
- * The member that joined first; if several did, the one with the lowest shard id. It runs the tasks that only one shard
- * of the cluster should run.
- */
+/** The member that joined first, or the one of them with the lowest id. It runs tasks that only one shard may run. */
 export function oldestOf(membership: Membership): Member | undefined {
   let oldest: Member | undefined
   for (const member of membership.members) if (oldest === undefined || member.since < oldest.since) oldest = member
   return oldest
+}
+
+/** Describes the membership in one line of the log. */
+export function describeMembership({ generation, number, members, voters }: Membership): string {
+  const survives = survivableLosses(voters.length)
+  const losses =
+    members.length === 1
+      ? 'a single shard: if it fails, its rooms are lost. Start two more, so that one can fail'
+      : members.length === 2
+        ? 'two shards: if one fails, the other one pauses its rooms. Start a third, so that one can fail'
+        : `up to ${survives} can fail at the same time`
+  return `membership ${generation}.${number}: ${members.length} members, ${voters.length} voters; ${losses}`
 }

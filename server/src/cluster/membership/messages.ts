@@ -1,9 +1,19 @@
-/**
- * The messages between shards about membership and leases, and their parser. The parser accepts only messages whose
- * fields all have the right form and stay within limits.
- */
-import { isCount, isRecord, isText } from '@tickmesh/shared/internal'
-import { isShardId, type ShardId } from '../shard-id.ts'
+/** The messages between shards about membership and leases, and their parser. */
+import {
+  type Form,
+  flag,
+  is,
+  isCount,
+  isWhole,
+  kindsOf,
+  listOf,
+  optional,
+  readerOf,
+  record,
+  where,
+} from '@tickmesh/shared/internal'
+import { COUNT, MEMBERSHIP_ID, SHARD_ID, text } from '../message-fields.ts'
+import type { ShardId } from '../shard-id.ts'
 import type { SavedMembership } from './api.ts'
 import { MAX_VOTERS, type Member, type Membership, type MembershipId } from './membership.ts'
 import {
@@ -15,10 +25,7 @@ import {
   type NewMember,
 } from './next-membership.ts'
 
-/**
- * The number of a Paxos ballot. Ballots are ordered by round, then by the id of the shard that started them. So no two
- * ballots have the same number.
- */
+/** The number of a Paxos ballot. Ballots are ordered by round, then by the id of the shard that started them. */
 export interface Ballot {
   readonly round: number
   readonly life: ShardId
@@ -45,36 +52,29 @@ export interface AnswerMessage {
 }
 
 /** Paxos messages that decide the next membership. `view` is the current one. */
-export type BallotMessage =
-  | { readonly kind: 'prepare'; readonly view: MembershipId; readonly ballot: Ballot }
+export type BallotMessage = { readonly view: MembershipId; readonly ballot: Ballot } & (
+  | { readonly kind: 'prepare' }
   | {
       readonly kind: 'promise'
-      readonly view: MembershipId
-      readonly ballot: Ballot
       readonly accepted?: { readonly ballot: Ballot; readonly change: MembershipChange } | undefined
       /** The members that this voter wants to remove. */
       readonly backs: readonly ShardId[]
       readonly joins: readonly NewMember[]
       readonly changes: readonly MemberChange[]
     }
-  | { readonly kind: 'overtaken'; readonly view: MembershipId; readonly ballot: Ballot; readonly by: Ballot }
-  | { readonly kind: 'accept'; readonly view: MembershipId; readonly ballot: Ballot; readonly change: MembershipChange }
+  | { readonly kind: 'overtaken'; readonly by: Ballot }
+  | { readonly kind: 'accept'; readonly change: MembershipChange }
+  /** The lists have one item for each member that is to be removed, in the order of `removals`. */
   | {
       readonly kind: 'accepted'
-      readonly view: MembershipId
-      readonly ballot: Ballot
-      /**
-       * For each member that is to be removed, in the order of `removals`: how many ms ago this voter last granted it a
-       * lease, or installed its present membership if that was later.
-       */
+      /** Ms since this voter last granted the member a lease, or installed its membership if that was later. */
       readonly ages: readonly number[]
-      /**
-       * For each member that is to be removed: whether its process has provably ended, or it has given up its lease.
-       */
+      /** Whether the member's process has provably ended, or it has given up its lease. */
       readonly proofs: readonly boolean[]
-      /** For each member that is to be removed: whether a connection to it was refused. */
+      /** Whether a connection to the member was refused. */
       readonly refused: readonly boolean[]
     }
+)
 
 export type ChainMessage =
   /**
@@ -92,10 +92,7 @@ export type ChainMessage =
 
 export type ChangeMessage =
   | { readonly kind: 'join'; readonly member: NewMember; readonly forwarded: boolean }
-  /**
-   * Tells a shard outside the cluster which voters it can ask to join. `live`: the sender has a lease, so its cluster
-   * runs.
-   */
+  /** The voters that a shard can ask to join. `live`: the sender has a lease, so its cluster runs. */
   | {
       readonly kind: 'voters'
       readonly view: MembershipId
@@ -110,18 +107,18 @@ export type ChangeMessage =
   | { readonly kind: 'look' }
 
 /** Paxos messages that decide the first membership of a new cluster. */
-export type BootstrapMessage =
-  | { readonly kind: 'found-prepare'; readonly ballot: Ballot }
+export type BootstrapMessage = { readonly ballot: Ballot } & (
+  | { readonly kind: 'found-prepare' }
   | {
       readonly kind: 'found-promise'
-      readonly ballot: Ballot
       readonly accepted?: { readonly ballot: Ballot; readonly view: Membership } | undefined
       readonly member: NewMember
       readonly memory?: SavedMembership | undefined
     }
-  | { readonly kind: 'found-overtaken'; readonly ballot: Ballot; readonly by: Ballot }
-  | { readonly kind: 'found-accept'; readonly ballot: Ballot; readonly view: Membership }
-  | { readonly kind: 'found-accepted'; readonly ballot: Ballot }
+  | { readonly kind: 'found-overtaken'; readonly by: Ballot }
+  | { readonly kind: 'found-accept'; readonly view: Membership }
+  | { readonly kind: 'found-accepted' }
+)
 
 export type MembershipMessage =
   | AskMessage
@@ -135,268 +132,100 @@ export const MAX_CHAIN = 64
 export const MAX_REMOVED = 1_024
 const MAX_MS = 1e12
 
-type Fields = Readonly<Record<string, unknown>>
-
-export function parseMembershipMessage(value: unknown): MembershipMessage | undefined {
-  const fields = asFields(value)
-  if (fields === undefined || typeof fields.kind !== 'string') return undefined
-  if (fields.kind === 'ask') return parseAsk(fields)
-  if (fields.kind === 'answer') return parseAnswer(fields)
-  if (fields.kind.startsWith('found-')) return parseBootstrap(fields)
-  return parseBallot(fields) ?? parseChain(fields) ?? parseChangeMessage(fields)
+const BALLOT = record<Ballot>({ round: COUNT, life: SHARD_ID })
+const DURATION = is((value): value is number => typeof value === 'number' && value >= 0 && value <= MAX_MS)
+const VOTERS = shardIds(MAX_VOTERS)
+const MEMBER_CHANGE = {
+  life: SHARD_ID,
+  zone: text(64),
+  weight: is((value): value is number => isWhole(value, 1, 100)),
+  draining: flag,
 }
-
-function parseAsk({ view: id, seq, gotSeq, leaselessMs }: Fields): AskMessage | undefined {
-  const membership = parseMembershipId(id)
-  if (membership === undefined || !isCount(seq) || !isDuration(leaselessMs)) return undefined
-  if (gotSeq !== -1 && !isCount(gotSeq)) return undefined
-  return { kind: 'ask', view: membership, seq, gotSeq, leaselessMs }
+const NEW_MEMBER = {
+  life: SHARD_ID,
+  name: where(text(128), (name) => name !== ''),
+  address: text(128),
+  url: text(512),
+  zone: MEMBER_CHANGE.zone,
+  weight: MEMBER_CHANGE.weight,
+  draining: flag,
 }
+const JOINS = listOf(record<NewMember>(NEW_MEMBER), MAX_JOINS)
+const CHANGES = listOf(record<MemberChange>(MEMBER_CHANGE), MAX_CHANGES)
+const CHANGE = where(
+  record<MembershipChange>({ removals: shardIds(MAX_MEMBERS), joins: JOINS, changes: CHANGES, voters: VOTERS }),
+  ({ voters }) => voters.length > 0,
+)
+const MEMBERSHIP = where(
+  record<Membership>({
+    cluster: text(128),
+    generation: COUNT,
+    number: COUNT,
+    members: listOf(record<Member>({ ...NEW_MEMBER, since: COUNT }), MAX_MEMBERS),
+    voters: VOTERS,
+  }),
+  ({ members, voters }) =>
+    voters.length > 0 &&
+    voters.every((voter) => members.some((member) => member.life === voter)) &&
+    members.every((member, index) => index === 0 || (members[index - 1]?.life ?? '') < member.life),
+)
+const NAMES = listOf(text(128), MAX_VOTERS)
+const MEMORY = record<SavedMembership>({
+  generation: COUNT,
+  number: COUNT,
+  voterNames: NAMES,
+  nextVoterNames: optional(NAMES),
+})
+const FLAGS = listOf(flag, MAX_MEMBERS)
+const PAXOS = { view: MEMBERSHIP_ID, ballot: BALLOT }
 
-function parseAnswer({ view: id, seq, granted }: Fields): AnswerMessage | undefined {
-  const membership = parseMembershipId(id)
-  if (membership === undefined || !isCount(seq) || typeof granted !== 'boolean') return undefined
-  return { kind: 'answer', view: membership, seq, granted }
-}
+/** Parses a saved membership from disk. */
+export const parseMemory = readerOf(MEMORY)
 
-function parseBallot(fields: Fields): BallotMessage | undefined {
-  const membership = parseMembershipId(fields.view)
-  const ballot = parseBallotNumber(fields.ballot)
-  if (membership === undefined || ballot === undefined) return undefined
-  switch (fields.kind) {
-    case 'prepare':
-      return { kind: 'prepare', view: membership, ballot }
-    case 'promise':
-      return parsePromise(fields, membership, ballot)
-    case 'overtaken': {
-      const by = parseBallotNumber(fields.by)
-      return by === undefined ? undefined : { kind: 'overtaken', view: membership, ballot, by }
-    }
-    case 'accept': {
-      const change = parseChange(fields.change)
-      return change === undefined ? undefined : { kind: 'accept', view: membership, ballot, change }
-    }
-    case 'accepted': {
-      const ages = parseList(fields.ages, MAX_MEMBERS, (age) => (isDuration(age) ? age : undefined))
-      const proofs = parseList(fields.proofs, MAX_MEMBERS, parseFlag)
-      const refused = parseList(fields.refused, MAX_MEMBERS, parseFlag)
-      if (ages === undefined || proofs === undefined || refused === undefined) return undefined
-      return { kind: 'accepted', view: membership, ballot, ages, proofs, refused }
-    }
-    default:
-      return undefined
-  }
-}
+export const parseMembershipMessage = readerOf(
+  kindsOf<MembershipMessage, 'kind'>('kind', {
+    ask: {
+      view: MEMBERSHIP_ID,
+      seq: COUNT,
+      gotSeq: is((value): value is number => value === -1 || isCount(value)),
+      leaselessMs: DURATION,
+    },
+    answer: { view: MEMBERSHIP_ID, seq: COUNT, granted: flag },
+    prepare: PAXOS,
+    promise: {
+      ...PAXOS,
+      accepted: optional(record<{ ballot: Ballot; change: MembershipChange }>({ ballot: BALLOT, change: CHANGE })),
+      backs: shardIds(MAX_MEMBERS),
+      joins: JOINS,
+      changes: CHANGES,
+    },
+    overtaken: { ...PAXOS, by: BALLOT },
+    accept: { ...PAXOS, change: CHANGE },
+    accepted: { ...PAXOS, ages: listOf(DURATION, MAX_MEMBERS), proofs: FLAGS, refused: FLAGS },
+    chain: { base: MEMBERSHIP_ID, changes: listOf(CHANGE, MAX_CHAIN), restMs: DURATION },
+    whole: { view: MEMBERSHIP, removed: shardIds(MAX_REMOVED) },
+    fetch: { view: MEMBERSHIP_ID },
+    join: { member: record<NewMember>(NEW_MEMBER), forwarded: flag },
+    voters: { view: MEMBERSHIP_ID, voters: VOTERS, live: flag },
+    refusal: { reason: text(256) },
+    change: { change: record<MemberChange>(MEMBER_CHANGE) },
+    leave: {},
+    ended: { life: SHARD_ID },
+    look: {},
+    'found-prepare': { ballot: BALLOT },
+    'found-promise': {
+      ballot: BALLOT,
+      accepted: optional(record<{ ballot: Ballot; view: Membership }>({ ballot: BALLOT, view: MEMBERSHIP })),
+      member: record<NewMember>(NEW_MEMBER),
+      memory: optional(MEMORY),
+    },
+    'found-overtaken': { ballot: BALLOT, by: BALLOT },
+    'found-accept': { ballot: BALLOT, view: MEMBERSHIP },
+    'found-accepted': { ballot: BALLOT },
+  }),
+)
 
-function parsePromise(fields: Fields, membership: MembershipId, ballot: Ballot): BallotMessage | undefined {
-  const backs = parseShardIds(fields.backs, MAX_MEMBERS)
-  const joins = parseList(fields.joins, MAX_JOINS, parseNewMember)
-  const changes = parseList(fields.changes, MAX_CHANGES, parseMemberChange)
-  if (backs === undefined || joins === undefined || changes === undefined) return undefined
-  const { accepted: said } = fields
-  if (said === undefined || said === null) return { kind: 'promise', view: membership, ballot, backs, joins, changes }
-  const accepted = asFields(said)
-  const at = parseBallotNumber(accepted?.ballot)
-  const change = parseChange(accepted?.change)
-  if (at === undefined || change === undefined) return undefined
-  return { kind: 'promise', view: membership, ballot, accepted: { ballot: at, change }, backs, joins, changes }
-}
-
-function parseChain(fields: Fields): ChainMessage | undefined {
-  switch (fields.kind) {
-    case 'chain': {
-      const base = parseMembershipId(fields.base)
-      const changes = parseList(fields.changes, MAX_CHAIN, parseChange)
-      const { restMs } = fields
-      return base && changes && isDuration(restMs) ? { kind: 'chain', base, changes, restMs } : undefined
-    }
-    case 'whole': {
-      const membership = parseMembership(fields.view)
-      const removed = parseShardIds(fields.removed, MAX_REMOVED)
-      return membership && removed ? { kind: 'whole', view: membership, removed } : undefined
-    }
-    case 'fetch': {
-      const membership = parseMembershipId(fields.view)
-      return membership === undefined ? undefined : { kind: 'fetch', view: membership }
-    }
-    default:
-      return undefined
-  }
-}
-
-function parseChangeMessage(fields: Fields): ChangeMessage | undefined {
-  switch (fields.kind) {
-    case 'join': {
-      const member = parseNewMember(fields.member)
-      const { forwarded } = fields
-      return member && typeof forwarded === 'boolean' ? { kind: 'join', member, forwarded } : undefined
-    }
-    case 'voters': {
-      const membership = parseMembershipId(fields.view)
-      const voters = parseShardIds(fields.voters, MAX_VOTERS)
-      const { live } = fields
-      return membership && voters && typeof live === 'boolean'
-        ? { kind: 'voters', view: membership, voters, live }
-        : undefined
-    }
-    case 'refusal':
-      return isText(fields.reason, 256) ? { kind: 'refusal', reason: fields.reason } : undefined
-    case 'change': {
-      const change = parseMemberChange(fields.change)
-      return change === undefined ? undefined : { kind: 'change', change }
-    }
-    case 'ended':
-      return isShardId(fields.life) ? { kind: 'ended', life: fields.life } : undefined
-    case 'leave':
-    case 'look':
-      return { kind: fields.kind }
-    default:
-      return undefined
-  }
-}
-
-function parseBootstrap(fields: Fields): BootstrapMessage | undefined {
-  const ballot = parseBallotNumber(fields.ballot)
-  if (ballot === undefined) return undefined
-  switch (fields.kind) {
-    case 'found-prepare':
-    case 'found-accepted':
-      return { kind: fields.kind, ballot }
-    case 'found-overtaken': {
-      const by = parseBallotNumber(fields.by)
-      return by === undefined ? undefined : { kind: 'found-overtaken', ballot, by }
-    }
-    case 'found-accept': {
-      const membership = parseMembership(fields.view)
-      return membership === undefined ? undefined : { kind: 'found-accept', ballot, view: membership }
-    }
-    case 'found-promise': {
-      const member = parseNewMember(fields.member)
-      if (member === undefined) return undefined
-      const said = asFields(fields.accepted)
-      const at = parseBallotNumber(said?.ballot)
-      const membership = parseMembership(said?.view)
-      if (said !== undefined && (at === undefined || membership === undefined)) return undefined
-      const memory = parseMemory(fields.memory)
-      if (memory === undefined && asFields(fields.memory) !== undefined) return undefined
-      return {
-        kind: 'found-promise',
-        ballot,
-        accepted: at && membership ? { ballot: at, view: membership } : undefined,
-        member,
-        memory,
-      }
-    }
-    default:
-      return undefined
-  }
-}
-
-/** Parses a saved membership, from a message or from disk. */
-export function parseMemory(value: unknown): SavedMembership | undefined {
-  const fields = asFields(value)
-  if (fields === undefined || !isCount(fields.generation) || !isCount(fields.number)) return undefined
-  const { generation, number } = fields
-  const voterNames = parseList(fields.voterNames, MAX_VOTERS, parseName)
-  if (voterNames === undefined) return undefined
-  if (fields.nextVoterNames === undefined || fields.nextVoterNames === null) return { generation, number, voterNames }
-  const nextVoterNames = parseList(fields.nextVoterNames, MAX_VOTERS, parseName)
-  return nextVoterNames === undefined ? undefined : { generation, number, voterNames, nextVoterNames }
-}
-
-function parseMembership(value: unknown): Membership | undefined {
-  const fields = asFields(value)
-  const id = parseMembershipId(value)
-  if (fields === undefined || id === undefined || !isText(fields.cluster, 128)) return undefined
-  const members = parseList(fields.members, MAX_MEMBERS, parseMember)
-  const voters = parseShardIds(fields.voters, MAX_VOTERS)
-  if (members === undefined || voters === undefined || voters.length === 0) return undefined
-  for (let i = 1; i < members.length; i++)
-    if ((members[i - 1]?.life ?? '') >= (members[i]?.life ?? '')) return undefined
-  const shardIds = new Set(members.map(({ life: shardId }) => shardId))
-  if (!voters.every((shardId) => shardIds.has(shardId))) return undefined
-  return { cluster: fields.cluster, ...id, members, voters }
-}
-
-function parseMember(value: unknown): Member | undefined {
-  const member = parseNewMember(value)
-  const since = asFields(value)?.since
-  return member !== undefined && isCount(since) ? { ...member, since } : undefined
-}
-
-function parseNewMember(value: unknown): NewMember | undefined {
-  const fields = asFields(value)
-  if (fields === undefined) return undefined
-  const { life: shardId, name, address, url, zone, weight, draining } = fields
-  if (!isShardId(shardId) || !isText(name, 128) || name === '' || !isText(address, 128) || !isText(url, 512))
-    return undefined
-  if (!isText(zone, 64) || !isWeight(weight) || typeof draining !== 'boolean') return undefined
-  return { life: shardId, name, address, url, zone, weight, draining }
-}
-
-function parseMemberChange(value: unknown): MemberChange | undefined {
-  const fields = asFields(value)
-  if (fields === undefined) return undefined
-  const { life: shardId, zone, weight, draining } = fields
-  if (!isShardId(shardId) || !isText(zone, 64) || !isWeight(weight) || typeof draining !== 'boolean') return undefined
-  return { life: shardId, zone, weight, draining }
-}
-
-function parseChange(value: unknown): MembershipChange | undefined {
-  const fields = asFields(value)
-  const removals = parseShardIds(fields?.removals, MAX_MEMBERS)
-  const joins = parseList(fields?.joins, MAX_JOINS, parseNewMember)
-  const changes = parseList(fields?.changes, MAX_CHANGES, parseMemberChange)
-  const voters = parseShardIds(fields?.voters, MAX_VOTERS)
-  if (!removals || !joins || !changes || !voters || voters.length === 0) return undefined
-  return { removals, joins, changes, voters }
-}
-
-function parseMembershipId(value: unknown): MembershipId | undefined {
-  const fields = asFields(value)
-  if (fields === undefined || !isCount(fields.generation) || !isCount(fields.number)) return undefined
-  return { generation: fields.generation, number: fields.number }
-}
-
-function parseBallotNumber(value: unknown): Ballot | undefined {
-  const fields = asFields(value)
-  if (fields === undefined || !isCount(fields.round) || !isShardId(fields.life)) return undefined
-  return { round: fields.round, life: fields.life }
-}
-
-/** Parses a list of shard ids. A list with duplicates is invalid. */
-function parseShardIds(value: unknown, most: number): ShardId[] | undefined {
-  const shardIds = parseList(value, most, (shardId) => (isShardId(shardId) ? shardId : undefined))
-  return shardIds !== undefined && new Set(shardIds).size === shardIds.length ? shardIds : undefined
-}
-
-function parseList<T>(value: unknown, most: number, parse: (value: unknown) => T | undefined): T[] | undefined {
-  if (!Array.isArray(value) || value.length > most) return undefined
-  const list: T[] = []
-  for (const item of value) {
-    const parsed = parse(item)
-    if (parsed === undefined) return undefined
-    list.push(parsed)
-  }
-  return list
-}
-
-function parseName(value: unknown): string | undefined {
-  return isText(value, 128) ? value : undefined
-}
-
-function parseFlag(value: unknown): boolean | undefined {
-  return typeof value === 'boolean' ? value : undefined
-}
-
-function asFields(value: unknown): Fields | undefined {
-  return isRecord(value) ? value : undefined
-}
-
-function isDuration(value: unknown): value is number {
-  return typeof value === 'number' && value >= 0 && value <= MAX_MS
-}
-
-function isWeight(value: unknown): value is number {
-  return Number.isInteger(value) && (value as number) >= 1 && (value as number) <= 100
+/** A list without duplicates. */
+function shardIds(most: number): Form<readonly ShardId[]> {
+  return where(listOf(SHARD_ID, most), (list) => new Set(list).size === list.length)
 }

@@ -8,10 +8,7 @@ import { MAX_VOTERS, type Member, type Membership, majorityOf } from './membersh
 export type NewMember = Omit<Member, 'since'>
 export type MemberChange = Pick<Member, 'life' | 'weight' | 'draining' | 'zone'>
 
-/**
- * What a ballot decides. The next voters are part of it, because shards with different versions of this code might
- * choose them differently.
- */
+/** What a ballot decides. It names the next voters, because versions of this code may choose them differently. */
 export interface MembershipChange {
   readonly removals: readonly ShardId[]
   readonly joins: readonly NewMember[]
@@ -90,7 +87,7 @@ export function chooseVoters(members: readonly Member[], before: readonly ShardI
   const kept = new Set(before)
   const voters = members.filter(({ life: shardId }) => kept.has(shardId)).slice(0, MAX_VOTERS)
   const others = members.filter(({ life: shardId }) => !kept.has(shardId))
-  others.sort((a, b) => a.since - b.since || compareShardIds(a.life, b.life))
+  others.sort(compareAges)
   const inZone = new Map<string, number>()
   for (const { zone } of voters) inZone.set(zone, (inZone.get(zone) ?? 0) + 1)
   while (voters.length < MAX_VOTERS) {
@@ -106,9 +103,9 @@ export function chooseVoters(members: readonly Member[], before: readonly ShardI
   return voters.map(({ life: shardId }) => shardId).sort(compareShardIds)
 }
 
-/** How many voters can fail at once while the others still have a majority. */
-export function survivableLosses(voters: number): number {
-  return voters - majorityOf(voters)
+/** Returns a negative number if `a` joined first. */
+export function compareAges(a: Member, b: Member): number {
+  return a.since - b.since || compareShardIds(a.life, b.life)
 }
 
 export function compareShardIds(a: ShardId, b: ShardId): number {

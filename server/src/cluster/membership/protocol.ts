@@ -2,22 +2,22 @@
  * The membership protocol of one shard: which shards are members, whether this shard has a lease, and from when on it
  * may take over rooms of removed members. Decision 017 in docs/decisions explains why this is safe.
  */
-
 import type { Protocol, ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
-import type {
-  KnownShard,
-  MembershipApi,
-  MembershipEvents,
-  MembershipOptions,
-  MembershipStatus,
-  SelfDescription,
-} from './api.ts'
-import { CatchUp } from './catch-up.ts'
+import type { KnownShard, MembershipEvents, MembershipOptions, MembershipStatus, SelfDescription } from './api.ts'
 import { MembershipHistory } from './history.ts'
 import { Joining } from './joining.ts'
 import { LeaseHolder } from './leases.ts'
-import { compareMemberships, idOf, type Member, type Membership, type MembershipId, memberOf } from './membership.ts'
+import {
+  compareMemberships,
+  describeMembership,
+  idOf,
+  type Member,
+  type Membership,
+  type MembershipId,
+  memberOf,
+  survivableLosses,
+} from './membership.ts'
 import type {
   AskMessage,
   BallotMessage,
@@ -26,28 +26,23 @@ import type {
   ChangeMessage,
   MembershipMessage,
 } from './messages.ts'
-import { type MemberChange, type MembershipChange, type NewMember, survivableLosses } from './next-membership.ts'
-import { describeMembership, reportMembers } from './report.ts'
+import type { MemberChange, MembershipChange, NewMember } from './next-membership.ts'
 import { memoryOf } from './saved-membership.ts'
 import { BUSY_EVERY_MS, Voter } from './voter.ts'
 import { WaitingLog, whyNoLease } from './waiting.ts'
 
-/**
- * If this shard has had no lease for this long, it also asks random shards for a newer membership, and not only the
- * voters.
- */
+/** After this long without a lease, this shard asks not only voters for a newer membership, but random shards. */
 const LOST_MS = 1_000
 const WISH_AGAIN_MS = 400
 
-export class MembershipProtocol implements MembershipApi, Protocol<MembershipMessage> {
+export class MembershipProtocol implements Protocol<MembershipMessage> {
   readonly #options: MembershipOptions
   readonly #host: ProtocolHost<MembershipMessage>
   readonly #events: MembershipEvents
-  readonly #chain = new MembershipHistory()
+  readonly #chain: MembershipHistory
   readonly #lease: LeaseHolder
   readonly #voter: Voter
   readonly #joining: Joining
-  readonly #catchUp: CatchUp
   readonly #waiting: WaitingLog
   #self: SelfDescription
   #members = new Set<ShardId>()
@@ -70,7 +65,7 @@ export class MembershipProtocol implements MembershipApi, Protocol<MembershipMes
     this.#self = options.self
     this.#lease = new LeaseHolder(options.rules, options.times)
     this.#voter = new Voter(options, {
-      send: (to, message, lane) => host.send(to, message, lane),
+      send: (to, message) => host.send(to, message, 'datagram'),
       voting: (membership, change) => events.remember(memoryOf(membership, change)),
       decided: (change, restMs, nowMs) => this.#decided(change, restMs, nowMs),
     })
@@ -81,7 +76,7 @@ export class MembershipProtocol implements MembershipApi, Protocol<MembershipMes
       if (memberOf(membership, options.life) !== undefined) this.#begin(membership, [], nowMs)
     }
     const send = (to: ShardId, message: MembershipMessage) => this.#host.send(to, message, 'stream')
-    this.#catchUp = new CatchUp(options.life, this.#chain, send)
+    this.#chain = new MembershipHistory(send)
     this.#waiting = new WaitingLog((event, message) => events.note(event, message))
     this.#joining = new Joining(options, { send, self: () => this.#newMember(), founded }, events)
   }
@@ -90,10 +85,15 @@ export class MembershipProtocol implements MembershipApi, Protocol<MembershipMes
     return this.#chain.view
   }
 
+  /**
+   * When this shard's lease ends, on the local clock; -Infinity if it has none. The shard may run its rooms only before
+   * this time. Check it in each tick, before sending output, and after every pause of the process.
+   */
   get leaseEndMs(): number {
     return this.#removed ? Number.NEGATIVE_INFINITY : this.#lease.endMs
   }
 
+  /** Until this time, removed members may still have a lease, so this shard must not take over their rooms. */
   get takeoverFromMs(): number {
     return this.#takeoverFromMs
   }
@@ -102,34 +102,46 @@ export class MembershipProtocol implements MembershipApi, Protocol<MembershipMes
     return this.#nextMs
   }
 
+  /** Tells this shard which others gossip has found. Until it is a member, it asks them to let it join. */
   knowShards(shards: readonly KnownShard[], nowMs: number): void {
     this.#joining.know(shards)
     if (this.view === undefined && !this.#removed) this.#nextMs = Math.min(this.#nextMs, nowMs)
   }
 
+  /** Reports that a connection from this shard to the member was refused or reset. */
   connectionRefused(shardId: ShardId, nowMs: number): void {
-    this.#voter.failureDetector.refused(shardId)
+    this.#voter.failureDetector.accuse(shardId, 'refused')
     this.#nextMs = Math.min(this.#nextMs, nowMs)
   }
 
+  /** Reports that a supervisor on the member's host saw its process end. */
   endProven(shardId: ShardId, nowMs: number): void {
     if (shardId === this.#options.life) return
-    this.#voter.failureDetector.proven(shardId)
+    this.#voter.failureDetector.accuse(shardId, 'proof')
     this.#sendToVoters({ kind: 'ended', life: shardId })
     this.#nextMs = Math.min(this.#nextMs, nowMs)
   }
 
+  /**
+   * Opens a connection to a member that gossip suspects to be dead. If the member's process has ended, the connection
+   * is refused. That counts as evidence; the suspicion alone does not.
+   */
   look(shardId: ShardId): void {
     if (this.#members.has(shardId) && shardId !== this.#options.life)
       this.#host.send(shardId, { kind: 'look' }, 'stream')
   }
 
+  /** Asks the voters to change this shard's weight, zone or draining state in the membership. */
   describe(change: Partial<Pick<Member, 'weight' | 'draining' | 'zone'>>, nowMs: number): void {
     this.#self = { ...this.#self, ...change }
     this.#nextProposalMs = nowMs
     this.#nextMs = Math.min(this.#nextMs, nowMs)
   }
 
+  /**
+   * Gives up the lease permanently, and asks the voters to remove this shard. The `removed` event follows once they
+   * have done so. It may never come if no majority of the voters can be reached.
+   */
   leave(nowMs: number): void {
     if (this.#removed || this.#leaving) return
     this.#leaving = true
@@ -150,8 +162,9 @@ export class MembershipProtocol implements MembershipApi, Protocol<MembershipMes
 
   status(nowMs: number): MembershipStatus {
     const { view: membership } = this
-    const evidence = this.#voter.active ? this.#voter.failureDetector : undefined
-    const members = reportMembers(membership, this.#options.life, evidence, nowMs)
+    const members = (membership?.members ?? []).map((member) =>
+      this.#voter.active ? this.#voter.failureDetector.report(member, nowMs) : { member },
+    )
     const phase = this.#removed ? 'removed' : membership !== undefined ? 'member' : this.#joining.phase
     const survives = membership ? survivableLosses(membership.voters.length) : 0
     const waitsFor = this.#hasLease(nowMs) || this.#removed || this.#leaving ? undefined : this.#waitsFor(nowMs)
@@ -261,7 +274,7 @@ export class MembershipProtocol implements MembershipApi, Protocol<MembershipMes
   #proposeChange(membership: Membership, nowMs: number): void {
     const { life: shardId } = this.#options
     if (this.#leaving) {
-      this.#voter.failureDetector.leaving(shardId)
+      this.#voter.failureDetector.accuse(shardId, 'leaving')
       return this.#sendToVoters({ kind: 'leave' })
     }
     const { weight, draining, zone } = this.#self
@@ -278,11 +291,11 @@ export class MembershipProtocol implements MembershipApi, Protocol<MembershipMes
     const member = this.#members.has(from)
     const order = compareMemberships(ask.view, membership)
     if (this.#voter.active && member) {
-      this.#voter.asked(from, ask, nowMs)
+      this.#voter.failureDetector.asked(from, ask, nowMs)
       const granted = this.#voter.grants(from, ask.view, nowMs)
       this.#host.send(from, { kind: 'answer', view: idOf(membership), seq: ask.seq, granted }, 'datagram')
     }
-    if (order > 0) this.#catchUp.fetch(from, nowMs)
+    if (order > 0) this.#chain.fetch(from, nowMs)
     else if (order < 0) this.#send(from, ask.view, nowMs)
     else if (!member) this.#send(from, undefined, nowMs)
   }
@@ -291,7 +304,7 @@ export class MembershipProtocol implements MembershipApi, Protocol<MembershipMes
     const { view: membership } = this
     if (membership === undefined) return
     const order = compareMemberships(message.view, membership)
-    if (order > 0) return this.#catchUp.fetch(from, nowMs)
+    if (order > 0) return this.#chain.fetch(from, nowMs)
     if (order < 0) return this.#send(from, message.view, nowMs)
     this.#voter.receive(from, message, nowMs)
     if (!this.#removed) this.#nextMs = Math.min(this.#nextMs, nowMs + BUSY_EVERY_MS)
@@ -317,10 +330,10 @@ export class MembershipProtocol implements MembershipApi, Protocol<MembershipMes
           this.#voter.pendingChanges.change(message.change, nowMs)
         return
       case 'leave':
-        return this.#voter.failureDetector.leaving(from)
+        return this.#voter.failureDetector.accuse(from, 'leaving')
       case 'ended':
         if (!this.#members.has(from)) return
-        this.#voter.failureDetector.proven(message.life)
+        this.#voter.failureDetector.accuse(message.life, 'proof')
         this.#nextMs = Math.min(this.#nextMs, nowMs)
     }
   }
@@ -336,13 +349,12 @@ export class MembershipProtocol implements MembershipApi, Protocol<MembershipMes
     }
     if (this.#voter.active && this.#voter.pendingChanges.join(member, nowMs)) {
       const holder = membership.members.find(({ name }) => name === member.name)
-      if (holder !== undefined) this.#voter.failureDetector.replaced(holder.life)
+      if (holder !== undefined) this.#voter.failureDetector.accuse(holder.life, 'replaced')
       this.#nextMs = Math.min(this.#nextMs, nowMs + BUSY_EVERY_MS)
     }
     if (forwarded) return
     this.#sendToVoters({ kind: 'join', member, forwarded: true })
-    const live = this.#hasLease(nowMs)
-    this.#host.send(member.life, { kind: 'voters', view: idOf(membership), voters: membership.voters, live }, 'stream')
+    this.#sendVoters(member.life, membership, nowMs)
   }
 
   #founded(from: ShardId, message: BootstrapMessage, nowMs: number): void {
@@ -350,8 +362,12 @@ export class MembershipProtocol implements MembershipApi, Protocol<MembershipMes
     if (membership === undefined) return this.#joining.receive(from, message, nowMs)
     if (message.kind !== 'found-prepare') return
     if (this.#members.has(from)) return this.#send(from, undefined, nowMs)
+    this.#sendVoters(from, membership, nowMs)
+  }
+
+  #sendVoters(to: ShardId, membership: Membership, nowMs: number): void {
     const live = this.#hasLease(nowMs)
-    this.#host.send(from, { kind: 'voters', view: idOf(membership), voters: membership.voters, live }, 'stream')
+    this.#host.send(to, { kind: 'voters', view: idOf(membership), voters: membership.voters, live }, 'stream')
   }
 
   #chained(from: ShardId, message: ChainMessage, nowMs: number): void {
@@ -369,7 +385,7 @@ export class MembershipProtocol implements MembershipApi, Protocol<MembershipMes
       )
     const known = membership.number - base.number
     if (base.generation < membership.generation || known >= changes.length) return
-    if (known < 0) return this.#catchUp.fetch(from, nowMs)
+    if (known < 0) return this.#chain.fetch(from, nowMs)
     for (const change of changes.slice(known)) {
       if (!this.#removed) this.#extend(change, restMs, nowMs)
     }
@@ -439,15 +455,16 @@ export class MembershipProtocol implements MembershipApi, Protocol<MembershipMes
   #decided(change: MembershipChange, restMs: number, nowMs: number): void {
     const before = this.view
     if (before === undefined) return
-    this.#extend(change, restMs, nowMs)
     const message: MembershipMessage = { kind: 'chain', base: idOf(before), changes: [change], restMs }
+    // If this shard has decided its own removal, it ends with the next step, and can send nothing after that.
     for (const { life: shardId } of before.members)
       if (shardId !== this.#options.life) this.#host.send(shardId, message, 'stream')
+    this.#extend(change, restMs, nowMs)
     for (const { life: shardId } of change.joins) this.#send(shardId, undefined, nowMs)
   }
 
   #send(to: ShardId, from: MembershipId | undefined, nowMs: number): void {
-    this.#catchUp.send(to, from, this.#takeoverFromMs - nowMs, nowMs)
+    if (to !== this.#options.life) this.#chain.update(to, from, this.#takeoverFromMs - nowMs, nowMs)
   }
 
   #end(reason: string, nowMs: number, isReplaced = false): void {

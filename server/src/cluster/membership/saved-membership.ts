@@ -1,7 +1,4 @@
-/**
- * What a shard saves about the membership to survive a restart. A new cluster may start only if enough of the saved
- * voters take part.
- */
+/** What a shard saves to survive a restart. A new cluster starts only if enough of the saved voters take part. */
 import type { ShardId } from '../shard-id.ts'
 import type { KnownShard, SavedMembership } from './api.ts'
 import { compareMemberships, type Membership, memberOf } from './membership.ts'

@@ -3,25 +3,19 @@
  * in the ballot for the next membership. Once it has voted, it grants no more leases under the current membership, not
  * even to itself.
  */
-
-import type { PeerLane } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { MembershipOptions } from './api.ts'
-import { type BallotVoter, NextMembershipBallot, type Reason } from './ballot.ts'
+import { type BallotHost, type BallotVoter, NextMembershipBallot, type Reason } from './ballot.ts'
 import { FailureDetector } from './failure-detector.ts'
 import { idOf, type Membership, type MembershipId, memberOf } from './membership.ts'
-import type { AskMessage, BallotMessage } from './messages.ts'
-import { compareShardIds, type MemberChange, type MembershipChange, type NewMember } from './next-membership.ts'
+import type { BallotMessage } from './messages.ts'
+import { compareAges, type MembershipChange } from './next-membership.ts'
 import { PendingChanges } from './pending-changes.ts'
 
-export interface VoterHost {
-  send(to: ShardId, message: BallotMessage, lane: PeerLane): void
+export interface VoterHost extends BallotHost {
   /** Saves that this voter accepts a change. This must happen before its vote is sent. */
   voting(membership: Membership, change: MembershipChange): void
-  /**
-   * The voters have accepted the change that this voter proposed. For `restMs` from now, rooms of the removed members
-   * must not be taken over.
-   */
+  /** The voters have accepted this voter's change. Rooms of removed members must not be taken over for `restMs`. */
   decided(change: MembershipChange, restMs: number, nowMs: number): void
 }
 
@@ -61,7 +55,7 @@ export class Voter implements BallotVoter {
     }
     this.#membership = membership
     this.#id = idOf(membership)
-    this.#ballot = new NextMembershipBallot(membership, shardId, this)
+    this.#ballot = new NextMembershipBallot(membership, this.#options, this, this.#host)
     this.failureDetector.follow(membership, nowMs)
     for (const granted of this.#grantedMs.keys())
       if (memberOf(membership, granted) === undefined) this.#grantedMs.delete(granted)
@@ -86,11 +80,6 @@ export class Voter implements BallotVoter {
     return true
   }
 
-  asked(from: ShardId, ask: AskMessage, nowMs: number): void {
-    this.failureDetector.asked(from, ask, nowMs)
-    this.failureDetector.answers(from, ask.seq)
-  }
-
   receive(from: ShardId, message: BallotMessage, nowMs: number): void {
     this.#ballot?.receive(from, message, nowMs)
   }
@@ -105,22 +94,6 @@ export class Voter implements BallotVoter {
     this.#busy = reason !== 'none' || ballot.hasVoted
     const unclear = reason === 'evidence' && this.failureDetector.unclear()
     ballot.tick(nowMs, reason, this.failureDetector.version, rankAmong(membership, backs, this.#options.life), unclear)
-  }
-
-  send(to: ShardId, message: BallotMessage, lane: PeerLane): void {
-    this.#host.send(to, message, lane)
-  }
-
-  backs(): ShardId[] {
-    return this.failureDetector.backs()
-  }
-
-  joins(): NewMember[] {
-    return this.pendingChanges.joins
-  }
-
-  changes(): MemberChange[] {
-    return this.pendingChanges.changes
   }
 
   voting(change: MembershipChange): void {
@@ -158,10 +131,6 @@ export class Voter implements BallotVoter {
     this.#host.decided(change, restMs, nowMs)
   }
 
-  random(): number {
-    return this.#options.random() >>> 0
-  }
-
   #reason(membership: Membership, backs: readonly ShardId[]): Reason {
     if (backs.some((shardId) => this.failureDetector.of(shardId) === 'proof')) return 'proof'
     if (backs.length > 0) return 'evidence'
@@ -181,15 +150,12 @@ export class Voter implements BallotVoter {
   }
 }
 
-/**
- * Voters start their ballots one after another, the oldest first. Returns this voter's place in that order, which
- * leaves out the voters that it wants to remove.
- */
+/** This voter's turn to start a ballot: its place among the voters that it does not accuse, the oldest first. */
 function rankAmong(membership: Membership, accused: readonly ShardId[], self: ShardId): number {
   const voters = membership.members.filter(
     ({ life: shardId }) => membership.voters.includes(shardId) && !accused.includes(shardId),
   )
-  voters.sort((a, b) => a.since - b.since || compareShardIds(a.life, b.life))
+  voters.sort(compareAges)
   return Math.max(
     0,
     voters.findIndex(({ life: shardId }) => shardId === self),

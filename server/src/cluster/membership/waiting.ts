@@ -1,7 +1,4 @@
-/**
- * Says in words what a shard without a lease waits for: which other shards, and how many of them. Logs that after a few
- * seconds, and again every minute.
- */
+/** Says what a shard without a lease waits for. Logs that after a few seconds, and again every minute. */
 import type { MembershipEvents, SavedMembership } from './api.ts'
 import { blockingOf, type Membership, majorityOf, memberOf } from './membership.ts'
 import { rememberedQuorums } from './saved-membership.ts'

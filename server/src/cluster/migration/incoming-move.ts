@@ -10,7 +10,7 @@ import { firstDue } from '../retry.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { HandoffAnswer } from './migrate-rules.ts'
 import type { Handoff, MoveContext } from './move-memory.ts'
-import type { MoveMessage } from './move-messages.ts'
+import type { MoveMessageOf } from './move-messages.ts'
 
 /**
  * For how many rooms this shard remembers its answer to the request to continue them. If there are more, it refuses
@@ -19,13 +19,8 @@ import type { MoveMessage } from './move-messages.ts'
 const MAX_ANSWERED = 20_000
 /** For how many rooms this shard accepts players in advance at a time. */
 const MAX_EXPECTED = 1_000
-/**
- * How often this shard checks whether the data of a room's last ticks has arrived. The time is short, because the room
- * stands still until then.
- */
+/** How often this shard checks whether a room's last ticks have arrived. The room stands still until then. */
 const EARLY_LOOK_MS = 4
-
-type Of<Type> = Extract<MoveMessage, { readonly t: Type }>
 
 export class IncomingMoves {
   readonly #context: MoveContext
@@ -37,23 +32,18 @@ export class IncomingMoves {
 
   get nextMs(): number {
     const { expected, early } = this.#context.memory
-    let next = firstDue(early.values())
-    for (const { limitMs } of expected.values()) next = Math.min(next, limitMs)
-    return next
+    return Math.min(firstDue(early.values()), firstDue(expected.values()))
   }
 
-  /**
-   * Forgets all requests to continue rooms. They are void after a change of membership, and the old owners do not
-   * expect an answer.
-   */
-  viewInstalled(): void {
+  /** After a change of membership, all requests to continue rooms are void, and their senders expect no answer. */
+  forgetAll(): void {
     const { memory } = this.#context
     memory.answered.clear()
     memory.early.clear()
-    for (const room of [...memory.expected.keys()]) this.#expectNobody(room)
+    for (const room of memory.expected.keys()) this.#refusePlayers(room)
   }
 
-  prepare(from: ShardId, { room, next, epoch }: Of<'prepare'>, nowMs: number): void {
+  prepare(from: ShardId, { room, next, epoch }: MoveMessageOf<'prepare'>, nowMs: number): void {
     const { memory, parts, callbacks, times } = this.#context
     const copy = parts.standby.held.get(room)
     if (this.#answerTo(room, next) !== undefined || !parts.mayAct(nowMs)) return
@@ -63,53 +53,49 @@ export class IncomingMoves {
     if (known === undefined && memory.expected.size >= MAX_EXPECTED) return
     // Repeat this for each `prepare` message, because this shard may have a new copy of the room by now.
     callbacks.expect(room, true)
-    memory.expected.set(room, { from, next, limitMs: nowMs + times.expectMs })
-    this.#context.say(from, { t: 'arrived', room, next, players: callbacks.arrived(room) })
+    memory.expected.set(room, { next, dueMs: nowMs + times.expectMs })
+    this.#context.send(from, { t: 'arrived', room, next, players: callbacks.arrived(room) })
   }
 
-  off({ room, next }: Of<'off'>): void {
+  off({ room, next }: MoveMessageOf<'off'>): void {
     const known = this.#context.memory.expected.get(room)
-    if (known !== undefined && compareEpochs(known.next, next) <= 0) this.#expectNobody(room)
+    if (known !== undefined && compareEpochs(known.next, next) <= 0) this.#refusePlayers(room)
   }
 
   handoff(from: ShardId, handoff: Handoff, nowMs: number): void {
     const { memory, times } = this.#context
     const { room } = handoff
     const early = memory.early.get(room)
-    const limitMs = early !== undefined && isOf(early.handoff, handoff) ? early.limitMs : nowMs + times.waitMs
-    if (!this.#weigh(from, handoff, nowMs >= limitMs, nowMs))
-      memory.early.set(room, { from, handoff: handoff, limitMs, dueMs: Math.min(limitMs, nowMs + EARLY_LOOK_MS) })
+    const isRepeated = early !== undefined && isSameEpoch(early.handoff.next, handoff.next)
+    const limitMs = isRepeated ? early.limitMs : nowMs + times.waitMs
+    if (!this.#decide(from, handoff, nowMs >= limitMs, nowMs))
+      memory.early.set(room, { from, handoff, limitMs, dueMs: Math.min(limitMs, nowMs + EARLY_LOOK_MS) })
   }
 
-  cancel(from: ShardId, { room, next }: Of<'cancel'>): void {
+  cancel(from: ShardId, { room, next }: MoveMessageOf<'cancel'>): void {
     this.#settle(room, next, this.#context.rules.answerToCancel(this.#answerTo(room, next)))
     this.#send(from, room, next)
   }
 
-  ask(from: ShardId, { room, next }: Of<'ask'>): void {
+  ask(from: ShardId, { room, next }: MoveMessageOf<'ask'>): void {
     this.#send(from, room, next)
   }
 
   tick(nowMs: number): void {
     const { memory } = this.#context
-    for (const [room, { limitMs }] of [...memory.expected]) if (nowMs >= limitMs) this.#expectNobody(room)
+    for (const [room, { dueMs }] of memory.expected) if (nowMs >= dueMs) this.#refusePlayers(room)
     for (const early of [...memory.early.values()]) {
       if (nowMs < early.dueMs) continue
       early.dueMs = Math.min(early.limitMs, nowMs + EARLY_LOOK_MS)
-      this.#weigh(early.from, early.handoff, nowMs >= early.limitMs, nowMs)
+      this.#decide(early.from, early.handoff, nowMs >= early.limitMs, nowMs)
     }
-  }
-
-  stop(): void {
-    for (const room of [...this.#context.memory.expected.keys()]) this.#expectNobody(room)
-    this.#context.memory.early.clear()
   }
 
   /**
    * Decides whether this shard continues a room, and answers the old owner. Returns false if the decision has to wait
    * for the data of the room's last ticks.
    */
-  #weigh(from: ShardId, handoff: Handoff, isLast: boolean, nowMs: number): boolean {
+  #decide(from: ShardId, handoff: Handoff, isLast: boolean, nowMs: number): boolean {
     const { memory, parts, rules } = this.#context
     const { room, next, epoch, tick } = handoff
     const answered = this.#answerTo(room, next)
@@ -151,14 +137,15 @@ export class IncomingMoves {
     const newest = answered.get(room)
     const isKnown = newest !== undefined && compareEpochs(next, newest.next) < 0
     if (!isKnown && (newest !== undefined || answered.size < MAX_ANSWERED)) answered.set(room, { next, answer })
-    const waits = early.get(room)
-    if (waits !== undefined && compareEpochs(waits.handoff.next, next) <= 0) early.delete(room)
-    const hoped = expected.get(room)
-    if (answer !== 'opened' && hoped !== undefined && compareEpochs(hoped.next, next) <= 0) this.#expectNobody(room)
+    const waiting = early.get(room)
+    if (waiting !== undefined && compareEpochs(waiting.handoff.next, next) <= 0) early.delete(room)
+    const announced = expected.get(room)
+    if (answer !== 'opened' && announced !== undefined && compareEpochs(announced.next, next) <= 0)
+      this.#refusePlayers(room)
   }
 
   #send(to: ShardId, room: string, next: RoomEpoch): void {
-    const { parts, say: send } = this.#context
+    const { parts, send } = this.#context
     const answer = this.#answerTo(room, next)
     if (answer === undefined) return
     const owned = parts.rooms.owned.get(room)
@@ -168,11 +155,7 @@ export class IncomingMoves {
     send(to, { t: 'answer', room, next, answer, isHeld })
   }
 
-  #expectNobody(room: string): void {
+  #refusePlayers(room: string): void {
     if (this.#context.memory.expected.delete(room)) this.#context.callbacks.expect(room, false)
   }
-}
-
-function isOf(a: Handoff, b: Handoff): boolean {
-  return isSameEpoch(a.next, b.next)
 }

@@ -11,10 +11,10 @@
  * with a new epoch. If the membership changes first, the coordinator decides which shard continues.
  */
 
-import type { Membership, RoomEpoch } from '../membership/membership.ts'
-import type { LocateAnswer } from '../ownership/api.ts'
+import type { RoomEpoch } from '../membership/membership.ts'
+import type { Ownership } from '../ownership/ownership.ts'
 import type { ShardId } from '../shard-id.ts'
-import type { CopiedRoom } from '../standby/standby-api.ts'
+import type { Standby } from '../standby/standby.ts'
 
 /** What the owner passes on to the target when it has stopped a room. */
 export interface StoppedAt {
@@ -40,26 +40,17 @@ export interface MigrationCallbacks {
   announce(room: string, url: string): void
   /** On the owner: how many players are connected to the room. */
   connected(room: string): number
-  /**
-   * On the owner: when to stop the room so that players notice it least. The time is now or soon, on the same clock as
-   * `nowMs`.
-   */
+  /** On the owner: when to stop the room so that players notice it least, on the clock of `nowMs`. */
   bestHaltMs(room: string): number
-  /**
-   * On the owner: stops the room. Returns undefined if the room does not run here. To run it here again, this shard
-   * needs a new epoch (owner number).
-   */
+  /** On the owner: stops the room. Returns undefined if the room does not run here. */
   halt(room: string): StoppedAt | undefined
-  /**
-   * On the owner: the move has failed after the room was stopped. The room continues here with a new epoch (owner
-   * number).
-   */
+  /** On the owner: the move has failed after the room was stopped. The room continues here with a new epoch. */
   goOn(room: string, epoch: RoomEpoch): void
   /** On the owner: the move was aborted before the room stopped, so players need not connect to the target. */
   calledOff(room: string): void
   /**
-   * On the owner: the target runs the room now, but has no standby yet. So this shard keeps its copy, until it calls
-   * `handedOver`. Players who could not connect in advance need not wait for that.
+   * On the owner: the target runs the room, but has no standby yet, so this shard keeps its copy until `handedOver`.
+   * Players who could not connect in advance need not wait for that.
    */
   runsElsewhere?(room: string): void
   /** On the owner: another shard runs the room now. Players who are still connected here are sent there. */
@@ -79,28 +70,11 @@ export interface MigrationCallbacks {
 
 /** What the move protocol needs from the other protocols. */
 export interface MoveParts {
-  readonly standby: {
-    addHolder(room: string, shardId: ShardId, nowMs: number): void
-    isHolding(room: string, shardId: ShardId): boolean
-    releaseHolder(room: string, shardId: ShardId, nowMs: number): void
+  readonly standby: Pick<Standby, 'addHolder' | 'isHolding' | 'releaseHolder' | 'held'> & {
     /** On the owner: whether the room has a complete standby, or needs none. */
     isHeld(room: string): boolean
-    readonly held: ReadonlyMap<string, CopiedRoom>
   }
-  readonly rooms: {
-    readonly owned: ReadonlyMap<string, RoomEpoch>
-    nextEpoch(
-      id: string,
-      from: RoomEpoch,
-      to: ShardId,
-      nowMs: number,
-      done: (epoch: RoomEpoch | undefined) => void,
-    ): void
-    halted(id: string, nowMs: number): void
-    runs(id: string, epoch: RoomEpoch, nowMs: number): void
-    gave(id: string, epoch: RoomEpoch, nowMs: number): void
-    locate(id: string, nowMs: number, done: (answer: LocateAnswer) => void): void
-  }
+  readonly rooms: Pick<Ownership, 'owned' | 'nextEpoch' | 'halted' | 'runs' | 'gave' | 'locate'>
   mayAct(nowMs: number): boolean
 }
 
@@ -117,16 +91,4 @@ export interface MoveStatus {
    */
   readonly step: 'holding' | 'naming' | 'gathering' | 'halted' | 'opened'
   readonly sinceMs: number
-}
-
-export interface MigrationsApi {
-  viewInstalled(membership: Membership, nowMs: number): void
-  /** Moves a room that this shard runs to another member. The callback is called once. */
-  move(room: string, to: ShardId, nowMs: number, done: (outcome: MoveOutcome) => void): void
-  /** Aborts a move. If the room has stopped already, this does nothing. */
-  abort(room: string, nowMs: number): void
-  readonly moving: ReadonlyMap<string, MoveStatus>
-  /** How many moves from this shard had each outcome. `taken`: how many rooms were moved to this shard. */
-  readonly counts: Readonly<Record<MoveOutcome, number>> & { readonly taken: number }
-  stop(): void
 }

@@ -7,9 +7,9 @@ import { compareMemberships, idOf, type Membership, memberOf } from '../membersh
 import type { PeerLane, Protocol, ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import { IncomingMoves } from './incoming-move.ts'
-import type { MigrationCallbacks, MigrationsApi, MoveOutcome, MoveParts, MoveStatus } from './migrate-api.ts'
+import type { MigrationCallbacks, MoveOutcome, MoveParts, MoveStatus } from './migrate-api.ts'
 import { MOVE_RULES, MOVE_TIMES, type MoveRules, type MoveTimes } from './migrate-rules.ts'
-import { emptyMemory, type MoveContext, type MoveMemory } from './move-memory.ts'
+import { type MoveContext, MoveMemory } from './move-memory.ts'
 import type { MoveMessage, MoveMessageBody } from './move-messages.ts'
 import { OutgoingMoves } from './outgoing-move.ts'
 
@@ -32,8 +32,10 @@ export interface MigrationsOptions {
   readonly memory?: MoveMemory
 }
 
-export class Migrations implements MigrationsApi, Protocol<MoveMessage> {
-  readonly #memory: MoveMemory
+/** What a shard calls, besides running the protocol. */
+export type MigrationsApi = Omit<Migrations, keyof Protocol<MoveMessage> | 'inLine' | 'stranded'>
+
+export class Migrations implements Protocol<MoveMessage> {
   readonly #context: MoveContext
   readonly #out: OutgoingMoves
   readonly #in: IncomingMoves
@@ -41,12 +43,11 @@ export class Migrations implements MigrationsApi, Protocol<MoveMessage> {
   #isOver = false
 
   constructor(options: MigrationsOptions, callbacks: MigrationCallbacks, host: ProtocolHost<MoveMessage>) {
-    const { life: shardId, parts, rules = MOVE_RULES, times = MOVE_TIMES, memory = emptyMemory() } = options
-    this.#memory = memory
+    const { life, parts, rules = MOVE_RULES, times = MOVE_TIMES, memory = new MoveMemory() } = options
     const send = (to: ShardId, body: MoveMessageBody) => {
       if (memory.view !== undefined) host.send(to, { view: idOf(memory.view), ...body }, laneOf(body))
     }
-    this.#context = { life: shardId, memory, callbacks, parts, rules, times, say: send }
+    this.#context = { life, memory, callbacks, parts, rules, times, send }
     this.#out = new OutgoingMoves(this.#context, ({ done }, outcome) => {
       this.#ended[outcome]++
       done(outcome)
@@ -55,26 +56,27 @@ export class Migrations implements MigrationsApi, Protocol<MoveMessage> {
   }
 
   get moving(): ReadonlyMap<string, MoveStatus> {
-    return this.#memory.outgoing
+    return this.#context.memory.outgoing
   }
 
   /** How many moves wait until earlier ones have finished. */
   get inLine(): number {
-    return this.#memory.line.length
+    return this.#context.memory.line.length
   }
 
   /** Number of rooms that were stopped here for a move, and may run on another shard now. */
   get stranded(): number {
-    return this.#memory.stranded.size
+    return this.#context.memory.stranded.size
   }
 
+  /** How many moves from this shard had each outcome. `taken`: how many rooms were moved to this shard. */
   get counts(): Readonly<Record<MoveOutcome, number>> & { readonly taken: number } {
     return { ...this.#ended, taken: this.#in.taken }
   }
 
   get nextMs(): number {
     if (this.#isOver) return Number.POSITIVE_INFINITY
-    const begins = this.#memory.line.length > 0 && this.#memory.outgoing.size < MAX_AT_A_TIME
+    const begins = this.#context.memory.line.length > 0 && this.#context.memory.outgoing.size < MAX_AT_A_TIME
     return begins ? Number.NEGATIVE_INFINITY : Math.min(this.#out.nextMs, this.#in.nextMs)
   }
 
@@ -84,11 +86,12 @@ export class Migrations implements MigrationsApi, Protocol<MoveMessage> {
     // Abort the moves first, because the messages about that must still name the old membership.
     this.#out.viewInstalled(nowMs)
     memory.view = membership
-    this.#in.viewInstalled()
+    this.#in.forgetAll()
   }
 
+  /** Moves a room that this shard runs to another member. The callback is called once. */
   move(room: string, to: ShardId, nowMs: number, done: (outcome: MoveOutcome) => void): void {
-    const { view: membership, line, outgoing } = this.#memory
+    const { view: membership, line, outgoing } = this.#context.memory
     const isGoing = outgoing.has(room) || line.some((waiting) => waiting.room === room)
     const isMember = membership !== undefined && memberOf(membership, to) !== undefined
     if (this.#isOver || isGoing || !isMember || !this.#context.parts.rooms.owned.has(room)) {
@@ -99,8 +102,9 @@ export class Migrations implements MigrationsApi, Protocol<MoveMessage> {
     this.#beginNext(nowMs)
   }
 
+  /** Aborts a move. If the room has stopped already, this does nothing. */
   abort(room: string, nowMs: number): void {
-    const { line } = this.#memory
+    const { line } = this.#context.memory
     const at = line.findIndex((waiting) => waiting.room === room)
     const [waiting] = at < 0 ? [] : line.splice(at, 1)
     if (waiting !== undefined) this.#refuse(waiting.done)
@@ -124,9 +128,9 @@ export class Migrations implements MigrationsApi, Protocol<MoveMessage> {
 
   stop(): void {
     if (this.#isOver) return
-    for (const { done } of this.#memory.line.splice(0)) this.#refuse(done)
+    for (const { done } of this.#context.memory.line.splice(0)) this.#refuse(done)
     this.#out.stop()
-    this.#in.stop()
+    this.#in.forgetAll()
     this.#isOver = true
   }
 
@@ -150,7 +154,7 @@ export class Migrations implements MigrationsApi, Protocol<MoveMessage> {
   }
 
   #beginNext(nowMs: number): void {
-    const { line, outgoing } = this.#memory
+    const { line, outgoing } = this.#context.memory
     while (outgoing.size < MAX_AT_A_TIME) {
       const next = line.shift()
       if (next === undefined) return

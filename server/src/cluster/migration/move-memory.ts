@@ -5,45 +5,30 @@
 
 import type { Membership, RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
-import type { MigrationCallbacks, MoveOutcome, MoveParts, StoppedAt } from './migrate-api.ts'
+import type { MigrationCallbacks, MoveOutcome, MoveParts, MoveStatus, StoppedAt } from './migrate-api.ts'
 import type { HandoffAnswer, MoveRules, MoveTimes } from './migrate-rules.ts'
-import type { MoveMessage, MoveMessageBody } from './move-messages.ts'
+import type { MoveMessageBody, MoveMessageOf } from './move-messages.ts'
 
-export interface Outgoing {
-  readonly room: string
-  readonly to: ShardId
+export interface Outgoing extends MoveStatus {
   /** The address at which clients reach the target. */
   readonly url: string
   /** The epoch (owner number) with which this shard runs the room. */
   readonly epoch: RoomEpoch
-  /**
-   * The step that the move has reached. In the steps before `halted`, the room still runs here. At `halted`, this shard
-   * has stopped the room and asked the target to continue it. At `opened`, the target runs it.
-   */
-  step: 'holding' | 'naming' | 'gathering' | 'halted' | 'opened'
+  step: MoveStatus['step']
   sinceMs: number
   /** When the time limit of the present step ends. */
   limitMs: number
   dueMs: number
-  /** When this shard last sent the request of the present step. -Infinity if it has not sent it yet. */
-  saidMs: number
-  /** How long this shard waits for an answer before it repeats a request. */
+  /** When to send the request of the present step, or to repeat it. */
+  sendMs: number
   retryMs: number
-  /**
-   * The epoch (owner number) with which the target may run the room. Undefined until the coordinator has reserved it.
-   */
+  /** The epoch with which the target may run the room. Undefined until the coordinator has reserved it. */
   next: RoomEpoch | undefined
   /** Id of the open request to the room's coordinator. 0 if no request is open. */
   question: number
-  /**
-   * A new epoch (owner number) from the coordinator that is not used yet. It is meant for the target, or for this shard
-   * if the move fails.
-   */
+  /** An unused epoch from the coordinator, for the target, or for this shard if the move fails. */
   given: RoomEpoch | undefined
-  /**
-   * The latest time to stop the room, even if a better moment would come later. Infinity until everything is ready for
-   * the move.
-   */
+  /** When to stop the room even if a better moment would come later. Infinity until everything is ready. */
   haltByMs: number
   stoppedAt: StoppedAt | undefined
   /** How many players have connected to the target, according to its last report. */
@@ -68,26 +53,22 @@ export interface Stranded {
   nowhere: number
 }
 
-/** A room that another shard wants to move to this one. */
-export interface Expected {
-  readonly from: ShardId
+/** A room that another shard wants to move to this one. This shard accepts its players until `dueMs`. */
+interface Expected {
   readonly next: RoomEpoch
-  limitMs: number
+  readonly dueMs: number
 }
 
 /** The latest request to continue a room after a move, and how this shard answered it. */
-export interface Answered {
+interface Answered {
   readonly next: RoomEpoch
   readonly answer: HandoffAnswer
 }
 
-export type Handoff = Extract<MoveMessage, { readonly t: 'word' }>
+export type Handoff = MoveMessageOf<'word'>
 
-/**
- * A request to continue a room after a move, which arrived before the data of the room's last ticks. It has to wait for
- * that data.
- */
-export interface Early {
+/** A request to continue a room, which arrived before the data of the room's last ticks, and waits for them. */
+interface Early {
   readonly from: ShardId
   readonly handoff: Handoff
   readonly limitMs: number
@@ -100,33 +81,18 @@ export interface WaitingMove {
   readonly done: (outcome: MoveOutcome) => void
 }
 
-export interface MoveMemory {
+export class MoveMemory {
   view: Membership | undefined
   /** Id of the latest request to a coordinator. Each new request gets the next id. */
-  questions: number
-  readonly outgoing: Map<string, Outgoing>
-  readonly line: WaitingMove[]
-  readonly stranded: Map<string, Stranded>
-  readonly expected: Map<string, Expected>
-  /**
-   * For each room, how this shard answered the latest request to continue it. Cleared when the membership changes,
-   * because these requests are then void.
-   */
-  readonly answered: Map<string, Answered>
-  readonly early: Map<string, Early>
-}
-
-export function emptyMemory(): MoveMemory {
-  return {
-    view: undefined,
-    questions: 0,
-    outgoing: new Map(),
-    line: [],
-    stranded: new Map(),
-    expected: new Map(),
-    answered: new Map(),
-    early: new Map(),
-  }
+  questions = 0
+  readonly outgoing = new Map<string, Outgoing>()
+  /** Moves that wait until earlier ones have finished. */
+  readonly line: WaitingMove[] = []
+  readonly stranded = new Map<string, Stranded>()
+  readonly expected = new Map<string, Expected>()
+  /** Cleared when the membership changes, because these requests are then void. */
+  readonly answered = new Map<string, Answered>()
+  readonly early = new Map<string, Early>()
 }
 
 export interface MoveContext {
@@ -137,5 +103,5 @@ export interface MoveContext {
   readonly rules: MoveRules
   readonly times: MoveTimes
   /** Sends a message, and adds the id of this shard's membership to it. */
-  say(to: ShardId, body: MoveMessageBody): void
+  send(to: ShardId, body: MoveMessageBody): void
 }

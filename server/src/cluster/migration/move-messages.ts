@@ -3,10 +3,10 @@
  * message names the sender's version of the member list (the membership). A shard with another version ignores the
  * message. The owner repeats messages until they are answered, except `off`. The target only answers.
  */
-import { isCount, isRecord, isRoomId } from '@tickmesh/shared/internal'
+import { flag, is, isRecord, kindsOf, oneOf, readerOf } from '@tickmesh/shared/internal'
 import { MAX_HANDOFF_BYTES } from '../../room/backup/handoff-inputs.ts'
 import type { MembershipId, RoomEpoch } from '../membership/membership.ts'
-import { parseEpoch, parseMembershipId } from '../message-fields.ts'
+import { bytes, COUNT, EPOCH, parseMembershipId, ROOM_ID } from '../message-fields.ts'
 import type { HandoffAnswer } from './migrate-rules.ts'
 
 /** Identifies a move by the room and the epoch (owner number) of its next owner. */
@@ -53,44 +53,25 @@ export type MoveMessage = { readonly view: MembershipId } & Body
 
 /** A message without the membership. The sender's membership is added when it is sent. */
 export type MoveMessageBody = Body
+export type MoveMessageOf<Kind extends Body['t']> = Extract<Body, { readonly t: Kind }>
+
+const MOVE = { room: ROOM_ID, next: EPOCH }
+const HASH = is((value): value is number => Number.isSafeInteger(value))
+const readBody = readerOf(
+  kindsOf<Body, 't'>('t', {
+    prepare: { ...MOVE, epoch: EPOCH },
+    arrived: { ...MOVE, players: COUNT },
+    off: MOVE,
+    word: { ...MOVE, epoch: EPOCH, tick: COUNT, hash: HASH, late: bytes(MAX_HANDOFF_BYTES) },
+    cancel: MOVE,
+    ask: MOVE,
+    answer: { ...MOVE, answer: oneOf('opened', 'refused', 'cancelled'), isHeld: flag },
+  }),
+)
 
 /** Returns undefined for anything that is not a valid message, such as one from an incompatible version. */
 export function parseMoveMessage(value: unknown): MoveMessage | undefined {
-  if (!isRecord(value)) return undefined
-  const membership = parseMembershipId(value.view)
-  const body = parseBody(value)
+  const body = readBody(value)
+  const membership = parseMembershipId(isRecord(value) ? value.view : undefined)
   return membership === undefined || body === undefined ? undefined : { view: membership, ...body }
-}
-
-function parseBody(value: Record<string, unknown>): Body | undefined {
-  const { t, room } = value
-  const next = parseEpoch(value.next)
-  if (!isRoomId(room) || next === undefined) return undefined
-  const named = { room, next }
-  switch (t) {
-    case 'prepare': {
-      const epoch = parseEpoch(value.epoch)
-      return epoch === undefined ? undefined : { t, ...named, epoch }
-    }
-    case 'arrived':
-      return isCount(value.players) ? { t, ...named, players: value.players } : undefined
-    case 'off':
-    case 'cancel':
-    case 'ask':
-      return { t, ...named }
-    case 'word': {
-      const { tick, hash, late } = value
-      const epoch = parseEpoch(value.epoch)
-      if (epoch === undefined || !isCount(tick) || !Number.isSafeInteger(hash)) return undefined
-      if (!(late instanceof Uint8Array) || late.length > MAX_HANDOFF_BYTES) return undefined
-      return { t, ...named, epoch, tick, hash: Number(hash), late }
-    }
-    case 'answer': {
-      const { answer, isHeld } = value
-      if (answer !== 'opened' && answer !== 'refused' && answer !== 'cancelled') return undefined
-      return typeof isHeld === 'boolean' ? { t, ...named, answer, isHeld } : undefined
-    }
-    default:
-      return undefined
-  }
 }

@@ -43,19 +43,16 @@ const DRAIN_AT_A_TIME = 2
 const AGAIN_MS = 1_000
 const DRAIN_LOOK_MS = 50
 const REBALANCE_EVERY_MS = 5_000
-/**
- * The time between two decisions is up to 20 % shorter or longer than planned, at random. So the shards do not all
- * decide at the same moment.
- */
+/** The time between two decisions varies at random by up to 20 %, so that the shards do not all decide at once. */
 const JITTER = 0.4
 /**
- * Before a draining shard moves its rooms, it waits until the membership marks it as draining. That change of the
- * membership would abort the moves. The shard waits no longer than this.
+ * How long a draining shard waits until the membership marks it as draining. That change of the membership would abort
+ * moves.
  */
 const DRAIN_VIEW_MS = 1_000
 /**
- * A shard waits at least this long after a change of membership before it balances the load. Until then, rooms are
- * still being taken over, and the load figures are out of date.
+ * How long after a change of membership a shard begins to balance the load. Until then, rooms are still being taken
+ * over, and the load figures are out of date.
  */
 const VIEW_AGE_MS = 10_000
 /**
@@ -152,17 +149,18 @@ export class MovePlanner {
 
   #even(facts: PlanFacts, nowMs: number): Plan | undefined {
     const { rooms, view: membership } = facts
-    // Rooms per unit of weight: a shard with twice the weight should have twice as many rooms.
-    const share = (shardId: ShardId): number => facts.roomsOf(shardId) / (memberOf(membership, shardId)?.weight ?? 1)
+    const weightOf = (shardId: ShardId) => memberOf(membership, shardId)?.weight ?? 1
+    // A shard with twice the weight should have twice as many rooms.
+    const share = (shardId: ShardId) => facts.roomsOf(shardId) / weightOf(shardId)
     const others = this.#others(facts).filter((shardId) => facts.loadOf(shardId) < STRAINED_LOAD)
     const own = share(this.#options.life)
-    const mean = (own + sum(others.map(share))) / (others.length + 1)
+    const mean = others.reduce((sum, shardId) => sum + share(shardId), own) / (others.length + 1)
     const to = least(others, share)
     if (to === undefined || rooms.length < 2 || own <= mean) return undefined
     const its = share(to)
     const isUneven = own > (1 + UNEVEN) * mean || its < (1 - UNEVEN) * mean
-    const left = own - 1 / (memberOf(membership, this.#options.life)?.weight ?? 1)
-    if (!isUneven || its >= mean || left < its + 1 / (memberOf(membership, to)?.weight ?? 1)) return undefined
+    const left = own - 1 / weightOf(this.#options.life)
+    if (!isUneven || its >= mean || left < its + 1 / weightOf(to)) return undefined
     const movable = rooms.filter((room) => nowMs >= (this.#failures.get(room)?.againMs ?? 0))
     const room =
       movable.find((id) => facts.isHolding(id, to)) ?? movable[(this.#options.random() >>> 0) % movable.length]
@@ -170,10 +168,9 @@ export class MovePlanner {
   }
 
   #others({ view: membership }: PlanFacts): ShardId[] {
-    const { life: shardId } = this.#options
     return membership.members
-      .filter((member) => !member.draining && member.life !== shardId)
-      .map((member) => member.life)
+      .filter(({ life, draining }) => !draining && life !== this.#options.life)
+      .map(({ life }) => life)
   }
 
   #every(): number {
@@ -186,8 +183,4 @@ function least(shardIds: readonly ShardId[], of: (shardId: ShardId) => number): 
   let found: ShardId | undefined
   for (const shardId of shardIds) if (found === undefined || of(shardId) < of(found)) found = shardId
   return found
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, number) => total + number, 0)
 }

@@ -6,7 +6,7 @@
 import type { Membership } from '../membership/membership.ts'
 import type { Protocol, ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
-import type { MigrationCallbacks, MigrationsApi, MoveStatus } from './migrate-api.ts'
+import type { MigrationCallbacks, MoveStatus } from './migrate-api.ts'
 import { Migrations, type MigrationsOptions } from './migrations.ts'
 import type { MoveMessage } from './move-messages.ts'
 import { MovePlanner, type Plan } from './move-planner.ts'
@@ -26,7 +26,7 @@ export interface MovesStatus {
   readonly inLine: number
   /** Number of rooms that were stopped here for a move, and may run on another shard now. */
   readonly stranded: number
-  readonly counts: MigrationsApi['counts']
+  readonly counts: Migrations['counts']
 }
 
 export class Mover implements Protocol<MoveMessage> {

@@ -13,15 +13,13 @@ import { firstDue } from '../retry.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { MoveOutcome } from './migrate-api.ts'
 import type { MoveContext, Outgoing, Stranded, WaitingMove } from './move-memory.ts'
-import type { MoveMessage } from './move-messages.ts'
+import type { MoveMessageOf } from './move-messages.ts'
 
 /**
  * If the membership changes while a room is stopped for a move, the old owner asks which shard runs the room. It closes
  * the room after this many answers in a row that no shard does.
  */
 const NOWHERE_ANSWERS = 3
-
-type Of<Type> = Extract<MoveMessage, { readonly t: Type }>
 
 export class OutgoingMoves {
   readonly #context: MoveContext
@@ -39,10 +37,10 @@ export class OutgoingMoves {
 
   /** Starts to move a room. Returns false if the room cannot be moved to the shard `to`. */
   begin({ room, to, done }: WaitingMove, nowMs: number): boolean {
-    const { memory, parts, times, life: shardId } = this.#context
+    const { memory, parts, times, life: self } = this.#context
     const epoch = parts.rooms.owned.get(room)
     const url = memory.view && memberOf(memory.view, to)?.url
-    if (epoch === undefined || url === undefined || to === shardId || memory.outgoing.has(room)) return false
+    if (epoch === undefined || url === undefined || to === self || memory.outgoing.has(room)) return false
     memory.outgoing.set(room, {
       room,
       to,
@@ -53,7 +51,7 @@ export class OutgoingMoves {
       sinceMs: nowMs,
       limitMs: nowMs + times.holdingMs,
       dueMs: nowMs + times.lookMs,
-      saidMs: Number.NEGATIVE_INFINITY,
+      sendMs: Number.NEGATIVE_INFINITY,
       retryMs: times.retryMs,
       given: undefined,
       next: undefined,
@@ -74,16 +72,16 @@ export class OutgoingMoves {
    * stopped, its coordinator decides which shard continues it.
    */
   viewInstalled(nowMs: number): void {
-    const { memory } = this.#context
-    for (const move of [...memory.outgoing.values()]) {
-      if (!isOut(move)) {
-        this.#abort(move, nowMs)
-        continue
-      }
-      this.#strand(move, nowMs)
-      this.#end(move, 'unknown')
-    }
+    const { memory, times } = this.#context
     for (const stranded of memory.stranded.values()) stranded.question = 0
+    for (const move of [...memory.outgoing.values()]) {
+      if (!isOut(move)) this.#abort(move, nowMs)
+      else {
+        const { room, epoch } = move
+        memory.stranded.set(room, { epoch, dueMs: nowMs + times.askMs, question: 0, nowhere: 0 })
+        this.#end(move, 'unknown')
+      }
+    }
   }
 
   abort(room: string, nowMs: number): void {
@@ -91,36 +89,35 @@ export class OutgoingMoves {
     if (move !== undefined && !isOut(move)) this.#abort(move, nowMs)
   }
 
-  arrived(from: ShardId, { room, next, players }: Of<'arrived'>, nowMs: number): void {
+  arrived(from: ShardId, { room, next, players }: MoveMessageOf<'arrived'>, nowMs: number): void {
     const move = this.#moveOf(from, room, next)
     if (move?.step !== 'gathering') return
     move.heardMs = nowMs
     move.arrived = players
     // Tell the players about the target only now, because it would have refused them before.
-    if (!move.announced && move.step === 'gathering') {
+    if (!move.announced) {
       move.announced = true
       this.#context.callbacks.announce(room, move.url)
     }
     this.#step(move, nowMs)
   }
 
-  answered(from: ShardId, { room, next, answer, isHeld }: Of<'answer'>, nowMs: number): void {
+  answered(from: ShardId, { room, next, answer, isHeld }: MoveMessageOf<'answer'>, nowMs: number): void {
     const move = this.#moveOf(from, room, next)
     if (move === undefined || !isOut(move)) return
     if (answer === 'opened') this.#opened(move, isHeld, nowMs)
     else if (move.step === 'halted' && move.answer === undefined) {
       move.answer = answer
-      move.saidMs = Number.NEGATIVE_INFINITY
+      move.sendMs = Number.NEGATIVE_INFINITY
       move.retryMs = this.#context.times.retryMs
       this.#step(move, nowMs)
     }
   }
 
   tick(nowMs: number): void {
-    const { memory } = this.#context
-    for (const move of [...memory.outgoing.values()]) if (nowMs >= move.dueMs) this.#step(move, nowMs)
-    for (const [room, stranded] of [...memory.stranded])
-      if (nowMs >= stranded.dueMs) this.#lookFor(room, stranded, nowMs)
+    const { outgoing, stranded } = this.#context.memory
+    for (const move of [...outgoing.values()]) if (nowMs >= move.dueMs) this.#step(move, nowMs)
+    for (const [room, entry] of [...stranded]) if (nowMs >= entry.dueMs) this.#lookFor(room, entry, nowMs)
   }
 
   /** Call this when the shard has left the cluster. Ends all moves, but does not close the rooms. */
@@ -136,50 +133,45 @@ export class OutgoingMoves {
     if (!isOut(move)) {
       const owned = parts.rooms.owned.get(move.room)
       const isOurs = owned !== undefined && isSameEpoch(owned, move.epoch)
-      if (!isOurs || nowMs >= move.limitMs) {
-        if (isOurs && move.step === 'gathering' && this.#hasAnswered(move, nowMs)) this.#stop(move, nowMs)
-        else this.#abort(move, nowMs)
-        return
-      }
+      if (isOurs && nowMs >= move.limitMs && move.step === 'gathering' && this.#acceptsPlayers(move, nowMs))
+        return this.#stop(move, nowMs)
+      if (!isOurs || nowMs >= move.limitMs) return this.#abort(move, nowMs)
     }
-    if (move.step === 'holding') this.#waitForCommit(move, nowMs)
-    else if (move.step === 'naming') this.#name(move, nowMs)
-    else if (move.step === 'gathering') this.#gather(move, nowMs)
-    else if (move.step === 'halted') this.#press(move, nowMs)
-    else this.#settle(move, nowMs)
+    switch (move.step) {
+      case 'holding':
+        return this.#waitForCopy(move, nowMs)
+      case 'naming':
+        return this.#name(move, nowMs)
+      case 'gathering':
+        return this.#gather(move, nowMs)
+      case 'halted':
+        return this.#waitForAnswer(move, nowMs)
+      case 'opened':
+        return this.#waitForStandby(move, nowMs)
+    }
   }
 
-  #waitForCommit(move: Outgoing, nowMs: number): void {
+  #waitForCopy(move: Outgoing, nowMs: number): void {
     const { parts, times } = this.#context
     if (!parts.standby.isHolding(move.room, move.to)) return
-    this.#enter(move, 'naming', nowMs + times.namingMs, nowMs)
+    this.#enter(move, 'naming', times.namingMs, nowMs)
     this.#name(move, nowMs)
   }
 
   #name(move: Outgoing, nowMs: number): void {
-    const { times } = this.#context
     const next = this.#epochFor(move, move.to, nowMs)
     if (next === undefined || compareEpochs(next, move.epoch) <= 0) return
     move.next = next
-    this.#enter(move, 'gathering', nowMs + times.gatheringMs, nowMs)
+    this.#enter(move, 'gathering', this.#context.times.gatheringMs, nowMs)
     this.#gather(move, nowMs)
   }
 
   #gather(move: Outgoing, nowMs: number): void {
-    const { callbacks, say: send } = this.#context
+    const { callbacks, send } = this.#context
     const { room, next, epoch } = move
     if (next === undefined) return
-    if (this.#hasAnswered(move, nowMs) && move.arrived >= callbacks.connected(room)) return this.#stop(move, nowMs)
-    if (this.#again(move, nowMs)) send(move.to, { t: 'prepare', room, next, epoch })
-  }
-
-  #waitsToStop(move: Outgoing, nowMs: number): boolean {
-    const { callbacks, times } = this.#context
-    const bestMs = callbacks.bestHaltMs(move.room)
-    if (nowMs >= bestMs) return false
-    move.haltByMs = Math.min(move.haltByMs, nowMs + times.haltingMs)
-    move.dueMs = Math.min(move.dueMs, bestMs, move.haltByMs)
-    return nowMs < move.haltByMs
+    if (this.#acceptsPlayers(move, nowMs) && move.arrived >= callbacks.connected(room)) this.#stop(move, nowMs)
+    else if (this.#isTimeToSend(move, nowMs)) send(move.to, { t: 'prepare', room, next, epoch })
   }
 
   /**
@@ -188,67 +180,68 @@ export class OutgoingMoves {
    */
   #stop(move: Outgoing, nowMs: number): void {
     const { callbacks, parts, times } = this.#context
-    if (this.#waitsToStop(move, nowMs)) return
+    const bestMs = callbacks.bestHaltMs(move.room)
+    if (nowMs < bestMs) {
+      move.haltByMs = Math.min(move.haltByMs, nowMs + times.haltingMs)
+      move.dueMs = Math.min(move.dueMs, bestMs, move.haltByMs)
+      if (nowMs < move.haltByMs) return
+    }
     const mayStop = parts.mayAct(nowMs) && parts.standby.isHolding(move.room, move.to)
-    const stopped = mayStop ? callbacks.halt(move.room) : undefined
-    if (stopped === undefined) return this.#abort(move, nowMs)
-    move.stoppedAt = stopped
+    move.stoppedAt = mayStop ? callbacks.halt(move.room) : undefined
+    if (move.stoppedAt === undefined) return this.#abort(move, nowMs)
     parts.rooms.halted(move.room, nowMs)
-    this.#enter(move, 'halted', nowMs + times.answerMs, nowMs)
-    if (this.#again(move, nowMs)) this.#sendHandoff(move)
+    this.#enter(move, 'halted', times.answerMs, nowMs)
+    if (this.#isTimeToSend(move, nowMs)) this.#sendHandoff(move)
   }
 
   /**
    * Asks the target to continue the room, until there is an answer. If none comes in time, this shard asks the target
    * to cancel the move. If the target does not run the room, the room continues here.
    */
-  #press(move: Outgoing, nowMs: number): void {
-    const { rules, life: shardId, parts, say: send } = this.#context
+  #waitForAnswer(move: Outgoing, nowMs: number): void {
+    const { rules, life: self, parts, send } = this.#context
     const { room, next, to } = move
     if (next === undefined) return
     if (rules.mayGoOn(move.answer, parts.mayAct(nowMs))) {
-      const given = this.#epochFor(move, shardId, nowMs)
+      const given = this.#epochFor(move, self, nowMs)
       if (given !== undefined) this.#goOn(move, given, nowMs)
       return
     }
     // The target has answered that it will not run the room, so it needs no further message.
-    if (move.answer !== undefined || !this.#again(move, nowMs)) return
+    if (move.answer !== undefined || !this.#isTimeToSend(move, nowMs)) return
     if (nowMs >= move.limitMs) send(to, { t: 'cancel', room, next })
     else this.#sendHandoff(move)
   }
 
-  #sendHandoff({ room, to, next, epoch, stoppedAt: stopped }: Outgoing): void {
-    if (next !== undefined && stopped !== undefined) this.#context.say(to, { t: 'word', room, next, epoch, ...stopped })
+  #sendHandoff({ room, to, next, epoch, stoppedAt }: Outgoing): void {
+    if (next !== undefined && stoppedAt !== undefined)
+      this.#context.send(to, { t: 'word', room, next, epoch, ...stoppedAt })
   }
 
   #opened(move: Outgoing, isHeld: boolean, nowMs: number): void {
     const { rules, times, callbacks } = this.#context
     const isFirst = move.step === 'halted'
-    if (isFirst) this.#enter(move, 'opened', nowMs + times.openedMs, nowMs)
+    if (isFirst) this.#enter(move, 'opened', times.openedMs, nowMs)
     if (rules.mayForget(isHeld)) this.#moved(move, nowMs)
     else if (isFirst) callbacks.runsElsewhere?.(move.room)
   }
 
   /** Waits until the new owner has a standby. Until then, this shard's copy of the room is the only backup. */
-  #settle(move: Outgoing, nowMs: number): void {
+  #waitForStandby(move: Outgoing, nowMs: number): void {
     const { room, next, to } = move
     if (next === undefined || nowMs >= move.limitMs) this.#moved(move, nowMs)
-    else if (this.#again(move, nowMs)) this.#context.say(to, { t: 'ask', room, next })
+    else if (this.#isTimeToSend(move, nowMs)) this.#context.send(to, { t: 'ask', room, next })
   }
 
   #moved(move: Outgoing, nowMs: number): void {
-    const { room, to, url, next, epoch } = move
-    this.#handOver(room, { owner: to, url, epoch: next ?? epoch }, nowMs)
+    const { room, to: owner, url, next, epoch } = move
+    this.#handOver(room, { owner, url, epoch: next ?? epoch }, nowMs)
     this.#end(move, 'moved')
   }
 
-  #handOver(
-    room: string,
-    at: { readonly owner: ShardId; readonly url: string; readonly epoch: RoomEpoch },
-    nowMs: number,
-  ) {
-    this.#context.parts.rooms.gave(room, at.epoch, nowMs)
-    this.#context.callbacks.handedOver(room, at.owner, at.url, at.epoch)
+  #handOver(room: string, to: { owner: ShardId; url: string; epoch: RoomEpoch }, nowMs: number) {
+    this.#context.parts.rooms.gave(room, to.epoch, nowMs)
+    this.#context.callbacks.handedOver(room, to.owner, to.url, to.epoch)
   }
 
   /**
@@ -259,21 +252,19 @@ export class OutgoingMoves {
     const { memory, parts } = this.#context
     const { room, epoch, given } = move
     move.given = undefined
-    if (given !== undefined || move.question !== 0 || !this.#again(move, nowMs)) return given
-    memory.questions++
-    const question = memory.questions
+    if (given !== undefined || move.question !== 0 || !this.#isTimeToSend(move, nowMs)) return given
+    const question = ++memory.questions
     move.question = question
-    parts.rooms.nextEpoch(room, epoch, to, nowMs, (named) => this.#named(room, question, named))
+    parts.rooms.nextEpoch(room, epoch, to, nowMs, (next) => {
+      // The move may have ended meanwhile.
+      const asker = memory.outgoing.get(room)
+      if (asker?.question !== question) return
+      asker.question = 0
+      asker.given = next
+      // Makes the next call of `tick` continue this move.
+      if (next !== undefined) asker.dueMs = Number.NEGATIVE_INFINITY
+    })
     return undefined
-  }
-
-  #named(room: string, question: number, named: RoomEpoch | undefined): void {
-    const move = this.#context.memory.outgoing.get(room)
-    if (move?.question !== question) return
-    move.question = 0
-    move.given = named
-    // Makes the next call of `tick` continue this move.
-    if (named !== undefined) move.dueMs = Number.NEGATIVE_INFINITY
   }
 
   #goOn(move: Outgoing, given: RoomEpoch, nowMs: number): void {
@@ -288,7 +279,7 @@ export class OutgoingMoves {
   }
 
   #abort(move: Outgoing, nowMs: number): void {
-    const { callbacks, parts, say: send } = this.#context
+    const { callbacks, parts, send } = this.#context
     const { room, to, next } = move
     if (next !== undefined) {
       send(to, { t: 'off', room, next })
@@ -303,11 +294,6 @@ export class OutgoingMoves {
     this.#ended(move, outcome)
   }
 
-  #strand({ room, epoch }: Outgoing, nowMs: number): void {
-    const dueMs = nowMs + this.#context.times.askMs
-    this.#context.memory.stranded.set(room, { epoch, dueMs, question: 0, nowhere: 0 })
-  }
-
   /** Finds out whether a room that was stopped here continues here, runs on another shard, or has ended. */
   #lookFor(room: string, stranded: Stranded, nowMs: number): void {
     const { memory, parts, times } = this.#context
@@ -317,20 +303,19 @@ export class OutgoingMoves {
     }
     stranded.dueMs = nowMs + times.askMs
     if (stranded.question !== 0) return
-    memory.questions++
-    const question = memory.questions
+    const question = ++memory.questions
     stranded.question = question
     parts.rooms.locate(room, nowMs, (answer) => this.#located(room, question, answer, nowMs))
   }
 
   #located(room: string, question: number, answer: LocateAnswer, nowMs: number): void {
-    const { memory, life: shardId, callbacks, parts } = this.#context
+    const { memory, life: self, callbacks, parts } = this.#context
     const stranded = memory.stranded.get(room)
     if (stranded?.question !== question) return
     stranded.question = 0
     const isNowhere = answer.kind === 'none' || answer.kind === 'lost'
     stranded.nowhere = isNowhere ? stranded.nowhere + 1 : 0
-    if (answer.kind === 'there' && answer.place.owner !== shardId) {
+    if (answer.kind === 'there' && answer.place.owner !== self) {
       if (compareEpochs(answer.place.epoch, stranded.epoch) <= 0) return
       memory.stranded.delete(room)
       this.#handOver(room, answer.place, nowMs)
@@ -341,40 +326,32 @@ export class OutgoingMoves {
     }
   }
 
-  #enter(move: Outgoing, step: Outgoing['step'], limitMs: number, nowMs: number): void {
+  #enter(move: Outgoing, step: Outgoing['step'], forMs: number, nowMs: number): void {
     const { retryMs, lookMs } = this.#context.times
-    Object.assign(move, {
-      step,
-      limitMs,
-      retryMs,
-      sinceMs: nowMs,
-      saidMs: Number.NEGATIVE_INFINITY,
-      dueMs: nowMs + lookMs,
-    })
+    move.step = step
+    move.sinceMs = nowMs
+    move.limitMs = nowMs + forMs
+    move.dueMs = nowMs + lookMs
+    move.sendMs = Number.NEGATIVE_INFINITY
+    move.retryMs = retryMs
   }
 
-  /**
-   * Returns whether the message of the present step must be sent now. If so, this also sets the time for the next
-   * repetition.
-   */
-  #again(move: Outgoing, nowMs: number): boolean {
-    const isTime = nowMs >= move.saidMs + move.retryMs
-    if (isTime) {
-      const wasSaid = Number.isFinite(move.saidMs)
-      if (wasSaid) move.retryMs = Math.min(2 * move.retryMs, this.#context.times.maxRetryMs)
-      move.saidMs = nowMs
-    }
-    return isTime
+  /** Whether the message of the present step must be sent now. If so, this also sets when to repeat it. */
+  #isTimeToSend(move: Outgoing, nowMs: number): boolean {
+    if (nowMs < move.sendMs) return false
+    move.sendMs = nowMs + move.retryMs
+    move.retryMs = Math.min(2 * move.retryMs, this.#context.times.maxRetryMs)
+    return true
   }
 
-  #hasAnswered({ heardMs: receivedMs }: Outgoing, nowMs: number): boolean {
-    return nowMs - receivedMs <= 2 * this.#context.times.maxRetryMs
+  /** Whether the target has said lately that it accepts the room's players. */
+  #acceptsPlayers({ heardMs }: Outgoing, nowMs: number): boolean {
+    return nowMs - heardMs <= 2 * this.#context.times.maxRetryMs
   }
 
   #moveOf(from: ShardId, room: string, next: RoomEpoch): Outgoing | undefined {
     const move = this.#context.memory.outgoing.get(room)
-    if (move?.next === undefined || move.to !== from || !isSameEpoch(move.next, next)) return undefined
-    return move
+    return move?.next !== undefined && move.to === from && isSameEpoch(move.next, next) ? move : undefined
   }
 }
 

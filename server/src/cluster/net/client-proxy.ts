@@ -44,8 +44,7 @@ export interface ClientProxyOptions {
   /** Returns the client's IP address with a signature, so that the room's shard can trust it. */
   readonly voucher: () => string
   /**
-   * Connects to a shard's cluster port. Resolves with undefined if the shard takes players only at its URL, as in
-   * earlier releases. Rejects with an Error if it cannot be reached.
+   * Connects to a shard's cluster port, or rejects. Undefined if an earlier release runs there, which cannot do this.
    */
   readonly reach: (shard: ShardId) => Promise<Duplex | undefined>
   /** Called when the connection to the room's shard has ended. */
@@ -97,10 +96,9 @@ export class ClientProxy implements ProxyConnection {
   }
 
   /**
-   * Call this when the client's connection has closed. Ends the connection to the room's shard, too. If the client
-   * timed out, or this shard had an error, the room's shard is told that the connection was lost, so that the player
-   * keeps the seat. If this shard stops (`isByUs`), the room's shard hears that, and also keeps the seats of players who
-   * have just joined.
+   * Call this when the client's connection has closed. If the client timed out or this shard had an error, the room's
+   * shard hears that the connection was lost, and keeps the seat. If this shard stops (`isByUs`), it also keeps the
+   * seats of players who have just joined.
    */
   close(reason: CloseReason, isByUs = false): void {
     if (!this.#isFirst()) return
@@ -110,10 +108,7 @@ export class ClientProxy implements ProxyConnection {
     this.#hangUp(code, text)
   }
 
-  /**
-   * Ends the client's connection if the room's shard is no longer a member of the cluster. Otherwise the connection
-   * would stay open if that shard hangs.
-   */
+  /** Ends the connection if the room's shard has left the cluster. That shard may hang, and never close it. */
   keep(members: readonly { readonly life: ShardId; readonly url: string }[]): void {
     const { shard, url } = this.#place
     if (members.some((member) => (shard === undefined ? member.url === url : member.life === shard))) return

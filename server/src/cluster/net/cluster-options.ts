@@ -1,7 +1,4 @@
-/**
- * The options with which a shard joins a cluster, and their checks. A shard without keys may only listen on this
- * machine's loopback address, so that no other machine can act as a shard.
- */
+/** The options with which a shard joins a cluster, and their checks. Without keys, it may listen only at loopback. */
 import { isIP } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { NetError } from '@tickmesh/shared'
@@ -65,10 +62,7 @@ const DEFAULT_WEIGHT = 10
 const ID = /^[A-Za-z0-9._-]{1,64}$/
 const NAME = /^[A-Za-z0-9._:[\]-]{1,128}$/
 
-/**
- * The checked options, with defaults filled in. Defaults that depend on the port are still missing, because the port is
- * not open yet.
- */
+/** The checked options, with their defaults, except for those that depend on the port, which is not open yet. */
 export interface CheckedClusterOptions {
   readonly cluster: string
   readonly name: string | undefined

@@ -26,14 +26,13 @@ import type { Keyring } from './keyring.ts'
 export interface PortReceiver {
   packet(from: ClusterAddress, packet: Uint8Array): void
   /**
-   * Called when data arrives on a gossip connection. `request` has all data so far, decrypted. Returns the answer,
-   * `more` to wait for more data, or `close` to close the connection.
+   * `request` has all data so far of a gossip connection, decrypted. Returns the answer, or whether to wait for more.
    */
   asked(from: ClusterAddress, request: Uint8Array): Uint8Array | 'more' | 'close'
   datagram(from: ClusterAddress, bytes: Uint8Array): void
   /**
    * Called for a new TLS connection, before any of its data is read. Call `proved` when the other side has shown that
-   * it has the cluster's key. Until then, the connection counts towards the limits for unknown senders.
+   * it has the cluster's key. Until then, the limits for unknown senders apply.
    */
   stream(socket: Socket, from: ClusterAddress, proved: () => void): void
 }
@@ -50,18 +49,15 @@ export interface PortOptions {
 export const PEER_DATAGRAM = 0x54
 const TLS_HANDSHAKE = 0x16
 /**
- * The most incoming connections from hosts that have not shown that they have the cluster's key. Connections from other
- * hosts have a limit of their own, of the same size. So unknown hosts cannot keep out shards.
+ * The most incoming connections from unknown hosts. Hosts that have proved that they have the cluster's key have a
+ * limit of their own, of the same size, so that unknown hosts cannot keep out shards.
  */
 const MAX_INBOUND = 128
 const MAX_PROVED_HOSTS = 1_024
 /** The most data that is kept for all incoming gossip connections together. */
 const MAX_INBOUND_BYTES = 16 * 1024 * 1024
 const MAX_INBOUND_PER_HOST = 32
-/**
- * The most connections from this machine itself. It is higher than for other hosts, because a whole cluster may run on
- * one machine.
- */
+/** For connections from this machine itself. It is higher, because a whole cluster may run on one machine. */
 const MAX_INBOUND_LOOPBACK = 96
 const MAX_OUTBOUND = 64
 const FIRST_BYTE_MS = 3_000
@@ -78,9 +74,8 @@ export class ClusterPort {
   readonly #isIpv6: boolean
   readonly #udp: UdpSocket
   readonly #tcp: Server
+  /** Incoming connections that count towards the limits. */
   readonly #inbound = new Map<Socket, { readonly host: string; readonly isProved: boolean }>()
-  #inboundOfProved = 0
-  readonly #perHost = new Map<string, number>()
   /** Hosts from which a shard has connected with the cluster's key. The host that did so longest ago comes first. */
   readonly #provedHosts = new Set<string>()
   readonly #all = new Set<Socket>()
@@ -96,19 +91,13 @@ export class ClusterPort {
     this.#tcp = tcp
     this.port = port
     udp.on('message', (bytes, info) => this.#packet(bytes, info))
-    udp.on('error', (error) =>
-      options.note(
-        'cluster-port',
-        `the UDP socket of the cluster port failed: ${error.message}. If other shards lose contact with this one, restart it`,
-      ),
-    )
     tcp.on('connection', (socket) => this.#connected(socket))
-    tcp.on('error', (error) =>
-      options.note(
-        'cluster-port',
-        `the TCP socket of the cluster port failed: ${error.message}. If other shards lose contact with this one, restart it`,
-      ),
-    )
+    const failed = (protocol: string, { message }: Error): void => {
+      const problem = `the ${protocol} socket of the cluster port failed: ${message}`
+      options.note('cluster-port', `${problem}. If other shards lose contact with this one, restart it`)
+    }
+    udp.on('error', (error) => failed('UDP', error))
+    tcp.on('error', (error) => failed('TCP', error))
     try {
       udp.setRecvBufferSize(RECEIVE_BUFFER_BYTES)
     } catch {
@@ -162,10 +151,7 @@ export class ClusterPort {
     }
   }
 
-  /**
-   * Connects, and sends a gossip request. `done` gets the decrypted answer, or undefined if there is none. It is never
-   * called before `exchange` has returned.
-   */
+  /** Sends a gossip request. `done` gets the answer, or undefined. It is never called before `exchange` returns. */
   exchange(to: ClusterAddress, request: Uint8Array, done: (answer: Uint8Array | undefined) => void): void {
     const target = targetOf(to)
     if (this.#closed || target === undefined || this.#outbound >= MAX_OUTBOUND) {
@@ -174,24 +160,16 @@ export class ClusterPort {
       return
     }
     this.#outbound++
-    let isConnected = false
-    let reason: string | undefined
-    const socket = exchangeGossip(target, request, this.#options.keyring, GOSSIP_MS, (answer) => {
+    const socket = exchangeGossip(target, request, this.#options.keyring, GOSSIP_MS, (answer, reason) => {
       this.#outbound--
       if (answer === 'undecryptable') this.counts.undecryptable++
       if (this.#closed) return
-      const failure = !isConnected ? 'closed' : answer === 'silent' ? 'silent' : 'unanswered'
+      const failure = answer === 'closed' || answer === 'silent' ? answer : 'unanswered'
       const contact = typeof answer === 'string' ? failure : 'answered'
       this.#contacts.ended(to, contact, reason, performance.now())
       // If the keys differ, the log of the other shard can name the port that this packet comes from.
       if (contact === 'unanswered') this.sendGossip(to, NOTHING)
       done(typeof answer === 'string' ? undefined : answer)
-    })
-    socket.once('connect', () => {
-      isConnected = true
-    })
-    socket.once('error', (error) => {
-      reason = error.message
     })
     this.#remember(socket)
   }
@@ -224,9 +202,11 @@ export class ClusterPort {
       socket.destroy()
       return
     }
-    socket.once('close', () => this.#forget(socket))
     const deadline = setTimeout(() => socket.destroy(), FIRST_BYTE_MS)
-    socket.once('close', () => clearTimeout(deadline))
+    socket.once('close', () => {
+      clearTimeout(deadline)
+      this.#inbound.delete(socket)
+    })
     socket.once('data', (first: Buffer) => {
       clearTimeout(deadline)
       if (first[0] !== TLS_HANDSHAKE) return this.#gossip(socket, from, first)
@@ -277,39 +257,27 @@ export class ClusterPort {
   /** Counts a new incoming connection. Returns false, and does not count it, if a limit is reached. */
   #admit(socket: Socket): boolean {
     const host = countedHost(socket)
-    const ofHost = this.#perHost.get(host) ?? 0
     const isProved = this.#provedHosts.has(host)
-    const ofKind = isProved ? this.#inboundOfProved : this.#inbound.size - this.#inboundOfProved
     const most = /^(127\.|0:0:0:0::)/.test(host) ? MAX_INBOUND_LOOPBACK : MAX_INBOUND_PER_HOST
+    let ofKind = 0
+    let ofHost = 0
+    for (const other of this.#inbound.values()) {
+      if (other.isProved === isProved) ofKind++
+      if (other.host === host) ofHost++
+    }
     if (ofKind >= MAX_INBOUND || ofHost >= most) return false
     this.#inbound.set(socket, { host, isProved })
-    if (isProved) this.#inboundOfProved++
-    this.#perHost.set(host, ofHost + 1)
     return true
   }
 
-  /**
-   * The other side of this connection has shown that it is a shard. So the connection no longer counts towards the
-   * limits for unknown senders.
-   */
+  /** The other side has shown that it is a shard, so the limits for unknown senders do not apply to it any more. */
   #proved(socket: Socket): void {
     const host = countedHost(socket)
-    this.#forget(socket)
+    this.#inbound.delete(socket)
     this.#provedHosts.delete(host)
     this.#provedHosts.add(host)
     const [oldest = host] = this.#provedHosts
     if (this.#provedHosts.size > MAX_PROVED_HOSTS) this.#provedHosts.delete(oldest)
-  }
-
-  #forget(socket: Socket): void {
-    const counted = this.#inbound.get(socket)
-    if (counted === undefined) return
-    const { host, isProved } = counted
-    this.#inbound.delete(socket)
-    if (isProved) this.#inboundOfProved--
-    const left = (this.#perHost.get(host) ?? 1) - 1
-    if (left === 0) this.#perHost.delete(host)
-    else this.#perHost.set(host, left)
   }
 
   #remember(socket: Socket): void {

@@ -51,10 +51,12 @@ export class ContactLog {
       this.#strangers.add(host)
       return
     }
-    if (!this.#mayName(`from ${host}`, nowMs)) return
-    this.#note(
+    const sender = by === 'UDP' ? from : host
+    this.#warn(
+      `from ${host}`,
+      nowMs,
       'other-key',
-      `${by === 'UDP' ? from : host} sends messages that the key of this shard does not decrypt. If it is a shard of this cluster, give both the same key file`,
+      `${sender} sends messages that the key of this shard does not decrypt. If it is a shard of this cluster, give both the same key file`,
     )
   }
 
@@ -90,36 +92,30 @@ export class ContactLog {
       this.#failingMs.set(to, nowMs)
       return
     }
-    if (contact === 'unanswered' && this.#answered.has(to)) {
+    const isLasting = nowMs - sinceMs >= PATIENCE_MS
+    const warn = (event: 'no-tcp' | 'other-key', message: string) => this.#warn(`to ${to}`, nowMs, event, message)
+    if (contact === 'silent') {
+      const problem = `${to} accepts connections of this shard, but does nothing with them`
+      warn('no-tcp', `${problem}. Look whether its process hangs`)
+    } else if (contact === 'closed') {
+      if (this.#isInTouch || !isLasting) return
+      const problem = `cannot connect to ${to} by TCP${reason === undefined ? '' : ` (${reason})`}`
+      warn('no-tcp', `${problem}. If a shard runs there, open its cluster port for TCP and UDP`)
+    } else if (!this.#answered.has(to)) {
+      const problem = `${to} accepts connections of this shard, but does not answer them`
+      warn('other-key', `${problem}. Probably it has another key. Give both shards the same key file`)
+    } else if (isLasting) {
       // A shard that has just lost its place in the cluster does this, too, until it joins again.
-      if (nowMs - sinceMs >= PATIENCE_MS && this.#mayName(`to ${to}`, nowMs))
-        this.#note(
-          'no-tcp',
-          `${to} has answered this shard before, but now closes its connections. Look at the log there`,
-        )
-    } else if (contact === 'unanswered') {
-      if (this.#mayName(`to ${to}`, nowMs))
-        this.#note(
-          'other-key',
-          `${to} accepts connections of this shard, but does not answer them. Probably it has another key. Give both shards the same key file`,
-        )
-    } else if (contact === 'silent') {
-      if (this.#mayName(`to ${to}`, nowMs))
-        this.#note(
-          'no-tcp',
-          `${to} accepts connections of this shard, but does nothing with them. Look whether its process hangs`,
-        )
-    } else if (!this.#isInTouch && nowMs - sinceMs >= PATIENCE_MS && this.#mayName(`to ${to}`, nowMs))
-      this.#note(
-        'no-tcp',
-        `cannot connect to ${to} by TCP${reason === undefined ? '' : ` (${reason})`}. If a shard runs there, open its cluster port for TCP and UDP`,
-      )
+      const problem = `${to} has answered this shard before, but now closes its connections`
+      warn('no-tcp', `${problem}. Look at the log there`)
+    }
   }
 
-  #mayName(what: string, nowMs: number): boolean {
+  /** Logs the message, unless there was one about `what` in the last minutes. */
+  #warn(what: string, nowMs: number, event: 'no-tcp' | 'other-key', message: string): void {
     for (const [other, saidMs] of this.#saidMs) if (nowMs - saidMs >= SAY_AGAIN_MS) this.#saidMs.delete(other)
-    if (this.#saidMs.has(what) || this.#saidMs.size >= MAX_HOSTS) return false
+    if (this.#saidMs.has(what) || this.#saidMs.size >= MAX_HOSTS) return
     this.#saidMs.set(what, nowMs)
-    return true
+    this.#note(event, message)
   }
 }

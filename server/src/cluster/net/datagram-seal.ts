@@ -10,15 +10,14 @@
  * Bytes from the network never make this code throw. A sender is remembered only after it has proved that it has the
  * key.
  */
-import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto'
+import { createCipheriv, randomBytes } from 'node:crypto'
 import { assert } from '@tickmesh/shared/internal'
 import { PEER_DATAGRAM } from './cluster-port.ts'
-import type { Keyring } from './keyring.ts'
+import { decrypt, type Keyring, TAG_BYTES } from './keyring.ts'
 import { ReplayWindow } from './replay-window.ts'
 
 const VERSION = 1
 const HEAD_BYTES = 16
-const TAG_BYTES = 16
 export const SEAL_BYTES = HEAD_BYTES + TAG_BYTES
 /** The most senders that are remembered. The one that was silent for the longest time is forgotten first. */
 const MAX_SENDERS = 1024
@@ -59,8 +58,7 @@ export class DatagramSeal {
     head[1] = VERSION
     head.set(this.#self, 2)
     head.writeUIntBE(this.#counter++, 10, 6)
-    const cipher = createCipheriv('aes-256-gcm', this.#sealing, nonceOf(head))
-    cipher.setAAD(head)
+    const cipher = createCipheriv('aes-256-gcm', this.#sealing, nonceOf(head)).setAAD(head)
     return Buffer.concat([head, cipher.update(plain), cipher.final(), cipher.getAuthTag()])
   }
 
@@ -77,10 +75,8 @@ export class DatagramSeal {
     sender.key = opened.key
     this.#senders.delete(id)
     this.#senders.set(id, sender)
-    for (const oldest of this.#senders.keys()) {
-      if (this.#senders.size <= MAX_SENDERS) break
-      this.#senders.delete(oldest)
-    }
+    const [oldest = id] = this.#senders.keys()
+    if (this.#senders.size > MAX_SENDERS) this.#senders.delete(oldest)
     return sender.window.take(head.readUIntBE(10, 6)) ? opened.plain : 'replayed'
   }
 
@@ -122,21 +118,15 @@ function nonceOf(head: Buffer): Buffer {
   return nonce
 }
 
+/** Decrypts a datagram with the first key that fits. */
 function tryKeys(
   keys: readonly Buffer[],
   head: Buffer,
   bytes: Uint8Array,
 ): { plain: Uint8Array; key: Buffer } | undefined {
-  const end = bytes.length - TAG_BYTES
   for (const key of keys) {
-    const decipher = createDecipheriv('aes-256-gcm', key, nonceOf(head))
-    decipher.setAAD(head)
-    decipher.setAuthTag(bytes.subarray(end))
-    try {
-      return { plain: Buffer.concat([decipher.update(bytes.subarray(HEAD_BYTES, end)), decipher.final()]), key }
-    } catch {
-      // This key does not decrypt the datagram. The next key may.
-    }
+    const plain = decrypt(key, nonceOf(head), head, bytes, HEAD_BYTES)
+    if (plain !== undefined) return { plain, key }
   }
   return undefined
 }

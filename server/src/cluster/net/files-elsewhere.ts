@@ -4,8 +4,10 @@
  *
  * Files that never change are kept in memory, because many pages load in the same moment. The oldest are dropped first.
  */
+import { once } from 'node:events'
 import { type IncomingMessage, request, type ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
+import { answerPlainly } from '../../transport/front.ts'
 import type { Member } from '../membership/membership.ts'
 import type { ClusterAddress } from '../shard-id.ts'
 
@@ -16,6 +18,7 @@ const MAX_SEARCHES = 256
 /** The most bytes of files that are kept. No larger file is passed on. */
 const MAX_KEPT_BYTES = 67_108_864
 const ANSWER_MS = 5_000
+const NOT_STORED = { 'Cache-Control': 'no-store' }
 const PASSED_ON = ['cache-control', 'content-encoding', 'content-type', 'etag', 'vary'] as const
 
 interface PageFile {
@@ -47,9 +50,9 @@ export class FilesElsewhere {
     const key = `${encoding} ${url}`
     const kept = this.#kept.get(key)
     if (kept === undefined && !this.#coming.has(key) && this.#coming.size >= MAX_SEARCHES)
-      return answerPlainly(response, 503, 'The server is busy. Try again in a second.\n')
+      return answerPlainly(response, { status: 503, text: 'The server is busy. Try again in a second.' }, NOT_STORED)
     const file = kept ?? (isFile ? await this.#fetched(key, url, encoding) : undefined)
-    if (file === undefined) return answerPlainly(response, 404, 'Not found\n')
+    if (file === undefined) return answerPlainly(response, { status: 404, text: 'Not found' }, NOT_STORED)
     response.writeHead(200, { ...file.headers, 'Content-Length': file.body.length })
     response.end(method === 'HEAD' ? undefined : file.body)
   }
@@ -84,28 +87,21 @@ export class FilesElsewhere {
     const stream = await this.#options.open(address)
     if (stream === undefined) throw new Error(`${address} runs an earlier release`)
     try {
-      return await fileFrom(stream, path, encoding)
+      const asking = request({
+        createConnection: () => stream,
+        path,
+        headers: { host: 'shard', 'accept-encoding': encoding },
+        signal: AbortSignal.timeout(ANSWER_MS),
+      })
+      // `once` hears only errors before the answer begins. Later ones also end the answer itself.
+      asking.on('error', () => {}).end()
+      const [answer]: IncomingMessage[] = await once(asking, 'response')
+      if (answer?.statusCode !== 200) throw new Error(`the shard answered ${answer?.statusCode}`)
+      return await read(answer)
     } finally {
       stream.destroy()
     }
   }
-}
-
-function fileFrom(stream: Duplex, path: string, encoding: string): Promise<PageFile> {
-  return new Promise((resolve, reject) => {
-    const asking = request({
-      createConnection: () => stream,
-      path,
-      headers: { host: 'shard', 'accept-encoding': encoding },
-      signal: AbortSignal.timeout(ANSWER_MS),
-    })
-    asking.on('error', reject)
-    asking.on('response', (answer) => {
-      if (answer.statusCode === 200) read(answer).then(resolve, reject)
-      else reject(new Error(`the shard answered ${answer.statusCode}`))
-    })
-    asking.end()
-  })
 }
 
 async function read(answer: IncomingMessage): Promise<PageFile> {
@@ -129,13 +125,4 @@ async function read(answer: IncomingMessage): Promise<PageFile> {
 function likely(others: ReturnType<FilesElsewhereOptions['others']>): ReturnType<FilesElsewhereOptions['others']> {
   const byAge = [...others].sort((a, b) => a.since - b.since)
   return byAge.length <= MAX_ASKED ? byAge : [...byAge.slice(0, MAX_ASKED / 2), ...byAge.slice(-MAX_ASKED / 2)]
-}
-
-function answerPlainly(response: ServerResponse, status: number, text: string): void {
-  response.writeHead(status, {
-    'Content-Type': 'text/plain; charset=utf-8',
-    'Content-Length': Buffer.byteLength(text),
-    'Cache-Control': 'no-store',
-  })
-  response.end(response.req.method === 'HEAD' ? undefined : text)
 }

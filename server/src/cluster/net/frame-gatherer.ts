@@ -5,10 +5,7 @@ export class FrameGatherer {
   #parts: Buffer[] = []
   #length = 0
 
-  /**
-   * Adds bytes from the stream, and calls `whole` for each frame that is now complete. Returns false if a frame is too
-   * long.
-   */
+  /** Calls `whole` for each frame that is now complete. Returns false if a frame is too long. */
   take(bytes: Buffer, whole: (frame: Uint8Array) => void): boolean {
     this.#parts.push(bytes)
     this.#length += bytes.length

@@ -1,7 +1,4 @@
-/**
- * Gossip over TCP: one request and one answer per connection. Requests have a lower size limit than answers, because
- * anyone can send a request.
- */
+/** Gossip over TCP: one request and one answer per connection. Anyone can send a request, so it must be shorter. */
 import { connect, type Socket } from 'node:net'
 import { ENCRYPTED_STREAM, type Keyring, STREAM_HEADER_BYTES } from './keyring.ts'
 
@@ -10,8 +7,8 @@ const MAX_REQUEST_BYTES = 2 * 1024 * 1024
 const MAX_ANSWER_BYTES = 20 * 1024 * 1024
 
 export type StreamFailure = 'undecryptable' | 'limited'
-/** `silent`: the time was over. `failed`: the connection ended before. */
-type Answer = Uint8Array | StreamFailure | 'silent' | 'failed'
+/** `closed`: there was no connection. `silent`: the time was over. `failed`: the connection ended before. */
+type Answer = Uint8Array | StreamFailure | 'closed' | 'silent' | 'failed'
 
 /** Collects and decrypts the data of one connection. */
 export class GossipStream {
@@ -26,8 +23,8 @@ export class GossipStream {
   }
 
   /**
-   * Adds data that has arrived. Returns the decrypted message, or `more` if it is not complete yet. Unencrypted
-   * messages do not say how long they are. So without a key, each call returns all data that has arrived so far.
+   * Adds data, and returns the decrypted message, or `more` if it is not complete yet. Unencrypted messages do not say
+   * how long they are. So without a key, each call returns all data that has arrived so far.
    */
   take(bytes: Uint8Array): Uint8Array | 'more' | StreamFailure {
     if (this.#length + bytes.length > this.#maxBytes) return 'limited'
@@ -55,36 +52,43 @@ export class GossipStream {
 }
 
 /**
- * Sends a request, and passes the whole answer to `done`, or the reason why there is none. `done` is called once, and
- * never before this function has returned.
+ * Sends a request, and passes the whole answer to `done`, or why there is none, with the error of the connection. `done`
+ * is called once, and never before this function has returned.
  */
 export function exchangeGossip(
   to: { readonly host: string; readonly port: number },
   request: Uint8Array,
   keyring: Keyring,
   timeoutMs: number,
-  done: (answer: Answer) => void,
+  done: (answer: Answer, error: string | undefined) => void,
 ): Socket {
   const stream = new GossipStream(keyring, MAX_ANSWER_BYTES)
   const socket = connect({ host: to.host, port: to.port, noDelay: true })
-  let result: Answer = 'failed'
+  let result: Answer = 'closed'
+  let reason: string | undefined
   const deadline = setTimeout(() => {
     if (result === 'failed') result = 'silent'
     socket.destroy()
   }, timeoutMs)
-  socket.on('error', () => {})
-  socket.on('connect', () => socket.write(keyring.sealStream(request)))
+  socket.on('error', (error) => {
+    reason = error.message
+    // Without encryption, an answer is complete only if the other side closes the connection without an error.
+    if (!keyring.encrypts && result !== 'closed') result = 'failed'
+  })
+  socket.on('connect', () => {
+    result = 'failed'
+    socket.write(keyring.sealStream(request))
+  })
   socket.on('data', (bytes) => {
     const read = stream.take(bytes)
     if (read === 'more') return
     result = read
-    // An encrypted message says how long it is, so it is complete now. Without encryption, the answer is complete only
-    // when the other side closes the connection.
+    // An encrypted message says how long it is, so it is complete now.
     if (keyring.encrypts || typeof read === 'string') socket.destroy()
   })
-  socket.on('close', (failed) => {
+  socket.on('close', () => {
     clearTimeout(deadline)
-    done(failed && !keyring.encrypts ? 'failed' : result)
+    done(result, reason)
   })
   return socket
 }

@@ -11,12 +11,10 @@ import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:cr
 import { NetError } from '@tickmesh/shared'
 
 const NONCE_BYTES = 12
-const TAG_BYTES = 16
+export const TAG_BYTES = 16
+const NOTHING: Uint8Array = new Uint8Array(0)
 const BLOCK_BYTES = 16
-/**
- * Length of the header of an encrypted message on a TCP connection: the byte `0a`, then a uint32 with the length of the
- * encrypted part.
- */
+/** The header of an encrypted message on a TCP connection: the byte `0a`, then the length of the rest as a uint32. */
 export const STREAM_HEADER_BYTES = 5
 export const ENCRYPTED_STREAM = 10
 
@@ -26,6 +24,12 @@ export type KeyPurpose = 'peer datagrams' | 'peer streams' | 'tickets' | 'name o
 interface DerivedTicketKey {
   readonly id: string
   readonly secret: Uint8Array
+}
+
+/** A pre-shared key of TLS, and its name. */
+interface StreamKey {
+  readonly identity: string
+  readonly psk: Buffer
 }
 
 export class Keyring {
@@ -51,7 +55,12 @@ export class Keyring {
 
   /** Adds a key. From now on, messages that are encrypted with it can be decrypted. */
   add(key: string): void {
-    this.#needKeys()
+    if (!this.encrypts)
+      throw new NetError(
+        'BAD_STATE',
+        'the cluster runs without encryption, which cannot be switched on while it runs.',
+        'Restart all shards with `keys`.',
+      )
     const bytes = parseKey(key)
     if (this.#keys.some((other) => same(other, bytes))) return
     this.#keys.push(bytes)
@@ -81,12 +90,12 @@ export class Keyring {
   /** Encrypts a gossip packet, if there is a key. */
   sealPacket(plain: Uint8Array): Uint8Array {
     const [key] = this.#keys
-    return key === undefined ? plain : seal(key, plain, undefined)
+    return key === undefined ? plain : seal(key, plain)
   }
 
   /** Returns undefined if no key decrypts the packet. */
   openPacket(bytes: Uint8Array): Uint8Array | undefined {
-    return this.encrypts ? this.#open(bytes, undefined) : bytes
+    return this.encrypts ? this.#open(bytes) : bytes
   }
 
   /** Encrypts a gossip message for a TCP connection, if there is a key. */
@@ -100,14 +109,13 @@ export class Keyring {
     return Buffer.concat([header, seal(key, plain, header)])
   }
 
-  /** Decrypts a whole message from a TCP connection, including its header. Returns undefined if no key decrypts it. */
+  /** `frame` includes the header. Returns undefined if no key decrypts it. */
   openStream(frame: Uint8Array): Uint8Array | undefined {
     return this.#open(frame.subarray(STREAM_HEADER_BYTES), frame.subarray(0, STREAM_HEADER_BYTES))
   }
 
   /**
-   * Derives a new key of 32 bytes from each of the cluster's keys. The results are different for each purpose and each
-   * `context`. The first one comes from the key that encrypts.
+   * Derives 32 bytes from each of the cluster's keys, others for each purpose and `context`. The first key encrypts.
    */
   derive(purpose: KeyPurpose, context = ''): readonly Buffer[] {
     const keys = this.encrypts ? this.#keys : [Buffer.from('tickmesh, without a key')]
@@ -115,18 +123,18 @@ export class Keyring {
     return keys.map((key) => Buffer.from(hkdfSync('sha256', key, this.#cluster, info, 32)))
   }
 
-  /**
-   * Returns a name for each key, in the same order as the results of `derive`. The names do not reveal the keys, so
-   * they may be sent unencrypted.
-   */
+  /** Names the keys, in the order of `derive`. A name does not reveal its key, so it may be sent unencrypted. */
   names(): readonly string[] {
     return this.derive('name of the key').map((name) => name.toString('hex', 0, 8))
   }
 
-  /**
-   * The keys that sign and check join tickets, the same on all shards. Returns the same list until the cluster's keys
-   * change.
-   */
+  /** For each key, with what a shard proves in a TLS handshake that it has it. The first one is for new connections. */
+  streamKeys(): readonly StreamKey[] {
+    const names = this.names()
+    return this.derive('peer streams').map((psk, index) => ({ identity: `${this.#cluster}/${names[index]}`, psk }))
+  }
+
+  /** The keys that sign and check join tickets. Returns the same list until the cluster's keys change. */
   ticketKeys(): readonly DerivedTicketKey[] {
     if (this.#tickets?.version !== this.version) {
       const names = this.names()
@@ -136,7 +144,7 @@ export class Keyring {
     return this.#tickets.keys
   }
 
-  #open(blob: Uint8Array, header: Uint8Array | undefined): Uint8Array | undefined {
+  #open(blob: Uint8Array, header?: Uint8Array): Uint8Array | undefined {
     for (const key of this.#keys) {
       const plain = open(key, blob, header)
       if (plain !== undefined) return plain
@@ -150,15 +158,6 @@ export class Keyring {
     if (known === undefined)
       throw new NetError('BAD_ARGUMENT', 'this key is not in the keyring.', 'Call `add` with this key first.')
     return known
-  }
-
-  #needKeys(): void {
-    if (this.encrypts) return
-    throw new NetError(
-      'BAD_STATE',
-      'the cluster runs without encryption, which cannot be switched on while it runs.',
-      'Restart all shards with `keys`.',
-    )
   }
 }
 
@@ -180,31 +179,40 @@ function cipherOf(key: Uint8Array): 'aes-128-gcm' | 'aes-192-gcm' | 'aes-256-gcm
   return key.length === 16 ? 'aes-128-gcm' : key.length === 24 ? 'aes-192-gcm' : 'aes-256-gcm'
 }
 
-/** Encrypts a message. The result is the byte `01`, the nonce, the encrypted text and the tag. */
-function seal(key: Uint8Array, plain: Uint8Array, header: Uint8Array | undefined): Uint8Array {
-  const nonce = randomBytes(NONCE_BYTES)
-  const cipher = createCipheriv(cipherOf(key), key, nonce)
-  if (header !== undefined) cipher.setAAD(header)
-  return Buffer.concat([Buffer.of(1), nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()])
-}
-
-/** Decrypts a message. Messages of version 0, which very old versions of memberlist send, have PKCS#7 padding. */
-function open(key: Uint8Array, blob: Uint8Array, header: Uint8Array | undefined): Uint8Array | undefined {
-  const version = blob[0] ?? 255
-  const end = blob.length - TAG_BYTES
-  if (version > 1 || end < 1 + NONCE_BYTES) return undefined
-  const decipher = createDecipheriv(cipherOf(key), key, blob.subarray(1, 1 + NONCE_BYTES))
-  if (header !== undefined) decipher.setAAD(header)
-  decipher.setAuthTag(blob.subarray(end))
+/**
+ * Decrypts the bytes from `start`, which end with a tag of 16 bytes. Returns undefined if the key is another one, or if
+ * anything was changed, also in `header`.
+ */
+export function decrypt(
+  key: Uint8Array,
+  nonce: Uint8Array,
+  header: Uint8Array,
+  bytes: Uint8Array,
+  start: number,
+): Buffer | undefined {
+  const end = bytes.length - TAG_BYTES
+  const decipher = createDecipheriv(cipherOf(key), key, nonce).setAAD(header).setAuthTag(bytes.subarray(end))
   try {
-    const plain = Buffer.concat([decipher.update(blob.subarray(1 + NONCE_BYTES, end)), decipher.final()])
-    return version === 1 ? plain : unpadded(plain)
+    return Buffer.concat([decipher.update(bytes.subarray(start, end)), decipher.final()])
   } catch {
     return undefined
   }
 }
 
-function unpadded(plain: Uint8Array): Uint8Array | undefined {
+/** Encrypts a message. The result is the byte `01`, the nonce, the encrypted text and the tag. */
+function seal(key: Uint8Array, plain: Uint8Array, header = NOTHING): Uint8Array {
+  const nonce = randomBytes(NONCE_BYTES)
+  const cipher = createCipheriv(cipherOf(key), key, nonce).setAAD(header)
+  return Buffer.concat([Buffer.of(1), nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()])
+}
+
+/** Decrypts a message. Messages of version 0, which very old versions of memberlist send, have PKCS#7 padding. */
+function open(key: Uint8Array, blob: Uint8Array, header = NOTHING): Uint8Array | undefined {
+  const version = blob[0] ?? 255
+  const start = 1 + NONCE_BYTES
+  if (version > 1 || blob.length < start + TAG_BYTES) return undefined
+  const plain = decrypt(key, blob.subarray(1, start), header, blob, start)
+  if (version === 1 || plain === undefined) return plain
   const pad = plain[plain.length - 1] ?? 0
   return pad < 1 || pad > BLOCK_BYTES || pad > plain.length ? undefined : plain.subarray(0, plain.length - pad)
 }

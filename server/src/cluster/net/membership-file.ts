@@ -51,8 +51,8 @@ export class MembershipFile {
   }
 
   /**
-   * Returns undefined if there is no file yet. Throws BAD_STATE if the file is damaged or cannot be read, and
-   * BAD_ARGUMENT if there is none and the folder cannot be written.
+   * Returns undefined if there is no file yet. Throws BAD_STATE if it cannot be read, and BAD_ARGUMENT if there is none
+   * and the folder cannot be written.
    */
   read(): SavedMembership | undefined {
     try {

@@ -1,11 +1,7 @@
 /**
- * Saves the membership, and goes on if that fails: matches are worth more than this file. While it fails, the saver
- * tries again every few seconds, and repeats the error in the log.
- *
- * Once a minute it looks whether the file is still there. If not, it saves the membership again.
- *
- * A shard needs the file only after a restart, to tell whether it may start a new cluster. So as long as its newest
- * membership is not saved, a restart is like one without a data folder.
+ * Saves the membership, and tries again every few seconds if that fails. Matches continue meanwhile: a shard needs the
+ * file only after a restart, to tell whether it may start a new cluster. Once a minute, the saver looks whether the
+ * file is still there.
  */
 import { describeDiskError } from '../../log/disk-error.ts'
 import type { NoteEvent } from '../cluster-events.ts'
@@ -30,9 +26,8 @@ const LOOK_MS = 60_000
 
 export class MembershipSaver {
   readonly #options: MembershipSaverOptions
-  /** The newest membership, if it is not saved yet. */
-  #unsaved: SavedMembership | undefined
-  #sinceMs = 0
+  /** Since when the newest membership could not be saved. Undefined if it is saved. */
+  #unsavedSinceMs: number | undefined
   #saidMs = Number.NEGATIVE_INFINITY
   #cancel: (() => void) | undefined
   /** The newest membership, saved or not. */
@@ -44,7 +39,7 @@ export class MembershipSaver {
 
   /** For how long the newest membership could not be saved; 0 if it is saved. */
   get unsavedMs(): number {
-    return this.#unsaved === undefined ? 0 : Math.max(1, this.#options.nowMs() - this.#sinceMs)
+    return this.#unsavedSinceMs === undefined ? 0 : Math.max(1, this.#options.nowMs() - this.#unsavedSinceMs)
   }
 
   /** Saves the membership before it returns, if that is possible. Never throws. */
@@ -55,15 +50,14 @@ export class MembershipSaver {
     try {
       file.write(memory)
     } catch (error) {
-      if (this.#unsaved === undefined) this.#sinceMs = nowMs()
-      this.#unsaved = memory
+      this.#unsavedSinceMs ??= nowMs()
       this.#report(error)
       this.#cancel = after(RETRY_MS, () => this.save(memory))
       return
     }
     this.#lookLater(memory)
-    if (this.#unsaved === undefined) return
-    this.#unsaved = undefined
+    if (this.#unsavedSinceMs === undefined) return
+    this.#unsavedSinceMs = undefined
     this.#saidMs = Number.NEGATIVE_INFINITY
     note('membership-saved', `this shard can save the membership in ${file.folder} again`)
   }

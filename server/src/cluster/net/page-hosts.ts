@@ -2,30 +2,27 @@
  * Knows from which hosts web pages may connect to this shard: those of all members of the cluster, and of former members
  * for two days. A page stays open when its shard ends, and its player goes on at another one.
  */
-
-/** Keeps the hosts over a restart. Neither function throws. */
-export interface PageHostsStore {
-  read(): string
-  write(text: string): void
-}
+import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 
 const KEPT_MS = 2 * 86_400_000
 /** If there are more former hosts, the one that left first is forgotten. */
 const MAX_FORMER = 256
 
 export class PageHosts {
-  readonly #store: PageHostsStore | undefined
+  readonly #path: string | undefined
   #isStored: boolean
   /** Undefined until this shard has been in the cluster. */
   #present: ReadonlySet<string> | undefined
   /** Hosts of former members, and until when their pages may connect. The oldest come first. */
   readonly #former = new Map<string, number>()
 
-  constructor(store: PageHostsStore | undefined, nowMs: number) {
-    this.#store = store
-    const text = store?.read() ?? ''
-    this.#isStored = text !== ''
-    for (const [host, leftMs] of parse(text)) this.#former.set(host, nowMs + Math.min(leftMs, KEPT_MS))
+  /** In `folder`, a file keeps the hosts over a restart. The shard can do without it, so errors of the disk are ignored. */
+  constructor(folder: string | undefined, cluster: string, nowMs: number) {
+    this.#path = folder && join(folder, `${cluster}.pages.json`)
+    const stored = this.#path === undefined ? undefined : read(this.#path)
+    this.#isStored = stored !== undefined
+    for (const [host, leftMs] of stored ?? []) this.#former.set(host, nowMs + Math.min(leftMs, KEPT_MS))
   }
 
   /** `urls` are those at which players reach the members. */
@@ -40,9 +37,14 @@ export class PageHosts {
     // How long, not until when: the clock of the machine may be wrong at its next start.
     const hosts = [...left, ...[...present].map((host) => [host, KEPT_MS])]
     // A shard that never had others knows its own host without a file.
-    if (hosts.length < 2 && !this.#isStored) return
-    this.#store?.write(JSON.stringify(hosts))
+    if (this.#path === undefined || (hosts.length < 2 && !this.#isStored)) return
     this.#isStored = true
+    try {
+      writeFileSync(`${this.#path}.next`, JSON.stringify(hosts), { mode: 0o600 })
+      renameSync(`${this.#path}.next`, this.#path)
+    } catch {
+      // The hosts are written again with the next change of the membership.
+    }
   }
 
   /** `host` has the port, if it is not the default one. Returns undefined if this shard does not know its cluster yet. */
@@ -52,12 +54,13 @@ export class PageHosts {
   }
 }
 
-function parse(text: string): readonly [string, number][] {
+/** Returns undefined if there is no file, or if it is damaged. */
+function read(path: string): readonly [string, number][] | undefined {
   try {
-    const read: unknown = JSON.parse(text)
-    return Array.isArray(read) ? read.filter(isEntry).slice(-MAX_FORMER) : []
+    const entries: unknown = JSON.parse(readFileSync(path, 'utf8'))
+    return Array.isArray(entries) ? entries.filter(isEntry).slice(-MAX_FORMER) : []
   } catch {
-    return []
+    return undefined
   }
 }
 

@@ -9,7 +9,7 @@ import type { Link } from '@tickmesh/shared/internal'
 import type { ConnectionAttempt, Entry, Visit } from '../../connections/connection-guard.ts'
 import type { Limits } from '../../connections/limits.ts'
 import { visitorOf } from '../../connections/visitor.ts'
-import { packToClient } from '../../room/player.ts'
+import { packToClient } from '../../room/player-connection.ts'
 import { type RequestHandler, VOUCHER_HEADER } from '../../transport/front.ts'
 import { WsTransport } from '../../transport/ws-transport.ts'
 import type { SignedAddresses } from './signed-address.ts'
@@ -39,9 +39,7 @@ export class PassedPlayers {
 
   constructor(options: PassedPlayersOptions) {
     this.#options = options
-    const { limits, onDefect } = options
-    const { maxMessageBytes, maxBufferedBytes } = limits
-    this.#transport = new WsTransport({ maxMessageBytes, maxBufferedBytes, onDefect })
+    this.#transport = new WsTransport({ ...options.limits, onDefect: options.onDefect })
     this.#http.on('upgrade', (request, socket, head) => this.#upgrade(request, socket, head))
     this.#http.on('request', (request, response) => {
       this.#handshakes.get(request.socket)?.()

@@ -1,6 +1,6 @@
 /**
- * Packs messages between shards as msgpack of [from, to, part, body]. Reading never throws, and limits the size, the
- * depth and the number of elements. The code that gets `body` must check its content.
+ * Packs messages between shards as msgpack of [from, to, part, body]. Reading never throws, and limits size and depth.
+ * The receiver of `body` must check its content.
  */
 import { NetError } from '@tickmesh/shared'
 import { decodeControl, encodeControl } from '@tickmesh/shared/internal'

@@ -1,22 +1,18 @@
 /**
- * A TLS connection on which this shard sends messages to one other shard. It is opened again after a failure. The other
- * shard sends its messages on a connection of its own. Each message is preceded by its length, as a uint32
- * (big-endian). At 8 MiB of waiting data, the connection is closed and the waiting data is dropped.
+ * A TLS connection on which this shard sends messages to another one, which sends its own messages on another
+ * connection. It is opened again after a failure. Each message is preceded by its length, as a uint32 (big-endian).
  */
-import { connect, type TLSSocket } from 'node:tls'
+import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls'
 import type { Keyring } from './keyring.ts'
 
 export const MAX_QUEUE_BYTES = 8 * 1024 * 1024
-/**
- * TLS 1.2 with pre-shared keys. Both sides prove that they have the key. Someone who gets the key later cannot decrypt
- * recorded traffic.
- */
+/** TLS 1.2 with pre-shared keys, which both sides prove to have. Getting a key later does not decrypt old traffic. */
 export const PEER_TLS = {
   ciphers: 'ECDHE-PSK-CHACHA20-POLY1305',
   minVersion: 'TLSv1.2',
   maxVersion: 'TLSv1.2',
 } as const
-const CONNECT_MS = 3_000
+export const CONNECT_MS = 3_000
 const FIRST_RETRY_MS = 100
 const MAX_RETRY_MS = 2_000
 /** A connection that breaks sooner than this counts as a failed attempt. */
@@ -30,11 +26,17 @@ const IDLE_MS = 30_000
 export interface PeerStreamOptions {
   readonly host: string
   readonly port: number
-  readonly cluster: string
   readonly keyring: Keyring
   /** Called if the other side refuses the connection, because no process listens there. */
   readonly refused: () => void
   readonly dropped: (frames: number) => void
+}
+
+/** Begins to connect to another shard's cluster port. */
+export function connectToShard(keyring: Pick<Keyring, 'streamKeys'>, options: ConnectionOptions): TLSSocket {
+  const [key = null] = keyring.streamKeys()
+  const socket = connect({ ...PEER_TLS, ...options, pskCallback: () => key, checkServerIdentity: () => undefined })
+  return socket.setNoDelay(true)
 }
 
 export class PeerStream {
@@ -121,8 +123,7 @@ export class PeerStream {
   close(): void {
     this.#closed = true
     clearTimeout(this.#retry)
-    this.#queue = []
-    this.#queueBytes = 0
+    this.#emptyQueue()
     if (this.#connected) this.#socket?.end()
     const socket = this.#socket
     setTimeout(() => socket?.destroy(), 100)
@@ -138,20 +139,11 @@ export class PeerStream {
   #dial(): void {
     if (this.#closed || this.#socket !== undefined || this.#retry !== undefined) return
     this.#downSinceMs ??= performance.now()
-    const { host, port, cluster, keyring } = this.#options
-    const identity = `${cluster}/${keyring.names()[0] ?? ''}`
-    const [psk = Buffer.alloc(0)] = keyring.derive('peer streams')
-    const socket = connect({
-      ...PEER_TLS,
-      host,
-      port,
-      pskCallback: () => ({ psk, identity }),
-      checkServerIdentity: () => undefined,
-    })
+    const { host, port, keyring } = this.#options
+    const socket = connectToShard(keyring, { host, port })
     this.#socket = socket
     let refused = false
     const deadline = setTimeout(() => socket.destroy(), CONNECT_MS)
-    socket.setNoDelay(true)
     socket.setKeepAlive(true, 2_000)
     socket.on('secureConnect', () => {
       clearTimeout(deadline)
@@ -178,9 +170,7 @@ export class PeerStream {
     this.#downSinceMs = undefined
     this.#unsent = this.#queue.length
     for (const frame of this.#queue) socket.write(frame)
-    this.#queue = []
-    this.#queueBytes = 0
-    this.#waitingSinceMs = undefined
+    this.#emptyQueue()
   }
 
   #lost(refused: boolean): void {
@@ -209,6 +199,10 @@ export class PeerStream {
     const lost = this.#queue.length + (this.#connected ? this.#unsent : 0)
     if (lost > 0) this.#options.dropped(lost)
     this.#unsent = 0
+    this.#emptyQueue()
+  }
+
+  #emptyQueue(): void {
     this.#queue = []
     this.#queueBytes = 0
     this.#waitingSinceMs = undefined

@@ -20,10 +20,7 @@ import { PLAYER_STREAM } from './player-streams.ts'
 /** The most bytes in a datagram after encryption. Larger messages go over TLS. */
 const MAX_DATAGRAM_BYTES = 1_200
 const MAX_PEERS = 1_024
-/**
- * The most incoming connections from shards that have proved that they have the cluster's key. All other connections
- * have lower limits, in `cluster-port.ts`.
- */
+/** For connections that have proved the cluster's key. `cluster-port.ts` has lower limits for others. */
 const MAX_INBOUND = 1_024
 const HANDSHAKE_MS = 3_000
 const LOOK_MS = 500
@@ -31,47 +28,29 @@ const SAY_AGAIN_MS = 10_000
 /** After this long without a TCP connection to a shard that still sends datagrams, a firewall is probably to blame. */
 const ONLY_UDP_MS = 10_000
 
-export interface PeerCounts {
-  readonly sent: number
-  readonly received: number
-  /**
-   * Messages that were dropped, for example because too much data was waiting or because they could not be packed. Also
-   * incoming connections that were refused because there were too many.
-   */
-  readonly dropped: number
-  readonly malformed: number
-  readonly replayed: number
-  readonly undecryptable: number
-  /** Open streams in both directions. */
-  readonly connections: number
-  /** Incoming streams whose sender has not yet proved that it has the cluster's key. */
-  readonly handshakes: number
-}
-
-export const NO_PEER_COUNTS: PeerCounts = {
+export const NO_PEER_COUNTS = {
   sent: 0,
   received: 0,
+  /** Messages that could not be packed or waited too long, and incoming connections above the limit. */
   dropped: 0,
   malformed: 0,
   replayed: 0,
   undecryptable: 0,
+  /** Open streams in both directions. */
   connections: 0,
+  /** Incoming streams whose sender has not yet proved that it has the cluster's key. */
   handshakes: 0,
 }
+
+export type PeerCounts = Readonly<typeof NO_PEER_COUNTS>
 
 export interface PeerTransportOptions {
   readonly cluster: string
   readonly keyring: Keyring
   readonly sendDatagram: (to: ClusterAddress, bytes: Uint8Array) => void
-  /**
-   * Called with each message from a sender that has the cluster's key. The callback must still check that the message
-   * is meant for this shard's id.
-   */
+  /** Gets each message from a sender with the cluster's key. It may be meant for another shard id. */
   readonly received: (envelope: PeerEnvelope, from: ClusterAddress | undefined) => void
-  /**
-   * Called when a connection to an address is refused, because no shard runs there. This is not called for a connection
-   * that only breaks.
-   */
+  /** Called when a connection is refused, because no shard runs there, but not when a connection breaks. */
   readonly refused: (address: ClusterAddress) => void
   readonly note: NoteEvent
   /** Receives the connection of a player whom another shard passes on to this one. */
@@ -83,23 +62,23 @@ export class PeerTransport {
   readonly #seal: DatagramSeal
   readonly #tls: Server
   readonly #peers = new Map<ClusterAddress, PeerStream>()
-  readonly #kept = new Set<ClusterAddress>()
-  /** When the last datagram came from each of the addresses in `#kept`. */
-  readonly #heardMs = new Map<ClusterAddress, number>()
+  /** The addresses to which connections stay open, and when the last datagram came from each. */
+  readonly #kept = new Map<ClusterAddress, number>()
   readonly #inbound = new Set<TLSSocket>()
   /** Connections of players whom other shards pass on. The limits for players count them. */
   readonly #players = new Set<TLSSocket>()
   /** Incoming connections whose sender has not yet proved that it has the cluster's key, by remote address. */
   readonly #handshakes = new Map<string, { readonly socket: Socket; readonly proved: () => void }>()
   readonly #watch: NodeJS.Timeout
-  readonly #counts = { sent: 0, received: 0, dropped: 0, malformed: 0, replayed: 0, undecryptable: 0 }
+  readonly #counts = { ...NO_PEER_COUNTS }
   #sentMs = Number.NEGATIVE_INFINITY
   #closed = false
 
   constructor(options: PeerTransportOptions) {
     this.#options = options
     this.#seal = new DatagramSeal(options.keyring)
-    const pskCallback = (_: TLSSocket, identity: string) => this.#keyOf(identity)
+    const pskCallback = (_: TLSSocket, identity: string): Buffer | null =>
+      options.keyring.streamKeys().find((key) => key.identity === identity)?.psk ?? null
     const protocols = options.player === undefined ? {} : { ALPNProtocols: [PLAYER_STREAM] }
     this.#tls = createServer({ ...PEER_TLS, ...protocols, handshakeTimeout: HANDSHAKE_MS, pskCallback })
     this.#tls.on('secureConnection', (socket) => this.#joined(socket))
@@ -117,10 +96,7 @@ export class PeerTransport {
     return { ...this.#counts, connections, handshakes: this.#handshakes.size }
   }
 
-  /**
-   * Never throws. A message that cannot be packed or exceeds a limit is dropped and counted. This is logged at most
-   * every 10 seconds.
-   */
+  /** Never throws. A message that cannot be packed or exceeds a limit is dropped, counted and logged. */
   send(address: ClusterAddress, envelope: PeerEnvelope, lane: PeerLane): void {
     if (this.#closed) return
     const bytes = packEnvelope(envelope)
@@ -139,14 +115,15 @@ export class PeerTransport {
   keepOpen(addresses: readonly ClusterAddress[]): void {
     if (this.#closed) return
     const wanted = new Set(addresses)
-    for (const address of this.#kept) if (!wanted.has(address)) this.#peers.get(address)?.keep(false)
-    this.#kept.clear()
-    for (const address of this.#heardMs.keys()) if (!wanted.has(address)) this.#heardMs.delete(address)
+    for (const address of this.#kept.keys()) {
+      if (wanted.has(address)) continue
+      this.#peers.get(address)?.keep(false)
+      this.#kept.delete(address)
+    }
     for (const address of wanted) {
       const peer = this.#peer(address)
-      if (peer === undefined) continue
-      this.#kept.add(address)
-      peer.keep(true)
+      if (peer !== undefined && !this.#kept.has(address)) this.#kept.set(address, Number.NEGATIVE_INFINITY)
+      peer?.keep(true)
     }
   }
 
@@ -156,7 +133,7 @@ export class PeerTransport {
       this.#counts[opened]++
       return
     }
-    if (this.#kept.has(from)) this.#heardMs.set(from, performance.now())
+    if (this.#kept.has(from)) this.#kept.set(from, performance.now())
     this.#take(opened, from)
   }
 
@@ -183,35 +160,20 @@ export class PeerTransport {
     const from = joinAddress(socket.remoteAddress ?? '', socket.remotePort ?? 0)
     this.#handshakes.get(from)?.proved()
     this.#handshakes.delete(from)
-    if (socket.alpnProtocol === PLAYER_STREAM) return this.#playerJoined(socket)
-    this.#inbound.add(socket)
+    const isPlayer = socket.alpnProtocol === PLAYER_STREAM
+    const open = isPlayer ? this.#players : this.#inbound
+    open.add(socket)
+    socket.on('error', () => {})
+    socket.on('close', () => open.delete(socket))
+    if (isPlayer) return this.#options.player?.(socket)
     const frames = new FrameGatherer()
     socket.setKeepAlive(true, 2_000)
-    socket.on('error', () => {})
-    socket.on('close', () => this.#inbound.delete(socket))
     socket.on('data', (bytes) => {
       const sound = frames.take(bytes, (frame) => this.#take(frame))
       if (sound) return
       this.#counts.malformed++
       socket.destroy()
     })
-  }
-
-  #playerJoined(socket: TLSSocket): void {
-    this.#players.add(socket)
-    socket.on('error', () => {})
-    socket.on('close', () => this.#players.delete(socket))
-    this.#options.player?.(socket)
-  }
-
-  /**
-   * Returns the pre-shared key for an incoming TLS connection. `identity` is what the other side has sent: the name of
-   * the cluster, a slash, and the name of the key.
-   */
-  #keyOf(identity: string): Buffer | null {
-    const { cluster, keyring } = this.#options
-    const index = keyring.names().findIndex((name) => identity === `${cluster}/${name}`)
-    return keyring.derive('peer streams')[index] ?? null
   }
 
   #take(bytes: Uint8Array, from?: ClusterAddress): void {
@@ -237,10 +199,9 @@ export class PeerTransport {
       )
       return undefined
     }
-    const { cluster, keyring, refused } = this.#options
+    const { keyring, refused } = this.#options
     const peer = new PeerStream({
       ...target,
-      cluster,
       keyring,
       refused: () => !this.#closed && refused(address),
       dropped: (frames) =>
@@ -257,7 +218,7 @@ export class PeerTransport {
     const nowMs = performance.now()
     for (const [address, peer] of this.#peers) {
       peer.look(nowMs)
-      const isHeard = nowMs - (this.#heardMs.get(address) ?? Number.NEGATIVE_INFINITY) < 2 * LOOK_MS
+      const isHeard = nowMs - (this.#kept.get(address) ?? Number.NEGATIVE_INFINITY) < 2 * LOOK_MS
       if (isHeard && peer.downMs(nowMs) > ONLY_UDP_MS)
         this.#options.note(
           'no-tcp',

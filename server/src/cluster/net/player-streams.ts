@@ -1,21 +1,16 @@
 /**
- * Connections on which this shard passes players on to other shards. They go to the other shard's cluster port: every
- * shard of the cluster can reach that port, also where the players' port is behind a proxy or a load balancer. They are
- * encrypted with the cluster's key, as all connections between shards.
+ * Connects to the cluster ports of other shards, to pass players on to them. Every shard of the cluster can reach that
+ * port, also where the players' port is behind a proxy or a load balancer.
  */
-import { connect, createSecureContext, type TLSSocket } from 'node:tls'
+import { createSecureContext, type TLSSocket } from 'node:tls'
 import type { ClusterAddress } from '../shard-id.ts'
 import { targetOf } from './cluster-options.ts'
 import type { Keyring } from './keyring.ts'
-import { PEER_TLS } from './peer-stream.ts'
+import { CONNECT_MS, connectToShard, PEER_TLS } from './peer-stream.ts'
 
-/**
- * By this protocol name in the TLS handshake (ALPN), a shard recognizes a connection for a player. Shards of earlier
- * releases ignore it, which their answer shows.
- */
+/** The protocol name (ALPN) of connections for players. Shards of earlier releases ignore it, as their answer shows. */
 export const PLAYER_STREAM = 'tickmesh-player'
 
-const CONNECT_MS = 3_000
 /** A player who has waited longer than this has given up, so no connection is made for it. */
 const MAX_WAIT_MS = 8_000
 /**
@@ -24,79 +19,58 @@ const MAX_WAIT_MS = 8_000
  */
 const MAX_HANDSHAKES = 16
 
-interface Line {
+interface Queue {
   /** The number of handshakes at the moment. */
   handshakes: number
   readonly waiting: (() => void)[]
 }
 
 export class PlayerStreams {
-  readonly #cluster: string
-  readonly #keyring: Pick<Keyring, 'derive' | 'names'>
-  readonly #lines = new Map<ClusterAddress, Line>()
+  readonly #keyring: Pick<Keyring, 'streamKeys'>
+  readonly #queues = new Map<ClusterAddress, Queue>()
   /** Made once, because Node takes longer for that than for a handshake. */
   readonly #secureContext = createSecureContext(PEER_TLS)
 
-  constructor(cluster: string, keyring: Pick<Keyring, 'derive' | 'names'>) {
-    this.#cluster = cluster
+  constructor(keyring: Pick<Keyring, 'streamKeys'>) {
     this.#keyring = keyring
   }
 
-  /**
-   * Connects to a shard. Returns undefined if it runs an earlier release, which takes players only at its public URL.
-   * Rejects with an Error if the shard cannot be reached.
-   */
+  /** Rejects if the shard cannot be reached. Undefined: an earlier release runs there, which cannot do this. */
   async open(address: ClusterAddress): Promise<TLSSocket | undefined> {
     const sinceMs = performance.now()
-    const line = this.#lines.get(address) ?? { handshakes: 0, waiting: [] }
-    this.#lines.set(address, line)
-    if (line.handshakes < MAX_HANDSHAKES) line.handshakes++
-    else await new Promise<void>((resolve) => void line.waiting.push(resolve))
+    const queue = this.#queues.get(address) ?? { handshakes: 0, waiting: [] }
+    this.#queues.set(address, queue)
+    if (queue.handshakes < MAX_HANDSHAKES) queue.handshakes++
+    else await new Promise<void>((resolve) => void queue.waiting.push(resolve))
     try {
       if (performance.now() - sinceMs > MAX_WAIT_MS) throw new Error(`too many players wait for ${address}`)
       return await this.#connect(address)
     } finally {
-      // The next one in the line gets this place.
-      const next = line.waiting.shift()
-      if (next === undefined) line.handshakes--
+      // The next one in the queue gets this place.
+      const next = queue.waiting.shift()
+      if (next === undefined) queue.handshakes--
       else next()
-      if (line.handshakes === 0) this.#lines.delete(address)
+      if (queue.handshakes === 0) this.#queues.delete(address)
     }
   }
 
   #connect(address: ClusterAddress): Promise<TLSSocket | undefined> {
     const target = targetOf(address)
     if (target === undefined) return Promise.reject(new Error(`its cluster address is "${address}"`))
-    const identity = `${this.#cluster}/${this.#keyring.names()[0] ?? ''}`
-    const [psk = Buffer.alloc(0)] = this.#keyring.derive('peer streams')
     return new Promise((resolve, reject) => {
-      const socket = connect({
-        ...PEER_TLS,
-        ...target,
-        secureContext: this.#secureContext,
-        ALPNProtocols: [PLAYER_STREAM],
-        pskCallback: () => ({ psk, identity }),
-        checkServerIdentity: () => undefined,
-      })
-      socket.setNoDelay(true)
-      const fail = (error: Error): void => {
+      const secure = { secureContext: this.#secureContext, ALPNProtocols: [PLAYER_STREAM] }
+      const socket = connectToShard(this.#keyring, { ...target, ...secure })
+      const late = new Error(`${address} did not answer within ${CONNECT_MS} ms`)
+      const deadline = setTimeout(() => socket.destroy(late), CONNECT_MS)
+      socket.on('error', reject)
+      socket.on('close', () => {
         clearTimeout(deadline)
-        socket.destroy()
-        reject(error)
-      }
-      const closed = (): void => fail(new Error(`${address} closed the connection`))
-      const deadline = setTimeout(
-        () => fail(new Error(`${address} did not answer within ${CONNECT_MS} ms`)),
-        CONNECT_MS,
-      )
-      socket.on('error', fail)
-      socket.on('close', closed)
+        reject(new Error(`${address} closed the connection`))
+      })
       socket.once('secureConnect', () => {
         clearTimeout(deadline)
-        socket.off('close', closed)
-        if (socket.alpnProtocol === PLAYER_STREAM) return resolve(socket)
-        socket.destroy()
-        resolve(undefined)
+        resolve(socket.alpnProtocol === PLAYER_STREAM ? socket : undefined)
+        if (socket.alpnProtocol !== PLAYER_STREAM) socket.destroy()
       })
     })
   }

@@ -1,7 +1,4 @@
-/**
- * Remembers which of a sender's last 1,024 datagrams have arrived, so that repeated ones can be refused. Datagrams
- * older than these are refused, too.
- */
+/** Remembers which of a sender's last 1,024 datagrams have arrived. Repeated and older ones are refused. */
 const WINDOW = 1024
 
 export class ReplayWindow {

@@ -1,13 +1,7 @@
 /**
  * A folder with the journals of a shard's rooms, so that the rooms can continue after a restart of the whole cluster.
- * There is one file for each room, `<room>.journal`. It consists of frames:
- *
- *     frame     length u32 (big-endian), CRC-32 u32 of what follows, then msgpack:
- *               ['key', epoch, tick, about, journal, session] or ['tick', tick, journal, session]
- *
- * The first frame is a `key` frame, a full snapshot of the room. Each later frame has one tick. The types `Keyframe`
- * and `TickRecord` describe the fields. From time to time, the file is replaced by a new one that starts with a new
- * snapshot.
+ * There is one file for each room, `<room>.journal`: a recording that begins with the room's present state, and also
+ * has the players' sessions. From time to time, it is replaced by a new one.
  *
  * If part of a file is damaged, the rest of the file is ignored and this is logged. If a file cannot be written, the
  * match continues, and the room is saved as soon as the disk works again.
@@ -16,13 +10,23 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync } fr
 import { appendFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { NetError } from '@tickmesh/shared'
-import { crc32, decodeControl, encodeControl, isEpochTriple, isRoomId } from '@tickmesh/shared/internal'
+import {
+  headRecord,
+  isRoomId,
+  type JournalRecord,
+  packRecords,
+  RECORD_KEYFRAME,
+  RECORD_SESSION,
+  RECORD_TICK,
+} from '@tickmesh/shared/internal'
 import { describeDiskError } from '../../log/disk-error.ts'
+import { unpackHead } from '../../room/backup/session-notes.ts'
 import type { Keyframe, TickRecord } from '../../room/backup/standby-stream.ts'
 import type { NoteEvent } from '../cluster-events.ts'
 import type { JournalStore, StoredJournal } from '../hosting/journal-store.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import type { CopyClaim } from '../ownership/api.ts'
+import { type RestartFile, readRestartFile } from './read-restart-file.ts'
 
 const FLUSH_MS = 250
 /**
@@ -35,8 +39,6 @@ const ANEW_BYTES = 8 * 1024 * 1024
 const RETRY_MS = 10_000
 /** While rooms cannot be saved, the error is logged this often. */
 const SAY_AGAIN_MS = 60_000
-const MAX_FRAME_BYTES = 64 * 1024 * 1024
-const LIMITS = { maxBytes: MAX_FRAME_BYTES, maxDepth: 8, maxElements: 65_536, maxStringBytes: MAX_FRAME_BYTES }
 const ENDING = '.journal'
 /** A new file has this ending until it is complete. Then it replaces the old file. */
 const BESIDE = '.journal.new'
@@ -45,10 +47,12 @@ const ASIDE = '.journal.lost'
 const MAX_ASIDE = 100
 
 interface Writing {
+  readonly room: string
   readonly epoch: RoomEpoch
   readonly keyframe: () => Keyframe
   readonly path: string
-  frames: Uint8Array[]
+  /** Not written yet. */
+  records: JournalRecord[]
   bytes: number
   beganMs: number
   /** Resolves when the latest write to this file is done. The next write waits for it. */
@@ -60,17 +64,10 @@ interface Writing {
   state: 'saved' | 'unsaved' | 'retried'
 }
 
-interface Found {
-  readonly claim: CopyClaim
-  readonly journal: StoredJournal
-  /** True if the end of the file is damaged, so that the latest ticks are lost. */
-  readonly isCut: boolean
-}
-
 export class RestartJournals implements JournalStore {
   readonly #dir: string
   readonly #note: NoteEvent
-  readonly #found = new Map<string, Found>()
+  readonly #found = new Map<string, RestartFile>()
   readonly #rooms = new Map<string, Writing>()
   readonly #timer: NodeJS.Timeout
   readonly #writes = new Set<Promise<void>>()
@@ -98,7 +95,7 @@ export class RestartJournals implements JournalStore {
   }
 
   #read(room: string, path: string): void {
-    const found = isRoomId(room) ? readJournal(room, contentOf(path)) : undefined
+    const found = isRoomId(room) ? readRestartFile(contentOf(path)) : undefined
     if (found === undefined)
       return this.#note(
         'journal-damaged',
@@ -108,12 +105,12 @@ export class RestartJournals implements JournalStore {
     if (found.isCut)
       this.#note(
         'journal-damaged',
-        `${path} cannot be read after tick ${found.claim.tick}. The room can only continue from that tick`,
+        `${path} cannot be read after tick ${tickOf(found)}. The room can only continue from that tick`,
       )
   }
 
   get found(): readonly CopyClaim[] {
-    return [...this.#found.values()].map(({ claim }) => claim)
+    return [...this.#found].map(([id, found]) => ({ id, epoch: found.epoch, tick: tickOf(found) }))
   }
 
   load(room: string): StoredJournal | undefined {
@@ -150,22 +147,20 @@ export class RestartJournals implements JournalStore {
     const last = this.#rooms.get(room)?.last ?? this.#endings.get(room) ?? Promise.resolve()
     this.#found.delete(room)
     const path = this.#path(room)
-    const writing: Writing = { epoch, keyframe, path, frames: [], bytes: 0, beganMs: 0, last, state: 'saved' }
+    const writing: Writing = { room, epoch, keyframe, path, records: [], bytes: 0, beganMs: 0, last, state: 'saved' }
     this.#rooms.set(room, writing)
     this.#beginAnew(writing, performance.now())
     // Rooms that begin together begin their next files at different times, because each snapshot delays the ticks.
     writing.beganMs -= (this.#rooms.size * FLUSH_MS) % ANEW_MS
   }
 
-  record(room: string, { tick, journal, session }: TickRecord): void {
+  record(room: string, record: TickRecord): void {
     const writing = this.#rooms.get(room)
     // When the server stops, all players are disconnected. That must not get into the journal, or the players would be
     // missing after the restart.
     if (writing === undefined || writing.state === 'unsaved' || this.#isKept) return
-    const frame = this.#framed(writing, () => ['tick', tick, journal, session])
-    if (frame === undefined) return
-    writing.frames.push(frame)
-    writing.bytes += frame.length
+    writing.records.push(...withSession(RECORD_TICK, record))
+    writing.bytes += record.journal.length + record.session.length
   }
 
   ended(room: string): void {
@@ -229,27 +224,27 @@ export class RestartJournals implements JournalStore {
   }
 
   #append(writing: Writing): void {
-    if (writing.frames.length === 0) return
-    const bytes = Buffer.concat(writing.frames.splice(0))
+    if (writing.records.length === 0) return
+    const bytes = packRecords(writing.records.splice(0))
     this.#then(writing, () => appendFile(writing.path, bytes))
   }
 
   /** Replaces the file by a new one that starts with the room's present state. */
   #beginAnew(writing: Writing, nowMs: number): void {
     writing.beganMs = nowMs
-    const frame = this.#framed(writing, () => {
-      const { tick, about, journal, session } = writing.keyframe()
-      const { generation, view, k } = writing.epoch
-      return ['key', [generation, view, k], tick, about, journal, session]
-    })
-    if (frame === undefined) return
-    writing.frames = []
-    writing.bytes = frame.length
+    let file: Uint8Array
+    try {
+      file = fileOf(writing)
+    } catch (error) {
+      return this.#failed(writing, error)
+    }
+    writing.records = []
+    writing.bytes = file.length
     if (writing.state === 'unsaved') writing.state = 'retried'
     const beside = writing.path.slice(0, -ENDING.length) + BESIDE
     this.#then(writing, async () => {
       try {
-        await writeFile(beside, frame, { mode: 0o600 })
+        await writeFile(beside, file, { mode: 0o600 })
         await rename(beside, writing.path)
       } catch (error) {
         // Half a file would only take up space, of which there may be too little.
@@ -258,16 +253,6 @@ export class RestartJournals implements JournalStore {
       }
       if (writing.state === 'retried') this.#savedAgain(writing)
     })
-  }
-
-  /** Returns undefined if the content cannot be packed. */
-  #framed(writing: Writing, content: () => readonly unknown[]): Uint8Array | undefined {
-    try {
-      return frameOf(content())
-    } catch (error) {
-      this.#failed(writing, error)
-      return undefined
-    }
   }
 
   #then(writing: Writing, write: () => Promise<void>): void {
@@ -282,7 +267,7 @@ export class RestartJournals implements JournalStore {
 
   #failed(writing: Writing, error: unknown): void {
     writing.state = 'unsaved'
-    writing.frames = []
+    writing.records = []
     const nowMs = performance.now()
     if (this.#saidMs !== undefined && nowMs - this.#saidMs < SAY_AGAIN_MS) return
     this.#saidMs = nowMs
@@ -303,40 +288,20 @@ export class RestartJournals implements JournalStore {
   }
 }
 
-function frameOf(content: readonly unknown[]): Uint8Array {
-  const body = encodeControl(content, LIMITS)
-  const frame = new Uint8Array(8 + body.length)
-  const view = new DataView(frame.buffer)
-  view.setUint32(0, body.length)
-  view.setUint32(4, crc32(body, 0, body.length))
-  frame.set(body, 8)
-  return frame
+function tickOf({ journal: { keyframe, records } }: RestartFile): number {
+  return keyframe.tick + records.length
 }
 
-/** Reads a journal up to the first damaged frame. Returns undefined if the snapshot at the start cannot be read. */
-function readJournal(room: string, file: Uint8Array): Found | undefined {
-  let keyframe: Keyframe | undefined
-  let epoch: RoomEpoch | undefined
-  const records: TickRecord[] = []
-  let readBytes = 0
-  for (const { content, end } of framesOf(file)) {
-    if (keyframe === undefined) {
-      const [kind, triple, tick, about, journal, session] = content
-      if (kind !== 'key' || !isEpochTriple(triple) || !isTick(tick)) return undefined
-      if (!isBytes(about) || !isBytes(journal) || !isBytes(session)) return undefined
-      keyframe = { tick, about, journal, session }
-      epoch = { generation: triple[0], view: triple[1], k: triple[2] }
-    } else {
-      const [kind, tick, journal, session] = content
-      if (kind !== 'tick' || tick !== keyframe.tick + records.length + 1) break
-      if (!isBytes(journal) || !isBytes(session)) break
-      records.push({ tick, journal, session })
-    }
-    readBytes = end
-  }
-  if (keyframe === undefined || epoch === undefined) return undefined
-  const claim = { id: room, epoch, tick: keyframe.tick + records.length }
-  return { claim, journal: { keyframe, records }, isCut: readBytes < file.length }
+/** Returns a file with the room's present state. */
+function fileOf({ room, epoch: { generation, view, k }, keyframe }: Writing): Uint8Array {
+  const now = keyframe()
+  const head = headRecord({ ...unpackHead(now.about), room, startedAt: '', epoch: [generation, view, k] })
+  return packRecords([head, ...withSession(RECORD_KEYFRAME, now)])
+}
+
+function withSession(kind: number, { journal, session }: Omit<TickRecord, 'tick'>): JournalRecord[] {
+  const record = { kind, content: journal }
+  return session.length === 0 ? [record] : [{ kind: RECORD_SESSION, content: session }, record]
 }
 
 /** Returns the names of all files in the folder, which is created if it is missing. */
@@ -356,29 +321,8 @@ function filesIn(dir: string): string[] {
 
 function contentOf(path: string): Uint8Array {
   try {
-    return readFileSync(path)
+    return new Uint8Array(readFileSync(path))
   } catch {
     return new Uint8Array()
   }
-}
-
-function* framesOf(file: Uint8Array): Generator<{ readonly content: readonly unknown[]; readonly end: number }> {
-  const view = new DataView(file.buffer, file.byteOffset, file.byteLength)
-  for (let at = 0; at + 8 <= file.length; ) {
-    const length = view.getUint32(at)
-    const end = at + 8 + length
-    if (length > MAX_FRAME_BYTES || end > file.length || crc32(file, at + 8, end) !== view.getUint32(at + 4)) return
-    const decoded = decodeControl(file.subarray(at + 8, end), LIMITS)
-    if (!decoded.ok || !Array.isArray(decoded.value)) return
-    yield { content: decoded.value, end }
-    at = end
-  }
-}
-
-function isBytes(value: unknown): value is Uint8Array {
-  return value instanceof Uint8Array
-}
-
-function isTick(value: unknown): value is number {
-  return Number.isSafeInteger(value) && Number(value) >= 0
 }

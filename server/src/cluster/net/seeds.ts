@@ -16,8 +16,6 @@ export interface SeedsOptions {
   readonly note: NoteEvent
   /** Returns all addresses of a name. Rejects if there are none. */
   readonly resolve?: (host: string) => Promise<readonly string[]>
-  readonly everyMs?: number
-  readonly retryMs?: number
 }
 
 const EVERY_MS = 30_000
@@ -30,7 +28,7 @@ export class Seeds {
   readonly #options: SeedsOptions
   /** The addresses of each name: those from the last successful look-up, or the name itself if it is an IP address. */
   readonly #known = new Map<string, readonly ClusterAddress[]>()
-  #sentMs = Number.NEGATIVE_INFINITY
+  #warnedMs = Number.NEGATIVE_INFINITY
   #failures = 0
   #timer: NodeJS.Timeout | undefined
   #closed = false
@@ -49,7 +47,7 @@ export class Seeds {
 
   start(): void {
     const names = this.#options.names.filter((name) => isIP(splitHostPort(name).host) === 0)
-    if (names.length > 0) this.#look(names)
+    if (names.length > 0) void this.#look(names)
   }
 
   close(): void {
@@ -57,16 +55,13 @@ export class Seeds {
     clearTimeout(this.#timer)
   }
 
-  #look(names: readonly string[]): void {
-    Promise.all(names.map((name) => this.#lookUp(name))).then((found) => {
-      if (this.#closed) return
-      if (found.includes('changed')) this.#options.changed(this.addresses)
-      const { everyMs = EVERY_MS, retryMs = RETRY_MS } = this.#options
-      this.#failures = found.includes('failed') ? this.#failures + 1 : 0
-      const waitMs = this.#failures === 0 ? everyMs : Math.min(everyMs, retryMs * 2 ** Math.min(this.#failures - 1, 10))
-      this.#timer = setTimeout(() => this.#look(names), waitMs)
-      this.#timer.unref()
-    }, this.#failed)
+  async #look(names: readonly string[]): Promise<void> {
+    const found = await Promise.all(names.map((name) => this.#lookUp(name)))
+    if (this.#closed) return
+    if (found.includes('changed')) this.#options.changed(this.addresses)
+    this.#failures = found.includes('failed') ? this.#failures + 1 : 0
+    const waitMs = this.#failures === 0 ? EVERY_MS : Math.min(EVERY_MS, RETRY_MS * 2 ** (this.#failures - 1))
+    this.#timer = setTimeout(() => this.#look(names), waitMs).unref()
   }
 
   /** Looks up the addresses of a name. Never rejects. */
@@ -79,18 +74,16 @@ export class Seeds {
       this.#known.set(name, found)
       return before.join() === found.join() ? 'same' : 'changed'
     } catch (error) {
-      this.#send(`cannot look up "${name}": ${error instanceof Error ? error.message : error}`)
+      this.#warn(`cannot look up "${name}": ${error instanceof Error ? error.message : error}`)
       return 'failed'
     }
   }
 
-  #failed = (error: unknown): void => this.#send(`${error}`)
-
-  #send(message: string): void {
+  #warn(problem: string): void {
     const nowMs = performance.now()
-    if (nowMs - this.#sentMs < SAY_AGAIN_MS) return
-    this.#sentMs = nowMs
-    this.#options.note('seed-not-found', `${message}. Trying again. If this continues, check the names in "join"`)
+    if (nowMs - this.#warnedMs < SAY_AGAIN_MS) return
+    this.#warnedMs = nowMs
+    this.#options.note('seed-not-found', `${problem}. Trying again. If this continues, check the names in "join"`)
   }
 }
 

@@ -15,18 +15,12 @@ export class ShardProbe {
   answers(shard: ShardId): Promise<boolean> {
     const known = this.#asked.get(shard)
     if (known !== undefined) return known
-    const asked = this.#ask(shard).finally(() => this.#asked.delete(shard))
-    this.#asked.set(shard, asked)
-    return asked
-  }
-
-  async #ask(shard: ShardId): Promise<boolean> {
-    try {
-      const stream = await this.#reach(shard)
+    const reached = (stream: Duplex | undefined): boolean => {
       stream?.destroy()
       return true
-    } catch {
-      return false
     }
+    const asked = this.#reach(shard).then(reached, () => false)
+    this.#asked.set(shard, asked)
+    return asked.finally(() => this.#asked.delete(shard))
   }
 }

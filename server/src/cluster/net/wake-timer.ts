@@ -3,23 +3,20 @@
 /** The timer fires at least this often. */
 const MAX_WAIT_MS = 1_000
 
-export interface WakeTimerOptions {
-  readonly nowMs: () => number
-  readonly wake: (nowMs: number) => void
-}
-
 export class WakeTimer {
-  readonly #options: WakeTimerOptions
+  readonly #nowMs: () => number
+  readonly #wake: (nowMs: number) => void
   #timer: NodeJS.Timeout | undefined
   #dueMs = Number.POSITIVE_INFINITY
 
-  constructor(options: WakeTimerOptions) {
-    this.#options = options
+  constructor(nowMs: () => number, wake: (nowMs: number) => void) {
+    this.#nowMs = nowMs
+    this.#wake = wake
   }
 
   /** Makes the timer fire at this time or earlier. It does no harm if it fires too early. */
   arm(nextMs: number): void {
-    const nowMs = this.#options.nowMs()
+    const nowMs = this.#nowMs()
     const dueMs = Math.max(nowMs, Math.min(nextMs, nowMs + MAX_WAIT_MS))
     if (this.#timer !== undefined && dueMs >= this.#dueMs) return
     clearTimeout(this.#timer)
@@ -34,6 +31,6 @@ export class WakeTimer {
 
   #fire(): void {
     this.#timer = undefined
-    this.#options.wake(this.#options.nowMs())
+    this.#wake(this.#nowMs())
   }
 }

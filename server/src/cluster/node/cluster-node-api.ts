@@ -5,22 +5,20 @@
 
 import type { StandbyMode } from '../../room/backup/standby-stream.ts'
 import type { ClusterEvent } from '../cluster-events.ts'
-import type { LobbyApi } from '../lobby/lobby-api.ts'
 import type { LobbyRules } from '../lobby/lobby-rules.ts'
 import type { Bootstrap, MembershipStatus, SavedMembership, SelfDescription } from '../membership/api.ts'
-import type { Membership, RoomEpoch } from '../membership/membership.ts'
+import type { Membership } from '../membership/membership.ts'
 import type { LeaseTimes, MembershipRules } from '../membership/rules.ts'
-import type { MigrationCallbacks, MigrationsApi } from '../migration/migrate-api.ts'
+import type { MigrationCallbacks } from '../migration/migrate-api.ts'
 import type { MoveRules } from '../migration/migrate-rules.ts'
 import type { MovesStatus } from '../migration/mover.ts'
-import type { CreateRequest, LocateAnswer, OwnershipCallbacks } from '../ownership/api.ts'
+import type { OwnershipCallbacks } from '../ownership/api.ts'
 import type { JobRules } from '../ownership/jobs.ts'
 import type { RoomRules } from '../ownership/rules.ts'
 import type { PeerLane } from '../protocol.ts'
 import type { ClusterAddress, ShardId } from '../shard-id.ts'
-import type { StandbyApi, StandbyCallbacks, StandbyStatus } from '../standby/standby-api.ts'
+import type { StandbyCallbacks, StandbyStatus } from '../standby/standby-api.ts'
 import type { StandbyRules } from '../standby/standby-rules.ts'
-import type { MatchmakingService } from './matchmaking-service.ts'
 import type { NodeRules } from './node-rules.ts'
 
 /**
@@ -43,9 +41,7 @@ export interface ClusterNodeOptions {
   readonly life: ShardId
   readonly self: SelfDescription
   readonly founding: Bootstrap
-  /**
-   * Cluster addresses of other shards, from the configuration or from DNS. The shard joins the cluster through them.
-   */
+  /** Addresses of other shards, through which this one joins the cluster. */
   readonly seeds: readonly ClusterAddress[]
   readonly schema: string
   /** Seats of each room. Matchmaking needs this number. */
@@ -55,26 +51,17 @@ export interface ClusterNodeOptions {
   readonly times: LeaseTimes
   readonly random: () => number
   readonly wallMs: () => number
-  /**
-   * How many players this shard can take; by default the same number as its weight. It is only shown to other shards
-   * and tools, and limits nothing.
-   */
+  /** How many players this shard can take; by default its weight. Only tools show it, and it limits nothing. */
   readonly capacity?: number
   /** Computes XXH32, a fast hash, of a text. */
   readonly hash: (text: string) => number
-  /**
-   * The version of the game's code. A standby with another version gets the room's states instead of the players'
-   * inputs. If this option is left out, all shards are assumed to have the same version.
-   */
+  /** The version of the game's code. A standby with another version gets states instead of inputs. */
   readonly build?: string
   /** How many other shards have a live copy of each room; 1 by default. */
   readonly holders?: number
   /** What the standbys get in each tick: the players' inputs (the default) or the room's state. */
   readonly standbyMode?: StandbyMode
-  /**
-   * The decisions that the protocols make to stay safe, as functions. Only tests set these options: they put in wrong
-   * functions, and check that the simulation finds the mistake.
-   */
+  /** The decisions that keep the protocols safe. Only tests set them: the simulation must find wrong ones. */
   readonly roomRules?: RoomRules
   readonly jobRules?: JobRules
   readonly lobbyRules?: LobbyRules
@@ -92,10 +79,7 @@ export interface ClusterNodeOptions {
 export interface ClusterNodeHost extends OwnershipCallbacks, StandbyCallbacks, MigrationCallbacks {
   /** Sends a gossip packet by UDP, after encrypting it. */
   sendGossip(to: ClusterAddress, packet: Uint8Array): void
-  /**
-   * Sends a gossip request over a new TCP connection. Afterwards, the server must call `gossipAnswered` with the whole
-   * answer, or with undefined after an error.
-   */
+  /** Sends a gossip request over a new TCP connection. The answer must go to `network.answer`. */
   exchangeGossip(to: ClusterAddress, request: Uint8Array, id: number): void
   sendPeer(address: ClusterAddress, envelope: PeerEnvelope, lane: PeerLane): void
   remember(memory: SavedMembership): void
@@ -108,55 +92,8 @@ export interface ClusterNodeHost extends OwnershipCallbacks, StandbyCallbacks, M
    */
   lifeEnded(reason: string, isReplaced: boolean): void
   note(event: ClusterEvent, message: string): void
-}
-
-export interface ClusterNodeApi {
-  readonly life: ShardId
-  readonly view: Membership | undefined
-  /** Whether rooms may run at this moment. They may while this shard has a valid lease. */
-  mayAct(nowMs: number): boolean
-  readonly leaseEndMs: number
-  /** The schema of the game that a shard runs, or undefined if it is not known yet. */
-  schemaOf(shardId: ShardId): string | undefined
-  readonly lobby: LobbyApi
-  /**
-   * Requests between shards, and matchmaking. Each call can change `nextMs`, the time at which `tick` must be called.
-   */
-  readonly services: MatchmakingService
-  /**
-   * Live copies of rooms on other shards (standbys). Each call can change `nextMs`, the time at which `tick` must be
-   * called.
-   */
-  readonly standby: StandbyApi
-  /** Planned moves of rooms to other shards. Each call can change `nextMs`, the time at which `tick` must be called. */
-  readonly moves: MigrationsApi
-  /** The time that all shards of the cluster share, in ms since 1970. It can differ from this machine's clock. */
-  clusterMs(nowMs: number): number
-  tick(nowMs: number): void
-  readonly nextMs: number
-  gossipReceived(from: ClusterAddress, packet: Uint8Array, nowMs: number): void
-  /**
-   * Handles data on a gossip connection. `request` has everything that has arrived so far. Returns the answer, `more`
-   * if the request is incomplete, or `close` to close the connection without an answer.
-   */
-  gossipAsked(from: ClusterAddress, request: Uint8Array, nowMs: number): Uint8Array | 'more' | 'close'
-  gossipAnswered(id: number, answer: Uint8Array | undefined, nowMs: number): void
-  /**
-   * Call this for each message from another shard. `at` is the address from which a datagram came. It is undefined for
-   * messages over TLS.
-   */
-  peerReceived(envelope: PeerEnvelope, nowMs: number, at?: ClusterAddress): void
-  peerRefused(address: ClusterAddress, nowMs: number): void
-  seedsChanged(seeds: readonly ClusterAddress[], nowMs: number): void
-  endProven(shardId: ShardId, nowMs: number): void
-  locate(id: string, nowMs: number, done: (answer: LocateAnswer) => void): void
-  create(request: CreateRequest, nowMs: number, done: (answer: LocateAnswer) => void): void
-  roomEnded(id: string, nowMs: number): void
-  readonly owned: ReadonlyMap<string, RoomEpoch>
-  drain(nowMs: number): void
-  /** Starts to leave the cluster. The node calls `lifeEnded` when it has left, after a few seconds at most. */
-  leave(nowMs: number): void
-  status(nowMs: number): ClusterStatus
+  /** Why the other shards cannot read what this one sends, if that is so: it has another key than they. */
+  otherKey?(): string | undefined
 }
 
 /** A member as gossip sees it, for the dashboard and `serf members`. */
@@ -184,9 +121,7 @@ export interface ClusterStatus {
     /** How many packets were rejected, by reason. */
     readonly refused: Readonly<Record<string, number>>
   }
-  /**
-   * How many rooms this shard runs, how many it coordinates, and how many requests about rooms are not answered yet.
-   */
+  /** How many rooms this shard runs and coordinates, and how many requests about rooms are not answered yet. */
   readonly rooms: { readonly owned: number; readonly homed: number; readonly waiting: number }
   readonly standby: StandbyStatus
   readonly moves: MovesStatus

@@ -7,19 +7,19 @@
  */
 import { ClusterClock } from '../clock/cluster-clock.ts'
 import type { Swim } from '../gossip/swim.ts'
-import type { Lobby } from '../lobby/lobby.ts'
-import { type Membership, memberOf, type RoomEpoch } from '../membership/membership.ts'
-import type { MembershipProtocol } from '../membership/protocol.ts'
+import { Lobby } from '../lobby/lobby.ts'
+import { LOBBY_LIMITS, LOBBY_RULES } from '../lobby/lobby-rules.ts'
+import type { Membership } from '../membership/membership.ts'
+import { MembershipProtocol } from '../membership/protocol.ts'
+import { ASK_EVERY_MS, EVIDENCE_MS } from '../membership/times.ts'
 import type { Migrations } from '../migration/migrations.ts'
 import type { Mover } from '../migration/mover.ts'
-import type { CreateRequest, LocateAnswer } from '../ownership/api.ts'
-import type { Jobs } from '../ownership/jobs.ts'
+import { Jobs } from '../ownership/jobs.ts'
 import { Ownership } from '../ownership/ownership.ts'
-import type { ProtocolHost } from '../protocol.ts'
-import type { ClusterAddress, ShardId } from '../shard-id.ts'
-import type { Standby } from '../standby/standby.ts'
+import type { Protocol, ProtocolHost } from '../protocol.ts'
+import type { ShardId } from '../shard-id.ts'
+import { Standby } from '../standby/standby.ts'
 import {
-  type ClusterNodeApi,
   type ClusterNodeHost,
   type ClusterNodeOptions,
   type ClusterStatus,
@@ -28,20 +28,10 @@ import {
   type PeerEnvelope,
 } from './cluster-node-api.ts'
 import { statusOf } from './cluster-status.ts'
-import type { MatchmakingService } from './matchmaking-service.ts'
-import { MessageRouter, parseProtocol } from './message-router.ts'
-import {
-  listingCallbacks,
-  makeJobs,
-  makeLobby,
-  makeMembership,
-  makeMover,
-  makeServices,
-  makeStandby,
-  makeSwim,
-  tagsOf,
-} from './node-parts.ts'
-import { NODE_RULES, type NodeRules } from './node-rules.ts'
+import { MatchmakingService } from './matchmaking-service.ts'
+import { NodeNetwork, type Protocols } from './network.ts'
+import { listingCallbacks, makeMover, makeSwim, tagsOf } from './node-parts.ts'
+import { NODE_RULES } from './node-rules.ts'
 import { RecoveringRooms } from './recovering-rooms.ts'
 import { ShardAddresses } from './shard-addresses.ts'
 
@@ -50,7 +40,6 @@ const LEAVE_PATIENCE_MS = 2_500
 /** How long a leaving shard tells the others by gossip that it leaves. */
 const FAREWELL_MS = 1_000
 const LOAD_EVERY_MS = 500
-const MAX_SEEDS = 264
 /** If the clocks differ by more than this, an operator should look at them. */
 const CLOCKS_DIFFER_MS = 5_000
 
@@ -60,24 +49,35 @@ const CLOCKS_DIFFER_MS = 5_000
  */
 type Phase = 'running' | 'leaving' | 'farewell' | 'over'
 
-export class ClusterNode implements ClusterNodeApi {
+/**
+ * The protocols are properties of the node. Use them within `call`. Afterwards, `nextMs` may be earlier than before: it
+ * is the time at which `tick` must be called.
+ */
+export class ClusterNode {
   readonly life: ShardId
+  /** Finds and creates rooms, and knows which ones this shard owns. */
+  readonly rooms: Ownership
   readonly lobby: Lobby
   readonly jobs: Jobs
+  /** Requests between shards, and matchmaking. */
   readonly services: MatchmakingService
+  /** Live copies of rooms on other shards. */
   readonly standby: Standby
+  /** Planned moves of rooms to other shards. */
   readonly moves: Migrations
+  /** Call this for everything that arrives from other shards. */
+  readonly network: NodeNetwork
   readonly #options: ClusterNodeOptions
-  readonly #rules: NodeRules
   readonly #host: ClusterNodeHost
   readonly #membership: MembershipProtocol
-  readonly #rooms: Ownership
   readonly #mover: Mover
   readonly #recoveringRooms: RecoveringRooms
   readonly #clock: ClusterClock
   readonly #swim: Swim
-  readonly #directory: ShardAddresses
-  readonly #receiver: MessageRouter
+  readonly #addresses: ShardAddresses
+  readonly #protocols: Protocols
+  /** All protocols but gossip and membership, in the order in which `tick` calls them. */
+  readonly #ticked: readonly Pick<Protocol<never>, 'tick' | 'nextMs'>[]
   #phase: Phase = 'running'
   #isDraining = false
   #phaseEndMs = Number.POSITIVE_INFINITY
@@ -86,62 +86,100 @@ export class ClusterNode implements ClusterNodeApi {
   #nowMs: number
   #loadMs: number
   #gossipNews = false
-  #seeds: readonly ClusterAddress[]
-  #refused = 0
 
   constructor(options: ClusterNodeOptions, host: ClusterNodeHost, nowMs: number) {
-    const { life: shardId, cluster, random, wallMs, seeds } = options
+    const { life: shardId, hash, random } = options
+    const common = { life: shardId, hash, random }
     this.life = shardId
     this.#options = options
-    this.#rules = options.nodeRules ?? NODE_RULES
     this.#host = host
     this.#nowMs = nowMs
     this.#loadMs = nowMs
-    this.#directory = new ShardAddresses(cluster)
-    this.#membership = makeMembership(options, this.#peers('view'), {
-      viewInstalled: (membership, before, atMs) => this.#membershipInstalled(membership, before, atMs),
-      removed: (reason, _, isReplaced) => this.#removed(reason, isReplaced),
-      remember: (memory) => host.remember(memory),
-      note: (event, message) => host.note(event, message),
-    })
-    this.#clock = new ClusterClock({ life: shardId, wallMs: wallMs(), nowMs }, this.#peers('clock'))
-    this.lobby = makeLobby(options, () => this.#clock.now(this.#nowMs), this.#peers('lobby'))
-    this.#recoveringRooms = new RecoveringRooms(this.lobby, shardId)
-    const mayAct = (atMs: number) => this.mayAct(atMs)
-    this.#rooms = new Ownership(
+    const addresses = new ShardAddresses(options.cluster)
+    this.#addresses = addresses
+    const membership = new MembershipProtocol(
+      { ...options, askEveryMs: ASK_EVERY_MS, evidenceMs: EVIDENCE_MS },
+      this.#peers('view'),
       {
-        life: shardId,
-        hash: options.hash,
-        random,
+        viewInstalled: (installed, before, atMs) => this.#membershipInstalled(installed, before, atMs),
+        removed: (reason, _, isReplaced) => this.#removed(reason, isReplaced),
+        remember: (memory) => host.remember(memory),
+        note: (event, message) => host.note(event, message),
+      },
+    )
+    this.#membership = membership
+    const clock = new ClusterClock({ life: shardId, wallMs: options.wallMs(), nowMs }, this.#peers('clock'))
+    this.#clock = clock
+    const lobby = new Lobby(
+      {
+        ...common,
+        clusterNowMs: () => clock.now(this.#nowMs),
+        limits: LOBBY_LIMITS,
+        rules: options.lobbyRules ?? LOBBY_RULES,
+        recovers: ({ state }) => state !== 'lost',
+      },
+      this.#peers('lobby'),
+    )
+    this.lobby = lobby
+    this.#recoveringRooms = new RecoveringRooms(lobby, shardId)
+    const mayAct = (atMs: number): boolean => this.mayAct(atMs)
+    const schemaOf = (of: ShardId): string | undefined => (of === shardId ? options.schema : addresses.schemaOf(of))
+    const rooms = new Ownership(
+      {
+        ...common,
         mayAct,
-        schemaOf: (of) => this.schemaOf(of),
+        schemaOf,
         ...(options.roomRules && { rules: options.roomRules }),
         onOver: (id, epoch) => this.standby.over(id, epoch),
       },
-      listingCallbacks(host, this.lobby, shardId, this.#recoveringRooms, () => this.#nowMs),
+      listingCallbacks(host, lobby, shardId, this.#recoveringRooms, () => this.#nowMs),
       this.#peers('rooms'),
     )
-    this.standby = makeStandby(options, (room) => this.#rooms.candidatesFor(room), host, this.#peers('standby'))
-    const { lobby, standby } = this
-    this.#mover = makeMover(options, { rooms: this.#rooms, standby, lobby, mayAct }, host, this.#peers('moves'))
+    this.rooms = rooms
+    const standby = new Standby(
+      {
+        life: shardId,
+        build: options.build ?? '',
+        holders: options.holders ?? 1,
+        mode: options.standbyMode ?? 'inputs',
+        candidates: (room) => rooms.candidatesFor(room),
+      },
+      host,
+      this.#peers('standby'),
+      options.standbyRules,
+    )
+    this.standby = standby
+    this.#mover = makeMover(options, { rooms, standby, lobby, mayAct }, host, this.#peers('moves'))
     this.moves = this.#mover.migrations
-    this.jobs = makeJobs(options, mayAct, () => this.leaseEndMs)
-    const isSingleton = (atMs: number) => this.jobs.mayRun(atMs)
-    const create: ClusterNode['create'] = (request, atMs, done) => this.create(request, atMs, done)
-    const schemaOf = (of: ShardId) => this.schemaOf(of)
-    this.services = makeServices(options, { lobby, isSingleton, create, schemaOf }, this.#peers('calls'))
-    this.#receiver = new MessageRouter({
-      view: this.#membership,
-      rooms: this.#rooms,
-      lobby: this.lobby,
-      clock: this.#clock,
-      calls: this.services,
-      standby: this.standby,
-      moves: this.#mover,
-    })
+    const { jobRules: rules, maxPlayers = Number.POSITIVE_INFINITY } = options
+    const jobs = new Jobs({ life: shardId, mayAct, leaseEndMs: () => this.leaseEndMs, ...(rules && { rules }) })
+    this.jobs = jobs
+    this.services = new MatchmakingService(
+      {
+        ...{ life: shardId, random, maxPlayers, lobby, schemaOf },
+        isSingleton: (atMs) => jobs.mayRun(atMs),
+        create: (request, atMs, done) => rooms.create(request, atMs, done),
+      },
+      this.#peers('calls'),
+    )
     this.#swim = makeSwim(options, host, (member, before) => this.#memberChanged(member, before))
-    this.#seeds = seeds
-    this.#swim.setSeeds(seeds, nowMs)
+    this.#protocols = {
+      ...{ view: membership, rooms, lobby, clock, standby },
+      ...{ calls: this.services, moves: this.#mover },
+    }
+    this.#ticked = [rooms, standby, this.#mover, lobby, clock, jobs, this.services]
+    this.network = new NodeNetwork(
+      options,
+      {
+        gossip: this.#swim,
+        protocols: this.#protocols,
+        addresses,
+        note: (event, message) => host.note(event, message),
+        call: (atMs, task) => this.call(atMs, task),
+        isPresent: () => this.#isPresent(),
+      },
+      nowMs,
+    )
   }
 
   get view(): Membership | undefined {
@@ -154,43 +192,49 @@ export class ClusterNode implements ClusterNodeApi {
       : Number.NEGATIVE_INFINITY
   }
 
-  get owned(): ReadonlyMap<string, RoomEpoch> {
-    return this.#rooms.owned
-  }
-
   get nextMs(): number {
     if (this.#phase === 'over') return Number.POSITIVE_INFINITY
     if (this.#phase === 'farewell') return Math.min(this.#phaseEndMs, this.#swim.nextMs)
-    return Math.min(
-      this.#phaseEndMs,
-      this.#hasLease ? this.leaseEndMs : Number.POSITIVE_INFINITY,
-      this.#membership.nextMs,
-      this.#rooms.nextMs,
-      this.standby.nextMs,
-      this.#mover.nextMs,
-      this.lobby.nextMs,
-      this.#clock.nextMs,
-      this.jobs.nextMs,
-      this.services.nextMs,
-      this.#swim.nextMs,
-      this.#loadMs,
-    )
+    const leaseEndMs = this.#hasLease ? this.leaseEndMs : Number.POSITIVE_INFINITY
+    let nextMs = Math.min(this.#phaseEndMs, this.#loadMs, leaseEndMs, this.#swim.nextMs, this.#membership.nextMs)
+    for (const protocol of this.#ticked) nextMs = Math.min(nextMs, protocol.nextMs)
+    return nextMs
   }
 
+  /** Whether rooms may run at this moment. They may while this shard has a valid lease. */
   mayAct(nowMs: number): boolean {
-    return this.#rules.mayAct(this.#hasLease, this.#options.rules.mayAct(nowMs, this.leaseEndMs))
+    const { mayAct } = this.#options.nodeRules ?? NODE_RULES
+    return mayAct(this.#hasLease, this.#options.rules.mayAct(nowMs, this.leaseEndMs))
   }
 
-  schemaOf(shardId: ShardId): string | undefined {
-    return shardId === this.life ? this.#options.schema : this.#directory.schemaOf(shardId)
-  }
-
+  /** The time that all shards of the cluster share, in ms since 1970. It can differ from this machine's clock. */
   clusterMs(nowMs: number): number {
     return this.#clock.now(nowMs)
   }
 
+  /**
+   * Runs a task that uses the protocols. Checks the lease before and after it: if the process was paused, the lease may
+   * have ended without notice. If this shard has left the cluster, returns undefined and does not run the task.
+   */
+  call<Result>(nowMs: number, task: () => Result): Result | undefined {
+    this.#nowMs = nowMs
+    if (this.#phase === 'over') return undefined
+    this.#lookAtLease(nowMs)
+    const result = task()
+    if (!this.#isPresent()) return result
+    if (this.#gossipNews) {
+      this.#gossipNews = false
+      this.#membership.knowShards(this.#addresses.gossipChanged(this.#swim.members.values()), nowMs)
+    }
+    this.#lookAtLease(nowMs)
+    return result
+  }
+
   tick(nowMs: number): void {
-    if (!this.#begin(nowMs)) return
+    this.call(nowMs, () => this.#tick(nowMs))
+  }
+
+  #tick(nowMs: number): void {
     if (nowMs >= this.#phaseEndMs) this.#endPhase(nowMs)
     if (!this.#isPresent()) {
       if (this.#phase === 'farewell') this.#swim.tick(nowMs)
@@ -206,141 +250,45 @@ export class ClusterNode implements ClusterNodeApi {
     this.#swim.tick(nowMs)
     this.#membership.tick(nowMs)
     this.#lookAtLease(nowMs)
-    this.#rooms.tick(nowMs)
-    this.standby.tick(nowMs)
-    this.#mover.tick(nowMs)
-    this.lobby.tick(nowMs)
-    this.#clock.tick(nowMs)
-    this.jobs.tick(nowMs)
-    this.services.tick(nowMs)
-    this.#end(nowMs)
+    for (const protocol of this.#ticked) protocol.tick(nowMs)
   }
 
-  gossipReceived(from: ClusterAddress, packet: Uint8Array, nowMs: number): void {
-    if (!this.#begin(nowMs)) return
-    this.#swim.received(from, packet, nowMs)
-    this.#end(nowMs)
-  }
-
-  gossipAsked(from: ClusterAddress, request: Uint8Array, nowMs: number): Uint8Array | 'more' | 'close' {
-    if (!this.#begin(nowMs)) return 'close'
-    const answer = this.#swim.asked(from, request, nowMs)
-    this.#end(nowMs)
-    return answer
-  }
-
-  gossipAnswered(id: number, answer: Uint8Array | undefined, nowMs: number): void {
-    if (!this.#begin(nowMs)) return
-    this.#swim.answered(id, answer, nowMs)
-    this.#end(nowMs)
-  }
-
-  peerReceived({ cluster, from, to, part, body }: PeerEnvelope, nowMs: number, at?: ClusterAddress): void {
-    if (!this.#begin(nowMs) || !this.#isPresent()) return
-    if (cluster !== this.#options.cluster || from === this.life || !this.#rules.isForMe(this.life, to)) {
-      this.#refused++
-      if (cluster === this.#options.cluster && from !== this.life && part === 'view') this.#missent(body, nowMs, at)
-      return
-    }
-    if (!this.#receiver.receive(part, body, from, nowMs)) {
-      this.#refused++
-      const name = this.view && memberOf(this.view, from)?.name
-      this.#host.note(
-        'other-version',
-        `this shard does not understand a message (${part}) of ${name ?? from}. Probably they run different versions: update the older one`,
-      )
-    }
-    this.#end(nowMs)
-  }
-
-  /**
-   * Handles a message that was addressed to this shard's old id, from before a restart. The sender has not noticed the
-   * restart yet. If this shard has lost its saved data, it finds its cluster again through such messages.
-   */
-  #missent(body: unknown, nowMs: number, at: ClusterAddress | undefined): void {
-    if (this.view !== undefined) return
-    const parsed = parseProtocol('view', body)
-    if (parsed?.part === 'view') this.#membership.missent(parsed.message, nowMs)
-    if (at !== undefined && !this.#seeds.includes(at) && this.#seeds.length < MAX_SEEDS) {
-      this.#seeds = [...this.#seeds, at]
-      this.#swim.setSeeds(this.#seeds, nowMs)
-    }
-    this.#end(nowMs)
-  }
-
-  peerRefused(address: ClusterAddress, nowMs: number): void {
-    if (!this.#begin(nowMs) || !this.#isPresent()) return
-    for (const shardId of this.#directory.membersAt(address)) {
-      if (shardId !== this.life) this.#membership.connectionRefused(shardId, nowMs)
-    }
-    this.#end(nowMs)
-  }
-
-  seedsChanged(seeds: readonly ClusterAddress[], nowMs: number): void {
-    this.#seeds = seeds
-    if (this.#begin(nowMs)) this.#swim.setSeeds(seeds, nowMs)
-  }
-
-  endProven(shardId: ShardId, nowMs: number): void {
-    if (!this.#begin(nowMs) || !this.#isPresent()) return
-    this.#membership.endProven(shardId, nowMs)
-    this.#end(nowMs)
-  }
-
-  locate(id: string, nowMs: number, done: (answer: LocateAnswer) => void): void {
-    if (!this.#begin(nowMs)) return done({ kind: 'unknown', why: 'this shard has left the cluster' })
-    this.#rooms.locate(id, nowMs, done)
-    this.#end(nowMs)
-  }
-
-  create(request: CreateRequest, nowMs: number, done: (answer: LocateAnswer) => void): void {
-    if (!this.#begin(nowMs)) return done({ kind: 'unknown', why: 'this shard has left the cluster' })
-    this.#rooms.create(request, nowMs, done)
-    this.#end(nowMs)
-  }
-
+  /** Call this when a room that this shard runs has ended. */
   roomEnded(id: string, nowMs: number): void {
-    if (!this.#begin(nowMs)) return
-    this.lobby.remove(id)
-    this.#rooms.ended(id, nowMs)
-    this.#end(nowMs)
+    this.call(nowMs, () => {
+      this.lobby.remove(id)
+      this.rooms.ended(id, nowMs)
+    })
   }
 
+  /** Takes no new rooms from now on, moves all rooms to other shards, and then leaves the cluster. */
   drain(nowMs: number): void {
-    if (!this.#begin(nowMs) || this.#phase !== 'running' || this.#isDraining) return
-    this.#isDraining = true
-    this.#mover.drain(nowMs)
-    this.#membership.describe({ draining: true }, nowMs)
-    this.#swim.setTags(tagsOf(this.#options, 'draining'), nowMs)
-    this.#end(nowMs)
+    this.call(nowMs, () => {
+      if (this.#phase !== 'running' || this.#isDraining) return
+      this.#isDraining = true
+      this.#mover.drain(nowMs)
+      this.#membership.describe({ draining: true }, nowMs)
+      this.#swim.setTags(tagsOf(this.#options, 'draining'), nowMs)
+    })
   }
 
+  /** Starts to leave the cluster. The node calls `lifeEnded` when it has left, after a few seconds at most. */
   leave(nowMs: number): void {
-    if (!this.#begin(nowMs) || this.#phase !== 'running') return
-    this.#phase = 'leaving'
-    this.#phaseEndMs = nowMs + LEAVE_PATIENCE_MS
-    this.#swim.setTags(tagsOf(this.#options, 'leaving'), nowMs)
-    this.#membership.leave(nowMs)
-    // No other shard can remove the only member of a cluster, so there is nothing to wait for.
-    if (this.#phase === 'leaving' && this.view?.members.length === 1) this.#endPhase(nowMs)
-    this.#end(nowMs)
+    this.call(nowMs, () => {
+      if (this.#phase !== 'running') return
+      this.#phase = 'leaving'
+      this.#phaseEndMs = nowMs + LEAVE_PATIENCE_MS
+      this.#swim.setTags(tagsOf(this.#options, 'leaving'), nowMs)
+      this.#membership.leave(nowMs)
+      // No other shard can remove the only member of a cluster, so there is nothing to wait for.
+      if (this.#phase === 'leaving' && this.view?.members.length === 1) this.#endPhase(nowMs)
+    })
   }
 
   status(nowMs: number): ClusterStatus {
-    const { cluster, self } = this.#options
-    return statusOf(
-      { cluster, life: this.life, name: self.name, refused: this.#refused, singleton: this.jobs.runner },
-      {
-        views: this.#membership,
-        swim: this.#swim,
-        rooms: this.#rooms,
-        clock: this.#clock,
-        lobby: this.lobby,
-        standby: this.standby,
-        mover: this.#mover,
-      },
-      nowMs,
-    )
+    const { dropped } = this.network
+    const others = { swim: this.#swim, jobs: this.jobs, dropped, otherKey: this.#host.otherKey?.() }
+    return statusOf(this.#options, this.#protocols, others, nowMs)
   }
 
   #compareClocks(nowMs: number): void {
@@ -357,30 +305,6 @@ export class ClusterNode implements ClusterNodeApi {
     return this.#phase === 'running' || this.#phase === 'leaving'
   }
 
-  /**
-   * Most public methods begin with this call. It saves the time, and checks the lease. Returns false if this shard has
-   * left the cluster.
-   */
-  #begin(nowMs: number): boolean {
-    this.#nowMs = nowMs
-    if (this.#phase === 'over') return false
-    this.#lookAtLease(nowMs)
-    return true
-  }
-
-  /**
-   * Most public methods end with this call. It tells the membership protocol which shards gossip has found, and checks
-   * the lease again.
-   */
-  #end(nowMs: number): void {
-    if (!this.#isPresent()) return
-    if (this.#gossipNews) {
-      this.#gossipNews = false
-      this.#membership.knowShards(this.#directory.gossipChanged(this.#swim.members.values()), nowMs)
-    }
-    this.#lookAtLease(nowMs)
-  }
-
   #lookAtLease(nowMs: number): void {
     const held = this.#options.rules.mayAct(nowMs, this.leaseEndMs)
     if (held === this.#hasLease) return
@@ -388,17 +312,17 @@ export class ClusterNode implements ClusterNodeApi {
     this.#host.leaseChanged(held)
     this.jobs.tick(nowMs)
     // Rooms may have waited for an owner, because this shard could not assign one without a lease.
-    if (held) this.#rooms.tick(nowMs)
+    if (held) this.rooms.tick(nowMs)
   }
 
   #membershipInstalled(membership: Membership, before: Membership | undefined, nowMs: number): void {
     const { takeoverFromMs } = this.#membership
-    this.#directory.viewInstalled(membership)
+    this.#addresses.viewInstalled(membership)
     const gone = this.#recoveringRooms.ownersGone(membership)
     this.lobby.viewInstalled(membership, before, nowMs)
     this.#recoveringRooms.viewInstalled(membership, takeoverFromMs, nowMs)
-    this.#rooms.viewInstalled(membership, before, takeoverFromMs, nowMs)
-    this.#rooms.ownersGone(gone)
+    this.rooms.viewInstalled(membership, before, takeoverFromMs, nowMs)
+    this.rooms.ownersGone(gone)
     this.standby.viewInstalled(membership, nowMs)
     this.#mover.viewInstalled(membership, nowMs)
     this.#clock.viewInstalled(membership, nowMs)
@@ -431,7 +355,7 @@ export class ClusterNode implements ClusterNodeApi {
 
   #stopRooms(nowMs: number): void {
     this.#lookAtLease(nowMs)
-    this.#rooms.stop()
+    this.rooms.stop()
     this.standby.stop()
     this.#mover.stop()
     this.jobs.stop(nowMs)
@@ -448,7 +372,7 @@ export class ClusterNode implements ClusterNodeApi {
     const { cluster } = this.#options
     return {
       send: (to, body, lane) => {
-        const address = this.#directory.addressOf(to)
+        const address = this.#addresses.addressOf(to)
         if (address === undefined || this.#phase === 'over') return
         this.#host.sendPeer(address, { cluster, from: this.life, to, part, body }, lane)
       },

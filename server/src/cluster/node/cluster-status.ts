@@ -1,42 +1,32 @@
 /** Collects what operators can see of a shard's part in the cluster, as plain data for JSON. */
-import type { ClusterClock } from '../clock/cluster-clock.ts'
 import type { Swim } from '../gossip/swim.ts'
-import type { Lobby } from '../lobby/lobby.ts'
-import type { MembershipProtocol } from '../membership/protocol.ts'
-import type { Mover } from '../migration/mover.ts'
-import type { Ownership } from '../ownership/ownership.ts'
-import type { ShardId } from '../shard-id.ts'
-import type { Standby } from '../standby/standby.ts'
-import type { ClusterStatus } from './cluster-node-api.ts'
+import type { Jobs } from '../ownership/jobs.ts'
+import type { ClusterNodeOptions, ClusterStatus } from './cluster-node-api.ts'
+import type { Protocols } from './network.ts'
 
 export interface StatusParts {
-  readonly views: MembershipProtocol
   readonly swim: Swim
-  readonly rooms: Ownership
-  readonly clock: ClusterClock
-  readonly lobby: Lobby
-  readonly standby: Standby
-  readonly mover: Mover
+  readonly jobs: Jobs
+  /** How many messages of other shards were dropped. */
+  readonly dropped: number
+  /** Why the other shards cannot read what this one sends, if that is so. */
+  readonly otherKey: string | undefined
 }
 
-export interface StatusSelf {
-  readonly cluster: string
-  readonly life: ShardId
-  readonly name: string
-  /** Messages from other shards that were malformed, or meant for another shard id or another cluster. */
-  readonly refused: number
-  readonly singleton: ShardId | undefined
-}
-
-export function statusOf(self: StatusSelf, parts: StatusParts, nowMs: number): ClusterStatus {
-  const { views: membership, swim, rooms, clock, lobby } = parts
-  const { lives: shardIds, entries, tombstones, root, alarms } = lobby.status()
+export function statusOf(
+  { cluster, life, self }: ClusterNodeOptions,
+  { view: membership, rooms, clock, lobby, standby, moves }: Protocols,
+  { swim, jobs, dropped, otherKey }: StatusParts,
+  nowMs: number,
+): ClusterStatus {
+  const views = membership.status(nowMs)
+  const { lives, entries, tombstones, root, alarms } = lobby.status()
   const { packetsSent, packetsReceived, bytesSent, bytesReceived } = swim.counts
   return {
-    cluster: self.cluster,
-    life: self.life,
+    cluster,
+    life,
     name: self.name,
-    views: membership.status(nowMs),
+    views: { ...views, waitsFor: views.waitsFor && (otherKey ?? views.waitsFor) },
     gossip: {
       members: [...swim.members.values()].map(({ name, address, state, incarnation, tags }) => ({
         name,
@@ -50,11 +40,11 @@ export function statusOf(self: StatusSelf, parts: StatusParts, nowMs: number): C
       packetsReceived,
       bytesSent,
       bytesReceived,
-      refused: { ...Object.fromEntries(swim.refused), ...(self.refused > 0 && { peer: self.refused }) },
+      refused: { ...Object.fromEntries(swim.refused), ...(dropped > 0 && { peer: dropped }) },
     },
     rooms: { owned: rooms.owned.size, homed: rooms.homed.size, waiting: rooms.waiting },
-    standby: parts.standby.status(nowMs),
-    moves: parts.mover.status(),
+    standby: standby.status(nowMs),
+    moves: moves.status(),
     clock: {
       stratum: clock.stratum,
       offsetMs: clock.offsetMs(nowMs),
@@ -62,7 +52,7 @@ export function statusOf(self: StatusSelf, parts: StatusParts, nowMs: number): C
       steps: clock.steps,
       peers: clock.peers(nowMs),
     },
-    lobby: { lives: shardIds, entries, tombstones, root, alarms },
-    singleton: self.singleton,
+    lobby: { lives, entries, tombstones, root, alarms },
+    singleton: jobs.runner,
   }
 }

@@ -24,14 +24,16 @@ export class MatchmakingService implements Protocol<CallsMessage> {
   readonly maxPlayers: number
   readonly calls: PeerCalls
   readonly matchmaker: Matchmaker
+  readonly #schemaOf: MatchHost['schemaOf']
   #membership: Membership | undefined
 
   constructor({ life: shardId, random, ...options }: MatchmakingServiceOptions, peers: ProtocolHost<CallsMessage>) {
     this.maxPlayers = options.maxPlayers
+    this.#schemaOf = options.schemaOf ?? (() => undefined)
     this.calls = new PeerCalls({ life: shardId, random }, peers)
     this.matchmaker = new Matchmaker({
-      schemaOf: () => undefined,
       ...options,
+      schemaOf: this.#schemaOf,
       life: shardId,
       calls: this.calls,
       singleton: () => (this.#membership === undefined ? undefined : oldestOf(this.#membership)?.life),
@@ -42,6 +44,11 @@ export class MatchmakingService implements Protocol<CallsMessage> {
   others(): ShardId[] {
     const shardIds = this.#membership?.members.map(({ life: shardId }) => shardId) ?? []
     return shardIds.filter((shardId) => shardId !== this.calls.shardId)
+  }
+
+  /** Whether another shard runs the game with this schema. */
+  hasBuild(schema: string): boolean {
+    return this.others().some((shardId) => this.#schemaOf(shardId) === schema)
   }
 
   viewInstalled(membership: Membership, before: Membership | undefined): void {

@@ -4,27 +4,15 @@ import { Swim } from '../gossip/swim.ts'
 import type { SwimHost } from '../gossip/swim-api.ts'
 import { ALL_OF_LIFEGUARD, GAME_TIMES } from '../gossip/swim-times.ts'
 import { encodeTags, tagsFit } from '../gossip/tags.ts'
-import { Lobby } from '../lobby/lobby.ts'
-import type { ListedRoom } from '../lobby/lobby-api.ts'
-import type { LobbyMessage } from '../lobby/lobby-messages.ts'
-import { LOBBY_LIMITS, LOBBY_RULES } from '../lobby/lobby-rules.ts'
-import type { CallsMessage } from '../matchmaking/call-messages.ts'
-import type { MembershipEvents } from '../membership/api.ts'
-import type { MembershipMessage } from '../membership/messages.ts'
-import { MembershipProtocol } from '../membership/protocol.ts'
-import { ASK_EVERY_MS, EVIDENCE_MS } from '../membership/times.ts'
+import type { Lobby } from '../lobby/lobby.ts'
 import type { MoveParts } from '../migration/migrate-api.ts'
 import type { MoveMessage } from '../migration/move-messages.ts'
 import { Mover } from '../migration/mover.ts'
 import type { OwnershipCallbacks } from '../ownership/api.ts'
-import { Jobs } from '../ownership/jobs.ts'
 import type { ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
-import { Standby } from '../standby/standby.ts'
-import type { StandbyCallbacks } from '../standby/standby-api.ts'
-import type { StandbyMessage } from '../standby/standby-messages.ts'
+import type { Standby } from '../standby/standby.ts'
 import type { ClusterNodeHost, ClusterNodeOptions } from './cluster-node-api.ts'
-import { MatchmakingService, type MatchmakingServiceOptions } from './matchmaking-service.ts'
 import type { RecoveringRooms } from './recovering-rooms.ts'
 
 /** The state of a shard, as it tells others by gossip. */
@@ -41,46 +29,6 @@ export function tagsOf(options: ClusterNodeOptions, status: TagStatus): Record<s
   const shown = { ...tags, build: (options.build ?? '').slice(0, MAX_BUILD_LENGTH) }
   // Only operators read it, so a long URL is no reason to refuse the start.
   return tagsFit({ ...shown, status: 'draining' }) ? shown : tags
-}
-
-export function makeMembership(
-  options: ClusterNodeOptions,
-  host: ProtocolHost<MembershipMessage>,
-  events: MembershipEvents,
-): MembershipProtocol {
-  const { cluster, life: shardId, self, founding: bootstrap, memory, rules, times, random, wallMs } = options
-  const fixed = { askEveryMs: ASK_EVERY_MS, evidenceMs: EVIDENCE_MS }
-  return new MembershipProtocol(
-    { cluster, life: shardId, self, founding: bootstrap, memory, rules, times, random, wallMs, ...fixed },
-    host,
-    events,
-  )
-}
-
-export function makeLobby(
-  { life: shardId, hash, random, lobbyRules }: ClusterNodeOptions,
-  clusterNowMs: () => number,
-  host: ProtocolHost<LobbyMessage>,
-): Lobby {
-  const rules = lobbyRules ?? LOBBY_RULES
-  const recovers = ({ state }: ListedRoom) => state !== 'lost'
-  return new Lobby({ life: shardId, hash, random, clusterNowMs, limits: LOBBY_LIMITS, rules, recovers }, host)
-}
-
-export function makeStandby(
-  { life: shardId, build, holders: standbys, standbyMode, standbyRules }: ClusterNodeOptions,
-  candidates: (room: string) => readonly ShardId[],
-  callbacks: StandbyCallbacks,
-  host: ProtocolHost<StandbyMessage>,
-): Standby {
-  const options = {
-    life: shardId,
-    build: build ?? '',
-    holders: standbys ?? 1,
-    mode: standbyMode ?? 'inputs',
-    candidates,
-  }
-  return new Standby(options, callbacks, host, standbyRules)
 }
 
 export interface MoverParts {
@@ -127,30 +75,13 @@ export function makeMover(
   )
 }
 
-export function makeJobs(
-  { life: shardId, jobRules }: ClusterNodeOptions,
-  mayAct: (nowMs: number) => boolean,
-  leaseEndMs: () => number,
-): Jobs {
-  return new Jobs({ life: shardId, mayAct, leaseEndMs, ...(jobRules && { rules: jobRules }) })
-}
-
-export function makeServices(
-  { life: shardId, random, maxPlayers = Number.POSITIVE_INFINITY }: ClusterNodeOptions,
-  parts: Pick<MatchmakingServiceOptions, 'lobby' | 'isSingleton' | 'create' | 'schemaOf'>,
-  host: ProtocolHost<CallsMessage>,
-): MatchmakingService {
-  return new MatchmakingService({ life: shardId, random, maxPlayers, ...parts }, host)
-}
-
 export function makeSwim(
   options: ClusterNodeOptions,
   host: ClusterNodeHost,
   memberChanged: SwimHost['memberChanged'],
 ): Swim {
   const { self, random, wallMs } = options
-  // Throws now if the tags are too long for gossip. `draining` is the longest status, so no later status can make them
-  // too long.
+  // Throws now if the tags are too long for gossip. No later status is longer than `draining`.
   encodeTags(tagsOf(options, 'draining'))
   return new Swim(
     {
@@ -171,10 +102,7 @@ export function makeSwim(
   )
 }
 
-/**
- * Returns the server's callbacks, extended so that the lobby shows at once when a room starts, is taken over, is lost
- * or is closed.
- */
+/** Extends the server's callbacks, so that the lobby shows at once what happens to a room. */
 export function listingCallbacks(
   host: ClusterNodeHost,
   lobby: Lobby,

@@ -9,9 +9,8 @@ import type { RoomClaim } from '../ownership/messages.ts'
 import type { ShardId } from '../shard-id.ts'
 
 /**
- * How long the lobby shows a room as recovering after a change of membership, once the leases of removed shards have
- * ended. Without this limit, a room that had ended just before its shard was removed would be shown forever, because no
- * shard continues it or reports it as lost.
+ * How long the lobby shows a room as recovering, once the leases of removed shards have ended. A room that had ended just
+ * before its shard was removed would otherwise be shown forever: no shard continues it or reports it as lost.
  */
 const RECOVERING_MS = 15_000
 const LOST_MS = 60_000
@@ -22,10 +21,7 @@ type Shown = Pick<Lobby, 'put' | 'remove' | 'room' | 'rooms' | 'lost'>
 export class RecoveringRooms {
   readonly #lobby: Shown
   readonly #shardId: ShardId
-  /**
-   * The rooms of removed shards that the lobby shows as recovering, by id. The value is the time at which it stops
-   * doing so.
-   */
+  /** Rooms that the lobby shows as recovering, and until when. */
   readonly #recovering = new Map<string, number>()
   readonly #lost = new Map<string, number>()
 
@@ -34,9 +30,7 @@ export class RecoveringRooms {
     this.#shardId = shardId
   }
 
-  /**
-   * The rooms in the lobby whose owners are not members any more. Call this before the lobby gets the new membership.
-   */
+  /** The listed rooms of owners that are no members any more. Call this before the lobby gets the new membership. */
   ownersGone(membership: Membership): RoomClaim[] {
     const gone: RoomClaim[] = []
     for (const { id, owner, epoch } of this.#lobby.rooms())
@@ -51,10 +45,7 @@ export class RecoveringRooms {
       if (state === 'recovering' && memberOf(membership, owner) === undefined) this.#recovering.set(id, untilMs)
   }
 
-  /**
-   * Call this when this shard continues a room. The lobby immediately lists the room as recovering, with the details
-   * that were last known.
-   */
+  /** This shard continues a room. The lobby lists it as recovering, with the details that were last known. */
   takenOver(id: string, epoch: RoomEpoch): void {
     const known = this.#lobby.room(id)
     if (known?.owner === this.#shardId && compareEpochs(known.epoch, epoch) >= 0) return

@@ -27,10 +27,7 @@ export class ShardAddresses {
     return this.#byView.get(shardId) ?? this.#byGossip.get(shardId)
   }
 
-  /**
-   * The members at this address. Usually there is one. After a restart of a shard there can be two for a moment, until
-   * its old id is removed.
-   */
+  /** Usually one member. After a restart of a shard there can be two, until its old id is removed. */
   membersAt(address: ClusterAddress): ShardId[] {
     const shardIds: ShardId[] = []
     for (const [shardId, at] of this.#byView) if (at === address) shardIds.push(shardId)
@@ -42,10 +39,7 @@ export class ShardAddresses {
     for (const { life: shardId, address } of membership.members) this.#byView.set(shardId, address)
   }
 
-  /**
-   * Stores the addresses that gossip has found. Returns the shards of this cluster that gossip knows as alive, or only
-   * suspects of having failed.
-   */
+  /** Stores the addresses that gossip has found. Returns the shards of this cluster that are alive or suspect. */
   gossipChanged(members: Iterable<GossipMember>): KnownShard[] {
     this.#byGossip.clear()
     this.#schemas.clear()

@@ -3,7 +3,7 @@
  * coordinator: the shard that knows who runs the room (its owner), and assigns the next owner.
  */
 
-import type { Membership, RoomEpoch } from '../membership/membership.ts'
+import type { RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 
 export interface RoomPlace {
@@ -29,9 +29,7 @@ export type LocateAnswer =
 export const NOT_IN = { kind: 'unknown', why: 'this shard is not in the cluster yet' } as const satisfies LocateAnswer
 
 export interface CreateRequest {
-  /**
-   * The room's id. By default a random id is drawn, preferably one that places the room on a shard with little load.
-   */
+  /** By default a random id is drawn, preferably one that places the room on a shard with little load. */
   readonly id?: string
   /** Plain data that becomes the room's attributes. The game can read them in `onCreate`. */
   readonly attributes?: Readonly<Record<string, unknown>>
@@ -42,9 +40,7 @@ export interface CreateRequest {
   readonly schema?: string
 }
 
-/**
- * A room of which this shard has a copy. The copy has all ticks up to `tick`, and comes from the owner with this epoch.
- */
+/** A room of which this shard has a copy with all ticks up to `tick`, from the owner with this epoch. */
 export interface CopyClaim {
   readonly id: string
   readonly epoch: RoomEpoch
@@ -55,10 +51,7 @@ export interface CopyClaim {
 export interface OwnershipCallbacks {
   /** Starts a new room. Returns false if it cannot: the shard is full or stopping, or the game's own set-up failed. */
   open(id: string, epoch: RoomEpoch, attributes: Readonly<Record<string, unknown>>): boolean
-  /**
-   * Continues a room from this shard's copy. This shard is then the room's owner with this epoch. Returns false if it
-   * cannot continue the room.
-   */
+  /** Continues a room from this shard's copy, as its owner with this epoch. Returns false if that fails. */
   takeOver(id: string, epoch: RoomEpoch): boolean
   /**
    * Called before `takeOver`, again and again until it returns true. Computes ticks that the copy still lacks, for up to
@@ -69,59 +62,14 @@ export interface OwnershipCallbacks {
   continued?(id: string): void
   /** The rooms that this shard does not run, but could continue, for example because it is their standby. */
   holds(): Iterable<CopyClaim>
-  /**
-   * A room was lost: its owner is gone, and no other shard could continue it. Called on one shard of the cluster. In
-   * rare cases, another shard reports the same room again.
-   */
+  /** The room's owner is gone, and no shard could continue it. Usually called on only one shard of the cluster. */
   lost(id: string, epoch: RoomEpoch): void
   /** Closes a room, because this shard does not own it any more, or because this shard has left the cluster. */
   close(id: string, why: 'lost-ownership' | 'removed'): void
-  /**
-   * A room that was stopped here for a move now runs on another shard. Clients that are still connected here must get
-   * the new address.
-   */
+  /** A room that was stopped here for a move runs on another shard. Clients that are still here need its address. */
   handedOver(id: string, to: ShardId, url: string, epoch: RoomEpoch): void
   /** How busy this shard is, from 0 to 1. At 1 it gets no new rooms. */
   load(): number
   /** How busy another shard is, from 0 to 1. The value may be a second old. */
   loadOf(shardId: ShardId): number
-}
-
-export interface RoomsApi {
-  viewInstalled(membership: Membership, before: Membership | undefined, takeoverFromMs: number, nowMs: number): void
-  /** Finds the shard that runs a room. The callback is called exactly once: immediately, or within about 3 seconds. */
-  locate(id: string, nowMs: number, done: (answer: LocateAnswer) => void): void
-  /**
-   * Creates a room, or finds the one that has this id already. The callback is called exactly once, within about 5
-   * seconds.
-   */
-  create(request: CreateRequest, nowMs: number, done: (answer: LocateAnswer) => void): void
-  /** Call this when a room that this shard runs has ended. */
-  ended(id: string, nowMs: number): void
-  /**
-   * Asks the coordinator for the epoch (owner number) with which the shard `to` may run the room. This is needed to
-   * move a room, or to continue it here after a failed move. The callback is called once. It gets undefined if there
-   * can be no new owner now.
-   */
-  nextEpoch(id: string, from: RoomEpoch, to: ShardId, nowMs: number, done: (epoch: RoomEpoch | undefined) => void): void
-  /**
-   * Call this when this shard has stopped a room to move it, before it asks the target to continue it. This shard may
-   * run the room again only with a new epoch (owner number). If the membership changes meanwhile, any shard with a copy
-   * may be chosen to continue the room.
-   */
-  halted(id: string, nowMs: number): void
-  /**
-   * Call this when this shard has started to run a room that was moved here, or has continued a room after a failed
-   * move. This shard then informs the room's coordinator, and repeats the message until the coordinator confirms it.
-   */
-  runs(id: string, epoch: RoomEpoch, nowMs: number): void
-  /**
-   * Call this when another shard continues a room that was stopped here for a move. `epoch` is that of the new owner.
-   * From then on, this shard no longer reports the room to its coordinator.
-   */
-  gave(id: string, epoch: RoomEpoch, nowMs: number): void
-  /** The rooms that this shard runs, by room id. The value is the epoch (owner number) with which it runs the room. */
-  readonly owned: ReadonlyMap<string, RoomEpoch>
-  /** The rooms that this shard coordinates, and where they run, by room id. */
-  readonly homed: ReadonlyMap<string, RoomPlace>
 }

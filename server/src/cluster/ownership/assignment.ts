@@ -5,68 +5,30 @@
  */
 
 import { STRAINED_LOAD } from '../../tick/strained-load.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
+import { remember } from '../bounded-map.ts'
+import type { Member, RoomEpoch } from '../membership/membership.ts'
 import { firstDue, postpone } from '../retry.ts'
 import type { ShardId } from '../shard-id.ts'
+import { type Answers, answersTo } from './answers.ts'
 import { runsSchema } from './builds.ts'
-import { type Installed, MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
-import type { Attributes, CoordinatorAnswer } from './messages.ts'
+import { MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
+import type { CoordinatedRooms } from './coordinated-rooms.ts'
+import type { CoordinatorAnswer, RoomMessageBody } from './messages.ts'
 import type { Owner } from './owner.ts'
 import { pickOwner } from './placement.ts'
-import { type CoordinatorKnowledge, type CopyOwner, whyNot } from './rules.ts'
+import { type CopyOwner, whyNot } from './rules.ts'
 
 /** How many other shards are asked to run a new room, one after another, before the request fails. */
 const MAX_ASKED = 3
 /** A request that has waited this long for the chosen shard's answer is answered with `unknown`. */
 const OWNER_SILENT_MS = 2_000
-/**
- * How many answers are remembered for each shard that sends requests, so that a repeated request creates no second
- * room. This must be more than the requests that one shard can have open.
- */
+/** How many answers are remembered for each shard that asks. It must be more than one shard can have open requests. */
 const MAX_REMEMBERED = 20_000
 const MAX_OPENINGS = 10_000
 
 export const BEING_TAKEN_OVER = 'another shard is taking the room over'
 
-export interface MakeRequest {
-  readonly request: number
-  readonly settled: number
-  readonly id: string
-  readonly attributes: Attributes
-  readonly schema?: string
-}
-
-export interface AssignmentHost {
-  knows(nowMs: number): CoordinatorKnowledge
-  register(id: string, owner: ShardId, epoch: RoomEpoch): void
-  /**
-   * Called when no shard can be asked to continue the room now. `left`: the shards with a copy that were not asked yet.
-   */
-  postponed(id: string, left: readonly CopyOwner[], nowMs: number): void
-  /**
-   * All shards with a copy of the room have refused to continue it. `newest` is the greatest epoch (owner number) of
-   * these copies.
-   */
-  ownerless(id: string, newest: RoomEpoch, nowMs: number): void
-}
-
-/**
- * Used to find a new owner for a room that has lost its owner. `holders`: all shards that have a copy of the room.
- * `left`: those that were not asked yet to continue it.
- */
-interface Succession {
-  readonly holders: readonly CopyOwner[]
-  left: readonly CopyOwner[]
-}
-
-interface RequestsOf {
-  settled: number
-  /**
-   * The answers that this coordinator has given, by request id. `opening` means that the room is still being created.
-   * The answers are cleared when the membership changes.
-   */
-  readonly answers: Map<number, CoordinatorAnswer | 'opening'>
-}
+type MakeRequest = Extract<RoomMessageBody, { readonly t: 'make' }>
 
 interface Waiter {
   readonly from: ShardId
@@ -74,52 +36,45 @@ interface Waiter {
   readonly sinceMs: number
 }
 
-type NewRoom = Pick<MakeRequest, 'id' | 'attributes' | 'schema'>
-
+/** A room that is getting an owner. */
 interface Opening {
-  readonly id: string
-  readonly attributes: Attributes
-  /** Only shards with this schema are asked to run the new room. Undefined: all are. */
-  readonly schema: string | undefined
+  readonly room: Pick<MakeRequest, 'id' | 'attributes' | 'schema'>
+  /** The shards with a copy, if the room has lost its owner. Undefined for a new room. */
+  readonly standbys: readonly CopyOwner[] | undefined
+  /** Shards that were asked to run the room. */
   readonly tried: Set<ShardId>
-  readonly waiters: Waiter[]
-  /** Set if the room has lost its owner, and a shard with a copy is to continue it. Undefined for a new room. */
-  readonly succession: Succession | undefined
-  asked: number
+  waiters: readonly Waiter[]
   owner: ShardId
   epoch: RoomEpoch
   dueMs: number
   retryMs: number
 }
 
+export interface AssignmentEvents {
+  /** No shard can be asked to continue the room now. `left`: the shards with a copy that were not asked yet. */
+  postponed(id: string, left: readonly CopyOwner[], nowMs: number): void
+  /** All shards with a copy have refused to continue the room. `newest`: the greatest epoch of these copies. */
+  ownerless(id: string, newest: RoomEpoch, nowMs: number): void
+}
+
 export class Assignment {
   readonly #context: RoomsContext
+  readonly #rooms: CoordinatedRooms
   readonly #owner: Owner
-  readonly #host: AssignmentHost
-  #installed: Installed | undefined
-  /** How many epochs (owner numbers) this coordinator has given out since the membership changed. */
-  #named = 0
-  readonly #requests = new Map<ShardId, RequestsOf>()
+  readonly #events: AssignmentEvents
+  /** How many epochs (owner numbers) this coordinator has given out under this membership. */
+  #epochs = 0
+  /** The answers to requests for new rooms. `opening`: the room is still being created. */
+  readonly #answers = new Map<ShardId, Answers<CoordinatorAnswer | 'opening'>>()
   readonly #openings = new Map<string, Opening>()
   /** Assignments that the chosen owner has not answered yet. The key is `epoch.k`, and the lowest comes first. */
   readonly #awaited = new Map<number, Opening>()
 
-  constructor(context: RoomsContext, owner: Owner, coordinator: AssignmentHost) {
+  constructor(context: RoomsContext, rooms: CoordinatedRooms, owner: Owner, events: AssignmentEvents) {
     this.#context = context
+    this.#rooms = rooms
     this.#owner = owner
-    this.#host = coordinator
-  }
-
-  /**
-   * Switches to a new membership, and forgets all assignments and requests under the old one. Shards repeat the
-   * requests that they still need.
-   */
-  install(installed: Installed): void {
-    this.#installed = installed
-    this.#named = 0
-    this.#requests.clear()
-    this.#openings.clear()
-    this.#awaited.clear()
+    this.#events = events
   }
 
   get waiting(): number {
@@ -133,15 +88,13 @@ export class Assignment {
   /** Why the owner of a room is not known yet. Undefined if no owner is being assigned. */
   whyOpening(id: string): string | undefined {
     const opening = this.#openings.get(id)
-    if (opening === undefined) return undefined
-    return opening.succession === undefined ? 'the room is being created' : BEING_TAKEN_OVER
+    return opening && (opening.standbys === undefined ? 'the room is being created' : BEING_TAKEN_OVER)
   }
 
   /** Returns a number (epoch) for the next owner of a room, greater than all before it. */
   nextEpoch(): RoomEpoch {
-    const { generation, number } = this.#installed?.view ?? { generation: 0, number: 0 }
-    this.#named++
-    return this.#context.rules.nextEpoch({ generation, number }, this.#named)
+    const { generation, number } = this.#rooms.installed.view
+    return this.#context.rules.nextEpoch({ generation, number }, ++this.#epochs)
   }
 
   /**
@@ -149,8 +102,7 @@ export class Assignment {
    * another. Of equally good copies, the first in the list is preferred.
    */
   takeOver(id: string, standbys: readonly CopyOwner[], nowMs: number): void {
-    const opening = this.#newOpening({ id, attributes: {} }, { holders: standbys, left: standbys }, nowMs)
-    this.#assignNextOwner(opening, nowMs)
+    this.#askNextStandby(this.#begin({ id, attributes: {} }, standbys), standbys, nowMs)
   }
 
   /**
@@ -159,24 +111,18 @@ export class Assignment {
    */
   make(from: ShardId, asked: MakeRequest, known: CoordinatorAnswer | undefined, nowMs: number): void {
     const { request, id } = asked
-    const requests = this.#requestsOf(from, asked.settled)
-    if (request < requests.settled) return
-    const before = requests.answers.get(request)
-    if (before === 'opening') return
-    if (before !== undefined) return this.#send(from, request, before, nowMs)
-    if (known !== undefined) return this.#answer(from, request, known, nowMs)
-    const knows = this.#host.knows(nowMs)
+    const { settled, byRequest } = answersTo(this.#answers, from, asked.settled)
+    const before = byRequest.get(request)
+    if (request < settled || before === 'opening') return
+    if (before !== undefined) return this.#context.send(from, { t: 'found', request, answer: before }, nowMs)
+    const refusal = known === undefined ? this.#whyNotMake(id, nowMs) : undefined
+    const answer = refusal === undefined ? known : unknown(refusal)
+    if (answer !== undefined) return this.#answer(from, request, answer, nowMs)
+    remember(byRequest, request, 'opening', MAX_REMEMBERED)
+    const waiter = { from, request, sinceMs: nowMs }
     const opening = this.#openings.get(id)
-    if (!this.#context.rules.mayName(knows)) this.#answer(from, request, unknown(whyNot(knows)), nowMs)
-    else if (opening?.succession !== undefined) this.#answer(from, request, unknown(BEING_TAKEN_OVER), nowMs)
-    else if (opening === undefined && this.#openings.size >= MAX_OPENINGS)
-      this.#answer(from, request, unknown('the coordinator of the room is creating too many rooms at once'), nowMs)
-    else {
-      remember(requests, request, 'opening')
-      const waiter = { from, request, sinceMs: nowMs }
-      if (opening === undefined) this.#open(asked, waiter, nowMs)
-      else opening.waiters.push(waiter)
-    }
+    if (opening === undefined) this.#open(asked, waiter, nowMs)
+    else opening.waiters = [...opening.waiters, waiter]
   }
 
   opened(from: ShardId, k: number, isOpen: boolean, nowMs: number): void {
@@ -184,16 +130,15 @@ export class Assignment {
     if (opening === undefined || opening.owner !== from) return
     this.#awaited.delete(k)
     if (isOpen) this.#settle(opening, nowMs)
-    else if (opening.succession === undefined) this.#nameNext(opening, nowMs)
-    else this.#assignNextOwner(opening, nowMs)
+    else if (opening.standbys === undefined) this.#askNextShard(opening, nowMs)
+    else this.#askNextStandby(opening, opening.standbys, nowMs)
   }
 
   /** A room has ended, although its start was not reported yet: the message about the start was lost, or is late. */
   ended(from: ShardId, epoch: RoomEpoch, nowMs: number): void {
     const opening = this.#awaited.get(epoch.k)
-    const membership = this.#installed?.view
-    if (opening === undefined || opening.owner !== from || membership === undefined) return
-    if (epoch.generation !== membership.generation || epoch.view !== membership.number) return
+    const { generation, number } = this.#rooms.installed.view
+    if (opening?.owner !== from || epoch.generation !== generation || epoch.view !== number) return
     this.#awaited.delete(epoch.k)
     this.#giveUp(opening, 'the room ended right after it was created', nowMs)
   }
@@ -202,135 +147,130 @@ export class Assignment {
     for (const opening of [...this.#awaited.values()]) {
       if (nowMs < opening.dueMs) continue
       this.#askOwner(opening, nowMs)
-      const late = opening.waiters.filter(({ sinceMs }) => nowMs >= sinceMs + OWNER_SILENT_MS)
-      if (late.length === 0) continue
-      opening.waiters.splice(0, opening.waiters.length, ...opening.waiters.filter((waiter) => !late.includes(waiter)))
-      for (const { from, request } of late)
-        this.#answer(from, request, unknown('the shard that was asked to run the room does not answer'), nowMs)
+      const isLate = ({ sinceMs }: Waiter) => nowMs >= sinceMs + OWNER_SILENT_MS
+      const late = opening.waiters.filter(isLate)
+      opening.waiters = opening.waiters.filter((waiter) => !isLate(waiter))
+      this.#answerAll(late, unknown('the shard that was asked to run the room does not answer'), nowMs)
     }
   }
 
-  #open(room: NewRoom, waiter: Waiter, nowMs: number): void {
-    const opening = this.#newOpening(room, undefined, nowMs)
-    opening.waiters.push(waiter)
-    const isBetterElsewhere = this.#context.callbacks.load() >= STRAINED_LOAD && this.#hasCalmOthers(room)
-    if (isBetterElsewhere || !this.#openHere(opening, nowMs)) this.#nameNext(opening, nowMs)
+  #whyNotMake(id: string, nowMs: number): string | undefined {
+    const knows = this.#rooms.knows(nowMs)
+    if (!this.#context.rules.mayName(knows)) return whyNot(knows)
+    const opening = this.#openings.get(id)
+    if (opening?.standbys !== undefined) return BEING_TAKEN_OVER
+    const isFull = opening === undefined && this.#openings.size >= MAX_OPENINGS
+    return isFull ? 'the coordinator of the room is creating too many rooms at once' : undefined
+  }
+
+  #open(room: Opening['room'], waiter: Waiter, nowMs: number): void {
+    const opening = this.#begin(room, undefined)
+    opening.waiters = [waiter]
+    const { callbacks } = this.#context
+    const isBetterElsewhere =
+      callbacks.load() >= STRAINED_LOAD &&
+      this.#othersFor(opening).some(({ life, draining }) => !draining && callbacks.loadOf(life) < STRAINED_LOAD)
+    if (isBetterElsewhere || !this.#openHere(opening, nowMs)) this.#askNextShard(opening, nowMs)
   }
 
   /** Runs the new room on this shard. Returns false if it cannot, or has refused the room before. */
   #openHere(opening: Opening, nowMs: number): boolean {
     const { callbacks, life: self, schemaOf } = this.#context
-    const { id, attributes, schema, tried } = opening
+    const { room, tried } = opening
     if (tried.has(self)) return false
     tried.add(self)
-    if (callbacks.load() >= 1 || !runsSchema(self, schema, schemaOf)) return false
+    if (callbacks.load() >= 1 || !runsSchema(self, room.schema, schemaOf)) return false
     opening.owner = self
     opening.epoch = this.nextEpoch()
-    if (!this.#owner.openOwn(id, opening.epoch, attributes)) return false
+    if (!this.#owner.openOwn(room.id, opening.epoch, room.attributes)) return false
     this.#settle(opening, nowMs)
     return true
   }
 
-  /** Whether another shard has time for the room. */
-  #hasCalmOthers({ schema }: NewRoom): boolean {
-    const { callbacks, life: self, schemaOf } = this.#context
-    return (this.#installed?.view.members ?? []).some(
-      ({ life, draining }) =>
-        life !== self && !draining && callbacks.loadOf(life) < STRAINED_LOAD && runsSchema(life, schema, schemaOf),
+  /** The other members that run the build of the game which the room's players have. */
+  #othersFor({ room }: Opening): Member[] {
+    const { life: self, schemaOf } = this.#context
+    return this.#rooms.installed.view.members.filter(
+      ({ life }) => life !== self && runsSchema(life, room.schema, schemaOf),
     )
   }
 
-  #newOpening({ id, attributes, schema }: NewRoom, succession: Succession | undefined, nowMs: number): Opening {
+  #begin(room: Opening['room'], standbys: Opening['standbys']): Opening {
     const opening: Opening = {
-      id,
-      attributes,
-      schema,
+      room,
+      standbys,
       tried: new Set(),
       waiters: [],
-      succession,
-      asked: 0,
       owner: this.#context.life,
       epoch: { generation: 0, view: 0, k: 0 },
-      dueMs: nowMs,
+      dueMs: Number.POSITIVE_INFINITY,
       retryMs: RETRY_MS,
     }
-    this.#openings.set(id, opening)
+    this.#openings.set(room.id, opening)
     return opening
   }
 
   /** Asks the next shard to continue the room: the one with the best copy, of those that were not asked yet. */
-  #assignNextOwner(opening: Opening, nowMs: number): void {
+  #askNextStandby(opening: Opening, standbys: readonly CopyOwner[], nowMs: number): void {
     const { rules } = this.#context
-    const { id, succession } = opening
-    if (succession === undefined) return
-    const nextOwner = rules.bestHolder(succession.left)
-    if (nextOwner === undefined || !rules.mayName(this.#host.knows(nowMs))) {
-      this.#openings.delete(id)
-      if (nextOwner !== undefined) return this.#host.postponed(id, succession.left, nowMs)
-      const newest = rules.bestHolder(succession.holders)?.epoch
-      return newest && this.#host.ownerless(id, newest, nowMs)
-    }
-    succession.left = succession.left.filter((standby) => standby !== nextOwner)
-    opening.owner = nextOwner.life
-    opening.epoch = this.nextEpoch()
-    this.#await(opening, nowMs)
+    const { id } = opening.room
+    const left = standbys.filter(({ life }) => !opening.tried.has(life))
+    const next = rules.bestHolder(left)
+    if (next !== undefined && rules.mayName(this.#rooms.knows(nowMs))) return this.#ask(opening, next.life, nowMs)
+    this.#openings.delete(id)
+    if (next !== undefined) return this.#events.postponed(id, left, nowMs)
+    const newest = rules.bestHolder(standbys)
+    if (newest !== undefined) this.#events.ownerless(id, newest.epoch, nowMs)
   }
 
-  #await(opening: Opening, nowMs: number): void {
+  /** Asks another shard to run the new room. If none is left, this shard runs it, unless it has refused before. */
+  #askNextShard(opening: Opening, nowMs: number): void {
+    const { rules, callbacks, life: self, random } = this.#context
+    const { tried } = opening
+    const knows = this.#rooms.knows(nowMs)
+    if (!rules.mayName(knows)) return this.#giveUp(opening, whyNot(knows), nowMs)
+    const loads = { random, loadOf: (shardId: ShardId) => callbacks.loadOf(shardId) }
+    const asked = tried.has(self) ? tried.size - 1 : tried.size
+    const next = asked < MAX_ASKED ? pickOwner(this.#othersFor(opening), loads, tried) : undefined
+    if (next !== undefined) this.#ask(opening, next, nowMs)
+    else if (!this.#openHere(opening, nowMs))
+      this.#giveUp(opening, 'no shard can take the room: they are full, or refused it', nowMs)
+  }
+
+  #ask(opening: Opening, owner: ShardId, nowMs: number): void {
+    opening.tried.add(owner)
+    opening.owner = owner
+    opening.epoch = this.nextEpoch()
     opening.retryMs = RETRY_MS
     this.#awaited.set(opening.epoch.k, opening)
     this.#askOwner(opening, nowMs)
   }
 
-  /** Asks another shard to run the new room. If none is left, this shard runs it, unless it has refused before. */
-  #nameNext(opening: Opening, nowMs: number): void {
-    const { rules, callbacks, life: self, random, schemaOf } = this.#context
-    const knows = this.#host.knows(nowMs)
-    if (!rules.mayName(knows)) return this.#giveUp(opening, whyNot(knows), nowMs)
-    const members = (this.#installed?.view.members ?? []).filter(
-      ({ life }) => life !== self && runsSchema(life, opening.schema, schemaOf),
-    )
-    const loads = { random, loadOf: (shardId: ShardId) => callbacks.loadOf(shardId) }
-    const owner = opening.asked < MAX_ASKED ? pickOwner(members, loads, opening.tried) : undefined
-    if (owner === undefined) {
-      if (!this.#openHere(opening, nowMs))
-        this.#giveUp(opening, 'no shard can take the room: they are full, or refused it', nowMs)
-      return
-    }
-    opening.asked++
-    opening.tried.add(owner)
-    opening.owner = owner
-    opening.epoch = this.nextEpoch()
-    this.#await(opening, nowMs)
-  }
-
   #askOwner(opening: Opening, nowMs: number): void {
-    const { id, epoch, attributes, owner, succession } = opening
-    const takeOver = succession !== undefined
+    const { room, epoch, owner, standbys } = opening
+    const { id, attributes } = room
+    // The owner can forget its answers to all assignments before the oldest unanswered one.
+    const [settled = this.#epochs + 1] = this.#awaited.keys()
     postpone(opening, MAX_RETRY_MS, nowMs)
-    this.#context.say(owner, { t: 'open', settled: this.#settled(), id, epoch, attributes, takeOver }, nowMs)
+    const takeOver = standbys !== undefined
+    this.#context.send(owner, { t: 'open', settled, id, epoch, attributes, takeOver }, nowMs)
   }
 
-  /**
-   * Returns the lowest `epoch.k` of all unanswered assignments. Other shards can forget their answers to earlier ones.
-   */
-  #settled(): number {
-    for (const k of this.#awaited.keys()) return k
-    return this.#named + 1
-  }
-
-  #settle(opening: Opening, nowMs: number): void {
-    const { id, owner, epoch, waiters, succession } = opening
+  #settle({ room: { id }, owner, epoch, waiters, standbys = [] }: Opening, nowMs: number): void {
     this.#openings.delete(id)
-    this.#host.register(id, owner, epoch)
-    for (const { from, request } of waiters) this.#answer(from, request, { kind: 'at', owner, epoch }, nowMs)
-    for (const { life: shardId } of succession?.holders ?? [])
-      if (shardId !== owner) this.#context.say(shardId, { t: 'taken', id, owner, epoch }, nowMs)
+    this.#rooms.register(id, owner, epoch)
+    this.#answerAll(waiters, { kind: 'at', owner, epoch }, nowMs)
+    for (const { life } of standbys)
+      if (life !== owner) this.#context.send(life, { t: 'taken', id, owner, epoch }, nowMs)
   }
 
-  #giveUp(opening: Opening, why: string, nowMs: number): void {
-    this.#openings.delete(opening.id)
-    for (const { from, request } of opening.waiters) this.#answer(from, request, unknown(why), nowMs)
+  #giveUp({ room, waiters }: Opening, why: string, nowMs: number): void {
+    this.#openings.delete(room.id)
+    this.#answerAll(waiters, unknown(why), nowMs)
+  }
+
+  #answerAll(waiters: readonly Waiter[], answer: CoordinatorAnswer, nowMs: number): void {
+    for (const { from, request } of waiters) this.#answer(from, request, answer, nowMs)
   }
 
   /**
@@ -338,39 +278,13 @@ export class Assignment {
    * the request can be tried again.
    */
   #answer(from: ShardId, request: number, answer: CoordinatorAnswer, nowMs: number): void {
-    const requests = this.#requestsOf(from, 0)
-    if (answer.kind === 'unknown') requests.answers.delete(request)
-    else remember(requests, request, answer)
-    this.#send(from, request, answer, nowMs)
-  }
-
-  #send(from: ShardId, request: number, answer: CoordinatorAnswer, nowMs: number): void {
-    this.#context.say(from, { t: 'found', request, answer }, nowMs)
-  }
-
-  #requestsOf(from: ShardId, settled: number): RequestsOf {
-    const requests = this.#requests.get(from) ?? {
-      settled: 0,
-      answers: new Map<number, CoordinatorAnswer | 'opening'>(),
-    }
-    this.#requests.set(from, requests)
-    if (settled > requests.settled) {
-      requests.settled = settled
-      for (const request of [...requests.answers.keys()]) if (request < settled) requests.answers.delete(request)
-    }
-    return requests
+    const { byRequest } = answersTo(this.#answers, from, 0)
+    if (answer.kind === 'unknown') byRequest.delete(request)
+    else remember(byRequest, request, answer, MAX_REMEMBERED)
+    this.#context.send(from, { t: 'found', request, answer }, nowMs)
   }
 }
 
 function unknown(why: string): CoordinatorAnswer {
   return { kind: 'unknown', why }
-}
-
-function remember({ answers }: RequestsOf, request: number, answer: CoordinatorAnswer | 'opening'): void {
-  answers.set(request, answer)
-  if (answers.size <= MAX_REMEMBERED) return
-  for (const oldest of answers.keys()) {
-    answers.delete(oldest)
-    break
-  }
 }

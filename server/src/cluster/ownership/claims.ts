@@ -7,8 +7,9 @@
 
 import { firstDue } from '../retry.ts'
 import type { ShardId } from '../shard-id.ts'
-import { MAX_RETRY_MS, RETRY_MS } from './context.ts'
-import { CHUNK_ROOMS, type CopyClaimMessage, type RoomClaim, type RoomMessageBody } from './messages.ts'
+import type { CopyClaim } from './api.ts'
+import { MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
+import { CHUNK_ROOMS, type RoomClaim } from './messages.ts'
 
 /** How many parts of a report may be on their way to one coordinator, without an acknowledgement. */
 const WINDOW = 8
@@ -17,16 +18,21 @@ export interface ClaimChunk {
   /** Rooms that the sender runs. */
   readonly rooms: readonly RoomClaim[]
   /** Rooms of which the sender has copies. */
-  readonly held: readonly CopyClaimMessage[]
+  readonly held: readonly CopyClaim[]
   /** Rooms that count as lost, because their owners were removed. */
   readonly gone: readonly RoomClaim[]
   /** Rooms that have ended. */
   readonly over: readonly RoomClaim[]
 }
 
-export const NO_CLAIMS: ClaimChunk = { rooms: [], held: [], gone: [], over: [] }
+/** A report to which rooms can be added. */
+type GrowingClaims = { readonly [List in keyof ClaimChunk]: ClaimChunk[List][number][] }
 
-interface ToCoordinator {
+export function noClaims(): GrowingClaims {
+  return { rooms: [], held: [], gone: [], over: [] }
+}
+
+interface Report {
   readonly chunks: readonly ClaimChunk[]
   /** Indexes of the parts that were sent, and are not acknowledged yet. */
   readonly out: Set<number>
@@ -36,85 +42,73 @@ interface ToCoordinator {
   retryMs: number
 }
 
-type Send = (to: ShardId, body: RoomMessageBody, nowMs: number) => void
-
+/** Sends a report to every coordinator, even an empty one: coordinators wait until they have heard from all members. */
 export class OutgoingClaims {
-  readonly #coordinators = new Map<ShardId, ToCoordinator>()
-  readonly #sendToCoordinator: Send
+  readonly #reports: Map<ShardId, Report>
+  readonly #sendMessage: RoomsContext['send']
 
-  constructor(send: Send) {
-    this.#sendToCoordinator = send
+  constructor(send: RoomsContext['send'], claims: ReadonlyMap<ShardId, ClaimChunk>) {
+    this.#sendMessage = send
+    this.#reports = new Map(
+      [...claims].map(([coordinator, claim]) => [
+        coordinator,
+        { chunks: chunksOf(claim), out: new Set(), next: 0, dueMs: Number.POSITIVE_INFINITY, retryMs: RETRY_MS },
+      ]),
+    )
   }
 
-  /**
-   * Sends a report to every other member, even if there is nothing to report, because coordinators wait until they have
-   * heard from all members.
-   */
-  start(coordinators: Iterable<ShardId>, claims: ReadonlyMap<ShardId, ClaimChunk>, nowMs: number): void {
-    for (const coordinator of coordinators) {
-      const chunks = chunksOf(claims.get(coordinator) ?? NO_CLAIMS)
-      this.#coordinators.set(coordinator, {
-        chunks,
-        out: new Set(),
-        next: 0,
-        dueMs: nowMs + RETRY_MS,
-        retryMs: RETRY_MS,
-      })
-    }
-    for (const [coordinator, state] of [...this.#coordinators]) this.#sendMore(coordinator, state, nowMs)
+  start(nowMs: number): void {
+    for (const [coordinator, report] of this.#reports) this.#sendMore(coordinator, report, nowMs)
   }
 
   /** Returns the content of the part that was acknowledged. Undefined if it was acknowledged before. */
   acknowledged(coordinator: ShardId, chunk: number, nowMs: number): ClaimChunk | undefined {
-    const state = this.#coordinators.get(coordinator)
-    if (state === undefined || !state.out.delete(chunk)) return undefined
-    state.retryMs = RETRY_MS
-    this.#sendMore(coordinator, state, nowMs)
-    if (state.out.size === 0) this.#coordinators.delete(coordinator)
-    return state.chunks[chunk]
+    const report = this.#reports.get(coordinator)
+    if (report === undefined || !report.out.delete(chunk)) return undefined
+    report.retryMs = RETRY_MS
+    this.#sendMore(coordinator, report, nowMs)
+    if (report.out.size === 0) this.#reports.delete(coordinator)
+    return report.chunks[chunk]
   }
 
   tick(nowMs: number): void {
-    for (const [coordinator, state] of [...this.#coordinators]) {
-      if (nowMs < state.dueMs) continue
-      state.retryMs = Math.min(state.retryMs * 2, MAX_RETRY_MS)
-      state.dueMs = nowMs + state.retryMs
-      for (const chunk of [...state.out]) this.#send(coordinator, state, chunk, nowMs)
+    for (const [coordinator, report] of this.#reports) {
+      if (nowMs < report.dueMs) continue
+      report.retryMs = Math.min(report.retryMs * 2, MAX_RETRY_MS)
+      report.dueMs = nowMs + report.retryMs
+      for (const chunk of report.out) this.#send(coordinator, report, chunk, nowMs)
     }
   }
 
   get nextMs(): number {
-    return firstDue(this.#coordinators.values())
+    return firstDue(this.#reports.values())
   }
 
-  #sendMore(coordinator: ShardId, state: ToCoordinator, nowMs: number): void {
-    while (state.out.size < WINDOW && state.next < state.chunks.length) {
-      const chunk = state.next++
-      state.out.add(chunk)
-      state.dueMs = nowMs + state.retryMs
-      this.#send(coordinator, state, chunk, nowMs)
+  #sendMore(coordinator: ShardId, report: Report, nowMs: number): void {
+    while (report.out.size < WINDOW && report.next < report.chunks.length) {
+      const chunk = report.next++
+      report.out.add(chunk)
+      report.dueMs = nowMs + report.retryMs
+      this.#send(coordinator, report, chunk, nowMs)
     }
   }
 
-  #send(coordinator: ShardId, { chunks }: ToCoordinator, chunk: number, nowMs: number): void {
+  #send(coordinator: ShardId, { chunks }: Report, chunk: number, nowMs: number): void {
     const content = chunks[chunk]
     if (content !== undefined)
-      this.#sendToCoordinator(coordinator, { t: 'claims', chunk, chunks: chunks.length, ...content }, nowMs)
+      this.#sendMessage(coordinator, { t: 'claims', chunk, chunks: chunks.length, ...content }, nowMs)
   }
 }
 
-/**
- * Splits a report into parts. An empty report is sent as one empty part, because coordinators wait for the reports of
- * all members.
- */
+/** Splits a report into parts. An empty report is one empty part. */
 function chunksOf(claims: ClaimChunk): ClaimChunk[] {
-  const { rooms, held: copies, gone, over } = claims
-  if (rooms.length + copies.length + gone.length + over.length <= CHUNK_ROOMS) return [claims]
+  const { rooms, held, gone, over } = claims
+  if (rooms.length + held.length + gone.length + over.length <= CHUNK_ROOMS) return [claims]
   return [
-    ...parts(rooms).map((part) => ({ ...NO_CLAIMS, rooms: part })),
-    ...parts(copies).map((part) => ({ ...NO_CLAIMS, held: part })),
-    ...parts(gone).map((part) => ({ ...NO_CLAIMS, gone: part })),
-    ...parts(over).map((part) => ({ ...NO_CLAIMS, over: part })),
+    ...parts(rooms).map((part) => ({ ...noClaims(), rooms: part })),
+    ...parts(held).map((part) => ({ ...noClaims(), held: part })),
+    ...parts(gone).map((part) => ({ ...noClaims(), gone: part })),
+    ...parts(over).map((part) => ({ ...noClaims(), over: part })),
   ]
 }
 
@@ -127,10 +121,7 @@ function parts<Claim>(claims: readonly Claim[]): (readonly Claim[])[] {
 export class IncomingClaims {
   /** The members whose reports are not complete yet, with the indexes of the parts that have arrived. */
   readonly #waiting = new Map<ShardId, Set<number>>()
-  /**
-   * For each member: rooms that have ended there since it sent its report. If a part of the report arrives later and
-   * still lists such a room as running, that entry is ignored.
-   */
+  /** For each member: rooms that have ended there since it sent its report. Late parts may still list them. */
   readonly #ended = new Map<ShardId, Set<string>>()
 
   constructor(members: Iterable<ShardId>) {

@@ -1,7 +1,4 @@
-/**
- * What the parts of the ownership protocol share: this shard's id, its lease, the membership, and a way to send
- * messages.
- */
+/** What the parts of the ownership protocol share. */
 
 import type { Membership, RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
@@ -14,20 +11,14 @@ import type { RoomRules } from './rules.ts'
 
 export interface ClusterRoomsOptions {
   readonly life: ShardId
-  /**
-   * The hash function XXH32. All shards must use the same one, or they would disagree about which shard coordinates a
-   * room.
-   */
+  /** The hash function XXH32. With another one, shards would disagree about which of them coordinates a room. */
   readonly hash: TextHash
   /** Returns 32 random bits. */
   readonly random: () => number
   readonly mayAct: (nowMs: number) => boolean
   /** By default, all shards are assumed to run the same build of the game. */
   readonly schemaOf?: SchemaOf
-  /**
-   * The decisions that keep a room from having two owners, as functions. Only tests set this: they put in a wrong
-   * function, and check that the simulation finds the mistake.
-   */
+  /** Only tests set this: they put in a wrong rule, and check that the simulation finds the mistake. */
   readonly rules?: RoomRules
   /**
    * Called when a coordinator reports that a room has ended. Its copies can be deleted, unless they come from an owner
@@ -40,10 +31,7 @@ export interface Installed {
   readonly view: Membership
   readonly ring: Ring
   readonly lives: ReadonlySet<ShardId>
-  /**
-   * Until this time, on the local clock, rooms of removed shards must not be taken over, because these shards may still
-   * have a lease.
-   */
+  /** Until this time, on the local clock, removed shards may still have a lease, and run their rooms. */
   readonly takeoverFromMs: number
 }
 
@@ -51,11 +39,12 @@ export interface RoomsContext extends Required<ClusterRoomsOptions> {
   readonly callbacks: OwnershipCallbacks
   /** Rooms that have ended, as far as this shard knows. */
   readonly over: EndedRooms
-  /**
-   * Sends a message. It also names the membership (list of shards) that this shard has installed. Receivers act on it
-   * only if they have installed the same one. A message to this shard itself is processed immediately.
-   */
-  say(to: ShardId, body: RoomMessageBody, nowMs: number): void
+  /** Undefined until this shard has joined a cluster. */
+  readonly installed: Installed | undefined
+  /** Sends a message. One to this shard itself is processed immediately. */
+  send(to: ShardId, body: RoomMessageBody, nowMs: number): void
+  /** Sends a message to the coordinator of this room. */
+  sendToCoordinator(id: string, body: RoomMessageBody, nowMs: number): void
 }
 
 /** Delay before an unanswered message is repeated. For most messages it doubles each time, up to `MAX_RETRY_MS`. */

@@ -11,7 +11,7 @@ import type { RoomMessage } from './messages.ts'
 const MAX_KEPT = 128
 const MAX_OF_ONE = 8
 
-export interface Early {
+interface Early {
   readonly from: ShardId
   readonly message: RoomMessage
 }

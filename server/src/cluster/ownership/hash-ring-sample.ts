@@ -1,19 +1,15 @@
 /** Sample points on the hash ring, and the shard that each belongs to. The dashboard draws them. */
 
-import type { Membership } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
-import { makeRing, type TextHash } from './hash-ring.ts'
+import type { Ring, TextHash } from './hash-ring.ts'
+
+export type RingSample = readonly (readonly [place: number, life: ShardId])[]
 
 /**
  * Returns `count` points of the hash ring, with the shard that each belongs to. `place` is the position on the ring,
  * from 0 to 1. The points are sorted by it.
  */
-export function sampleRing(
-  membership: Membership,
-  hash: TextHash,
-  count: number,
-): readonly (readonly [place: number, life: ShardId])[] {
-  const ring = makeRing(membership, hash)
+export function sampleRing(ring: Ring, hash: TextHash, count: number): RingSample {
   const sample = Array.from({ length: count }, (_, at) => {
     const id = `example-${at}`
     return [(hash(id) >>> 0) / 2 ** 32, ring.coordinatorOf(id)] as const

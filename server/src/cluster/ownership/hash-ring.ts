@@ -23,15 +23,9 @@ export type TextHash = (text: string) => number
  */
 const POINTS = 512
 const FULL_WEIGHT = 100
-/**
- * The most positions on the circle that are tried for one room. Even if all members have weight 1, the chance that a
- * room needs more is only 2e-9.
- */
+/** The most positions that are tried for one room. Even if all weights are 1, the chance to need more is 2e-9. */
 const MAX_PLACES = 2_000
-/**
- * Must be greater than the number of members. For sorting, each point is stored together with the index of its member,
- * in one number: point * MAX_RANKS + index.
- */
+/** More than there are members. Points are sorted as one number with the member's index: point * MAX_RANKS + index. */
 const MAX_RANKS = 65_536
 /** `#placeOf` calls `hash32` twice with the same numbers, except for this one. It can be any number but 0. */
 const STAY = 0x5bd1e995
@@ -86,21 +80,16 @@ class PointRing implements Ring {
     const place = this.#placeOf(roomId)
     const around = this.#membersFrom(place)
     const coordinator = around.shift()
-    const zones = new Set(coordinator === undefined ? [] : [coordinator.zone])
-    const chosen: ShardId[] = []
-    const same: Member[] = []
-    for (const member of around) {
-      if (zones.has(member.zone)) same.push(member)
-      else {
-        zones.add(member.zone)
-        chosen.push(member.life)
-      }
+    const firsts = new Map<string, Member>()
+    for (const member of around) if (!firsts.has(member.zone)) firsts.set(member.zone, member)
+    const rank = (member: Member) => {
+      if (member.zone === coordinator?.zone) return 2
+      return firsts.get(member.zone) === member ? 0 : 1
     }
-    const rest = [
-      ...same.filter((member) => member.zone !== coordinator?.zone),
-      ...same.filter((member) => member.zone === coordinator?.zone),
-    ]
-    return [...chosen, ...rest.map((member) => member.life)].slice(0, count)
+    return around
+      .sort((a, b) => rank(a) - rank(b))
+      .slice(0, count)
+      .map(({ life }) => life)
   }
 
   /** Index of the point on the circle whose member coordinates the room. */

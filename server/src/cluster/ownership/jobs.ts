@@ -15,22 +15,21 @@ export interface Job {
   stop(nowMs: number): void
 }
 
-export interface JobRules {
-  /**
-   * Whether this shard may run the jobs now. It must be the oldest member and have a lease, and the leases of all
-   * removed members must have ended.
-   */
-  mayRun(shard: {
-    readonly isOldest: boolean
-    readonly mayAct: boolean
-    readonly nowMs: number
-    readonly takeoverFromMs: number
-  }): boolean
+interface RunnerFacts {
+  readonly isOldest: boolean
+  readonly mayAct: boolean
+  readonly nowMs: number
+  /** The leases of all removed members have ended at this time. */
+  readonly takeoverFromMs: number
 }
 
-export const JOB_RULES: JobRules = {
-  mayRun: ({ isOldest, mayAct, nowMs, takeoverFromMs }) => isOldest && mayAct && nowMs >= takeoverFromMs,
+export const JOB_RULES = {
+  /** Whether this shard may run the jobs now. */
+  mayRun: ({ isOldest, mayAct, nowMs, takeoverFromMs }: RunnerFacts): boolean =>
+    isOldest && mayAct && nowMs >= takeoverFromMs,
 }
+
+export type JobRules = Readonly<typeof JOB_RULES>
 
 export interface JobsOptions {
   readonly life: ShardId

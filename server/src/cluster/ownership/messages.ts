@@ -3,27 +3,31 @@
  * member list (the membership). A shard acts on the message only if it has the same version. A shard that needs an
  * answer repeats its message.
  */
-import { isCount, isPlainObject, isRecord, isRoomId, isText } from '@tickmesh/shared/internal'
+import {
+  flag,
+  is,
+  isPlainObject,
+  isRecord,
+  kindsOf,
+  listOf,
+  optional,
+  readerOf,
+  record,
+  where,
+} from '@tickmesh/shared/internal'
 import type { MembershipId, RoomEpoch } from '../membership/membership.ts'
-import { parseEpoch, parseMembershipId } from '../message-fields.ts'
-import { isShardId, type ShardId } from '../shard-id.ts'
+import { COUNT, EPOCH, parseMembershipId, ROOM_ID, SHARD_ID, text } from '../message-fields.ts'
+import type { ShardId } from '../shard-id.ts'
+import type { CopyClaim } from './api.ts'
 
 export interface RoomClaim {
   readonly id: string
   readonly epoch: RoomEpoch
 }
 
-/** A room of which the sender has a copy up to this tick. */
-export interface CopyClaimMessage extends RoomClaim {
-  readonly tick: number
-}
-
 export type Attributes = Readonly<Record<string, unknown>>
 
-/**
- * A coordinator's answer to the question which shard runs a room. The answer has no address, because every shard finds
- * the owner's address in the membership.
- */
+/** Where a room runs, according to its coordinator. Every shard finds the owner's address in the membership. */
 export type CoordinatorAnswer =
   | { readonly kind: 'at'; readonly owner: ShardId; readonly epoch: RoomEpoch }
   | { readonly kind: 'none' }
@@ -41,16 +45,14 @@ type Body =
       readonly chunk: number
       readonly chunks: number
       readonly rooms: readonly RoomClaim[]
-      readonly held: readonly CopyClaimMessage[]
+      readonly held: readonly CopyClaim[]
       readonly gone: readonly RoomClaim[]
       readonly over: readonly RoomClaim[]
     }
   | { readonly t: 'claimed'; readonly chunk: number }
   /** To an owner: close the room, because its epoch is not the latest. `epoch` is the later one. */
   | { readonly t: 'outranked'; readonly id: string; readonly epoch: RoomEpoch }
-  /**
-   * To a coordinator: which shard runs this room? `request` is an id that the sender has chosen. The answer repeats it.
-   */
+  /** To a coordinator: which shard runs this room? The answer repeats the id `request`. */
   | { readonly t: 'find'; readonly request: number; readonly id: string }
   /**
    * To a coordinator: create this room, or say which shard runs it. All requests with an id below `settled` are
@@ -83,10 +85,7 @@ type Body =
   /** To a coordinator: the sender does not run this room any more. */
   | { readonly t: 'ended'; readonly id: string; readonly epoch: RoomEpoch }
   | { readonly t: 'noted'; readonly id: string; readonly epoch: RoomEpoch }
-  /**
-   * From a room's owner to the coordinator: reserve an epoch (owner number) for the room's next owner, the shard `to`.
-   * `epoch` is that of the present owner.
-   */
+  /** From a room's owner, with its `epoch`, to the coordinator: reserve an epoch for the next owner, the shard `to`. */
   | {
       readonly t: 'rename'
       readonly request: number
@@ -113,121 +112,49 @@ export type RoomMessageBody = Body
 export const CHUNK_ROOMS = 400
 /** The most `claims` messages for one report. So a member can report up to 400,000 rooms to one coordinator. */
 const MAX_CHUNKS = 1_000
-const MAX_WHY = 100
-const MAX_SCHEMA = 16
+
+const CLAIM = { id: ROOM_ID, epoch: EPOCH }
+const CLAIMS = listOf(record<RoomClaim>(CLAIM), CHUNK_ROOMS)
+const ATTRIBUTES = is(isPlainObject)
+const ANSWER = kindsOf<CoordinatorAnswer, 'kind'>('kind', {
+  at: { owner: SHARD_ID, epoch: EPOCH },
+  none: {},
+  lost: {},
+  unknown: { why: text(100) },
+})
+const BODY = kindsOf<Body, 't'>('t', {
+  claims: {
+    chunk: COUNT,
+    chunks: COUNT,
+    rooms: CLAIMS,
+    held: listOf(record<CopyClaim>({ ...CLAIM, tick: COUNT }), CHUNK_ROOMS),
+    gone: CLAIMS,
+    over: CLAIMS,
+  },
+  claimed: { chunk: COUNT },
+  outranked: CLAIM,
+  find: { request: COUNT, id: ROOM_ID },
+  make: { request: COUNT, settled: COUNT, id: ROOM_ID, attributes: ATTRIBUTES, schema: optional(text(16)) },
+  found: { request: COUNT, answer: ANSWER },
+  open: { settled: COUNT, ...CLAIM, attributes: ATTRIBUTES, takeOver: flag },
+  opened: { k: COUNT, isOpen: flag },
+  ended: CLAIM,
+  noted: CLAIM,
+  rename: { request: COUNT, ...CLAIM, to: SHARD_ID },
+  renamed: { request: COUNT, epoch: EPOCH },
+  refused: { request: COUNT },
+  runs: CLAIM,
+  registered: CLAIM,
+  over: CLAIM,
+  taken: { owner: SHARD_ID, ...CLAIM },
+})
+const readBody = readerOf(
+  where(BODY, (body) => body.t !== 'claims' || (body.chunks <= MAX_CHUNKS && body.chunk < body.chunks)),
+)
 
 /** Returns undefined for anything that is not a valid message, such as one from an incompatible version. */
 export function parseRoomMessage(value: unknown): RoomMessage | undefined {
-  if (!isRecord(value)) return undefined
-  const membership = parseMembershipId(value.view)
-  const body = parseBody(value)
+  const body = readBody(value)
+  const membership = parseMembershipId(isRecord(value) ? value.view : undefined)
   return membership === undefined || body === undefined ? undefined : { view: membership, ...body }
-}
-
-function parseBody(value: Record<string, unknown>): Body | undefined {
-  const { t } = value
-  switch (t) {
-    case 'claims':
-      return parseClaims(value)
-    case 'claimed':
-      return isCount(value.chunk) ? { t, chunk: value.chunk } : undefined
-    case 'outranked':
-    case 'ended':
-    case 'noted':
-    case 'runs':
-    case 'registered':
-    case 'over': {
-      const room = parseClaim(value)
-      return room === undefined ? undefined : { t, ...room }
-    }
-    case 'taken': {
-      const { owner } = value
-      const room = parseClaim(value)
-      return room === undefined || !isShardId(owner) ? undefined : { t, owner, ...room }
-    }
-    case 'find':
-      return isCount(value.request) && isRoomId(value.id) ? { t, request: value.request, id: value.id } : undefined
-    case 'make': {
-      const { request, settled, id, attributes, schema } = value
-      if (!isCount(request) || !isCount(settled) || !isRoomId(id) || !isPlainObject(attributes)) return undefined
-      return { t, request, settled, id, attributes, ...(isText(schema, MAX_SCHEMA) ? { schema } : {}) }
-    }
-    case 'found': {
-      const answer = parseAnswer(value.answer)
-      return answer === undefined || !isCount(value.request) ? undefined : { t, request: value.request, answer }
-    }
-    case 'open': {
-      const { settled, attributes, takeOver } = value
-      const room = parseClaim(value)
-      if (room === undefined || !isCount(settled) || !isPlainObject(attributes)) return undefined
-      return typeof takeOver === 'boolean' ? { t, settled, ...room, attributes, takeOver } : undefined
-    }
-    case 'rename': {
-      const { request, to } = value
-      const room = parseClaim(value)
-      return room !== undefined && isCount(request) && isShardId(to) ? { t, request, ...room, to } : undefined
-    }
-    case 'renamed': {
-      const epoch = parseEpoch(value.epoch)
-      return epoch !== undefined && isCount(value.request) ? { t, request: value.request, epoch } : undefined
-    }
-    case 'refused':
-      return isCount(value.request) ? { t, request: value.request } : undefined
-    case 'opened':
-      return isCount(value.k) && typeof value.isOpen === 'boolean' ? { t, k: value.k, isOpen: value.isOpen } : undefined
-    default:
-      return undefined
-  }
-}
-
-function parseClaims({
-  chunk,
-  chunks,
-  rooms,
-  held: copies,
-  gone,
-  over: ended,
-}: Record<string, unknown>): Body | undefined {
-  if (!isCount(chunk) || !isCount(chunks) || chunks > MAX_CHUNKS || chunk >= chunks) return undefined
-  const lists = {
-    rooms: parseList(rooms, parseClaim),
-    held: parseList(copies, parseCopyClaim),
-    gone: parseList(gone, parseClaim),
-    over: parseList(ended, parseClaim),
-  }
-  if (!lists.rooms || !lists.held || !lists.gone || !lists.over) return undefined
-  return { t: 'claims', chunk, chunks, rooms: lists.rooms, held: lists.held, gone: lists.gone, over: lists.over }
-}
-
-function parseList<Claim>(
-  value: unknown,
-  parse: (item: Record<string, unknown>) => Claim | undefined,
-): Claim[] | undefined {
-  if (!Array.isArray(value) || value.length > CHUNK_ROOMS) return undefined
-  const claims: Claim[] = []
-  for (const item of value) {
-    const claim = isRecord(item) ? parse(item) : undefined
-    if (claim === undefined) return undefined
-    claims.push(claim)
-  }
-  return claims
-}
-
-function parseCopyClaim(value: Record<string, unknown>): CopyClaimMessage | undefined {
-  const room = parseClaim(value)
-  return room !== undefined && isCount(value.tick) ? { ...room, tick: value.tick } : undefined
-}
-
-function parseClaim({ id, epoch }: Record<string, unknown>): RoomClaim | undefined {
-  const parsed = parseEpoch(epoch)
-  return isRoomId(id) && parsed !== undefined ? { id, epoch: parsed } : undefined
-}
-
-function parseAnswer(value: unknown): CoordinatorAnswer | undefined {
-  if (!isRecord(value)) return undefined
-  const { kind, owner, why } = value
-  if (kind === 'none' || kind === 'lost') return { kind }
-  if (kind === 'unknown') return typeof why === 'string' && why.length <= MAX_WHY ? { kind, why } : undefined
-  const epoch = parseEpoch(value.epoch)
-  return kind === 'at' && isShardId(owner) && epoch !== undefined ? { kind, owner, epoch } : undefined
 }

@@ -7,57 +7,35 @@
 import { isSameEpoch, memberOf, type RoomEpoch } from '../membership/membership.ts'
 import { firstDue, postpone } from '../retry.ts'
 import type { ShardId } from '../shard-id.ts'
-import { type Installed, MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
-import type { Attributes } from './messages.ts'
+import { type Answers, answersTo, settle } from './answers.ts'
+import { MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
+import type { Attributes, RoomClaim } from './messages.ts'
 import { type Grant, Preparations } from './preparations.ts'
 
-/**
- * The most answers to one coordinator's assignments that this shard remembers. The list of rooms that have moved away
- * has the same limit.
- */
+/** The most answers to one coordinator, reports and rooms that have moved away that this shard remembers. */
 const MAX_KEPT = 20_000
+const NO_EPOCH = { generation: 0, view: 0, k: 0 }
 
-interface CoordinatorGrants {
-  settled: number
-  /** Whether this shard has started the room that was assigned to it. The key is the `epoch.k` of the assignment. */
-  readonly answers: Map<number, boolean>
-}
-
-interface End {
-  readonly epoch: RoomEpoch
+/**
+ * What this shard repeats to a room's coordinator until the coordinator confirms it: the room does not run here any
+ * more (`ended`), or it runs here after a move (`runs`).
+ */
+interface Report extends RoomClaim {
+  readonly t: 'ended' | 'runs'
   dueMs: number
-}
-
-interface OwnerReport extends End {
   retryMs: number
 }
 
 export class Owner {
   readonly owned = new Map<string, RoomEpoch>()
   readonly #context: RoomsContext
-  #installed: Installed | undefined
-  /** How this shard has answered each coordinator's assignments. Cleared when the membership changes. */
-  readonly #grants = new Map<ShardId, CoordinatorGrants>()
-  /**
-   * Rooms that do not run here any more, by id. This shard reports each of them to the room's coordinator until the
-   * coordinator confirms it. A change of membership clears the list, because all shards then report the rooms that they
-   * still run.
-   */
-  readonly #ending = new Map<string, End>()
-  /**
-   * Rooms that were moved here, or that continue here after a failed move, by id. This shard reports each of them to
-   * the room's coordinator until the coordinator confirms it.
-   */
-  readonly #running = new Map<string, OwnerReport>()
-  /**
-   * Rooms that this shard has stopped for a move, while it does not know yet whether another shard runs them. The value
-   * is the epoch (owner number) that this shard had.
-   */
+  /** Rooms that were stopped for a move, with this shard's epochs, until it knows that another shard runs them. */
   readonly #stopped = new Map<string, RoomEpoch>()
-  /**
-   * Rooms that were moved away, with the epoch (owner number) of the new owner. The coordinator may not know of the
-   * move yet. Cleared when the membership changes.
-   */
+  /** Whether this shard has started the rooms that each coordinator has assigned to it, by the `k` of their epochs. */
+  readonly #grants = new Map<ShardId, Answers<boolean>>()
+  /** Reports that the coordinators have not confirmed yet. The key is made of the kind and the room id. */
+  readonly #reports = new Map<string, Report>()
+  /** The new owners' epochs of rooms that were moved away. The coordinator may not know of the move yet. */
   readonly #given = new Map<string, RoomEpoch>()
   readonly #preparations: Preparations
 
@@ -66,40 +44,36 @@ export class Owner {
     this.#preparations = new Preparations((id, maxMs) => context.callbacks.prepare?.(id, maxMs) !== false)
   }
 
-  install(installed: Installed): void {
-    this.#installed = installed
+  /** Forgets what concerns the coordinators of the earlier membership: all shards now report their rooms anyway. */
+  viewInstalled(): void {
     this.#grants.clear()
-    this.#ending.clear()
-    this.#running.clear()
+    this.#reports.clear()
     this.#given.clear()
     this.#preparations.clear()
   }
 
   get nextMs(): number {
-    return Math.min(firstDue(this.#ending.values()), firstDue(this.#running.values()), this.#preparations.nextMs)
+    return Math.min(firstDue(this.#reports.values()), this.#preparations.nextMs)
   }
 
-  /**
-   * Number of reports that the coordinators have not confirmed yet: of rooms that have ended here, and of rooms that
-   * run here after a move.
-   */
+  /** Number of reports that the coordinators have not confirmed yet. */
   get waiting(): number {
-    return this.#ending.size + this.#running.size
+    return this.#reports.size
   }
 
-  *claims(): IterableIterator<{ readonly id: string; readonly epoch: RoomEpoch }> {
+  *claims(): IterableIterator<RoomClaim> {
     const { rules } = this.#context
     for (const [id, epoch] of this.owned) yield { id, epoch }
     for (const [id, epoch] of this.#stopped) if (rules.isRun({ halted: true })) yield { id, epoch }
   }
 
   tick(nowMs: number): void {
-    for (const [id, end] of [...this.#ending]) if (nowMs >= end.dueMs) this.#report(id, end, nowMs)
-    for (const [id, report] of [...this.#running]) if (nowMs >= report.dueMs) this.#reportRuns(id, report, nowMs)
+    for (const report of [...this.#reports.values()]) if (nowMs >= report.dueMs) this.#send(report, nowMs)
     const next = this.#preparations.next(nowMs)
     if (next !== undefined) this.granted(next.coordinator, next.grant, nowMs)
   }
 
+  /** Starts a new room. Returns false if this shard cannot run it. */
   openOwn(id: string, epoch: RoomEpoch, attributes: Attributes): boolean {
     if (this.owned.has(id) || this.#stopped.has(id) || !this.#context.callbacks.open(id, epoch, attributes))
       return false
@@ -107,112 +81,88 @@ export class Owner {
     return true
   }
 
-  /** Continues a room from this shard's copy. Returns false if it cannot. */
-  takeOver(id: string, epoch: RoomEpoch): boolean {
-    if (this.owned.has(id) || !this.#context.callbacks.takeOver(id, epoch)) return false
-    this.#owns(id, epoch)
-    return true
-  }
-
+  /** A coordinator asks this shard to start a new room, or to continue one from its copy. */
   granted(coordinator: ShardId, grant: Grant, nowMs: number): void {
-    const { settled, id, epoch, attributes, takeOver } = grant
-    const installed = this.#installed
+    const { id, epoch, attributes, takeOver } = grant
+    const { installed, rules, send } = this.#context
     if (installed === undefined) return
-    const grants = this.#grantsOf(coordinator, settled)
+    const answers = answersTo(this.#grants, coordinator, grant.settled)
+    const { settled, byRequest } = answers
     const { generation, number } = installed.view
-    const seen = grants.answers.get(epoch.k)
+    const before = byRequest.get(epoch.k)
     const mayAct = this.#context.mayAct(nowMs)
     // Without a lease, this shard must not start the room now. It does not refuse either, because it may have the only
     // copy, and the room would be lost. The coordinator will ask again.
-    if (takeOver && !mayAct && seen === undefined) return
-    const mayOpen = this.#context.rules.mayOpen({
+    if (takeOver && !mayAct && before === undefined) return
+    const mayOpen = rules.mayOpen({
       epoch,
       installed: { generation, number },
-      settled: grants.settled,
-      seen: seen !== undefined,
+      settled,
+      seen: before !== undefined,
       isFromHome: installed.ring.coordinatorOf(id) === coordinator,
       mayAct,
     })
     // This is an old message that arrives late. The coordinator no longer waits for an answer.
-    if (!mayOpen && seen === undefined && epoch.k < grants.settled) return
+    if (!mayOpen && before === undefined && epoch.k < settled) return
     // Until the copy is ready, the coordinator gets no answer, and lets no other shard run the room.
     if (takeOver && mayOpen && !this.#preparations.isReady({ coordinator, grant }, nowMs)) return
-    const open = () => (takeOver ? this.takeOver(id, epoch) : this.openOwn(id, epoch, attributes))
-    const isOpen = mayOpen ? open() : (seen ?? false)
-    grants.answers.set(epoch.k, isOpen)
+    const open = () => (takeOver ? this.#takeOver(id, epoch) : this.openOwn(id, epoch, attributes))
+    const isOpen = mayOpen ? open() : (before ?? false)
+    byRequest.set(epoch.k, isOpen)
     // If there are too many answers, forget the older half. Late repetitions of those assignments are then ignored, so
     // that they cannot start a room again.
-    if (grants.answers.size > MAX_KEPT) settle(grants, median([...grants.answers.keys()]))
-    this.#context.say(coordinator, { t: 'opened', k: epoch.k, isOpen }, nowMs)
+    if (byRequest.size > MAX_KEPT) settle(answers, median([...byRequest.keys()]))
+    send(coordinator, { t: 'opened', k: epoch.k, isOpen }, nowMs)
   }
 
-  /**
-   * The coordinator knows that the room has or had an owner with this epoch. If it is greater than this shard's own
-   * epoch, this shard closes the room.
-   */
+  /** The room has or had an owner with this epoch. If it is greater than this shard's, this shard closes the room. */
   superseded(id: string, epoch: RoomEpoch, nowMs: number): void {
     const mine = this.owned.get(id)
-    if (mine !== undefined && !this.#context.rules.isOutranked(mine, epoch)) return
     if (mine !== undefined) {
-      this.owned.delete(id)
-      this.#running.delete(id)
+      if (!this.#context.rules.isOutranked(mine, epoch)) return
+      this.#release(id)
       this.#context.callbacks.close(id, 'lost-ownership')
-    }
+    } else if (this.#reports.size >= MAX_KEPT) return
     // Confirm that the room is closed, even if it was closed earlier: that confirmation may have been lost. If too many
-    // confirmations are waiting, skip this one: the coordinator repeats its message.
-    if (mine === undefined && this.#ending.size >= MAX_KEPT) return
-    this.reportEnd(id, mine ?? { generation: 0, view: 0, k: 0 }, nowMs)
+    // confirmations are waiting, this one was skipped: the coordinator repeats its message.
+    this.reportEnd(id, mine ?? NO_EPOCH, nowMs)
   }
 
   ended(id: string, nowMs: number): void {
-    const epoch = this.owned.get(id)
+    const epoch = this.#release(id)
     if (epoch === undefined) return
-    this.owned.delete(id)
-    this.#running.delete(id)
     this.#context.over.note(id, epoch, nowMs)
     this.reportEnd(id, epoch, nowMs)
   }
 
   /** The room was stopped for a move. No shard may continue it with the present epoch (owner number). */
   halted(id: string): void {
-    const epoch = this.owned.get(id)
-    if (epoch === undefined) return
-    this.owned.delete(id)
-    this.#running.delete(id)
-    this.#stopped.set(id, epoch)
+    const epoch = this.#release(id)
+    if (epoch !== undefined) this.#stopped.set(id, epoch)
   }
 
-  /**
-   * Call this when this shard runs a room that was moved here, or continues a room after a failed move. Informs the
-   * room's coordinator, and repeats the message until the coordinator confirms it.
-   */
+  /** This shard runs a room that was moved here, or continues a room after a failed move. */
   runs(id: string, epoch: RoomEpoch, nowMs: number): void {
     const mine = this.owned.get(id)
     if (mine !== undefined && !this.#context.rules.isOutranked(mine, epoch)) return
     this.#owns(id, epoch)
-    const report: OwnerReport = { epoch, dueMs: nowMs, retryMs: RETRY_MS }
-    this.#running.set(id, report)
-    this.#reportRuns(id, report, nowMs)
+    this.#report('runs', id, epoch, nowMs)
   }
 
-  registered(id: string, epoch: RoomEpoch): void {
-    const report = this.#running.get(id)
-    if (report !== undefined && isSameEpoch(report.epoch, epoch)) this.#running.delete(id)
-  }
-
+  /** Another shard continues the room that was stopped here, with this epoch. */
   gave(id: string, epoch: RoomEpoch): void {
-    if (!this.#stopped.delete(id)) return
-    if (this.#given.size < MAX_KEPT) this.#given.set(id, epoch)
+    if (this.#stopped.delete(id) && this.#given.size < MAX_KEPT) this.#given.set(id, epoch)
   }
 
   /** Another shard has taken over a room that was stopped here for a move, or of which this shard has a copy. */
   taken(id: string, owner: ShardId, epoch: RoomEpoch): void {
-    this.#context.callbacks.continued?.(id)
+    const { callbacks, installed, rules } = this.#context
+    callbacks.continued?.(id)
     const mine = this.#stopped.get(id)
-    const url = this.#installed && memberOf(this.#installed.view, owner)?.url
-    if (mine === undefined || url === undefined || !this.#context.rules.isOutranked(mine, epoch)) return
+    const url = installed && memberOf(installed.view, owner)?.url
+    if (mine === undefined || url === undefined || !rules.isOutranked(mine, epoch)) return
     this.#stopped.delete(id)
-    this.#context.callbacks.handedOver(id, owner, url, epoch)
+    callbacks.handedOver(id, owner, url, epoch)
   }
 
   /**
@@ -224,19 +174,15 @@ export class Owner {
     return this.#stopped.has(id) || (given !== undefined && this.#context.rules.isOutranked(epoch, given))
   }
 
-  /**
-   * Informs the room's coordinator that this shard no longer runs the room with this epoch (owner number). The message
-   * is repeated until the coordinator confirms it.
-   */
+  /** Tells the room's coordinator that this shard no longer runs the room with this epoch (owner number). */
   reportEnd(id: string, epoch: RoomEpoch, nowMs: number): void {
-    const end: End = { epoch, dueMs: nowMs }
-    this.#ending.set(id, end)
-    this.#report(id, end, nowMs)
+    this.#report('ended', id, epoch, nowMs)
   }
 
-  noted(id: string, epoch: RoomEpoch): void {
-    const end = this.#ending.get(id)
-    if (end !== undefined && isSameEpoch(end.epoch, epoch)) this.#ending.delete(id)
+  /** The coordinator has confirmed a report. */
+  confirmed(t: Report['t'], id: string, epoch: RoomEpoch): void {
+    const report = this.#reports.get(`${t} ${id}`)
+    if (report !== undefined && isSameEpoch(report.epoch, epoch)) this.#reports.delete(`${t} ${id}`)
   }
 
   /** This shard has left the cluster, so all its rooms close. */
@@ -244,10 +190,14 @@ export class Owner {
     const ids = [...this.owned.keys(), ...this.#stopped.keys()]
     this.owned.clear()
     this.#stopped.clear()
-    this.#ending.clear()
-    this.#running.clear()
-    this.#preparations.clear()
+    this.viewInstalled()
     for (const id of ids) this.#context.callbacks.close(id, 'removed')
+  }
+
+  #takeOver(id: string, epoch: RoomEpoch): boolean {
+    if (this.owned.has(id) || !this.#context.callbacks.takeOver(id, epoch)) return false
+    this.#owns(id, epoch)
+    return true
   }
 
   #owns(id: string, epoch: RoomEpoch): void {
@@ -256,29 +206,26 @@ export class Owner {
     this.#given.delete(id)
   }
 
-  #reportRuns(id: string, report: OwnerReport, nowMs: number): void {
-    postpone(report, MAX_RETRY_MS, nowMs)
-    const coordinator = this.#installed?.ring.coordinatorOf(id)
-    if (coordinator !== undefined) this.#context.say(coordinator, { t: 'runs', id, epoch: report.epoch }, nowMs)
+  /** Returns the epoch with which this shard has run the room until now. */
+  #release(id: string): RoomEpoch | undefined {
+    const epoch = this.owned.get(id)
+    this.owned.delete(id)
+    this.#reports.delete(`runs ${id}`)
+    return epoch
   }
 
-  #report(id: string, end: End, nowMs: number): void {
-    end.dueMs = nowMs + RETRY_MS
-    const coordinator = this.#installed?.ring.coordinatorOf(id)
-    if (coordinator !== undefined) this.#context.say(coordinator, { t: 'ended', id, epoch: end.epoch }, nowMs)
+  #report(t: Report['t'], id: string, epoch: RoomEpoch, nowMs: number): void {
+    const report = { t, id, epoch, dueMs: nowMs, retryMs: RETRY_MS }
+    this.#reports.set(`${t} ${id}`, report)
+    this.#send(report, nowMs)
   }
 
-  #grantsOf(coordinator: ShardId, settled: number): CoordinatorGrants {
-    const grants = this.#grants.get(coordinator) ?? { settled: 0, answers: new Map<number, boolean>() }
-    this.#grants.set(coordinator, grants)
-    if (settled > grants.settled) settle(grants, settled)
-    return grants
+  #send(report: Report, nowMs: number): void {
+    const { t, id, epoch } = report
+    // The interval between reports of an ended room does not grow.
+    postpone(report, t === 'ended' ? RETRY_MS : MAX_RETRY_MS, nowMs)
+    this.#context.sendToCoordinator(id, { t, id, epoch }, nowMs)
   }
-}
-
-function settle(grants: CoordinatorGrants, settled: number): void {
-  grants.settled = settled
-  for (const k of [...grants.answers.keys()]) if (k < settled) grants.answers.delete(k)
 }
 
 function median(numbers: number[]): number {

@@ -7,35 +7,40 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { assertPlain, isRoomId } from '@tickmesh/shared/internal'
-import { compareMemberships, type Membership, memberOf, type RoomEpoch } from '../membership/membership.ts'
+import { compareMemberships, idOf, type Membership, memberOf, type RoomEpoch } from '../membership/membership.ts'
 import type { PeerLane, Protocol, ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
-import type { CreateRequest, LocateAnswer, OwnershipCallbacks, RoomPlace, RoomsApi } from './api.ts'
-import { NO_CLAIMS, OutgoingClaims } from './claims.ts'
+import type { CreateRequest, LocateAnswer, OwnershipCallbacks, RoomPlace } from './api.ts'
+import { noClaims, OutgoingClaims } from './claims.ts'
 import type { ClusterRoomsOptions, Installed, RoomsContext } from './context.ts'
 import { Coordinator } from './coordinator.ts'
 import { EarlyClaims } from './early-claims.ts'
 import { EndedRooms } from './ended-rooms.ts'
 import { makeRing } from './hash-ring.ts'
+import { type RingSample, sampleRing } from './hash-ring-sample.ts'
 import { LocationRequests } from './location-requests.ts'
-import type { CopyClaimMessage, RoomClaim, RoomMessage, RoomMessageBody } from './messages.ts'
+import type { RoomClaim, RoomMessage, RoomMessageBody } from './messages.ts'
 import { Owner } from './owner.ts'
 import { ReassignmentRequests } from './reassignment-requests.ts'
 import { ROOM_RULES } from './rules.ts'
 
-export class Ownership implements RoomsApi, Protocol<RoomMessage> {
+const LEFT = { kind: 'unknown', why: 'this shard has left the cluster' } as const
+
+export class Ownership implements Protocol<RoomMessage> {
   readonly #context: RoomsContext
   readonly #host: ProtocolHost<RoomMessage>
   readonly #owner: Owner
-  readonly #coordinator: Coordinator
-  readonly #asker: LocationRequests
+  readonly #locations: LocationRequests
   readonly #reassignments: ReassignmentRequests
   readonly #early = new EarlyClaims()
   #installed: Installed | undefined
+  /** Undefined until this shard has joined a cluster. */
+  #coordinator: Coordinator | undefined
   #outgoing: OutgoingClaims
-  #isOver = false
+  #hasLeft = false
 
   constructor(options: ClusterRoomsOptions, callbacks: OwnershipCallbacks, host: ProtocolHost<RoomMessage>) {
+    const installed = () => this.#installed
     this.#host = host
     this.#context = {
       ...options,
@@ -44,63 +49,71 @@ export class Ownership implements RoomsApi, Protocol<RoomMessage> {
       schemaOf: options.schemaOf ?? (() => undefined),
       over: new EndedRooms(),
       callbacks,
-      say: (to, body, nowMs) => this.#send(to, body, nowMs),
+      get installed() {
+        return installed()
+      },
+      send: (to, body, nowMs) => this.#send(to, body, nowMs),
+      sendToCoordinator: (id, body, nowMs) => {
+        const coordinator = this.#installed?.ring.coordinatorOf(id)
+        if (coordinator !== undefined) this.#send(coordinator, body, nowMs)
+      },
     }
     this.#owner = new Owner(this.#context)
-    this.#coordinator = new Coordinator(this.#context, this.#owner)
-    this.#asker = new LocationRequests(this.#context, this.#owner)
+    this.#locations = new LocationRequests(this.#context, this.#owner)
     this.#reassignments = new ReassignmentRequests(this.#context)
-    this.#outgoing = new OutgoingClaims(this.#context.say)
+    this.#outgoing = new OutgoingClaims(this.#context.send, new Map())
   }
 
+  /** The rooms that this shard runs, by room id. The value is the epoch (owner number) with which it runs the room. */
   get owned(): ReadonlyMap<string, RoomEpoch> {
     return this.#owner.owned
   }
 
+  /** The rooms that this shard coordinates, and where they run, by room id. */
   get homed(): ReadonlyMap<string, RoomPlace> {
-    return this.#coordinator.homed
+    return this.#coordinator?.rooms.places ?? new Map()
   }
 
   /** Number of requests, assignments and reports that are not answered yet. */
   get waiting(): number {
-    return (
-      this.#asker.waiting + this.#coordinator.assignment.waiting + this.#owner.waiting + this.#reassignments.waiting
-    )
+    const assignments = this.#coordinator?.assignment.waiting ?? 0
+    return this.#locations.waiting + assignments + this.#owner.waiting + this.#reassignments.waiting
   }
 
   /** Members that have not reported all their rooms to this coordinator yet. */
   get waitingFor(): readonly ShardId[] {
-    return this.#coordinator.waitingFor
+    return [...(this.#coordinator?.rooms.claims.waitingFor ?? [])]
   }
 
   get nextMs(): number {
     return Math.min(
       this.#outgoing.nextMs,
       this.#owner.nextMs,
-      this.#coordinator.nextMs,
-      this.#asker.nextMs,
+      this.#coordinator?.nextMs ?? Number.POSITIVE_INFINITY,
+      this.#locations.nextMs,
       this.#reassignments.nextMs,
     )
   }
 
   viewInstalled(membership: Membership, _before: Membership | undefined, takeoverFromMs: number, nowMs: number): void {
     const last = this.#installed
-    if (this.#isOver || (last !== undefined && compareMemberships(membership, last.view) <= 0)) return
+    if (this.#hasLeft || (last !== undefined && compareMemberships(membership, last.view) <= 0)) return
     const installed: Installed = {
       view: membership,
       ring: makeRing(membership, this.#context.hash),
-      lives: new Set(membership.members.map(({ life: shardId }) => shardId)),
+      lives: new Set(membership.members.map(({ life }) => life)),
       takeoverFromMs: Math.max(takeoverFromMs, last?.takeoverFromMs ?? Number.NEGATIVE_INFINITY),
     }
     this.#installed = installed
-    this.#coordinator.install(installed)
-    this.#owner.install(installed)
-    this.#asker.install(installed)
-    this.#claim(installed, nowMs)
-    this.#reassignments.install(installed)
-    this.#coordinator.decide(nowMs)
+    const coordinator = new Coordinator(this.#context, installed, this.#owner, this.#coordinator)
+    this.#coordinator = coordinator
+    this.#owner.viewInstalled()
+    this.#locations.forgetPlaces()
+    this.#claim(installed, coordinator, nowMs)
+    this.#reassignments.stop()
+    coordinator.decide(nowMs)
     for (const { from, message } of this.#early.take(membership)) this.receive(from, message, nowMs)
-    this.#asker.askAgain(nowMs)
+    this.#locations.askAgain(nowMs)
   }
 
   /**
@@ -108,7 +121,7 @@ export class Ownership implements RoomsApi, Protocol<RoomMessage> {
    * They count as lost until another shard takes them over.
    */
   ownersGone(rooms: Iterable<RoomClaim>): void {
-    this.#coordinator.ownersGone(rooms)
+    this.#coordinator?.ownersGone(rooms)
   }
 
   /**
@@ -118,37 +131,53 @@ export class Ownership implements RoomsApi, Protocol<RoomMessage> {
   candidatesFor(id: string): readonly ShardId[] {
     if (this.#installed === undefined) return []
     const { ring, view: membership } = this.#installed
-    const { life: shardId } = this.#context
-    const ours = memberOf(membership, shardId)?.zone
-    const after = [ring.coordinatorOf(id), ...ring.successorsOf(id, membership.members.length)]
-    const staying = after
+    const { life: self } = this.#context
+    const ours = memberOf(membership, self)?.zone
+    const staying = [ring.coordinatorOf(id), ...ring.successorsOf(id, membership.members.length)]
       .flatMap((other) => memberOf(membership, other) ?? [])
-      .filter((one) => one.life !== shardId && !one.draining)
-    const able = staying.length > 0 ? staying : membership.members.filter((one) => one.life !== shardId)
-    const there = able.filter(({ zone }) => zone !== ours)
-    return [...there, ...able.filter(({ zone }) => zone === ours)].map((one) => one.life)
+      .filter(({ life, draining }) => life !== self && !draining)
+    const able = staying.length > 0 ? staying : membership.members.filter(({ life }) => life !== self)
+    return [...able.filter(({ zone }) => zone !== ours), ...able.filter(({ zone }) => zone === ours)].map(
+      ({ life }) => life,
+    )
   }
 
+  /** Data for the dashboard's picture of the hash ring, which distributes the rooms over the shards. */
+  sampleRing(count: number): RingSample {
+    return this.#installed === undefined ? [] : sampleRing(this.#installed.ring, this.#context.hash, count)
+  }
+
+  /** Finds the shard that runs a room. The callback is called exactly once: immediately, or within about 3 seconds. */
   locate(id: string, nowMs: number, done: (answer: LocateAnswer) => void): void {
     assertRoomId(id)
     const epoch = this.#owner.owned.get(id)
     if (epoch !== undefined) done({ kind: 'here', id, epoch })
-    else if (this.#isOver) done(OVER)
-    else this.#asker.locate(id, nowMs, done)
+    else if (this.#hasLeft) done(LEFT)
+    else this.#locations.locate(id, nowMs, done)
   }
 
+  /**
+   * Creates a room, or finds the one that has this id already. The callback is called exactly once, within about 5
+   * seconds.
+   */
   create(request: CreateRequest, nowMs: number, done: (answer: LocateAnswer) => void): void {
     const { id, attributes = {} } = request
     if (id !== undefined) assertRoomId(id)
     assertPlain(attributes, 'attributes')
-    if (this.#isOver) done(OVER)
-    else this.#asker.create(request, nowMs, done)
+    if (this.#hasLeft) done(LEFT)
+    else this.#locations.create(request, nowMs, done)
   }
 
+  /** Call this when a room that this shard runs has ended. */
   ended(id: string, nowMs: number): void {
     this.#owner.ended(id, nowMs)
   }
 
+  /**
+   * Asks the coordinator for the epoch (owner number) with which the shard `to` may run the room. This is needed to
+   * move a room, or to continue it here after a failed move. The callback is called once. It gets undefined if there
+   * can be no new owner now.
+   */
   nextEpoch(
     id: string,
     from: RoomEpoch,
@@ -156,18 +185,28 @@ export class Ownership implements RoomsApi, Protocol<RoomMessage> {
     nowMs: number,
     done: (epoch: RoomEpoch | undefined) => void,
   ): void {
-    if (this.#isOver) done(undefined)
+    if (this.#hasLeft) done(undefined)
     else this.#reassignments.ask({ id, from, to, done }, nowMs)
   }
 
+  /**
+   * Call this when this shard has stopped a room to move it, before it asks the target to continue it. This shard may
+   * run the room again only with a new epoch (owner number). If the membership changes meanwhile, any shard with a copy
+   * may be chosen to continue the room.
+   */
   halted(id: string, _nowMs: number): void {
     this.#owner.halted(id)
   }
 
+  /**
+   * Call this when this shard has started to run a room that was moved here, or has continued a room after a failed
+   * move. It reports that to the room's coordinator.
+   */
   runs(id: string, epoch: RoomEpoch, nowMs: number): void {
-    if (!this.#isOver) this.#owner.runs(id, epoch, nowMs)
+    if (!this.#hasLeft) this.#owner.runs(id, epoch, nowMs)
   }
 
+  /** Call this when another shard continues a room that was stopped here for a move. `epoch` is the new owner's. */
   gave(id: string, epoch: RoomEpoch, _nowMs: number): void {
     this.#owner.gave(id, epoch)
   }
@@ -177,67 +216,68 @@ export class Ownership implements RoomsApi, Protocol<RoomMessage> {
    * requests fail.
    */
   stop(): void {
-    if (this.#isOver) return
-    this.#isOver = true
-    this.#outgoing = new OutgoingClaims(this.#context.say)
+    if (this.#hasLeft) return
+    this.#hasLeft = true
+    this.#outgoing = new OutgoingClaims(this.#context.send, new Map())
     this.#owner.closeAll()
-    this.#asker.stop(OVER.why)
+    this.#locations.stop(LEFT.why)
     this.#reassignments.stop()
   }
 
   receive(from: ShardId, message: RoomMessage, nowMs: number): void {
     const installed = this.#installed
-    if (this.#isOver) return
+    if (this.#hasLeft) return
     if (installed === undefined || compareMemberships(message.view, installed.view) > 0) this.#early.keep(from, message)
     if (installed === undefined || !installed.lives.has(from)) return
-    const { generation, number } = installed.view
-    if (!this.#context.rules.acceptsView({ generation, number }, message.view)) return
+    if (!this.#context.rules.acceptsView(idOf(installed.view), message.view)) return
     this.#receive(from, message, nowMs)
-    this.#coordinator.decide(nowMs)
+    this.#coordinator?.decide(nowMs)
   }
 
   tick(nowMs: number): void {
-    if (this.#isOver) return
+    if (this.#hasLeft) return
     this.#outgoing.tick(nowMs)
     this.#owner.tick(nowMs)
-    this.#coordinator.tick(nowMs)
-    this.#asker.tick(nowMs)
+    this.#coordinator?.tick(nowMs)
+    this.#locations.tick(nowMs)
     this.#reassignments.tick(nowMs)
   }
 
   #receive(from: ShardId, message: RoomMessageBody, nowMs: number): void {
+    const coordinator = this.#coordinator
+    if (coordinator === undefined) return
     switch (message.t) {
       case 'claims':
-        this.#coordinator.claimed(from, message, message, nowMs)
+        coordinator.claimed(from, message, message, nowMs)
         return this.#send(from, { t: 'claimed', chunk: message.chunk }, nowMs)
       case 'claimed':
-        return this.#acknowledged(from, message.chunk, nowMs)
+        return this.#acknowledged(from, message.chunk, coordinator, nowMs)
       case 'outranked':
         return this.#owner.superseded(message.id, message.epoch, nowMs)
       case 'find':
-        return this.#coordinator.find(from, message.request, message.id, nowMs)
+        return coordinator.find(from, message.request, message.id, nowMs)
       case 'make':
-        return this.#coordinator.make(from, message, nowMs)
+        return coordinator.make(from, message, nowMs)
       case 'found':
-        return this.#asker.found(from, message.request, message.answer, nowMs)
+        return this.#locations.found(from, message.request, message.answer, nowMs)
       case 'open':
         return this.#owner.granted(from, message, nowMs)
       case 'opened':
-        return this.#coordinator.assignment.opened(from, message.k, message.isOpen, nowMs)
+        return coordinator.assignment.opened(from, message.k, message.isOpen, nowMs)
       case 'ended':
-        return this.#coordinator.ended(from, message.id, message.epoch, nowMs)
+        return coordinator.ended(from, message.id, message.epoch, nowMs)
       case 'noted':
-        return this.#owner.noted(message.id, message.epoch)
+        return this.#owner.confirmed('ended', message.id, message.epoch)
       case 'rename':
-        return this.#coordinator.reassignment.reassign(from, message, nowMs)
+        return coordinator.reassignment.reassign(from, message, nowMs)
       case 'renamed':
-        return this.#reassignments.reassigned(from, message.request, message.epoch)
+        return this.#reassignments.answered(from, message.request, message.epoch)
       case 'refused':
-        return this.#reassignments.reassigned(from, message.request, undefined)
+        return this.#reassignments.answered(from, message.request, undefined)
       case 'runs':
-        return this.#coordinator.reassignment.runs(from, message.id, message.epoch, nowMs)
+        return coordinator.reassignment.runs(from, message.id, message.epoch, nowMs)
       case 'registered':
-        return this.#owner.registered(message.id, message.epoch)
+        return this.#owner.confirmed('runs', message.id, message.epoch)
       case 'over':
         return this.#context.onOver(message.id, message.epoch)
       case 'taken':
@@ -249,57 +289,35 @@ export class Ownership implements RoomsApi, Protocol<RoomMessage> {
    * Reports to each coordinator the rooms that it coordinates: those that this shard runs, those of which it has
    * copies, those that have lost their owners, and those that have ended.
    */
-  #claim({ ring, lives: shardIds }: Installed, nowMs: number): void {
-    const { life: shardId, over: ended, callbacks } = this.#context
-    const claims = new Map<ShardId, Claims>()
-    const claimsAt = (id: string) => {
-      const coordinator = ring.coordinatorOf(id)
-      const chunk = claims.get(coordinator) ?? { rooms: [], held: [], gone: [], over: [] }
-      claims.set(coordinator, chunk)
-      return chunk
-    }
-    for (const claim of this.#owner.claims()) claimsAt(claim.id).rooms.push(claim)
+  #claim({ ring, lives }: Installed, coordinator: Coordinator, nowMs: number): void {
+    const { life: self, over: ended, callbacks } = this.#context
+    const claims = new Map([...lives].map((life) => [life, noClaims()]))
+    const claimsFor = (id: string) => claims.get(ring.coordinatorOf(id))
+    for (const claim of this.#owner.claims()) claimsFor(claim.id)?.rooms.push(claim)
     for (const { id, epoch, tick } of callbacks.holds())
-      if (!this.#owner.owned.has(id)) claimsAt(id).held.push({ id, epoch, tick })
-    for (const [id, epoch] of this.#coordinator.lost.entries())
-      if (ring.coordinatorOf(id) !== shardId) claimsAt(id).gone.push({ id, epoch })
-    for (const claim of ended.recent(nowMs)) claimsAt(claim.id).over.push(claim)
-    this.#coordinator.claimed(shardId, { chunk: 0, chunks: 1 }, claims.get(shardId) ?? NO_CLAIMS, nowMs)
-    this.#outgoing = new OutgoingClaims(this.#context.say)
-    this.#outgoing.start(
-      [...shardIds].filter((member) => member !== shardId),
-      claims,
-      nowMs,
-    )
+      if (!this.#owner.owned.has(id)) claimsFor(id)?.held.push({ id, epoch, tick })
+    for (const claim of coordinator.rooms.lost.claims())
+      if (!coordinator.rooms.isOurs(claim.id)) claimsFor(claim.id)?.gone.push(claim)
+    for (const claim of ended.recent(nowMs)) claimsFor(claim.id)?.over.push(claim)
+    coordinator.claimed(self, { chunk: 0, chunks: 1 }, claims.get(self) ?? noClaims(), nowMs)
+    claims.delete(self)
+    this.#outgoing = new OutgoingClaims(this.#context.send, claims)
+    this.#outgoing.start(nowMs)
   }
 
-  #acknowledged(coordinator: ShardId, chunk: number, nowMs: number): void {
+  #acknowledged(from: ShardId, chunk: number, { rooms }: Coordinator, nowMs: number): void {
     // The coordinator knows these lost rooms now, so this shard can forget them.
-    for (const { id } of this.#outgoing.acknowledged(coordinator, chunk, nowMs)?.gone ?? [])
-      this.#coordinator.lost.delete(id)
+    for (const { id } of this.#outgoing.acknowledged(from, chunk, nowMs)?.gone ?? []) rooms.lost.delete(id)
   }
 
+  /** Adds the membership that this shard has installed. Receivers act on a message only if they have the same one. */
   #send(to: ShardId, body: RoomMessageBody, nowMs: number): void {
     const membership = this.#installed?.view
-    if (membership === undefined || this.#isOver) return
+    if (membership === undefined || this.#hasLeft) return
     if (to === this.#context.life) this.#receive(to, body, nowMs)
-    else
-      this.#host.send(
-        to,
-        { view: { generation: membership.generation, number: membership.number }, ...body },
-        laneOf(body),
-      )
+    else this.#host.send(to, { view: idOf(membership), ...body }, laneOf(body))
   }
 }
-
-interface Claims {
-  readonly rooms: RoomClaim[]
-  readonly held: CopyClaimMessage[]
-  readonly gone: RoomClaim[]
-  readonly over: RoomClaim[]
-}
-
-const OVER = { kind: 'unknown', why: 'this shard has left the cluster' } as const
 
 /** Messages that can be too long for a datagram are sent by stream, and so are those that are never repeated. */
 function laneOf({ t }: RoomMessageBody): PeerLane {

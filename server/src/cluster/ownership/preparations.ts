@@ -2,24 +2,17 @@
  * Rooms that this shard was asked to continue, and whose copies still lack ticks that must be computed first. That can
  * take seconds. So it is done in slices, one room after another, and the shard keeps its lease.
  */
-import type { RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
-import type { Attributes } from './messages.ts'
+import type { RoomMessageBody } from './messages.ts'
 
 /** How long one slice takes, and the pause after it. */
 const SLICE_MS = 4
 const PAUSE_MS = 1
 
 /** A coordinator asks this shard to run a room. */
-export interface Grant {
-  readonly settled: number
-  readonly id: string
-  readonly epoch: RoomEpoch
-  readonly attributes: Attributes
-  readonly takeOver: boolean
-}
+export type Grant = Extract<RoomMessageBody, { readonly t: 'open' }>
 
-export interface AskedFor {
+interface AskedFor {
   readonly coordinator: ShardId
   readonly grant: Grant
 }

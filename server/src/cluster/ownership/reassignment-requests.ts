@@ -5,14 +5,14 @@
  */
 
 import type { RoomEpoch } from '../membership/membership.ts'
-import { postpone } from '../retry.ts'
+import { firstDue, postpone } from '../retry.ts'
 import type { ShardId } from '../shard-id.ts'
-import { type Installed, MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
+import { MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
 
-const RENAME_MS = 2_000
-const MAX_ASKED = 10_000
+const TIMEOUT_MS = 2_000
+const MAX_OPEN = 10_000
 
-interface Question {
+interface Request {
   readonly id: string
   readonly from: RoomEpoch
   readonly to: ShardId
@@ -24,64 +24,55 @@ interface Question {
 
 export class ReassignmentRequests {
   readonly #context: RoomsContext
-  #installed: Installed | undefined
-  #lastRequest = 0
-  readonly #questions = new Map<number, Question>()
+  #lastNumber = 0
+  readonly #open = new Map<number, Request>()
 
   constructor(context: RoomsContext) {
     this.#context = context
   }
 
   get waiting(): number {
-    return this.#questions.size
+    return this.#open.size
   }
 
   get nextMs(): number {
-    let next = Number.POSITIVE_INFINITY
-    for (const { dueMs, endMs } of this.#questions.values()) next = Math.min(next, dueMs, endMs)
-    return next
+    return firstDue(this.#open.values())
   }
 
-  install(installed: Installed): void {
-    this.#installed = installed
-    this.stop()
+  ask(asked: Pick<Request, 'id' | 'from' | 'to' | 'done'>, nowMs: number): void {
+    if (this.#context.installed === undefined || this.#open.size >= MAX_OPEN) return asked.done(undefined)
+    const request = { ...asked, endMs: nowMs + TIMEOUT_MS, dueMs: nowMs, retryMs: RETRY_MS }
+    this.#open.set(++this.#lastNumber, request)
+    this.#send(this.#lastNumber, request, nowMs)
   }
 
-  ask(asked: Pick<Question, 'id' | 'from' | 'to' | 'done'>, nowMs: number): void {
-    if (this.#installed === undefined || this.#questions.size >= MAX_ASKED) return asked.done(undefined)
-    const request = ++this.#lastRequest
-    const question = { ...asked, endMs: nowMs + RENAME_MS, dueMs: nowMs, retryMs: RETRY_MS }
-    this.#questions.set(request, question)
-    this.#ask(request, question, nowMs)
-  }
-
-  reassigned(from: ShardId, request: number, epoch: RoomEpoch | undefined): void {
-    const question = this.#questions.get(request)
-    if (question === undefined || this.#installed?.ring.coordinatorOf(question.id) !== from) return
-    this.#questions.delete(request)
-    question.done(epoch)
+  answered(from: ShardId, number: number, epoch: RoomEpoch | undefined): void {
+    const request = this.#open.get(number)
+    if (request === undefined || this.#context.installed?.ring.coordinatorOf(request.id) !== from) return
+    this.#open.delete(number)
+    request.done(epoch)
   }
 
   tick(nowMs: number): void {
-    for (const [request, question] of [...this.#questions]) {
-      if (nowMs >= question.endMs) {
-        this.#questions.delete(request)
-        question.done(undefined)
-      } else if (nowMs >= question.dueMs) this.#ask(request, question, nowMs)
+    for (const [number, request] of [...this.#open]) {
+      if (nowMs >= request.endMs) {
+        this.#open.delete(number)
+        request.done(undefined)
+      } else if (nowMs >= request.dueMs) this.#send(number, request, nowMs)
     }
   }
 
   /** Ends all open requests. Their callbacks get undefined. */
   stop(): void {
-    const questions = [...this.#questions.values()]
-    this.#questions.clear()
-    for (const { done } of questions) done(undefined)
+    const requests = [...this.#open.values()]
+    this.#open.clear()
+    for (const { done } of requests) done(undefined)
   }
 
-  #ask(request: number, question: Question, nowMs: number): void {
-    const { id, from, to } = question
-    postpone(question, MAX_RETRY_MS, nowMs)
-    const coordinator = this.#installed?.ring.coordinatorOf(id)
-    if (coordinator !== undefined) this.#context.say(coordinator, { t: 'rename', request, id, epoch: from, to }, nowMs)
+  #send(number: number, request: Request, nowMs: number): void {
+    const { id, from: epoch, to } = request
+    postpone(request, MAX_RETRY_MS, nowMs)
+    request.dueMs = Math.min(request.dueMs, request.endMs)
+    this.#context.sendToCoordinator(id, { t: 'rename', request: number, id, epoch, to }, nowMs)
   }
 }

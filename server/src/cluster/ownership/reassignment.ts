@@ -8,79 +8,63 @@
 
 import { isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
-import type { RoomPlace } from './api.ts'
-import type { Installed, RoomsContext } from './context.ts'
-import type { CoordinatorKnowledge, ReassignmentCheck } from './rules.ts'
+import type { RoomsContext } from './context.ts'
+import type { CoordinatedRooms } from './coordinated-rooms.ts'
+import type { RoomMessageBody } from './messages.ts'
+import type { ReassignmentCheck } from './rules.ts'
 
-export interface ReassignmentHost {
-  knows(nowMs: number): CoordinatorKnowledge
-  placeOf(id: string): RoomPlace | undefined
-  nextEpoch(): RoomEpoch
-  register(id: string, owner: ShardId, epoch: RoomEpoch): void
-}
-
-export interface ReassignmentRequest {
-  readonly request: number
-  readonly id: string
-  /** The epoch (owner number) with which the asking shard runs the room. */
-  readonly epoch: RoomEpoch
-  readonly to: ShardId
-}
-
-interface Given extends ReassignmentCheck {
+interface Reserved extends ReassignmentCheck {
   readonly request: number
 }
 
 export class Reassignment {
   readonly #context: RoomsContext
-  readonly #host: ReassignmentHost
-  #installed: Installed | undefined
-  readonly #given = new Map<string, Given>()
+  readonly #rooms: CoordinatedRooms
+  readonly #nextEpoch: () => RoomEpoch
+  readonly #reserved = new Map<string, Reserved>()
 
-  constructor(context: RoomsContext, coordinator: ReassignmentHost) {
+  constructor(context: RoomsContext, rooms: CoordinatedRooms, nextEpoch: () => RoomEpoch) {
     this.#context = context
-    this.#host = coordinator
+    this.#rooms = rooms
+    this.#nextEpoch = nextEpoch
   }
 
-  install(installed: Installed): void {
-    this.#installed = installed
-    this.#given.clear()
-  }
-
-  reassign(asker: ShardId, { request, id, epoch: under, to }: ReassignmentRequest, nowMs: number): void {
-    const before = this.#given.get(id)
-    if (before?.asker === asker) {
+  reassign(asker: ShardId, asked: Extract<RoomMessageBody, { readonly t: 'rename' }>, nowMs: number): void {
+    const { request, id, epoch: under, to } = asked
+    const { rules, send } = this.#context
+    const before = this.#reserved.get(id)
+    if (before?.asker === asker && request <= before.request) {
       // A repeated request gets the same answer again. A request that is older than the latest one is ignored.
-      if (request === before.request) return this.#send(asker, request, before.epoch, nowMs)
-      if (request < before.request) return
+      if (request === before.request) send(asker, { t: 'renamed', request, epoch: before.epoch }, nowMs)
+      return
     }
-    const coordinator = this.#host.knows(nowMs)
-    const owner = this.#host.placeOf(id)
-    const toIsMember = this.#installed?.lives.has(to) === true
-    if (!this.#context.rules.mayRename({ home: coordinator, asker, under, owner, toIsMember, before }))
-      return this.#context.say(asker, { t: 'refused', request }, nowMs)
-    const epoch = this.#host.nextEpoch()
-    this.#given.set(id, { asker, to, request, epoch })
-    this.#send(asker, request, epoch, nowMs)
+    const home = this.#rooms.knows(nowMs)
+    const owner = this.#rooms.places.get(id)
+    const toIsMember = this.#rooms.installed.lives.has(to)
+    if (!rules.mayRename({ home, asker, under, owner, toIsMember, before }))
+      return send(asker, { t: 'refused', request }, nowMs)
+    const epoch = this.#nextEpoch()
+    this.#reserved.set(id, { asker, to, request, epoch })
+    send(asker, { t: 'renamed', request, epoch }, nowMs)
   }
 
   /** A shard reports that it runs a room with the epoch that was reserved for it. */
   runs(from: ShardId, id: string, epoch: RoomEpoch, nowMs: number): void {
-    const { rules, over, say: send } = this.#context
-    const given = this.#given.get(id)
-    const known = this.#host.placeOf(id)
-    const isKnown = known?.owner === from && isSameEpoch(known.epoch, epoch)
+    const { rules, over, send } = this.#context
+    const reserved = this.#reserved.get(id)
+    const known = this.#rooms.places.get(id)
     const ended = over.epochOf(id)
+    const isKnown = known?.owner === from && isSameEpoch(known.epoch, epoch)
     const hasEnded = ended !== undefined && isSameEpoch(ended, epoch)
-    if (!isKnown && !hasEnded && rules.mayRegister(from, epoch, given)) {
-      this.#given.delete(id)
-      this.#host.register(id, from, epoch)
-    } else if (!isKnown && !hasEnded) {
-      for (const other of [known?.epoch, given?.epoch, ended])
-        if (other !== undefined && rules.isOutranked(epoch, other))
-          return send(from, { t: 'outranked', id, epoch: other }, nowMs)
-      // It is not certain whether the sender may run the room. It gets no answer, so that it reports again later.
-      return
+    if (!isKnown && !hasEnded) {
+      if (!rules.mayRegister(from, epoch, reserved)) {
+        const newer = [known?.epoch, reserved?.epoch, ended].find((other) => other && rules.isOutranked(epoch, other))
+        // Without a newer epoch, it is not certain whether the sender may run the room. It gets no answer, so that it
+        // reports again later.
+        return newer && send(from, { t: 'outranked', id, epoch: newer }, nowMs)
+      }
+      this.#reserved.delete(id)
+      this.#rooms.register(id, from, epoch)
     }
     send(from, { t: 'registered', id, epoch }, nowMs)
   }
@@ -90,14 +74,10 @@ export class Reassignment {
    * registered yet.
    */
   ended(from: ShardId, id: string, epoch: RoomEpoch): boolean {
-    const given = this.#given.get(id)
-    if (given === undefined) return false
-    const ran = given.to === from && isSameEpoch(given.epoch, epoch)
-    if (ran || given.asker === from) this.#given.delete(id)
+    const reserved = this.#reserved.get(id)
+    if (reserved === undefined) return false
+    const ran = reserved.to === from && isSameEpoch(reserved.epoch, epoch)
+    if (ran || reserved.asker === from) this.#reserved.delete(id)
     return ran
-  }
-
-  #send(asker: ShardId, request: number, epoch: RoomEpoch, nowMs: number): void {
-    this.#context.say(asker, { t: 'renamed', request, epoch }, nowMs)
   }
 }

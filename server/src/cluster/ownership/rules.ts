@@ -14,17 +14,11 @@ import {
 } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 
-/**
- * What a room's coordinator knows when it has to decide. The coordinator is picked by a hash of the room id, and knows
- * which shard runs the room.
- */
+/** What a room's coordinator knows when it has to decide. */
 export interface CoordinatorKnowledge {
   /** Every member of the cluster has reported the rooms that it runs. */
   readonly claimsComplete: boolean
-  /**
-   * Until this time, on the local clock, shards that were removed may still have a lease and run their rooms. So no
-   * other shard may take these rooms over.
-   */
+  /** Until this time, on the local clock, shards that were removed may still have a lease and run their rooms. */
   readonly takeoverFromMs: number
   /** The coordinator has a valid lease now. */
   readonly mayAct: boolean
@@ -39,8 +33,8 @@ export interface CopyOwner {
 }
 
 /**
- * The coordinator has agreed that the shard `to` becomes the room's next owner, with this epoch. That shard has not
- * reported yet that it runs the room.
+ * The coordinator has reserved this epoch for the room's next owner, the shard `to`. That shard has not reported yet
+ * that it runs the room.
  */
 export interface ReassignmentCheck {
   readonly asker: ShardId
@@ -48,109 +42,74 @@ export interface ReassignmentCheck {
   readonly epoch: RoomEpoch
 }
 
-export interface RoomRules {
-  /**
-   * Whether to process a message from another shard. Each message names the sender's version of the member list (the
-   * membership). If this shard has another version, the two may disagree about who coordinates the room. A shard that
-   * needs an answer repeats its message.
-   */
-  acceptsView(installed: MembershipId, sent: MembershipId): boolean
-  /**
-   * Whether a coordinator may give a room an owner, or say that the room does not exist. Three conditions make sure
-   * that no other shard runs the room:
-   * - All members have reported which rooms they run.
-   * - The leases of all removed shards have ended.
-   * - The coordinator has a lease itself. Otherwise it may have been removed, and another shard may be the coordinator.
-   */
-  mayName(coordinator: CoordinatorKnowledge): boolean
-  /**
-   * Whether a coordinator may say which shard runs a room. It needs a lease for that. Without one, it may have been
-   * removed from the cluster, and the room may have another owner by now.
-   */
-  maySay(coordinator: CoordinatorKnowledge): boolean
-  /**
-   * Returns the epoch for a room's next owner, greater than those of all earlier owners. `named`: how many epochs this
-   * coordinator has given out since the membership changed, including this one.
-   */
-  nextEpoch(membership: MembershipId, named: number): RoomEpoch
-  /**
-   * Whether a shard may start a room that a coordinator has assigned to it.
-   * - The shard must have a lease.
-   * - The message must come from the room's coordinator, under the same membership.
-   * - This shard has not answered the assignment yet (`seen` is false), and the coordinator still waits for the answer
-   * (`epoch.k` is not below `settled`).
-   */
-  mayOpen(grant: {
-    readonly epoch: RoomEpoch
-    readonly installed: MembershipId
-    readonly settled: number
-    readonly seen: boolean
-    readonly isFromHome: boolean
-    readonly mayAct: boolean
-  }): boolean
-  /** Whether an owner must close its room, because another owner has a greater epoch. */
-  isOutranked(mine: RoomEpoch, other: RoomEpoch): boolean
-  /**
-   * Whether a room needs a new owner. It does if no shard runs it and it has not ended. An owner or an end with a
-   * smaller epoch than that of the newest copy does not count.
-   * - `held`: the epoch of the owner from which the newest copy comes
-   * - `run`: the epoch of the present owner, if there is one
-   * - `over`: the epoch of the owner with which the room has ended, if it has
-   */
-  needsHeir(room: {
-    readonly held: RoomEpoch
-    readonly run: RoomEpoch | undefined
-    readonly over: RoomEpoch | undefined
-  }): boolean
-  /**
-   * Picks the best copy of a room: the one from the latest owner, and of several such copies the one with the latest
-   * tick. If copies are equally good, the first in the list is taken.
-   */
-  bestHolder(standbys: readonly CopyOwner[]): CopyOwner | undefined
-  /**
-   * After a change of membership, each shard reports its rooms. This decides whether it reports a room as running. A
-   * room that was stopped for a move is reported as a copy instead, so that any shard with a copy can be chosen to
-   * continue it.
-   */
-  isRun(room: { readonly halted: boolean }): boolean
-  /**
-   * Whether a coordinator may reserve an epoch (owner number) for a room's next owner.
-   * - Only the room's present owner may ask for it, and the next owner must be a member.
-   * - The coordinator needs a lease and the reports of all members. Otherwise the room may have a newer owner that it
-   * does not know.
-   * - If there is a reservation already, only the shard that asked for it may replace it.
-   */
-  mayRename(asked: {
-    readonly home: CoordinatorKnowledge
-    readonly asker: ShardId
-    readonly under: RoomEpoch
-    readonly owner: { readonly owner: ShardId; readonly epoch: RoomEpoch } | undefined
-    readonly toIsMember: boolean
-    readonly before: ReassignmentCheck | undefined
-  }): boolean
-  /**
-   * Whether a shard becomes the room's registered owner when it reports that it runs the room after a move. The
-   * coordinator must have reserved exactly this epoch (owner number) for exactly this shard.
-   */
-  mayRegister(from: ShardId, epoch: RoomEpoch, reassignment: ReassignmentCheck | undefined): boolean
+/** A coordinator has assigned a room to this shard. */
+interface GrantFacts {
+  readonly epoch: RoomEpoch
+  readonly installed: MembershipId
+  /** The coordinator waits for no answers any more to assignments with a lower `epoch.k`. */
+  readonly settled: number
+  /** Whether this shard has answered the assignment already. */
+  readonly seen: boolean
+  readonly isFromHome: boolean
+  readonly mayAct: boolean
 }
 
-export const ROOM_RULES: RoomRules = {
-  acceptsView: (installed, sent) => compareMemberships(installed, sent) === 0,
-  mayName: ({ claimsComplete, takeoverFromMs, mayAct, nowMs }) => claimsComplete && mayAct && nowMs >= takeoverFromMs,
-  maySay: ({ mayAct }) => mayAct,
-  nextEpoch: ({ generation, number }, named) => ({ generation, view: number, k: named }),
-  mayOpen: ({ epoch, installed, settled, seen, isFromHome: isFromCoordinator, mayAct }) =>
+/** The epochs of the newest copy, of the present owner and of the owner with which the room has ended. */
+interface RoomEpochs {
+  readonly held: RoomEpoch
+  readonly run: RoomEpoch | undefined
+  readonly over: RoomEpoch | undefined
+}
+
+/** The shard `asker` wants to reserve an epoch for the room's next owner. */
+interface ReassignmentFacts {
+  readonly home: CoordinatorKnowledge
+  readonly asker: ShardId
+  /** The epoch with which the asker runs the room. */
+  readonly under: RoomEpoch
+  readonly owner: { readonly owner: ShardId; readonly epoch: RoomEpoch } | undefined
+  readonly toIsMember: boolean
+  readonly before: ReassignmentCheck | undefined
+}
+
+export const ROOM_RULES = {
+  /**
+   * Whether to process a message from another shard. With different memberships, the two may disagree about who
+   * coordinates the room. A shard that needs an answer repeats its message.
+   */
+  acceptsView: (installed: MembershipId, sent: MembershipId): boolean => compareMemberships(installed, sent) === 0,
+  /**
+   * Whether a coordinator may give a room an owner, or say that the room does not exist. No other shard may run the
+   * room then. Without a lease, the coordinator may have been removed, and another shard may be the coordinator.
+   */
+  mayName: ({ claimsComplete, takeoverFromMs, mayAct, nowMs }: CoordinatorKnowledge): boolean =>
+    claimsComplete && mayAct && nowMs >= takeoverFromMs,
+  /** Whether a coordinator may say which shard runs a room. Without a lease, the room may have another owner by now. */
+  maySay: ({ mayAct }: CoordinatorKnowledge): boolean => mayAct,
+  /** `named`: how many epochs this coordinator has given out since the membership changed, including this one. */
+  nextEpoch: ({ generation, number }: MembershipId, named: number): RoomEpoch => ({
+    generation,
+    view: number,
+    k: named,
+  }),
+  /** Whether a shard may start a room that a coordinator has assigned to it. */
+  mayOpen: ({ epoch, installed, settled, seen, isFromHome, mayAct }: GrantFacts): boolean =>
     epoch.generation === installed.generation &&
     epoch.view === installed.number &&
     epoch.k >= settled &&
     !seen &&
-    isFromCoordinator &&
+    isFromHome &&
     mayAct,
-  isOutranked: (mine, other) => compareEpochs(mine, other) < 0,
-  needsHeir: ({ held, run, over: ended }) =>
-    (run === undefined || compareEpochs(run, held) < 0) && (ended === undefined || compareEpochs(ended, held) < 0),
-  bestHolder(standbys) {
+  /** Whether an owner must close its room, because another owner has a greater epoch. */
+  isOutranked: (mine: RoomEpoch, other: RoomEpoch): boolean => compareEpochs(mine, other) < 0,
+  /** Whether a room needs a new owner. An owner or an end that is older than the newest copy does not count. */
+  needsHeir: ({ held, run, over }: RoomEpochs): boolean =>
+    (run === undefined || compareEpochs(run, held) < 0) && (over === undefined || compareEpochs(over, held) < 0),
+  /**
+   * Picks the best copy of a room: the one from the latest owner, and of several such copies the one with the latest
+   * tick. If copies are equally good, the first in the list is taken.
+   */
+  bestHolder(standbys: readonly CopyOwner[]): CopyOwner | undefined {
     let best: CopyOwner | undefined
     for (const standby of standbys) {
       const order = best === undefined ? 1 : compareEpochs(standby.epoch, best.epoch) || standby.tick - best.tick
@@ -158,16 +117,28 @@ export const ROOM_RULES: RoomRules = {
     }
     return best
   },
-  isRun: ({ halted: stopped }) => !stopped,
-  mayRename: ({ home: coordinator, asker, under, owner, toIsMember, before }) =>
-    coordinator.claimsComplete &&
-    coordinator.mayAct &&
+  /**
+   * Whether a shard reports a room as running after a change of membership. A room that was stopped for a move is
+   * reported as a copy instead, so that any shard with a copy can be chosen to continue it.
+   */
+  isRun: ({ halted }: { readonly halted: boolean }): boolean => !halted,
+  /**
+   * Whether a coordinator may reserve an epoch for a room's next owner. Only the present owner may ask for it, and only
+   * the shard that asked for the last one may replace it. Without all reports, there may be a newer owner.
+   */
+  mayRename: ({ home, asker, under, owner, toIsMember, before }: ReassignmentFacts): boolean =>
+    home.claimsComplete &&
+    home.mayAct &&
     toIsMember &&
     owner?.owner === asker &&
     isSameEpoch(owner.epoch, under) &&
     (before === undefined || before.asker === asker),
-  mayRegister: (from, epoch, reassignment) => reassignment?.to === from && isSameEpoch(reassignment.epoch, epoch),
+  /** Whether a shard becomes the room's registered owner when it reports that it runs the room after a move. */
+  mayRegister: (from: ShardId, epoch: RoomEpoch, reserved: ReassignmentCheck | undefined): boolean =>
+    reserved?.to === from && isSameEpoch(reserved.epoch, epoch),
 }
+
+export type RoomRules = Readonly<typeof ROOM_RULES>
 
 /** Explains to people why a coordinator cannot answer now. */
 export function whyNot({ claimsComplete, mayAct, nowMs, takeoverFromMs }: CoordinatorKnowledge): string {

@@ -6,60 +6,68 @@
  * goes back.
  */
 import { randomBytes } from 'node:crypto'
+import type { Duplex } from 'node:stream'
 import xxhash from 'xxhash-wasm'
-import type { ClusterEvent } from '../cluster-events.ts'
 import { joinAddress } from '../gossip/addresses.ts'
-import { shardOf } from '../hosting/shard-callbacks.ts'
+import type { ShardCallbacks } from '../hosting/api.ts'
 import type { SavedMembership } from '../membership/api.ts'
-import { EarlierShards } from '../membership/earlier-shards.ts'
-import type { Membership } from '../membership/membership.ts'
+import type { EarlierShards } from '../membership/earlier-shards.ts'
 import { MEMBERSHIP_RULES } from '../membership/rules.ts'
 import { LEASE_TIMES } from '../membership/times.ts'
-import type { MoveOutcome } from '../migration/migrate-api.ts'
-import {
-  advertisedHost,
-  type CheckedClusterOptions,
-  type ClusterOptions,
-  checkClusterOptions,
-} from '../net/cluster-options.ts'
+import { advertisedHost, type CheckedClusterOptions } from '../net/cluster-options.ts'
 import { ClusterPort } from '../net/cluster-port.ts'
-import { Keyring } from '../net/keyring.ts'
+import type { Keyring } from '../net/keyring.ts'
 import { MembershipFile } from '../net/membership-file.ts'
 import { MembershipSaver } from '../net/membership-saver.ts'
-import { NO_PEER_COUNTS, PeerTransport } from '../net/peer-transport.ts'
+import { NO_PEER_COUNTS, type PeerCounts, PeerTransport } from '../net/peer-transport.ts'
 import { Seeds } from '../net/seeds.ts'
 import { WakeTimer } from '../net/wake-timer.ts'
-import type { ClusterNodeApi, ClusterNodeHost, ClusterNodeOptions, ClusterStatus } from '../node/cluster-node-api.ts'
-import type { CreateRequest, LocateAnswer } from '../ownership/api.ts'
-import { sampleRing } from '../ownership/hash-ring-sample.ts'
-import { type ClusterAddress, drawShardId, type ShardId } from '../shard-id.ts'
-import type { RuntimeCounts, RuntimeParts } from './runtime-parts.ts'
+import { ClusterNode } from '../node/cluster-node.ts'
+import type { ClusterNodeHost, ClusterNodeOptions } from '../node/cluster-node-api.ts'
+import { type ClusterAddress, drawShardId } from '../shard-id.ts'
 
-export type RingSample = ReturnType<typeof sampleRing>
+/**
+ * What the runtime reports to its server.
+ *
+ * - `leaseChanged`: all rooms must pause when the lease is lost. They must also check the lease in each tick, because
+ *   after a pause of the process, it can have ended before this is called
+ * - `lifeEnded`: rooms that are still open must close. The shard joins again by itself, unless the server stops
+ */
+export type RuntimeEvents = Pick<ClusterNodeHost, 'leaseChanged' | 'viewInstalled' | 'lifeEnded' | 'note'>
 
-const RING_SAMPLES = 720
+export interface RuntimeParts {
+  /** The address that clients connect to. */
+  readonly url: string
+  readonly keyring: Keyring
+  /** A plain object: methods of a class would get lost. */
+  readonly callbacks: ShardCallbacks
+  readonly events: RuntimeEvents
+  /** Gets each membership that is saved. */
+  readonly earlier: EarlierShards
+  /** Receives connections of players that another shard passes on to this one. */
+  readonly player?: (socket: Duplex) => void
+  readonly node: Pick<ClusterNodeOptions, 'schema' | 'maxPlayers' | 'build' | 'holders' | 'standbyMode' | 'rebalance'>
+}
+
+/** What the network code of the cluster has counted. */
+export interface RuntimeCounts extends PeerCounts {
+  /** Messages and connection attempts that could not be decrypted. */
+  readonly undecryptable: number
+  /** Connections that were refused or closed because of a limit. */
+  readonly limited: number
+  /** For how long the newest membership could not be saved to the data folder, in ms; 0 if it is saved. */
+  readonly unsavedMs: number
+}
+
 const LEAVE_MS = 6_000
 const FIRST_RESTART_MS = 250
 const MAX_RESTART_MS = 5_000
-/**
- * A shard that has lost its place in the cluster joins again quickly, if it had begun to join more than this long ago.
- * Otherwise it waits longer after each attempt.
- */
+/** A shard that is removed sooner than this after its start waits longer after each attempt to join again. */
 const GOOD_LIFE_MS = 30_000
-
-/** When a cluster is started anew, shards that ran in the old one join it within this time. */
-const ANEW_MS = 10_000
-
-const MAY_RETURN: LocateAnswer = {
-  kind: 'unknown',
-  why: 'the cluster has just started anew, and a shard that may have the match has not joined yet',
-}
-const BETWEEN_LIVES: LocateAnswer = { kind: 'unknown', why: 'this shard has left the cluster' }
 
 export class ClusterRuntime {
   readonly #options: CheckedClusterOptions
   readonly #parts: RuntimeParts
-  readonly #keyring: Keyring
   readonly #hash: (text: string) => number
   readonly #file: MembershipFile | undefined
   readonly #saver: MembershipSaver | undefined
@@ -69,17 +77,11 @@ export class ClusterRuntime {
   #address: ClusterAddress = ''
   /** The membership that was saved last, by this process or an earlier one. */
   #memory: SavedMembership | undefined
-  readonly #earlier = new EarlierShards()
-  #node: ClusterNodeApi | undefined
+  #node: ClusterNode | undefined
   #bornMs = 0
-  /** When this shard installed its first membership of the present generation. */
-  #generationMs = 0
   #restartMs = FIRST_RESTART_MS
   readonly #timer: WakeTimer
-  /** Callbacks of requests that are not answered yet. */
-  readonly #asked = new Set<(answer: LocateAnswer) => void>()
   #restart: NodeJS.Timeout | undefined
-  #sampled: { readonly view: Membership; readonly ring: RingSample } | undefined
   #closing: (() => void) | undefined
   #closed = false
 
@@ -87,7 +89,6 @@ export class ClusterRuntime {
     this.#options = options
     this.#parts = parts
     this.#hash = hash
-    this.#keyring = parts.keyring ?? new Keyring(options.cluster, options.keys)
     const file = options.dataDir === undefined ? undefined : new MembershipFile(options.dataDir, options.cluster)
     this.#file = file
     this.#saver =
@@ -99,31 +100,27 @@ export class ClusterRuntime {
           look: (done) => file.look(done),
         },
         note: parts.events.note,
-        nowMs: () => this.nowMs(),
+        nowMs: () => performance.now(),
         after: (ms, run) => {
           const timer = setTimeout(run, ms).unref()
           return () => clearTimeout(timer)
         },
       })
-    this.#timer = new WakeTimer({
-      nowMs: () => this.nowMs(),
-      wake: (nowMs) => this.#with((node) => node.tick(nowMs)),
-    })
+    this.#timer = new WakeTimer(
+      () => performance.now(),
+      () => this.call((node, nowMs) => node.tick(nowMs)),
+    )
     this.#seeds = new Seeds({
       names: options.join,
-      changed: (addresses) => this.#with((node) => node.seedsChanged(addresses, this.nowMs())),
+      changed: (addresses) => this.call((node, nowMs) => node.network.seeds(addresses, nowMs)),
       note: parts.events.note,
     })
   }
 
-  /**
-   * Opens the cluster port and starts to look for other shards. Throws BAD_ARGUMENT for invalid options, and
-   * PORT_IN_USE.
-   */
-  static async open(options: ClusterOptions, parts: RuntimeParts): Promise<ClusterRuntime> {
-    const checked = checkClusterOptions(options)
+  /** Opens the cluster port and starts to look for other shards. Throws PORT_IN_USE. */
+  static async open(options: CheckedClusterOptions, parts: RuntimeParts): Promise<ClusterRuntime> {
     const { h32 } = await xxhash()
-    const runtime = new ClusterRuntime(checked, parts, (text) => h32(text))
+    const runtime = new ClusterRuntime(options, parts, (text) => h32(text))
     await runtime.#open()
     return runtime
   }
@@ -131,7 +128,7 @@ export class ClusterRuntime {
   async #open(): Promise<void> {
     const { host, port, advertise, cluster } = this.#options
     this.#memory = this.#file?.read()
-    this.#earlier.remember(this.#memory)
+    this.#parts.earlier.remember(this.#memory)
     if (this.#options.founding.kind === 'alone' && this.#file === undefined) {
       const problem =
         'this shard may start a cluster alone, but has no `dataDir`. After a restart it may start a second cluster beside'
@@ -145,10 +142,10 @@ export class ClusterRuntime {
     const opened = await ClusterPort.open({
       host,
       port,
-      keyring: this.#keyring,
+      keyring: this.#parts.keyring,
       receiver: {
-        packet: (from, packet) => this.#with((node) => node.gossipReceived(from, packet, this.nowMs())),
-        asked: (from, request) => this.#with((node) => node.gossipAsked(from, request, this.nowMs())) ?? 'close',
+        packet: (from, packet) => this.call((node, nowMs) => node.network.packet(from, packet, nowMs)),
+        asked: (from, request) => this.call((node, nowMs) => node.network.request(from, request, nowMs)) ?? 'close',
         datagram: (from, bytes) => this.#transport?.datagram(from, bytes),
         stream: (socket, from, proved) => this.#transport?.accept(socket, from, proved),
       },
@@ -158,10 +155,10 @@ export class ClusterRuntime {
     this.#address = joinAddress(reachedAt, advertise.port ?? opened.port)
     this.#transport = new PeerTransport({
       cluster,
-      keyring: this.#keyring,
+      keyring: this.#parts.keyring,
       sendDatagram: (to, bytes) => opened.sendDatagram(to, bytes),
-      received: (envelope, from) => this.#with((node) => node.peerReceived(envelope, this.nowMs(), from)),
-      refused: (address) => this.#with((node) => node.peerRefused(address, this.nowMs())),
+      received: (envelope, from) => this.call((node, nowMs) => node.network.message(envelope, nowMs, from)),
+      refused: (address) => this.call((node, nowMs) => node.network.refused(address, nowMs)),
       note,
       player: this.#parts.player,
     })
@@ -185,10 +182,10 @@ export class ClusterRuntime {
   }
 
   /**
-   * The cluster node. Undefined while this shard neither belongs to a cluster nor tries to join one. After calling a
-   * method of the node, call `wake`.
+   * The cluster node, to read from it. Undefined while this shard neither belongs to a cluster nor tries to join one. To
+   * change something, use `call`.
    */
-  get node(): ClusterNodeApi | undefined {
+  get node(): ClusterNode | undefined {
     return this.#node
   }
 
@@ -204,123 +201,34 @@ export class ClusterRuntime {
     }
   }
 
-  /** A time in ms that never goes back. */
-  nowMs(): number {
-    return performance.now()
-  }
-
-  /** Whether rooms may run at this moment. */
-  mayAct(): boolean {
-    return this.#node?.mayAct(this.nowMs()) ?? false
-  }
-
   /**
-   * Whether the cluster was started anew after this generation, and so recently that shards which have its matches may
-   * still be about to join.
+   * Calls the node, if there is one, and sets the timer for its next call. If the node throws, its state can be wrong,
+   * so it is replaced by a new one.
    */
-  isAnewSince(generation: number): boolean {
-    const present = this.#node?.view?.generation ?? 0
-    return present > generation && this.nowMs() - this.#generationMs < ANEW_MS
-  }
-
-  /** Finds the shard that runs a room. The promise never rejects. */
-  async locate(id: string): Promise<LocateAnswer> {
-    const answer = await this.#ask((node, done) => node.locate(id, this.nowMs(), done))
-    return (answer.kind === 'none' || answer.kind === 'lost') && this.#mayReturn() ? MAY_RETURN : answer
-  }
-
-  /** Whether a shard that has not joined the new cluster yet may bring back a match of the earlier one. */
-  #mayReturn(): boolean {
-    const membership = this.#node?.view
-    const isNew = this.nowMs() - this.#generationMs < ANEW_MS
-    return isNew && membership !== undefined && this.#earlier.areMissing(membership)
-  }
-
-  /** Creates a room, or finds the one that has this id. The promise never rejects. */
-  async create(request: CreateRequest): Promise<LocateAnswer> {
-    if (request.id !== undefined && this.#mayReturn()) {
-      const known = await this.locate(request.id)
-      if (known.kind !== 'none' && known.kind !== 'lost') return known
-    }
-    return this.#ask((node, done) => node.create(request, this.nowMs(), done))
-  }
-
-  /** Whether another shard runs the game with this schema. */
-  hasBuild(schema: string): boolean {
+  call<Result>(use: (node: ClusterNode, nowMs: number) => Result): Result | undefined {
     const node = this.#node
-    const members = node?.view?.members ?? []
-    return members.some(({ life }) => life !== node?.life && node?.schemaOf(life) === schema)
+    if (node === undefined) return undefined
+    const nowMs = performance.now()
+    try {
+      const result = node.call(nowMs, () => use(node, nowMs))
+      this.wake()
+      return result
+    } catch (error) {
+      const { events } = this.#parts
+      events.note(
+        'failed',
+        `the cluster node ${node.life} failed, and a new one replaces it. Please report this: ${error instanceof Error ? (error.stack ?? error.message) : error}`,
+      )
+      if (this.#node !== node) return undefined
+      events.leaseChanged(false)
+      this.#ended(node.life, 'the cluster node failed. The shard joins again with a new id')
+      return undefined
+    }
   }
 
-  /**
-   * The time that all shards of the cluster share, in ms since 1970. While this shard is not in the cluster, this is
-   * the time of its own machine.
-   */
-  clusterMs(): number {
-    return this.#node?.clusterMs(this.nowMs()) ?? Date.now()
-  }
-
-  /** Moves a room from this shard to another one. The promise never rejects. */
-  move(room: string, to: ShardId): Promise<MoveOutcome> {
-    return new Promise((resolve) => {
-      if (this.#node === undefined) resolve('aborted')
-      else this.#with((node) => node.moves.move(room, to, this.nowMs(), resolve))
-    })
-  }
-
-  roomEnded(id: string): void {
-    this.#with((node) => node.roomEnded(id, this.nowMs()))
-  }
-
-  /** Takes no new rooms from now on, and moves all rooms to other shards. */
-  drain(): void {
-    this.#with((node) => node.drain(this.nowMs()))
-  }
-
-  /**
-   * Call this when a supervisor has seen that the process with this shard id ended. Then the other shards can take over
-   * its rooms without waiting for its lease to end.
-   */
-  endProven(shardId: ShardId): void {
-    this.#with((node) => node.endProven(shardId, this.nowMs()))
-  }
-
-  /** Data for the dashboard's picture of the hash ring, which distributes the rooms over the shards. */
-  sampleRing(): RingSample {
-    const membership = this.#node?.view
-    if (membership === undefined) return []
-    if (this.#sampled?.view !== membership)
-      this.#sampled = { view: membership, ring: sampleRing(membership, this.#hash, RING_SAMPLES) }
-    return this.#sampled.ring
-  }
-
-  status(): ClusterStatus | undefined {
-    const status = this.#node?.status(this.nowMs())
-    if (status?.views.waitsFor === undefined) return status
-    return { ...status, views: { ...status.views, waitsFor: this.#port?.otherKey ?? status.views.waitsFor } }
-  }
-
-  /** With another key than the others, this shard waits for nobody. What it says then must not lead to a second cluster. */
-  #note(event: ClusterEvent, message: string): void {
-    const otherKey = event === 'waiting' ? this.#port?.otherKey : undefined
-    const text = otherKey === undefined ? message : `this shard cannot run matches: ${otherKey}`
-    this.#parts.events.note(event, text)
-  }
-
-  /**
-   * Changes the keys while the cluster runs: `add` the new one on all shards, then `use` it on all, then `remove` the
-   * old one.
-   */
-  get keyring(): Pick<Keyring, 'add' | 'use' | 'remove'> {
-    return this.#keyring
-  }
-
-  /**
-   * Call this after calling a method of `node`. The node may now have something to do earlier, so the timer is set
-   * again.
-   */
+  /** Sets the timer again. Call this after a callback of the node has used one of its protocols. */
   wake(): void {
-    this.#arm()
+    if (this.#node !== undefined) this.#timer.arm(this.#node.nextMs)
   }
 
   /** Leaves the cluster, which takes six seconds at most, and closes the port. */
@@ -336,45 +244,43 @@ export class ClusterRuntime {
           clearTimeout(patience)
           resolve()
         }
-        this.#with((node) => node.leave(this.nowMs()))
+        this.call((node, nowMs) => node.leave(nowMs))
       })
     }
     this.#timer.stop()
     this.#saver?.close()
     this.#node = undefined
-    for (const done of this.#asked) done(BETWEEN_LIVES)
     this.#transport?.close()
     await this.#port?.close()
   }
 
   #begin(): void {
     const { cluster, founding: bootstrap, zone, weight, capacity } = this.#options
-    const { url, schema, maxPlayers, makeNode, events, build, holders: standbys, standbyMode, rebalance } = this.#parts
-    this.#bornMs = this.nowMs()
-    const options: ClusterNodeOptions = {
-      cluster,
-      life: drawShardId(random32),
-      self: { name: this.name, address: this.#address, url, zone, weight, draining: false },
-      founding: bootstrap,
-      seeds: this.#seeds.addresses,
-      schema,
-      memory: this.#memory,
-      rules: MEMBERSHIP_RULES,
-      times: LEASE_TIMES,
-      random: random32,
-      wallMs: () => Date.now(),
-      hash: this.#hash,
-      ...(capacity === undefined ? {} : { capacity }),
-      ...(maxPlayers === undefined ? {} : { maxPlayers }),
-      ...(build === undefined ? {} : { build }),
-      ...(standbys === undefined ? {} : { holders: standbys }),
-      ...(standbyMode === undefined ? {} : { standbyMode }),
-      ...(rebalance === undefined ? {} : { rebalance }),
-    }
-    const node = makeNode(options, this.#host(options.life), this.#bornMs)
+    const { url, node: nodeOptions, events } = this.#parts
+    const life = drawShardId(random32)
+    this.#bornMs = performance.now()
+    const node = new ClusterNode(
+      {
+        ...nodeOptions,
+        ...(capacity === undefined ? {} : { capacity }),
+        cluster,
+        life,
+        self: { name: this.name, address: this.#address, url, zone, weight, draining: false },
+        founding: bootstrap,
+        seeds: this.#seeds.addresses,
+        memory: this.#memory,
+        rules: MEMBERSHIP_RULES,
+        times: LEASE_TIMES,
+        random: random32,
+        wallMs: () => Date.now(),
+        hash: this.#hash,
+      },
+      this.#host(life),
+      this.#bornMs,
+    )
     this.#node = node
-    events.note('life-began', `this shard (${this.name}) runs with the id ${options.life} at ${this.#address}`)
-    this.#arm()
+    events.note('life-began', `this shard (${this.name}) runs with the id ${life} at ${this.#address}`)
+    this.wake()
   }
 
   /**
@@ -384,27 +290,32 @@ export class ClusterRuntime {
   #host(shardId: string): ClusterNodeHost {
     const { callbacks, events } = this.#parts
     return {
-      ...shardOf(callbacks),
+      ...callbacks,
       sendGossip: (to, packet) => this.#port?.sendGossip(to, packet),
       exchangeGossip: (to, request, id) => {
         this.#port?.exchange(to, request, (answer) =>
-          this.#with((node) => node.life === shardId && node.gossipAnswered(id, answer, this.nowMs())),
+          this.call((node, nowMs) => node.life === shardId && node.network.answer(id, answer, nowMs)),
         )
       },
       sendPeer: (address, envelope, lane) => this.#transport?.send(address, envelope, lane),
       remember: (memory) => {
         this.#memory = memory
-        this.#earlier.remember(memory)
+        this.#parts.earlier.remember(memory)
         this.#saver?.save(memory)
       },
       leaseChanged: (held) => events.leaseChanged(held),
       viewInstalled: (membership, before) => {
-        if (before === undefined) this.#generationMs = this.nowMs()
         this.#transport?.keepOpen(membership.members.map(({ address }) => address).filter((to) => to !== this.#address))
         events.viewInstalled(membership, before)
       },
       lifeEnded: (reason, isReplaced) => this.#ended(shardId, reason, isReplaced),
-      note: (event, message) => this.#note(event, message),
+      // If the others have another key, this shard waits in vain. The log must say that. Otherwise the operator might
+      // let this shard start a second cluster.
+      note: (event, message) => {
+        const otherKey = event === 'waiting' ? this.#port?.otherKey : undefined
+        events.note(event, otherKey === undefined ? message : `this shard cannot run matches: ${otherKey}`)
+      },
+      otherKey: () => this.#port?.otherKey,
     }
   }
 
@@ -412,56 +323,15 @@ export class ClusterRuntime {
     if (this.#node !== undefined && this.#node.life !== shardId) return
     this.#node = undefined
     this.#transport?.keepOpen([])
-    for (const done of this.#asked) done(BETWEEN_LIVES)
     this.#parts.events.lifeEnded(reason, isReplaced)
     if (this.#closed) {
       this.#closing?.()
       return
     }
-    const lived = this.nowMs() - this.#bornMs
+    const lived = performance.now() - this.#bornMs
     this.#restartMs = lived > GOOD_LIFE_MS ? FIRST_RESTART_MS : Math.min(this.#restartMs * 2, MAX_RESTART_MS)
     clearTimeout(this.#restart)
     this.#restart = setTimeout(() => this.#begin(), this.#restartMs)
-  }
-
-  /**
-   * Calls the node, if there is one, and sets the timer for its next call. If the node throws, its state can be wrong,
-   * so it is replaced by a new one.
-   */
-  #with<Result>(call: (node: ClusterNodeApi) => Result): Result | undefined {
-    const node = this.#node
-    if (node === undefined) return undefined
-    try {
-      const result = call(node)
-      this.#arm()
-      return result
-    } catch (error) {
-      const { events } = this.#parts
-      events.note(
-        'failed',
-        `the cluster node ${node.life} failed, and a new one replaces it. Please report this: ${error instanceof Error ? (error.stack ?? error.message) : error}`,
-      )
-      if (this.#node !== node) return undefined
-      events.leaseChanged(false)
-      this.#ended(node.life, 'the cluster node failed. The shard joins again with a new id')
-      return undefined
-    }
-  }
-
-  #ask(call: (node: ClusterNodeApi, done: (answer: LocateAnswer) => void) => void): Promise<LocateAnswer> {
-    return new Promise((resolve) => {
-      const done = (answer: LocateAnswer) => {
-        this.#asked.delete(done)
-        resolve(answer)
-      }
-      this.#asked.add(done)
-      if (this.#node === undefined) done(BETWEEN_LIVES)
-      else this.#with((node) => call(node, done))
-    })
-  }
-
-  #arm(): void {
-    if (this.#node !== undefined) this.#timer.arm(this.#node.nextMs)
   }
 }
 

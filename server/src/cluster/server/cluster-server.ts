@@ -3,13 +3,11 @@
  * clients on to other shards. Until the shard has joined, and whenever it has no lease, no player can join a room here
  * and no room runs.
  */
-import type { Duplex } from 'node:stream'
 import { NetError } from '@tickmesh/shared'
-import { assertPlain, codeFingerprint, type HelloMessage, isRoomId, type Link } from '@tickmesh/shared/internal'
+import { codeFingerprint } from '@tickmesh/shared/internal'
 import type { ConnectionAttempt, ConnectionGuardOptions, Visit } from '../../connections/connection-guard.ts'
 import { directUrl, type Listening } from '../../connections/direct-url.ts'
 import type { Limits } from '../../connections/limits.ts'
-import type { Elsewhere, OtherShard } from '../../connections/room-directory.ts'
 import type { HostOptions } from '../../host/host-options.ts'
 import type { RoomHost } from '../../host/room-host.ts'
 import { LobbyServer } from '../../lobby/lobby-server.ts'
@@ -17,38 +15,33 @@ import { LobbyService } from '../../lobby/lobby-service.ts'
 import { callGuarded } from '../../log/call-guarded.ts'
 import { failureLine } from '../../log/failure-line.ts'
 import type { Log } from '../../log/log-line.ts'
-import { STRAINED_LOAD } from '../../tick/strained-load.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { PageHandler, RequestHandler } from '../../transport/front.ts'
 import { guardedHandler } from '../../transport/guarded-handler.ts'
 import { CLUSTER_EVENTS } from '../cluster-events.ts'
-import { type HostingCounts, NO_HOSTING } from '../hosting/api.ts'
+import { NO_HOSTING } from '../hosting/api.ts'
 import { HostedRooms } from '../hosting/hosted-rooms.ts'
 import { RoomGate } from '../hosting/room-directory.ts'
-import type { LobbyApi } from '../lobby/lobby-api.ts'
-import type { Member } from '../membership/membership.ts'
-import type { MoveOutcome } from '../migration/migrate-api.ts'
-import { ClientProxy } from '../net/client-proxy.ts'
+import { EarlierShards } from '../membership/earlier-shards.ts'
+import { memberOf } from '../membership/membership.ts'
 import { advertisedHost, type CheckedClusterOptions, checkClusterOptions } from '../net/cluster-options.ts'
 import { FilesElsewhere } from '../net/files-elsewhere.ts'
 import { Keyring } from '../net/keyring.ts'
 import { PageHosts } from '../net/page-hosts.ts'
-import { pageHostsFile } from '../net/page-hosts-file.ts'
 import { PassedPlayers } from '../net/passed-players.ts'
 import { PlayerStreams } from '../net/player-streams.ts'
 import { RestartJournals } from '../net/restart-journals.ts'
-import { ShardProbe } from '../net/shard-probe.ts'
 import { SignedAddresses } from '../net/signed-address.ts'
-import { type ClusterStatus, LEFT } from '../node/cluster-node-api.ts'
+import { LEFT } from '../node/cluster-node-api.ts'
 import { limitRepeats } from '../note-limit.ts'
-import { type CreateRequest, type LocateAnswer, NOT_IN } from '../ownership/api.ts'
 import { schemaText } from '../ownership/builds.ts'
-import type { ClusterAddress, ShardId } from '../shard-id.ts'
-import type { ProtectedStatus } from '../standby/standby-api.ts'
-import { ClusterRuntime, type RingSample } from './cluster-runtime.ts'
+import { figuresOf } from './cluster-figures.ts'
+import { ClusterRuntime } from './cluster-runtime.ts'
+import { Ingress } from './ingress.ts'
+import { ClusterOperator } from './operator.ts'
 import type { ClusterFigures, ServeClusterOptions, ServerCluster } from './options.ts'
 import { publicUrl } from './public-url.ts'
-import type { RuntimeParts } from './runtime-parts.ts'
+import { RoomFinder } from './room-finder.ts'
 
 export interface ClusterServerParts {
   readonly log: Log
@@ -58,7 +51,6 @@ export interface ClusterServerParts {
   /** Returns 32 random bits that cannot be guessed. */
   readonly entropy: () => number
   readonly wallMs: () => number
-  readonly makeNode: RuntimeParts['makeNode']
 }
 
 /** Where this server listens, and how it lets players in. */
@@ -75,51 +67,30 @@ const LIST_EVERY_MS = 250
 const LOOK_EVERY_MS = 20
 /** How long a seat is reserved for a player who has found the room in the lobby. */
 const SEAT_MS = 30_000
-/**
- * A client's handshake has a time limit. The search for the client's room may take this share of it. The rest is for
- * the answer to reach the client.
- */
+/** The search for a client's room may take this share of the handshake's time limit. The rest is for the answer. */
 const PATIENCE_SHARE = 0.7
-const NO_FIGURES: ClusterFigures = {
-  view: 0,
-  members: 0,
-  leaseLeftMs: 0,
-  frozenRooms: 0,
-  pauses: 0,
-  unsafeRooms: 0,
-  heldRooms: 0,
-  standbyLagMs: 0,
-  takenOver: 0,
-  moved: 0,
-  unsavedMs: 0,
-  unsavedRooms: 0,
-}
 
-export class ClusterServer implements ServerCluster {
-  readonly #signedAddresses: SignedAddresses
+export class ClusterServer {
+  /** `server.cluster` */
+  readonly operator: ServerCluster
+  /** Answers requests for files of the game's page that this shard does not have. */
+  readonly findFile: RequestHandler
   readonly #options: ServeClusterOptions
   readonly #checked: CheckedClusterOptions
   readonly #parts: ClusterServerParts
   readonly #keyring: Keyring
-  readonly #gate: RoomGate
-  readonly #server: LobbyServer
-  readonly #service: LobbyService
-  #rooms: HostedRooms | undefined
-  #folder: RestartJournals | undefined
-  #host: RoomHost | undefined
-  #runtime: ClusterRuntime | undefined
+  readonly #signedAddresses: SignedAddresses
+  readonly #ingress: Ingress
   readonly #pageHosts: PageHosts
-  /** Of the newest membership that this shard was in. */
-  #members: readonly Member[] = []
-  #sentOn = 0
-  /** The URL at which players reach this shard. */
-  #url = ''
-  readonly #streams: PlayerStreams
-  readonly #probe = new ShardProbe((shard) => this.#reach(shard))
-  /** Answers requests for files of the game's page that this shard does not have. */
-  readonly findFile: RequestHandler
-  /** Clients whose messages this shard passes on to other shards. */
-  readonly #proxies = new Set<ClientProxy>()
+  readonly #earlier = new EarlierShards()
+  readonly #finder: RoomFinder
+  readonly #gate: RoomGate
+  readonly #lobby: LobbyServer
+  readonly #lobbyService: LobbyService
+  #host: RoomHost | undefined
+  #rooms: HostedRooms | undefined
+  #journals: RestartJournals | undefined
+  #runtime: ClusterRuntime | undefined
   #listing: NodeJS.Timeout | undefined
 
   /** Throws BAD_ARGUMENT for invalid options. */
@@ -128,96 +99,58 @@ export class ClusterServer implements ServerCluster {
     const { cluster, keys, dataDir } = checked
     // Checked now, so that a mistake ends the start before the server listens. The path is added in `start`.
     if (options.url !== undefined) publicUrl(options.url, '/')
+    const keyring = new Keyring(cluster, keys)
+    const streams = new PlayerStreams(keyring)
+    const isProxy = options.ingress === 'proxy'
     this.#options = options
     this.#checked = checked
     this.#parts = parts
-    this.#keyring = new Keyring(cluster, keys)
-    this.#signedAddresses = new SignedAddresses(this.#keyring, parts.wallMs)
-    this.#streams = new PlayerStreams(cluster, this.#keyring)
-    const files = new FilesElsewhere({
-      others: () => this.#members.filter(({ address }) => address !== this.address),
-      open: (address) => this.#streams.open(address),
-    })
-    this.findFile = (request, response) => files.answer(request, response)
-    const store = dataDir === undefined ? undefined : pageHostsFile(dataDir, cluster)
-    this.#pageHosts = new PageHosts(store, performance.now())
-    this.#service = new LobbyService(
-      () => this.#runtime,
-      {
-        reserve: (room, identity) => this.#keepSeat(room, identity),
-        identities: (ids) => this.#server.identities(ids),
-        summoned: (party, places) => this.#server.summoned(party, places),
+    this.#keyring = keyring
+    this.#signedAddresses = new SignedAddresses(keyring, parts.wallMs)
+    const runtime = () => this.#runtime
+    const ingress = new Ingress({
+      isProxy,
+      streams,
+      signedAddresses: this.#signedAddresses,
+      member: (shard) => {
+        const membership = this.#runtime?.node?.view
+        return membership && memberOf(membership, shard)
       },
-      this.#keyring.encrypts,
+    })
+    this.#ingress = ingress
+    const files = new FilesElsewhere({ others: () => ingress.others, open: (address) => streams.open(address) })
+    this.findFile = (request, response) => files.answer(request, response)
+    this.#pageHosts = new PageHosts(dataDir, cluster, performance.now())
+    const finder = new RoomFinder(runtime, this.#earlier)
+    this.#finder = finder
+    this.operator = new ClusterOperator({ runtime, finder, keyring, hosting: () => this.#rooms?.counts ?? NO_HOSTING })
+    this.#lobbyService = new LobbyService(
+      () =>
+        this.#runtime && {
+          node: this.#runtime.node,
+          nowMs: () => performance.now(),
+          wake: () => this.#runtime?.wake(),
+          locate: (id) => finder.locate(id),
+          create: (request) => finder.create(request),
+        },
+      (room, identity) => this.#keepSeat(room, identity),
+      keyring.encrypts,
     )
     const { timer, entropy, log } = parts
-    this.#server = new LobbyServer({
-      timer,
-      entropy,
-      backend: this.#service,
-      hidesUrls: options.ingress === 'proxy',
-      onFailure: (error) =>
-        log(
-          failureLine(
-            'lobby-failed',
-            'an internal error stopped the lobby from answering a request. Please report it with this stack. The cause',
-            error,
-            {},
-          ),
-        ),
-    })
-    this.#gate = new RoomGate(() => this.#runtime, {
+    this.#lobby = new LobbyServer({ timer, entropy, log, backend: this.#lobbyService, hidesUrls: isProxy })
+    this.#gate = new RoomGate(() => this.#runtime && finder, {
       owned: (room) => this.#rooms?.epochOf(room),
       standsBy: (room) => this.#rooms?.standsBy(room) === true,
-      answers: (place) => (this.#mustProxy(place) && place.shard ? this.#probe.answers(place.shard) : undefined),
+      answers: (place) => ingress.answers(place),
       nowMs: () => performance.now(),
       after: (ms, run) => {
         const timer = setTimeout(run, ms)
         return () => clearTimeout(timer)
       },
       patienceMs: parts.handshakeMs * PATIENCE_SHARE,
-      carry: (hello, link, place, address) => this.#proxyClient(hello, link, place, address),
-      otherShard: () => this.#otherShard(),
+      carry: (hello, link, place, address) => ingress.proxy(hello, link, place, address),
+      otherShard: () => ingress.otherShard(),
     })
-  }
-
-  /** Also answers when this shard has left the cluster already. Players are spread over the other shards. */
-  #otherShard(): OtherShard | undefined {
-    const others = this.#members.filter(({ address, draining }) => address !== this.address && !draining)
-    if (others.length === 0) return undefined
-    const apart = this.#options.ingress === 'proxy' ? [] : others.filter(({ url }) => url !== this.#url)
-    return { url: apart[this.#sentOn++ % apart.length]?.url }
-  }
-
-  /** Whether players reach several shards at one address, that of a load balancer. */
-  get #sharesItsUrl(): boolean {
-    const isShared = ({ address, url }: Member): boolean => address !== this.address && url === this.#url
-    return this.#options.ingress === 'proxy' || this.#members.some(isShared)
-  }
-
-  /**
-   * Clients must be proxied if only one address is public. That is so, too, if the other shard has the same URL as this
-   * one: a load balancer could send the client anywhere.
-   */
-  #mustProxy({ url }: Elsewhere): boolean {
-    return this.#options.ingress === 'proxy' || url === this.#url
-  }
-
-  #proxyClient(hello: HelloMessage, link: Link, place: Elsewhere, address: string): ClientProxy | undefined {
-    if (!this.#mustProxy(place)) return undefined
-    const proxy = new ClientProxy(hello, link, place, {
-      voucher: () => this.#signedAddresses.issue(address),
-      reach: (shard) => this.#reach(shard),
-      onOver: (ended) => this.#proxies.delete(ended),
-    })
-    this.#proxies.add(proxy)
-    return proxy
-  }
-
-  async #reach(shard: ShardId): Promise<Duplex | undefined> {
-    const member = this.#runtime?.node?.view?.members.find(({ life }) => life === shard)
-    if (member === undefined) throw new Error('it is not in the cluster any more')
-    return this.#streams.open(member.address)
   }
 
   /**
@@ -237,13 +170,13 @@ export class ClusterServer implements ServerCluster {
     }
     return {
       directory: this.#gate,
-      lobby: this.#server,
-      banned: () => this.lobby?.banned(),
-      mayAct: () => this.#runtime?.mayAct() === true,
-      clusterMs: () => this.#runtime?.clusterMs() ?? Date.now(),
+      lobby: this.#lobby,
+      banned: () => this.operator.lobby?.banned(),
+      mayAct: () => this.#finder.mayAct(),
+      clusterMs: () => this.#runtime?.node?.clusterMs(performance.now()) ?? Date.now(),
       onRoomEnded: (room) => this.#rooms?.ended(room),
       onEffectsDone: (room) => {
-        if (this.#rooms?.over(room) === true) this.#runtime?.roomEnded(room)
+        if (this.#rooms?.over(room) === true) this.#runtime?.call((node, nowMs) => node.roomEnded(room, nowMs))
       },
       ...(keyring.encrypts ? { tickets } : {}),
     }
@@ -258,11 +191,11 @@ export class ClusterServer implements ServerCluster {
     )
   }
 
-  /** Starts to join the cluster. The server must be listening already; `about` says where. */
+  /** Starts to join the cluster. The server must be listening already; `players` says where. */
   async start(host: RoomHost, players: PlayersPort): Promise<void> {
-    const { makeNode } = this.#parts
     const { url } = this.#options
-    this.#url = url === undefined ? directUrl(advertisedHost(this.#checked), players) : publicUrl(url, players.path)
+    const ingress = this.#ingress
+    ingress.url = url === undefined ? directUrl(advertisedHost(this.#checked), players) : publicUrl(url, players.path)
     const passed = new PassedPlayers({
       limits: players.limits,
       addresses: this.#signedAddresses,
@@ -277,58 +210,61 @@ export class ClusterServer implements ServerCluster {
       () => performance.now(),
     )
     const { standby = {}, rebalance = true, onRoomLost } = this.#options
-    if (standby.journalDir !== undefined) this.#folder = new RestartJournals(standby.journalDir, note)
-    const carries = (): boolean => this.#sharesItsUrl
+    if (standby.journalDir !== undefined) this.#journals = new RestartJournals(standby.journalDir, note)
     const rooms = new HostedRooms({
-      host,
+      host: host.runner,
       life: () => this.#runtime?.node,
       nowMs: () => performance.now(),
       mode: standby.mode ?? 'inputs',
       get carries() {
-        return carries()
+        return ingress.sharesUrl
       },
       wake: () => this.#runtime?.wake(),
       onOpened: (room) => this.#gate.opened(room),
       note,
-      ...(this.#folder === undefined ? {} : { store: this.#folder }),
+      ...(this.#journals === undefined ? {} : { store: this.#journals }),
       ...(onRoomLost === undefined ? {} : { onLost: (room: string) => this.#report(room, onRoomLost) }),
     })
     this.#host = host
     this.#rooms = rooms
-    this.#runtime = await ClusterRuntime.open(this.#options, {
-      url: this.#url,
+    this.#runtime = await ClusterRuntime.open(this.#checked, {
+      url: ingress.url,
       player: (socket) => passed.take(socket),
-      maxPlayers: host.game.maxPlayers,
-      schema: schemaText(host.game.schemaHash),
-      callbacks: rooms,
+      callbacks: rooms.callbacks,
       keyring: this.#keyring,
-      makeNode,
-      build: standby.build ?? codeFingerprint(host.game),
-      holders: standby.holders ?? 1,
-      standbyMode: standby.mode ?? 'inputs',
-      rebalance,
+      earlier: this.#earlier,
+      node: {
+        maxPlayers: host.game.maxPlayers,
+        schema: schemaText(host.game.schemaHash),
+        build: standby.build ?? codeFingerprint(host.game),
+        holders: standby.holders ?? 1,
+        standbyMode: standby.mode ?? 'inputs',
+        rebalance,
+      },
       events: {
         leaseChanged: (held) => {
-          if (held) host.thaw()
-          else if (host.rooms.size > 0) host.freeze()
+          const { lease, rooms: running } = host.runner
+          if (held) lease.thaw()
+          else if (running.size > 0) lease.freeze()
         },
-        viewInstalled: (membership) => {
-          this.#members = membership.members
-          const urls = membership.members.map(({ url }) => url)
+        viewInstalled: ({ members }, before) => {
+          if (before === undefined) this.#finder.joined()
+          const urls = members.map(({ url }) => url)
           this.#pageHosts.membersChanged(urls, performance.now())
-          for (const proxy of [...this.#proxies]) proxy.keep(membership.members)
+          ingress.membersChanged(members, this.operator.address)
         },
         lifeEnded: (reason, isReplaced) => {
           // The shard was asked to leave, so there is nothing to look at.
           if (reason === LEFT) log({ level: 'info', event: 'cluster-life-ended', message: reason })
           else note('life-ended', reason)
+          this.#finder.left()
           rooms.closeAll(isReplaced)
         },
         note,
       },
     })
     this.#listing = setInterval(() => {
-      this.#service.attach()
+      this.#lobbyService.attach(this.#lobby.parties)
       rooms.list()
       this.#runtime?.wake()
     }, LIST_EVERY_MS)
@@ -358,93 +294,24 @@ export class ClusterServer implements ServerCluster {
     }
   }
 
-  get name(): string {
-    return this.#runtime?.name ?? ''
-  }
-
-  get address(): ClusterAddress {
-    return this.#runtime?.address ?? ''
-  }
-
-  get lobby(): LobbyApi | undefined {
-    return this.#runtime?.node?.lobby
-  }
-
-  get keyring(): Pick<Keyring, 'add' | 'use' | 'remove'> {
-    return this.#runtime?.keyring ?? this.#keyring
-  }
-
-  get hosting(): HostingCounts {
-    return this.#rooms?.counts ?? NO_HOSTING
-  }
-
-  move(room: string, to: ShardId): Promise<MoveOutcome> {
-    return this.#runtime?.move(room, to) ?? Promise.resolve('aborted')
-  }
-
-  endProven(shardId: ShardId): void {
-    this.#runtime?.endProven(shardId)
-  }
-
-  sampleRing(): RingSample {
-    return this.#runtime?.sampleRing() ?? []
-  }
-
-  status(): ClusterStatus | undefined {
-    return this.#runtime?.status()
-  }
-
-  /** Rejects with BAD_ARGUMENT if the attributes are not plain data. */
-  async create(request: CreateRequest = {}): Promise<LocateAnswer> {
-    if (request.id !== undefined && !isRoomId(request.id)) return { kind: 'none' }
-    assertPlain(request.attributes ?? {}, 'attributes')
-    return this.#runtime?.create(request) ?? NOT_IN
-  }
-
-  async locate(id: string): Promise<LocateAnswer> {
-    if (!isRoomId(id)) return { kind: 'none' }
-    return this.#runtime?.locate(id) ?? NOT_IN
-  }
-
   get figures(): ClusterFigures {
-    const status = this.status()
-    const lease = this.#host?.lease
     const { unsavedMs = 0, undecryptable = 0 } = this.#runtime?.counts ?? {}
-    const counted = { pauses: lease?.pauses ?? 0, takenOver: this.hosting.takenOver, unsavedMs, undecryptable }
-    if (status === undefined || lease === undefined) return { ...NO_FIGURES, ...counted }
-    const { views, standby, moves } = status
-    const isSafe = ({ holders: standbys }: ProtectedStatus): boolean =>
-      standbys.some(({ state }) => state !== 'joining')
+    const { frozen = false, pauses = 0 } = this.#host?.runner.lease ?? {}
     return {
-      view: views.view?.number ?? 0,
-      members: views.view?.members.length ?? 0,
-      leaseLeftMs: Number.isFinite(views.leaseLeftMs) ? views.leaseLeftMs : 0,
-      frozenRooms: lease.frozen ? (this.#host?.rooms.size ?? 0) : 0,
-      unsafeRooms: standby.rooms.filter((room) => !isSafe(room)).length,
-      heldRooms: standby.held.length,
-      standbyLagMs: Math.max(
-        0,
-        ...standby.rooms.flatMap(({ holders: standbys }) => standbys.map(({ lagMs }) => lagMs)),
-      ),
-      moved: moves.counts.moved,
-      unsavedRooms: this.#folder?.unsaved ?? 0,
-      hasCalmOthers: this.#hasCalmOthers,
-      ...counted,
-      waitsFor: views.waitsFor,
+      ...figuresOf(this.#runtime?.node, performance.now()),
+      frozenRooms: frozen ? (this.#host?.rooms.size ?? 0) : 0,
+      pauses,
+      takenOver: this.#rooms?.counts.takenOver ?? 0,
+      unsavedRooms: this.#journals?.unsaved ?? 0,
+      unsavedMs,
+      undecryptable,
     }
   }
 
-  get #hasCalmOthers(): boolean {
-    const { view, life, lobby } = this.#runtime?.node ?? {}
-    return (view?.members ?? []).some(
-      (member) => member.life !== life && !member.draining && (lobby?.loadOf(member.life) ?? 1) < STRAINED_LOAD,
-    )
-  }
-
   /** Whether other shards could take over this shard's rooms. */
-  get hasOthers(): boolean {
-    const members = this.#runtime?.node?.view?.members ?? []
-    return members.some(({ life: shardId, draining }) => shardId !== this.#runtime?.node?.life && !draining)
+  get #hasOthers(): boolean {
+    const { view: membership, life: shardId } = this.#runtime?.node ?? {}
+    return membership?.members.some(({ life, draining }) => life !== shardId && !draining) === true
   }
 
   /**
@@ -454,7 +321,7 @@ export class ClusterServer implements ServerCluster {
   async moveAway(withinMs: number): Promise<void> {
     const untilMs = performance.now() + withinMs
     this.drain()
-    while (performance.now() < untilMs && (this.#host?.rooms.size ?? 0) > 0 && this.hasOthers) {
+    while (performance.now() < untilMs && (this.#host?.rooms.size ?? 0) > 0 && this.#hasOthers) {
       await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
     }
   }
@@ -463,22 +330,20 @@ export class ClusterServer implements ServerCluster {
   drain(): void {
     this.#rooms?.drain()
     this.#rooms?.list()
-    this.#runtime?.drain()
+    this.#runtime?.call((node, nowMs) => node.drain(nowMs))
   }
 
-  /**
-   * Call this when the server stops, before it ends its rooms. Rooms with a journal on disk then continue after a
-   * restart.
-   */
+  /** Call this before the server ends its rooms. Those with a journal on disk then continue after a restart. */
   stopping(): void {
-    this.#folder?.keep()
+    this.#journals?.keep()
   }
 
   /** Leaves the cluster. Call this when all rooms have ended. */
   async close(): Promise<void> {
     clearInterval(this.#listing)
-    this.#server.close()
-    await this.#folder?.close()
+    this.#lobby.close()
+    await this.#journals?.close()
     await this.#runtime?.close()
+    this.#finder.left()
   }
 }

@@ -7,8 +7,8 @@ import type { ClusterOptions } from '../net/cluster-options.ts'
 import type { Keyring } from '../net/keyring.ts'
 import type { ClusterStatus } from '../node/cluster-node-api.ts'
 import type { CreateRequest, LocateAnswer } from '../ownership/api.ts'
+import type { RingSample } from '../ownership/hash-ring-sample.ts'
 import type { ClusterAddress, ShardId } from '../shard-id.ts'
-import type { RingSample } from './cluster-runtime.ts'
 
 /**
  * Whether the dashboard is on. `true`: it answers only requests from this machine. With a token of at least 16
@@ -103,9 +103,7 @@ export interface ServerCluster {
 
 /** Figures for metrics and the readiness check. */
 export interface ClusterFigures {
-  /**
-   * The sequence number of the present membership (the agreed list of shards). 0 if this shard is not in the cluster.
-   */
+  /** The number of the present membership. 0 if this shard is not in the cluster. */
   readonly view: number
   readonly members: number
   /** How long this shard's lease still lasts, in ms. */

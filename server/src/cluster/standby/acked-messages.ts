@@ -3,14 +3,15 @@
  * other shards delete their copies of the room, or refuse data from earlier owners. The messages are repeated even
  * after the room itself has ended.
  */
+import { firstDue, postpone } from '../retry.ts'
 import type { ShardId } from '../shard-id.ts'
 import { RETRY_MS, type StandbyContext } from './standby-context.ts'
 import type { StandbyMessage } from './standby-messages.ts'
 
 /** Messages with a `done` do not count. There is at most one for each room of this shard. */
-const MAX_WORDS = 20_000
+const MAX_BRIEF = 20_000
 const MAX_RETRY_MS = 2_000
-const PATIENCE_MS = 60_000
+const BRIEF_MS = 60_000
 
 interface AckedMessage {
   readonly message: StandbyMessage
@@ -23,67 +24,61 @@ interface AckedMessage {
 
 export class AckedMessages {
   readonly #messages = new Map<string, AckedMessage>()
-  readonly #context: StandbyContext
+  readonly #context: Pick<StandbyContext, 'send' | 'members'>
   /** How many of the messages have no `done`. */
   #brief = 0
-  nextMs = Number.POSITIVE_INFINITY
+  #nextMs = Number.POSITIVE_INFINITY
 
-  constructor(context: StandbyContext) {
+  constructor(context: Pick<StandbyContext, 'send' | 'members'>) {
     this.#context = context
+  }
+
+  get nextMs(): number {
+    return this.#nextMs
   }
 
   /**
    * Sends a message to several shards, and repeats it until they have answered. `done` is called when all of them have
    * answered or left the cluster. A message without `done` is repeated for a minute at most.
    */
-  say(message: StandbyMessage, to: Iterable<ShardId>, nowMs: number, done?: () => void): void {
+  send(message: StandbyMessage, to: Iterable<ShardId>, nowMs: number, done?: () => void): void {
     const shardIds = new Set(to)
     if (shardIds.size === 0) return done?.()
-    if (done === undefined && this.#brief >= MAX_WORDS) this.#dropOldest()
-    const untilMs = done === undefined ? nowMs + PATIENCE_MS : Number.POSITIVE_INFINITY
-    const entry: AckedMessage = { message, to: shardIds, done, untilMs, dueMs: nowMs, retryMs: RETRY_MS / 2 }
+    if (done === undefined && this.#brief >= MAX_BRIEF) this.#dropOldest()
+    const untilMs = done === undefined ? nowMs + BRIEF_MS : Number.POSITIVE_INFINITY
+    const entry: AckedMessage = { message, to: shardIds, done, untilMs, dueMs: nowMs, retryMs: RETRY_MS }
     const key = keyOf(message)
     this.#delete(key)
     this.#messages.set(key, entry)
     if (done === undefined) this.#brief++
     this.#send(entry, nowMs)
-    this.nextMs = Math.min(this.nextMs, entry.dueMs)
+    this.#nextMs = Math.min(this.#nextMs, entry.dueMs)
   }
 
   answered(from: ShardId, message: StandbyMessage): void {
     const key = keyOf(message)
     const entry = this.#messages.get(key)
-    if (entry === undefined || !entry.to.delete(from)) return
-    this.#endIfDone(key, entry)
+    if (entry?.to.delete(from)) this.#endIfDone(key, entry)
   }
 
   viewInstalled(): void {
     for (const [key, entry] of [...this.#messages]) {
-      for (const shardId of entry.to) if (!this.#context.isMember(shardId)) entry.to.delete(shardId)
+      for (const shardId of entry.to) if (!this.#context.members.has(shardId)) entry.to.delete(shardId)
       this.#endIfDone(key, entry)
     }
   }
 
   tick(nowMs: number): void {
-    if (nowMs < this.nextMs) return
-    this.nextMs = Number.POSITIVE_INFINITY
+    if (nowMs < this.#nextMs) return
     for (const [key, entry] of this.#messages) {
       if (nowMs >= entry.untilMs) this.#delete(key)
-      else {
-        if (nowMs >= entry.dueMs) this.#send(entry, nowMs)
-        this.nextMs = Math.min(this.nextMs, entry.dueMs)
-      }
+      else if (nowMs >= entry.dueMs) this.#send(entry, nowMs)
     }
+    this.#nextMs = firstDue(this.#messages.values())
   }
 
   forget(message: StandbyMessage): void {
     this.#delete(keyOf(message))
-  }
-
-  clear(): void {
-    this.#messages.clear()
-    this.#brief = 0
-    this.nextMs = Number.POSITIVE_INFINITY
   }
 
   #endIfDone(key: string, entry: AckedMessage): void {
@@ -105,8 +100,7 @@ export class AckedMessages {
   }
 
   #send(entry: AckedMessage, nowMs: number): void {
-    entry.retryMs = Math.min(entry.retryMs * 2, MAX_RETRY_MS)
-    entry.dueMs = nowMs + entry.retryMs
+    postpone(entry, MAX_RETRY_MS, nowMs)
     for (const shardId of entry.to) this.#context.send(shardId, entry.message, 'stream')
   }
 }

@@ -22,7 +22,7 @@ export interface Arriving {
   heardMs: number
 }
 
-export class Incoming {
+export class ArrivingKeyframes {
   readonly #arriving = new Map<string, Arriving>()
   /** Total size of the snapshots that are arriving now, as their senders announced it. */
   #bytes = 0
@@ -56,13 +56,8 @@ export class Incoming {
     this.#arriving.delete(room)
   }
 
-  letGoOfSilent(nowMs: number): void {
-    for (const [room, { heardMs: receivedMs }] of this.#arriving) if (nowMs - receivedMs > SILENT_MS) this.delete(room)
-  }
-
-  clear(): void {
-    this.#arriving.clear()
-    this.#bytes = 0
+  deleteSilent(nowMs: number): void {
+    for (const [room, { heardMs }] of this.#arriving) if (nowMs - heardMs > SILENT_MS) this.delete(room)
   }
 }
 

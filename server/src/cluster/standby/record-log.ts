@@ -1,7 +1,4 @@
-/**
- * Stores the newest ticks of a room until all its standbys have them. No tick between the oldest and the newest is
- * missing.
- */
+/** Stores the newest ticks of a room until all its standbys have them. No tick in between is missing. */
 import type { TickRecord } from '../../room/backup/standby-stream.ts'
 
 /**
@@ -15,9 +12,10 @@ export class RecordLog {
   newest: number
   readonly #records: TickRecord[] = []
   readonly #atMs: number[] = []
-  readonly #ends: number[] = []
+  /** The total size of all records before each record. The last entry is the size of all records until now. */
+  readonly #offsets = [0]
+  /** Index of the oldest record that is not deleted. */
   #head = 0
-  #total = 0
 
   constructor(newest: number) {
     this.newest = newest
@@ -34,11 +32,11 @@ export class RecordLog {
 
   /** Adds the record of the next tick. */
   append(record: TickRecord, nowMs: number): void {
+    const offset = this.#offsets[this.#records.length] ?? 0
     this.newest = record.tick
-    this.#total += record.journal.length + record.session.length
     this.#records.push(record)
     this.#atMs.push(nowMs)
-    this.#ends.push(this.#total)
+    this.#offsets.push(offset + record.journal.length + record.session.length)
   }
 
   at(tick: number): TickRecord | undefined {
@@ -50,41 +48,31 @@ export class RecordLog {
     return tick < this.first ? undefined : this.#atMs[this.#indexOf(tick)]
   }
 
-  /**
-   * Size, in bytes, of the records after tick `after`, up to and including tick `upTo`. Records that are no longer in
-   * the log do not count.
-   */
+  /** Size in bytes of the records after tick `after`, up to and including tick `upTo`, as far as they are stored. */
   bytesBetween(after: number, upTo: number): number {
-    return this.#endOf(upTo) - this.#endOf(Math.max(after, this.first - 1))
+    const oldest = this.first - 1
+    const from = this.#offsets[this.#indexOf(Math.max(after, oldest)) + 1] ?? 0
+    return (this.#offsets[this.#indexOf(Math.max(upTo, oldest)) + 1] ?? 0) - from
   }
 
-  letGo(tick: number): void {
+  deleteUpTo(tick: number): void {
     const count = Math.min(tick, this.newest) - this.first + 1
     if (count <= 0) return
     this.#head += count
     if (this.#head < COMPACT && this.#head < this.#records.length) return
     this.#records.splice(0, this.#head)
     this.#atMs.splice(0, this.#head)
-    this.#ends.splice(0, this.#head)
+    this.#offsets.splice(0, this.#head)
     this.#head = 0
   }
 
   /** Deletes all records. The next record must be that of tick `newest + 1`. */
   clear(newest: number): void {
-    this.letGo(this.newest)
+    this.deleteUpTo(this.newest)
     this.newest = newest
   }
 
   #indexOf(tick: number): number {
     return this.#records.length - 1 - (this.newest - tick)
-  }
-
-  #endOf(tick: number): number {
-    const end = this.#ends[this.#indexOf(tick)]
-    if (end !== undefined) return end
-    // This tick was deleted. Return where the oldest remaining record begins.
-    const record = this.#records[this.#head]
-    if (record === undefined) return this.#total
-    return (this.#ends[this.#head] ?? 0) - record.journal.length - record.session.length
   }
 }

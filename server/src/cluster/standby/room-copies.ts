@@ -7,9 +7,10 @@
  */
 
 import type { StandbyReplica } from '../../room/backup/standby-stream.ts'
+import { remember } from '../bounded-map.ts'
 import { compareEpochs, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
-import { type Arriving, Incoming, keyframeOf } from './keyframe-receiver.ts'
+import { type Arriving, ArrivingKeyframes, keyframeOf } from './keyframe-receiver.ts'
 import { RoomCopy } from './room-copy.ts'
 import type { CopiedRoom } from './standby-api.ts'
 import type { StandbyContext } from './standby-context.ts'
@@ -33,10 +34,11 @@ const REPLAY_PAUSE_MS = 1
 const SAY_DIVERGED_MS = 500
 
 type OfStream = { readonly room: string; readonly epoch: RoomEpoch; readonly line: number }
+type StateMessage = Extract<StandbyMessage, { readonly t: 'state' }>
 
 export class RoomCopies {
   readonly #copies = new Map<string, RoomCopy>()
-  readonly #incoming = new Incoming()
+  readonly #incoming = new ArrivingKeyframes()
   /** The greatest epoch that this shard knows for each room. Messages from owners with a smaller one are refused. */
   readonly #known = new Map<string, RoomEpoch>()
   readonly #context: StandbyContext
@@ -77,8 +79,7 @@ export class RoomCopies {
   /** Call this when a new owner of the room is known. From then on, data from earlier owners is refused. */
   fence(room: string, epoch: RoomEpoch, nowMs: number): void {
     const { rules } = this.#context
-    const known = this.#known.get(room)
-    if (known === undefined || !rules.isRefused(epoch, known)) this.#know(room, epoch)
+    if (!rules.isRefused(epoch, this.#known.get(room))) remember(this.#known, room, epoch, MAX_KNOWN)
     const newest = this.#known.get(room) ?? epoch
     const copy = this.#copies.get(room)
     if (copy !== undefined && copy.fencedMs === Number.POSITIVE_INFINITY && rules.isRefused(copy.epoch, newest))
@@ -117,7 +118,7 @@ export class RoomCopies {
     if (this.#refuses(room, epoch)) return
     if (copy !== undefined && copy.owner === from && copy.line >= line) {
       // This snapshot has arrived completely. The owner sends it again because it did not get the confirmation.
-      if (copy.line === line) this.#send(from, copiesOf(copy))
+      if (copy.line === line) this.#send(from, acknowledgementOf(copy))
       return
     }
     let arriving = this.#incoming.get(room)
@@ -168,33 +169,28 @@ export class RoomCopies {
       }
     }
     if (copy.replica.waiting > 0) this.#replayMs = Math.min(this.#replayMs, copy.replayMs)
-    this.#send(from, isWhole ? copiesOf(copy) : { t: 'need', ...streamOf(copy), tick: copy.tick })
+    this.#send(from, isWhole ? acknowledgementOf(copy) : { t: 'need', ...streamOf(copy), tick: copy.tick })
   }
 
-  /**
-   * Deletes the copy of a room because its owner says so, and confirms that. Messages from earlier owners are ignored.
-   */
+  /** Deletes the copy of a room because its owner says so, and confirms that. */
   drop(from: ShardId, { room, epoch, line }: OfStream): void {
     if (this.#refuses(room, epoch)) return
-    const word = { owner: from, epoch, line }
+    const order = { owner: from, epoch, line }
     const copy = this.#copies.get(room)
-    if (copy !== undefined && this.#context.rules.mayDrop(copy, word)) {
+    if (copy !== undefined && this.#context.rules.mayDrop(copy, order)) {
       this.#copies.delete(room)
       copy.replica.close()
     }
     const arriving = this.#incoming.get(room)
-    if (arriving !== undefined && this.#context.rules.mayDrop(arriving, word)) this.#incoming.delete(room)
+    if (arriving !== undefined && this.#context.rules.mayDrop(arriving, order)) this.#incoming.delete(room)
     // Confirm the deletion even if there was no copy, because the owner repeats its message until it gets an answer.
     this.#send(from, { t: 'dropped', room, epoch, line })
   }
 
-  /**
-   * Finds out how this copy differs from the owner's state, at the tick where the two began to differ, and reports it.
-   */
-  explain(from: ShardId, { room, line, tick }: OfStream & { readonly tick: number }, bytes: Uint8Array): void {
+  /** Reports how this copy differs from the owner's state, at the tick where the two began to differ. */
+  explain(from: ShardId, { room, line, tick, bytes }: StateMessage): void {
     const copy = this.#copies.get(room)
-    if (copy === undefined || copy.owner !== from || copy.line !== line || copy.hasExplained) return
-    if (copy.replica.diverged !== tick) return
+    if (copy?.owner !== from || copy.line !== line || copy.hasExplained || copy.replica.diverged !== tick) return
     copy.hasExplained = true
     const what = copy.replica.explain(bytes).slice(0, MAX_WHAT)
     this.#context.counts.diverged++
@@ -202,19 +198,16 @@ export class RoomCopies {
     this.#context.callbacks.diverged(room, tick, what)
   }
 
-  /**
-   * Asks silent owners whether this shard's copies of their rooms are still needed, and deletes copies that have become
-   * useless.
-   */
+  /** Asks silent owners whether their copies are still needed, and deletes copies that have become useless. */
   look(nowMs: number): void {
-    this.#incoming.letGoOfSilent(nowMs)
+    this.#incoming.deleteSilent(nowMs)
     for (const copy of this.#copies.values()) {
-      const isAbandoned = !this.#context.isMember(copy.owner) && nowMs - copy.heardMs > ABANDONED_MS
+      const isAbandoned = !this.#context.members.has(copy.owner) && nowMs - copy.heardMs > ABANDONED_MS
       if (isAbandoned || (nowMs - copy.fencedMs > FENCED_MS && this.#incoming.get(copy.id) === undefined)) {
         this.forget(copy.id)
       } else if (nowMs - copy.heardMs > SILENT_MS && nowMs - copy.askedMs > ASK_AGAIN_MS) {
         copy.askedMs = nowMs
-        if (this.#context.isMember(copy.owner))
+        if (this.#context.members.has(copy.owner))
           this.#send(copy.owner, { t: 'need', ...streamOf(copy), tick: copy.tick })
       }
     }
@@ -243,9 +236,6 @@ export class RoomCopies {
       if (!isNewest || callbacks.orphaned?.(copy, copy.replica) !== true) copy.replica.close()
     }
     this.#copies.clear()
-    this.#incoming.clear()
-    this.#known.clear()
-    this.#replayMs = Number.POSITIVE_INFINITY
   }
 
   #replayOne(copy: RoomCopy, nowMs: number): void {
@@ -275,19 +265,12 @@ export class RoomCopies {
     copy.isHolder = before?.owner === owner && isSameEpoch(before.epoch, epoch) && before.isHolder
     this.#copies.set(room, copy)
     this.fence(room, epoch, nowMs)
-    this.#send(owner, copiesOf(copy))
+    this.#send(owner, acknowledgementOf(copy))
   }
 
   #refuses(room: string, epoch: RoomEpoch): boolean {
     const { rules } = this.#context
     return rules.isRefused(epoch, this.#known.get(room)) || rules.isRefused(epoch, this.#copies.get(room)?.epoch)
-  }
-
-  #know(room: string, epoch: RoomEpoch): void {
-    this.#known.delete(room)
-    this.#known.set(room, epoch)
-    const [first] = this.#known.keys()
-    if (this.#known.size > MAX_KNOWN && first !== undefined) this.#known.delete(first)
   }
 
   /**
@@ -299,7 +282,7 @@ export class RoomCopies {
   }
 }
 
-function copiesOf(copy: RoomCopy): StandbyMessage {
+function acknowledgementOf(copy: RoomCopy): StandbyMessage {
   return { t: 'held', ...streamOf(copy), tick: copy.tick, counts: copy.isHolder }
 }
 

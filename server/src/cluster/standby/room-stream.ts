@@ -8,64 +8,67 @@
 import type { StandbyMode, TickRecord } from '../../room/backup/standby-stream.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
-import { CommitPoint } from './commit-point.ts'
+import type { AckedMessages } from './acked-messages.ts'
 import { RecordLog } from './record-log.ts'
 import type { JournalSource, ProtectedStatus } from './standby-api.ts'
 import type { StandbyContext } from './standby-context.ts'
 import { MAX_RECORD_BYTES, MAX_STATE_BYTES, type StandbyMessage } from './standby-messages.ts'
-import { SLOW_MS, StandbyShard } from './standby-shard.ts'
+import { StandbyShard } from './standby-shard.ts'
 
 const MAX_LOG_BYTES = 8 * 1024 * 1024
 const MAX_LOG_MS = 5_000
+/** A standby that is further behind than this is slow, and may be replaced. */
+const SLOW_MS = 500
 const REPLACE_EVERY_MS = 2_000
 /** A shard that could not keep a copy, or made no progress with it, is not chosen again for this long. */
 const AVOID_MS = 10_000
 const EXPLAIN_MS = 2_000
+const NOT_KEPT = 'the difference is unknown, because the two states could not be compared'
 
 export class RoomStream {
   readonly id: string
   readonly epoch: RoomEpoch
-  readonly source: JournalSource
   readonly standbys = new Map<ShardId, StandbyShard>()
-  mode: StandbyMode
+  /** The newest tick that all standbys have. Below 0: there is none yet. Infinity: the room needs no standby. */
+  committedTick = -1
+  readonly #source: JournalSource
   readonly #context: StandbyContext
-  readonly #log: RecordLog
+  readonly #ackedMessages: AckedMessages
+  readonly #log = new RecordLog(-1)
   readonly #avoided = new Map<ShardId, number>()
+  #mode: StandbyMode
   /** The standbys with complete copies, as last reported to the room. */
-  #told: readonly ShardId[] = []
-  /**
-   * Set once a standby has computed a different result for a tick than this shard. From then on, standbys get the state
-   * after each tick instead of the inputs.
-   */
+  #reported: readonly ShardId[] = []
+  /** The first tick for which a standby had another result. From then on, standbys get states instead of inputs. */
   #diverged: { readonly tick: number; explainByMs: number } | undefined
   #replacedMs = Number.NEGATIVE_INFINITY
   /** Whether the choice of standbys must be checked, for example because one became slow. */
   #mustChoose = true
   #mustReport = false
+  /** The standbys that must have a tick before it is committed. */
   #required: readonly StandbyShard[] = []
-  readonly #commitPoint: CommitPoint
+  /**
+   * Whether other shards have deleted the copies that they got from the room's earlier owners.
+   * - `wanted`: they were not asked to yet. This happens as soon as the present owner has a standby.
+   * - `out`: they were asked, but not all have answered.
+   * - `done`: no such copy is left.
+   */
+  #fence: 'wanted' | 'out' | 'done'
 
   constructor(
     context: StandbyContext,
-    /** Set `isContinued` if the room had an earlier owner. */
-    room: { readonly id: string; readonly epoch: RoomEpoch; readonly isContinued?: boolean },
+    ackedMessages: AckedMessages,
+    /** `isContinued`: whether the room had an earlier owner. */
+    room: { readonly id: string; readonly epoch: RoomEpoch; readonly isContinued: boolean },
     source: JournalSource,
   ) {
     this.id = room.id
     this.epoch = room.epoch
-    this.#commitPoint = new CommitPoint(room.isContinued === true)
-    this.source = source
-    this.mode = context.options.mode
+    this.#fence = room.isContinued ? 'wanted' : 'done'
+    this.#source = source
+    this.#mode = context.options.mode
     this.#context = context
-    this.#log = new RecordLog(-1)
-  }
-
-  get tick(): number {
-    return this.#log.newest
-  }
-
-  get committedTick(): number {
-    return this.#commitPoint.tick
+    this.#ackedMessages = ackedMessages
   }
 
   /**
@@ -81,18 +84,18 @@ export class RoomStream {
       return
     }
     log.append(record, nowMs)
-    for (const standby of this.standbys.values()) standby.stream(log, nowMs)
-    if (log.bytes > MAX_LOG_BYTES) this.#letGo(nowMs)
+    for (const standby of this.standbys.values()) standby.stream(nowMs)
+    if (log.bytes > MAX_LOG_BYTES) this.#trimLog(nowMs)
   }
 
   receive(standby: StandbyShard, message: StandbyMessage, nowMs: number): void {
-    if (message.t === 'dropped') {
-      if (standby.state === 'leaving' && 'line' in message && message.line >= standby.line) this.#remove(standby, nowMs)
-      return
-    }
     if (message.t === 'fence' || message.t === 'fenced') return
-    if (message.t === 'explained') return this.explained(message.tick, message.what)
-    if (message.t === 'need' && message.line === 0) {
+    if (message.t === 'explained') return this.#explained(message.tick, message.what)
+    if (message.t === 'dropped') {
+      if (standby.state !== 'leaving' || message.line < standby.line) return
+      this.standbys.delete(standby.shardId)
+      this.#changed()
+    } else if (message.t === 'need' && message.line === 0) {
       // The standby has no usable copy. It gets a new keyframe, unless one is being sent already.
       if (standby.isOpen) standby.restart(nowMs)
     } else if (this.#context.rules.counts(message.line, standby.line)) this.#answered(standby, message, nowMs)
@@ -100,11 +103,11 @@ export class RoomStream {
   }
 
   viewInstalled(nowMs: number): void {
-    for (const standby of [...this.standbys.values()])
-      if (!this.#context.isMember(standby.shardId)) {
-        standby.forget()
-        this.standbys.delete(standby.shardId)
-      }
+    for (const [shardId, standby] of this.standbys) {
+      if (this.#context.members.has(shardId)) continue
+      standby.endTransfer()
+      this.standbys.delete(shardId)
+    }
     this.#changed()
     this.look(nowMs)
   }
@@ -113,17 +116,17 @@ export class RoomStream {
   look(nowMs: number): void {
     for (const [shardId, untilMs] of this.#avoided)
       if (nowMs >= untilMs) this.#mustChoose = this.#avoided.delete(shardId)
-    for (const standby of [...this.standbys.values()]) {
-      standby.look(this.#log, nowMs)
-      if (standby.isStuck(nowMs)) this.#avoid(standby, nowMs)
+    for (const standby of this.standbys.values()) {
+      if (!standby.look(nowMs)) this.#avoid(standby, nowMs)
+      if (standby.isCore && this.#isSlow(standby, nowMs)) this.#mustChoose = true
     }
-    this.#letGo(nowMs)
-    if (this.#hasSlow(nowMs)) this.#mustChoose = true
+    this.#trimLog(nowMs)
     const diverged = this.#diverged
-    if (diverged !== undefined && nowMs >= diverged.explainByMs) this.explained(diverged.tick, NOT_KEPT)
+    if (diverged !== undefined && nowMs >= diverged.explainByMs) this.#explained(diverged.tick, NOT_KEPT)
     this.#settle(nowMs)
   }
 
+  /** Makes the shard a standby because a planned move needs it. */
   pin(shardId: ShardId, nowMs: number): void {
     const standby = this.standbys.get(shardId)
     if (standby === undefined) this.#add(shardId, false, nowMs)
@@ -139,47 +142,35 @@ export class RoomStream {
     this.#settle(nowMs)
   }
 
-  /** Reports what differed between the room and a standby's copy. Further calls for the same difference do nothing. */
-  explained(tick: number, what: string): void {
-    const diverged = this.#diverged
-    if (diverged?.tick !== tick || diverged.explainByMs === Number.POSITIVE_INFINITY) return
-    diverged.explainByMs = Number.POSITIVE_INFINITY
-    this.#context.callbacks.diverged(this.id, tick, what)
-  }
-
   /** Call this when the room does not run here any more. Its standbys get nothing more from this shard. */
   end(): void {
-    if (this.#commitPoint.isFencing) this.#context.unfence(this.id, this.epoch)
-    for (const standby of this.standbys.values()) standby.forget()
+    if (this.#fence === 'out') this.#ackedMessages.forget(this.#fenceMessage)
+    for (const standby of this.standbys.values()) standby.endTransfer()
     this.standbys.clear()
   }
 
   status(nowMs: number): ProtectedStatus {
-    const standbys = [...this.standbys.values()].map((standby) => ({
+    const holders = [...this.standbys.values()].map((standby) => ({
       life: standby.shardId,
       state: standby.state,
       tick: Math.max(0, standby.tick),
-      lagMs: standby.lagMs(this.#log, nowMs),
+      lagMs: standby.lagMs(nowMs),
     }))
-    const { id, epoch, mode, committedTick } = this
-    return { id, epoch, mode, tick: Math.max(0, this.tick), heldTick: committedTick, holders: standbys }
+    const { id, epoch, committedTick: heldTick } = this
+    return { id, epoch, mode: this.#mode, tick: Math.max(0, this.#log.newest), heldTick, holders }
   }
 
   #answered(standby: StandbyShard, message: StandbyMessage, nowMs: number): void {
     switch (message.t) {
       case 'got':
         this.#mustReport ||= standby.build !== message.build
-        return standby.got(message.bytes, message.build, nowMs)
+        return standby.acknowledged(message, nowMs)
       case 'held':
-        standby.isKnowing = message.counts
-        standby.has(message.tick, this.#log, nowMs)
-        return this.#letGo(nowMs)
       case 'need':
-        standby.has(message.tick, this.#log, nowMs)
-        return standby.fill(message.tick, this.#log, nowMs)
+        standby.acknowledged(message, nowMs)
+        return this.#trimLog(nowMs)
       case 'refused':
-        standby.isUnfit = true
-        return this.#avoid(standby, nowMs)
+        return this.#avoid(standby, nowMs, true)
       case 'diverged':
         return this.#differs(standby, message.tick, nowMs)
       default:
@@ -198,22 +189,49 @@ export class RoomStream {
       this.#choose(nowMs)
     }
     if (this.#mustReport) this.#report(nowMs)
-    const wordRoom = { isWanted: () => this.#wanted() > 0, fence: (done: () => void) => this.#fenceOthers(nowMs, done) }
-    if (this.#commitPoint.update(this.#context.rules, { required: this.#required, newest: this.tick }, wordRoom))
-      this.#context.callbacks.heldTo(this.id, this.committedTick)
-    for (const standby of this.standbys.values()) if (standby.wantsKeyframe) this.#bringUp(standby, nowMs)
+    this.#commit(nowMs)
+    for (const standby of this.standbys.values()) if (standby.wantsKeyframe) this.#sendKeyframe(standby, nowMs)
   }
 
-  #fenceOthers(nowMs: number, done: () => void): void {
-    this.#context.fence(this.id, this.epoch, new Set(this.#required.map(({ shardId }) => shardId)), nowMs, done)
+  /**
+   * No further tick is committed in two cases:
+   * - The room needs a standby, but none has a complete copy.
+   * - Other shards may still have copies from earlier owners. Such a copy lacks the new ticks, but could be chosen to
+   * continue the room.
+   */
+  #commit(nowMs: number): void {
+    const { rules, callbacks } = this.#context
+    if (this.#fence === 'wanted' && this.#required.length > 0) this.#fenceOthers(nowMs)
+    let tick = rules.heldTick(this.#required)
+    if (!rules.maySayHeld(this.#required, this.#fence === 'done') && this.#wanted() > 0)
+      tick = Math.min(this.committedTick, this.#log.newest)
+    if (tick === this.committedTick) return
+    this.committedTick = tick
+    callbacks.heldTo(this.id, tick)
+  }
+
+  get #fenceMessage() {
+    return { t: 'fence', room: this.id, epoch: this.epoch, drops: true } as const
+  }
+
+  /** Tells other shards to delete the copies that they got from earlier owners. */
+  #fenceOthers(nowMs: number): void {
+    const { members, options } = this.#context
+    const required = this.#required.map(({ shardId }) => shardId)
+    const others = [...members].filter((shardId) => shardId !== options.life && !required.includes(shardId))
+    this.#fence = 'out'
+    this.#ackedMessages.send(this.#fenceMessage, others, nowMs, () => {
+      this.#fence = 'done'
+    })
   }
 
   #promote(nowMs: number): void {
     const { rules } = this.#context
     for (const standby of this.standbys.values()) {
       if (standby.state !== 'joining' || !standby.isOpen) continue
-      const about = { tick: standby.tick, newest: this.tick, lagMs: standby.lagMs(this.#log, nowMs) }
-      if (!rules.mayRequire({ ...about, heldTick: this.committedTick })) continue
+      const { tick } = standby
+      const about = { tick, newest: this.#log.newest, heldTick: this.committedTick, lagMs: standby.lagMs(nowMs) }
+      if (!rules.mayRequire(about)) continue
       standby.state = 'holding'
       standby.wasRequired = true
       this.#changed()
@@ -226,11 +244,10 @@ export class RoomStream {
   }
 
   /**
-   * Removes standbys that cannot keep a copy. If there are still more standbys than needed, removes the slowest ones,
-   * but none that a planned move needs.
+   * If there are more standbys with complete copies than needed, removes the slowest ones, but none that a planned move
+   * needs.
    */
   #dismiss(nowMs: number): void {
-    for (const standby of [...this.standbys.values()]) if (standby.isUnfit) this.#leave(standby, nowMs)
     for (;;) {
       const holding = this.#core().filter(({ state }) => state === 'holding')
       const free = holding.filter(({ isPinned }) => !isPinned)
@@ -242,19 +259,20 @@ export class RoomStream {
     }
   }
 
-  /**
-   * The standby's lag in ms, plus a penalty if the shard should not be a standby any more, for example because it
-   * drains.
-   */
+  /** The standby's lag in ms, plus a penalty if its shard should not be a standby any more, because it drains. */
   #badness(standby: StandbyShard, nowMs: number): number {
-    const lagMs = standby.lagMs(this.#log, nowMs)
-    return this.#eligible().includes(standby.shardId) ? lagMs : lagMs + SLOW_MS
+    return standby.lagMs(nowMs) + (this.#eligible().includes(standby.shardId) ? 0 : SLOW_MS)
   }
 
-  #leave(standby: StandbyShard, nowMs: number): boolean {
+  #isSlow(standby: StandbyShard, nowMs: number): boolean {
+    return standby.state === 'holding' && !standby.isPinned && standby.lagMs(nowMs) > SLOW_MS
+  }
+
+  /** Returns false if the standby must stay. `unfit`: it cannot keep a copy. */
+  #leave(standby: StandbyShard, nowMs: number, unfit = false): boolean {
     if (standby.state === 'leaving') return false
     const others = this.#core().filter((other) => other !== standby && other.state === 'holding').length
-    const { wasRequired, isUnfit: unfit } = standby
+    const { wasRequired } = standby
     if (!this.#context.rules.mayLeave({ wasRequired, others, wanted: this.#wanted(), unfit })) return false
     standby.leave(nowMs)
     this.#changed()
@@ -272,7 +290,7 @@ export class RoomStream {
       return known === undefined || (!known.isCore && known.state !== 'leaving')
     })
     let missing = this.#wanted() - core.length
-    if (missing <= 0 && others.length > 0 && this.#mayReplace(core, eligible, nowMs)) {
+    if (missing <= 0 && others.length > 0 && this.#shouldReplace(core, eligible, nowMs)) {
       // Slow standbys are replaced one at a time, with a pause in between. If the last replacement was too recent,
       // check again later.
       this.#mustChoose = nowMs - this.#replacedMs < REPLACE_EVERY_MS
@@ -288,13 +306,13 @@ export class RoomStream {
   }
 
   /**
-   * Returns true if a standby should be replaced, because it is slow or its shard should not be a standby any more.
-   * Returns false while another standby is still getting its copy.
+   * Whether a standby is slow, or its shard should not be a standby any more. False while another standby is still
+   * getting its copy.
    */
-  #mayReplace(core: readonly StandbyShard[], eligible: readonly ShardId[], nowMs: number): boolean {
+  #shouldReplace(core: readonly StandbyShard[], eligible: readonly ShardId[], nowMs: number): boolean {
     if (core.some(({ state }) => state === 'joining')) return false
     return core.some(
-      (standby) => !standby.isPinned && (standby.isSlow(this.#log, nowMs) || !eligible.includes(standby.shardId)),
+      (standby) => this.#isSlow(standby, nowMs) || (!standby.isPinned && !eligible.includes(standby.shardId)),
     )
   }
 
@@ -303,23 +321,16 @@ export class RoomStream {
    * they stay.
    */
   #releaseUnpinned(nowMs: number): void {
-    for (const standby of [...this.standbys.values()]) {
+    for (const standby of this.standbys.values()) {
       if (standby.isCore || standby.isPinned || standby.state === 'leaving') continue
       if (this.#core().length < this.#wanted()) standby.isCore = true
       else this.#leave(standby, nowMs)
     }
   }
 
-  #hasSlow(nowMs: number): boolean {
-    for (const standby of this.standbys.values()) {
-      if (standby.isCore && !standby.isPinned && standby.isSlow(this.#log, nowMs)) return true
-    }
-    return false
-  }
-
-  #avoid(standby: StandbyShard, nowMs: number): void {
+  #avoid(standby: StandbyShard, nowMs: number, unfit = false): void {
     this.#avoided.set(standby.shardId, nowMs + AVOID_MS)
-    this.#leave(standby, nowMs)
+    this.#leave(standby, nowMs, unfit)
   }
 
   #core(): StandbyShard[] {
@@ -327,10 +338,10 @@ export class RoomStream {
   }
 
   #eligible(): readonly ShardId[] {
-    const { options, isMember } = this.#context
+    const { options, members } = this.#context
     return options
       .candidates(this.id)
-      .filter((shardId) => shardId !== options.life && isMember(shardId) && !this.#avoided.has(shardId))
+      .filter((shardId) => shardId !== options.life && members.has(shardId) && !this.#avoided.has(shardId))
   }
 
   /** How many standbys the room should have: as many as configured, or fewer if there are not enough other shards. */
@@ -341,28 +352,19 @@ export class RoomStream {
   }
 
   #add(shardId: ShardId, isCore: boolean, nowMs: number): void {
-    if (!this.#context.isMember(shardId) || shardId === this.#context.options.life) return
-    this.standbys.set(
-      shardId,
-      new StandbyShard(this.#context, { room: this.id, epoch: this.epoch, life: shardId }, isCore, nowMs),
-    )
+    const { members, options } = this.#context
+    if (!members.has(shardId) || shardId === options.life) return
+    const room = { room: this.id, epoch: this.epoch }
+    this.standbys.set(shardId, new StandbyShard(this.#context, room, this.#log, shardId, isCore, nowMs))
   }
 
-  #remove(standby: StandbyShard, nowMs: number): void {
-    standby.forget()
-    this.standbys.delete(standby.shardId)
-    this.#changed()
-    this.#settle(nowMs)
-  }
-
-  #bringUp(standby: StandbyShard, nowMs: number): void {
-    const keyframe = this.source.keyframe()
+  #sendKeyframe(standby: StandbyShard, nowMs: number): void {
+    const keyframe = this.#source.keyframe()
     if (keyframe.tick !== this.#log.newest) {
       this.#log.clear(keyframe.tick)
       for (const other of this.standbys.values()) if (other.isOpen) other.restart(nowMs)
     }
-    standby.begin(keyframe, nowMs)
-    if (standby.isUnfit) this.#avoid(standby, nowMs)
+    if (!standby.begin(keyframe, nowMs)) this.#avoid(standby, nowMs, true)
   }
 
   /**
@@ -370,42 +372,49 @@ export class RoomStream {
    * Standbys that still needed them get a new keyframe. While a keyframe is being sent, the age of the ticks does not
    * matter.
    */
-  #letGo(nowMs: number): void {
+  #trimLog(nowMs: number): void {
     const log = this.#log
     let needed = log.newest
-    let isBringingUp = false
+    let isSendingKeyframe = false
     for (const standby of this.standbys.values()) {
       needed = Math.min(needed, standby.behindFrom ?? needed)
-      if (!standby.isOpen && standby.behindFrom !== undefined) isBringingUp = true
+      if (!standby.isOpen && standby.behindFrom !== undefined) isSendingKeyframe = true
     }
-    log.letGo(needed)
+    log.deleteUpTo(needed)
     const oldestMs = log.timeOf(log.first) ?? nowMs
-    if (log.bytes <= MAX_LOG_BYTES && (isBringingUp || nowMs - oldestMs <= MAX_LOG_MS)) return
+    if (log.bytes <= MAX_LOG_BYTES && (isSendingKeyframe || nowMs - oldestMs <= MAX_LOG_MS)) return
     log.clear(log.newest)
     for (const standby of this.standbys.values())
       if ((standby.behindFrom ?? log.newest) < log.newest) standby.restart(nowMs)
   }
 
-  #differs(standby: StandbyShard, tick: number, nowMs: number): void {
-    const state = this.source.stateAt(tick)
+  #differs({ shardId, line }: StandbyShard, tick: number, nowMs: number): void {
+    const bytes = this.#source.stateAt(tick)
+    const isKept = bytes !== undefined && bytes.length <= MAX_STATE_BYTES
     const { id: room, epoch } = this
-    const isKept = state !== undefined && state.length <= MAX_STATE_BYTES
-    if (isKept)
-      this.#context.send(standby.shardId, { t: 'state', room, epoch, line: standby.line, tick, bytes: state }, 'stream')
+    if (isKept) this.#context.send(shardId, { t: 'state', room, epoch, line, tick, bytes }, 'stream')
     if (this.#diverged !== undefined) return
     this.#context.counts.diverged++
     this.#diverged = { tick, explainByMs: nowMs + EXPLAIN_MS }
     this.#mustReport = true
-    if (!isKept) this.explained(tick, NOT_KEPT)
+    if (!isKept) this.#explained(tick, NOT_KEPT)
+  }
+
+  /** Reports what differed between the room and a standby's copy. Further calls for the same difference do nothing. */
+  #explained(tick: number, what: string): void {
+    const diverged = this.#diverged
+    if (diverged?.tick !== tick || diverged.explainByMs === Number.POSITIVE_INFINITY) return
+    diverged.explainByMs = Number.POSITIVE_INFINITY
+    this.#context.callbacks.diverged(this.id, tick, what)
   }
 
   #modeNow(): StandbyMode {
     const { options } = this.#context
-    if (options.mode === 'states' || this.#diverged !== undefined) return 'states'
-    for (const { build } of this.standbys.values()) if (build !== undefined && build !== options.build) return 'states'
-    return 'inputs'
+    const isOther = ({ build }: StandbyShard) => build !== undefined && build !== options.build
+    return this.#diverged !== undefined || [...this.standbys.values()].some(isOther) ? 'states' : options.mode
   }
 
+  /** Tells the room if its standbys with complete copies have changed, or what they get of each tick. */
   #report(nowMs: number): void {
     this.#mustReport = false
     const { rules, callbacks } = this.#context
@@ -413,18 +422,11 @@ export class RoomStream {
     this.#required = all.filter((standby) => rules.isRequired(standby))
     const standbys = all.filter(({ state }) => state === 'holding').map(({ shardId }) => shardId)
     const mode = this.#modeNow()
-    const isOtherMode = mode !== this.mode
-    if (
-      !isOtherMode &&
-      standbys.length === this.#told.length &&
-      standbys.every((shardId, at) => shardId === this.#told[at])
-    )
-      return
-    this.#told = standbys
-    this.mode = mode
+    const isOtherMode = mode !== this.#mode
+    if (!isOtherMode && String(standbys) === String(this.#reported)) return
+    this.#reported = standbys
+    this.#mode = mode
     callbacks.holdersChanged(this.id, standbys, mode)
     if (isOtherMode) for (const standby of all) if (standby.state !== 'leaving') standby.restart(nowMs)
   }
 }
-
-const NOT_KEPT = 'the difference is unknown, because the two states could not be compared'

@@ -5,9 +5,10 @@
  * A standby accepts ticks only from the owner of its copy, and in order. As soon as it knows of a newer owner, it
  * refuses everything from earlier ones.
  */
-import type { Keyframe, StandbyMode, StandbyReplica, TickRecord } from '../../room/backup/standby-stream.ts'
-import type { Membership, RoomEpoch } from '../membership/membership.ts'
+import type { Keyframe, StandbyMode, StandbyReplica } from '../../room/backup/standby-stream.ts'
+import type { RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
+import type { StandbyState } from './standby-rules.ts'
 
 /** Where the owner gets keyframes, which are full snapshots of a room. */
 export interface JournalSource {
@@ -22,9 +23,7 @@ export interface JournalSource {
 
 /** What the standby protocol calls on its shard. These functions must not call the protocol back. */
 export interface StandbyCallbacks {
-  /**
-   * Called on the owner when all standbys have received the ticks up to this one. Infinity: the room needs no standby.
-   */
+  /** Called on the owner when all standbys have the ticks up to this one. Infinity: the room needs no standby. */
   heldTo(room: string, tick: number): void
   /**
    * Called on the owner when the list of standbys with complete copies has changed, or when `mode` has. `mode` says
@@ -55,15 +54,9 @@ export interface StandbyOptions {
    * of the inputs, because it might compute ticks differently.
    */
   readonly build: string
-  /**
-   * How many standbys each room has: 0, 1 (the default) or 2. There are fewer if the cluster has not enough other
-   * shards.
-   */
+  /** How many standbys each room has: 0, 1 or 2. There are fewer if the cluster has not enough other shards. */
   readonly holders: number
-  /**
-   * What standbys get of each tick: the inputs, or the state after the tick. Choose `states` for a game that is not
-   * deterministic.
-   */
+  /** What standbys get of each tick: the inputs, or the state after it, for a game that is not deterministic. */
   readonly mode: StandbyMode
   /**
    * Returns the shards that could be standbys of a room, best first. Shards in other zones come first, because they do
@@ -85,11 +78,7 @@ export interface CopiedRoom {
 
 export interface StandbyShardStatus {
   readonly life: ShardId
-  /**
-   * `joining`: the standby is getting its copy. `holding`: its copy is complete. `leaving`: the owner has told the
-   * standby to delete its copy, but it has not confirmed that yet.
-   */
-  readonly state: 'joining' | 'holding' | 'leaving'
+  readonly state: StandbyState['state']
   readonly tick: number
   /** Age of the oldest tick that the standby has not acknowledged, in ms. */
   readonly lagMs: number
@@ -115,49 +104,4 @@ export interface StandbyStatus {
   readonly replaced: number
   /** How often a standby's copy differed from the room. */
   readonly diverged: number
-}
-
-export interface StandbyApi {
-  viewInstalled(membership: Membership, nowMs: number): void
-  /**
-   * Call this when a room starts to run here. Some shards are chosen as its standbys, and get a copy. As soon as one of
-   * these copies is complete, ticks can be committed, which means that they are safe even if this shard dies. A room
-   * that needs no standby does not wait for this.
-   */
-  protect(room: string, epoch: RoomEpoch, source: JournalSource, nowMs: number): void
-  /**
-   * Sends the tick that a room has just computed to the room's standbys. Called in every tick of every room, so it must
-   * be fast.
-   */
-  append(room: string, record: TickRecord, nowMs: number): void
-  /** Returns the newest tick that all standbys of the room have. Infinity if the room needs no standby. */
-  heldTick(room: string): number
-  /**
-   * Call this when a room does not run here any more. If it has ended, this shard tells the standbys to delete their
-   * copies, and repeats that until they confirm, for a minute at most. If it has moved, they keep their copies for the
-   * new owner.
-   */
-  unprotect(room: string, why: 'ended' | 'moved', nowMs: number): void
-  /** Makes another shard an additional standby of a room, because the room will move there. */
-  addHolder(room: string, shardId: ShardId, nowMs: number): void
-  isHolding(room: string, shardId: ShardId): boolean
-  /** Call this when the planned move of a room no longer needs the standby that `addHolder` has added. */
-  releaseHolder(room: string, shardId: ShardId, nowMs: number): void
-  /** The rooms of which this shard has copies, by id. */
-  readonly held: ReadonlyMap<string, CopiedRoom>
-  /** This shard's copy of a room, if there is one. The copy may have received ticks that it has not computed yet. */
-  replicaOf(room: string): StandbyReplica | undefined
-  /**
-   * Makes this shard the owner of a room, with this epoch, and returns the copy from which it must continue the room.
-   * Returns undefined if there is no copy from an earlier owner.
-   */
-  takeOver(room: string, epoch: RoomEpoch, nowMs: number): StandbyReplica | undefined
-  /**
-   * Call this when this shard learns that a room has an owner with this epoch. From then on, this shard accepts nothing
-   * from earlier owners.
-   */
-  fence(room: string, epoch: RoomEpoch): void
-  status(nowMs: number): StandbyStatus
-  /** Call this when this shard has left the cluster. Deletes all copies, and stops the protocol. */
-  stop(): void
 }

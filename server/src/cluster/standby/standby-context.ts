@@ -1,37 +1,24 @@
 /** What the two sides of the standby protocol (owner and standby) share. */
 
-import type { RoomEpoch } from '../membership/membership.ts'
 import type { PeerLane } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { StandbyCallbacks, StandbyOptions } from './standby-api.ts'
 import type { StandbyMessage } from './standby-messages.ts'
 import type { StandbyRules } from './standby-rules.ts'
 
-export interface StandbyCounts {
-  bytesSent: number
-  bytesReceived: number
-  replaced: number
-  diverged: number
-}
-
 export interface StandbyContext {
   readonly options: StandbyOptions
   readonly rules: StandbyRules
   readonly callbacks: StandbyCallbacks
-  readonly counts: StandbyCounts
+  readonly counts: { bytesSent: number; bytesReceived: number; replaced: number; diverged: number }
   /**
    * How many keyframes are being sent to each shard. The number is limited, so that the data waiting on a connection
    * stays bounded.
    */
   readonly keyframes: Map<ShardId, number>
-  isMember(shardId: ShardId): boolean
+  /** All members, including this shard. */
+  readonly members: ReadonlySet<ShardId>
   send(to: ShardId, message: StandbyMessage, lane: PeerLane): void
-  /**
-   * Tells all shards, except those in `but`, to delete copies of the room that are from an earlier epoch. `done` is
-   * called when all of them have confirmed this or left the cluster.
-   */
-  fence(room: string, epoch: RoomEpoch, but: ReadonlySet<ShardId>, nowMs: number, done: () => void): void
-  unfence(room: string, epoch: RoomEpoch): void
   /** Returns the sequence number for the next keyframe that this shard sends. The numbers start at 1. */
   nextLine(): number
 }

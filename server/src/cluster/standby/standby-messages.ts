@@ -2,9 +2,9 @@
  * The messages between a room's owner and its standbys, and their parser. Each message names the room and the owner's
  * epoch. Keyframes have sequence numbers, so that an owner can ignore answers about an older keyframe.
  */
-import { isRecord, isRoomId, isText, isWhole } from '@tickmesh/shared/internal'
+import { type Form, is, isWhole, kindsOf, listOf, oneOf, readerOf, where } from '@tickmesh/shared/internal'
 import type { RoomEpoch } from '../membership/membership.ts'
-import { parseEpoch } from '../message-fields.ts'
+import { bytes, EPOCH, ROOM_ID, text } from '../message-fields.ts'
 
 interface OfRoom {
   readonly room: string
@@ -82,76 +82,39 @@ export const RUN_RECORDS = 1_024
 export const MAX_RECORD_BYTES = 2 * 1024 * 1024
 export const MAX_STATE_BYTES = 2 * 1024 * 1024
 export const MAX_WHAT = 2_000
-const MAX_BUILD = 128
-
-type Fields = Readonly<Record<string, unknown>>
-
-/** Returns undefined for anything that is not a valid message, such as one from an incompatible version. */
-export function parseStandbyMessage(value: unknown): StandbyMessage | undefined {
-  if (!isRecord(value)) return undefined
-  const fields: Fields = value
-  const { t, room, line } = fields
-  const epoch = parseEpoch(fields.epoch)
-  if (!isRoomId(room) || epoch === undefined) return undefined
-  if (t === 'fence' || t === 'fenced') return { t, room, epoch, drops: fields.drops === true }
-  return isCount(line) ? parseOfStream(fields, { room, epoch, line }) : undefined
-}
-
-function parseOfStream(fields: Fields, of: OfStream): StandbyMessage | undefined {
-  const { t, tick, why, what, bytes } = fields
-  switch (t) {
-    case 'hold':
-      return parseReplicate(fields, of)
-    case 'records':
-      return parseRecords(fields, of)
-    case 'got':
-      return isCount(bytes) && isBuild(fields.build) ? { t, ...of, bytes, build: fields.build } : undefined
-    case 'held':
-      return isCount(tick) ? { t, ...of, tick, counts: fields.counts === true } : undefined
-    case 'diverged':
-    case 'need':
-      return isCount(tick) ? { t, ...of, tick } : undefined
-    case 'refused':
-      return why === 'full' || why === 'unreadable' ? { t, ...of, why } : undefined
-    case 'drop':
-    case 'dropped':
-      return { t, ...of }
-    case 'state':
-      return isCount(tick) && isBytes(bytes, MAX_STATE_BYTES) ? { t, ...of, tick, bytes } : undefined
-    case 'explained':
-      return isCount(tick) && isText(what, MAX_WHAT) ? { t, ...of, tick, what } : undefined
-    default:
-      return undefined
-  }
-}
-
-function parseReplicate({ build, tick, sizes, offset, bytes }: Fields, of: OfStream): ReplicateMessage | undefined {
-  if (!isBuild(build) || !isCount(tick) || !isCount(offset) || !isBytes(bytes, CHUNK_BYTES)) return undefined
-  if (!Array.isArray(sizes) || sizes.length !== 3) return undefined
-  const [about, journal, session]: unknown[] = sizes
-  if (!isCount(about) || !isCount(journal) || !isCount(session)) return undefined
-  const total = about + journal + session
-  if (total > MAX_KEYFRAME_BYTES || offset + bytes.length > total) return undefined
-  if (bytes.length === 0 && total > 0) return undefined
-  return { t: 'hold', ...of, build, tick, sizes: [about, journal, session], offset, bytes }
-}
-
-function parseRecords({ from, records, counts }: Fields, of: OfStream): RecordsMessage | undefined {
-  if (!isCount(from) || !Array.isArray(records)) return undefined
-  if (records.length % 2 !== 0 || records.length > 2 * RUN_RECORDS) return undefined
-  for (const bytes of records) if (!isBytes(bytes, MAX_RECORD_BYTES)) return undefined
-  return { t: 'records', ...of, from, records, counts: counts === true }
-}
 
 /** The greatest safe integer is refused, because the receiver may add 1 to the value. */
-function isCount(value: unknown): value is number {
-  return isWhole(value, 0, Number.MAX_SAFE_INTEGER - 1)
-}
+const isCount = (value: unknown): value is number => isWhole(value, 0, Number.MAX_SAFE_INTEGER - 1)
+const COUNT = is(isCount)
+const BUILD = text(128)
+/** Anything but `true` counts as false. */
+const MARK: Form<boolean> = (value) => value === true
+const SIZES = is(
+  (value): value is ReplicateMessage['sizes'] => Array.isArray(value) && value.length === 3 && value.every(isCount),
+)
+const RECORDS = where(listOf(bytes(MAX_RECORD_BYTES), 2 * RUN_RECORDS), ({ length }) => length % 2 === 0)
+const OF_ROOM = { room: ROOM_ID, epoch: EPOCH }
+const OF_STREAM = { ...OF_ROOM, line: COUNT }
+const MESSAGE = kindsOf<StandbyMessage, 't'>('t', {
+  hold: { ...OF_STREAM, build: BUILD, tick: COUNT, sizes: SIZES, offset: COUNT, bytes: bytes(CHUNK_BYTES) },
+  got: { ...OF_STREAM, bytes: COUNT, build: BUILD },
+  records: { ...OF_STREAM, from: COUNT, records: RECORDS, counts: MARK },
+  held: { ...OF_STREAM, tick: COUNT, counts: MARK },
+  need: { ...OF_STREAM, tick: COUNT },
+  refused: { ...OF_STREAM, why: oneOf('full', 'unreadable') },
+  drop: OF_STREAM,
+  dropped: OF_STREAM,
+  diverged: { ...OF_STREAM, tick: COUNT },
+  state: { ...OF_STREAM, tick: COUNT, bytes: bytes(MAX_STATE_BYTES) },
+  explained: { ...OF_STREAM, tick: COUNT, what: text(MAX_WHAT) },
+  fence: { ...OF_ROOM, drops: MARK },
+  fenced: { ...OF_ROOM, drops: MARK },
+})
 
-function isBuild(value: unknown): value is string {
-  return isText(value, MAX_BUILD)
-}
+/** Returns undefined for anything that is not a valid message, such as one from an incompatible version. */
+export const parseStandbyMessage = readerOf(where(MESSAGE, (message) => message.t !== 'hold' || isChunk(message)))
 
-function isBytes(value: unknown, max: number): value is Uint8Array {
-  return value instanceof Uint8Array && value.length <= max
+function isChunk({ sizes, offset, bytes }: ReplicateMessage): boolean {
+  const total = sizes[0] + sizes[1] + sizes[2]
+  return total <= MAX_KEYFRAME_BYTES && offset + bytes.length <= total && (bytes.length > 0 || total === 0)
 }

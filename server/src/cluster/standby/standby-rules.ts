@@ -9,27 +9,24 @@
 import { compareEpochs, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 
+/** A standby's copy of a room, or a tick that an owner has sent for it. */
 export interface Having {
   readonly owner: ShardId
   readonly epoch: RoomEpoch
   /**
-   * Sequence number of the keyframe (a full snapshot of the room) from which this copy began. Each owner numbers its
+   * Sequence number of the keyframe (a full snapshot of the room) from which the copy began. Each owner numbers its
    * keyframes in ascending order.
    */
   readonly line: number
   readonly tick: number
 }
 
-/** A tick that an owner has sent. If it has sent several consecutive ticks, this is the first of them. */
-export interface Offered {
-  readonly owner: ShardId
-  readonly epoch: RoomEpoch
-  readonly line: number
-  readonly tick: number
-}
-
 /** What an owner knows about one of its room's standbys. */
 export interface StandbyState {
+  /**
+   * `joining`: the standby is getting its copy. `holding`: its copy is complete. `leaving`: the owner has told the
+   * standby to delete its copy, but it has not confirmed that yet.
+   */
   readonly state: 'joining' | 'holding' | 'leaving'
   /** Whether the standby's copy was ever complete. If so, it may have ticks that no other standby has. */
   readonly wasRequired: boolean
@@ -38,100 +35,76 @@ export interface StandbyState {
   readonly tick: number
 }
 
-export interface StandbyRules {
-  /**
-   * Whether a standby refuses messages from the owner with this epoch. It does if it knows that the room has a newer
-   * owner, which has a greater epoch.
-   */
-  isRefused(epoch: RoomEpoch, known: RoomEpoch | undefined): boolean
-  /**
-   * What a standby does with a tick that an owner has sent.
-   * - `take`: it is the next tick
-   * - `have`: the standby has it already
-   * - `gap`: an earlier tick is missing
-   * - `refuse`: it does not belong to the owner, epoch and keyframe of the standby's copy
-   */
-  fits(have: Having, offered: Offered): 'take' | 'have' | 'gap' | 'refuse'
-  /**
-   * Whether a standby may delete its copy when an owner tells it to. The owner and the epoch must be those of the copy.
-   * A message about an earlier keyframe than the copy's is out of date, and must not delete the copy.
-   */
-  mayDrop(have: Having, word: Omit<Offered, 'tick'>): boolean
-  /**
-   * Whether a standby may continue the room from its copy, as the owner with this epoch. The epoch must be greater than
-   * that of the copy.
-   */
-  mayTakeOver(have: Having, epoch: RoomEpoch): boolean
-  /**
-   * Whether an owner accepts a standby's answer. The answer must be about the newest keyframe that the owner has sent.
-   * Answers about earlier keyframes are out of date.
-   */
-  counts(line: number, current: number): boolean
-  /**
-   * Whether this standby must have a tick before the tick counts as committed, that is, as safe even if the owner dies.
-   */
-  isRequired(standby: StandbyState): boolean
-  /** Returns the newest tick that all these standbys have. Infinity if there are none. */
-  heldTick(required: readonly StandbyState[]): number
-  /**
-   * Whether further ticks may be committed, which means that they are safe even if the owner dies. There are two
-   * conditions:
-   * - A standby knows that its copy is complete. Only such a copy can be continued.
-   * - After a change of owner, all other shards have deleted their older copies, which lack the newest ticks.
-   */
-  maySayHeld(required: readonly StandbyState[], isFenced: boolean): boolean
-  /**
-   * Whether a standby's copy may count as complete. It must have every committed tick, and be less than 100 ms behind
-   * the newest tick. From then on, a tick is committed only when this standby has it, too.
-   *
-   * `heldTick` is the newest committed tick. Infinity: the room needed no standby until now.
-   */
-  mayRequire(holder: {
-    readonly tick: number
-    readonly newest: number
-    readonly heldTick: number
-    readonly lagMs: number
-  }): boolean
-  /**
-   * Whether an owner may tell a standby to delete its copy. If the copy was ever complete, at least `wanted` other
-   * standbys must have complete copies. A standby that cannot keep its copy (`unfit`) may always delete it.
-   */
-  mayLeave(holder: {
-    readonly wasRequired: boolean
-    readonly others: number
-    readonly wanted: number
-    readonly unfit: boolean
-  }): boolean
-}
-
 /**
  * A standby that is less than this behind, in ms, counts as up to date: the missing ticks are probably on their way.
  */
 const CAUGHT_UP_MS = 100
 
-export const STANDBY_RULES: StandbyRules = {
-  isRefused: (epoch, known) => known !== undefined && compareEpochs(epoch, known) < 0,
-  fits: (have, { owner, epoch, line, tick }) => {
+export const STANDBY_RULES = {
+  /** Whether a standby refuses messages from the owner with this epoch, because it knows of a newer owner. */
+  isRefused: (epoch: RoomEpoch, known: RoomEpoch | undefined): boolean =>
+    known !== undefined && compareEpochs(epoch, known) < 0,
+  /** What a standby does with a tick that an owner has sent. `gap`: an earlier tick is missing. */
+  fits: (have: Having, { owner, epoch, line, tick }: Having): 'take' | 'have' | 'gap' | 'refuse' => {
     if (owner !== have.owner || !isSameEpoch(epoch, have.epoch) || line !== have.line) return 'refuse'
     if (tick === have.tick + 1) return 'take'
     return tick <= have.tick ? 'have' : 'gap'
   },
-  mayDrop: (have, { owner, epoch, line }) =>
+  /**
+   * Whether a standby may delete its copy when an owner tells it to. A message about an earlier keyframe than the
+   * copy's is out of date.
+   */
+  mayDrop: (have: Having, { owner, epoch, line }: Omit<Having, 'tick'>): boolean =>
     owner === have.owner && isSameEpoch(epoch, have.epoch) && line >= have.line,
-  mayTakeOver: (have, epoch) => compareEpochs(epoch, have.epoch) > 0,
-  counts: (line, current) => line === current,
-  // A standby that was told to delete its copy may still be chosen as the next owner, until it confirms. So until then,
-  // a tick that this standby lacks must not count as safe.
-  isRequired: ({ state, wasRequired }) => state === 'holding' || (state === 'leaving' && wasRequired),
-  heldTick: (required) => {
+  /** Whether a standby may continue the room from its copy, as the owner with this epoch. */
+  mayTakeOver: (have: Having, epoch: RoomEpoch): boolean => compareEpochs(epoch, have.epoch) > 0,
+  /** Whether an owner accepts a standby's answer. Answers about earlier keyframes than the newest are out of date. */
+  counts: (line: number, current: number): boolean => line === current,
+  /**
+   * Whether this standby must have a tick before the tick is committed. One that was told to delete its copy may still
+   * be chosen as the next owner, until it confirms.
+   */
+  isRequired: ({ state, wasRequired }: StandbyState): boolean =>
+    state === 'holding' || (state === 'leaving' && wasRequired),
+  /** Returns the newest tick that all these standbys have. Infinity if there are none. */
+  heldTick: (required: readonly StandbyState[]): number => {
     let least = Number.POSITIVE_INFINITY
     for (const { tick } of required) if (tick < least) least = tick
     return least
   },
-  maySayHeld: (required, isFenced) => isFenced && required.some(({ isKnowing }) => isKnowing),
-  mayRequire: ({ tick, newest, heldTick: committedTick, lagMs }) => {
-    if (committedTick !== Number.POSITIVE_INFINITY && tick < committedTick) return false
+  /**
+   * Whether further ticks may be committed. Only a copy that is known to be complete can be continued. After a change
+   * of owner, all other shards must first have deleted their older copies (`isFenced`), which lack the newest ticks.
+   */
+  maySayHeld: (required: readonly StandbyState[], isFenced: boolean): boolean =>
+    isFenced && required.some(({ isKnowing }) => isKnowing),
+  /**
+   * Whether a standby's copy may count as complete. From then on, a tick is committed only when this standby has it,
+   * too. `heldTick` is the newest committed tick. Infinity: the room needed no standby until now.
+   */
+  mayRequire: ({ tick, newest, heldTick, lagMs }: Progress): boolean => {
+    if (heldTick !== Number.POSITIVE_INFINITY && tick < heldTick) return false
     return tick >= newest || lagMs < CAUGHT_UP_MS
   },
-  mayLeave: ({ wasRequired, others, wanted, unfit }) => !wasRequired || unfit || others >= wanted,
+  /**
+   * Whether an owner may tell a standby to delete its copy. If the copy was ever complete, at least `wanted` other
+   * standbys must have complete copies. A standby that cannot keep its copy (`unfit`) may always delete it.
+   */
+  mayLeave: ({ wasRequired, others, wanted, unfit }: Leaving): boolean => !wasRequired || unfit || others >= wanted,
 }
+
+interface Progress {
+  readonly tick: number
+  readonly newest: number
+  readonly heldTick: number
+  readonly lagMs: number
+}
+
+interface Leaving {
+  readonly wasRequired: boolean
+  readonly others: number
+  readonly wanted: number
+  readonly unfit: boolean
+}
+
+export type StandbyRules = Readonly<typeof STANDBY_RULES>

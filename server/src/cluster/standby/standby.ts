@@ -4,20 +4,14 @@
  * decisions on which safety rests are in `standby-rules.ts`.
  */
 import type { StandbyReplica, TickRecord } from '../../room/backup/standby-stream.ts'
+import { remember } from '../bounded-map.ts'
 import { compareMemberships, isSameEpoch, type Membership, type RoomEpoch } from '../membership/membership.ts'
 import type { Protocol, ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import { AckedMessages } from './acked-messages.ts'
 import { RoomCopies } from './room-copies.ts'
 import { RoomStream } from './room-stream.ts'
-import type {
-  CopiedRoom,
-  JournalSource,
-  StandbyApi,
-  StandbyCallbacks,
-  StandbyOptions,
-  StandbyStatus,
-} from './standby-api.ts'
+import type { CopiedRoom, JournalSource, StandbyCallbacks, StandbyOptions, StandbyStatus } from './standby-api.ts'
 import { LOOK_MS, type StandbyContext } from './standby-context.ts'
 import type { StandbyMessage } from './standby-messages.ts'
 import { STANDBY_RULES, type StandbyRules } from './standby-rules.ts'
@@ -25,10 +19,14 @@ import { STANDBY_RULES, type StandbyRules } from './standby-rules.ts'
 const MOVED_MS = 30_000
 const MAX_MOVED = 10_000
 
-export class Standby implements StandbyApi, Protocol<StandbyMessage> {
+/** What a shard calls, besides running the protocol. */
+export type StandbyApi = Omit<Standby, keyof Protocol<StandbyMessage> | 'over'>
+
+export class Standby implements Protocol<StandbyMessage> {
   readonly #context: StandbyContext
+  /** The rooms that run here, with their standbys. */
   readonly #rooms = new Map<string, RoomStream>()
-  readonly #keepsCopyOf: RoomCopies
+  readonly #copies: RoomCopies
   readonly #ackedMessages: AckedMessages
   /** Rooms that this shard has just taken over, and does not copy to standbys yet. */
   readonly #taken = new Set<string>()
@@ -40,7 +38,7 @@ export class Standby implements StandbyApi, Protocol<StandbyMessage> {
    */
   readonly #moved = new Map<string, { readonly epoch: RoomEpoch; readonly untilMs: number }>()
   #line = 0
-  #isOver = false
+  #hasLeft = false
   #nowMs = 0
   #lookMs = Number.POSITIVE_INFINITY
 
@@ -50,190 +48,197 @@ export class Standby implements StandbyApi, Protocol<StandbyMessage> {
     host: ProtocolHost<StandbyMessage>,
     rules: StandbyRules = STANDBY_RULES,
   ) {
+    const members = () => this.#members
     this.#context = {
       options,
       rules,
       callbacks,
       counts: { bytesSent: 0, bytesReceived: 0, replaced: 0, diverged: 0 },
       keyframes: new Map(),
-      isMember: (shardId) => this.#members.has(shardId),
+      get members() {
+        return members()
+      },
       send: (to, message, lane) => {
-        if (!this.#isOver) host.send(to, message, lane)
+        if (!this.#hasLeft) host.send(to, message, lane)
       },
       nextLine: () => ++this.#line,
-      fence: (room, epoch, but, nowMs, done) => {
-        const others = this.#others().filter((other) => !but.has(other))
-        this.#ackedMessages.say({ t: 'fence', room, epoch, drops: true }, others, nowMs, done)
-      },
-      unfence: (room, epoch) => this.#ackedMessages.forget({ t: 'fence', room, epoch, drops: true }),
     }
-    this.#keepsCopyOf = new RoomCopies(this.#context)
+    this.#copies = new RoomCopies(this.#context)
     this.#ackedMessages = new AckedMessages(this.#context)
   }
 
+  /** The rooms of which this shard has copies, by id. */
   get held(): ReadonlyMap<string, CopiedRoom> {
-    return this.#keepsCopyOf.held
+    return this.#copies.held
   }
 
   get nextMs(): number {
-    return Math.min(this.#lookMs, this.#keepsCopyOf.nextMs, this.#ackedMessages.nextMs)
+    if (this.#hasLeft) return Number.POSITIVE_INFINITY
+    return Math.min(this.#lookMs, this.#copies.nextMs, this.#ackedMessages.nextMs)
   }
 
   viewInstalled(membership: Membership, nowMs: number): void {
-    if (this.#isOver || (this.#membership !== undefined && compareMemberships(membership, this.#membership) <= 0))
-      return
+    const isNew = this.#membership === undefined || compareMemberships(membership, this.#membership) > 0
+    if (this.#hasLeft || !isNew) return
     this.#nowMs = nowMs
     this.#membership = membership
-    this.#members = new Set(membership.members.map(({ life: shardId }) => shardId))
+    this.#members = new Set(membership.members.map(({ life }) => life))
     this.#ackedMessages.viewInstalled()
     for (const room of this.#rooms.values()) room.viewInstalled(nowMs)
     this.#arm(nowMs)
   }
 
-  /** The room's first keyframe is made at the next call of `tick`, not in this call. */
+  /**
+   * Call this when a room starts to run here. Some shards are chosen as its standbys, and get a copy. As soon as one of
+   * these copies is complete, ticks can be committed, which means that they are safe even if this shard dies. A room
+   * that needs no standby does not wait for this.
+   *
+   * The room's first keyframe is made at the next call of `tick`, not in this call.
+   */
   protect(room: string, epoch: RoomEpoch, source: JournalSource, nowMs: number): void {
-    if (this.#isOver) return
+    if (this.#hasLeft) return
     this.#nowMs = nowMs
     this.#rooms.get(room)?.end()
-    this.#keepsCopyOf.forget(room)
-    this.#keepsCopyOf.fence(room, epoch, nowMs)
+    this.#copies.forget(room)
+    this.#copies.fence(room, epoch, nowMs)
     const isContinued = this.#taken.delete(room) || this.#moved.has(room)
-    this.#rooms.set(room, new RoomStream(this.#context, { id: room, epoch, isContinued }, source))
+    this.#rooms.set(room, new RoomStream(this.#context, this.#ackedMessages, { id: room, epoch, isContinued }, source))
     this.#lookMs = nowMs
   }
 
+  /**
+   * Sends the tick that a room has just computed to the room's standbys. Called in every tick of every room, so it must
+   * be fast.
+   */
   append(room: string, record: TickRecord, nowMs: number): void {
     this.#rooms.get(room)?.append(record, nowMs)
   }
 
+  /** Returns the newest tick that all standbys of the room have. Infinity if the room needs no standby. */
   heldTick(room: string): number {
     return this.#rooms.get(room)?.committedTick ?? Number.POSITIVE_INFINITY
   }
 
+  /**
+   * Call this when a room does not run here any more. If it has ended, this shard tells the standbys to delete their
+   * copies, and repeats that until they confirm, for a minute at most. If it has moved, they keep their copies for the
+   * new owner.
+   */
   unprotect(room: string, why: 'ended' | 'moved', nowMs: number): void {
     const ending = this.#rooms.get(room)
     if (ending === undefined) return
     this.#nowMs = nowMs
     this.#rooms.delete(room)
-    const shardIds = [...ending.standbys.keys()]
+    const standbys = [...ending.standbys.keys()]
     ending.end()
     const { epoch } = ending
-    if (why === 'ended')
-      this.#ackedMessages.say({ t: 'drop', room, epoch, line: this.#context.nextLine() }, shardIds, nowMs)
-    else this.#moved.set(room, { epoch, untilMs: nowMs + MOVED_MS })
-    const [oldest] = this.#moved.keys()
-    if (this.#moved.size > MAX_MOVED && oldest !== undefined) this.#moved.delete(oldest)
+    if (why === 'moved') remember(this.#moved, room, { epoch, untilMs: nowMs + MOVED_MS }, MAX_MOVED)
+    else this.#ackedMessages.send({ t: 'drop', room, epoch, line: this.#context.nextLine() }, standbys, nowMs)
     this.#arm(nowMs)
   }
 
+  /** Makes another shard an additional standby of a room, because the room will move there. */
   addHolder(room: string, shardId: ShardId, nowMs: number): void {
     this.#rooms.get(room)?.pin(shardId, nowMs)
   }
 
+  /** Whether the shard has a complete copy of this room, which runs here. */
   isHolding(room: string, shardId: ShardId): boolean {
     return this.#rooms.get(room)?.standbys.get(shardId)?.state === 'holding'
   }
 
+  /** Call this when the planned move of a room no longer needs the standby that `addHolder` has added. */
   releaseHolder(room: string, shardId: ShardId, nowMs: number): void {
     this.#rooms.get(room)?.unpin(shardId, nowMs)
   }
 
+  /** This shard's copy of a room, if there is one. The copy may have received ticks that it has not computed yet. */
   replicaOf(room: string): StandbyReplica | undefined {
-    return this.#keepsCopyOf.replicaOf(room)
+    return this.#copies.replicaOf(room)
   }
 
   /**
-   * Continues a room here from this shard's copy. The previous owner must have stopped the room, or must have been
-   * removed from the cluster.
+   * Makes this shard the owner of a room, with this epoch, and returns the copy from which it must continue the room.
+   * Returns undefined if there is no copy from an earlier owner. That owner must have stopped the room, or must have
+   * been removed from the cluster.
    *
    * Other shards keep their copies from earlier owners until this shard has a standby for the room. Before any further
    * tick is committed, these old copies must be deleted.
    */
   takeOver(room: string, epoch: RoomEpoch, nowMs: number): StandbyReplica | undefined {
-    if (this.#isOver) return undefined
+    if (this.#hasLeft) return undefined
     this.#nowMs = nowMs
-    const replica = this.#keepsCopyOf.take(room, epoch, nowMs)
+    const replica = this.#copies.take(room, epoch, nowMs)
     if (replica === undefined) return undefined
     this.#taken.add(room)
-    this.#ackedMessages.say({ t: 'fence', room, epoch, drops: false }, this.#others(), nowMs)
+    const others = [...this.#members].filter((shardId) => shardId !== this.#context.options.life)
+    this.#ackedMessages.send({ t: 'fence', room, epoch, drops: false }, others, nowMs)
     this.#arm(nowMs)
     return replica
   }
 
+  /**
+   * Call this when this shard learns that a room has an owner with this epoch. From then on, this shard accepts nothing
+   * from earlier owners.
+   */
   fence(room: string, epoch: RoomEpoch): void {
-    if (!this.#isOver) this.#keepsCopyOf.fence(room, epoch, this.#nowMs)
+    if (!this.#hasLeft) this.#copies.fence(room, epoch, this.#nowMs)
   }
 
   /** Call this when the room has ended. Deletes the copy, unless it comes from an owner with a greater epoch. */
   over(room: string, epoch: RoomEpoch): void {
-    if (!this.#isOver) this.#keepsCopyOf.over(room, epoch)
+    if (!this.#hasLeft) this.#copies.over(room, epoch)
   }
 
   status(nowMs: number): StandbyStatus {
-    const { bytesSent, bytesReceived, replaced, diverged } = this.#context.counts
-    return {
-      rooms: [...this.#rooms.values()].map((room) => room.status(nowMs)),
-      held: [...this.held.values()].map(({ id, owner, epoch, tick, isHolder }) => ({
-        id,
-        owner,
-        epoch,
-        tick,
-        isHolder,
-      })),
-      bytesSent,
-      bytesReceived,
-      replaced,
-      diverged,
-    }
+    const rooms = [...this.#rooms.values()].map((room) => room.status(nowMs))
+    const held = [...this.held.values()].map(({ id, owner, epoch, tick, isHolder }) => {
+      return { id, owner, epoch, tick, isHolder }
+    })
+    return { rooms, held, ...this.#context.counts }
   }
 
+  /** Call this when this shard has left the cluster. Deletes all copies, and stops the protocol. */
   stop(): void {
-    if (this.#isOver) return
-    this.#isOver = true
-    for (const room of this.#rooms.values()) room.end()
+    if (this.#hasLeft) return
+    this.#hasLeft = true
     this.#rooms.clear()
-    this.#keepsCopyOf.stop()
-    this.#ackedMessages.clear()
-    this.#lookMs = Number.POSITIVE_INFINITY
+    this.#copies.stop()
   }
 
   receive(from: ShardId, message: StandbyMessage, nowMs: number): void {
-    if (this.#isOver || !this.#members.has(from)) return
+    if (this.#hasLeft || !this.#members.has(from)) return
     this.#nowMs = nowMs
     this.#receive(from, message, nowMs)
     this.#arm(nowMs)
   }
 
   tick(nowMs: number): void {
-    if (this.#isOver) return
+    if (this.#hasLeft) return
     this.#nowMs = nowMs
     this.#ackedMessages.tick(nowMs)
-    this.#keepsCopyOf.replay(nowMs)
+    this.#copies.replay(nowMs)
     if (nowMs < this.#lookMs) return
     this.#lookMs = Number.POSITIVE_INFINITY
     for (const room of this.#rooms.values()) room.look(nowMs)
-    this.#keepsCopyOf.look(nowMs)
+    this.#copies.look(nowMs)
     this.#arm(nowMs)
-  }
-
-  #others(): ShardId[] {
-    return [...this.#members].filter((shardId) => shardId !== this.#context.options.life)
   }
 
   #receive(from: ShardId, message: StandbyMessage, nowMs: number): void {
     const { room, epoch } = message
     switch (message.t) {
       case 'hold':
-        return this.#keepsCopyOf.hold(from, message, nowMs)
+        return this.#copies.hold(from, message, nowMs)
       case 'records':
-        return this.#keepsCopyOf.records(from, message, nowMs)
+        return this.#copies.records(from, message, nowMs)
       case 'drop':
-        return this.#keepsCopyOf.drop(from, message)
+        return this.#copies.drop(from, message)
       case 'state':
-        return this.#keepsCopyOf.explain(from, message, message.bytes)
+        return this.#copies.explain(from, message)
       case 'fence':
-        if (message.drops) this.#keepsCopyOf.outdated(room, epoch, nowMs)
-        else this.#keepsCopyOf.fence(room, epoch, nowMs)
+        if (message.drops) this.#copies.outdated(room, epoch, nowMs)
+        else this.#copies.fence(room, epoch, nowMs)
         return this.#context.send(from, { ...message, t: 'fenced' }, 'stream')
       case 'fenced':
         return this.#ackedMessages.answered(from, message)
@@ -259,7 +264,7 @@ export class Standby implements StandbyApi, Protocol<StandbyMessage> {
   }
 
   #arm(nowMs: number): void {
-    const isIdle = this.#rooms.size === 0 && this.#keepsCopyOf.isEmpty
+    const isIdle = this.#rooms.size === 0 && this.#copies.isEmpty
     if (!isIdle) this.#lookMs = Math.min(this.#lookMs, nowMs + LOOK_MS)
   }
 }

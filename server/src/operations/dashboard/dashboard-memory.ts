@@ -1,14 +1,10 @@
-/**
- * Remembers what the dashboard shows of the past: one sample per second, changes of the membership, moves of rooms, and
- * the newest log lines. All lists are bounded.
- */
+/** Remembers what the dashboard shows of the past. All lists are bounded. */
 
-import type { Membership } from '../../cluster/membership/membership.ts'
 import type { ClusterStatus } from '../../cluster/node/cluster-node-api.ts'
 import type { ServerStats } from '../../host/server-stats.ts'
 import type { Log } from '../../log/log-line.ts'
-import type { EventEntry, JourneyEntry, MembershipEntry, Sample } from './dashboard-state.ts'
-import { RoomJourneys, type TravellingRoom } from './room-journeys.ts'
+import type { EventEntry, MembershipEntry, Sample } from './dashboard-state.ts'
+import { RoomJourneys } from './room-journeys.ts'
 
 const MAX_SAMPLES = 600
 const MAX_VIEWS = 100
@@ -27,7 +23,7 @@ export class DashboardMemory {
   readonly samples: Sample[] = []
   readonly views: MembershipEntry[] = []
   readonly events: EventEntry[] = []
-  private readonly rooms = new RoomJourneys()
+  readonly journeys = new RoomJourneys()
   private last: Totals | undefined
 
   /** Returns a log that passes each line to `log`, and also remembers the newest ones. */
@@ -52,15 +48,6 @@ export class DashboardMemory {
     if (count <= MAX_OF_A_KIND) return
     const oldest = this.events.findIndex((entry) => entry.event === event)
     this.events.splice(oldest, 1)
-  }
-
-  get journeys(): readonly JourneyEntry[] {
-    return this.rooms.entries
-  }
-
-  /** Records which rooms have moved. Called every 250 ms, so that a room's short stay on a shard is seen, too. */
-  follow(atMs: number, rooms: Iterable<TravellingRoom>, membership: Membership): void {
-    this.rooms.follow(atMs, rooms, membership)
   }
 
   sample(atMs: number, stats: ServerStats, { views, gossip, clock }: ClusterStatus): void {

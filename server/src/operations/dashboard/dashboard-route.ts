@@ -1,6 +1,5 @@
 /**
- * Serves `/dashboard`, a page that shows the cluster as this shard sees it, and the JSON that the page requests twice
- * per second. Everybody may load the page, but only operators may read the JSON.
+ * Serves `/dashboard`, which everybody may load, and the JSON that the page requests, which only operators may read.
  */
 import { readFileSync } from 'node:fs'
 import type { IncomingMessage, ServerResponse } from 'node:http'
@@ -8,8 +7,7 @@ import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { HttpRoute } from '../../connections/http-route.ts'
-import { answerPlainly } from '../health-route.ts'
-import { PrivateRoute } from '../private-route.ts'
+import { answerPlainly, PrivateRoute } from '../private-route.ts'
 import type { DashboardState } from './dashboard-state.ts'
 
 const STATE_PATH = '/dashboard/state.json'
@@ -29,6 +27,12 @@ const TYPES: Readonly<Record<string, string>> = {
   js: 'text/javascript; charset=utf-8',
   css: 'text/css; charset=utf-8',
   svg: 'image/svg+xml',
+}
+
+const REFUSALS = {
+  token: 'The dashboard token is missing or wrong. Enter the one that the shard got by --dashboard-token.',
+  machine:
+    'The dashboard shows the cluster only on the machine of its shard, and not through a proxy. To open it for others, give the shard a token: --dashboard-token, or cluster.dashboard.token in its code.',
 }
 
 interface PageFile {
@@ -55,37 +59,13 @@ export class DashboardRoute implements HttpRoute {
   }
 
   private answer(request: IncomingMessage, response: ServerResponse): void {
-    const refusal = this.access.refusal(request)
-    if (refusal === 'token') {
-      answerPlainly(
-        request,
-        response,
-        401,
-        'The dashboard token is missing or wrong. Enter the one that the shard got by --dashboard-token.',
-        {
-          'WWW-Authenticate': 'Bearer',
-        },
-      )
-      return
-    }
-    if (refusal === 'machine') {
-      answerPlainly(
-        request,
-        response,
-        403,
-        'The dashboard shows the cluster only on the machine of its shard, and not through a proxy. To open it for others, give the shard a token: --dashboard-token, or cluster.dashboard.token in its code.',
-      )
-      return
-    }
+    if (this.access.refuses(request, response, REFUSALS)) return
     if (request.method !== 'GET') return answerPlainly(request, response, 405, '')
     const state = this.state()
-    if (state === undefined)
-      return answerPlainly(
-        request,
-        response,
-        503,
-        'This shard is not in the cluster at the moment. Try again in a few seconds.',
-      )
+    if (state === undefined) {
+      const text = 'This shard is not in the cluster at the moment. Try again in a few seconds.'
+      return answerPlainly(request, response, 503, text)
+    }
     const bytes = Buffer.from(JSON.stringify(state))
     const headers = { 'Content-Type': 'application/json', 'Content-Length': bytes.length, 'Cache-Control': 'no-store' }
     response.writeHead(200, { ...headers, 'X-Content-Type-Options': 'nosniff' })

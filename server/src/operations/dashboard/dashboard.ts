@@ -41,9 +41,11 @@ export class Dashboard {
       if (status !== undefined) this.memory.sample(Date.now(), source.stats(), status)
     }, SAMPLE_MS)
     this.timer.unref()
+    // So often that a room's short stay on a shard is seen, too.
     this.watch = setInterval(() => {
       const membership = source.cluster.status()?.views.view
-      if (membership !== undefined) this.memory.follow(Date.now(), source.cluster.lobby?.rooms() ?? [], membership)
+      if (membership !== undefined)
+        this.memory.journeys.follow(Date.now(), source.cluster.lobby?.rooms() ?? [], membership)
     }, FOLLOW_MS)
     this.watch.unref()
   }
@@ -68,7 +70,7 @@ export class Dashboard {
       roomCount: rooms.length,
       samples: memory.samples,
       views: memory.views,
-      journeys: memory.journeys,
+      journeys: memory.journeys.entries,
       hosting: source.cluster.hosting,
       events: memory.events,
     }
@@ -76,9 +78,7 @@ export class Dashboard {
 }
 
 function roomsOf(cluster: ServerCluster): RoomEntry[] {
-  const rooms: RoomEntry[] = []
-  for (const { id, owner, state, players, maxPlayers, holders: standbys = [] } of cluster.lobby?.rooms() ?? []) {
-    rooms.push({ id, owner, state, players, maxPlayers, holders: standbys })
-  }
-  return rooms.sort((a, b) => b.players - a.players || (a.id < b.id ? -1 : 1))
+  return Array.from(cluster.lobby?.rooms() ?? [], ({ id, owner, state, players, maxPlayers, holders = [] }) => {
+    return { id, owner, state, players, maxPlayers, holders }
+  }).sort((a, b) => b.players - a.players || (a.id < b.id ? -1 : 1))
 }

@@ -1,7 +1,4 @@
-/**
- * Records which rooms moved from one shard to another, for the dashboard. To find out, it compares the lobby's list of
- * rooms with the previous one.
- */
+/** Records which rooms moved from one shard to another: compares the lobby's list of rooms with the previous one. */
 import type { Membership } from '../../cluster/membership/membership.ts'
 import type { JourneyEntry } from './dashboard-state.ts'
 

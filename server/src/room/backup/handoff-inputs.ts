@@ -12,21 +12,16 @@ import {
 } from '@tickmesh/shared/internal'
 import type { InputBuffer, InputStanding } from '../input-buffer.ts'
 import type { ServerPlayer } from '../player.ts'
+import type { SentTicks } from '../snapshots/sent-ticks.ts'
 import type { StampOrder } from '../view-stamp.ts'
 
 export interface HandoffPlayer {
   readonly seat: number
   /** Ticks for which the player has sent inputs, in ascending order. */
   readonly ticks: readonly number[]
-  /**
-   * For each tick in `ticks`: the buttons and directions that the player held, and how often it had pressed each
-   * button.
-   */
+  /** For each tick: the held buttons and directions, and how often each button was pressed in total. */
   readonly rows: Int32Array
-  /**
-   * For each tick in `ticks`: which moment of the match the player's screen showed, in general and at each button
-   * press.
-   */
+  /** For each tick: the view stamps of the input and of each button. */
   readonly stamps: Int32Array
   readonly standing: InputStanding
   readonly order: StampOrder
@@ -35,7 +30,6 @@ export interface HandoffPlayer {
   readonly sent: readonly number[]
 }
 
-/** Size limit of the packed inputs. */
 export const MAX_HANDOFF_BYTES = 2 * 1024 * 1024
 
 const LIMITS = {
@@ -48,22 +42,23 @@ const MAX_TICK = 0x7fff_ffff
 const MAX_COUNTER = 0x3fff_ffff
 const MAX_SENT = 128
 
-/**
- * Packs the unused inputs of all connected players. Never throws. If there are too many inputs, it packs none of them,
- * and clients send them again.
- */
+/** Never throws. If there are too many inputs, packs none of them, and clients send them again. */
 export function packHandoffInputs(players: readonly ServerPlayer[]): Uint8Array {
   try {
-    return encodeControl(players.filter(({ seated, ended }) => seated && !ended).map(packPlayer), LIMITS)
+    return encodeControl(
+      players.filter(({ seated, connection }) => seated && connection.isOpen).map(packPlayer),
+      LIMITS,
+    )
   } catch {
     return encodeControl([], LIMITS)
   }
 }
 
-function packPlayer({ seat, inputs, stamps, timing, sent }: ServerPlayer): unknown[] {
-  const { ring, standing } = inputs
+function packPlayer({ seat, input, snapshots }: ServerPlayer): unknown[] {
+  const { buffer, stamps, timing } = input
+  const { ring, standing } = buffer
   const ticks: number[] = []
-  for (let tick = Math.max(inputs.oldestOpenTick, ring.newestTick - ring.capacity + 1); tick <= ring.newestTick; tick++)
+  for (let tick = Math.max(buffer.oldestOpenTick, ring.newestTick - ring.capacity + 1); tick <= ring.newestTick; tick++)
     if (ring.find(tick) >= 0) ticks.push(tick)
   const rows = new Int32Array(ticks.length * ring.width)
   const stamped = new Int32Array(ticks.length * ring.stampWidth)
@@ -81,11 +76,11 @@ function packPlayer({ seat, inputs, stamps, timing, sent }: ServerPlayer): unkno
     [levelsTick, lateLevelTick, neutral ? 1 : 0, pressTick, hasLatePresses ? 1 : 0, samples, usualMarginMs],
     [...stamps.order],
     [timing.rttMs, timing.jitterMs, timing.delayMs],
-    sentTicks(sent),
+    sentTicks(snapshots.sent),
   ]
 }
 
-function sentTicks(sent: ServerPlayer['sent']): number[] {
+function sentTicks(sent: SentTicks): number[] {
   const ticks: number[] = []
   for (let tick = sent.newest; tick >= 0 && ticks.length < MAX_SENT; tick = sent.atOrBefore(tick - 1))
     ticks.unshift(tick)
@@ -122,10 +117,7 @@ function unpackPlayer(value: unknown, game: CompiledGame): HandoffPlayer | undef
   return { seat, ticks, rows, stamps, standing, order: views, timing: [rttMs, jitterMs, delayMs], sent }
 }
 
-/**
- * Returns whether all held buttons and directions are in their ranges, and the number of presses of each button never
- * decreases from one input to the next.
- */
+/** Whether all levels are in their ranges, and no press total decreases from one input to the next. */
 function rowsFit(rows: Int32Array, { levels, presses, inputWidth }: CompiledGame): boolean {
   for (let at = 0; at < rows.length; at += inputWidth) {
     for (const { index, field } of levels) {
@@ -150,8 +142,10 @@ function standingOf(value: unknown): InputStanding | undefined {
 }
 
 /** Puts the unpacked inputs into the buffer of a player that was just restored. */
-export function restoreHandoffInputs({ inputs, stamps, timing, trip, sent }: ServerPlayer, late: HandoffPlayer): void {
-  restoreRing(inputs, late)
+export function restoreHandoffInputs({ input, snapshots }: ServerPlayer, late: HandoffPlayer): void {
+  const { buffer, stamps, timing } = input
+  const { trip, sent } = snapshots
+  restoreRing(buffer, late)
   stamps.order = late.order
   const [rttMs, jitterMs, delayMs] = late.timing
   Object.assign(timing, { rttMs, jitterMs, delayMs, marginMs: late.standing.usualMarginMs })

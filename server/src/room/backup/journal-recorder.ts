@@ -1,8 +1,9 @@
 /** Records a room in a journal, for replays. If this fails, the error is logged and the match continues. */
-import { type JournalSink, JournalWriter, type Simulation, type SnapshotRing } from '@tickmesh/shared/internal'
+import { type JournalSink, JournalWriter } from '@tickmesh/shared/internal'
 import { failureLine } from '../../log/failure-line.ts'
-import type { Log } from '../../log/log-line.ts'
-import { type NotedRoom, NoteTaker } from './note-taker.ts'
+import type { Stepper } from '../match.ts'
+import type { RoomOptions } from '../room-options.ts'
+import { type NotedParts, NoteTaker } from './note-taker.ts'
 
 export interface Recording {
   readonly sink: JournalSink
@@ -10,43 +11,29 @@ export interface Recording {
   readonly startedAt: string
 }
 
-/** Runs the steps of a tick. This is either the simulation itself, or a wrapper that also records or checks it. */
-export interface Stepper {
-  step(tick: number): void
-}
-
-export interface RecordedRoom extends NotedRoom {
-  readonly id: string
-  readonly sim: Simulation
-  readonly history: SnapshotRing
-  readonly options: { readonly secretSeed: number; readonly log: Log }
-  stepper: Stepper
-  recorder: JournalRecorder | undefined
-}
-
-/** Starts to record a room. Call this between two ticks. */
-export function startRecording(room: RecordedRoom, recording: Recording | undefined): void {
-  if (recording === undefined) return
-  room.recorder = new JournalRecorder(room, recording)
-  room.stepper = room.recorder
+export interface RecordedParts extends NotedParts {
+  readonly options: Pick<RoomOptions, 'id' | 'secretSeed' | 'log'>
+  readonly hooks: { readonly rules: { readonly interest?: unknown } }
 }
 
 export class JournalRecorder implements Stepper {
-  private readonly room: RecordedRoom
+  private readonly options: RecordedParts['options']
   private readonly inner: Stepper
   private readonly taker: NoteTaker
   private readonly sink: JournalSink
+  private readonly hasInterest: boolean
   private writer: JournalWriter | undefined
 
-  constructor(room: RecordedRoom, { sink, startedAt }: Recording) {
-    this.room = room
+  constructor(parts: RecordedParts, { sink, startedAt }: Recording) {
+    this.options = parts.options
+    this.hasInterest = parts.hooks.rules.interest !== undefined
     this.sink = sink
-    this.inner = room.stepper
-    this.taker = new NoteTaker(room)
-    const { secretSeed } = room.options
-    const { sim, history, id } = room
+    this.inner = parts.match.stepper
+    this.taker = new NoteTaker(parts)
+    const { secretSeed, id: room } = parts.options
+    const { sim, history } = parts.match
     const state = () => this.taker.state()
-    this.writer = new JournalWriter({ sink, sim, history, secretSeed, room: id, startedAt, state })
+    this.writer = new JournalWriter({ sink, sim, history, secretSeed, room, startedAt, state })
   }
 
   step(tick: number): void {
@@ -60,7 +47,8 @@ export class JournalRecorder implements Stepper {
     if (this.writer === undefined) return
     try {
       this.taker.look()
-      this.writer.endTick(this.taker.notes)
+      // With interest management, shots are judged by what each client was sent. Replays do not know that.
+      this.writer.endTick(this.taker.notes, this.hasInterest ? 'states' : 'inputs')
     } catch (error) {
       this.fail(error)
     }
@@ -76,10 +64,10 @@ export class JournalRecorder implements Stepper {
   }
 
   private fail(error: unknown): void {
-    const { room, sink } = this
+    const { options, sink } = this
     this.writer = undefined
     const problem = 'the recording of this match has failed and ends here, but the match continues'
-    room.options.log(failureLine('recording-failed', problem, error, { room: room.id }))
+    options.log(failureLine('recording-failed', problem, error, { room: options.id }))
     sink.end()
   }
 }

@@ -3,14 +3,15 @@
  * a journal. Each journal has a note taker of its own, because journals begin at different times.
  */
 import { type AttributePatch, diffAttributes, type JournalNote, type PlainObject } from '@tickmesh/shared/internal'
-import type { AttributeSet } from '../attribute-set.ts'
+import type { Match } from '../match.ts'
 import type { ServerPlayer } from '../player.ts'
+import type { RoomTime } from '../room-time.ts'
+import type { Seats } from '../seats.ts'
 
-export interface NotedRoom {
-  readonly sim: { readonly game: { readonly seatRows: number } }
-  readonly attributes: AttributeSet
-  readonly players: readonly ServerPlayer[]
-  readonly tickZeroMs: number
+export interface NotedParts {
+  readonly match: Match
+  readonly time: RoomTime
+  readonly seats: Seats
 }
 
 interface KnownSeat {
@@ -24,36 +25,40 @@ export class NoteTaker {
   readonly notes: JournalNote[] = []
   /** The player in each seat at the last call of `look`. */
   readonly present: (ServerPlayer | undefined)[]
-  private readonly room: NotedRoom
+  private readonly parts: NotedParts
   private readonly seats: readonly KnownSeat[]
   private roomAttributes: Readonly<PlainObject>
   private tickZeroMs: number
 
-  constructor(room: NotedRoom) {
-    this.room = room
-    const { seatRows } = room.sim.game
+  constructor(parts: NotedParts) {
+    this.parts = parts
+    const { match, time } = parts
+    const { seatRows } = match.game
     this.seats = Array.from({ length: seatRows }, () => ({ player: undefined, attributes: NONE }))
     this.present = new Array<ServerPlayer | undefined>(seatRows).fill(undefined)
-    this.roomAttributes = room.attributes.now
-    this.tickZeroMs = room.tickZeroMs
+    this.roomAttributes = match.attributes.now
+    this.tickZeroMs = time.tickZeroMs
     this.look()
   }
 
   /** Fills `notes` with everything that has changed since the last call. */
   look(): void {
-    const { room, notes, present, seats } = this
+    const { parts, notes, present, seats } = this
+    const { tickZeroMs } = parts.time
+    const { now } = parts.match.attributes
+    const players = parts.seats.players
     notes.length = 0
-    if (room.tickZeroMs !== this.tickZeroMs) {
-      this.tickZeroMs = room.tickZeroMs
-      notes.push(['epoch', room.tickZeroMs])
+    if (tickZeroMs !== this.tickZeroMs) {
+      this.tickZeroMs = tickZeroMs
+      notes.push(['epoch', tickZeroMs])
     }
-    if (room.attributes.now !== this.roomAttributes) {
-      this.noteAttributes(0, diffAttributes(this.roomAttributes, room.attributes.now))
-      this.roomAttributes = room.attributes.now
+    if (now !== this.roomAttributes) {
+      this.noteAttributes(0, diffAttributes(this.roomAttributes, now))
+      this.roomAttributes = now
     }
     present.fill(undefined)
-    for (let i = 0; i < room.players.length; i++) {
-      const player = room.players[i]
+    for (let i = 0; i < players.length; i++) {
+      const player = players[i]
       if (player?.seated === true) present[player.seat] = player
     }
     for (let seat = 1; seat < seats.length; seat++) {

@@ -9,19 +9,19 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { StandbyStream } from './standby-stream.ts'
 
-export interface Receiver {
-  readonly outbox: Outbox | undefined
-  /** Sends the bytes over the connection at once. */
+/** A client's connection, as its outbox uses it. Each function acts at once. */
+interface Target {
   transmit(bytes: Uint8Array): void
-  /** Called after the welcome message was sent. */
-  greeted(): void
-  /** Tells the client the reason and closes the connection at once. */
+  welcomeSent(): void
   depart(reason: CloseReason): void
-  /**
-   * Ends the player's connection. If `isOfLink` is true, the reason is a problem of the connection and not part of the
-   * match, so the client gets it at once.
-   */
-  end(reason: CloseReason, isOfLink: boolean): void
+}
+
+interface Receiver {
+  readonly connection: {
+    readonly outbox: Outbox | undefined
+    /** If `isOfLink` is true, the reason is a problem of the connection, so the client gets it at once. */
+    end(reason: CloseReason, isOfLink: boolean): void
+  }
 }
 
 /** Limit for all messages that are waiting for a room's players, in bytes, plus `MESSAGE_COST_BYTES` for each. */
@@ -47,9 +47,14 @@ export class OutputCommit {
     this.receivers = receivers
   }
 
+  /** The newest tick that all standbys have. */
+  get committedTick(): number {
+    return this.stream.heldTick
+  }
+
   /** True if new output has to wait until all standbys have the current tick. */
   get waits(): boolean {
-    return !this.ended && this.stream.heldTick < this.openTick
+    return !this.ended && this.committedTick < this.openTick
   }
 
   begin(tick: number): void {
@@ -65,26 +70,24 @@ export class OutputCommit {
 
   /** Sends the waiting output of all ticks that every standby has by now. */
   release(): void {
-    const { heldTick: committedTick } = this.stream
-    for (let i = 0; i < this.receivers.length; i++) this.receivers[i]?.outbox?.release(committedTick)
+    const { committedTick } = this
+    for (let i = 0; i < this.receivers.length; i++) this.receivers[i]?.connection.outbox?.release(committedTick)
   }
 
-  /**
-   * Call this when the room has ended. Sends everything that waits, or drops it if this shard may not speak for the room.
-   * From now on, output is sent at once.
-   */
+  /** Sends what waits, or drops it if this shard may not speak for the room. Later output is sent at once. */
   close(maySpeak: boolean): void {
     this.ended = true
     this.inTick = false
-    for (const { outbox } of this.receivers) maySpeak ? outbox?.release(Number.POSITIVE_INFINITY) : outbox?.drop()
+    for (const { connection } of this.receivers)
+      maySpeak ? connection.outbox?.release(Number.POSITIVE_INFINITY) : connection.outbox?.drop()
   }
 
   added(bytes: number): void {
     this.waitingBytes += bytes
     if (this.waitingBytes <= MAX_WAITING_BYTES) return
-    let most: Receiver | undefined
-    for (const receiver of this.receivers)
-      if ((receiver.outbox?.bytes ?? 0) > (most?.outbox?.bytes ?? 0)) most = receiver
+    let most: Receiver['connection'] | undefined
+    for (const { connection } of this.receivers)
+      if ((connection.outbox?.bytes ?? 0) > (most?.outbox?.bytes ?? 0)) most = connection
     most?.outbox?.drop()
     most?.end(TOO_SLOW, true)
   }
@@ -105,11 +108,11 @@ export class Outbox {
   private links = 0
   private readonly waiting: Waiting[] = []
   private readonly commit: OutputCommit
-  private readonly receiver: Receiver
+  private readonly target: Target
 
-  constructor(commit: OutputCommit, receiver: Receiver) {
+  constructor(commit: OutputCommit, target: Target) {
     this.commit = commit
-    this.receiver = receiver
+    this.target = target
   }
 
   /** True if new output for this player cannot be sent at once. */
@@ -117,10 +120,7 @@ export class Outbox {
     return this.waiting.length > 0 || this.commit.waits
   }
 
-  /**
-   * Whether a player who is removed now stays connected until all standbys have this tick. Otherwise, if this shard
-   * died, the room could continue as if the player had not been removed.
-   */
+  /** Whether a removed player stays connected for now. Otherwise a takeover could undo the removal. */
   get holdsEnd(): boolean {
     return this.commit.inTick && this.commit.waits
   }
@@ -142,7 +142,7 @@ export class Outbox {
 
   /** Sends the waiting output of all ticks up to `committedTick`, in order. */
   release(committedTick: number): void {
-    const { waiting, receiver } = this
+    const { waiting, target } = this
     let count = 0
     while (count < waiting.length && (waiting[count]?.tick ?? 0) <= committedTick) count++
     if (count === 0) return
@@ -156,9 +156,9 @@ export class Outbox {
     for (const item of items) {
       // Sending a message can end the connection. In that case, drop the remaining messages.
       if (this.links !== links) return
-      if (item.bytes !== undefined) receiver.transmit(item.bytes)
-      if (item.isWelcome) receiver.greeted()
-      if (item.end !== undefined) receiver.depart(item.end)
+      if (item.bytes !== undefined) target.transmit(item.bytes)
+      if (item.isWelcome) target.welcomeSent()
+      if (item.end !== undefined) target.depart(item.end)
     }
   }
 
@@ -166,7 +166,7 @@ export class Outbox {
   drop(): void {
     const end = this.waiting.at(-1)?.end
     this.clear()
-    if (end !== undefined) this.receiver.depart(end)
+    if (end !== undefined) this.target.depart(end)
   }
 
   /** Drops everything that waits, because the player's connection has ended. */

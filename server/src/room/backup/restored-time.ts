@@ -4,14 +4,13 @@
  * of its copy.
  */
 
-/** The parts of a room's copy that are needed here. `epochMs` is the time at which tick 0 was due. */
-export interface Stands {
-  readonly head: { readonly secretSeed: number; readonly publicSeed: number }
+/** What is needed of a room's copy. `epochMs` is the time at which tick 0 was due. */
+interface Schedule {
   readonly game: { readonly tickRate: number }
   readonly match: { readonly tick: number; readonly book: { readonly epochMs: number } }
 }
 
-export interface RestoredTime {
+interface RestoredTime {
   /** Cluster time, in ms, as far as this shard knows it. */
   readonly clusterMs: number
   /** The time of this shard's own clock, in ms. */
@@ -29,25 +28,10 @@ const MOST_LATE_MS = 250
  * But if the next tick would then be due in more than one tick, or was due long ago although the move was planned, the
  * clocks of the shards differ. In that case, the room's time is chosen so that the next tick is due within one tick.
  */
-export function roomOffsetMs(
-  { game, match }: Omit<Stands, 'head'>,
-  { clusterMs, nowMs, isPlanned }: RestoredTime,
-): number {
+export function roomOffsetMs({ game, match }: Schedule, { clusterMs, nowMs, isPlanned }: RestoredTime): number {
   const tickMs = 1000 / game.tickRate
   const dueInMs = match.book.epochMs + (match.tick + 1) * tickMs - clusterMs
   const offsetMs = clusterMs - nowMs
   if (dueInMs > tickMs) return offsetMs + dueInMs - tickMs
   return isPlanned && dueInMs < -MOST_LATE_MS ? offsetMs + dueInMs : offsetMs
-}
-
-/** The seeds and the clock offset with which a restored room starts. */
-export interface Begins {
-  readonly secretSeed: number
-  readonly publicSeed: number
-  readonly clusterOffsetMs?: number
-}
-
-export function beginsOf(replica: Stands, time: RestoredTime): Begins {
-  const { secretSeed, publicSeed } = replica.head
-  return { secretSeed, publicSeed, clusterOffsetMs: roomOffsetMs(replica, time) }
 }

@@ -6,7 +6,7 @@
  * MB, can wait.
  */
 import { NetError } from '@tickmesh/shared'
-import { type CompiledGame, Replica } from '@tickmesh/shared/internal'
+import { type CompiledGame, maxSnapshots, Replica } from '@tickmesh/shared/internal'
 import { SessionLedger } from './session-ledger.ts'
 import { type SessionNote, type StandbyHead, unpackHead, unpackNotes } from './session-notes.ts'
 import type { Keyframe, StandbyReplica, TickRecord } from './standby-stream.ts'
@@ -19,8 +19,6 @@ interface Waiting {
 
 const MAX_WAITING_MS = 10_000
 const MAX_WAITING_BYTES = 8 * 1024 * 1024
-/** No room keeps more snapshots than this. A copy that claims more is damaged. */
-const MAX_HISTORY_TICKS = 2_048
 
 export class RoomReplica implements StandbyReplica {
   readonly head: StandbyHead
@@ -31,10 +29,7 @@ export class RoomReplica implements StandbyReplica {
   readonly ledger: SessionLedger
   /** The first tick whose result differed from the owner's. Undefined: none did. */
   diverged: number | undefined
-  /**
-   * True if the data of a tick were invalid, or the tick could not be computed. The copy then ends before that tick,
-   * and no room can be restored from it.
-   */
+  /** True if a tick could not be read or computed. No room can be restored from this copy then. */
   isDamaged = false
   private readonly clock: { nowMs(): number }
   private readonly maxWaiting: number
@@ -72,10 +67,7 @@ export class RoomReplica implements StandbyReplica {
     return this.queue.length - this.next
   }
 
-  /**
-   * Adds the next tick, to compute it later. Throws TOO_LARGE if too many ticks are waiting. Throws MALFORMED if the
-   * data are damaged, or if a tick is missing before this one.
-   */
+  /** Adds the next tick, to compute it later. Throws TOO_LARGE if too many wait, and MALFORMED if it does not fit. */
   append({ tick, journal, session }: TickRecord): void {
     if (this.isDamaged) throw malformed('an earlier record of this room')
     if (tick !== this.newest + 1) throw malformed(`the record of tick ${tick}, after that of tick ${this.newest},`)
@@ -91,18 +83,12 @@ export class RoomReplica implements StandbyReplica {
     this.newest = tick
   }
 
-  /**
-   * Computes waiting ticks for up to `maxMs`. Stops at a tick whose result differs from the owner's, unless `maxMs` is
-   * infinite. A tick that cannot be read or computed makes the copy unusable.
-   */
+  /** Computes waiting ticks. Stops at one whose result differs from the owner's, unless `maxMs` is infinite. */
   replay(maxMs: number): void {
     this.compute(maxMs, maxMs !== Number.POSITIVE_INFINITY)
   }
 
-  /**
-   * Computes waiting ticks for up to `maxMs`, so that the room can continue from this copy. Returns false if there are
-   * more. Does not stop at a tick whose result differs from the owner's.
-   */
+  /** Computes waiting ticks, so that the room can continue from this copy. Returns false if there are more. */
   catchUp(maxMs: number): boolean {
     this.compute(maxMs, false)
     return this.waiting === 0 || this.isDamaged
@@ -183,6 +169,7 @@ function checkedHead(game: CompiledGame, about: Uint8Array): StandbyHead {
     const problem = `the room runs ${buildText(head.schema, head)}, but this shard runs ${buildText(game.schemaHash, game)}.`
     throw new NetError('SCHEMA_MISMATCH', problem, 'Run the same version of the game on both shards.')
   }
-  if (head.historyTicks < 1 || head.historyTicks > MAX_HISTORY_TICKS) throw malformed('the head of a keyframe')
+  if (head.historyTicks < 1 || head.historyTicks > maxSnapshots(game.worldInts))
+    throw malformed('the head of a keyframe')
   return head
 }

@@ -3,17 +3,17 @@
  * Together with the world, this is what another shard needs to continue the room. Notes that exceed the limits of a
  * room count as damaged.
  */
-import type { PendingEffect } from '../pending-effect.ts'
 import type { SecretHashes } from '../resume-token.ts'
 import type { RoomListing } from '../room-listing.ts'
-import type { NamedTimer } from '../tick-timers.ts'
-import { type AwayNote, effectNote, type SessionNote, type WhoNote } from './session-notes.ts'
-
-export interface SentMessage {
-  /** The message's number, counted from 1. */
-  readonly count: number
-  readonly bytes: Uint8Array
-}
+import {
+  type AwayNote,
+  effectNote,
+  type NamedTimer,
+  type PendingEffect,
+  type SessionNote,
+  timerNote,
+  type WhoNote,
+} from './session-notes.ts'
 
 export interface LedgerSeat {
   readonly who: WhoNote
@@ -25,7 +25,7 @@ export interface LedgerSeat {
   /** How many messages the game has sent to this client in total. */
   saidCount: number
   /** The newest messages from the game to this client, and their size. */
-  readonly said: SentMessage[]
+  readonly said: Uint8Array[]
   saidBytes: number
 }
 
@@ -68,10 +68,7 @@ export class SessionLedger {
     this.closing = undefined
   }
 
-  /**
-   * Applies notes in order. Returns false if a note is impossible in this room, for example because the seat does not
-   * exist. After that, the ledger must not be used any more. Applying a note twice does no harm.
-   */
+  /** Returns false if a note is impossible in this room. After that, the ledger must not be used any more. */
   apply(notes: readonly SessionNote[]): boolean {
     for (const note of notes) if (!this.applyOne(note)) return false
     return true
@@ -104,10 +101,7 @@ export class SessionLedger {
     }
   }
 
-  /**
-   * Adds or replaces a timer. A replaced timer moves to the end of the map, because timers that are due in the same
-   * tick run in the order of the map.
-   */
+  /** A replaced timer moves to the end: timers that are due in the same tick run in the order of the map. */
   private applyTimer(id: number, dueTick: number, everyTicks: number, name: string, data: unknown): boolean {
     this.timers.delete(id)
     this.timers.set(id, { id, dueTick, everyTicks, name, data })
@@ -169,17 +163,14 @@ export class SessionLedger {
       seat.saidBytes = 0
     }
     seat.saidCount = count
-    seat.said.push({ count, bytes })
+    seat.said.push(bytes)
     seat.saidBytes += bytes.length
     while (seat.said.length > MAX_SAID || (seat.saidBytes > MAX_SAID_BYTES && seat.said.length > 1))
-      seat.saidBytes -= seat.said.shift()?.bytes.length ?? 0
+      seat.saidBytes -= seat.said.shift()?.length ?? 0
     return true
   }
 
-  /**
-   * Returns notes that describe all players, timers, effects and so on. They are part of a complete copy of the room (a
-   * keyframe).
-   */
+  /** Returns notes that describe everything, for a complete copy of the room (a keyframe). */
   notes(): SessionNote[] {
     const notes: SessionNote[] = []
     for (const [seat, of] of this.seats) {
@@ -187,10 +178,10 @@ export class SessionLedger {
       if (of.away !== null) notes.push(['away', seat, of.away])
       if (of.played) notes.push(['played', seat])
       if (of.heard > 0) notes.push(['heard', seat, of.heard])
-      for (const { count, bytes } of of.said) notes.push(['said', seat, count, bytes])
+      const before = of.saidCount - of.said.length
+      for (const [n, bytes] of of.said.entries()) notes.push(['said', seat, before + n + 1, bytes])
     }
-    for (const { id, dueTick, everyTicks, name, data } of this.timers.values())
-      notes.push(['timer', id, dueTick, everyTicks, name, data])
+    for (const timer of this.timers.values()) notes.push(timerNote(timer))
     for (const effect of this.effects.values()) notes.push(effectNote(effect))
     for (const [seat, { ticketId, untilMs }] of this.reservations) notes.push(['reserve', seat, ticketId, untilMs])
     if (this.random !== undefined) notes.push(['random', ...this.random])

@@ -10,19 +10,18 @@ import {
   ByteWriter,
   decodeControl,
   encodeControl,
+  is,
   isCount,
   isPlainObject,
   isRecord,
   type PlainObject,
+  readerOf,
+  record,
   SERVER_CONTROL_LIMITS,
 } from '@tickmesh/shared/internal'
-import type { PendingEffect } from '../pending-effect.ts'
 import type { RoomListing } from '../room-listing.ts'
 
-/**
- * Says who has joined. Standbys need this note, because the journal does not contain the player's identity, options and
- * ticket.
- */
+/** Who has joined. The journal contains only the player's id. */
 export interface WhoNote {
   readonly id: string
   readonly identity?: unknown
@@ -39,13 +38,31 @@ export interface AwayNote {
   readonly untilMs: number
 }
 
+/** An effect that is not done yet, as standbys know it. */
+export interface PendingEffect {
+  readonly id: string
+  /** The tick that started the effect. The effect runs once all standbys have this tick. */
+  readonly tick: number
+  readonly name: string
+  readonly data: unknown
+  /** Effects with the same name and key run one after the other, and newer ones replace those that wait. */
+  readonly key?: string | undefined
+}
+
+/** A timer that runs a function of `rules.timers`. */
+export interface NamedTimer {
+  readonly id: number
+  readonly dueTick: number
+  /** The timer runs again each time after this many ticks. 0: it runs only once. */
+  readonly everyTicks: number
+  readonly name: string
+  readonly data: unknown
+}
+
 export type SessionNote =
   | readonly ['who', seat: number, WhoNote]
   | readonly ['gone', seat: number]
-  /**
-   * SHA-256 hashes of the player's resume tokens: of the newest one that the client has certainly received, and of the
-   * newest one that was sent.
-   */
+  /** SHA-256 hashes of the newest resume token that the client surely has, and of the newest one that was sent. */
   | readonly ['secrets', seat: number, known: Uint8Array | null, newest: Uint8Array | null]
   /** The player's connection was lost. If the last value is null, the player is back. */
   | readonly ['away', seat: number, AwayNote | null]
@@ -53,21 +70,14 @@ export type SessionNote =
   | readonly ['played', seat: number]
   /** How many of this client's messages the game has handled in total. */
   | readonly ['heard', seat: number, count: number]
-  /**
-   * A packed message from the game to this client. `count` is its sequence number. Standbys keep the newest
-   * messages of each seat, up to 64 kB.
-   */
+  /** The game's message number `count` to this client, packed. Standbys keep the newest of each seat, up to 64 kB. */
   | readonly ['said', seat: number, count: number, Uint8Array]
   /** `room.schedule` has started a timer, or a repeating timer has run. */
   | readonly ['timer', id: number, dueTick: number, everyTicks: number, name: string, data: unknown]
   /** A named timer was cancelled, or has run for the last time. */
   | readonly ['timer-off', id: number]
-  /**
-   * The game has started an effect, which is something outside of the match, such as saving a score. It runs once all
-   * standbys have this note. Older shards ignore the key.
-   */
+  /** The game has started an effect. It runs once all standbys have this note. Older shards ignore the key. */
   | readonly ['effect', id: string, tick: number, name: string, data: unknown, key?: string]
-  /** An effect has succeeded, so it must not run again. */
   | readonly ['effect-done', id: string]
   /** The state of the random number generator behind `room.random`. */
   | readonly ['random', number, number, number, number]
@@ -76,10 +86,7 @@ export type SessionNote =
   /** A seat was reserved for a ticket, until `untilMs` in cluster time. */
   | readonly ['reserve', seat: number, ticketId: string, untilMs: number]
   | readonly ['unreserve', seat: number]
-  /**
-   * The room ends with this tick, because the game has closed it or because nobody is left. No shard continues the
-   * match, but the room's unfinished effects, such as saving scores, still have to run.
-   */
+  /** The match ends with this tick, and no shard continues it. But its effects still have to run. */
   | readonly ['closing', message: string]
 
 /** The part of a room's complete copy (keyframe) that never changes. */
@@ -106,6 +113,10 @@ const NOTHING = new Uint8Array(0)
 
 export function effectNote({ id, tick, name, data, key }: PendingEffect): SessionNote {
   return key === undefined ? ['effect', id, tick, name, data ?? null] : ['effect', id, tick, name, data ?? null, key]
+}
+
+export function timerNote({ id, dueTick, everyTicks, name, data }: NamedTimer): SessionNote {
+  return ['timer', id, dueTick, everyTicks, name, data ?? null]
 }
 
 /** Throws BAD_ARGUMENT if a note contains something other than plain data. */
@@ -155,13 +166,22 @@ export function packHead(head: StandbyHead): Uint8Array {
 
 export function unpackHead(bytes: Uint8Array): StandbyHead | undefined {
   const decoded = decodeControl(bytes, SERVER_CONTROL_LIMITS)
-  if (!decoded.ok || !isPlainObject(decoded.value)) return undefined
-  const { game, schema, build, tickRate, worldInts, historyTicks, secretSeed, publicSeed, created } = decoded.value
-  if (!isText(game) || !isText(build) || !isPlainObject(created)) return undefined
-  if (!isCount(schema) || !isCount(tickRate) || !isCount(worldInts) || !isCount(historyTicks)) return undefined
-  if (!isWord(secretSeed) || !isWord(publicSeed)) return undefined
-  return { game, schema, build, tickRate, worldInts, historyTicks, secretSeed, publicSeed, created }
+  return decoded.ok ? readHead(decoded.value) : undefined
 }
+
+const readHead = readerOf(
+  record<StandbyHead>({
+    game: is(isText),
+    schema: is(isCount),
+    build: is(isText),
+    tickRate: is(isCount),
+    worldInts: is(isCount),
+    historyTicks: is(isCount),
+    secretSeed: is(isWord),
+    publicSeed: is(isWord),
+    created: is(isPlainObject),
+  }),
+)
 
 /** For each kind of note: the function that checks its values. */
 const CHECKS: { readonly [Kind in SessionNote[0]]: (fields: readonly unknown[]) => boolean } = {

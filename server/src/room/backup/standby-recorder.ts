@@ -1,44 +1,37 @@
 /** Sends each tick to the room's standbys. Some changes may be sent twice, which does no harm. */
-import type { RandomState } from '@tickmesh/shared'
-import { type CompiledGame, JournalStream, type Simulation, type SnapshotRing } from '@tickmesh/shared/internal'
+import type { CloseReason, RandomState } from '@tickmesh/shared'
+import { JournalStream } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
+import type { Absence } from '../absences.ts'
 import type { Effects } from '../effects.ts'
+import type { Stepper } from '../match.ts'
 import type { MessageLog } from '../message-log.ts'
 import type { ServerPlayer } from '../player.ts'
 import type { Reservation } from '../resume-token.ts'
 import type { RoomListing } from '../room-listing.ts'
 import type { RoomOptions } from '../room-options.ts'
 import type { TickTimers } from '../tick-timers.ts'
-import type { Stepper } from './journal-recorder.ts'
-import { type NotedRoom, NoteTaker } from './note-taker.ts'
+import { type NotedParts, NoteTaker } from './note-taker.ts'
 import { MAX_SAID_BYTES } from './session-ledger.ts'
-import { effectNote, isPackable, packHead, packNotes, type SessionNote, type WhoNote } from './session-notes.ts'
+import {
+  type AwayNote,
+  effectNote,
+  isPackable,
+  packHead,
+  packNotes,
+  type SessionNote,
+  timerNote,
+  type WhoNote,
+} from './session-notes.ts'
 import type { Keyframe, StandbyMode, StandbyStream } from './standby-stream.ts'
 
-export interface ProtectedRoom extends NotedRoom {
-  readonly id: string
-  readonly game: CompiledGame
-  readonly sim: Simulation
-  readonly history: SnapshotRing
-  readonly tickNumber: number
+export interface CopiedParts extends NotedParts {
   readonly options: RoomOptions
-  readonly rules: { readonly interest?: unknown }
+  readonly hooks: { readonly rules: { readonly interest?: unknown } }
   readonly timers: TickTimers
   readonly effects: Effects
-  readonly random: { state(): RandomState }
-  readonly listing: RoomListing | undefined
-  readonly closeReason: { readonly code: string; readonly message: string } | undefined
-  readonly seats: {
-    readonly free: { readonly reservations: ReadonlyMap<number, Reservation> }
-    absenceOf(player: ServerPlayer): { readonly reason: Reason; readonly untilMs: number } | undefined
-  }
-  stepper: Stepper
-  standby: StandbyRecorder | undefined
-}
-
-interface Reason {
-  readonly code: string
-  readonly message: string
+  /** `reason` is set if the room ends after this tick. */
+  readonly end: { readonly reason: CloseReason | undefined }
 }
 
 interface KnownSession {
@@ -51,19 +44,8 @@ interface KnownSession {
   said: number
 }
 
-/**
- * If the room has standbys, sends them each tick from now on. Call this between two ticks, once the room is ready to
- * run.
- */
-export function startStandby(room: ProtectedRoom): void {
-  const { standby: standbyStream } = room.options
-  if (standbyStream === undefined) return
-  room.standby = new StandbyRecorder(room, standbyStream)
-  room.stepper = room.standby
-}
-
 export class StandbyRecorder implements Stepper {
-  private readonly room: ProtectedRoom
+  private readonly parts: CopiedParts
   private readonly standbyStream: StandbyStream
   private readonly inner: Stepper
   private readonly stream: JournalStream
@@ -76,16 +58,17 @@ export class StandbyRecorder implements Stepper {
   private listing: RoomListing | undefined
   private readonly reserved = new Map<number, Reservation>()
 
-  constructor(room: ProtectedRoom, standbyStream: StandbyStream) {
-    this.room = room
+  constructor(parts: CopiedParts, standbyStream: StandbyStream) {
+    const { match, timers, effects } = parts
+    this.parts = parts
     this.standbyStream = standbyStream
-    this.inner = room.stepper
-    this.stream = new JournalStream(room.sim, room.history)
-    this.taker = new NoteTaker(room)
-    this.sessions = Array.from({ length: room.game.seatRows }, nobody)
-    this.random = room.random.state()
-    room.timers.changes = this.timerChanges
-    room.effects.changes = this.effectChanges
+    this.inner = match.stepper
+    this.stream = new JournalStream(match.sim, match.history)
+    this.taker = new NoteTaker(parts)
+    this.sessions = Array.from({ length: match.game.seatRows }, nobody)
+    this.random = match.random.state()
+    timers.changes = this.timerChanges
+    effects.changes = this.effectChanges
     this.look()
   }
 
@@ -104,15 +87,14 @@ export class StandbyRecorder implements Stepper {
   }
 
   private get mode(): StandbyMode {
-    // With interest management, shots are judged by what each client was sent. Standbys do not know that, so they
-    // cannot compute the ticks themselves.
-    return this.room.rules.interest === undefined ? this.standbyStream.mode : 'states'
+    // Shots are judged by what each client was sent, which standbys do not know with interest management.
+    return this.parts.hooks.rules.interest === undefined ? this.standbyStream.mode : 'states'
   }
 
   /** Returns everything that a new standby needs to continue after the newest tick. Call this between two ticks. */
   keyframe(): Keyframe {
-    const { room } = this
-    const { game, options, history } = room
+    const { options, match } = this.parts
+    const { game, history, seeds } = match
     const about = packHead({
       game: game.id,
       schema: game.schemaHash,
@@ -120,12 +102,11 @@ export class StandbyRecorder implements Stepper {
       tickRate: game.tickRate,
       worldInts: game.worldInts,
       historyTicks: history.capacity,
-      secretSeed: options.secretSeed,
-      publicSeed: options.publicSeed,
+      ...seeds,
       created: (options.created ?? {}) as Parameters<typeof packHead>[0]['created'],
     })
     const journal = this.stream.keyframe(this.taker.state())
-    return { tick: room.tickNumber, about, journal, session: packNotes(this.state()) }
+    return { tick: match.tick, about, journal, session: packNotes(this.state()) }
   }
 
   stateAt(tick: number): Uint8Array | undefined {
@@ -134,7 +115,8 @@ export class StandbyRecorder implements Stepper {
 
   /** Fills `notes` with everything that has changed since the last call. */
   private look(): void {
-    const { room, notes, sessions, taker } = this
+    const { notes, sessions, taker } = this
+    const { match, seats, end } = this.parts
     notes.length = 0
     for (let seat = 1; seat < sessions.length; seat++) {
       const known = sessions[seat]
@@ -142,13 +124,13 @@ export class StandbyRecorder implements Stepper {
     }
     this.take(this.timerChanges)
     this.take(this.effectChanges)
-    const random = room.random.state()
+    const random = match.random.state()
     if (!isSame(random, this.random)) notes.push(['random', ...random])
     this.random = random
-    if (room.listing !== this.listing) notes.push(['listing', room.listing ?? null])
-    this.listing = room.listing
-    if (room.seats.free.reservations.size > 0 || this.reserved.size > 0) this.lookAtReservations()
-    if (room.closeReason !== undefined) notes.push(['closing', room.closeReason.message.slice(0, 1000)])
+    if (match.listing !== this.listing) notes.push(['listing', match.listing ?? null])
+    this.listing = match.listing
+    if (seats.free.reservations.size > 0 || this.reserved.size > 0) this.lookAtReservations()
+    if (end.reason !== undefined) notes.push(['closing', end.reason.message.slice(0, 1000)])
   }
 
   private take(news: SessionNote[]): void {
@@ -158,56 +140,49 @@ export class StandbyRecorder implements Stepper {
   }
 
   private lookAt(seat: number, known: KnownSession, player: ServerPlayer | undefined): void {
-    const { notes } = this
     if (known.player !== player) {
-      if (known.player !== undefined) notes.push(['gone', seat])
+      if (known.player !== undefined) this.notes.push(['gone', seat])
       Object.assign(known, nobody())
       known.player = player
-      if (player !== undefined) notes.push(['who', seat, whoIs(player, this.room.options.log)])
+      if (player !== undefined) this.notes.push(['who', seat, whoIs(player, this.parts.options.log)])
     }
-    if (player === undefined) return
-    const { pass } = player
+    if (player !== undefined) this.noteChanges(this.notes, seat, known, player)
+  }
+
+  /** Adds notes about what `known` lacks, and updates it. */
+  private noteChanges(notes: SessionNote[], seat: number, known: KnownSession, player: ServerPlayer): void {
+    const { who, input, messages, connection } = player
+    const { pass } = who
     if (pass !== undefined && pass.secretChanges !== known.secretChanges) {
       known.secretChanges = pass.secretChanges
       const secrets = pass.secrets()
       notes.push(['secrets', seat, secrets.known, secrets.newest])
     }
-    this.lookAtAbsence(seat, known, player)
-    if (player.played !== known.played) notes.push(['played', seat])
-    known.played = player.played
-    if (player.appliedMessages !== known.applied) notes.push(['heard', seat, player.appliedMessages])
-    known.applied = player.appliedMessages
-    if (player.sentMessages.count !== known.said) this.noteBroadcast(notes, seat, player, known.said)
-    known.said = player.sentMessages.count
-  }
-
-  private lookAtAbsence(seat: number, known: KnownSession, player: ServerPlayer): void {
-    const untilMs = player.away ? (this.room.seats.absenceOf(player)?.untilMs ?? Number.NaN) : Number.NaN
-    if (Object.is(untilMs, known.awayUntilMs)) return
-    known.awayUntilMs = untilMs
-    this.noteAbsence(this.notes, seat, player)
-  }
-
-  private noteAbsence(notes: SessionNote[], seat: number, player: ServerPlayer): void {
-    const absence = player.away ? this.room.seats.absenceOf(player) : undefined
-    if (absence === undefined) {
-      notes.push(['away', seat, null])
-      return
+    const absence = this.parts.seats.absences.of(player)
+    const untilMs = absence?.untilMs ?? Number.NaN
+    if (!Object.is(untilMs, known.awayUntilMs)) {
+      known.awayUntilMs = untilMs
+      notes.push(['away', seat, absence === undefined ? null : this.awayNote(absence)])
     }
-    const { code, message } = absence.reason
-    notes.push(['away', seat, { code, message: message.slice(0, 1000), untilMs: this.clusterTime(absence.untilMs) }])
-  }
-
-  private noteBroadcast(notes: SessionNote[], seat: number, { sentMessages: said }: ServerPlayer, after: number): void {
-    for (let n = Math.max(after, said.forgotten) + 1; n <= said.count; n++) {
-      const message = said.at(n)
+    if (input.hasPlayed !== known.played) notes.push(['played', seat])
+    known.played = input.hasPlayed
+    if (messages.applied !== known.applied) notes.push(['heard', seat, messages.applied])
+    known.applied = messages.applied
+    const { messages: sent } = connection
+    for (let n = Math.max(known.said, sent.forgotten) + 1; n <= sent.count; n++) {
+      const message = sent.at(n)
       if (message !== undefined) notes.push(['said', seat, n, message])
     }
+    known.said = sent.count
+  }
+
+  private awayNote({ reason: { code, message }, untilMs }: Absence): AwayNote {
+    return { code, message: message.slice(0, 1000), untilMs: this.parts.time.shared(untilMs) }
   }
 
   private lookAtReservations(): void {
     const { reserved, notes } = this
-    const { reservations } = this.room.seats.free
+    const { reservations } = this.parts.seats.free
     for (const seat of reserved.keys()) {
       if (reservations.has(seat)) continue
       reserved.delete(seat)
@@ -221,36 +196,25 @@ export class StandbyRecorder implements Stepper {
   }
 
   private noteReservation(notes: SessionNote[], { seat, ticketId, untilMs }: Reservation): void {
-    notes.push(['reserve', seat, ticketId, this.clusterTime(untilMs)])
+    notes.push(['reserve', seat, ticketId, this.parts.time.shared(untilMs)])
   }
 
-  private clusterTime(ms: number): number {
-    return ms + (this.room.options.clusterOffsetMs ?? 0)
-  }
-
-  /**
-   * Returns notes that describe all players, timers, effects and so on. They are part of a complete copy of the room (a
-   * keyframe).
-   */
+  /** Returns notes that describe everything, for a complete copy of the room (a keyframe). */
   private state(): SessionNote[] {
-    const { room } = this
+    const { match, options, seats, timers, effects, end } = this.parts
     const notes: SessionNote[] = []
     this.sessions.forEach(({ player }, seat) => {
       if (player === undefined) return
-      notes.push(['who', seat, whoIs(player, room.options.log)])
-      const secrets = player.pass?.secrets()
-      if (secrets !== undefined) notes.push(['secrets', seat, secrets.known, secrets.newest])
-      if (player.away) this.noteAbsence(notes, seat, player)
-      if (player.played) notes.push(['played', seat])
-      if (player.appliedMessages > 0) notes.push(['heard', seat, player.appliedMessages])
-      this.noteBroadcast(notes, seat, player, oldestNoted(player.sentMessages))
+      notes.push(['who', seat, whoIs(player, options.log)])
+      // -1, because the secrets of a player from another shard have not changed here, but belong into the copy.
+      const known = { ...nobody(), secretChanges: -1, said: oldestNoted(player.connection.messages) }
+      this.noteChanges(notes, seat, known, player)
     })
-    for (const { id, dueTick, everyTicks, name, data } of room.timers.named())
-      notes.push(['timer', id, dueTick, everyTicks, name, data ?? null])
-    for (const effect of room.effects.pending) notes.push(effectNote(effect))
-    notes.push(['random', ...room.random.state()], ['listing', room.listing ?? null])
-    for (const reservation of room.seats.free.reservations.values()) this.noteReservation(notes, reservation)
-    if (room.closeReason !== undefined) notes.push(['closing', room.closeReason.message.slice(0, 1000)])
+    for (const timer of timers.named()) notes.push(timerNote(timer))
+    for (const effect of effects.pending) notes.push(effectNote(effect))
+    notes.push(['random', ...match.random.state()], ['listing', match.listing ?? null])
+    for (const reservation of seats.free.reservations.values()) this.noteReservation(notes, reservation)
+    if (end.reason !== undefined) notes.push(['closing', end.reason.message.slice(0, 1000)])
     return notes
   }
 }
@@ -259,11 +223,9 @@ function nobody(): KnownSession {
   return { player: undefined, secretChanges: 0, awayUntilMs: Number.NaN, played: false, applied: 0, said: 0 }
 }
 
-/**
- * Describes a player for the standbys. Data that cannot be packed are left out, and are lost if another shard takes the
- * room over.
- */
-function whoIs({ id, identity, options, invitedBy, isBot }: ServerPlayer, log: Log): WhoNote {
+/** Data that cannot be packed are left out, and are lost if another shard takes the room over. */
+function whoIs({ id, who }: ServerPlayer, log: Log): WhoNote {
+  const { identity, options, ticketId, isBot } = who
   const isTold = isPackable([identity ?? null])
   if (!isTold) {
     const message =
@@ -274,8 +236,8 @@ function whoIs({ id, identity, options, invitedBy, isBot }: ServerPlayer, log: L
     id,
     ...(isTold && identity !== undefined ? { identity } : {}),
     ...(options === undefined || !isPackable(options) ? {} : { options }),
-    ...(invitedBy === undefined ? {} : { ticketId: invitedBy }),
-    ...(isBot ? { isBot } : {}),
+    ...(ticketId === undefined ? {} : { ticketId }),
+    ...(isBot === true ? { isBot } : {}),
   }
 }
 

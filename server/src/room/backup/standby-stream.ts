@@ -40,22 +40,13 @@ export interface StandbyReplica {
   /** The newest tick that has arrived, whether it is computed yet or not. */
   readonly tick: number
   readonly waiting: number
-  /**
-   * Stores the next tick, without computing it. Throws if the data are damaged, if a tick is missing before this one,
-   * or if too many ticks are waiting. The standby then asks for a complete copy of the room (a keyframe).
-   */
+  /** Stores the next tick without computing it. After an error, the standby asks for a complete copy (a keyframe). */
   append(record: TickRecord): void
   /** Computes stored ticks, for about `maxMs` milliseconds at most. If `maxMs` is infinite, computes all of them. */
   replay(maxMs: number): void
-  /**
-   * The first tick whose result differs from the owner's. Undefined: there is none. A new complete copy of the room
-   * (keyframe) resets it.
-   */
+  /** The first tick since the last keyframe whose result differs from the owner's. Undefined: none does. */
   readonly diverged: number | undefined
-  /**
-   * Compares this copy with `state`, the owner's world at the tick `diverged`. Returns a text that says which entity
-   * and field differ.
-   */
+  /** Says which entity and field differ from `state`, the owner's world at the tick `diverged`. */
   explain(state: Uint8Array): string
   close(): void
 }

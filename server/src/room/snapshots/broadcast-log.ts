@@ -4,7 +4,7 @@
  * have not got them yet.
  */
 import { type AttributePatch, applyPatch, copyPlain, type PlainObject } from '@tickmesh/shared/internal'
-import type { KnownPlayer } from '../known-player.ts'
+import type { KnownPlayer } from '../player-list.ts'
 
 export type SeatPatch = readonly [seat: number, patch: AttributePatch | null]
 
@@ -36,9 +36,7 @@ export class BroadcastLog {
   /** Sequence number of the oldest message that is kept. The room's first message has the number 0. */
   first = 0
   private entries: Broadcast[] = []
-  /**
-   * The first `gone` messages in `entries` count as dropped. They are removed from the array only from time to time.
-   */
+  /** How many of the first `entries` count as dropped. They are removed only from time to time. */
   private gone = 0
   private bytes = 0
   /** The attributes and players that the room had before the oldest message in the log. */
@@ -54,7 +52,6 @@ export class BroadcastLog {
     while (this.bytes > MAX_SAID_BYTES || this.entries.length - this.gone > MAX_SAID_MESSAGES) this.forgetOldest()
   }
 
-  /** Drops all messages up to `tick`. */
   forget(tick: number): void {
     for (;;) {
       const oldest = this.entries[this.gone]

@@ -46,9 +46,7 @@ export class FrameBatch {
     return true
   }
 
-  /**
-   * Sends all frames. Copies each one back into `memory` first, because `memory.view` can usually reuse a `Uint8Array`.
-   */
+  /** Copies each frame back into `memory` to send it, because `memory.view` can usually reuse a `Uint8Array`. */
   flush(): void {
     const { bytes, memory } = this
     for (let n = 0; n < this.count; n++) {
@@ -56,7 +54,7 @@ export class FrameBatch {
       const length = this.lengths[n] ?? 0
       const from = BODY_AT - (this.headBytes[n] ?? 0)
       for (let i = 0; i < length; i++) memory.bytes[from + i] = bytes[start + i] ?? 0
-      this.players[n]?.link.send(this.lanes[n] ?? 'datagram', memory.view(from, from + length))
+      this.players[n]?.connection.link.send(this.lanes[n] ?? 'datagram', memory.view(from, from + length))
       this.players[n] = undefined
     }
     this.count = 0

@@ -12,10 +12,7 @@ const FIRST_CAPACITY = 32 * 1024
 const MAX_CAPACITY = 16 * 1024 * 1024
 /** Frames up to this length get a reusable `Uint8Array`, which saves an allocation. */
 const KEPT_LENGTH = 511
-/**
- * Frames with a longer head than this get a new `Uint8Array` each time. This limits the memory for reusable ones to 1
- * MB.
- */
+/** Frames with a longer head get a new `Uint8Array` each, which limits the reusable ones to 1 MB. */
 const KEPT_HEAD_BYTES = 17
 
 export class FrameMemory {
@@ -39,10 +36,7 @@ export class FrameMemory {
     this.views = noMemories()
   }
 
-  /**
-   * Returns the frame from offset `from` to offset `to`. Use it only until `send` returns, because its memory is
-   * reused.
-   */
+  /** Returns a part of the memory. Use it only until `send` returns, because the memory is reused. */
   view(from: number, to: number): Uint8Array {
     const length = to - from
     if (length > KEPT_LENGTH || from < BODY_AT - KEPT_HEAD_BYTES) return this.bytes.subarray(from, to)

@@ -15,30 +15,18 @@ const SLOT_MS = 2_000
 const SLOTS = 5
 /** If packets wait in a queue for longer than this, the connection is congested. */
 const QUEUE_MS = 80
-/** If packets wait for less than this, the congestion is over. */
 const CLEAR_MS = 30
-/**
- * While the connection is congested, snapshots are made rarer in steps. Between two steps there is at least this time,
- * so that each step can take effect.
- */
+/** Congestion makes snapshots rarer in steps. After this time, a step has taken effect. */
 const THIN_AFTER_MS = 250
-/**
- * When the congestion is over, snapshots become more frequent again, by one step each time this many ms have passed.
- */
+/** After the congestion, snapshots become more frequent again, by one step each time this many ms have passed. */
 const RELAX_AFTER_MS = 1_500
 /** The highest value of `thinning`. Usually, only every 8th snapshot is sent then. */
 const MAX_LEVEL = 3
-/**
- * If the round trip stays long for this time although fewer snapshots are sent, the cause is not congestion but a
- * longer route. The new round trip then counts as normal.
- */
+/** If fewer snapshots do not help for this long, the route is longer, and its round trip counts as normal. */
 const GIVE_UP_MS = 3_000
 /** A connection that loses a greater share of its packets than this counts as lossy. */
 const LOSSY = 0.01
-/**
- * A connection stops being lossy once it has lost a smaller share of the client's input messages than this for ten
- * seconds.
- */
+/** A connection is not lossy any more once it has lost a smaller share than this for CLEAN_AFTER_MS. */
 const CLEAN = 0.003
 const CLEAN_AFTER_MS = 10_000
 /** A new connection counts as lossy for this long, because its losses are not known yet. */
@@ -60,10 +48,7 @@ const ALL_ARRIVED = -1
 export class NetworkQuality {
   /** Because of congestion, usually only one in 2 ** `thinning` snapshots is sent. 0: all are sent. */
   thinning = 0
-  /**
-   * True if packets get lost. Snapshots are then sent more often, so that enough of them arrive. A new connection
-   * counts as lossy until its losses are known.
-   */
+  /** True if packets get lost, or if that is not known yet. Snapshots are then sent more often. */
   lossy = true
   /** The share of the client's input messages that are lost, from 0 to 1. */
   uplinkLoss = 0
@@ -71,10 +56,7 @@ export class NetworkQuality {
   downlinkLoss = 0
   private readonly recentMs = new Float64Array(RECENT).fill(Number.POSITIVE_INFINITY)
   private recentAt = 0
-  /**
-   * Which of the latest input messages have arrived. Bit 0 stands for the newest tick, bit 1 for the tick before it,
-   * and so on.
-   */
+  /** Which of the latest input messages have arrived: bit 0 is the newest tick, bit 1 the tick before it. */
   private arrived = ALL_ARRIVED
   private readonly slotLeastMs = new Float64Array(SLOTS).fill(Number.POSITIVE_INFINITY)
   private slot = 0
@@ -96,10 +78,7 @@ export class NetworkQuality {
     this.judgeQueue(nowMs)
   }
 
-  /**
-   * Returns whether the client should get extra snapshots, because some are lost. It gets none while packets wait in a
-   * queue, because more packets would make the queue longer.
-   */
+  /** Whether to send extra snapshots, because some are lost. While packets queue up, more would make it worse. */
   wantsExtra(nowMs: number): boolean {
     if (!this.lossy || this.thinning > 0 || nowMs - this.changedMs < CAUTION_MS) return false
     return this.recentMs[KNOWN_AFTER] !== Number.POSITIVE_INFINITY && this.queueMs <= QUEUE_MS
@@ -137,10 +116,7 @@ export class NetworkQuality {
     this.setThinning(0, nowMs)
   }
 
-  /**
-   * Call this for each input message. `advance` says by how many ticks it is newer than all earlier messages. 0 or
-   * less: a newer message has overtaken it, or it is a repetition.
-   */
+  /** `advance`: how many ticks newer than all earlier messages; 0 or less if it was overtaken or is a repetition. */
   onInputMessage(nowMs: number, advance: number): void {
     if (advance <= 0) {
       if (advance > -32) this.arrived |= 1 << -advance
@@ -158,8 +134,8 @@ export class NetworkQuality {
   }
 
   /**
-   * Call this when a snapshot was acknowledged, but the `skipped` snapshots before it were not. One skipped snapshot
-   * does not count as lost: if two arrive together, the client acknowledges only the newer one.
+   * `skipped`: how many snapshots before the acknowledged one were not. One does not count as lost: if two arrive
+   * together, the client acknowledges only the newer one.
    */
   onAcknowledged(nowMs: number, skipped: number): void {
     if (skipped > MAX_IN_A_ROW || this.lossy || nowMs < this.usualAgainMs) return

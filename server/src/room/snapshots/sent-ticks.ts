@@ -18,10 +18,7 @@ export class SentTicks {
   /** The newest snapshot contains only what has changed since this tick. Below 0: it contains everything. */
   private newestBaseline = -1
 
-  /**
-   * Adds a snapshot, which must be newer than all before. It contained only the changes since `baselineTick`, or
-   * everything if that is below 0.
-   */
+  /** Adds a newer snapshot. It has the changes since `baselineTick`, or everything if that is below 0. */
   push(tick: number, sentAtMs: number, baselineTick: number): void {
     const slot = this.count & MASK
     this.ticks[slot] = tick
@@ -32,10 +29,7 @@ export class SentTicks {
     this.newestBaseline = baselineTick
   }
 
-  /**
-   * Call this when the client has a new connection. Snapshots that were sent over the old one can still be
-   * acknowledged, but `sentAt` and `firstSentAfter` ignore them.
-   */
+  /** `sentAt` and `firstSentAfter` ignore the old connection, but its snapshots can still be acknowledged. */
   newLink(): void {
     this.linkFrom = this.count
   }
@@ -44,39 +38,27 @@ export class SentTicks {
     return tick >= 0 && (tick === this.newest || this.atOrBefore(tick) === tick)
   }
 
-  /**
-   * Returns when a tick's snapshot was sent over the current connection. Returns NaN if it was not sent over this one,
-   * or is no longer remembered.
-   */
+  /** When the snapshot was sent over this connection; NaN if it was not, or is not remembered. */
   sentAt(tick: number): number {
     const index = this.indexAtOrBefore(tick)
     if (index < this.linkFrom || this.ticks[index & MASK] !== tick) return Number.NaN
     return this.atMs[index & MASK] ?? Number.NaN
   }
 
-  /**
-   * Most snapshots contain only the changes since an earlier one. Returns the tick of that earlier one, or -1 if the
-   * snapshot of `tick` was complete or is no longer remembered.
-   */
+  /** The tick on which a snapshot builds; -1 if it was complete or is not remembered. */
   baselineOf(tick: number): number {
     if (tick === this.newest) return this.newestBaseline
     const index = this.indexAtOrBefore(tick)
     return index >= 0 && this.ticks[index & MASK] === tick ? (this.baselines[index & MASK] ?? -1) : -1
   }
 
-  /**
-   * Returns true if the snapshot of this tick was certainly never sent. Returns false if it was sent, or is too old to
-   * tell.
-   */
+  /** True if the snapshot was certainly never sent. False if it was, or is too old to tell. */
   isInvented(tick: number): boolean {
     const oldest = this.count - CAPACITY
     return tick > this.newest || (!this.has(tick) && tick > (this.ticks[(oldest > 0 ? oldest : 0) & MASK] ?? -1))
   }
 
-  /**
-   * Returns when the first snapshot after `tick` was sent over the current connection; NaN if there was none. If that
-   * snapshot is no longer remembered, returns the time of the oldest one that is.
-   */
+  /** When the first snapshot after `tick`, or the oldest remembered one, was sent over this connection; NaN: never. */
   firstSentAfter(tick: number): number {
     if (tick >= this.newest) return Number.NaN
     const index = this.indexAtOrBefore(tick) + 1
@@ -85,18 +67,12 @@ export class SentTicks {
     return first < this.count ? (this.atMs[first & MASK] ?? Number.NaN) : Number.NaN
   }
 
-  /**
-   * Returns how many snapshots were sent after tick `from` and before tick `to`. If `from` is too old to be remembered,
-   * the number is too high.
-   */
+  /** How many snapshots were sent between two ticks. Too high if `from` is not remembered. */
   countBetween(from: number, to: number): number {
     return Math.max(0, this.indexAtOrBefore(to - 1) - this.indexAtOrBefore(from))
   }
 
-  /**
-   * Returns the newest sent tick that is not later than `tick`, which may be fractional. Returns -1 if none is
-   * remembered.
-   */
+  /** The newest sent tick up to `tick`, which may be fractional; -1 if none is remembered. */
   atOrBefore(tick: number): number {
     const index = this.indexAtOrBefore(tick)
     return index < 0 ? -1 : (this.ticks[index & MASK] ?? -1)
@@ -110,10 +86,7 @@ export class SentTicks {
     return next < this.count ? (this.ticks[next & MASK] ?? -1) : -1
   }
 
-  /**
-   * Returns the index of the newest sent snapshot that is not later than `tick`, or -1. Searches backwards, because
-   * most callers ask about recent snapshots.
-   */
+  /** Searches backwards, because most callers ask about recent snapshots. Returns -1 if there is none. */
   private indexAtOrBefore(tick: number): number {
     if (tick >= this.newest) return this.count - 1
     const oldest = this.count > CAPACITY ? this.count - CAPACITY : 0

@@ -8,7 +8,6 @@
 import type { CloseReason } from '@tickmesh/shared'
 import {
   type CompiledGame,
-  createInputHead,
   type EpochTriple,
   type Link,
   MAX_WINDOW_TICKS,
@@ -17,22 +16,17 @@ import {
 } from '@tickmesh/shared/internal'
 import { rosterOf } from '../attribute-broadcast.ts'
 import type { Participant } from '../participant.ts'
-import { packToClient, ServerPlayer } from '../player.ts'
+import { ServerPlayer } from '../player.ts'
+import { packToClient } from '../player-connection.ts'
 import type { Newcomer } from '../resume-token.ts'
+import type { RoomOptions } from '../room-options.ts'
 import { welcomeOf } from '../welcome.ts'
 import { type BroadcastChange, BroadcastLog } from './broadcast-log.ts'
 import { DelayedPast } from './delayed-past.ts'
-import { Replication, type ReplicationOptions, type SuspectListener, TREND_TICKS } from './replication.ts'
+import { TREND_TICKS } from './frame-plan.ts'
+import { Replication, type SuspectListener } from './replication.ts'
 import type { SpectatorLimits } from './spectator-limits.ts'
 import type { WireTools } from './wire-tools.ts'
-
-export interface SpectatorFeedOptions extends ReplicationOptions {
-  readonly id: string
-  readonly publicSeed: number
-  readonly maxRewindMs: number
-  readonly clock: { nowMs(): number }
-  readonly clusterOffsetMs?: number | undefined
-}
 
 export const NOBODY_WATCHES = { stats: { spectators: 0, spectatorMessagesIgnored: 0 } }
 
@@ -55,10 +49,10 @@ export class Spectator implements Participant {
   }
 
   get ended(): boolean {
-    return this.player.ended
+    return !this.player.connection.isOpen
   }
 
-  heard(): void {}
+  welcomeReceived(): void {}
 
   serverMs(): number {
     return this.feed.serverMs()
@@ -79,11 +73,11 @@ export class Spectator implements Participant {
   }
 
   end(reason: CloseReason): void {
-    this.player.end(reason)
+    this.player.connection.end(reason)
   }
 
   leave(): void {
-    this.player.ended = true
+    this.player.connection.detach()
   }
 }
 
@@ -100,12 +94,11 @@ export class SpectatorFeed {
   ignoredMessages = 0
   private readonly game: CompiledGame
   private readonly tools: WireTools
-  private readonly options: SpectatorFeedOptions
+  private readonly options: RoomOptions
   private readonly limits: SpectatorLimits
   private readonly past: DelayedPast
   private readonly log: BroadcastLog
   private readonly audiences: Audience[] = []
-  private readonly inputHead
   private readonly maxDelayTicks: number
   private newestTick = 0
   /** Why the room has ended. Undefined while it runs. */
@@ -117,7 +110,7 @@ export class SpectatorFeed {
     game: CompiledGame,
     tools: WireTools,
     sim: Simulation,
-    options: SpectatorFeedOptions,
+    options: RoomOptions,
     limits: SpectatorLimits,
     onPlainType: SuspectListener,
   ) {
@@ -129,7 +122,6 @@ export class SpectatorFeed {
     const ticks = this.maxDelayTicks + Math.max(MAX_WINDOW_TICKS, TREND_TICKS) + 2 * game.ticksPerSnapshot
     this.past = new DelayedPast(game, sim, ticks)
     this.log = new BroadcastLog(game.roomAttributes)
-    this.inputHead = createInputHead(game)
     const { held, events } = this.past
     this.replication = new Replication(game, tools, { history: this.past, held, events }, options, onPlainType)
   }
@@ -154,17 +146,13 @@ export class SpectatorFeed {
     return count
   }
 
-  /**
-   * Adds a spectator who watches with a delay of `delayMs`. Returns undefined if the room already has as many
-   * spectators as it may have. The spectator gets its welcome in the next tick.
-   */
+  /** Adds a spectator, who gets the welcome in the next tick. Returns undefined if there are too many. */
   admit(link: Link, newcomer: Newcomer, delayMs: number): Spectator | undefined {
     if (this.count >= this.limits.max) return undefined
     const delayTicks = this.ticksOf(delayMs)
     const { clock, id } = this.options
     const window = { oldestView: 0, oldestKept: 0 }
-    const init = { seat: 0, newcomer, link, tick: 0, nowMs: clock.nowMs(), window }
-    const player = new ServerPlayer(this.game, init, { maxRewindMs: 0 }, clock)
+    const player = new ServerPlayer(this.game, 0, newcomer, link, { tick: 0, window, maxRewindMs: 0, clock })
     const spectator = new Spectator(this, player, delayTicks, id)
     let audience = this.audiences.find((known) => known.delayTicks === delayTicks)
     if (audience === undefined) {
@@ -181,19 +169,15 @@ export class SpectatorFeed {
     this.log.add(this.newestTick + 1, bytes, change)
   }
 
-  /**
-   * Reads only the beginning of an input message, which says what snapshots the client has received. Returns false if
-   * the message is malformed.
-   */
+  /** Reads which snapshots a spectator has. Returns false if the message is malformed. */
   receiveAck(spectator: Spectator, bytes: Uint8Array): boolean {
-    const { inputHead: head, replication } = this
+    const { inputHead: head, reader: readers } = this.tools
     const { player } = spectator
-    const reader = this.tools.reader.start(bytes, 1)
+    const reader = readers.start(bytes, 1)
     const near = Math.max(0, this.newestTick - spectator.delayTicks)
     if (!readInputHead(reader, head, near) || !reader.ok) return false
-    player.receivedHead(head)
-    if (head.needsFull) replication.requestFull(player, player.receivedAtMs)
-    replication.suspect(player, head.suspectTypes)
+    player.input.readHead(head, player.connection.link.ordered)
+    this.replication.readHead(player, head)
     return true
   }
 
@@ -202,18 +186,15 @@ export class SpectatorFeed {
     this.newestTick = tick - 1
   }
 
-  /**
-   * Closes the connections of all spectators. Their clients connect again at once. From now on, frames are marked with
-   * `epoch`.
-   */
+  /** Lets all spectators connect again, because the room has a new epoch. */
   redial(reason: CloseReason, epoch: EpochTriple): void {
     this.replication.retag(epoch)
-    for (const { players } of this.audiences) for (const player of players) player.end(reason)
+    this.abandon(reason)
   }
 
   /** Closes the connections of all spectators, because another shard runs the room now, or because the room is lost. */
   abandon(reason: CloseReason): void {
-    for (const { players } of this.audiences) for (const player of players) player.end(reason)
+    for (const { players } of this.audiences) for (const { connection } of players) connection.end(reason)
     this.audiences.length = 0
   }
 
@@ -223,10 +204,7 @@ export class SpectatorFeed {
     this.past.keep(tick)
   }
 
-  /**
-   * Sends each spectator the part of the match that it may see now. Call `keep` for this tick first. `dueMs` is the
-   * planned time of the tick.
-   */
+  /** Sends each spectator what it may see now. Call `keep` for this tick first. */
   tick(tick: number, dueMs: number, tickZeroMs: number, overload: number): void {
     this.show(tick, dueMs, tickZeroMs, overload)
     this.log.forget(tick - this.maxDelayTicks)
@@ -240,8 +218,7 @@ export class SpectatorFeed {
 
   private show(tick: number, dueMs: number, tickZeroMs: number, overload: number): void {
     const { ticksPerSnapshot } = this.game
-    // While the server is overloaded, send fewer snapshots, but at least one every MAX_WINDOW_TICKS. After a longer
-    // gap, a snapshot would have to contain the whole world instead of only the changes.
+    // Overload makes snapshots rarer. But after more than MAX_WINDOW_TICKS, one would have to contain the whole world.
     const divisor = overload > 0 ? Math.min(OVERLOAD_DIVISOR, Math.floor(MAX_WINDOW_TICKS / ticksPerSnapshot)) : 1
     const every = ticksPerSnapshot * divisor
     for (let a = this.audiences.length - 1; a >= 0; a--) {
@@ -263,20 +240,17 @@ export class SpectatorFeed {
     this.replication.sendLast(players, last, this.options.clock.nowMs(), lastDueMs)
   }
 
-  /**
-   * Sends all messages up to tick `seen` to the spectators who watch with the same delay. Removes spectators whose
-   * connection has ended.
-   */
+  /** Sends all messages up to tick `seen`, and removes spectators whose connection has ended. */
   private talk(audience: Audience, seen: number, tickZeroMs: number): void {
     const { spectators, players } = audience
     for (let i = spectators.length - 1; i >= 0; i--) {
       const spectator = spectators[i]
       if (spectator === undefined) continue
-      const { player } = spectator
-      if (!player.ended && !player.seated) this.welcome(spectator, seen, tickZeroMs)
-      else if (!player.ended) this.receive(spectator, seen)
-      if (this.endReason !== undefined && seen >= this.endTick) player.end(this.endReason)
-      if (!player.ended) continue
+      const { seated, connection } = spectator.player
+      if (connection.isOpen && !seated) this.welcome(spectator, seen, tickZeroMs)
+      else if (connection.isOpen) this.receive(spectator, seen)
+      if (this.endReason !== undefined && seen >= this.endTick) connection.end(this.endReason)
+      if (connection.isOpen) continue
       spectators.splice(i, 1)
       players.splice(i, 1)
     }
@@ -286,13 +260,13 @@ export class SpectatorFeed {
     const { log } = this
     if (spectator.nextMessage < log.first) {
       const message = 'this room sends more messages than it can keep for your delay. Choose a shorter delay.'
-      return spectator.player.end({ code: 'TOO_SLOW', message })
+      return spectator.player.connection.end({ code: 'TOO_SLOW', message })
     }
     for (;;) {
       const bytes = log.at(spectator.nextMessage, seen)
       if (bytes === undefined) return
       spectator.nextMessage++
-      spectator.player.send(bytes)
+      spectator.player.connection.send(bytes)
     }
   }
 
@@ -300,14 +274,16 @@ export class SpectatorFeed {
     const { player, delayTicks } = spectator
     const { state, next } = this.log.stateAt(seen)
     const roster = rosterOf(Math.max(0, seen), [...state.players])
-    const { options, game } = this
-    const source = { id: options.id, game, options, tickZeroMs: this.shifted(tickZeroMs, delayTicks), standbyUrls: [] }
     const before = Math.max(0, seen - 1)
-    const attributes = { known: state.room }
-    player.welcome(packToClient(welcomeOf({ ...source, attributes }, player, roster.first, before + 1)))
-    for (const bytes of roster.more) player.send(bytes)
+    const welcome = welcomeOf(this.options, this.game, player, {
+      attributes: state.room,
+      tick: before + 1,
+      tickZeroMs: this.shifted(tickZeroMs, delayTicks),
+      nowMs: this.serverMs(),
+    })
+    player.connection.greet(packToClient({ ...welcome, ...roster.first }), roster.more)
     spectator.nextMessage = next
-    player.lastFrameTick = before
+    player.snapshots.lastFrameTick = before
     player.seated = true
   }
 
@@ -315,32 +291,27 @@ export class SpectatorFeed {
     return tickZeroMs + (delayTicks * 1000) / this.game.tickRate
   }
 
-  /**
-   * Sends a notice about the server at once, without the spectators' delay. If the room's schedule has changed, pass as
-   * `tickZeroMs` when tick 0 was due for players according to the new schedule.
-   */
+  /** Sends a notice without the spectators' delay. Pass `tickZeroMs` if the room's schedule has changed. */
   sendNow(notice: object, tickZeroMs?: number): void {
     for (const { delayTicks, players } of this.audiences) {
       const time = tickZeroMs === undefined ? {} : { epochMs: this.shifted(tickZeroMs, delayTicks) }
       const bytes = packToClient({ ...notice, ...time })
-      for (const player of players) if (player.seated) player.send(bytes)
+      for (const { seated, connection } of players) if (seated) connection.send(bytes)
     }
   }
 
   /**
-   * Call this when the room ends. Returns true if some spectators still have to see the end of the match. If the room
-   * has failed or the server is stopping, closes all their connections and returns false. `world` is the state at the end
-   * of the last tick.
+   * Returns whether spectators still have to see the end. If the room has failed or the server stops, they are
+   * disconnected at once. `world` is the state at the end.
    */
   roomEnds(reason: CloseReason, world?: Int32Array): boolean {
     if (reason.code === 'ROOM_CLOSED' && this.endReason === undefined) {
       this.endReason = reason
       this.endTick = this.newestTick + 1
       if (world !== undefined) this.past.keepLast(this.newestTick, world)
-      return this.audiences.some(({ spectators }) => spectators.some(({ player }) => !player.ended))
+      return this.audiences.some(({ players }) => players.some(({ connection }) => connection.isOpen))
     }
-    for (const { players } of this.audiences) for (const player of players) player.end(reason)
-    this.audiences.length = 0
+    this.abandon(reason)
     return false
   }
 }

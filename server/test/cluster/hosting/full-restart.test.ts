@@ -67,7 +67,7 @@ it('a match whose name a new room has taken is logged as an error, and its journ
   const rig = new RestartRig(0)
   const [shard] = rig.shards
   shard?.journals.put('main', SAVED)
-  shard?.rooms.open('main', { generation: 2, view: 1, k: 1 }, {})
+  shard?.rooms.callbacks.open('main', { generation: 2, view: 1, k: 1 }, {})
   expect(shard?.journals.unused).toEqual(['main'])
   expect(shard?.notes).toEqual([expect.stringMatching(/^room-not-restored: .*"main".* a new room has taken its name/)])
 })
@@ -75,8 +75,8 @@ it('a match whose name a new room has taken is logged as an error, and its journ
 it('a match that another shard has continued is not logged as an error when a new room takes its name', () => {
   const [shard] = new RestartRig(0).shards
   shard?.journals.put('main', SAVED)
-  shard?.rooms.continued('main')
-  shard?.rooms.open('main', { generation: 2, view: 1, k: 1 }, {})
+  shard?.rooms.callbacks.continued('main')
+  shard?.rooms.callbacks.open('main', { generation: 2, view: 1, k: 1 }, {})
   expect([shard?.journals.unused, shard?.journals.found, shard?.notes]).toEqual([[], [], []])
 })
 
@@ -86,10 +86,10 @@ it('a match whose shard is removed before another has a copy is logged as an err
   shard?.journals.put('main', SAVED)
   rig.run(5_000)
   expect(shard?.rooms.epochOf('main')).toBeDefined()
-  shard?.rooms.holdersChanged('main', [], 'inputs')
-  shard?.rooms.close('main', 'removed')
+  shard?.rooms.callbacks.holdersChanged('main', [], 'inputs')
+  shard?.rooms.callbacks.close('main', 'removed')
   shard?.rooms.closeAll(true)
-  shard?.rooms.holds()
+  shard?.rooms.callbacks.holds()
   expect(shard?.journals.unused).toEqual(['main'])
   expect(shard?.notes.at(-1)).toMatch(/^room-not-restored: .*"main".* before one of them had a copy/)
 })

@@ -6,7 +6,6 @@ import { hash32, SeededRandom } from '@tickmesh/shared'
 import { VirtualScheduler } from '@tickmesh/shared/internal'
 import { HostedRooms } from '../../../src/cluster/hosting/hosted-rooms.ts'
 import type { JournalStore, StoredJournal } from '../../../src/cluster/hosting/journal-store.ts'
-import { shardOf } from '../../../src/cluster/hosting/shard-callbacks.ts'
 import type { RoomEpoch } from '../../../src/cluster/membership/membership.ts'
 import { MEMBERSHIP_RULES } from '../../../src/cluster/membership/rules.ts'
 import { LEASE_TIMES } from '../../../src/cluster/membership/times.ts'
@@ -25,7 +24,7 @@ const EARLIER = { generation: 1, view: 3, k: 1 }
 export function savedMatch(ticks: number): StoredJournal {
   const { core, line, server } = protectedRoom()
   const player = server.join()
-  const keyframe = core.keyframe()
+  const keyframe = core.backup.keyframe()
   const from = line.records.length
   server.play([player], ticks)
   return { keyframe, records: line.records.slice(from) }
@@ -112,14 +111,14 @@ export class RestartedShard {
     const { host } = this.server
     this.rooms = new HostedRooms({
       host: {
-        openRoom: (...given) => host.openRoom(...given),
-        openReplica: (keyframe) => this.#slow(host.openReplica(keyframe)),
-        restoreRoom: (...given) => host.restoreRoom(...given),
-        expectRoom: (...given) => host.expectRoom(...given),
-        arrived: (id) => host.arrived(id),
-        dropRoom: (...given) => host.dropRoom(...given),
-        handOver: (...given) => host.handOver(...given),
-        roomNamed: (id) => host.roomNamed(id),
+        openRoom: (...given) => host.runner.openRoom(...given),
+        openReplica: (keyframe) => this.#slow(host.runner.openReplica(keyframe)),
+        restoreRoom: (...given) => host.runner.restoreRoom(...given),
+        expectRoom: (...given) => host.runner.expectRoom(...given),
+        arrived: (id) => host.runner.arrived(id),
+        dropRoom: (...given) => host.runner.dropRoom(...given),
+        handOver: (...given) => host.runner.handOver(...given),
+        roomNamed: (id) => host.runner.roomNamed(id),
         load: 0,
       },
       life: () => this.node,
@@ -146,25 +145,25 @@ export class RestartedShard {
         hash: hashText,
       },
       {
-        ...shardOf(this.rooms),
+        ...this.rooms.callbacks,
         sendGossip: (to, packet) => {
           const copy = packet.slice()
-          rig.after(to, (shard) => shard.node.gossipReceived(this.address, copy, shard.nowMs))
+          rig.after(to, (shard) => shard.node.network.packet(this.address, copy, shard.nowMs))
         },
         exchangeGossip: (to, request, id) => {
           const copy = request.slice()
           rig.after(to, (shard) => {
-            const answer = shard.node.gossipAsked(this.address, copy, shard.nowMs)
+            const answer = shard.node.network.request(this.address, copy, shard.nowMs)
             const whole = typeof answer === 'string' ? undefined : answer
-            rig.after(this.address, () => this.node.gossipAnswered(id, whole, this.nowMs))
+            rig.after(this.address, () => this.node.network.answer(id, whole, this.nowMs))
           })
         },
         sendPeer: (to, envelope) =>
-          rig.after(to, (shard) => shard.node.peerReceived(envelope, shard.nowMs, this.address)),
+          rig.after(to, (shard) => shard.node.network.message(envelope, shard.nowMs, this.address)),
         remember: () => {},
         leaseChanged: (held) => {
-          if (held) host.thaw()
-          else host.freeze()
+          if (held) host.runner.lease.thaw()
+          else host.runner.lease.freeze()
         },
         viewInstalled: () => {},
         lifeEnded: (reason) => this.ended.push(reason),
@@ -231,7 +230,10 @@ export class RestartRig {
   /** Lets a player of this shard ask for a room, as a page does that joins it. */
   ask(index: number, id: string, answers: LocateAnswer[]): void {
     const shard = this.shards[index]
-    shard?.do(() => shard.node.create({ id }, shard.nowMs, (answer) => answers.push(answer)))
+    shard?.do(() => {
+      const { node, nowMs } = shard
+      node.call(nowMs, () => node.rooms.create({ id }, nowMs, (answer) => answers.push(answer)))
+    })
   }
 }
 

@@ -45,7 +45,7 @@ function shard(options: Partial<HostOptions> = {}, rules: Partial<Rules<Walkers>
       create: async (request) => {
         created.push(request)
         if (refusal.answer !== undefined) return refusal.answer
-        kept?.open(request.id ?? '', epoch, request.attributes ?? {})
+        kept?.callbacks.open(request.id ?? '', epoch, request.attributes ?? {})
         answers.set(request.id ?? '', { kind: 'here', id: 'arena', epoch })
         return { kind: 'here', id: 'arena', epoch }
       },
@@ -82,7 +82,7 @@ function shard(options: Partial<HostOptions> = {}, rules: Partial<Rules<Walkers>
   }
   const unprotected = {
     ...{ unprotect: () => {}, append: () => {}, held: new Map(), takeOver: () => {} },
-    protect: (room: string) => kept?.heldTo(room, Number.POSITIVE_INFINITY),
+    protect: (room: string) => kept?.callbacks.heldTo(room, Number.POSITIVE_INFINITY),
   }
   const host = server.host as unknown as RoomHost
   kept = new HostedRooms({
@@ -288,7 +288,7 @@ it('refuses a client that knows of a newer owner of the room', async () => {
 it('closes rooms that it lost, so that players reconnect, and tells the cluster only of rooms that ended by themselves', async () => {
   const near = shard({ roomIdleMs: 500 })
   const client = await come(near, { room: 'den' })
-  near.kept.close('den', 'lost-ownership')
+  near.kept.callbacks.close('den', 'lost-ownership')
   await pass(near.server, 50)
   expect(client.closed?.code).toBe('STALE_EPOCH')
   expect(near.ended).toEqual([])
@@ -322,14 +322,14 @@ it('lists its rooms with the attributes that the game sets, once for each change
   expect(() => near.server.host.rooms.get('den')?.list({ attributes: { big: 'x'.repeat(2_000) } })).toThrow(
     'BAD_ARGUMENT',
   )
-  near.kept.close('den', 'removed')
+  near.kept.callbacks.close('den', 'removed')
   expect(near.listed.at(-1)).toMatchObject({ id: 'den', state: 'removed' })
 })
 
 it('lists a new room at once with those of its creation attributes that can be listed, and the game’s own attributes win', () => {
   const near = shard()
   const asked = { region: 'eu', mode: 'ffa', nested: { a: 1 }, long: 'x'.repeat(500), private: true }
-  expect(near.kept.open('secret', epoch, asked)).toBe(true)
+  expect(near.kept.callbacks.open('secret', epoch, asked)).toBe(true)
   expect(near.server.host.rooms.get('secret')?.options).toEqual(asked)
   expect(near.listed.map(({ attributes }) => attributes)).toEqual([{ region: 'eu', mode: 'duel', private: true }])
 })
@@ -341,7 +341,7 @@ it('a player who has lost the owner of a room waits on its standby until the roo
   const back = await come(near, { room: 'den', resume: 'x.y', epoch: [7, 3, 1] }, 540)
   expect([back.closed, back.messages]).toEqual([undefined, []])
   // The player's resume token is invalid. The shard can check that only when it runs the room.
-  near.kept.open('den', { generation: 7, view: 4, k: 1 }, {})
+  near.kept.callbacks.open('den', { generation: 7, view: 4, k: 1 }, {})
   await pass(near.server, 40)
   expect(back.closed?.code).toBe('RESUME_REFUSED')
 })

@@ -76,12 +76,18 @@ describe('the limits of a lobby', () => {
     const chunk = { life: lifeOf(1), from: 0, upTo: 5, target: 5, asOf: 5, reset: false, entries: [entry] }
     const delta = (change: object) => ({ type: 'delta', maps: [{ ...chunk, ...change }], operations: [], goal: 'end' })
     expect(parseLobbyMessage(delta({}))).toBeDefined()
+    const whole = { type: 'whole', view: digest.view, id: 1, part: 0, parts: 1, vector: [], entries: [], lines: [] }
+    expect(parseLobbyMessage(whole)).toEqual(whole)
     for (const bad of [
       undefined,
       'digest',
       { ...digest, asks: 'all' },
       { ...digest, view: {} },
       { ...digest, maps: [{ life: 'x', version: 1, asOf: 1, root: '' }] },
+      { ...whole, part: 1 },
+      { ...whole, entries: [{ store: 'rooms' }] },
+      delta({ from: 6 }),
+      delta({ target: 4 }),
       delta({ upTo: 2 }),
       delta({ entries: [entry, entry] }),
       delta({ entries: [{ ...entry, value: JSON.parse('{"__proto__":1}') }] }),
@@ -116,7 +122,7 @@ describe('the list of rooms', () => {
     ])
     expect(listRooms(lobby.rooms(), { prefixes: { code: 'ab19' } }).map(({ id }) => id)).toEqual(['room-19'])
     expect(listRooms(lobby.rooms(), { attributes: { constructor: 'x' } })).toEqual([])
-    expect(countRooms(lobby.rooms(), 'mode').get('duel')?.rooms).toBe(10)
+    expect(countRooms(lobby.rooms())).toEqual({ rooms: 20, players: 62 })
     lobby.remove('room-3')
     lobby.put(roomOf('room-4', 99))
     expect(lobby.changedSince(version)).toEqual(['room-3', 'room-4'])

@@ -1,68 +1,54 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { CausalLog } from '../../../src/cluster/lobby/causal-log.ts'
 import { compareStamps, HybridClock } from '../../../src/cluster/lobby/hybrid-clock.ts'
 import { LOBBY_LIMITS, LOBBY_RULES } from '../../../src/cluster/lobby/lobby-rules.ts'
 import type { OperationBody } from '../../../src/cluster/lobby/operation.ts'
 import { ShardEntries } from '../../../src/cluster/lobby/shard-entries.ts'
 import { SharedState } from '../../../src/cluster/lobby/shared-state.ts'
-import { covers, sortedPairs } from '../../../src/cluster/lobby/version-vector.ts'
-import type { ShardId } from '../../../src/cluster/shard-id.ts'
+import { dotsOf } from '../../../src/cluster/lobby/version-vector.ts'
 import { lifeOf, testHash } from './lobby-net.ts'
 
 const limits = { ...LOBBY_LIMITS, maxLinesPerChannel: 4, maxLines: 7 }
 
 /** The shared lobby data of one shard, without a network. */
 class Replica {
-  readonly shardId: ShardId
-  readonly state = new SharedState({ hash: testHash, rules: LOBBY_RULES, limits })
-  readonly log: CausalLog
-  readonly clock: HybridClock
+  nowMs = 0
+  readonly state: SharedState
 
   constructor(index: number) {
-    this.shardId = lifeOf(index)
-    this.clock = new HybridClock(this.shardId, 60_000)
-    this.log = new CausalLog({ life: this.shardId, rules: LOBBY_RULES, limits }, (operation) => {
-      this.clock.follow(operation.stamp, 0)
-      this.state.apply(operation)
-    })
+    const clusterNowMs = () => this.nowMs
+    this.state = new SharedState({ life: lifeOf(index), hash: testHash, clusterNowMs, rules: LOBBY_RULES, limits })
   }
 
   do(kind: number, key: string, atMs: number): void {
-    const { settings, bans } = this.state
+    const { settings, bans } = this.state.stores
     const bodies: OperationBody[] = [
-      { kind: 'line', channel: key, from: this.shardId, text: `${atMs}` },
-      { kind: 'store', store: 'settings', adds: true, key, value: atMs, removes: settings.store.dotsOf(key) },
-      { kind: 'store', store: 'settings', adds: false, key, value: null, removes: settings.store.dotsOf(key) },
-      { kind: 'store', store: 'bans', adds: true, key, value: null, removes: [] },
-      { kind: 'store', store: 'bans', adds: false, key, value: null, removes: bans.store.dotsOf(key) },
+      { kind: 'line', channel: key, from: 'ada', text: `${atMs}` },
+      settings.change(key, atMs),
+      settings.change(key, undefined),
+      bans.change(key, null, []),
+      bans.change(key, undefined),
     ]
     const body = bodies[kind % bodies.length]
-    if (body !== undefined) this.log.say(body, this.clock.draw(atMs))
+    this.nowMs = atMs
+    if (body !== undefined) this.state.write(body)
   }
 
   /** Copies all operations that this replica lacks. Returns false if the other one has already deleted some of them. */
   follow(other: Replica): boolean {
-    const lacked = other.log.lackedBy(this.log.delivered, Number.POSITIVE_INFINITY)
+    const lacked = other.state.log.lackedBy(this.state.log.delivered, Number.POSITIVE_INFINITY)
     if (lacked === 'whole') return false
-    for (const operation of [...lacked.operations].reverse()) this.log.receive(operation)
+    for (const operation of [...lacked.operations].reverse()) this.state.log.receive(operation)
     return true
   }
 
   join(other: Replica): this {
-    const theirs = new Map(other.log.delivered)
-    const whole = { entries: [...other.state.whole().entries], lines: [...other.state.whole().lines] }
-    this.state.join(
-      whole,
-      (dot) => covers(theirs, dot),
-      (dot) => this.log.covers(dot),
-    )
-    this.log.joined(theirs)
+    this.state.join(other.state.whole())
     return this
   }
 
   get text(): string {
-    return JSON.stringify([sortedPairs(this.log.delivered), this.state.canonical(), this.state.root])
+    return JSON.stringify([dotsOf(this.state.log.delivered), this.state.canonical(), this.state.root])
   }
 }
 
@@ -122,11 +108,11 @@ describe('lobby data that several shards write', () => {
     c.join(a)
     b.do(4, 'mallory', 2)
     a.join(b)
-    expect(a.state.bans.has('mallory')).toBe(false)
-    expect(a.join(c).state.bans.has('mallory')).toBe(false)
+    expect(a.state.stores.bans.has('mallory')).toBe(false)
+    expect(a.join(c).state.stores.bans.has('mallory')).toBe(false)
     c.do(4, 'mallory', 3)
     c.do(3, 'mallory', 4)
-    expect(a.join(c).state.bans.has('mallory')).toBe(true)
+    expect(a.join(c).state.stores.bans.has('mallory')).toBe(true)
   })
 })
 
@@ -161,7 +147,7 @@ describe('lobby entries that one shard writes', () => {
         for (const replica of [near, far]) {
           expect([...replica.live()].sort()).toEqual([...author.live()].sort())
           expect(replica.complete).toBe(true)
-          expect(replica.root).toBe(author.root)
+          expect(replica.tree.root).toBe(author.tree.root)
         }
       }),
       { numRuns: 500 },

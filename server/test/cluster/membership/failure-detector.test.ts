@@ -8,8 +8,8 @@ it('a member that has no lease for two seconds is new evidence, which makes vote
   const detector = new FailureDetector('aa', { evidenceMs: 2_000, askEveryMs: 100 })
   detector.follow({ cluster: 'c', generation: 1, number: 1, members: MEMBERS, voters: ['aa', 'bb'] }, 0)
   const ask = (seq: number, leaselessMs: number) => {
-    detector.answers('bb', seq)
-    detector.asked('bb', { kind: 'ask', view: { generation: 1, number: 1 }, seq, gotSeq: seq, leaselessMs }, seq * 100)
+    const view = { generation: 1, number: 1 }
+    detector.asked('bb', { kind: 'ask', view, seq, gotSeq: seq - 1, leaselessMs }, seq * 100)
     detector.passed(100, true)
   }
   let seq = 0

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MembershipHistory } from '../../../src/cluster/membership/history.ts'
 import { compareMemberships } from '../../../src/cluster/membership/membership.ts'
-import { parseMembershipMessage } from '../../../src/cluster/membership/messages.ts'
+import { type ChainMessage, parseMembershipMessage } from '../../../src/cluster/membership/messages.ts'
 import { chooseVoters } from '../../../src/cluster/membership/next-membership.ts'
 import { MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/rules.ts'
 import { rememberedQuorums } from '../../../src/cluster/membership/saved-membership.ts'
@@ -143,6 +143,10 @@ describe('votes and leases', () => {
   /** Shards a and b vote to remove c, which is alive. Shard b does not learn that the vote has succeeded. */
   function decideUnheard(rules: MembershipRules): Machine {
     const [rig, a, b, c] = three(2, rules)
+    const carry = rig.carry.bind(rig)
+    rig.carry = (from, to, message, lane) => {
+      if (from !== a || message.kind !== 'chain') carry(from, to, message, lane)
+    }
     rig.loss = (from, to) =>
       from === a && a.membership.view?.number !== b.membership.view?.number && to !== a ? 1 : undefined
     for (let i = 0; i < 100 && namesOf(a) !== 'm0 m1'; i++) {
@@ -251,6 +255,16 @@ describe('bootstrap', () => {
   })
 })
 
+it('a shard that leaves a cluster of two tells the other one, even if it has decided its removal itself', () => {
+  for (let seed = 1; seed <= 20; seed++) {
+    const rig = new Rig({ seed })
+    const [stays, leaves] = rig.grow(2)
+    leaves?.membership.leave(leaves.local(rig.nowMs))
+    rig.run(3_000)
+    expect(stays?.membership.view?.members.map(({ name }) => name)).toEqual(['m0'])
+  }
+})
+
 describe('the membership history', () => {
   const member = (i: number) => ({
     life: i.toString(16).padStart(16, '0'),
@@ -264,21 +278,29 @@ describe('the membership history', () => {
   })
 
   it('sends up to 64 changes to a shard that is behind, or the whole membership if it lacks more', () => {
-    const chain = new MembershipHistory()
+    const sent: ChainMessage[] = []
+    const chain = new MembershipHistory((_, message) => sent.push(message))
     chain.start({ cluster: 'c', generation: 1, number: 1, members: [member(1)], voters: [member(1).life] }, [])
     for (let i = 2; i <= 80; i++)
       chain.extend({ removals: [], joins: [member(i)], changes: [], voters: [member(1).life] })
-    expect(chain.since({ generation: 1, number: 16 }, 5)).toMatchObject({
-      kind: 'chain',
-      restMs: 5,
-      changes: { length: 64 },
-    })
-    expect(chain.since({ generation: 1, number: 15 }, 5)?.kind).toBe('whole')
-    expect(chain.since({ generation: 1, number: 80 }, 5)).toBeUndefined()
+    for (const [index, number] of [16, 15, 80].entries()) chain.update(`${index}`, { generation: 1, number }, 5, 0)
+    expect(sent).toMatchObject([{ kind: 'chain', restMs: 5, changes: { length: 64 } }, { kind: 'whole' }])
+  })
+
+  it('sends a shard only one message in 250 ms', () => {
+    const sent: string[] = []
+    const chain = new MembershipHistory((to, { kind }) => sent.push(`${to} ${kind}`))
+    chain.start({ cluster: 'c', generation: 1, number: 1, members: [member(1)], voters: [member(1).life] }, [])
+    for (let nowMs = 0; nowMs <= 250; nowMs += 50) {
+      chain.update('a', undefined, 0, nowMs)
+      chain.fetch('a', nowMs)
+    }
+    chain.fetch('b', 250)
+    expect(sent).toEqual(['a whole', 'a whole', 'b fetch'])
   })
 
   it('remembers 1,024 removed shards', () => {
-    const chain = new MembershipHistory()
+    const chain = new MembershipHistory(() => {})
     const voters = [member(0).life]
     chain.start({ cluster: 'c', generation: 1, number: 1, members: [member(0)], voters }, [])
     for (let i = 1; i <= 1_100; i++) {

@@ -270,7 +270,8 @@ export class Rig {
   carry(from: Machine, shardId: string, message: MembershipMessage, lane: PeerLane): void {
     this.messages++
     const to = this.#byShardId.get(shardId)
-    if (to === undefined) return
+    // A removed shard's protocol has ended, and its messages are not sent any more.
+    if (to === undefined || from.removed !== undefined) return
     const { minMs, maxMs, lossShare, copyShare } = this.link
     const lost = this.loss(from, to) ?? lossShare
     let delayMs = minMs + this.random() * (maxMs - minMs)

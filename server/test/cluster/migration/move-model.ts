@@ -10,7 +10,7 @@ import { compareEpochs, type Membership, type RoomEpoch } from '../../../src/clu
 import type { MigrationCallbacks, MoveParts } from '../../../src/cluster/migration/migrate-api.ts'
 import type { MoveRules, MoveTimes } from '../../../src/cluster/migration/migrate-rules.ts'
 import { Migrations } from '../../../src/cluster/migration/migrations.ts'
-import { emptyMemory, type MoveMemory } from '../../../src/cluster/migration/move-memory.ts'
+import { MoveMemory } from '../../../src/cluster/migration/move-memory.ts'
 import type { MoveMessage } from '../../../src/cluster/migration/move-messages.ts'
 import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
 import type { Model } from '../model/explore.ts'
@@ -98,7 +98,7 @@ export class MoveModel implements Model<MoveState> {
   readonly #case: MoveCase
   readonly #views: readonly Membership[]
   readonly #shards: readonly Migrations[]
-  readonly #memories = numbers(SHARDS).map(() => emptyMemory())
+  readonly #memories = numbers(SHARDS).map(() => new MoveMemory())
   readonly #numbers = new Map<string, number>()
   readonly #loaded: (MoveMemory | undefined)[] = []
   #state: MoveState
@@ -280,7 +280,7 @@ export class MoveModel implements Model<MoveState> {
       this.#numbers.set(text, number)
       this.#state.letters.set(number, letter)
     }
-    const memory = this.#memories[shard] ?? emptyMemory()
+    const memory = this.#memories[shard] ?? new MoveMemory()
     return new Migrations(
       { life: lifeOf(shard), parts: this.#parts(shard), rules: this.#case.rules, times: TIMES, memory },
       callbacks,
@@ -553,7 +553,7 @@ export class MoveModel implements Model<MoveState> {
 
   #load(from: MoveState): void {
     const shards = from.shards.map((shard, at) => {
-      const memory = this.#memories[at] ?? emptyMemory()
+      const memory = this.#memories[at] ?? new MoveMemory()
       if (this.#loaded[at] !== shard.memory) fill(memory, shard.memory)
       this.#loaded[at] = shard.memory
       return { ...shard }
@@ -568,7 +568,7 @@ export class MoveModel implements Model<MoveState> {
       const before = this.#loaded[at]
       if (changed !== undefined && changed !== at && before !== undefined) shard.memory = before
       else {
-        shard.memory = emptyMemory()
+        shard.memory = new MoveMemory()
         fill(shard.memory, this.#memories[at] ?? shard.memory)
         this.#loaded[at] = shard.memory
       }
@@ -642,7 +642,7 @@ function shardKey({
       step,
       limitMs,
       dueMs,
-      saidMs,
+      sendMs,
       heardMs: receivedMs,
       retryMs,
       next,
@@ -651,12 +651,12 @@ function shardKey({
       stoppedAt: stopped,
       answer,
     } = move
-    const times = `${time(limitMs)} ${time(dueMs)} ${time(saidMs)} ${time(receivedMs)} ${retryMs}`
+    const times = `${time(limitMs)} ${time(dueMs)} ${time(sendMs)} ${time(receivedMs)} ${retryMs}`
     key += `o${step} ${times} ${name(next)}${name(given)}${question === 0 ? 0 : 1} ${stopped?.tick} ${answer}`
   }
   for (const { epoch, dueMs, question, nowhere } of memory.stranded.values())
     key += `s${name(epoch)} ${time(dueMs)} ${question === 0 ? 0 : 1} ${nowhere}`
-  for (const { next, limitMs } of memory.expected.values()) key += `x${name(next)} ${time(limitMs)}`
+  for (const { next, dueMs } of memory.expected.values()) key += `x${name(next)} ${time(dueMs)}`
   for (const { next, answer } of memory.answered.values()) key += `a${name(next)} ${answer}`
   for (const { handoff, limitMs, dueMs } of memory.early.values())
     key += `e${name(handoff.next)} ${time(limitMs)} ${time(dueMs)}`

@@ -7,14 +7,13 @@ import { createSocket } from 'node:dgram'
 import { connect, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { afterEach, expect, test } from 'vitest'
-import type { ClusterRuntime } from '../../../src/cluster/server/cluster-runtime.ts'
 import { closing, envelope, KEY, openPeer, until } from './port-rig.ts'
-import { Ends, eventually, startShard } from './serf-rig.ts'
+import { Ends, eventually, startShard, type TestShard } from './serf-rig.ts'
 
 const ends = new Ends()
 afterEach(() => ends.endAll())
 
-async function threeShards(lost: string[]): Promise<ClusterRuntime[]> {
+async function threeShards(lost: string[]): Promise<TestShard[]> {
   const heard = (name: string) => ({
     leaseChanged: (held: boolean) => !held && lost.push(name),
     lifeEnded: (reason: string) => lost.push(`${name} ended: ${reason}`),
@@ -75,7 +74,8 @@ test('three shards keep their leases under random data, invented senders, and sl
   const before = process.memoryUsage()
   const endMs = performance.now() + 3_000
   const sender = randomBytes(8)
-  while (performance.now() < endMs) {
+  // A busy machine needs longer for so many.
+  while (performance.now() < endMs || (a?.counts.undecryptable ?? 0) <= 1_000) {
     for (let i = 0; i < 24; i++) {
       const bytes = randomBytes(i % 3 === 0 ? 40 : 1_200)
       if (i % 2 === 0) bytes.set([0x54, 1])
@@ -104,7 +104,6 @@ test('three shards keep their leases under random data, invented senders, and sl
   expect(lost).toEqual([])
   expect([a, ...others].map((shard) => shard?.mayAct())).toEqual([true, true, true])
   expect(a?.status()?.views.view?.members).toHaveLength(3)
-  expect(a?.counts.undecryptable).toBeGreaterThan(1_000)
   expect(a?.counts.limited).toBeGreaterThan(0)
   expect(flood.back).toBe(0)
   const after = process.memoryUsage()

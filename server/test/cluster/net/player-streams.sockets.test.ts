@@ -3,7 +3,7 @@ import { Keyring } from '../../../src/cluster/net/keyring.ts'
 import { PlayerStreams } from '../../../src/cluster/net/player-streams.ts'
 import { closing, KEY, OTHER_KEY, openPeer } from './port-rig.ts'
 
-const streams = (key = KEY) => new PlayerStreams('test', new Keyring('test', [key]))
+const streams = (key = KEY) => new PlayerStreams(new Keyring('test', [key]))
 
 it.each(['127.0.0.1', '::1'])('a player reaches the cluster port of a shard at %s', async (host) => {
   const got: string[] = []

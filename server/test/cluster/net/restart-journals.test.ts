@@ -10,10 +10,15 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { openJournal, Replay } from '@tickmesh/shared'
+import { ByteWriter } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { RestartJournals } from '../../../src/cluster/net/restart-journals.ts'
+import { packHead, type StandbyHead, unpackHead } from '../../../src/room/backup/session-notes.ts'
 import type { Keyframe, TickRecord } from '../../../src/room/backup/standby-stream.ts'
+import { makeWalkers } from '../../test-game.ts'
+import { savedMatch } from '../hosting/restart-rig.ts'
 
 const EPOCH = { generation: 7, view: 3, k: 2 }
 
@@ -41,12 +46,45 @@ function bytes(of: number, length = 5): Uint8Array {
   return new Uint8Array(length).fill(of)
 }
 
+const HEAD: StandbyHead = {
+  game: 'dens',
+  schema: 1,
+  build: 'first',
+  tickRate: 60,
+  worldInts: 9,
+  historyTicks: 5,
+  secretSeed: 3,
+  publicSeed: 4,
+  created: { map: 'cave' },
+}
+
+/** Some bytes that begin like a record of this tick. */
+function journalOf(tick: number, kind: readonly number[]): Uint8Array {
+  const content = new Uint8Array(8)
+  content.set(kind)
+  new ByteWriter().start(content, kind.length).varint(tick)
+  return content
+}
+
 function keyframe(tick: number): Keyframe {
-  return { tick, about: bytes(1), journal: bytes(tick), session: bytes(2) }
+  return { tick, about: packHead(HEAD), journal: journalOf(tick, []), session: bytes(2) }
 }
 
 function record(tick: number): TickRecord {
-  return { tick, journal: bytes(tick), session: bytes(tick + 1) }
+  return { tick, journal: journalOf(tick, [1]), session: tick % 2 === 0 ? bytes(tick) : new Uint8Array() }
+}
+
+/** What the folder has of a room. */
+function loaded(folder: RestartJournals, room = 'den') {
+  const journal = folder.load(room)
+  if (journal === undefined) return undefined
+  const { about, ...state } = journal.keyframe
+  return { head: unpackHead(about), state, records: journal.records }
+}
+
+function expected(tick: number, records: readonly number[]) {
+  const { about: _, ...state } = keyframe(tick)
+  return { head: HEAD, state, records: records.map(record) }
 }
 
 /** Writes a room's journal up to a tick and closes it, as a shard does when it stops. Returns the path of the file. */
@@ -63,9 +101,39 @@ describe('journals on disk', () => {
     await written('den', 13)
     const folder = opened()
     expect(folder.found).toEqual([{ id: 'den', epoch: EPOCH, tick: 13 }])
-    expect(folder.load('den')).toEqual({ keyframe: keyframe(10), records: [record(11), record(12), record(13)] })
+    expect(loaded(folder)).toEqual(expected(10, [11, 12, 13]))
     expect(folder.load('pit')).toBeUndefined()
     expect(notes).toEqual([])
+  })
+
+  it('of earlier releases are still read', () => {
+    const file = readFileSync(new URL('./first-format.journal', import.meta.url))
+    writeFileSync(join(dir, 'den.journal'), file)
+    writeFileSync(join(dir, 'pit.journal'), file.subarray(0, -1))
+    const folder = opened()
+    expect(folder.found).toEqual([
+      { id: 'den', epoch: EPOCH, tick: 13 },
+      { id: 'pit', epoch: EPOCH, tick: 12 },
+    ])
+    const records = [11, 12, 13].map((tick) => ({ tick, journal: bytes(tick), session: bytes(tick + 1) }))
+    expect(folder.load('den')).toEqual({
+      keyframe: { tick: 10, about: bytes(1), journal: bytes(10), session: bytes(2) },
+      records,
+    })
+    expect(notes).toEqual([expect.stringMatching(/pit\.journal cannot be read after tick 12/)])
+  })
+
+  it('replay like a recording', async () => {
+    const { keyframe: first, records } = savedMatch(120)
+    const folder = opened()
+    folder.began('den', EPOCH, () => first)
+    for (const one of records) folder.record('den', one)
+    await folder.close()
+    const file = new Uint8Array(readFileSync(join(dir, 'den.journal')))
+    const replay = new Replay(openJournal(file, makeWalkers(), { allowTruncated: true }))
+    while (replay.step());
+    expect([replay.journal.head.room, replay.tick]).toEqual(['den', records.at(-1)?.tick])
+    expect(replay.players.size).toBe(1)
   })
 
   it('start again with a present keyframe when the room starts again, without the earlier records', async () => {
@@ -149,7 +217,7 @@ describe('journals on disk', () => {
     folder.flush(performance.now() + 5_001)
     folder.record('den', record(20))
     await folder.close()
-    expect(opened().load('den')).toEqual({ keyframe: keyframe(19), records: [record(20)] })
+    expect(loaded(opened())).toEqual(expected(19, [20]))
   })
 
   it('of rooms that begin together begin anew one after another, because each snapshot delays the ticks', () => {
@@ -237,13 +305,17 @@ describe('journals on disk', () => {
         writeFileSync(path, file)
         const folder = new RestartJournals(dir, () => {})
         void folder.close()
-        const stored = folder.load('den')
+        const stored = loaded(folder)
         if (stored === undefined) {
           expect(folder.found).toEqual([])
           return
         }
-        expect(stored.keyframe).toEqual(keyframe(10))
-        expect(stored.records).toEqual(stored.records.map((_, index) => record(11 + index)))
+        expect(stored).toEqual(
+          expected(
+            10,
+            [...stored.records.keys()].map((index) => 11 + index),
+          ),
+        )
         expect(folder.found[0]?.tick).toBe(10 + stored.records.length)
       }),
       { numRuns: 150 },

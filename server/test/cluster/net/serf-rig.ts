@@ -3,12 +3,16 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { promisify } from 'node:util'
 import { findSerf } from '../../../../scripts/serf.mjs'
-import type { ClusterOptions } from '../../../src/cluster/net/cluster-options.ts'
+import { NO_HOSTING } from '../../../src/cluster/hosting/api.ts'
+import { EarlierShards } from '../../../src/cluster/membership/earlier-shards.ts'
+import { type ClusterOptions, checkClusterOptions } from '../../../src/cluster/net/cluster-options.ts'
 import { ClusterPort } from '../../../src/cluster/net/cluster-port.ts'
 import { Keyring } from '../../../src/cluster/net/keyring.ts'
-import { ClusterNode } from '../../../src/cluster/node/cluster-node.ts'
-import { ClusterRuntime } from '../../../src/cluster/server/cluster-runtime.ts'
-import type { RuntimeEvents } from '../../../src/cluster/server/runtime-parts.ts'
+import type { ClusterStatus } from '../../../src/cluster/node/cluster-node-api.ts'
+import type { CreateRequest, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
+import { ClusterRuntime, type RuntimeCounts, type RuntimeEvents } from '../../../src/cluster/server/cluster-runtime.ts'
+import { ClusterOperator } from '../../../src/cluster/server/operator.ts'
+import { RoomFinder } from '../../../src/cluster/server/room-finder.ts'
 import { NO_MOVES } from '../node/no-moves.ts'
 
 const run = promisify(execFile)
@@ -90,37 +94,89 @@ export class SerfAgent {
   }
 }
 
+/** A shard without rooms: the runtime of its cluster node, and what operators can do with it. */
+export class TestShard {
+  readonly runtime: ClusterRuntime
+  readonly #finder: RoomFinder
+  readonly #operator: ClusterOperator
+
+  constructor(runtime: ClusterRuntime, finder: RoomFinder, keyring: Keyring) {
+    this.runtime = runtime
+    this.#finder = finder
+    this.#operator = new ClusterOperator({ runtime: () => runtime, finder, keyring, hosting: () => NO_HOSTING })
+  }
+
+  get address(): string {
+    return this.runtime.address
+  }
+
+  get counts(): RuntimeCounts {
+    return this.runtime.counts
+  }
+
+  status(): ClusterStatus | undefined {
+    return this.#operator.status()
+  }
+
+  mayAct(): boolean {
+    return this.#finder.mayAct()
+  }
+
+  create(request: CreateRequest): Promise<LocateAnswer> {
+    return this.#operator.create(request)
+  }
+
+  locate(id: string): Promise<LocateAnswer> {
+    return this.#operator.locate(id)
+  }
+
+  close(): Promise<void> {
+    return this.runtime.close()
+  }
+}
+
 export async function startShard(
   ends: Ends,
   options: Partial<ClusterOptions> & { name: string },
   events: Partial<RuntimeEvents> & { breaks?: () => boolean } = {},
-): Promise<ClusterRuntime> {
+): Promise<TestShard> {
   const { breaks = () => false, ...heard } = events
-  const runtime = await ClusterRuntime.open(
-    { cluster: 'serf-test', port: 0, found: 'alone', ...options },
-    {
-      url: 'ws://127.0.0.1:8080',
-      schema: 'abcd',
-      callbacks: {
-        ...{ open: () => true, takeOver: () => false, holds: () => [], lost: () => {}, close: () => {} },
-        ...{ load: () => 0, loadOf: () => 0 },
-        ...{ heldTo: () => {}, holdersChanged: () => {}, openReplica: () => undefined, diverged: () => {} },
-        ...NO_MOVES,
+  const checked = checkClusterOptions({ cluster: 'serf-test', port: 0, found: 'alone', ...options })
+  const keyring = new Keyring(checked.cluster, checked.keys)
+  const earlier = new EarlierShards()
+  let runtime: ClusterRuntime | undefined
+  const finder = new RoomFinder(() => runtime, earlier)
+  const load = (): number => {
+    if (breaks()) throw new Error('a broken invariant')
+    return 0
+  }
+  runtime = await ClusterRuntime.open(checked, {
+    url: 'ws://127.0.0.1:8080',
+    keyring,
+    earlier,
+    node: { schema: 'abcd' },
+    callbacks: {
+      ...{ open: () => true, takeOver: () => false, holds: () => [], lost: () => {}, close: () => {} },
+      ...{ load, loadOf: () => 0 },
+      ...{ heldTo: () => {}, holdersChanged: () => {}, openReplica: () => undefined, diverged: () => {} },
+      ...NO_MOVES,
+    },
+    events: {
+      leaseChanged: () => {},
+      note: () => {},
+      ...heard,
+      viewInstalled: (_, before) => {
+        if (before === undefined) finder.joined()
       },
-      events: { leaseChanged: () => {}, viewInstalled: () => {}, lifeEnded: () => {}, note: () => {}, ...heard },
-      makeNode: (nodeOptions, host, nowMs) => {
-        const node = new ClusterNode(nodeOptions, host, nowMs)
-        const tick = node.tick.bind(node)
-        node.tick = (atMs) => {
-          if (breaks()) throw new Error('a broken invariant')
-          tick(atMs)
-        }
-        return node
+      lifeEnded: (reason, isReplaced) => {
+        finder.left()
+        heard.lifeEnded?.(reason, isReplaced)
       },
     },
-  )
-  ends.add(() => runtime.close())
-  return runtime
+  })
+  const shard = new TestShard(runtime, finder, keyring)
+  ends.add(() => shard.close())
+  return shard
 }
 
 export async function spawnShard(

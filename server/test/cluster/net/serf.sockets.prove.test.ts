@@ -26,7 +26,7 @@ describe.runIf(hasSerf)('with a real Serf agent', { concurrent: true }, () => {
       url: 'ws://127.0.0.1:8080',
       zone: 'z1',
       schema: 'abcd',
-      life: shard.node?.life,
+      life: shard.runtime.node?.life,
     })
     expect(Object.keys(listed?.tags ?? {})).toEqual(expect.arrayContaining(['capacity', 'status']))
     // During this pause, Serf checks the shard about six times. It must not suspect that the shard has failed.

@@ -8,7 +8,7 @@ test('after a while, nothing is left of shards that joined and died, or of their
     const { node } = rig.at(3)
     node.lobby.setPresent({ id: `p${i}`, name: 'n', where: '' })
     node.lobby.parties.create(`p${i}`)
-    node.create({}, rig.nowMs, () => {})
+    node.call(rig.nowMs, () => node.rooms.create({}, rig.nowMs, () => {}))
     const players = [{ id: `x${i}`, identity: undefined }]
     node.services.matchmaker.seek({ players, attributes: {}, skill: undefined, skillRange: 1 }, rig.nowMs, () => {})
     rig.run(300)

@@ -7,7 +7,7 @@ import { MEMBERSHIP_RULES } from '../../../src/cluster/membership/rules.ts'
 import { LEASE_TIMES } from '../../../src/cluster/membership/times.ts'
 import { ClusterNode } from '../../../src/cluster/node/cluster-node.ts'
 import type { ClusterNodeHost, PeerEnvelope } from '../../../src/cluster/node/cluster-node-api.ts'
-import { parseProtocol } from '../../../src/cluster/node/message-router.ts'
+import { parseMessage } from '../../../src/cluster/node/network.ts'
 import { ShardAddresses } from '../../../src/cluster/node/shard-addresses.ts'
 import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
 import { NO_MOVES } from './no-moves.ts'
@@ -84,9 +84,12 @@ class Lone {
 
   create(id: string): LocateAnswer | undefined {
     let answer: LocateAnswer | undefined
-    this.node.create({ id }, this.nowMs, (given) => {
-      answer = given
-    })
+    const { node, nowMs } = this
+    node.call(nowMs, () =>
+      node.rooms.create({ id }, nowMs, (given) => {
+        answer = given
+      }),
+    )
     this.run(500)
     return answer
   }
@@ -114,7 +117,7 @@ describe('a cluster node', () => {
     shard.nowMs += 4_000
     expect(shard.node.mayAct(shard.nowMs)).toBe(false)
     // The node has not noticed yet that its lease has ended. It must report this before it handles the next packet.
-    shard.node.gossipReceived('10.0.0.9:7946', new Uint8Array([99]), shard.nowMs)
+    shard.node.network.packet('10.0.0.9:7946', new Uint8Array([99]), shard.nowMs)
     expect(shard.happened).toEqual(['no lease'])
     shard.run(500)
     expect(shard.happened).toEqual(['no lease', 'lease'])
@@ -134,11 +137,11 @@ describe('a cluster node', () => {
       { part: 'rooms' as const },
     ]) {
       const before = refused()
-      shard.node.peerReceived({ ...ask, ...wrong }, shard.nowMs)
+      shard.node.network.message({ ...ask, ...wrong }, shard.nowMs)
       expect(refused(), JSON.stringify(wrong)).toBe(before + 1)
     }
     const before = refused()
-    shard.node.peerReceived(ask, shard.nowMs)
+    shard.node.network.message(ask, shard.nowMs)
     expect(refused()).toBe(before)
   })
 
@@ -189,10 +192,10 @@ describe('the address of a shard', () => {
 
 describe('a message from another shard', () => {
   it('reaches only the protocol that it is for, and only if the parser of that protocol accepts it', () => {
-    expect(parseProtocol('clock', { kind: 'ask', id: 4 })).toEqual({ part: 'clock', message: { kind: 'ask', id: 4 } })
+    expect(parseMessage('clock', { kind: 'ask', id: 4 })).toEqual({ kind: 'ask', id: 4 })
     for (const body of [undefined, null, 5, 'ask', [], {}, { kind: 'ask' }]) {
       for (const part of ['view', 'rooms', 'lobby', 'clock', 'calls'] as const)
-        expect(parseProtocol(part, body)).toBeUndefined()
+        expect(parseMessage(part, body)).toBeUndefined()
     }
   })
 })

@@ -25,6 +25,6 @@ it('a shard names the other one whose messages it does not understand', () => {
     body: { t: 'from later' },
   } as const
   expect(rig.notes.join()).not.toContain('other-version')
-  a.node.peerReceived(message, rig.nowMs)
+  a.node.network.message(message, rig.nowMs)
   expect(rig.notes.at(-1)).toMatch(/^a: other-version .* \(rooms\) of b\. Probably they run different versions/)
 })

@@ -57,7 +57,8 @@ export class FailoverRig {
 
   /** Starts a room, gives a copy of it to another shard, and returns the owner. */
   start({ isHeld = true } = {}): Shard {
-    this.shards[0]?.node.create({ id: ROOM }, this.nowMs, () => {})
+    const node = this.shards[0]?.node
+    node?.call(this.nowMs, () => node.rooms.create({ id: ROOM }, this.nowMs, () => {}))
     this.until(() => this.shards.some(({ running }) => running.has(ROOM)))
     const owner = this.shards.find(({ running }) => running.has(ROOM))
     const standby = this.shards.find((shard) => shard !== owner)
@@ -80,9 +81,9 @@ export class FailoverRig {
     owner.isUp = false
     const survivors = this.shards.filter(({ isUp }) => isUp)
     if (death !== 'frozen')
-      for (const { node } of survivors) this.#after(DELAY_MS, () => node.peerRefused(owner.address, this.nowMs))
+      for (const { node } of survivors) this.#after(DELAY_MS, () => node.network.refused(owner.address, this.nowMs))
     const told = death === 'proven' ? survivors : death === 'proven to one' ? survivors.slice(-1) : []
-    for (const { node } of told) node.endProven(owner.node.life, this.nowMs)
+    for (const { node } of told) node.network.endProven(owner.node.life, this.nowMs)
   }
 
   run(ms: number): void {
@@ -178,15 +179,15 @@ export class FailoverRig {
       ...NO_MOVES,
       sendGossip: (other, packet) => {
         const copy = packet.slice()
-        this.#after(DELAY_MS, () => to(other)?.gossipReceived(address, copy, this.nowMs))
+        this.#after(DELAY_MS, () => to(other)?.network.packet(address, copy, this.nowMs))
       },
       exchangeGossip: (other, request, id) => {
         const copy = request.slice()
         this.#after(2 * DELAY_MS, () => {
-          const answer = to(other)?.gossipAsked(address, copy, this.nowMs)
+          const answer = to(other)?.network.request(address, copy, this.nowMs)
           const own = to(address)
           this.#after(DELAY_MS, () =>
-            own?.gossipAnswered(id, typeof answer === 'string' ? undefined : answer, this.nowMs),
+            own?.network.answer(id, typeof answer === 'string' ? undefined : answer, this.nowMs),
           )
         })
       },
@@ -195,7 +196,7 @@ export class FailoverRig {
         if (envelope.part === 'view' && kind !== 'ask' && kind !== 'answer') this.#happened(`${kind}`)
         if (envelope.part === 'rooms') this.#happened(`${t}`)
         if (kind === 'answer' && granted === true && to(other) !== undefined) this.#grants.set(envelope.to, this.nowMs)
-        this.#after(DELAY_MS, () => to(other)?.peerReceived(envelope, this.nowMs, address))
+        this.#after(DELAY_MS, () => to(other)?.network.message(envelope, this.nowMs, address))
       },
       remember: () => {},
       leaseChanged: (isHeld) => this.#happened(`lease of ${index} ${isHeld ? 'back' : 'gone'}`),

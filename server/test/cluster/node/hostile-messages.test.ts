@@ -4,7 +4,7 @@
  */
 import { hash32, SeededRandom } from '@tickmesh/shared'
 import { expect, test } from 'vitest'
-import { parseProtocol } from '../../../src/cluster/node/message-router.ts'
+import { parseMessage } from '../../../src/cluster/node/network.ts'
 import { isShardId } from '../../../src/cluster/shard-id.ts'
 import { ToyReplica } from '../standby/standby-rig.ts'
 import { messagesOf, type PartBody } from './hostile-corpus.ts'
@@ -67,7 +67,7 @@ function recordOf(tick: number): { journal: Uint8Array; session: Uint8Array } {
 
 /** Sends a message to a node in the name of another member. */
 function say(rig: NodesRig, to: RigNode, from: string, { part, body }: PartBody, heard = true): void {
-  to.node.peerReceived({ cluster: 'rig', from, to: to.node.life, part, body }, rig.nowMs)
+  to.node.network.message({ cluster: 'rig', from, to: to.node.life, part, body }, rig.nowMs)
   if (heard) rig.deliver()
 }
 
@@ -91,7 +91,7 @@ test('changed, mixed up and absurd messages never make a node throw, and its sta
       const chosen = structuredClone(mutator.pick(corpus))
       let { body } = chosen
       for (let changes = random.uint32() % 3; changes > 0; changes--) body = mutator.mutate(body)
-      if (parseProtocol(chosen.part, body) !== undefined) parsed.set(chosen.part, (parsed.get(chosen.part) ?? 0) + 1)
+      if (parseMessage(chosen.part, body) !== undefined) parsed.set(chosen.part, (parsed.get(chosen.part) ?? 0) + 1)
       const victim = rig.at(random.uint32() % 3)
       say(rig, victim, mutator.pick(rig.nodes.filter((one) => one !== victim)).node.life, { part: chosen.part, body })
       if (i % 25 === 0) rig.run(mutator.pick([10, 50, 300]))
@@ -132,7 +132,7 @@ test('owners and standbys never throw, whatever members send about records, keyf
       const chosen = structuredClone(mutator.pick(corpus.filter((one) => one.part === part)))
       let { body } = chosen
       for (let changes = random.uint32() % 3; changes > 0; changes--) body = mutator.mutate(body)
-      if (parseProtocol(part, body) !== undefined) parsed.set(part, (parsed.get(part) ?? 0) + 1)
+      if (parseMessage(part, body) !== undefined) parsed.set(part, (parsed.get(part) ?? 0) + 1)
       const victim = mutator.pick([a, b, ...standbys])
       say(rig, victim, mutator.pick(rig.nodes.filter((one) => one !== victim)).node.life, { part: chosen.part, body })
       if (i % 10 === 0) play(1)
@@ -178,8 +178,8 @@ test('damaged gossip packets and streams never make a node throw, and add no mem
     const bytes = Uint8Array.from(recorded[random.uint32() % recorded.length] ?? [])
     for (let n = random.uint32() % 4; n > 0; n--) bytes[random.uint32() % bytes.length] = random.uint32() & 255
     const cut = random.uint32() % 3 === 0 ? bytes.subarray(0, random.uint32() % bytes.length) : bytes
-    if (i % 2 === 0) rig.at(0).node.gossipReceived('10.0.0.9:1', cut, rig.nowMs)
-    else rig.at(0).node.gossipAsked('10.0.0.9:1', cut, rig.nowMs)
+    if (i % 2 === 0) rig.at(0).node.network.packet('10.0.0.9:1', cut, rig.nowMs)
+    else rig.at(0).node.network.request('10.0.0.9:1', cut, rig.nowMs)
     if (i % 100 === 0) rig.run(10)
   }
   rig.run(1_000)
@@ -247,7 +247,7 @@ test('a shard never waits longer than a lease can last, even if another one tell
   }
   rig.run(3_000)
   const made: string[] = []
-  a.node.create({ id: 'room' }, rig.nowMs, ({ kind }) => made.push(kind))
+  a.node.call(rig.nowMs, () => a.node.rooms.create({ id: 'room' }, rig.nowMs, ({ kind }) => made.push(kind)))
   rig.run(2_000)
   expect(made.every((kind) => kind === 'here' || kind === 'there') && made.length === 1).toBe(true)
 })
@@ -274,7 +274,7 @@ test('what one member can make a node remember about shards and rooms is limited
         entries,
       },
     ]
-    a.node.peerReceived(
+    a.node.network.message(
       {
         cluster: 'rig',
         from: shardId,

@@ -73,7 +73,7 @@ export class NodesRig {
   /** Ends the process. Connections to it are refused. */
   stop(rigged: RigNode): void {
     rigged.stopped = true
-    for (const { node } of this.nodes) node.peerRefused(rigged.address, this.nowMs)
+    for (const { node } of this.nodes) node.network.refused(rigged.address, this.nowMs)
   }
 
   run(ms: number): void {
@@ -135,19 +135,19 @@ export class NodesRig {
       ...NO_MOVES,
       sendGossip: (to, packet) => {
         if (this.packets.length < 400) this.packets.push(packet.slice())
-        this.#queue.push(() => at(to)?.node.gossipReceived(address, packet, this.nowMs))
+        this.#queue.push(() => at(to)?.node.network.packet(address, packet, this.nowMs))
       },
       exchangeGossip: (to, request, id) => {
         if (this.streams.length < 60) this.streams.push(request.slice())
         this.#queue.push(() => {
-          const answer = at(to)?.node.gossipAsked(address, request, this.nowMs)
+          const answer = at(to)?.node.network.request(address, request, this.nowMs)
           const asker = this.nodes.find((one) => one.name === name)
-          asker?.node.gossipAnswered(id, typeof answer === 'string' ? undefined : answer, this.nowMs)
+          asker?.node.network.answer(id, typeof answer === 'string' ? undefined : answer, this.nowMs)
         })
       },
       sendPeer: (to, envelope) => {
         this.#record(envelope)
-        this.#queue.push(() => at(to)?.node.peerReceived(structuredClone(envelope), this.nowMs, address))
+        this.#queue.push(() => at(to)?.node.network.message(structuredClone(envelope), this.nowMs, address))
       },
       remember: (memory) => {
         const rigged = this.nodes.find((one) => one.name === name)

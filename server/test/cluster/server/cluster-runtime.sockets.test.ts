@@ -4,8 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { MembershipFile } from '../../../src/cluster/net/membership-file.ts'
-import type { ClusterRuntime } from '../../../src/cluster/server/cluster-runtime.ts'
-import { Ends, eventually, spawnShard, startShard } from '../net/serf-rig.ts'
+import { Ends, eventually, spawnShard, startShard, type TestShard } from '../net/serf-rig.ts'
 
 const KEY = Buffer.alloc(32, 7).toString('base64')
 const OTHER_KEY = Buffer.alloc(32, 8).toString('base64')
@@ -13,7 +12,7 @@ const ends = new Ends()
 
 afterEach(() => ends.endAll())
 
-function names(shard: ClusterRuntime): string {
+function names(shard: TestShard): string {
   const members = shard.status()?.views.view?.members ?? []
   return members
     .map(({ name }) => name)

@@ -38,7 +38,7 @@ it('everything that rules can do works after an await, and standbys and recordin
     },
     { record: () => ({ sink, startedAt: 'now' }) },
   )
-  const keyframe = core.keyframe()
+  const keyframe = core.backup.keyframe()
   const [one, two] = [server.join(), server.join()]
   server.play([one, two], 10)
   one.say('say', { text: 'go' })
@@ -56,7 +56,7 @@ it('everything that rules can do works after an await, and standbys and recordin
   const replica = new RoomReplica(makeWalkers(), keyframe, { nowMs: () => 0 })
   for (const record of line.records) replica.append(record)
   replica.replay(Number.POSITIVE_INFINITY)
-  const now = new RoomReplica(makeWalkers(), core.keyframe(), { nowMs: () => 0 })
+  const now = new RoomReplica(makeWalkers(), core.backup.keyframe(), { nowMs: () => 0 })
   expect([replica.diverged, replica.hash()]).toEqual([undefined, now.hash()])
   expect(replica.match.book.players.get(1)?.attributes).toEqual({ name: '', points: 9 })
 

@@ -1,5 +1,5 @@
 /** Tests what the journal of a room contains, and what happens when the game or the recording fails. */
-import { type Journal, openJournal, Replay } from '@tickmesh/shared'
+import { defineGame, int, type Journal, openJournal, press, Replay } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import type { HostOptions } from '../../../src/advanced.ts'
 import type { Rules } from '../../../src/index.ts'
@@ -144,6 +144,40 @@ describe('a recorded room', () => {
     expect(journal().endReason).toMatch(/^INTERNAL: /)
     trace.throwAt = -1
     expect(replayed(journal()).tick).toBe(59)
+  })
+
+  it('with interest replays what the server decided, though shots depended on what each client was sent', () => {
+    const game = defineGame({
+      id: 'hunters',
+      tickRate: 60,
+      snapshotRate: 20,
+      input: { fire: press() },
+      entities: {
+        hunter: {
+          max: 4,
+          fields: { seen: int(0, 4) },
+          step(hunter, input, ctx) {
+            if (input.fire > 0) hunter.seen = ctx.seenBy(hunter).world.hunter.count
+          },
+        },
+      },
+    })
+    const rules: Rules<NonNullable<typeof game.shape>> = {
+      // So the server keeps more than 3,600 snapshots.
+      interest: { visible: (_room, { seat }, { owner }) => owner === seat, maxStalenessMs: 60_000 },
+      onJoin: (room, { seat }) => void room.spawn('hunter', { owner: seat }),
+    }
+    const chunks: Uint8Array[] = []
+    const sink = { write: (bytes: Uint8Array) => void chunks.push(bytes), end: () => {} }
+    const server = new TestServer(game, rules, { record: () => ({ sink, startedAt: '' }) })
+    const clients = [server.join(), server.join()]
+    for (let n = 0; n < 30; n++) {
+      for (const client of clients) client.input(server.nextTick(client), [], [1], [client.newest, client.newest, 0])
+      server.run(1000 / 60)
+    }
+    server.host.close()
+    const replay = replayed(openJournal(new Uint8Array(Buffer.concat(chunks)), game))
+    expect([...(replay.world.byName.hunter ?? [])]).toMatchObject([{ seen: 1 }, { seen: 1 }])
   })
 
   it('keeps running if its journal cannot be written, and logs that once', () => {

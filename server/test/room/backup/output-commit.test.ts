@@ -20,7 +20,7 @@ describe('a room with standbys', () => {
     hold()
     const from = client.messages.length
     tick()
-    const first = core.tickNumber
+    const first = core.match.tick
     room().broadcast('said', { text: 'a', seat: 0 })
     room().setAttributes({ round: 1 })
     tick()
@@ -46,13 +46,13 @@ describe('a room with standbys', () => {
     server.join()
     hold()
     tick()
-    const [player] = core.players
+    const [player] = core.seats.players
     if (player === undefined) throw new Error('there is no player in the room')
     for (const text of ['a', 'b', 'c']) room().broadcast('said', { text, seat: 0 })
-    expect(core.output.commit?.waitingBytes).toBeGreaterThan(0)
+    expect(player.connection.outbox?.bytes).toBeGreaterThan(0)
     let sent = 0
-    const link = { ...player.link, ordered: true, bufferedBytes: 0, close: () => {} }
-    player.link = {
+    const link = { ...player.connection.link, ordered: true, bufferedBytes: 0, close: () => {} }
+    player.connection.link = {
       ...link,
       send: (lane) => {
         if (lane !== 'reliable') return
@@ -63,7 +63,7 @@ describe('a room with standbys', () => {
     tick(2)
     hold()
     expect(sent).toBe(1)
-    expect(core.output.commit?.waitingBytes).toBe(0)
+    expect(player.connection.outbox?.bytes).toBe(0)
   })
 
   it('sends waiting messages first when the last standby is gone', () => {
@@ -89,9 +89,9 @@ describe('a room with standbys', () => {
     const from = client.messages.length
     client.control({ t: 'ping', id: 7 })
     stream.urls = ['ws://other']
-    core.standbyChanged()
-    core.announceMove('ws://third')
-    core.drain(1000)
+    core.news.standbyChanged()
+    core.news.announceMove('ws://third')
+    core.news.serverStops(1000)
     server.run(20)
     expect(client.messages.slice(from)).toMatchObject([
       { t: 'standby', urls: ['ws://other'] },
@@ -112,7 +112,7 @@ describe('a room with standbys', () => {
       for (let n = 0; n < ticks; n++) {
         const before = client.heads.length
         server.play([client], 1)
-        if (client.heads.length > before) seen.push(core.tickNumber - (client.heads.at(-1)?.tick ?? 0))
+        if (client.heads.length > before) seen.push(core.match.tick - (client.heads.at(-1)?.tick ?? 0))
       }
       return seen
     }
@@ -131,7 +131,7 @@ describe('a room with standbys', () => {
     const client = server.join()
     server.play([client], 30)
     hold()
-    const held = core.tickNumber
+    const held = core.match.tick
     const from = client.heads.length
     server.play([client], 30, [60])
     const { heads, behinds, statuses } = client
@@ -139,7 +139,7 @@ describe('a room with standbys', () => {
     for (let i = from; i < heads.length; i++) expect(behinds[i]).toBe((heads[i]?.tick ?? 0) - held)
     expect(statuses.every((status) => status === 'ok')).toBe(true)
     // From here on, the standbys confirm each tick as soon as it has run.
-    stream.heldTick = core.tickNumber
+    stream.heldTick = core.match.tick
     const after = heads.length
     for (let n = 0; n < 30; n++) {
       server.play([client], 1)
@@ -171,7 +171,7 @@ describe('a room with standbys', () => {
     server.run(300)
     expect(again.messages).toEqual([])
     expect(again.heads).toEqual([])
-    hold(core.tickNumber - 1)
+    hold(core.match.tick - 1)
     server.run(60)
     expect(again.messages[0]).toMatchObject({ t: 'welcome', resumed: true, epoch: EPOCH })
     expect(again.heads.length).toBeGreaterThan(0)
@@ -206,7 +206,7 @@ describe('a room with standbys', () => {
     hold()
     room().close('Over.')
     server.run(100)
-    const ended = core.tickNumber
+    const ended = core.match.tick
     expect(stream.records.at(-1)?.tick).toBe(ended)
     expect(stream.notes().at(-1)).toEqual(['closing', 'Over.'])
     expect(client.of('bye')).toEqual([])
@@ -279,7 +279,7 @@ describe('a room with standbys', () => {
     spectator.hello({ room: 'main', spectate: 0 })
     server.play([player], 30)
     hold()
-    const held = core.tickNumber
+    const held = core.match.tick
     room().broadcast('said', { text: 'a', seat: 0 })
     server.play([player], 30)
     expect(spectator.heads.at(-1)?.tick).toBeLessThanOrEqual(held)

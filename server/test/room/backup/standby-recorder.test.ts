@@ -20,10 +20,10 @@ describe('records', () => {
     const { server, core, line: standbyStream } = protectedRoom({ timers: { tick: () => {} } })
     const first = server.join()
     server.play([first], 30, [60])
-    const keyframe = core.keyframe()
+    const keyframe = core.backup.keyframe()
     const head = unpackHead(keyframe.about)
-    expect(head).toMatchObject({ game: 'walkers', tickRate: 60, worldInts: core.game.worldInts, created: {} })
-    const replica = new Replica(core.game, head ?? { historyTicks: 1, secretSeed: 0 })
+    expect(head).toMatchObject({ game: 'walkers', tickRate: 60, worldInts: core.match.game.worldInts, created: {} })
+    const replica = new Replica(core.match.game, head ?? { historyTicks: 1, secretSeed: 0 })
     replica.load(keyframe.journal)
     const from = standbyStream.records.length
     const second = server.join()
@@ -31,9 +31,9 @@ describe('records', () => {
     const later = standbyStream.records.slice(from)
     expect(later.map(({ tick }) => tick)).toEqual(later.map((_, n) => keyframe.tick + 1 + n))
     expect(later.every(({ journal }) => replica.apply(journal))).toBe(true)
-    expect(replica.sim.world.ints).toEqual(core.sim.world.ints)
+    expect(replica.sim.world.ints).toEqual(core.match.sim.world.ints)
     expect([...replica.book.players.keys()]).toEqual([1, 2])
-    expect(replica.explain(core.stateAt(core.tickNumber) ?? new Uint8Array(0))).toBeUndefined()
+    expect(replica.explain(core.backup.stateAt(core.match.tick) ?? new Uint8Array(0))).toBeUndefined()
   })
 
   it('switch between inputs and states when the stream asks for it, and are always states if the game has interest', () => {
@@ -48,7 +48,7 @@ describe('records', () => {
     const partial = protectedRoom({ interest: { visible: () => true } as never }, {})
     partial.server.run(100)
     expect(partial.line.records.at(-1)?.journal[0]).toBe(states)
-    expect(core.closed).toBe(false)
+    expect(core.match.isOver).toBe(false)
   })
 
   it('contain who joins with which resume token, who loses the connection, resumes, plays and leaves', async () => {
@@ -94,8 +94,8 @@ describe('records', () => {
     room().schedule('end', 60_000, { n: 1 })
     server.run(40)
     expect(kinds(standbyStream.notes(from)).sort()).toEqual(['heard', 'listing', 'random', 'said', 'secrets', 'timer'])
-    expect(of(standbyStream.notes(from), 'random')[0]).toEqual(['random', ...core.random.state()])
-    const all = unpackNotes(core.keyframe().session) ?? []
+    expect(of(standbyStream.notes(from), 'random')[0]).toEqual(['random', ...core.match.random.state()])
+    const all = unpackNotes(core.backup.keyframe().session) ?? []
     expect(kinds(all)).toEqual(['who', 'secrets', 'heard', 'said', 'timer', 'random', 'listing'])
     expect(of(all, 'said')).toEqual(of(standbyStream.notes(from), 'said'))
     const quiet = standbyStream.records.length

@@ -37,14 +37,14 @@ export function protectedRoom(
   const all = { ...walkerRules, ...rules } as Rules<Walkers>
   const server = new TestServer(makeWalkers(), all, { roomIdleMs: 60_000, ...clusterMs, ...options })
   clock.nowMs = () => server.scheduler.now()
-  const core: ServerRoom = server.host.openRoom('main', { epoch: EPOCH, created: {}, standby: stream })
+  const core: ServerRoom = server.host.runner.openRoom('main', { epoch: EPOCH, created: {}, standby: stream })
   const room = () => {
     const there = server.host.rooms.get('main')
     if (there === undefined) throw new Error('the room has ended')
     return there
   }
   /** From now on, the standbys have all ticks up to `tick`, but no later ones. */
-  const hold = (tick = core.tickNumber): void => {
+  const hold = (tick = core.match.tick): void => {
     stream.heldTick = tick
     core.committed()
   }

@@ -22,6 +22,7 @@ export class InputRing {
    * press how often it has happened so far.
    */
   readonly width: number
+  /** How many of them are buttons and directions that players hold (`game.levels`), and how many are kinds of presses. */
   readonly levels: number
   readonly presses: number
   /** Number of integers in `stamps` for each tick. */

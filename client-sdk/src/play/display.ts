@@ -1,0 +1,63 @@
+/** Decides which moment a display frame shows: the present of what is predicted, and the past of all others. */
+import type { CompiledGame, SnapshotSource } from '@tickmesh/shared/internal'
+import type { InputLatch } from './input-latch.ts'
+import { Playback } from './playback.ts'
+import type { Prediction } from './prediction.ts'
+import { Screen } from './screen.ts'
+import type { Smoothing } from './smoothing.ts'
+
+export class Display {
+  readonly playback: Playback
+  readonly screen: Screen
+  readonly smoothing: Smoothing
+  /** The moment at which predicted entities were drawn last, in ticks. */
+  drawnTick = 0
+  readonly #snapshots: SnapshotSource
+  readonly #prediction: Prediction
+  #advancedMs = Number.NaN
+
+  /** With `strict`, writing to a drawn entity throws an error. */
+  constructor(
+    game: CompiledGame,
+    snapshots: SnapshotSource,
+    prediction: Prediction,
+    smoothing: Smoothing,
+    strict: boolean,
+  ) {
+    this.#snapshots = snapshots
+    this.#prediction = prediction
+    this.smoothing = smoothing
+    this.playback = new Playback(game.tickRate, game.snapshotRate)
+    this.screen = new Screen(game, (view, world) => prediction.predicts(view, world), strict)
+  }
+
+  /** Moves on to local time `nowMs` without drawing. Returns false until there is something to draw. */
+  advance(serverTick: number, nowMs: number): boolean {
+    if (!this.playback.advance(serverTick, nowMs)) return false
+    this.smoothing.decay(nowMs - this.#advancedMs || 0)
+    this.#advancedMs = nowMs
+    return true
+  }
+
+  /** Draws predicted entities as they are at `presentTick`. Returns false if a snapshot is missing. */
+  draw(presentTick: number, latch: InputLatch): boolean {
+    const { tick, present } = this.#prediction
+    // Never draw an earlier moment than in the last frame, even if the server's time stands still.
+    const fraction = Math.min(1, Math.max(0, presentTick - tick, this.drawnTick - tick))
+    return this.#compose(fraction, present, this.#prediction.tentative(latch, this.playback.stamp))
+  }
+
+  /**
+   * Composes a frame for a program that plays without a display. It acts at once on what it sees, so the next tick, whose
+   * inputs may still change, must not be shown.
+   */
+  drawNewestTick(): boolean {
+    const { present } = this.#prediction
+    return this.#compose(0, present, present)
+  }
+
+  #compose(fraction: number, present: Int32Array, next: Int32Array): boolean {
+    this.drawnTick = this.#prediction.tick + fraction
+    return this.screen.compose(this.#snapshots, this.playback.stamp, present, next, fraction, this.smoothing)
+  }
+}

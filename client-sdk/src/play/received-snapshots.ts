@@ -1,0 +1,99 @@
+/** Keeps the newest snapshots of the server, and decodes newer ones, which arrive as differences from them. */
+import {
+  ByteReader,
+  type CompiledGame,
+  createFrameHead,
+  decodeFrameHead,
+  EventLog,
+  PROVISIONAL_SNAPSHOT,
+  SnapshotDecoder,
+  SnapshotRing,
+  TAGGED_SNAPSHOT,
+} from '@tickmesh/shared/internal'
+
+/** Snapshots are kept to draw, to look up what the player saw when shooting, and as baselines of newer ones. */
+const KEPT_TICKS = 128
+/** For this many of the newest ticks, the client knows whether their message arrived before. */
+const KNOWN_HEADS = 64
+
+/**
+ * What became of a message. `old`: a newer snapshot is here already. `no-baseline`: the client lacks the snapshot from
+ * which this one has the differences. `wrong-body` and `wrong-tail`: a checksum is wrong, in the part for all clients or
+ * in that for this player.
+ */
+export type Received = 'ok' | 'old' | 'no-baseline' | 'wrong-body' | 'wrong-tail' | 'malformed'
+
+export class ReceivedSnapshots extends SnapshotRing {
+  /** The head of the last message. */
+  readonly head = createFrameHead()
+  /** How many ticks the standby servers were behind when the last message was sent. */
+  behind = 0
+  /** The newest snapshot, and the events since its baseline. */
+  readonly newest: Int32Array
+  readonly events: EventLog
+  readonly #game: CompiledGame
+  readonly #seat: number
+  readonly #decoder: SnapshotDecoder
+  readonly #reader = new ByteReader()
+  /** The baseline of each snapshot. */
+  readonly #baselineOf = new Int32Array(KEPT_TICKS).fill(-1)
+  readonly #knownHeads = new Int32Array(KNOWN_HEADS).fill(-1)
+
+  constructor(game: CompiledGame, seat: number) {
+    super(KEPT_TICKS, game.worldInts)
+    this.#game = game
+    this.#seat = seat
+    this.newest = new Int32Array(game.worldInts)
+    this.events = new EventLog(game, KEPT_TICKS)
+    this.#decoder = new SnapshotDecoder(game)
+  }
+
+  /** After `wrong-body`, has a 1 for each entity type whose predicted movement may be the cause. */
+  get motionTypes(): Uint8Array {
+    return this.#decoder.motionTypes
+  }
+
+  /** Reads the head of a snapshot message. Returns false if it is malformed. */
+  readHead(bytes: Uint8Array): boolean {
+    const isProvisional = bytes[0] === PROVISIONAL_SNAPSHOT
+    this.behind = isProvisional ? (bytes[2] ?? 0) : 0
+    if (isProvisional && this.behind === 0) return false
+    this.#reader.start(bytes, isProvisional ? 3 : bytes[0] === TAGGED_SNAPSHOT ? 2 : 1)
+    return decodeFrameHead(this.#reader, this.head, this.#game.ticksPerSnapshot, Math.max(0, this.newestTick))
+  }
+
+  /** Returns false if the head of this tick was noted before, because a datagram may arrive twice. */
+  noteHead(): boolean {
+    const { tick } = this.head
+    const slot = tick % KNOWN_HEADS
+    if (this.#knownHeads[slot] === tick) return false
+    this.#knownHeads[slot] = tick
+    return true
+  }
+
+  /** Decodes the snapshot in the message whose head was just read, and keeps it. */
+  decode(bytes: Uint8Array): Received {
+    const { tick, baselineTick, bodyBytes } = this.head
+    const { newest } = this
+    const decoder = this.#decoder
+    if (tick <= this.newestTick) return 'old'
+    const baseline = this.find(baselineTick)
+    if (baselineTick >= 0 && baseline === undefined) return 'no-baseline'
+    const bodyAt = this.#reader.position
+    const tailAt = bodyAt + (bodyBytes < 0 ? this.#reader.left : bodyBytes)
+    const from = baseline === undefined ? tick : baselineTick
+    const earlier = this.find(this.#baselineOf[from % KEPT_TICKS] ?? -1)
+    const body = decoder.decodeBody(bytes, bodyAt, tailAt - bodyAt, baseline, from, tick, newest, this.events, earlier)
+    if (body !== 'ok') return body === 'malformed' ? body : 'wrong-body'
+    const tail = decoder.decodeTail(bytes, tailAt, bytes.length - tailAt, this.#seat, baseline, newest)
+    if (tail !== 'ok') return tail === 'malformed' ? tail : 'wrong-tail'
+    this.#baselineOf[tick % KEPT_TICKS] = baselineTick
+    this.put(tick, newest)
+    return 'ok'
+  }
+
+  override clear(afterTick?: number): void {
+    super.clear(afterTick)
+    this.#knownHeads.fill(-1)
+  }
+}

@@ -1,0 +1,35 @@
+/** Counts how often a client reconnected, and how often the room had another server then. */
+import type { EpochTriple } from '@tickmesh/shared/internal'
+
+/** Which server runs the room after a reconnect: `moved` is another one after a planned move, `other` any other. */
+export type OwnerChange = 'same' | 'moved' | 'other'
+
+export class Reconnects {
+  count = 0
+  /** How many of the reconnects followed a planned move of the room. */
+  moves = 0
+  /** How many of them followed a takeover by another server. */
+  failovers = 0
+  #epoch: string
+  #url: string
+
+  constructor(epoch: EpochTriple | undefined, url: string) {
+    this.#epoch = `${epoch}`
+    this.#url = url
+  }
+
+  /** The server at `url` has accepted the client. `isMoved` is true if the room was to move, or has moved. */
+  add(epoch: EpochTriple | undefined, url: string, isMoved: boolean): OwnerChange {
+    this.count++
+    const newEpoch = `${epoch}`
+    const isOtherOwner = this.#epoch !== newEpoch
+    // The epoch also changes if a planned move fails and the room stays on its server.
+    const isElsewhere = isOtherOwner && (url !== this.#url || url === '')
+    this.#epoch = newEpoch
+    this.#url = url
+    if (isElsewhere && isMoved) this.moves++
+    else if (isElsewhere) this.failovers++
+    if (!isOtherOwner) return 'same'
+    return isMoved ? 'moved' : 'other'
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * The banned addresses and players (an observed-remove set, Bieniusa et al., 2012). If one shard lifts a ban while
+ * another sets the same ban, the ban stays.
+ */
+import { NetError } from '@tickmesh/shared'
+import type { DotStore } from './dot-store.ts'
+import type { SendOperation } from './operation.ts'
+
+const MAX_SUBJECT_LENGTH = 256
+
+export class Bans {
+  readonly #store: DotStore
+  readonly #max: number
+  readonly #send: SendOperation
+  #all: ReadonlySet<string> = new Set()
+  #version = 0
+
+  constructor(store: DotStore, max: number, send: SendOperation) {
+    this.#store = store
+    this.#max = max
+    this.#send = send
+  }
+
+  all(): ReadonlySet<string> {
+    if (this.#version !== this.#store.version) {
+      this.#all = new Set([...this.#store.keys()].sort())
+      this.#version = this.#store.version
+    }
+    return this.#all
+  }
+
+  add(subject: string): void {
+    const key = subject.slice(0, MAX_SUBJECT_LENGTH)
+    if (this.#store.has(key)) return
+    if (this.#store.size >= this.#max)
+      throw new NetError(
+        'TOO_LARGE',
+        `cannot ban ${key}: there are already ${this.#max} bans, the maximum.`,
+        'Remove old bans, or keep them in your own accounts.',
+      )
+    this.#send(this.#store.change(key, null))
+  }
+
+  remove(subject: string): void {
+    const key = subject.slice(0, MAX_SUBJECT_LENGTH)
+    if (this.#store.has(key)) this.#send(this.#store.change(key, undefined))
+  }
+}

@@ -1,0 +1,102 @@
+/** Reads the file from which a room continues after a restart of the whole cluster. docs/journal.md has its format. */
+import { JournalError } from '@tickmesh/shared'
+import {
+  crc32,
+  decodeControl,
+  isCount,
+  isEpochTriple,
+  isRecord,
+  RECORD_HEAD,
+  RECORD_KEYFRAME,
+  RECORD_SESSION,
+  recordsOf,
+} from '@tickmesh/shared/internal'
+import type { Keyframe, TickRecord } from '../../room/backup/standby-stream.ts'
+import type { StoredJournal } from '../hosting/journal-store.ts'
+import type { RoomEpoch } from '../membership/membership.ts'
+
+export interface RestartFile {
+  readonly epoch: RoomEpoch
+  readonly journal: StoredJournal
+  /** True if the end of the file is damaged, so that the latest ticks are lost. */
+  readonly isCut: boolean
+}
+
+const MAX_BYTES = 64 * 1024 * 1024
+const LIMITS = { maxBytes: MAX_BYTES, maxDepth: 16, maxElements: 65_536, maxStringBytes: MAX_BYTES }
+const NOTHING = new Uint8Array(0)
+
+/** Reads a file up to the first damage. Returns undefined if the room's state at the start cannot be read. */
+export function readRestartFile(file: Uint8Array): RestartFile | undefined {
+  const view = new DataView(file.buffer, file.byteOffset, file.byteLength)
+  // Files of the first format begin with the length of their first frame, which is never that large.
+  return file.length >= 4 && view.getUint32(0) <= MAX_BYTES ? readFirstFormat(file, view) : readRecords(file)
+}
+
+function readRecords(file: Uint8Array): RestartFile | undefined {
+  let about: Uint8Array = NOTHING
+  let keyframe: Keyframe | undefined
+  let session: Uint8Array = NOTHING
+  let readBytes = 0
+  const records: TickRecord[] = []
+  try {
+    for (const { kind, tick, offset, length } of recordsOf(file)) {
+      const content = file.subarray(offset, offset + length)
+      if (kind === RECORD_HEAD) about = content
+      else if (kind === RECORD_SESSION) session = content
+      else {
+        if (kind === RECORD_KEYFRAME) keyframe = { tick, about, journal: content, session }
+        else records.push({ tick, journal: content, session })
+        session = NOTHING
+        readBytes = offset + length + 4
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof JournalError)) throw error
+  }
+  const head = decodeControl(about, LIMITS)
+  const epoch = head.ok && isRecord(head.value) ? head.value.epoch : undefined
+  return made(epoch, keyframe, records, readBytes < file.length)
+}
+
+/**
+ * Earlier releases wrote frames: u32 length (big-endian), u32 CRC-32 of what follows, then msgpack: ['key', epoch, tick,
+ * about, journal, session], and ['tick', tick, journal, session] for each later tick.
+ */
+function readFirstFormat(file: Uint8Array, view: DataView): RestartFile | undefined {
+  let epoch: unknown
+  let keyframe: Keyframe | undefined
+  const records: TickRecord[] = []
+  let at = 0
+  while (at + 8 <= file.length) {
+    const end = at + 8 + view.getUint32(at)
+    if (end > file.length || crc32(file, at + 8, end) !== view.getUint32(at + 4)) break
+    const decoded = decodeControl(file.subarray(at + 8, end), LIMITS)
+    const content: readonly unknown[] = decoded.ok && Array.isArray(decoded.value) ? decoded.value : []
+    const [journal, session] = content.slice(-2)
+    if (!(journal instanceof Uint8Array && session instanceof Uint8Array)) break
+    if (keyframe === undefined) {
+      const [, triple, tick, about] = content
+      if (!isCount(tick) || !(about instanceof Uint8Array)) break
+      epoch = triple
+      keyframe = { tick, about, journal, session }
+    } else {
+      const tick = keyframe.tick + records.length + 1
+      if (content[1] !== tick) break
+      records.push({ tick, journal, session })
+    }
+    at = end
+  }
+  return made(epoch, keyframe, records, at < file.length)
+}
+
+function made(
+  epoch: unknown,
+  keyframe: Keyframe | undefined,
+  records: readonly TickRecord[],
+  isCut: boolean,
+): RestartFile | undefined {
+  if (keyframe === undefined || !isEpochTriple(epoch)) return undefined
+  const [generation, view, k] = epoch
+  return { epoch: { generation, view, k }, journal: { keyframe, records }, isCut }
+}

@@ -1,0 +1,68 @@
+/** What a coordinator knows about its rooms, under one membership: where each of them runs, and which are lost. */
+import { compareEpochs, memberOf, type RoomEpoch } from '../membership/membership.ts'
+import type { ShardId } from '../shard-id.ts'
+import type { RoomPlace } from './api.ts'
+import { IncomingClaims } from './claims.ts'
+import type { Installed, RoomsContext } from './context.ts'
+import { LostRooms } from './lost-rooms.ts'
+import type { CoordinatorKnowledge } from './rules.ts'
+
+export class CoordinatedRooms {
+  readonly installed: Installed
+  readonly places = new Map<string, RoomPlace>()
+  readonly lost: LostRooms
+  readonly claims: IncomingClaims
+  readonly #context: RoomsContext
+  /**
+   * Where rooms ran under earlier memberships, until all members have reported their rooms. If an owner is removed in
+   * the meantime, its rooms count as lost.
+   */
+  readonly #earlier: Map<string, RoomPlace>
+
+  constructor(context: RoomsContext, installed: Installed, before: CoordinatedRooms | undefined) {
+    this.#context = context
+    this.installed = installed
+    this.claims = new IncomingClaims(installed.lives)
+    this.lost = before?.lost ?? new LostRooms()
+    this.#earlier = new Map(before && [...before.#earlier, ...before.places])
+    for (const { id, owner, epoch } of this.#earlier.values()) {
+      if (installed.lives.has(owner)) continue
+      this.lose(id, epoch)
+      this.#earlier.delete(id)
+    }
+  }
+
+  knows(nowMs: number): CoordinatorKnowledge {
+    const { takeoverFromMs } = this.installed
+    return { claimsComplete: this.claims.isComplete, takeoverFromMs, mayAct: this.#context.mayAct(nowMs), nowMs }
+  }
+
+  /** Whether this shard is the coordinator of the room. */
+  isOurs(id: string): boolean {
+    return this.installed.ring.coordinatorOf(id) === this.#context.life
+  }
+
+  /** False if the epoch was given out under a later membership than this shard knows. Such reports are ignored. */
+  isPossible(epoch: RoomEpoch): boolean {
+    const { generation, number } = this.installed.view
+    return compareEpochs(epoch, { generation, view: number + 1, k: 0 }) < 0
+  }
+
+  register(id: string, owner: ShardId, epoch: RoomEpoch): void {
+    const url = memberOf(this.installed.view, owner)?.url
+    if (url === undefined) return
+    this.places.set(id, { id, owner, url, epoch })
+    this.lost.delete(id)
+    this.#earlier.delete(id)
+  }
+
+  /** The room's owner was removed. The room counts as lost until another shard takes it over, unless it had ended. */
+  lose(id: string, epoch: RoomEpoch): void {
+    const ended = this.#context.over.epochOf(id)
+    if (ended === undefined || compareEpochs(ended, epoch) < 0) this.lost.add(id, epoch)
+  }
+
+  allReported(): void {
+    this.#earlier.clear()
+  }
+}

@@ -1,0 +1,108 @@
+/** Checks that the server trusts its proxies, and only them, and that they do not show its metrics to everybody. */
+import {
+  AddressSet,
+  countedAs as countedOf,
+  PRIVATE_ADDRESSES,
+  parseAddress,
+  withoutPort,
+} from '../connections/address.ts'
+import type { OpsOptions } from '../operations/operations.ts'
+import { type Finding, ok, problem, warning } from './finding.ts'
+import type { Answer } from './network.ts'
+import type { ArrivedVisit } from './visit-route.ts'
+
+/** Addresses that only have in common that they are on the Internet. */
+const ANYWHERE = [
+  ['8.8.8.8', '203.0.113.7'],
+  ['2001:4860::8888', '2a00:1450::1'],
+] as const
+const LOOPBACK = new AddressSet(['loopback'])
+const TOGETHER =
+  'All players count as one address, so the server refuses the 129th, and all of them if one sends too much.'
+
+/**
+ * `visit` is a request that came by the public URL. `hasTlsProxy` is true if players speak TLS, and the server does not.
+ * `ownAddresses` are those of this machine: some load balancers keep the address from which a request came.
+ */
+export function checkProxyTrust(
+  visit: ArrivedVisit,
+  hasTlsProxy: boolean,
+  ownAddresses: readonly string[] = [],
+): Finding {
+  const { peer, forwardedFor = '', countedAs } = visit
+  const proxy = bare(peer)
+  const groups = parseAddress(peer) ?? []
+  const isPlayer = !PRIVATE_ADDRESSES.has(groups) || (!LOOPBACK.has(groups) && ownAddresses.includes(proxy))
+  if (visit.forwardedFor === undefined && (!hasTlsProxy || isPlayer))
+    return ok('PROXY', `No proxy hides where players come from: the server counts this machine as ${countedAs}.`)
+  if (forwardedFor === '')
+    return problem(
+      'PROXY_HIDES_PLAYERS',
+      `The proxy at ${proxy} does not say for whom it sends a request: there is no X-Forwarded-For.`,
+      TOGETHER,
+      `Let it add this header (nginx: proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for; haproxy: option forwardfor), and set --trusted-proxies ${proxy}.`,
+    )
+  // The doctor sends no such header, so the first address is its own, and all others are proxies.
+  const [player = '', ...proxies] = forwardedFor.split(',').map((each) => each.trim())
+  if (visit.isTrusted && countedAs === counted(player))
+    return ok('PROXY', `The server believes the proxy at ${proxy}, and counts players singly.`)
+  const missing = [...new Set([proxy, ...proxies.reverse()])]
+  return problem(
+    'PROXY_NOT_TRUSTED',
+    `Requests come through ${missing.length === 1 ? 'the proxy' : 'the proxies'} ${missing.join(', ')}, but the server counts them as ${countedAs}, not as the player's address ${player}.`,
+    TOGETHER,
+    `Set --trusted-proxies ${missing.join(',')}. Names such as "private" and ranges such as 10.0.0.0/8 work, too.`,
+  )
+}
+
+/** `isDirect`: undefined if it is not known whether players come without a proxy. */
+export function checkTrustedRanges(trusted: readonly string[], isDirect: boolean | undefined): Finding | undefined {
+  const set = new AddressSet(trusted)
+  const hasAll = ANYWHERE.some((addresses) => addresses.every((address) => set.has(parseAddress(address) ?? [])))
+  if (!hasAll) return undefined
+  const message = `--trusted-proxies ${trusted.join(',')} lets everybody on the Internet say who they are.`
+  const remedy = 'Name only the addresses of your own proxies, such as --trusted-proxies 10.0.0.9.'
+  const effect = 'One player can pretend to be many, so no limit and no ban for an address works.'
+  if (isDirect === true)
+    return problem('TRUSTS_EVERYBODY', `${message} Players reach this server directly.`, effect, remedy)
+  return warning(
+    'TRUSTS_EVERYBODY',
+    message,
+    `${effect} Only a firewall that lets in nobody but the proxy prevents that.`,
+    remedy,
+  )
+}
+
+function bare(address: string): string {
+  return address.replace(/^::ffff:/, '')
+}
+
+/** The address in the form that the server uses for limits. */
+function counted(player: string): string | undefined {
+  const groups = parseAddress(withoutPort(player))
+  return groups && countedOf(groups)
+}
+
+/** `publicAnswer` is the answer to a request for them without a token, which came by the public URL through a proxy. */
+export function checkMetrics(
+  metrics: OpsOptions['metrics'] = true,
+  publicAnswer: Pick<Answer, 'status' | 'body'> | undefined,
+): Finding | undefined {
+  if (metrics === false) return undefined
+  if (publicAnswer?.status === 200 && publicAnswer.body.includes('tickmesh_'))
+    return warning(
+      'METRICS_OPEN',
+      'Everybody can read /metrics by the public URL.',
+      'Others see how many players and rooms you have, and when the server is weak.',
+      'Set --metrics-token-file, or let the proxy answer /metrics with 404.',
+    )
+  if (metrics !== true && metrics.token !== undefined)
+    return ok('METRICS', 'Only programs with the token can read /metrics.')
+  if (publicAnswer === undefined) return ok('METRICS', 'Only programs on this machine can read /metrics.')
+  return warning(
+    'METRICS_CLOSED',
+    'Only programs on this machine can read /metrics, and none that come through the proxy.',
+    'None, but a Prometheus on another machine gets an error, and nobody hears of trouble.',
+    'Set --metrics-token-file, and give Prometheus the token. If it runs on this machine, all is well.',
+  )
+}

@@ -1,0 +1,263 @@
+/**
+ * Runs the rooms of one process: opens them, continues those of other shards from a copy, ticks them, and ends them. A
+ * room whose game code throws is closed, and the others go on.
+ */
+import { type CloseReason, hash32, NetError } from '@tickmesh/shared'
+import type { CompiledGame, EpochTriple } from '@tickmesh/shared/internal'
+import { failureLine } from '../log/failure-line.ts'
+import type { Log } from '../log/log-line.ts'
+import { addPlayCounts, noPlayCounts } from '../log/play-counts.ts'
+import type { TokenMaker } from '../room/backup/restore-room.ts'
+import { roomOffsetMs } from '../room/backup/restored-time.ts'
+import { RoomReplica } from '../room/backup/room-replica.ts'
+import type { Keyframe } from '../room/backup/standby-stream.ts'
+import { EffectKeys } from '../room/effect-keys.ts'
+import { packToClient } from '../room/player-connection.ts'
+import { ServerRoom } from '../room/room.ts'
+import { countsOf } from '../room/room-counts.ts'
+import type { RoomOptions } from '../room/room-options.ts'
+import type { UntypedRules } from '../room/rules.ts'
+import type { Room } from '../room/rules-api.ts'
+import type { WireTools } from '../room/snapshots/wire-tools.ts'
+import { StallWatch } from '../tick/stall-watch.ts'
+import { STRAINED_LOAD } from '../tick/strained-load.ts'
+import { type TickedRoom, type TickHandle, TickLoop } from '../tick/tick-loop.ts'
+import { EarlyConnections } from './early-connections.ts'
+import { type ClusterRoom, DEFAULT_MAX_ROOMS, type HostOptions, roomSettings } from './host-options.ts'
+import { LeaseWatch } from './lease-watch.ts'
+import { UnfinishedRooms } from './unfinished-rooms.ts'
+
+export interface RunnerParts {
+  readonly game: CompiledGame
+  readonly rules: UntypedRules
+  readonly tools: WireTools
+  readonly log: Log
+  /** Returns 32 unpredictable random bits. */
+  readonly entropy: () => number
+  /** Creates the resume tokens of players whose room another shard has run. */
+  readonly tokensOf: (room: ServerRoom) => TokenMaker
+  /** Returns how full the server is with connections, 0 to 1. */
+  readonly connectionLoad: () => number
+}
+
+export class RoomRunner {
+  readonly rooms = new Map<string, ServerRoom>()
+  /** The `room` objects that the game's server code gets. */
+  readonly forRules = new Map<string, Room>()
+  /** Players who connect before their room moves here. */
+  readonly early = new EarlyConnections()
+  readonly unfinished: UnfinishedRooms
+  readonly loop: TickLoop
+  readonly lease: LeaseWatch
+  /** Knows how often the process stood still. */
+  readonly stalls = new StallWatch()
+  /** How many rooms were opened or restored, and the counters of those that have ended or moved away. */
+  readonly totals = { rooms: 0, play: noPlayCounts() }
+  /** While it is `draining`, there are no new rooms and players, but those who lost their connection may come back. */
+  state: 'open' | 'draining' | 'stopped' = 'open'
+  private readonly parts: RunnerParts
+  private readonly options: HostOptions
+  private readonly maxRooms: number
+  private readonly effectKeys = new EffectKeys()
+  private readonly settings: ReturnType<typeof roomSettings>
+
+  constructor(parts: RunnerParts, options: HostOptions) {
+    const { timer, mayAct } = options
+    this.parts = parts
+    this.options = options
+    this.maxRooms = options.maxRooms ?? DEFAULT_MAX_ROOMS
+    this.settings = roomSettings(options)
+    this.unfinished = new UnfinishedRooms(timer, parts.log)
+    this.loop = new TickLoop(timer, {
+      onFailure: (room, error) => {
+        if (room instanceof ServerRoom) this.fail(room, error)
+      },
+      onLongTick: (room, ms) => {
+        if (room instanceof ServerRoom) this.stalls.tickRan(room.id, ms)
+      },
+      mayRun: mayAct,
+      onPaused: () => this.lease.freeze(),
+    })
+    this.lease = new LeaseWatch(this.loop, timer, mayAct, parts.log)
+  }
+
+  roomNamed(id: string): ServerRoom | undefined {
+    return this.rooms.get(id)
+  }
+
+  /** How full the server is with rooms or connections, 0 to 1. At least `STRAINED_LOAD` if it is overloaded. */
+  get load(): number {
+    let used = 0
+    let overloaded = 0
+    for (const { end, seats, time } of this.rooms.values()) {
+      if (!end.isOnlyAwaited(seats)) used++
+      if (time.pace.governor.overloaded) overloaded++
+    }
+    const isStrained = overloaded > this.rooms.size / 2 || this.stalls.repeated(this.options.timer.nowMs()) > 0
+    const full = Math.max(used / this.maxRooms, this.parts.connectionLoad())
+    return Math.min(1, Math.max(full, isStrained ? STRAINED_LOAD : 0))
+  }
+
+  /** Throws NOT_READY if another shard takes the client, or else SERVER_STOPPING. `isNew` is false for returning players. */
+  refuseIfStopping(isNew: boolean): void {
+    if (this.state === 'open' || (this.state === 'draining' && !isNew)) return
+    if (this.options.directory?.otherShard?.() !== undefined)
+      throw new NetError('NOT_READY', 'this shard is stopping.', 'Try again in a second. Another shard lets you in.')
+    throw new NetError('SERVER_STOPPING', 'the server is stopping.', 'Join another server, or try again in a minute.')
+  }
+
+  openRoom(id: string, cluster?: Partial<ClusterRoom>): ServerRoom {
+    this.refuseIfStopping(true)
+    const { loop, maxRooms, parts } = this
+    const { game, entropy } = parts
+    if (this.rooms.size >= maxRooms && !this.endAwaitedRoom()) {
+      const problem = `the server already runs ${maxRooms} rooms, its maximum.`
+      throw new NetError('ROOM_FULL', problem, 'Join an existing room, or raise maxRooms of the server.')
+    }
+    const secretSeed = entropy()
+    const begins = { secretSeed, publicSeed: hash32(secretSeed, entropy(), 0, 0) | 0 }
+    const room = this.makeRoom(id, begins, cluster, (made) => loop.add(made, game.tickRate))
+    this.keep(room)
+    try {
+      room.lifecycle.create()
+    } catch (error) {
+      this.fail(room, error)
+      const problem = `the game has an error, so it could not create the room "${id}".`
+      throw new NetError('INTERNAL', problem, 'Try again in a minute.')
+    }
+    return room
+  }
+
+  /** Makes place for another room: ends the oldest one that only waits for its first player. */
+  private endAwaitedRoom(): boolean {
+    for (const room of this.rooms.values()) {
+      if (!room.end.isOnlyAwaited(room.seats)) continue
+      this.end(room, { code: 'ROOM_CLOSED', message: 'Nobody has joined this room, and the server is full.' })
+      return true
+    }
+    return false
+  }
+
+  private makeRoom(
+    id: string,
+    begins: Pick<RoomOptions, 'secretSeed' | 'publicSeed' | 'clusterOffsetMs'>,
+    cluster: Partial<ClusterRoom> | undefined,
+    schedule: (room: TickedRoom) => TickHandle,
+  ): ServerRoom {
+    const { game, rules, tools, log } = this.parts
+    const { timer, clusterMs } = this.options
+    const options = {
+      ...this.settings,
+      id,
+      log,
+      clusterOffsetMs: clusterMs === undefined ? 0 : clusterMs() - timer.nowMs(),
+      ...begins,
+      ...cluster,
+      effectKeys: this.effectKeys,
+      onEnd: (reason: CloseReason) => this.end(room, reason),
+    }
+    const room: ServerRoom = new ServerRoom(game, rules, tools, options, schedule)
+    return room
+  }
+
+  private keep(room: ServerRoom): void {
+    room.backup.start(this.options.record?.(room.id))
+    this.rooms.set(room.id, room)
+    this.forRules.set(room.id, room.forRules)
+    this.totals.rooms++
+  }
+
+  /** Opens a standby's copy of another shard's room, or throws an error that says why it cannot be read. */
+  openReplica(keyframe: Keyframe): RoomReplica {
+    return new RoomReplica(this.parts.game, keyframe, this.options.timer)
+  }
+
+  /**
+   * Continues a room that another shard ran, from this shard's copy of it (`replica`).
+   * - After a planned move, pass as `late` the inputs that the old shard had not used yet. The room continues at once if
+   *   players have connected here in advance.
+   * - If the old shard has died, leave `late` out.
+   *
+   * Otherwise the room waits up to 300 ms for its players to reconnect. Players
+   * whose messages another shard passes on never connect in advance.
+   *
+   * The room may exceed `maxRooms`, so that no match is lost. Throws a NetError if the room cannot be restored.
+   */
+  restoreRoom(id: string, cluster: ClusterRoom, replica: RoomReplica, late?: Uint8Array): ServerRoom {
+    this.refuseIfStopping(false)
+    if (this.rooms.has(id))
+      throw new NetError('BAD_STATE', `the room "${id}" already runs on this shard.`, 'Close it first.')
+    replica.replay(Number.POSITIVE_INFINITY)
+    const { timer, clusterMs } = this.options
+    const nowMs = timer.nowMs()
+    const time = { clusterMs: clusterMs?.() ?? nowMs, nowMs, isPlanned: late !== undefined }
+    const clusterOffsetMs = roomOffsetMs(replica, time)
+    const { secretSeed, publicSeed } = replica.head
+    const { tick, book } = replica.match
+    const timeline = { tickZeroMs: book.epochMs - clusterOffsetMs, nextTick: tick + 1 }
+    const room = this.makeRoom(id, { secretSeed, publicSeed, clusterOffsetMs }, cluster, (made) =>
+      this.loop.addPaused(made, this.parts.game.tickRate, timeline),
+    )
+    room.restore(replica, this.parts.tokensOf(room), late)
+    this.keep(room)
+    const goesOn = late !== undefined && (room.seats.returning.missing.size === 0 || this.early.count(id) > 0)
+    if (!goesOn) room.lifecycle.waitForPlayers()
+    this.early.enter(id)
+    if (goesOn) room.lifecycle.goOn()
+    return room
+  }
+
+  /** Lets players connect before their room moves here. Without a `replica`, the move is cancelled. */
+  expectRoom(id: string, replica: RoomReplica | undefined): void {
+    this.early.expect(id, replica)
+  }
+
+  /** Returns how many players have connected in advance. */
+  arrived(id: string): number {
+    return this.early.count(id)
+  }
+
+  /** Removes a room that now runs on another shard, and sends its clients there, without calling the rules. */
+  handOver(id: string, place: { readonly url: string; readonly epoch: EpochTriple }): void {
+    const told = packToClient({ t: 'moved', room: id, ...place })
+    for (const { connection } of this.rooms.get(id)?.seats.players ?? [])
+      if (connection.isOpen) connection.link.send('reliable', told)
+    this.dropRoom(id, { code: 'MOVED', message: `the room "${id}" now runs at ${place.url}. Connect there.` })
+  }
+
+  /** Removes a room that another shard runs or takes, without calling the rules. Its clients connect again. */
+  dropRoom(id: string, reason: CloseReason): void {
+    const room = this.rooms.get(id)
+    if (room === undefined) return
+    this.takeOut(room)
+    room.abandon(reason)
+  }
+
+  closeRoom(id: string, reason: CloseReason): void {
+    const room = this.rooms.get(id)
+    if (room !== undefined) this.end(room, reason)
+  }
+
+  private takeOut(room: ServerRoom): void {
+    addPlayCounts(this.totals.play, countsOf(room.seats, room.stats))
+    this.rooms.delete(room.id)
+    this.forRules.delete(room.id)
+  }
+
+  private fail(room: ServerRoom, error: unknown): void {
+    const problem = `the room "${room.id}" was closed, because its code threw an error at tick ${room.match.tick}. Fix the code that the stack names. The cause`
+    this.parts.log(failureLine('room-failed', problem, error, { room: room.id }))
+    this.end(room, {
+      code: 'INTERNAL',
+      message: 'The match is over, because the game has an error. Join again to begin a new one.',
+    })
+  }
+
+  private end(room: ServerRoom, reason: CloseReason): void {
+    if (this.rooms.get(room.id) === room) {
+      this.takeOut(room)
+      this.options.onRoomEnded?.(room.id)
+    }
+    this.unfinished.add(room.close(reason))
+  }
+}

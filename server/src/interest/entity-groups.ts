@@ -1,0 +1,43 @@
+/** Lists entities by a number of each, such as its owner. Made once per snapshot, then read for each client. */
+import { HEADER_COUNTS } from '@tickmesh/shared/internal'
+import type { InterestGame } from './interest-game.ts'
+
+export class EntityGroups {
+  /** The number of each entity's group, by the entity's index. -1: it is in no group. Set it before `build`. */
+  readonly groupOf: Int32Array
+  /** The entities of group g are in `items`, from index `starts[g]` to index `starts[g + 1] - 1`, in ascending order. */
+  readonly starts: Int32Array
+  readonly items: Int32Array
+  private readonly setup: InterestGame
+
+  constructor(setup: InterestGame, groups: number) {
+    this.setup = setup
+    this.groupOf = new Int32Array(setup.total).fill(-1)
+    this.starts = new Int32Array(groups + 1)
+    this.items = new Int32Array(setup.total)
+  }
+
+  /** This is a counting sort. `memory` is the current snapshot. */
+  build(memory: Int32Array): void {
+    const { groupOf, starts, items } = this
+    const { tables } = this.setup
+    starts.fill(0)
+    for (const { first, index } of tables) {
+      const end = first + (memory[HEADER_COUNTS + index] ?? 0)
+      for (let at = first; at < end; at++) {
+        const group = groupOf[at] ?? -1
+        if (group >= 0) starts[group] = (starts[group] ?? 0) + 1
+      }
+    }
+    for (let group = 1; group < starts.length; group++) starts[group] = (starts[group] ?? 0) + (starts[group - 1] ?? 0)
+    for (const { first, index } of tables.toReversed()) {
+      for (let at = first + (memory[HEADER_COUNTS + index] ?? 0) - 1; at >= first; at--) {
+        const group = groupOf[at] ?? -1
+        if (group < 0) continue
+        const to = (starts[group] ?? 0) - 1
+        starts[group] = to
+        items[to] = at
+      }
+    }
+  }
+}

@@ -1,0 +1,116 @@
+/** Carries out what lobby clients ask for: new rooms, seats, matches, and changes of their party. */
+import { type LobbyPlace, NetError } from '@tickmesh/shared'
+import { drawRoomCode } from '../cluster/lobby/code.ts'
+import type { SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
+import type { LobbyAnswer, LobbyClient, LobbyRequest } from './lobby-client.ts'
+import type { LobbyParties } from './lobby-parties.ts'
+import { type LobbyBackend, lobbyOf } from './lobby-service.ts'
+
+type Asked<Type extends LobbyRequest['t']> = Extract<LobbyRequest, { readonly t: Type }>
+
+const DEFAULT_SKILL_RANGE = 300
+
+export class LobbyRequests {
+  private readonly backend: LobbyBackend
+  private readonly parties: LobbyParties
+  private readonly entropy: () => number
+
+  /** `entropy` returns 32 unpredictable random bits. */
+  constructor(backend: LobbyBackend, parties: LobbyParties, entropy: () => number) {
+    this.backend = backend
+    this.parties = parties
+    this.entropy = entropy
+  }
+
+  /** Rejects with a NetError, which is sent to the client. */
+  async carryOut(client: LobbyClient, request: Asked<'create' | 'find' | 'match' | 'party'>): Promise<LobbyAnswer> {
+    if (request.t === 'party') return { party: await this.changeParty(client, request) }
+    client.takeSeat()
+    if (request.t === 'find') return { place: await this.backend.find(request.room, seatOf(client)) }
+    return { place: await (request.t === 'create' ? this.create(client, request) : this.match(client, request)) }
+  }
+
+  private async changeParty(client: LobbyClient, { act, code = '' }: Asked<'party'>): Promise<LobbyAnswer['party']> {
+    const lobby = lobbyOf(this.backend)
+    if (act === 'create') return this.parties.create(lobby, client)
+    if (act === 'join') return this.parties.join(lobby, client, code)
+    this.parties.leave(lobby, client)
+    return undefined
+  }
+
+  private create(client: LobbyClient, { room, attributes = {}, code }: Asked<'create'>): Promise<LobbyPlace> {
+    const { schema } = client.about
+    const isPrivate = code === true
+    const id = room ?? (isPrivate ? drawRoomCode(this.entropy) : undefined)
+    const asked = { attributes: isPrivate ? { ...attributes, private: true } : attributes, schema }
+    client.about.opens()
+    return counted(client, (onMade) =>
+      this.backend.create(id === undefined ? asked : { id, ...asked }, seatOf(client), onMade),
+    )
+  }
+
+  /** If the client's address has created too many rooms, the search leads only to rooms that exist. */
+  private async match(client: LobbyClient, request: Asked<'match'>): Promise<LobbyPlace> {
+    const refusal = refusalOf(() => client.about.opens())
+    if (refusal === undefined) return counted(client, (onMade) => this.seek(client, request, true, onMade))
+    try {
+      return await this.seek(client, request, false, () => {})
+    } catch (error) {
+      // This shard knows the limit. The one that makes the matches does not.
+      throw error instanceof NetError && error.code === 'TOO_FAST' ? refusal : error
+    }
+  }
+
+  /** Finds a room for the client. If it leads a party, the whole party gets seats there. */
+  private async seek(
+    client: LobbyClient,
+    { attributes = {}, skill, range: skillRange = DEFAULT_SKILL_RANGE }: Asked<'match'>,
+    mayCreate: boolean,
+    onMade: () => void,
+  ): Promise<LobbyPlace> {
+    const lobby = lobbyOf(this.backend)
+    const { id, schema } = client.about
+    const party = lobby.parties.of(id)
+    if (party !== undefined && party.leader !== id)
+      throw new NetError(
+        'BAD_STATE',
+        'only the leader of your party can start matchmaking.',
+        'Wait for the leader, or leave the party.',
+      )
+    const players = party === undefined ? [seatOf(client)] : await this.parties.seatsOf(lobby, party)
+    const seeker = { players, attributes, skill, skillRange, schema, ...(mayCreate ? {} : { mayCreate }) }
+    const places = await this.backend.match(seeker, onMade)
+    const found = new Map(places.map((place, at) => [players[at]?.id ?? '', place]))
+    const place = found.get(id)
+    if (place === undefined)
+      throw new NetError('NOT_READY', 'matchmaking found no seat for you.', 'Start matchmaking again in a few seconds.')
+    if (party !== undefined) this.parties.found(party.id, client, place, found)
+    return place
+  }
+}
+
+function seatOf({ about: { id, identity } }: LobbyClient): SeekingPlayer {
+  return { id, identity }
+}
+
+/** Call this after `opens`. It takes back what that has counted, unless `find` creates a room. */
+async function counted({ about }: LobbyClient, find: (onMade: () => void) => Promise<LobbyPlace>): Promise<LobbyPlace> {
+  let isMade = false
+  try {
+    return await find(() => {
+      isMade = true
+    })
+  } finally {
+    if (!isMade) about.opensNone()
+  }
+}
+
+function refusalOf(act: () => void): NetError | undefined {
+  try {
+    act()
+    return undefined
+  } catch (error) {
+    if (error instanceof NetError) return error
+    throw error
+  }
+}

@@ -1,0 +1,57 @@
+/** Copies a running match elsewhere: to its standbys, which can continue it, and into a recording. */
+import { NetError } from '@tickmesh/shared'
+import { JournalRecorder, type Recording } from './journal-recorder.ts'
+import { type CopiedParts, StandbyRecorder } from './standby-recorder.ts'
+import type { Keyframe } from './standby-stream.ts'
+
+export class Backup {
+  private readonly parts: CopiedParts
+  private recorder: JournalRecorder | undefined
+  private standby: StandbyRecorder | undefined
+
+  constructor(parts: CopiedParts) {
+    this.parts = parts
+  }
+
+  /** Copies each tick from now on. Call this between two ticks, once the room is ready to run. */
+  start(recording: Recording | undefined): void {
+    const { match, options } = this.parts
+    if (recording !== undefined) {
+      this.recorder = new JournalRecorder(this.parts, recording)
+      match.stepper = this.recorder
+    }
+    if (options.standby !== undefined) {
+      this.standby = new StandbyRecorder(this.parts, options.standby)
+      match.stepper = this.standby
+    }
+  }
+
+  /** Call this after each tick, when its snapshot has been stored. */
+  endTick(tick: number): void {
+    this.recorder?.endTick()
+    this.standby?.endTick(tick)
+  }
+
+  end(reason: string): void {
+    this.recorder?.end(reason)
+  }
+
+  /** What a new standby needs to continue after the newest tick. Throws BAD_STATE in a room without standbys. */
+  keyframe(): Keyframe {
+    return this.stream.keyframe()
+  }
+
+  /** Returns the world at the end of an earlier tick, or undefined if that is no longer kept. */
+  stateAt(tick: number): Uint8Array | undefined {
+    return this.stream.stateAt(tick)
+  }
+
+  private get stream(): StandbyRecorder {
+    if (this.standby !== undefined) return this.standby
+    throw new NetError(
+      'BAD_STATE',
+      `the room "${this.parts.options.id}" has no standby stream, so no other shard can copy it.`,
+      'Set the `standby` option when you create the room.',
+    )
+  }
+}

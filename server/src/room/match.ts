@@ -1,0 +1,71 @@
+/** The state of one match: the world and its latest snapshots, random numbers, attributes, and how the lobby shows it. */
+import { SeededRandom } from '@tickmesh/shared'
+import { type CompiledGame, DeterminismGuard, Simulation, SnapshotRing, SyncTest } from '@tickmesh/shared/internal'
+import { AttributeSet } from './attribute-set.ts'
+import { firstListing, type RoomListing } from './room-listing.ts'
+import type { RoomOptions } from './room-options.ts'
+import { StaleEntities } from './stale-entities.ts'
+import type { ViewWindow } from './view-stamp.ts'
+
+/** Runs the steps of a tick. This is either the simulation itself, or a wrapper that also records or checks it. */
+export interface Stepper {
+  step(tick: number): void
+}
+
+export class Match {
+  readonly game: CompiledGame
+  readonly sim: Simulation
+  readonly history: SnapshotRing
+  readonly random: SeededRandom
+  readonly attributes: AttributeSet
+  readonly window: ViewWindow = { oldestView: 0, oldestKept: 0 }
+  /** What all shards need to compute the same random numbers. Clients know only `publicSeed`. */
+  readonly seeds: { readonly secretSeed: number; readonly publicSeed: number }
+  /** Each change replaces the whole object. */
+  listing: RoomListing | undefined
+  /** Runs the steps of a tick: the simulation, or what records or checks it. */
+  stepper: Stepper
+  /** The tick that runs. Between two ticks: the newest that has run. */
+  tick = 0
+  inTick = false
+  /** True once the match has ended here, or runs on another shard. */
+  isOver = false
+  private readonly maxRewindTicks: number
+  private readonly keptTicks: number
+
+  /** `staleTicks`: how long a client with interest management may have outdated entities. */
+  constructor(game: CompiledGame, options: RoomOptions, staleTicks: number) {
+    const { development, secretSeed, publicSeed, syncTest, maxRewindMs, created } = options
+    this.game = game
+    this.seeds = { secretSeed, publicSeed }
+    this.maxRewindTicks = Math.floor((maxRewindMs * game.tickRate) / 1000)
+    this.keptTicks = Math.max(this.maxRewindTicks, 64) + 2 * game.ticksPerSnapshot + 2
+    this.history = new SnapshotRing(this.keptTicks + staleTicks, game.worldInts)
+    const guard = development ? new DeterminismGuard() : undefined
+    this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, secretSeed })
+    this.sim.publicSeed = publicSeed
+    if (development) this.sim.world.rowWatcher = new StaleEntities(this.sim.world)
+    this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
+    this.random = new SeededRandom(secretSeed)
+    this.attributes = new AttributeSet(game.roomAttributes, 'room')
+    this.listing = firstListing(created)
+  }
+
+  begin(tick: number): void {
+    this.tick = tick
+    this.inTick = true
+    this.window.oldestView = Math.max(0, tick - this.maxRewindTicks)
+    this.window.oldestKept = Math.max(0, tick - this.keptTicks)
+  }
+
+  /** Stores the snapshot of the tick that has just been computed. */
+  store(): void {
+    this.sim.settle()
+    this.history.put(this.tick, this.sim.world.ints)
+  }
+
+  /** The tick to which a new effect belongs: the running one, or else the next. After the end, the last one. */
+  get openTick(): number {
+    return this.inTick || this.isOver ? this.tick : this.tick + 1
+  }
+}

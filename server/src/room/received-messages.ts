@@ -1,0 +1,19 @@
+/** Counts the game's messages from one player. */
+export class ReceivedMessages {
+  /** How many messages wait to be applied, and their size. */
+  waiting = 0
+  waitingBytes = 0
+  /** How many of them the next tick applies. */
+  due = 0
+  /** How many messages the game's server code has handled. */
+  applied = 0
+  /** The value of `applied` that was last sent over the present connection; 0 if none was. */
+  reported = 0
+  /**
+   * True once the server has dropped a message from this connection. It then drops all later ones, too, and the client
+   * sends them again in order.
+   */
+  areDropped = false
+  /** True once the game's server code has removed the player. Its messages that still wait are then not applied. */
+  areIgnored = false
+}

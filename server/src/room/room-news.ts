@@ -1,0 +1,111 @@
+/**
+ * Tells clients about the room: the welcome, who is there, changed attributes, where the match continues, and notices
+ * about the server.
+ */
+import type { WelcomeMessage } from '@tickmesh/shared/internal'
+import type { AttributeBroadcast } from './attribute-broadcast.ts'
+import type { Match } from './match.ts'
+import type { ServerPlayer } from './player.ts'
+import { packToClient } from './player-connection.ts'
+import type { RoomOptions } from './room-options.ts'
+import type { RoomTime } from './room-time.ts'
+import type { SpectatorFeed } from './snapshots/spectator-feed.ts'
+import { welcomeOf } from './welcome.ts'
+
+interface Return {
+  /** How many of the game's messages the client has received. */
+  readonly heard: number | undefined
+  /** True if the client keeps its resume token. It then gets the welcome without waiting for the standbys. */
+  readonly keepsToken: boolean
+}
+
+export interface NewsParts {
+  readonly match: Match
+  readonly time: RoomTime
+  readonly players: readonly ServerPlayer[]
+  readonly changes: AttributeBroadcast
+  readonly feed: SpectatorFeed | undefined
+}
+
+export class RoomNews {
+  /** Attributes, joins and leaves. */
+  readonly changes: AttributeBroadcast
+  private readonly parts: NewsParts
+  private readonly options: RoomOptions
+  /** In how many ms the server stops, if the game has not been told yet. The next tick does that. */
+  stopsInMs: number | undefined
+  /** Address of the shard to which the room is about to move; empty if it stays here. */
+  movesTo = ''
+
+  constructor(parts: NewsParts, options: RoomOptions) {
+    this.changes = parts.changes
+    this.parts = parts
+    this.options = options
+  }
+
+  /** Sends the welcome. `tick` is the next tick. `back` is given if the player has come back to its seat. */
+  greet(player: ServerPlayer, tick: number, back?: Return): void {
+    const { match, time } = this.parts
+    const { graceMs, standby } = this.options
+    const urls = standby?.urls ?? []
+    const { connection, who, messages } = player
+    const roster = this.changes.roster(tick, player)
+    const keeps = back?.keepsToken === true
+    if (keeps) who.pass?.keepSecret()
+    const resume = graceMs > 0 && !keeps ? (who.pass?.nextSecret() ?? '') : ''
+    const welcome: WelcomeMessage = {
+      ...welcomeOf(this.options, match.game, player, {
+        attributes: match.attributes.known,
+        tick,
+        tickZeroMs: time.tickZeroMs,
+        nowMs: time.shared(time.nowMs()),
+      }),
+      ...roster.first,
+      resume,
+      ...(resume === '' && !keeps ? {} : { graceMs }),
+      ...(urls.length === 0 ? {} : { standby: urls }),
+      // `heard` is how many of the client's messages have arrived. The client sends only later ones again.
+      ...(back && {
+        resumed: true,
+        heard: messages.applied + messages.waiting,
+        said: connection.messages.settled(back.heard),
+      }),
+    }
+    const moving = this.movesTo === '' ? [] : [packToClient({ t: 'moving', url: this.movesTo })]
+    connection.greet(packToClient(welcome), [...roster.more, ...moving], back?.heard, keeps)
+  }
+
+  standbyChanged(): void {
+    this.tellPlayers({ t: 'standby', urls: this.options.standby?.urls ?? [] })
+  }
+
+  /** Tells players to connect to the room's next shard. An empty `url`: the room stays here after all. */
+  announceMove(url: string): void {
+    this.movesTo = url
+    this.tellPlayers({ t: 'moving', url })
+  }
+
+  /**
+   * Sends a notice about the server, not the match, so spectators get it without their delay. `withSchedule`: ticks are
+   * due at other times than before.
+   */
+  notify(notice: object, withSchedule = false): void {
+    const tickZeroMs = withSchedule ? this.parts.time.tickZeroMs : undefined
+    this.tellPlayers({ ...notice, ...(tickZeroMs === undefined ? {} : { epochMs: tickZeroMs }) })
+    this.parts.feed?.sendNow(notice, tickZeroMs)
+  }
+
+  /** Tells players and spectators that the server stops within `ms`. Those who are away learn it when they are back. */
+  serverStops(ms: number): void {
+    this.stopsInMs = ms
+    const bytes = packToClient({ t: 'notice', kind: 'stopping', ms })
+    for (const { connection } of this.parts.players)
+      connection.isOpen ? connection.sendNow(bytes) : connection.sendLater(bytes)
+    this.parts.feed?.send(bytes)
+  }
+
+  private tellPlayers(message: object): void {
+    const bytes = packToClient(message)
+    for (const { seated, connection } of this.parts.players) if (seated) connection.sendNow(bytes)
+  }
+}

@@ -1,0 +1,85 @@
+/** Which snapshots one client was sent, which it has, and how good the connection to it is. */
+import type { InputMessageHead } from '@tickmesh/shared/internal'
+import { NetworkQuality } from './network-quality.ts'
+import { RoundTrip } from './round-trip.ts'
+import { SentTicks } from './sent-ticks.ts'
+
+/** The server checks a connection for congestion at most once in this time, to save CPU time. */
+const PATH_EVERY_MS = 30
+/** What `nextBaseline` is if the client gets no frame in this tick. */
+export const NO_FRAME = -2
+/** What `nextBaseline` is if the next frame contains the whole snapshot, because it has no baseline. */
+export const FULL = -1
+
+export class ClientSnapshots {
+  readonly sent = new SentTicks()
+  trip = new RoundTrip()
+  path = new NetworkQuality()
+  /** The newest snapshot that the client has acknowledged; -1: none. */
+  ackTick = -1
+  lastFrameTick: number
+  lastFrameAtMs: number
+  wantsFull = true
+  lastFullAtMs = Number.NEGATIVE_INFINITY
+  lastFullTick = -1
+  /** For each entity type: 1 if this client predicts its movement wrongly. Undefined: none, as for most clients. */
+  plainTypes: Uint8Array | undefined
+  /** The tick of the baseline for the frame that is being made, or NO_FRAME, or FULL. */
+  nextBaseline = NO_FRAME
+  /** An earlier snapshot than the baseline, or -1. From both, the encoder computes how fast values change. */
+  nextEarlier = -1
+  framesSent = 0
+  framesSkipped = 0
+  private pathDueMs = 0
+
+  constructor(tick: number, nowMs: number) {
+    this.lastFrameTick = tick
+    this.lastFrameAtMs = nowMs
+  }
+
+  /** Call this when the client has a new connection. With `keepsTrip`, the measured round trip stays valid. */
+  newLink(tick: number, nowMs: number, keepsTrip: boolean): void {
+    this.path = new NetworkQuality()
+    this.sent.newLink()
+    if (!keepsTrip) this.trip = new RoundTrip()
+    this.ackTick = -1
+    this.wantsFull = true
+    this.lastFullTick = -1
+    this.lastFrameTick = tick
+    this.lastFrameAtMs = nowMs
+    this.pathDueMs = 0
+  }
+
+  /** Learns which snapshot the client has. Returns by how many ticks it is too new: above 0, it was never sent. */
+  acknowledge(head: InputMessageHead, { receivedAtMs }: { readonly receivedAtMs: number }, ordered: boolean): number {
+    const { ackTick } = head
+    if (ackTick <= this.ackTick) return 0
+    const sentAtMs = this.sent.sentAt(ackTick)
+    if (Number.isNaN(sentAtMs)) {
+      const isInvented = this.sent.newest >= 0 && this.sent.isInvented(ackTick)
+      return isInvented ? Math.max(1, ackTick - this.sent.newest) : 0
+    }
+    const rttMs = receivedAtMs - sentAtMs - head.ackHoldMs
+    if (!ordered)
+      this.path.onAcknowledged(receivedAtMs, this.ackTick < 0 ? 0 : this.sent.countBetween(this.ackTick, ackTick))
+    this.ackTick = ackTick
+    this.trip.add(rttMs)
+    if (receivedAtMs >= this.pathDueMs) {
+      this.pathDueMs = receivedAtMs + PATH_EVERY_MS
+      this.path.onRoundTrip(receivedAtMs, rttMs)
+    }
+    return 0
+  }
+
+  /** Call this when a frame was sent. `baselineTick` is that of the snapshot that it builds on, or FULL. */
+  frameSent(tick: number, nowMs: number, baselineTick: number): void {
+    this.sent.push(tick, nowMs, baselineTick)
+    this.lastFrameTick = tick
+    this.lastFrameAtMs = nowMs
+    this.framesSent++
+    if (baselineTick !== FULL) return
+    this.lastFullAtMs = nowMs
+    this.lastFullTick = tick
+    this.wantsFull = false
+  }
+}

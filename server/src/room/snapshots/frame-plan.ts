@@ -1,0 +1,128 @@
+/**
+ * Decides whether a client gets a frame in a tick, and on which earlier snapshots it builds. Frames never queue up: a
+ * client that does not acknowledge them gets few or none, and the next one covers what it has missed.
+ */
+import { type CompiledGame, MAX_WINDOW_TICKS, type SnapshotSource } from '@tickmesh/shared/internal'
+import type { ServerPlayer } from '../player.ts'
+import type { RoomOptions } from '../room-options.ts'
+import { FULL, NO_FRAME } from './client-snapshots.ts'
+
+type FramePlanOptions = Pick<RoomOptions, 'stuckMs' | 'fullFramesPerSecond'>
+
+/** A client with a WebSocket gets a snapshot at least this often, in ms, even if it acknowledges none. */
+const PROBE_MS = 500
+/** If a client that gets datagrams acknowledges nothing for this long, the server sends it fewer snapshots. */
+const DATAGRAM_SILENCE_MS = 1_000
+/** A client that gets datagrams but acknowledges none gets at most one snapshot in this time. */
+const DATAGRAM_PROBE_MS = 200
+/**
+ * The encoder also uses an earlier snapshot, at most this old. This must stay below the 128 ticks that clients keep.
+ */
+export const TREND_TICKS = 96
+
+export class FramePlan {
+  private readonly history: SnapshotSource
+  private readonly options: FramePlanOptions
+  private readonly snapshotMs: number
+  private readonly probeMs: number
+  /** If a client gets no snapshot for longer than this, the next one has to be a full frame. */
+  private readonly spanMs: number
+  /** Two ticks for which `isKept` has just returned true. Most clients need the same two. */
+  private keptBaseline = -1
+  private keptEarlier = -1
+
+  constructor(game: CompiledGame, history: SnapshotSource, options: FramePlanOptions) {
+    this.history = history
+    this.options = options
+    this.snapshotMs = 1000 / game.snapshotRate
+    this.spanMs = ((MAX_WINDOW_TICKS - game.ticksPerSnapshot) * 1000) / game.tickRate
+    this.probeMs = Math.min(PROBE_MS, this.spanMs)
+  }
+
+  /** Call this before the frames of a tick are planned, because the history has changed. */
+  begin(): void {
+    this.keptBaseline = -1
+    this.keptEarlier = -1
+  }
+
+  /** Returns the baseline's tick, FULL or NO_FRAME. Disconnects a client that acknowledges nothing for too long. */
+  baselineOf({ seated, connection, snapshots }: ServerPlayer, tick: number, nowMs: number): number {
+    if (!seated || !connection.isWelcomed) return NO_FRAME
+    const { ordered } = connection.link
+    const { ackTick, sent, path, lastFrameTick } = snapshots
+    const sinceFrameMs = nowMs - snapshots.lastFrameAtMs
+    if (ackTick < sent.newest) {
+      const outstandingMs = nowMs - sent.firstSentAfter(ackTick)
+      if (outstandingMs > snapshots.trip.p95Ms + (ordered ? 2 * this.snapshotMs : DATAGRAM_SILENCE_MS)) {
+        if (outstandingMs > this.options.stuckMs) {
+          connection.end({
+            code: 'TOO_SLOW',
+            message: `The client acknowledged no snapshot for ${this.options.stuckMs} ms. It reconnects by itself.`,
+          })
+          return NO_FRAME
+        }
+        // With datagrams, the pauses grow with the silence, so that a queue in the network can drain.
+        const probeMs = ordered ? this.probeMs : Math.max(DATAGRAM_PROBE_MS, outstandingMs / 4)
+        if (sinceFrameMs < probeMs) return this.skip(snapshots)
+      }
+    }
+    if (path.thinning > 0 && sinceFrameMs < this.thinnedMs(path.thinning, ordered)) return this.skip(snapshots)
+    const baseline = snapshots.wantsFull ? FULL : ordered ? lastFrameTick : ackTick
+    if (this.canBuildOn(baseline, tick)) return baseline
+    return nowMs - snapshots.lastFullAtMs < 1000 / this.options.fullFramesPerSecond ? this.skip(snapshots) : FULL
+  }
+
+  /** Like `baselineOf`, for the last frame of a connection. The client must surely have the baseline. */
+  lastBaselineOf({ seated, connection, snapshots }: ServerPlayer, tick: number): number {
+    if (!seated || !connection.isWelcomed) return NO_FRAME
+    if (snapshots.wantsFull) return FULL
+    const { ackTick, lastFrameTick, lastFullTick } = snapshots
+    const surelyHas = connection.link.ordered || lastFrameTick === lastFullTick ? lastFrameTick : ackTick
+    if (surelyHas >= tick) return NO_FRAME
+    return this.canBuildOn(surelyHas, tick) ? surelyHas : FULL
+  }
+
+  /** Returns the tick of a snapshot before the baseline from which the encoder predicts values, or -1. */
+  earlierOf({ snapshots: { nextBaseline, sent } }: ServerPlayer, tick: number): number {
+    const earlier = nextBaseline < 0 ? -1 : sent.baselineOf(nextBaseline)
+    if (earlier < 0 || tick - earlier > TREND_TICKS || nextBaseline - earlier > MAX_WINDOW_TICKS) return -1
+    return this.isKept(earlier) ? earlier : -1
+  }
+
+  /** Returns whether a client with a connection that loses packets should get a frame between the usual ones. */
+  wantsExtra({ connection, snapshots }: ServerPlayer, nowMs: number): boolean {
+    return !connection.link.ordered && !snapshots.wantsFull && snapshots.path.wantsExtra(nowMs)
+  }
+
+  /** Call this when a client reports that it cannot decode frames without a new full frame. */
+  requestFull({ snapshots }: ServerPlayer, nowMs: number): void {
+    const { lastFullTick, lastFullAtMs, ackTick, trip } = snapshots
+    // The client may not have had the last full frame when it sent this. Then it needs no other.
+    const answered = lastFullTick > ackTick && nowMs - lastFullAtMs < trip.p95Ms + 2 * this.snapshotMs
+    if (!answered) snapshots.wantsFull = true
+  }
+
+  /** How long a client waits for its next snapshot, in ms: never so long that this would have to be a full frame. */
+  private thinnedMs(thinning: number, ordered: boolean): number {
+    // `- 1`, because ticks do not come at exact intervals. `/ 2`, because a datagram can get lost: the one after it
+    // must still come within `spanMs`.
+    return Math.min(this.snapshotMs * 2 ** thinning - 1, ordered ? this.spanMs : this.spanMs / 2)
+  }
+
+  private canBuildOn(baseline: number, tick: number): boolean {
+    return baseline >= 0 && tick - baseline <= MAX_WINDOW_TICKS && this.isKept(baseline)
+  }
+
+  private isKept(tick: number): boolean {
+    if (tick === this.keptBaseline || tick === this.keptEarlier) return true
+    if (this.history.find(tick) === undefined) return false
+    this.keptEarlier = this.keptBaseline
+    this.keptBaseline = tick
+    return true
+  }
+
+  private skip(snapshots: ServerPlayer['snapshots']): number {
+    snapshots.framesSkipped++
+    return NO_FRAME
+  }
+}

@@ -1,0 +1,48 @@
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import { checkFiles, checkFolder, secretFiles, seeFolder } from '../../src/doctor/files.ts'
+
+const GB = 1024 ** 3
+const folder = mkdtempSync(join(tmpdir(), 'tickmesh-doctor-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+test('looks at the disk of a folder that the server would create', async () => {
+  const seen = await seeFolder('--data-dir', join(folder, 'not', 'there', 'yet'))
+  expect(seen.fault).toBeUndefined()
+  expect(seen.freeBytes).toBeGreaterThan(0)
+})
+
+test('says if a file has the name of the folder', async () => {
+  writeFileSync(join(folder, 'file'), '')
+  const finding = checkFolder(await seeFolder('--journal-dir', join(folder, 'file')))
+  expect(finding).toMatchObject({ level: 'problem', code: 'FOLDER' })
+  expect(finding.message).toContain('is no folder')
+})
+
+test('says if the disk is nearly full, of bytes or of files', () => {
+  const seen = { flag: '--data-dir', path: '/data', freeBytes: 20 * GB }
+  expect(checkFolder(seen).level).toBe('ok')
+  expect(checkFolder({ ...seen, freeBytes: GB / 2 })).toMatchObject({ level: 'warning', code: 'DISK_FULL' })
+  expect(checkFolder({ ...seen, freeBytes: GB / 50 })).toMatchObject({ level: 'problem', code: 'DISK_FULL' })
+  expect(checkFolder({ ...seen, freeFiles: 3 })).toMatchObject({ level: 'problem', code: 'DISK_FULL' })
+})
+
+test.skipIf(process.platform === 'win32')('says if others can read the key', async () => {
+  const path = join(folder, 'cluster.key')
+  writeFileSync(path, 'secret')
+  chmodSync(path, 0o644)
+  const secrets = secretFiles(['--port', '80', '--key-file', path], {})
+  expect((await checkFiles({}, secrets).next()).value).toMatchObject({ level: 'warning', code: 'SECRET_READABLE' })
+  chmodSync(path, 0o600)
+  expect((await checkFiles({}, secrets).next()).value).toMatchObject({ level: 'ok', code: 'SECRET_FILE' })
+})
+
+test('finds secret files in flags and variables', () => {
+  const variables = { TICKMESH_KEY_FILE: '/run/key', TICKMESH_METRICS_TOKEN_FILE: '/run/token' }
+  expect(secretFiles(['--key-file=/etc/key', '--bots', '3'], variables)).toEqual([
+    { flag: '--metrics-token-file', path: '/run/token' },
+    { flag: '--key-file', path: '/etc/key' },
+  ])
+})

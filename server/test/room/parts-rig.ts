@@ -1,0 +1,81 @@
+/** Builds the parts of a room, without a host, a tick loop or sockets. */
+import { type Link, VirtualScheduler } from '@tickmesh/shared/internal'
+import type { Rules } from '../../src/index.ts'
+import { AttributeBroadcast } from '../../src/room/attribute-broadcast.ts'
+import { Effects } from '../../src/room/effects.ts'
+import { GameChecks } from '../../src/room/game-checks.ts'
+import { Hooks } from '../../src/room/hooks.ts'
+import { Match } from '../../src/room/match.ts'
+import { MessageInbox } from '../../src/room/message-inbox.ts'
+import type { ServerPlayer } from '../../src/room/player.ts'
+import { RoomEnd } from '../../src/room/room-end.ts'
+import { RoomNews } from '../../src/room/room-news.ts'
+import type { RoomOptions } from '../../src/room/room-options.ts'
+import { RoomTime } from '../../src/room/room-time.ts'
+import type { UntypedRules } from '../../src/room/rules.ts'
+import { Seats } from '../../src/room/seats.ts'
+import { TickTimers } from '../../src/room/tick-timers.ts'
+import type { TickHandle } from '../../src/tick/tick-loop.ts'
+import { type Walkers, walkers } from '../test-game.ts'
+
+export const TICK_MS = 1000 / 60
+
+/** A link that keeps what is sent over it. */
+export class KeptLink implements Link {
+  readonly ordered = true
+  readonly bufferedBytes = 0
+  readonly sent: Uint8Array[] = []
+  closed = false
+
+  attach(): void {}
+
+  send(_lane: string, bytes: Uint8Array): void {
+    this.sent.push(bytes.slice())
+  }
+
+  close(): void {
+    this.closed = true
+  }
+}
+
+export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomOptions> = {}) {
+  const scheduler = new VirtualScheduler()
+  const clock = { nowMs: () => scheduler.now() }
+  const timer = { ...clock, wakeAt: (ms: number, run: () => void) => scheduler.at(ms, run) }
+  const calls: string[] = []
+  const handle: TickHandle = {
+    rate: 60,
+    tickZeroMs: 0,
+    skippedTicks: 0,
+    dueMs: (tick) => tick * TICK_MS,
+    doze: (ticks) => void calls.push(`doze ${ticks}`),
+    rouse: () => void calls.push('rouse'),
+    pause: () => void calls.push('pause'),
+    shift: () => void calls.push('shift'),
+    open: () => {
+      calls.push('open')
+      return 0
+    },
+    remove: () => void calls.push('remove'),
+  }
+  const options: RoomOptions = {
+    ...{ id: 'main', publicSeed: 1, secretSeed: 2, development: false, syncTest: false, maxRewindMs: 500 },
+    ...{ stuckMs: 5_000, fullFramesPerSecond: 4, messagesAhead: 256, idleMs: 5_000, graceMs: 10_000 },
+    ...{ log: () => {}, clock, timer, spectators: undefined, onEnd: ({ message }) => void calls.push(message) },
+    ...more,
+  }
+  const untyped = rules as unknown as UntypedRules
+  const match = new Match(walkers, options, 0)
+  const time = new RoomTime(handle, options)
+  const hooks = new Hooks(untyped, new GameChecks(walkers, untyped, options), options)
+  const inbox = new MessageInbox(match, hooks, time, options)
+  const players: ServerPlayer[] = []
+  const changes = new AttributeBroadcast(match, players, () => {})
+  const news = new RoomNews({ match, time, players, changes, feed: undefined }, options)
+  const seats = new Seats(players, { match, time, hooks, inbox, news, commit: undefined }, options)
+  const effects = new Effects({}, options)
+  const timers = new TickTimers(60, hooks)
+  const end = new RoomEnd(options)
+  const copied = { match, time, seats, timers, effects, hooks, end, options }
+  return { ...copied, inbox, news, scheduler, timer, calls, copied }
+}

@@ -1,0 +1,61 @@
+import { decodeControl, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
+import { expect, it } from 'vitest'
+import { OutputCommit } from '../../src/room/backup/output-commit.ts'
+import { PlayerConnection, packToClient } from '../../src/room/player-connection.ts'
+import { KeptLink } from './parts-rig.ts'
+
+const text = (t: string) => packToClient({ t })
+const clock = { nowMs: () => 0 }
+
+function read({ sent }: KeptLink): unknown[] {
+  return sent.map((bytes) => {
+    const decoded = decodeControl(bytes.subarray(1), SERVER_CONTROL_LIMITS)
+    return decoded.ok ? Reflect.get(Object(decoded.value), 't') : decoded
+  })
+}
+
+it('what is sent before the welcome follows it, in order', () => {
+  const link = new KeptLink()
+  const connection = new PlayerConnection(link, { clock })
+  connection.sendMessage(text('one'))
+  connection.sendNow(text('two'))
+  expect(read(link)).toEqual([])
+  connection.greet(text('welcome'), [text('more')])
+  connection.send(text('three'))
+  expect(read(link)).toEqual(['welcome', 'more', 'one', 'two', 'three'])
+})
+
+it('after a reconnect, the client gets the messages that it has missed, and no other', () => {
+  const first = new KeptLink()
+  const connection = new PlayerConnection(first, { clock })
+  connection.greet(text('welcome'), [])
+  for (const name of ['a', 'b', 'c']) connection.sendMessage(text(name))
+  connection.detach()
+  connection.sendMessage(text('d'))
+  connection.sendLater(text('notice'))
+  connection.send(text('lost'))
+  const second = new KeptLink()
+  connection.attach(second)
+  connection.greet(text('back'), [], 2)
+  expect(read(second)).toEqual(['back', 'c', 'd', 'notice'])
+  expect(connection.lostMessages).toBe(0)
+})
+
+it('a player who is removed during a tick is told once the standbys have that tick', () => {
+  const stream = { mode: 'inputs', heldTick: 4, urls: [], append: () => {} } as const
+  const heldTo = (heldTick: number) => Object.assign(stream, { heldTick })
+  const link = new KeptLink()
+  const receivers: { connection: PlayerConnection }[] = []
+  const commit = new OutputCommit(stream, receivers)
+  const connection = new PlayerConnection(link, { clock, commit })
+  receivers.push({ connection })
+  commit.end(4)
+  heldTo(5)
+  connection.greet(text('welcome'), [])
+  commit.begin(6)
+  connection.end({ code: 'KICKED', message: 'out' })
+  expect([read(link), link.closed, connection.isOpen]).toEqual([['welcome'], false, false])
+  heldTo(6)
+  commit.release()
+  expect([read(link), link.closed]).toEqual([['welcome', 'bye'], true])
+})

@@ -1,0 +1,96 @@
+import { expect, it } from 'vitest'
+import { ACK_IMPOSSIBLE } from '../../src/room/plausibility.ts'
+import { PlayerInput } from '../../src/room/player-input.ts'
+import { readSeatRow } from '../../src/room/seat-columns.ts'
+import { ClientSnapshots } from '../../src/room/snapshots/client-snapshots.ts'
+import { makeWireTools } from '../../src/room/snapshots/wire-tools.ts'
+import { RawClient } from '../raw-client.ts'
+import { walkers } from '../test-game.ts'
+import { KeptLink, partsOf, TICK_MS } from './parts-rig.ts'
+
+const tools = makeWireTools(walkers)
+
+/** The inputs of the player in seat 1. The newest tick that has run is 0. */
+function playerInput() {
+  const { match, time } = partsOf()
+  const { sim, window } = match
+  const snapshots = new ClientSnapshots(0, 0)
+  const input = new PlayerInput(walkers, snapshots, { tick: 0, window, maxRewindMs: 500 }, 0)
+  const link = new KeptLink()
+  const client = new RawClient(walkers, link)
+  /** The message for `tick` arrives so many ms before the tick is due. */
+  const receive = (tick: number, move: number, fire = 0, earlyMs = 20, computed = tick - 1): boolean => {
+    client.input(tick, [move], [fire])
+    input.receivedAtMs = tick * TICK_MS - earlyMs
+    return input.receive(link.sent.at(-1)?.subarray(0) ?? new Uint8Array(0), tools, computed, time, true)
+  }
+  /** Runs `tick`, and returns what the player holds and presses in it. */
+  const used = (tick: number): { readonly move: number; readonly fire: number } => {
+    sim.inputs.clear()
+    input.resolve(tick, 1, sim)
+    const row = new Int32Array(walkers.inputWidth)
+    readSeatRow(walkers, sim.world.ints, 1, row)
+    return { move: row[0] ?? 0, fire: sim.inputs.pressed[walkers.presses.length] ?? 0 }
+  }
+  return { input, snapshots, receive, used }
+}
+
+it('each input is used in its own tick, and its presses once', () => {
+  const { input, receive, used } = playerInput()
+  expect([receive(1, 5, 1), receive(2, 9)]).toEqual([true, true])
+  expect([used(1), used(2), used(3)]).toEqual([
+    { move: 5, fire: 1 },
+    { move: 9, fire: 0 },
+    { move: 9, fire: 0 },
+  ])
+  expect([input.hasPlayed, input.buffer.lateInputs]).toEqual([true, 0])
+})
+
+it('without new inputs, the player goes on for 150 ms and then stands still', () => {
+  const { receive, used } = playerInput()
+  receive(1, 7)
+  const moves = Array.from({ length: 15 }, (_, n) => used(n + 1).move)
+  expect(moves.lastIndexOf(7) + 1).toBe(1 + 9)
+  expect(moves.at(-1)).toBe(0)
+})
+
+it('a late press counts in the next tick, but not after more than 500 ms', () => {
+  const { input, receive, used } = playerInput()
+  for (let tick = 1; tick <= 10; tick++) used(tick)
+  receive(8, 0, 1, -60, 10)
+  expect(used(11).fire).toBe(1)
+  for (let tick = 12; tick <= 60; tick++) used(tick)
+  receive(20, 0, 1, -700, 60)
+  expect([used(61).fire, input.buffer.refusedPresses]).toEqual([0, 1])
+})
+
+it('a press that comes exactly 500 ms late, 30 ticks, still counts and is judged by the view of then', () => {
+  const { match } = partsOf()
+  match.begin(61)
+  expect(match.window.oldestView).toBe(31)
+  const late = (pressTick: number) => {
+    const { receive, used } = playerInput()
+    for (let tick = 1; tick <= 60; tick++) used(tick)
+    receive(pressTick, 0, 1, -500, 60)
+    return used(61).fire
+  }
+  expect([late(31), late(30)]).toEqual([1, 0])
+})
+
+it('bytes that are no input change nothing', () => {
+  const { input } = playerInput()
+  const { time } = partsOf()
+  expect(input.receive(Uint8Array.of(1, 255, 255, 255), tools, 0, time, true)).toBe(false)
+  expect(input.hasPlayed).toBe(false)
+})
+
+it('an acknowledgement of a snapshot that was never sent is suspicious', () => {
+  const { input, snapshots, receive } = playerInput()
+  snapshots.frameSent(3, 50, -1)
+  receive(4, 0)
+  expect(input.plausibility.totals[ACK_IMPOSSIBLE]).toBe(0)
+  input.receivedAtMs = 100
+  const head = { ...tools.inputHead, ackTick: 40 }
+  input.readHead(head, true)
+  expect([input.plausibility.totals[ACK_IMPOSSIBLE], snapshots.ackTick]).toEqual([1, -1])
+})
