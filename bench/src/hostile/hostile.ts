@@ -2,6 +2,7 @@
  * `npm run bench -- hostile` runs all attacks at once against a local server on which 20 honest players share a room,
  * and reports how much these players notice.
  *   --seconds 60   total time of the attacks, which alternate with calm phases
+ *   --quick        takes under a minute: all attacks for 18 s, and no wait for the attackers' seats and rooms to expire
  *   --transport ws | uWebSockets.js | auto   --attacks a,b,c   --seed 1   --no-webrtc   --json
  *   --attack-kb, --attack-messages, --attack-connects   the most that all attackers together may send per second
  * The server uses its default limits. Honest players connect from 127.0.0.1 and each attack from its own loopback
@@ -19,7 +20,9 @@ import { type Ratio, stretchPlan } from './stretches.ts'
 import { transportOption } from './transport-option.ts'
 
 const TARGETS = { crashes: 0, honestTickLatenessRatio: 1.1, honestDisconnects: 0, rssGrowthMb: 50 } as const
-const WARM_UP_MS = 5_000
+/** The phases of a quick run are still long enough for the server to drop connections that send no hello. */
+const QUICK = { seconds: 18, phaseSeconds: 6, warmUpMs: 3_000 } as const
+const FULL = { seconds: 60, phaseSeconds: 5, warmUpMs: 5_000 } as const
 const REHEARSAL_MS = 3_000
 /**
  * The longest wait after an attack, until the server is calm again. The server keeps the seats of lost players for 15
@@ -28,7 +31,9 @@ const REHEARSAL_MS = 3_000
 const REST_MS = 25_000
 
 export async function run(args: readonly string[]): Promise<void> {
-  const seconds = numberOption(args, 'seconds', 60, 2, 3600)
+  const quick = args.includes('--quick')
+  const pace = quick ? QUICK : FULL
+  const seconds = numberOption(args, 'seconds', pace.seconds, 2, 3600)
   const named = option(args, 'attacks')?.split(',') ?? attacks.map(({ name }) => name)
   for (const name of named) attackNamed(name)
   const plan: AttackRunPlan = {
@@ -36,10 +41,11 @@ export async function run(args: readonly string[]): Promise<void> {
     webrtc: !args.includes('--no-webrtc'),
     attacks: named,
     players: HONEST_PLAYERS,
-    stretches: stretchPlan(seconds),
-    warmUpMs: WARM_UP_MS,
+    stretches: stretchPlan(seconds, pace.phaseSeconds),
+    warmUpMs: pace.warmUpMs,
     rehearsalMs: REHEARSAL_MS,
     restMs: REST_MS,
+    sweeps: quick,
     intensity: {
       kiloBytes: numberOption(args, 'attack-kb', 1_500, 1, 1_000_000),
       messages: numberOption(args, 'attack-messages', 3_000, 1, 1_000_000),
@@ -60,6 +66,7 @@ export async function run(args: readonly string[]): Promise<void> {
   finish(args, {
     kind: 'hostile',
     seconds,
+    quick,
     players: HONEST_PLAYERS,
     cores: availableParallelism(),
     intensity,

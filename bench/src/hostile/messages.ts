@@ -6,6 +6,7 @@ export type Order =
   | { readonly order: 'start' }
   | { readonly order: 'tell' }
   | { readonly order: 'rest' }
+  | { readonly order: 'sweep' }
   | { readonly order: 'stop' }
 
 export type Transport = NonNullable<ServeOptions['transport']>

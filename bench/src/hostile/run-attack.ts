@@ -32,6 +32,8 @@ export interface AttackRunPlan {
    * after that.
    */
   readonly restMs: number
+  /** True to remove the attackers' seats and rooms after each attack, instead of waiting until they expire. */
+  readonly sweeps?: boolean
   readonly intensity: Intensity
   readonly seed: number
   readonly fault?: ServerSetup['fault']
@@ -79,6 +81,7 @@ export interface AttackRunResult {
 }
 
 const SETTLE_MS = 1_500
+const SWEPT_SETTLE_MS = 400
 /**
  * Without this, V8 would shrink the memory for new objects to 1 MB whenever the bench requests a garbage collection.
  * docs/operations.md recommends it for real servers too.
@@ -187,9 +190,11 @@ class AttackRun {
   }
 
   private async atRest(): Promise<ServerFigures> {
-    const untilMs = performance.now() + this.plan.restMs
+    const { restMs, sweeps } = this.plan
+    const untilMs = performance.now() + restMs
     for (;;) {
-      await wait(Math.min(SETTLE_MS, this.plan.restMs))
+      if (sweeps) this.server.order({ order: 'sweep' })
+      await wait(Math.min(sweeps ? SWEPT_SETTLE_MS : SETTLE_MS, restMs))
       const { figures } = await this.server.ask('figures', { order: 'tell' })
       if (figures.rooms <= 1 || performance.now() > untilMs) return figures
     }

@@ -109,6 +109,14 @@ function start(): void {
   }, 100)
 }
 
+/** Removes what the attackers have left behind: their rooms, and their seats among the honest players. */
+function sweep(): void {
+  for (const room of [...server.rooms.values()]) {
+    if (room.id !== HONEST_ROOM) room.close()
+    else for (const player of room.players.values()) if (!player.connected) room.kick(player, 'The attack is over.')
+  }
+}
+
 function plant(fault: ServerSetup['fault']): void {
   if (fault === 'exit') process.exit(3)
   if (fault === 'throw') throw new Error('a planted fault. The test asked for this error.')
@@ -121,6 +129,7 @@ function plant(fault: ServerSetup['fault']): void {
 process.on('message', ({ order }: Order) => {
   if (order === 'start') start()
   else if (order === 'tell') report({ report: 'figures', figures: figures() })
+  else if (order === 'sweep') sweep()
   else if (order === 'stop') void server.close().finally(() => process.exit(0))
 })
 process.on('disconnect', () => process.exit(0))

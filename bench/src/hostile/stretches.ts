@@ -21,12 +21,11 @@ export interface StretchPlan {
 
 /** Length of the long attack. This is long enough for the server to drop a player that acknowledges no snapshots. */
 const LONG_S = 15
-const SHORT_S = 5
 
-export function stretchPlan(seconds: number): StretchPlan {
+export function stretchPlan(seconds: number, phaseSeconds = 5): StretchPlan {
   const long = seconds >= 2 * LONG_S ? [LONG_S * 1000] : []
   const left = seconds - long.length * LONG_S
-  const count = Math.max(1, Math.round(left / SHORT_S))
+  const count = Math.max(1, Math.round(left / phaseSeconds))
   return { lengthsMs: [...long, ...Array.from({ length: count }, () => (left * 1000) / count)] }
 }
 
