@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { FrameScanner } from '../src/load/frame-scanner.ts'
 import type { ServerFigures } from '../src/load/messages.ts'
-import { mostHeld, nextRooms, refusal, type Step, stepOf } from '../src/load/ramp.ts'
+import { mostHeld, nextRooms, rampEnd, refusal, type Step, stepOf } from '../src/load/ramp.ts'
 import { RoomPhase, TickMeter } from '../src/load/tick-meter.ts'
 
 const HZ = 20
@@ -47,6 +47,12 @@ describe('the ramp of rooms', () => {
       expect(most).toBeGreaterThanOrEqual(Math.floor(limit * 0.9))
       expect(steps.length).toBeLessThan(12)
     }
+  })
+
+  it('names the smallest refused step above the largest held one as the reason for its end', () => {
+    const steps = [step(20), step(50, { cpuShare: 1 }), step(35, { statesShare: 0.5 }), step(27)]
+    expect(rampEnd(steps, HZ)).toBe('states missing at 560 players')
+    expect(rampEnd([step(20), step(93)], HZ)).toBe('no step was refused, and the last one used 93 % of the core')
   })
 
   it('gives up when the server cannot run even one room', () => {

@@ -2,7 +2,7 @@
  * `npm run bench -- load` measures how many players a server holds on one core, and the CPU time per player, compared
  * with a hand-written server for the same game. This process simulates the players. It loads one server at a time,
  * alternately, with equal players and inputs.
- *   --hz 20 | 60   --rooms auto | N   --seconds N (per measurement, except while searching for the most rooms)   --pairs N   --quick   --only tickmesh | hand-written   --transport ws | uWebSockets.js (for Tickmesh)   --cpu-prof   --json
+ *   --hz 20 | 60   --rooms auto | N   --seconds N (per measurement, except while searching for the most rooms)   --pairs N   --quick   --only tickmesh | hand-written   --transport ws | uWebSockets.js (for both servers)   --cpu-prof   --json
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import { median, medianRatio, numberOption, option, round } from '../figures.ts'
@@ -10,12 +10,14 @@ import { finish, heading, judged, progress, table } from '../report.ts'
 import { Crowd } from './crowd.ts'
 import { makeLoadGame, PLAYERS_PER_ROOM } from './load-game.ts'
 import type { ServerKind, Transport } from './messages.ts'
+import { loadNativeUws } from './native-uws.ts'
 import { HandWrittenPlayer, TickmeshPlayer, TickmeshWire } from './player.ts'
-import { mostHeld, nextRooms, refusal, type Step, stepOf } from './ramp.ts'
+import { mostHeld, nextRooms, rampEnd, refusal, type Step, stepOf } from './ramp.ts'
 import { ServerUnderLoad } from './server-under-load.ts'
 
 interface Plan {
   readonly hz: number
+  readonly transport: Transport
   readonly rooms: number | undefined
   readonly settleMs: number
   readonly stepMs: number
@@ -25,6 +27,8 @@ interface Plan {
 }
 
 const COMPARED_SHARE = 0.75
+/** Memory is compared at this many states a second: 800 players at 20 Hz. */
+const MEMORY_STATES_PER_SECOND = 16_000
 /** How long to wait until a server has closed its empty rooms. */
 const ROOMS_END_MS = 800
 
@@ -39,6 +43,7 @@ function planOf(args: readonly string[]): Plan {
     )
   return {
     hz: numberOption(args, 'hz', 20, 1, 120),
+    transport: transportOf(args),
     rooms: rooms === 'auto' ? undefined : numberOption(args, 'rooms', 1, 1, 2000),
     settleMs: quick ? 500 : 1000,
     stepMs: quick ? 1500 : 2500,
@@ -48,9 +53,7 @@ function planOf(args: readonly string[]): Plan {
   }
 }
 
-/**
- * By default Tickmesh uses the WebSocket library `ws`, like the hand-written server, so that the comparison is fair.
- */
+/** Both servers use the same WebSocket library, so that the comparison is fair. */
 function transportOf(args: readonly string[]): Transport {
   const name = option(args, 'transport') ?? 'ws'
   if (name === 'ws' || name === 'uWebSockets.js') return name
@@ -119,6 +122,7 @@ async function findMost(server: ServerUnderLoad, plan: Plan): Promise<Step[]> {
   } finally {
     crowd.end()
   }
+  progress(`the ramp of ${server.kind} ended: ${rampEnd(steps, plan.hz)}`)
   return steps
 }
 
@@ -154,14 +158,44 @@ async function compare(ours: ServerUnderLoad, theirs: ServerUnderLoad, plan: Pla
   return result
 }
 
-function report(plan: Plan, compared: Compared, mostOurs: Step | undefined, mostTheirs: Step | undefined) {
+interface Memory {
+  readonly players: number
+  readonly idleMb: number
+  readonly loadedMb: number
+}
+
+/** Starts a new process for the measurement, because a process keeps much of the memory that an earlier load took. */
+async function memoryOf(kind: ServerKind, plan: Plan): Promise<Memory> {
+  const rooms = plan.rooms ?? Math.ceil(MEMORY_STATES_PER_SECOND / plan.hz / PLAYERS_PER_ROOM)
+  const server = await ServerUnderLoad.start(kind, plan.hz, plan.transport)
+  try {
+    const idle = await server.figures()
+    const { players, rssMb } = await turn(server, plan, rooms, 'for its memory')
+    return { players, idleMb: idle.rssMb, loadedMb: rssMb }
+  } finally {
+    await server.stop()
+  }
+}
+
+interface Both<Value> {
+  readonly ours: Value
+  readonly theirs: Value
+}
+
+function report(plan: Plan, compared: Compared, ramps: Both<readonly Step[]>, memory: Both<Memory>) {
+  const mostOurs = mostHeld(ramps.ours, plan.hz)
+  const mostTheirs = mostHeld(ramps.theirs, plan.hz)
+  const endOf = (steps: readonly Step[]) => (steps.length === 0 ? null : rampEnd(steps, plan.hz))
   const of = (steps: readonly Step[], what: keyof Step) => round(median(steps.map((step) => step[what])), 3)
   const { ours, theirs } = compared
   const micros = (steps: readonly Step[]) => steps.map((step) => step.microsPerClientTick)
   const result = {
     hz: plan.hz,
+    transport: plan.transport,
     players: mostOurs?.players ?? of(ours, 'players'),
     handWrittenPlayers: mostTheirs?.players ?? of(theirs, 'players'),
+    rampEnd: endOf(ramps.ours),
+    handWrittenRampEnd: endOf(ramps.theirs),
     comparedPlayers: of(ours, 'players'),
     microsPerClientTick: of(ours, 'microsPerClientTick'),
     handWrittenMicrosPerClientTick: of(theirs, 'microsPerClientTick'),
@@ -172,6 +206,8 @@ function report(plan: Plan, compared: Compared, mostOurs: Step | undefined, most
     tickLatenessP99MsAtMost: mostOurs?.tickLatenessP99Ms ?? null,
     rssMb: mostOurs?.rssMb ?? of(ours, 'rssMb'),
     handWrittenRssMb: mostTheirs?.rssMb ?? of(theirs, 'rssMb'),
+    memory: memory.ours,
+    handWrittenMemory: memory.theirs,
     bytesPerClientPerSecond: of(ours, 'bytesPerClientPerSecond'),
     handWrittenBytesPerClientPerSecond: of(theirs, 'bytesPerClientPerSecond'),
     statesShare: of(ours, 'statesShare'),
@@ -191,7 +227,8 @@ function report(plan: Plan, compared: Compared, mostOurs: Step | undefined, most
       String(result.bytesPerClientPerSecond),
       String(result.handWrittenBytesPerClientPerSecond),
     ],
-    ['memory, MB', String(result.rssMb), String(result.handWrittenRssMb)],
+    [`memory in MB, ${memory.ours.players} players`, String(memory.ours.loadedMb), String(memory.theirs.loadedMb)],
+    ['memory in MB, no players', String(memory.ours.idleMb), String(memory.theirs.idleMb)],
   ])
   progress(`CPU time relative to the hand-written server: ${judged(result.vsHandWritten, 1)}`)
   return result
@@ -201,17 +238,24 @@ export async function run(args: readonly string[]): Promise<void> {
   const plan = planOf(args)
   const only = option(args, 'only')
   const profile = args.includes('--cpu-prof') ? ['--cpu-prof', '--cpu-prof-interval', '500'] : []
-  heading(`Load: rooms of ${PLAYERS_PER_ROOM} at ${plan.hz} Hz, one input and one state per client and tick`)
-  const ours = await ServerUnderLoad.start('tickmesh', plan.hz, transportOf(args), profile)
-  const theirs = await ServerUnderLoad.start('hand-written', plan.hz, 'ws', profile)
+  heading(
+    `Load: rooms of ${PLAYERS_PER_ROOM} at ${plan.hz} Hz on ${plan.transport}, one input and one state per client and tick`,
+  )
+  if (plan.transport === 'uWebSockets.js') await loadNativeUws()
+  const ours = await ServerUnderLoad.start('tickmesh', plan.hz, plan.transport, profile)
+  const theirs = await ServerUnderLoad.start('hand-written', plan.hz, plan.transport, profile)
   try {
     if (only !== undefined) return await runOne(only === 'tickmesh' ? ours : theirs, plan, args)
-    const mostOurs = plan.rooms === undefined ? mostHeld(await findMost(ours, plan), plan.hz) : undefined
-    const mostTheirs = plan.rooms === undefined ? mostHeld(await findMost(theirs, plan), plan.hz) : undefined
-    const weaker = Math.min(mostOurs?.rooms ?? 1, mostTheirs?.rooms ?? 1)
+    const ramps =
+      plan.rooms === undefined
+        ? { ours: await findMost(ours, plan), theirs: await findMost(theirs, plan) }
+        : { ours: [], theirs: [] }
+    const weaker = Math.min(mostHeld(ramps.ours, plan.hz)?.rooms ?? 1, mostHeld(ramps.theirs, plan.hz)?.rooms ?? 1)
     const rooms = plan.rooms ?? Math.max(1, Math.floor(weaker * COMPARED_SHARE))
     progress(`comparing alternately, with ${rooms} rooms each`)
-    finish(args, report(plan, await compare(ours, theirs, plan, rooms), mostOurs, mostTheirs))
+    const compared = await compare(ours, theirs, plan, rooms)
+    const memory = { ours: await memoryOf('tickmesh', plan), theirs: await memoryOf('hand-written', plan) }
+    finish(args, report(plan, compared, ramps, memory))
   } finally {
     await ours.stop()
     await theirs.stop()

@@ -2,7 +2,7 @@
 
 export type ServerKind = 'tickmesh' | 'hand-written'
 
-/** The WebSocket library of the Tickmesh server. The hand-written server always uses `ws`. */
+/** The WebSocket library of both servers. */
 export type Transport = 'ws' | 'uWebSockets.js'
 
 /** Passed to the server process as JSON. */
@@ -10,6 +10,12 @@ export interface ServerSetup {
   readonly kind: ServerKind
   readonly hz: number
   readonly transport: Transport
+}
+
+/** A server that listens in this process. */
+export interface StartedServer {
+  readonly port: number
+  counts(): { rooms: number; players: number }
 }
 
 /** 'start' begins a measurement, 'tell' asks for its figures, 'stop' ends the process. */

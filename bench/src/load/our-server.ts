@@ -2,16 +2,12 @@
 import { type Room, type Rules, serve } from '@tickmesh/server'
 import type { Game, Shape } from '@tickmesh/shared'
 import { FIELD_SIZE, makeLoadGame, PLAYERS_PER_ROOM } from './load-game.ts'
-import type { Transport } from './messages.ts'
+import type { StartedServer, Transport } from './messages.ts'
 import { RoomPhase, type TickMeter } from './tick-meter.ts'
 
 type LoadShape = ReturnType<typeof makeLoadGame> extends Game<infer S extends Shape> ? S : never
 
-export async function startOurs(
-  hz: number,
-  meter: TickMeter,
-  transport: Transport,
-): Promise<{ port: number; counts(): { rooms: number; players: number } }> {
+export async function startOurs(hz: number, meter: TickMeter, transport: Transport): Promise<StartedServer> {
   const phases = new Map<string, RoomPhase>()
   const rules: Rules<LoadShape> = {
     onCreate(room: Room<LoadShape>) {

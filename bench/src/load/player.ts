@@ -16,7 +16,7 @@ import {
   PROTOCOL_VERSION,
   SNAPSHOT,
 } from '@tickmesh/shared/internal'
-import { HAND_INPUT_BYTES } from './hand-written-server.ts'
+import { HAND_INPUT_BYTES } from './hand-written-rooms.ts'
 import { RawSocket } from './raw-socket.ts'
 
 /**

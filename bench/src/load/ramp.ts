@@ -101,3 +101,13 @@ export function mostHeld(steps: readonly Step[], hz: number): Step | undefined {
   for (const step of steps) if (refusal(step, hz) === undefined && step.rooms > (most?.rooms ?? 0)) most = step
   return most
 }
+
+/** Says what keeps a server from holding more players: the smallest refused step above the largest one that it held. */
+export function rampEnd(steps: readonly Step[], hz: number): string {
+  const held = mostHeld(steps, hz)
+  const [refused] = steps
+    .filter((step) => step.rooms > (held?.rooms ?? 0))
+    .toSorted((one, other) => one.rooms - other.rooms)
+  if (refused !== undefined) return `${refusal(refused, hz)} at ${refused.players} players`
+  return `no step was refused, and the last one used ${Math.round((held?.cpuShare ?? 0) * 100)} % of the core`
+}

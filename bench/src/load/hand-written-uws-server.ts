@@ -1,0 +1,43 @@
+/** The server to compare Tickmesh on uWebSockets.js with: the hand-written rooms over the same library. */
+import { HAND_INPUT_BYTES, type HandPlayer, HandRooms } from './hand-written-rooms.ts'
+import type { StartedServer } from './messages.ts'
+import { loadNativeUws } from './native-uws.ts'
+import type { TickMeter } from './tick-meter.ts'
+
+interface Connection {
+  readonly room: string
+  player: HandPlayer | undefined
+}
+
+/** Starts the server. It runs until the process ends. The URL path of a connection names its room. */
+export async function startHandWrittenUws(hz: number, meter: TickMeter): Promise<StartedServer> {
+  const uws = await loadNativeUws()
+  const rooms = new HandRooms(hz, meter)
+  const app = uws.App().ws<Connection>('/*', {
+    compression: uws.DISABLED,
+    maxPayloadLength: 16_384,
+    upgrade(response, request, context) {
+      const connection: Connection = { room: request.getUrl(), player: undefined }
+      response.upgrade(connection, request.getHeader('sec-websocket-key'), '', '', context)
+    },
+    open(socket) {
+      const connection = socket.getUserData()
+      connection.player = rooms.join(connection.room, { send: (bytes) => socket.send(bytes, true) })
+    },
+    message(socket, message) {
+      if (message.byteLength === HAND_INPUT_BYTES) socket.getUserData().player?.read(Buffer.from(message))
+      else socket.end(1002)
+    },
+    close(socket) {
+      const { room, player } = socket.getUserData()
+      if (player !== undefined) rooms.leave(room, player)
+    },
+  })
+  const port = await new Promise<number>((resolve, reject) => {
+    app.listen('127.0.0.1', 0, (listening) => {
+      if (listening) resolve(uws.us_socket_local_port(listening))
+      else reject(new Error('uWebSockets.js cannot listen on 127.0.0.1. Check that this machine allows it.'))
+    })
+  })
+  return { port, counts: () => rooms.counts() }
+}

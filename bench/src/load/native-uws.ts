@@ -1,0 +1,16 @@
+/**
+ * Loads uWebSockets.js for a bench. Where its native code does not fit, the installed package silently uses a slow
+ * substitute in JavaScript, and Tickmesh uses `ws`. A bench would then measure something else than it says.
+ */
+import type * as Uws from 'uWebSockets.js'
+
+/** Throws unless the module is the native one. */
+export async function loadNativeUws(): Promise<Omit<typeof Uws, 'default'>> {
+  const { platform, arch, version } = process
+  const refusal = `uWebSockets.js has no native code for Node ${version} on ${platform} ${arch}. Use Node 20, or measure on ws.`
+  const { default: uws } = await import('uWebSockets.js').catch((cause: unknown) => {
+    throw new Error(refusal, { cause })
+  })
+  if (!String(uws.App).includes('[native code]')) throw new Error(refusal)
+  return uws
+}
