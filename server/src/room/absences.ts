@@ -10,6 +10,8 @@ export interface Absence {
   readonly reason: CloseReason
   /** Until when the seat is kept, on the room's clock. */
   untilMs: number
+  /** The first tick without the player. Unlike a time, a tick needs no correction after a pause or on another shard. */
+  readonly sinceTick: number
 }
 
 /** A player has lost or made a connection since the last tick. */
@@ -43,8 +45,8 @@ export class Absences {
     this.absences.set(player, absence)
   }
 
-  begin(player: ServerPlayer, reason: CloseReason, keptMs: number): void {
-    this.restore(player, { reason, untilMs: this.clock.nowMs() + keptMs })
+  begin(player: ServerPlayer, reason: CloseReason, keptMs: number, sinceTick: number): void {
+    this.restore(player, { reason, untilMs: this.clock.nowMs() + keptMs, sinceTick })
     this.lostLink(player, reason)
   }
 
@@ -59,6 +61,7 @@ export class Absences {
   end(player: ServerPlayer): void {
     const absence = this.absences.get(player)
     this.absences.delete(player)
+    player.awayTicks = 0
     if (absence !== undefined && !this.changes.has(player))
       this.changes.set(player, { wasConnected: false, lost: absence.reason })
   }
@@ -66,6 +69,12 @@ export class Absences {
   forget(player: ServerPlayer): void {
     this.absences.delete(player)
     this.changes.delete(player)
+    player.awayTicks = 0
+  }
+
+  /** Sets `awayTicks` of all players who are away. Call this before the game's server code runs in `tick`. */
+  countUpTo(tick: number): void {
+    for (const [player, { sinceTick }] of this.absences) player.awayTicks = Math.max(0, tick - sinceTick)
   }
 
   /** Call this when the room has stood still for `ms`. Nobody could come back in this time. */

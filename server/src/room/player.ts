@@ -44,6 +44,8 @@ export class ServerPlayer {
   hasSat = false
   /** True while the connection is lost and the seat is kept. */
   away = false
+  /** For how many ticks the player has been away. `Absences` sets it. */
+  awayTicks = 0
   /** Why the player has to give up its seat. Undefined while it may keep the seat. */
   leaveReason: CloseReason | undefined
 
@@ -57,7 +59,7 @@ export class ServerPlayer {
     this.connection = new PlayerConnection(link, options)
     this.snapshots = new ClientSnapshots(options.tick, nowMs)
     this.input = new PlayerInput(game, this.snapshots, options, nowMs)
-    this.forRules = new RulesPlayer(this, options.clock)
+    this.forRules = new RulesPlayer(this, options.clock, game.tickRate)
   }
 
   /** Restores what another shard knew about this player. The client connects later. */

@@ -176,6 +176,24 @@ export interface Player<S extends Shape = Shape> {
    */
   readonly connected: boolean
   /**
+   * For how many ms the player has been away: its connection is lost, and its seat is kept. It is 0 while the player is
+   * connected, also in `onReconnect`. It starts at 0 in `onDisconnect`, has its last value in `onLeave`, and is 0 after
+   * that.
+   *
+   * It counts ticks, so it stands still while the room is paused or waits for a takeover. On the room's next shard, it
+   * continues where it was.
+   *
+   * This marks players whom the game should steer, because they have been away for five seconds:
+   *
+   *     onTick(room) {
+   *       for (const player of room.players.values()) {
+   *         const autopilot = player.awayMs >= 5_000
+   *         if (autopilot !== player.attributes.autopilot) player.setAttributes({ autopilot })
+   *       }
+   *     }
+   */
+  readonly awayMs: number
+  /**
    * For how many ms the player has not changed what it holds, and has not pressed anything. Messages do not count, nor
    * does the time while the room is paused. It is 0 in the tick in which the player does something. `onTick` sees that
    * one tick later, because it runs before the inputs are used. If another shard takes the room over, it may start again

@@ -20,6 +20,7 @@ interface PlayerParts {
   readonly seat: number
   readonly who: Newcomer
   readonly stay: Stay
+  readonly awayTicks: number
   readonly attributes: AttributeSet
   readonly connection: PlayerConnection
   readonly input: PlayerInput
@@ -35,11 +36,13 @@ export class RulesPlayer implements Player {
   readonly #parts: PlayerParts
   readonly #clock: { nowMs(): number }
   readonly #joinedAtMs: number
+  readonly #tickRate: number
 
-  constructor(parts: PlayerParts, clock: { nowMs(): number }) {
+  constructor(parts: PlayerParts, clock: { nowMs(): number }, tickRate: number) {
     this.#parts = parts
     this.#clock = clock
     this.#joinedAtMs = clock.nowMs()
+    this.#tickRate = tickRate
     this.seat = parts.seat
     this.id = parts.who.id
     this.options = parts.who.options
@@ -60,6 +63,10 @@ export class RulesPlayer implements Player {
 
   get connected(): boolean {
     return !this.#parts.connection.isEnding
+  }
+
+  get awayMs(): number {
+    return (this.#parts.awayTicks * 1000) / this.#tickRate
   }
 
   get idleMs(): number {

@@ -116,7 +116,8 @@ export class Seats {
     who.pass?.away(true)
     connection.endReason = undefined
     const isKnown = isByServer || player.input.hasPlayed || who.ticketId !== undefined
-    this.absences.begin(player, why, isKnown ? graceMs : Math.min(graceMs, UNPLAYED_MS))
+    const keptMs = isKnown ? graceMs : Math.min(graceMs, UNPLAYED_MS)
+    this.absences.begin(player, why, keptMs, this.parts.match.tick + 1)
   }
 
   private leaveNextTick(player: ServerPlayer, reason: CloseReason): void {
@@ -199,8 +200,10 @@ export class Seats {
 
   /** Tells the game's server code which players have lost their connection or are back since the last tick. */
   reportConnections(): void {
-    if (this.absences.count > 0)
+    if (this.absences.count > 0) {
+      this.absences.countUpTo(this.parts.match.tick)
       for (const [player, reason] of this.absences.takeExpired()) this.leaveNextTick(player, reason)
+    }
     this.absences.report()
   }
 

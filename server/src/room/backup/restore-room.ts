@@ -99,6 +99,8 @@ function restorePlayers(parts: RestoredParts, { match, ledger }: RoomReplica, ma
     player.attributes.adopt(attributes)
     player.who.pass?.away(true)
   }
+  // `onRestore` runs before the first tick has counted.
+  parts.seats.absences.countUpTo(match.tick)
 }
 
 /** Only after one of these codes may a player come back to its seat. */
@@ -118,6 +120,7 @@ function restorePlayer(parts: RestoredParts, seat: number, of: LedgerSeat, makeT
   const absence = away && {
     reason: { code: lostCode(away.code), message: away.message },
     untilMs: away.untilMs - (options.clusterOffsetMs ?? 0),
+    sinceTick: away.sinceTick ?? match.tick + 1,
   }
   made = seats.restore(seat, newcomer, of, absence ?? undefined)
   const row = new Int32Array(match.game.inputWidth)

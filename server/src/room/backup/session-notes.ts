@@ -36,6 +36,8 @@ export interface AwayNote {
   readonly message: string
   /** Until when the player's seat is kept, in ms of cluster time. */
   readonly untilMs: number
+  /** The first tick without the player. Older shards do not send it. */
+  readonly sinceTick?: number
 }
 
 /** An effect that is not done yet, as standbys know it. */
@@ -215,7 +217,9 @@ function isWho(value: unknown): value is WhoNote {
 }
 
 function isAway(value: unknown): value is AwayNote {
-  return isMap(value) && isText(value.code) && isText(value.message) && isNumber(value.untilMs)
+  if (!isMap(value)) return false
+  const { code, message, untilMs, sinceTick } = value
+  return isText(code) && isText(message) && isNumber(untilMs) && (sinceTick === undefined || isCount(sinceTick))
 }
 
 function isMap(value: unknown): value is Readonly<Record<string, unknown>> {

@@ -176,8 +176,8 @@ export class StandbyRecorder implements Stepper {
     known.said = sent.count
   }
 
-  private awayNote({ reason: { code, message }, untilMs }: Absence): AwayNote {
-    return { code, message: message.slice(0, 1000), untilMs: this.parts.time.shared(untilMs) }
+  private awayNote({ reason: { code, message }, untilMs, sinceTick }: Absence): AwayNote {
+    return { code, message: message.slice(0, 1000), untilMs: this.parts.time.shared(untilMs), sinceTick }
   }
 
   private lookAtReservations(): void {

@@ -70,7 +70,11 @@ describe('records', () => {
     client.link.close(LOST)
     server.run(100)
     expect(standbyStream.notes(from)).toEqual([
-      ['away', 1, { ...LOST, untilMs: expect.closeTo(server.scheduler.now() + 15_000, -3) }],
+      [
+        'away',
+        1,
+        { ...LOST, untilMs: expect.closeTo(server.scheduler.now() + 15_000, -3), sinceTick: expect.any(Number) },
+      ],
     ])
     from = standbyStream.records.length
     const again = server.connect()
