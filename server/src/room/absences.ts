@@ -77,7 +77,7 @@ export class Absences {
     for (const [player, { sinceTick }] of this.absences) player.awayTicks = Math.max(0, tick - sinceTick)
   }
 
-  /** Call this when the room has stood still for `ms`. Nobody could come back in this time. */
+  /** Keeps all seats `ms` longer. Call this when the room has stood still for `ms`, which is no part of the grace time. */
   prolong(ms: number): void {
     for (const absence of this.absences.values()) absence.untilMs += ms
   }

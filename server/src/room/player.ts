@@ -42,7 +42,10 @@ export class ServerPlayer {
   seated = false
   /** True once `onJoin` has accepted the player. */
   hasSat = false
-  /** True while the connection is lost and the seat is kept. */
+  /**
+   * True from the loss of the connection until the player is back. It stays true if the grace time runs out. It is false
+   * while the room waits for the player after a move or a takeover, although the player has no connection then.
+   */
   away = false
   /** For how many ticks the player has been away. `Absences` sets it. */
   awayTicks = 0

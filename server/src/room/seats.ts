@@ -198,7 +198,10 @@ export class Seats {
     for (const player of this.returning.takeMissing()) this.leave(player, NOT_BACK, true)
   }
 
-  /** Tells the game's server code which players have lost their connection or are back since the last tick. */
+  /**
+   * Updates how long players have been away, and marks those whose grace time is over: `enterAndLeave` removes them.
+   * Then tells the game's server code which players have lost their connection or are back since the last tick.
+   */
   reportConnections(): void {
     if (this.absences.count > 0) {
       this.absences.countUpTo(this.parts.match.tick)
@@ -207,6 +210,7 @@ export class Seats {
     this.absences.report()
   }
 
+  /** Removes the players who leave, and then lets new ones in. So `onLeave` runs before `onJoin` in a tick. */
   enterAndLeave(): void {
     while (this.leaving.length > 0) this.remove(this.leaving.shift())
     if (this.awaitedJoins.size > 0) this.awaitedJoins.settle(this.parts.time.nowMs())

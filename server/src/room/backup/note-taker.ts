@@ -1,6 +1,8 @@
 /**
  * Finds out once per tick what has changed in a room's players, attributes and schedule, and describes it in notes for
  * a journal. Each journal has a note taker of its own, because journals begin at different times.
+ *
+ * These are not the session notes, such as who is away: standby-recorder.ts writes those.
  */
 import { type AttributePatch, diffAttributes, type JournalNote, type PlainObject } from '@tickmesh/shared/internal'
 import type { Match } from '../match.ts'

@@ -2,6 +2,9 @@
  * Session notes describe what a tick has changed besides the simulation: players' sessions, timers, effects and so on.
  * Standbys need them to continue the room. Players' attributes are in the journal instead.
  *
+ * standby-recorder.ts writes the notes, session-ledger.ts collects them on a standby, and restore-room.ts puts them
+ * into the room that continues. A new field must be optional, because older shards do not send it.
+ *
  * Applying a note twice does no harm. This can happen after a keyframe, which is a complete copy of the room: the next
  * tick may repeat changes that the copy already contains.
  */
