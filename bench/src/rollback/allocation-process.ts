@@ -6,13 +6,11 @@ import { round } from '../figures.ts'
 import { makeRollbackGame, PLAYERS } from './rollback-game.ts'
 import { ServerRoom, STRETCH_TICKS } from './server-room.ts'
 
-const WARM_TICKS = 20_000
-const MEASURED_TICKS = 10_000
 /**
- * A full garbage collection makes V8 drop compiled code, and uncompiled code allocates more memory. So the server first
- * runs this many ticks that are not measured.
+ * The first full garbage collection makes V8 drop code that it compiled for objects of the start, and uncompiled code
+ * allocates more memory. So the process collects after this many ticks, and warms up afterwards.
  */
-const TICKS_AFTER_COLLECTION = 3_000
+const TICKS_BEFORE_COLLECTION = 600
 
 const MAX_DISTURBED = 50
 
@@ -50,14 +48,14 @@ class HeapMeter {
   }
 }
 
-function measure(): Allocated {
+function measure(warmTicks: number, measuredTicks: number): Allocated {
   const collect = globalThis.gc
   if (collect === undefined)
     throw new Error('the garbage collector is not exposed. Run with --expose-gc, as `npm run bench` does.')
   const room = new ServerRoom(makeRollbackGame(128), PLAYERS, 6)
-  room.run(WARM_TICKS)
+  room.run(TICKS_BEFORE_COLLECTION)
   collect()
-  room.run(TICKS_AFTER_COLLECTION)
+  room.run(warmTicks)
   const meter = new HeapMeter()
   const framesBefore = room.framesSent
   const clampedBefore = room.clampedStamps
@@ -65,7 +63,7 @@ function measure(): Allocated {
   let disturbed = 0
   let byTicks = 0
   let byInputs = 0
-  while (ticks < MEASURED_TICKS) {
+  while (ticks < measuredTicks) {
     meter.read(0)
     meter.read(1)
     room.sendInputs()
@@ -97,4 +95,4 @@ function measure(): Allocated {
   }
 }
 
-process.stdout.write(`${JSON.stringify(measure())}\n`)
+process.stdout.write(`${JSON.stringify(measure(Number(process.argv[2]), Number(process.argv[3])))}\n`)

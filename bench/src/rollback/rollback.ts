@@ -2,30 +2,12 @@
  * `npm run bench -- rollback` measures what it costs to save, restore and re-simulate a world, and how much memory the
  * server allocates per tick.
  */
-import { spawnSync } from 'node:child_process'
-import { fileURLToPath } from 'node:url'
 import { round } from '../figures.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
-import type { Allocated } from './allocation-process.ts'
+import { BYTES_GOAL, measureAllocation } from './measure-allocation.ts'
 import { type Resimulated, ROLLBACK_TICKS, resimulate } from './resimulate.ts'
 
 const COPY_GOAL = 2
-const BYTES_GOAL = 64
-const YOUNG_MB = 256
-
-function measureAllocation(): Allocated {
-  const script = fileURLToPath(new URL('./allocation-process.ts', import.meta.url))
-  const young = [`--min-semi-space-size=${YOUNG_MB}`, `--max-semi-space-size=${YOUNG_MB}`]
-  const { stdout, status } = spawnSync(process.execPath, [...process.execArgv, ...young, script], {
-    encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 'inherit'],
-  })
-  if (status !== 0)
-    throw new Error(
-      `the process that measures allocations failed with exit code ${status}. Fix the error that it printed above.`,
-    )
-  return JSON.parse(stdout.trim().split('\n').at(-1) ?? '{}')
-}
 
 function row(result: Resimulated): string[] {
   return [
@@ -56,7 +38,7 @@ export async function run(args: readonly string[]): Promise<void> {
     ...results.map(row),
   ])
   progress('Allocations: 10,000 ticks of a server with 16 players, with inputs, frames and acknowledgements')
-  const allocated = measureAllocation()
+  const allocated = measureAllocation({ warmTicks: 20_000, ticks: 10_000 })
   table([
     ['', ''],
     ['bytes allocated per tick', judged(allocated.bytesAllocatedPerTick, BYTES_GOAL)],

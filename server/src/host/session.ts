@@ -123,7 +123,7 @@ export class Session implements LinkReceiver {
   /** Limits the game's own messages. They are not counted by the two buckets. */
   private readonly allowance: ConnectionAllowance
   private readonly openedMs: number
-  private lastReceivedMs: number
+  private lastReceivedMs = 0
   private pingedMs = 0
   private phase: Phase = { name: 'new' }
   private closing = false
@@ -288,7 +288,7 @@ export class Session implements LinkReceiver {
   /** Returns false if a message that is none of the game's own must be ignored. Drops clients that send too much. */
   private count(bytes: Uint8Array): boolean {
     const { limits } = this.host
-    const nowMs = this.lastReceivedMs
+    const nowMs = Math.floor(this.lastReceivedMs)
     if (!this.messageBucket.take(1, nowMs)) {
       // After a stall of the network, many inputs arrive at once. They are too late to be used.
       if (bytes[0] === INPUT && this.surplusInputs.take(1, nowMs)) return false

@@ -53,7 +53,10 @@ export class Sessions {
     this.cancelCheck = timer.wakeAt(timer.nowMs() + CHECK_EVERY_MS, () => {
       this.cancelCheck = undefined
       const nowMs = timer.nowMs()
-      for (const session of this.all) session.check(nowMs)
+      // Until V8 has optimized it, `for … of` would allocate an object for each session.
+      this.all.forEach((session) => {
+        session.check(nowMs)
+      })
       if (this.all.size > 0 && this.closed === undefined) this.planCheck()
     })
   }

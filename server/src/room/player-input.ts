@@ -25,7 +25,7 @@ export class PlayerInput {
   readonly stamps: ViewStamps
   readonly timing: ViewTiming = { marginMs: 0, rttMs: 0, jitterMs: 0, delayMs: 0 }
   /** When the message has arrived. Set this before `receive`: as an argument, a fraction would allocate memory. */
-  receivedAtMs: number
+  receivedAtMs = 0
   /** True once the player has sent a usable input. */
   hasPlayed = false
   private readonly snapshots: ClientSnapshots
@@ -91,7 +91,7 @@ export class PlayerInput {
     if (invented > 0) plausibility.note(ACK_IMPOSSIBLE, 1, invented)
     const { meanMs, jitterMs } = snapshots.trip
     timing.rttMs = meanMs
-    timing.jitterMs = jitterMs < MAX_TRUSTED_JITTER_MS ? jitterMs : MAX_TRUSTED_JITTER_MS
+    timing.jitterMs = Math.min(jitterMs, MAX_TRUSTED_JITTER_MS)
     timing.delayMs = head.interpolationDelayMs
     const delayOverMs = this.stamps.boundDelay(timing)
     // On a slow connection, the client rightly shows other players with a long delay. So do not judge this delay before

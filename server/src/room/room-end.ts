@@ -82,9 +82,10 @@ export class RoomEnd {
 
   private remainsAwaited(players: Seats['players']): boolean {
     let areAllAway = false
-    for (const { who, away } of players) {
-      if (who.isBot === true) continue
-      if (!away) return false
+    for (let i = 0; i < players.length; i++) {
+      const player = players[i]
+      if (player === undefined || player.who.isBot === true) continue
+      if (!player.away) return false
       areAllAway = true
     }
     return areAllAway ? this.options.created?.private === true : this.isAwaited

@@ -79,6 +79,14 @@ export class ViewStamps {
   private untimedTo = -1
   /** `lastView` comes from another shard and may be wrong, so the next input may show an earlier moment. */
   private isGuessed = false
+  // The moments that `resolve` compares, in ticks. They are fields, because as arguments, fractions allocate memory.
+  /** What the client says that its screen showed. */
+  private claimed = 0
+  /** The earliest and the latest moment that the player's connection explains. */
+  private earliest = 0
+  private latest = 0
+  /** What the server believes that the screen showed. */
+  private view = 0
 
   constructor(sent: SentTicks, window: ViewWindow, tickMs: number, snapshotMs: number) {
     this.sent = sent
@@ -114,24 +122,26 @@ export class ViewStamps {
     const { tickMs, window } = this
     const expected = inputTick - (timing.marginMs + timing.rttMs / 2 + timing.delayMs) / tickMs
     const tolerance = Math.max(LEAST_TOLERANCE_MS, tickMs + 3 * timing.jitterMs) / tickMs
-    const untimed = inputTick <= this.untimedTo
-    const earliest = untimed ? 0 : expected - tolerance - (ofPress ? 1 + DISPLAY_FRAME_MS / tickMs : 0)
+    if (inputTick <= this.untimedTo) {
+      this.earliest = 0
+      this.latest = inputTick
+    } else {
+      this.earliest = expected - tolerance - (ofPress ? 1 + DISPLAY_FRAME_MS / tickMs : 0)
+      this.latest = expected + tolerance
+    }
     const low = Math.max(
-      earliest,
+      this.earliest,
       window.oldestView,
       ofPress ? this.lastPressView : this.isGuessed ? -1 : this.lastView,
     )
-    const latest = untimed ? inputTick : expected + tolerance
-    let high = latest
-    if (ofPress && inputTick <= this.lastTick && high > this.lastView) high = this.lastView
-    if (high < low) high = low
+    const high = ofPress && inputTick <= this.lastTick ? Math.min(this.latest, this.lastView) : this.latest
     const silent = older < 0
-    const claimed = silent ? expected : viewOf(older, newer, fraction)
-    const view = claimed < low ? low : claimed > high ? high : claimed
-    const believed = !silent && view === claimed && this.isKnown(older, newer)
+    this.claimed = silent ? expected : viewOf(older, newer, fraction)
+    this.view = Math.max(low, Math.min(this.claimed, high))
+    const believed = !silent && this.view === this.claimed && this.isKnown(older, newer)
     if (believed) this.keep(older, newer, fraction)
-    else this.nearest(view)
-    if (!believed && !silent) this.measure(claimed, earliest, latest, older, newer, timing)
+    else this.keepNearest()
+    if (!believed && !silent) this.measure(older, newer, timing)
     if (!silent) this.remember(inputTick, ofPress)
     return believed || silent
   }
@@ -167,8 +177,9 @@ export class ViewStamps {
 
   /** Estimates what the player sees in a tick without an input, as if the match had gone on on its screen. */
   continueFrom(tick: number): void {
-    if (this.lastTick < 0) this.keep(-1, -1, 0)
-    else this.nearest(Math.max(this.lastView + (tick - this.lastTick), this.window.oldestView))
+    if (this.lastTick < 0) return this.keep(-1, -1, 0)
+    this.view = Math.max(this.lastView + (tick - this.lastTick), this.window.oldestView)
+    this.keepNearest()
   }
 
   /**
@@ -176,14 +187,8 @@ export class ViewStamps {
    * `latest`. If the moment is possible, but the client names snapshots that it was never sent, sets it to 1. It is not
    * suspicious if the client contradicts its earlier inputs, because the server may have corrected those.
    */
-  private measure(
-    claimed: number,
-    earliest: number,
-    latest: number,
-    older: number,
-    newer: number,
-    timing: ViewTiming,
-  ): void {
+  private measure(older: number, newer: number, timing: ViewTiming): void {
+    const { claimed, earliest, latest } = this
     this.beyondMs = 0
     if (!isSteady(timing)) return
     const beyond = claimed < earliest ? earliest - claimed : claimed > latest ? claimed - latest : 0
@@ -215,10 +220,10 @@ export class ViewStamps {
   }
 
   /** Sets the moment closest to `view` that the sent snapshots can show. Without recent ones: the newest state. */
-  private nearest(view: number): void {
-    const { sent } = this
-    const before = sent.atOrBefore(view)
-    const after = sent.after(view)
+  private keepNearest(): void {
+    const { sent, view } = this
+    const before = sent.atOrBefore(Math.floor(view))
+    const after = sent.after(Math.floor(view))
     if (before < this.window.oldestKept) {
       if (after < 0) this.keep(-1, -1, 0)
       else this.keep(after, after, 0)

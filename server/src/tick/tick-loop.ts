@@ -75,7 +75,7 @@ class Entry {
   /** Ticks do not count as late before this time, because a dozing room delays them on purpose. */
   excusedMs = Number.NEGATIVE_INFINITY
   /** When tick 0 was due, in ms on the timer's clock. If the schedule is postponed, this time moves with it. */
-  tickZeroMs: number
+  tickZeroMs = 0
   /** By how many ticks the schedule was postponed in total. */
   skippedTicks = 0
   removed = false

@@ -18,7 +18,7 @@ export class ClientSnapshots {
   /** The newest snapshot that the client has acknowledged; -1: none. */
   ackTick = -1
   lastFrameTick: number
-  lastFrameAtMs: number
+  lastFrameAtMs = 0
   wantsFull = true
   lastFullAtMs = Number.NEGATIVE_INFINITY
   lastFullTick = -1

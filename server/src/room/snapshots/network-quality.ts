@@ -56,6 +56,8 @@ export class NetworkQuality {
   downlinkLoss = 0
   private readonly recentMs = new Float64Array(RECENT).fill(Number.POSITIVE_INFINITY)
   private recentAt = 0
+  /** When the latest round trip was measured. As an argument of `judgeQueue`, it would allocate memory. */
+  private measuredMs = 0
   /** Which of the latest input messages have arrived: bit 0 is the newest tick, bit 1 the tick before it. */
   private arrived = ALL_ARRIVED
   private readonly slotLeastMs = new Float64Array(SLOTS).fill(Number.POSITIVE_INFINITY)
@@ -75,7 +77,8 @@ export class NetworkQuality {
       this.slotLeastMs[this.slot] = rttMs
       this.slotEndMs = nowMs + SLOT_MS
     } else if (rttMs < (this.slotLeastMs[this.slot] ?? 0)) this.slotLeastMs[this.slot] = rttMs
-    this.judgeQueue(nowMs)
+    this.measuredMs = nowMs
+    this.judgeQueue()
   }
 
   /** Whether to send extra snapshots, because some are lost. While packets queue up, more would make it worse. */
@@ -90,8 +93,8 @@ export class NetworkQuality {
     return recent === Number.POSITIVE_INFINITY ? 0 : recent - Math.min(recent, least(this.slotLeastMs))
   }
 
-  private judgeQueue(nowMs: number): void {
-    const { queueMs } = this
+  private judgeQueue(): void {
+    const { queueMs, measuredMs: nowMs } = this
     if (queueMs <= QUEUE_MS) this.congestedSinceMs = Number.NaN
     if (queueMs > QUEUE_MS) {
       if (Number.isNaN(this.congestedSinceMs)) this.congestedSinceMs = nowMs

@@ -16,7 +16,7 @@ export class RoundTrip {
   samples = 0
 
   add(rttMs: number): void {
-    const rtt = rttMs > 0 ? rttMs : 0
+    const rtt = Math.max(0, rttMs)
     if (this.samples++ === 0) {
       this.meanMs = rtt
       return

@@ -110,7 +110,7 @@ export function encodeFrameHead(writer: ByteWriter, head: FrameHead, ticksPerSna
   if (!full && !afterLast) writer.varint(tick - baselineTick)
   if (mask !== all) for (let bit = 0; bit < count; bit += 8) writer.u8((mask >>> bit) & 255)
   if (newestInputTick >= 0) writer.signedVarint(newestInputTick - tick)
-  writeMargin(writer, head.marginMs)
+  writeMargin(writer, head)
   if (head.echo >= 0) {
     writer.u8(head.echo & 255)
     writer.varint(clamp(Math.round(head.holdMs * 16), MAX_SIXTEENTHS))
@@ -188,7 +188,7 @@ function readMask(reader: ByteReader, count: number): number {
   return mask
 }
 
-function writeMargin(writer: ByteWriter, marginMs: number): void {
+function writeMargin(writer: ByteWriter, { marginMs }: FrameHead): void {
   if (Number.isNaN(marginMs)) return writer.u8(NO_MARGIN & 255)
   const quarters = Math.max(-32767, Math.min(32767, Math.round(marginMs * 4)))
   if (quarters > LONG_MARGIN && quarters < 128) return writer.u8(quarters & 255)

@@ -1,0 +1,32 @@
+/** Starts the process that measures how many bytes the server allocates, and returns its figures. */
+import { spawnSync } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+import type { Allocated } from './allocation-process.ts'
+
+/** How many bytes a tick with 16 players may allocate. */
+export const BYTES_GOAL = 64
+const YOUNG_MB = 64
+
+const FLAGS = [
+  '--conditions=source',
+  '--import=tsx',
+  '--expose-gc',
+  `--min-semi-space-size=${YOUNG_MB}`,
+  `--max-semi-space-size=${YOUNG_MB}`,
+  // V8 compiles in the main thread. So a function is optimized at the same tick, however busy the machine is.
+  '--no-concurrent-recompilation',
+]
+
+/** Runs `warmTicks` ticks, so that V8 has optimized the server's code, and then measures `ticks` more. */
+export function measureAllocation({ warmTicks, ticks }: { warmTicks: number; ticks: number }): Allocated {
+  const script = fileURLToPath(new URL('./allocation-process.ts', import.meta.url))
+  const { stdout, status } = spawnSync(process.execPath, [...FLAGS, script, `${warmTicks}`, `${ticks}`], {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
+  if (status !== 0)
+    throw new Error(
+      `the process that measures allocations failed with exit code ${status}. Fix the error that it printed above.`,
+    )
+  return JSON.parse(stdout.trim().split('\n').at(-1) ?? '{}')
+}

@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest'
+import { BYTES_GOAL, measureAllocation } from '../src/rollback/measure-allocation.ts'
+
+// If this fails, a sampling heap profile shows the function: `HeapProfiler.startSampling` of `node:inspector`, with
+// `includeObjectsCollectedByMinorGC`. The usual causes are listed in CONTRIBUTING.md, under "Hot and cold".
+test('a room of 16 players allocates next to nothing for its ticks and input messages', () => {
+  const allocated = measureAllocation({ warmTicks: 12_000, ticks: 3_000 })
+  expect(allocated.framesSent).toBeGreaterThan(15_000)
+  expect(allocated.clampedStamps).toBe(0)
+  expect(allocated.bytesAllocatedPerTick).toBeLessThanOrEqual(BYTES_GOAL)
+  // One boxed number takes 16 bytes.
+  expect(allocated.bytesAllocatedPerInput).toBeLessThan(16)
+})
