@@ -11,8 +11,10 @@
  *
  * The numbers are the defaults.
  *
- * Automatic rebalancing is off. The first 15 seconds are not measured, because the engine still compiles the code. The
- * bench also counts wrong predictions during each move and, for comparison, in the second before it.
+ * Automatic rebalancing is off. The first 15 seconds are not measured, because the engine still compiles the code.
+ *
+ * The bench counts corrections of the players' own entities during each move, and during an equally long calm time just
+ * before it. Only corrections after a missed input count against the move. Hits by other players cause the rest.
  */
 import { cpus, loadavg } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
@@ -28,7 +30,9 @@ const TICK_MS = 1000 / 60
 /** The arena example runs 60 ticks and sends 20 snapshots a second, so it sends one every 3 ticks. */
 const SNAPSHOT_TICKS = 3
 const BOT_PROCESSES = 2
-const SECOND_MS = 1_000
+/** A move is watched for this long, or until shortly after its end if that is later. */
+const WATCHED_MS = 1_250
+const AFTER_MOVE_MS = 250
 const WARM_UP_MS = 15_000
 /** After this many moves, the bench checks that the matches have applied all inputs that the bots sent. */
 const ACCOUNT_EVERY = 10
@@ -41,14 +45,22 @@ interface Plan {
   readonly seed: number
 }
 
+/** What the players of one match noticed during some time. */
+interface Noticed {
+  readonly ms: number
+  readonly missedInputs: number
+  readonly ownCorrections: number
+  readonly inputCorrections: number
+}
+
 interface Move {
   readonly outcome: string
   readonly ms: number
   readonly gaps: readonly Gap[]
   /** The number of clients that received no snapshot from the match's new shard within about a second. */
   readonly missing: number
-  readonly ownCorrections: number
-  readonly ownCorrectionsBefore: number
+  readonly during: Noticed
+  readonly calm: Noticed
   readonly reconnects: number
   readonly rolledBack: number
   readonly load: number
@@ -74,23 +86,36 @@ export function gapTicks({ fromMs, toMs, lastTick, firstTick, usualMs }: Gap): n
   return Math.max(missing, Math.floor(Math.max(0, toMs - fromMs - usual) / TICK_MS))
 }
 
+/** Returns what the players of `room` noticed while `happen` ran, and its result. */
+async function watch<T>(players: MatchPlayers, room: string, happen: () => Promise<T>): Promise<[Noticed, T]> {
+  const ofRoom = async () => (await players.tallies()).filter((tally) => tally.room === room)
+  const before = await ofRoom()
+  const fromMs = performance.now()
+  const result = await happen()
+  const ms = performance.now() - fromMs
+  const after = await ofRoom()
+  const grown = (key: Exclude<keyof Noticed, 'ms'>) =>
+    sum(after.map((tally) => tally[key])) - sum(before.map((tally) => tally[key]))
+  const corrections = { ownCorrections: grown('ownCorrections'), inputCorrections: grown('inputCorrections') }
+  return [{ ms, missedInputs: grown('missedInputs'), ...corrections }, result]
+}
+
 async function moveOne(shards: Shards, players: MatchPlayers, room: string, random: SeededRandom): Promise<Move> {
   const owner = shards.ownerOf(room)
   const others = shards.living.filter((shard) => shard !== owner)
   const target = others[random.int(0, others.length - 1)]
   if (owner === undefined || target === undefined)
     throw new Error(`no shard runs the match ${room} any more. Look for errors in the output of the shards.`)
-  const ofRoom = async () => (await players.tallies()).filter((tally) => tally.room === room)
-  const first = await ofRoom()
-  await wait(SECOND_MS)
-  const before = await ofRoom()
+  const [calm] = await watch(players, room, () => wait(WATCHED_MS))
   await players.gaps()
   const seen = shards.living.map((shard) => ({ shard, events: shard.events.length }))
   const load = loadavg()[0] ?? 0
-  const moved = owner.move(room, target)
-  const [{ outcome, ms }] = await Promise.all([moved, wait(SECOND_MS)])
-  await wait(SECOND_MS / 4)
-  const after = await ofRoom()
+  const [during, { outcome, ms }] = await watch(players, room, async () => {
+    const [moved] = await Promise.all([owner.move(room, target), wait(WATCHED_MS - AFTER_MOVE_MS)])
+    await wait(AFTER_MOVE_MS)
+    return moved
+  })
+  const seats = (await players.tallies()).filter((tally) => tally.room === room).length
   const gaps = (await players.gaps()).gaps.filter((gap) => gap.room === room)
   // A match may be restored several times. For each client, the last restore before its first new snapshot counts.
   const restored = seen
@@ -101,16 +126,14 @@ async function moveOne(shards: Shards, players: MatchPlayers, room: string, rand
     const from = Math.max(...restored.filter((tick) => tick <= firstTick))
     return Number.isFinite(from) ? Math.max(0, finalTick - (from - 1)) : 0
   }
-  const between = (read: (tally: ClientTally) => number, from: readonly ClientTally[], to: readonly ClientTally[]) =>
-    sum(to.map(read)) - sum(from.map(read))
   return {
     outcome,
     ms,
     gaps,
     load,
-    missing: outcome === 'moved' ? before.length - gaps.length : 0,
-    ownCorrections: between(({ ownCorrections }) => ownCorrections, before, after),
-    ownCorrectionsBefore: between(({ ownCorrections }) => ownCorrections, first, before),
+    missing: outcome === 'moved' ? seats - gaps.length : 0,
+    during,
+    calm,
     reconnects: gaps.filter(({ afterLoss }) => afterLoss).length,
     rolledBack: sum(gaps.map(rolledBack)),
   }
@@ -162,8 +185,8 @@ function resultOf(plan: Plan, { moves, accounts, problems }: Found, bots: readon
   const outcomes: Record<string, number> = {}
   for (const { outcome } of moves) outcomes[outcome] = (outcomes[outcome] ?? 0) + 1
   const last = accounts.at(-1)
-  const around = sum(moves.map(({ ownCorrections }) => ownCorrections))
-  const before = sum(moves.map(({ ownCorrectionsBefore }) => ownCorrectionsBefore))
+  const during = (key: keyof Noticed) => sum(moves.map((move) => move.during[key]))
+  const calm = (key: keyof Noticed) => sum(moves.map((move) => move.calm[key]))
   const times = moves.map(({ ms }) => ms)
   const walls = moves.flatMap(({ gaps }) => gaps.map(({ fromMs, toMs }) => toMs - fromMs))
   return {
@@ -187,9 +210,15 @@ function resultOf(plan: Plan, { moves, accounts, problems }: Found, bots: readon
     presses: last?.presses ?? 0,
     messages: last?.messages ?? 0,
     pressesRefused: last?.pressesRefused ?? 0,
-    correctionsCaused: Math.max(0, around - before),
-    ownCorrectionsAround: around,
-    ownCorrectionsBefore: before,
+    correctionsCaused: Math.max(0, during('inputCorrections') - calm('inputCorrections')),
+    inputCorrectionsAround: during('inputCorrections'),
+    inputCorrectionsBefore: calm('inputCorrections'),
+    missedInputsAround: during('missedInputs'),
+    missedInputsBefore: calm('missedInputs'),
+    ownCorrectionsAround: during('ownCorrections'),
+    ownCorrectionsBefore: calm('ownCorrections'),
+    secondsAround: round(during('ms') / 1000, 1),
+    secondsBefore: round(calm('ms') / 1000, 1),
     outcomes,
     moveMsP50: round(percentile(times, 0.5)),
     moveMsP99: round(percentile(times, 0.99)),
@@ -218,7 +247,10 @@ function show(result: Result): void {
     ['inputs lost', judged(result.inputsLost, 0)],
     ['inputs applied twice', judged(result.inputsTwice, 0)],
     ['corrections caused by moves', judged(result.correctionsCaused, 0)],
-    ['  during moves, before moves', `${result.ownCorrectionsAround}, ${result.ownCorrectionsBefore}`],
+    ['  seconds watched: moves, calm', `${result.secondsAround}, ${result.secondsBefore}`],
+    ['  ticks without their input', `${result.missedInputsAround}, ${result.missedInputsBefore}`],
+    ['  corrections after those', `${result.inputCorrectionsAround}, ${result.inputCorrectionsBefore}`],
+    ['  all corrections, also by hits', `${result.ownCorrectionsAround}, ${result.ownCorrectionsBefore}`],
     ['connections lost', judged(result.connectionsLost, 0)],
     ['time between frames, p50 and p99', `${result.betweenFramesMsP50} and ${result.betweenFramesMsP99} ms`],
     [

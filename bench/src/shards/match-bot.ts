@@ -13,6 +13,7 @@ import {
   TAGGED_SNAPSHOT,
 } from '@tickmesh/shared/internal'
 import { TapLink } from '../lab/tap-link.ts'
+import { CorrectionCauses } from './correction-causes.ts'
 import { machineMs } from './machine-ms.ts'
 
 /**
@@ -47,7 +48,11 @@ export interface ClientTally {
   readonly messages: number
   readonly refusedPresses: number
   readonly lateInputs: number
+  /** Ticks that the server ran without this client's input. */
+  readonly missedInputs: number
   readonly ownCorrections: number
+  /** Those of `ownCorrections` that followed a missed input. The game caused the others. */
+  readonly inputCorrections: number
   readonly corrections: number
   readonly failovers: number
   readonly moves: number
@@ -77,6 +82,7 @@ export class MatchBot {
   readonly #random: SeededRandom
   readonly #reader = new ByteReader()
   readonly #head = createFrameHead()
+  readonly #causes = new CorrectionCauses()
   readonly #id: number
   readonly #name: string
   #game: Game<Shape> | undefined
@@ -93,6 +99,8 @@ export class MatchBot {
   #finalTick = 0
   #staleFrames = 0
   #isLost = false
+  /** True while the client handles the snapshot whose head is in `#head`. */
+  #isNewSnapshot = false
   readonly #losses: string[] = []
   #calls = 0
   #levels: Record<string, unknown> = {}
@@ -137,7 +145,9 @@ export class MatchBot {
       messages: this.#messages,
       refusedPresses: stats?.refusedPresses ?? 0,
       lateInputs: stats?.lateInputs ?? 0,
+      missedInputs: this.#causes.missedInputs,
       ownCorrections: stats?.ownCorrections ?? 0,
+      inputCorrections: this.#causes.afterMissedInput,
       corrections: stats?.corrections ?? 0,
       failovers: stats?.failovers ?? 0,
       moves: stats?.moves ?? 0,
@@ -170,7 +180,13 @@ export class MatchBot {
 
   #tapped(link: Link): Link {
     const number = ++this.#links
-    return new TapLink(link, { onArrive: (bytes) => this.#arrived(bytes, number) })
+    return new TapLink(link, {
+      onArrive: (bytes) => this.#arrived(bytes, number),
+      afterArrive: () => {
+        if (this.#isNewSnapshot) this.#causes.snapshot(this.#head, this.#room?.stats.ownCorrections ?? 0)
+        this.#isNewSnapshot = false
+      },
+    })
   }
 
   #arrived(bytes: Uint8Array, link: number): void {
@@ -188,6 +204,7 @@ export class MatchBot {
     if (this.#frameLink > 0 && link !== this.#frameLink) this.#ownerChanged(nowMs, tick)
     else this.#recent.push({ atMs: nowMs, afterMs: nowMs - this.#frameMs })
     while ((this.#recent[0]?.atMs ?? nowMs) < nowMs - USUAL_MS) this.#recent.shift()
+    this.#isNewSnapshot = true
     this.#frameLink = link
     this.#frameMs = nowMs
     this.#frameTick = tick
