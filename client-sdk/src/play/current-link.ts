@@ -4,7 +4,7 @@
  */
 import type { Lane, Link } from '@tickmesh/shared/internal'
 
-export type Outlet = Pick<Link, 'ordered' | 'send'>
+export type Outlet = Pick<Link, 'ordered' | 'send'> & { readonly movingMs?: number | undefined }
 
 /** What carries a room's messages. `other`: a link of your own, as for `joinOver`. */
 export type CarrierKind = 'websocket' | 'webrtc' | 'other'
@@ -19,6 +19,8 @@ export class CurrentLink implements Outlet {
   #link: Link | undefined
   /** A link to the server that the room will move to. Inputs are sent over this link as well. */
   also: Link | undefined
+  /** Local time at which the server last announced a move of the room. */
+  movingMs: number | undefined
 
   constructor(link: Link, kind: CarrierKind) {
     this.#link = link

@@ -24,6 +24,12 @@ export const ORDERED_LEAD: LeadOptions = { ...DEFAULT_LEAD, limitCost: 15 }
 /** How fast the lead can grow, in ms per ms. `FALL_RATE` is how fast it can shrink. */
 const RISE_RATE = 0.05
 const FALL_RATE = 0.03
+/**
+ * When the room is about to move, the lead grows by a reserve, in ms, because the next server may be farther away, or
+ * its clock may be ahead. After `MOVE_MS`, its reports have shown which lead is needed there.
+ */
+const MOVE_RESERVE_MS = 20
+const MOVE_MS = 3_000
 /** At most this many reports of the server are remembered: 30 s with 60 reports a second. */
 const REPORTS = 2048
 const WINDOW_MS = 30_000
@@ -119,10 +125,13 @@ export class LeadController {
     return late
   }
 
-  advance(nowMs: number): number {
+  /** `movingMs` is when the server last announced a move of the room. */
+  advance(nowMs: number, movingMs = Number.NEGATIVE_INFINITY): number {
     const elapsed = Number.isNaN(this.#updatedMs) ? 0 : Math.max(0, nowMs - this.#updatedMs)
     this.#updatedMs = nowMs
-    const gap = this.#wanted - this.#current
+    const isMoving = nowMs < movingMs + MOVE_MS
+    const reserveMs = isMoving ? Math.max(0, Math.min(MOVE_RESERVE_MS, this.#limit - this.#wanted)) : 0
+    const gap = this.#bounded(this.#wanted + reserveMs) - this.#current
     const most = elapsed * (gap > 0 ? RISE_RATE : FALL_RATE)
     this.#current += Math.min(most, Math.max(-most, gap))
     return this.#current

@@ -226,7 +226,7 @@ export class RoomClient {
     if (this.#isOver) return nowMs + this.#tickMs
     this.#clock.observe(nowMs)
     this.timeline.look(nowMs)
-    this.lead.advance(nowMs)
+    this.lead.advance(nowMs, this.#link.movingMs)
     if (!this.ready) return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
     const { prediction } = this
     const sender = this.#sender

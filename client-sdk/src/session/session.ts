@@ -241,6 +241,7 @@ export class Session {
     this.#stopAside(NOT_NEEDED)
     if (url === '') return this.#tryWebRtcLater()
     if (!this.where.leads(this.where.url, url)) return
+    this.link.movingMs = this.#host.now()
     this.#aside = this.#dial({ attempt: this.link.kind === 'webrtc' ? 1 : 0, url, purpose: 'prepare' })
   }
 

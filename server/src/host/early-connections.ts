@@ -12,6 +12,8 @@ export interface EarlyConnection {
   enter(): void
   /** Called when the room does not move here after all, or when the same player connected again. */
   sendAway(reason: CloseReason): void
+  /** False until the player's first input has come over this connection. */
+  hasInputs?(): boolean
 }
 
 interface Expected {
@@ -46,6 +48,15 @@ export class EarlyConnections {
 
   count(room: string): number {
     return this.rooms.get(room)?.arrivals.size ?? 0
+  }
+
+  /**
+   * Returns how many of the waiting players send their inputs here. A client begins with that a round trip after its
+   * hello. If the room moved earlier, the inputs of that time would go to the old shard only, and be missing here.
+   */
+  countSending(room: string): number {
+    const arrivals = [...(this.rooms.get(room)?.arrivals.values() ?? [])]
+    return arrivals.filter((arrival) => arrival.hasInputs?.() !== false).length
   }
 
   /** Registers a waiting player, or throws NOT_READY or RESUME_REFUSED. The returned function removes it again. */

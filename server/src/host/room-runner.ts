@@ -212,9 +212,9 @@ export class RoomRunner {
     this.early.expect(id, replica)
   }
 
-  /** Returns how many players have connected in advance. */
+  /** Returns how many players have connected in advance, and send their inputs here. */
   arrived(id: string): number {
-    return this.early.count(id)
+    return this.early.countSending(id)
   }
 
   /** Removes a room that now runs on another shard, and sends its clients there, without calling the rules. */

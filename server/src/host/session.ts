@@ -374,6 +374,7 @@ export class Session implements LinkReceiver {
     const takeBack = this.host.admission.prepare(hello, this.info.address ?? '', {
       enter: () => this.enterEarly(hello, inputs),
       sendAway: ({ code, message }) => this.drop(code, message),
+      hasInputs: () => inputs.messages.length > 0,
     })
     const inputs = new EarlyInputs(takeBack, this.lastReceivedMs)
     this.phase = { name: 'early', inputs }

@@ -347,7 +347,6 @@ describe('a planned move', () => {
       second.host.runner.expectRoom('main', replica)
       const early = clients.map((client) => shards.resume(client, { prepare: true }))
       expect(early.map((client) => client.of('ready').length)).toEqual([1, 1])
-      expect(second.host.runner.arrived('main')).toBe(2)
       const stopped = core.lifecycle.stop()
       shards.run(0)
       expect([replica.tick, replica.hash()]).toEqual([stopped.tick, stopped.hash])
@@ -615,8 +614,11 @@ describe('a planned move', () => {
     )
     const [early, twice] = [shards.resume(client, { prepare: true }), shards.resume(client, { prepare: true })]
     expect(early.closed?.code).toBe('REPLACED')
-    expect(second.host.runner.arrived('main')).toBe(1)
+    // A player counts as arrived only when its inputs come here.
+    expect(second.host.runner.arrived('main')).toBe(0)
     for (let n = 0; n < 100; n++) twice.input(first.nextTick(client), [0])
+    shards.run(1)
+    expect(second.host.runner.arrived('main')).toBe(1)
     second.host.runner.expectRoom('main', undefined)
     shards.run(1)
     expect(twice.closed?.code).toBe('NOT_READY')
