@@ -91,6 +91,7 @@ export function helloOf<S extends Shape>(
     game: id,
     schema: schemaHash >>> 0,
     countsWarnings: true,
+    takesPriors: true,
     ...(script === undefined ? {} : { script }),
   }
   const { epoch } = where ?? {}

@@ -269,6 +269,8 @@ export class LiveRoom implements SessionRoom {
         return this.session.answered(this.#exchange.onPong(message.id, message.serverMs, nowMs))
       case 'notice':
         return this.#onNotice(message, nowMs)
+      case 'prior':
+        return this.client.snapshots.addPrior(message.entries)
       case 'got':
         this.#toServer.got(message.heard)
         return this.#flush()

@@ -163,6 +163,8 @@ describe('a room', () => {
     ['a message of unknown kind', Uint8Array.from([99])],
     ['an empty message', new Uint8Array(0)],
     ['an invalid control message', Uint8Array.from([CONTROL, 0xc1])],
+    ['a prior that is a text', Uint8Array.from([CONTROL, ...encodeControl({ t: 'prior', entries: 'abc' })])],
+    ['a cut prior', Uint8Array.from([CONTROL, ...encodeControl({ t: 'prior', entries: new Uint8Array(4) })])],
     ['an undeclared message', Uint8Array.from([CONTROL, ...encodeControl({ t: 'msg', i: 9, v: [] })])],
     ['a message with wrong values', Uint8Array.from([CONTROL, ...encodeControl({ t: 'msg', i: 0, v: [5] })])],
   ])('ends with MALFORMED if it receives %s', async (_what, bytes) => {

@@ -95,8 +95,10 @@ export { PeerClock } from './time/peer-clock.ts'
 export { WindowedQuantile } from './time/quantile.ts'
 export type { Cancel, Scheduler } from './time/scheduler.ts'
 export { VirtualScheduler } from './time/virtual-scheduler.ts'
+export { type ModelTable, modelProbability } from './wire/bytes/bit-model.ts'
 export { ByteReader } from './wire/bytes/byte-reader.ts'
 export { ByteWriter } from './wire/bytes/byte-writer.ts'
+export { hashStep } from './wire/bytes/hash.ts'
 export { InputCodec } from './wire/inputs/input-codec.ts'
 export { InputEncoder } from './wire/inputs/input-encoder.ts'
 export { createInputHead, type InputMessageHead, readInputHead } from './wire/inputs/input-head.ts'
@@ -166,6 +168,7 @@ export {
   type FrameHead,
   MAX_FRAME_HEAD_BYTES,
 } from './wire/snapshots/frame-head.ts'
+export { nextPriorNumber, PRIOR_ENTRY_BYTES } from './wire/snapshots/learned-prior.ts'
 export { blankPrior, parsePrior } from './wire/snapshots/prior.ts'
 export { type DecodeStatus, SnapshotDecoder } from './wire/snapshots/snapshot-decoder.ts'
 export { SnapshotEncoder } from './wire/snapshots/snapshot-encoder.ts'

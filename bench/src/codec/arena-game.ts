@@ -53,11 +53,8 @@ export function drive(p: Mover, held: { readonly move: { readonly x: number; rea
   p.y = y < 0 ? 0 : y > 4096 ? 4096 : y
 }
 
-/**
- * Snapshots are compressed with statistics from earlier play. `trained` is false only while `npm run bench -- train`
- * creates the statistics.
- */
-export function makeArena(variant: Variant, trained = true): CompiledGame {
+/** With `trained`, the game has the prior that `npm run bench -- train` has computed for it. */
+export function makeArena(variant: Variant, trained = false): CompiledGame {
   const priors = { motion: motionPrior, linear: linearPrior, plain: plainPrior }
   const fields = {
     x: fixed(0, 4096, 1 / 64),

@@ -4,14 +4,34 @@
  */
 import { numberOption } from '../figures.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
-import { makeArena, PLAYERS, SNAPSHOT_RATE, TICK_RATE } from './arena-game.ts'
-import { type Measured, measure } from './measure.ts'
+import { makeArena, PLAYERS, SNAPSHOT_RATE, TICK_RATE, type Variant } from './arena-game.ts'
+import { Learning } from './learning.ts'
+import { type Measured, measure, TRAINING_SEED } from './measure.ts'
 import { measurePeers } from './peers.ts'
 import { measureUplink } from './uplink.ts'
 
 /** Targets: the most bytes of snapshots that one client may receive per second. */
 const GOALS = { motion: 2000, linear: 7000, motionOldBaseline: 3100 }
 const OLD_SNAPSHOTS = 3
+
+/**
+ * `firstMatch` and `nextMatch` are what every game gets: on a server that has just started, and after one match with
+ * other play. `untrained` has no prior at all, and `trained` one from `npm run bench -- train`.
+ */
+type ByPrior = Readonly<Record<'firstMatch' | 'nextMatch' | 'untrained' | 'trained', Measured>>
+
+function measurePriors(variant: Variant, seconds: number, ageSnapshots: number): ByPrior {
+  const game = makeArena(variant)
+  const match = { seconds, ageSnapshots }
+  const learning = new Learning(game)
+  measure(game, { ...match, learning, seed: TRAINING_SEED })
+  return {
+    firstMatch: measure(game, { ...match, learning: new Learning(game) }),
+    nextMatch: measure(game, { ...match, learning }),
+    untrained: measure(game, match),
+    trained: measure(makeArena(variant, true), match),
+  }
+}
 
 export async function run(args: readonly string[]): Promise<void> {
   const seconds = numberOption(args, 'seconds', 30, 5, 3600)
@@ -20,32 +40,39 @@ export async function run(args: readonly string[]): Promise<void> {
     'Players change direction every 0.25 to 1.2 s, turn at 1 rad/s (root mean square), press buttons, lose and gain health.',
   )
   progress('Counts whole frames as WebSocket payload. Every decoded integer is compared with the original.')
-  const motionGame = makeArena('motion')
-  const motion = measure(motionGame, seconds, 1)
-  const linear = measure(makeArena('linear'), seconds, 1)
-  const plain = measure(makeArena('plain'), seconds, 1)
-  const motionOldBaseline = measure(motionGame, seconds, OLD_SNAPSHOTS)
-  const uplink = measureUplink(motionGame, seconds)
-  const peers = measurePeers(motionGame, seconds)
-  const rows: readonly (readonly [string, Measured, string])[] = [
-    ['motion', motion, judged(motion.bytesPerClientPerSecond, GOALS.motion)],
-    ['linear', linear, judged(linear.bytesPerClientPerSecond, GOALS.linear)],
-    ['plain', plain, String(plain.bytesPerClientPerSecond)],
-    [
-      'motion, baseline 3 snapshots old',
-      motionOldBaseline,
-      judged(motionOldBaseline.bytesPerClientPerSecond, GOALS.motionOldBaseline),
-    ],
+  progress('By default, the server learns a prior. Its bytes count, and so do the frames before it.')
+  const all = {
+    motion: measurePriors('motion', seconds, 1),
+    linear: measurePriors('linear', seconds, 1),
+    plain: measurePriors('plain', seconds, 1),
+    motionOldBaseline: measurePriors('motion', seconds, OLD_SNAPSHOTS),
+  }
+  const uplink = measureUplink(makeArena('motion'), seconds)
+  const peers = measurePeers(makeArena('motion'), seconds)
+  const rows: readonly (readonly [string, ByPrior, goal?: number])[] = [
+    ['motion', all.motion, GOALS.motion],
+    ['linear', all.linear, GOALS.linear],
+    ['plain', all.plain],
+    ['motion, baseline 3 snapshots old', all.motionOldBaseline, GOALS.motionOldBaseline],
   ]
   table([
-    ['expectation', 'B/s per client', 'bits/entity', 'encode us', 'decode us', 'mismatches'],
-    ...rows.map(([name, measured, bytes]) => [
+    ['B/s per client', 'default: first match', 'default: next match', 'untrained', 'trained'],
+    ...rows.map(([name, { firstMatch, nextMatch, untrained, trained }, goal]) => [
       name,
-      bytes,
-      measured.bitsPerEntity.toFixed(2),
-      measured.encodeMicros.toFixed(1),
-      measured.decodeMicros.toFixed(1),
-      String(measured.mismatches),
+      goal === undefined
+        ? String(firstMatch.bytesPerClientPerSecond)
+        : judged(firstMatch.bytesPerClientPerSecond, goal),
+      ...[nextMatch, untrained, trained].map((measured) => String(measured.bytesPerClientPerSecond)),
+    ]),
+  ])
+  table([
+    ['default: first match', 'bits/entity', 'encode us', 'decode us', 'mismatches'],
+    ...rows.map(([name, { firstMatch }]) => [
+      name,
+      firstMatch.bitsPerEntity.toFixed(2),
+      firstMatch.encodeMicros.toFixed(1),
+      firstMatch.decodeMicros.toFixed(1),
+      String(firstMatch.mismatches),
     ]),
   ])
   table([
@@ -54,16 +81,20 @@ export async function run(args: readonly string[]): Promise<void> {
     ['Float32 deltas, hand-written', String(peers.float32BytesPerSecond)],
     ['msgpackr maps', String(peers.msgpackrMapsBytesPerSecond)],
   ])
-  const all = { motion, linear, plain, motionOldBaseline }
-  const pick = (key: keyof Measured) =>
-    Object.fromEntries(Object.entries(all).map(([name, measured]) => [name, measured[key]]))
-  const mismatches = rows.reduce((sum, [, measured]) => sum + measured.mismatches, uplink.mismatches)
+  const pick = (prior: keyof ByPrior, key: keyof Measured) =>
+    Object.fromEntries(Object.entries(all).map(([name, byPrior]) => [name, byPrior[prior][key]]))
+  const mismatches = Object.values(all)
+    .flatMap((byPrior) => Object.values(byPrior))
+    .reduce((sum, measured) => sum + measured.mismatches, uplink.mismatches)
   finish(args, {
-    bytesPerClientPerSecond: pick('bytesPerClientPerSecond'),
+    bytesPerClientPerSecond: pick('firstMatch', 'bytesPerClientPerSecond'),
+    nextMatchBytesPerClientPerSecond: pick('nextMatch', 'bytesPerClientPerSecond'),
+    untrainedBytesPerClientPerSecond: pick('untrained', 'bytesPerClientPerSecond'),
+    trainedBytesPerClientPerSecond: pick('trained', 'bytesPerClientPerSecond'),
     uplinkBytesPerSecond: uplink.uplinkBytesPerSecond,
-    bitsPerEntity: pick('bitsPerEntity'),
-    encodeMicros: motion.encodeMicros,
-    decodeMicros: motion.decodeMicros,
+    bitsPerEntity: pick('firstMatch', 'bitsPerEntity'),
+    encodeMicros: all.motion.firstMatch.encodeMicros,
+    decodeMicros: all.motion.firstMatch.decodeMicros,
     mismatches,
     ...peers,
   })

@@ -16,15 +16,28 @@ import {
 import { median, round } from '../figures.ts'
 import { PLAYERS, SNAPSHOT_RATE, TICK_RATE } from './arena-game.ts'
 import { ArenaRun } from './arena-run.ts'
+import type { Learning } from './learning.ts'
 
 /** This must not be the seed with which the compression was trained. Otherwise the results would look too good. */
 export const MEASURED_SEED = 42
+/** The seed of play from which a prior is trained or learned before the measurement. */
+export const TRAINING_SEED = 7001
 export const WARM_UP_TICKS = 5 * TICK_RATE
 const TICKS_PER_SNAPSHOT = TICK_RATE / SNAPSHOT_RATE
 /** This many frames at the start are not timed, because the engine has not compiled the code yet. */
 const COLD_FRAMES = 100
 
+export interface Match {
+  readonly seconds: number
+  /** Each snapshot is encoded as the difference from an earlier one, which is this many snapshots older. */
+  readonly ageSnapshots: number
+  /** Left out: the frames use only the game's own start values, as for a page that takes no learned priors. */
+  readonly learning?: Learning
+  readonly seed?: number
+}
+
 export interface Measured {
+  /** Whole frames, and the messages that bring learned priors. */
   readonly bytesPerClientPerSecond: number
   readonly bitsPerEntity: number
   readonly encodeMicros: number
@@ -61,6 +74,7 @@ class Measurement {
   private readonly game: CompiledGame
   private readonly run: ArenaRun
   private readonly age: number
+  private readonly learning: Learning | undefined
   private readonly encoder: SnapshotEncoder
   private readonly decoder: SnapshotDecoder
   /** The snapshots that a simulated client has decoded so far. */
@@ -70,10 +84,11 @@ class Measurement {
   private readonly bytes = new Uint8Array(64 * 1024)
   private readonly plainTypes: Uint8Array
 
-  constructor(game: CompiledGame, age: number) {
+  constructor(game: CompiledGame, { ageSnapshots, learning, seed = MEASURED_SEED }: Match) {
     this.game = game
-    this.age = age
-    this.run = new ArenaRun(game, MEASURED_SEED)
+    this.age = ageSnapshots * TICKS_PER_SNAPSHOT
+    this.learning = learning
+    this.run = new ArenaRun(game, seed)
     this.encoder = new SnapshotEncoder(game)
     this.decoder = new SnapshotDecoder(game)
     this.client = new SnapshotRing(64, game.worldInts)
@@ -106,12 +121,14 @@ class Measurement {
       events: undefined,
       plainTypes: this.plainTypes,
     }
+    this.learning?.beforeBody(input)
+    const prior = this.learning?.prior.entries
     const started = process.hrtime.bigint()
-    const end = this.encoder.writeBody(input, bytes, 0)
+    const end = this.encoder.writeBody(input, bytes, 0, prior)
     const encoded = process.hrtime.bigint()
     const out = client.slotFor(tick)
     const decodeStarted = process.hrtime.bigint()
-    const status = this.decoder.decodeBody(bytes, 0, end, known, baselineTick, tick, out, undefined, knownBefore)
+    const status = this.decoder.decodeBody(bytes, 0, end, known, baselineTick, tick, out, undefined, knownBefore, prior)
     const decoded = process.hrtime.bigint()
     if (status !== 'ok') this.mismatches++
     let own = 0
@@ -153,22 +170,21 @@ class Measurement {
     head.echo = head.newestInputTick & 255
     head.holdMs = wobble / 2
     head.sendOffsetMs = 2 + wobble / 16
+    head.prior = this.learning?.prior.announced ?? 0
     head.bodyBytes = tailBytes > 0 ? end : -1
     encodeFrameHead(writer.start(bytes, end + tailBytes), head, TICKS_PER_SNAPSHOT)
     return 1 + writer.position - (end + tailBytes) + tailBytes
   }
 }
 
-/**
- * Measures the codec. Each snapshot is encoded as the difference from an earlier one, which is `ageSnapshots` snapshots
- * older.
- */
-export function measure(game: CompiledGame, seconds: number, ageSnapshots: number): Measured {
-  const measurement = new Measurement(game, ageSnapshots * TICKS_PER_SNAPSHOT)
-  for (let n = 0; n < seconds * TICK_RATE; n++) measurement.step()
+export function measure(game: CompiledGame, match: Match): Measured {
+  match.learning?.beginMatch()
+  const measurement = new Measurement(game, match)
+  for (let n = 0; n < match.seconds * TICK_RATE; n++) measurement.step()
   const { frames, frameBytes, bodyBytes, mismatches, encodeTimes, decodeTimes } = measurement
+  const bytesPerClient = frameBytes / PLAYERS + (match.learning?.priorBytes ?? 0)
   return {
-    bytesPerClientPerSecond: Math.round((frameBytes / PLAYERS / frames) * SNAPSHOT_RATE),
+    bytesPerClientPerSecond: Math.round((bytesPerClient / frames) * SNAPSHOT_RATE),
     bitsPerEntity: round((bodyBytes * 8) / PLAYERS / frames, 2),
     encodeMicros: round(median(encodeTimes), 1),
     decodeMicros: round(median(decodeTimes), 1),

@@ -13,12 +13,8 @@ import { type CompiledGame, type EventLog, SnapshotRing } from '@tickmesh/shared
 import { SnapshotTrainer } from '../../../shared/src/wire/snapshots/snapshot-trainer.ts'
 import { makeArena, VARIANTS } from './arena-game.ts'
 import { ArenaRun } from './arena-run.ts'
+import { TRAINING_SEED } from './measure.ts'
 
-/**
- * The training uses another seed than the codec bench. Otherwise the bench would measure the play on which the
- * statistics were trained, and the results would look too good.
- */
-const TRAINING_SEED = 7001
 const TRAINING_TICKS = 60 * 40
 /**
  * Each snapshot is encoded several times: as the difference from the one before it (1), from the one before that (2),
@@ -87,7 +83,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const [modulePath, file, constant] = args
   if (modulePath === undefined) {
     for (const variant of VARIANTS) {
-      const game = makeArena(variant, false)
+      const game = makeArena(variant)
       const target = fileURLToPath(new URL(`prior-${variant}.ts`, import.meta.url))
       await writePrior(target, `${variant}Prior`, learnPrior(game, arenaTicks(game)))
     }

@@ -5,6 +5,7 @@ import {
   createFrameHead,
   decodeFrameHead,
   EventLog,
+  nextPriorNumber,
   PROVISIONAL_SNAPSHOT,
   SnapshotDecoder,
   SnapshotRing,
@@ -17,7 +18,8 @@ const KEPT_TICKS = 128
 const KNOWN_HEADS = 64
 
 /**
- * What became of a message. `old`: a newer snapshot is here already. `no-baseline`: the client lacks the snapshot from
+ * What became of a message. `old`: a newer snapshot is here already, or this one has overtaken its prior and counts as
+ * lost. `no-baseline`: the client lacks the snapshot from
  * which this one has the differences. `wrong-body` and `wrong-tail`: a checksum is wrong, in the part for all clients or
  * in that for this player.
  */
@@ -38,6 +40,10 @@ export class ReceivedSnapshots extends SnapshotRing {
   /** The baseline of each snapshot. */
   readonly #baselineOf = new Int32Array(KEPT_TICKS).fill(-1)
   readonly #knownHeads = new Int32Array(KNOWN_HEADS).fill(-1)
+  /** The learned prior of the newest snapshot, and the last one that the server has sent, with its number. */
+  #prior: Uint8Array | undefined
+  #lastPrior: Uint8Array | undefined
+  #lastPriorNumber = 0
 
   constructor(game: CompiledGame, seat: number) {
     super(KEPT_TICKS, game.worldInts)
@@ -51,6 +57,18 @@ export class ReceivedSnapshots extends SnapshotRing {
   /** After `wrong-body`, has a 1 for each entity type whose predicted movement may be the cause. */
   get motionTypes(): Uint8Array {
     return this.#decoder.motionTypes
+  }
+
+  /** Keeps a prior that the server has learned, until the head of a frame announces it. */
+  addPrior(entries: Uint8Array): void {
+    this.#lastPrior = entries
+    this.#lastPriorNumber = nextPriorNumber(this.#lastPriorNumber)
+  }
+
+  /** Call this for each new link: it starts without a learned prior. */
+  forgetPriors(): void {
+    this.#prior = undefined
+    this.#lastPriorNumber = 0
   }
 
   /** Reads the head of a snapshot message. Returns false if it is malformed. */
@@ -73,21 +91,34 @@ export class ReceivedSnapshots extends SnapshotRing {
 
   /** Decodes the snapshot in the message whose head was just read, and keeps it. */
   decode(bytes: Uint8Array): Received {
-    const { tick, baselineTick, bodyBytes } = this.head
-    const { newest } = this
+    const { tick, baselineTick, bodyBytes, prior: announced } = this.head
+    const { newest, events } = this
     const decoder = this.#decoder
-    if (tick <= this.newestTick) return 'old'
+    if (tick <= this.newestTick || (announced > 0 && announced !== this.#lastPriorNumber)) return 'old'
+    const prior = announced > 0 ? this.#lastPrior : this.#prior
     const baseline = this.find(baselineTick)
     if (baselineTick >= 0 && baseline === undefined) return 'no-baseline'
     const bodyAt = this.#reader.position
     const tailAt = bodyAt + (bodyBytes < 0 ? this.#reader.left : bodyBytes)
     const from = baseline === undefined ? tick : baselineTick
     const earlier = this.find(this.#baselineOf[from % KEPT_TICKS] ?? -1)
-    const body = decoder.decodeBody(bytes, bodyAt, tailAt - bodyAt, baseline, from, tick, newest, this.events, earlier)
+    const body = decoder.decodeBody(
+      bytes,
+      bodyAt,
+      tailAt - bodyAt,
+      baseline,
+      from,
+      tick,
+      newest,
+      events,
+      earlier,
+      prior,
+    )
     if (body !== 'ok') return body === 'malformed' ? body : 'wrong-body'
     const tail = decoder.decodeTail(bytes, tailAt, bytes.length - tailAt, this.#seat, baseline, newest)
     if (tail !== 'ok') return tail === 'malformed' ? tail : 'wrong-tail'
     this.#baselineOf[tick % KEPT_TICKS] = baselineTick
+    this.#prior = prior
     this.put(tick, newest)
     return 'ok'
   }

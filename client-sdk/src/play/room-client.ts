@@ -90,6 +90,7 @@ export class RoomClient {
     timeline.look(nowMs)
     timeline.shift(tickZeroMs, nowMs)
     timeline.linkReplaced(nowMs)
+    snapshots.forgetPriors()
     if (owner !== 'same') {
       snapshots.clear(tick)
       this.display.playback.forgetAfter(tick)

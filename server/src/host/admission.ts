@@ -221,7 +221,7 @@ export class Admission {
   /** Gives a new player a seat, or lets a spectator in. With a ticket, no limits of its address (`budget`) apply. */
   private place(hello: HelloMessage, link: Link, grant: Grant, budget?: AddressBudget): Participant {
     const id = hello.room ?? grant.ticket?.room ?? DEFAULT_ROOM
-    if (hello.spectate !== undefined) return this.placeSpectator(id, link, hello.spectate, grant)
+    if (hello.spectate !== undefined) return this.placeSpectator(id, link, hello, hello.spectate, grant)
     const known = this.runner.roomNamed(id)
     const isBot = grant.isBot === true
     if (known === undefined && (hello.create === false || isBot)) throw noRoom(id)
@@ -243,9 +243,9 @@ export class Admission {
     return room.connect(player)
   }
 
-  private clientOf({ script, countsWarnings }: HelloMessage) {
+  private clientOf({ script, countsWarnings, takesPriors }: HelloMessage) {
     const hasOtherPage = script !== undefined && this.options.handleRequest?.hasFile?.(script) === false
-    return { countsWarnings: countsWarnings === true, hasOtherPage }
+    return { countsWarnings: countsWarnings === true, hasOtherPage, takesPriors: takesPriors === true }
   }
 
   private roomGone(id: string): NetError {
@@ -322,7 +322,8 @@ export class Admission {
   }
 
   /** A spectator never creates a room, and does not keep one open. */
-  private placeSpectator(id: string, link: Link, delayMs: number, { ticket, identity }: Grant): Participant {
+  private placeSpectator(id: string, link: Link, hello: HelloMessage, delayMs: number, grant: Grant): Participant {
+    const { ticket, identity } = grant
     const { spectators } = this.options
     checkDelay(spectators, delayMs)
     const room = this.runner.roomNamed(id)
@@ -333,6 +334,7 @@ export class Admission {
       const problem = `all ${spectators.max} places for spectators of the room "${id}" are taken.`
       throw new NetError('ROOM_FULL', problem, 'Try again later, or raise `spectators.max` of the server.')
     }
+    spectator.player.connection.client.takesPriors = hello.takesPriors === true
     // A spectator needs no seat, so the one reserved by its ticket becomes free.
     if (ticket !== undefined) room.seats.free.release(ticket.id)
     return spectator

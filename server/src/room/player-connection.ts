@@ -44,9 +44,9 @@ export class PlayerConnection {
   endReason: CloseReason | undefined
   /**
    * `countsWarnings`: it counts warnings among the game's messages. `hasOtherPage`: its page is not the one that this
-   * server serves, but most often an earlier version.
+   * server serves, but most often an earlier version. `takesPriors`: it can use the priors that the server learns.
    */
-  client = { countsWarnings: false, hasOtherPage: false }
+  client = { countsWarnings: false, hasOtherPage: false, takesPriors: false }
   bytesSent = 0
   readonly outbox: Outbox | undefined
   /** The game's messages to this player: how many there were, and the newest ones. */

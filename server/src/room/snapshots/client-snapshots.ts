@@ -1,5 +1,6 @@
 /** Which snapshots one client was sent, which it has, and how good the connection to it is. */
 import type { InputMessageHead } from '@tickmesh/shared/internal'
+import { ClientPrior } from './client-prior.ts'
 import { NetworkQuality } from './network-quality.ts'
 import { RoundTrip } from './round-trip.ts'
 import { SentTicks } from './sent-ticks.ts'
@@ -15,6 +16,7 @@ export class ClientSnapshots {
   readonly sent = new SentTicks()
   trip = new RoundTrip()
   path = new NetworkQuality()
+  prior = new ClientPrior()
   /** The newest snapshot that the client has acknowledged; -1: none. */
   ackTick = -1
   lastFrameTick: number
@@ -40,6 +42,7 @@ export class ClientSnapshots {
   /** Call this when the client has a new connection. With `keepsTrip`, the measured round trip stays valid. */
   newLink(tick: number, nowMs: number, keepsTrip: boolean): void {
     this.path = new NetworkQuality()
+    this.prior = new ClientPrior()
     this.sent.newLink()
     if (!keepsTrip) this.trip = new RoundTrip()
     this.ackTick = -1

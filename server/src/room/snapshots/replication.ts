@@ -26,6 +26,7 @@ import { FrameBatch } from './frame-batch.ts'
 import { FrameBody, type ReplicationSources } from './frame-body.ts'
 import { BODY_AT, type FrameMemory } from './frame-memory.ts'
 import { FramePlan } from './frame-plan.ts'
+import type { PriorLearner } from './prior-learner.ts'
 import type { WireTools } from './wire-tools.ts'
 
 /** Called when a client reports that it computes the movement of some entities differently than the server. */
@@ -55,6 +56,8 @@ export class Replication {
   /** Used only with interest management: collects the frames of a tick and sends them together. */
   private readonly batch: FrameBatch | undefined
   private readonly plan: FramePlan
+  /** Not used with interest management: a prior would tell a client about the entities that are hidden from it. */
+  private readonly learner: PriorLearner | undefined
   private readonly onPlainType: SuspectListener
   private readonly body: FrameBody
   private readonly head = createFrameHead()
@@ -67,6 +70,8 @@ export class Replication {
   private readonly suspects: Uint16Array
   /** How many ticks the standbys are behind. If this shard died now, the room would continue without these ticks. */
   behind = 0
+  /** How far the clients of the next `send` are behind the match. Only spectators are. */
+  delayMs = 0
   private someLosePackets = false
   /** True while the last frames are sent, after which the connections close. */
   private isLast = false
@@ -87,6 +92,7 @@ export class Replication {
     this.interest = sources.interest
     if (sources.interest !== undefined) this.batch = new FrameBatch(this.memory, game.maxPlayers)
     this.plan = new FramePlan(game, sources.history, options)
+    this.learner = sources.interest === undefined ? tools.learner : undefined
     this.onPlainType = onPlainType
     this.tag = epochTag(options.epoch)
     this.plainTypes = sources.interest?.plainTypes ?? new Uint8Array(game.entities.length)
@@ -121,6 +127,7 @@ export class Replication {
     if (current === undefined) return
     const extra = overload === 0 && tick % this.extraTicks === 0
     const spread = this.interest === undefined ? 0 : 1
+    const prior = this.learner?.priorAt(dueMs, this.delayMs)
     this.plan.begin()
     this.someLosePackets = false
     for (let i = 0; i < players.length; i++) {
@@ -133,6 +140,7 @@ export class Replication {
       if (this.isLast) snapshots.nextBaseline = this.plan.lastBaselineOf(player, tick)
       else snapshots.nextBaseline = isDue ? this.plan.baselineOf(player, tick, nowMs) : NO_FRAME
       snapshots.nextEarlier = this.plan.earlierOf(player, tick)
+      if (snapshots.nextBaseline !== NO_FRAME) snapshots.prior.update(prior, connection, snapshots.ackTick, tick, nowMs)
       this.counts.framesSkipped += snapshots.framesSkipped - skipped
     }
     this.head.overload = overload
@@ -195,23 +203,26 @@ export class Replication {
     body.earlier = earlierTick < 0 ? undefined : history.find(earlierTick)
     body.baselineTick = baselineTick === FULL ? body.tick : baselineTick
     body.plainTypes = plainTypes
-    const end = this.writeBody()
+    const prior = model.snapshots.prior.entries
+    if (this.head.overload === 0 && model.connection.client.takesPriors) this.learner?.see(body, nowMs)
+    const end = this.writeBody(prior)
     for (let i = first; i < players.length; i++) {
       const player = players[i]
       if (player === undefined) continue
       const { snapshots } = player
       if (snapshots.nextBaseline !== baselineTick || snapshots.nextEarlier !== earlierTick) continue
-      if (!equalTypes(snapshots.plainTypes ?? this.plainTypes, plainTypes)) continue
+      if (snapshots.prior.entries !== prior || !equalTypes(snapshots.plainTypes ?? this.plainTypes, plainTypes))
+        continue
       snapshots.nextBaseline = NO_FRAME
       this.sendFrame(player, baselineTick, end, nowMs)
     }
   }
 
   /** Encodes the part of the frame that clients can share. Returns the offset at which it ends. */
-  private writeBody(): number {
+  private writeBody(prior?: Uint8Array): number {
     this.counts.bodiesEncoded++
     for (;;) {
-      const end = this.encoder.writeBody(this.body, this.memory.bytes, BODY_AT)
+      const end = this.encoder.writeBody(this.body, this.memory.bytes, BODY_AT, prior)
       if (end >= 0) return end
       this.memory.grow()
     }
@@ -248,6 +259,7 @@ export class Replication {
     head.usedCount = this.body.tick - player.snapshots.lastFrameTick
     player.input.report(head, nowMs)
     head.bodyBytes = bodyBytes
+    head.prior = player.snapshots.prior.announced
     const writer = memory.writer.start(memory.head)
     const isProvisional = this.behind > 0 && this.tag >= 0
     writer.u8(isProvisional ? PROVISIONAL_SNAPSHOT : this.tag < 0 ? SNAPSHOT : TAGGED_SNAPSHOT)

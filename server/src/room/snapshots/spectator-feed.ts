@@ -225,6 +225,7 @@ export class SpectatorFeed {
       const audience = this.audiences[a]
       if (audience === undefined) continue
       const seen = tick - audience.delayTicks
+      this.replication.delayMs = Math.ceil((audience.delayTicks * 1000) / this.game.tickRate)
       if (this.endReason !== undefined && seen >= this.endTick) this.showEnd(audience, seen, dueMs)
       this.talk(audience, seen, tickZeroMs)
       if (audience.spectators.length === 0) this.audiences.splice(a, 1)

@@ -5,6 +5,7 @@
  */
 import type { NetErrorCode } from '../../error.ts'
 import { isErrorCode } from '../../link/close-codes.ts'
+import { PRIOR_ENTRY_BYTES } from '../snapshots/learned-prior.ts'
 import { type AttributePatch, isAttributePatch } from './attribute-patch.ts'
 import {
   accept,
@@ -64,6 +65,8 @@ export interface HelloMessage {
   readonly prepare?: boolean
   /** True if the client counts warnings in `heard`, too. The server then sends those again that were lost. */
   readonly countsWarnings?: boolean
+  /** True if the client understands `prior` messages. */
+  readonly takesPriors?: boolean
   /**
    * The name of the page's script, such as `index-4f2a.js`. Bundlers put a hash of the code into it, so it tells pages of
    * an earlier version.
@@ -209,6 +212,12 @@ export interface MovedMessage {
   readonly epoch?: EpochTriple
 }
 
+/** A prior that the server has learned (see learned-prior.ts). The head of a frame says when it starts to use it. */
+export interface PriorMessage {
+  readonly t: 'prior'
+  readonly entries: Uint8Array
+}
+
 /** The hello was refused. The server then closes the connection. */
 export interface RefusedMessage {
   readonly t: 'refused'
@@ -270,6 +279,7 @@ export type ServerMessage =
   | StandbyMessage
   | MovingMessage
   | ReadyMessage
+  | PriorMessage
 
 export const MAX_SPECTATOR_DELAY_MS = 120_000
 
@@ -339,6 +349,8 @@ export function parseServerMessage(value: unknown): Parsed<ServerMessage> {
       return take<StandbyMessage>('standby', value, STANDBY)
     case 'moving':
       return take<MovingMessage>('moving', value, MOVING)
+    case 'prior':
+      return take<PriorMessage>('prior', value, PRIOR)
     case 'ready':
       return accept({ t: 'ready' })
     default:
@@ -362,7 +374,7 @@ const isGameId = (value: unknown): value is string => typeof value === 'string' 
 
 function parseHello(value: Fields): Parsed<HelloMessage> {
   const { protocol, game, schema, room, create, resume, ticket, auth, options, spectate, epoch } = value
-  const { heard, prepare, countsWarnings, script, created } = value
+  const { heard, prepare, countsWarnings, takesPriors, script, created } = value
   if (!isWhole(protocol, 0, 0xffff)) return refuse('hello.protocol must be a whole number from 0 to 65535')
   if (!isGameId(game)) return refuse('hello.game must be 1 to 40 of a-z, 0-9 and "-", and not begin with "-"')
   if (!isWhole(schema, 0, 0xffff_ffff)) return refuse('hello.schema must be a whole number from 0 to 4294967295')
@@ -381,11 +393,13 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
   if (!isOptional(heard, isCount)) return refuse('hello.heard must be a whole number from 0 up')
   if (!isOptional(prepare, isBoolean)) return refuse('hello.prepare must be a boolean')
   if (!isOptional(countsWarnings, isBoolean)) return refuse('hello.countsWarnings must be a boolean')
+  if (!isOptional(takesPriors, isBoolean)) return refuse('hello.takesPriors must be a boolean')
   if (!isOptional(script, isScript))
     return refuse(`hello.script must be a text of up to ${MAX_SCRIPT_LENGTH} characters`)
   if (!isOptional(created, isPlainObject)) return refuse('hello.created must be a plain object')
   const optional = given({ room, create, resume, ticket, auth, options, spectate, epoch, heard, prepare })
-  return accept({ t: 'hello', protocol, game, schema, ...optional, ...given({ countsWarnings, script, created }) })
+  const page = given({ countsWarnings, takesPriors, script, created })
+  return accept({ t: 'hello', protocol, game, schema, ...optional, ...page })
 }
 
 function parsePing({ id }: Fields): Parsed<PingMessage> {
@@ -448,6 +462,9 @@ const WELCOME: Checks<WelcomeMessage> = {
   created: optional(isPlainObject),
 }
 const GOT: Checks<GotMessage> = { heard: isCount }
+const PRIOR: Checks<PriorMessage> = {
+  entries: (value): value is Uint8Array => value instanceof Uint8Array && value.length % PRIOR_ENTRY_BYTES === 0,
+}
 const STANDBY: Checks<StandbyMessage> = { urls: isUrls }
 const MOVING: Checks<MovingMessage> = { url: text(MAX_URL_LENGTH) }
 const MOVED: Checks<MovedMessage> = { url: text(MAX_URL_LENGTH), room: isRoomId, epoch: optional(isEpochTriple) }

@@ -44,6 +44,8 @@ export interface FrameHead {
   sendOffsetMs: number
   /** How overloaded the server is, from 0 (not at all) to 3. */
   overload: number
+  /** The number, 1 to 15, of the learned prior that this and all later frames use. 0: the same as before. */
+  prior: number
   /**
    * Length of the public part of the snapshot. The player's private part follows it. -1 if there is no private part.
    */
@@ -81,6 +83,7 @@ export function createFrameHead(): FrameHead {
     holdMs: 0,
     sendOffsetMs: 0,
     overload: 0,
+    prior: 0,
     bodyBytes: -1,
   }
 }
@@ -94,7 +97,10 @@ export function encodeFrameHead(writer: ByteWriter, head: FrameHead, ticksPerSna
   const full = baselineTick < 0
   const afterLast = !full && count > 0 && baselineTick === tick - count
   const rare =
-    (head.overload & 3) | (head.lateInputs > 0 ? RARE_LATE : 0) | (head.refusedPresses > 0 ? RARE_REFUSED : 0)
+    (head.overload & 3) |
+    ((head.prior & 15) << 4) |
+    (head.lateInputs > 0 ? RARE_LATE : 0) |
+    (head.refusedPresses > 0 ? RARE_REFUSED : 0)
   let flags = full ? FULL : 0
   if (count === ticksPerSnapshot) flags |= USUAL_COUNT
   if (afterLast) flags |= LAST_FRAME
@@ -153,7 +159,7 @@ export function decodeFrameHead(
   const refused = (rare & RARE_REFUSED) !== 0 ? reader.u8() : 0
   const bodyBytes = (flags & HAS_TAIL) !== 0 ? reader.varint() : -1
   if (!reader.ok || bodyBytes > reader.left || baselineTick < -1 || (usedMask & ~all) !== 0) return false
-  if (hold > MAX_SIXTEENTHS || send > MAX_SIXTEENTHS || rare > 15) return false
+  if (hold > MAX_SIXTEENTHS || send > MAX_SIXTEENTHS) return false
   if ((flags & HAS_NEWEST) !== 0 && !(newestInputTick >= 0 && newestInputTick <= 0x7fff_ffff)) return false
   head.tick = tick
   head.baselineTick = baselineTick
@@ -167,6 +173,7 @@ export function decodeFrameHead(
   head.holdMs = hold / 16
   head.sendOffsetMs = send / 16
   head.overload = rare & 3
+  head.prior = rare >> 4
   head.bodyBytes = bodyBytes
   return true
 }

@@ -91,7 +91,7 @@ export class SnapshotDecoder {
    * values. The events after `baselineTick` up to `tick` are written to `events`.
    *
    * `earlier` is the snapshot that was the baseline when `baseline` was decoded. Leave it out if it is no longer
-   * stored.
+   * stored. `prior` is the learned prior with which the server encoded the frame, if any.
    */
   decodeBody(
     bytes: Uint8Array,
@@ -103,6 +103,7 @@ export class SnapshotDecoder {
     out: Int32Array,
     events: EventLog | undefined,
     earlier?: Int32Array,
+    prior?: Uint8Array,
   ): DecodeStatus {
     assert(out !== baseline, 'a body must not be decoded into its own baseline')
     const layout = this.#layout
@@ -114,7 +115,7 @@ export class SnapshotDecoder {
     if (!(windowTicks >= (baseline === undefined ? 0 : 1) && windowTicks <= MAX_WINDOW_TICKS)) return 'malformed'
     decoder.start(bytes, offset, length)
     this.#outOfRange = false
-    const age = this.#models.beginBody(ageClass(layout.game, windowTicks))
+    const age = this.#models.beginBody(ageClass(layout.game, windowTicks), prior)
     this.#beginOut(baseline, tick, out)
     if (baseline !== undefined && !this.#readTrends(age, baselineTick, earlier)) return 'check-failed'
     decodePresence(decoder, table, layout, baseline, out)

@@ -8,6 +8,7 @@
  */
 import { NetError } from '../../error.ts'
 import type { CompiledGame } from '../../game/compiled.ts'
+import type { ModelTable } from '../bytes/bit-model.ts'
 import { RangeEncoder } from '../bytes/range-coder.ts'
 import type { BodyInput } from './body-input.ts'
 import { makeLayout, type SnapshotLayout } from './snapshot-layout.ts'
@@ -34,11 +35,28 @@ export class SnapshotEncoder {
    * baseline is more than MAX_WINDOW_TICKS old.
    */
   encodeBody(input: BodyInput): Uint8Array {
+    const end = this.bodyBytes(input, undefined)
+    return this.bytes.subarray(0, end)
+  }
+
+  /** Returns the length of a body that is encoded with this learned prior. */
+  bodyBytes(input: BodyInput, prior: Uint8Array | undefined): number {
     for (;;) {
-      const end = this.writeBody(input, this.bytes, 0)
-      if (end >= 0) return this.bytes.subarray(0, end)
+      const end = this.writeBody(input, this.bytes, 0, prior)
+      if (end >= 0) return end
       this.grow()
     }
+  }
+
+  /**
+   * Encodes a body without a learned prior, and returns the bit models as it has left them. Those that it did not use
+   * are untrained. The next call of any method overwrites the result.
+   */
+  modelsAfter(input: BodyInput): ModelTable {
+    const { table } = this.writer.models
+    table.set(this.layout.untrained)
+    this.bodyBytes(input, undefined)
+    return table
   }
 
   /**
@@ -55,11 +73,11 @@ export class SnapshotEncoder {
 
   /**
    * Writes the public part of a snapshot message into `into`, starting at `offset`. Returns the offset after it, or -1
-   * if there is not enough room.
+   * if there is not enough room. `prior` is a learned prior that the client has.
    */
-  writeBody(input: BodyInput, into: Uint8Array, offset: number): number {
+  writeBody(input: BodyInput, into: Uint8Array, offset: number, prior?: Uint8Array): number {
     this.range.start(into, offset)
-    this.writer.writeBody(this.range, input)
+    this.writer.writeBody(this.range, input, prior)
     const end = this.range.finish()
     return this.range.overflowed ? -1 : end
   }

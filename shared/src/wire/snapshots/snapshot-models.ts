@@ -3,6 +3,7 @@
  * start values before the next one.
  */
 import type { ModelTable } from '../bytes/bit-model.ts'
+import { applyLearnedPrior } from './learned-prior.ts'
 import { parsePrior } from './prior.ts'
 import { AGE_CLASSES, type SnapshotLayout } from './snapshot-layout.ts'
 
@@ -13,25 +14,29 @@ export class SnapshotModels {
   readonly #ageBase: number
   readonly #ageModels: number
   readonly #prior: ModelTable
+  /** The start values for bodies: those of `#prior`, with the changes of `#learned`. */
+  readonly #start: ModelTable
+  #learned: Uint8Array | undefined
   readonly #sections: { readonly live: ModelTable; readonly start: ModelTable }[] = []
 
   /** Throws BAD_DEFINITION if the game's `prior` is damaged or does not fit the game's definition. */
   constructor(layout: SnapshotLayout) {
     const { prior } = layout.game
     this.#prior = prior === '' ? layout.untrained : parsePrior(prior, layout.modelCount).models
+    this.#start = this.#prior.slice()
     this.table = new Uint32Array(layout.modelCount)
     this.tailBase = layout.sharedModels
     this.#ageBase = layout.sharedModels + layout.tailModels
     this.#ageModels = layout.ageModels
     this.#addSection(0, layout.sharedModels)
-    this.#addSection(this.tailBase, layout.tailModels)
+    this.#addSection(this.tailBase, layout.tailModels, this.#prior)
     for (let age = 0; age < AGE_CLASSES; age++) this.#addSection(this.#ageBase + age * this.#ageModels, this.#ageModels)
   }
 
-  #addSection(from: number, length: number): void {
+  #addSection(from: number, length: number, start = this.#start): void {
     this.#sections.push({
       live: this.table.subarray(from, from + length),
-      start: this.#prior.subarray(from, from + length),
+      start: start.subarray(from, from + length),
     })
   }
 
@@ -42,9 +47,15 @@ export class SnapshotModels {
 
   /**
    * Resets the bit models for the public part of a snapshot. Some bit models exist once for each `age` (see
-   * AGE_CLASSES): add the result to their indexes.
+   * AGE_CLASSES): add the result to their indexes. `learned` is a prior that the server has learned; its bytes must
+   * never change.
    */
-  beginBody(age: number): number {
+  beginBody(age: number, learned?: Uint8Array): number {
+    if (learned !== this.#learned) {
+      this.#learned = learned
+      this.#start.set(this.#prior)
+      if (learned !== undefined) applyLearnedPrior(learned, this.#start)
+    }
     this.#reset(0)
     this.#reset(2 + age)
     return this.#ageBase + age * this.#ageModels

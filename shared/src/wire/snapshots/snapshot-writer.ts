@@ -73,12 +73,12 @@ export class SnapshotWriter {
   }
 
   /** Throws BAD_ARGUMENT if the baseline is too old, or is not older than the snapshot. */
-  writeBody(sink: BitSink, input: BodyInput): void {
+  writeBody(sink: BitSink, input: BodyInput, prior?: Uint8Array): void {
     const { layout, table, timeline } = this
     const { baseline, baselineTick, current, tick } = input
     const windowTicks = tick - baselineTick
     checkWindow(windowTicks, baseline === undefined ? 0 : 1)
-    const age = this.models.beginBody(ageClass(layout.game, windowTicks))
+    const age = this.models.beginBody(ageClass(layout.game, windowTicks), prior)
     encodeResidual(sink, table, layout.seed, (current[HEADER_SEED] ?? 0) - (baseline?.[HEADER_SEED] ?? 0))
     this.writeTrends(sink, age, input)
     encodePresence(sink, table, layout, baseline, current)

@@ -71,6 +71,7 @@ const anyHead = fc
     hold: fc.integer({ min: 0, max: 0xffff }),
     send: fc.integer({ min: 0, max: 0xffff }),
     overload: fc.integer({ min: 0, max: 3 }),
+    prior: fc.integer({ min: 0, max: 15 }),
     body: fc.oneof(fc.constant(-1), fc.integer({ min: 0, max: 3000 })),
   })
   .map((drawn): FrameHead => {
@@ -91,6 +92,7 @@ const anyHead = fc
       holdMs: drawn.echo < 0 ? 0 : drawn.hold / 16,
       sendOffsetMs: drawn.send / 16,
       overload: drawn.overload,
+      prior: drawn.prior,
       bodyBytes: drawn.body,
     }
   })
@@ -168,12 +170,11 @@ test('heads that no encoder writes are refused', () => {
   // The previous frame must be at most 32 ticks older.
   expect(read([1 | allUsed, 9, 0, 0, 0, 32, 0, 0])).toBe(true)
   expect(read([1 | allUsed, 9, 0, 0, 0, 33, 0, 0])).toBe(false)
-  // Times that are too long are refused, and so are unknown bits.
+  // Times that are too long are refused.
   expect(read([usual | lastFrame | allUsed | echo, 5, 0, 0, 9, 0xff, 0xff, 3, 0])).toBe(true)
   expect(read([usual | lastFrame | allUsed | echo, 5, 0, 0, 9, 0x80, 0x80, 4, 0])).toBe(false)
   expect(read([usual | lastFrame | allUsed, 5, 0, 0, 0x80, 0x80, 4])).toBe(false)
   expect(read([usual | lastFrame | allUsed | rare, 5, 0, 0, 0, 3])).toBe(true)
-  expect(read([usual | lastFrame | allUsed | rare, 5, 0, 0, 0, 16])).toBe(false)
 })
 
 test('random, mutated and cut heads never throw, and refused ones change nothing', () => {
