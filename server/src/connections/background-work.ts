@@ -21,7 +21,6 @@ export interface BackgroundWorkOptions {
 const PAUSE_MS = 10
 
 interface Waiting {
-  readonly address: string
   readonly sinceMs: number
   readonly go: () => void
 }
@@ -30,8 +29,9 @@ export class BackgroundWork {
   readonly #timer: TickTimer
   readonly #nextTickMs: () => number
   readonly #options: Required<BackgroundWorkOptions>
-  /** The waiting jobs, in the order in which they will run. */
-  readonly #waiting: Waiting[] = []
+  /** The waiting jobs of each address. The address whose turn is next comes first. */
+  readonly #queues = new Map<string, Waiting[]>()
+  #waiting = 0
   #busyUntilMs = Number.NEGATIVE_INFINITY
   #doneMs = Number.NEGATIVE_INFINITY
   #planned = false
@@ -44,7 +44,7 @@ export class BackgroundWork {
   }
 
   get waiting(): number {
-    return this.#waiting.length
+    return this.#waiting
   }
 
   /**
@@ -53,30 +53,17 @@ export class BackgroundWork {
    */
   when(address: string, go: () => void): boolean {
     const nowMs = this.#timer.nowMs()
-    if (this.#waiting.length === 0 && this.#hasTime(nowMs)) {
+    if (this.#waiting === 0 && this.#hasTime(nowMs)) {
       this.#do(go, nowMs)
       return true
     }
-    let same = 0
-    for (const waiting of this.#waiting) if (waiting.address === address) same++
-    if (same >= this.#options.maxPerAddress || this.#waiting.length >= this.#options.maxWaiting) return false
-    this.#waiting.splice(this.#placeOf(same), 0, { address, sinceMs: nowMs, go })
+    const queue = this.#queues.get(address) ?? []
+    if (queue.length >= this.#options.maxPerAddress || this.#waiting >= this.#options.maxWaiting) return false
+    queue.push({ sinceMs: nowMs, go })
+    this.#queues.set(address, queue)
+    this.#waiting++
     this.#plan(nowMs)
     return true
-  }
-
-  /**
-   * Returns where in the queue a new job belongs. The queue has the first job of each address, then the second job of
-   * each, and so on. `round` is how many jobs of the new job's address are waiting already.
-   */
-  #placeOf(round: number): number {
-    const rounds = new Map<string, number>()
-    for (const [at, { address }] of this.#waiting.entries()) {
-      const before = rounds.get(address) ?? 0
-      if (before > round) return at
-      rounds.set(address, before + 1)
-    }
-    return this.#waiting.length
   }
 
   #hasTime(nowMs: number): boolean {
@@ -104,17 +91,22 @@ export class BackgroundWork {
   #look(): void {
     this.#planned = false
     const nowMs = this.#timer.nowMs()
-    const first = this.#waiting[0]
-    if (first === undefined) return
+    const [address, queue] = this.#queues.entries().next().value ?? []
+    const first = queue?.[0]
+    if (address === undefined || queue === undefined || first === undefined) return
     const isLong =
       nowMs - Math.max(first.sinceMs, this.#doneMs) >= this.#options.patienceMs && nowMs >= this.#busyUntilMs
     try {
       if (!this.#hasTime(nowMs) && !isLong) return
-      this.#waiting.shift()
+      queue.shift()
+      this.#waiting--
+      // The address goes to the end of the line.
+      this.#queues.delete(address)
+      if (queue.length > 0) this.#queues.set(address, queue)
       this.#do(first.go, nowMs)
     } finally {
       // Even if this job threw an error, the waiting jobs must run.
-      if (this.#waiting.length > 0) this.#plan(this.#timer.nowMs())
+      if (this.#waiting > 0) this.#plan(this.#timer.nowMs())
     }
   }
 }
