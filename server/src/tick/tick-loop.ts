@@ -42,6 +42,8 @@ const LONG_TICK_MS = 100
 const MAX_SKIPPED_COUNTED = 1_000
 /** Rooms with a low tick rate may run this many overdue ticks in a row, even if that is more than `CATCH_UP_MS`. */
 const CATCH_UP_TICKS = 4
+/** A dozing room runs this long after a tick of a room that is awake is due: behind it, but in the same wake-up. */
+const BEHIND_MS = 0.001
 
 export interface TickLoopOptions {
   /** Called when a room's `tick` has thrown an error. The loop has already removed the room. */
@@ -119,6 +121,23 @@ class Entry {
       this.wakeMs = this.dueMs(nextTick + this.#dozingTicks - 1)
       this.excusedMs = this.wakeMs
     }
+  }
+
+  get isDozing(): boolean {
+    return this.#dozingTicks > 1
+  }
+
+  /**
+   * Lets a dozing room wait for the next tick of a room that is awake, and run right after it. So its group of ticks
+   * needs no wake-up of its own, and does not run just before that tick. It waits for one more group at most.
+   */
+  waitBehind(awake: Entry): void {
+    if (this.wakeMs === this.nextDueMs || awake.isDozing) return
+    const tick = Math.ceil(((this.wakeMs - BEHIND_MS - awake.tickZeroMs) * awake.rate) / 1000)
+    const behindMs = awake.dueMs(tick) + BEHIND_MS
+    if (behindMs - this.wakeMs > this.#dozingTicks * this.#intervalMs) return
+    this.wakeMs = behindMs
+    this.excusedMs = behindMs
   }
 
   postpone(ticks: number): void {
@@ -216,6 +235,8 @@ export class TickLoop {
   #cancelWake: (() => void) | undefined
   #wakeMs = Number.POSITIVE_INFINITY
   #running = false
+  /** The room that ran last, of those that do not doze. */
+  #awake: Entry | undefined
   /** Since when the ticks of all rooms are stopped; undefined if they run. */
   #pausedMs: number | undefined
   readonly #onWake = (): void => this.#run()
@@ -279,7 +300,8 @@ export class TickLoop {
       )
     }
     const nowMs = this.#timer.nowMs()
-    const firstDueMs = nowMs + phaseInWidestGap(this.#heap, nowMs, 1000 / rate)
+    const awake = this.#heap.filter(({ isDozing }) => !isDozing)
+    const firstDueMs = nowMs + phaseInWidestGap(awake, nowMs, 1000 / rate)
     const timeline = { tickZeroMs: firstDueMs - (firstTick * 1000) / rate, nextTick: firstTick }
     const entry = new Entry(room, rate, timeline, this.#timer, this.#onChange)
     this.#place(entry)
@@ -330,6 +352,8 @@ export class TickLoop {
     // The skipped ticks never ran, but players missed them. So they count with the time by which they were late.
     for (let n = 1; n <= skipped && n <= MAX_SKIPPED_COUNTED; n++) this.lateness.record(lateMs + n * intervalMs)
     entry.plan(tick + 1, nowMs)
+    if (!entry.isDozing) this.#awake = entry
+    else if (this.#awake !== undefined) entry.waitBehind(this.#awake)
     siftDown(this.#heap, 0)
     try {
       if (skipped > 0) entry.room.timelineShifted(skipped)
@@ -354,9 +378,11 @@ export class TickLoop {
    */
   #place(entry: Entry): boolean {
     const heap = this.#heap
+    if (entry.isDozing && this.#awake !== undefined) entry.waitBehind(this.#awake)
     let at = heap.indexOf(entry)
     if (at < 0) at = heap.push(entry) - 1
     if (entry.paused || entry.removed) {
+      if (entry === this.#awake) this.#awake = undefined
       const last = heap.pop()
       if (last !== undefined && last !== entry) heap[at] = last
     }

@@ -124,6 +124,36 @@ describe('the tick loop', () => {
     expect(handle.skippedTicks).toBe(0)
   })
 
+  it('runs dozing rooms right after a room that is awake, so that they neither delay it nor need wake-ups', () => {
+    const machine = new Machine()
+    let wakes = 0
+    const timer: TickTimer = {
+      nowMs: () => machine.nowMs(),
+      wakeAt: (timeMs, run) =>
+        machine.wakeAt(timeMs, () => {
+          wakes++
+          run()
+        }),
+    }
+    const loop = new TickLoop(timer, { onFailure: fail })
+    const rooms = Array.from({ length: 13 }, () => new Counting())
+    for (const room of rooms) room.onTick = () => machine.work(0.1)
+    const [awake = new Counting(), ...dozing] = rooms
+    loop.add(awake, 60)
+    for (const room of dozing) {
+      machine.scheduler.runUntil(machine.scheduler.now() + 23)
+      loop.add(room, 60).doze(6)
+    }
+    machine.scheduler.runUntil(500)
+    wakes = 0
+    const from = rooms.map(({ ticks }) => ticks.length)
+    machine.scheduler.runUntil(2_500)
+    const ran = rooms.map(({ ticks }, n) => ticks.length - (from[n] ?? 0))
+    expect(wakes).toBe(ran[0])
+    expect(Math.max(...awake.lateMs.slice(from[0]))).toBeLessThan(0.05)
+    for (const count of ran) expect(Math.abs(count - (ran[0] ?? 0))).toBeLessThanOrEqual(6)
+  })
+
   it('numbers ticks without a gap, starts none early, and limits how late they are', () => {
     fc.assert(
       fc.property(
