@@ -1,6 +1,14 @@
 /** A joined room: passes messages between the link, the simulation and the page, and runs ticks and display frames. */
+
 import { type CloseReason, NetError, type Seat } from '@tickmesh/shared'
-import { type CompiledGame, packControl, type ServerMessage, World } from '@tickmesh/shared/internal'
+import {
+  type CompiledGame,
+  FULL_TEXTS,
+  mistake,
+  packControl,
+  type ServerMessage,
+  World,
+} from '@tickmesh/shared/internal'
 import { readServerMessage } from './connection/read-control.ts'
 import { EndListeners, Listeners, listenersOf, report } from './listeners.ts'
 import type { ClientHost } from './play/client-host.ts'
@@ -463,7 +471,11 @@ function sampled(sample: () => Values | undefined): Values {
   try {
     const values = sample()
     if (values !== undefined) return values
-    throw new NetError('BAD_ARGUMENT', '`sample` returned nothing.', 'Return an object: () => ({ move }).')
+    throw mistake(
+      'BAD_ARGUMENT',
+      '`sample`',
+      FULL_TEXTS && ['`sample` returned nothing.', 'Return an object: () => ({ move }).'],
+    )
   } catch (error) {
     report(error)
     return NOTHING

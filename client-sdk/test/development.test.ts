@@ -1,4 +1,4 @@
-/** Where `development` is on by default: Vite chooses the file behind `#development` by its build conditions. */
+/** Vite chooses the files behind `#development` and `#texts` by its build conditions. */
 import { fileURLToPath } from 'node:url'
 import { createServer, defaultClientConditions, defaultServerConditions, type ViteDevServer } from 'vite'
 import { afterEach, expect, it, vi } from 'vitest'
@@ -12,10 +12,11 @@ afterEach(async () => {
 })
 
 it.each([
-  ['development', 'client', 'development-on.ts'],
-  ['development', 'ssr', 'development-off.ts'],
-  ['production', 'client', 'development-off.ts'],
-] as const)('in %s, code for the %s gets %s', async (mode, environment, file) => {
+  ['development', 'client', 'development-on.ts', 'texts-full.ts'],
+  ['development', 'ssr', 'development-off.ts', 'texts-full.ts'],
+  ['production', 'client', 'development-off.ts', 'texts-short.ts'],
+  ['production', 'ssr', 'development-off.ts', 'texts-full.ts'],
+] as const)('in %s, code for the %s gets %s and %s', async (mode, environment, file, texts) => {
   vi.stubEnv('NODE_ENV', mode)
   vite = await createServer({
     configFile: false,
@@ -28,4 +29,6 @@ it.each([
   })
   const found = await vite.environments[environment].pluginContainer.resolveId('#development', importer)
   expect(found?.id).toMatch(new RegExp(`/${file}$`))
+  const foundTexts = await vite.environments[environment].pluginContainer.resolveId('#texts', importer)
+  expect(foundTexts?.id).toMatch(new RegExp(`/${texts}$`))
 })

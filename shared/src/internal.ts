@@ -3,6 +3,7 @@
  * need them.
  */
 export { IN_DEVELOPMENT } from '#development'
+export { FULL_TEXTS } from '#texts'
 export { assert } from './error.ts'
 export {
   COLUMN_FLAGS,
@@ -51,7 +52,6 @@ export type { JournalProblem } from './journal/journal-error.ts'
 export type { JournalNote } from './journal/journal-note.ts'
 export { JournalStream, type StreamMode } from './journal/journal-stream.ts'
 export { type JournalSink, JournalWriter, type JournalWriterOptions } from './journal/journal-writer.ts'
-
 export { recordsOf } from './journal/open-journal.ts'
 export { Replica, type ReplicaHead } from './journal/replica.ts'
 export { hashTick } from './journal/world-difference.ts'
@@ -77,6 +77,7 @@ export type { Lane, Link, LinkReceiver } from './link/link.ts'
 export { createLinkPair, type LinkPairOptions } from './link/memory-link.ts'
 export { type NativeChannelEvents, type NativeChannelPeer, NativeChannels } from './link/native-channels.ts'
 export { useNative } from './link/native-use.ts'
+export { mistake } from './mistake.ts'
 export { DeterminismGuard } from './sim/guard.ts'
 export {
   MAX_EXTRAPOLATED_TICKS,

@@ -1,5 +1,9 @@
 /**
- * Makes error messages about mistakes in a game definition detailed. Production builds use texts-short.ts instead.
- * FULL_TEXTS must stay a constant, so that a minifier can remove the long messages.
+ * What `#texts` is everywhere but in production pages, which get texts-short.ts. Both values must stay constants, so that
+ * a minifier can remove the code behind them.
  */
+
+/** Errors about mistakes in a game's code say what is wrong, and what to do. */
 export const FULL_TEXTS = true
+/** `defineGame` and the functions that declare fields check their arguments. */
+export const CHECKS_DEFINITIONS = true

@@ -1,5 +1,7 @@
 /**
- * In production builds, error messages about mistakes in a game definition are short, to save bytes. Code imports
- * `#texts`, and gets this file under the build condition `production`, which Vite and webpack set by themselves.
+ * What `#texts` is under the build conditions `browser` and `production`, which Vite and webpack set by themselves. It
+ * saves bytes in pages. texts-full.ts explains the values.
  */
 export const FULL_TEXTS = false
+/** A server checks its definition, and refuses pages whose definition is another one. */
+export const CHECKS_DEFINITIONS = false

@@ -2,8 +2,7 @@
  * Collects the player's input until the next tick: the current value of each held input, and the number of presses. For
  * each kind of press it also remembers what the screen showed at the last one.
  */
-import { NetError } from '@tickmesh/shared'
-import { type CompiledGame, toRaw } from '@tickmesh/shared/internal'
+import { type CompiledGame, FULL_TEXTS, mistake, toRaw } from '@tickmesh/shared/internal'
 import type { ViewStamp } from './playback.ts'
 
 type Sample = Readonly<Record<string, unknown>>
@@ -66,10 +65,13 @@ export class InputLatch {
   press(name: string, count: number, shown: ViewStamp, nowMs: number): void {
     const press = this.#game.presses.find((known) => known.name === name)
     if (press === undefined) {
-      throw new NetError(
+      throw mistake(
         'BAD_ARGUMENT',
-        `"${name}" is not a press.`,
-        `Presses are: ${this.#game.presses.map((known) => known.name).join(', ')}.`,
+        `the press "${name}"`,
+        FULL_TEXTS && [
+          `"${name}" is not a press.`,
+          `Presses are: ${this.#game.presses.map((known) => known.name).join(', ')}.`,
+        ],
       )
     }
     this.#add(press.index, count, shown, nowMs)

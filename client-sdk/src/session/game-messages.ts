@@ -1,10 +1,11 @@
 /** Encodes the game's messages to the server. Those from the server wait here until the page listens for them. */
-import { NetError } from '@tickmesh/shared'
 import {
   type CompiledGame,
   type CompiledMessage,
   decodeMessage,
   encodeMessage,
+  FULL_TEXTS,
+  mistake,
   packControl,
 } from '@tickmesh/shared/internal'
 import { type Listeners, listenersOf } from '../listeners.ts'
@@ -101,9 +102,12 @@ export class GameMessages {
 /** Throws BAD_ARGUMENT for a name that the game does not declare. `what` is the kind of name, for the error message. */
 export function checkDeclared(what: string, name: string, declared: readonly { readonly name: string }[]): void {
   if (declared.some((known) => known.name === name)) return
-  throw new NetError(
+  throw mistake(
     'BAD_ARGUMENT',
-    `the game declares no ${what} "${name}".`,
-    `It declares: ${declared.map((known) => known.name).join(', ')}.`,
+    `the ${what} "${name}"`,
+    FULL_TEXTS && [
+      `the game declares no ${what} "${name}".`,
+      `It declares: ${declared.map((known) => known.name).join(', ')}.`,
+    ],
   )
 }

@@ -1,13 +1,7 @@
-/** Checks the inputs of a game definition, and gives each of them an index. */
-import { FULL_TEXTS } from '#texts'
-import { checkCount, checkField, checkName, entriesOf, wrong } from './checks.ts'
+/** Gives each input of a game definition an index. */
 import type { CompiledEntity, CompiledLevel, CompiledPress } from './compiled.ts'
 import { type InputDefinition, toLevel } from './input.ts'
 import { heldLevelsOf } from './probe-motion.ts'
-
-const MAX_INPUTS = 32
-/** The object with a player's inputs has these properties already, so no input can have one of these names. */
-const TAKEN = new Set(['ints', 'floats', 'row', 'locked', 'world'])
 
 export interface CompiledInputs {
   readonly levels: CompiledLevel[]
@@ -16,50 +10,21 @@ export interface CompiledInputs {
   readonly sticks: number[]
 }
 
-export function compileInputs(gameId: string, inputs: Readonly<Record<string, InputDefinition>>): CompiledInputs {
+export function compileInputs(inputs: Readonly<Record<string, InputDefinition>>): CompiledInputs {
   const levels: CompiledLevel[] = []
   const presses: CompiledPress[] = []
   const sticks: number[] = []
-  for (const [name, input] of entriesOf(`${gameId}.input`, inputs)) {
-    checkName(`${gameId}.input`, name, TAKEN)
-    if (input?.kind === 'press') {
+  for (const [name, input] of Object.entries(inputs)) {
+    if (input.kind === 'press') {
       presses.push({ name, index: presses.length })
       continue
     }
-    if (input?.kind === 'level' && input.isStick === true) sticks.push(levels.length)
-    levels.push(...levelParts(`${gameId}.input.${name}`, name, input, levels.length))
+    if (input.kind === 'level' && input.isStick === true) sticks.push(levels.length)
+    const level = toLevel(input)
+    for (const { name: part, field } of level.parts)
+      levels.push({ name, part, field, index: levels.length, shared: false, private: level.private })
   }
-  checkCount(`${gameId}.input`, levels.length + presses.length, 0, MAX_INPUTS)
   return { levels, presses, sticks }
-}
-
-function levelParts(
-  place: string,
-  name: string,
-  input: Exclude<InputDefinition, { kind: 'press' }>,
-  first: number,
-): CompiledLevel[] {
-  if (input?.kind !== 'level') checkField(place, input)
-  const level = toLevel(input)
-  return level.parts.map(({ name: part, field }, at) => {
-    if (field.visibility !== 'public') {
-      throw wrong(
-        FULL_TEXTS && [
-          `${place} is ownerOnly or serverOnly, which only fields of entities can be.`,
-          'Use privateInput(...) to hide an input from other players.',
-        ],
-      )
-    }
-    if (field.kind === 'flags' || field.kind === 'float32') {
-      throw wrong(
-        FULL_TEXTS && [
-          `${place} is of kind ${field.kind}, which an input cannot be.`,
-          'Use bool, int, fixed, angle, enumeration or entityRef.',
-        ],
-      )
-    }
-    return { name, part, field, index: first + at, shared: false, private: level.private }
-  })
 }
 
 /**

@@ -136,3 +136,6 @@ export interface CompiledGame {
 
 export const SEAT_PRESENT = 0
 export const SEAT_LEVELS = 1
+
+/** At most this many ticks lie between two snapshots. */
+export const MAX_TICKS_PER_SNAPSHOT = 32

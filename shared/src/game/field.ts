@@ -2,7 +2,7 @@
  * Field types, with which a game declares its values. Each value is stored as a 32-bit integer, the raw value. For
  * `int`, `fixed` and `angle`, game code sees `raw * step`, so the value is a multiple of the field's step.
  */
-import { FULL_TEXTS } from '#texts'
+import { CHECKS_DEFINITIONS } from '#texts'
 import { checkName, wrong } from './checks.ts'
 
 export type FieldKind = 'int' | 'fixed' | 'angle' | 'bool' | 'flags' | 'enumeration' | 'entityRef' | 'float32'
@@ -51,6 +51,31 @@ export interface NumberOptions {
 
 const INT32_MAX = 2147483647
 
+function checkNumeric(kind: 'int' | 'fixed', min: number, max: number, step: number, initial: number): void {
+  const place = `${kind}(${min}, ${max}${kind === 'fixed' ? `, ${step}` : ''})`
+  if (!(Number.isFinite(min) && Number.isFinite(max) && Number.isFinite(step) && step > 0)) {
+    throw wrong([
+      `${place}: minimum, maximum and step must be finite, and the step above 0.`,
+      'Correct them, as in fixed(0, 800, 1/256).',
+    ])
+  }
+  if (!(min < max))
+    throw wrong([`${place}: the minimum ${min} is not below the maximum ${max}.`, 'Give the lower value first.'])
+  const rawMin = Math.round(min / step)
+  const rawMax = Math.round(max / step)
+  if (Math.abs(rawMin * step - min) > step * 1e-6 || Math.abs(rawMax * step - max) > step * 1e-6) {
+    throw wrong([
+      `${place}: minimum and maximum must be multiples of the step.`,
+      `Choose whole multiples of ${step}, or another step.`,
+    ])
+  }
+  if (rawMin < -INT32_MAX || rawMax > INT32_MAX) {
+    throw wrong([`${place} has more steps than fit into 32 bits.`, 'Make the range smaller or the step coarser.'])
+  }
+  if (!(initial >= min && initial <= max))
+    throw wrong([`${place}: the initial value ${initial} is out of range.`, `Choose a value from ${min} to ${max}.`])
+}
+
 function numeric(
   kind: 'int' | 'fixed',
   min: number,
@@ -58,50 +83,18 @@ function numeric(
   step: number,
   options: NumberOptions,
 ): Field<number, 'public'> {
-  const place = FULL_TEXTS && `${kind}(${min}, ${max}${kind === 'fixed' ? `, ${step}` : ''})`
-  if (!(Number.isFinite(min) && Number.isFinite(max) && Number.isFinite(step) && step > 0)) {
-    throw wrong(
-      FULL_TEXTS && [
-        `${place}: minimum, maximum and step must be finite, and the step above 0.`,
-        'Correct them, as in fixed(0, 800, 1/256).',
-      ],
-    )
-  }
-  if (!(min < max))
-    throw wrong(
-      FULL_TEXTS && [`${place}: the minimum ${min} is not below the maximum ${max}.`, 'Give the lower value first.'],
-    )
+  const initial = options.initial ?? (min <= 0 && max >= 0 ? 0 : min)
+  if (CHECKS_DEFINITIONS) checkNumeric(kind, min, max, step, initial)
   const rawMin = Math.round(min / step)
   const rawMax = Math.round(max / step)
-  if (Math.abs(rawMin * step - min) > step * 1e-6 || Math.abs(rawMax * step - max) > step * 1e-6) {
-    throw wrong(
-      FULL_TEXTS && [
-        `${place}: minimum and maximum must be multiples of the step.`,
-        `Choose whole multiples of ${step}, or another step.`,
-      ],
-    )
-  }
-  if (rawMin < -INT32_MAX || rawMax > INT32_MAX) {
-    throw wrong(
-      FULL_TEXTS && [`${place} has more steps than fit into 32 bits.`, 'Make the range smaller or the step coarser.'],
-    )
-  }
-  const initial = options.initial ?? (min <= 0 && max >= 0 ? 0 : min)
-  if (!(initial >= min && initial <= max))
-    throw wrong(
-      FULL_TEXTS && [
-        `${place}: the initial value ${initial} is out of range.`,
-        `Choose a value from ${min} to ${max}.`,
-      ],
-    )
   const smooth = options.smooth ?? kind === 'fixed'
   return { kind, visibility: 'public', rawMin, rawMax, step, initial: Math.round(initial / step), smooth, names: [] }
 }
 
 /** A whole number from `min` to `max`, both included. Both must be within ±2,147,483,647. */
 export function int(min: number, max: number, options: NumberOptions = {}): Field<number, 'public'> {
-  if (!(Number.isInteger(min) && Number.isInteger(max))) {
-    throw wrong(FULL_TEXTS && [`int(${min}, ${max}) needs whole numbers.`, 'Use fixed(min, max, step) for fractions.'])
+  if (CHECKS_DEFINITIONS && !(Number.isInteger(min) && Number.isInteger(max))) {
+    throw wrong([`int(${min}, ${max}) needs whole numbers.`, 'Use fixed(min, max, step) for fractions.'])
   }
   return numeric('int', min, max, 1, options)
 }
@@ -120,8 +113,8 @@ export function fixed(min: number, max: number, step: number, options: NumberOpt
  * read it, it is at least -PI and less than PI.
  */
 export function angle(bits: number, options: { readonly smooth?: boolean } = {}): Field<number, 'public'> {
-  if (!(Number.isInteger(bits) && bits >= 4 && bits <= 24))
-    throw wrong(FULL_TEXTS && [`angle(${bits}) has an unusable number of bits.`, 'Choose 4 to 24 bits.'])
+  if (CHECKS_DEFINITIONS && !(Number.isInteger(bits) && bits >= 4 && bits <= 24))
+    throw wrong([`angle(${bits}) has an unusable number of bits.`, 'Choose 4 to 24 bits.'])
   const half = 2 ** (bits - 1)
   const step = (2 * Math.PI) / 2 ** bits
   return {
@@ -152,13 +145,12 @@ export function bool(initial = false): Field<boolean, 'public'> {
 
 function checkNames(place: string, names: readonly string[], least: number, most: number): void {
   if (names.length < least || names.length > most) {
-    throw wrong(FULL_TEXTS && [`${place} has ${names.length} names.`, `Give ${least} to ${most}.`])
+    throw wrong([`${place} has ${names.length} names.`, `Give ${least} to ${most}.`])
   }
   const odd = names.find((name) => typeof name !== 'string' || name === '')
-  if (odd !== undefined)
-    throw wrong(FULL_TEXTS && [`${place} has "${String(odd)}" as a name.`, 'Use strings that are not empty.'])
+  if (odd !== undefined) throw wrong([`${place} has "${String(odd)}" as a name.`, 'Use strings that are not empty.'])
   const twice = names.find((name, index) => names.indexOf(name) !== index)
-  if (twice !== undefined) throw wrong(FULL_TEXTS && [`${place} has the name "${twice}" twice.`, 'Use each name once.'])
+  if (twice !== undefined) throw wrong([`${place} has the name "${twice}" twice.`, 'Use each name once.'])
 }
 
 /**
@@ -167,8 +159,8 @@ function checkNames(place: string, names: readonly string[], least: number, most
 export function flags<const Names extends readonly string[]>(
   ...names: Names
 ): Field<{ [K in Names[number]]: boolean }, 'public'> {
-  checkNames('flags(...)', names, 1, 30)
-  for (const name of names) checkName('flags(...)', name)
+  if (CHECKS_DEFINITIONS) checkNames('flags(...)', names, 1, 30)
+  if (CHECKS_DEFINITIONS) for (const name of names) checkName('flags(...)', name)
   return {
     kind: 'flags',
     visibility: 'public',
@@ -183,7 +175,7 @@ export function flags<const Names extends readonly string[]>(
 
 /** One of 2 to 256 names, such as `enumeration('idle', 'running')`. New entities start with the first name. */
 export function enumeration<const Names extends readonly string[]>(...names: Names): Field<Names[number], 'public'> {
-  checkNames('enumeration(...)', names, 2, 256)
+  if (CHECKS_DEFINITIONS) checkNames('enumeration(...)', names, 2, 256)
   return {
     kind: 'enumeration',
     visibility: 'public',

@@ -1,5 +1,5 @@
 /** Text fields for the messages that server and clients send each other. */
-import { FULL_TEXTS } from '#texts'
+import { CHECKS_DEFINITIONS } from '#texts'
 import { wrong } from './checks.ts'
 
 export interface Text {
@@ -10,8 +10,8 @@ export interface Text {
 
 /** A text in a message, with at most `maxLength` UTF-16 code units (1 to 4,096): `chat: { line: text(200) }`. */
 export function text(maxLength: number): Text {
-  if (!(Number.isInteger(maxLength) && maxLength >= 1 && maxLength <= 4096)) {
-    throw wrong(FULL_TEXTS && [`text(${maxLength}) has an unusable length.`, 'Choose 1 to 4096.'])
+  if (CHECKS_DEFINITIONS && !(Number.isInteger(maxLength) && maxLength >= 1 && maxLength <= 4096)) {
+    throw wrong([`text(${maxLength}) has an unusable length.`, 'Choose 1 to 4096.'])
   }
   return { kind: 'text', maxLength }
 }

@@ -4,6 +4,7 @@
  */
 import { FULL_TEXTS } from '#texts'
 import { NetError } from '../error.ts'
+import { mistake } from '../mistake.ts'
 import type { AnyField } from './field.ts'
 
 const scratch = new Float32Array(1)
@@ -43,19 +44,23 @@ function enumerationIndex(field: AnyField, value: unknown, strict: boolean, plac
   const raw = field.names.indexOf(String(value))
   if (raw >= 0) return raw
   if (!strict) return field.initial
-  throw new NetError(
+  throw mistake(
     'OUT_OF_RANGE',
-    `${place} is "${String(value)}", which is not one of its names.`,
-    `Use one of: ${field.names.join(', ')}.`,
+    `${place} = ${String(value)}`,
+    FULL_TEXTS && [
+      `${place} is "${String(value)}", which is not one of its names.`,
+      `Use one of: ${field.names.join(', ')}.`,
+    ],
   )
 }
 
 /** Makes the error for a value that a field cannot store. `verb` is `is` or `was set to`. */
 export function rangeError(field: AnyField, place: string, verb: string, value: unknown): NetError {
+  if (!FULL_TEXTS) return mistake('OUT_OF_RANGE', `${place} = ${String(value)}`, false)
   const open = field.kind === 'angle' || field.kind === 'float32'
   const range = open ? 'only finite numbers' : `${field.rawMin * field.step} to ${field.rawMax * field.step}`
   let remedy = open ? 'Set a finite number.' : "Correct the value, or widen the field's range."
-  if (FULL_TEXTS && Number.isNaN(value))
+  if (Number.isNaN(value))
     remedy = 'Something that it was computed from is missing or not a number: look for a misspelt name.'
   return new NetError('OUT_OF_RANGE', `${place} ${verb} ${String(value)}, but the field allows ${range}.`, remedy)
 }

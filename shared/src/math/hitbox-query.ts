@@ -12,7 +12,7 @@ import { cos, sin } from './trig.ts'
 export interface Queries {
   /** Distance from the centre to the furthest point of the hitbox. */
   reach(): number
-  /** `raycast` uses these instead of importing trig.ts, so that games without hitboxes need not load that file. */
+  /** Those of trig.ts, with which `raycast` turns an angle into a direction. */
   cos(angle: number): number
   sin(angle: number): number
 }

@@ -2,7 +2,9 @@
  * Hitboxes: the shapes that rays and area queries can hit. An entity type declares one in `defineGame`, with the fields
  * that give its position.
  */
+import { CHECKS_DEFINITIONS } from '#texts'
 import { NetError } from '../error.ts'
+import { HitFinder, type Target } from './hit-finder.ts'
 import {
   box3Queries,
   boxQueries,
@@ -40,7 +42,12 @@ export interface Placement3 {
   readonly angle?: string
 }
 
-interface Placed2 extends Queries2 {
+interface Findable {
+  /** `ctx.seenBy` gets its finder from a hitbox, so that games without hitboxes do not load that code. */
+  finder(targets: readonly Target[]): HitFinder
+}
+
+interface Placed2 extends Queries2, Findable {
   readonly dimensions: 2
   readonly x: string
   readonly y: string
@@ -48,7 +55,7 @@ interface Placed2 extends Queries2 {
   readonly angle: string | undefined
 }
 
-interface Placed3 extends Queries3 {
+interface Placed3 extends Queries3, Findable {
   readonly dimensions: 3
   readonly x: string
   readonly y: string
@@ -176,7 +183,11 @@ function placed3<H extends Hitbox3>(queries: Queries3, sizes: Sizes<H>, placemen
 
 function placed<H extends Hitbox>(queries: Queries2 | Queries3, own: Readonly<Record<string, unknown>>): H {
   for (const name of ['x', 'y', 'z', 'angle']) if (own[name] !== undefined) field(String(own.kind), name, own[name])
-  return Object.freeze(Object.assign(Object.create(queries) as H, own))
+  return Object.freeze(Object.assign(Object.create(queries, { finder: { value: finder } }) as H, own))
+}
+
+function finder(targets: readonly Target[]): HitFinder {
+  return new HitFinder(targets)
 }
 
 /**
@@ -187,7 +198,7 @@ const SMALLEST_SIZE = 1e-9
 const LARGEST_SIZE = 1e9
 
 function size(shape: string, name: string, value: number): void {
-  if (typeof value === 'number' && value >= SMALLEST_SIZE && value <= LARGEST_SIZE) return
+  if (!CHECKS_DEFINITIONS || (typeof value === 'number' && value >= SMALLEST_SIZE && value <= LARGEST_SIZE)) return
   throw new NetError(
     'BAD_DEFINITION',
     `hitbox ${shape}: ${name} is ${String(value)}.`,
@@ -196,7 +207,7 @@ function size(shape: string, name: string, value: number): void {
 }
 
 function tipToTip(shape: string, name: string, whole: number, radius: number): void {
-  if (whole >= 2 * radius) return
+  if (!CHECKS_DEFINITIONS || whole >= 2 * radius) return
   throw new NetError(
     'BAD_DEFINITION',
     `hitbox ${shape}: ${name} is ${whole}, less than its two round ends of radius ${radius}.`,
@@ -205,7 +216,7 @@ function tipToTip(shape: string, name: string, whole: number, radius: number): v
 }
 
 function field(shape: string, name: string, value: unknown): void {
-  if (typeof value === 'string' && value !== '') return
+  if (!CHECKS_DEFINITIONS || (typeof value === 'string' && value !== '')) return
   throw new NetError(
     'BAD_DEFINITION',
     `hitbox ${shape}: ${name} is ${String(value)}, not the name of a field.`,

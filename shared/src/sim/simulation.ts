@@ -58,26 +58,26 @@ export class Simulation {
   readonly context: Context
   /** The client's own seat. 0 on the server. */
   seat = 0
-  private readonly predicting: boolean
-  private readonly guard: DeterminismGuard | undefined
-  private readonly stepAll: () => void
+  readonly #predicting: boolean
+  readonly #guard: DeterminismGuard | undefined
+  readonly #stepAll: () => void
 
   constructor(game: CompiledGame, options: SimulationOptions) {
     this.game = game
-    this.predicting = options.side === 'client'
-    this.world = new World(game, { strict: options.development, hidesServerFields: this.predicting })
+    this.#predicting = options.side === 'client'
+    this.world = new World(game, { strict: options.development, hidesServerFields: this.#predicting })
     this.inputs = new TickInputs(game)
     this.world.usePressed(this.inputs.pressed)
     this.events = new EventLog(game, options.eventTicks ?? 128)
     this.context = new Context(this.world, this.inputs, this.events, {
-      predicting: this.predicting,
+      predicting: this.#predicting,
       strict: options.development,
       secretSeed: options.secretSeed ?? 0,
       snapshots: options.snapshots,
     })
     this.actAsRules()
-    this.guard = options.guard
-    this.stepAll = () => this.stepEntities()
+    this.#guard = options.guard
+    this.#stepAll = () => this.#stepEntities()
   }
 
   /**
@@ -137,8 +137,8 @@ export class Simulation {
     this.world.tick = tick
     this.events.begin(tick)
     this.context.begin(tick)
-    if (this.guard !== undefined) this.guard.run(this.stepAll)
-    else this.stepEntities()
+    if (this.#guard !== undefined) this.#guard.run(this.#stepAll)
+    else this.#stepEntities()
     this.actAsRules()
   }
 
@@ -154,17 +154,17 @@ export class Simulation {
     this.world.settle()
   }
 
-  private stepEntities(): void {
+  #stepEntities(): void {
     const { tables } = this.world
-    if (this.predicting) this.lockRows()
-    for (let index = 0; index < tables.length; index++) this.stepTable(tables[index] as Table, index)
-    if (this.game.step !== undefined && (!this.predicting || this.game.predict === 'all')) {
+    if (this.#predicting) this.#lockRows()
+    for (let index = 0; index < tables.length; index++) this.#stepTable(tables[index] as Table, index)
+    if (this.game.step !== undefined && (!this.#predicting || this.game.predict === 'all')) {
       this.context.actFor(0, 0)
       this.game.step(this.world.byName, this.context)
     }
   }
 
-  private lockRows(): void {
+  #lockRows(): void {
     const { tables } = this.world
     for (let index = 0; index < tables.length; index++) {
       const table = tables[index] as Table
@@ -183,8 +183,9 @@ export class Simulation {
   }
 
   /** Steps the entities that existed when the tick began, except those that are asleep. */
-  private stepTable({ type, views }: Table, index: number): void {
-    const { world, context, predicting } = this
+  #stepTable({ type, views }: Table, index: number): void {
+    const { world, context } = this
+    const predicting = this.#predicting
     if (type.step === undefined && type.motion === undefined) return
     const { ints } = world
     const ids = type.base + COLUMN_ID * type.rows

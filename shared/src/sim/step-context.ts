@@ -1,8 +1,10 @@
 /** What a game's `step` functions get as `ctx`: events, commands, spawns, rewinding and random numbers. */
-import { NetError } from '../error.ts'
+import { FULL_TEXTS } from '#texts'
+import type { NetError } from '../error.ts'
 import type { CompiledGame, CompiledRecord } from '../game/compiled.ts'
 import { fromRaw, toRaw } from '../game/quantize.ts'
 import { hashRandom } from '../math/random.ts'
+import { mistake } from '../mistake.ts'
 import { moveEntity } from '../world/advance.ts'
 import type { View } from '../world/entity-view.ts'
 import { EVENT_FIELDS, type EventLog } from '../world/event-log.ts'
@@ -53,31 +55,31 @@ export class Context {
   secretDraws = 0
   readonly spawned: Uint8Array
   readonly emitted: Uint8Array
-  private readonly live: World
-  private readonly inputs: TickInputs
-  private readonly events: EventLog
-  private readonly options: ContextOptions
-  private readonly past: World
-  private readonly seen: SeenWorld
-  private pastSeat = -1
-  private readonly pastStamp = new Int32Array(STAMP_WIDTH).fill(-1)
-  private readonly eventIndex: ReadonlyMap<string, CompiledRecord>
-  private readonly commandIndex: ReadonlyMap<string, CompiledRecord>
-  private entityId = 0
+  readonly #live: World
+  readonly #inputs: TickInputs
+  readonly #events: EventLog
+  readonly #options: ContextOptions
+  readonly #past: World
+  readonly #seen: SeenWorld
+  #pastSeat = -1
+  readonly #pastStamp = new Int32Array(STAMP_WIDTH).fill(-1)
+  readonly #eventIndex: ReadonlyMap<string, CompiledRecord>
+  readonly #commandIndex: ReadonlyMap<string, CompiledRecord>
+  #entityId = 0
 
   constructor(live: World, inputs: TickInputs, events: EventLog, options: ContextOptions) {
     this.game = live.game
-    this.live = live
-    this.inputs = inputs
-    this.events = events
-    this.options = options
+    this.#live = live
+    this.#inputs = inputs
+    this.#events = events
+    this.#options = options
     this.predicting = options.predicting
     this.dt = 1 / this.game.tickRate
     this.world = live.byName
-    this.past = makePastWorld(this.game, options.strict, options.predicting)
-    this.seen = new SeenWorld(this.past)
-    this.eventIndex = new Map(this.game.events.map((event) => [event.name, event]))
-    this.commandIndex = new Map(this.game.commands.map((command) => [command.name, command]))
+    this.#past = makePastWorld(this.game, options.strict, options.predicting)
+    this.#seen = new SeenWorld(this.#past)
+    this.#eventIndex = new Map(this.game.events.map((event) => [event.name, event]))
+    this.#commandIndex = new Map(this.game.commands.map((command) => [command.name, command]))
     this.spawned = new Uint8Array(this.game.seatRows)
     this.emitted = new Uint8Array(this.game.seatRows * this.game.events.length)
     this.opaque = this.game.opaque?.create()
@@ -88,35 +90,36 @@ export class Context {
     this.commands.length = 0
     this.spawned.fill(0)
     this.emitted.fill(0)
-    this.pastStamp[0] = -1
+    this.#pastStamp[0] = -1
     this.actFor(0, 0)
   }
 
   /** Call this before each step, with the entity and the seat of its owner. Both are 0 for the game's own `step`. */
   actFor(seat: number, entityId: number): void {
     this.seat = seat
-    this.entityId = entityId
+    this.#entityId = entityId
     this.draws = 0
     this.secretDraws = 0
   }
 
   move(entity: View): void {
-    const table = this.live.byName[entity.type]
+    const table = this.#live.byName[entity.type]
     if (table === undefined) return
     if (entity.locked !== UNLOCKED) refuse(entity, `${entity.type} was moved`)
-    else moveEntity(this.live, table.type, entity, this.dt)
+    else moveEntity(this.#live, table.type, entity, this.dt)
   }
 
   inputOf(seat: number): object {
-    return this.live.inputView(seat)
+    return this.#live.inputView(seat)
   }
 
   /**
    * Returns the key by which a client recognises an event or entity that it has predicted. Each kind of event is
    * counted separately, so that one wrong prediction does not change the keys of other kinds.
    */
-  private nextKey(ordinals: Uint8Array, kind: number): number {
-    const { seat, inputs } = this
+  #nextKey(ordinals: Uint8Array, kind: number): number {
+    const { seat } = this
+    const inputs = this.#inputs
     const at = kind * this.game.seatRows + seat
     const ordinal = ordinals[at] ?? 0
     if (ordinal < 255) ordinals[at] = ordinal + 1
@@ -125,24 +128,24 @@ export class Context {
   }
 
   emit(name: string, values: Values = NO_VALUES): void {
-    const event = this.eventIndex.get(name)
-    if (event === undefined) throw unknown('event', name, this.eventIndex)
-    const at = this.events.add(this.tick, event.index, this.nextKey(this.emitted, event.index))
+    const event = this.#eventIndex.get(name)
+    if (event === undefined) throw unknown('event', name, this.#eventIndex.keys())
+    const at = this.#events.add(this.tick, event.index, this.#nextKey(this.emitted, event.index))
     if (at < 0) return
     for (let i = 0; i < event.fields.length; i++) {
       const declared = event.fields[i]
-      if (declared !== undefined) this.events.ints[at + EVENT_FIELDS + i] = this.rawOf(declared, values)
+      if (declared !== undefined) this.#events.ints[at + EVENT_FIELDS + i] = this.#rawOf(declared, values)
     }
   }
 
-  private rawOf({ name, field, place }: RecordField, values: Values): number {
+  #rawOf({ name, field, place }: RecordField, values: Values): number {
     const value = values[name]
-    return value === undefined ? field.initial : toRaw(field, value, this.options.strict, place)
+    return value === undefined ? field.initial : toRaw(field, value, this.#options.strict, place)
   }
 
   command(name: string, values: Values = NO_VALUES): void {
-    const command = this.commandIndex.get(name)
-    if (command === undefined) throw unknown('command', name, this.commandIndex)
+    const command = this.#commandIndex.get(name)
+    if (command === undefined) throw unknown('command', name, this.#commandIndex.keys())
     if (this.predicting) return
     if (this.commands.length >= MAX_COMMANDS) {
       this.droppedCommands++
@@ -150,66 +153,74 @@ export class Context {
     }
     const rounded: Record<string, unknown> = {}
     for (const declared of command.fields) {
-      rounded[declared.name] = fromRaw(declared.field, this.rawOf(declared, values))
+      rounded[declared.name] = fromRaw(declared.field, this.#rawOf(declared, values))
     }
     this.commands.push({ index: command.index, values: rounded })
   }
 
   spawn(name: string, fields: Values & { readonly owner?: unknown } = NO_VALUES): View {
-    const table = this.live.byName[name]
-    if (table === undefined) throw unknown('entity type', name, new Map(Object.entries(this.live.byName)))
-    const key = this.nextKey(this.spawned, 0)
-    const id = key !== 0 && !this.live.has(key) ? key : this.live.takeId()
+    const table = this.#live.byName[name]
+    if (table === undefined) throw unknown('entity type', name, Object.keys(this.#live.byName))
+    const key = this.#nextKey(this.spawned, 0)
+    const id = key !== 0 && !this.#live.has(key) ? key : this.#live.takeId()
     const owner = (fields.owner ?? this.seat) as number
-    const view = this.live.spawn(table.type.index, id, owner)
-    this.live.assign(view, fields)
+    const view = this.#live.spawn(table.type.index, id, owner)
+    this.#live.assign(view, fields)
     return view
   }
 
   despawn(entity: View): void {
     if (entity.locked !== UNLOCKED) refuse(entity, `${entity.type} was despawned`)
-    else this.live.despawn(entity)
+    else this.#live.despawn(entity)
   }
 
   seenBy(entity: View): SeenWorld {
     const at = entity.owner * STAMP_WIDTH
-    const { stamps } = this.inputs
+    const { stamps } = this.#inputs
     const older = stamps[at] ?? -1
     const newer = stamps[at + 1] ?? -1
     const fraction = stamps[at + 2] ?? 0
-    const { pastStamp, views } = this
+    const { views } = this
+    const pastStamp = this.#pastStamp
     const seat = views === undefined ? 0 : entity.owner
     const isIt = pastStamp[0] === older && pastStamp[1] === newer && pastStamp[2] === fraction
-    if (older >= 0 && isIt && this.pastSeat === seat) return this.shown(this.past)
-    const source = views?.of(seat) ?? this.options.snapshots
-    if (older < 0 || !worldAtStamp(source, older, newer, fraction, this.past)) return this.shown(this.live)
-    this.pastSeat = seat
+    if (older >= 0 && isIt && this.#pastSeat === seat) return this.#shown(this.#past)
+    const source = views?.of(seat) ?? this.#options.snapshots
+    if (older < 0 || !worldAtStamp(source, older, newer, fraction, this.#past)) return this.#shown(this.#live)
+    this.#pastSeat = seat
     pastStamp[0] = older
     pastStamp[1] = newer
     pastStamp[2] = fraction
-    return this.shown(this.past)
+    return this.#shown(this.#past)
   }
 
-  private shown(world: World): SeenWorld {
-    this.seen.show(world)
-    return this.seen
+  #shown(world: World): SeenWorld {
+    this.#seen.show(world)
+    return this.#seen
   }
 
   random(): number {
-    return hashRandom(this.live.seed, this.tick, this.entityId, this.draws++)
+    return hashRandom(this.#live.seed, this.tick, this.#entityId, this.draws++)
   }
 
   secretRandom(): number {
     if (this.predicting)
-      throw new NetError(
+      throw mistake(
         'SERVER_ONLY',
-        'a client called ctx.secretRandom(), which only works on the server.',
-        'Call it in a command, or only if ctx.predicting is false.',
+        'ctx.secretRandom()',
+        FULL_TEXTS && [
+          'a client called ctx.secretRandom(), which only works on the server.',
+          'Call it in a command, or only if ctx.predicting is false.',
+        ],
       )
-    return hashRandom(this.options.secretSeed, this.tick, this.entityId, this.secretDraws++)
+    return hashRandom(this.#options.secretSeed, this.tick, this.#entityId, this.secretDraws++)
   }
 }
 
-function unknown(what: string, name: string, known: ReadonlyMap<string, unknown>): NetError {
-  return new NetError('BAD_ARGUMENT', `there is no ${what} "${name}".`, `Use one of: ${[...known.keys()].join(', ')}.`)
+function unknown(what: string, name: string, known: Iterable<string>): NetError {
+  return mistake(
+    'BAD_ARGUMENT',
+    `the ${what} "${name}"`,
+    FULL_TEXTS && [`there is no ${what} "${name}".`, `Use one of: ${[...known].join(', ')}.`],
+  )
 }

@@ -13,11 +13,11 @@ export class TickInputs {
   /** For each seat, how often its player has pressed buttons since it took the seat, including this tick. */
   readonly pressTotals: Int32Array
   readonly stamps: Int32Array
-  private readonly presses: number
+  readonly #presses: number
 
   constructor(game: CompiledGame) {
-    this.presses = game.presses.length
-    this.pressed = new Int32Array(game.seatRows * this.presses)
+    this.#presses = game.presses.length
+    this.pressed = new Int32Array(game.seatRows * this.#presses)
     this.pressTotals = new Int32Array(game.seatRows)
     this.stamps = new Int32Array(game.seatRows * STAMP_WIDTH).fill(-1)
   }
@@ -35,8 +35,8 @@ export class TickInputs {
   }
 
   hasPress(seat: number): boolean {
-    for (let press = 0; press < this.presses; press++)
-      if ((this.pressed[seat * this.presses + press] ?? 0) !== 0) return true
+    for (let press = 0; press < this.#presses; press++)
+      if ((this.pressed[seat * this.#presses + press] ?? 0) !== 0) return true
     return false
   }
 }

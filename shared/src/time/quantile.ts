@@ -2,7 +2,8 @@
  * Computes exact quantiles of the values that were added in the last `windowMs`. If there are more than `capacity`
  * values, the oldest are dropped earlier.
  */
-import { NetError } from '../error.ts'
+import { FULL_TEXTS } from '#texts'
+import { mistake } from '../mistake.ts'
 
 export class WindowedQuantile {
   readonly #windowMs: number
@@ -15,10 +16,13 @@ export class WindowedQuantile {
 
   constructor(capacity: number, windowMs: number) {
     if (!(capacity >= 1 && capacity <= 4096) || !(windowMs > 0)) {
-      throw new NetError(
+      throw mistake(
         'BAD_ARGUMENT',
-        `cannot keep a window of ${capacity} values and ${windowMs} ms.`,
-        'Choose 1 to 4096 values, and a time above 0.',
+        'the size of a window',
+        FULL_TEXTS && [
+          `cannot keep a window of ${capacity} values and ${windowMs} ms.`,
+          'Choose 1 to 4096 values, and a time above 0.',
+        ],
       )
     }
     this.#windowMs = windowMs

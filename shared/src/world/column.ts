@@ -5,9 +5,10 @@
  * The getters and setters of numbers are tiny on purpose: V8 always inlines functions of up to 27 bytes of bytecode,
  * and only inlined ones return numbers without allocating. Everything else is in functions of its own.
  */
-import { NetError } from '../error.ts'
+import { FULL_TEXTS } from '#texts'
 import type { AnyField } from '../game/field.ts'
 import { angleShift, fitsFloat, ROUNDING, rangeError } from '../game/quantize.ts'
+import { mistake } from '../mistake.ts'
 import { type PartMaker, type RowView, refuse } from './row-view.ts'
 
 interface Column {
@@ -135,7 +136,11 @@ function defineEnumeration(proto: object, name: string, { place, field, offset }
       const raw = rawOf.get(value)
       if (raw !== undefined) this.ints[offset + this.row] = raw
       else if (this.world.strict) {
-        throw new NetError('OUT_OF_RANGE', `${place} was set to "${value}".`, `Use one of: ${names.join(', ')}.`)
+        throw mistake(
+          'OUT_OF_RANGE',
+          place,
+          FULL_TEXTS && [`${place} was set to "${value}".`, `Use one of: ${names.join(', ')}.`],
+        )
       }
     },
   })
@@ -199,10 +204,13 @@ function hideOnClients(proto: object, name: string, { place }: Column, shown: Pr
     enumerable: true,
     get(this: RowView) {
       if (this.world.hidesServerFields && this.world.strict) {
-        throw new NetError(
+        throw mistake(
           'SERVER_ONLY',
-          `${place} is a server-only field, but a client read it.`,
-          'Read it in a command, or only if ctx.predicting is false.',
+          place,
+          FULL_TEXTS && [
+            `${place} is a server-only field, but a client read it.`,
+            'Read it in a command, or only if ctx.predicting is false.',
+          ],
         )
       }
       return shown?.get?.call(this)

@@ -1,5 +1,5 @@
 /** Makes the classes of entity objects: the fields of an entity type, and the properties that every entity has. */
-import { NetError } from '../error.ts'
+import { FULL_TEXTS } from '#texts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -10,6 +10,7 @@ import {
   TELEPORT_MASK,
   TELEPORT_UNIT,
 } from '../game/compiled.ts'
+import { mistake } from '../mistake.ts'
 import { defineColumn } from './column.ts'
 import { type PartMaker, RowView, refuse, type ViewHost } from './row-view.ts'
 
@@ -30,10 +31,10 @@ export type ViewClass = new (world: ViewHost, row: number) => View
 export function checkedSeat(world: ViewHost, seat: number, place: string): number {
   if (seat >= 0 && seat <= world.lastSeat && Number.isInteger(seat)) return seat
   if (!world.strict) return 0
-  throw new NetError(
+  throw mistake(
     'OUT_OF_RANGE',
-    `${place} was set to ${seat}.`,
-    `Use a seat from 1 to ${world.lastSeat}, or 0 for none.`,
+    place,
+    FULL_TEXTS && [`${place} was set to ${seat}.`, `Use a seat from 1 to ${world.lastSeat}, or 0 for none.`],
   )
 }
 

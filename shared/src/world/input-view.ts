@@ -2,8 +2,9 @@
  * The objects through which game code reads a player's inputs: `input` in steps, and `held` in motions. They are
  * read-only.
  */
-import { NetError } from '../error.ts'
+import { FULL_TEXTS } from '#texts'
 import { type CompiledGame, type CompiledLevel, SEAT_LEVELS } from '../game/compiled.ts'
+import { mistake } from '../mistake.ts'
 import { defineColumn } from './column.ts'
 import { LOCKED_INPUT, type PartMaker, RowView, type ViewHost } from './row-view.ts'
 
@@ -85,10 +86,13 @@ export function makeInputClass(game: CompiledGame): SeatViewClass {
 function defineUnseen(proto: object, name: string): void {
   Object.defineProperty(proto, name, {
     get() {
-      throw new NetError(
+      throw mistake(
         'BAD_DEFINITION',
-        `a motion read the input "${name}" only under a condition that defineGame did not meet, so other clients do not get this input.`,
-        'Read all inputs at the top of the motion, before any condition.',
+        `a motion that reads "${name}"`,
+        FULL_TEXTS && [
+          `a motion read the input "${name}" only under a condition that defineGame did not meet, so other clients do not get this input.`,
+          'Read all inputs at the top of the motion, before any condition.',
+        ],
       )
     },
   })

@@ -1,5 +1,5 @@
 /** The entities of one type in a world, in the order of their ids. */
-import { NetError } from '../error.ts'
+import { FULL_TEXTS } from '#texts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -8,6 +8,7 @@ import {
   FLAG_DEAD,
   HEADER_COUNTS,
 } from '../game/compiled.ts'
+import { mistake } from '../mistake.ts'
 import type { View, ViewClass } from './entity-view.ts'
 import type { ViewHost } from './row-view.ts'
 import { copyRow, findRow } from './rows.ts'
@@ -48,8 +49,15 @@ export class Table implements Iterable<View> {
   /** Returns the entity at this index. It may have been despawned in this tick: check `alive`. */
   at(index: number): View {
     if (!(Number.isInteger(index) && index >= 0 && index < this.count)) {
-      const problem = `${this.type.name}.at(${index}) does not exist: there are ${this.count}.`
-      throw new NetError('BAD_ARGUMENT', problem, 'Use a whole number from 0 to `count` - 1.')
+      const place = `${this.type.name}.at(${index})`
+      throw mistake(
+        'BAD_ARGUMENT',
+        place,
+        FULL_TEXTS && [
+          `${place} does not exist: there are ${this.count}.`,
+          'Use a whole number from 0 to `count` - 1.',
+        ],
+      )
     }
     return this.viewAt(index)
   }

@@ -3,7 +3,7 @@
  * Entities are sorted by id, and every machine steps them in this order. During a tick, new entities are added at the
  * end. When the tick ends, `settle` sorts them in.
  */
-import { NetError } from '../error.ts'
+import { FULL_TEXTS } from '#texts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -16,6 +16,7 @@ import {
   HEADER_SEED,
   HEADER_TICK,
 } from '../game/compiled.ts'
+import { mistake } from '../mistake.ts'
 import { hashInts } from '../wire/bytes/hash.ts'
 import { checkedSeat, makeViewClass, type View, type ViewClass } from './entity-view.ts'
 import { levelOffset, makeHeldClass, makeInputClass, type SeatView, type SeatViewClass } from './input-view.ts'
@@ -127,7 +128,11 @@ export class World implements TableHost {
   table(index: number): Table {
     const table = this.tables[index]
     if (table === undefined) {
-      throw new NetError('BAD_ARGUMENT', `there is no entity type ${index}.`, 'Use an index of game.entities.')
+      throw mistake(
+        'BAD_ARGUMENT',
+        `table(${index})`,
+        FULL_TEXTS && [`there is no entity type ${index}.`, 'Use an index of game.entities.'],
+      )
     }
     return table
   }
@@ -299,6 +304,10 @@ function makeMemory(game: CompiledGame): Memory {
 function checkNames(type: CompiledEntity, values: Values): void {
   for (const name of Object.keys(values)) {
     if (name === 'owner' || type.fields.some((field) => field.name === name)) continue
-    throw new NetError('BAD_ARGUMENT', `${type.name} has no field "${name}".`, 'Declare it, or leave it out.')
+    throw mistake(
+      'BAD_ARGUMENT',
+      `${type.name}.${name}`,
+      FULL_TEXTS && [`${type.name} has no field "${name}".`, 'Declare it, or leave it out.'],
+    )
   }
 }

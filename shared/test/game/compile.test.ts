@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { compileGame, type UntypedDefinition } from '../../src/game/compile.ts'
+import { compileGame } from '../../src/game/compile.ts'
 import { angle, bool, enumeration, fixed, int } from '../../src/game/field.ts'
 import { axis, axis2, press, privateInput } from '../../src/game/input.ts'
 import { linear } from '../../src/game/motion.ts'
+import type { UntypedDefinition } from '../../src/game/untyped-definition.ts'
 
 const x = fixed(0, 64, 1 / 256)
 const definition: UntypedDefinition = {

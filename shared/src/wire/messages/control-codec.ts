@@ -5,6 +5,7 @@
 import { check, pack, unpack } from '#msgpack'
 import { FULL_TEXTS } from '#texts'
 import { NetError } from '../../error.ts'
+import { mistake } from '../../mistake.ts'
 import { CONTROL_LIMITS, type ControlLimits, type Decoded } from './msgpack-scan.ts'
 import { findUnsendable } from './unsendable.ts'
 
@@ -29,7 +30,8 @@ export function encodeControl(value: unknown, limits: ControlLimits = CONTROL_LI
 }
 
 function unsendable(value: unknown, problem: string): NetError {
-  const found = FULL_TEXTS ? findUnsendable(value) : undefined
+  if (!FULL_TEXTS) return mistake('BAD_ARGUMENT', 'a value of the message', false)
+  const found = findUnsendable(value)
   if (found !== undefined) {
     const place = found.place.replace(/^\./, '') || 'the message'
     return new NetError('BAD_ARGUMENT', `${place} ${found.problem}, which cannot be sent.`, found.remedy)

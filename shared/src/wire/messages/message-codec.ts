@@ -1,9 +1,10 @@
 /** Converts the messages that a game declares to the arrays that are sent, and back. */
-import { NetError } from '../../error.ts'
+import { FULL_TEXTS } from '#texts'
 import type { CompiledMessage } from '../../game/compiled.ts'
 import type { AnyField } from '../../game/field.ts'
 import type { Text } from '../../game/message.ts'
 import { fromRaw, toRaw } from '../../game/quantize.ts'
+import { mistake } from '../../mistake.ts'
 import { isObject } from './plain-data.ts'
 import { wellFormed } from './well-formed.ts'
 
@@ -17,8 +18,14 @@ export function encodeMessage(
 ): (number | string)[] {
   for (const name of Object.keys(record)) {
     if (record[name] === undefined || compiled.fields.some((field) => field.name === name)) continue
-    const names = compiled.fields.map((field) => field.name).join(', ')
-    throw new NetError('BAD_ARGUMENT', `message ${compiled.name} has no field "${name}".`, `Its fields are: ${names}.`)
+    throw mistake(
+      'BAD_ARGUMENT',
+      `message ${compiled.name}.${name}`,
+      FULL_TEXTS && [
+        `message ${compiled.name} has no field "${name}".`,
+        `Its fields are: ${compiled.fields.map((field) => field.name).join(', ')}.`,
+      ],
+    )
   }
   return compiled.fields.map(({ name, field }) => {
     const value = Object.hasOwn(record, name) ? record[name] : undefined
@@ -30,10 +37,16 @@ export function encodeMessage(
 function encodeText(field: Text, value: unknown, place: string): string {
   if (value === undefined) return ''
   if (typeof value !== 'string')
-    throw new NetError('OUT_OF_RANGE', `${place} is of type ${typeof value}.`, 'Pass a string.')
+    throw mistake('OUT_OF_RANGE', place, FULL_TEXTS && [`${place} is of type ${typeof value}.`, 'Pass a string.'])
   if (value.length > field.maxLength) {
-    const problem = `${place} has ${value.length} UTF-16 code units, but at most ${field.maxLength} are allowed.`
-    throw new NetError('OUT_OF_RANGE', problem, 'Shorten it, or declare a longer text.')
+    throw mistake(
+      'OUT_OF_RANGE',
+      `the length of ${place}`,
+      FULL_TEXTS && [
+        `${place} has ${value.length} UTF-16 code units, but at most ${field.maxLength} are allowed.`,
+        'Shorten it, or declare a longer text.',
+      ],
+    )
   }
   return wellFormed(value)
 }
@@ -41,10 +54,13 @@ function encodeText(field: Text, value: unknown, place: string): string {
 function encodeNumber(field: AnyField, value: unknown, place: string): number {
   if (value === undefined) return field.initial
   if (!hasTypeOf(field, value)) {
-    throw new NetError(
+    throw mistake(
       'OUT_OF_RANGE',
-      `${place} is ${typeof value === 'number' ? value : `of type ${typeof value}`}, which a field of kind ${field.kind} cannot store.`,
-      'Pass a finite number, a boolean or a name, as the field declares.',
+      place,
+      FULL_TEXTS && [
+        `${place} is ${typeof value === 'number' ? value : `of type ${typeof value}`}, which a field of kind ${field.kind} cannot store.`,
+        'Pass a finite number, a boolean or a name, as the field declares.',
+      ],
     )
   }
   return toRaw(field, value, true, place)

@@ -2,6 +2,7 @@
  * A small msgpack encoder and decoder for control messages. Browsers get it when they import `#msgpack`, to keep pages
  * light; Node gets `msgpack-node.ts`. Both must give the same bytes and values, and refuse the same messages.
  */
+import { FULL_TEXTS } from '#texts'
 import type { ControlLimits, Decoded, Refusal } from './msgpack-scan.ts'
 import { fieldsOf } from './plain-data.ts'
 import { wellFormed } from './well-formed.ts'
@@ -99,8 +100,8 @@ function write(out: number[], value: unknown): void {
 }
 
 /** Throws a plain object, not an Error, so that invalid messages do not cost a stack trace. */
-function refuse(problem: string, code: Refusal['code'] = 'MALFORMED'): never {
-  const refusal: Refusal = { ok: false, code, problem }
+function refuse(problem: string | false, code: Refusal['code'] = 'MALFORMED'): never {
+  const refusal: Refusal = { ok: false, code, problem: problem || 'it is not valid' }
   throw refusal
 }
 
@@ -118,7 +119,7 @@ class Reader {
   whole(): unknown {
     if (this.#bytes.length > this.#limits.maxBytes) refuse(`it has over ${this.#limits.maxBytes} bytes`, 'TOO_LARGE')
     const value = this.#item(0)
-    if (this.#at !== this.#bytes.length) refuse('bytes follow the value')
+    if (this.#at !== this.#bytes.length) refuse(FULL_TEXTS && 'bytes follow the value')
     return value
   }
 
@@ -139,7 +140,7 @@ class Reader {
     if (token >= 0xd9 && token <= 0xdb) return this.#text(this.#number(1 << (token - 0xd9)))
     if (token === 0xdc || token === 0xdd) return this.#array(this.#number(2 << (token - 0xdc)), depth)
     if (token >= 0xde) return this.#map(this.#number(2 << (token - 0xde)), depth)
-    return refuse(`the extension type 0x${token.toString(16)} is not allowed`)
+    return refuse(FULL_TEXTS && `the extension type 0x${token.toString(16)} is not allowed`)
   }
 
   #token(): number {
@@ -168,14 +169,14 @@ class Reader {
   #key(): string {
     const token = this.#token()
     const long = token >= 0xd9 && token <= 0xdb
-    if (!long && (token < 0xa0 || token > 0xbf)) refuse('a map key is not a string')
+    if (!long && (token < 0xa0 || token > 0xbf)) refuse(FULL_TEXTS && 'a map key is not a string')
     const key = this.#text(long ? this.#number(1 << (token - 0xd9)) : token & 31)
-    if (FORBIDDEN_KEY.test(key)) refuse(`the map key ${key} is not allowed`)
+    if (FORBIDDEN_KEY.test(key)) refuse(FULL_TEXTS && `the map key ${key} is not allowed`)
     return key
   }
 
   #enter(items: number, depth: number): void {
-    if (items > this.#bytes.length - this.#at) refuse('there are fewer bytes than items')
+    if (items > this.#bytes.length - this.#at) refuse(FULL_TEXTS && 'there are fewer bytes than items')
     if (depth >= this.#limits.maxDepth) refuse(`it is nested deeper than ${this.#limits.maxDepth}`, 'TOO_LARGE')
   }
 
@@ -192,7 +193,7 @@ class Reader {
       // This refuses everything else that RFC 3629 forbids: overlong forms, and code points above U+10FFFF.
       return decodeURIComponent(escaped.replace(HALF_EMOJI, '%ef%bf%bd'))
     } catch {
-      return refuse('a string is not UTF-8')
+      return refuse(FULL_TEXTS && 'a string is not UTF-8')
     }
   }
 
@@ -200,7 +201,7 @@ class Reader {
     const { buffer, byteOffset } = this.#take(single ? 4 : 8)
     const view = new DataView(buffer, byteOffset)
     const value = single ? view.getFloat32(0) : view.getFloat64(0)
-    return Number.isFinite(value) ? value : refuse('a number is not finite')
+    return Number.isFinite(value) ? value : refuse(FULL_TEXTS && 'a number is not finite')
   }
 
   /**
@@ -208,7 +209,7 @@ class Reader {
    */
   #wide(signed: boolean): number {
     const high = signed ? this.#signed(32) : this.#number(4)
-    if (high > 0x1f_ffff || high < -0x20_0000) refuse('an integer exceeds 53 bits')
+    if (high > 0x1f_ffff || high < -0x20_0000) refuse(FULL_TEXTS && 'an integer exceeds 53 bits')
     return high * 2 ** 32 + this.#number(4)
   }
 
@@ -224,7 +225,7 @@ class Reader {
   }
 
   #take(byteLength: number): Uint8Array {
-    if (byteLength > this.#bytes.length - this.#at) refuse('the bytes end within a value')
+    if (byteLength > this.#bytes.length - this.#at) refuse(FULL_TEXTS && 'the bytes end within a value')
     this.#at += byteLength
     return this.#bytes.subarray(this.#at - byteLength, this.#at)
   }

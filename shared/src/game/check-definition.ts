@@ -1,0 +1,209 @@
+/**
+ * Checks a game definition. A mistake in it throws a BAD_DEFINITION error that says where the mistake is and how to
+ * correct it. Production pages leave this file out: their server has checked the same definition.
+ */
+import type { Hitbox } from '../math/hitbox.ts'
+import { checkCount, checkField, checkName, checkWhole, entriesOf, wrong } from './checks.ts'
+import { MAX_TICKS_PER_SNAPSHOT } from './compiled.ts'
+import type { AnyField, FieldKind } from './field.ts'
+import { type InputDefinition, toLevel } from './input.ts'
+import type { MessageField, UntypedDefinition, UntypedEntity, UntypedRecords } from './untyped-definition.ts'
+
+const MAX_ENTITY_TYPES = 64
+const MAX_RECORDS = 64
+const MAX_RECORD_FIELDS = 16
+const MAX_WORLD_INTS = 4 * 1024 * 1024
+const MAX_FIELDS = 60
+const MAX_ROWS = 16384
+/** Every entity has these properties already, so no field can have one of these names. */
+const TAKEN_BY_ENTITIES = [
+  'id',
+  'type',
+  'owner',
+  'asleep',
+  'alive',
+  'teleported',
+  'ints',
+  'floats',
+  'row',
+  'locked',
+  'world',
+]
+const PLACING: readonly FieldKind[] = ['int', 'fixed', 'angle', 'float32']
+const MOVING: readonly FieldKind[] = ['int', 'fixed', 'angle']
+const MAX_INPUTS = 32
+/** The object with a player's inputs has these properties already, so no input can have one of these names. */
+const TAKEN_BY_INPUTS = ['ints', 'floats', 'row', 'locked', 'world']
+
+export function checkDefinition(definition: UntypedDefinition, tickRate: number, snapshotRate: number): void {
+  const { id, messages } = definition
+  checkHead(definition, tickRate, snapshotRate)
+  checkInputs(`${id}.input`, definition.input)
+  const types = entriesOf(`${id}.entities`, definition.entities)
+  checkCount(`${id}.entities`, types.length, 0, MAX_ENTITY_TYPES)
+  for (const [name, entity] of types) {
+    checkName(`${id}.entities`, name)
+    checkEntity(`${id}.entities.${name}`, entity)
+  }
+  checkRecords(`${id}.events`, definition.events, checkPublic)
+  checkRecords(`${id}.commands`, definition.commands, checkPublic)
+  checkRecords(`${id}.messages.toServer`, messages?.toServer, checkMessageField)
+  checkRecords(`${id}.messages.toClient`, messages?.toClient, checkMessageField)
+}
+
+export function checkWorldSize(id: string, worldInts: number): void {
+  if (worldInts > MAX_WORLD_INTS) {
+    throw wrong([
+      `${id}.entities need ${worldInts * 4} bytes of memory for each world, but ${MAX_WORLD_INTS * 4} are the most.`,
+      'Lower `max` of the entities.',
+    ])
+  }
+}
+
+function checkHead(definition: UntypedDefinition, tickRate: number, snapshotRate: number): void {
+  const { id, maxPlayers, predict, inputDelayTicks } = definition
+  if (typeof id !== 'string' || !/^[a-z0-9][a-z0-9-]{0,39}$/.test(id)) {
+    throw wrong([
+      `the game's id is "${String(id)}", which is not allowed.`,
+      'Use a to z, 0 to 9 and "-", 40 characters at most, and no "-" at the start.',
+    ])
+  }
+  checkWhole(`${id}.tickRate`, tickRate, 1, 240)
+  checkWhole(`${id}.snapshotRate`, snapshotRate, 1, 240)
+  if (tickRate % snapshotRate !== 0) {
+    throw wrong([
+      `${id}.snapshotRate is ${snapshotRate}, which does not divide the tickRate ${tickRate}.`,
+      `Choose one of ${divisorsOf(tickRate).join(', ')}.`,
+    ])
+  }
+  if (tickRate / snapshotRate > MAX_TICKS_PER_SNAPSHOT) {
+    throw wrong([
+      `${id}.snapshotRate is ${snapshotRate}, so ${tickRate / snapshotRate} ticks lie between two snapshots, but ${MAX_TICKS_PER_SNAPSHOT} are the most.`,
+      'Raise snapshotRate.',
+    ])
+  }
+  if (maxPlayers !== undefined) checkWhole(`${id}.maxPlayers`, maxPlayers, 1, 1000)
+  if (inputDelayTicks !== undefined) checkWhole(`${id}.inputDelayTicks`, inputDelayTicks, 0, 30)
+  if (predict !== undefined && predict !== 'own' && predict !== 'all' && typeof predict !== 'function') {
+    throw wrong([
+      `${id}.predict is ${String(predict)}.`,
+      `Give 'own', 'all', or a function (entity, seat, world) => boolean.`,
+    ])
+  }
+}
+
+function divisorsOf(rate: number): number[] {
+  return Array.from({ length: rate }, (_, index) => index + 1).filter((divisor) => rate % divisor === 0)
+}
+
+function checkInputs(place: string, inputs: Readonly<Record<string, InputDefinition>>): void {
+  let count = 0
+  for (const [name, input] of entriesOf(place, inputs)) {
+    checkName(place, name, TAKEN_BY_INPUTS)
+    if (input?.kind === 'press') {
+      count++
+      continue
+    }
+    if (input?.kind !== 'level') checkField(`${place}.${name}`, input)
+    const { parts } = toLevel(input)
+    for (const { field } of parts) checkLevel(`${place}.${name}`, field)
+    count += parts.length
+  }
+  checkCount(place, count, 0, MAX_INPUTS)
+}
+
+function checkLevel(place: string, field: AnyField): void {
+  if (field.visibility !== 'public') {
+    throw wrong([
+      `${place} is ownerOnly or serverOnly, which only fields of entities can be.`,
+      'Use privateInput(...) to hide an input from other players.',
+    ])
+  }
+  if (field.kind === 'flags' || field.kind === 'float32') {
+    throw wrong([
+      `${place} is of kind ${field.kind}, which an input cannot be.`,
+      'Use bool, int, fixed, angle, enumeration or entityRef.',
+    ])
+  }
+}
+
+function checkEntity(place: string, entity: UntypedEntity): void {
+  checkWhole(`${place}.max`, entity.max ?? 1, 1, MAX_ROWS)
+  const fields = entriesOf(`${place}.fields`, entity.fields)
+  checkCount(`${place}.fields`, fields.length, 0, MAX_FIELDS)
+  for (const [name, field] of fields) {
+    checkName(`${place}.fields`, name, TAKEN_BY_ENTITIES)
+    checkField(`${place}.fields.${name}`, field)
+  }
+  if (entity.hitbox !== undefined) checkHitbox(place, entity, entity.hitbox)
+  checkMotion(place, entity)
+}
+
+function checkUse(place: string, part: string, entity: UntypedEntity, name: string, kinds: readonly FieldKind[]): void {
+  const field = Object.hasOwn(entity.fields, name) ? entity.fields[name] : undefined
+  if (field === undefined) {
+    throw wrong([
+      `${place}.${part} uses the field "${name}", which does not exist.`,
+      `Use one of: ${Object.keys(entity.fields).join(', ')}.`,
+    ])
+  }
+  if (field.visibility !== 'public') {
+    throw wrong([
+      `${place}.${part} uses the field "${name}", which is not public.`,
+      'Clients need its value: declare the field without ownerOnly or serverOnly.',
+    ])
+  }
+  if (!kinds.includes(field.kind)) {
+    throw wrong([
+      `${place}.${part} uses the field "${name}", which is of kind ${field.kind}.`,
+      `Use a field of kind ${kinds.join(', ')}.`,
+    ])
+  }
+}
+
+function checkHitbox(place: string, entity: UntypedEntity, hitbox: Hitbox): void {
+  const used = [hitbox.x, hitbox.y, hitbox.dimensions === 3 ? hitbox.z : undefined, hitbox.angle]
+  for (const name of used) if (name !== undefined) checkUse(place, 'hitbox', entity, name, PLACING)
+}
+
+function checkMotion(place: string, entity: UntypedEntity): void {
+  const { motion } = entity
+  if (motion === undefined || typeof motion === 'function') return
+  if (typeof motion !== 'object')
+    throw wrong([`${place}.motion is ${String(motion)}.`, 'Give a function, or linear(...).'])
+  const pairs = motion?.pairs ?? []
+  if (pairs.length === 0)
+    throw wrong([`${place}.motion has no fields to move.`, "Name a position and its velocity: linear(['x', 'vx'])."])
+  for (const name of pairs.flat()) checkUse(place, 'motion', entity, name, MOVING)
+}
+
+function checkPublic(place: string, field: AnyField): void {
+  checkField(place, field)
+  if (field.visibility === 'public') return
+  throw wrong([
+    `${place} is ownerOnly or serverOnly, which only fields of entities can be.`,
+    'Declare it without ownerOnly or serverOnly.',
+  ])
+}
+
+function checkMessageField(place: string, field: MessageField): void {
+  if (field?.kind !== 'text') checkPublic(place, field)
+}
+
+function checkRecords<F>(
+  place: string,
+  records: UntypedRecords<F> | undefined,
+  check: (place: string, field: F) => void,
+): void {
+  const entries = entriesOf(place, records ?? {})
+  checkCount(place, entries.length, 0, MAX_RECORDS)
+  for (const [name, record] of entries) {
+    checkName(place, name)
+    const fields = entriesOf(`${place}.${name}`, record)
+    checkCount(`${place}.${name}`, fields.length, 0, MAX_RECORD_FIELDS)
+    for (const [fieldName, field] of fields) {
+      checkName(`${place}.${name}`, fieldName)
+      check(`${place}.${name}.${fieldName}`, field)
+    }
+  }
+}

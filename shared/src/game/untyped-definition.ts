@@ -1,0 +1,43 @@
+/** A game definition without the types that depend on the game, as the code that checks and compiles it sees it. */
+import type { Hitbox } from '../math/hitbox.ts'
+import type { CompiledGame, PredictRule } from './compiled.ts'
+import type { AnyField } from './field.ts'
+import type { InputDefinition } from './input.ts'
+import type { Text } from './message.ts'
+import type { LinearMotion } from './motion.ts'
+
+type AnyFunction = (...args: never[]) => unknown
+
+export interface UntypedEntity {
+  readonly fields: Readonly<Record<string, AnyField>>
+  readonly max?: number
+  readonly hitbox?: Hitbox
+  readonly motion?: LinearMotion | AnyFunction
+  readonly step?: (entity: object, input: object, ctx: object) => void
+}
+
+export interface UntypedDefinition {
+  readonly id: string
+  readonly tickRate?: number
+  readonly snapshotRate?: number
+  readonly maxPlayers?: number
+  readonly input: Readonly<Record<string, InputDefinition>>
+  readonly entities: Readonly<Record<string, UntypedEntity>>
+  readonly events?: UntypedRecords<AnyField>
+  readonly commands?: UntypedRecords<AnyField>
+  readonly messages?: {
+    readonly toServer?: UntypedRecords<MessageField>
+    readonly toClient?: UntypedRecords<MessageField>
+  }
+  readonly attributes?: {
+    readonly room?: Readonly<Record<string, unknown>>
+    readonly player?: Readonly<Record<string, unknown>>
+  }
+  readonly predict?: PredictRule
+  readonly inputDelayTicks?: number
+  readonly step?: (world: object, ctx: object) => void
+  readonly prior?: string
+  readonly opaque?: CompiledGame['opaque']
+}
+export type MessageField = AnyField | Text
+export type UntypedRecords<F> = Readonly<Record<string, Readonly<Record<string, F>>>>

@@ -1,0 +1,179 @@
+/** Finds the entities of a world whose hitboxes a ray or a circle hits. */
+import type { AnyField } from '../game/field.ts'
+import type { Queries2, Queries3 } from './hitbox-query.ts'
+
+/** What this file needs of a world. */
+interface World {
+  readonly ints: Int32Array
+  readonly floats: Float32Array
+  table(index: number): { readonly count: number; livesAt(row: number): boolean }
+}
+
+/** The entity that shoots. */
+interface Shooter {
+  readonly id: number
+}
+
+/** A field, and where its values start in a world's memory. */
+interface Column {
+  readonly field: AnyField
+  readonly offset: number
+}
+
+/** An entity type that has a hitbox. */
+export interface Target {
+  readonly type: { readonly name: string; readonly index: number }
+  /** Where the ids of its entities start in a world's memory. */
+  readonly ids: number
+  readonly hitbox: (Queries2 & { readonly dimensions: 2 }) | (Queries3 & { readonly dimensions: 3 })
+  /** Distance from the centre of the hitbox to its furthest point. */
+  readonly radius: number
+  readonly x: Column | undefined
+  readonly y: Column | undefined
+  readonly z: Column | undefined
+  readonly angle: Column | undefined
+}
+
+export interface RayQuery {
+  readonly maxDistance?: number
+  readonly types?: readonly string[]
+  readonly origin?: { readonly x: number; readonly y: number; readonly z?: number }
+}
+
+export interface Hit {
+  id: number
+  type: string
+  distance: number
+  x: number
+  y: number
+  z: number
+}
+
+/** Returns the value of a number field of the entity in this row. 0 if the entity type has no such field. */
+function numberAt(world: World, compiled: Column | undefined, row: number): number {
+  if (compiled === undefined) return 0
+  const { field, offset } = compiled
+  if (field.kind === 'float32') return world.floats[offset + row] ?? 0
+  return (world.ints[offset + row] ?? 0) * field.step
+}
+
+/** The next ray changes the returned hit. */
+export class HitFinder {
+  readonly #targets: readonly Target[]
+  readonly #hit: Hit = { id: 0, type: '', distance: 0, x: 0, y: 0, z: 0 }
+
+  constructor(targets: readonly Target[]) {
+    this.#targets = targets
+  }
+
+  raycast(moment: World, from: Shooter, angle: number, query: RayQuery): Hit | undefined {
+    const hitbox = this.#targets[0]?.hitbox
+    return hitbox && this.#cast(moment, from, hitbox.cos(angle), hitbox.sin(angle), 0, 2, query)
+  }
+
+  raycast3(moment: World, from: Shooter, dx: number, dy: number, dz: number, query: RayQuery): Hit | undefined {
+    const length = Math.sqrt(dx * dx + dy * dy + dz * dz)
+    if (!(length > 0)) return undefined
+    return this.#cast(moment, from, dx / length, dy / length, dz / length, 3, query)
+  }
+
+  #cast(
+    moment: World,
+    from: Shooter,
+    dx: number,
+    dy: number,
+    dz: number,
+    dimensions: 2 | 3,
+    { origin, types, maxDistance = Infinity }: RayQuery,
+  ): Hit | undefined {
+    const hit = this.#hit
+    const targets = this.#targets
+    const { x: ox, y: oy, z: oz = 0 } = origin ?? (from as Shooter & { x: number; y: number; z?: number })
+    const self = from.id
+    let nearest = maxDistance
+    hit.id = 0
+    for (let index = 0; index < targets.length; index++) {
+      const target = targets[index] as Target
+      const { type, hitbox } = target
+      if (hitbox.dimensions !== dimensions || (types !== undefined && !types.includes(type.name))) continue
+      const table = moment.table(type.index)
+      const { count } = table
+      for (let row = 0; row < count; row++) {
+        const id = moment.ints[target.ids + row] ?? 0
+        if (id === self || !table.livesAt(row)) continue
+        const distance = rayAgainst(moment, target, row, ox, oy, oz, dx, dy, dz, nearest)
+        if (distance < 0 || (distance >= nearest && hit.id !== 0)) continue
+        nearest = distance
+        hit.id = id
+        hit.type = type.name
+      }
+    }
+    if (hit.id === 0) return undefined
+    hit.distance = nearest
+    hit.x = ox + dx * nearest
+    hit.y = oy + dy * nearest
+    hit.z = oz + dz * nearest
+    return hit
+  }
+
+  within(
+    moment: World,
+    x: number,
+    y: number,
+    radius: number,
+    visit: (id: number, type: string) => void,
+    z: number,
+  ): void {
+    const targets = this.#targets
+    for (let index = 0; index < targets.length; index++) {
+      const target = targets[index] as Target
+      const { type } = target
+      const table = moment.table(type.index)
+      const { count } = table
+      for (let row = 0; row < count; row++) {
+        if (!table.livesAt(row) || !touches(moment, target, row, x, y, z, radius)) continue
+        visit(moment.ints[target.ids + row] ?? 0, type.name)
+      }
+    }
+  }
+}
+
+/** The quick check for rays enlarges a hitbox by 1 %, so that rounding errors never lose a hit. */
+const SPARE = 1.01
+
+function rayAgainst(
+  world: World,
+  target: Target,
+  row: number,
+  ox: number,
+  oy: number,
+  oz: number,
+  dx: number,
+  dy: number,
+  dz: number,
+  reach: number,
+): number {
+  const { hitbox, radius } = target
+  const x = numberAt(world, target.x, row)
+  const y = numberAt(world, target.y, row)
+  const z = numberAt(world, target.z, row)
+  const fromX = x - ox
+  const fromY = y - oy
+  const fromZ = hitbox.dimensions === 3 ? z - oz : 0
+  const along = fromX * dx + fromY * dy + fromZ * dz
+  const squared = fromX * fromX + fromY * fromY + fromZ * fromZ
+  const wide = radius * SPARE
+  if (along < -wide || along > reach + wide || squared * (1 - 1e-12) - along * along > wide * wide) return -1
+  const angle = numberAt(world, target.angle, row)
+  if (hitbox.dimensions === 2) return hitbox.ray(x, y, angle, ox, oy, dx, dy, reach)
+  return hitbox.ray(x, y, z, angle, ox, oy, oz, dx, dy, dz, reach)
+}
+
+function touches(world: World, target: Target, row: number, x: number, y: number, z: number, radius: number): boolean {
+  const { hitbox } = target
+  const cx = numberAt(world, target.x, row)
+  const cy = numberAt(world, target.y, row)
+  const angle = numberAt(world, target.angle, row)
+  if (hitbox.dimensions === 2) return hitbox.touches(cx, cy, angle, x, y, radius)
+  return hitbox.touches(cx, cy, numberAt(world, target.z, row), angle, x, y, z, radius)
+}
