@@ -1,0 +1,29 @@
+/** What a client may ask for when it opens a link, and what it gets. */
+import type { IceServersOption, Link, Scheduler } from '@tickmesh/shared/internal'
+
+/** `auto` tries WebRTC and falls back to a WebSocket. */
+export type LinkChoice = 'auto' | 'websocket' | 'webrtc'
+
+/** The transport of an open link. */
+export type LinkKind = 'websocket' | 'webrtc'
+
+export interface DialledLink extends Link {
+  readonly kind: LinkKind
+}
+
+export interface DialOptions {
+  readonly scheduler: Scheduler
+  /** Time limit in ms; 10,000 by default. */
+  readonly timeoutMs?: number
+  /** Cancels dialling, which then rejects with LEFT. */
+  readonly signal?: AbortSignal
+  /** `websocket` by default. */
+  readonly link?: LinkChoice
+  /**
+   * STUN and TURN servers, as `stun:host:port`, `turn:user:password@host:port` or `{ urls, username, credential }`; none
+   * by default. A function is called again for each connection.
+   */
+  readonly iceServers?: IceServersOption
+  /** Only for `auto`: how long WebRTC may take to open before a WebSocket is used instead, in ms; 3,000 by default. */
+  readonly webrtcTimeoutMs?: number
+}
