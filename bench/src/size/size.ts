@@ -1,22 +1,33 @@
 /**
- * `npm run bench -- size` measures how many bytes a browser must load before a minimal client runs, in a production
- * build.
+ * `npm run bench -- size` measures how many bytes a browser loads for a minimal client in a production build: before the
+ * first frame, and in all.
  */
 import { fileURLToPath } from 'node:url'
 import { brotliCompressSync, gzipSync } from 'node:zlib'
-import { build, defaultClientConditions, type Rolldown } from 'vite'
+import { build, type Rolldown } from 'vite'
 import { round } from '../figures.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
+import { type DynamicImports, type LoadOrder, loadOrder } from './load-order.ts'
 import { charactersBySource } from './source-map.ts'
 
-const GOAL_BYTES = 25_000
+const FIRST_FRAME_GOAL_BYTES = 25_000
+const GOAL_BYTES = 35_000
+/** The client's dynamic imports. `size.browser.test.ts` checks this list in a browser. */
+const DYNAMIC_IMPORTS: DynamicImports = { later: [], onUse: ['dial-webrtc', 'repeat-test', 'console-rooms'] }
 const SHOWN_MODULES = 25
 const directory = fileURLToPath(new URL('.', import.meta.url))
 
 export interface Weighed {
+  /** All that the minimal page loads in the end. */
   readonly minimalClientBytes: number
   readonly minimalClientGzipBytes: number
   readonly minimalClientBrotliBytes: number
+  /** The part of it without which the page cannot draw its first frame. */
+  readonly firstFrameBytes: number
+  readonly firstFrameGzipBytes: number
+  readonly firstFrameBrotliBytes: number
+  /** By chunk: what only pages load that use it. */
+  readonly onUseGzipBytes: Readonly<Record<string, number>>
   readonly modules: readonly { readonly module: string; readonly bytes: number }[]
 }
 
@@ -33,17 +44,16 @@ export function withoutMapComment(code: string): string {
   return code.replace(/\n?\/\/# sourceMappingURL=\S+\s*$/, '')
 }
 
-/**
- * Builds the minimal client in memory from the current sources and measures the code that a page loads at the start.
- */
-export async function weigh(): Promise<Weighed> {
+/** Builds the minimal client in memory from the current sources. */
+export async function buildMinimalClient(): Promise<LoadOrder<Rolldown.OutputChunk>> {
   const result = await build({
     configFile: false,
     root: directory,
     logLevel: 'error',
     mode: 'production',
     define: { 'process.env.NODE_ENV': '"production"' },
-    resolve: { conditions: ['source', ...defaultClientConditions] },
+    // Vite's default conditions would follow NODE_ENV, which is `test` in tests.
+    resolve: { conditions: ['source', 'module', 'browser', 'production'] },
     build: {
       write: false,
       target: 'es2022',
@@ -54,30 +64,33 @@ export async function weigh(): Promise<Weighed> {
     },
   })
   const outputs = (Array.isArray(result) ? result : [result]) as readonly Rolldown.RolldownOutput[]
-  const chunks = loadedFirst(outputs.flatMap(({ output }) => output).filter((file) => file.type === 'chunk'))
-  const code = chunks.map((chunk) => Buffer.from(withoutMapComment(chunk.code)))
-  const modules = chunks
-    .flatMap((chunk) => (chunk.map === null ? [] : [...charactersBySource(withoutMapComment(chunk.code), chunk.map)]))
-    .map(([source, bytes]) => ({ module: shortName(source), bytes }))
-  const sum = (size: (bytes: Buffer) => number) => code.reduce((total, bytes) => total + size(bytes), 0)
-  return {
-    minimalClientBytes: sum((bytes) => bytes.length),
-    minimalClientGzipBytes: sum((bytes) => gzipSync(bytes, { level: 9 }).length),
-    minimalClientBrotliBytes: sum((bytes) => brotliCompressSync(bytes).length),
-    modules: modules.sort((a, b) => b.bytes - a.bytes),
-  }
+  const chunks = outputs.flatMap(({ output }) => output).filter((file) => file.type === 'chunk')
+  return loadOrder(chunks, DYNAMIC_IMPORTS)
 }
 
-/** Returns the entry chunks and their static imports. Chunks that a page loads later, such as WebRTC, do not count. */
-function loadedFirst(chunks: readonly Rolldown.OutputChunk[]): readonly Rolldown.OutputChunk[] {
-  const names = new Set<string>()
-  const add = (name: string): void => {
-    if (names.has(name)) return
-    names.add(name)
-    for (const imported of chunks.find(({ fileName }) => fileName === name)?.imports ?? []) add(imported)
+/** Each chunk is a file, so each is compressed by itself. */
+function sizeOf(chunks: readonly Rolldown.OutputChunk[], compress = (bytes: Buffer) => bytes): number {
+  return chunks.reduce((total, { code }) => total + compress(Buffer.from(withoutMapComment(code))).length, 0)
+}
+
+const gzip = (bytes: Buffer) => gzipSync(bytes, { level: 9 })
+
+export async function weigh(): Promise<Weighed> {
+  const { first, later, onUse } = await buildMinimalClient()
+  const all = [...first, ...later]
+  const modules = all
+    .flatMap((chunk) => (chunk.map === null ? [] : [...charactersBySource(withoutMapComment(chunk.code), chunk.map)]))
+    .map(([source, bytes]) => ({ module: shortName(source), bytes }))
+  return {
+    minimalClientBytes: sizeOf(all),
+    minimalClientGzipBytes: sizeOf(all, gzip),
+    minimalClientBrotliBytes: sizeOf(all, brotliCompressSync),
+    firstFrameBytes: sizeOf(first),
+    firstFrameGzipBytes: sizeOf(first, gzip),
+    firstFrameBrotliBytes: sizeOf(first, brotliCompressSync),
+    onUseGzipBytes: Object.fromEntries(onUse.map((chunk) => [chunk.name, sizeOf([chunk], gzip)])),
+    modules: modules.sort((a, b) => b.bytes - a.bytes),
   }
-  for (const { isEntry, fileName } of chunks) if (isEntry) add(fileName)
-  return chunks.filter(({ fileName }) => names.has(fileName))
 }
 
 export async function run(args: readonly string[]): Promise<void> {
@@ -93,10 +106,18 @@ export async function run(args: readonly string[]): Promise<void> {
     ...(shown.length < modules.length ? [[`and ${modules.length - shown.length} more (--all)`, '', '']] : []),
   ])
   table([
-    ['', 'bytes'],
-    ['minified', String(bytes.minimalClientBytes)],
-    ['gzip', judged(bytes.minimalClientGzipBytes, GOAL_BYTES)],
-    ['brotli', String(bytes.minimalClientBrotliBytes)],
+    ['only for pages that use it', 'bytes, gzip'],
+    ...Object.entries(bytes.onUseGzipBytes).map(([name, size]) => [name, String(size)]),
+  ])
+  table([
+    ['bytes', 'before the first frame', 'in all'],
+    ['minified', String(bytes.firstFrameBytes), String(bytes.minimalClientBytes)],
+    [
+      'gzip',
+      judged(bytes.firstFrameGzipBytes, FIRST_FRAME_GOAL_BYTES),
+      judged(bytes.minimalClientGzipBytes, GOAL_BYTES),
+    ],
+    ['brotli', String(bytes.firstFrameBrotliBytes), String(bytes.minimalClientBrotliBytes)],
   ])
   finish(args, bytes)
 }
