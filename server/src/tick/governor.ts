@@ -25,11 +25,13 @@ const CALM_PRESSURE = 0.6
 const RAISE_AFTER_MS = 500
 /** After the level has risen, overload is ignored for this long, because the backlog has to clear first. */
 const SETTLE_MS = 1_000
+/** A tick counts as late by at most this share of its interval. Fewer snapshots do not help against a single stall. */
+const MOST_LATE = 1
 /**
  * The overload level falls after the room was calm for this long. The time doubles each time the level has fallen too
  * early.
  */
-const LOWER_AFTER_MS = 3_000
+const LOWER_AFTER_MS = 1_000
 /** The longest calm time that the governor waits for before the level falls. */
 const LOWER_AFTER_MAX_MS = 60_000
 /** If the level has to rise again this soon after it fell, it fell too early. */
@@ -68,11 +70,12 @@ export class Governor {
   update(durationMs: number, latenessMs: number, intervalMs: number): GovernorLevel {
     const weight = Math.min(1, intervalMs / AVERAGE_MS)
     this.#busy += (durationMs / intervalMs - this.#busy) * weight
-    this.#late += (latenessMs / intervalMs - this.#late) * weight
+    this.#late += (Math.min(MOST_LATE, latenessMs / intervalMs) - this.#late) * weight
     this.#sinceLoweredMs += intervalMs
     const pressure = this.pressure
     this.#pressedMs = pressure > 1 ? this.#pressedMs + intervalMs : Math.min(0, this.#pressedMs + intervalMs)
-    this.#calmMs = pressure < CALM_PRESSURE ? this.#calmMs + intervalMs : 0
+    if (pressure > 1) this.#calmMs = 0
+    else if (pressure < CALM_PRESSURE) this.#calmMs += intervalMs
     if (this.#pressedMs >= RAISE_AFTER_MS && this.#level < 3) this.#raise()
     else if (this.#calmMs >= this.#lowerAfterMs && this.#level > 0) this.#lower()
     return this.#level

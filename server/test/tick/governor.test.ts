@@ -46,6 +46,18 @@ describe('the overload governor', () => {
     expect(core.changes).toBe(0)
   })
 
+  it('ignores a stall of 200 ms every second in a room with 20 ticks a second', () => {
+    const governor = new Governor()
+    for (let n = 0; n < 1_200; n++) expect(governor.update(1, Math.max(0, 200 - (n % 20) * 50), 50)).toBe(0)
+  })
+
+  it('sends all snapshots again two seconds after a short overload, although some ticks are still late', () => {
+    const governor = new Governor()
+    while (governor.level === 0) governor.update(1, 60, 50)
+    for (let n = 0; n < 40; n++) governor.update(1, n % 15 === 14 ? 200 : 1, 50)
+    expect(governor.level).toBe(0)
+  })
+
   it('halves the snapshots within two seconds if sending them takes too long, and does no more than that', () => {
     const core = new Core()
     core.run(5, () => ({ simulateMs: 7, sendMs: 31 }))
