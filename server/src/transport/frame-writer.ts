@@ -3,25 +3,33 @@
  * message is copied, so the caller can reuse its bytes at once. Hot path: runs once per sent message.
  */
 import type { Duplex } from 'node:stream'
+import { writeAtOnce } from './socket-writing.ts'
 
 const FINAL_BINARY = 0x82
 const LENGTH_16 = 126
 const LENGTH_64 = 127
-/** Frames up to this size are passed to the socket as strings, because Node then allocates no memory for them. */
+/** If a frame up to this size has to go through the socket's stream, it goes as a string, which needs no new buffer. */
 const MAX_STRING_BYTES = 16_000
 
 export class FrameWriter {
   readonly #scratch = Buffer.allocUnsafeSlow(MAX_STRING_BYTES + 4)
 
-  /** Returns false if the socket has more unsent bytes than its high-water mark. */
-  write(socket: Duplex, bytes: Uint8Array): boolean {
+  /**
+   * `descriptor` is that of `descriptorOf(socket)`. Returns false if the socket has more unsent bytes than its high-water
+   * mark.
+   */
+  write(socket: Duplex, descriptor: number, bytes: Uint8Array): boolean {
     const { length } = bytes
     const isString = length <= MAX_STRING_BYTES
     const frame = isString ? this.#scratch : Buffer.allocUnsafeSlow(length + 10)
     const start = writeHead(frame, length)
     const end = start + length
     frame.set(bytes, start)
-    return isString ? socket.write(frame.toString('latin1', 0, end), 'latin1') : socket.write(frame.subarray(0, end))
+    const sent = writeAtOnce(socket, descriptor, frame, end)
+    if (sent === end) return true
+    return isString
+      ? socket.write(frame.toString('latin1', sent, end), 'latin1')
+      : socket.write(frame.subarray(sent, end))
   }
 }
 

@@ -10,6 +10,7 @@ import type { RawData, WebSocket } from 'ws'
 import { FrameReader } from './frame-reader.ts'
 import type { FrameWriter } from './frame-writer.ts'
 import { type ReadingMemory, readThrough } from './socket-reading.ts'
+import { descriptorOf } from './socket-writing.ts'
 import { WebSocketLink, type WebSocketLinkOptions } from './web-socket-link.ts'
 
 export interface WsLinkOptions extends WebSocketLinkOptions {
@@ -23,6 +24,7 @@ const OPEN = 1
 export class WsLink extends WebSocketLink<WsLinkOptions> implements Link {
   readonly #ws: WebSocket
   readonly #socket: Duplex
+  readonly #descriptor: number
   readonly #writer: FrameWriter
   readonly #boundIsHigh: boolean
   #closeTimer: NodeJS.Timeout | undefined
@@ -31,6 +33,7 @@ export class WsLink extends WebSocketLink<WsLinkOptions> implements Link {
     super(options)
     this.#ws = ws
     this.#socket = socket
+    this.#descriptor = descriptorOf(socket)
     this.#writer = writer
     this.#boundIsHigh = options.maxBufferedBytes >= socket.writableHighWaterMark
     ws.on('message', (data, isBinary) => this.#onWsMessage(data, isBinary))
@@ -49,7 +52,7 @@ export class WsLink extends WebSocketLink<WsLinkOptions> implements Link {
     if (this.isEnded || this.#ws.readyState !== OPEN) return
     // `write` returns true if less data waits than the socket's high-water mark. If `maxBufferedBytes` is at least as
     // high as that mark, it cannot be exceeded.
-    if (this.#writer.write(this.#socket, bytes) && this.#boundIsHigh) return
+    if (this.#writer.write(this.#socket, this.#descriptor, bytes) && this.#boundIsHigh) return
     if (this.#socket.writableLength <= this.options.maxBufferedBytes) return
     this.endSlowReader()
     this.#ws.terminate()
@@ -74,6 +77,7 @@ export class WsLink extends WebSocketLink<WsLinkOptions> implements Link {
     const parse = listeners[0]
     // This version of `ws` reads the socket in an unknown way. Leave all frames to it, which is only slower.
     if (listeners.length !== 1 || parse === undefined) return
+    let closing = false
     const reader = new FrameReader(
       this.options.maxMessageBytes,
       (bytes) => {
@@ -87,21 +91,22 @@ export class WsLink extends WebSocketLink<WsLinkOptions> implements Link {
         Reflect.apply(parse, socket, [Buffer.from(chunk)])
         // The peer has just sent a close frame, and `ws` has answered it. Now limit how long the peer may take to end
         // the stream.
-        if (wasOpen && this.#ws.readyState !== OPEN) this.#limitClosing()
+        closing = this.#ws.readyState !== OPEN
+        if (wasOpen && closing) this.#limitClosing()
       },
     )
-    let closing = false
     const { reading } = this.options
     const onData = (chunk: Buffer, length = chunk.length): void => {
-      if (socket.destroyed) return
       if (!closing) reader.read(chunk, length)
       // `ws` must see the rest of the data to finish the closing handshake.
       else if (this.isEnded) Reflect.apply(parse, socket, [Buffer.from(chunk.subarray(0, length))])
-      closing ||= this.isEnded || this.#ws.readyState !== OPEN
+      closing ||= this.isEnded
     }
     socket.removeListener('data', parse as (chunk: Buffer) => void)
     // `readThrough` does not see data that arrived together with the handshake. Such data come as a 'data' event.
-    socket.on('data', (chunk: Buffer) => onData(chunk))
+    socket.on('data', (chunk: Buffer) => {
+      if (!socket.destroyed) onData(chunk)
+    })
     readThrough(socket, reading.buffer, onData)
   }
 
