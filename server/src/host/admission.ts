@@ -28,6 +28,9 @@ import { ResumeTokens } from './resume-tokens.ts'
 import { isHere, RoomRouting } from './room-routing.ts'
 import type { RoomRunner } from './room-runner.ts'
 
+/** What admission uses of the rooms of this process. */
+type Rooms = Pick<RoomRunner, 'roomNamed' | 'openRoom' | 'refuseIfStopping' | 'lease' | 'early' | 'unfinished'>
+
 /** The options of the host, with defaults, and with checked limits for spectators. */
 export interface AdmissionOptions extends Omit<HostOptions, 'spectators'> {
   readonly wallMs: () => number
@@ -52,7 +55,7 @@ const MAX_USED_TICKETS = 100_000
 export class Admission {
   readonly resumeTokens: ResumeTokens
   pending = 0
-  private readonly runner: RoomRunner
+  private readonly runner: Rooms
   private readonly limits: Limits
   private readonly options: AdmissionOptions
   private readonly tickets: Tickets | undefined
@@ -61,7 +64,7 @@ export class Admission {
   private readonly finder: RoomRouting | undefined
   private readonly bans: Bans
 
-  constructor(runner: RoomRunner, limits: Limits, options: AdmissionOptions) {
+  constructor(runner: Rooms, limits: Limits, options: AdmissionOptions) {
     this.runner = runner
     this.limits = limits
     this.options = options

@@ -6,6 +6,8 @@ import type { Room } from '../room/rules-api.ts'
 import type { Seats } from '../room/seats.ts'
 import type { RoomRunner } from './room-runner.ts'
 
+type Rooms = Pick<RoomRunner, 'rooms' | 'forRules' | 'state'>
+
 /** Who has the seats of a room. */
 export interface Headcount {
   readonly people: number
@@ -37,10 +39,10 @@ const NOBODY: Headcount = { people: 0, bots: 0, reserved: 0 }
 /** Lets bots into the rooms, counts them, and removes them when the server stops. */
 export class Bots implements BotDoor {
   readonly accept: (link: Link) => void
-  private readonly runner: RoomRunner
+  private readonly runner: Rooms
   private areSentAway = false
 
-  constructor(runner: RoomRunner, accept: (link: Link) => void) {
+  constructor(runner: Rooms, accept: (link: Link) => void) {
     this.runner = runner
     this.accept = accept
   }
