@@ -130,7 +130,7 @@ export async function serve<S extends Shape>(
     onDefect,
     log,
     whenTime: (address, go) => host.chores.when(address, go),
-    accept: (link, entry) => host.accept(link, { ...entry, transport: 'webrtc' }),
+    accept: (link, entry) => host.accept(link, { transport: 'webrtc', ...entry }),
   })
   /** These routes are tried in this order, before the game's own request handler. */
   const routes: HttpRoute[] = [...operations.routes, rtc, new OriginRoute(path, guard)]
@@ -147,7 +147,7 @@ export async function serve<S extends Shape>(
     knock,
     ask: (visit, path) => guard.ask(visit, OPERATIONS_PATHS.has(path), performance.now()),
     whenTime: (address, go) => host.pages.when(address, go),
-    accept: (link, entry) => host.accept(link, { ...entry, transport: carrier }),
+    accept: (link, entry) => host.accept(link, { transport: carrier, ...entry }),
     handleRequest: guardedHandler(routes, handleRequest, log, cluster?.findFile),
     onDefect,
   }).catch(async (error: unknown) => {

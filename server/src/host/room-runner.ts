@@ -146,9 +146,10 @@ export class RoomRunner {
   ): ServerRoom {
     const { game, rules, tools, log } = this.parts
     const { timer, clusterMs } = this.options
+    // If the object began with a spread, V8 would give each room's a shape of its own, and read all of them slowly.
     const options = {
-      ...this.settings,
       id,
+      ...this.settings,
       log,
       clusterOffsetMs: clusterMs === undefined ? 0 : clusterMs() - timer.nowMs(),
       ...begins,

@@ -1,6 +1,6 @@
 /** Measures for how long a player has not changed what it holds, and has not pressed anything. */
 import type { CompiledGame, Simulation } from '@tickmesh/shared/internal'
-import { readSeatRow } from './seat-columns.ts'
+import { seatInput } from './seat-columns.ts'
 
 export class IdleTime {
   /** Counts ticks, not clock time, so it does not grow while the room is paused. */
@@ -8,12 +8,10 @@ export class IdleTime {
   private readonly tickRate: number
   /** What the player held at its last change, then how often it had pressed each button. */
   private readonly known: Int32Array
-  private readonly current: Int32Array
 
   constructor({ inputWidth, levels, tickRate }: CompiledGame) {
     this.tickRate = tickRate
     this.known = Int32Array.from({ length: inputWidth }, (_, column) => levels[column]?.field.initial ?? 0)
-    this.current = new Int32Array(inputWidth)
   }
 
   get ms(): number {
@@ -25,11 +23,10 @@ export class IdleTime {
    * has released what the player held. That is no change by the player.
    */
   update({ game, world }: Simulation, seat: number, isReleased: boolean): void {
-    const { known, current } = this
-    readSeatRow(game, world.ints, seat, current)
+    const { known } = this
     this.ticks++
-    for (let column = isReleased ? game.levels.length : 0; column < current.length; column++) {
-      const value = current[column] ?? 0
+    for (let column = isReleased ? game.levels.length : 0; column < known.length; column++) {
+      const value = seatInput(game, world.ints, seat, column)
       if (value === known[column]) continue
       known[column] = value
       this.ticks = 0

@@ -364,7 +364,7 @@ export class InputBuffer {
     const values = this.ring.stamps
     const older = values[at] ?? -1
     const believed = stamps.resolve(older, values[at + 1] ?? -1, values[at + 2] ?? 0, tick, ofPress, timing)
-    if (older >= 0) this.plausibility.weigh(STAMP_CLAMPED, 1)
+    if (older >= 0) this.plausibility.stamps++
     if (believed) return true
     // A new connection is not measured well yet, so a wrong view stamp is not suspicious.
     const beyondMs = this.samples < FIRST_SAMPLES ? 0 : stamps.beyondMs

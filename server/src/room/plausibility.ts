@@ -38,6 +38,9 @@ export class Plausibility {
   readonly totals = new Int32Array(SUSPICION_KINDS.length)
   /** Bit k is set if something suspicious of kind k has happened since the last `clearRaised`. */
   raised = 0
+  /** Count each input message and each view stamp here. They are so frequent that `weigh` would cost too much. */
+  messages = 0
+  stamps = 0
   /** For each kind: how bad the worst event since the last `clearRaised` was. */
   private readonly worst = new Int32Array(SUSPICION_KINDS.length)
   /** How many events were suspicious in each of the last 5 seconds, by kind. */
@@ -100,6 +103,7 @@ export class Plausibility {
   /** Call this before each tick's inputs. It forgets events that are older than 5 seconds. */
   startTick(tick: number): void {
     if (tick % this.tickRate !== 0) return
+    this.weighCounted()
     this.second = (this.second + 1) % SHARE_SECONDS
     const from = this.second * LANES
     for (let at = from; at < from + LANES; at++) this.all[at] = this.bad[at] = 0
@@ -107,6 +111,7 @@ export class Plausibility {
 
   /** Returns the share of suspicious events of a kind in the last 5 seconds, from 0 to 1. */
   shareOf(kind: number): number {
+    this.weighCounted()
     const share = this.shareOfLane(kind)
     return kind === STAMP_CLAMPED ? Math.max(share, this.shareOfLane(STAMP_OF_PRESS)) : share
   }
@@ -118,6 +123,16 @@ export class Plausibility {
   clearRaised(): void {
     this.raised = 0
     this.worst.fill(0)
+  }
+
+  private weighCounted(): void {
+    this.weigh(INPUT_IGNORED, this.messages)
+    this.weigh(DELAY_TOO_LONG, this.messages)
+    this.weigh(ACK_IMPOSSIBLE, this.messages)
+    this.weigh(INPUT_CONTRADICTS, this.messages)
+    this.weigh(STAMP_CLAMPED, this.stamps)
+    this.messages = 0
+    this.stamps = 0
   }
 
   private shareOfLane(lane: number): number {

@@ -76,10 +76,7 @@ export class PlayerInput {
   /** Learns about the connection and the client's screen from the first fields of an input message. */
   readHead(head: InputMessageHead, ordered: boolean): void {
     const { plausibility, timing, snapshots } = this
-    plausibility.weigh(INPUT_IGNORED, 1)
-    plausibility.weigh(DELAY_TOO_LONG, 1)
-    plausibility.weigh(ACK_IMPOSSIBLE, 1)
-    plausibility.weigh(INPUT_CONTRADICTS, 1)
+    plausibility.messages++
     if (head.contradicts) plausibility.note(INPUT_CONTRADICTS, 1, 1)
     // Ignore repeated copies of a message: the client measures its round trip with the first one.
     if (head.newestTick !== this.receivedTick) {

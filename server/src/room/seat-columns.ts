@@ -14,10 +14,14 @@ export function isPresent({ game, world }: Simulation, seat: number): boolean {
   return world.ints[game.seatBase + SEAT_PRESENT * game.seatRows + seat] === 1
 }
 
+/** Returns one of a seat's held buttons and directions or, in the columns after them, of its press counters. */
+export function seatInput(game: CompiledGame, ints: Int32Array, seat: number, column: number): number {
+  return ints[game.seatBase + (SEAT_LEVELS + column) * game.seatRows + seat] ?? 0
+}
+
 /** Copies a seat's held buttons and directions and its press counters into `row`. */
 export function readSeatRow(game: CompiledGame, ints: Int32Array, seat: number, row: Int32Array): void {
-  for (let column = 0; column < game.inputWidth; column++)
-    row[column] = ints[game.seatBase + (SEAT_LEVELS + column) * game.seatRows + seat] ?? 0
+  for (let column = 0; column < game.inputWidth; column++) row[column] = seatInput(game, ints, seat, column)
 }
 
 /** Removes the entities that a seat owns. With `keep`, they stay without an owner. */

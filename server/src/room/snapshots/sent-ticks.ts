@@ -5,11 +5,14 @@
 
 const CAPACITY = 128
 const MASK = CAPACITY - 1
+/** Each snapshot has these three numbers. They stand side by side, so that the processor fetches them together. */
+const TICK = 0
+const SENT_AT_MS = 1
+const BASELINE = 2
+const WIDTH = 3
 
 export class SentTicks {
-  private readonly ticks = new Int32Array(CAPACITY).fill(-1)
-  private readonly atMs = new Float64Array(CAPACITY)
-  private readonly baselines = new Int32Array(CAPACITY).fill(-1)
+  private readonly entries = new Float64Array(CAPACITY * WIDTH).fill(-1)
   private count = 0
   /** How many snapshots were sent before the client's current connection began. */
   private linkFrom = 0
@@ -20,10 +23,10 @@ export class SentTicks {
 
   /** Adds a newer snapshot. It has the changes since `baselineTick`, or everything if that is below 0. */
   push(tick: number, sentAtMs: number, baselineTick: number): void {
-    const slot = this.count & MASK
-    this.ticks[slot] = tick
-    this.atMs[slot] = sentAtMs
-    this.baselines[slot] = baselineTick
+    const at = offsetOf(this.count)
+    this.entries[at + TICK] = tick
+    this.entries[at + SENT_AT_MS] = sentAtMs
+    this.entries[at + BASELINE] = baselineTick
     this.count++
     this.newest = tick
     this.newestBaseline = baselineTick
@@ -41,21 +44,21 @@ export class SentTicks {
   /** When the snapshot was sent over this connection; NaN if it was not, or is not remembered. */
   sentAt(tick: number): number {
     const index = this.indexAtOrBefore(tick)
-    if (index < this.linkFrom || this.ticks[index & MASK] !== tick) return Number.NaN
-    return this.atMs[index & MASK] ?? Number.NaN
+    if (index < this.linkFrom || this.tickAt(index) !== tick) return Number.NaN
+    return this.entries[offsetOf(index) + SENT_AT_MS] ?? Number.NaN
   }
 
   /** The tick on which a snapshot builds; -1 if it was complete or is not remembered. */
   baselineOf(tick: number): number {
     if (tick === this.newest) return this.newestBaseline
     const index = this.indexAtOrBefore(tick)
-    return index >= 0 && this.ticks[index & MASK] === tick ? (this.baselines[index & MASK] ?? -1) : -1
+    return index >= 0 && this.tickAt(index) === tick ? (this.entries[offsetOf(index) + BASELINE] ?? -1) | 0 : -1
   }
 
   /** True if the snapshot was certainly never sent. False if it was, or is too old to tell. */
   isInvented(tick: number): boolean {
     const oldest = this.count - CAPACITY
-    return tick > this.newest || (!this.has(tick) && tick > (this.ticks[(oldest > 0 ? oldest : 0) & MASK] ?? -1))
+    return tick > this.newest || (!this.has(tick) && tick > this.tickAt(Math.max(0, oldest)))
   }
 
   /** When the first snapshot after `tick`, or the oldest remembered one, was sent over this connection; NaN: never. */
@@ -64,7 +67,7 @@ export class SentTicks {
     const index = this.indexAtOrBefore(tick) + 1
     const oldest = Math.max(this.linkFrom, this.count - CAPACITY)
     const first = index < oldest ? oldest : index
-    return first < this.count ? (this.atMs[first & MASK] ?? Number.NaN) : Number.NaN
+    return first < this.count ? (this.entries[offsetOf(first) + SENT_AT_MS] ?? Number.NaN) : Number.NaN
   }
 
   /** How many snapshots were sent between two ticks. Too high if `from` is not remembered. */
@@ -75,7 +78,7 @@ export class SentTicks {
   /** The newest sent tick up to `tick`, which may be fractional; -1 if none is remembered. */
   atOrBefore(tick: number): number {
     const index = this.indexAtOrBefore(tick)
-    return index < 0 ? -1 : (this.ticks[index & MASK] ?? -1)
+    return index < 0 ? -1 : this.tickAt(index)
   }
 
   /** Returns the oldest sent tick after `tick`; -1 if there is none. */
@@ -83,7 +86,11 @@ export class SentTicks {
     if (tick >= this.newest) return -1
     const index = this.indexAtOrBefore(tick)
     const next = index < 0 ? Math.max(0, this.count - CAPACITY) : index + 1
-    return next < this.count ? (this.ticks[next & MASK] ?? -1) : -1
+    return next < this.count ? this.tickAt(next) : -1
+  }
+
+  private tickAt(index: number): number {
+    return (this.entries[offsetOf(index) + TICK] ?? -1) | 0
   }
 
   /** Searches backwards, because most callers ask about recent snapshots. Returns -1 if there is none. */
@@ -91,8 +98,12 @@ export class SentTicks {
     if (tick >= this.newest) return this.count - 1
     const oldest = this.count > CAPACITY ? this.count - CAPACITY : 0
     for (let index = this.count - 1; index >= oldest; index--) {
-      if ((this.ticks[index & MASK] ?? -1) <= tick) return index
+      if (this.tickAt(index) <= tick) return index
     }
     return -1
   }
+}
+
+function offsetOf(index: number): number {
+  return (index & MASK) * WIDTH
 }
