@@ -30,6 +30,7 @@ import type { Elsewhere, OtherShard, ProxyConnection, RoomDirectory } from '../c
 import { TokenBucket } from '../connections/token-bucket.ts'
 import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
+import type { ArrivedInputs, InputReader } from '../room/arrived-inputs.ts'
 import type { Participant } from '../room/participant.ts'
 import { packToClient } from '../room/player-connection.ts'
 import type { Admission } from './admission.ts'
@@ -112,10 +113,13 @@ type Phase =
   /** Another shard runs the client's room, or the client is in the lobby. All further messages go there. */
   | { readonly name: 'proxied'; readonly proxy: ProxyConnection }
 
-export class Session implements LinkReceiver {
+export class Session implements LinkReceiver, InputReader {
+  /** Keeps the player's inputs until the next tick. Set by its first input, which is read at once. */
+  private arrived: ArrivedInputs | undefined
   readonly info: PeerInfo
   private readonly host: SessionHost
   private readonly link: Link
+  private readonly budget: AddressBudget | undefined
   private readonly messageBucket: TokenBucket
   private readonly byteBucket: TokenBucket
   /** Inputs that come too fast are ignored, up to this limit. */
@@ -135,6 +139,7 @@ export class Session implements LinkReceiver {
     this.host = host
     this.link = link
     this.info = info
+    this.budget = info.budget
     this.openedMs = nowMs
     this.lastReceivedMs = nowMs
     this.messageBucket = new TokenBucket(limits.messagesPerSecond, limits.messageBurst, nowMs)
@@ -145,10 +150,23 @@ export class Session implements LinkReceiver {
   }
 
   onMessage(_lane: Lane, bytes: Uint8Array): void {
+    const { arrived } = this
+    // Inputs wait for the room's next tick. Any other message must not overtake them.
+    if (bytes[0] !== INPUT) arrived?.read()
+    else if (arrived?.keep(this, bytes) === true) return
+    this.lastReceivedMs = this.host.clock.nowMs()
+    this.read(bytes)
+  }
+
+  readInput(bytes: Uint8Array, { atMs }: { readonly atMs: number }): void {
+    this.lastReceivedMs = atMs
+    this.read(bytes)
+  }
+
+  private read(bytes: Uint8Array): void {
     const { phase } = this
     if (this.closing || (phase.name === 'playing' && phase.participant.ended)) return
     try {
-      this.lastReceivedMs = this.host.clock.nowMs()
       this.receive(phase, bytes)
     } catch (error) {
       this.failed(error, 'message')
@@ -156,6 +174,7 @@ export class Session implements LinkReceiver {
   }
 
   onClose(reason: CloseReason, isCut = false): void {
+    this.arrived?.read()
     const { phase } = this
     this.closing = true
     // Faults in the client's messages were already counted by `refuse`. Count other faults, such as timeouts.
@@ -295,7 +314,7 @@ export class Session implements LinkReceiver {
       this.refuse('TOO_FAST', `you sent too much. Send at most ${limits.messagesPerSecond} messages per second.`)
     } else if (!this.byteBucket.take(bytes.length, nowMs)) {
       this.refuse('TOO_FAST', `you sent too much. Send at most ${limits.bytesPerSecond} bytes per second.`)
-    } else if (this.info.budget?.take(bytes.length, nowMs) === false) {
+    } else if (this.budget?.take(bytes.length, nowMs) === false) {
       this.refuse(
         'TOO_FAST',
         `all connections from your address together send more than ${Math.max(1, limits.connectionsPerAddress * limits.addressShare)} connections may. Send less, or raise limits.addressShare of the server.`,
@@ -309,6 +328,7 @@ export class Session implements LinkReceiver {
     if (phase.name === 'playing') {
       const { participant } = phase
       participant.player.input.receivedAtMs = this.lastReceivedMs
+      this.arrived ??= participant.arrived
       participant.welcomeReceived()
       if (!participant.receiveInput(bytes)) this.refuse('MALFORMED', BAD_INPUT)
     } else if (phase.name === 'early') phase.inputs.keep(bytes)
@@ -394,7 +414,7 @@ export class Session implements LinkReceiver {
   private enterEarly(hello: HelloMessage, { messages }: EarlyInputs): void {
     this.phase = { name: 'new' }
     this.orRefuse(() => {
-      const participant = this.host.admission.admit(hello, this.link, {}, this.info.budget)
+      const participant = this.host.admission.admit(hello, this.link, {}, this.budget)
       this.phase = { name: 'playing', participant }
       participant.player.input.receivedAtMs = this.host.clock.nowMs()
       for (const bytes of messages) if (!participant.receiveInput(bytes)) return this.refuse('MALFORMED', BAD_INPUT)
@@ -444,7 +464,7 @@ export class Session implements LinkReceiver {
     if (grant.elsewhere !== undefined) return this.goElsewhere(hello, grant.elsewhere)
     const mismatch = this.mismatchOf(hello, false)
     if (mismatch !== undefined) return this.refuse(mismatch.code, mismatch.message)
-    const participant = this.host.admission.admit(hello, this.link, grant, this.info.budget)
+    const participant = this.host.admission.admit(hello, this.link, grant, this.budget)
     this.phase = { name: 'playing', participant }
     this.info.admitted?.()
   }

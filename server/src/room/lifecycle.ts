@@ -164,6 +164,7 @@ export class Lifecycle {
   stop(): StoppedRoom {
     const { match, time, seats, output } = this.parts
     seats.returning.cancel()
+    seats.arrived.close()
     time.handle.pause()
     // Send the waiting snapshot messages now, because the next shard sends only snapshots of later ticks.
     output.flush()

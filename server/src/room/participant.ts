@@ -3,12 +3,15 @@
  * new participant, and the old one has no effect any more.
  */
 import type { CloseReason } from '@tickmesh/shared'
+import type { ArrivedInputs } from './arrived-inputs.ts'
 import type { MessageAllowance } from './message-inbox.ts'
 import type { ServerPlayer } from './player.ts'
 
 export interface Participant {
   readonly player: ServerPlayer
   readonly roomId: string
+  /** Keeps input messages until the room's next tick. Undefined for spectators, whose messages are read at once. */
+  readonly arrived?: ArrivedInputs
   /** True if messages over this connection are ignored, because the player has left or has another connection. */
   readonly ended: boolean
   /** Call this when a message shows that the client has received its welcome. */

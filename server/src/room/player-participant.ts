@@ -3,6 +3,7 @@
  * effect on the player any more, not even when it ends.
  */
 import type { CloseReason } from '@tickmesh/shared'
+import type { ArrivedInputs } from './arrived-inputs.ts'
 import type { Match } from './match.ts'
 import type { MessageAllowance, MessageInbox } from './message-inbox.ts'
 import type { Participant } from './participant.ts'
@@ -36,6 +37,10 @@ export class PlayerParticipant implements Participant {
     this.isInAdvance = isInAdvance
     this.link = player.connection.link
     this.roomId = roomId
+  }
+
+  get arrived(): ArrivedInputs {
+    return this.parts.seats.arrived
   }
 
   get ended(): boolean {

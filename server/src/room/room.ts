@@ -142,6 +142,8 @@ export class ServerRoom implements TickedRoom {
     // A function for one player may have woken this room, and Node would take the tick for a part of it.
     hooks.enter(undefined)
     time.pace.lateMs = lateMs
+    // Reads the input messages that have arrived since the last tick.
+    seats.arrived.close()
     output.beginTick(tick)
     match.begin(tick)
 
@@ -166,6 +168,7 @@ export class ServerRoom implements TickedRoom {
     match.inTick = false
     output.endTick(tick)
     this.runEffects()
+    seats.arrived.open()
     time.pace.measure(time.nowMs() - startMs, lateMs)
     this.end.endTick(tick, seats, time.handle, (this.feed?.count ?? 0) > 0)
   }
@@ -193,6 +196,7 @@ export class ServerRoom implements TickedRoom {
   /** Called by the tick loop when it stops all ticks, because this shard has lost its lease. */
   ticksPaused(): void {
     this.time.state = 'paused'
+    this.seats.arrived.close()
     this.news.notify({ t: 'notice', kind: 'paused', message: PAUSED })
   }
 

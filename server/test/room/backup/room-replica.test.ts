@@ -173,7 +173,7 @@ describe('the inputs in a handoff', () => {
     for (let n = 1; n < 9; n++)
       client.input(server.nextTick(client) + n, [n * 3], [n % 2], [core.match.tick, core.match.tick, 0])
     server.run(0.01)
-    const bytes = packHandoffInputs(core.seats.players)
+    const bytes = core.lifecycle.stop().late
     const late = unpackHandoffInputs(bytes, game)
     expect(late?.map((player) => player.seat)).toEqual([1, 3])
     expect(late?.[1]?.ticks.length).toBeGreaterThanOrEqual(8)
