@@ -16,6 +16,8 @@ export interface ChildExit {
 
 /** Node flags that every child process gets, even if a test started the parent process without them. */
 const FLAGS = ['--conditions=source', '--expose-gc', '--import', 'tsx']
+/** A script that is JavaScript already runs without tsx, whose loader takes memory. */
+const BUILT_FLAGS = ['--expose-gc']
 const ANSWER_TIMEOUT_MS = 30_000
 const STOP_TIMEOUT_MS = 8_000
 const MAX_LAST_WORDS = 2_000
@@ -36,7 +38,7 @@ export class Child<Order extends object | string, Reports extends Report> {
   constructor(name: string, script: URL, setup: object, quiet = false, flags: readonly string[] = []) {
     this.name = name
     this.process = fork(script, [JSON.stringify(setup)], {
-      execArgv: [...FLAGS, ...flags],
+      execArgv: [...(script.pathname.endsWith('.js') ? BUILT_FLAGS : FLAGS), ...flags],
       env: { ...process.env, NODE_ENV: 'production' },
       stdio: ['ignore', 'inherit', quiet ? 'pipe' : 'inherit', 'ipc'],
       // Some reports contain megabytes of integers, for which JSON would be slow.

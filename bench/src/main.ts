@@ -15,6 +15,7 @@ const commands: Readonly<Record<CommandName, () => Promise<{ run(args: readonly 
   links: () => import('./links/links.ts'),
   load: () => import('./load/load.ts'),
   migrate: () => import('./migrate/migrate.ts'),
+  peers: () => import('./peers/peers.ts'),
   quality: () => import('./quality/quality.ts'),
   report: () => import('./report-page/command.ts'),
   rollback: () => import('./rollback/rollback.ts'),

@@ -3,13 +3,13 @@
  * inputs and sends every player the full state as floats each tick. It has no deltas, history, lag compensation or
  * limits.
  */
-import { drive, FIELD_SIZE } from './load-game.ts'
+import { drive, FIELD_SIZE } from './drive.ts'
 import { RoomPhase, type TickMeter } from './tick-meter.ts'
 
 /** Size of an input message. It contains: u32 sequence, i8 x, i8 y, f32 aim, u8 fire, u8 dashes. */
 export const HAND_INPUT_BYTES = 12
 /** A state message contains the tick, the number of players, and then this many floats for each player. */
-const FLOATS_PER_PLAYER = 9
+export const FLOATS_PER_PLAYER = 9
 
 /** The part of a WebSocket that a room uses. */
 interface BinarySocket {
@@ -68,7 +68,7 @@ class HandRoom {
     }
   }
 
-  send(): void {
+  state(): Buffer {
     const { players } = this
     const state = new Float32Array(2 + players.length * FLOATS_PER_PLAYER)
     state[0] = this.tick
@@ -86,9 +86,14 @@ class HandRoom {
       state[at + 8] = p.dashes
       at += FLOATS_PER_PLAYER
     }
-    const bytes = Buffer.from(state.buffer)
-    for (const { socket } of players) socket.send(bytes)
+    return Buffer.from(state.buffer)
   }
+}
+
+type Broadcast = (state: Buffer, players: readonly HandPlayer[], room: string) => void
+
+function sendToEach(state: Buffer, players: readonly HandPlayer[]): void {
+  for (const { socket } of players) socket.send(state)
 }
 
 /** Runs the ticks of all rooms. A room begins with its first player, and ends in the first tick without one. */
@@ -96,8 +101,11 @@ export class HandRooms {
   private readonly rooms = new Map<string, HandRoom>()
   private readonly hz: number
   private readonly meter: TickMeter
+  private readonly broadcast: Broadcast
 
-  constructor(hz: number, meter: TickMeter) {
+  /** Pass `broadcast` for a library that sends to a whole room in one call. */
+  constructor(hz: number, meter: TickMeter, broadcast: Broadcast = sendToEach) {
+    this.broadcast = broadcast
     this.hz = hz
     this.meter = meter
   }
@@ -140,7 +148,7 @@ export class HandRooms {
     if (nowMs - room.dueMs > 4 * tickMs) room.dueMs = nowMs
     this.meter.tick(room.phase, room.tick, room.players.length, nowMs)
     room.step(1 / this.hz)
-    room.send()
+    this.broadcast(room.state(), room.players, name)
     room.dueMs += tickMs
     setTimeout(() => this.run(name, room), Math.max(0, room.dueMs - performance.now()))
   }

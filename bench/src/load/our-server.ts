@@ -1,7 +1,8 @@
 /** The load game on Tickmesh, using only its public API. */
 import { type Room, type Rules, serve } from '@tickmesh/server'
 import type { Game, Shape } from '@tickmesh/shared'
-import { FIELD_SIZE, makeLoadGame, PLAYERS_PER_ROOM } from './load-game.ts'
+import { FIELD_SIZE } from './drive.ts'
+import { makeLoadGame, PLAYERS_PER_ROOM } from './load-game.ts'
 import type { StartedServer, Transport } from './messages.ts'
 import { RoomPhase, type TickMeter } from './tick-meter.ts'
 

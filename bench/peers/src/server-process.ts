@@ -1,0 +1,15 @@
+/** The child process that runs the server of one other framework. It loads only the code of that framework. */
+import { answerOrders } from '../../src/load/measured-process.ts'
+import { TickMeter } from '../../src/load/tick-meter.ts'
+import type { PeerSetup } from '../../src/peers/contenders.ts'
+
+const servers = {
+  colyseus: () => import('./colyseus-server.ts'),
+  nengi: () => import('./nengi-server.ts'),
+  'socket-io': () => import('./socket-io-server.ts'),
+}
+
+const { kind, hz } = JSON.parse(process.argv[2] ?? '{}') as PeerSetup
+const meter = new TickMeter(1000 / hz)
+const { start } = await servers[kind]()
+answerOrders(await start(hz, meter), meter)

@@ -1,0 +1,96 @@
+/** The compared servers, and the clients that play on each. */
+import { makeLoadGame, PLAYERS_PER_ROOM } from '../load/load-game.ts'
+import type { ServerSetup, Transport } from '../load/messages.ts'
+import { loadNativeUws } from '../load/native-uws.ts'
+import { type LoadPlayer, TickmeshPlayer, TickmeshWire } from '../load/player.ts'
+import { buildOurs, buildPeers } from './build-servers.ts'
+import type { Connect, Place } from './client.ts'
+import { connectHandWritten } from './hand-written-client.ts'
+import { PeerPlayer } from './peer-player.ts'
+import { peerVersion } from './peers-folder.ts'
+import { connectTickmesh } from './tickmesh-client.ts'
+
+/** In the order of their turns. CPU times are compared with the first. */
+export const CONTENDER_IDS = [
+  'hand-written-ws',
+  'tickmesh-ws',
+  'hand-written-uws',
+  'tickmesh-uws',
+  'colyseus',
+  'socket-io',
+  'nengi',
+] as const
+
+export type ContenderId = (typeof CONTENDER_IDS)[number]
+type PeerId = Extract<ContenderId, 'colyseus' | 'socket-io' | 'nengi'>
+
+/** Passed as JSON to the process of another framework's server. */
+export interface PeerSetup {
+  readonly kind: PeerId
+  readonly hz: number
+}
+
+export interface Contender {
+  readonly script: URL
+  readonly setup: ServerSetup | PeerSetup
+  /** The framework's real client, for the rooms whose moves are checked. */
+  readonly connect: Connect
+  /** A player of the other rooms. It sends and answers as a real client does, but decodes no states. */
+  lightPlayer(place: Place, seed: number): LoadPlayer
+}
+
+export function titleOf(id: ContenderId): string {
+  return {
+    'hand-written-ws': 'hand-written on ws',
+    'tickmesh-ws': 'Tickmesh on ws',
+    'hand-written-uws': 'hand-written on uWebSockets.js',
+    'tickmesh-uws': 'Tickmesh on uWebSockets.js',
+    colyseus: `Colyseus ${peerVersion('@colyseus/core')}`,
+    'socket-io': `socket.io ${peerVersion('socket.io')}`,
+    nengi: `nengi ${peerVersion('nengi')}`,
+  }[id]
+}
+
+/** Prepares contenders. It installs and builds only what they need, and only once. */
+export class Contenders {
+  private readonly hz: number
+  private ours: Promise<URL> | undefined
+  private peers: Promise<URL> | undefined
+
+  constructor(hz: number) {
+    this.hz = hz
+  }
+
+  /** Throws if the contender cannot run on this machine. */
+  async prepare(id: ContenderId): Promise<Contender> {
+    if (id === 'colyseus' || id === 'socket-io' || id === 'nengi') return this.peer(id)
+    const transport = id.endsWith('-uws') ? 'uWebSockets.js' : 'ws'
+    if (transport === 'uWebSockets.js') await loadNativeUws()
+    this.ours ??= buildOurs()
+    const script = new URL('server-process.js', await this.ours)
+    if (id.startsWith('tickmesh')) return this.tickmesh(script, transport)
+    return withOneClient(script, { kind: 'hand-written', hz: this.hz, transport }, connectHandWritten)
+  }
+
+  private tickmesh(script: URL, transport: Transport): Contender {
+    const wire = new TickmeshWire(makeLoadGame(this.hz, PLAYERS_PER_ROOM))
+    return {
+      script,
+      setup: { kind: 'tickmesh', hz: this.hz, transport },
+      connect: connectTickmesh,
+      lightPlayer: ({ port, room }, seed) => new TickmeshPlayer(wire, port, room, seed),
+    }
+  }
+
+  private async peer(kind: PeerId): Promise<Contender> {
+    this.peers ??= buildPeers()
+    const built = await this.peers
+    const { connect }: { connect: Connect } = await import(new URL(`${kind}-client.js`, built).href)
+    return withOneClient(new URL('server-process.js', built), { kind, hz: this.hz }, connect)
+  }
+}
+
+/** For a client that skips the decoding by itself if its user does not watch. */
+function withOneClient(script: URL, setup: Contender['setup'], connect: Connect): Contender {
+  return { script, setup, connect, lightPlayer: (place, seed) => new PeerPlayer(connect, place, seed) }
+}

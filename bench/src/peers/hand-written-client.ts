@@ -1,0 +1,24 @@
+/** The client of the hand-written servers. */
+import type { ScannerHost } from '../load/frame-scanner.ts'
+import { RawSocket } from '../load/raw-socket.ts'
+import type { Connect } from './client.ts'
+import { readState, writeInput } from './hand-written-format.ts'
+
+export const connectHandWritten: Connect = async ({ port, room }, user) => {
+  const host: ScannerHost = {
+    onMessage(bytes, from, to) {
+      user.onBytes(to - from)
+      readState(bytes.subarray(from, to), user)
+    },
+    onEnd: (why) => user.onEnd(why),
+  }
+  const socket = new RawSocket(port, `/${room}`, host, () => {})
+  let sequence = 0
+  return {
+    sendInput() {
+      socket.send(writeInput(++sequence, user.input))
+      user.onInputSent()
+    },
+    leave: () => socket.destroy(),
+  }
+}

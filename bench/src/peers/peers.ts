@@ -1,0 +1,116 @@
+/**
+ * `npm run bench -- peers` runs the game of the load bench on Tickmesh, on hand-written servers and on other frameworks.
+ * The servers take turns, with equal players and inputs. This process simulates the players.
+ *   --hz 20   --rooms N   --seconds N (per measurement)   --rounds N   --quick   --only a,b   --per-core   --json
+ */
+import { cpus } from 'node:os'
+import { problemText } from '../command-line.ts'
+import { numberOption, option } from '../figures.ts'
+import { PLAYERS_PER_ROOM } from '../load/load-game.ts'
+import { finish, heading, progress } from '../report.ts'
+import { CONTENDER_IDS, type ContenderId, Contenders, titleOf } from './contenders.ts'
+import { playersPerCore } from './per-core.ts'
+import { type Load, RunningServer, WATCHED_ROOMS } from './running-server.ts'
+import { markdownTable, type Outcome, standingOf } from './standings.ts'
+import { IN_TIME_MS, problemOf, type Turn } from './turn.ts'
+
+interface Plan {
+  readonly hz: number
+  readonly ids: readonly ContenderId[]
+  readonly load: Load
+  readonly rounds: number
+  readonly perCore: boolean
+}
+
+interface Entrant extends Outcome {
+  /** The server, or why it could not start. */
+  readonly server: RunningServer | string
+}
+
+/** By default, a server sends this many states a second: 400 players at 20 Hz. The slowest one can still do that. */
+const STATES_PER_SECOND = 8000
+const MAX_SETTLE_MS = 1500
+
+function planOf(args: readonly string[]): Plan {
+  const hz = numberOption(args, 'hz', 20, 10, 120)
+  const rooms = numberOption(args, 'rooms', Math.ceil(STATES_PER_SECOND / hz / PLAYERS_PER_ROOM), WATCHED_ROOMS, 2000)
+  const measureMs = 1000 * numberOption(args, 'seconds', 3, 1, 60)
+  return {
+    hz,
+    ids: idsOf(option(args, 'only')),
+    load: { rooms: Math.floor(rooms), settleMs: Math.min(MAX_SETTLE_MS, measureMs / 2), measureMs },
+    rounds: numberOption(args, 'rounds', args.includes('--quick') ? 1 : 4, 1, 20),
+    perCore: args.includes('--per-core'),
+  }
+}
+
+function idsOf(only: string | undefined): readonly ContenderId[] {
+  if (only === undefined) return CONTENDER_IDS
+  const names = only.split(',')
+  const unknown = names.find((name) => !CONTENDER_IDS.some((id) => id === name))
+  if (unknown !== undefined)
+    throw new Error(`--only names "${unknown}", but the servers are: ${CONTENDER_IDS.join(', ')}.`)
+  return CONTENDER_IDS.filter((id) => names.includes(id))
+}
+
+/** A server that cannot start stays in the result, so that the table shows it as failing. */
+async function enter(id: ContenderId, contenders: Contenders): Promise<Entrant> {
+  const server = await contenders.prepare(id).then(RunningServer.start).catch(problemText)
+  return { id, title: titleOf(id), rounds: [], server }
+}
+
+async function takeTurn({ title, server }: Entrant, load: Load): Promise<Turn | string> {
+  const turn = typeof server === 'string' ? server : await server.measure(load).catch(problemText)
+  progress(`${title.padEnd(30)} ${typeof turn === 'string' ? turn : lineOf(turn)}`)
+  return turn
+}
+
+function lineOf(turn: Turn): string {
+  const percent = (share: number) => `${Math.round(share * 100)} %`.padStart(5)
+  const problem = problemOf(turn)
+  return [
+    `${turn.players} players`.padStart(12),
+    `${turn.microsPerClientTick.toFixed(1)} µs`.padStart(8),
+    `core ${percent(turn.cpuShare)}`,
+    `load process ${percent(turn.loadCpuShare)}`,
+    `age of moves ${turn.moveAgeP50Ms.toFixed(0)} and ${turn.moveAgeP99Ms.toFixed(0)} ms`,
+    ...(problem === undefined ? [] : [`<- ${problem}`]),
+  ].join('  ')
+}
+
+async function measureAll(entrants: readonly Entrant[], { load, rounds, perCore }: Plan): Promise<void> {
+  for (let round = 0; round < rounds; round++) {
+    progress(`round ${round + 1} of ${rounds}`)
+    // In the first round, a server plays longer before it is measured, so that the engine has compiled its code.
+    const settleMs = (round === 0 ? 2 : 1) * load.settleMs
+    for (const entrant of entrants) entrant.rounds.push(await takeTurn(entrant, { ...load, settleMs }))
+  }
+  if (!perCore) return
+  progress('searching for the most players on one core')
+  for (const entrant of entrants.filter(({ server }) => typeof server !== 'string'))
+    entrant.perCore = await playersPerCore(2 * load.rooms, WATCHED_ROOMS, (rooms) =>
+      takeTurn(entrant, { ...load, rooms }),
+    )
+}
+
+export async function run(args: readonly string[]): Promise<void> {
+  const plan = planOf(args)
+  const players = plan.load.rooms * PLAYERS_PER_ROOM
+  heading(`Peers: ${players} players in rooms of ${PLAYERS_PER_ROOM} at ${plan.hz} Hz`)
+  const contenders = new Contenders(plan.hz)
+  const entrants: Entrant[] = []
+  try {
+    for (const id of plan.ids) entrants.push(await enter(id, contenders))
+    await measureAll(entrants, plan)
+  } finally {
+    for (const { server } of entrants) if (typeof server !== 'string') await server.stop()
+  }
+  const baseline = entrants.find(({ id }) => id === 'hand-written-ws')
+  const servers = entrants.map((entrant) => standingOf(entrant, baseline))
+  const machine = `${cpus().length} cores of ${cpus()[0]?.model}, Node ${process.versions.node}`
+  console.log(`\n${markdownTable(servers)}\n`)
+  console.log(
+    `${players} players at ${plan.hz} Hz, medians of ${plan.rounds} × ${plan.load.measureMs / 1000} s, on ${machine}.`,
+  )
+  finish(args, { hz: plan.hz, players, inTimeMs: IN_TIME_MS, machine, servers })
+}

@@ -1,0 +1,36 @@
+/** Searches for the most players with which a server passes the check on one core. */
+import { PLAYERS_PER_ROOM } from '../load/load-game.ts'
+import { problemOf, type Turn } from './turn.ts'
+
+export interface PerCore {
+  /** 0 if the server held no load that was tried. */
+  readonly players: number
+  /** What went wrong with the next larger load. */
+  readonly limit: string
+}
+
+const FULL_CORE = 0.97
+const GROWTH = 1.6
+/** The search ends when the refused load is at most this many times the held one. */
+const PRECISION = 1.08
+const MAX_STEPS = 9
+
+/** `measure` returns the measurement with this many rooms, or why there is none. */
+export async function playersPerCore(
+  firstRooms: number,
+  leastRooms: number,
+  measure: (rooms: number) => Promise<Turn | string>,
+): Promise<PerCore> {
+  let held = 0
+  let refused = Number.POSITIVE_INFINITY
+  let limit = 'none found'
+  let rooms = firstRooms
+  for (let step = 0; step < MAX_STEPS && rooms >= leastRooms && rooms > held && refused > held * PRECISION; step++) {
+    const turn = await measure(rooms)
+    const problem = typeof turn === 'string' ? turn : turn.cpuShare > FULL_CORE ? 'core full' : problemOf(turn)
+    if (problem === undefined) held = rooms
+    else [refused, limit] = [rooms, problem]
+    rooms = Number.isFinite(refused) ? Math.floor((held + refused) / 2) : Math.ceil(held * GROWTH)
+  }
+  return { players: held * PLAYERS_PER_ROOM, limit }
+}

@@ -1,0 +1,128 @@
+/** A compared server in its own process, and the measurement of it under load. */
+import { setTimeout as wait } from 'node:timers/promises'
+import { Child } from '../child.ts'
+import { sum } from '../figures.ts'
+import { Crowd } from '../load/crowd.ts'
+import { PLAYERS_PER_ROOM } from '../load/load-game.ts'
+import type { ServerOrder, ServerReport } from '../load/messages.ts'
+import type { Contender } from './contenders.ts'
+import { MoveWatch } from './move-watch.ts'
+import { PeerPlayer } from './peer-player.ts'
+import { type Turn, turnOf } from './turn.ts'
+
+export interface Load {
+  readonly rooms: number
+  /** How long all play before the measurement begins. */
+  readonly settleMs: number
+  readonly measureMs: number
+}
+
+/** This many rooms have real clients, whose moves are checked. */
+export const WATCHED_ROOMS = 2
+/** A move that a player has not seen this long after the measurement counts as lost. */
+const LAST_MOVES_MS = 5000
+/** How long to wait until a server has closed its empty rooms. */
+const ROOMS_END_MS = 700
+/** A server collects its garbage when it is told to measure, and begins 50 ms later. */
+const SERVER_BEGINS_MS = 150
+
+interface WatchedRoom {
+  readonly watch: MoveWatch
+  readonly crowd: Crowd
+}
+
+export class RunningServer {
+  private readonly contender: Contender
+  private readonly child: Child<ServerOrder, ServerReport>
+  private readonly port: number
+  private crowds = 0
+
+  private constructor(contender: Contender, child: Child<ServerOrder, ServerReport>, port: number) {
+    this.contender = contender
+    this.child = child
+    this.port = port
+  }
+
+  static async start(contender: Contender): Promise<RunningServer> {
+    const child = new Child<ServerOrder, ServerReport>(contender.setup.kind, contender.script, contender.setup)
+    try {
+      return new RunningServer(contender, child, (await child.ask('listening')).port)
+    } catch (error) {
+      await child.stop({ order: 'stop' })
+      throw error
+    }
+  }
+
+  /** The players join, are measured, and leave. Throws if a player cannot join, or loses its connection. */
+  async measure(load: Load): Promise<Turn> {
+    const { contender, port } = this
+    const { hz } = contender.setup
+    const watched = Array.from({ length: WATCHED_ROOMS }, (_, index) => this.watchedRoom(index))
+    const light = new Crowd(this.nextName(), hz, (room, seed) => contender.lightPlayer({ port, room, hz }, seed))
+    const crowds = [light, ...watched.map(({ crowd }) => crowd)]
+    try {
+      await Promise.all(watched.map(({ crowd }) => crowd.resize(1)))
+      await light.resize(load.rooms - WATCHED_ROOMS)
+      await wait(load.settleMs)
+      return await this.whilePlaying(load, crowds, watched)
+    } finally {
+      for (const crowd of crowds) crowd.end()
+      await wait(ROOMS_END_MS)
+    }
+  }
+
+  stop(): Promise<void> {
+    return this.child.stop({ order: 'stop' })
+  }
+
+  /**
+   * A crowd spreads its inputs over the tick. So each watched room is a crowd of its own: otherwise its players would
+   * all send at one moment of the server's tick, and the age of their moves would depend on that moment.
+   */
+  private watchedRoom(number: number): WatchedRoom {
+    const { contender, port } = this
+    const { hz } = contender.setup
+    const watch = new MoveWatch(PLAYERS_PER_ROOM)
+    let players = 0
+    const crowd = new Crowd(this.nextName(), hz, (room) => {
+      const index = players++
+      return new PeerPlayer(contender.connect, { port, room, hz }, number * PLAYERS_PER_ROOM + index, { watch, index })
+    })
+    return { watch, crowd }
+  }
+
+  private nextName(): string {
+    return `${this.contender.setup.kind}-${this.crowds++}`
+  }
+
+  private async whilePlaying(load: Load, crowds: readonly Crowd[], watched: readonly WatchedRoom[]): Promise<Turn> {
+    const counts = () => ({
+      states: sum(crowds.map((crowd) => crowd.counts.states)),
+      inputs: sum(crowds.map((crowd) => crowd.counts.inputs)),
+      bytes: sum(watched.map(({ crowd }) => crowd.counts.bytesIn)),
+    })
+    this.child.order({ order: 'start' })
+    await wait(SERVER_BEGINS_MS)
+    const before = counts()
+    const cpu = process.cpuUsage()
+    const fromMs = performance.now()
+    await wait(load.measureMs)
+    const toMs = performance.now()
+    const { user, system } = process.cpuUsage(cpu)
+    const after = counts()
+    const { figures } = await this.child.ask('figures', { order: 'tell' })
+    const seenMoves = () => watched.map(({ watch }) => watch.between(fromMs, toMs))
+    do await wait(200)
+    while (seenMoves().some(({ unseen }) => unseen > 0) && performance.now() < toMs + LAST_MOVES_MS)
+    for (const crowd of crowds) crowd.throwFailure()
+    return turnOf(this.contender.setup.hz, figures, {
+      players: load.rooms * PLAYERS_PER_ROOM,
+      wallMs: toMs - fromMs,
+      cpuMicros: user + system,
+      states: after.states - before.states,
+      inputs: after.inputs - before.inputs,
+      bytesPerClient: (after.bytes - before.bytes) / (WATCHED_ROOMS * PLAYERS_PER_ROOM),
+      moves: seenMoves(),
+    })
+  }
+}

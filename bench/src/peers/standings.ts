@@ -1,0 +1,108 @@
+/** Turns the measurements of all servers into the bench's result, and into a table in Markdown. */
+import { median, round, sum } from '../figures.ts'
+import type { PerCore } from './per-core.ts'
+import { problemOf, type Turn } from './turn.ts'
+
+/** What happened to one server. Each round has a measurement, or the reason why there is none. */
+export interface Outcome {
+  readonly id: string
+  readonly title: string
+  readonly rounds: (Turn | string)[]
+  perCore?: PerCore
+}
+
+/** The figures are medians of the rounds, or null if no round was measured. */
+export interface Standing {
+  readonly id: string
+  readonly title: string
+  readonly microsPerClientTick: number | null
+  /** CPU time divided by that of the baseline in the same round. */
+  readonly vsHandWritten: number | null
+  readonly bytesPerClientPerSecond: number | null
+  readonly rssMb: number | null
+  readonly tickLatenessP99Ms: number | null
+  readonly moveAgeP50Ms: number | null
+  readonly moveAgeP99Ms: number | null
+  /** Sums of all rounds. */
+  readonly movesSeen: number
+  readonly movesUnseen: number
+  /** One reason for each round that failed the check. */
+  readonly problems: readonly string[]
+  readonly rounds: number
+  readonly perCore: PerCore | null
+}
+
+export function standingOf({ id, title, rounds, perCore }: Outcome, baseline: Outcome | undefined): Standing {
+  const turns = rounds.filter((turn) => typeof turn !== 'string')
+  const of = (figure: keyof Turn, digits: number) =>
+    middle(
+      turns.map((turn) => turn[figure]),
+      digits,
+    )
+  const ratios = rounds.map((turn, index) => microsOf(turn) / microsOf(baseline?.rounds[index]))
+  return {
+    id,
+    title,
+    microsPerClientTick: of('microsPerClientTick', 1),
+    vsHandWritten: middle(ratios, 2),
+    bytesPerClientPerSecond: of('bytesPerClientPerSecond', 0),
+    rssMb: of('rssMb', 0),
+    tickLatenessP99Ms: of('tickLatenessP99Ms', 1),
+    moveAgeP50Ms: of('moveAgeP50Ms', 0),
+    moveAgeP99Ms: of('moveAgeP99Ms', 0),
+    movesSeen: sum(turns.map((turn) => turn.movesSeen)),
+    movesUnseen: sum(turns.map((turn) => turn.movesUnseen)),
+    problems: rounds.flatMap((turn) => (typeof turn === 'string' ? turn : (problemOf(turn) ?? []))),
+    rounds: rounds.length,
+    perCore: perCore ?? null,
+  }
+}
+
+function microsOf(turn: Turn | string | undefined): number {
+  return typeof turn === 'object' ? turn.microsPerClientTick : Number.NaN
+}
+
+function middle(values: readonly number[], digits: number): number | null {
+  const known = values.filter(Number.isFinite)
+  return known.length === 0 ? null : round(median(known), digits)
+}
+
+type Column = readonly [heading: string, cell: (standing: Standing) => string]
+
+const COLUMNS: readonly Column[] = [
+  ['server', ({ title }) => title],
+  ['CPU per client and tick, µs', (row) => figure(row.microsPerClientTick, 1)],
+  ['against hand-written on ws', (row) => figure(row.vsHandWritten, 2)],
+  ['bytes per client and second', (row) => figure(row.bytesPerClientPerSecond, 0)],
+  ['memory, MB', (row) => figure(row.rssMb, 0)],
+  ['tick lateness p99, ms', (row) => figure(row.tickLatenessP99Ms, 1)],
+  ['age of moves p50, ms', (row) => figure(row.moveAgeP50Ms, 0)],
+  ['p99, ms', (row) => figure(row.moveAgeP99Ms, 0)],
+  ['check', checkText],
+]
+
+const PER_CORE: Column = [
+  'players per core (limit)',
+  ({ perCore }) => (perCore === null ? '-' : `${figure(perCore.players, 0)} (${perCore.limit})`),
+]
+
+/** The columns are padded, so the table can be read in a terminal and pasted into a page. */
+export function markdownTable(standings: readonly Standing[]): string {
+  const shown = standings.some(({ perCore }) => perCore !== null) ? [...COLUMNS, PER_CORE] : COLUMNS
+  const columns = shown.map(([heading, cell]) => {
+    const cells = standings.map(cell)
+    const width = Math.max(heading.length, ...cells.map(({ length }) => length))
+    return [heading, '-'.repeat(width), ...cells].map((text) => text.padEnd(width))
+  })
+  const line = (row: number) => `| ${columns.map((column) => column[row]).join(' | ')} |`
+  return Array.from({ length: standings.length + 2 }, (_, row) => line(row)).join('\n')
+}
+
+function figure(value: number | null, digits: number): string {
+  return value?.toLocaleString('en-US', { minimumFractionDigits: digits }) ?? '-'
+}
+
+function checkText({ problems, rounds }: Standing): string {
+  if (problems.length === 0) return 'passes'
+  return `fails in ${problems.length} of ${rounds}: ${[...new Set(problems)].join('; ')}`
+}

@@ -1,0 +1,66 @@
+/** The real client of Tickmesh, with its clock, lead and prediction. It sends inputs by its own timer. */
+import { join } from '@tickmesh/client'
+import type { Link } from '@tickmesh/shared/internal'
+import { makeLoadGame, PLAYERS_PER_ROOM } from '../load/load-game.ts'
+import type { Connect } from './client.ts'
+
+/** Is called when the client has handled a message, and when it has sent one. */
+interface Tap {
+  received(bytes: number): void
+  sent(): void
+}
+
+export const connectTickmesh: Connect = async ({ port, room: id, hz }, user) => {
+  const tap: Tap = { received() {}, sent() {} }
+  let dashed = user.input
+  const room = await join(makeLoadGame(hz, PLAYERS_PER_ROOM), `ws://127.0.0.1:${port}/tickmesh`, {
+    room: id,
+    wrapLink: (link) => tapped(link, tap),
+    sample: () => {
+      const { input } = user
+      // The client may read the same input several times, but a press counts once.
+      const dash = input.dash && input !== dashed
+      dashed = input
+      return { move: { x: input.x, y: input.y }, aim: input.aim, fire: input.fire, dash }
+    },
+  })
+  let { frames } = room.stats
+  tap.received = (bytes) => {
+    user.onBytes(bytes)
+    if (room.stats.frames === frames) return
+    frames = room.stats.frames
+    user.onState()
+    // As with the other frameworks, this is the newest state that arrived, and not the smoothed one on the screen.
+    for (const player of room.debug.server.player) user.onPlayer(player.owner, player.aim, player.x, player.y)
+  }
+  let { tick } = room
+  tap.sent = () => {
+    // The first message of a new tick contains its input.
+    if (room.tick !== tick) user.onInputSent()
+    tick = room.tick
+  }
+  room.onClose(({ message }) => user.onEnd(message))
+  return { leave: () => void room.leave() }
+}
+
+function tapped(link: Link, tap: Tap): Link {
+  return {
+    ordered: link.ordered,
+    get bufferedBytes() {
+      return link.bufferedBytes
+    },
+    attach: (receiver) =>
+      link.attach({
+        onMessage(lane, bytes) {
+          receiver.onMessage(lane, bytes)
+          tap.received(bytes.length)
+        },
+        onClose: (reason, isCut) => receiver.onClose(reason, isCut),
+      }),
+    send(lane, bytes) {
+      link.send(lane, bytes)
+      tap.sent()
+    },
+    close: (reason) => link.close(reason),
+  }
+}

@@ -1,0 +1,76 @@
+/** The figures of one measurement of one server, and the check that is the same for all servers. */
+import { percentile } from '../figures.ts'
+import type { ServerFigures } from '../load/messages.ts'
+import type { SeenMoves } from './move-watch.ts'
+
+/** A move is in time if the other players have it this long after it was sent. */
+export const IN_TIME_MS = 250
+const LEAST_SHARE = 0.97
+
+export interface Turn {
+  readonly players: number
+  /** CPU time of the server, as a share of one core. */
+  readonly cpuShare: number
+  readonly microsPerClientTick: number
+  readonly bytesPerClientPerSecond: number
+  readonly rssMb: number
+  readonly tickLatenessP99Ms: number
+  readonly moveAgeP50Ms: number
+  readonly moveAgeP99Ms: number
+  readonly movesSeen: number
+  readonly movesUnseen: number
+  readonly sawNoMotion: number
+  /** Ticks that ran, states that arrived and inputs that were sent, each divided by the number that was due. */
+  readonly ticksShare: number
+  readonly statesShare: number
+  readonly inputsShare: number
+  /** CPU time of the process with the simulated players, as a share of one core. */
+  readonly loadCpuShare: number
+}
+
+/** What the process with the simulated players counted during a measurement. */
+export interface Played {
+  readonly players: number
+  readonly wallMs: number
+  readonly cpuMicros: number
+  readonly states: number
+  readonly inputs: number
+  /** The mean of the real clients. */
+  readonly bytesPerClient: number
+  readonly moves: readonly SeenMoves[]
+}
+
+export function turnOf(hz: number, server: ServerFigures, played: Played): Turn {
+  const { players, wallMs, moves } = played
+  const due = (players * hz * wallMs) / 1000
+  const agesMs = moves.flatMap((room) => room.agesMs)
+  return {
+    players,
+    cpuShare: server.cpuMicros / 1000 / server.wallMs,
+    microsPerClientTick: server.cpuMicros / server.clientTicks,
+    bytesPerClientPerSecond: played.bytesPerClient / (wallMs / 1000),
+    rssMb: server.rssMb,
+    tickLatenessP99Ms: server.tickLatenessP99Ms,
+    moveAgeP50Ms: percentile(agesMs, 0.5),
+    moveAgeP99Ms: percentile(agesMs, 0.99),
+    movesSeen: agesMs.length,
+    movesUnseen: moves.reduce((total, room) => total + room.unseen, 0),
+    sawNoMotion: moves.reduce((total, room) => total + room.sawNoMotion, 0),
+    ticksShare: server.clientTicks / ((players * hz * server.wallMs) / 1000),
+    statesShare: played.states / due,
+    inputsShare: played.inputs / due,
+    loadCpuShare: played.cpuMicros / 1000 / wallMs,
+  }
+}
+
+/** Returns why a measurement fails the check, or undefined if it passes. */
+export function problemOf(turn: Turn): string | undefined {
+  // This comes first, because simulated players who are too slow also cause most of the other problems.
+  if (turn.inputsShare < LEAST_SHARE) return 'load process full'
+  if (turn.movesUnseen > 0 || turn.movesSeen === 0) return 'moves not seen'
+  if (turn.sawNoMotion > 0) return 'no motion seen'
+  if (turn.moveAgeP99Ms > IN_TIME_MS) return 'moves late'
+  if (turn.ticksShare < LEAST_SHARE) return 'ticks missing'
+  if (turn.statesShare < LEAST_SHARE) return 'states missing'
+  return undefined
+}
