@@ -111,6 +111,7 @@ export class TickmeshPlayer implements LoadPlayer {
       schema: game.schemaHash >>> 0,
       room,
       create: true,
+      takesPriors: true,
     })
     const bytes = new Uint8Array(body.length + 1)
     bytes[0] = CONTROL
