@@ -55,6 +55,10 @@ export interface BitSink {
    * more likely case.
    */
   encodeBit(models: ModelTable, index: number, bit: number): void
+  /** Does the same as `count` calls of `encodeBit` with a 0. */
+  encodeZeros(models: ModelTable, index: number, count: number): void
+  /** Does the same as `encodeBit` with a 1 for each of the `count` bit models from `first` on. */
+  encodeOnes(models: ModelTable, first: number, count: number): void
   /** Writes the low `bitCount` bits (0 to 32) of `value` without compression. */
   encodeDirect(value: number, bitCount: number): void
 }

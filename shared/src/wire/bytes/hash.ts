@@ -22,11 +22,16 @@ export function hashFinish(hash: number, byteLength: number): number {
   return (h ^ (h >>> 16)) >>> 0
 }
 
+/** Adds the integers from `start` up to, but not including, `end` to the hash. */
+export function hashSteps(hash: number, ints: Int32Array, start: number, end: number): number {
+  let next = hash | 0
+  for (let i = start; i < end; i++) next = hashStep(next, ints[i] ?? 0)
+  return next
+}
+
 /** The hash of the integers from `start` up to, but not including, `end`. */
 export function hashInts(ints: Int32Array, start: number, end: number, seed: number): number {
-  let hash = seed | 0
-  for (let i = start; i < end; i++) hash = hashStep(hash, ints[i] ?? 0)
-  return hashFinish(hash, (end - start) * 4)
+  return hashFinish(hashSteps(seed, ints, start, end), (end - start) * 4)
 }
 
 /** The hash of a text, with one step for each UTF-16 code unit. */

@@ -53,6 +53,46 @@ export class RangeEncoder implements BitSink {
     if (this.#range < TOP_BYTE) this.#normalise()
   }
 
+  /** Keeps the model's two parts and the range in local variables, so that each bit waits less for the one before it. */
+  encodeZeros(models: ModelTable, index: number, count: number): void {
+    const rates = LEARNING_RATES
+    const word = models[index] ?? 0
+    let probability = word >>> 10
+    let seen = word & 1023
+    let range = this.#range
+    for (let n = 0; n < count; n++) {
+      range = (range - Math.imul(range >>> 15, (probability >>> 7) | 1)) | 0
+      probability = (probability - ((Math.imul(probability >>> 6, rates[seen] ?? 0) + 511) >> 9)) & 0x3f_ffff
+      if (seen < MAX_SEEN) seen++
+      if (range >= TOP_BYTE) continue
+      this.#range = range
+      this.#normalise()
+      range = this.#range
+    }
+    this.#range = range
+    models[index] = (probability << 10) | seen
+  }
+
+  encodeOnes(models: ModelTable, first: number, count: number): void {
+    const rates = LEARNING_RATES
+    let range = this.#range
+    // A 1 moves `low` up by as much as the range shrinks. So the steps can be added at once, before bytes are written.
+    for (let index = first; index < first + count; index++) {
+      const word = (models[index] ?? 0) | 0
+      const seen = word & 1023
+      const learned = (Math.imul(65535 - (word >>> 16), rates[seen] ?? 0) >> 9) << 10
+      models[index] = word + learned + (seen < MAX_SEEN ? 1 : 0)
+      range = Math.imul(range >>> 15, (word >>> 17) | 1)
+      if (range >= TOP_BYTE) continue
+      this.#add(this.#range - range)
+      this.#range = range
+      this.#normalise()
+      range = this.#range
+    }
+    this.#add(this.#range - range)
+    this.#range = range
+  }
+
   encodeDirect(value: number, bitCount: number): void {
     for (let left = bitCount < 32 ? bitCount : 32; left > 0; ) {
       const count = left > 8 ? 8 : left

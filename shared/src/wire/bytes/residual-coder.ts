@@ -33,7 +33,7 @@ export function encodeNonZero(sink: BitSink, models: ModelTable, base: number, v
   sink.encodeBit(models, base + SIGN, value < 0 ? 1 : 0)
   const magnitude = (value < 0 ? -value : value) >>> 0
   const length = 32 - Math.clz32(magnitude)
-  for (let i = 1; i < length; i++) sink.encodeBit(models, base + LENGTH + i - 1, 1)
+  sink.encodeOnes(models, base + LENGTH, length - 1)
   if (length < 32) sink.encodeBit(models, base + LENGTH + length - 1, 0)
   if (length < 2) return
   const slot = length < LAST_SLOT ? length : LAST_SLOT

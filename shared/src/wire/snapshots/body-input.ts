@@ -43,6 +43,11 @@ export interface BodyPart {
    */
   readonly expected: Int32Array | undefined
   /**
+   * Only with `expected`: 1 for each entity of `current` whose fields all have their expected values. Its index is that
+   * of the entity's id in `current`. The encoder does not read these entities in `expected`, nor their fields in `baseline`.
+   */
+  readonly asExpected?: Uint8Array | undefined
+  /**
    * 1 for each seat whose player the client sees now, or saw in the baseline. Only the inputs of these players are
    * sent.
    */

@@ -133,6 +133,14 @@ export class PriorTrainer implements BitSink {
     counts[index] = (counts[index] ?? 0) + 1
   }
 
+  encodeZeros(models: ModelTable, index: number, count: number): void {
+    for (let n = 0; n < count; n++) this.encodeBit(models, index, 0)
+  }
+
+  encodeOnes(models: ModelTable, first: number, count: number): void {
+    for (let n = 0; n < count; n++) this.encodeBit(models, first + n, 1)
+  }
+
   encodeDirect(): void {
     // Nothing to learn: these bits are not compressed.
   }

@@ -17,9 +17,10 @@ export function encodePresence(
   const { seatBase, seatRows } = layout.game
   const column = seatBase + SEAT_PRESENT * seatRows
   let any = 0
-  for (let seat = 1; seat < seatRows; seat++) {
-    const before = baseline !== undefined && baseline[column + seat] !== 0
-    if ((current[column + seat] !== 0) !== before) any = 1
+  for (let at = column + 1; at < column + seatRows; at++) {
+    const before = baseline === undefined ? 0 : baseline[at]
+    const now = current[at]
+    if (now !== before && (now === 0 || before === 0)) any = 1
   }
   sink.encodeBit(models, layout.anyPresence, any)
   if (any === 0) return
@@ -62,11 +63,19 @@ export function encodeLevels(
 ): void {
   const { seatBase, seatRows } = layout.game
   if (layout.levels.length === 0) return
+  const present = seatBase + SEAT_PRESENT * seatRows
+  // Each player has a bit that says whether its inputs changed. The zeros before each 1 are encoded in one go.
+  let unchanged = 0
   for (let seat = 1; seat < seatRows; seat++) {
-    if (current[seatBase + SEAT_PRESENT * seatRows + seat] === 0) continue
+    if (current[present + seat] === 0) continue
     let step = stage !== undefined && stage[seat] === 0 ? -1 : timeline.nextChange(seat, -1)
-    sink.encodeBit(models, age + layout.seatChanged, step < 0 ? 0 : 1)
-    if (step < 0) continue
+    if (step < 0) {
+      unchanged++
+      continue
+    }
+    sink.encodeZeros(models, age + layout.seatChanged, unchanged)
+    unchanged = 0
+    sink.encodeBit(models, age + layout.seatChanged, 1)
     timeline.stirred[seat] = 1
     let first = 0
     while (step >= 0) {
@@ -78,6 +87,7 @@ export function encodeLevels(
       if (first < timeline.steps) sink.encodeBit(models, age + layout.moreChanges, step < 0 ? 0 : 1)
     }
   }
+  sink.encodeZeros(models, age + layout.seatChanged, unchanged)
 }
 
 /** The reverse of `encodeLevels`: writes the inputs to `timeline`. Returns false if the data is invalid. */

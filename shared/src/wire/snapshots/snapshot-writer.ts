@@ -52,6 +52,11 @@ export class SnapshotWriter {
   private trendSpan = 0
   /** The difference of each field from its prediction. Each field has `mostRows` entries, one for each entity. */
   private readonly residuals: Int32Array
+  /** For each entity: 0 if all of its fields are as predicted. Its `residuals` are then not valid. */
+  private readonly deviates: Int32Array
+  /** The rows of the entities that are in the baseline, and may differ from their prediction. */
+  private readonly compared: Int32Array
+  private comparedCount = 0
   private readonly mostRows: number
 
   constructor(layout: SnapshotLayout) {
@@ -68,6 +73,8 @@ export class SnapshotWriter {
     const most = Math.max(0, ...layout.types.map(({ max }) => max))
     this.mostRows = most
     this.source = new Int32Array(most)
+    this.compared = new Int32Array(most)
+    this.deviates = new Int32Array(most)
     this.residuals = new Int32Array(most * Math.max(0, ...layout.types.map(({ fields }) => fields.length)))
     this.trend = new Trend(most)
   }
@@ -143,13 +150,18 @@ export class SnapshotWriter {
     if (plan === undefined) return
     const { baseline, current, tick } = input
     const count = current[HEADER_COUNTS + index] ?? 0
-    this.writeRemoved(sink, age, plan, baseline, current)
-    this.writeIds(sink, age, plan, current, count, tick)
+    const kept = this.matchRows(plan, input)
+    this.writeRemoved(sink, age, plan, baseline?.[HEADER_COUNTS + index] ?? 0, kept, count)
+    encodeResidual(sink, this.table, age + plan.entered, count - kept)
+    if (kept < count) this.writeIds(sink, plan, current, count, tick)
     if (this.trendSpan > 0) this.writeModes(sink, age, plan, input, count)
-    if (baseline !== undefined) this.formResiduals(plan, baseline, current, count)
+    if (baseline !== undefined) this.formResiduals(plan, baseline, current, this.comparedCount)
     let previousOwner = 0
     let previousDiffers = 0
     for (let row = 0; row < count; row++) {
+      if (previousDiffers === 0 && baseline !== undefined)
+        row = this.writeQuietRows(sink, age, plan, baseline, current, row)
+      if (row === count) return
       const from = this.source[row] ?? -1
       if (from >= 0 && baseline !== undefined) {
         previousDiffers = this.writeRow(sink, age, plan, baseline, from, current, row, previousDiffers)
@@ -160,33 +172,74 @@ export class SnapshotWriter {
     }
   }
 
-  /** Finds each entity's row in the baseline, and encodes which of the baseline's entities were removed. */
-  private writeRemoved(
+  /**
+   * Most entities are as predicted, and their owners hold the same inputs. `writeRow` would encode a 0 with the same bit
+   * model for each. This encodes all such entities from the row `first` on in one go, and returns the row after them.
+   */
+  private writeQuietRows(
     sink: BitSink,
     age: number,
     plan: TypePlan,
-    baseline: Int32Array | undefined,
+    baseline: Int32Array,
     current: Int32Array,
-  ): void {
-    const { source, table } = this
+    first: number,
+  ): number {
+    const { source, deviates } = this
+    const { stirred } = this.timeline
+    const { owners, flags } = plan
     const count = current[HEADER_COUNTS + plan.index] ?? 0
-    source.fill(-1, 0, count)
-    const known = baseline?.[HEADER_COUNTS + plan.index] ?? 0
-    if (baseline === undefined || known === 0) return
+    let row = first
+    for (; row < count; row++) {
+      const from = source[row] ?? -1
+      if (from < 0 || deviates[row] !== 0) break
+      const owner = baseline[owners + from] ?? 0
+      if (stirred[owner] === 1 || current[owners + row] !== owner || current[flags + row] !== baseline[flags + from])
+        break
+    }
+    if (row > first) sink.encodeZeros(this.table, age + plan.differs, row - first)
+    return row
+  }
+
+  /** Finds each entity's row in the baseline, and fills `compared`. Returns how many entities the baseline has too. */
+  private matchRows({ index, ids }: TypePlan, { baseline, current, part }: BodyInput): number {
+    const { source, deviates, compared } = this
+    const count = current[HEADER_COUNTS + index] ?? 0
+    this.comparedCount = 0
+    if (baseline === undefined) {
+      source.fill(-1, 0, count)
+      return 0
+    }
+    const known = baseline[HEADER_COUNTS + index] ?? 0
+    const asExpected = part?.expected === undefined ? undefined : part.asExpected
     let kept = 0
+    let listed = 0
     let at = 0
     for (let row = 0; row < count; row++) {
-      const id = current[plan.ids + row] ?? 0
-      while (at < known && (baseline[plan.ids + at] ?? 0) < id) at++
-      if (at >= known || baseline[plan.ids + at] !== id) continue
-      source[row] = at++
+      const id = current[ids + row] ?? 0
+      let other = baseline[ids + at] ?? 0
+      while (at < known && other < id) other = baseline[ids + ++at] ?? 0
+      const isKept = at < known && other === id
+      source[row] = isKept ? at : -1
+      deviates[row] = 0
+      compared[listed] = row
+      if (!isKept) continue
+      if (asExpected?.[ids + row] !== 1) listed++
+      at++
       kept++
     }
+    this.comparedCount = listed
+    return kept
+  }
+
+  /** Encodes which of the baseline's `known` entities were removed. `kept` of them are among the `count` current ones. */
+  private writeRemoved(sink: BitSink, age: number, plan: TypePlan, known: number, kept: number, count: number): void {
+    const { source, table } = this
+    if (known === 0) return
     sink.encodeBit(table, age + plan.anyRemoved, kept < known ? 1 : 0)
     if (kept === known) return
     let removed = 0
     let row = 0
-    for (at = 0; at < known; at++) {
+    for (let at = 0; at < known; at++) {
       while (row < count && (source[row] ?? -1) < at) row++
       const before = removed
       removed = row < count && source[row] === at ? 0 : 1
@@ -194,11 +247,8 @@ export class SnapshotWriter {
     }
   }
 
-  private writeIds(sink: BitSink, age: number, plan: TypePlan, current: Int32Array, count: number, tick: number): void {
+  private writeIds(sink: BitSink, plan: TypePlan, current: Int32Array, count: number, tick: number): void {
     const scope = this.scopes[plan.index]
-    let entered = 0
-    for (let row = 0; row < count; row++) if ((this.source[row] ?? -1) < 0) entered++
-    encodeResidual(sink, this.table, age + plan.entered, entered)
     let before = 0
     for (let row = 0; row < count && scope !== undefined; row++) {
       if ((this.source[row] ?? -1) >= 0) continue
@@ -278,8 +328,8 @@ export class SnapshotWriter {
     const ownerMove = (current[plan.owners + row] ?? 0) - owner
     const flagsMove = packFlags(current[plan.flags + row] ?? 0) ^ packFlags(baseline[plan.flags + from] ?? 0)
     const meta = ownerMove !== 0 || flagsMove !== 0 ? 1 : 0
-    let differs = meta
-    for (let i = 0; i < fields.length && differs === 0; i++) if (residuals[i * mostRows + row] !== 0) differs = 1
+    const deviates = this.deviates[row] !== 0
+    const differs = deviates ? 1 : meta
     const stirred = (this.timeline.stirred[owner] ?? 0) * 2
     sink.encodeBit(table, age + plan.differs + stirred + previousDiffers, differs)
     if (differs === 0) return 0
@@ -293,7 +343,7 @@ export class SnapshotWriter {
     for (let i = 0; i < fields.length; i++) {
       const field = fields[i]
       if (field === undefined) continue
-      const residual = residuals[i * mostRows + row] ?? 0
+      const residual = deviates ? (residuals[i * mostRows + row] ?? 0) : 0
       const nonZero = residual === 0 ? 0 : 1
       sink.encodeBit(table, age + field.zero + stirred + previous, nonZero)
       if (nonZero === 1) encodeDifference(sink, table, field, age + field.moved, residual)
@@ -302,10 +352,10 @@ export class SnapshotWriter {
     return 1
   }
 
+  /** Computes the residuals of the first `count` entities in `compared`. */
   private formResiduals(plan: TypePlan, baseline: Int32Array, current: Int32Array, count: number): void {
-    const { residuals, source, mostRows } = this
-    const { expected } = this
-    for (let i = 0; i < plan.fields.length; i++) {
+    const { residuals, deviates, compared, source, mostRows, expected } = this
+    for (let i = 0; i < plan.fields.length && count > 0; i++) {
       const field = plan.fields[i]
       if (field === undefined) continue
       if (field.velocity >= 0 && this.expectation.byMotion[plan.index] === 1) {
@@ -315,12 +365,13 @@ export class SnapshotWriter {
       const { offset, coding, shift } = field
       const to = i * mostRows
       const xor = coding === CODING_XOR || coding === CODING_TOGGLE
-      for (let row = 0; row < count; row++) {
-        const from = source[row] ?? -1
-        if (from < 0) continue
+      for (let n = 0; n < count; n++) {
+        const row = compared[n] ?? 0
         const value = current[offset + row] ?? 0
-        const old = expected[offset + from] ?? 0
-        residuals[to + row] = xor ? value ^ old : ((value - old) << shift) >> shift
+        const old = expected[offset + (source[row] ?? 0)] ?? 0
+        const residual = xor ? value ^ old : ((value - old) << shift) >> shift
+        residuals[to + row] = residual
+        deviates[row] = (deviates[row] ?? 0) | residual
       }
     }
   }
@@ -338,9 +389,9 @@ export class SnapshotWriter {
     if (velocity === undefined) return
     const { source, timeline } = this
     const dt = 1 / this.layout.game.tickRate
-    for (let row = 0; row < count; row++) {
-      const from = source[row] ?? -1
-      if (from < 0) continue
+    for (let n = 0; n < count; n++) {
+      const row = this.compared[n] ?? 0
+      const from = source[row] ?? 0
       const before = baseline[velocity.offset + from] ?? 0
       const speed = current[velocity.offset + row] ?? 0
       let expected = this.expected[field.offset + from] ?? 0
@@ -348,7 +399,9 @@ export class SnapshotWriter {
         const start = baseline[field.offset + from] ?? 0
         expected = bentPosition(field, velocity, start, before, speed, timeline.steps, dt)
       }
-      this.residuals[i * this.mostRows + row] = residualOf(field, current[field.offset + row] ?? 0, expected)
+      const residual = residualOf(field, current[field.offset + row] ?? 0, expected)
+      this.residuals[i * this.mostRows + row] = residual
+      if (residual !== 0) this.deviates[row] = 1
     }
   }
 }

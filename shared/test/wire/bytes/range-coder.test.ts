@@ -80,6 +80,14 @@ class IdealCost implements BitSink {
     this.seen[index] = Math.min(255, seen + 1)
   }
 
+  encodeZeros(models: ModelTable, index: number, count: number): void {
+    for (let n = 0; n < count; n++) this.encodeBit(models, index, 0)
+  }
+
+  encodeOnes(models: ModelTable, first: number, count: number): void {
+    for (let n = 0; n < count; n++) this.encodeBit(models, first + n, 1)
+  }
+
   encodeDirect(_value: number, bitCount: number): void {
     this.bits += bitCount
   }
@@ -109,6 +117,29 @@ describe('the range coder', () => {
         expect(bytes.subarray(end).every((byte) => byte === 0xaa)).toBe(true)
       }),
       { numRuns: 500, seed: 21 },
+    )
+  })
+
+  it('writes the same bytes and learns the same from runs of zeros and ones as from single bits', () => {
+    const word = fc.tuple(fc.double({ min: 1e-7, max: 1 - 1e-7, noNaN: true }), fc.nat(255))
+    const run = fc.record({ bit: fc.nat(1), first: fc.nat(31), count: fc.nat(400) })
+    fc.assert(
+      fc.property(fc.array(word, { minLength: 64, maxLength: 64 }), fc.array(run), (words, runs) => {
+        const [inRuns, singly] = [true, false].map((usesRuns) => {
+          const models = Uint32Array.from(words, ([probability, seen]) => modelWord(probability, seen))
+          const bytes = new Uint8Array(16_384)
+          encoder.start(bytes)
+          for (const { bit, first, count } of runs) {
+            const length = bit === 0 ? count : count % 32
+            if (!usesRuns) for (let n = 0; n < length; n++) encoder.encodeBit(models, first + n * bit, bit)
+            else if (bit === 0) encoder.encodeZeros(models, first, length)
+            else encoder.encodeOnes(models, first, length)
+          }
+          return { bytes: bytes.slice(0, encoder.finish()), models }
+        })
+        expect(inRuns).toEqual(singly)
+      }),
+      { numRuns: 300, seed: 22 },
     )
   })
 
