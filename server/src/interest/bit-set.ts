@@ -7,3 +7,7 @@ export function hasBit(set: Int32Array, at: number): boolean {
 export function addBit(set: Int32Array, at: number): void {
   set[at >> 5] = (set[at >> 5] ?? 0) | (1 << (at & 31))
 }
+
+export function removeBit(set: Int32Array, at: number): void {
+  set[at >> 5] = (set[at >> 5] ?? 0) & ~(1 << (at & 31))
+}

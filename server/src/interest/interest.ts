@@ -141,14 +141,14 @@ export class Interest implements SeatViews {
     const { sent } = viewer
     const since = now - baselineTick
     const start = sent.push(now, list.count)
-    for (let i = 0; i < list.count; i++) {
-      const at = start + i
+    const { rows } = sent
+    const { count, place } = list
+    for (let i = 0; i < count; i++) rows[start + i] = place[i] ?? 0
+    for (let i = 0; i < count && list.isPartial; i++) {
+      if (list.told[i] === 1) continue
       const k = list.base[i] ?? -1
-      const place = list.place[i] ?? 0
-      const told = list.told[i] === 1
-      sent.rows[at] = place
-      sent.lags[at] = told ? 0 : k >= 0 ? (list.baseLag[k] ?? 0) + since : WAITING
-      sent.origins[at] = (told ? place : k >= 0 ? list.baseOrigin[k] : list.waits[i]) ?? 0
+      if (k < 0) sent.leaveOut(start + i, WAITING, list.ages[i] ?? 0)
+      else sent.leaveOut(start + i, (list.baseLag[k] ?? 0) + since, list.baseOrigin[k] ?? 0)
     }
     viewer.spent(bytes, list)
   }

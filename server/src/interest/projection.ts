@@ -25,6 +25,7 @@ export class Projection implements BodyPart {
   readonly current: Int32Array
   /** Undefined if the codec has to compute it from `baseline`, which then contains exactly what this client showed. */
   expected: Int32Array | undefined
+  readonly asExpected: Uint8Array
   /**
    * For each seat: 1 if the client sees an entity of this player now, or saw one in the snapshot `baseline`. Always 1
    * for the client's own seat.
@@ -39,7 +40,10 @@ export class Projection implements BodyPart {
   private readonly history: SnapshotSource
   private readonly expectations: Expectations
   private readonly past: PastViews
-  /** The memory for `expected`. */
+  /** For each entity of one type in `current`: its row in the server's snapshot, and its index in `list`. */
+  private readonly rows: Int32Array
+  private readonly listed: Int32Array
+  /** The memory for `expected`. It contains only the entities that are not `asExpected`. */
   private readonly shown: Int32Array
   /** Like `stage`, but only for the snapshot `baseline`, and only for now. */
   private readonly before: Uint8Array
@@ -71,6 +75,9 @@ export class Projection implements BodyPart {
     this.baseline = new Int32Array(worldInts)
     this.shown = new Int32Array(worldInts)
     this.current = new Int32Array(worldInts)
+    this.asExpected = new Uint8Array(worldInts)
+    this.rows = new Int32Array(setup.total)
+    this.listed = new Int32Array(setup.total)
     this.stage = new Uint8Array(seatRows)
     this.seats = new Int32Array(seatRows)
     this.since = new Int32Array(seatRows)
@@ -91,7 +98,8 @@ export class Projection implements BodyPart {
    * Fills `baseline`, `expected` and `current` for one client's message, as `list` describes it. `memory` is the
    * server's snapshot at `baselineTick`, or undefined for a full snapshot.
    */
-  fill({ seat, sent, since }: Viewer, baselineTick: number, memory: Int32Array | undefined, now: number): void {
+  fill(viewer: Viewer, baselineTick: number, memory: Int32Array | undefined, now: number): void {
+    const { seat, sent } = viewer
     const { list, truth } = this
     const { tables } = this.setup
     this.clearStage()
@@ -114,11 +122,12 @@ export class Projection implements BodyPart {
       const table = tables[index]
       if (table === undefined) continue
       const start = this.nextBase
-      if (memory !== undefined) this.fillBaseline(table, seat, baselineTick, memory)
-      this.fillCurrent(table, seat, start)
+      if (memory !== undefined) this.fillBaseline(table, seat, memory)
+      const count = this.fillCurrent(table, seat)
+      if (memory !== undefined) this.fillExpected(table, count, start, baselineTick, memory)
     }
     this.fillLevels(memory)
-    this.noteShown(since, now)
+    this.noteShown(viewer, now)
   }
 
   wasShown(seat: number): boolean {
@@ -129,12 +138,23 @@ export class Projection implements BodyPart {
     return this.after[seat] === 1
   }
 
-  private noteShown(since: Int32Array, now: number): void {
+  /** Updates which players the client sees, and since when. */
+  private noteShown(viewer: Viewer, now: number): void {
+    const { after, seats, seatCount } = this
+    const { since, shownSeats } = viewer
     this.since = since
-    for (let seat = 1; seat < since.length; seat++) {
-      if (this.after[seat] === 0) since[seat] = -1
-      else if ((since[seat] ?? -1) < 0) since[seat] = now
+    for (let n = 0; n < viewer.shownCount; n++) {
+      const seat = shownSeats[n] ?? 0
+      if (after[seat] === 0) since[seat] = -1
     }
+    let count = 0
+    for (let n = 0; n < seatCount; n++) {
+      const seat = seats[n] ?? 0
+      if (after[seat] === 0) continue
+      shownSeats[count++] = seat
+      if ((since[seat] ?? -1) < 0) since[seat] = now
+    }
+    viewer.shownCount = count
   }
 
   private show(seat: number, when: Uint8Array): void {
@@ -197,102 +217,123 @@ export class Projection implements BodyPart {
     for (let p = 0; p < presses.length; p++) to[first + p * seatRows] = from[first + p * seatRows] ?? 0
   }
 
-  private fillBaseline(table: InterestTable, seat: number, baselineTick: number, memory: Int32Array): void {
-    const { baseline, list, shown } = this
-    const { first, max, index, plan, columns, ownerColumns, steady } = table
+  /** Fills `baseline` with the ids, owners and flags of the entities that the client had, and with its private fields. */
+  private fillBaseline(table: InterestTable, seat: number, memory: Int32Array): void {
+    const { baseline } = this
+    const { basePlace, baseCount } = this.list
+    const { first, max, index, plan, ownerColumns } = table
     const { ids, owners, flags } = plan
     const start = this.nextBase
-    let k = start
-    let lag = -1
-    let updated: Int32Array = memory
-    for (; k < list.baseCount && (list.basePlace[k] ?? 0) < first + max; k++) {
-      const to = k - start
-      if (list.baseLag[k] !== lag) {
-        lag = list.baseLag[k] ?? 0
-        updated = this.expectations.from(baselineTick - lag)?.ints ?? memory
-      }
-      const row = (list.basePlace[k] ?? 0) - first
+    let to = 0
+    for (; start + to < baseCount; to++) {
+      const row = (basePlace[start + to] ?? 0) - first
+      if (row >= max) break
       const owner = memory[owners + row] ?? 0
-      this.show(owner, this.before)
       baseline[ids + to] = memory[ids + row] ?? 0
       baseline[owners + to] = owner
       baseline[flags + to] = memory[flags + row] ?? 0
-      copyColumns(columns, updated, (list.baseOrigin[k] ?? 0) - first, shown, to)
+      if (owner !== 0) this.show(owner, this.before)
       if (owner === seat) copyColumns(ownerColumns, memory, row, baseline, to)
     }
-    baseline[HEADER_COUNTS + index] = k - start
-    this.nextBase = k
-    // With `exact`, `past` has already set the positions.
-    for (let n = 0; n < steady.length && !list.exact; n++) this.fillSteady(table, n, start, baselineTick, memory)
+    baseline[HEADER_COUNTS + index] = to
+    this.nextBase = start + to
   }
 
-  /**
-   * Sets where the client showed entities with a steady movement at `baselineTick`. The client moves them with the
-   * velocity from their last update, which may not be the current one.
-   */
-  private fillSteady(
-    { first, plan, steady }: InterestTable,
-    n: number,
-    start: number,
-    baselineTick: number,
-    memory: Int32Array,
-  ): void {
-    const { baseline, list, shown, truth } = this
-    const pair = steady[n]
-    if (pair === undefined) return
-    const { position, velocity } = pair
-    const dt = 1 / this.setup.game.tickRate
-    for (let k = start; k < this.nextBase; k++) {
-      const to = k - start
-      const lag = list.baseLag[k] ?? 0
-      if (lag === 0) {
-        const row = (list.basePlace[k] ?? 0) - first
-        baseline[velocity.offset + to] = memory[velocity.offset + row] ?? 0
-        baseline[position.offset + to] = memory[position.offset + row] ?? 0
-        continue
-      }
-      const speed = shown[velocity.offset + to] ?? 0
-      baseline[velocity.offset + to] = speed
-      const now = (list.baseNow[k] ?? -1) - first
-      // The codec reads the position only if the velocity has changed.
-      if (now < 0 || truth[velocity.offset + now] === speed) continue
-      const old = this.history.find(baselineTick - lag)
-      const row = (list.baseOrigin[k] ?? 0) - first
-      const isAsleep = ((old?.[plan.flags + row] ?? 0) & FLAG_ASLEEP) !== 0
-      let place = old?.[position.offset + row] ?? 0
-      for (let tick = 0; tick < lag && !isAsleep; tick++) place = linearTick(position, velocity, place, speed, dt)
-      baseline[position.offset + to] = place
-    }
-  }
-
-  /**
-   * Fills `current` with the entities that the client has after this message: in their real state if the message
-   * updates them, otherwise as the client moves them by itself. `start` is where the type begins in the baseline.
-   */
-  private fillCurrent(table: InterestTable, seat: number, start: number): void {
-    const { list, truth, shown, current } = this
+  /** Fills `current` with the entities that the client has after this message, in their real state. Returns how many. */
+  private fillCurrent(table: InterestTable, seat: number): number {
+    const { list, truth, current, rows, listed } = this
     const { first, max, index, plan, columns, ownerColumns } = table
     const { ids, owners, flags } = plan
+    const { place, isPartial } = list
     let count = 0
     let i = this.nextRow
-    for (; i < list.count && (list.place[i] ?? 0) < first + max; i++) {
-      const k = list.base[i] ?? -1
-      const isUpdated = list.told[i] === 1
-      if (k < 0 && !isUpdated) continue
-      const row = (list.place[i] ?? 0) - first
+    for (; i < list.count; i++) {
+      const row = (place[i] ?? 0) - first
+      if (row >= max) break
       const owner = truth[owners + row] ?? 0
-      this.show(owner, this.after)
+      rows[count] = row
+      listed[count] = i
       current[ids + count] = truth[ids + row] ?? 0
       current[owners + count] = owner
       current[flags + count] = truth[flags + row] ?? 0
-      if (isUpdated) copyColumns(columns, truth, row, current, count)
-      else copyColumns(columns, shown, k - start, current, count)
+      // The next entity takes the place of one that still waits to be sent.
+      if (isPartial && list.told[i] === 0 && (list.base[i] ?? -1) < 0) continue
+      if (owner !== 0) this.show(owner, this.after)
       if (owner === seat) copyColumns(ownerColumns, truth, row, current, count)
       count++
     }
     this.nextRow = i
     current[HEADER_COUNTS + index] = count
+    for (let c = 0; c < columns.length; c++) copyRows(columns[c] ?? 0, truth, rows, count, current)
+    return count
   }
+
+  /**
+   * Looks up how the client has moved each entity by itself. If the message updates the entity, the codec needs this in
+   * `expected`. If not, it replaces the real state in `current`. `start` is where the type begins in the baseline.
+   */
+  private fillExpected(
+    table: InterestTable,
+    count: number,
+    start: number,
+    baselineTick: number,
+    memory: Int32Array,
+  ): void {
+    const { list, listed, asExpected } = this
+    const { clean } = list
+    const { first, plan, columns } = table
+    for (let row = 0; row < count; row++) {
+      const i = listed[row] ?? 0
+      const isClean = clean[i] ?? 0
+      asExpected[plan.ids + row] = isClean
+      if (isClean === 1) continue
+      const k = list.base[i] ?? -1
+      if (k < 0) continue
+      const moved = this.expectations.from(baselineTick - (list.baseLag[k] ?? 0))?.ints ?? memory
+      const origin = (list.baseOrigin[k] ?? 0) - first
+      if (list.told[i] === 0) {
+        copyColumns(columns, moved, origin, this.current, row)
+        asExpected[plan.ids + row] = 1
+      } else if (!list.exact) {
+        copyColumns(columns, moved, origin, this.shown, k - start)
+        if (table.steady.length > 0) this.fillSteady(table, k, k - start, baselineTick, memory)
+      }
+    }
+  }
+
+  /**
+   * Sets where the client showed an entity with a steady movement at `baselineTick`. The client moves it with the
+   * velocity from its last update, which may not be the current one. `k` is its index in `list`, `to` its row in `baseline`.
+   */
+  private fillSteady(
+    { first, plan, steady }: InterestTable,
+    k: number,
+    to: number,
+    baselineTick: number,
+    memory: Int32Array,
+  ): void {
+    const { baseline, list, shown } = this
+    const dt = 1 / this.setup.game.tickRate
+    const lag = list.baseLag[k] ?? 0
+    const old = lag === 0 ? memory : this.history.find(baselineTick - lag)
+    const row = (list.baseOrigin[k] ?? 0) - first
+    const isAsleep = ((old?.[plan.flags + row] ?? 0) & FLAG_ASLEEP) !== 0
+    for (let n = 0; n < steady.length; n++) {
+      const pair = steady[n]
+      if (pair === undefined) continue
+      const { position, velocity } = pair
+      const speed = (lag === 0 ? memory[velocity.offset + row] : shown[velocity.offset + to]) ?? 0
+      let place = old?.[position.offset + row] ?? 0
+      for (let tick = 0; tick < lag && !isAsleep; tick++) place = linearTick(position, velocity, place, speed, dt)
+      baseline[velocity.offset + to] = speed
+      baseline[position.offset + to] = place
+    }
+  }
+}
+
+/** Copies the values of one field, which begin at `offset`, from the first `count` of `rows` to the rows from 0 on. */
+function copyRows(offset: number, from: Int32Array, rows: Int32Array, count: number, to: Int32Array): void {
+  for (let at = 0; at < count; at++) to[offset + at] = from[offset + (rows[at] ?? 0)] ?? 0
 }
 
 function copyColumns(columns: Int32Array, from: Int32Array, row: number, to: Int32Array, at: number): void {

@@ -19,7 +19,7 @@ export class SentViews {
    */
   lags = new Uint16Array(CAPACITY * FIRST_STRIDE)
   /**
-   * For each entity that the client may see: its index in the server's snapshot at its last update. For an entity that
+   * For each entity whose lag is above 0: its index in the server's snapshot at its last update. For an entity that
    * was never sent: how many ticks it has waited.
    */
   origins = new Uint16Array(CAPACITY * FIRST_STRIDE)
@@ -27,6 +27,8 @@ export class SentViews {
   private stride = FIRST_STRIDE
   private readonly ticks = new Int32Array(CAPACITY).fill(-1)
   private readonly counts = new Int32Array(CAPACITY)
+  /** For each snapshot: 1 if it left out an entity. Otherwise all of its `lags` are 0, and need not be read. */
+  private readonly partial = new Uint8Array(CAPACITY)
   private pushed = 0
 
   /**
@@ -50,7 +52,7 @@ export class SentViews {
 
   /** Returns the index in `rows` after the snapshot's last entity. For `record` -1 it equals `start`. */
   end(record: number): number {
-    return record * this.stride + (this.counts[record] ?? 0)
+    return record * this.stride + (record < 0 ? 0 : (this.counts[record] ?? 0))
   }
 
   /** Returns false if the client was not sent this entity yet. `at` is an index into `rows`. */
@@ -58,15 +60,30 @@ export class SentViews {
     return this.lags[at] !== WAITING
   }
 
-  /** Adds a snapshot, with space for `most` entities. Returns the index in `rows` for the first one. */
+  /** Returns whether the snapshot left out an entity that the client may see. */
+  isPartial(record: number): boolean {
+    return record >= 0 && this.partial[record] === 1
+  }
+
+  /** Notes that the newest snapshot did not update an entity. `at` is an index into `rows`. */
+  leaveOut(at: number, lag: number, origin: number): void {
+    this.partial[(this.pushed - 1) & MASK] = 1
+    this.lags[at] = lag
+    this.origins[at] = origin
+  }
+
+  /** Adds a snapshot that updates `most` entities. Returns the index in `rows` for the first one. */
   push(tick: number, most: number): number {
-    if (most > this.stride) this.widen(2 ** Math.ceil(Math.log2(most)))
+    if (most > this.stride) this.widen(1 << Math.ceil(Math.log2(most)))
     const slot = this.pushed & MASK
     this.pushed++
     this.newest = tick
     this.ticks[slot] = tick
     this.counts[slot] = most
-    return slot * this.stride
+    const start = slot * this.stride
+    if (this.partial[slot] === 1) this.lags.fill(0, start, start + this.stride)
+    this.partial[slot] = 0
+    return start
   }
 
   private widen(stride: number): void {

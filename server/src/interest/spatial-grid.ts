@@ -1,10 +1,9 @@
 /**
  * Finds the entities near a point. The grid is built once per snapshot and then used for each client, without
  * allocating memory. Its cells are hashed into buckets, so the world can have any size. Two distant cells may share a
- * bucket, which only costs a little time.
+ * bucket, which only costs a little time. Cells that are side by side get consecutive buckets, so one loop reads them.
  */
 import { HEADER_COUNTS, type World } from '@tickmesh/shared/internal'
-import { addBit } from './bit-set.ts'
 import { EntityGroups } from './entity-groups.ts'
 import type { InterestGame } from './interest-game.ts'
 
@@ -15,13 +14,18 @@ export class SpatialGrid {
   private readonly setup: InterestGame
   private readonly mask: number
   private readonly buckets: EntityGroups
+  /** The coordinates again, x and y in turn, in the order of `buckets.items`. */
+  private readonly sorted: Float64Array
+  /** The point around which `mark` searches. As arguments, its coordinates would allocate memory. */
+  private readonly centre = new Float64Array(2)
 
   constructor(setup: InterestGame) {
     const { total } = setup
     this.setup = setup
-    this.mask = 2 ** Math.ceil(Math.log2(total * 2)) - 1
+    this.mask = (1 << Math.ceil(Math.log2(total * 2))) - 1
     this.x = new Float64Array(total)
     this.y = new Float64Array(total)
+    this.sorted = new Float64Array(2 * total)
     this.buckets = new EntityGroups(setup, this.mask + 1)
   }
 
@@ -38,38 +42,62 @@ export class SpatialGrid {
         groupOf[at] = this.bucketOf(Math.floor((this.x[at] ?? 0) / cell), Math.floor((this.y[at] ?? 0) / cell))
     }
     this.buckets.build(world.ints)
+    this.sortCoordinates()
+  }
+
+  private sortCoordinates(): void {
+    const { sorted, x, y } = this
+    const { starts, items } = this.buckets
+    const count = starts[this.mask + 1] ?? 0
+    for (let item = 0; item < count; item++) {
+      const at = items[item] ?? 0
+      sorted[2 * item] = x[at] ?? 0
+      sorted[2 * item + 1] = y[at] ?? 0
+    }
   }
 
   private bucketOf(cellX: number, cellY: number): number {
-    const hash = Math.imul(cellX, 0x9e37_79b1) ^ Math.imul(cellY, 0x85eb_ca77)
-    return (hash ^ (hash >>> 15)) & this.mask
+    return ((Math.imul(cellY, 0x9e37_79b1) >>> Math.clz32(this.mask)) + (cellX | 0)) & this.mask
   }
 
   /**
    * Finds the entities around the point `centreX[n]`, `centreY[n]`. Adds those within `radius` to the set `near`, and
-   * those between `radius` and `leaveRadius` to the set `around`.
+   * those within `leaveRadius` to the set `around`.
    */
   mark(centreX: Float64Array, centreY: Float64Array, n: number, near: Int32Array, around: Int32Array): void {
     const x = centreX[n] ?? 0
     const y = centreY[n] ?? 0
-    const { cell, leaveRadius, radius } = this.setup
+    const { cell, leaveRadius } = this.setup
+    const buckets = this.mask + 1
+    const firstX = Math.floor((x - leaveRadius) / cell)
+    const firstY = Math.floor((y - leaveRadius) / cell)
+    const width = Math.min(buckets, Math.floor((x + leaveRadius) / cell) - firstX + 1)
+    const height = Math.floor((y + leaveRadius) / cell) - firstY + 1
+    this.centre[0] = x
+    this.centre[1] = y
+    for (let line = 0; line < height; line++) {
+      const first = this.bucketOf(firstX, firstY + line)
+      const end = (first + width) | 0
+      this.markBuckets(first, Math.min(end, buckets), near, around)
+      if (end > buckets) this.markBuckets(0, end - buckets, near, around)
+    }
+  }
+
+  /** The loop has no `if`: about half of the entities are near, so the processor would often guess it wrongly. */
+  private markBuckets(first: number, end: number, near: Int32Array, around: Int32Array): void {
+    const { sorted, centre } = this
     const { starts, items } = this.buckets
-    const nearSquared = radius * radius
-    const aroundSquared = leaveRadius * leaveRadius
-    const lastX = Math.floor((x + leaveRadius) / cell)
-    const lastY = Math.floor((y + leaveRadius) / cell)
-    for (let cellY = Math.floor((y - leaveRadius) / cell); cellY <= lastY; cellY++) {
-      for (let cellX = Math.floor((x - leaveRadius) / cell); cellX <= lastX; cellX++) {
-        const bucket = this.bucketOf(cellX, cellY)
-        const end = starts[bucket + 1] ?? 0
-        for (let item = starts[bucket] ?? 0; item < end; item++) {
-          const at = items[item] ?? 0
-          const dx = (this.x[at] ?? 0) - x
-          const dy = (this.y[at] ?? 0) - y
-          const squared = dx * dx + dy * dy
-          if (squared <= aroundSquared) addBit(squared <= nearSquared ? near : around, at)
-        }
-      }
+    const { radius, leaveRadius } = this.setup
+    const x = centre[0] ?? 0
+    const y = centre[1] ?? 0
+    const endItem = starts[end] ?? 0
+    for (let item = starts[first] ?? 0; item < endItem; item++) {
+      const at = items[item] ?? 0
+      const dx = (sorted[2 * item] ?? 0) - x
+      const dy = (sorted[2 * item + 1] ?? 0) - y
+      const squared = dx * dx + dy * dy
+      near[at >> 5] = (near[at >> 5] ?? 0) | (Number(squared <= radius * radius) << at)
+      around[at >> 5] = (around[at >> 5] ?? 0) | (Number(squared <= leaveRadius * leaveRadius) << at)
     }
   }
 }

@@ -4,7 +4,7 @@
  * that it does not flicker at the edge. If the game has set no `grid`, distance does not matter.
  */
 import { HEADER_COUNTS, type World } from '@tickmesh/shared/internal'
-import { addBit, hasBit } from './bit-set.ts'
+import { addBit, hasBit, removeBit } from './bit-set.ts'
 import { EntityGroups } from './entity-groups.ts'
 import type { InterestGame } from './interest-game.ts'
 import { SpatialGrid } from './spatial-grid.ts'
@@ -16,7 +16,7 @@ const MOST_CENTRES = 64
 export class ViewFinder {
   /** The set of entities that the current client sees. */
   readonly seen: Int32Array
-  /** Entities between `radius` and `leaveRadius`. The client sees them only if it already saw them before. */
+  /** Entities within `leaveRadius`. Beyond `radius`, the client sees them only if it already saw them before. */
   private readonly around: Int32Array
   /** All entities of types that everybody sees. */
   private readonly always: Int32Array
@@ -142,10 +142,11 @@ export class ViewFinder {
   private keep({ sent }: Viewer, map: Int32Array): void {
     const { seen, around } = this
     const record = sent.find(sent.newest)
+    const { rows } = sent
     const end = sent.end(record)
     for (let n = sent.start(record); n < end; n++) {
-      const at = map[sent.rows[n] ?? 0] ?? -1
-      if (at >= 0 && hasBit(around, at)) addBit(seen, at)
+      const at = map[rows[n] ?? 0] ?? -1
+      if (at >= 0) seen[at >> 5] = (seen[at >> 5] ?? 0) | ((around[at >> 5] ?? 0) & (1 << at))
     }
   }
 
@@ -161,8 +162,7 @@ export class ViewFinder {
       for (let row = 0; row < count; row++) {
         const at = table.first + row
         if (!hasBit(seen, at) || world.ints[table.plan.owners + row] === seat) continue
-        if (rule.visible?.(room, forRules, this.viewAt(index, row)) !== true)
-          seen[at >> 5] = (seen[at >> 5] ?? 0) & ~(1 << (at & 31))
+        if (rule.visible?.(room, forRules, this.viewAt(index, row)) !== true) removeBit(seen, at)
       }
     }
   }

@@ -6,7 +6,7 @@
  * order of importance, until the client's byte budget is used up.
  */
 import { SEAT_PRESENT, type SnapshotSource } from '@tickmesh/shared/internal'
-import { addBit } from './bit-set.ts'
+import { removeBit } from './bit-set.ts'
 import { CLEAN, DIFFERS, type Expectations } from './expectations.ts'
 import type { InterestGame, InterestTable } from './interest-game.ts'
 import { RowQueue } from './row-queue.ts'
@@ -42,8 +42,12 @@ export class ViewList {
   readonly base: Int32Array
   /** For each visible entity: 1 if this message updates it. */
   readonly told: Uint8Array
-  /** For each visible entity that is not in the baseline: how many ticks it has waited to be sent. */
-  readonly waits: Uint16Array
+  /** True if this message does not update all visible entities. */
+  isPartial = false
+  /** For each visible entity: 1 if it is in the baseline, and all its fields are as the client expects. */
+  readonly clean: Uint8Array
+  /** For each entity that is left out: how many ticks ago it was last updated, or how long it has waited to be sent. */
+  readonly ages: Uint16Array
   /** The set of entities of the current snapshot that the client has after this message. */
   readonly has: Int32Array
   /**
@@ -63,7 +67,15 @@ export class ViewList {
   private readonly queue: RowQueue
   /** For each entity of the current snapshot that was never sent to this client: how many ticks it has waited. */
   private readonly waited: Uint16Array
-  private readonly uneven: Uint8Array
+  private isAnyWaiting = false
+  /** The visible entities that may be left out, and the estimated size of all their updates in bits. */
+  private readonly optional: Int32Array
+  private optionalCount = 0
+  private optionalBits = 0
+  // The arguments of `fill`.
+  private baselineTick = -1
+  private now = -1
+  private current: Int32Array = new Int32Array(0)
 
   constructor(setup: InterestGame, finder: ViewFinder, expectations: Expectations, history: SnapshotSource) {
     const { total } = setup
@@ -81,10 +93,11 @@ export class ViewList {
     this.place = new Int32Array(total)
     this.base = new Int32Array(total)
     this.told = new Uint8Array(total)
-    this.waits = new Uint16Array(total)
+    this.clean = new Uint8Array(total)
+    this.ages = new Uint16Array(total)
     this.has = new Int32Array((total + 31) >> 5)
     this.waited = new Uint16Array(total)
-    this.uneven = new Uint8Array(total)
+    this.optional = new Int32Array(total)
   }
 
   /**
@@ -97,12 +110,27 @@ export class ViewList {
     this.finder.find(viewer, newest)
     this.takeBaseline(viewer, baselineTick)
     this.merge()
-    const memory = baselineTick < 0 ? undefined : this.history.find(baselineTick)
-    const isUneven = memory !== undefined && this.markUneven(viewer, baselineTick, memory, current)
-    const all = memory === undefined || exact || this.expectations.turnedPlainAfter(baselineTick)
-    this.exact = exact || isUneven || (all && memory !== undefined)
     this.noteWaiting(viewer, newest, now)
-    this.choose(viewer, baselineTick, now, current, all)
+    const memory = baselineTick < 0 ? undefined : this.history.find(baselineTick)
+    const all = memory === undefined || exact || this.expectations.turnedPlainAfter(baselineTick)
+    this.exact = exact || (all && memory !== undefined)
+    this.baselineTick = baselineTick
+    this.now = now
+    this.current = current
+    this.rowBits = 0
+    this.optionalCount = 0
+    this.optionalBits = 0
+    const { tables } = this.setup
+    for (let index = 0, i = 0; index < tables.length; index++) {
+      const table = tables[index]
+      if (table !== undefined) i = this.judge(viewer, table, i, memory ?? current)
+    }
+    this.told.fill(1, 0, this.count)
+    this.has.set(this.finder.seen)
+    this.isPartial = false
+    // Usually the budget is enough for all entities, so their order does not matter.
+    if (all || this.rowBits + this.optionalBits < viewer.allowedBits) this.rowBits += this.optionalBits
+    else this.chooseOptional(viewer)
   }
 
   private takeBaseline({ sent }: Viewer, baselineTick: number): void {
@@ -110,16 +138,19 @@ export class ViewList {
     const record = baselineTick < 0 ? -1 : sent.find(baselineTick)
     const map = record < 0 ? undefined : this.expectations.mapFrom(baselineTick)
     if (map === undefined) return
+    const { basePlace, baseLag, baseOrigin, baseNow } = this
+    const { rows, lags, origins } = sent
+    const isPartial = sent.isPartial(record)
     const end = sent.end(record)
     let kept = 0
     for (let n = sent.start(record); n < end; n++) {
-      if (!sent.isThere(n)) continue
-      const place = sent.rows[n] ?? 0
-      this.basePlace[kept] = place
-      this.baseLag[kept] = sent.lags[n] ?? 0
-      this.baseOrigin[kept] = sent.origins[n] ?? 0
-      this.baseNow[kept] = map[place] ?? -1
-      kept++
+      const place = rows[n] ?? 0
+      const lag = isPartial ? (lags[n] ?? 0) : 0
+      basePlace[kept] = place
+      baseLag[kept] = lag
+      baseOrigin[kept] = lag === 0 ? place : (origins[n] ?? 0)
+      baseNow[kept] = map[place] ?? -1
+      if (lag !== WAITING) kept++
     }
     this.baseCount = kept
   }
@@ -130,7 +161,7 @@ export class ViewList {
    */
   private merge(): void {
     const { seen } = this.finder
-    const { baseNow, baseCount } = this
+    const { place, base, baseNow, baseCount } = this
     let count = 0
     let k = 0
     for (let word = 0; word < seen.length; word++) {
@@ -140,112 +171,120 @@ export class ViewList {
         bits ^= low
         const at = word * 32 + (31 - Math.clz32(low))
         while (k < baseCount && (baseNow[k] ?? 0) < at) k++
-        this.place[count] = at
-        this.base[count] = k < baseCount && baseNow[k] === at ? k : -1
+        place[count] = at
+        base[count] = k < baseCount && baseNow[k] === at ? k : -1
         count++
       }
     }
     this.count = count
   }
 
-  /**
-   * Marks in `uneven` the entities that this client may have moved differently than other clients, because their owner
-   * has changed, has left, or was hidden from the client for a while. Returns true if there are any.
-   */
-  private markUneven({ since }: Viewer, baselineTick: number, memory: Int32Array, current: Int32Array): boolean {
-    const { tables, typeOf, game } = this.setup
-    const present = game.seatBase + SEAT_PRESENT * game.seatRows
-    let any = false
-    for (let i = 0; i < this.count; i++) {
-      this.uneven[i] = 0
-      const k = this.base[i] ?? -1
-      const place = this.place[i] ?? 0
-      const table = tables[typeOf[place] ?? 0]
-      if (k < 0 || table === undefined) continue
-      const owners = table.plan.owners - table.first
-      const owner = memory[owners + (this.basePlace[k] ?? 0)] ?? 0
-      const from = owner === 0 ? 0 : (since[owner] ?? -1)
-      const stays = current[owners + place] === owner
-      if (stays && from >= 0 && from <= baselineTick && (owner === 0 || current[present + owner] !== 0)) continue
-      this.uneven[i] = 1
-      any = true
-    }
-    return any
-  }
-
   private noteWaiting({ sent }: Viewer, map: Int32Array | undefined, now: number): void {
-    this.waited.fill(0)
-    if (map === undefined) return
+    if (this.isAnyWaiting) this.waited.fill(0)
+    this.isAnyWaiting = false
     const record = sent.find(sent.newest)
+    if (map === undefined || !sent.isPartial(record)) return
     const end = sent.end(record)
     for (let n = sent.start(record); n < end; n++) {
       const at = sent.isThere(n) ? -1 : (map[sent.rows[n] ?? 0] ?? -1)
-      if (at >= 0) this.waited[at] = Math.min(WAITING, (sent.origins[n] ?? 0) + now - sent.newest)
+      if (at < 0) continue
+      this.waited[at] = Math.min(WAITING, (sent.origins[n] ?? 0) + now - sent.newest)
+      this.isAnyWaiting = true
     }
   }
 
-  private choose(viewer: Viewer, baselineTick: number, now: number, current: Int32Array, all: boolean): void {
-    const { queue, setup } = this
-    const { tables, typeOf } = setup
-    const bound = setup.maxStaleTicks - setup.game.ticksPerSnapshot
-    queue.size = 0
-    this.rowBits = 0
-    this.has.fill(0)
-    let expectedOf = -1
+  /**
+   * Finds out which visible entities of one type must be updated, and which may be left out. They begin at index
+   * `start`. Returns the index after them. `memory` is the server's snapshot at the baseline's tick.
+   */
+  private judge(viewer: Viewer, table: InterestTable, start: number, memory: Int32Array): number {
+    const { count, place, base, baseLag, baseOrigin, basePlace, clean, current, baselineTick } = this
+    const end = table.first + table.max
+    const owners = table.plan.owners - table.first
+    let expectedLag = -1
     let expected: ReturnType<Expectations['from']>
-    for (let i = 0; i < this.count; i++) {
-      const place = this.place[i] ?? 0
-      const table = tables[typeOf[place] ?? 0]
-      if (table === undefined) return
-      const k = this.base[i] ?? -1
-      let state = DIFFERS
-      let age = 0
-      let cost = 0
-      if (k >= 0) {
-        const asOf = baselineTick - (this.baseLag[k] ?? 0)
-        if (asOf !== expectedOf) expected = this.expectations.from(asOf)
-        expectedOf = asOf
-        const origin = this.baseOrigin[k] ?? 0
-        age = now - asOf
-        state = expected?.state[origin] ?? DIFFERS
-        cost = (expected?.bits[origin] ?? 0) / 8
-      } else {
-        age = this.waited[place] ?? 0
-        this.waits[i] = age
-        cost = freshBits(table, place - table.first, current)
-      }
-      const own = current[table.plan.owners + place - table.first] === viewer.seat
-      if (all || own || state !== DIFFERS || age > bound || (k >= 0 && this.uneven[i] === 1)) {
-        if (state !== CLEAN) this.rowBits += cost
-        this.tell(i, place)
+    let i = start
+    for (; i < count; i++) {
+      const at = place[i] ?? 0
+      if (at >= end) break
+      const k = base[i] ?? -1
+      const owner = current[owners + at] ?? 0
+      const isOwn = owner === viewer.seat
+      clean[i] = 0
+      if (k < 0) {
+        this.add(i, 8 * freshBits(table, at - table.first, current), this.waited[at] ?? 0, isOwn)
         continue
       }
-      this.told[i] = 0
-      this.costs[i] = cost
-      if (k >= 0) addBit(this.has, place)
-      this.score(viewer, table, i, age)
+      const lag = baseLag[k] ?? 0
+      if (lag !== expectedLag) expected = this.expectations.from(baselineTick - lag)
+      expectedLag = lag
+      const origin = baseOrigin[k] ?? 0
+      const state = expected?.state[origin] ?? DIFFERS
+      const isUneven = memory[owners + (basePlace[k] ?? 0)] !== owner || (owner !== 0 && !this.knows(viewer, owner))
+      if (isUneven) this.exact = true
+      if (state === CLEAN) clean[i] = 1
+      else
+        this.add(i, expected?.bits[origin] ?? 0, this.now - baselineTick + lag, isOwn || isUneven || state !== DIFFERS)
+    }
+    return i
+  }
+
+  /**
+   * Returns whether the client has had this player's inputs since its baseline. If not, it may have moved the player's
+   * entities differently than other clients. The same is true of entities whose owner has changed.
+   */
+  private knows({ since }: Viewer, seat: number): boolean {
+    const { seatBase, seatRows } = this.setup.game
+    const from = since[seat] ?? -1
+    return from >= 0 && from <= this.baselineTick && this.current[seatBase + SEAT_PRESENT * seatRows + seat] !== 0
+  }
+
+  /** Counts the update of a visible entity. `eighths` is its estimated size, in eighths of a bit. */
+  private add(i: number, eighths: number, age: number, isRequired: boolean): void {
+    const { maxStaleTicks, game } = this.setup
+    if (isRequired || age > maxStaleTicks - game.ticksPerSnapshot) {
+      this.rowBits += eighths / 8
+      return
+    }
+    this.optional[this.optionalCount++] = i
+    this.optionalBits += eighths / 8
+    this.costs[i] = eighths / 8
+    this.ages[i] = age
+  }
+
+  /** Updates the most important of the optional entities until the budget is used up, and leaves out the others. */
+  private chooseOptional(viewer: Viewer): void {
+    const { queue, optional, optionalCount, told } = this
+    queue.size = 0
+    for (let n = 0; n < optionalCount; n++) {
+      const i = optional[n] ?? 0
+      told[i] = 0
+      this.score(viewer, i)
       queue.push(i)
     }
     while (queue.size > 0 && this.rowBits < viewer.allowedBits) {
       const i = queue.pop()
       this.rowBits += this.costs[i] ?? 0
-      this.tell(i, this.place[i] ?? 0)
+      told[i] = 1
     }
-  }
-
-  private tell(i: number, place: number): void {
-    this.told[i] = 1
-    addBit(this.has, place)
+    this.isPartial = queue.size > 0
+    for (let n = 0; n < optionalCount; n++) {
+      const i = optional[n] ?? 0
+      if (told[i] === 0 && (this.base[i] ?? -1) < 0) removeBit(this.has, this.place[i] ?? 0)
+    }
   }
 
   /**
    * Sets the score of a visible entity: its importance, multiplied by the age of the state that the client has. The
    * game's `priority` function returns the importance. Without that function it is 1, and up to 2 for near entities.
    */
-  private score(viewer: Viewer, { index, first, x, y }: InterestTable, i: number, age: number): void {
-    const { rule, leaveRadius } = this.setup
+  private score(viewer: Viewer, i: number): void {
+    const { rule, leaveRadius, tables, typeOf } = this.setup
     const { finder } = this
     const place = this.place[i] ?? 0
+    const table = tables[typeOf[place] ?? 0]
+    if (table === undefined) return
+    const { index, first, x, y } = table
     let weight = 1
     if (rule.priority !== undefined) {
       const said = rule.priority(finder.rulesRoom, viewer.forRules, finder.viewAt(index, place - first))
@@ -255,7 +294,7 @@ export class ViewList {
       const share = (finder.squared[0] ?? 0) / (leaveRadius * leaveRadius)
       if (share < 1) weight = 2 - share
     }
-    this.scores[i] = ((this.base[i] ?? -1) < 0 ? weight * ENTER_WEIGHT : weight) * (age + 1)
+    this.scores[i] = ((this.base[i] ?? -1) < 0 ? weight * ENTER_WEIGHT : weight) * ((this.ages[i] ?? 0) + 1)
   }
 }
 

@@ -21,6 +21,9 @@ export class Viewer {
   readonly sent = new SentViews()
   /** For each seat: since which tick the client has seen this player without a break. -1: the player is hidden now. */
   readonly since: Int32Array
+  /** The seats whose `since` is not -1. Only the first `shownCount` entries are valid. */
+  readonly shownSeats: Uint16Array
+  shownCount = 0
   /** One bit for each recent event: 1 if the client gets the event. */
   readonly events: Int32Array
   /** The newest tick whose events are already marked in `events`. */
@@ -40,6 +43,7 @@ export class Viewer {
     this.seat = seat
     this.forRules = forRules
     this.since = new Int32Array(setup.game.seatRows).fill(-1)
+    this.shownSeats = new Uint16Array(setup.game.seatRows)
     this.events = new Int32Array(eventInts)
     this.since[seat] = 0
   }
