@@ -1,8 +1,9 @@
 /** Starts a server of the load bench in a child process and asks it for measurements. */
 import { Child } from '../child.ts'
+import { buildOurs } from './build-servers.ts'
 import type { ServerFigures, ServerKind, ServerOrder, ServerReport, ServerSetup, Transport } from './messages.ts'
 
-const script = new URL('./server-process.ts', import.meta.url)
+let built: Promise<URL> | undefined
 
 export class ServerUnderLoad {
   readonly kind: ServerKind
@@ -21,6 +22,8 @@ export class ServerUnderLoad {
     transport: Transport,
     extraFlags: readonly string[] = [],
   ): Promise<ServerUnderLoad> {
+    built ??= buildOurs()
+    const script = new URL('server-process.js', await built)
     const setup: ServerSetup = { kind, hz, transport }
     const child = new Child<ServerOrder, ServerReport>('server', script, setup, false, extraFlags)
     const { port } = await child.ask('listening')

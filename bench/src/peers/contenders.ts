@@ -1,9 +1,11 @@
 /** The compared servers, and the clients that play on each. */
+
+import { buildOurs } from '../load/build-servers.ts'
 import { makeLoadGame, PLAYERS_PER_ROOM } from '../load/load-game.ts'
 import type { ServerSetup, Transport } from '../load/messages.ts'
 import { loadNativeUws } from '../load/native-uws.ts'
 import { type LoadPlayer, TickmeshPlayer, TickmeshWire } from '../load/player.ts'
-import { buildOurs, buildPeers } from './build-servers.ts'
+import { buildPeers } from './build-peers.ts'
 import type { Connect, Place } from './client.ts'
 import { connectHandWritten } from './hand-written-client.ts'
 import { PeerPlayer } from './peer-player.ts'

@@ -4,7 +4,6 @@
  */
 import { fileURLToPath } from 'node:url'
 import { build, defaultServerConditions } from 'vite'
-import { installPeers, PEERS_FOLDER } from './peers-folder.ts'
 
 const BENCH_FOLDER = new URL('../../', import.meta.url)
 
@@ -13,21 +12,8 @@ export function buildOurs(): Promise<URL> {
   return buildInto(BENCH_FOLDER, ['src/load/server-process.ts'], [/^@tickmesh\//])
 }
 
-/** Installs and builds the other frameworks. Returns the folder with `server-process.js` and their clients. */
-export function buildPeers(): Promise<URL> {
-  installPeers()
-  const entries = ['server-process', 'colyseus-client', 'nengi-client', 'socket-io-client']
-  // Node cannot load the sources of nengi without a compiler.
-  const compiled = ['nengi', 'eventemitter3', 'utf8']
-  return buildInto(
-    PEERS_FOLDER,
-    entries.map((name) => `src/${name}.ts`),
-    compiled,
-  )
-}
-
 /** Packages other than `compiled` stay in `node_modules`, and are loaded from there. */
-async function buildInto(folder: URL, entries: readonly string[], compiled: (string | RegExp)[]): Promise<URL> {
+export async function buildInto(folder: URL, entries: readonly string[], compiled: (string | RegExp)[]): Promise<URL> {
   await build({
     configFile: false,
     root: fileURLToPath(folder),
