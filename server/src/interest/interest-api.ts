@@ -58,6 +58,7 @@ export interface InterestOf<S extends Shape, Room, Player> {
   /**
    * Returns how important updates of this entity are to a player: a number above 0. Without this function the
    * importance is 1, and up to 2 for near entities. The longer an update has to wait, the more important it becomes.
+   * The server asks only if the player's budget is too small for all updates.
    */
   priority?(room: Room, viewer: Player, entity: AnyView<S>): number
   /**

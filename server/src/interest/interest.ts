@@ -99,7 +99,7 @@ export class Interest implements SeatViews {
     this.current = current
     this.expectations.begin(tick, current)
     this.finder.begin()
-    this.projection.begin(current)
+    this.projection.begin(tick, current)
     this.bodies.begin()
   }
 
@@ -132,7 +132,7 @@ export class Interest implements SeatViews {
     projection.fill(viewer, this.baselineTick, memory, now)
     if (memory === undefined) filter.startAt(viewer, now)
     else filter.show(viewer, baselineTick, now, current, list.has)
-    this.bodies.describe(viewer, list, projection, filter, this.baselineTick, now)
+    this.bodies.describe(viewer, list, projection.players, filter, this.baselineTick, now)
   }
 
   /** Call this after a client's snapshot message was sent. `bytes` is its size. */

@@ -14,9 +14,12 @@ import {
   SEAT_PRESENT,
   type SnapshotSource,
 } from '@tickmesh/shared/internal'
+import { addBit, listBits } from './bit-set.ts'
 import type { Expectations } from './expectations.ts'
 import type { InterestGame, InterestTable } from './interest-game.ts'
 import type { PastViews } from './past-views.ts'
+import { SeatChanges } from './seat-changes.ts'
+import { AFTER, BEFORE, ShownPlayers } from './shown-players.ts'
 import type { ViewList } from './view-list.ts'
 import type { Viewer } from './viewer.ts'
 
@@ -26,15 +29,16 @@ export class Projection implements BodyPart {
   /** Undefined if the codec has to compute it from `baseline`, which then contains exactly what this client showed. */
   expected: Int32Array | undefined
   readonly asExpected: Uint8Array
-  /**
-   * For each seat: 1 if the client sees an entity of this player now, or saw one in the snapshot `baseline`. Always 1
-   * for the client's own seat.
-   */
   readonly stage: Uint8Array
-  /** The seats that have a 1 in `stage`. Only the first `seatCount` entries are valid. */
   readonly seats: Int32Array
   seatCount = 0
   since: Int32Array
+  readonly takenBelow: Int32Array
+  hasSamePlayers = false
+  readonly players: ShownPlayers
+  /** `stage` as a set of bits, which sorts the seats. */
+  private readonly staged: Int32Array
+  private readonly changes: SeatChanges
   private readonly setup: InterestGame
   private readonly list: ViewList
   private readonly history: SnapshotSource
@@ -45,9 +49,6 @@ export class Projection implements BodyPart {
   private readonly listed: Int32Array
   /** The memory for `expected`. It contains only the entities that are not `asExpected`. */
   private readonly shown: Int32Array
-  /** Like `stage`, but only for the snapshot `baseline`, and only for now. */
-  private readonly before: Uint8Array
-  private readonly after: Uint8Array
   /** The server's current snapshot. */
   private truth: Int32Array = new Int32Array(0)
   /**
@@ -79,17 +80,20 @@ export class Projection implements BodyPart {
     this.rows = new Int32Array(setup.total)
     this.listed = new Int32Array(setup.total)
     this.stage = new Uint8Array(seatRows)
+    this.staged = new Int32Array((seatRows + 31) >> 5)
     this.seats = new Int32Array(seatRows)
     this.since = new Int32Array(seatRows)
-    this.before = new Uint8Array(seatRows)
-    this.after = new Uint8Array(seatRows)
-    this.resetLevels(this.baseline)
-    this.resetLevels(this.current)
+    this.changes = new SeatChanges(setup.layout, history)
+    this.takenBelow = this.changes.takenBelow
+    this.players = new ShownPlayers(setup.layout)
+    this.players.resetLevels(this.baseline)
+    this.players.resetLevels(this.current)
   }
 
   /** Prepares a new snapshot. Call this once, before `fill` is called for each client. */
-  begin(truth: Int32Array): void {
+  begin(now: number, truth: Int32Array): void {
     this.truth = truth
+    this.changes.begin(now, truth)
     this.fillFrame(truth, this.current)
     this.presentAt = -1
   }
@@ -100,23 +104,23 @@ export class Projection implements BodyPart {
    */
   fill(viewer: Viewer, baselineTick: number, memory: Int32Array | undefined, now: number): void {
     const { seat, sent } = viewer
-    const { list, truth } = this
+    const { list, truth, players } = this
     const { tables } = this.setup
-    this.clearStage()
+    players.clear(this.baseline, this.current)
     this.nextBase = 0
     this.nextRow = 0
     this.expected = list.exact ? undefined : this.shown
     if (memory !== undefined) {
       if (list.exact) {
         this.past.fill(sent, baselineTick, this.baseline)
-        this.resetLevels(this.baseline)
+        players.resetLevels(this.baseline)
       }
       if (this.presentAt !== baselineTick) this.fillFrame(memory, this.baseline)
       this.presentAt = baselineTick
-      this.show(seat, this.before)
+      players.add(seat, BEFORE)
       this.fillPresses(seat, memory, this.baseline)
     }
-    this.show(seat, this.after)
+    players.add(seat, AFTER)
     this.fillPresses(seat, truth, this.current)
     for (let index = 0; index < tables.length; index++) {
       const table = tables[index]
@@ -126,81 +130,31 @@ export class Projection implements BodyPart {
       const count = this.fillCurrent(table, seat)
       if (memory !== undefined) this.fillExpected(table, count, start, baselineTick, memory)
     }
-    this.fillLevels(memory)
-    this.noteShown(viewer, now)
+    if (memory !== undefined) players.copyLevels(BEFORE, memory, this.baseline)
+    players.copyLevels(AFTER, truth, this.current)
+    players.remember(viewer, now)
+    this.since = viewer.since
+    this.hasSamePlayers = memory !== undefined && this.changes.playersChangedAt <= baselineTick
+    this.fillStage(baselineTick)
   }
 
-  wasShown(seat: number): boolean {
-    return this.before[seat] === 1
-  }
-
-  isShown(seat: number): boolean {
-    return this.after[seat] === 1
-  }
-
-  /** Updates which players the client sees, and since when. */
-  private noteShown(viewer: Viewer, now: number): void {
-    const { after, seats, seatCount } = this
-    const { since, shownSeats } = viewer
-    this.since = since
-    for (let n = 0; n < viewer.shownCount; n++) {
-      const seat = shownSeats[n] ?? 0
-      if (after[seat] === 0) since[seat] = -1
+  /**
+   * Lists the shown players whose inputs the codec has to look at. With `expected`, it needs none that the client has
+   * known since the baseline, and that are still the same. These are most.
+   */
+  private fillStage(baselineTick: number): void {
+    const { stage, staged, seats, players, since, expected } = this
+    const { changedAt } = this.changes
+    for (let n = 0; n < this.seatCount; n++) stage[seats[n] ?? 0] = 0
+    for (let word = 0; word < staged.length; word++) staged[word] = 0
+    for (let n = 0; n < players.count; n++) {
+      const seat = players.seats[n] ?? 0
+      const isKnown = players.when[seat] === BEFORE + AFTER && (since[seat] ?? 0) <= baselineTick
+      if (expected !== undefined && isKnown && (changedAt[seat] ?? 0) <= baselineTick) continue
+      stage[seat] = 1
+      addBit(staged, seat)
     }
-    let count = 0
-    for (let n = 0; n < seatCount; n++) {
-      const seat = seats[n] ?? 0
-      if (after[seat] === 0) continue
-      shownSeats[count++] = seat
-      if ((since[seat] ?? -1) < 0) since[seat] = now
-    }
-    viewer.shownCount = count
-  }
-
-  private show(seat: number, when: Uint8Array): void {
-    if (seat === 0 || when[seat] === 1) return
-    when[seat] = 1
-    if (this.stage[seat] === 1) return
-    this.stage[seat] = 1
-    this.seats[this.seatCount++] = seat
-  }
-
-  private clearStage(): void {
-    const { levels } = this.setup.layout
-    for (let n = 0; n < this.seatCount; n++) {
-      const seat = this.seats[n] ?? 0
-      this.before[seat] = 0
-      this.after[seat] = 0
-      this.stage[seat] = 0
-      for (let l = 0; l < levels.length; l++) {
-        const level = levels[l]
-        if (level === undefined) continue
-        this.baseline[level.offset + seat] = level.initial
-        this.current[level.offset + seat] = level.initial
-      }
-    }
-    this.seatCount = 0
-  }
-
-  /** Makes the buttons and directions of all players neutral. `fillLevels` adds those that the client may know. */
-  private resetLevels(memory: Int32Array): void {
-    const { levels } = this.setup.layout
-    for (let l = 0; l < levels.length; l++) {
-      const level = levels[l]
-      if (level !== undefined) memory.fill(level.initial, level.offset, level.offset + this.stage.length)
-    }
-  }
-
-  private fillLevels(memory: Int32Array | undefined): void {
-    const { levels } = this.setup.layout
-    for (let n = 0; n < this.seatCount; n++) {
-      const seat = this.seats[n] ?? 0
-      for (let l = 0; l < levels.length; l++) {
-        const at = (levels[l]?.offset ?? 0) + seat
-        if (memory !== undefined && this.before[seat] === 1) this.baseline[at] = memory[at] ?? 0
-        if (this.after[seat] === 1) this.current[at] = this.truth[at] ?? 0
-      }
-    }
+    this.seatCount = listBits(staged, seats)
   }
 
   /** Copies the header of the world's memory and the list of players. All clients may know both. */
@@ -232,7 +186,7 @@ export class Projection implements BodyPart {
       baseline[ids + to] = memory[ids + row] ?? 0
       baseline[owners + to] = owner
       baseline[flags + to] = memory[flags + row] ?? 0
-      if (owner !== 0) this.show(owner, this.before)
+      if (owner !== 0) this.players.add(owner, BEFORE)
       if (owner === seat) copyColumns(ownerColumns, memory, row, baseline, to)
     }
     baseline[HEADER_COUNTS + index] = to
@@ -258,7 +212,7 @@ export class Projection implements BodyPart {
       current[flags + count] = truth[flags + row] ?? 0
       // The next entity takes the place of one that still waits to be sent.
       if (isPartial && list.told[i] === 0 && (list.base[i] ?? -1) < 0) continue
-      if (owner !== 0) this.show(owner, this.after)
+      if (owner !== 0) this.players.add(owner, AFTER)
       if (owner === seat) copyColumns(ownerColumns, truth, row, current, count)
       count++
     }

@@ -4,7 +4,7 @@
  * bodies are not shared.
  */
 import type { EventFilter } from './event-filter.ts'
-import type { Projection } from './projection.ts'
+import { AFTER, BEFORE, type ShownPlayers } from './shown-players.ts'
 import type { ViewList } from './view-list.ts'
 import type { Viewer } from './viewer.ts'
 
@@ -50,7 +50,7 @@ export class SharedBodies {
   describe(
     viewer: Viewer,
     list: ViewList,
-    projection: Projection,
+    players: ShownPlayers,
     filter: EventFilter,
     baselineTick: number,
     now: number,
@@ -62,7 +62,7 @@ export class SharedBodies {
     const events = filter.total
     const most = 4 + this.seatWords.length + 2 * (list.baseCount + list.count) + events
     if (list.exact || this.count === MOST_BODIES || start + most > MOST_INTS) return
-    if (!this.describeSeats(viewer, projection, baselineTick, now)) return
+    if (!this.describeSeats(viewer, players, baselineTick, now)) return
     let at = start
     ints[at++] = baselineTick
     ints[at++] = list.baseCount
@@ -88,17 +88,17 @@ export class SharedBodies {
    * Describes in `seatWords` which players the client sees now, and which it saw in its baseline. Returns false if this
    * client cannot share its body with others.
    */
-  private describeSeats({ since }: Viewer, projection: Projection, baselineTick: number, now: number): boolean {
+  private describeSeats({ since }: Viewer, players: ShownPlayers, baselineTick: number, now: number): boolean {
     const { seatWords } = this
-    const { seats, seatCount } = projection
+    const { seats, count, when } = players
     const words = seatWords.length / 3
     seatWords.fill(0)
-    for (let n = 0; n < seatCount; n++) {
+    for (let n = 0; n < count; n++) {
       const seat = seats[n] ?? 0
       const bit = 1 << (seat & 31)
       const word = seat >> 5
-      if (projection.wasShown(seat)) seatWords[word] = (seatWords[word] ?? 0) | bit
-      if (!projection.isShown(seat)) continue
+      if (((when[seat] ?? 0) & BEFORE) !== 0) seatWords[word] = (seatWords[word] ?? 0) | bit
+      if (((when[seat] ?? 0) & AFTER) === 0) continue
       seatWords[words + word] = (seatWords[words + word] ?? 0) | bit
       const from = since[seat] ?? -1
       if (from <= baselineTick) continue

@@ -6,7 +6,7 @@
  * order of importance, until the client's byte budget is used up.
  */
 import { SEAT_PRESENT, type SnapshotSource } from '@tickmesh/shared/internal'
-import { removeBit } from './bit-set.ts'
+import { listBits, removeBit } from './bit-set.ts'
 import { CLEAN, DIFFERS, type Expectations } from './expectations.ts'
 import type { InterestGame, InterestTable } from './interest-game.ts'
 import { RowQueue } from './row-queue.ts'
@@ -160,21 +160,13 @@ export class ViewList {
    * baseline.
    */
   private merge(): void {
-    const { seen } = this.finder
     const { place, base, baseNow, baseCount } = this
-    let count = 0
+    const count = listBits(this.finder.seen, place)
     let k = 0
-    for (let word = 0; word < seen.length; word++) {
-      let bits = seen[word] ?? 0
-      while (bits !== 0) {
-        const low = bits & -bits
-        bits ^= low
-        const at = word * 32 + (31 - Math.clz32(low))
-        while (k < baseCount && (baseNow[k] ?? 0) < at) k++
-        place[count] = at
-        base[count] = k < baseCount && baseNow[k] === at ? k : -1
-        count++
-      }
+    for (let i = 0; i < count; i++) {
+      const at = place[i] ?? 0
+      while (k < baseCount && (baseNow[k] ?? 0) < at) k++
+      base[i] = k < baseCount && baseNow[k] === at ? k++ : -1
     }
     this.count = count
   }

@@ -18,6 +18,7 @@ import {
   serverOnly,
 } from '@tickmesh/shared'
 import {
+  type BodyInput,
   type CompiledGame,
   EventLog,
   HEADER_COUNTS,
@@ -127,6 +128,8 @@ export class InterestLab {
   private readonly options: LabOptions
   private readonly paths: SeededRandom
   tick = 0
+  /** Called with what the encoder gets for each frame. */
+  onBody: (input: BodyInput) => void = () => {}
 
   constructor(options: LabOptions) {
     const { game, encoder } = this
@@ -270,18 +273,18 @@ export class InterestLab {
     client.fresh = false
     interest.fill(viewer, baselineTick, (tick * 1000) / 60, false)
     const baseline = baselineTick < 0 ? undefined : interest.baseline
-    const body = encoder
-      .encodeBody({
-        baseline,
-        baselineTick: baselineTick < 0 ? tick : baselineTick,
-        current: interest.visible,
-        tick,
-        heldAt: (at) => history.find(at),
-        events: interest.events,
-        plainTypes: this.plainTypes,
-        part: interest.part,
-      })
-      .slice()
+    const input: BodyInput = {
+      baseline,
+      baselineTick: baselineTick < 0 ? tick : baselineTick,
+      current: interest.visible,
+      tick,
+      heldAt: (at) => history.find(at),
+      events: interest.events,
+      plainTypes: this.plainTypes,
+      part: interest.part,
+    }
+    this.onBody(input)
+    const body = encoder.encodeBody(input).slice()
     const tail = encoder.encodeTail(client.seat, baseline, interest.visible).slice()
     interest.sent(viewer, body.length + tail.length + 10)
     client.bytes += body.length + tail.length + 10

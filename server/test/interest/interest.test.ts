@@ -63,6 +63,25 @@ describe('interest', () => {
     )
   })
 
+  it('writes the same bytes if the encoder looks at every seat, instead of only those whose inputs have changed', () => {
+    const lab = new InterestLab({ rule: { grid, budgetBytesPerSecond: 1_500 }, seed: 4, clients: 4, loss: 0.1 })
+    const everySeat = Int32Array.from({ length: lab.game.seatRows - 1 }, (_, n) => n + 1)
+    const stage = new Uint8Array(lab.game.seatRows).fill(1)
+    let shortened = 0
+    lab.onBody = (input) => {
+      const { expected, asExpected, since, seatCount } = lab.interest.part
+      const part = { expected, asExpected, since, stage, seats: everySeat, seatCount: everySeat.length }
+      const plain = lab.encoder.encodeBody({ ...input, part }).join()
+      expect(lab.encoder.encodeBody(input).join()).toBe(plain)
+      if (seatCount < since.filter((tick) => tick >= 0).length) shortened++
+    }
+    for (let n = 0; n < 900; n++) {
+      lab.step()
+      if (lab.tick % 3 === 0) lab.send(() => {})
+    }
+    expect(shortened).toBeGreaterThan(200)
+  })
+
   it('sends everything unchanged if everything is visible and the budget is large', () => {
     const rule = { visible: () => true, budgetBytesPerSecond: 1_000_000 }
     const lab = new InterestLab({ rule, seed: 5, clients: 3, loss: 0 })

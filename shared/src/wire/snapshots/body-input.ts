@@ -49,7 +49,7 @@ export interface BodyPart {
   readonly asExpected?: Uint8Array | undefined
   /**
    * 1 for each seat whose player the client sees now, or saw in the baseline. Only the inputs of these players are
-   * sent.
+   * sent. With `expected`, a seat may be 0 if the client knows that its inputs have not changed since the baseline.
    */
   readonly stage: Uint8Array
   /** A list of the seats that are 1 in `stage`. It ends after `seatCount` entries. */
@@ -60,4 +60,11 @@ export interface BodyPart {
    * Earlier inputs are hidden from the client.
    */
   readonly since: Int32Array
+  /**
+   * For each seat, and one more: how many seats before it are taken in `current`. If it is given, `seats` must be in
+   * ascending order, and the encoder need not look at the other seats.
+   */
+  readonly takenBelow?: Int32Array | undefined
+  /** True if it is known that the same seats are taken in `baseline` and `current`. */
+  readonly hasSamePlayers?: boolean | undefined
 }

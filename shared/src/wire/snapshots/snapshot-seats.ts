@@ -3,6 +3,7 @@ import { SEAT_PRESENT } from '../../game/compiled.ts'
 import type { BitSink, ModelTable } from '../bytes/bit-model.ts'
 import type { RangeDecoder } from '../bytes/range-coder.ts'
 import { decodeNonZero, decodeSymbol, encodeSymbol } from '../bytes/residual-coder.ts'
+import type { BodyPart } from './body-input.ts'
 import { bitsFor, type LevelPlan, type SnapshotLayout } from './snapshot-layout.ts'
 import type { HeldTimeline } from './snapshot-timeline.ts'
 import { applyResidual, decodeDifference, encodeDifference, inRange, residualOf } from './snapshot-values.ts'
@@ -49,8 +50,8 @@ export function decodePresence(
 }
 
 /**
- * Encodes in which ticks players changed their inputs, and marks these players in `timeline.stirred`. `stage` is 0 for
- * players that the client does not see. They count as unchanged.
+ * Encodes in which ticks players changed their inputs, and marks these players in `timeline.stirred`. Players that are
+ * not on the stage of `part` count as unchanged.
  */
 export function encodeLevels(
   sink: BitSink,
@@ -59,22 +60,25 @@ export function encodeLevels(
   layout: SnapshotLayout,
   timeline: HeldTimeline,
   current: Int32Array,
-  stage?: Uint8Array,
+  part?: BodyPart,
 ): void {
   const { seatBase, seatRows } = layout.game
   if (layout.levels.length === 0) return
   const present = seatBase + SEAT_PRESENT * seatRows
   // Each player has a bit that says whether its inputs changed. The zeros before each 1 are encoded in one go.
-  let unchanged = 0
-  for (let seat = 1; seat < seatRows; seat++) {
+  const takenBelow = part?.takenBelow
+  const listed = takenBelow === undefined ? undefined : part
+  const count = listed?.seatCount ?? seatRows - 1
+  let taken = 0
+  let encoded = 0
+  for (let n = 0; n < count; n++) {
+    const seat = listed?.seats[n] ?? n + 1
     if (current[present + seat] === 0) continue
-    let step = stage !== undefined && stage[seat] === 0 ? -1 : timeline.nextChange(seat, -1)
-    if (step < 0) {
-      unchanged++
-      continue
-    }
-    sink.encodeZeros(models, age + layout.seatChanged, unchanged)
-    unchanged = 0
+    taken = (takenBelow?.[seat] ?? taken) + 1
+    let step = part?.stage[seat] === 0 ? -1 : timeline.nextChange(seat, -1)
+    if (step < 0) continue
+    sink.encodeZeros(models, age + layout.seatChanged, taken - 1 - encoded)
+    encoded = taken
     sink.encodeBit(models, age + layout.seatChanged, 1)
     timeline.stirred[seat] = 1
     let first = 0
@@ -87,7 +91,7 @@ export function encodeLevels(
       if (first < timeline.steps) sink.encodeBit(models, age + layout.moreChanges, step < 0 ? 0 : 1)
     }
   }
-  sink.encodeZeros(models, age + layout.seatChanged, unchanged)
+  sink.encodeZeros(models, age + layout.seatChanged, (takenBelow?.[seatRows] ?? taken) - encoded)
 }
 
 /** The reverse of `encodeLevels`: writes the inputs to `timeline`. Returns false if the data is invalid. */

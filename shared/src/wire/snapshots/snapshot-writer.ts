@@ -88,9 +88,10 @@ export class SnapshotWriter {
     const age = this.models.beginBody(ageClass(layout.game, windowTicks), prior)
     encodeResidual(sink, table, layout.seed, (current[HEADER_SEED] ?? 0) - (baseline?.[HEADER_SEED] ?? 0))
     this.writeTrends(sink, age, input)
-    encodePresence(sink, table, layout, baseline, current)
+    if (input.part?.hasSamePlayers === true) sink.encodeBit(table, layout.anyPresence, 0)
+    else encodePresence(sink, table, layout, baseline, current)
     this.fillTimeline(input)
-    encodeLevels(sink, table, age, layout, timeline, current, input.part?.stage)
+    encodeLevels(sink, table, age, layout, timeline, current, input.part)
     const eventHash = encodeEvents(sink, table, age, layout, this.eventScope, input.events, baselineTick, tick)
     for (let index = 0; index < layout.types.length; index++) this.writePlain(sink, index, input)
     const known = input.part?.expected
