@@ -97,9 +97,9 @@ describe('the verdict on a measurement', () => {
     expect(problemOf(turn(seen([])))).toBe('moves not seen')
     expect(problemOf(turn(seen([20], 0, 1)))).toBe('no motion seen')
     expect(problemOf(turn(seen([20, 251])))).toBe('moves late')
-    expect(problemOf(turn({}, 120_000, 3800))).toBe('ticks missing')
-    expect(problemOf(turn({ states: 3800 }))).toBe('states missing')
-    expect(problemOf(turn({ inputs: 3800, ...seen([900]) }))).toBe('load process full')
+    expect(problemOf(turn({}, 120_000, 3700))).toBe('ticks missing')
+    expect(problemOf(turn({ states: 3700 }))).toBe('states missing')
+    expect(problemOf(turn({ inputs: 3700, ...seen([900]) }))).toBe('load process full')
   })
 })
 

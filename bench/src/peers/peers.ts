@@ -29,7 +29,8 @@ interface Entrant extends Outcome {
 
 /** By default, a server sends this many states a second: 400 players at 20 Hz. The slowest one can still do that. */
 const STATES_PER_SECOND = 8000
-const MAX_SETTLE_MS = 1500
+/** By then, the engine has compiled the server's code, and a client of Tickmesh has found its lead. */
+const MAX_SETTLE_MS = 3000
 
 function planOf(args: readonly string[]): Plan {
   const hz = numberOption(args, 'hz', 20, 10, 120)
@@ -38,8 +39,8 @@ function planOf(args: readonly string[]): Plan {
   return {
     hz,
     ids: idsOf(option(args, 'only')),
-    load: { rooms: Math.floor(rooms), settleMs: Math.min(MAX_SETTLE_MS, measureMs / 2), measureMs },
-    rounds: numberOption(args, 'rounds', args.includes('--quick') ? 1 : 4, 1, 20),
+    load: { rooms: Math.floor(rooms), settleMs: Math.min(MAX_SETTLE_MS, measureMs), measureMs },
+    rounds: numberOption(args, 'rounds', args.includes('--quick') ? 1 : 3, 1, 20),
     perCore: args.includes('--per-core'),
   }
 }
@@ -78,12 +79,20 @@ function lineOf(turn: Turn): string {
   ].join('  ')
 }
 
+/**
+ * Lets the engine compile the real clients, which stalls this process. A client that adapts to its network would
+ * remember these stalls during the measurement. Errors are ignored here, because the first round meets them again.
+ */
+async function warmUpClients(entrants: readonly Entrant[]): Promise<void> {
+  const load = { rooms: WATCHED_ROOMS, settleMs: 0, measureMs: 1500 }
+  await Promise.allSettled(entrants.flatMap(({ server }) => (typeof server === 'string' ? [] : server.measure(load))))
+}
+
 async function measureAll(entrants: readonly Entrant[], { load, rounds, perCore }: Plan): Promise<void> {
+  await warmUpClients(entrants)
   for (let round = 0; round < rounds; round++) {
     progress(`round ${round + 1} of ${rounds}`)
-    // In the first round, a server plays longer before it is measured, so that the engine has compiled its code.
-    const settleMs = (round === 0 ? 2 : 1) * load.settleMs
-    for (const entrant of entrants) entrant.rounds.push(await takeTurn(entrant, { ...load, settleMs }))
+    for (const entrant of entrants) entrant.rounds.push(await takeTurn(entrant, load))
   }
   if (!perCore) return
   progress('searching for the most players on one core')

@@ -57,14 +57,17 @@ export class RunningServer {
   async measure(load: Load): Promise<Turn> {
     const { contender, port } = this
     const { hz } = contender.setup
-    const watched = Array.from({ length: WATCHED_ROOMS }, (_, index) => this.watchedRoom(index))
+    const first = this.watchedRoom(0)
+    const last = this.watchedRoom(1)
     const light = new Crowd(this.nextName(), hz, (room, seed) => contender.lightPlayer({ port, room, hz }, seed))
-    const crowds = [light, ...watched.map(({ crowd }) => crowd)]
+    const crowds = [first.crowd, light, last.crowd]
     try {
-      await Promise.all(watched.map(({ crowd }) => crowd.resize(1)))
+      // A server may send to its players in the order of their joining. So the first and the last room are watched.
+      await first.crowd.resize(1)
       await light.resize(load.rooms - WATCHED_ROOMS)
+      await last.crowd.resize(1)
       await wait(load.settleMs)
-      return await this.whilePlaying(load, crowds, watched)
+      return await this.whilePlaying(load, crowds, [first, last])
     } finally {
       for (const crowd of crowds) crowd.end()
       await wait(ROOMS_END_MS)
