@@ -113,6 +113,12 @@ describe('the search for players per core', () => {
     }
   })
 
+  it('does not take one failed measurement for the limit', async () => {
+    let turns = 0
+    const found = await playersPerCore(50, 2, async (rooms) => (turns++ === 0 || rooms > 80 ? 'stalled' : turn()))
+    expect(found.players).toBe(80 * 16)
+  })
+
   it('finds no players for a server that always fails', async () => {
     expect(await playersPerCore(50, 2, async () => 'it crashed')).toEqual({ players: 0, limit: 'it crashed' })
   })

@@ -15,6 +15,11 @@ const GROWTH = 1.6
 const PRECISION = 1.08
 const MAX_STEPS = 9
 
+function refusalOf(turn: Turn | string): string | undefined {
+  if (typeof turn === 'string') return turn
+  return turn.cpuShare > FULL_CORE ? 'core full' : problemOf(turn)
+}
+
 /** `measure` returns the measurement with this many rooms, or why there is none. */
 export async function playersPerCore(
   firstRooms: number,
@@ -26,8 +31,9 @@ export async function playersPerCore(
   let limit = 'none found'
   let rooms = firstRooms
   for (let step = 0; step < MAX_STEPS && rooms >= leastRooms && rooms > held && refused > held * PRECISION; step++) {
-    const turn = await measure(rooms)
-    const problem = typeof turn === 'string' ? turn : turn.cpuShare > FULL_CORE ? 'core full' : problemOf(turn)
+    let problem = refusalOf(await measure(rooms))
+    // One stall of the machine fails a measurement, and would otherwise decide the result.
+    if (problem !== undefined) problem = refusalOf(await measure(rooms))
     if (problem === undefined) held = rooms
     else [refused, limit] = [rooms, problem]
     rooms = Number.isFinite(refused) ? Math.floor((held + refused) / 2) : Math.ceil(held * GROWTH)
