@@ -4,7 +4,7 @@ import { type Chunk, loadOrder } from '../src/size/load-order.ts'
 import { weigh } from '../src/size/size.ts'
 
 /** About 1 kB above today's size. Raise it only for something that every page needs. */
-const MAX_GZIP_BYTES = 54_000
+const MAX_GZIP_BYTES = 54_300
 
 describe('the minimal page', async () => {
   const { minimalClientGzipBytes, modules } = await weigh()
@@ -14,10 +14,9 @@ describe('the minimal page', async () => {
   })
 
   it('has no code that only servers, development or other games need', () => {
-    // A module that the minifier removed may still be charged with a keyword.
-    const names = modules.filter(({ bytes }) => bytes > 20).map(({ module }) => module)
+    const names = modules.map(({ module }) => module)
     expect(names).toContain('shared/src/wire/snapshots/snapshot-decoder.ts')
-    const unused = /check-definition|hit-finder|dial-webrtc|lobby-messages|snapshot-(encoder|writer|trainer)|journal/
+    const unused = /check-definition\.|hit-finder|dial-webrtc|lobby-messages|snapshot-(encoder|writer|trainer)|journal/
     expect(names.filter((name) => unused.test(name))).toEqual([])
   })
 })

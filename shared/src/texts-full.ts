@@ -5,5 +5,5 @@
 
 /** Errors about mistakes in a game's code say what is wrong, and what to do. */
 export const FULL_TEXTS = true
-/** `defineGame` and the functions that declare fields check their arguments. */
+/** The functions that declare fields and hitboxes check their arguments. */
 export const CHECKS_DEFINITIONS = true

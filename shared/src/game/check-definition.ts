@@ -1,6 +1,6 @@
 /**
  * Checks a game definition. A mistake in it throws a BAD_DEFINITION error that says where the mistake is and how to
- * correct it. Production pages leave this file out: their server has checked the same definition.
+ * correct it. Production pages get check-definition-off.ts instead: their server has checked the same definition.
  */
 import type { Hitbox } from '../math/hitbox.ts'
 import { checkCount, checkField, checkName, checkWhole, entriesOf, wrong } from './checks.ts'

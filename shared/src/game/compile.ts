@@ -1,7 +1,6 @@
 /** Resolves the names of a game definition to numbers and memory offsets. */
-import { CHECKS_DEFINITIONS } from '#texts'
+import { checkDefinition, checkWorldSize } from '#check-definition'
 import { hashText } from '../wire/bytes/hash.ts'
-import { checkDefinition, checkWorldSize } from './check-definition.ts'
 import { compileEntity } from './compile-entity.ts'
 import { compileInputs, markShared } from './compile-input.ts'
 import {
@@ -20,14 +19,14 @@ const DEFAULT_SNAPSHOT_RATE = 20
 
 export function compileGame(definition: UntypedDefinition): CompiledGame {
   const { id, tickRate = DEFAULT_TICK_RATE, snapshotRate = usualSnapshotRate(tickRate), maxPlayers = 16 } = definition
-  if (CHECKS_DEFINITIONS) checkDefinition(definition, tickRate, snapshotRate)
+  checkDefinition(definition, tickRate, snapshotRate)
   const seatRows = maxPlayers + 1
   const { levels, presses, sticks } = compileInputs(definition.input)
   const inputWidth = levels.length + presses.length
   const types = Object.entries(definition.entities)
   const seatBase = HEADER_COUNTS + types.length
   const { entities, worldInts } = compileEntities(types, seatBase + (SEAT_LEVELS + inputWidth) * seatRows)
-  if (CHECKS_DEFINITIONS) checkWorldSize(id, worldInts)
+  checkWorldSize(id, worldInts)
   const unhashed = {
     id,
     tickRate,
