@@ -56,8 +56,9 @@ export class NetworkQuality {
   downlinkLoss = 0
   private readonly recentMs = new Float64Array(RECENT).fill(Number.POSITIVE_INFINITY)
   private recentAt = 0
-  /** When the latest round trip was measured. As an argument of `judgeQueue`, it would allocate memory. */
+  /** When the latest round trip was measured, and how long it was. As arguments, they would allocate memory. */
   private measuredMs = 0
+  private measuredRttMs = 0
   /** Which of the latest input messages have arrived: bit 0 is the newest tick, bit 1 the tick before it. */
   private arrived = ALL_ARRIVED
   private readonly slotLeastMs = new Float64Array(SLOTS).fill(Number.POSITIVE_INFINITY)
@@ -70,6 +71,14 @@ export class NetworkQuality {
   private usualAgainMs = Number.NEGATIVE_INFINITY
 
   onRoundTrip(nowMs: number, rttMs: number): void {
+    // This function is so short that V8 always inlines it. So it need not allocate the two numbers.
+    this.measuredMs = nowMs
+    this.measuredRttMs = rttMs
+    this.noteRoundTrip()
+  }
+
+  private noteRoundTrip(): void {
+    const { measuredMs: nowMs, measuredRttMs: rttMs } = this
     this.recentMs[this.recentAt] = rttMs
     this.recentAt = (this.recentAt + 1) % RECENT
     if (nowMs >= this.slotEndMs) {
@@ -77,7 +86,6 @@ export class NetworkQuality {
       this.slotLeastMs[this.slot] = rttMs
       this.slotEndMs = nowMs + SLOT_MS
     } else if (rttMs < (this.slotLeastMs[this.slot] ?? 0)) this.slotLeastMs[this.slot] = rttMs
-    this.measuredMs = nowMs
     this.judgeQueue()
   }
 
