@@ -11,6 +11,7 @@
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { type EpochTriple, hashTick } from '@tickmesh/shared/internal'
 import { isThenable } from '../log/call-guarded.ts'
+import type { ArrivedInputs } from './arrived-inputs.ts'
 import { packHandoffInputs } from './backup/handoff-inputs.ts'
 import type { Hooks } from './hooks.ts'
 import type { Match } from './match.ts'
@@ -34,6 +35,7 @@ export interface LifecycleParts {
   readonly time: RoomTime
   readonly hooks: Hooks
   readonly seats: Seats
+  readonly arrived: ArrivedInputs
   readonly output: RoomOutput
   readonly news: RoomNews
 }
@@ -164,7 +166,7 @@ export class Lifecycle {
   stop(): StoppedRoom {
     const { match, time, seats, output } = this.parts
     seats.returning.cancel()
-    seats.arrived.close()
+    this.parts.arrived.close()
     time.handle.pause()
     // Send the waiting snapshot messages now, because the next shard sends only snapshots of later ticks.
     output.flush()

@@ -17,6 +17,7 @@ export interface SeatParts {
   readonly match: Match
   readonly time: RoomTime
   readonly seats: Seats
+  readonly arrived: ArrivedInputs
   readonly inbox: MessageInbox
   readonly replication: Replication
   readonly tools: WireTools
@@ -40,7 +41,7 @@ export class PlayerParticipant implements Participant {
   }
 
   get arrived(): ArrivedInputs {
-    return this.parts.seats.arrived
+    return this.parts.arrived
   }
 
   get ended(): boolean {

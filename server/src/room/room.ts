@@ -8,6 +8,7 @@ import type { CompiledGame } from '@tickmesh/shared/internal'
 import { makeInterest, staleTicksOf } from '../interest/make-interest.ts'
 import { plainTypeLine } from '../log/failure-line.ts'
 import type { TickedRoom, TickHandle } from '../tick/tick-loop.ts'
+import { ArrivedInputs } from './arrived-inputs.ts'
 import { AttributeBroadcast } from './attribute-broadcast.ts'
 import { Backup } from './backup/backup.ts'
 import { OutputCommit } from './backup/output-commit.ts'
@@ -53,6 +54,7 @@ export class ServerRoom implements TickedRoom {
   readonly match: Match
   readonly time: RoomTime
   readonly seats: Seats
+  readonly arrived: ArrivedInputs
   readonly news: RoomNews
   readonly backup: Backup
   readonly lifecycle: Lifecycle
@@ -116,9 +118,11 @@ export class ServerRoom implements TickedRoom {
     this.news = news
     this.seats = seats
     this.output = output
-    this.seat = { match, time, seats, inbox, replication, tools }
+    const arrived = new ArrivedInputs(2 * game.maxPlayers, options.clock)
+    this.arrived = arrived
+    this.seat = { match, time, seats, arrived, inbox, replication, tools }
     this.backup = new Backup({ match, time, seats, timers, effects, hooks, end, options })
-    this.lifecycle = new Lifecycle({ match, time, hooks, seats, output, news }, options)
+    this.lifecycle = new Lifecycle({ match, time, hooks, seats, arrived, output, news }, options)
     const stats = () => this.stats
     const { handle } = time
     const reached = { match, hooks, seats, events, timers, effects, output, changes, feed, end, handle, stats }
@@ -143,7 +147,7 @@ export class ServerRoom implements TickedRoom {
     hooks.enter(undefined)
     time.pace.lateMs = lateMs
     // Reads the input messages that have arrived since the last tick.
-    seats.arrived.close()
+    this.arrived.close()
     output.beginTick(tick)
     match.begin(tick)
 
@@ -168,7 +172,7 @@ export class ServerRoom implements TickedRoom {
     match.inTick = false
     output.endTick(tick)
     this.runEffects()
-    seats.arrived.open()
+    this.arrived.open()
     time.pace.measure(time.nowMs() - startMs, lateMs)
     this.end.endTick(tick, seats, time.handle, (this.feed?.count ?? 0) > 0)
   }
@@ -196,7 +200,7 @@ export class ServerRoom implements TickedRoom {
   /** Called by the tick loop when it stops all ticks, because this shard has lost its lease. */
   ticksPaused(): void {
     this.time.state = 'paused'
-    this.seats.arrived.close()
+    this.arrived.close()
     this.news.notify({ t: 'notice', kind: 'paused', message: PAUSED })
   }
 

@@ -8,7 +8,6 @@ import { isThenable } from '../log/call-guarded.ts'
 import { turnedAway } from '../log/failure-line.ts'
 import { noPlayCounts } from '../log/play-counts.ts'
 import { type Absence, Absences } from './absences.ts'
-import { ArrivedInputs } from './arrived-inputs.ts'
 import { AwaitedJoins } from './awaited-joins.ts'
 import type { OutputCommit } from './backup/output-commit.ts'
 import type { LedgerSeat } from './backup/session-ledger.ts'
@@ -51,8 +50,6 @@ export class Seats {
   readonly seated = new Map<number, Player>()
   readonly free: FreeSeats
   readonly absences: Absences
-  /** Input messages that wait for the next tick. */
-  readonly arrived: ArrivedInputs
   readonly returning = new ReturningPlayers()
   /** Players whose `async` `onJoin` still runs. */
   readonly awaitedJoins: AwaitedJoins
@@ -75,7 +72,6 @@ export class Seats {
       accept: (player) => this.accept(player),
       refuse: (player, error) => this.refuse(player, error),
     })
-    this.arrived = new ArrivedInputs(2 * match.game.maxPlayers, options.clock)
     this.absences = new Absences(hooks, options.clock)
     this.free = new FreeSeats(match.game.maxPlayers, players, options.clock, hooks.lateCalls)
   }
@@ -146,8 +142,6 @@ export class Seats {
   resume(player: ServerPlayer, link: Link, heard?: number, goesOn = false): void {
     const { time, match, news } = this.parts
     const { connection, who } = player
-    // What came over the old connection still counts.
-    this.arrived.read()
     time.handle.rouse()
     const wasMissing = this.returning.missing.delete(player)
     if (wasMissing || player.away) {

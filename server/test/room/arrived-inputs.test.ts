@@ -1,12 +1,14 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { ArrivedInputs } from '../../src/room/arrived-inputs.ts'
+import { ArrivedInputs, type InputReader } from '../../src/room/arrived-inputs.ts'
 
 function setUp(capacity = 4) {
   const clock = { ms: 0, nowMs: () => clock.ms }
   const arrived = new ArrivedInputs(capacity, clock)
-  const read = []
-  const readerOf = (name) => ({ readInput: (bytes, { atMs }) => read.push([name, [...bytes], atMs]) })
+  const read: unknown[] = []
+  const readerOf = (name: string | number): InputReader => ({
+    readInput: (bytes, { atMs }) => read.push([name, [...bytes], atMs]),
+  })
   return { clock, arrived, read, readerOf }
 }
 
@@ -44,11 +46,14 @@ describe('input messages that arrive between two ticks', () => {
   it('reach their readers as if each were read at once, whatever their number and size', () => {
     const message = fc.record({ from: fc.nat(2), bytes: fc.uint8Array({ maxLength: 200, size: 'max' }) })
     const short = fc.record({ from: fc.nat(2), bytes: fc.uint8Array({ maxLength: 20 }) })
-    const events = fc.array(fc.oneof(message, short, short, fc.constant('tick')), { maxLength: 60, size: 'max' })
+    const events = fc.array(fc.oneof(message, short, short, fc.constant('tick' as const)), {
+      maxLength: 60,
+      size: 'max',
+    })
     fc.assert(
       fc.property(events, (all) => {
         const { clock, arrived, read, readerOf } = setUp()
-        const plain = []
+        const plain: unknown[] = []
         for (const event of all) {
           clock.ms += 0.25
           if (event === 'tick') {

@@ -1,12 +1,12 @@
 import { once } from 'node:events'
-import { connect, createServer } from 'node:net'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { PassThrough } from 'node:stream'
 import { TLSSocket } from 'node:tls'
 import { afterEach, describe, expect, it } from 'vitest'
 import { FrameWriter } from '../../src/transport/frame-writer.ts'
 import { descriptorOf, writeAtOnce } from '../../src/transport/socket-writing.ts'
 
-const opened = []
+const opened: Socket[] = []
 afterEach(() => {
   for (const socket of opened.splice(0)) socket.destroy()
 })
@@ -14,7 +14,7 @@ afterEach(() => {
 async function pair() {
   const server = createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
-  const client = connect(server.address().port, '127.0.0.1')
+  const client = connect((server.address() as AddressInfo).port, '127.0.0.1')
   const [socket] = await once(server, 'connection')
   server.close()
   opened.push(client, socket)
@@ -23,7 +23,7 @@ async function pair() {
 
 describe.skipIf(process.platform === 'win32')('frames that are written without the stream', () => {
   it('arrive as those written through the stream do, also when the buffer of the system fills up', async () => {
-    const received = async (isDirect) => {
+    const received = async (isDirect: boolean) => {
       const { client, socket } = await pair()
       const descriptor = isDirect ? descriptorOf(socket) : -1
       const writer = new FrameWriter()
