@@ -123,23 +123,6 @@ class Entry {
     }
   }
 
-  get isDozing(): boolean {
-    return this.#dozingTicks > 1
-  }
-
-  /**
-   * Lets a dozing room wait for the next tick of a room that is awake, and run right after it. So its group of ticks
-   * needs no wake-up of its own, and does not run just before that tick. It waits for one more group at most.
-   */
-  waitBehind(awake: Entry): void {
-    if (this.wakeMs === this.nextDueMs || awake.isDozing) return
-    const tick = Math.ceil(((this.wakeMs - BEHIND_MS - awake.tickZeroMs) * awake.rate) / 1000)
-    const behindMs = awake.dueMs(tick) + BEHIND_MS
-    if (behindMs - this.wakeMs > this.#dozingTicks * this.#intervalMs) return
-    this.wakeMs = behindMs
-    this.excusedMs = behindMs
-  }
-
   postpone(ticks: number): void {
     this.skippedTicks += ticks
     this.tickZeroMs += ticks * this.#intervalMs
@@ -300,7 +283,7 @@ export class TickLoop {
       )
     }
     const nowMs = this.#timer.nowMs()
-    const awake = this.#heap.filter(({ isDozing }) => !isDozing)
+    const awake = this.#heap.filter((entry) => !isAsleep(entry))
     const firstDueMs = nowMs + phaseInWidestGap(awake, nowMs, 1000 / rate)
     const timeline = { tickZeroMs: firstDueMs - (firstTick * 1000) / rate, nextTick: firstTick }
     const entry = new Entry(room, rate, timeline, this.#timer, this.#onChange)
@@ -352,8 +335,8 @@ export class TickLoop {
     // The skipped ticks never ran, but players missed them. So they count with the time by which they were late.
     for (let n = 1; n <= skipped && n <= MAX_SKIPPED_COUNTED; n++) this.lateness.record(lateMs + n * intervalMs)
     entry.plan(tick + 1, nowMs)
-    if (!entry.isDozing) this.#awake = entry
-    else if (this.#awake !== undefined) entry.waitBehind(this.#awake)
+    if (isAsleep(entry)) waitBehind(entry, this.#awake)
+    else if (entry.nextDueMs > nowMs) this.#awake = entry
     siftDown(this.#heap, 0)
     try {
       if (skipped > 0) entry.room.timelineShifted(skipped)
@@ -378,7 +361,7 @@ export class TickLoop {
    */
   #place(entry: Entry): boolean {
     const heap = this.#heap
-    if (entry.isDozing && this.#awake !== undefined) entry.waitBehind(this.#awake)
+    if (isAsleep(entry)) waitBehind(entry, this.#awake)
     let at = heap.indexOf(entry)
     if (at < 0) at = heap.push(entry) - 1
     if (entry.paused || entry.removed) {
@@ -391,6 +374,25 @@ export class TickLoop {
     this.#arm()
     return this.#pausedMs === undefined
   }
+}
+
+/** True while a dozing room waits for its next group of ticks. */
+function isAsleep({ wakeMs, nextDueMs }: Entry): boolean {
+  return wakeMs > nextDueMs
+}
+
+/**
+ * Lets a dozing room wait for the next tick of a room that is awake, and run right after it. So its group of ticks
+ * needs no wake-up of its own, and does not run just before that tick. Its sleep becomes twice as long at most.
+ */
+function waitBehind(dozing: Entry, awake: Entry | undefined): void {
+  if (awake === undefined || isAsleep(awake)) return
+  const { wakeMs, nextDueMs } = dozing
+  const tick = Math.ceil(((wakeMs - BEHIND_MS - awake.tickZeroMs) * awake.rate) / 1000)
+  const behindMs = awake.dueMs(tick) + BEHIND_MS
+  if (behindMs - wakeMs > wakeMs - nextDueMs) return
+  dozing.wakeMs = behindMs
+  dozing.excusedMs = behindMs
 }
 
 function siftUp(heap: Entry[], start: number): void {
