@@ -1,8 +1,10 @@
 /** Starts the server of the interest bench in a child process and asks it for measurements. */
 import { Child } from '../child.ts'
+import { buildInterestServer } from '../load/build-servers.ts'
 import type { ServerFigures, ServerOrder, ServerPlan, ServerReport, Truth } from './messages.ts'
 
-const script = new URL('./server-process.ts', import.meta.url)
+/** The server runs as compiled JavaScript, like a game in production. Under tsx, typed arrays are slower. */
+let built: Promise<URL> | undefined
 
 export class ForkedServer {
   readonly port: number
@@ -14,6 +16,8 @@ export class ForkedServer {
   }
 
   static async start(plan: ServerPlan, extraFlags: readonly string[] = []): Promise<ForkedServer> {
+    built ??= buildInterestServer()
+    const script = new URL('server-process.js', await built)
     const child = new Child<ServerOrder, ServerReport>('server', script, plan, false, extraFlags)
     const { port } = await child.ask('listening')
     return new ForkedServer(port, child)

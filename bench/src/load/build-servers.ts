@@ -12,8 +12,18 @@ export function buildOurs(): Promise<URL> {
   return buildInto(BENCH_FOLDER, ['src/load/server-process.ts'], [/^@tickmesh\//])
 }
 
+/** Builds the server of the interest bench. Returns the folder that contains `server-process.js`. */
+export function buildInterestServer(): Promise<URL> {
+  return buildInto(BENCH_FOLDER, ['src/interest/server-process.ts'], [/^@tickmesh\//], 'dist/interest')
+}
+
 /** Packages other than `compiled` stay in `node_modules`, and are loaded from there. */
-export async function buildInto(folder: URL, entries: readonly string[], compiled: (string | RegExp)[]): Promise<URL> {
+export async function buildInto(
+  folder: URL,
+  entries: readonly string[],
+  compiled: (string | RegExp)[],
+  outDir = 'dist',
+): Promise<URL> {
   await build({
     configFile: false,
     root: fileURLToPath(folder),
@@ -22,9 +32,11 @@ export async function buildInto(folder: URL, entries: readonly string[], compile
     build: {
       ssr: true,
       target: 'node20',
-      outDir: 'dist',
+      outDir,
+      // Another bench may be running from this folder.
+      emptyOutDir: false,
       rolldownOptions: { input: entries.map((entry) => fileURLToPath(new URL(entry, folder))) },
     },
   })
-  return new URL('dist/', folder)
+  return new URL(`${outDir}/`, folder)
 }
