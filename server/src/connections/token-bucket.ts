@@ -6,7 +6,8 @@ export class TokenBucket {
   private thousandths: number
   private readonly perMs: number
   private readonly full: number
-  private lastMs: number
+  /** When tokens were last added. */
+  lastMs: number
 
   constructor(perSecond: number, burst: number, nowMs: number) {
     // `perMs` is in thousandths of a token, so it is the same number as the tokens per second.

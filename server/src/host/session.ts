@@ -163,6 +163,12 @@ export class Session implements LinkReceiver, InputReader {
     this.read(bytes)
   }
 
+  prefetch(): number {
+    const { phase, messageBucket, byteBucket } = this
+    const isThere = phase.name === 'playing' && !phase.participant.ended
+    return isThere && messageBucket.lastMs === byteBucket.lastMs && this.lastReceivedMs > 0 ? 1 : 0
+  }
+
   private read(bytes: Uint8Array): void {
     const { phase } = this
     if (this.closing || (phase.name === 'playing' && phase.participant.ended)) return

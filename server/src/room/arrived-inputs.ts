@@ -8,6 +8,8 @@
 export interface InputReader {
   /** `bytes` are only valid during the call. `arrival` is an object, because a fraction as an argument would allocate. */
   readInput(bytes: Uint8Array, arrival: { readonly atMs: number }): void
+  /** Returns any small integer, computed from the objects that `readInput` uses. `prefetch.ts` says why. */
+  prefetch(): number
 }
 
 /** Longer messages are rare, and are not kept. */
@@ -63,6 +65,7 @@ export class ArrivedInputs {
     // A reader may close its connection, which calls this function again.
     this.count = 0
     this.usedBytes = 0
+    for (let n = 0; n < count; n++) scratch[0] = readers[n]?.prefetch() ?? 0
     for (let n = 0, at = 0; n < count; n++) {
       const length = bytes[at++] ?? 0
       for (let i = 0; i < length; i++) scratch[i] = bytes[at++] ?? 0

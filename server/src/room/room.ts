@@ -23,6 +23,7 @@ import { MessageInbox } from './message-inbox.ts'
 import type { Participant } from './participant.ts'
 import type { ServerPlayer } from './player.ts'
 import { PlayerParticipant, type SeatParts } from './player-participant.ts'
+import { prefetch } from './prefetch.ts'
 import { resolveInputs } from './resolve-inputs.ts'
 import { RoomEnd } from './room-end.ts'
 import { RoomNews } from './room-news.ts'
@@ -146,6 +147,7 @@ export class ServerRoom implements TickedRoom {
     // A function for one player may have woken this room, and Node would take the tick for a part of it.
     hooks.enter(undefined)
     time.pace.lateMs = lateMs
+    prefetch(seats.players)
     // Reads the input messages that have arrived since the last tick.
     this.arrived.close()
     output.beginTick(tick)

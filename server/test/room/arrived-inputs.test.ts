@@ -7,6 +7,7 @@ function setUp(capacity = 4) {
   const arrived = new ArrivedInputs(capacity, clock)
   const read: unknown[] = []
   const readerOf = (name: string | number): InputReader => ({
+    prefetch: () => 7,
     readInput: (bytes, { atMs }) => read.push([name, [...bytes], atMs]),
   })
   return { clock, arrived, read, readerOf }
@@ -37,7 +38,7 @@ describe('input messages that arrive between two ticks', () => {
   it('are read once, although a reader asks for all of them to be read', () => {
     const { arrived, read, readerOf } = setUp()
     arrived.open()
-    arrived.keep({ readInput: () => arrived.read() }, Uint8Array.of(1))
+    arrived.keep({ prefetch: () => 7, readInput: () => arrived.read() }, Uint8Array.of(1))
     arrived.keep(readerOf('b'), Uint8Array.of(2))
     arrived.close()
     expect(read).toEqual([['b', [2], 0]])
