@@ -3,7 +3,7 @@
  * and whole milliseconds, because V8 stores small integers without allocating memory.
  */
 export class TokenBucket {
-  private thousandths: number
+  private thousandths = 0
   private readonly perMs: number
   private readonly full: number
   /** When tokens were last added. */

@@ -16,11 +16,16 @@ const MASKED = 0x80
 const LENGTH_16 = 126
 const LENGTH_64 = 127
 
+export interface FrameReceiver {
+  /** `bytes` is only valid during the call. Returns false if the rest of the chunk must go to `ws`. */
+  takeMessage(bytes: Uint8Array): boolean
+  /** Gets the bytes for the parser of `ws`. They are only valid during the call. */
+  passOn(chunk: Buffer): void
+}
+
 export class FrameReader {
   readonly #maxPayload: number
-  /** `bytes` is only valid during the call. Returns false if the rest of the chunk must go to `ws`. */
-  readonly #onMessage: (bytes: Uint8Array) => boolean
-  readonly #passOn: (chunk: Buffer) => void
+  readonly #receiver: FrameReceiver
   readonly #memory: ReadingMemory
 
   // The fields below track how far the parser of `ws` has read:
@@ -32,16 +37,10 @@ export class FrameReader {
   #inFragments = false
 
   /** `memory` is the read buffer that all sockets share. It also keeps reusable views of its bytes. */
-  constructor(
-    maxPayload: number,
-    onMessage: (bytes: Uint8Array) => boolean,
-    memory: ReadingMemory,
-    passOn: (chunk: Buffer) => void,
-  ) {
+  constructor(maxPayload: number, memory: ReadingMemory, receiver: FrameReceiver) {
     this.#memory = memory
     this.#maxPayload = maxPayload
-    this.#onMessage = onMessage
-    this.#passOn = passOn
+    this.#receiver = receiver
   }
 
   read(chunk: Buffer, length = chunk.length): void {
@@ -50,7 +49,7 @@ export class FrameReader {
     if (at === length) return
     const rest = chunk.subarray(at, length)
     this.#follow(rest)
-    this.#passOn(rest)
+    this.#receiver.passOn(rest)
   }
 
   /** Delivers the frames at the start of the chunk that need no help from `ws`. Returns how many bytes they took. */
@@ -70,7 +69,7 @@ export class FrameReader {
       if (next > end || length > this.#maxPayload) break
       for (let i = 0; i < length; i++) chunk[start + i] = (chunk[start + i] ?? 0) ^ (chunk[mask + (i & 3)] ?? 0)
       at = next
-      if (!this.#onMessage(this.#memory.view(chunk, start, length))) break
+      if (!this.#receiver.takeMessage(this.#memory.view(chunk, start, length))) break
     }
     return at
   }

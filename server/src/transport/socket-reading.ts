@@ -37,7 +37,11 @@ interface ReadingHandle {
 }
 
 /** Reads all further data of the socket into `buffer`. Returns false if the socket does not support this. */
-export function readThrough(socket: Duplex, buffer: Buffer, onRead: (buffer: Buffer, length: number) => void): boolean {
+export function readThrough(
+  socket: Duplex,
+  buffer: Buffer,
+  reader: { read(buffer: Buffer, length: number): void },
+): boolean {
   // This does not work for TLS, because decrypted data does not pass through the buffer.
   if (socket instanceof TLSSocket) return false
   const inside = socket as unknown as Record<symbol, unknown> & { readonly _handle?: Partial<ReadingHandle> | null }
@@ -52,7 +56,7 @@ export function readThrough(socket: Duplex, buffer: Buffer, onRead: (buffer: Buf
   inside[kBuffer] = buffer
   inside[kGenerator] = null
   inside[kCallback] = (length: number) => {
-    onRead(buffer, length)
+    reader.read(buffer, length)
     return true
   }
   handle.useUserBuffer(buffer)

@@ -7,7 +7,7 @@ import type { CloseReason } from '@tickmesh/shared'
 import type { Lane, Link } from '@tickmesh/shared/internal'
 import { fromWebSocketClose, POISON, toWebSocketClose } from '@tickmesh/shared/internal'
 import type { RawData, WebSocket } from 'ws'
-import { FrameReader } from './frame-reader.ts'
+import { FrameReader, type FrameReceiver } from './frame-reader.ts'
 import type { FrameWriter } from './frame-writer.ts'
 import { type ReadingMemory, readThrough } from './socket-reading.ts'
 import { descriptorOf } from './socket-writing.ts'
@@ -21,12 +21,15 @@ export interface WsLinkOptions extends WebSocketLinkOptions {
 /** The `readyState` of a WebSocket that may send. */
 const OPEN = 1
 
-export class WsLink extends WebSocketLink<WsLinkOptions> implements Link {
+export class WsLink extends WebSocketLink<WsLinkOptions> implements Link, FrameReceiver {
+  #hasPeerClosed = false
   readonly #ws: WebSocket
   readonly #socket: Duplex
   readonly #descriptor: number
   readonly #writer: FrameWriter
   readonly #boundIsHigh: boolean
+  /** The function with which `ws` reads the socket. */
+  #parse: ((chunk: Buffer) => void) | undefined
   #closeTimer: NodeJS.Timeout | undefined
 
   constructor(ws: WebSocket, socket: Duplex, writer: FrameWriter, options: WsLinkOptions) {
@@ -77,37 +80,33 @@ export class WsLink extends WebSocketLink<WsLinkOptions> implements Link {
     const parse = listeners[0]
     // This version of `ws` reads the socket in an unknown way. Leave all frames to it, which is only slower.
     if (listeners.length !== 1 || parse === undefined) return
-    let closing = false
-    const reader = new FrameReader(
-      this.options.maxMessageBytes,
-      (bytes) => {
-        this.#take(bytes)
-        return !this.isEnded
-      },
-      this.options.reading,
-      (chunk) => {
-        const wasOpen = this.#ws.readyState === OPEN
-        // Copy the chunk: `ws` keeps incomplete messages, but the chunk's buffer is reused.
-        Reflect.apply(parse, socket, [Buffer.from(chunk)])
-        // The peer has just sent a close frame, and `ws` has answered it. Now limit how long the peer may take to end
-        // the stream.
-        closing = this.#ws.readyState !== OPEN
-        if (wasOpen && closing) this.#limitClosing()
-      },
-    )
-    const { reading } = this.options
-    const onData = (chunk: Buffer, length = chunk.length): void => {
-      if (!closing) reader.read(chunk, length)
-      // `ws` must see the rest of the data to finish the closing handshake.
-      else if (this.isEnded) Reflect.apply(parse, socket, [Buffer.from(chunk.subarray(0, length))])
-      closing ||= this.isEnded
-    }
-    socket.removeListener('data', parse as (chunk: Buffer) => void)
+    this.#parse = parse as (chunk: Buffer) => void
+    const { maxMessageBytes, reading } = this.options
+    const reader = new FrameReader(maxMessageBytes, reading, this)
+    socket.removeListener('data', this.#parse)
     // `readThrough` does not see data that arrived together with the handshake. Such data come as a 'data' event.
     socket.on('data', (chunk: Buffer) => {
-      if (!socket.destroyed) onData(chunk)
+      if (!socket.destroyed) reader.read(chunk)
     })
-    readThrough(socket, reading.buffer, onData)
+    readThrough(socket, reading.buffer, reader)
+  }
+
+  takeMessage(bytes: Uint8Array): boolean {
+    if (!this.#hasPeerClosed) this.#take(bytes)
+    return !this.isEnded
+  }
+
+  passOn(chunk: Buffer): void {
+    // Once this link has ended, `ws` must see the rest of the data to finish the closing handshake.
+    if (this.#hasPeerClosed && !this.isEnded) return
+    const wasOpen = this.#ws.readyState === OPEN
+    // Copy the chunk: `ws` keeps incomplete messages, but the chunk's buffer is reused.
+    this.#parse?.call(this.#socket, Buffer.from(chunk))
+    if (!wasOpen || this.#ws.readyState === OPEN) return
+    // The peer has just sent a close frame, and `ws` has answered it. Now limit how long the peer may take to end the
+    // stream.
+    this.#hasPeerClosed = true
+    this.#limitClosing()
   }
 
   #take(bytes: Uint8Array): void {

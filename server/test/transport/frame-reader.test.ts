@@ -8,12 +8,10 @@ const plain = (...payload: number[]): number[] => [0x82, 0x80 | payload.length, 
 function read(...chunks: number[][]): { messages: number[][]; passedOn: number[][] } {
   const messages: number[][] = []
   const passedOn: number[][] = []
-  const reader = new FrameReader(
-    1_000,
-    (bytes) => messages.push([...bytes]) > 0,
-    new ReadingMemory(SHORT_HEADER_BYTES),
-    (chunk) => passedOn.push([...chunk]),
-  )
+  const reader = new FrameReader(1_000, new ReadingMemory(SHORT_HEADER_BYTES), {
+    takeMessage: (bytes) => messages.push([...bytes]) > 0,
+    passOn: (chunk) => passedOn.push([...chunk]),
+  })
   for (const chunk of chunks) reader.read(Buffer.from(chunk))
   return { messages, passedOn }
 }
