@@ -27,6 +27,7 @@ interface Plan {
 }
 
 const COMPARED_SHARE = 0.75
+const MOST_TRIES = 2
 /** Memory is compared at this many states a second: 800 players at 20 Hz. */
 const MEMORY_STATES_PER_SECOND = 16_000
 /** How long to wait until a server has closed its empty rooms. */
@@ -101,6 +102,15 @@ function line(kind: ServerKind, step: Step, hz: number): string {
   return `${kind.padEnd(12)} ${String(step.players).padStart(5)} players  ${step.microsPerClientTick.toFixed(2).padStart(6)} us  core ${Math.round(step.cpuShare * 100)} %  late p99 ${step.tickLatenessP99Ms.toFixed(1)} ms  load process ${Math.round(step.loadCpuShare * 100)} %${held}`
 }
 
+/** Measures a refused load again with the same players, because the rush of their joins may still have disturbed it. */
+async function bestTry(server: ServerUnderLoad, crowd: Crowd, plan: Plan): Promise<Step> {
+  for (let tries = 1; ; tries++) {
+    const step = await measure(server, crowd, plan, plan.stepMs)
+    progress(line(server.kind, step, plan.hz))
+    if (refusal(step, plan.hz) === undefined || tries === MOST_TRIES) return step
+  }
+}
+
 async function findMost(server: ServerUnderLoad, plan: Plan): Promise<Step[]> {
   let crowd = crowdFor(server, plan.hz)
   const steps: Step[] = []
@@ -108,9 +118,8 @@ async function findMost(server: ServerUnderLoad, plan: Plan): Promise<Step[]> {
     let rooms = nextRooms(steps, plan.hz, Math.ceil(400 / plan.hz))
     while (rooms !== undefined && steps.length < plan.maxSteps) {
       await crowd.resize(rooms)
-      const step = await measure(server, crowd, plan, plan.stepMs)
+      const step = await bestTry(server, crowd, plan)
       steps.push(step)
-      progress(line(server.kind, step, plan.hz))
       rooms = nextRooms(steps, plan.hz, 1)
       if (refusal(step, plan.hz) === undefined) continue
       // After an overload, a Tickmesh room sends fewer snapshots for a while. So the next measurement starts with new
