@@ -25,3 +25,14 @@ it('fails with `webrtc`', async () => {
     cause: { message: 'no such file' },
   })
 })
+
+it('does not wait for a file that never comes, once `signal` cancels', async () => {
+  vi.resetModules()
+  vi.doMock('../src/connection/dial-webrtc.ts', () => new Promise(() => {}))
+  vi.doUnmock('../src/connection/websocket-link.ts')
+  const waiting = await import('../src/connection/dial.ts')
+  const stop = new AbortController()
+  const dialled = waiting.dial('ws://127.0.0.1:0', { scheduler, link: 'webrtc', signal: stop.signal })
+  stop.abort()
+  await expect(dialled).rejects.toMatchObject({ code: 'LEFT' })
+})

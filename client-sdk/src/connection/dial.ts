@@ -9,10 +9,17 @@ export type { DialOptions, LinkChoice, LinkKind } from './dial-options.ts'
  * CONNECT_FAILED, BAD_ARGUMENT if `url` is not valid, or LEFT if `signal` cancelled the attempt.
  */
 export function dial(url: string, options: DialOptions): Promise<DialledLink> {
-  const { link } = options
+  const { link, signal } = options
   if (link !== 'webrtc' && link !== 'auto') return connectWebSocket(url, options)
-  return import('./dial-webrtc.ts').then(
+  // The file may take long to load. After a cancel, the WebSocket's code rejects at once, with the usual error.
+  const loading = new Promise<typeof import('./dial-webrtc.ts')>((resolve, reject) => {
+    if (signal?.aborted === true) return reject()
+    signal?.addEventListener('abort', reject)
+    void import('./dial-webrtc.ts').then(resolve, reject).then(() => signal?.removeEventListener('abort', reject))
+  })
+  return loading.then(
     ({ dialWebRtc }) => dialWebRtc(url, options, connectWebSocket),
-    (error: unknown) => (link === 'auto' ? connectWebSocket(url, options) : Promise.reject(error)),
+    (error: unknown) =>
+      link === 'auto' || signal?.aborted === true ? connectWebSocket(url, options) : Promise.reject(error),
   )
 }

@@ -206,8 +206,6 @@ export class Admission {
   private resume(hello: HelloMessage, secret: string, link: Link, budget?: AddressBudget): Participant {
     const { room, player, claim } = this.resumeTokens.find(secret)
     this.bans.refuseIdentity(player.who.identity)
-    // Inputs that came over the old connection still count.
-    room.arrived.read()
     player.connection.client = this.clientOf(hello)
     try {
       room.seats.resume(player, link, hello.heard, hello.prepare === true)

@@ -51,8 +51,8 @@ export class EarlyConnections {
   }
 
   /**
-   * Returns how many of the waiting players send their inputs here. A client begins with that a round trip after its
-   * hello. If the room moved earlier, the inputs of that time would go to the old shard only, and be missing here.
+   * Returns how many of the waiting players send their inputs here. A client starts to do so one round trip after
+   * its hello. If the room moved earlier, the inputs of that time would go to the old shard only, and be missing here.
    */
   countSending(room: string): number {
     const arrivals = [...(this.rooms.get(room)?.arrivals.values() ?? [])]

@@ -6,7 +6,7 @@ export class SeatChanges {
   readonly changedAt: Int32Array
   /** The last tick in which any seat was taken or left. */
   playersChangedAt = -1
-  /** For each seat, and one more: how many seats before it are taken now. */
+  /** Entry n is the number of taken seats below seat n. The last entry is the total. */
   readonly takenBelow: Int32Array
   private readonly layout: SnapshotLayout
   private readonly history: SnapshotSource

@@ -1,5 +1,5 @@
 /**
- * Keeps the input messages that arrive between two ticks of a room, as bytes, and has them read when the next tick
+ * Keeps the input messages that arrive between two ticks of a room, as bytes, and passes them on when the next tick
  * begins. A busy server has none of a player's data in the processor's cache when its message arrives. Read just before
  * the tick, that data is fetched once instead of twice. Allocates nothing.
  */
@@ -59,7 +59,7 @@ export class ArrivedInputs {
     return true
   }
 
-  /** Has all kept messages read, in the order in which they arrived. */
+  /** Passes each kept message to its reader, in the order in which they arrived. */
   read(): void {
     const { bytes, count, readers } = this
     // A reader may close its connection, which calls this function again.
@@ -80,7 +80,7 @@ export class ArrivedInputs {
     this.isOpen = true
   }
 
-  /** Call this before a tick, and when ticks stop. Has all kept messages read, and keeps no more until `open`. */
+  /** Call this before a tick, and when ticks stop. Passes on all kept messages, and keeps no more until `open`. */
   close(): void {
     this.isOpen = false
     this.read()

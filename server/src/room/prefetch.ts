@@ -5,7 +5,7 @@
  */
 import type { ServerPlayer } from './player.ts'
 
-/** Gets the sum of all values. If they had no use, the compiler would not read them. */
+/** The sum of all values is stored here, so that the compiler does not remove the reads. */
 const sink = new Float64Array(1)
 
 export function prefetch(players: readonly ServerPlayer[]): void {

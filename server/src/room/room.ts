@@ -55,7 +55,6 @@ export class ServerRoom implements TickedRoom {
   readonly match: Match
   readonly time: RoomTime
   readonly seats: Seats
-  readonly arrived: ArrivedInputs
   readonly news: RoomNews
   readonly backup: Backup
   readonly lifecycle: Lifecycle
@@ -68,6 +67,7 @@ export class ServerRoom implements TickedRoom {
   private readonly effects: Effects
   private readonly options: RoomOptions
   private readonly seat: SeatParts
+  private readonly arrived: ArrivedInputs
   private readonly inbox: MessageInbox
   private readonly timers: TickTimers
   private readonly events: RuleEvents
@@ -113,13 +113,13 @@ export class ServerRoom implements TickedRoom {
     const { feed, inbox, replication, timers, effects, events } = this
     const commit = standby && new OutputCommit(standby, all)
     const news = new RoomNews({ match, time, players: all, changes, feed }, options)
-    const seats = new Seats(all, { match, time, hooks, inbox, news, commit }, options)
+    const arrived = new ArrivedInputs(2 * game.maxPlayers, options.clock)
+    const seats = new Seats(all, { match, time, hooks, arrived, inbox, news, commit }, options)
     const sending = { match, time, players: all, inbox, news, replication, feed, commit, end }
     const output = new RoomOutput(sending, options)
     this.news = news
     this.seats = seats
     this.output = output
-    const arrived = new ArrivedInputs(2 * game.maxPlayers, options.clock)
     this.arrived = arrived
     this.seat = { match, time, seats, arrived, inbox, replication, tools }
     this.backup = new Backup({ match, time, seats, timers, effects, hooks, end, options })

@@ -8,6 +8,7 @@ import { isThenable } from '../log/call-guarded.ts'
 import { turnedAway } from '../log/failure-line.ts'
 import { noPlayCounts } from '../log/play-counts.ts'
 import { type Absence, Absences } from './absences.ts'
+import type { ArrivedInputs } from './arrived-inputs.ts'
 import { AwaitedJoins } from './awaited-joins.ts'
 import type { OutputCommit } from './backup/output-commit.ts'
 import type { LedgerSeat } from './backup/session-ledger.ts'
@@ -37,6 +38,7 @@ export interface SeatsParts {
   readonly match: Match
   readonly time: RoomTime
   readonly hooks: Hooks
+  readonly arrived: ArrivedInputs
   readonly inbox: MessageInbox
   readonly news: RoomNews
   /** Undefined in a room without standbys. */
@@ -130,7 +132,11 @@ export class Seats {
   }
 
   /** Returns whether a client with the right resume token may continue as this player. */
-  mayResume({ seated, leaveReason, connection: { endReason } }: ServerPlayer): boolean {
+  mayResume(player: ServerPlayer): boolean {
+    // Inputs that came over the old connection still count, and a malformed one costs the seat.
+    this.parts.arrived.read()
+    const { seated, leaveReason } = player
+    const { endReason } = player.connection
     const isEnding = endReason !== undefined && !MAY_COME_BACK.has(endReason.code)
     return seated && leaveReason === undefined && !isEnding && !this.parts.match.isOver
   }

@@ -42,7 +42,7 @@ const LONG_TICK_MS = 100
 const MAX_SKIPPED_COUNTED = 1_000
 /** Rooms with a low tick rate may run this many overdue ticks in a row, even if that is more than `CATCH_UP_MS`. */
 const CATCH_UP_TICKS = 4
-/** A dozing room runs this long after a tick of a room that is awake is due: behind it, but in the same wake-up. */
+/** A dozing room is due this long after a room that is awake. Both then run in one wake-up, the awake room first. */
 const BEHIND_MS = 0.001
 
 export interface TickLoopOptions {

@@ -1,4 +1,4 @@
-import { createLinkPair, type Link } from '@tickmesh/shared/internal'
+import { createLinkPair, INPUT, type Link } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { HostOptions } from '../../src/advanced.ts'
@@ -45,6 +45,17 @@ function resume(server: TestServer<Walkers>, secret: string | undefined): RawCli
 const secretOf = (client: RawClient): string => client.welcome?.resume ?? ''
 
 describe('a player who loses the connection', () => {
+  it('cannot resume after a malformed input that still waited for the next tick', () => {
+    const { server } = start()
+    const client = server.join()
+    server.play([client], 10, [50])
+    client.link.send('reliable', Uint8Array.of(INPUT, 255))
+    const again = resume(server, secretOf(client))
+    server.run(50)
+    expect(again.welcome).toBeUndefined()
+    expect(server.host.stats.players).toBe(0)
+  })
+
   it('keeps its seat, entities and id, and continues with a full frame', () => {
     const { server, calls, room } = start()
     const [one, two] = [server.join(), server.join()]

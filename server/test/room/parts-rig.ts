@@ -1,6 +1,7 @@
 /** Builds the parts of a room, without a host, a tick loop or sockets. */
 import { type Link, VirtualScheduler } from '@tickmesh/shared/internal'
 import type { Rules } from '../../src/index.ts'
+import { ArrivedInputs } from '../../src/room/arrived-inputs.ts'
 import { AttributeBroadcast } from '../../src/room/attribute-broadcast.ts'
 import { Effects } from '../../src/room/effects.ts'
 import { GameChecks } from '../../src/room/game-checks.ts'
@@ -72,7 +73,8 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   const players: ServerPlayer[] = []
   const changes = new AttributeBroadcast(match, players, () => {})
   const news = new RoomNews({ match, time, players, changes, feed: undefined }, options)
-  const seats = new Seats(players, { match, time, hooks, inbox, news, commit: undefined }, options)
+  const arrived = new ArrivedInputs(4, options.clock)
+  const seats = new Seats(players, { match, time, hooks, arrived, inbox, news, commit: undefined }, options)
   const effects = new Effects({}, options)
   const timers = new TickTimers(60, hooks)
   const end = new RoomEnd(options)

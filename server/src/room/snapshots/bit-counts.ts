@@ -8,7 +8,7 @@ const ONES = 2
 const SQUARES = 3
 const SUMS = 4
 
-/** A prior leaves out the bit models that were used in fewer of the frames than this: they would not pay their bytes. */
+/** A prior lists only bit models that at least this share of the frames use. Rarer ones cost more bytes than they save. */
 const LEAST_USE = 1 / 8
 /** A bit model starts as if it had seen at most this many bits, so that it still adapts in a room that is unlike others. */
 const MAX_CONFIDENCE = 100

@@ -38,7 +38,7 @@ export class PriorLearner {
   private pauseMs = FIRST_PAUSE_MS
   private pauseEndMs = Number.NEGATIVE_INFINITY
   private framesInPause = 0
-  /** How many more frames pass after the pause. Without them, the room that ticks first would give all samples. */
+  /** How many frames to skip after the pause. The number varies, so that samples come from all rooms. */
   private framesToSkip = -1
 
   constructor(encoder: SnapshotEncoder) {

@@ -61,8 +61,8 @@ export interface BodyPart {
    */
   readonly since: Int32Array
   /**
-   * For each seat, and one more: how many seats before it are taken in `current`. If it is given, `seats` must be in
-   * ascending order, and the encoder need not look at the other seats.
+   * Entry n is the number of taken seats below seat n in `current`, and the last is the total. With it, `seats` must be
+   * in ascending order, and the encoder need not look at the other seats.
    */
   readonly takenBelow?: Int32Array | undefined
   /** True if it is known that the same seats are taken in `baseline` and `current`. */
