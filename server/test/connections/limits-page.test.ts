@@ -46,11 +46,11 @@ const FIXED: readonly (readonly [row: string, path: string, constant: string, un
   ['presses of one button', 'client-sdk/src/play/input-latch.ts', 'MAX_PRESSES_A_TICK ='],
   ['`room.list`', 'server/src/room/room-listing.ts', 'MAX_ATTRIBUTES ='],
   ['`room.list`', 'server/src/room/room-listing.ts', 'MAX_BYTES ='],
-  ['`max` of an entity type', 'shared/src/game/compile-entity.ts', 'MAX_ROWS ='],
-  ['entity types', 'shared/src/game/compile.ts', 'MAX_ENTITY_TYPES ='],
-  ['entity types', 'shared/src/game/compile-entity.ts', 'MAX_FIELDS ='],
-  ['inputs', 'shared/src/game/compile-input.ts', 'MAX_INPUTS ='],
-  ['events, commands, messages', 'shared/src/game/compile.ts', 'MAX_RECORDS ='],
+  ['`max` of an entity type', 'shared/src/game/check-definition.ts', 'MAX_ROWS ='],
+  ['entity types', 'shared/src/game/check-definition.ts', 'MAX_ENTITY_TYPES ='],
+  ['entity types', 'shared/src/game/check-definition.ts', 'MAX_FIELDS ='],
+  ['inputs', 'shared/src/game/check-definition.ts', 'MAX_INPUTS ='],
+  ['events, commands, messages', 'shared/src/game/check-definition.ts', 'MAX_RECORDS ='],
 ]
 
 it('docs/limits.md gives the fixed limits as they are in the code', () => {
