@@ -317,6 +317,24 @@ describe('a room that moves to another shard', () => {
     expect(new Set(lab.events)).toEqual(new Set(['predicted']))
   })
 
+  it('ends the wait of a page that had already given up its silent link', async () => {
+    const { lab, room } = await moves(false)
+    const old = lab.dials[0]?.link
+    if (old === undefined) throw new Error('the client has not dialled')
+    lab.a.stopped = true
+    lab.a.owns = false
+    lab.unreachable.add(A).add(B)
+    old.dead = true
+    await lab.run(1_200)
+    expect(room.connection.state).toBe('reconnecting')
+    old.dead = false
+    lab.unreachable.delete(B)
+    lab.b.goOnFrom(lab.a, lab.a.tick, SECOND)
+    lab.a.players[0]?.tell({ t: 'moved', url: B, room: 'main', epoch: SECOND })
+    await lab.run(3_000)
+    expect({ state: room.connection.state, url: room.url }).toEqual({ state: 'connected', url: B })
+  })
+
   it('is resumed at once if the move fails and the old shard continues the room under a new epoch', async () => {
     const { lab, room, press, presses } = await moves(true)
     lab.a.epoch = SECOND

@@ -111,6 +111,8 @@ export class Session {
   #replaced: CloseReason | undefined
   /** True during a planned move. The page then gets no connection events. */
   #isQuiet = false
+  /** True if the page knows that the link is lost. It must learn when the link is back, even after a planned move. */
+  #pageWaits = false
   #cancelHandover = () => {}
   readonly #linkOwner: HandshakeOwner = {
     onBytes: (bytes) => {
@@ -374,7 +376,9 @@ export class Session {
 
   #report(state: ConnectionState): void {
     this.#state = state
-    if (!this.#isQuiet) this.#room.connectionChanged(state)
+    if (this.#isQuiet && !this.#pageWaits) return
+    this.#pageWaits = state.state === 'reconnecting'
+    this.#room.connectionChanged(state)
   }
 
   #stopAside(reason: CloseReason): void {
