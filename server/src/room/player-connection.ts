@@ -172,6 +172,7 @@ export class PlayerConnection {
 
   private transmit(bytes: Uint8Array): void {
     this.bytesSent += bytes.length
+    this.messages.depart(bytes, this.clock)
     this.link.send('reliable', bytes)
   }
 
