@@ -54,11 +54,10 @@ export class RoomEnd {
     return this.isAwaited && seats.free.taken === 0
   }
 
+  /** Decides whether this tick is the last. Call this before the tick goes to the standbys, so that they learn it. */
   endTick(tick: number, seats: Seats, handle: TickHandle, isWatched: boolean): void {
     if (this.reason === undefined) this.endIfIdle(seats, handle, isWatched)
-    if (this.reason === undefined) return
-    this.lastTick = tick
-    this.endOnceCommitted(tick, handle.rate)
+    if (this.reason !== undefined) this.lastTick = tick
   }
 
   /** Ends the room once its standbys have the last tick, so that no takeover undoes the end, or after 1 s. */

@@ -170,13 +170,14 @@ export class ServerRoom implements TickedRoom {
 
     // What the tick has changed goes to standbys, players and spectators.
     hooks.checks.endTick(match, seats.players)
+    this.end.endTick(tick, seats, time.handle, (this.feed?.count ?? 0) > 0)
     this.backup.endTick(tick)
     match.inTick = false
     output.endTick(tick)
     this.runEffects()
     this.arrived.open()
     time.pace.measure(time.nowMs() - startMs, lateMs)
-    this.end.endTick(tick, seats, time.handle, (this.feed?.count ?? 0) > 0)
+    this.end.endOnceCommitted()
   }
 
   /** Call this between two ticks when all standbys have another tick. Sends what has waited for this. */

@@ -56,6 +56,11 @@ export class Match {
   #isProtected = true
   #finalTick = -1
   #sentTick = -1
+  /**
+   * A standby cannot know whether a dead owner has finished the end of a match. So it may restore a match that has
+   * ended, but must end it again with this tick, its first.
+   */
+  #closingTick = Number.POSITIVE_INFINITY
 
   constructor(
     room: string,
@@ -94,6 +99,7 @@ export class Match {
       this.effects.undoAfter(tick)
       this.#onSetBack()
     }
+    if (this.over !== undefined) this.#closingTick = tick + 1
     this.continued[how]++
     this.#isProtected = true
     this.#sentTick = Math.max(this.#sentTick, tick)
@@ -109,6 +115,7 @@ export class Match {
     } else if (tick !== this.#newestTick + 1) {
       this.#invariants.accuse('tick left out', `${this.room}: ${tick} after ${this.#newestTick} in ${epochText(epoch)}`)
     }
+    if (tick > this.#closingTick) this.#invariants.accuse('continues after its end', `${this.room}: ${this.over}`)
     this.#newestTick = tick
     if (!this.#isProtected) this.#finalTick = tick
     this.#records.set(tick, { tick, epoch, journal: journal.slice() })

@@ -40,7 +40,7 @@ export class Matches {
   restored(room: string, epoch: RoomEpoch, tick: number, how: Continued): void {
     const match = this.of(room)
     if (match === undefined) return this.#invariants.accuse('restored a match that never began', room)
-    if (match.over !== undefined) this.#invariants.accuse('continues after its end', `${room}: ${match.over}`)
+    if (match.over === 'lost') this.#invariants.accuse('continues after its end', `${room}: lost`)
     match.restored(epoch, tick, how)
   }
 

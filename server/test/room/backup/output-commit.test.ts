@@ -216,6 +216,13 @@ describe('a room with standbys', () => {
     expect(server.host.rooms.size).toBe(0)
   })
 
+  it('tells its standbys with its last tick that it ends because it is empty', () => {
+    const { server, core, line: stream } = protectedRoom()
+    server.run(1_200)
+    expect(core.match.isOver).toBe(true)
+    expect(stream.notes().at(-1)).toEqual(['closing', expect.stringContaining('it was empty')])
+  })
+
   it('ends after about a second even if no standby answers', () => {
     const { server, room, hold } = protectedRoom()
     const client = server.join()
