@@ -32,6 +32,14 @@ describe('a simulated cluster', () => {
     expect(result.answers.lost ?? 0).toBe(0)
   })
 
+  it('lets a player in when the seats of joins that a crash cut short are free again', async () => {
+    // With this seed, the owner crashes at 2.5 s, between two joins and their welcomes. The faults end soon after.
+    const result = await runSimulation(settingsOf(341, { ...anything, shards: 4, minutes: 0.22 }))
+    expect(result.violations).toEqual([])
+    expect(result.healedMs, 'no player waited for a seat: choose another seed').toBeGreaterThan(100_000)
+    expect(result.joins).toBe(2 * result.playedRooms)
+  })
+
   it('has the same trace for the same seed, and another for another seed', async () => {
     const short = { ...anything, shards: 3, minutes: 0.4 }
     const first = await runSimulation(settingsOf(11, short))

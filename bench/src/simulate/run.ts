@@ -15,6 +15,7 @@ import { Machine } from './machine.ts'
 import { MachineClock } from './machine-clock.ts'
 import { Network } from './network.ts'
 import { Play, type PlayCounts } from './play/play.ts'
+import { GRACE_MS } from './play/played-rooms.ts'
 import { type SimRules, TRUE_RULES } from './sim-rules.ts'
 import type { Surroundings } from './surroundings.ts'
 import { Trace } from './trace.ts'
@@ -68,6 +69,8 @@ const CALM_MS = 2_500
  * were removed must become members again.
  */
 const HEAL_MS = 45_000
+/** A player who waited for a seat must have joined this long after the seat became free. */
+const REJOIN_MS = 5_000
 const CHECK_EVERY_MS = 500
 /** After it has recovered, the cluster must stay healthy for this long. */
 const STAYS_MS = 2_000
@@ -201,10 +204,16 @@ class Run {
 
   async #awaitHealth(fromMs: number): Promise<void> {
     let wrong: readonly string[] = []
-    for (let atMs = fromMs + CHECK_EVERY_MS; atMs <= fromMs + HEAL_MS; atMs += CHECK_EVERY_MS) {
+    let untilMs = fromMs + HEAL_MS
+    for (let atMs = fromMs + CHECK_EVERY_MS; atMs <= untilMs; atMs += CHECK_EVERY_MS) {
       await this.#passUntil(atMs)
       wrong = whatIsWrong({ machines: this.machines, network: this.network, wildClocks: this.faults.wildClocks })
-      if (wrong.length === 0) wrong = this.play.whatIsWrong()
+      if (wrong.length === 0) {
+        wrong = this.play.whatIsWrong()
+        // The grace time is longer than `HEAL_MS`. If only kept seats are in the way, the run waits until they are free.
+        const isOnlySeats = wrong.length > 0 && wrong.length === this.play.waitingForSeats()
+        if (isOnlySeats && atMs < fromMs + HEAL_MS + GRACE_MS) untilMs = Math.max(untilMs, atMs + REJOIN_MS)
+      }
       if (wrong.length > 0) this.healedMs = undefined
       else this.healedMs ??= atMs - fromMs
       if (this.healedMs !== undefined && atMs - fromMs >= this.healedMs + STAYS_MS) return

@@ -154,6 +154,18 @@ export class Play implements PlayGround {
     return wrong
   }
 
+  /**
+   * Returns how many players find their room full while it keeps a seat for a join that never finished. That happens
+   * if an owner fails between a join and its welcome. The next owner cannot know that, and waits for the grace time.
+   */
+  waitingForSeats(): number {
+    return this.players.filter(({ room, roomId, joinError }) => {
+      if (room !== undefined || !joinError.startsWith('ROOM_FULL')) return false
+      const seated = this.#ownerOf(roomId)?.process?.played.host.runner.roomNamed(roomId)?.seats.players ?? []
+      return seated.some(({ away, id }) => away && !this.players.some(({ ids }) => ids.has(id)))
+    }).length
+  }
+
   #ownerOf(room: string): Machine | undefined {
     return this.#options.machines.find(({ process }) => process?.played.running.has(room) === true)
   }

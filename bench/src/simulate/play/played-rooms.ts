@@ -30,7 +30,7 @@ export interface PlayedShard extends Accused {
 const MAX_ROOMS = 20
 const LIST_EVERY_MS = 250
 const PATIENCE_MS = 3_500
-const GRACE_MS = 120_000
+export const GRACE_MS = 120_000
 const ROOM_IDLE_MS = 5_000
 
 export class PlayedRooms {

@@ -42,6 +42,8 @@ export class SimPlayer {
   joins = 0
   reconnects = 0
   joinError = ''
+  /** The player ids that it got in all joins that finished. */
+  readonly ids = new Set<string>()
   readonly #ground: PlayerGround
   readonly #random: SeededRandom
   readonly #host: ClientHost
@@ -132,6 +134,9 @@ export class SimPlayer {
   #joined(room: Room<Tally>): void {
     this.room = room
     this.joins++
+    this.joinError = ''
+    const own = room.players.get(room.seat)
+    if (own !== undefined) this.ids.add(own.id)
     room.onFrame((_view, { tick, viewTick }) => {
       // The client may correct its time by a fraction of a tick, so only whole ticks are compared.
       this.#mustGrow('tick', Math.floor(this.#tick), Math.floor(tick))
