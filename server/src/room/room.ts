@@ -147,8 +147,9 @@ export class ServerRoom implements TickedRoom {
     // A function for one player may have woken this room, and Node would take the tick for a part of it.
     hooks.enter(undefined)
     time.pace.lateMs = lateMs
+
+    // The input messages that have arrived since the last tick are read now.
     prefetch(seats.players)
-    // Reads the input messages that have arrived since the last tick.
     this.arrived.close()
     output.beginTick(tick)
     match.begin(tick)
