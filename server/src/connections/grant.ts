@@ -9,4 +9,6 @@ export interface Grant {
   readonly isBot?: boolean
   /** Set if another shard runs the client's room. The client gets no seat on this shard then. */
   readonly elsewhere?: Elsewhere
+  /** When the hello of a returning player arrived, if it then had to wait for its room. */
+  readonly askedMs?: number
 }

@@ -91,8 +91,9 @@ export class Admission {
     const look = finder?.look(hello, signal)
     if (finder !== undefined && look !== undefined && !isHere(look)) {
       const found = (): Promise<Grant> => finder.find(hello, look, { address, signal }, () => this.countRoom(budget))
+      const askedMs = this.options.timer.nowMs()
       // Returning players do not count as pending: when a shard dies, all of them return at once.
-      if (hello.resume !== undefined) return found()
+      if (hello.resume !== undefined) return found().then((grant) => ({ askedMs, ...grant }))
       this.refuseIfBusy()
       return this.bounded(signal(), found())
     }
@@ -191,7 +192,7 @@ export class Admission {
   admit(hello: HelloMessage, link: Link, grant: Grant, budget?: AddressBudget): Participant {
     this.runner.refuseIfStopping(hello.resume === undefined)
     this.runner.lease.refuseIfFrozen()
-    if (hello.resume !== undefined) return this.resume(hello, hello.resume, link, budget)
+    if (hello.resume !== undefined) return this.resume(hello, hello.resume, link, grant, budget)
     const { ticket } = grant
     if (ticket === undefined) return this.place(hello, link, grant, budget)
     this.used.use(ticket.id, ticket.expiresMs, this.options.wallMs())
@@ -203,9 +204,15 @@ export class Admission {
     }
   }
 
-  private resume(hello: HelloMessage, secret: string, link: Link, budget?: AddressBudget): Participant {
-    const { room, player, claim } = this.resumeTokens.find(secret)
+  private resume(hello: HelloMessage, secret: string, link: Link, grant: Grant, budget?: AddressBudget): Participant {
+    const place = this.resumeTokens.find(secret)
+    const { room, player, claim } = place
     this.bans.refuseIdentity(player.who.identity)
+    // A hello can wait for seconds until its room is here. The client may have given it up, and come back another way.
+    const { askedMs = this.options.timer.nowMs() } = grant
+    if (askedMs < (place.resumedMs ?? askedMs) && player.connection.isOpen)
+      throw new NetError('NOT_READY', 'this player has come back over a newer connection.', 'Use that one.')
+    place.resumedMs = askedMs
     player.connection.client = this.clientOf(hello)
     try {
       room.seats.resume(player, link, hello.heard, hello.prepare === true)

@@ -15,6 +15,8 @@ export interface Place {
   readonly claim: SeatClaim
   readonly room: ServerRoom
   readonly player: ServerPlayer
+  /** When the hello arrived with which the player last came back. */
+  resumedMs?: number
 }
 
 const NOBODY = new Uint8Array(32)

@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { HostOptions } from '../../src/advanced.ts'
 import { ConnectionGuard } from '../../src/connections/connection-guard.ts'
+import type { Found } from '../../src/connections/room-directory.ts'
 import type { Room, Rules } from '../../src/index.ts'
 import { RawClient, TestServer } from '../raw-client.ts'
 import { makeWalkers, type Trace, type Walkers, walkerRules, walkers } from '../test-game.ts'
@@ -455,6 +456,25 @@ describe('a resume token', () => {
     server.run(50)
     expect(racers.map(({ closed }) => closed?.code)).toEqual(['REPLACED', undefined])
     expect(server.host.stats).toMatchObject({ players: 1, connections: 1, resumes: 2 })
+  })
+
+  it('in a hello that has waited for the room does not replace a connection that came later', async () => {
+    let found: Found | Promise<Found> = { kind: 'here', epoch: [1, 1, 1] }
+    const directory = { find: () => found, create: () => found, carry: () => undefined }
+    const { server } = start({ directory })
+    server.host.runner.openRoom('main')
+    const one = server.join()
+    drop(server, one)
+    let arrive = (_: Found): void => {}
+    found = new Promise((resolve) => (arrive = resolve))
+    const givenUp = resume(server, secretOf(one))
+    found = { kind: 'here', epoch: [1, 1, 1] }
+    const newer = resume(server, secretOf(one))
+    arrive(found)
+    await new Promise(setImmediate)
+    server.run(50)
+    expect([givenUp.closed?.code, newer.closed?.code]).toEqual(['NOT_READY', undefined])
+    expect(newer.welcome?.resumed).toBe(true)
   })
 
   it('is empty if there is no grace time, and for spectators', () => {
