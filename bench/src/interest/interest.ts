@@ -55,7 +55,7 @@ const TRUTH_SECONDS = 30
 /** For comparison, the bench also measures a room that sends all entities to all players, for at most 5 s. */
 const PEER_SECONDS = 5
 
-const GOALS = { bytesPerClientPerSecond: 4000, cpu: 0.5, worstStalenessMs: 200 }
+const GOALS = { bytesPerClientPerSecond: 4000, cpu: 0.25, worstStalenessMs: 200 }
 
 function planOf(args: readonly string[]): Plan {
   const transport = option(args, 'transport') ?? 'ws'
