@@ -23,7 +23,7 @@ export const WATCHED_ROOMS = 2
 const LAST_MOVES_MS = 5000
 /** How long to wait until a server has closed its empty rooms. */
 const ROOMS_END_MS = 700
-/** A server collects its garbage when it is told to measure, and begins 50 ms later. */
+/** On the order to measure, a server first collects its garbage. It begins 50 ms later. */
 const SERVER_BEGINS_MS = 150
 
 interface WatchedRoom {

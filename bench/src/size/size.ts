@@ -26,7 +26,7 @@ export interface Weighed {
   readonly firstFrameBytes: number
   readonly firstFrameGzipBytes: number
   readonly firstFrameBrotliBytes: number
-  /** By chunk: what only pages load that use it. */
+  /** The size of each chunk that a page loads only if it uses that feature. */
   readonly onUseGzipBytes: Readonly<Record<string, number>>
   readonly modules: readonly { readonly module: string; readonly bytes: number }[]
 }

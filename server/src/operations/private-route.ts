@@ -8,7 +8,7 @@ import { NetError } from '@tickmesh/shared'
 import { isThisMachine, PROXY_HEADERS } from '../connections/own-machine.ts'
 
 const LEAST_TOKEN_LENGTH = 16
-/** HAProxy uses OPTIONS for health checks, unless it is told another method. */
+/** HAProxy uses OPTIONS for health checks, unless its configuration names another method. */
 const READS: ReadonlySet<string | undefined> = new Set(['GET', 'HEAD', 'OPTIONS'])
 
 /** Why a request is refused: the token is missing or wrong, or the request is not from this machine. */

@@ -82,7 +82,7 @@ export class Absences {
     for (const absence of this.absences.values()) absence.untilMs += ms
   }
 
-  /** Removes and returns those whose time is over, and those whom the rules have removed meanwhile. */
+  /** Removes and returns the players whose grace time is over, or that the rules have removed. */
   takeExpired(): readonly (readonly [ServerPlayer, CloseReason])[] {
     const nowMs = this.clock.nowMs()
     const expired: (readonly [ServerPlayer, CloseReason])[] = []

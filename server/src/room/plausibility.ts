@@ -85,7 +85,7 @@ export class Plausibility {
     if (!possible) this.bad[at] = (this.bad[at] ?? 0) + 1
   }
 
-  /** Counts presses by the ticks of their inputs, so that nobody looks too fast after a network stall. */
+  /** Counts presses by the ticks of their inputs, so that no player seems too fast after a network stall. */
   pressed(button: number, count: number, tick: number): void {
     this.weigh(PRESS_TOO_FAST, count)
     const full = PRESSES_PER_SECOND * this.tickRate

@@ -24,7 +24,7 @@ import {
 } from '@tickmesh/shared/internal'
 import type { RoomListing } from '../room-listing.ts'
 
-/** Who has joined. The journal contains only the player's id. */
+/** Describes a player who has joined. The journal contains only the player's id. */
 export interface WhoNote {
   readonly id: string
   readonly identity?: unknown
