@@ -8,6 +8,7 @@ import { configDefaults, defineConfig } from 'vitest/config'
 
 const sockets = '**/test/**/*.sockets{,.prove}.test.ts'
 const browser = '**/test/**/*.browser{,.prove}.test.ts'
+const CORES_PER_CLUSTER = 2
 // Packages run from their sources. Vitest reads the conditions for Node code here, not under `resolve`.
 const ssr = { resolve: { conditions: ['source', ...defaultServerConditions] } }
 
@@ -48,8 +49,8 @@ export default defineConfig(({ mode }) => {
             include: [sockets],
             exclude,
             pool: 'forks',
-            // The quick ones mostly wait. Each long one runs a whole cluster.
-            maxWorkers: (proves ? 1 : 2) * availableParallelism(),
+            // The quick ones mostly wait. Each long one runs a whole cluster, whose shards lose their leases if they get no core.
+            maxWorkers: proves ? Math.ceil(availableParallelism() / CORES_PER_CLUSTER) : 2 * availableParallelism(),
             testTimeout: 30_000,
             hookTimeout: 30_000,
             sequence: { groupOrder: 1 },

@@ -1,10 +1,10 @@
 /**
  * Tests whole shards in their own processes that are killed, stopped and cut off: what the other shards see, and what
- * players are told. The clusters run at the same time.
+ * players are told. Only one cluster runs at a time, because a shard that gets no core loses its lease.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, describe, expect, it } from 'vitest'
 import { walkers } from '../../test-game.ts'
 import { Player } from './player.ts'
 import { eventually, type ListedRoom, pause, type Shard, Shards } from './shards.ts'
@@ -34,9 +34,12 @@ function note(what: string, ms: number): void {
   measured.push(`${what}: ${Math.round(ms)} ms`)
 }
 
-afterAll(async () => {
-  await Promise.all(clusters.map((each) => each.end()))
-  for (const end of ends) await end()
+afterEach(async () => {
+  await Promise.all(clusters.splice(0).map((each) => each.end()))
+  for (const end of ends.splice(0)) await end()
+})
+
+afterAll(() => {
   process.stdout.write(`${measured.join('\n')}\n`)
 })
 
@@ -60,7 +63,7 @@ function compare(a: { generation: number; view: number; k: number } | undefined,
   return a.generation - b.generation || a.view - b.view || a.k - b.k
 }
 
-describe.concurrent('a cluster of processes', () => {
+describe('a cluster of processes', () => {
   it(
     'removes a killed shard, whose rooms continue on standbys under a greater epoch, and sooner with proof',
     async () => {
@@ -224,7 +227,7 @@ function whyNoNamespace(): string | undefined {
 
 const reason = whyNoNamespace()
 
-describe.concurrent(`when packets are lost in one direction${reason === undefined ? '' : ` (${reason})`}`, () => {
+describe(`when packets are lost in one direction${reason === undefined ? '' : ` (${reason})`}`, () => {
   it.skipIf(reason !== undefined)(
     'a shard that cannot send for 10 s loses its lease, is the only one that is removed, and comes back with a new shard id',
     async () => {
