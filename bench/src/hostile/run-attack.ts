@@ -5,6 +5,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { Child } from '../child.ts'
 import { round } from '../figures.ts'
+import { buildAttackedServer } from '../load/build-servers.ts'
 import type { AttackOutcome } from './attack-tally.ts'
 import type {
   AttackerReport,
@@ -95,7 +96,7 @@ type AttackerChild = Child<Order, AttackerReport>
 export async function runAttack(plan: AttackRunPlan): Promise<AttackRunResult> {
   const server: ServerChild = new Child(
     'server',
-    new URL('./server-process.ts', import.meta.url),
+    new URL('server-process.js', await buildAttackedServer()),
     { transport: plan.transport, webrtc: plan.webrtc, fault: plan.fault },
     true,
     SERVER_FLAGS,

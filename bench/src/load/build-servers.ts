@@ -17,6 +17,11 @@ export function buildInterestServer(): Promise<URL> {
   return buildInto(BENCH_FOLDER, ['src/interest/server-process.ts'], [/^@tickmesh\//], 'dist/interest')
 }
 
+/** Builds the server of the hostile bench. Returns the folder that contains `server-process.js`. */
+export function buildAttackedServer(): Promise<URL> {
+  return buildInto(BENCH_FOLDER, ['src/hostile/server-process.ts'], [/^@tickmesh\//], 'dist/hostile')
+}
+
 /** Packages other than `compiled` stay in `node_modules`, and are loaded from there. */
 export async function buildInto(
   folder: URL,
