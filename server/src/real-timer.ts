@@ -2,7 +2,7 @@
  * A precise timer for the tick loop: it wakes within about 0.1 ms of the due time on an idle core, where `setTimeout`
  * may be 1.5 ms late. It lets `setTimeout` end early, then waits in blocking naps of at most 0.3 ms. Between naps the
  * event loop serves sockets. Naps may use only a small share of the core. When that is used up, the timer uses
- * `setTimeout` alone for some seconds.
+ * `setTimeout` alone for some seconds, except for urgent wake-ups.
  */
 import type { TickTimer } from './tick/tick-timer.ts'
 
@@ -48,13 +48,13 @@ export class RealTickTimer implements TickTimer {
     return performance.now()
   }
 
-  wakeAt(timeMs: number, run: () => void): () => void {
-    const wake: Wake = { timer: this, timeMs, run, timeout: undefined, immediate: undefined }
+  wakeAt(timeMs: number, run: () => void, isUrgent = false): () => void {
+    const wake: Wake = { timer: this, timeMs, run, isUrgent, timeout: undefined, immediate: undefined }
     const nowMs = performance.now()
     const leftMs = timeMs - nowMs
     // Wake up a little early, because short blocking waits (naps) then hit the due time precisely. Without naps, sleep
     // until the due time.
-    const asleepMs = this.#mayNap(nowMs) ? Math.floor(leftMs - this.#precisionMs) : Math.ceil(leftMs)
+    const asleepMs = this.#mayNap(nowMs, isUrgent) ? Math.floor(leftMs - this.#precisionMs) : Math.ceil(leftMs)
     if (asleepMs < 1) wake.immediate = setImmediate(approach, wake)
     else wake.timeout = setTimeout(approach, asleepMs, wake)
     return () => {
@@ -66,17 +66,20 @@ export class RealTickTimer implements TickTimer {
   /**
    * Blocks the process for a moment, at most until the due time in `leftMs`. Returns false if naps are off or used up.
    */
-  nap(leftMs: number, nowMs: number): boolean {
-    if (!this.#mayNap(nowMs)) return false
-    this.#creditMs -= NAP_COST_MS
-    if (this.#creditMs <= 0) this.#pausedUntilMs = nowMs + PAUSE_MS
+  nap(leftMs: number, nowMs: number, isUrgent = false): boolean {
+    if (!this.#mayNap(nowMs, isUrgent)) return false
+    if (nowMs >= this.#pausedUntilMs) {
+      this.#creditMs -= NAP_COST_MS
+      if (this.#creditMs <= 0) this.#pausedUntilMs = nowMs + PAUSE_MS
+    }
     const napMs = Math.min(NAP_MS, leftMs - NAP_OVERSLEEP_MS)
     if (napMs > 0) Atomics.wait(this.#nap, 0, 0, napMs)
     return true
   }
 
-  #mayNap(nowMs: number): boolean {
-    if (this.#precisionMs === 0 || nowMs < this.#pausedUntilMs) return false
+  #mayNap(nowMs: number, isUrgent: boolean): boolean {
+    if (this.#precisionMs === 0) return false
+    if (nowMs < this.#pausedUntilMs) return isUrgent && this.#maxShare > 0
     this.#creditMs = Math.min(MAX_CREDIT_MS, this.#creditMs + (nowMs - this.#creditedMs) * this.#maxShare)
     this.#creditedMs = nowMs
     return this.#creditMs > 0
@@ -88,6 +91,7 @@ interface Wake {
   readonly timer: RealTickTimer
   readonly timeMs: number
   readonly run: () => void
+  readonly isUrgent: boolean
   timeout: NodeJS.Timeout | undefined
   immediate: NodeJS.Immediate | undefined
 }
@@ -98,6 +102,6 @@ function approach(wake: Wake): void {
   // When late, let the event loop read the sockets first: inputs that arrived while the process was busy are then in
   // time for the missed ticks.
   if (leftMs <= 0) wake.immediate = setImmediate(wake.run)
-  else if (wake.timer.nap(leftMs, nowMs)) wake.immediate = setImmediate(approach, wake)
+  else if (wake.timer.nap(leftMs, nowMs, wake.isUrgent)) wake.immediate = setImmediate(approach, wake)
   else wake.timeout = setTimeout(approach, Math.ceil(leftMs), wake)
 }

@@ -34,6 +34,15 @@ describe('the real tick timer', () => {
     await past
   })
 
+  it('naps only for urgent wake-ups once its share of the core is used up', () => {
+    const timer = new RealTickTimer()
+    const nowMs = timer.nowMs()
+    while (timer.nap(0, nowMs));
+    expect([timer.nap(0, nowMs + 1_000), timer.nap(0, nowMs + 1_000, true)]).toEqual([false, true])
+    expect(timer.nap(0, nowMs + 6_000)).toBe(true)
+    expect(new RealTickTimer({ precisionMs: 0 }).nap(0, nowMs, true)).toBe(false)
+  })
+
   it('does not call back after it was cancelled', async () => {
     const timer = new RealTickTimer({ maxShare: 1 })
     let woken = 0

@@ -6,7 +6,7 @@
  *   --transport ws | uWebSockets.js | auto   --attacks a,b,c   --seed 1   --no-webrtc   --json
  *   --attack-kb, --attack-messages, --attack-connects   the most that all attackers together may send per second
  * The server uses its default limits. Honest players connect from 127.0.0.1 and each attack from its own loopback
- * addresses, so that limits per address apply.
+ * addresses, so that limits per address apply. On Linux, players and attackers stay off one core.
  */
 import { availableParallelism } from 'node:os'
 import { styleText } from 'node:util'

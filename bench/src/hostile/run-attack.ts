@@ -17,6 +17,7 @@ import type {
   ServerSetup,
   Transport,
 } from './messages.ts'
+import { keepOffOneCore } from './spare-core.ts'
 import { cpuShare, latenessRatio, type Ratio, type Side, type Stretch, type StretchPlan, sideOf } from './stretches.ts'
 
 export interface AttackRunPlan {
@@ -125,6 +126,7 @@ export async function runAttack(plan: AttackRunPlan): Promise<AttackRunResult> {
       failure(honest),
       attackers.ask('ready').then(() => new Promise(() => {})),
     ])
+    keepOffOneCore([honest.pid, attackers.pid])
     await run.run(honest, attackers)
     return run.result(transport)
   } catch (error) {

@@ -75,6 +75,7 @@ export class RoomRunner {
       onLongTick: (room, ms) => {
         if (room instanceof ServerRoom) this.stalls.tickRan(room.id, ms)
       },
+      playersOf: (room) => (room instanceof ServerRoom ? connectedPlayers(room) : 0),
       mayRun: mayAct,
       onPaused: () => this.lease.freeze(),
     })
@@ -261,4 +262,10 @@ export class RoomRunner {
     }
     this.unfinished.add(room.close(reason))
   }
+}
+
+function connectedPlayers({ seats }: ServerRoom): number {
+  let count = 0
+  for (let at = 0; at < seats.players.length; at++) if (seats.players[at]?.connection.isOpen === true) count++
+  return count
 }

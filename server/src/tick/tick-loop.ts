@@ -6,6 +6,7 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { LogHistogram } from './log-histogram.ts'
+import { mainRoom } from './main-room.ts'
 import type { TickTimer } from './tick-timer.ts'
 import { phaseInWidestGap } from './widest-gap.ts'
 
@@ -45,7 +46,14 @@ const CATCH_UP_TICKS = 4
 /** A dozing room is due this long after a room that is awake. Both then run in one wake-up, the awake room first. */
 const BEHIND_MS = 0.001
 
+/** A wake-up this shortly before the main room's tick is urgent too, because if it is late, it delays that tick. */
+const NEAR_MAIN_MS = 1.5
+/** How often the loop looks for its main room. */
+const CHOOSE_MAIN_MS = 500
+
 export interface TickLoopOptions {
+  /** How many players are connected to a room. Without this function, the loop has no main room. */
+  readonly playersOf?: ((room: TickedRoom) => number) | undefined
   /** Called when a room's `tick` has thrown an error. The loop has already removed the room. */
   readonly onFailure: (room: TickedRoom, error: unknown) => void
   /** Called after a tick that took so long that the whole process stood still. */
@@ -220,6 +228,9 @@ export class TickLoop {
   #running = false
   /** The room that ran last, of those that do not doze. */
   #awake: Entry | undefined
+  /** The room whose ticks matter most. See `mainRoom`. */
+  #main: Entry | undefined
+  #chooseMainMs = Number.NEGATIVE_INFINITY
   /** Since when the ticks of all rooms are stopped; undefined if they run. */
   #pausedMs: number | undefined
   readonly #onWake = (): void => this.#run()
@@ -284,7 +295,7 @@ export class TickLoop {
     }
     const nowMs = this.#timer.nowMs()
     const awake = this.#heap.filter((entry) => !isAsleep(entry))
-    const firstDueMs = nowMs + phaseInWidestGap(awake, nowMs, 1000 / rate)
+    const firstDueMs = nowMs + phaseInWidestGap(awake, nowMs, 1000 / rate, this.#main)
     const timeline = { tickZeroMs: firstDueMs - (firstTick * 1000) / rate, nextTick: firstTick }
     const entry = new Entry(room, rate, timeline, this.#timer, this.#onChange)
     this.#place(entry)
@@ -305,6 +316,7 @@ export class TickLoop {
     this.#running = true
     let nowMs = this.#timer.nowMs()
     const untilMs = nowMs + MAX_RUN_MS
+    if (nowMs >= this.#chooseMainMs) this.#chooseMain(nowMs)
     for (;;) {
       const entry = this.#heap[0]
       if (entry === undefined || entry.wakeMs > nowMs || nowMs > untilMs || this.#pausedMs !== undefined) break
@@ -320,6 +332,12 @@ export class TickLoop {
     }
     this.#running = false
     this.#arm()
+  }
+
+  #chooseMain(nowMs: number): void {
+    const { playersOf } = this.#options
+    this.#chooseMainMs = nowMs + CHOOSE_MAIN_MS
+    if (playersOf !== undefined) this.#main = mainRoom(this.#heap, playersOf)
   }
 
   #runTick(entry: Entry, nowMs: number): void {
@@ -352,7 +370,9 @@ export class TickLoop {
     if (this.#running || dueMs === this.#wakeMs) return
     this.#cancelWake?.()
     this.#wakeMs = dueMs
-    this.#cancelWake = dueMs === Number.POSITIVE_INFINITY ? undefined : this.#timer.wakeAt(dueMs, this.#onWake)
+    const isUrgent = this.#main !== undefined && this.#main.wakeMs - dueMs < NEAR_MAIN_MS
+    this.#cancelWake =
+      dueMs === Number.POSITIVE_INFINITY ? undefined : this.#timer.wakeAt(dueMs, this.#onWake, isUrgent)
   }
 
   /**
@@ -366,6 +386,7 @@ export class TickLoop {
     if (at < 0) at = heap.push(entry) - 1
     if (entry.paused || entry.removed) {
       if (entry === this.#awake) this.#awake = undefined
+      if (entry === this.#main) this.#main = undefined
       const last = heap.pop()
       if (last !== undefined && last !== entry) heap[at] = last
     }

@@ -4,7 +4,7 @@ export interface TickTimer {
   nowMs(): number
   /**
    * Calls `run` once at about `timeMs`, but always after `wakeAt` has returned. Returns a function that cancels the
-   * call.
+   * call. If the timer can afford to be precise for only some calls, it chooses those with `isUrgent`.
    */
-  wakeAt(timeMs: number, run: () => void): () => void
+  wakeAt(timeMs: number, run: () => void, isUrgent?: boolean): () => void
 }

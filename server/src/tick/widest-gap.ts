@@ -16,13 +16,24 @@ const SAME_MOMENT_MS = 0.01
 /**
  * Returns in how many ms a new room should run its first tick. That is the middle of the widest gap between the ticks
  * that other rooms have planned within `intervalMs`. If even that gap is too narrow, the room ticks at the same moment
- * as some other rooms.
+ * as some other rooms, but if possible not as `main`.
  */
-export function phaseInWidestGap(entries: readonly PlannedTicks[], nowMs: number, intervalMs: number): number {
+export function phaseInWidestGap(
+  entries: readonly PlannedTicks[],
+  nowMs: number,
+  intervalMs: number,
+  main?: PlannedTicks,
+): number {
   const phases: number[] = []
-  for (const { nextDueMs, rate } of entries) {
+  const shared: number[] = []
+  for (const entry of entries) {
+    const { nextDueMs, rate } = entry
     const times = Math.max(1, Math.round((intervalMs * rate) / 1000))
-    for (let n = 0; n < times; n++) phases.push(Math.max(0, nextDueMs - nowMs + (n * 1000) / rate) % intervalMs)
+    for (let n = 0; n < times; n++) {
+      const at = Math.max(0, nextDueMs - nowMs + (n * 1000) / rate) % intervalMs
+      phases.push(at)
+      if (entry !== main) shared.push(at)
+    }
   }
   phases.sort((a, b) => a - b)
   const last = phases.at(-1)
@@ -37,7 +48,7 @@ export function phaseInWidestGap(entries: readonly PlannedTicks[], nowMs: number
     }
     before = at
   }
-  if (widestMs < 2 * LEAST_SPACING_MS) return leastCrowded(phases)
+  if (widestMs < 2 * LEAST_SPACING_MS) return leastCrowded(shared.length > 0 ? shared.sort((a, b) => a - b) : phases)
   return phase > 0 ? phase : phase + intervalMs
 }
 

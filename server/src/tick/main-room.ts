@@ -1,0 +1,26 @@
+/**
+ * Finds the room whose ticks must stay punctual when the process cannot do that for all: the one with the most players.
+ * So a flood of rooms with one player each does not make the ticks of a full match late.
+ */
+
+/** Among many rooms of about the same size, to prefer one would cost time and help few players. */
+const LEAST_SHARE = 0.1
+
+/** Returns the entry with the most players, if it has at least a tenth of all players. */
+export function mainRoom<Room, Entry extends { readonly room: Room }>(
+  entries: readonly Entry[],
+  playersOf: (room: Room) => number,
+): Entry | undefined {
+  let main: Entry | undefined
+  let most = 0
+  let all = 0
+  for (let at = 0; at < entries.length; at++) {
+    const entry = entries[at]
+    const players = entry === undefined ? 0 : playersOf(entry.room)
+    all += players
+    if (players <= most) continue
+    main = entry
+    most = players
+  }
+  return most >= all * LEAST_SHARE ? main : undefined
+}
