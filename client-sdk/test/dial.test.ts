@@ -1,6 +1,7 @@
 /** A page that cannot load the code for WebRTC, as after a deployment that removed its file. */
 import { VirtualScheduler } from '@tickmesh/shared/internal'
-import { afterAll, expect, it, vi } from 'vitest'
+import { afterAll, describe, expect, it, vi } from 'vitest'
+import type { DialOptions } from '../src/connection/dial.ts'
 
 const webSocket = { kind: 'websocket' }
 // Other test files run in the same process, before and after this one, and need the real files.
@@ -23,6 +24,46 @@ it('uses a WebSocket with `auto`', async () => {
 it('fails with `webrtc`', async () => {
   await expect(dial('ws://game.example', { scheduler, link: 'webrtc' })).rejects.toMatchObject({
     cause: { message: 'no such file' },
+  })
+})
+
+describe('the time limit includes the time in which the file loads', () => {
+  /** Dials with a limit of 4 s. Each kind of link reports its own limit at once. */
+  async function dialWhile(link: 'auto' | 'webrtc', loaded: Promise<void>) {
+    const opened =
+      (kind: string) =>
+      async (_url: string, { timeoutMs }: DialOptions) => ({ kind, timeoutMs })
+    vi.resetModules()
+    vi.doMock('../src/connection/websocket-link.ts', () => ({ connectWebSocket: opened('websocket') }))
+    vi.doMock('../src/connection/dial-webrtc.ts', () => loaded.then(() => ({ dialWebRtc: opened('webrtc') })))
+    const { dial } = await import('../src/connection/dial.ts')
+    const scheduler = new VirtualScheduler()
+    return { scheduler, dialled: dial('ws://game.example', { scheduler, link, timeoutMs: 4_000 }) }
+  }
+
+  it('WebRTC gets only the rest', async () => {
+    let load = () => {}
+    const { scheduler, dialled } = await dialWhile(
+      'auto',
+      new Promise((resolve) => {
+        load = resolve
+      }),
+    )
+    scheduler.runUntil(1_500)
+    load()
+    expect(await dialled).toEqual({ kind: 'webrtc', timeoutMs: 2_500 })
+  })
+
+  it('`auto` leaves half of it to a WebSocket if the file never comes', async () => {
+    const { scheduler, dialled } = await dialWhile('auto', new Promise(() => {}))
+    scheduler.runUntil(2_000)
+    expect(await dialled).toEqual({ kind: 'websocket', timeoutMs: 2_000 })
+  })
+
+  it('`webrtc` fails at its end if the file never comes', async () => {
+    const { scheduler, dialled } = await dialWhile('webrtc', new Promise(() => {}))
+    scheduler.runUntil(4_000)
+    await expect(dialled).rejects.toMatchObject({ code: 'CONNECT_FAILED' })
   })
 })
 
