@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { median, medianRatio, numberOption, option, percentile, round } from '../src/figures.ts'
-import { shortName, withoutMapComment } from '../src/size/size.ts'
+import { shortName } from '../src/size/size.ts'
 import { charactersBySource, decodeVlq } from '../src/size/source-map.ts'
 
 describe('figures', () => {
@@ -49,6 +49,5 @@ describe('weighing a bundle', () => {
   it('shortens module paths to the same names on every machine', () => {
     expect(shortName('/some/where/node_modules/msgpackr/pack.js')).toBe('msgpackr/pack.js')
     expect(shortName('../../../../shared/src/wire/hash.ts')).toBe('shared/src/wire/hash.ts')
-    expect(withoutMapComment('let a\n//# sourceMappingURL=a.js.map\n')).toBe('let a')
   })
 })

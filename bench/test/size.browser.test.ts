@@ -2,8 +2,8 @@
 import { serve } from '@tickmesh/server'
 import { expect, it, onTestFinished } from 'vitest'
 import { launchChromium } from '../../scripts/launch-chromium.ts'
-import { game } from '../src/size/minimal-game.ts'
-import { buildMinimalClient } from '../src/size/size.ts'
+import { game } from '../src/size/minimal/src/game.ts'
+import { buildPage } from '../src/size/size.ts'
 
 function hasDrawn(): boolean {
   const pixels = document.querySelector('canvas')?.getContext('2d')?.getImageData(0, 0, 8, 8).data
@@ -11,7 +11,7 @@ function hasDrawn(): boolean {
 }
 
 it('the minimal page draws with the files that count before the first frame, and asks for no uncounted file', async () => {
-  const { first, later } = await buildMinimalClient()
+  const { first, later } = await buildPage('minimal')
   const server = await serve(
     game,
     { onJoin: (room, { seat }) => void room.spawn('dot', { owner: seat }) },

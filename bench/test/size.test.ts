@@ -4,19 +4,25 @@ import { type Chunk, loadOrder } from '../src/size/load-order.ts'
 import { weigh } from '../src/size/size.ts'
 
 /** About 1 kB above today's size. Raise it only for something that every page needs. */
-const MAX_GZIP_BYTES = 54_300
+const MAX_GZIP_BYTES = 43_600
+const MAX_USUAL_GZIP_BYTES = 51_500
 
 describe('the minimal page', async () => {
-  const { minimalClientGzipBytes, modules } = await weigh()
+  const { minimalClientGzipBytes, usualClientGzipBytes, modules } = await weigh()
 
   it('does not grow', () => {
     expect(minimalClientGzipBytes).toBeLessThan(MAX_GZIP_BYTES)
   })
 
+  it('does not grow with the usual features either', () => {
+    expect(usualClientGzipBytes).toBeLessThan(MAX_USUAL_GZIP_BYTES)
+  })
+
   it('has no code that only servers, development or other games need', () => {
     const names = modules.map(({ module }) => module)
     expect(names).toContain('shared/src/wire/snapshots/snapshot-decoder.ts')
-    const unused = /check-definition\.|hit-finder|dial-webrtc|lobby-messages|snapshot-(encoder|writer|trainer)|journal/
+    const unused =
+      /check-definition\.|hit-finder|dial-webrtc|lobby-messages|snapshot-(encoder|writer|trainer)|journal|known-events|message-codec|probe-motion|preload/
     expect(names.filter((name) => unused.test(name))).toEqual([])
   })
 })

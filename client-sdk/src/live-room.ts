@@ -7,6 +7,7 @@ import {
   mistake,
   packControl,
   type ServerMessage,
+  USES_MESSAGES,
   World,
 } from '@tickmesh/shared/internal'
 import { readServerMessage } from './connection/read-control.ts'
@@ -65,7 +66,8 @@ export class LiveRoom implements SessionRoom {
   readonly #exchange: ClockExchange
   readonly #known: RoomAttributes
   readonly #messages: GameMessages
-  readonly #toServer: MessagesToServer
+  /** Undefined in a page that was built without messages. */
+  readonly #toServer: MessagesToServer | undefined
   readonly #notices: Notices
   readonly #worldSeed: number
   readonly #serverWorld: World
@@ -111,7 +113,7 @@ export class LiveRoom implements SessionRoom {
     const warn = (problem: string) => host.warn?.(problem)
     this.#notices = new Notices(warn)
     this.#messages = new GameMessages(game, welcome.said ?? 0, warn)
-    this.#toServer = new MessagesToServer(game.tickRate, welcome.heard ?? 0, welcome.ahead)
+    if (USES_MESSAGES) this.#toServer = new MessagesToServer(game.tickRate, welcome.heard ?? 0, welcome.ahead)
     this.#exchange = new ClockExchange(host, clock, (message) => this.#sendControl(message))
     this.session = new Session(this, host, handshake, welcome, options.session)
     this.client = new RoomClient(game, this.session.link, host, clock, {
@@ -255,7 +257,7 @@ export class LiveRoom implements SessionRoom {
   /** After `leave`, only confirmations matter: they show that the server is ready for more messages. */
   #receiveLast(bytes: Uint8Array): void {
     const message = isSnapshot(bytes[0]) ? undefined : readServerMessage(bytes)
-    if (message?.t === 'got') this.#toServer.got(message.heard)
+    if (message?.t === 'got') this.#toServer?.got(message.heard)
   }
 
   #reportReady(): void {
@@ -280,7 +282,7 @@ export class LiveRoom implements SessionRoom {
       case 'prior':
         return this.client.snapshots.addPrior(message.entries)
       case 'got':
-        this.#toServer.got(message.heard)
+        this.#toServer?.got(message.heard)
         return this.#flush()
       default:
         if (message.t === 'bye') this.#saidBye = true
@@ -318,7 +320,7 @@ export class LiveRoom implements SessionRoom {
     this.#protect()
     this.#exchange.burst()
     this.#messages.resume(welcome.said)
-    this.#toServer.resume(welcome.heard ?? 0, welcome.ahead)
+    this.#toServer?.resume(welcome.heard ?? 0, welcome.ahead)
     this.#flush()
     if (this.open) this.#known.replace(welcome)
     return true
@@ -332,7 +334,7 @@ export class LiveRoom implements SessionRoom {
 
   /** Sends the game's messages that the server has not received yet. */
   #flush(): void {
-    if (this.session.isLinked) for (const bytes of this.#toServer.take()) this.#sendPacked(bytes)
+    if (this.session.isLinked) for (const bytes of this.#toServer?.take() ?? []) this.#sendPacked(bytes)
   }
 
   #mustPlay(): void {
@@ -351,7 +353,7 @@ export class LiveRoom implements SessionRoom {
     this.#mustPlay()
     const bytes = this.#messages.pack(name, values)
     if (!this.open) return
-    this.#toServer.keep(bytes)
+    this.#toServer?.keep(bytes)
     this.#flush()
   }
 
@@ -399,7 +401,7 @@ export class LiveRoom implements SessionRoom {
   #sayLast(untilMs: number): void {
     const nowMs = this.#host.now()
     this.#flush()
-    const isOwing = this.#toServer.isOwing(this.session.isLinked)
+    const isOwing = this.#toServer?.isOwing(this.session.isLinked)
     if (isOwing && nowMs < untilMs) {
       this.#cancelTick = this.#host.at(nowMs + LAST_MESSAGES_MS, () => this.#sayLast(untilMs))
       return this.session.watch(nowMs)
@@ -411,7 +413,7 @@ export class LiveRoom implements SessionRoom {
 
   /** Sends all messages that wait, because the page may end now. */
   sendRest(): void {
-    if (this.session.isLinked) for (const bytes of this.#toServer.takeAll()) this.#sendPacked(bytes)
+    if (this.session.isLinked) for (const bytes of this.#toServer?.takeAll() ?? []) this.#sendPacked(bytes)
   }
 
   joinAgain = (options: JoinAgainOptions = {}): Promise<object> => {

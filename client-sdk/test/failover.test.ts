@@ -89,7 +89,7 @@ describe('a room whose shard dies', () => {
     await lab.run(300)
     const committedTick = lab.a.tick - 6
     expect(room.client.snapshots.newestTick).toBeGreaterThan(committedTick)
-    expect(room.client.events.committedTick).toBeLessThanOrEqual(committedTick)
+    expect(room.client.events?.committedTick).toBeLessThanOrEqual(committedTick)
     lab.b.goOnFrom(lab.a, committedTick, SECOND, 120)
     await lab.run(70)
     const { client } = room

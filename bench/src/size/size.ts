@@ -4,7 +4,8 @@
  */
 import { fileURLToPath } from 'node:url'
 import { brotliCompressSync, gzipSync } from 'node:zlib'
-import { build, type Rolldown } from 'vite'
+import { tickmesh } from 'tickmesh/vite'
+import { createBuilder, type Rolldown } from 'vite'
 import { round } from '../figures.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import { type DynamicImports, type LoadOrder, loadOrder } from './load-order.ts'
@@ -28,6 +29,10 @@ export interface Weighed {
   readonly firstFrameBrotliBytes: number
   /** The size of each chunk that a page loads only if it uses that feature. */
   readonly onUseGzipBytes: Readonly<Record<string, number>>
+  /** All that the minimal page loads if its bundler does not run Tickmesh's Vite plugin. */
+  readonly withoutPluginGzipBytes: number
+  /** All that a page loads whose game has events, messages, attributes, presses, a motion and shots. */
+  readonly usualClientGzipBytes: number
   readonly modules: readonly { readonly module: string; readonly bytes: number }[]
 }
 
@@ -39,47 +44,43 @@ export function shortName(id: string): string {
   return path.match(/(?:shared|client-sdk|bench)\/src\/.*$/)?.[0] ?? path
 }
 
-/** Removes the source map comment, which deployed pages do not have. */
-export function withoutMapComment(code: string): string {
-  return code.replace(/\n?\/\/# sourceMappingURL=\S+\s*$/, '')
-}
-
-/** Builds the minimal client in memory from the current sources. */
-export async function buildMinimalClient(): Promise<LoadOrder<Rolldown.OutputChunk>> {
-  const result = await build({
-    configFile: false,
-    root: directory,
-    logLevel: 'error',
-    mode: 'production',
-    define: { 'process.env.NODE_ENV': '"production"' },
-    // Vite's default conditions would follow NODE_ENV, which is `test` in tests.
-    resolve: { conditions: ['source', 'module', 'browser', 'production'] },
-    build: {
-      write: false,
-      target: 'es2022',
-      modulePreload: false,
-      sourcemap: true,
-      reportCompressedSize: false,
-      rolldownOptions: { input: `${directory}minimal-client.ts` },
-    },
-  })
-  const outputs = (Array.isArray(result) ? result : [result]) as readonly Rolldown.RolldownOutput[]
-  const chunks = outputs.flatMap(({ output }) => output).filter((file) => file.type === 'chunk')
-  return loadOrder(chunks, DYNAMIC_IMPORTS)
+/**
+ * Builds one of the projects in this folder in memory, from the current sources. As in `tickmesh build`, the settings are
+ * those of Vite and of Tickmesh's plugin.
+ */
+export async function buildPage(project: 'minimal' | 'usual', shrink = true): Promise<LoadOrder<Rolldown.OutputChunk>> {
+  const { NODE_ENV = 'production' } = process.env
+  // Vite makes a production build only with this value, but tests run with another one.
+  process.env.NODE_ENV = 'production'
+  try {
+    const builder = await createBuilder({
+      root: `${directory}${project}`,
+      plugins: [tickmesh({ shrink })],
+      logLevel: 'error',
+      build: { write: false, sourcemap: 'hidden' },
+    })
+    const { client } = builder.environments
+    const outputs = [client === undefined ? [] : await builder.build(client)].flat() as Rolldown.RolldownOutput[]
+    const chunks = outputs.flatMap(({ output }) => output).filter((file) => file.type === 'chunk')
+    return loadOrder(chunks, DYNAMIC_IMPORTS)
+  } finally {
+    process.env.NODE_ENV = NODE_ENV
+  }
 }
 
 /** Each chunk is a file, so each is compressed by itself. */
 function sizeOf(chunks: readonly Rolldown.OutputChunk[], compress = (bytes: Buffer) => bytes): number {
-  return chunks.reduce((total, { code }) => total + compress(Buffer.from(withoutMapComment(code))).length, 0)
+  return chunks.reduce((total, { code }) => total + compress(Buffer.from(code)).length, 0)
 }
 
 const gzip = (bytes: Buffer) => gzipSync(bytes, { level: 9 })
+const gzipInAll = ({ first, later }: LoadOrder<Rolldown.OutputChunk>) => sizeOf([...first, ...later], gzip)
 
 export async function weigh(): Promise<Weighed> {
-  const { first, later, onUse } = await buildMinimalClient()
+  const { first, later, onUse } = await buildPage('minimal')
   const all = [...first, ...later]
   const modules = all
-    .flatMap((chunk) => (chunk.map === null ? [] : [...charactersBySource(withoutMapComment(chunk.code), chunk.map)]))
+    .flatMap((chunk) => (chunk.map === null ? [] : [...charactersBySource(chunk.code, chunk.map)]))
     .map(([source, bytes]) => ({ module: shortName(source), bytes }))
   return {
     minimalClientBytes: sizeOf(all),
@@ -89,6 +90,8 @@ export async function weigh(): Promise<Weighed> {
     firstFrameGzipBytes: sizeOf(first, gzip),
     firstFrameBrotliBytes: sizeOf(first, brotliCompressSync),
     onUseGzipBytes: Object.fromEntries(onUse.map((chunk) => [chunk.name, sizeOf([chunk], gzip)])),
+    withoutPluginGzipBytes: gzipInAll(await buildPage('minimal', false)),
+    usualClientGzipBytes: gzipInAll(await buildPage('usual')),
     modules: modules.sort((a, b) => b.bytes - a.bytes),
   }
 }
@@ -108,6 +111,11 @@ export async function run(args: readonly string[]): Promise<void> {
   table([
     ['only for pages that use it', 'bytes, gzip'],
     ...Object.entries(bytes.onUseGzipBytes).map(([name, size]) => [name, String(size)]),
+  ])
+  table([
+    ['other pages, in all', 'bytes, gzip'],
+    ['a game with the usual features', String(bytes.usualClientGzipBytes)],
+    ["the minimal page without Tickmesh's Vite plugin", String(bytes.withoutPluginGzipBytes)],
   ])
   table([
     ['bytes', 'before the first frame', 'in all'],

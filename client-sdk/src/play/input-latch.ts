@@ -2,7 +2,7 @@
  * Collects the player's input until the next tick: the current value of each held input, and the number of presses. For
  * each kind of press it also remembers what the screen showed at the last one.
  */
-import { type CompiledGame, FULL_TEXTS, mistake, toRaw } from '@tickmesh/shared/internal'
+import { type CompiledGame, FULL_TEXTS, mistake, toRaw, USES_PRESSES } from '@tickmesh/shared/internal'
 import type { ViewStamp } from './playback.ts'
 
 type Sample = Readonly<Record<string, unknown>>
@@ -54,6 +54,7 @@ export class InputLatch {
       levels[i] =
         value === undefined ? level.field.initial : toRaw(level.field, value, this.#strict, `input ${level.name}`)
     }
+    if (!USES_PRESSES) return
     for (let i = 0; i < game.presses.length; i++) {
       const given = sample[game.presses[i]?.name ?? '']
       if (given !== undefined && given !== false && given !== 0)
@@ -64,7 +65,7 @@ export class InputLatch {
   /** Adds presses at the moment of a key event. Throws BAD_ARGUMENT if `name` is not a press of the game. */
   press(name: string, count: number, shown: ViewStamp, nowMs: number): void {
     const press = this.#game.presses.find((known) => known.name === name)
-    if (press === undefined) {
+    if (!USES_PRESSES || press === undefined) {
       throw mistake(
         'BAD_ARGUMENT',
         `the press "${name}"`,
@@ -96,7 +97,7 @@ export class InputLatch {
 
   /** Drops presses that are too old, because no tick has run since. Call this before each tick. */
   dropOld(nowMs: number): void {
-    for (let press = 0; press < this.presses.length; press++) this.#dropOld(press, nowMs)
+    if (USES_PRESSES) for (let press = 0; press < this.presses.length; press++) this.#dropOld(press, nowMs)
   }
 
   #dropOld(press: number, nowMs: number): void {

@@ -19,6 +19,7 @@ import {
   SnapshotRing,
   type SnapshotSource,
   TICK_STAMP,
+  USES_PRESSES,
   type View,
   type World,
 } from '@tickmesh/shared/internal'
@@ -53,7 +54,7 @@ export interface PredictionCounts {
 }
 
 export interface PredictionOptions {
-  readonly events: EventTracker
+  readonly events: EventTracker | undefined
   readonly smoothing: Smoothing
   readonly development: boolean
   /** How many ticks may be simulated again. The client also predicts at most this far ahead of the newest snapshot. */
@@ -92,9 +93,9 @@ export class Prediction {
   readonly #results: SnapshotRing
   readonly #before: Int32Array
   readonly #nextRow: Int32Array
-  readonly #events: EventTracker
+  readonly #events: EventTracker | undefined
   readonly #smoothing: Smoothing
-  readonly #pressOrder: PressOrder
+  readonly #pressOrder: PressOrder | undefined
   /** The server refuses the presses of inputs up to this tick, if it has not applied them yet. */
   #refusedTick = -1
   readonly #isPredicted = (type: CompiledEntity, row: number): boolean => this.#predictsRow(type, row)
@@ -122,7 +123,7 @@ export class Prediction {
     this.#results = new SnapshotRing(KEPT_TICKS, game.worldInts)
     this.#before = new Int32Array(game.worldInts)
     this.#nextRow = new Int32Array(game.inputWidth)
-    this.#pressOrder = new PressOrder(game, this.inputs, seat)
+    if (USES_PRESSES) this.#pressOrder = new PressOrder(game, this.inputs, seat)
     this.#events = options.events
     this.#smoothing = options.smoothing
     const { repeatTicks = development ? 1 : 0 } = options
@@ -131,7 +132,7 @@ export class Prediction {
 
   /** True if a press was to be applied by now, but waits, because the server has applied earlier ones late. */
   get isLate(): boolean {
-    return this.#pressOrder.slotFor(this.tick, this.present) >= 0
+    return (this.#pressOrder?.slotFor(this.tick, this.present) ?? -1) >= 0
   }
 
   get seat(): number {
@@ -162,7 +163,7 @@ export class Prediction {
   #computeTo(tick: number): void {
     while (this.tick < tick) {
       this.#computeTick(++this.tick)
-      this.#events.onSimulated(this.#sim.events, this.tick)
+      this.#events?.onSimulated(this.#sim.events, this.tick)
       this.#repeatTest?.run(this.tick, this.#takenTick, this.#simulate)
       const frame = this.tick > this.#takenTick ? this.#frames.find(this.tick) : undefined
       if (frame !== undefined) this.#takeIn(this.tick, frame)
@@ -224,18 +225,23 @@ export class Prediction {
       sim.setLevels(sim.seat, inputs.rows, inputs.rowOffset(slot))
       this.#setStamp(sim, inputs.stampOffset(slot, TICK_STAMP))
     }
-    // A press is judged by what the screen showed when the player pressed, even if it is applied in a later tick.
-    let pressSlot = this.#pressOrder.slotFor(tick, sim.world.ints)
-    while (pressSlot >= 0 && (inputs.ticks[pressSlot] ?? tick) <= this.#refusedTick) {
-      sim.applyPresses(sim.seat, inputs.rows, inputs.rowOffset(pressSlot), true)
-      pressSlot = this.#pressOrder.slotFor(tick, sim.world.ints)
-    }
-    if (pressSlot >= 0) {
-      this.#setStamp(sim, this.#pressOrder.stampOf(pressSlot, sim.world.ints))
-      sim.applyPresses(sim.seat, inputs.rows, inputs.rowOffset(pressSlot))
-    }
+    if (USES_PRESSES && this.#pressOrder !== undefined) this.#applyPresses(sim, tick, this.#pressOrder)
     sim.step(tick)
     sim.settle()
+  }
+
+  /** A press is judged by what the screen showed when the player pressed, even if it is applied in a later tick. */
+  #applyPresses(sim: Simulation, tick: number, order: PressOrder): void {
+    const { inputs } = this
+    let pressSlot = order.slotFor(tick, sim.world.ints)
+    while (pressSlot >= 0 && (inputs.ticks[pressSlot] ?? tick) <= this.#refusedTick) {
+      sim.applyPresses(sim.seat, inputs.rows, inputs.rowOffset(pressSlot), true)
+      pressSlot = order.slotFor(tick, sim.world.ints)
+    }
+    if (pressSlot >= 0) {
+      this.#setStamp(sim, order.stampOf(pressSlot, sim.world.ints))
+      sim.applyPresses(sim.seat, inputs.rows, inputs.rowOffset(pressSlot))
+    }
   }
 
   #setStamp(sim: Simulation, at: number): void {
@@ -270,7 +276,7 @@ export class Prediction {
   /** Compares a snapshot with the prediction, and corrects it. Then the caller must confirm or withdraw events. */
   onSnapshot(tick: number, snapshot: Int32Array): void {
     this.#snapshotTick = tick
-    if (this.inputs.newestTick < 0) this.#countOn(snapshot)
+    if (USES_PRESSES && this.inputs.newestTick < 0) this.#countOn(snapshot)
     if (tick > this.tick && tick <= this.inputTick && this.tick >= 0) return
     if (tick > this.inputTick) this.inputTick = tick
     this.#takeIn(tick, snapshot)
@@ -289,7 +295,7 @@ export class Prediction {
     this.#takenTick = tick
     const predicted = this.#results.find(tick)
     if (predicted !== undefined && tick <= this.tick && this.isAsPredicted(tick, predicted, snapshot)) {
-      this.#events.keepPass(tick)
+      this.#events?.keepPass(tick)
       this.counts.skippedTicks += this.tick - tick
       return
     }
@@ -297,12 +303,12 @@ export class Prediction {
     this.#sim.world.load(snapshot)
     if (predicted !== undefined && tick <= this.tick && this.#differs(predicted)) this.counts.rollbacks++
     this.#results.put(tick, snapshot)
-    this.#events.beginPass()
+    this.#events?.beginPass()
     if (tick >= this.tick) {
       this.tick = tick
     } else {
       for (let next = tick + 1; next <= this.tick; next++) this.#computeTick(next)
-      this.#events.onSimulated(this.#sim.events, tick + 1, this.tick)
+      this.#events?.onSimulated(this.#sim.events, tick + 1, this.tick)
       this.counts.resimulatedTicks += this.tick - tick
     }
     if (predicted === undefined) return

@@ -2,7 +2,7 @@
  * The part of a room that runs in the client: runs its ticks, and takes in the server's snapshots. Clock, timers and
  * display are passed in, so the same code runs in browsers, in bots and on virtual time.
  */
-import { type CompiledGame, type FrameHead, packControl } from '@tickmesh/shared/internal'
+import { type CompiledGame, type FrameHead, packControl, USES_EVENTS } from '@tickmesh/shared/internal'
 import type { OwnerChange } from '../session/reconnects.ts'
 import type { ClientHost } from './client-host.ts'
 import type { ClockSync } from './clock-sync.ts'
@@ -35,7 +35,8 @@ export class RoomClient {
   readonly snapshots: ReceivedSnapshots
   readonly prediction: Prediction
   readonly display: Display
-  readonly events: EventTracker
+  /** Undefined if the game has no events. */
+  readonly events: EventTracker | undefined
   readonly latch: InputLatch
   readonly lead: LeadController
   readonly timeline: Timeline
@@ -63,8 +64,10 @@ export class RoomClient {
     this.timeline = new Timeline(clock, options.epochMs, this.#tickMs)
     this.snapshots = new ReceivedSnapshots(game, options.seat)
     const smoothing = new Smoothing(game)
-    this.events = new EventTracker(game, options.events)
-    this.events.seat = options.seat
+    if (USES_EVENTS && game.events.length > 0) {
+      this.events = new EventTracker(game, options.events)
+      this.events.seat = options.seat
+    }
     this.prediction = new (options.prediction ?? Prediction)(game, options.seat, this.snapshots, {
       ...options,
       events: this.events,
@@ -94,7 +97,7 @@ export class RoomClient {
     if (owner !== 'same') {
       snapshots.clear(tick)
       this.display.playback.forgetAfter(tick)
-      events.forgetAfter(owner === 'moved' ? tick : Math.min(tick, events.committedTick))
+      events?.forgetAfter(owner === 'moved' ? tick : Math.min(tick, events.committedTick))
       counts.newestHead = Math.min(counts.newestHead, tick)
     }
     this.lead.follow(leadOptions(this.#link))
@@ -118,7 +121,7 @@ export class RoomClient {
     this.#dropOldEvents(nowMs)
     const { newestTick } = this.snapshots
     const { playback } = this.display
-    this.events.finish(newestTick)
+    this.events?.finish(newestTick)
     playback.lastTick = newestTick
     return Math.max(0, Math.min(playback.delayMs, (newestTick - playback.viewTick) * this.#tickMs))
   }
@@ -135,7 +138,7 @@ export class RoomClient {
     if (!snapshots.readHead(bytes)) return false
     this.timeline.received(nowMs)
     this.#dropOldEvents(nowMs)
-    if (snapshots.behind < UNKNOWN_BEHIND) this.events.committed(head.tick - snapshots.behind)
+    if (snapshots.behind < UNKNOWN_BEHIND) this.events?.committed(head.tick - snapshots.behind)
     const serverSentMs = this.timeline.tickZeroMs + head.tick * this.#tickMs + head.sendOffsetMs
     this.#clock.onServerTime(serverSentMs, nowMs)
     // The head tells something even if the snapshot itself arrives too late.
@@ -157,6 +160,7 @@ export class RoomClient {
   }
 
   #dropOldEvents(nowMs: number): void {
+    if (this.events === undefined) return
     const shownTick = this.timeline.tickAt(nowMs) - this.display.playback.delayMs / this.#tickMs
     this.events.oldestTick = Math.floor(shownTick) - this.#game.tickRate
   }
@@ -195,7 +199,7 @@ export class RoomClient {
     const { snapshots, prediction, events, lead } = this
     const { playback } = this.display
     const clock = this.#clock
-    if (baselineTick < 0) events.onGap(tick)
+    if (baselineTick < 0) events?.onGap(tick)
     this.#sender.received(tick, nowMs)
     this.counts.frames++
     const sentMs = this.timeline.tickZeroMs + tick * this.#tickMs
@@ -208,9 +212,9 @@ export class RoomClient {
     const aheadMs = (prediction.maxAheadTicks + prediction.inputDelayTicks) * this.#tickMs
     lead.boundTo(Math.max(aheadMs / 2, aheadMs - clock.delayMs / 2 - 2000 / this.#game.snapshotRate))
     playback.onSnapshot(tick, latenessMs, nowMs)
-    events.onServer(snapshots.events, tick, events.committedTick)
+    events?.onServer(snapshots.events, tick, events.committedTick)
     if (this.inStep(nowMs)) prediction.onSnapshot(tick, snapshots.newest)
-    events.withdraw(tick, prediction.isLate)
+    events?.withdraw(tick, prediction.isLate)
     this.runTicks(nowMs)
     this.#acknowledge(nowMs)
   }
@@ -314,7 +318,7 @@ export class RoomClient {
     const { playback } = this.display
     this.counts.drawnFrames++
     if (playback.starved) this.counts.starvedFrames++
-    this.events.playUntil(playback.viewTick)
+    this.events?.playUntil(playback.viewTick)
     return true
   }
 

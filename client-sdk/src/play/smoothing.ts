@@ -11,6 +11,7 @@ import {
   findRow,
   HEADER_COUNTS,
   TELEPORT_MASK,
+  USES_ANGLES,
   type World,
 } from '@tickmesh/shared/internal'
 
@@ -95,7 +96,7 @@ export class Smoothing {
       if (gap === 0) continue
       changed = true
       if (!field.field.smooth || field.field.kind === 'float32' || teleported) continue
-      if (field.field.kind === 'angle') gap = wrap(gap, field.field.rawMax + 1)
+      if (USES_ANGLES && field.field.kind === 'angle') gap = wrap(gap, field.field.rawMax + 1)
       if (known === undefined) {
         known = { typeIndex: type.index, raw: new Float64Array(type.fields.length), past: false }
         this.#offsets.set(id, known)
@@ -164,7 +165,8 @@ export class Smoothing {
         const at = field.offset + row
         const value = Math.round((world.ints[at] ?? 0) + offset)
         const { rawMin, rawMax, kind } = field.field
-        world.ints[at] = kind === 'angle' ? wrap(value, rawMax + 1) : Math.min(rawMax, Math.max(rawMin, value))
+        world.ints[at] =
+          USES_ANGLES && kind === 'angle' ? wrap(value, rawMax + 1) : Math.min(rawMax, Math.max(rawMin, value))
       }
     }
   }

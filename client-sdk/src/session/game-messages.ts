@@ -1,17 +1,19 @@
 /** Encodes the game's messages to the server. Those from the server wait here until the page listens for them. */
+import type { NetError } from '@tickmesh/shared'
 import {
   type CompiledGame,
-  type CompiledMessage,
   decodeMessage,
   encodeMessage,
   FULL_TEXTS,
   mistake,
   packControl,
+  USES_MESSAGES,
 } from '@tickmesh/shared/internal'
 import { type Listeners, listenersOf } from '../listeners.ts'
 import type { Unsubscribe } from '../room.ts'
 
 type Values = Readonly<Record<string, unknown>>
+type Declared = readonly { readonly name: string }[]
 
 /** At most this many messages, of this many bytes in total, wait until the page listens. Later ones are dropped. */
 const MAX_UNHEARD = 8_192
@@ -38,6 +40,7 @@ export class GameMessages {
 
   /** Returns false if the message does not match the game's definition. */
   receive(index: number, sent: unknown, byteLength = 0): boolean {
+    if (!USES_MESSAGES) return false
     const declared = this.#game.toClient[index]
     const values = declared === undefined ? undefined : decodeMessage(declared, sent)
     if (declared === undefined || values === undefined) return false
@@ -70,7 +73,7 @@ export class GameMessages {
   on(name: string, listener: (values: Values) => void): Unsubscribe {
     checkDeclared('message to the client', name, this.#game.toClient)
     const unsubscribe = listenersOf(this.#listeners, name).add(listener)
-    queueMicrotask(() => this.#reportUnhandled(name))
+    if (USES_MESSAGES) queueMicrotask(() => this.#reportUnhandled(name))
     return unsubscribe
   }
 
@@ -87,8 +90,8 @@ export class GameMessages {
   /** Encodes a message to the server. Throws BAD_ARGUMENT for a name that the game does not declare. */
   pack(name: string, values: Values): Uint8Array {
     const { toServer } = this.#game
-    checkDeclared('message', name, toServer)
-    const declared = toServer.find((message) => message.name === name) as CompiledMessage
+    const declared = toServer.find((message) => message.name === name)
+    if (!USES_MESSAGES || declared === undefined) throw undeclared('message', name, toServer)
     return packControl({ t: 'msg', i: declared.index, v: encodeMessage(declared, values) })
   }
 
@@ -100,9 +103,12 @@ export class GameMessages {
 }
 
 /** Throws BAD_ARGUMENT for a name that the game does not declare. `what` is the kind of name, for the error message. */
-export function checkDeclared(what: string, name: string, declared: readonly { readonly name: string }[]): void {
-  if (declared.some((known) => known.name === name)) return
-  throw mistake(
+export function checkDeclared(what: string, name: string, declared: Declared): void {
+  if (!declared.some((known) => known.name === name)) throw undeclared(what, name, declared)
+}
+
+function undeclared(what: string, name: string, declared: Declared): NetError {
+  return mistake(
     'BAD_ARGUMENT',
     `the ${what} "${name}"`,
     FULL_TEXTS && [

@@ -1,6 +1,9 @@
 /** Resolves the names of a game definition to numbers and memory offsets. */
+
 import { checkDefinition, checkWorldSize } from '#check-definition'
+import { USES_MOTION } from '../features.ts'
 import { hashText } from '../wire/bytes/hash.ts'
+import { checkFeatures } from './check-features.ts'
 import { compileEntity } from './compile-entity.ts'
 import { compileInputs, markShared } from './compile-input.ts'
 import {
@@ -35,7 +38,7 @@ export function compileGame(definition: UntypedDefinition): CompiledGame {
     maxPlayers,
     seatRows,
     seatBase,
-    levels: markShared(levels, entities, 1 / tickRate),
+    levels: USES_MOTION ? markShared(levels, entities, 1 / tickRate) : levels,
     presses,
     sticks,
     inputWidth,
@@ -54,7 +57,9 @@ export function compileGame(definition: UntypedDefinition): CompiledGame {
     opaque: definition.opaque,
     worldInts,
   }
-  return Object.freeze({ ...unhashed, schemaHash: hashText(schemaText(unhashed)) })
+  const schema = schemaText(unhashed)
+  checkFeatures(unhashed, schema)
+  return Object.freeze({ ...unhashed, schemaHash: hashText(schema) })
 }
 
 /** The greatest divisor of the tick rate that is not above 20, or the tick rate itself if it has none that fits. */

@@ -3,6 +3,8 @@
  * within its range. The snapshot codec predicts positions with the same formula (wire/snapshots/snapshot-values.ts), so
  * change both together.
  */
+import { USES_LINEAR } from '../features.ts'
+import { leftOut } from './check-features.ts'
 import type { CompiledEntity, CompiledField } from './compiled.ts'
 import { angleShift, ROUNDING } from './quantize.ts'
 
@@ -31,6 +33,7 @@ export function linearMotion(
   fields: readonly CompiledField[],
   pairs: CompiledEntity['linear'],
 ): NonNullable<CompiledEntity['motion']> {
+  if (!USES_LINEAR) throw leftOut('linear')
   const columns = pairs.map((pair) => ({
     position: fields[pair.position] as CompiledField,
     velocity: fields[pair.velocity] as CompiledField,

@@ -1,4 +1,5 @@
 /** Lag compensation: the world as a player's screen showed it, and what a ray or a circle hits in it. */
+import { USES_MOTION } from '../features.ts'
 import { COLUMN_ID, type CompiledGame } from '../game/compiled.ts'
 import type { Hit, HitFinder, RayQuery, Target } from '../math/hit-finder.ts'
 import { advanceByMotion } from '../world/advance.ts'
@@ -43,7 +44,7 @@ export function worldAtStamp(
   }
   out.load(a)
   const ticks = Math.min(fraction, MAX_EXTRAPOLATED_TICKS)
-  for (let tick = 0; tick < ticks; tick++) advanceByMotion(out, 1 / out.game.tickRate)
+  if (USES_MOTION) for (let tick = 0; tick < ticks; tick++) advanceByMotion(out, 1 / out.game.tickRate)
   return true
 }
 

@@ -3,6 +3,7 @@
  * `step`. On the server, then carry out the `commands`. At the end, call `settle`. The same state and inputs give the
  * same result on every machine.
  */
+import { USES_PRESSES, USES_STICKS } from '../features.ts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -100,6 +101,7 @@ export class Simulation {
     const { game, world } = this
     for (let level = 0; level < game.levels.length; level++)
       world.ints[levelOffset(game, level) + seat] = row[at + level] ?? 0
+    if (!USES_STICKS) return
     for (let i = 0; i < game.sticks.length; i++) {
       const x = game.sticks[i] ?? 0
       shorten(world.ints, levelOffset(game, x) + seat, levelOffset(game, x + 1) + seat, game.levels[x]?.field.rawMax)
@@ -115,6 +117,7 @@ export class Simulation {
    * `refuse`, the presses are counted, but have no effect.
    */
   applyPresses(seat: number, row: Int32Array, at: number, refuse = false): number {
+    if (!USES_PRESSES) return 0
     const { game, world, inputs } = this
     const presses = game.presses.length
     let all = 0

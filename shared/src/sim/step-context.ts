@@ -1,6 +1,9 @@
 /** What a game's `step` functions get as `ctx`: events, commands, spawns, rewinding and random numbers. */
+
 import { FULL_TEXTS } from '#texts'
 import type { NetError } from '../error.ts'
+import { USES_COMMANDS, USES_EVENTS, USES_SEEN_BY } from '../features.ts'
+import { leftOut } from '../game/check-features.ts'
 import type { CompiledGame, CompiledRecord } from '../game/compiled.ts'
 import { fromRaw, toRaw } from '../game/quantize.ts'
 import { hashRandom } from '../math/random.ts'
@@ -11,8 +14,9 @@ import { EVENT_FIELDS, type EventLog } from '../world/event-log.ts'
 import { refuse, UNLOCKED } from '../world/row-view.ts'
 import { makeKey } from '../world/spawn-key.ts'
 import type { World } from '../world/world.ts'
-import { makePastWorld, type SeatViews, SeenWorld, type SnapshotSource, worldAtStamp } from './seen-world.ts'
-import { STAMP_WIDTH, type TickInputs } from './tick-inputs.ts'
+import { PastWorld } from './past-world.ts'
+import type { SeatViews, SeenWorld, SnapshotSource } from './seen-world.ts'
+import type { TickInputs } from './tick-inputs.ts'
 
 type Values = Readonly<Record<string, unknown>>
 type RecordField = CompiledRecord['fields'][number]
@@ -59,10 +63,7 @@ export class Context {
   readonly #inputs: TickInputs
   readonly #events: EventLog
   readonly #options: ContextOptions
-  readonly #past: World
-  readonly #seen: SeenWorld
-  #pastSeat = -1
-  readonly #pastStamp = new Int32Array(STAMP_WIDTH).fill(-1)
+  readonly #past: PastWorld | undefined
   readonly #eventIndex: ReadonlyMap<string, CompiledRecord>
   readonly #commandIndex: ReadonlyMap<string, CompiledRecord>
   #entityId = 0
@@ -76,8 +77,7 @@ export class Context {
     this.predicting = options.predicting
     this.dt = 1 / this.game.tickRate
     this.world = live.byName
-    this.#past = makePastWorld(this.game, options.strict, options.predicting)
-    this.#seen = new SeenWorld(this.#past)
+    if (USES_SEEN_BY) this.#past = new PastWorld(live, inputs, options)
     this.#eventIndex = new Map(this.game.events.map((event) => [event.name, event]))
     this.#commandIndex = new Map(this.game.commands.map((command) => [command.name, command]))
     this.spawned = new Uint8Array(this.game.seatRows)
@@ -90,7 +90,7 @@ export class Context {
     this.commands.length = 0
     this.spawned.fill(0)
     this.emitted.fill(0)
-    this.#pastStamp[0] = -1
+    this.#past?.forget()
     this.actFor(0, 0)
   }
 
@@ -129,7 +129,7 @@ export class Context {
 
   emit(name: string, values: Values = NO_VALUES): void {
     const event = this.#eventIndex.get(name)
-    if (event === undefined) throw unknown('event', name, this.#eventIndex.keys())
+    if (!USES_EVENTS || event === undefined) throw unknown('event', name, this.#eventIndex.keys())
     const at = this.#events.add(this.tick, event.index, this.#nextKey(this.emitted, event.index))
     if (at < 0) return
     for (let i = 0; i < event.fields.length; i++) {
@@ -145,7 +145,7 @@ export class Context {
 
   command(name: string, values: Values = NO_VALUES): void {
     const command = this.#commandIndex.get(name)
-    if (command === undefined) throw unknown('command', name, this.#commandIndex.keys())
+    if (!USES_COMMANDS || command === undefined) throw unknown('command', name, this.#commandIndex.keys())
     if (this.predicting) return
     if (this.commands.length >= MAX_COMMANDS) {
       this.droppedCommands++
@@ -175,28 +175,8 @@ export class Context {
   }
 
   seenBy(entity: View): SeenWorld {
-    const at = entity.owner * STAMP_WIDTH
-    const { stamps } = this.#inputs
-    const older = stamps[at] ?? -1
-    const newer = stamps[at + 1] ?? -1
-    const fraction = stamps[at + 2] ?? 0
-    const { views } = this
-    const pastStamp = this.#pastStamp
-    const seat = views === undefined ? 0 : entity.owner
-    const isIt = pastStamp[0] === older && pastStamp[1] === newer && pastStamp[2] === fraction
-    if (older >= 0 && isIt && this.#pastSeat === seat) return this.#shown(this.#past)
-    const source = views?.of(seat) ?? this.#options.snapshots
-    if (older < 0 || !worldAtStamp(source, older, newer, fraction, this.#past)) return this.#shown(this.#live)
-    this.#pastSeat = seat
-    pastStamp[0] = older
-    pastStamp[1] = newer
-    pastStamp[2] = fraction
-    return this.#shown(this.#past)
-  }
-
-  #shown(world: World): SeenWorld {
-    this.#seen.show(world)
-    return this.#seen
+    if (this.#past === undefined) throw leftOut('ctx.seenBy')
+    return this.#past.seenBy(entity.owner, this.views)
   }
 
   random(): number {

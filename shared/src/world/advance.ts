@@ -2,6 +2,7 @@
  * Moves entities by their type's `motion`, with the inputs that their owners hold. Clients use it to keep entities
  * moving when no newer snapshot has arrived.
  */
+import { USES_MOTION } from '../features.ts'
 import { COLUMN_FLAGS, COLUMN_OWNER, type CompiledEntity, FLAG_ASLEEP, FLAG_DEAD } from '../game/compiled.ts'
 import type { View } from './entity-view.ts'
 import { UNLOCKED } from './row-view.ts'
@@ -13,7 +14,7 @@ import type { World } from './world.ts'
  */
 export function moveEntity(world: World, type: CompiledEntity, view: View, dt: number): void {
   const { motion } = type
-  if (motion === undefined) return
+  if (!USES_MOTION || motion === undefined) return
   const { locked } = view
   if (locked !== UNLOCKED) view.locked = UNLOCKED
   world.clamping = true

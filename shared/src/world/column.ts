@@ -5,7 +5,9 @@
  * The getters and setters of numbers are tiny on purpose: V8 always inlines functions of up to 27 bytes of bytecode,
  * and only inlined ones return numbers without allocating. Everything else is in functions of its own.
  */
+
 import { FULL_TEXTS } from '#texts'
+import { USES_ANGLES, USES_BOOLS, USES_ENUMERATIONS, USES_FLAGS, USES_FLOATS, USES_HIDDEN_FIELDS } from '../features.ts'
 import type { AnyField } from '../game/field.ts'
 import { angleShift, fitsFloat, ROUNDING, rangeError } from '../game/quantize.ts'
 import { mistake } from '../mistake.ts'
@@ -236,11 +238,12 @@ export function defineColumn(
   const column = { place, field, offset }
   const isHidden = field.visibility === 'server'
   const target = isHidden ? {} : proto
-  if (field.kind === 'angle') defineAngle(target, name, column)
-  else if (field.kind === 'bool') defineBool(target, name, column)
-  else if (field.kind === 'float32') defineFloat(target, name, column)
-  else if (field.kind === 'enumeration') defineEnumeration(target, name, column)
-  else if (field.kind === 'flags') defineFlags(target, name, column, makers.push(flagSetMaker(column)) - 1)
+  if (USES_ANGLES && field.kind === 'angle') defineAngle(target, name, column)
+  else if (USES_BOOLS && field.kind === 'bool') defineBool(target, name, column)
+  else if (USES_FLOATS && field.kind === 'float32') defineFloat(target, name, column)
+  else if (USES_ENUMERATIONS && field.kind === 'enumeration') defineEnumeration(target, name, column)
+  else if (USES_FLAGS && field.kind === 'flags')
+    defineFlags(target, name, column, makers.push(flagSetMaker(column)) - 1)
   else defineNumber(target, name, column)
-  if (isHidden) hideOnClients(proto, name, column, Object.getOwnPropertyDescriptor(target, name))
+  if (USES_HIDDEN_FIELDS && isHidden) hideOnClients(proto, name, column, Object.getOwnPropertyDescriptor(target, name))
 }

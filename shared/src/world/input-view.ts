@@ -2,7 +2,9 @@
  * The objects through which game code reads a player's inputs: `input` in steps, and `held` in motions. They are
  * read-only.
  */
+
 import { FULL_TEXTS } from '#texts'
+import { USES_PRESSES } from '../features.ts'
 import { type CompiledGame, type CompiledLevel, SEAT_LEVELS } from '../game/compiled.ts'
 import { mistake } from '../mistake.ts'
 import { defineColumn } from './column.ts'
@@ -67,6 +69,7 @@ export function makeInputClass(game: CompiledGame): SeatViewClass {
     }
   }
   defineLevels(Input.prototype, makers, game, game.levels)
+  if (!USES_PRESSES) return Input
   const count = game.presses.length
   for (const { name, index } of game.presses) {
     Object.defineProperty(Input.prototype, name, {

@@ -2,6 +2,7 @@
  * Computes the world between two snapshots. Clients draw with this function and the server judges shots with it, so
  * both see exactly the same integers.
  */
+import { USES_ANGLES, USES_FLOATS } from '../features.ts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -30,8 +31,8 @@ function mixRaw(compiled: CompiledField, a: number, b: number, fraction: number)
   const { field } = compiled
   // Return early: the calculation below would turn a float of -0 into 0.
   if (a === b || fraction === 0) return a
-  if (field.kind === 'float32') return mixFloat(a, b, fraction)
-  if (field.kind === 'angle') {
+  if (USES_FLOATS && field.kind === 'float32') return mixFloat(a, b, fraction)
+  if (USES_ANGLES && field.kind === 'angle') {
     const span = field.rawMax - field.rawMin + 1
     let turn = b - a
     if (turn > field.rawMax) turn -= span

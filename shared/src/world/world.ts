@@ -3,7 +3,9 @@
  * Entities are sorted by id, and every machine steps them in this order. During a tick, new entities are added at the
  * end. When the tick ends, `settle` sorts them in.
  */
+
 import { FULL_TEXTS } from '#texts'
+import { USES_MOTION } from '../features.ts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -60,7 +62,8 @@ function viewClasses(game: CompiledGame): ViewClasses {
   let classes = classesOf.get(game)
   if (classes === undefined) {
     const entities = game.entities.map(makeViewClass)
-    classes = { entities, input: makeInputClass(game), held: makeHeldClass(game) }
+    const input = makeInputClass(game)
+    classes = { entities, input, held: USES_MOTION ? makeHeldClass(game) : input }
     classesOf.set(game, classes)
   }
   return classes

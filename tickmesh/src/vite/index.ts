@@ -1,2 +1,2 @@
 /** `tickmesh/vite`: the Vite plugin that runs the game's server beside the dev server. */
-export { tickmesh } from './plugin.ts'
+export { type PluginOptions, tickmesh } from './plugin.ts'

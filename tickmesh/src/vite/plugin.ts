@@ -12,9 +12,18 @@ import { environments, GAME_ENVIRONMENT, gameEnvironmentOf, importGame } from '.
 import { GameReloader } from './game-reloader.ts'
 import { consoleScript, logToPages } from './page-console.ts'
 import { isProblem, serverLog } from './server-log.ts'
+import { shrinkPage } from './shrink/shrink-page.ts'
 
 interface RunningGame extends ServedGame {
   close(): Promise<void>
+}
+
+export interface PluginOptions {
+  /**
+   * True by default: the build of a page leaves out the parts of Tickmesh that its code never names, and shortens
+   * Tickmesh's internal names. Set false if the page gets its game's definition or code from outside of its bundle.
+   */
+  readonly shrink?: boolean
 }
 
 const NAME = 'tickmesh'
@@ -22,17 +31,22 @@ const NAME = 'tickmesh'
 const SAVING_MS = 200
 
 /** Runs the server of your game beside Vite's dev server. `tickmesh dev` adds this plugin by itself. */
-export function tickmesh(): Plugin {
+export function tickmesh({ shrink = true }: PluginOptions = {}): Plugin {
   let reloader: GameReloader<GameModule, RunningGame> | undefined
   /** False if the project's configuration has this plugin already, and a command has added it once more. */
   let isFirst = true
   const plugin: Plugin = {
     name: NAME,
+    ...shrinkPage(() => shrink && isFirst),
     config(config, { command }) {
       const plugins: readonly unknown[] = config.plugins ?? []
       isFirst = plugins.flat(Number.POSITIVE_INFINITY).find(isTickmesh) === plugin
       if (!isFirst) return undefined
       return {
+        // The polyfill only lets Safari 16 fetch chunks a little earlier.
+        ...(shrink && config.build?.modulePreload === undefined
+          ? { build: { modulePreload: { polyfill: false } } }
+          : {}),
         environments: environments(command === 'build' ? findGameFile(config.root ?? process.cwd()) : undefined),
       }
     },

@@ -2,7 +2,9 @@
  * Encodes the inputs of the newest ticks for the server. Section 7 of PROTOCOL.md describes the format. The decoder is
  * in another file, so that browsers do not load it.
  */
+
 import { assert } from '../../error.ts'
+import { USES_PRESSES } from '../../features.ts'
 import type { CompiledGame } from '../../game/compiled.ts'
 import { BitWriter } from '../bytes/bit-writer.ts'
 import type { ByteWriter } from '../bytes/byte-writer.ts'
@@ -63,8 +65,10 @@ export class InputEncoder {
       if (slot < 0) continue
       this.#writeLevels(ring, slot, before)
       this.stampCodec.write(bits, ring.stamps, ring.stampOffset(slot, TICK_STAMP))
-      if (before < 0) this.#writeFirstPresses(ring, slot, head.wideCounters ? 16 : 8)
-      else this.#writePresses(ring, slot, before)
+      if (USES_PRESSES) {
+        if (before < 0) this.#writeFirstPresses(ring, slot, head.wideCounters ? 16 : 8)
+        else this.#writePresses(ring, slot, before)
+      }
       before = slot
     }
     bits.finish()

@@ -2,7 +2,9 @@
  * Decodes snapshots on clients. It never throws, whatever the bytes are, and always ends after a limited time. If it
  * refuses a frame, the baseline stays valid, but the caller must discard `out` and the frame's events.
  */
+
 import { assert } from '../../error.ts'
+import { USES_HIDDEN_FIELDS, USES_LINEAR, USES_MOTION, USES_PRESSES } from '../../features.ts'
 import type { CompiledGame } from '../../game/compiled.ts'
 import { FLAG_ASLEEP, HEADER_COUNTS, HEADER_NEXT_ID, HEADER_SEED, HEADER_TICK } from '../../game/compiled.ts'
 import type { EventLog } from '../../world/event-log.ts'
@@ -120,11 +122,14 @@ export class SnapshotDecoder {
     if (baseline !== undefined && !this.#readTrends(age, baselineTick, earlier)) return 'check-failed'
     decodePresence(decoder, table, layout, baseline, out)
     timeline.begin(baseline, out, baseline === undefined ? 1 : windowTicks)
-    if (!decodeLevels(decoder, table, age, layout, timeline, out)) return 'malformed'
-    timeline.show(timeline.steps - 1, out)
+    // Snapshots contain only the inputs that `motion` functions read.
+    if (USES_MOTION) {
+      if (!decodeLevels(decoder, table, age, layout, timeline, out)) return 'malformed'
+      timeline.show(timeline.steps - 1, out)
+    }
     if (!this.#events.decode(decoder, table, age, events, baselineTick, tick)) return 'malformed'
     if (baseline !== undefined) {
-      for (let index = 0; index < layout.types.length; index++) this.#readPlain(index)
+      if (USES_MOTION) for (let index = 0; index < layout.types.length; index++) this.#readPlain(index)
       this.#expectation.advance(baseline, timeline)
     }
     for (let index = 0; index < layout.types.length; index++) {
@@ -166,7 +171,7 @@ export class SnapshotDecoder {
       const level = layout.hiddenLevels[l]
       if (level !== undefined) out.fill(level.initial, level.offset, level.offset + seatRows)
     }
-    for (let p = 0; p < layout.pressOffsets.length; p++) {
+    for (let p = 0; USES_PRESSES && p < layout.pressOffsets.length; p++) {
       const from = layout.pressOffsets[p] ?? 0
       out.fill(0, from, from + seatRows)
     }
@@ -226,7 +231,7 @@ export class SnapshotDecoder {
       const oldId = k < keptCount && baseline !== undefined ? (baseline[plan.ids + from] ?? 0) : Infinity
       const newId = c < cameCount ? (came[c] ?? 0) : Infinity
       if (oldId === newId || decoder.overrun > READ_AHEAD) return false
-      for (let h = 0; h < plan.hidden.length; h++)
+      for (let h = 0; USES_HIDDEN_FIELDS && h < plan.hidden.length; h++)
         out[(plan.hidden[h]?.offset ?? 0) + row] = plan.hidden[h]?.initial ?? 0
       if (oldId < newId && baseline !== undefined) {
         k++
@@ -383,7 +388,7 @@ export class SnapshotDecoder {
   ): number {
     // Check for -1 first: reading an array at -1 is slow.
     const velocity = field.velocity < 0 ? undefined : plan.fields[field.velocity]
-    if (velocity !== undefined && this.motionTypes[plan.index] === 1) {
+    if (USES_LINEAR && velocity !== undefined && this.motionTypes[plan.index] === 1) {
       const before = baseline[velocity.offset + from] ?? 0
       const speed = out[velocity.offset + row] ?? 0
       if (speed !== before) {

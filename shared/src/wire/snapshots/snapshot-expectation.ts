@@ -3,6 +3,7 @@
  * owners held. Encoder and decoder must get the same result. So if a motion throws, both keep the changes that it has
  * made.
  */
+import { USES_FLOATS, USES_MOTION } from '../../features.ts'
 import { HEADER_COUNTS } from '../../game/compiled.ts'
 import { World } from '../../world/world.ts'
 import { CODING_FLOAT, type SnapshotLayout, type TypePlan } from './snapshot-layout.ts'
@@ -41,7 +42,7 @@ export class Expectation {
       this.copyRows(plan, baseline)
       if (this.byMotion[index] === 1) any = true
     }
-    if (!any) return
+    if (!USES_MOTION || !any) return
     for (let step = 0; step < timeline.steps; step++) {
       timeline.show(step, this.scratch.ints)
       for (let index = 0; index < types.length; index++) {
@@ -52,7 +53,7 @@ export class Expectation {
     }
     for (let index = 0; index < types.length; index++) {
       const plan = types[index]
-      if (plan !== undefined && this.byMotion[index] === 1) this.restoreFloats(plan, baseline)
+      if (USES_FLOATS && plan !== undefined && this.byMotion[index] === 1) this.#restoreFloats(plan, baseline)
     }
   }
 
@@ -71,7 +72,7 @@ export class Expectation {
     }
   }
 
-  private restoreFloats(plan: TypePlan, baseline: Int32Array): void {
+  #restoreFloats(plan: TypePlan, baseline: Int32Array): void {
     const { ints } = this.scratch
     const count = ints[HEADER_COUNTS + plan.index] ?? 0
     for (let i = 0; i < plan.fields.length; i++) {

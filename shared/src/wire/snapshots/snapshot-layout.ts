@@ -5,6 +5,7 @@
  * numbers in the interfaces below, such as `fresh` and `moved`, are indexes in this list. Sections 10 and 11 of
  * PROTOCOL.md say what each bit model is for.
  */
+import { USES_EVENTS, USES_LINEAR, USES_MOTION } from '../../features.ts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -237,7 +238,7 @@ function publicFields(type: CompiledEntity, shared: ContextList, age: ContextLis
   const order = codingOrder(type)
   return order.map((place, at): FieldPlan => {
     const { field, offset } = type.fields[place] as (typeof type.fields)[number]
-    const velocity = order.indexOf(steadyVelocity(type, place))
+    const velocity = USES_LINEAR ? order.indexOf(steadyVelocity(type, place)) : -1
     const models = { fresh: shared.residual(0.5), moved: age.residual(0.2) }
     return fieldPlan(field, offset, models, {
       velocity: velocity < at ? velocity : -1,
@@ -316,10 +317,10 @@ export function makeLayout(game: CompiledGame): SnapshotLayout {
   const plans = {
     game,
     types: game.entities.map((type) => typePlan(type, shared, tail, age)),
-    levels: levelPlans(game, shared, age),
+    levels: USES_MOTION ? levelPlans(game, shared, age) : [],
     hiddenLevels: hiddenLevels.map(({ field, index }) => ({ offset: seatColumn(index), initial: field.initial })),
     pressOffsets: game.presses.map(({ index }) => seatColumn(game.levels.length + index)),
-    events: eventPlans(game, shared),
+    events: USES_EVENTS ? eventPlans(game, shared) : [],
     eventBits,
     seatBits: bitsFor(game.seatRows),
     seed: shared.residual(0.05),

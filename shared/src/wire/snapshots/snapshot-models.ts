@@ -2,6 +2,7 @@
  * The bit models (probabilities) of a snapshot codec. They adapt while a frame is coded, and are set back to their
  * start values before the next one.
  */
+import { USES_PRIOR } from '../../features.ts'
 import type { ModelTable } from '../bytes/bit-model.ts'
 import { applyLearnedPrior } from './learned-prior.ts'
 import { parsePrior } from './prior.ts'
@@ -22,7 +23,7 @@ export class SnapshotModels {
   /** Throws BAD_DEFINITION if the game's `prior` is damaged or does not fit the game's definition. */
   constructor(layout: SnapshotLayout) {
     const { prior } = layout.game
-    this.#prior = prior === '' ? layout.untrained : parsePrior(prior, layout.modelCount).models
+    this.#prior = USES_PRIOR && prior !== '' ? parsePrior(prior, layout.modelCount).models : layout.untrained
     this.#start = this.#prior.slice()
     this.table = new Uint32Array(layout.modelCount)
     this.tailBase = layout.sharedModels

@@ -2,6 +2,7 @@
  * Encodes and decodes the private part of a snapshot message: fields that only an entity's owner may see, and how often
  * the player has pressed each button. It takes no bytes if nothing changed, and otherwise ends with a 16-bit check.
  */
+import { USES_HIDDEN_FIELDS, USES_PRESSES } from '../../features.ts'
 import { HEADER_COUNTS } from '../../game/compiled.ts'
 import { findRow } from '../../world/rows.ts'
 import type { BitSink } from '../bytes/bit-model.ts'
@@ -116,14 +117,14 @@ export function decodeTailFields(
   const { table, tailBase } = models
   const any = decoder.decodeBit(table, tailBase + layout.tailAny) === 1
   let hash = seat
-  for (let p = 0; p < layout.pressOffsets.length; p++) {
+  for (let p = 0; USES_PRESSES && p < layout.pressOffsets.length; p++) {
     const at = (layout.pressOffsets[p] ?? 0) + seat
     const change = any ? decodeResidual(decoder, table, tailBase + (layout.tailPresses[p] ?? 0)) : 0
     const value = ((baseline?.[at] ?? 0) + change) | 0
     out[at] = value
     hash = hashStep(hash, value)
   }
-  for (let index = 0; index < layout.types.length; index++) {
+  for (let index = 0; USES_HIDDEN_FIELDS && index < layout.types.length; index++) {
     const plan = layout.types[index]
     if (plan === undefined || plan.ownerFields.length === 0) continue
     const count = out[HEADER_COUNTS + index] ?? 0

@@ -1,6 +1,6 @@
 /** The smallest complete client, for measuring its size. */
 import { join } from '@tickmesh/client'
-import { game } from './minimal-game.ts'
+import { game } from './game.ts'
 
 const move = { x: 0, y: 0 }
 addEventListener('pointermove', ({ movementX, movementY }) => {

@@ -1,0 +1,23 @@
+/**
+ * Which features the game of this program may use: all of them. But when Tickmesh's Vite plugin builds a page, it makes
+ * the constant of a feature false if the page's code never names it (see tickmesh/src/vite/shrink), and the minifier
+ * removes the code behind it. So a constant may guard only code that does nothing for a game without the feature.
+ */
+export const USES_ANGLES = true
+export const USES_BOOLS = true
+export const USES_COMMANDS = true
+export const USES_ENUMERATIONS = true
+export const USES_EVENTS = true
+export const USES_FLAGS = true
+export const USES_FLOATS = true
+/** Fields that only an entity's owner or only the server may see. */
+export const USES_HIDDEN_FIELDS = true
+export const USES_LINEAR = true
+export const USES_MESSAGES = true
+/** A `motion` of any kind. */
+export const USES_MOTION = true
+export const USES_PRESSES = true
+/** A `prior` in the definition. Priors that the server learns need no constant. */
+export const USES_PRIOR = true
+export const USES_SEEN_BY = true
+export const USES_STICKS = true

@@ -1,0 +1,59 @@
+/** Rebuilds, for `ctx.seenBy`, the world that a player's screen showed when the player made this tick's input. */
+import type { World } from '../world/world.ts'
+import { makePastWorld, type SeatViews, SeenWorld, type SnapshotSource, worldAtStamp } from './seen-world.ts'
+import { STAMP_WIDTH, type TickInputs } from './tick-inputs.ts'
+
+interface PastOptions {
+  readonly predicting: boolean
+  readonly strict: boolean
+  readonly snapshots: SnapshotSource
+}
+
+export class PastWorld {
+  readonly #live: World
+  readonly #inputs: TickInputs
+  readonly #snapshots: SnapshotSource
+  readonly #past: World
+  readonly #seen: SeenWorld
+  /** For which seat and view stamp `#past` was built. */
+  #seat = -1
+  readonly #stamp = new Int32Array(STAMP_WIDTH).fill(-1)
+
+  constructor(live: World, inputs: TickInputs, options: PastOptions) {
+    this.#live = live
+    this.#inputs = inputs
+    this.#snapshots = options.snapshots
+    this.#past = makePastWorld(live.game, options.strict, options.predicting)
+    this.#seen = new SeenWorld(this.#past)
+  }
+
+  /** Call this when a tick begins, because the snapshots may have changed. */
+  forget(): void {
+    this.#stamp[0] = -1
+  }
+
+  /** Shows the present if the input has no view stamp, or if its snapshots are no longer stored. */
+  seenBy(owner: number, views: SeatViews | undefined): SeenWorld {
+    const at = owner * STAMP_WIDTH
+    const { stamps } = this.#inputs
+    const older = stamps[at] ?? -1
+    const newer = stamps[at + 1] ?? -1
+    const fraction = stamps[at + 2] ?? 0
+    const stamp = this.#stamp
+    const seat = views === undefined ? 0 : owner
+    const isBuilt = stamp[0] === older && stamp[1] === newer && stamp[2] === fraction
+    if (older >= 0 && isBuilt && this.#seat === seat) return this.#shown(this.#past)
+    const source = views?.of(seat) ?? this.#snapshots
+    if (older < 0 || !worldAtStamp(source, older, newer, fraction, this.#past)) return this.#shown(this.#live)
+    this.#seat = seat
+    stamp[0] = older
+    stamp[1] = newer
+    stamp[2] = fraction
+    return this.#shown(this.#past)
+  }
+
+  #shown(world: World): SeenWorld {
+    this.#seen.show(world)
+    return this.#seen
+  }
+}

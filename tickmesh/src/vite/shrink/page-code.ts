@@ -1,0 +1,41 @@
+/** Tells the code of Tickmesh's client from the rest of a bundle, and finds the words that the rest contains. */
+import { fileURLToPath } from 'node:url'
+import { normalizePath } from 'vite'
+
+/** The folder of Tickmesh's packages: the repository, or `lib` of the installed package. */
+const PACKAGES = normalizePath(fileURLToPath(new URL('../../../../', import.meta.url)))
+
+export interface Chunk {
+  readonly imports: readonly string[]
+  readonly dynamicImports: readonly string[]
+  /** What is left of each module after the bundler has dropped unused declarations. */
+  readonly modules: Readonly<Record<string, { readonly code: string | null }>>
+}
+
+/** Returns a path such as `shared/features` for a module of `shared` or `client-sdk`, and '' for any other module. */
+export function placeOf(id: string): string {
+  const inPackages = id.startsWith(PACKAGES) ? id.slice(PACKAGES.length) : ''
+  const [, folder, path] = /^(shared|client-sdk)\/(?:src|dist)\/(.*)\.[jt]s$/.exec(inPackages) ?? []
+  return folder === undefined ? '' : `${folder}/${path}`
+}
+
+export function wordsOf(code: readonly string[]): Set<string> {
+  return new Set(code.flatMap((text) => text.match(/\w+/g) ?? []))
+}
+
+/**
+ * Returns the code of the client's modules, and the code of all others: the game, the page and their libraries.
+ * Returns undefined if the bundle imports a module that it does not contain, because that may do anything.
+ */
+export function codeOf(chunks: Readonly<Record<string, Chunk>>): { client: string[]; page: string[] } | undefined {
+  const client: string[] = []
+  const page: string[] = []
+  for (const { imports, dynamicImports, modules } of Object.values(chunks)) {
+    if ([...imports, ...dynamicImports].some((file) => !Object.hasOwn(chunks, file))) return undefined
+    for (const [id, { code }] of Object.entries(modules)) {
+      if (placeOf(id) !== '') client.push(code ?? '')
+      else if (!id.startsWith('\0vite/')) page.push(code ?? '')
+    }
+  }
+  return { client, page }
+}

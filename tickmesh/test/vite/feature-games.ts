@@ -1,0 +1,56 @@
+/** Writes the source of games that use chosen features, and contain no word of any other feature. */
+
+/** Pieces of source text, by their place in the game. */
+type Pieces = Partial<Record<'game' | 'input' | 'fields' | 'dot' | 'step' | 'rules', string>>
+
+export const FEATURES: Readonly<Record<string, Pieces>> = {
+  USES_ANGLES: { input: 'aim: t.angle(12),', fields: 'turn: t.angle(12),', step: 'dot.turn += input.aim;' },
+  USES_BOOLS: { input: 'hold: t.button(),', fields: 'on: t.bool(),', step: 'dot.on = input.hold;' },
+  USES_COMMANDS: {
+    game: 'commands: { put: { id: t.entityRef() } },',
+    step: "if (ctx.tick % 50 === 0) ctx.command('put', { id: dot.id });",
+    rules: 'commands: { put(room, { id }) { room.world.dot.get(id).y = 9 } },',
+  },
+  USES_ENUMERATIONS: {
+    fields: "mood: t.enumeration('calm', 'wild'),",
+    step: "dot.mood = input.move.x > 0 ? 'wild' : 'calm';",
+  },
+  USES_EVENTS: {
+    game: 'events: { beat: { n: t.int(0, 9) } },',
+    step: "if (ctx.tick % 20 === 0) ctx.emit('beat', { n: 3 });",
+  },
+  USES_FLAGS: { fields: "is: t.flags('up', 'down'),", step: 'dot.is.up = input.move.y > 0;' },
+  USES_FLOATS: { fields: 'mass: t.float32(),', step: 'dot.mass += input.move.x / 3;' },
+  USES_HIDDEN_FIELDS: {
+    fields: 'gold: t.ownerOnly(t.int(0, 999)), luck: t.serverOnly(t.int(0, 999)),',
+    step: 'dot.gold = ctx.tick % 999; dot.luck = 5;',
+  },
+  USES_LINEAR: { dot: "motion: t.linear(['y', 'speed']),", step: 'dot.speed = input.move.y * 9; ctx.move(dot);' },
+  USES_MESSAGES: {
+    game: 'messages: { toServer: { say: { n: t.int(0, 999) } }, toClient: { said: { n: t.int(0, 999) } } },',
+    rules: "messages: { say: (room, player, values) => room.send(player, 'said', values) },",
+  },
+  USES_MOTION: { dot: 'motion(dot, { move }, dt) { dot.y += move.y * 9 * dt },', step: 'ctx.move(dot);' },
+  USES_PRESSES: { input: 'jump: t.press(),', step: 'if (input.jump > 0) dot.y = 100;' },
+  USES_PRIOR: { game: 'prior: PRIOR,' },
+  USES_SEEN_BY: { step: 'for (const other of ctx.seenBy(dot).world.dot) if (other.id !== dot.id) dot.y = other.x;' },
+  USES_STICKS: { input: 'look: t.stick(),', step: 'dot.y = 200 + input.look.x * 50;' },
+}
+
+/** `t` is the module `tickmesh`. The text declares `definition` and `rules`. */
+export function gameSource(features: readonly string[]): string {
+  const all = (place: keyof Pieces) => features.map((name) => FEATURES[name]?.[place] ?? '').join(' ')
+  return `
+    export const definition = {
+      id: 'dots', ${all('game')}
+      input: { move: t.axis2(), ${all('input')} },
+      entities: {
+        dot: {
+          fields: { x: t.fixed(0, 512, 1 / 64), y: t.fixed(0, 512, 1 / 64), speed: t.fixed(-9, 9, 1 / 8), ${all('fields')} },
+          ${all('dot')}
+          step(dot, input, ctx) { dot.x += input.move.x; ${all('step')} },
+        },
+      },
+    }
+    export const rules = { onJoin: (room, { seat }) => void room.spawn('dot', { owner: seat, x: 200, y: 200 }), ${all('rules')} }`
+}
