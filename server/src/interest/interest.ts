@@ -1,6 +1,7 @@
 /**
- * Gives each client the part of the world that it may see, within its byte budget. For this, the server builds a
- * smaller world for each client, and encodes that. The client decodes it like any other world.
+ * Gives each client the part of the world that it may see, within its byte budget. For this, the server encodes a
+ * smaller world for each client, which the client decodes like any other. `DirectView` only lists what is in this world.
+ * Where that is not enough, `Projection` builds it.
  *
  * An entity that is left out of a snapshot message stays visible, and the client may keep moving it by itself.
  * docs/decisions/016-interest-by-projection.md explains why.
@@ -15,12 +16,14 @@ import {
   type SnapshotSource,
   type World,
 } from '@tickmesh/shared/internal'
+import { DirectView } from './direct-view.ts'
 import { EventFilter } from './event-filter.ts'
 import { Expectations } from './expectations.ts'
 import type { UntypedInterest } from './interest-api.ts'
 import { type InterestGame, makeInterestGame } from './interest-game.ts'
 import { PastViews } from './past-views.ts'
 import { Projection } from './projection.ts'
+import { SeatChanges } from './seat-changes.ts'
 import { SeatPast } from './seat-past.ts'
 import { WAITING } from './sent-views.ts'
 import { SharedBodies } from './shared-bodies.ts'
@@ -41,13 +44,17 @@ export class Interest implements SeatViews {
   readonly events: EventSource
   /** For each entity type: 1 if clients must not predict the movement of its entities between updates. */
   readonly plainTypes: Uint8Array
-  /** What the codec needs to know about the part of the world that one client sees. */
-  readonly part: BodyPart
+  /** What the codec needs for the client of the last `fill`: its part of the world, and the two worlds to read it from. */
+  part: BodyPart
+  baseline: Int32Array
+  visible: Int32Array
   /**
    * The main parts of the snapshot messages that were encoded in this tick. Clients that see the same can share one.
    */
   readonly bodies: SharedBodies
   private readonly projection: Projection
+  private readonly direct: DirectView
+  private readonly changes: SeatChanges
   private readonly history: SnapshotSource
   private readonly expectations: Expectations
   private readonly finder: ViewFinder
@@ -55,6 +62,8 @@ export class Interest implements SeatViews {
   private readonly filter: EventFilter
   private readonly viewers: (Viewer | undefined)[]
   private readonly seatPast: SeatPast
+  /** `prefetch` stores what it has read here, so that the compiler does not remove the reads. */
+  private readonly sink = new Int32Array(1)
   private now = -1
   private current: Int32Array = new Int32Array(0)
   private baselineTick = -1
@@ -73,10 +82,14 @@ export class Interest implements SeatViews {
     this.filter = new EventFilter(setup, events, history, this.finder)
     this.events = this.filter
     const past = new PastViews(setup, history, this.expectations, extrapolator)
-    this.projection = new Projection(setup, this.list, history, this.expectations, past)
+    this.changes = new SeatChanges(layout, history)
+    this.projection = new Projection(setup, this.list, history, this.expectations, past, this.changes)
+    this.direct = new DirectView(setup, this.finder, this.expectations, this.changes)
     this.part = this.projection
+    this.baseline = this.projection.baseline
+    this.visible = this.projection.current
     this.seatPast = new SeatPast(past, setup.game.worldInts)
-    this.bodies = new SharedBodies(setup.game.seatRows)
+    this.bodies = new SharedBodies(setup.game.seatRows, this.finder, this.filter)
     this.viewers = Array.from({ length: setup.game.seatRows }, () => undefined)
   }
 
@@ -99,7 +112,9 @@ export class Interest implements SeatViews {
     this.current = current
     this.expectations.begin(tick, current)
     this.finder.begin()
-    this.projection.begin(tick, current)
+    this.changes.begin(tick, current)
+    this.projection.begin(current)
+    this.direct.begin(current)
     this.bodies.begin()
   }
 
@@ -111,46 +126,63 @@ export class Interest implements SeatViews {
     this.expectations.goPlain(type)
   }
 
-  get baseline(): Int32Array {
-    return this.projection.baseline
-  }
-
-  get visible(): Int32Array {
-    return this.projection.current
-  }
-
   /**
    * Prepares a client's snapshot message. `baselineTick` is below 0 for a full snapshot. Set `exact` if this client
    * predicts the movement of some entities wrongly: the message then updates every visible entity.
    */
   fill(viewer: Viewer, baselineTick: number, nowMs: number, exact: boolean): void {
-    const { list, projection, filter, now, current } = this
+    const { finder, direct, now, current } = this
+    const { newest } = viewer.sent
     const memory = baselineTick < 0 ? undefined : this.history.find(baselineTick)
     this.baselineTick = memory === undefined ? -1 : baselineTick
     viewer.allow(nowMs)
-    list.fill(viewer, this.baselineTick, now, current, exact)
-    projection.fill(viewer, this.baselineTick, memory, now)
+    finder.find(viewer, newest < 0 ? undefined : this.expectations.mapFrom(newest))
+    if (memory === undefined || exact || !direct.fill(viewer, baselineTick, memory, now))
+      return this.project(viewer, memory, exact)
+    this.part = direct
+    this.baseline = memory
+    this.visible = current
+    this.filter.show(viewer, baselineTick, now, current, finder.seen)
+    this.bodies.describe(viewer, undefined, direct.players, baselineTick, now)
+  }
+
+  private project(viewer: Viewer, memory: Int32Array | undefined, exact: boolean): void {
+    const { list, projection, filter, baselineTick, now, current } = this
+    list.fill(viewer, baselineTick, now, current, exact)
+    projection.fill(viewer, baselineTick, memory, now)
+    this.part = projection
+    this.baseline = projection.baseline
+    this.visible = projection.current
     if (memory === undefined) filter.startAt(viewer, now)
     else filter.show(viewer, baselineTick, now, current, list.has)
-    this.bodies.describe(viewer, list, projection.players, filter, this.baselineTick, now)
+    if (list.exact) this.bodies.skip()
+    else this.bodies.describe(viewer, list.told, projection.players, baselineTick, now)
   }
 
   /** Call this after a client's snapshot message was sent. `bytes` is its size. */
   sent(viewer: Viewer, bytes: number): void {
-    const { list, now, baselineTick } = this
+    const { list, direct, now, baselineTick } = this
+    const { count, place } = this.finder
     const { sent } = viewer
-    const since = now - baselineTick
-    const start = sent.push(now, list.count)
+    const start = sent.push(now, count)
     const { rows } = sent
-    const { count, place } = list
     for (let i = 0; i < count; i++) rows[start + i] = place[i] ?? 0
+    if (this.part === direct) return viewer.spent(bytes, direct)
     for (let i = 0; i < count && list.isPartial; i++) {
       if (list.told[i] === 1) continue
       const k = list.base[i] ?? -1
       if (k < 0) sent.leaveOut(start + i, WAITING, list.ages[i] ?? 0)
-      else sent.leaveOut(start + i, (list.baseLag[k] ?? 0) + since, list.baseOrigin[k] ?? 0)
+      else sent.leaveOut(start + i, (list.baseLag[k] ?? 0) + now - baselineTick, list.baseOrigin[k] ?? 0)
     }
     viewer.spent(bytes, list)
+  }
+
+  /**
+   * Call this for all clients that are due, before the first `fill`. The processor then fetches their data side by side,
+   * instead of waiting for each piece in turn. It changes nothing.
+   */
+  prefetch(seat: number): void {
+    this.sink[0] = this.viewers[seat]?.touch() ?? 0
   }
 
   of(seat: number): SnapshotSource {

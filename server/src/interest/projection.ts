@@ -12,14 +12,16 @@ import {
   linearTick,
   SEAT_LEVELS,
   SEAT_PRESENT,
+  SHOWN_AFTER,
+  SHOWN_BEFORE,
   type SnapshotSource,
 } from '@tickmesh/shared/internal'
-import { addBit, listBits } from './bit-set.ts'
 import type { Expectations } from './expectations.ts'
 import type { InterestGame, InterestTable } from './interest-game.ts'
 import type { PastViews } from './past-views.ts'
-import { SeatChanges } from './seat-changes.ts'
-import { AFTER, BEFORE, ShownPlayers } from './shown-players.ts'
+import type { SeatChanges } from './seat-changes.ts'
+import { ShownPlayers } from './shown-players.ts'
+import { Stage } from './stage.ts'
 import type { ViewList } from './view-list.ts'
 import type { Viewer } from './viewer.ts'
 
@@ -36,8 +38,7 @@ export class Projection implements BodyPart {
   readonly takenBelow: Int32Array
   hasSamePlayers = false
   readonly players: ShownPlayers
-  /** `stage` as a set of bits, which sorts the seats. */
-  private readonly staged: Int32Array
+  private readonly staged: Stage
   private readonly changes: SeatChanges
   private readonly setup: InterestGame
   private readonly list: ViewList
@@ -66,6 +67,7 @@ export class Projection implements BodyPart {
     history: SnapshotSource,
     expectations: Expectations,
     past: PastViews,
+    changes: SeatChanges,
   ) {
     const { worldInts, seatRows } = setup.game
     this.setup = setup
@@ -79,11 +81,11 @@ export class Projection implements BodyPart {
     this.asExpected = new Uint8Array(worldInts)
     this.rows = new Int32Array(setup.total)
     this.listed = new Int32Array(setup.total)
-    this.stage = new Uint8Array(seatRows)
-    this.staged = new Int32Array((seatRows + 31) >> 5)
-    this.seats = new Int32Array(seatRows)
+    this.staged = new Stage(seatRows, changes)
+    this.stage = this.staged.has
+    this.seats = this.staged.seats
     this.since = new Int32Array(seatRows)
-    this.changes = new SeatChanges(setup.layout, history)
+    this.changes = changes
     this.takenBelow = this.changes.takenBelow
     this.players = new ShownPlayers(setup.layout)
     this.players.resetLevels(this.baseline)
@@ -91,9 +93,8 @@ export class Projection implements BodyPart {
   }
 
   /** Prepares a new snapshot. Call this once, before `fill` is called for each client. */
-  begin(now: number, truth: Int32Array): void {
+  begin(truth: Int32Array): void {
     this.truth = truth
-    this.changes.begin(now, truth)
     this.fillFrame(truth, this.current)
     this.presentAt = -1
   }
@@ -106,7 +107,8 @@ export class Projection implements BodyPart {
     const { seat, sent } = viewer
     const { list, truth, players } = this
     const { tables } = this.setup
-    players.clear(this.baseline, this.current)
+    players.hideLevels(this.baseline, this.current)
+    players.clear()
     this.nextBase = 0
     this.nextRow = 0
     this.expected = list.exact ? undefined : this.shown
@@ -117,10 +119,10 @@ export class Projection implements BodyPart {
       }
       if (this.presentAt !== baselineTick) this.fillFrame(memory, this.baseline)
       this.presentAt = baselineTick
-      players.add(seat, BEFORE)
+      players.add(seat, SHOWN_BEFORE)
       this.fillPresses(seat, memory, this.baseline)
     }
-    players.add(seat, AFTER)
+    players.add(seat, SHOWN_AFTER)
     this.fillPresses(seat, truth, this.current)
     for (let index = 0; index < tables.length; index++) {
       const table = tables[index]
@@ -130,31 +132,13 @@ export class Projection implements BodyPart {
       const count = this.fillCurrent(table, seat)
       if (memory !== undefined) this.fillExpected(table, count, start, baselineTick, memory)
     }
-    if (memory !== undefined) players.copyLevels(BEFORE, memory, this.baseline)
-    players.copyLevels(AFTER, truth, this.current)
+    if (memory !== undefined) players.copyLevels(SHOWN_BEFORE, memory, this.baseline)
+    players.copyLevels(SHOWN_AFTER, truth, this.current)
     players.remember(viewer, now)
     this.since = viewer.since
     this.hasSamePlayers = memory !== undefined && this.changes.playersChangedAt <= baselineTick
-    this.fillStage(baselineTick)
-  }
-
-  /**
-   * Lists the shown players whose inputs the codec has to look at. With `expected`, it needs none that the client has
-   * known since the baseline, and that are still the same. These are most.
-   */
-  private fillStage(baselineTick: number): void {
-    const { stage, staged, seats, players, since, expected } = this
-    const { changedAt } = this.changes
-    for (let n = 0; n < this.seatCount; n++) stage[seats[n] ?? 0] = 0
-    for (let word = 0; word < staged.length; word++) staged[word] = 0
-    for (let n = 0; n < players.count; n++) {
-      const seat = players.seats[n] ?? 0
-      const isKnown = players.when[seat] === BEFORE + AFTER && (since[seat] ?? 0) <= baselineTick
-      if (expected !== undefined && isKnown && (changedAt[seat] ?? 0) <= baselineTick) continue
-      stage[seat] = 1
-      addBit(staged, seat)
-    }
-    this.seatCount = listBits(staged, seats)
+    this.staged.fill(players, this.since, baselineTick, list.exact)
+    this.seatCount = this.staged.count
   }
 
   /** Copies the header of the world's memory and the list of players. All clients may know both. */
@@ -186,7 +170,7 @@ export class Projection implements BodyPart {
       baseline[ids + to] = memory[ids + row] ?? 0
       baseline[owners + to] = owner
       baseline[flags + to] = memory[flags + row] ?? 0
-      if (owner !== 0) this.players.add(owner, BEFORE)
+      if (owner !== 0) this.players.add(owner, SHOWN_BEFORE)
       if (owner === seat) copyColumns(ownerColumns, memory, row, baseline, to)
     }
     baseline[HEADER_COUNTS + index] = to
@@ -212,7 +196,7 @@ export class Projection implements BodyPart {
       current[flags + count] = truth[flags + row] ?? 0
       // The next entity takes the place of one that still waits to be sent.
       if (isPartial && list.told[i] === 0 && (list.base[i] ?? -1) < 0) continue
-      if (owner !== 0) this.players.add(owner, AFTER)
+      if (owner !== 0) this.players.add(owner, SHOWN_AFTER)
       if (owner === seat) copyColumns(ownerColumns, truth, row, current, count)
       count++
     }

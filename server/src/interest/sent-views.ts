@@ -7,6 +7,12 @@
 const CAPACITY = 128
 const MASK = CAPACITY - 1
 const FIRST_STRIDE = 96
+const ROWS_PER_CACHE_LINE = 32
+/** What is noted of a snapshot: its tick, how many entities it has, and 1 if it left one out. If not, its `lags` are 0. */
+const TICK = 0
+const COUNT = 1
+const PARTIAL = 2
+const WIDTH = 3
 /** Stored in `lags` for an entity that the client may see but was not sent yet. */
 export const WAITING = 0xffff
 
@@ -25,10 +31,8 @@ export class SentViews {
   origins = new Uint16Array(CAPACITY * FIRST_STRIDE)
   newest = -1
   private stride = FIRST_STRIDE
-  private readonly ticks = new Int32Array(CAPACITY).fill(-1)
-  private readonly counts = new Int32Array(CAPACITY)
-  /** For each snapshot: 1 if it left out an entity. Otherwise all of its `lags` are 0, and need not be read. */
-  private readonly partial = new Uint8Array(CAPACITY)
+  /** WIDTH numbers for each snapshot. They stand side by side, so that the processor fetches them together. */
+  private readonly records = new Int32Array(CAPACITY * WIDTH)
   private pushed = 0
 
   /**
@@ -38,7 +42,7 @@ export class SentViews {
   find(tick: number): number {
     for (let n = 1; n <= CAPACITY && n <= this.pushed; n++) {
       const slot = (this.pushed - n) & MASK
-      const found = this.ticks[slot] ?? -1
+      const found = this.records[slot * WIDTH + TICK] ?? -1
       if (found === tick) return slot
       if (found < tick) return -1
     }
@@ -52,7 +56,7 @@ export class SentViews {
 
   /** Returns the index in `rows` after the snapshot's last entity. For `record` -1 it equals `start`. */
   end(record: number): number {
-    return record * this.stride + (record < 0 ? 0 : (this.counts[record] ?? 0))
+    return record * this.stride + (record < 0 ? 0 : (this.records[record * WIDTH + COUNT] ?? 0))
   }
 
   /** Returns false if the client was not sent this entity yet. `at` is an index into `rows`. */
@@ -62,12 +66,12 @@ export class SentViews {
 
   /** Returns whether the snapshot left out an entity that the client may see. */
   isPartial(record: number): boolean {
-    return record >= 0 && this.partial[record] === 1
+    return record >= 0 && this.records[record * WIDTH + PARTIAL] === 1
   }
 
   /** Notes that the newest snapshot did not update an entity. `at` is an index into `rows`. */
   leaveOut(at: number, lag: number, origin: number): void {
-    this.partial[(this.pushed - 1) & MASK] = 1
+    this.records[((this.pushed - 1) & MASK) * WIDTH + PARTIAL] = 1
     this.lags[at] = lag
     this.origins[at] = origin
   }
@@ -78,12 +82,22 @@ export class SentViews {
     const slot = this.pushed & MASK
     this.pushed++
     this.newest = tick
-    this.ticks[slot] = tick
-    this.counts[slot] = most
+    this.records[slot * WIDTH + TICK] = tick
+    this.records[slot * WIDTH + COUNT] = most
     const start = slot * this.stride
-    if (this.partial[slot] === 1) this.lags.fill(0, start, start + this.stride)
-    this.partial[slot] = 0
+    if (this.records[slot * WIDTH + PARTIAL] === 1) this.lags.fill(0, start, start + this.stride)
+    this.records[slot * WIDTH + PARTIAL] = 0
     return start
+  }
+
+  /** Like `Viewer.touch`. It reads the newest snapshot's `rows`, and those that the next one overwrites. */
+  touch(): number {
+    const { rows, stride } = this
+    const slot = (this.pushed - 1) & MASK
+    let sum = this.records[slot * WIDTH] ?? 0
+    const end = Math.min(rows.length, (slot + 2) * stride)
+    for (let at = slot * stride; at < end; at += ROWS_PER_CACHE_LINE) sum += rows[at] ?? 0
+    return sum
   }
 
   private widen(stride: number): void {

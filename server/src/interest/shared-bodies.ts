@@ -3,9 +3,10 @@
  * clients that have the same baseline and see the same entities, such as teammates. When this store is full, further
  * bodies are not shared.
  */
+import { SHOWN_AFTER, SHOWN_BEFORE } from '@tickmesh/shared/internal'
 import type { EventFilter } from './event-filter.ts'
-import { AFTER, BEFORE, type ShownPlayers } from './shown-players.ts'
-import type { ViewList } from './view-list.ts'
+import type { ShownPlayers } from './shown-players.ts'
+import type { ViewFinder } from './view-finder.ts'
 import type { Viewer } from './viewer.ts'
 
 /**
@@ -25,6 +26,8 @@ export class SharedBodies {
   private readonly ints = new Int32Array(MOST_INTS)
   private readonly bytes = new Uint8Array(MOST_BYTES)
   private readonly seatWords: Int32Array
+  private readonly finder: ViewFinder
+  private readonly filter: EventFilter
   private count = 0
   /**
    * Everything that a client's body depends on is written to `ints`, as a list of numbers. This is the length of the
@@ -35,7 +38,9 @@ export class SharedBodies {
   private fruitless = 0
   private looks = true
 
-  constructor(seatRows: number) {
+  constructor(seatRows: number, finder: ViewFinder, filter: EventFilter) {
+    this.finder = finder
+    this.filter = filter
     this.seatWords = new Int32Array(3 * ((seatRows + 31) >> 5))
   }
 
@@ -47,36 +52,43 @@ export class SharedBodies {
     this.looks = this.fruitless < TICKS_BEFORE_DOUBT || (this.fruitless & DOUBT_MASK) === 0
   }
 
+  /** Call this instead of `describe` for a client whose body may differ from all others. */
+  skip(): void {
+    this.length = 0
+  }
+
+  /** `told` is 1 for each of the finder's entities that the message updates. Undefined: it updates all. */
   describe(
     viewer: Viewer,
-    list: ViewList,
+    told: Uint8Array | undefined,
     players: ShownPlayers,
-    filter: EventFilter,
     baselineTick: number,
     now: number,
   ): void {
-    const { ints } = this
-    const start = this.intStarts[this.count] ?? 0
     this.length = 0
     if (!this.looks) return
+    const { ints, filter } = this
+    const { place, count } = this.finder
+    const { sent } = viewer
+    const start = this.intStarts[this.count] ?? 0
+    const record = baselineTick < 0 ? -1 : sent.find(baselineTick)
+    const end = sent.end(record)
     const events = filter.total
-    const most = 4 + this.seatWords.length + 2 * (list.baseCount + list.count) + events
-    if (list.exact || this.count === MOST_BODIES || start + most > MOST_INTS) return
+    const most = 3 + this.seatWords.length + 2 * (end - sent.start(record)) + count + events
+    if (this.count === MOST_BODIES || start + most > MOST_INTS) return
     if (!this.describeSeats(viewer, players, baselineTick, now)) return
     let at = start
     ints[at++] = baselineTick
-    ints[at++] = list.baseCount
-    ints[at++] = list.count
+    ints[at++] = count
     ints[at++] = events
     for (let n = 0; n < this.seatWords.length; n++) ints[at++] = this.seatWords[n] ?? 0
-    for (let k = 0; k < list.baseCount; k++) {
-      ints[at++] = (list.basePlace[k] ?? 0) | ((list.baseLag[k] ?? 0) << 16)
-      ints[at++] = list.baseOrigin[k] ?? 0
+    for (let n = sent.start(record); n < end; n++) {
+      if (!sent.isThere(n)) continue
+      const lag = sent.lags[n] ?? 0
+      ints[at++] = (sent.rows[n] ?? 0) | (lag << 16)
+      ints[at++] = lag === 0 ? 0 : (sent.origins[n] ?? 0)
     }
-    for (let i = 0; i < list.count; i++) {
-      ints[at++] = (list.place[i] ?? 0) | ((list.told[i] ?? 0) << 16)
-      ints[at++] = list.base[i] ?? -1
-    }
+    for (let i = 0; i < count; i++) ints[at++] = (place[i] ?? 0) | ((told?.[i] ?? 1) << 16)
     for (let n = 0; n < events; n++) ints[at++] = filter.startOf(n)
     let hash = 0
     for (let n = start; n < at; n++) hash = Math.imul(hash ^ (ints[n] ?? 0), 0x01000193)
@@ -97,8 +109,8 @@ export class SharedBodies {
       const seat = seats[n] ?? 0
       const bit = 1 << (seat & 31)
       const word = seat >> 5
-      if (((when[seat] ?? 0) & BEFORE) !== 0) seatWords[word] = (seatWords[word] ?? 0) | bit
-      if (((when[seat] ?? 0) & AFTER) === 0) continue
+      if (((when[seat] ?? 0) & SHOWN_BEFORE) !== 0) seatWords[word] = (seatWords[word] ?? 0) | bit
+      if (((when[seat] ?? 0) & SHOWN_AFTER) === 0) continue
       seatWords[words + word] = (seatWords[words + word] ?? 0) | bit
       const from = since[seat] ?? -1
       if (from <= baselineTick) continue

@@ -2,18 +2,11 @@
  * The players that one client sees: itself, and the owners of its visible entities. It may know what these hold. To the
  * client, all other players hold nothing.
  */
-import type { SnapshotLayout } from '@tickmesh/shared/internal'
+import { type SelectedPlayers, SHOWN_AFTER, type SnapshotLayout } from '@tickmesh/shared/internal'
 import type { Viewer } from './viewer.ts'
 
-/** The client saw the player in its baseline. */
-export const BEFORE = 1
-/** The client sees the player after this message. */
-export const AFTER = 2
-
-export class ShownPlayers {
-  /** For each seat: BEFORE, AFTER, both added, or 0. */
+export class ShownPlayers implements SelectedPlayers {
   readonly when: Uint8Array
-  /** The seats for which `when` is not 0. Only the first `count` entries are valid. */
   readonly seats: Int32Array
   count = 0
   private readonly levels: SnapshotLayout['levels']
@@ -24,8 +17,8 @@ export class ShownPlayers {
     this.seats = new Int32Array(game.seatRows)
   }
 
-  /** Forgets the players of the last client, and makes their inputs in its two worlds neutral again. */
-  clear(baseline: Int32Array, current: Int32Array): void {
+  /** Makes the inputs of the shown players neutral again in the two worlds of a client. */
+  hideLevels(baseline: Int32Array, current: Int32Array): void {
     const { levels, seats, count } = this
     for (let l = 0; l < levels.length; l++) {
       const level = levels[l]
@@ -37,11 +30,16 @@ export class ShownPlayers {
         current[at] = initial
       }
     }
-    for (let n = 0; n < count; n++) this.when[seats[n] ?? 0] = 0
+  }
+
+  /** Forgets the players of the last client. */
+  clear(): void {
+    const { when, seats, count } = this
+    for (let n = 0; n < count; n++) when[seats[n] ?? 0] = 0
     this.count = 0
   }
 
-  /** `when` is BEFORE or AFTER. */
+  /** `when` is SHOWN_BEFORE, SHOWN_AFTER, or both added. */
   add(seat: number, when: number): void {
     if (seat === 0) return
     const known = this.when[seat] ?? 0
@@ -76,12 +74,12 @@ export class ShownPlayers {
     const { since, shownSeats } = viewer
     for (let n = 0; n < viewer.shownCount; n++) {
       const seat = shownSeats[n] ?? 0
-      if (((when[seat] ?? 0) & AFTER) === 0) since[seat] = -1
+      if (((when[seat] ?? 0) & SHOWN_AFTER) === 0) since[seat] = -1
     }
     let count = 0
     for (let n = 0; n < this.count; n++) {
       const seat = seats[n] ?? 0
-      if (((when[seat] ?? 0) & AFTER) === 0) continue
+      if (((when[seat] ?? 0) & SHOWN_AFTER) === 0) continue
       shownSeats[count++] = seat
       if ((since[seat] ?? -1) < 0) since[seat] = now
     }

@@ -8,7 +8,7 @@ import { EntityGroups } from './entity-groups.ts'
 import type { InterestGame } from './interest-game.ts'
 
 export class SpatialGrid {
-  /** The coordinates of each entity, by the entity's index. */
+  /** The coordinates of each entity, by the entity's index. NaN if it has none: it is then near nothing. */
   readonly x: Float64Array
   readonly y: Float64Array
   private readonly setup: InterestGame
@@ -23,8 +23,8 @@ export class SpatialGrid {
     const { total } = setup
     this.setup = setup
     this.mask = (1 << Math.ceil(Math.log2(total * 2))) - 1
-    this.x = new Float64Array(total)
-    this.y = new Float64Array(total)
+    this.x = new Float64Array(total).fill(Number.NaN)
+    this.y = new Float64Array(total).fill(Number.NaN)
     this.sorted = new Float64Array(2 * total)
     this.buckets = new EntityGroups(setup, this.mask + 1)
   }
@@ -60,34 +60,31 @@ export class SpatialGrid {
     return ((Math.imul(cellY, 0x9e37_79b1) >>> Math.clz32(this.mask)) + (cellX | 0)) & this.mask
   }
 
-  /**
-   * Finds the entities around the point `centreX[n]`, `centreY[n]`. Adds those within `radius` to the set `near`, and
-   * those within `leaveRadius` to the set `around`.
-   */
-  mark(centreX: Float64Array, centreY: Float64Array, n: number, near: Int32Array, around: Int32Array): void {
+  /** Adds the entities within `radius` of the point `centreX[n]`, `centreY[n]` to the set `near`. */
+  mark(centreX: Float64Array, centreY: Float64Array, n: number, near: Int32Array): void {
     const x = centreX[n] ?? 0
     const y = centreY[n] ?? 0
-    const { cell, leaveRadius } = this.setup
+    const { cell, radius } = this.setup
     const buckets = this.mask + 1
-    const firstX = Math.floor((x - leaveRadius) / cell)
-    const firstY = Math.floor((y - leaveRadius) / cell)
-    const width = Math.min(buckets, Math.floor((x + leaveRadius) / cell) - firstX + 1)
-    const height = Math.floor((y + leaveRadius) / cell) - firstY + 1
+    const firstX = Math.floor((x - radius) / cell)
+    const firstY = Math.floor((y - radius) / cell)
+    const width = Math.min(buckets, Math.floor((x + radius) / cell) - firstX + 1)
+    const height = Math.floor((y + radius) / cell) - firstY + 1
     this.centre[0] = x
     this.centre[1] = y
     for (let line = 0; line < height; line++) {
       const first = this.bucketOf(firstX, firstY + line)
       const end = (first + width) | 0
-      this.markBuckets(first, Math.min(end, buckets), near, around)
-      if (end > buckets) this.markBuckets(0, end - buckets, near, around)
+      this.markBuckets(first, Math.min(end, buckets), near)
+      if (end > buckets) this.markBuckets(0, end - buckets, near)
     }
   }
 
   /** The loop has no `if`: about half of the entities are near, so the processor would often guess it wrongly. */
-  private markBuckets(first: number, end: number, near: Int32Array, around: Int32Array): void {
+  private markBuckets(first: number, end: number, near: Int32Array): void {
     const { sorted, centre } = this
     const { starts, items } = this.buckets
-    const { radius, leaveRadius } = this.setup
+    const { radius } = this.setup
     const x = centre[0] ?? 0
     const y = centre[1] ?? 0
     const endItem = starts[end] ?? 0
@@ -97,7 +94,6 @@ export class SpatialGrid {
       const dy = (sorted[2 * item + 1] ?? 0) - y
       const squared = dx * dx + dy * dy
       near[at >> 5] = (near[at >> 5] ?? 0) | (Number(squared <= radius * radius) << at)
-      around[at >> 5] = (around[at >> 5] ?? 0) | (Number(squared <= leaveRadius * leaveRadius) << at)
     }
   }
 }

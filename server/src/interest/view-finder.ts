@@ -4,7 +4,7 @@
  * that it does not flicker at the edge. If the game has set no `grid`, distance does not matter.
  */
 import { HEADER_COUNTS, type World } from '@tickmesh/shared/internal'
-import { addBit, hasBit, removeBit } from './bit-set.ts'
+import { addBit, hasBit, listBits, removeBit } from './bit-set.ts'
 import { EntityGroups } from './entity-groups.ts'
 import type { InterestGame } from './interest-game.ts'
 import { SpatialGrid } from './spatial-grid.ts'
@@ -16,12 +16,11 @@ const MOST_CENTRES = 64
 export class ViewFinder {
   /** The set of entities that the current client sees. */
   readonly seen: Int32Array
-  /** Entities within `leaveRadius`. Beyond `radius`, the client sees them only if it already saw them before. */
-  private readonly around: Int32Array
-  /** All entities of types that everybody sees. */
-  private readonly always: Int32Array
-  /** All other entities. Without `grid`, the client sees them unless `visible` hides them. */
-  private readonly others: Int32Array
+  /** The same entities in ascending order, by their index in the server's snapshot. Only the first `count` are valid. */
+  readonly place: Int32Array
+  count = 0
+  /** What each search begins with: the entities of types that everybody sees. Without `grid`, all entities. */
+  private readonly anywhere: Int32Array
   private readonly owned: EntityGroups
   private readonly grid: SpatialGrid
   private readonly setup: InterestGame
@@ -41,9 +40,8 @@ export class ViewFinder {
     this.world = world
     this.room = room
     this.seen = new Int32Array(words)
-    this.around = new Int32Array(words)
-    this.always = new Int32Array(words)
-    this.others = new Int32Array(words)
+    this.place = new Int32Array(setup.total)
+    this.anywhere = new Int32Array(words)
     this.owned = new EntityGroups(setup, setup.game.seatRows)
     this.grid = new SpatialGrid(setup)
   }
@@ -53,13 +51,12 @@ export class ViewFinder {
     const { tables, rule } = this.setup
     const { owned, world } = this
     const { ints } = world
-    this.always.fill(0)
-    this.others.fill(0)
+    this.anywhere.fill(0)
     for (const { first, index, plan, always } of tables) {
       const count = ints[HEADER_COUNTS + index] ?? 0
       for (let row = 0; row < count; row++) {
         owned.groupOf[first + row] = ints[plan.owners + row] ?? 0
-        addBit(always ? this.always : this.others, first + row)
+        if (always || rule.grid === undefined) addBit(this.anywhere, first + row)
       }
     }
     owned.build(ints)
@@ -67,24 +64,22 @@ export class ViewFinder {
   }
 
   /**
-   * Puts into `seen` the entities that the client sees now. `map` translates entity indices from the client's newest
-   * snapshot to the current one.
+   * Puts into `seen` and `place` the entities that the client sees now. `map` translates entity indices from the client's
+   * newest snapshot to the current one.
    */
   find(viewer: Viewer, map: Int32Array | undefined): void {
-    const { seen, around, always, owned } = this
+    const { seen, owned } = this
     const { grid, visible } = this.setup.rule
-    if (grid === undefined) seen.set(this.others)
-    else {
-      seen.fill(0)
-      around.fill(0)
+    seen.set(this.anywhere)
+    if (grid !== undefined) {
       this.findCentres(viewer)
-      for (let n = 0; n < this.centres; n++) this.grid.mark(this.centreX, this.centreY, n, seen, around)
+      for (let n = 0; n < this.centres; n++) this.grid.mark(this.centreX, this.centreY, n, seen)
       if (map !== undefined) this.keep(viewer, map)
     }
     if (visible !== undefined) this.ask(viewer)
-    for (let word = 0; word < seen.length; word++) seen[word] = (seen[word] ?? 0) | (always[word] ?? 0)
     const end = owned.starts[viewer.seat + 1] ?? 0
     for (let n = owned.starts[viewer.seat] ?? 0; n < end; n++) addBit(seen, owned.items[n] ?? 0)
+    this.count = listBits(seen, this.place)
   }
 
   get rulesRoom(): object {
@@ -138,15 +133,25 @@ export class ViewFinder {
     }
   }
 
-  /** Adds the entities in `around` that the client saw in its newest snapshot. */
+  /** Adds the entities within `leaveRadius` that the client saw in its newest snapshot. */
   private keep({ sent }: Viewer, map: Int32Array): void {
-    const { seen, around } = this
+    const { seen, squared, place } = this
+    const { leaveRadius } = this.setup
     const record = sent.find(sent.newest)
     const { rows } = sent
     const end = sent.end(record)
+    // First those beyond `radius` are collected in `place`, without an `if` that the processor would often guess wrongly.
+    let count = 0
     for (let n = sent.start(record); n < end; n++) {
       const at = map[rows[n] ?? 0] ?? -1
-      if (at >= 0) seen[at >> 5] = (seen[at >> 5] ?? 0) | ((around[at >> 5] ?? 0) & (1 << at))
+      if (at < 0) continue
+      place[count] = at
+      count += (~(seen[at >> 5] ?? 0) >> at) & 1
+    }
+    for (let n = 0; n < count; n++) {
+      const at = place[n] ?? 0
+      this.measure(at)
+      if ((squared[0] ?? 0) <= leaveRadius * leaveRadius) addBit(seen, at)
     }
   }
 

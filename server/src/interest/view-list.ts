@@ -6,8 +6,8 @@
  * order of importance, until the client's byte budget is used up.
  */
 import { SEAT_PRESENT, type SnapshotSource } from '@tickmesh/shared/internal'
-import { listBits, removeBit } from './bit-set.ts'
-import { CLEAN, DIFFERS, type Expectations } from './expectations.ts'
+import { removeBit } from './bit-set.ts'
+import { CLEAN, DIFFERS, type Expectations, freshEighths } from './expectations.ts'
 import type { InterestGame, InterestTable } from './interest-game.ts'
 import { RowQueue } from './row-queue.ts'
 import { WAITING } from './sent-views.ts'
@@ -16,9 +16,6 @@ import type { Viewer } from './viewer.ts'
 
 /** Sending an entity to a client for the first time is this many times as important as an update. */
 const ENTER_WEIGHT = 4
-/** Estimated bits for a new entity's id, owner and flags, and for each of its fields without the bits of its value. */
-const ROW_BITS = 12
-const FIELD_BITS = 2
 
 export class ViewList {
   /**
@@ -90,7 +87,7 @@ export class ViewList {
     this.baseLag = new Int32Array(total)
     this.baseOrigin = new Int32Array(total)
     this.baseNow = new Int32Array(total)
-    this.place = new Int32Array(total)
+    this.place = finder.place
     this.base = new Int32Array(total)
     this.told = new Uint8Array(total)
     this.clean = new Uint8Array(total)
@@ -101,13 +98,12 @@ export class ViewList {
   }
 
   /**
-   * Decides which entities a client's snapshot message updates. `baselineTick` is below 0 for a full snapshot. If
-   * `exact` is true, every visible entity is updated.
+   * Decides which of the entities that the finder has found are updated. `baselineTick` is below 0 for a full snapshot.
+   * If `exact` is true, all are.
    */
   fill(viewer: Viewer, baselineTick: number, now: number, current: Int32Array, exact: boolean): void {
     const { sent } = viewer
     const newest = sent.newest < 0 ? undefined : this.expectations.mapFrom(sent.newest)
-    this.finder.find(viewer, newest)
     this.takeBaseline(viewer, baselineTick)
     this.merge()
     this.noteWaiting(viewer, newest, now)
@@ -155,13 +151,10 @@ export class ViewList {
     this.baseCount = kept
   }
 
-  /**
-   * Lists the visible entities in the order of the current snapshot, and looks up each of them in the client's
-   * baseline.
-   */
+  /** Looks up each visible entity in the client's baseline. */
   private merge(): void {
     const { place, base, baseNow, baseCount } = this
-    const count = listBits(this.finder.seen, place)
+    const { count } = this.finder
     let k = 0
     for (let i = 0; i < count; i++) {
       const at = place[i] ?? 0
@@ -204,7 +197,7 @@ export class ViewList {
       const isOwn = owner === viewer.seat
       clean[i] = 0
       if (k < 0) {
-        this.add(i, 8 * freshBits(table, at - table.first, current), this.waited[at] ?? 0, isOwn)
+        this.add(i, freshEighths(table, at - table.first, current), this.waited[at] ?? 0, isOwn)
         continue
       }
       const lag = baseLag[k] ?? 0
@@ -288,14 +281,4 @@ export class ViewList {
     }
     this.scores[i] = ((this.base[i] ?? -1) < 0 ? weight * ENTER_WEIGHT : weight) * ((this.ages[i] ?? 0) + 1)
   }
-}
-
-/** Estimates how many bits it takes to send an entity that the client does not have yet. */
-function freshBits({ plan, columns }: InterestTable, row: number, current: Int32Array): number {
-  let bits = ROW_BITS
-  for (let c = 0; c < columns.length; c++) {
-    const difference = (current[(columns[c] ?? 0) + row] ?? 0) - (plan.fields[c]?.initial ?? 0)
-    bits += FIELD_BITS + 32 - Math.clz32(difference < 0 ? -difference : difference)
-  }
-  return bits
 }

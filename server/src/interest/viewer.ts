@@ -14,6 +14,7 @@ const OVERHEAD_WEIGHT = 1 / 8
 const FIRST_OVERHEAD_BITS = 300
 /** How many bytes the transport adds to each message. */
 const LINK_BYTES = 4
+const SEATS_PER_CACHE_LINE = 16
 
 export class Viewer {
   readonly seat: number
@@ -46,6 +47,14 @@ export class Viewer {
     this.shownSeats = new Uint16Array(setup.game.seatRows)
     this.events = new Int32Array(eventInts)
     this.since[seat] = 0
+  }
+
+  /** Reads one value of each piece of memory that the next message needs. Returns their sum, which means nothing. */
+  touch(): number {
+    const { since } = this
+    let sum = this.sent.touch() + (this.shownSeats[0] ?? 0) + (this.events[0] ?? 0)
+    for (let seat = 0; seat < since.length; seat += SEATS_PER_CACHE_LINE) sum += since[seat] ?? 0
+    return sum
   }
 
   /** Call this before each message. The client's budget grows with the time since the last call. */

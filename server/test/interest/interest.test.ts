@@ -1,5 +1,5 @@
 import { axis, defineGame, entityRef, fixed, int } from '@tickmesh/shared'
-import { type EventLog, HEADER_COUNTS, seatOfKey } from '@tickmesh/shared/internal'
+import { type EventLog, HEADER_COUNTS, seatOfKey, type View } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Interest } from '../../src/index.ts'
@@ -69,8 +69,8 @@ describe('interest', () => {
     const stage = new Uint8Array(lab.game.seatRows).fill(1)
     let shortened = 0
     lab.onBody = (input) => {
-      const { expected, asExpected, since, seatCount } = lab.interest.part
-      const part = { expected, asExpected, since, stage, seats: everySeat, seatCount: everySeat.length }
+      const { expected, asExpected, since, seatCount, selection } = lab.interest.part
+      const part = { expected, asExpected, since, selection, stage, seats: everySeat, seatCount: everySeat.length }
       const plain = lab.encoder.encodeBody({ ...input, part }).join()
       expect(lab.encoder.encodeBody(input).join()).toBe(plain)
       if (seatCount < since.filter((tick) => tick >= 0).length) shortened++
@@ -100,6 +100,38 @@ describe('interest', () => {
       })
     }
     expect(told).toBeGreaterThan(50)
+  })
+
+  it('shows an entity within the radius, and keeps showing it up to the leave radius, but no further', () => {
+    const lab = new InterestLab({
+      rule: { grid: { ...grid, leaveRadius: 330 }, budgetBytesPerSecond: 1e6 },
+      seed: 2,
+      clients: 3,
+      loss: 0,
+      unrest: 1,
+    })
+    const had = new Map<number, number[]>()
+    let kept = 0
+    for (let n = 0; n < 300; n++) {
+      lab.step()
+      if (lab.tick % 3 !== 0) continue
+      lab.send(({ seat }, frame) => {
+        const own = lab.ownPlaces(seat)
+        const visible = lab.sim.world.tables.flatMap((table) =>
+          Array.from({ length: table.count }, (_, row) => {
+            const { id, owner, x = Number.NaN, y = Number.NaN } = table.viewAt(row) as View & { x?: number; y?: number }
+            const isWithin = (radius: number) => own.some((at) => (at.x - x) ** 2 + (at.y - y) ** 2 <= radius ** 2)
+            if (owner === seat || isWithin(grid.radius)) return [id]
+            if (!isWithin(330) || had.get(seat)?.includes(id) !== true) return []
+            kept++
+            return [id]
+          }).flat(),
+        )
+        expect(lab.idsIn(frame)).toEqual(visible)
+        had.set(seat, visible)
+      })
+    }
+    expect(kept).toBeGreaterThan(100)
   })
 
   it('sends a client only events that are near it, that come from something it sees, or that have no place', () => {

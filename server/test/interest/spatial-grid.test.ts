@@ -22,13 +22,11 @@ it('the grid finds the same entities as measuring the distance to each, also wit
       world.settle()
       const rule = { grid: { x: 'x', y: 'y', radius: RADIUS, leaveRadius: LEAVE_RADIUS, cell } }
       const grid = new SpatialGrid(makeInterestGame(new SnapshotEncoder(game).layout, rule))
-      const [near, around] = [new Int32Array(4), new Int32Array(4)]
+      const near = new Int32Array(4)
       grid.build(world)
-      grid.mark(Float64Array.of(centre.x), Float64Array.of(centre.y), 0, near, around)
-      const within = (radius: number) =>
-        points.map(({ x, y }) => (x - centre.x) ** 2 + (y - centre.y) ** 2 <= radius ** 2)
-      expect(points.map((_, at) => hasBit(near, at))).toEqual(within(RADIUS))
-      expect(points.map((_, at) => hasBit(around, at))).toEqual(within(LEAVE_RADIUS))
+      grid.mark(Float64Array.of(centre.x), Float64Array.of(centre.y), 0, near)
+      const within = points.map(({ x, y }) => (x - centre.x) ** 2 + (y - centre.y) ** 2 <= RADIUS ** 2)
+      expect(points.map((_, at) => hasBit(near, at))).toEqual(within)
     }),
     { numRuns: 200, seed: 3 },
   )

@@ -19,13 +19,12 @@ export class FrameBody implements BodyInput {
   tick = 0
   plainTypes: Uint8Array
   readonly events: EventSource
-  readonly part: BodyPart | undefined
+  part: BodyPart | undefined
   private readonly held: SnapshotSource
 
   constructor({ held, events, interest }: ReplicationSources, plainTypes: Uint8Array) {
     this.held = held
     this.events = interest?.events ?? events
-    this.part = interest?.part
     this.plainTypes = plainTypes
   }
 

@@ -147,17 +147,11 @@ export class Replication {
     this.head.sendOffsetMs = nowMs - dueMs
     this.body.current = current
     this.body.tick = tick
+    if (this.interest !== undefined) return this.sendOwnParts(players, this.interest, nowMs)
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
-      if (player === undefined || player.snapshots.nextBaseline === NO_FRAME) continue
-      if (this.interest === undefined) this.sendShared(players, i, player, nowMs)
-      else {
-        if (this.begunTick !== tick) this.interest.begin(tick, current)
-        this.begunTick = tick
-        this.sendOwnPart(player, this.interest, nowMs)
-      }
+      if (player !== undefined && player.snapshots.nextBaseline !== NO_FRAME) this.sendShared(players, i, player, nowMs)
     }
-    this.batch?.flush()
   }
 
   /** Sends connections that close now their last snapshot, reliably, because no later one can replace it. */
@@ -172,6 +166,22 @@ export class Replication {
     this.isLast = false
   }
 
+  private sendOwnParts(players: readonly ServerPlayer[], interest: Interest, nowMs: number): void {
+    const { tick, current } = this.body
+    for (let i = 0; i < players.length; i++) {
+      const player = players[i]
+      if (player !== undefined && player.snapshots.nextBaseline !== NO_FRAME) interest.prefetch(player.seat)
+    }
+    for (let i = 0; i < players.length; i++) {
+      const player = players[i]
+      if (player === undefined || player.snapshots.nextBaseline === NO_FRAME) continue
+      if (this.begunTick !== tick) interest.begin(tick, current)
+      this.begunTick = tick
+      this.sendOwnPart(player, interest, nowMs)
+    }
+    this.batch?.flush()
+  }
+
   private sendOwnPart(player: ServerPlayer, interest: Interest, nowMs: number): void {
     const { body } = this
     const { snapshots, connection } = player
@@ -183,6 +193,7 @@ export class Replication {
     body.baseline = baselineTick === FULL ? undefined : interest.baseline
     body.baselineTick = baselineTick === FULL ? body.tick : baselineTick
     body.current = interest.visible
+    body.part = interest.part
     body.plainTypes = own ?? this.plainTypes
     // A client that computes some movement wrongly needs its own encoding.
     let end = own === undefined ? interest.bodies.copy(this.memory.bytes, BODY_AT) : -1

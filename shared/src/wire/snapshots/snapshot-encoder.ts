@@ -77,7 +77,9 @@ export class SnapshotEncoder {
    */
   writeBody(input: BodyInput, into: Uint8Array, offset: number, prior?: Uint8Array): number {
     this.range.start(into, offset)
-    this.writer.writeBody(this.range, input, prior)
+    const selection = input.part?.selection
+    if (selection === undefined) this.writer.writeBody(this.range, input, prior)
+    else this.writer.writeSelection(this.range, input, selection, prior)
     const end = this.range.finish()
     return this.range.overflowed ? -1 : end
   }

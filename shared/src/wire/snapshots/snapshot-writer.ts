@@ -4,13 +4,15 @@
  */
 
 import { NetError } from '../../error.ts'
-import { FLAG_ASLEEP, HEADER_COUNTS, HEADER_SEED, HEADER_TICK } from '../../game/compiled.ts'
-import { seatOfKey } from '../../world/spawn-key.ts'
+import { HEADER_COUNTS, HEADER_SEED, HEADER_TICK } from '../../game/compiled.ts'
 import { FIRST_KEYED_ID } from '../../world/world.ts'
 import type { BitSink, ModelTable } from '../bytes/bit-model.ts'
 import { hashStep } from '../bytes/hash.ts'
-import { encodeNonZero, encodeResidual, encodeSymbol } from '../bytes/residual-coder.ts'
+import type { RangeEncoder } from '../bytes/range-coder.ts'
+import { encodeResidual, encodeSymbol } from '../bytes/residual-coder.ts'
 import type { BodyInput, BodyPart } from './body-input.ts'
+import type { Selection } from './selection.ts'
+import { SelectionWriter } from './selection-writer.ts'
 import { publicHash } from './snapshot-check.ts'
 import { encodeEvents } from './snapshot-events.ts'
 import { Expectation } from './snapshot-expectation.ts'
@@ -26,16 +28,12 @@ import {
   type TypePlan,
 } from './snapshot-layout.ts'
 import { SnapshotModels } from './snapshot-models.ts'
+import { encodeFields, encodeFresh, encodeMeta, packFlags } from './snapshot-rows.ts'
 import { encodeLevels, encodePresence } from './snapshot-seats.ts'
 import { beginStage, takeStage } from './snapshot-stage.ts'
 import { HeldTimeline } from './snapshot-timeline.ts'
 import { TREND_MODES, Trend } from './snapshot-trend.ts'
-import { bentPosition, encodeDifference, encodeValue, residualOf } from './snapshot-values.ts'
-
-/** Packs the flags that are sent into 3 bits: asleep, and the teleport counter. */
-function packFlags(flags: number): number {
-  return (flags & FLAG_ASLEEP) | ((flags >> 1) & 6)
-}
+import { bentPosition, residualOf } from './snapshot-values.ts'
 
 export class SnapshotWriter {
   readonly models: SnapshotModels
@@ -50,14 +48,17 @@ export class SnapshotWriter {
   private readonly source: Int32Array
   private readonly trend: Trend
   private trendSpan = 0
-  /** The difference of each field from its prediction. Each field has `mostRows` entries, one for each entity. */
+  /** The difference of each field from its prediction. It begins with a 0 for each field; the entities follow. */
   private readonly residuals: Int32Array
   /** For each entity: 0 if all of its fields are as predicted. Its `residuals` are then not valid. */
   private readonly deviates: Int32Array
   /** The rows of the entities that are in the baseline, and may differ from their prediction. */
   private readonly compared: Int32Array
   private comparedCount = 0
-  private readonly mostRows: number
+  /** Made when it is first needed. */
+  private selected: SelectionWriter | undefined
+  /** The hash of the tick and the events of the body that is being written. */
+  private startHash = 0
 
   constructor(layout: SnapshotLayout) {
     this.layout = layout
@@ -71,16 +72,34 @@ export class SnapshotWriter {
     this.scopes = layout.types.map(({ key }) => ({ plan: key, maxPlayers, seatBits }))
     this.eventScope = { plan: layout.eventKey, maxPlayers, seatBits }
     const most = Math.max(0, ...layout.types.map(({ max }) => max))
-    this.mostRows = most
     this.source = new Int32Array(most)
     this.compared = new Int32Array(most)
     this.deviates = new Int32Array(most)
-    this.residuals = new Int32Array(most * Math.max(0, ...layout.types.map(({ fields }) => fields.length)))
+    this.residuals = new Int32Array((most + 1) * Math.max(0, ...layout.types.map(({ fields }) => fields.length)))
     this.trend = new Trend(most)
   }
 
   /** Throws BAD_ARGUMENT if the baseline is too old, or is not older than the snapshot. */
   writeBody(sink: BitSink, input: BodyInput, prior?: Uint8Array): void {
+    const { layout } = this
+    const { baseline, current } = input
+    const age = this.writeStart(sink, input, prior)
+    const known = input.part?.expected
+    this.expected = known ?? this.expectation.ints
+    if (baseline !== undefined && known === undefined) this.expectation.advance(baseline, this.timeline)
+    for (let index = 0; index < layout.types.length; index++) this.writeTable(sink, age, index, input)
+    sink.encodeDirect(publicHash(layout, current, this.startHash), 32)
+  }
+
+  /** Like `writeBody`, for an input with a selection. */
+  writeSelection(range: RangeEncoder, input: BodyInput, selection: Selection, prior?: Uint8Array): void {
+    const age = this.writeStart(range, input, prior)
+    this.selected ??= new SelectionWriter(this.layout, this.table, this.scopes, this.timeline.stirred)
+    this.selected.write(range, age, input, selection, this.startHash)
+  }
+
+  /** Writes all that comes before the entities. Returns what must be added to indexes of bit models that have an age. */
+  private writeStart(sink: BitSink, input: BodyInput, prior: Uint8Array | undefined): number {
     const { layout, table, timeline } = this
     const { baseline, baselineTick, current, tick } = input
     const windowTicks = tick - baselineTick
@@ -94,11 +113,8 @@ export class SnapshotWriter {
     encodeLevels(sink, table, age, layout, timeline, current, input.part)
     const eventHash = encodeEvents(sink, table, age, layout, this.eventScope, input.events, baselineTick, tick)
     for (let index = 0; index < layout.types.length; index++) this.writePlain(sink, index, input)
-    const known = input.part?.expected
-    this.expected = known ?? this.expectation.ints
-    if (baseline !== undefined && known === undefined) this.expectation.advance(baseline, timeline)
-    for (let index = 0; index < layout.types.length; index++) this.writeTable(sink, age, index, input)
-    sink.encodeDirect(publicHash(layout, current, hashStep(eventHash, tick)), 32)
+    this.startHash = hashStep(eventHash, tick)
+    return age
   }
 
   private fillTimeline(input: BodyInput): void {
@@ -167,7 +183,7 @@ export class SnapshotWriter {
       if (from >= 0 && baseline !== undefined) {
         previousDiffers = this.writeRow(sink, age, plan, baseline, from, current, row, previousDiffers)
       } else {
-        this.writeFresh(sink, plan, current, row, previousOwner)
+        encodeFresh(sink, this.table, plan, current, row, previousOwner)
         previousOwner = current[plan.owners + row] ?? 0
       }
     }
@@ -298,20 +314,6 @@ export class SnapshotWriter {
     return bits
   }
 
-  private writeFresh(sink: BitSink, plan: TypePlan, current: Int32Array, row: number, previousOwner: number): void {
-    const { table } = this
-    const owner = current[plan.owners + row] ?? 0
-    const expected = seatOfKey(current[plan.ids + row] ?? 0)
-    sink.encodeBit(table, plan.unowned, owner === 0 ? 1 : 0)
-    if (owner !== 0) encodeResidual(sink, table, plan.owner, owner - (expected === 0 ? previousOwner + 1 : expected))
-    encodeSymbol(sink, table, plan.freshFlags, 3, packFlags(current[plan.flags + row] ?? 0))
-    for (let i = 0; i < plan.fields.length; i++) {
-      const field = plan.fields[i]
-      if (field !== undefined)
-        encodeValue(sink, table, field, field.fresh, current[field.offset + row] ?? 0, field.initial)
-    }
-  }
-
   /** Encodes an entity that the baseline already contains. Returns 1 if it differs from its prediction, otherwise 0. */
   private writeRow(
     sink: BitSink,
@@ -323,40 +325,26 @@ export class SnapshotWriter {
     row: number,
     previousDiffers: number,
   ): number {
-    const { table, residuals, mostRows } = this
-    const { fields } = plan
+    const { table, residuals } = this
     const owner = baseline[plan.owners + from] ?? 0
     const ownerMove = (current[plan.owners + row] ?? 0) - owner
     const flagsMove = packFlags(current[plan.flags + row] ?? 0) ^ packFlags(baseline[plan.flags + from] ?? 0)
-    const meta = ownerMove !== 0 || flagsMove !== 0 ? 1 : 0
     const deviates = this.deviates[row] !== 0
-    const differs = deviates ? 1 : meta
+    const differs = deviates || ownerMove !== 0 || flagsMove !== 0 ? 1 : 0
     const stirred = (this.timeline.stirred[owner] ?? 0) * 2
     sink.encodeBit(table, age + plan.differs + stirred + previousDiffers, differs)
     if (differs === 0) return 0
-    sink.encodeBit(table, age + plan.meta, meta)
-    if (meta === 1) {
-      sink.encodeBit(table, age + plan.ownerChanged, ownerMove === 0 ? 0 : 1)
-      if (ownerMove !== 0) encodeNonZero(sink, table, age + plan.ownerMoved, ownerMove)
-      encodeSymbol(sink, table, age + plan.flagsMoved, 3, flagsMove)
-    }
-    let previous = 0
-    for (let i = 0; i < fields.length; i++) {
-      const field = fields[i]
-      if (field === undefined) continue
-      const residual = deviates ? (residuals[i * mostRows + row] ?? 0) : 0
-      const nonZero = residual === 0 ? 0 : 1
-      sink.encodeBit(table, age + field.zero + stirred + previous, nonZero)
-      if (nonZero === 1) encodeDifference(sink, table, field, age + field.moved, residual)
-      previous = nonZero
-    }
+    encodeMeta(sink, table, age, plan, ownerMove, flagsMove)
+    encodeFields(sink, table, age, plan, stirred, residuals, deviates ? (row + 1) * plan.fields.length : 0)
     return 1
   }
 
   /** Computes the residuals of the first `count` entities in `compared`. */
   private formResiduals(plan: TypePlan, baseline: Int32Array, current: Int32Array, count: number): void {
-    const { residuals, deviates, compared, source, mostRows, expected } = this
-    for (let i = 0; i < plan.fields.length && count > 0; i++) {
+    const { residuals, deviates, compared, source, expected } = this
+    const width = plan.fields.length
+    for (let i = 0; i < width; i++) residuals[i] = 0
+    for (let i = 0; i < width && count > 0; i++) {
       const field = plan.fields[i]
       if (field === undefined) continue
       if (field.velocity >= 0 && this.expectation.byMotion[plan.index] === 1) {
@@ -364,14 +352,13 @@ export class SnapshotWriter {
         continue
       }
       const { offset, coding, shift } = field
-      const to = i * mostRows
       const xor = coding === CODING_XOR || coding === CODING_TOGGLE
       for (let n = 0; n < count; n++) {
         const row = compared[n] ?? 0
         const value = current[offset + row] ?? 0
         const old = expected[offset + (source[row] ?? 0)] ?? 0
         const residual = xor ? value ^ old : ((value - old) << shift) >> shift
-        residuals[to + row] = residual
+        residuals[(row + 1) * width + i] = residual
         deviates[row] = (deviates[row] ?? 0) | residual
       }
     }
@@ -401,7 +388,7 @@ export class SnapshotWriter {
         expected = bentPosition(field, velocity, start, before, speed, timeline.steps, dt)
       }
       const residual = residualOf(field, current[field.offset + row] ?? 0, expected)
-      this.residuals[i * this.mostRows + row] = residual
+      this.residuals[(row + 1) * plan.fields.length + i] = residual
       if (residual !== 0) this.deviates[row] = 1
     }
   }
