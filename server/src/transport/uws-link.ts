@@ -35,10 +35,12 @@ export class UwsLink extends WebSocketLink implements Link, Sender {
   }
 
   /** This runs for every sent message, so it must be fast. */
-  send(_lane: Lane, bytes: Uint8Array): void {
+  send(lane: Lane, bytes: Uint8Array): void {
     const socket = this.#socket
     if (socket === undefined) return
-    if ((this.#isCorked && this.waitingBytes === 0) || !this.#outbox.add(this, bytes)) this.#write(socket, bytes)
+    // A frame is the last message of its tick. If none waits before it, nothing is gained by letting it wait.
+    const isAlone = this.waitingBytes === 0 && (this.#isCorked || lane === 'datagram')
+    if (isAlone || !this.#outbox.add(this, bytes)) this.#write(socket, bytes)
   }
 
   /** Writes all messages that wait in the outbox for this link. Hot path. */

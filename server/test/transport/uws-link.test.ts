@@ -84,6 +84,12 @@ describe('the link over uWebSockets.js', () => {
     expect(one.link.bufferedBytes).toBe(0)
   })
 
+  it('writes a frame at once if no message waits before it', () => {
+    const { link, socket } = open()
+    link.send('datagram', canary(1, 0, 20))
+    expect([socket.calls, link.bufferedBytes]).toEqual([['send'], 0])
+  })
+
   it('writes at once inside onMessage, where uWebSockets.js has already corked the socket', () => {
     const { link, at, socket } = open()
     at.onEach = () => link.send('reliable', canary(1, 0, 20))
