@@ -71,6 +71,7 @@ function crowdFor(server: ServerUnderLoad, hz: number): Crowd {
 }
 
 async function measure(server: ServerUnderLoad, crowd: Crowd, plan: Plan, lengthMs: number): Promise<Step> {
+  server.collectGarbage()
   await wait(plan.settleMs)
   server.startMeasuring()
   await wait(100)

@@ -1,5 +1,4 @@
 /** Makes this process measure the CPU time and the ticks of its server, whenever the parent process asks for it. */
-import { setTimeout as wait } from 'node:timers/promises'
 import { round } from '../figures.ts'
 import type { ServerFigures, ServerOrder, ServerReport, StartedServer } from './messages.ts'
 import type { TickMeter } from './tick-meter.ts'
@@ -26,17 +25,15 @@ export function answerOrders(server: StartedServer, meter: TickMeter): void {
     }
   }
 
-  async function startMeasuring(): Promise<void> {
-    // Collects garbage from before the measurement, so that it costs no time during the measurement.
-    globalThis.gc?.()
-    await wait(50)
+  function startMeasuring(): void {
     meter.start()
     cpu = process.cpuUsage()
     startedMs = performance.now()
   }
 
   process.on('message', (message: ServerOrder) => {
-    if (message.order === 'start') void startMeasuring()
+    if (message.order === 'collect') globalThis.gc?.()
+    else if (message.order === 'start') startMeasuring()
     else if (message.order === 'tell') report({ report: 'figures', figures: figures() })
     else process.exit(0)
   })

@@ -18,8 +18,11 @@ export interface StartedServer {
   counts(): { rooms: number; players: number }
 }
 
-/** 'start' begins a measurement, 'tell' asks for its figures, 'stop' ends the process. */
-export type ServerOrder = { readonly order: 'start' } | { readonly order: 'tell' } | { readonly order: 'stop' }
+/**
+ * 'start' begins a measurement, 'tell' asks for its figures, 'stop' ends the process. 'collect' frees the garbage of
+ * earlier players. Send it well before 'start': after a full collection, V8 sweeps, and compiles many functions again.
+ */
+export type ServerOrder = { readonly order: 'collect' | 'start' | 'tell' | 'stop' }
 
 /** What a server measured since the order 'start'. Memory, rooms and players are the current values. */
 export interface ServerFigures {

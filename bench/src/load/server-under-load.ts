@@ -30,6 +30,10 @@ export class ServerUnderLoad {
     return new ServerUnderLoad(kind, port, child)
   }
 
+  collectGarbage(): void {
+    this.child.order({ order: 'collect' })
+  }
+
   startMeasuring(): void {
     this.child.order({ order: 'start' })
   }

@@ -66,6 +66,7 @@ export class RunningServer {
       await first.crowd.resize(1)
       await light.resize(load.rooms - WATCHED_ROOMS)
       await last.crowd.resize(1)
+      this.child.order({ order: 'collect' })
       await wait(load.settleMs)
       return await this.whilePlaying(load, crowds, [first, last])
     } finally {
