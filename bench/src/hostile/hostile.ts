@@ -6,7 +6,7 @@
  *   --transport ws | uWebSockets.js | auto   --attacks a,b,c   --seed 1   --no-webrtc   --json
  *   --attack-kb, --attack-messages, --attack-connects   the most that all attackers together may send per second
  * The server uses its default limits. Honest players connect from 127.0.0.1 and each attack from its own loopback
- * addresses, so that limits per address apply. On Linux, players and attackers stay off one core.
+ * addresses, so that limits per address apply. On Linux, the thread that runs the ticks gets a core to itself.
  */
 import { availableParallelism } from 'node:os'
 import { styleText } from 'node:util'
@@ -76,7 +76,9 @@ export async function run(args: readonly string[]): Promise<void> {
 
 function print(siege: AttackRunResult): void {
   const { calm, attack } = siege
-  heading(`What the honest players noticed (server on ${siege.transport})`)
+  heading(
+    `What the honest players noticed (server on ${siege.transport}, ${siege.hasOwnCore ? 'with' : 'without'} a core of its own)`,
+  )
   table([
     ['', 'calm', 'under attack'],
     ['tick lateness p50', `${calm.tickLatenessP50Ms} ms`, `${attack.tickLatenessP50Ms} ms`],

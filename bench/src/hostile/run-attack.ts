@@ -17,7 +17,7 @@ import type {
   ServerSetup,
   Transport,
 } from './messages.ts'
-import { keepOffOneCore } from './spare-core.ts'
+import { spareCoreFor } from './spare-core.ts'
 import { cpuShare, latenessRatio, type Ratio, type Side, type Stretch, type StretchPlan, sideOf } from './stretches.ts'
 
 export interface AttackRunPlan {
@@ -44,6 +44,8 @@ export interface AttackRunPlan {
 
 export interface AttackRunResult {
   readonly transport: string
+  /** Whether the thread that runs the ticks had a core to itself. */
+  readonly hasOwnCore: boolean
   /** How often the server process ended or had an uncaught error. The target is 0. */
   readonly crashes: number
   readonly problems: readonly string[]
@@ -126,7 +128,6 @@ export async function runAttack(plan: AttackRunPlan): Promise<AttackRunResult> {
       failure(honest),
       attackers.ask('ready').then(() => new Promise(() => {})),
     ])
-    keepOffOneCore([honest.pid, attackers.pid])
     await run.run(honest, attackers)
     return run.result(transport)
   } catch (error) {
@@ -151,6 +152,7 @@ class AttackRun {
   private readonly spent: { cpuMicros: number; wallMs: number }[] = []
   private readonly problems: string[] = []
   private outcomes: readonly AttackOutcome[] = []
+  private hasOwnCore = false
   private before: ServerFigures | undefined
   private after: ServerFigures | undefined
 
@@ -180,6 +182,8 @@ class AttackRun {
       await attackers.ask('resting', { order: 'rest' })
       await this.atRest()
     }
+    // Only now, because the rehearsal has started more threads.
+    this.hasOwnCore = spareCoreFor(server.pid, [honest.pid, attackers.pid])
     for (const [n, lengthMs] of lengthsMs.entries()) {
       plan.onStage?.(`calm phase and attack ${n + 1} of ${lengthsMs.length}`)
       this.calm.push(await this.measure(honest, lengthMs))
@@ -222,6 +226,7 @@ class AttackRun {
     const ratio = latenessRatio(calm, attack, 'honestLatenessMs')
     return {
       transport,
+      hasOwnCore: this.hasOwnCore,
       crashes: problems.length,
       problems: [...problems, ...(after?.firstErrors ?? [])],
       honestTickLatenessRatio: ratio.value,

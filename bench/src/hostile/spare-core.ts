@@ -1,11 +1,14 @@
 /**
- * Real players and attackers have their own machines. Here they share one with the server, and Linux likes to wake the
- * server on the core of the process that wrote to it, where it then has to wait. So the clients stay off one core.
+ * Real players and attackers have their own machines. Here they share one with the server, whose ticks would then often
+ * wait for a core: behind a client that has just written to it, or behind V8's threads, which find no other free core.
  */
 import { spawnSync } from 'node:child_process'
 
-/** Keeps all threads of these processes off one core. Returns false if there is only one, or no program `taskset`. */
-export function keepOffOneCore(processIds: readonly number[]): boolean {
+/**
+ * Gives one core to the main thread of the server, and all others to its other threads and to the clients. Returns
+ * false if there is only one core, or no program `taskset`.
+ */
+export function spareCoreFor(serverId: number, clientIds: readonly number[]): boolean {
   const asked = spawnSync('taskset', ['--pid', String(process.pid)], { encoding: 'utf8' })
   const mask = asked.status === 0 ? /([\da-f]+)\s*$/.exec(asked.stdout)?.[1] : undefined
   if (mask === undefined) return false
@@ -13,7 +16,10 @@ export function keepOffOneCore(processIds: readonly number[]): boolean {
   // Each bit stands for one core. This clears the lowest one.
   const others = cores & (cores - 1n)
   if (others === 0n) return false
-  return processIds.every(
-    (id) => spawnSync('taskset', ['--all-tasks', '--pid', others.toString(16), String(id)]).status === 0,
-  )
+  const moved = [serverId, ...clientIds].map((id) => runOn(others, id, '--all-tasks'))
+  return runOn(cores ^ others, serverId) && !moved.includes(false)
+}
+
+function runOn(cores: bigint, processId: number, ...flags: string[]): boolean {
+  return spawnSync('taskset', [...flags, '--pid', cores.toString(16), String(processId)]).status === 0
 }
