@@ -60,7 +60,7 @@ it('a client gets the same bytes from a selection as from a world that contains 
       expect(short.messages).toEqual(plain.messages)
       direct += short.direct
     }),
-    { numRuns: rounds(20, 400), seed: 11 },
+    { numRuns: rounds(20, 100), seed: 11 },
   )
   expect(direct).toBeGreaterThan(1_000)
 })

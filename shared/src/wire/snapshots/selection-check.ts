@@ -80,12 +80,7 @@ export class SelectionCheck {
   private addPlayers(start: number): number {
     const { words, count } = this
     let hash = start | 0
-    let at = 0
-    for (; at + 3 < count; at += 4) {
-      hash = addMixed(addMixed(hash, words[at] ?? 0), words[at + 1] ?? 0)
-      hash = addMixed(addMixed(hash, words[at + 2] ?? 0), words[at + 3] ?? 0)
-    }
-    for (; at < count; at++) hash = addMixed(hash, words[at] ?? 0)
+    for (let at = 0; at < count; at++) hash = addMixed(hash, words[at] ?? 0)
     return hash
   }
 
@@ -106,7 +101,6 @@ export class SelectionCheck {
   }
 }
 
-/** Takes four values in each round, because V8 checks both arrays once per round. */
 function hashColumn(
   before: number,
   current: Int32Array,
@@ -116,13 +110,6 @@ function hashColumn(
   end: number,
 ): number {
   let hash = before | 0
-  let n = start
-  for (; n + 3 < end; n += 4) {
-    hash = addMixed(hash, mixInt(current[(offset + (entities[n] ?? 0)) | 0] ?? 0))
-    hash = addMixed(hash, mixInt(current[(offset + (entities[n + 1] ?? 0)) | 0] ?? 0))
-    hash = addMixed(hash, mixInt(current[(offset + (entities[n + 2] ?? 0)) | 0] ?? 0))
-    hash = addMixed(hash, mixInt(current[(offset + (entities[n + 3] ?? 0)) | 0] ?? 0))
-  }
-  for (; n < end; n++) hash = addMixed(hash, mixInt(current[(offset + (entities[n] ?? 0)) | 0] ?? 0))
+  for (let n = start; n < end; n++) hash = addMixed(hash, mixInt(current[(offset + (entities[n] ?? 0)) | 0] ?? 0))
   return hash
 }
