@@ -39,8 +39,8 @@ export function checkFeatures(game: Omit<CompiledGame, 'schemaHash'>, schema: st
   if (!USES_COMMANDS && game.commands.length > 0) throw leftOut('commands')
   if (!USES_EVENTS && game.events.length > 0) throw leftOut('events')
   if (!USES_MESSAGES && game.toServer.length + game.toClient.length > 0) throw leftOut('messages')
-  if (!USES_PRESSES && game.presses.length > 0) throw leftOut('presses')
-  if (!USES_STICKS && game.sticks.length > 0) throw leftOut('sticks')
+  if (!USES_PRESSES && game.presses.length > 0) throw leftOut('press')
+  if (!USES_STICKS && game.sticks.length > 0) throw leftOut('stick')
   if (!USES_PRIOR && game.prior !== '') throw leftOut('prior')
   for (const { motion, fields } of game.entities) {
     if (!USES_MOTION && motion !== undefined) throw leftOut('motion')

@@ -2,7 +2,7 @@
 
 import { FULL_TEXTS } from '#texts'
 import type { NetError } from '../error.ts'
-import { USES_COMMANDS, USES_EVENTS, USES_SEEN_BY } from '../features.ts'
+import { USES_COMMANDS, USES_EVENTS, USES_SEEN_BY, USES_SPAWNS } from '../features.ts'
 import { leftOut } from '../game/check-features.ts'
 import type { CompiledGame, CompiledRecord } from '../game/compiled.ts'
 import { fromRaw, toRaw } from '../game/quantize.ts'
@@ -159,6 +159,7 @@ export class Context {
   }
 
   spawn(name: string, fields: Values & { readonly owner?: unknown } = NO_VALUES): View {
+    if (!USES_SPAWNS) throw leftOut('spawn')
     const table = this.#live.byName[name]
     if (table === undefined) throw unknown('entity type', name, Object.keys(this.#live.byName))
     const key = this.#nextKey(this.spawned, 0)

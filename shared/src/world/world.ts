@@ -5,7 +5,8 @@
  */
 
 import { FULL_TEXTS } from '#texts'
-import { USES_MOTION } from '../features.ts'
+import { USES_MOTION, USES_SPAWNS } from '../features.ts'
+import { leftOut } from '../game/check-features.ts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -192,6 +193,7 @@ export class World implements TableHost {
    * count. Steps rely on this: replays of older recordings compute them again.
    */
   spawn(typeIndex: number, id: number, owner: number): View {
+    if (!USES_SPAWNS) throw leftOut('spawn')
     const table = this.table(typeIndex)
     const { type } = table
     const seat = checkedSeat(this, owner, `${type.name}.owner`)
@@ -253,6 +255,7 @@ export class World implements TableHost {
 
   /** Marks an entity as despawned. The next `settle` removes its row. */
   despawn(view: View): void {
+    if (!USES_SPAWNS) throw leftOut('despawn')
     const table = this.byName[view.type]
     if (view.locked === LOCKED_STALE) refuse(view, `a ${view.type} was despawned`)
     if (table === undefined || view.ints !== this.ints) return
@@ -263,6 +266,7 @@ export class World implements TableHost {
 
   /** Ends the changes of a tick: removes despawned entities, and sorts new ones in by id. */
   settle(): void {
+    if (!USES_SPAWNS) return
     for (let index = 0; index < this.tables.length; index++) {
       if (this.#dirty[index] === 0) continue
       const table = this.table(index)

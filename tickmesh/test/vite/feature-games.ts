@@ -34,6 +34,9 @@ export const FEATURES: Readonly<Record<string, Pieces>> = {
   USES_PRESSES: { input: 'jump: t.press(),', step: 'if (input.jump > 0) dot.y = 100;' },
   USES_PRIOR: { game: 'prior: PRIOR,' },
   USES_SEEN_BY: { step: 'for (const other of ctx.seenBy(dot).world.dot) if (other.id !== dot.id) dot.y = other.x;' },
+  USES_SPAWNS: {
+    step: "if (dot.speed > 0) ctx.despawn(dot); else if (ctx.tick % 30 === 0) ctx.spawn('dot', { x: 9, speed: 1 });",
+  },
   USES_STICKS: { input: 'look: t.stick(),', step: 'dot.y = 200 + input.look.x * 50;' },
 }
 

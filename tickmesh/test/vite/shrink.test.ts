@@ -167,8 +167,8 @@ describe('a page that the plugin has shrunk', { timeout: 60_000 }, () => {
 
   it('refuses a definition from outside that needs what was left out', async () => {
     const page: Client = await import((await build((await project([])).root)).file)
-    // A step's call of `seenBy` is refused when it runs.
-    for (const name of NAMES.filter((name) => name !== 'USES_SEEN_BY')) {
+    // A step's call of `seenBy` or `spawn` is refused when it runs.
+    for (const name of NAMES.filter((name) => name !== 'USES_SEEN_BY' && name !== 'USES_SPAWNS')) {
       const { definition } = await project([name])
       expect(() => page.defineGame(definition), name).toThrow(/built without .* shrink: false/)
     }

@@ -17,6 +17,7 @@ export const FEATURE_WORDS: Readonly<Record<string, readonly string[]>> = {
   USES_PRESSES: ['press'],
   USES_PRIOR: ['prior'],
   USES_SEEN_BY: ['seenBy'],
+  USES_SPAWNS: ['spawn', 'despawn', 'spawnByRules'],
   USES_STICKS: ['stick', 'isStick'],
 }
 
