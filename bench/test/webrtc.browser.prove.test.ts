@@ -9,6 +9,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { launchChromium } from '../../scripts/launch-chromium.ts'
 import { findServer } from '../../scripts/servers.mjs'
 import { freePort as freeUdpPort, PortMapping } from '../../server/test/transport/port-mapping.ts'
+import { shrinkPage } from '../../tickmesh/src/vite/shrink/shrink-page.ts'
 import { type Duel, duel, duelRules } from '../src/lab/duel.ts'
 import { startTurnServer } from './turn-server.ts'
 
@@ -27,6 +28,7 @@ async function buildPage(): Promise<void> {
     root: fileURLToPath(new URL('webrtc-page/', import.meta.url)),
     configFile: false,
     logLevel: 'warn',
+    plugins: [{ name: 'shrink', ...shrinkPage(() => true) }],
     resolve: { conditions: ['source', ...defaultClientConditions] },
     build: { write: false, target: 'es2022' },
   })) as Rolldown.RolldownOutput
