@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest'
 import { type Chunk, loadOrder } from '../src/size/load-order.ts'
 import { weigh } from '../src/size/size.ts'
 
-/** About 1 kB above today's size. Raise it only for something that every page needs. */
-const MAX_GZIP_BYTES = 43_600
-const MAX_USUAL_GZIP_BYTES = 51_500
+/** About 1 kB above today's sizes. Raise them only for something that every page needs. */
+const MAX_GZIP_BYTES = 43_000
+const MAX_USUAL_GZIP_BYTES = 51_000
 
 describe('the minimal page', async () => {
   const { minimalClientGzipBytes, usualClientGzipBytes, modules } = await weigh()

@@ -28,6 +28,8 @@ interface Project extends Client {
   readonly rules: Rules<Shape>
 }
 
+/** Code that is in no module, and has an internal name of the client. */
+const BANNER = 'console.assert({ session: 1 }.session);'
 const folder = mkdtempSync(join(tmpdir(), 'tickmesh-shrink-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 const pathOf = (file: string) => JSON.stringify(fileURLToPath(new URL(`../../../${file}`, import.meta.url)))
@@ -58,7 +60,7 @@ async function build(root: string, options: PluginOptions = {}, more = ''): Prom
   )
   vi.stubEnv('NODE_ENV', 'production')
   try {
-    const rolldownOptions = { input, preserveEntrySignatures: 'strict' } as const
+    const rolldownOptions = { input, preserveEntrySignatures: 'strict', output: { banner: BANNER } } as const
     const builder = await createBuilder({
       root,
       plugins: [tickmesh(options)],
@@ -161,6 +163,7 @@ describe('a page that the plugin has shrunk', { timeout: 60_000 }, () => {
       const sources = await project(features)
       const { file, code } = await build(sources.root)
       expect(code).not.toMatch(/USES_|newestTick/)
+      expect(code).toContain('{session:1}.session')
       expect(await play(await import(file), sources)).toEqual(await play(sources, sources))
     },
   )
@@ -174,6 +177,19 @@ describe('a page that the plugin has shrunk', { timeout: 60_000 }, () => {
     }
   })
 
+  it.each(['USES_SEEN_BY', 'USES_SPAWNS'])('refuses a step from outside that needs %s', async (name) => {
+    const page: Client = await import((await build((await project([])).root)).file)
+    const sources = await project([name])
+    await expect(play({ ...page, definition: sources.definition }, sources)).rejects.toThrow(/built without/)
+  })
+
+  it("keeps Vite's code for preloading only if the page has a dynamic import of its own", async () => {
+    const { root } = await project([])
+    writeFileSync(join(root, 'src/menu.js'), 'export const title = "Menu"')
+    expect((await build(root)).code).not.toContain('vite:preloadError')
+    expect((await build(root, {}, "export const menu = () => import('./menu.js')")).code).toContain('vite:preloadError')
+  })
+
   it('keeps an internal name that the page uses, too', async () => {
     const { file } = await build((await project([])).root, {}, 'export const newest = (ring) => ring.newestTick')
     expect((await import(file)).newest({ newestTick: 7 })).toBe(7)
@@ -182,6 +198,7 @@ describe('a page that the plugin has shrunk', { timeout: 60_000 }, () => {
   it.each([
     ['`shrink` is false', { shrink: false }, ''],
     ['it imports a module from outside', {}, "import 'https://example.com/mod.js'"],
+    ['it does so later', {}, "export const load = () => import('https://example.com/mod.js')"],
   ])('is whole if %s', async (_when, options, more) => {
     const { code } = await build((await project([])).root, options, more)
     expect(code).toContain('newestTick')

@@ -39,3 +39,12 @@ export function codeOf(chunks: Readonly<Record<string, Chunk>>): { client: strin
   }
   return { client, page }
 }
+
+/**
+ * Returns the parts of a chunk's text that are the client's code. If another plugin has changed them already, they
+ * cannot be found. Then the whole text counts, because all chunks must get the same names.
+ */
+export function clientParts(text: string, { modules }: Chunk): string[] {
+  const parts = Object.entries(modules).flatMap(([id, { code }]) => (placeOf(id) !== '' && code ? [code] : []))
+  return parts.every((part) => text.includes(part)) ? parts : [text]
+}

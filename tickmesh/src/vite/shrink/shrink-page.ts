@@ -3,7 +3,7 @@
  * uses, and which names the page's code contains. It never changes the page's own code.
  */
 import type { Plugin } from 'vite'
-import { type Chunk, codeOf, placeOf, wordsOf } from './page-code.ts'
+import { type Chunk, clientParts, codeOf, placeOf, wordsOf } from './page-code.ts'
 import { chooseShortNames, nameEdit } from './short-names.ts'
 import { type Edit, edited, type SyntaxNode, walk } from './syntax-tree.ts'
 import { featureValues, valueEdit, withOpenValues } from './unused-features.ts'
@@ -60,16 +60,20 @@ export function shrinkPage(isOn: () => boolean): Pick<Plugin, 'transform' | 'ren
       order: 'pre',
       handler(code, chunk, { format }, { chunks }) {
         if (!applies(this.environment) || format !== 'es') return undefined
-        if (!chunk.moduleIds.some((id) => placeOf(id) !== '')) return undefined
-        bundle ??= { editor: editorOf(chunks, (text) => this.parse(text)) }
+        const parse = (text: string) => this.parse(text)
+        bundle ??= { editor: editorOf(chunks, parse) }
         const { editor } = bundle
         if (editor === undefined) return undefined
-        const edits: Edit[] = []
-        walk(this.parse(code), (node, parent) => {
-          const edit = parent && editor(node, parent)
-          if (edit !== undefined) edits.push(edit)
-        })
-        return { code: edited(code, edits), map: null }
+        let result = code
+        for (const part of clientParts(code, chunk)) {
+          const edits: Edit[] = []
+          walk(parse(part), (node, parent) => {
+            const edit = parent && editor(node, parent)
+            if (edit !== undefined) edits.push(edit)
+          })
+          result = result.replace(part, () => edited(part, edits))
+        }
+        return { code: result, map: null }
       },
     },
   }

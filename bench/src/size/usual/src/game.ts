@@ -1,4 +1,4 @@
-/** A small shooter that declares what most games do. Its own code adds about 0.5 kB to its page. */
+/** A small shooter that declares what most games do. */
 import { angle, bool, circle, defineGame, entityRef, fixed, int, press, stick, text } from '@tickmesh/shared'
 
 export const game = defineGame({
