@@ -195,10 +195,21 @@ describe('a page that the plugin has shrunk', { timeout: 60_000 }, () => {
     expect((await import(file)).newest({ newestTick: 7 })).toBe(7)
   })
 
+  it('plays a game from outside if it contains no definition of its own', async () => {
+    const bare = mkdtempSync(join(folder, 'bare-'))
+    mkdirSync(join(bare, 'src'))
+    writeFileSync(join(bare, 'src/game.js'), 'export const definition = globalThis.definition')
+    const page: Client = await import((await build(bare)).file)
+    const sources = await project(halves[0] ?? [])
+    expect(await play({ ...page, definition: sources.definition }, sources)).toEqual(await play(sources, sources))
+  })
+
   it.each([
     ['`shrink` is false', { shrink: false }, ''],
     ['it imports a module from outside', {}, "import 'https://example.com/mod.js'"],
     ['it does so later', {}, "export const load = () => import('https://example.com/mod.js')"],
+    ['it computes what it imports', {}, 'export const load = (url) => import(/* @vite-ignore */ url)'],
+    ['it computes a part of that', {}, 'export const load = (id) => import(/* @vite-ignore */ "/games/" + id)'],
   ])('is whole if %s', async (_when, options, more) => {
     const { code } = await build((await project([])).root, options, more)
     expect(code).toContain('newestTick')

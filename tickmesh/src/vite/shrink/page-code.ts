@@ -5,6 +5,9 @@ import { normalizePath } from 'vite'
 /** The folder of Tickmesh's packages: the repository, or `lib` of the installed package. */
 const PACKAGES = normalizePath(fileURLToPath(new URL('../../../../', import.meta.url)))
 
+/** An `import()` whose argument is no plain text. The bundler cannot know what it loads. */
+const COMPUTED_IMPORT = /\bimport\s*\((?!\s*(["'`])[^"'`$]*\1\s*[,)])/
+
 export interface Chunk {
   readonly imports: readonly string[]
   readonly dynamicImports: readonly string[]
@@ -25,7 +28,8 @@ export function wordsOf(code: readonly string[]): Set<string> {
 
 /**
  * Returns the code of the client's modules, and the code of all others: the game, the page and their libraries.
- * Returns undefined if the bundle imports a module that it does not contain, because that may do anything.
+ * Returns undefined if the bundle imports a module that it does not contain, because that may do anything, or if it
+ * has no definition of a game, which must then come from outside.
  */
 export function codeOf(chunks: Readonly<Record<string, Chunk>>): { client: string[]; page: string[] } | undefined {
   const client: string[] = []
@@ -37,7 +41,9 @@ export function codeOf(chunks: Readonly<Record<string, Chunk>>): { client: strin
       else if (!id.startsWith('\0vite/')) page.push(code ?? '')
     }
   }
-  return { client, page }
+  const hasGame =
+    client.some((code) => code.includes('function defineGame')) && page.some((code) => /\bfields\b/.test(code))
+  return hasGame && !page.some((code) => COMPUTED_IMPORT.test(code)) ? { client, page } : undefined
 }
 
 /**
