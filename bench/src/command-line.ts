@@ -30,7 +30,7 @@ export const commandOptions = {
   },
   hostile: {
     values: ['seconds', 'transport', 'attacks', 'seed', 'attack-kb', 'attack-messages', 'attack-connects'],
-    flags: ['json', 'no-webrtc', 'quick'],
+    flags: ['json', 'no-webrtc', 'quick', 'share-cores'],
     words: 0,
   },
   latency: { values: [...measured, 'real-seconds', ...delivered], flags: ['json', 'no-real'], words: 0 },

@@ -3,6 +3,7 @@
  * and reports how much these players notice.
  *   --seconds 60   total time of the attacks, which alternate with calm phases
  *   --quick        takes under a minute: all attacks for 18 s, and no wait for the attackers' seats and rooms to expire
+ *   --share-cores  gives the server no core of its own
  *   --transport ws | uWebSockets.js | auto   --attacks a,b,c   --seed 1   --no-webrtc   --json
  *   --attack-kb, --attack-messages, --attack-connects   the most that all attackers together may send per second
  * The server uses its default limits. Honest players connect from 127.0.0.1 and each attack from its own loopback
@@ -46,6 +47,7 @@ export async function run(args: readonly string[]): Promise<void> {
     rehearsalMs: REHEARSAL_MS,
     restMs: REST_MS,
     sweeps: quick,
+    sharesCores: args.includes('--share-cores'),
     intensity: {
       kiloBytes: numberOption(args, 'attack-kb', 1_500, 1, 1_000_000),
       messages: numberOption(args, 'attack-messages', 3_000, 1, 1_000_000),

@@ -36,6 +36,8 @@ export interface AttackRunPlan {
   readonly restMs: number
   /** True to remove the attackers' seats and rooms after each attack, instead of waiting until they expire. */
   readonly sweeps?: boolean
+  /** True to leave it to the operating system on which cores the server and the clients run. */
+  readonly sharesCores?: boolean
   readonly intensity: Intensity
   readonly seed: number
   readonly fault?: ServerSetup['fault']
@@ -183,7 +185,7 @@ class AttackRun {
       await this.atRest()
     }
     // Only now, because the rehearsal has started more threads.
-    this.hasOwnCore = spareCoreFor(server.pid, [honest.pid, attackers.pid])
+    this.hasOwnCore = plan.sharesCores !== true && spareCoreFor(server.pid, [honest.pid, attackers.pid])
     for (const [n, lengthMs] of lengthsMs.entries()) {
       plan.onStage?.(`calm phase and attack ${n + 1} of ${lengthsMs.length}`)
       this.calm.push(await this.measure(honest, lengthMs))
