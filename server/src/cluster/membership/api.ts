@@ -1,4 +1,5 @@
 /** The options, events and status of the membership protocol. */
+import type { AuthorityLink, AuthorityStatus } from '../authority/authority.ts'
 import type { ClusterEvent } from '../cluster-events.ts'
 import type { ClusterAddress, ShardId } from '../shard-id.ts'
 import type { Member, Membership } from './membership.ts'
@@ -41,6 +42,8 @@ export interface MembershipOptions {
   readonly life: ShardId
   readonly self: SelfDescription
   readonly founding: Bootstrap
+  /** A store outside of the cluster. It breaks ties, and decides which shard starts a cluster, instead of `founding`. */
+  readonly authority?: AuthorityLink | undefined
   /** The membership that an earlier run of this shard saved, if any. */
   readonly memory: SavedMembership | undefined
   readonly rules: MembershipRules
@@ -114,4 +117,6 @@ export interface MembershipStatus {
   readonly survives: number
   /** What this shard waits for, in words, if it has no lease. */
   readonly waitsFor?: string | undefined
+  /** Undefined if this shard has no authority. */
+  readonly authority?: AuthorityStatus | undefined
 }

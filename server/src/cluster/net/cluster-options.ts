@@ -2,6 +2,7 @@
 import { isIP } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { NetError } from '@tickmesh/shared'
+import type { Authority } from '../authority/authority.ts'
 import type { Bootstrap } from '../membership/api.ts'
 import type { ClusterAddress } from '../shard-id.ts'
 
@@ -40,6 +41,13 @@ export interface ClusterOptions {
    */
   readonly found?: 'alone' | 'join' | readonly string[]
   /**
+   * A store outside of the cluster that gives one more vote, so that a cluster of two can fail over. It also decides
+   * which shard starts the cluster, and tells shards where the others are, so `found` and `join` are not needed. A URL
+   * that begins with `etcd://`, `consul://`, `kubernetes://` or `postgres://`, or an `Authority` of your own. All shards
+   * must have the same one.
+   */
+  readonly authority?: string | Authority
+  /**
    * The keys of the cluster, the same on all shards: base64 of 32 bytes each. The first key encrypts, all of them
    * decrypt. Make one with `openssl rand -base64 32`.
    */
@@ -71,6 +79,7 @@ export interface CheckedClusterOptions {
   readonly advertise: { readonly host: string | undefined; readonly port: number | undefined }
   readonly join: readonly string[]
   readonly founding: Bootstrap
+  readonly authority?: string | Authority | undefined
   readonly keys: readonly string[]
   readonly dataDir: string | undefined
   readonly zone: string
@@ -105,9 +114,23 @@ export function checkClusterOptions(options: ClusterOptions): CheckedClusterOpti
     refuse(`capacity is ${capacity}.`, 'Give a number of players, 0 or more.')
   if (!Number.isInteger(weight) || weight < 1 || weight > 100) refuse(`weight is ${weight}.`, 'Take 1 to 100.')
   const bootstrap = bootstrapOf(options)
-  const { dataDir } = options
+  const { dataDir, authority } = options
   const advertise = parseAdvertise(options.advertise)
-  return { cluster, name, host, port, advertise, join, founding: bootstrap, keys, dataDir, zone, weight, capacity }
+  return {
+    cluster,
+    name,
+    host,
+    port,
+    advertise,
+    join,
+    founding: bootstrap,
+    authority,
+    keys,
+    dataDir,
+    zone,
+    weight,
+    capacity,
+  }
 }
 
 /** The IP address at which other shards reach this one. */

@@ -4,6 +4,7 @@
  */
 
 import type { StandbyMode } from '../../room/backup/standby-stream.ts'
+import type { AuthorityLink } from '../authority/authority.ts'
 import type { ClusterEvent } from '../cluster-events.ts'
 import type { LobbyRules } from '../lobby/lobby-rules.ts'
 import type { Bootstrap, MembershipStatus, SavedMembership, SelfDescription } from '../membership/api.ts'
@@ -41,6 +42,8 @@ export interface ClusterNodeOptions {
   readonly life: ShardId
   readonly self: SelfDescription
   readonly founding: Bootstrap
+  /** A store outside of the cluster. It breaks ties, and decides which shard starts a cluster, instead of `founding`. */
+  readonly authority?: AuthorityLink | undefined
   /** Addresses of other shards, through which this one joins the cluster. */
   readonly seeds: readonly ClusterAddress[]
   readonly schema: string

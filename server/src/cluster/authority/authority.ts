@@ -1,0 +1,63 @@
+/**
+ * An authority is a store outside of the cluster, such as etcd, that keeps one short text. Shards use it as one more
+ * vote. All that they rely on is compare-and-set: they never use the store's clock, or its leases.
+ */
+
+/** The text in the store, as it was at one moment. */
+export interface Stored {
+  /** Undefined if nothing is stored. */
+  readonly value: string | undefined
+  /** Differs after each write, also if that wrote the same text. Only the store knows what it means. */
+  readonly revision: string
+}
+
+/**
+ * A store for `cluster.authority`. Its functions reject if the store does not answer, refuses, or `signal` aborts. The
+ * error's message goes into the log, so it should say what to do, and must contain no password.
+ */
+export interface Authority {
+  /** Names the store in the log and on the dashboard. It must contain no password. */
+  readonly name: string
+  /** Returns what is stored. An older state does no harm, but delays decisions. Each shard asks once a second. */
+  read(signal: AbortSignal): Promise<Stored>
+  /**
+   * Stores `value`, but only if the revision is still that of `before`. Returns false if it is not. Of all calls with
+   * the same `before`, at most one may return true, and only once the write would survive a crash of the store. If this
+   * rejects, the write may have happened or not.
+   */
+  replace(before: Stored, value: string, signal: AbortSignal): Promise<boolean>
+  /** Closes connections. The server calls this when it stops, but only if it has made the authority from a URL. */
+  close?(): Promise<void>
+}
+
+export type AuthorityRequest =
+  | { readonly kind: 'read' }
+  | { readonly kind: 'replace'; readonly before: Stored; readonly value: string }
+
+export type AuthorityAnswer =
+  | { readonly kind: 'stored'; readonly stored: Stored }
+  | { readonly kind: 'replaced' }
+  | { readonly kind: 'conflict' }
+  | { readonly kind: 'failed'; readonly problem: string }
+
+/** How pure code reaches the authority. */
+export interface AuthorityLink {
+  readonly name: string
+  /** Calls `done` later, at most once, and within `ClusterNode.call`. It need not call it at all. */
+  ask(request: AuthorityRequest, done: (answer: AuthorityAnswer, nowMs: number) => void): void
+}
+
+/** A request has failed if there is no answer after this long. */
+export const AUTHORITY_TIMEOUT_MS = 2_000
+
+/** What operators see of a shard's authority. */
+export interface AuthorityStatus {
+  readonly name: string
+  /** For how long the authority has not answered, in ms; 0 if it answers. */
+  readonly awayMs: number
+  /** Why the authority could not vote now, in words. Undefined if it could. */
+  readonly problem?: string | undefined
+  /** How many requests this shard has sent since it last joined, and how many of them failed. */
+  readonly requests: number
+  readonly failures: number
+}
