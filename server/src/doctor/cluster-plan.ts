@@ -7,6 +7,8 @@ export interface ClusterPlan {
   readonly name: string
   readonly found: 'alone' | 'join' | readonly string[]
   readonly joins: boolean
+  /** An authority decides who starts the cluster, so `found` does not matter. */
+  readonly hasAuthority?: boolean
 }
 
 /** `running` are the other shards that gossip knows, without this one. */
@@ -20,6 +22,10 @@ export function* checkClusterPlan(plan: ClusterPlan, running: readonly SeenShard
       'The two push each other out of the cluster, and their matches pause.',
       'Give each shard a --name of its own, which stays the same after restarts.',
     )
+  if (plan.hasAuthority) {
+    yield ok('SHARDS', 'With --authority, two shards survive the loss of one. /readyz says whether the store answers.')
+    return
+  }
   const names = [name, ...running.map((shard) => shard.name)]
   if (typeof found === 'object') yield* checkFounders(plan, found, names)
   else if (found === 'alone' && running.length > 0)
@@ -35,7 +41,7 @@ export function* checkClusterPlan(plan: ClusterPlan, running: readonly SeenShard
       'TWO_SHARDS',
       'The cluster has two shards.',
       'If one is lost, all matches pause until it is back: the other cannot tell a dead machine from a cut cable.',
-      'Start a third shard, with the same --cluster, key and --join.',
+      'Start a third shard, with the same --cluster, key and --join. Or give both shards an --authority.',
     )
   else if (names.length > 2) yield ok('SHARDS', `The cluster has ${names.length} shards, and survives the loss of one.`)
   else if (count > 2)

@@ -48,7 +48,8 @@ export async function* checkCluster(
     const seeds = await Promise.all(addresses.map((address) => seeSeed(address, port, pings, keyring)))
     const found = seeds.map((seed) => checkSeed(seed, cluster))
     yield* found
-    if (founding.kind === 'join' && !isRunning && found.length > 0 && found.every(({ code }) => code === 'SEED_AWAY')) {
+    const needsSeed = founding.kind === 'join' && checked.authority === undefined
+    if (needsSeed && !isRunning && found.length > 0 && found.every(({ code }) => code === 'SEED_AWAY')) {
       const message = 'None of the shards in --join answers, and this shard may not start a cluster.'
       const remedy = 'Start one of them, correct --join, or set --found to the names of the first shards.'
       yield problem('NO_SEED', message, 'It waits for them, and nobody can play on it.', remedy)
@@ -78,7 +79,7 @@ function* checkOwnUrl({ url, ingress }: ServeClusterOptions, checked: CheckedClu
 
 function checkPlan(
   own: ClusterAddress,
-  { cluster, name = own, founding, join }: CheckedClusterOptions,
+  { cluster, name = own, founding, join, authority }: CheckedClusterOptions,
   isRunning: boolean,
   answers: readonly SeedAnswer[],
 ): Iterable<Finding> {
@@ -88,7 +89,9 @@ function checkPlan(
     if (shard.cluster === cluster && !isThis) others.set(shard.name, shard)
   }
   const found = founding.kind === 'list' ? founding.names : founding.kind
-  return checkClusterPlan({ name, found, joins: join.length > 0 }, [...others.values()])
+  return checkClusterPlan({ name, found, joins: join.length > 0, hasAuthority: authority !== undefined }, [
+    ...others.values(),
+  ])
 }
 
 /** Returns the addresses in `--join`, without that of the shard itself. */

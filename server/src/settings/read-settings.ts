@@ -56,6 +56,11 @@ function refuse(problem: string, remedy: string): never {
   throw new NetError('BAD_ARGUMENT', problem, remedy)
 }
 
+/** Cuts a URL that may have a password or a token in it. It gets into an error if its flag is missing or wrong. */
+function shown(text: string): string {
+  return /:\/\/.*[@?]/s.test(text) ? `${text.slice(0, text.indexOf('://'))}://…` : text
+}
+
 /** Returns the text of each given flag, by its name. A flag that is given twice has its last value. */
 function readFlags(args: readonly string[]): Map<string, string> {
   /** What the value of each flag looks like. Empty for flags without a value. */
@@ -70,7 +75,7 @@ function readFlags(args: readonly string[]): Map<string, string> {
   const flags = new Map<string, string>()
   for (const token of tokens) {
     if (token.kind === 'positional')
-      refuse(`"${token.value}" belongs to no flag.`, 'Write a flag before it, or leave it out.')
+      refuse(`"${shown(token.value)}" belongs to no flag.`, 'Write a flag before it, or leave it out.')
     if (token.kind !== 'option') continue
     const { name, rawName, value } = token
     const shape = shapes.get(name)
@@ -123,7 +128,10 @@ function fileText(from: string, path: string): Given {
     if (text !== '') return { from: `the file of ${from}`, text }
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error)
-    return refuse(`the file of ${from} cannot be read: ${why}.`, 'Check its path, and who may read it.')
+    return refuse(
+      `the file of ${from} cannot be read: ${why.replace(path, shown(path))}.`,
+      'Check its path, and who may read it.',
+    )
   }
   return refuse(`the file of ${from}, ${path}, is empty.`, 'Write the value into it.')
 }
@@ -132,7 +140,7 @@ function readValue({ kind, file }: Setting, { from, text }: Given): unknown {
   const value = kind.read(text.trim())
   if (value !== undefined) return value
   // A secret must not appear in logs, not even a wrong one.
-  const problem = file === undefined ? `${from} is "${text}", but` : `${from}:`
+  const problem = file === undefined ? `${from} is "${shown(text)}", but` : `${from}:`
   return refuse(`${problem} it must be ${kind.allowed}.`, 'Correct it.')
 }
 

@@ -2,6 +2,7 @@
  * All options of `serve` as flags and environment variables. The help texts, docs/settings.md and the programs that
  * start servers go by this table. An option that is missing here does not compile.
  */
+import type { Authority } from '../cluster/authority/authority.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import { DEFAULT_SPECTATORS } from '../room/snapshots/spectator-limits.ts'
 import type { ServeOptions } from './serve-options.ts'
@@ -23,7 +24,13 @@ import {
 } from './value-kinds.ts'
 
 /** Options with these values are set by one flag, although some are objects. */
-type Whole = string | number | boolean | readonly unknown[] | { readonly begin: number; readonly end: number }
+type Whole =
+  | string
+  | number
+  | boolean
+  | readonly unknown[]
+  | Authority
+  | { readonly begin: number; readonly end: number }
 
 type PathBelow<Name extends string, Value> = Value extends (...given: never[]) => unknown
   ? never
@@ -233,6 +240,16 @@ const cluster = {
     'found',
     list('alone|join|NAME,...', 'alone', 'join'),
     'who may form a new cluster: this shard (usual without --join), none (usual with it), or most of these',
+  ),
+  'cluster.authority': shard(
+    'authority',
+    textLike(
+      'URL',
+      /^[a-z][a-z+]*:\/\/\S+$/,
+      'a URL that begins with etcd://, consul://, kubernetes:// or postgres://',
+    ),
+    'a store that gives one more vote, so that two shards can fail over; replaces --found and --join',
+    { file: 'authority-file' },
   ),
   'cluster.keys': shard(
     'cluster-key',

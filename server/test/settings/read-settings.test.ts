@@ -96,6 +96,26 @@ describe('settings', () => {
     )
   })
 
+  it('give a shard an authority, by flag, variable or file, without --found and --join', () => {
+    const url = 'postgres://game:hush@db.example/game'
+    const cluster = { cluster: 'boats', authority: url, host: '127.0.0.1' }
+    expect(flags(`--cluster boats --authority ${url}`)).toEqual({ cluster })
+    expect(flags(`--cluster boats --authority-file ${fileWith(`${url}\n`)}`)).toEqual({ cluster })
+    expect(readSettings([], { TICKMESH_CLUSTER: 'boats', TICKMESH_AUTHORITY: url })).toEqual({ cluster })
+  })
+
+  it.each([
+    ['--cluster a --authority game:hush@db.example', '--authority: it must be a URL that begins with etcd://'],
+    ['--authority postgres://game:hush@db.example', '--authority has no effect without --cluster'],
+    ['--cluster a postgres://game:hush@db.example', '"postgres://…" belongs to no flag'],
+    ['--cluster a --join consul://db.example/a?token=hush', '--join is "consul://…", but'],
+    ['--cluster a --authorty=postgres://game:hush@db.example', 'Did you mean --authority?'],
+    ['--cluster a --authority-file postgres://game:hush@db.example', 'the file of --authority-file cannot be read'],
+  ])('refuse %s without printing the password', (line, problem) => {
+    expect(() => flags(line)).toThrow(problem)
+    expect(() => flags(line)).not.toThrow('hush')
+  })
+
   it('let a cluster of the program listen where the program says', () => {
     const own = { host: '0.0.0.0', cluster: { cluster: 'boats' } }
     expect(readSettings(['--weight', '20'], {}, own).cluster).toEqual({ cluster: 'boats', weight: 20 })

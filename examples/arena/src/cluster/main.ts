@@ -7,6 +7,7 @@
  *     --bots 12             how many bots play, in two matches per shard
  *     --standby 1           how many other shards keep a live copy of each match
  *     --journal-dir DIR     stores matches and memberships there, so that a stopped cluster can continue
+ *     --authority URL       a store that gives one more vote, so that two shards can fail over (or TICKMESH_AUTHORITY)
  *
  * Keys: type a shard's number, then k to kill it, f to freeze it or let it continue, d to drain it, s to start it
  * again. a adds a shard, r restarts all shards in turn, q quits. Without a terminal, write the same commands as lines
@@ -30,7 +31,7 @@ const MATCHES_PER_SHARD = 2
 const SAME_SIGNAL_MS = 300
 const SMALL: Readonly<Record<number, string>> = {
   1: 'With one shard, no other can take over when it dies.',
-  2: 'Two shards cannot take over from each other: a silent shard may be dead or only disconnected. Use three.',
+  2: 'Two shards cannot take over from each other: a silent shard may be dead or only disconnected. Use three, or --authority.',
 }
 
 interface Settings {
@@ -40,10 +41,12 @@ interface Settings {
   readonly clusterPort: number
   readonly shardArgs: readonly string[]
   readonly dir: string | undefined
+  readonly authority: string | undefined
 }
 
 function readSettings(): Settings {
-  const { values } = parseArgs({
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
     options: {
       shards: { type: 'string', default: '3' },
       port: { type: 'string', default: process.env.PORT ?? '8080' },
@@ -51,8 +54,12 @@ function readSettings(): Settings {
       bots: { type: 'string', default: '12' },
       standby: { type: 'string', default: '1' },
       'journal-dir': { type: 'string' },
+      authority: { type: 'string' },
     },
   })
+  // The error of `parseArgs` would print the value, which may be a URL with a password.
+  if (positionals.length > 0)
+    throw new Error('A value belongs to no flag. Write flags behind two dashes: npm run cluster -- --shards 3')
   return {
     shards: wholeNumber('--shards', values.shards, 50, 1),
     bots: wholeNumber('--bots', values.bots, 200),
@@ -60,10 +67,11 @@ function readSettings(): Settings {
     clusterPort: wholeNumber('--cluster-port', values['cluster-port'], 65_000, 1),
     shardArgs: ['--standby', String(wholeNumber('--standby', values.standby, 2))],
     dir: values['journal-dir'],
+    authority: values.authority || process.env.TICKMESH_AUTHORITY || undefined,
   }
 }
 
-async function start({ shards, bots, port, clusterPort, shardArgs, dir }: Settings): Promise<void> {
+async function start({ shards, bots, port, clusterPort, shardArgs, dir, authority }: Settings): Promise<void> {
   const screen = new Screen()
   const said: string[] = []
   const say = (line: string): void => {
@@ -100,6 +108,7 @@ async function start({ shards, bots, port, clusterPort, shardArgs, dir }: Settin
     say,
     shardArgs,
     dir,
+    authority,
     failed(problem) {
       if (failed) return
       failed = true
@@ -109,7 +118,7 @@ async function start({ shards, bots, port, clusterPort, shardArgs, dir }: Settin
       )
     },
   })
-  if (SMALL[shards] !== undefined) say(SMALL[shards])
+  if (SMALL[shards] !== undefined && (shards === 1 || authority === undefined)) say(SMALL[shards])
   const commands = listen(
     (verb, shard) => {
       if (verb === 'quit') void stop(0, 'Stopping …')

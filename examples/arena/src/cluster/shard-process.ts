@@ -4,6 +4,7 @@
 import { type ChildProcess, fork, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
+import type { Variables } from '@tickmesh/server'
 import { type ShardMessage, type ShardReport, SUPERVISED, type SupervisorMessage } from './messages.ts'
 import type { ShardRow, ShardState } from './table.ts'
 
@@ -36,15 +37,15 @@ export class ShardProcess {
   private gone = false
 
   /**
-   * `args` are the flags of `npm run shard`. The cluster's key is passed in the environment, because other users can
-   * see a process's arguments.
+   * `args` are the flags of `npm run shard`. `secrets`, such as the cluster's key, are passed in the environment,
+   * because other users can see a process's arguments.
    */
-  constructor(key: string, name: string, args: readonly string[], clusterKey: string, events: ShardProcessEvents) {
+  constructor(key: string, name: string, args: readonly string[], secrets: Variables, events: ShardProcessEvents) {
     this.key = key
     this.name = name
     this.child = fork(fileURLToPath(new URL('shard.ts', import.meta.url)), args, {
       execArgv: process.execArgv,
-      env: { ...process.env, TICKMESH_CLUSTER_KEY: clusterKey, [SUPERVISED]: 'yes' },
+      env: { ...process.env, ...secrets, [SUPERVISED]: 'yes' },
       // The shard gets its own process group, so that Ctrl-C only reaches the supervisor.
       detached: true,
       // Capture the shard's output, which would break the table.

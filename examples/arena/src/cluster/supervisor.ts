@@ -22,6 +22,8 @@ export interface SupervisorOptions {
    * of the whole cluster. If it is undefined, matches are not stored, and the list is deleted when the supervisor ends.
    */
   readonly dir: string | undefined
+  /** The URL of a store that gives one more vote. The shards then find each other there. */
+  readonly authority?: string | undefined
   readonly say: (line: string) => void
   /** Called when one of the first shards fails at its first start. */
   readonly failed: (problem: string) => void
@@ -165,7 +167,7 @@ export class Supervisor {
 
   private start(name: string, key: string): void {
     const at = Number(key) - 1
-    const { port, clusterPort, cluster, shardArgs, dir } = this.options
+    const { port, clusterPort, cluster, shardArgs, dir, authority } = this.options
     // The first shards form the cluster, and later ones join it.
     const found = this.founders.includes(name) ? this.founders.join(',') : 'join'
     const seeds = [...new Set([...this.founders, ...this.shards.keys()])]
@@ -173,12 +175,13 @@ export class Supervisor {
       .map((other) => `127.0.0.1:${clusterPort + Number(other.slice('shard-'.length)) - 1}`)
     const args = [
       ...['--port', String(port === 0 ? 0 : port + at), '--cluster-port', String(clusterPort + at)],
-      ...['--name', name, '--cluster', cluster, '--found', found, '--data-dir', join(this.memory, name)],
-      ...(seeds.length > 0 ? ['--join', seeds.join(',')] : []),
+      ...['--name', name, '--cluster', cluster, '--data-dir', join(this.memory, name)],
+      ...(authority === undefined ? ['--found', found, ...(seeds.length > 0 ? ['--join', seeds.join(',')] : [])] : []),
       ...(dir === undefined ? [] : ['--journal-dir', join(this.memory, name, 'matches')]),
       ...shardArgs,
     ]
-    this.shards.set(name, new ShardProcess(key, name, args, this.clusterKey, this.events(name)))
+    const secrets = { TICKMESH_CLUSTER_KEY: this.clusterKey, TICKMESH_AUTHORITY: authority }
+    this.shards.set(name, new ShardProcess(key, name, args, secrets, this.events(name)))
   }
 
   private events(name: string): ShardProcessEvents {

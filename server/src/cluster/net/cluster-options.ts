@@ -151,10 +151,10 @@ function isLoopback(host: string): boolean {
   return host === '::1' || (isIP(host) === 4 && host.startsWith('127.'))
 }
 
-function bootstrapOf({ found, join = [] }: ClusterOptions): Bootstrap {
+function bootstrapOf({ found, join = [], authority }: ClusterOptions): Bootstrap {
   if (found === undefined) return { kind: join.length > 0 ? 'join' : 'alone' }
   if (found === 'alone' || found === 'join') {
-    if (found === 'join' && join.length === 0)
+    if (found === 'join' && join.length === 0 && authority === undefined)
       refuse('found is "join", but `join` lists no shards.', 'List some shards in `join`.')
     return { kind: found }
   }
