@@ -1,0 +1,21 @@
+/** Makes an authority from its URL. */
+import { NetError } from '@tickmesh/shared'
+import type { Authority } from '../../authority/authority.ts'
+import { openEtcd } from './etcd-authority.ts'
+
+const STORES = new Map<string, (url: string) => Promise<Authority>>([
+  // By the scheme of the URL.
+  ['etcd', openEtcd],
+])
+
+/** Does not contact the store, so a shard can start while that is away. Throws BAD_ARGUMENT. */
+export async function openAuthority(url: string): Promise<Authority> {
+  const scheme = /^([a-z]+):\/\//i.exec(url)?.[1]?.toLowerCase()
+  const open = STORES.get(scheme ?? '')
+  if (open !== undefined) return open(url)
+  throw new NetError(
+    'BAD_ARGUMENT',
+    scheme === undefined ? 'The authority is no URL.' : `Tickmesh knows no authority of the kind ${scheme}://.`,
+    `Start it with one of ${[...STORES.keys()].map((name) => `${name}://`).join(', ')}, as in etcd://host:2379/my-game.`,
+  )
+}
