@@ -1,17 +1,25 @@
 #!/usr/bin/env node
 /**
- * Finds the proxies, the TURN server and Prometheus's `promtool` with which tests try the configurations of the docs.
+ * Finds the proxies, the TURN server, Prometheus's `promtool`, etcd and PostgreSQL, with which tests try the real thing.
  * Missing ones are unpacked from Debian's packages into a folder in node_modules. They are not installed, so none of
  * them runs as a service, and no root rights are needed. This file may import only Node's own modules.
  */
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, readdirSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { candidatesInPath, configuredProgram, isExecutable, runLoudly } from './programs.mjs'
 
 /** Each program, with the Debian package that has it. */
-const PACKAGES = { nginx: 'nginx', haproxy: 'haproxy', caddy: 'caddy', promtool: 'prometheus', turnserver: 'coturn' }
+const PACKAGES = {
+  nginx: 'nginx',
+  haproxy: 'haproxy',
+  caddy: 'caddy',
+  promtool: 'prometheus',
+  turnserver: 'coturn',
+  etcd: 'etcd-server',
+  postgres: 'postgresql',
+}
 /** What these packages want for their web pages. The programs run without. */
 const PAGE_PARTS = /^(libjs|fonts)-/
 
@@ -25,12 +33,22 @@ function remedy(name) {
 }
 
 /**
+ * Debian keeps PostgreSQL's programs out of the PATH, in one folder for each version.
+ * @param {string} root
+ */
+function postgresFolders(root) {
+  const versions = join(root, 'usr', 'lib', 'postgresql')
+  return existsSync(versions) ? readdirSync(versions).map((version) => join(versions, version, 'bin')) : []
+}
+
+/**
  * Returns the path of a program on this machine, if there is one.
  * @param {ServerProgram} name
  * @returns {string | undefined}
  */
 export function findServer(name) {
   const folders = ['/usr/sbin', '/usr/bin'].flatMap((folder) => [folder, join(unpacked, folder)])
+  if (name === 'postgres') folders.push(...postgresFolders('/'), ...postgresFolders(unpacked))
   const candidates = [...candidatesInPath([name]), ...folders.map((folder) => join(folder, name))]
   return configuredProgram(`${name.toUpperCase()}_PATH`, remedy(name)) ?? candidates.find(isExecutable)
 }

@@ -3,7 +3,7 @@
  * Prepares a clone: installs the npm packages if they are missing, or if they were installed for another lock file,
  * platform or version of Node. npm scripts that need packages run this first. It may import only Node's own modules.
  * `--browser` also installs a Chromium for the browser tests, `--serf` a Serf for the tests of gossip, and `--servers`
- * unpacks the proxies and the `promtool` with which tests try the configurations of the docs.
+ * unpacks the proxies, `promtool`, etcd and PostgreSQL, which the long tests run.
  */
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
