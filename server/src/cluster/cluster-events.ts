@@ -16,6 +16,9 @@ export const CLUSTER_EVENTS = {
   failed: 'error',
   'membership-unsaved': 'error',
   'membership-saved': 'info',
+  'authority-away': 'warn',
+  'authority-back': 'info',
+  'authority-restored': 'warn',
   // Other shards, and the network between them.
   'seed-not-found': 'warn',
   'cluster-port': 'error',

@@ -85,6 +85,8 @@ export interface MembershipEvents {
   removed(reason: string, nowMs: number, isReplaced: boolean): void
   /** Save this to disk before you return, because the protocol sends its vote right after the call. */
   remember(memory: SavedMembership): void
+  /** The authority names these addresses of the cluster's voters. */
+  found?(addresses: readonly ClusterAddress[], nowMs: number): void
   note(event: ClusterEvent, message: string): void
 }
 

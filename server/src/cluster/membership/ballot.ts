@@ -5,6 +5,8 @@
  * As Paxos requires, an acceptor accepts every change whose ballot is not lower than the one that it promised, even if
  * it would not propose that change itself. A proposer that is free to choose removes only members that a majority of
  * the voters wants to remove.
+ *
+ * If the number of voters is even, an authority can be one more acceptor. A majority then needs as many votes as before.
  */
 import type { ShardId } from '../shard-id.ts'
 import type { FailureDetector } from './failure-detector.ts'
@@ -33,7 +35,18 @@ export interface BallotVoter {
   decided(change: MembershipChange, votes: readonly Accepted[], nowMs: number): void
 }
 
+/** The authority as an acceptor. Its answers go to `receive`, from the sender `AUTHORITY`. */
+export interface TieBreaker {
+  mayVote(nowMs: number): boolean
+  /** `backs`: the members that this voter wants to remove. */
+  ask(request: Extract<BallotMessage, { kind: 'prepare' | 'accept' }>, backs: readonly ShardId[], nowMs: number): void
+}
+
+/** This is no valid shard id, so no message from the network can have it as its sender. */
+export const AUTHORITY: ShardId = 'the authority'
+
 export interface BallotHost {
+  readonly tieBreaker?: TieBreaker | undefined
   /** The message may be lost, repeated or out of order. */
   send(to: ShardId, message: BallotMessage): void
 }
@@ -54,11 +67,15 @@ interface Attempt {
   /** The proposed change. Set when the second phase of Paxos begins. */
   change: MembershipChange | undefined
   resendMs: number
+  /** Whether the authority was asked. */
+  isTie: boolean
 }
 
 const RESEND_MS = 100
 /** A ballot has failed if its two phases together take longer than this. */
 const GIVE_UP_MS = 1_000
+/** The same if the authority was asked, which takes four requests. */
+const GIVE_UP_TIE_MS = 3_000
 /** How long the proposer waits for more opinions, if some voters want to remove a member, but no majority yet. */
 const GATHER_MS = 150
 /** After a message from another voter's ballot, a voter waits this long before it starts its own ballot. */
@@ -151,7 +168,7 @@ export class NextMembershipBallot {
   }
 
   receive(from: ShardId, message: BallotMessage, nowMs: number): void {
-    if (this.#done || !this.#membership.voters.includes(from)) return
+    if (this.#done || (from !== AUTHORITY && !this.#membership.voters.includes(from))) return
     const round = message.kind === 'overtaken' ? message.by.round : message.ballot.round
     if (round > this.#highestRound + MAX_ROUNDS_AHEAD) return
     this.#highestRound = Math.max(this.#highestRound, message.ballot.round)
@@ -221,12 +238,13 @@ export class NextMembershipBallot {
       votes: new Map(),
       change: undefined,
       resendMs: nowMs,
+      isTie: false,
     }
     this.#ask(this.#attempt, nowMs)
   }
 
   #continue(attempt: Attempt, nowMs: number): void {
-    if (nowMs - attempt.startedMs >= GIVE_UP_MS) return this.#fail(nowMs)
+    if (nowMs - attempt.startedMs >= (attempt.isTie ? GIVE_UP_TIE_MS : GIVE_UP_MS)) return this.#fail(nowMs)
     if (attempt.change === undefined) this.#close(attempt, nowMs)
     if (this.#attempt === attempt && nowMs >= attempt.resendMs) this.#ask(attempt, nowMs)
   }
@@ -240,6 +258,14 @@ export class NextMembershipBallot {
     const others = this.#membership.voters.filter((shardId) => shardId !== this.#self)
     for (const shardId of [...others, this.#self])
       if (!answers.has(shardId)) this.#send(shardId, { ...phase, view: this.#id, ballot }, nowMs)
+    const { tieBreaker } = this.#host
+    if (this.#attempt !== attempt || attempt.change !== change || answers.has(AUTHORITY)) return
+    // Only a failure needs the authority: a member that seems gone, or a ballot that was left unfinished.
+    const backs = this.#voter.failureDetector.backs()
+    const isNeeded = change === undefined ? backs.length > 0 || this.hasVoted : promises.has(AUTHORITY)
+    if (!isNeeded || tieBreaker?.mayVote(nowMs) !== true) return
+    attempt.isTie = true
+    tieBreaker.ask({ ...phase, view: this.#id, ballot }, backs, nowMs)
   }
 
   #promise(from: ShardId, message: Promised, nowMs: number): void {

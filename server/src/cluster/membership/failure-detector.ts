@@ -95,10 +95,11 @@ export class FailureDetector {
    * Call this regularly. Finds members that have been silent or without a lease for too long.
    * - `awakeMs`: how long this process has run since the last call, without long pauses
    * - `hasLease`: whether this voter has a lease
+   * - `hasWitness`: whether an authority answers this voter. Then its own connection works, also without a lease
    */
-  passed(awakeMs: number, hasLease: boolean): void {
+  passed(awakeMs: number, hasLease: boolean, hasWitness = false): void {
     this.#heldMs = hasLease ? this.#heldMs + awakeMs : 0
-    if (hasLease) this.#clockMs += awakeMs
+    if (hasLease || hasWitness) this.#clockMs += awakeMs
     const { evidenceMs } = this.#times
     for (const [shardId, seen] of this.#seen) {
       if (shardId === this.#self) continue

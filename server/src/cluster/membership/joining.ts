@@ -12,6 +12,8 @@ import { whyNoMembership } from './waiting.ts'
 
 export interface JoiningHost extends Pick<BootstrapHost, 'self' | 'founded'> {
   send(to: ShardId, message: MembershipMessage): void
+  /** Another cluster runs, so this shard must not start one now. */
+  postponed(nowMs: number): void
 }
 
 const FIRST_RETRY_MS = 250
@@ -74,6 +76,8 @@ export class Joining {
 
   /** Call this once, before anything else. */
   start(nowMs: number): void {
+    // Only the authority lets a shard start a cluster.
+    if (this.#options.authority !== undefined) return
     const { founding: bootstrap, memory } = this.#options
     const { name } = this.#host.self()
     const remembered = [...(memory?.voterNames ?? []), ...(memory?.nextVoterNames ?? [])]
@@ -127,6 +131,7 @@ export class Joining {
   /** Call this when it is clear that another cluster runs. This shard then waits before it starts a new one. */
   predecessorAsked(nowMs: number): void {
     this.#bootstrap?.postpone(nowMs)
+    this.#host.postponed(nowMs)
     if (this.#aloneMs !== Number.POSITIVE_INFINITY) this.#aloneMs = Math.max(this.#aloneMs, nowMs + PUT_OFF_MS)
   }
 
@@ -187,7 +192,7 @@ export class Joining {
 
   #isLone(membership: Membership): boolean {
     const mayBeAlone = this.#options.founding.kind === 'alone' || this.#hasFoundedAlone
-    return mayBeAlone && membership.members.length === 1
+    return mayBeAlone && this.#options.authority === undefined && membership.members.length === 1
   }
 
   #foundAlone(nowMs: number): void {

@@ -58,9 +58,9 @@ export function majorityOf(count: number): number {
   return Math.floor(count / 2) + 1
 }
 
-/** How many voters can fail at once while the others still have a majority. */
-export function survivableLosses(voters: number): number {
-  return voters - majorityOf(voters)
+/** How many voters can fail at once while the others still have a majority. An authority can break a tie. */
+export function survivableLosses(voters: number, hasAuthority = false): number {
+  return voters - majorityOf(voters) + (hasAuthority && voters % 2 === 0 ? 1 : 0)
 }
 
 /** The smallest number of voters without which the others are no majority. */
@@ -94,12 +94,12 @@ export function oldestOf(membership: Membership): Member | undefined {
 }
 
 /** Describes the membership in one line of the log. */
-export function describeMembership({ generation, number, members, voters }: Membership): string {
-  const survives = survivableLosses(voters.length)
+export function describeMembership({ generation, number, members, voters }: Membership, hasAuthority = false): string {
+  const survives = survivableLosses(voters.length, hasAuthority)
   const losses =
     members.length === 1
-      ? 'a single shard: if it fails, its rooms are lost. Start two more, so that one can fail'
-      : members.length === 2
+      ? `a single shard: if it fails, its rooms are lost. Start ${hasAuthority ? 'one' : 'two'} more, so that one can fail`
+      : survives === 0
         ? 'two shards: if one fails, the other one pauses its rooms. Start a third, so that one can fail'
         : `up to ${survives} can fail at the same time`
   return `membership ${generation}.${number}: ${members.length} members, ${voters.length} voters; ${losses}`

@@ -130,9 +130,9 @@ export type MembershipMessage =
 
 export const MAX_CHAIN = 64
 export const MAX_REMOVED = 1_024
-const MAX_MS = 1e12
+export const MAX_MS = 1e12
 
-const BALLOT = record<Ballot>({ round: COUNT, life: SHARD_ID })
+export const BALLOT = record<Ballot>({ round: COUNT, life: SHARD_ID })
 const DURATION = is((value): value is number => typeof value === 'number' && value >= 0 && value <= MAX_MS)
 const VOTERS = shardIds(MAX_VOTERS)
 const MEMBER_CHANGE = {
@@ -152,7 +152,7 @@ const NEW_MEMBER = {
 }
 const JOINS = listOf(record<NewMember>(NEW_MEMBER), MAX_JOINS)
 const CHANGES = listOf(record<MemberChange>(MEMBER_CHANGE), MAX_CHANGES)
-const CHANGE = where(
+export const CHANGE = where(
   record<MembershipChange>({ removals: shardIds(MAX_MEMBERS), joins: JOINS, changes: CHANGES, voters: VOTERS }),
   ({ voters }) => voters.length > 0,
 )

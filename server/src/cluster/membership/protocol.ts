@@ -2,9 +2,13 @@
  * The membership protocol of one shard: which shards are members, whether this shard has a lease, and from when on it
  * may take over rooms of removed members. Decision 017 in docs/decisions explains why this is safe.
  */
+
+import type { AuthorityLink } from '../authority/authority.ts'
+import { AuthorityAgent } from '../authority/authority-agent.ts'
 import type { Protocol, ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { KnownShard, MembershipEvents, MembershipOptions, MembershipStatus, SelfDescription } from './api.ts'
+import { AUTHORITY } from './ballot.ts'
 import { MembershipHistory } from './history.ts'
 import { Joining } from './joining.ts'
 import { LeaseHolder } from './leases.ts'
@@ -44,6 +48,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   readonly #voter: Voter
   readonly #joining: Joining
   readonly #waiting: WaitingLog
+  readonly #authority: AuthorityAgent | undefined
   #self: SelfDescription
   #members = new Set<ShardId>()
   #removed = false
@@ -64,7 +69,9 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     this.#events = events
     this.#self = options.self
     this.#lease = new LeaseHolder(options.rules, options.times)
+    this.#authority = options.authority && this.#agentFor(options.authority)
     this.#voter = new Voter(options, {
+      tieBreaker: this.#authority,
       send: (to, message) => host.send(to, message, 'datagram'),
       voting: (membership, change) => events.remember(memoryOf(membership, change)),
       decided: (change, restMs, nowMs) => this.#decided(change, restMs, nowMs),
@@ -77,8 +84,28 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     }
     const send = (to: ShardId, message: MembershipMessage) => this.#host.send(to, message, 'stream')
     this.#chain = new MembershipHistory(send)
-    this.#waiting = new WaitingLog((event, message) => events.note(event, message))
-    this.#joining = new Joining(options, { send, self: () => this.#newMember(), founded }, events)
+    this.#waiting = new WaitingLog((event, message) => events.note(event, message), this.#authority !== undefined)
+    const postponed = (nowMs: number) => this.#authority?.postpone(nowMs)
+    this.#joining = new Joining(options, { send, self: () => this.#newMember(), founded, postponed }, events)
+  }
+
+  #agentFor(link: AuthorityLink): AuthorityAgent {
+    return new AuthorityAgent(this.#options, link, {
+      view: () => this.view,
+      leaseEndMs: () => this.leaseEndMs,
+      self: () => this.#newMember(),
+      voted: (answer, nowMs) => {
+        if (this.view !== undefined && compareMemberships(answer.view, this.view) === 0)
+          this.#voter.receive(AUTHORITY, answer, nowMs)
+      },
+      found: (addresses, nowMs) => this.#events.found?.(addresses, nowMs),
+      founded: (membership, nowMs) => this.#begin(membership, [], nowMs),
+      removed: (reason, isReplaced, nowMs) => this.#end(reason, nowMs, isReplaced),
+      wake: (nowMs) => {
+        if (!this.#removed) this.#nextMs = Math.min(this.#nextMs, nowMs)
+      },
+      note: (event, message) => this.#events.note(event, message),
+    })
   }
 
   get view(): Membership | undefined {
@@ -166,9 +193,19 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
       this.#voter.active ? this.#voter.failureDetector.report(member, nowMs) : { member },
     )
     const phase = this.#removed ? 'removed' : membership !== undefined ? 'member' : this.#joining.phase
-    const survives = membership ? survivableLosses(membership.voters.length) : 0
+    const authority = this.#authority?.status(nowMs)
+    const hasVote = authority !== undefined && authority.problem === undefined
+    const survives = membership ? survivableLosses(membership.voters.length, hasVote) : 0
     const waitsFor = this.#hasLease(nowMs) || this.#removed || this.#leaving ? undefined : this.#waitsFor(nowMs)
-    return { phase, view: membership, leaseLeftMs: this.leaseEndMs - nowMs, members, survives, waitsFor }
+    return {
+      phase,
+      view: membership,
+      leaseLeftMs: this.leaseEndMs - nowMs,
+      members,
+      survives,
+      waitsFor,
+      ...(authority && { authority }),
+    }
   }
 
   #hasLease(nowMs: number): boolean {
@@ -177,11 +214,18 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
 
   #waitsFor(nowMs: number): string {
     const { view: membership } = this
-    return membership === undefined ? this.#joining.waitsFor : whyNoLease(membership, this.#lease.silent(nowMs))
+    if (membership === undefined) return this.#authority?.waitsFor(nowMs) ?? this.#joining.waitsFor
+    return whyNoLease(membership, this.#lease.silent(nowMs))
   }
 
   tick(nowMs: number): void {
-    if (this.#removed) return
+    if (!this.#removed) this.#tick(nowMs)
+    if (this.#removed || this.#authority === undefined) return
+    this.#authority.tick(nowMs)
+    this.#nextMs = Math.min(this.#nextMs, this.#authority.nextMs)
+  }
+
+  #tick(nowMs: number): void {
     if (!this.#started) {
       this.#started = true
       this.#lastTickMs = nowMs
@@ -189,6 +233,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     }
     // If this process was paused, it could not hear the other members. So a long pause must not count as their silence.
     this.#awakeMs += Math.max(0, Math.min(nowMs - this.#lastTickMs, 2 * this.#options.askEveryMs))
+    this.#authority?.stoodStill(nowMs - this.#lastTickMs)
     this.#lastTickMs = nowMs
     this.#waiting.tick(!this.#hasLease(nowMs) && !this.#leaving, () => this.#waitsFor(nowMs), nowMs)
     if (this.view === undefined) {
@@ -238,7 +283,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     const hasLease = this.#hasLease(nowMs)
     this.#leaselessMs = hasLease ? 0 : this.#leaselessMs + this.#awakeMs
     if (this.#voter.active) {
-      this.#voter.failureDetector.passed(this.#awakeMs, hasLease)
+      this.#voter.failureDetector.passed(this.#awakeMs, hasLease, this.#authority?.isWitness(nowMs))
       for (const shardId of this.#voter.failureDetector.toLookAt(nowMs))
         this.#host.send(shardId, { kind: 'look' }, 'stream')
     }
@@ -248,7 +293,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     for (const [index, shardId] of membership.voters.entries()) {
       if (shardId !== this.#options.life)
         this.#host.send(shardId, this.#lease.ask(index, this.#leaselessMs), 'datagram')
-      else
+      else if (this.#authority?.isRechecking !== true)
         this.#lease.answered(
           shardId,
           membership,
@@ -447,8 +492,11 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     this.#events.remember(memoryOf(membership, undefined))
     this.#lease.installed(membership)
     this.#voter.install(membership, nowMs)
+    // With an authority, silence counts without a lease, too. The time before this shard joined must not count.
+    if (before === undefined && this.#authority !== undefined) this.#awakeMs = 0
+    this.#authority?.installed(nowMs)
     this.#nextAskMs = this.#nextMs = nowMs
-    this.#events.note('view', describeMembership(membership))
+    this.#events.note('view', describeMembership(membership, this.#authority !== undefined))
     this.#events.viewInstalled(membership, before, nowMs)
   }
 
@@ -469,6 +517,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
 
   #end(reason: string, nowMs: number, isReplaced = false): void {
     this.#removed = true
+    this.#authority?.stop()
     this.#nextMs = Number.POSITIVE_INFINITY
     this.#events.removed(reason, nowMs, isReplaced)
   }

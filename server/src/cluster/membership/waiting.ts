@@ -7,12 +7,16 @@ const FIRST_MS = 5_000
 const AGAIN_MS = 60_000
 const WAY_OUT =
   'If other shards are gone for good, delete the saved membership of this one, and start it with "found" set to "alone"'
+const WAY_OUT_WITH_AUTHORITY =
+  'If other shards are gone for good, start new ones with their names. Or stop all shards, and delete their saved memberships and the key in the authority'
 
 export class WaitingLog {
   readonly #note: MembershipEvents['note']
+  readonly #wayOut: string
   #nextMs: number | undefined
 
-  constructor(note: MembershipEvents['note']) {
+  constructor(note: MembershipEvents['note'], hasAuthority = false) {
+    this.#wayOut = hasAuthority ? WAY_OUT_WITH_AUTHORITY : WAY_OUT
     this.#note = note
   }
 
@@ -25,7 +29,7 @@ export class WaitingLog {
     this.#nextMs ??= nowMs + FIRST_MS
     if (nowMs < this.#nextMs) return
     this.#nextMs = nowMs + AGAIN_MS
-    this.#note('waiting', `this shard cannot run matches yet: ${reason()}. ${WAY_OUT}`)
+    this.#note('waiting', `this shard cannot run matches yet: ${reason()}. ${this.#wayOut}`)
   }
 }
 

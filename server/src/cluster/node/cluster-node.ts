@@ -104,6 +104,7 @@ export class ClusterNode {
         viewInstalled: (installed, before, atMs) => this.#membershipInstalled(installed, before, atMs),
         removed: (reason, _, isReplaced) => this.#removed(reason, isReplaced),
         remember: (memory) => host.remember(memory),
+        found: (found, atMs) => this.network.found(found, atMs),
         note: (event, message) => host.note(event, message),
       },
     )

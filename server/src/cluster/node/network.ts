@@ -68,6 +68,8 @@ export class NodeNetwork {
   readonly #options: ClusterNodeOptions
   readonly #parts: NetworkParts
   #seeds: readonly ClusterAddress[]
+  /** The addresses that the authority has named. */
+  #found: readonly ClusterAddress[] = []
 
   constructor(options: ClusterNodeOptions, parts: NetworkParts, nowMs: number) {
     this.#options = options
@@ -157,6 +159,12 @@ export class NodeNetwork {
   /** Replaces the addresses through which this shard looks for its cluster. */
   seeds(seeds: readonly ClusterAddress[], nowMs: number): void {
     this.#seeds = seeds
-    this.#parts.call(nowMs, () => this.#parts.gossip.setSeeds(seeds, nowMs))
+    this.#parts.call(nowMs, () => this.#parts.gossip.setSeeds([...new Set([...seeds, ...this.#found])], nowMs))
+  }
+
+  /** Replaces the addresses that the authority has named. They are tried like the seeds. */
+  found(addresses: readonly ClusterAddress[], nowMs: number): void {
+    this.#found = addresses
+    this.seeds(this.#seeds, nowMs)
   }
 }

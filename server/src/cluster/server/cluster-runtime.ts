@@ -8,12 +8,15 @@
 import { randomBytes } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import xxhash from 'xxhash-wasm'
+import type { Authority } from '../authority/authority.ts'
 import { joinAddress } from '../gossip/addresses.ts'
 import type { ShardCallbacks } from '../hosting/api.ts'
 import type { SavedMembership } from '../membership/api.ts'
 import type { EarlierShards } from '../membership/earlier-shards.ts'
 import { MEMBERSHIP_RULES } from '../membership/rules.ts'
 import { LEASE_TIMES } from '../membership/times.ts'
+import { openAuthority } from '../net/authorities/open-authority.ts'
+import { linkTo } from '../net/authority-link.ts'
 import { advertisedHost, type CheckedClusterOptions } from '../net/cluster-options.ts'
 import { ClusterPort } from '../net/cluster-port.ts'
 import type { Keyring } from '../net/keyring.ts'
@@ -72,6 +75,7 @@ export class ClusterRuntime {
   readonly #file: MembershipFile | undefined
   readonly #saver: MembershipSaver | undefined
   readonly #seeds: Seeds
+  #authority: Authority | undefined
   #port: ClusterPort | undefined
   #transport: PeerTransport | undefined
   #address: ClusterAddress = ''
@@ -126,10 +130,11 @@ export class ClusterRuntime {
   }
 
   async #open(): Promise<void> {
-    const { host, port, advertise, cluster } = this.#options
+    const { host, port, advertise, cluster, authority } = this.#options
+    this.#authority = typeof authority === 'string' ? await openAuthority(authority) : authority
     this.#memory = this.#file?.read()
     this.#parts.earlier.remember(this.#memory)
-    if (this.#options.founding.kind === 'alone' && this.#file === undefined) {
+    if (this.#options.founding.kind === 'alone' && this.#file === undefined && authority === undefined) {
       const problem =
         'this shard may start a cluster alone, but has no `dataDir`. After a restart it may start a second cluster beside'
       this.#parts.events.note(
@@ -252,6 +257,7 @@ export class ClusterRuntime {
     this.#node = undefined
     this.#transport?.close()
     await this.#port?.close()
+    if (typeof this.#options.authority === 'string') await this.#authority?.close?.()
   }
 
   #begin(): void {
@@ -259,7 +265,7 @@ export class ClusterRuntime {
     const { url, node: nodeOptions, events } = this.#parts
     const life = drawShardId(random32)
     this.#bornMs = performance.now()
-    const node = new ClusterNode(
+    const node: ClusterNode = new ClusterNode(
       {
         ...nodeOptions,
         ...(capacity === undefined ? {} : { capacity }),
@@ -267,6 +273,9 @@ export class ClusterRuntime {
         life,
         self: { name: this.name, address: this.#address, url, zone, weight, draining: false },
         founding: bootstrap,
+        authority:
+          this.#authority &&
+          linkTo(this.#authority, (task) => this.call((asked, nowMs) => asked === node && task(nowMs))),
         seeds: this.#seeds.addresses,
         memory: this.#memory,
         rules: MEMBERSHIP_RULES,

@@ -4,6 +4,7 @@
  * checks the guarantees of memberships and leases, and throws if one is broken.
  */
 
+import type { AuthorityLink } from '../../../src/cluster/authority/authority.ts'
 import type { Bootstrap, SavedMembership } from '../../../src/cluster/membership/api.ts'
 import { compareMemberships, type Membership, memberOf } from '../../../src/cluster/membership/membership.ts'
 import { type MembershipMessage, parseMembershipMessage } from '../../../src/cluster/membership/messages.ts'
@@ -63,6 +64,7 @@ export class Machine {
         life: this.shardId,
         self: { name, address: `${name}:7946`, url: `ws://${name}`, zone: this.zone, weight: 10, draining: false },
         founding: bootstrap,
+        authority: rig.authority?.(this),
         memory: options.memory,
         rules: rig.rules,
         times: rig.times,
@@ -123,6 +125,8 @@ export class Rig {
    * runs.
    */
   refuses = false
+  /** Returns how a new machine reaches its authority, if it has one. */
+  authority: ((machine: Machine) => AuthorityLink | undefined) | undefined
   nowMs = 0
   messages = 0
   readonly decided = new Map<string, string>()
@@ -249,6 +253,16 @@ export class Rig {
       this.run(50)
     }
     return this.nowMs - startMs
+  }
+
+  /** Runs a task in the machine after `ms`, or later if it stalls then. */
+  deliver(machine: Machine, ms: number, task: (localMs: number) => void): void {
+    this.after(ms, () => {
+      if (!machine.alive || machine.removed !== undefined) return
+      if (this.nowMs < machine.stalledUntilMs) return this.deliver(machine, machine.stalledUntilMs - this.nowMs, task)
+      task(machine.local(this.nowMs))
+      this.#touched(machine)
+    })
   }
 
   holds(machine: Machine): boolean {
