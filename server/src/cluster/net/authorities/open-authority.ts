@@ -1,11 +1,15 @@
 /** Makes an authority from its URL. */
 import { NetError } from '@tickmesh/shared'
 import type { Authority } from '../../authority/authority.ts'
+import { openConsul } from './consul-authority.ts'
 import { openEtcd } from './etcd-authority.ts'
+import { openKubernetes } from './kubernetes-authority.ts'
 
 const STORES = new Map<string, (url: string) => Promise<Authority>>([
   // By the scheme of the URL.
   ['etcd', openEtcd],
+  ['consul', openConsul],
+  ['kubernetes', openKubernetes],
 ])
 
 /** Does not contact the store, so a shard can start while that is away. Throws BAD_ARGUMENT. */

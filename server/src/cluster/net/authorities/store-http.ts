@@ -10,7 +10,7 @@ import { formatHost, type StoreHost } from './store-url.ts'
 const MAX_ANSWER_BYTES = 1 << 20
 
 export interface StoreRequest {
-  readonly method: 'GET' | 'POST' | 'PUT'
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH'
   /** With the query, and already encoded. */
   readonly path: string
   readonly headers?: Readonly<Record<string, string>>
