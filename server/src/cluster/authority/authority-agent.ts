@@ -6,7 +6,7 @@ import type { NoteEvent } from '../cluster-events.ts'
 import type { MembershipOptions } from '../membership/api.ts'
 import type { TieBreaker } from '../membership/ballot.ts'
 import { firstMembership } from '../membership/bootstrap.ts'
-import { compareMemberships, MAX_VOTERS, type Membership, memberOf } from '../membership/membership.ts'
+import { compareMemberships, idOf, MAX_VOTERS, type Membership, memberOf } from '../membership/membership.ts'
 import type { BallotMessage } from '../membership/messages.ts'
 import type { NewMember } from '../membership/next-membership.ts'
 import type { ClusterAddress, ShardId } from '../shard-id.ts'
@@ -65,7 +65,8 @@ export class AuthorityAgent implements TieBreaker {
     const { cluster, life, self, memory, times } = options
     this.#options = options
     this.#host = host
-    this.#keeper = new RecordKeeper({ cluster, life, name: self.name }, link, host.note)
+    const knows = idOf(memory ?? { generation: 0, number: 0 })
+    this.#keeper = new RecordKeeper({ cluster, life, name: self.name, knows }, link, host.note)
     this.#founding = new Founding({ name: self.name, memory, waitMs: times.leaseMs * times.clockBound })
   }
 

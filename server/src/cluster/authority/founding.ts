@@ -3,7 +3,7 @@
  * while, and the last cluster cannot run any more.
  */
 import type { SavedMembership } from '../membership/api.ts'
-import { blockingOf, compareMemberships } from '../membership/membership.ts'
+import { compareMemberships, type MembershipId, majorityOf } from '../membership/membership.ts'
 import { rememberedQuorums } from '../membership/saved-membership.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { AuthorityRecord } from './record.ts'
@@ -23,6 +23,7 @@ export interface Founder {
 interface Waiting {
   readonly name: string
   readonly write: number
+  readonly knows: MembershipId
   readonly firstMs: number
   /** When this shard saw that the other one had written again. */
   readonly againMs: number
@@ -43,10 +44,10 @@ export class Founding {
   see({ beat, writers }: AuthorityRecord, nowMs: number): boolean {
     const before = this.#waiting
     this.#waiting = new Map()
-    for (const { life, name, write } of writers.filter(({ waits }) => waits)) {
+    for (const { life, name, write, knows } of writers.filter(({ waits }) => waits)) {
       const known = before.get(life)
       const againMs = known === undefined ? Number.NEGATIVE_INFINITY : write > known.write ? nowMs : known.againMs
-      this.#waiting.set(life, { name, write, firstMs: known?.firstMs ?? nowMs, againMs })
+      this.#waiting.set(life, { name, write, knows, firstMs: known?.firstMs ?? nowMs, againMs })
     }
     if (beat === this.#beat) return false
     this.#beat = beat
@@ -62,11 +63,17 @@ export class Founding {
     if (silentMs < SILENT_MS)
       return `it tries to join ${record.voters.map(({ name, address }) => `${name} at ${address}`).join(', ')}`
     const restarted = new Set([this.#self.name])
-    for (const { name, firstMs, againMs } of this.#waiting.values())
-      if (nowMs - againMs < SILENT_MS && nowMs - firstMs >= this.#self.waitMs) restarted.add(name)
+    const { memory, waitMs } = this.#self
+    const newest = memory !== undefined && compareMemberships(memory, record.view) > 0 ? memory : record.view
+    for (const { name, knows, firstMs, againMs } of this.#waiting.values()) {
+      if (nowMs - againMs >= SILENT_MS || nowMs - firstMs < waitMs) continue
+      if (compareMemberships(knows, newest) > 0) return `it leaves the start to ${name}, which knows a newer membership`
+      restarted.add(name)
+    }
     for (const voters of this.#lastVoters(record)) {
       const missing = voters.filter((name) => !restarted.has(name))
-      const needed = blockingOf(voters.length)
+      // Half of them are not enough: the other half may have gone on with a vote that the authority has lost since.
+      const needed = majorityOf(voters.length)
       if (voters.length === 0 || voters.length - missing.length >= needed) continue
       if (voters.length > 1 || !this.#mayReplace(voters))
         return `its last cluster may still run without it, so ${needed} of ${voters.join(', ')} must start again. Missing: ${missing.join(', ')}`

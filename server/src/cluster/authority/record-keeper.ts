@@ -3,6 +3,7 @@
  * A read may be out of date. Only a write that succeeds proves that the record was as it was read.
  */
 import type { NoteEvent } from '../cluster-events.ts'
+import type { MembershipId } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 import {
   AUTHORITY_TIMEOUT_MS,
@@ -29,6 +30,7 @@ export interface KeeperOptions {
   readonly cluster: string
   readonly life: ShardId
   readonly name: string
+  readonly knows: MembershipId
 }
 
 /** Without an answer for this long, the authority counts as away. */
@@ -93,9 +95,9 @@ export class RecordKeeper {
       if (typeof before === 'string') return this.#fail(before, readMs)
       const change = update.change(before, readMs)
       if (change === undefined) return this.#noteContact(readMs)
-      const { life, name } = this.#options
+      const { life, name, knows } = this.#options
       const write = Math.max(before.writes, this.#written) + 1
-      const after = signed(change.next, { life, name, write, waits: change.waits })
+      const after = signed(change.next, { life, name, knows, write, waits: change.waits })
       const request = { kind: 'replace', before: read.stored, value: JSON.stringify(after) } as const
       this.#ask(request, readMs, ended, ({ kind }, atMs) => {
         // Only now, because a store that refuses all writes is of no use.

@@ -19,6 +19,8 @@ export interface Writer {
   readonly write: number
   /** True if the shard is in no cluster. */
   readonly waits: boolean
+  /** The membership that the shard had saved when it started; generation 0 if none. */
+  readonly knows: MembershipId
 }
 
 export interface AuthorityRecord {
@@ -54,6 +56,7 @@ const parse = readerOf(
         life: SHARD_ID,
         name: text(128),
         write: COUNT,
+        knows: MEMBERSHIP_ID,
         waits: is((value): value is boolean => typeof value === 'boolean'),
       }),
       MAX_WRITERS,

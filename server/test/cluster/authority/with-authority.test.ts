@@ -120,6 +120,20 @@ describe('a cluster of two with an authority', () => {
     expect(b.removed).toContain('not in membership')
   })
 
+  it('does not let a removed shard start a second cluster after a restore and its own restart', () => {
+    const { rig, store, a, b } = cluster('ab')
+    const restore = store.backUp()
+    rig.crash(b)
+    rig.until(() => namesOf(a) === 'a', 10_000)
+    rig.split([[a]])
+    store.cutOff.add('a')
+    rig.run(1_000)
+    restore()
+    const again = rig.restart(b)
+    rig.run(60_000)
+    expect([rig.holds(a), again.membership.view]).toEqual([true, undefined])
+  })
+
   it('fails over again after a restore that both shards have outlived', () => {
     const { rig, store, b } = cluster('ab')
     store.value = undefined
