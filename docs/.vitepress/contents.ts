@@ -119,6 +119,7 @@ export const parts: readonly Part[] = [
       page('proxies.md', 'Behind a proxy', 'nginx, HAProxy, Caddy and load balancers in front of servers'),
       page('cluster.md', 'A cluster', 'running several servers as one'),
       page('failover.md', 'When a machine dies', 'what happens to its matches'),
+      page('authority.md', 'An authority', 'one more vote, so that two shards can fail over'),
       page('how-the-cluster-works.md', 'How the cluster works', 'leases, takeover, moves'),
       page('benchmarks.md', 'Benchmarks', 'all measured figures, with their commands'),
       page('simulation.md', 'Simulation', 'how the cluster is tested'),
