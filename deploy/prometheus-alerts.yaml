@@ -111,7 +111,15 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The cluster has {{ $value }} shards, fewer than in the last hour."
-          action: Start the lost shard again. Two shards alone survive no loss.
+          action: Start the lost shard again. Two shards survive no loss, unless they have an --authority.
+
+      - alert: TickmeshAuthority
+        expr: tickmesh_cluster_authority_can_vote == 0
+        for: 2m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The authority of {{ $labels.instance }} is away or cannot vote. Matches go on, but a cluster of two cannot fail over."
+          action: Ask for /readyz on the shard's own machine. It says why. All shards need the same --authority.
 
       - alert: TickmeshClusterSplit
         expr: max by (job) (tickmesh_cluster_members) > min by (job) (tickmesh_cluster_members > 0)

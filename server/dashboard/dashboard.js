@@ -62,7 +62,7 @@ function show(state) {
 
 /** @param {DashboardState} state */
 function badges({ cluster, stats }) {
-  const { view, leaseLeftMs, survives, phase } = cluster.views
+  const { view, leaseLeftMs, survives, phase, authority } = cluster.views
   const members = view?.members.length ?? 0
   /** @type {[string, string][]} */
   const all = [
@@ -75,6 +75,7 @@ function badges({ cluster, stats }) {
       `${members} ${members === 1 ? 'member' : 'members'}, ${survives} may fail at once`,
       survives > 0 ? 'good' : 'warn',
     ],
+    ...(authority === undefined ? [] : [authorityBadge(authority)]),
     [`${stats.rooms} rooms, ${stats.players} players on this shard`, ''],
     cluster.gossip.awareness > 0 ? [`gossip slow: level ${cluster.gossip.awareness}`, 'warn'] : ['gossip healthy', ''],
     [`lobby hash ${cluster.lobby.root.slice(0, 8)}`, cluster.lobby.alarms > 0 ? 'bad' : 'dim'],
@@ -87,6 +88,18 @@ function badges({ cluster, stats }) {
       return span
     }),
   )
+}
+
+/**
+ * @param {import('../src/cluster/authority/authority.ts').AuthorityStatus} authority
+ * @returns {[text: string, style: string]}
+ */
+function authorityBadge({ name, awayMs, problem }) {
+  const why = problem === undefined ? '' : `: ${problem}`
+  if (awayMs > 0) return [`authority ${name} away for ${Math.ceil(awayMs / 1000)} s${why}`, 'bad']
+  return problem === undefined
+    ? [`authority ${name} can vote`, 'good']
+    : [`authority ${name} cannot vote${why}`, 'warn']
 }
 
 /**

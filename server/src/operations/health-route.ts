@@ -1,5 +1,6 @@
 /** Answers `/healthz` (is the process alive?) and `/readyz` (may new players be sent here?), for load balancers. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { AuthorityStatus } from '../cluster/authority/authority.ts'
 import type { HttpRoute } from '../connections/http-route.ts'
 import { answerPlainly, isOfThisMachine } from './private-route.ts'
 
@@ -18,6 +19,8 @@ export interface ReadinessSource {
   readonly leaseLeftMs?: number | undefined
   /** On a shard without a lease: what it waits for, in words. */
   readonly waitsFor?: string | undefined
+  /** On a shard with an authority. Its state never makes the shard unready. */
+  readonly authority?: AuthorityStatus | undefined
 }
 
 /** If more than this share of the rooms is overloaded, new players should go to another server. */
@@ -37,6 +40,15 @@ export function notReady(source: ReadinessSource): string | undefined {
   return undefined
 }
 
+/** The answer of a server that is ready. Only operators get the details, which name addresses inside the cluster. */
+function readyText(authority: AuthorityStatus | undefined, withDetails: boolean): string {
+  if (authority === undefined || (authority.awayMs === 0 && authority.problem === undefined)) return 'ready'
+  const { name, awayMs, problem } = authority
+  const state = awayMs > 0 ? `has been away for ${Math.ceil(awayMs / 1_000)} s` : 'cannot vote'
+  if (!withDetails) return `ready, but the authority ${state}`
+  return `ready, but the authority ${state} (${problem === undefined ? name : `${name}: ${problem}`})`
+}
+
 export class HealthRoute implements HttpRoute {
   private readonly source: () => ReadinessSource
 
@@ -48,9 +60,11 @@ export class HealthRoute implements HttpRoute {
     if (path === '/healthz') answerPlainly(request, response, 200, 'ok')
     else if (path === '/readyz' || isDefaultCheck(request, path)) {
       const { waitsFor, ...source } = this.source()
-      // It names other shards, often by their addresses inside the cluster.
-      const reason = notReady(isOfThisMachine(request) ? { ...source, waitsFor } : source)
-      answerPlainly(request, response, reason === undefined ? 200 : 503, reason ?? 'ready')
+      // `waitsFor` names other shards, often by their addresses inside the cluster.
+      const isOperator = isOfThisMachine(request)
+      const reason = notReady(isOperator ? { ...source, waitsFor } : source)
+      const text = reason ?? readyText(source.authority, isOperator)
+      answerPlainly(request, response, reason === undefined ? 200 : 503, text)
     } else return false
     return true
   }

@@ -136,7 +136,7 @@ export class Operations {
     const { host, maxConnections, cluster } = this.server
     const { connections, rooms } = host.stats
     const { overload, stalls } = host.counts
-    const { leaseLeftMs, waitsFor, hasCalmOthers } = cluster?.figures ?? {}
+    const { leaseLeftMs, waitsFor, hasCalmOthers, authority } = cluster?.figures ?? {}
     return {
       phase: this.phase,
       connections,
@@ -147,6 +147,7 @@ export class Operations {
       hasCalmOthers,
       leaseLeftMs,
       waitsFor,
+      authority,
     }
   }
 

@@ -4,6 +4,7 @@
  */
 import type { NetErrorCode } from '@tickmesh/shared'
 import { Counter, Gauge, Registry } from 'prom-client'
+import type { AuthorityStatus } from '../cluster/authority/authority.ts'
 import type { ClusterFigures } from '../cluster/server/options.ts'
 import type { HostCounts } from '../host/host-options.ts'
 import type { ServerStats } from '../host/server-stats.ts'
@@ -93,8 +94,10 @@ const PLAY_METRICS: Readonly<Record<keyof PlayCounts, Described>> = {
   overflows: ['tickmesh_entities_overflowed_total', 'Entities that did not fit into the table of their type.'],
 }
 
+type ClusterNumber = Exclude<keyof ClusterFigures, 'hasCalmOthers' | 'waitsFor' | 'authority'>
+
 /** Figures whose names end with `Ms` are shown in seconds. */
-const CLUSTER_METRICS: Readonly<Record<Exclude<keyof ClusterFigures, 'hasCalmOthers' | 'waitsFor'>, Described>> = {
+const CLUSTER_METRICS: Readonly<Record<ClusterNumber, Described>> = {
   view: ['tickmesh_cluster_view', 'Number of the current membership within its generation; 0: none.'],
   members: ['tickmesh_cluster_members', 'Shards in the current membership.'],
   leaseLeftMs: ['tickmesh_cluster_lease_seconds', 'Time until the lease expires; negative: time since it expired.'],
@@ -118,6 +121,20 @@ const CLUSTER_METRICS: Readonly<Record<Exclude<keyof ClusterFigures, 'hasCalmOth
   takenOver: ['tickmesh_cluster_takeovers_total', 'Rooms that this shard took over from shards that died.'],
   moved: ['tickmesh_cluster_moves_total', 'Rooms that moved from this shard to others.'],
 }
+
+/** Only shards with an authority have these. The status is undefined between two runs in the cluster. */
+const AUTHORITY_METRICS: readonly (readonly [...Described, read: (status: AuthorityStatus | undefined) => number])[] = [
+  [
+    'tickmesh_cluster_authority_can_vote',
+    '1 if the authority could give this shard its vote now.',
+    (status) => (status?.awayMs === 0 && status.problem === undefined ? 1 : 0),
+  ],
+  [
+    'tickmesh_cluster_authority_away_seconds',
+    'For how long the authority has not answered; 0: it answers.',
+    (status) => (status?.awayMs ?? 0) / 1000,
+  ],
+]
 
 /** Each value of a label, such as an error code, with its figure. No value may occur twice. */
 type LabelledFigures = Iterable<readonly [string, number]>
@@ -183,6 +200,7 @@ export class ServerMetrics {
 
   render(): Promise<string> {
     this.now = this.source()
+    if (this.now.cluster?.authority !== undefined) this.addAuthority()
     this.process.update()
     return this.registry.metrics()
   }
@@ -190,6 +208,13 @@ export class ServerMetrics {
   stop(): void {
     this.process.stop()
     this.registry.clear()
+  }
+
+  /** The constructor cannot do this, because it runs before the shard has opened its authority. */
+  private addAuthority(): void {
+    for (const [name, help, read] of AUTHORITY_METRICS)
+      if (this.registry.getSingleMetric(name) === undefined)
+        this.add(name, help, () => read(this.now.cluster?.authority))
   }
 
   private add(name: string, help: string, read: () => number | LabelledFigures, label?: string): void {

@@ -38,3 +38,11 @@ test('warns of a shard that may found a cluster alone beside others', () => {
   expect(codes('alone', ['b', 'c'])).toContain('warning FOUNDS_ALONE')
   expect(codes('alone', [], false)).toEqual([])
 })
+
+test('a cluster with an authority needs neither --found nor a third shard', () => {
+  const plan = { name: 'a', found: ['b', 'c'], joins: false }
+  const codesWith = (hasAuthority: boolean) =>
+    [...checkClusterPlan({ ...plan, hasAuthority }, [])].map(({ code }) => code)
+  expect(codesWith(false)).toEqual(['FOUND_WITHOUT_THIS', 'TWO_SHARDS'])
+  expect(codesWith(true)).toEqual(['SHARDS'])
+})

@@ -28,6 +28,7 @@ function clusterStatus(): ClusterStatus {
       view: { cluster: 'arena', generation: 7, number: 12, members, voters: lives },
       leaseLeftMs: 690,
       survives: 2,
+      authority: { name: 'etcd://store:2379/arena', awayMs: 4200, problem: 'no answer', requests: 60, failures: 2 },
       members: members.map((member, at) => ({
         member,
         evidence: at === 3 ? 'silent' : undefined,

@@ -68,6 +68,9 @@ describe('the dashboard', () => {
       '5c4e3a00v2',
     ])
       expect(members).toContain(name)
+    expect(await page.locator('#badges .bad').allTextContents()).toContain(
+      'authority etcd://store:2379/arena away for 5 s: no answer',
+    )
     expect(await page.locator('#rooms tr').count()).toBe(13)
     expect(await page.locator('#views').textContent()).toContain('+ shard-5')
     expect(await page.locator('#events').textContent()).toContain('<b>shard-4</b>')

@@ -25,5 +25,6 @@ export function figuresOf(node: ClusterNode | undefined, nowMs: number): NodeFig
       ({ life, draining }) => life !== node?.life && !draining && (node?.lobby.loadOf(life) ?? 1) < STRAINED_LOAD,
     ),
     waitsFor: views?.waitsFor,
+    authority: views?.authority,
   }
 }

@@ -1,5 +1,7 @@
 /** The cluster options of a server, `serve({ cluster })`, and what operators can do with `server.cluster`. */
+
 import type { StandbyMode } from '../../room/backup/standby-stream.ts'
+import type { AuthorityStatus } from '../authority/authority.ts'
 import type { HostingCounts } from '../hosting/api.ts'
 import type { LobbyApi } from '../lobby/lobby-api.ts'
 import type { MoveOutcome } from '../migration/migrate-api.ts'
@@ -132,4 +134,6 @@ export interface ClusterFigures {
   readonly hasCalmOthers?: boolean
   /** Why this shard has no membership or no lease yet, in words. Undefined if it has a lease. */
   readonly waitsFor?: string | undefined
+  /** Undefined if this shard has no authority, or does not try to join a cluster at the moment. */
+  readonly authority?: AuthorityStatus | undefined
 }
