@@ -117,6 +117,7 @@ export const parts: readonly Part[] = [
       page('operations.md', 'Operations', 'health, metrics, logs, stopping a server'),
       page('doctor.md', 'The doctor', 'says what will not work for players of a server'),
       page('proxies.md', 'Behind a proxy', 'nginx, HAProxy, Caddy and load balancers in front of servers'),
+      page('agones.md', 'Agones', 'servers in a fleet that Agones scales'),
       page('cluster.md', 'A cluster', 'running several servers as one'),
       page('failover.md', 'When a machine dies', 'what happens to its matches'),
       page('authority.md', 'An authority', 'one more vote, so that two shards can fail over'),

@@ -23,6 +23,7 @@ import type { OwnLobby } from './lobby/own-lobby.ts'
 import { failureLine } from './log/failure-line.ts'
 import { countedLog } from './log/line-counts.ts'
 import type { Log } from './log/log-line.ts'
+import { Agones } from './operations/agones/agones.ts'
 import { Dashboard } from './operations/dashboard/dashboard.ts'
 import { JournalFiles } from './operations/journal-files.ts'
 import { type DrainOptions, OPERATIONS_PATHS, Operations } from './operations/operations.ts'
@@ -88,6 +89,7 @@ export async function serve<S extends Shape>(
   const { record, cluster: clusterOptions, lobby, ...rest } = options
   const { path = '/tickmesh', tls, handleRequest = notFound } = rest
   const { log, lines, onRefused, flush, dashboard } = watchedLog(options)
+  const agones = agonesOf(options, log)
   const development = options.development ?? process.env.NODE_ENV !== 'production'
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
   const cluster = clusterOptions && (await shardOf(clusterOptions, limits, log))
@@ -114,6 +116,7 @@ export async function serve<S extends Shape>(
     maxConnections: limits.maxConnections,
     lines,
     cluster,
+    agones,
     watch: () => watchStalls(host.runner, log, cluster !== undefined),
     close: (effectsMs?: number) => {
       ownLobby?.close()
@@ -191,6 +194,10 @@ function guardOf(
     onHiddenPlayers: (message) => log({ level: 'warn', event: 'proxy-hides-players', message }),
     ...others,
   })
+}
+
+function agonesOf({ agones = false }: ServeOptions, log: Log): Agones | undefined {
+  return agones === false ? undefined : new Agones(agones === true ? {} : agones, process.env.AGONES_SDK_HTTP_PORT, log)
 }
 
 function logLinkFailure(log: Log, error: unknown): void {

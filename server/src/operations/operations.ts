@@ -4,6 +4,8 @@ import type { HttpRoute } from '../connections/http-route.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import type { LineCounts } from '../log/line-counts.ts'
 import type { Log } from '../log/log-line.ts'
+import type { Agones } from './agones/agones.ts'
+import type { Occupancy } from './agones/allocation.ts'
 import { HealthRoute, notReady, type ReadinessSource } from './health-route.ts'
 import { MetricsRoute } from './metrics-route.ts'
 import { type MetricsSource, ServerMetrics } from './server-metrics.ts'
@@ -29,6 +31,8 @@ export interface OperatedServer {
   readonly lines?: LineCounts
   /** Undefined on a server that is not part of a cluster. */
   readonly cluster?: Pick<ClusterServer, 'figures' | 'moveAway' | 'drain'> | undefined
+  /** Undefined unless Agones runs this server. */
+  readonly agones?: Pick<Agones, 'start' | 'stop'> | undefined
   /** Logs from now on when the process stands still. Returns a function that ends that. */
   watch?(): () => void
   /** Unfinished effects of the rules, such as saves, get at least `effectsMs` to succeed. */
@@ -75,6 +79,7 @@ export class Operations {
     if (this.phase !== 'starting') return
     this.phase = 'serving'
     this.endWatch = this.server.watch?.()
+    this.server.agones?.start(() => this.occupancy)
   }
 
   /** Stops the server gently. Further calls return the same promise. */
@@ -129,7 +134,17 @@ export class Operations {
       await this.server.close(effectsMs)
     } finally {
       this.metrics?.stop()
+      // This comes last, because Agones then deletes the pod.
+      await this.server.agones?.stop()
     }
+  }
+
+  private get occupancy(): Occupancy {
+    const { stats, bots } = this.server.host
+    // An empty room waits for players. Rooms in which only bots play do not count.
+    const isWaiting = stats.rooms > 0 && stats.players === 0
+    const isInUse = bots.people > 0 || stats.spectators > 0 || isWaiting
+    return { isReady: notReady(this.readiness) === undefined, isInUse }
   }
 
   private get readiness(): ReadinessSource {

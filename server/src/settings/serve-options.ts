@@ -5,6 +5,7 @@ import type { Limits } from '../connections/limits.ts'
 import type { AllowedOrigins } from '../connections/origins.ts'
 import type { TicketSettings } from '../host/host-options.ts'
 import type { Log } from '../log/log-line.ts'
+import type { AgonesOptions } from '../operations/agones/agones.ts'
 import type { OpsOptions } from '../operations/operations.ts'
 import type { LogLevel } from '../operations/pino-log.ts'
 import type { SpectatorLimits } from '../room/snapshots/spectator-limits.ts'
@@ -78,6 +79,11 @@ export interface ServeOptions {
   readonly logLevel?: LogLevel
   /** Health checks (`/healthz`, `/readyz`) and Prometheus metrics (`/metrics`) on the players' port. On by default. */
   readonly ops?: OpsOptions
+  /**
+   * For a server in a fleet of Agones: tells the sidecar when the server is ready, healthy, allocated (it has players)
+   * and done. `true` uses the default settings. Off by default.
+   */
+  readonly agones?: boolean | AgonesOptions
   /**
    * How long a room without players is kept, in ms; 5,000 by default. A room in which nobody ever played ends after 1 s
    * at most, or after 5 minutes if it was made with attributes. A private one for friends also waits 5 minutes for

@@ -4,6 +4,7 @@
  */
 import type { Authority } from '../cluster/authority/authority.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
+import { AGONES_IDLE_MS } from '../operations/agones/agones.ts'
 import { DEFAULT_SPECTATORS } from '../room/snapshots/spectator-limits.ts'
 import type { ServeOptions } from './serve-options.ts'
 import {
@@ -200,6 +201,22 @@ const operations = {
     text('TOKEN'),
     'lets other machines read /metrics with this token of at least 16 characters',
     { file: 'metrics-token-file' },
+  ),
+  agones: setting(
+    'agones',
+    onOrOff,
+    'tells the sidecar of Agones when the server is ready, healthy, allocated and done',
+  ),
+  'agones.port': setting(
+    'agones-port',
+    wholeNumber(1, 65_535, 'PORT'),
+    "the sidecar's HTTP port; by default that of the variable AGONES_SDK_HTTP_PORT",
+  ),
+  'agones.idleMs': setting(
+    'agones-idle-ms',
+    ms(86_400_000),
+    'how long an allocated server may be empty before it is ready again',
+    { usual: AGONES_IDLE_MS },
   ),
 } satisfies Settings
 

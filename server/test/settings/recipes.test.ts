@@ -15,7 +15,13 @@ function filesIn(folder: string): string[] {
 }
 
 it('recipes set only variables that a server reads', () => {
-  for (const path of [...filesIn('deploy/'), 'docs/guide/deploying.md', 'docs/proxies.md', 'docs/cluster.md']) {
+  for (const path of [
+    ...filesIn('deploy/'),
+    'docs/guide/deploying.md',
+    'docs/proxies.md',
+    'docs/cluster.md',
+    'docs/agones.md',
+  ]) {
     const named = readFileSync(new URL(path, root), 'utf8').match(/\bTICKMESH_[A-Z_]+\b/g) ?? []
     expect({ path, unknown: named.filter((name) => !variables.has(name)) }).toEqual({ path, unknown: [] })
   }
