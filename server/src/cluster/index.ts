@@ -4,6 +4,13 @@
  */
 
 export type { StandbyReplica } from '../room/backup/standby-stream.ts'
+export type {
+  AuthorityAnswer,
+  AuthorityLink,
+  AuthorityRequest,
+  AuthorityStatus,
+  Stored,
+} from './authority/authority.ts'
 export * from './deprecated.ts'
 export { parseAddress } from './gossip/addresses.ts'
 export type { NodeState } from './gossip/messages.ts'

@@ -13,7 +13,7 @@ import type { ClusterAddress, ShardId } from '../shard-id.ts'
 import { type VoteRequest, voteOf } from './acceptor.ts'
 import type { AuthorityLink, AuthorityStatus } from './authority.ts'
 import { Founding, SILENT_MS } from './founding.ts'
-import { type AuthorityRecord, withMembership } from './record.ts'
+import { type AuthorityRecord, withMembership, withMemory } from './record.ts'
 import { RecordKeeper, type Update } from './record-keeper.ts'
 
 export interface AgentHost {
@@ -72,7 +72,8 @@ export class AuthorityAgent implements TieBreaker {
 
   get nextMs(): number {
     if (this.#keeper.isBusy) return this.#keeper.deadlineMs
-    return this.#nextPollMs
+    const dueMs = this.#vote === undefined && this.#recheck === undefined ? this.#nextPollMs : Number.NEGATIVE_INFINITY
+    return Math.max(dueMs, this.#keeper.allowedMs)
   }
 
   tick(nowMs: number): void {
@@ -81,7 +82,7 @@ export class AuthorityAgent implements TieBreaker {
     // A lease that was requested after the doubt arose shows that the authority has not helped to remove this shard.
     if (keeper.doubt !== undefined && this.#host.leaseEndMs() > keeper.doubt.sinceMs + this.#options.times.leaseMs)
       keeper.doubt = undefined
-    if (keeper.isBusy || this.#isStopped) return
+    if (keeper.isBusy || this.#isStopped || nowMs < keeper.allowedMs) return
     const vote = this.#vote
     this.#vote = undefined
     this.#recheck = this.#recheck === 'due' ? 'running' : undefined
@@ -224,11 +225,12 @@ export class AuthorityAgent implements TieBreaker {
     this.#addresses = addresses.join()
     const isRunning = this.#founding.see(before, nowMs)
     const contactMs = this.#keeper.answers(nowMs) ? this.#keeper.contactMs : nowMs
-    const whyNot = this.#founding.whyNot(before, contactMs, nowMs)
+    const next = withMemory(before, memory)
+    const whyNot = this.#founding.whyNot(next, contactMs, nowMs)
     this.#waitsFor = whyNot ?? 'it has heard of a running cluster, and tries to join that'
     if (whyNot !== undefined || nowMs < this.#notBeforeMs)
-      return isRunning && this.#writers.has(life) ? undefined : { next: before, waits: true }
-    const below = Math.max(before.view.generation, memory?.generation ?? 0, this.#first?.generation ?? 0)
+      return isRunning && this.#writers.has(life) ? undefined : { next, waits: true }
+    const below = Math.max(before.view.generation, next.remembered?.generation ?? 0, this.#first?.generation ?? 0)
     this.#first = firstMembership(cluster, [this.#host.self()], below, wallMs())
     return { next: withMembership(before, this.#first), waits: false }
   }

@@ -83,13 +83,14 @@ export class Founding {
     return undefined
   }
 
-  /** The authority lacks the newest membership if it was away at the time. Then this shard's own memory counts, too. */
-  #lastVoters({ view, voters }: AuthorityRecord): (readonly string[])[] {
-    const { memory } = this.#self
+  /** The authority lacks the newest membership if it was away at the time. So what waiting shards have saved counts, too. */
+  #lastVoters({ view, voters, remembered }: AuthorityRecord): (readonly string[])[] {
     const stored = voters.map(({ name }) => name)
-    if (memory === undefined || compareMemberships(memory, view) < 0) return [stored]
-    const remembered = rememberedQuorums([memory])
-    return compareMemberships(memory, view) === 0 ? [stored, ...remembered] : remembered
+    const memories = [this.#self.memory, remembered]
+      .filter((memory) => memory !== undefined)
+      .filter((memory) => compareMemberships(memory, view) >= 0)
+    const quorums = rememberedQuorums(memories)
+    return memories.some((memory) => compareMemberships(memory, view) > 0) ? quorums : [stored, ...quorums]
   }
 
   /**

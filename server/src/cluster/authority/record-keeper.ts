@@ -37,6 +37,8 @@ export interface KeeperOptions {
 const AWAY_MS = 2_500
 /** How often a change is tried if other shards write at the same time. */
 const MOST_TRIES = 3
+/** A shard may send `burst` requests at once, and then one every `everyMs`. Further changes wait. */
+const BUDGET = { burst: 10, everyMs: 300 } as const
 
 export class RecordKeeper {
   /** Since when the authority has answered without a gap. */
@@ -54,6 +56,8 @@ export class RecordKeeper {
   #deadlineMs = Number.POSITIVE_INFINITY
   #requests = 0
   #failures = 0
+  /** When the budget of requests is full again. */
+  #fullMs = Number.NEGATIVE_INFINITY
   /** The record's `writes` after this shard's newest write. */
   #written = 0
 
@@ -69,6 +73,11 @@ export class RecordKeeper {
 
   get deadlineMs(): number {
     return this.#deadlineMs
+  }
+
+  /** From when on the budget allows another change, which takes two requests. */
+  get allowedMs(): number {
+    return this.#fullMs - (BUDGET.burst - 2) * BUDGET.everyMs
   }
 
   answers(nowMs: number): boolean {
@@ -102,7 +111,8 @@ export class RecordKeeper {
       this.#ask(request, readMs, ended, ({ kind }, atMs) => {
         // Only now, because a store that refuses all writes is of no use.
         this.#noteContact(atMs)
-        if (kind !== 'replaced') return tries < MOST_TRIES ? this.update(update, atMs, ended, tries + 1) : undefined
+        const mayRetry = tries < MOST_TRIES && atMs >= this.allowedMs
+        if (kind !== 'replaced') return mayRetry ? this.update(update, atMs, ended, tries + 1) : undefined
         if (before.writes < this.#written) this.#noteLoss(atMs)
         this.#written = write
         update.written?.(after, atMs)
@@ -117,6 +127,7 @@ export class RecordKeeper {
     then: (answer: AuthorityAnswer, nowMs: number) => void,
   ): void {
     const number = ++this.#requests
+    this.#fullMs = Math.max(this.#fullMs, nowMs) + BUDGET.everyMs
     this.#deadlineMs = nowMs + AUTHORITY_TIMEOUT_MS
     this.#link.ask(request, (answer, atMs) => {
       // After a pause of this process, an answer may be too old, although the timer has not said so yet.

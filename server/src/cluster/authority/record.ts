@@ -1,7 +1,8 @@
 /** The text that the shards of a cluster keep in their authority, as JSON. */
 import { is, listOf, optional, readerOf, record } from '@tickmesh/shared/internal'
+import type { SavedMembership } from '../membership/api.ts'
 import { compareMemberships, idOf, MAX_VOTERS, type Membership, type MembershipId } from '../membership/membership.ts'
-import { BALLOT, type Ballot, CHANGE } from '../membership/messages.ts'
+import { BALLOT, type Ballot, CHANGE, MEMORY } from '../membership/messages.ts'
 import type { MembershipChange } from '../membership/next-membership.ts'
 import { COUNT, MEMBERSHIP_ID, SHARD_ID, text } from '../message-fields.ts'
 import type { ClusterAddress, ShardId } from '../shard-id.ts'
@@ -35,6 +36,8 @@ export interface AuthorityRecord {
   readonly voters: readonly StoredVoter[]
   /** The shards that have written last, the newest one first. */
   readonly writers: readonly Writer[]
+  /** The newest membership that a waiting shard has saved, if the authority has missed or lost that one. */
+  readonly remembered?: SavedMembership | undefined
   /** The authority's part in the ballot for the membership after `view`. */
   readonly promised?: Ballot | undefined
   readonly accepted?: { readonly ballot: Ballot; readonly change: MembershipChange } | undefined
@@ -61,6 +64,7 @@ const parse = readerOf(
       }),
       MAX_WRITERS,
     ),
+    remembered: optional(MEMORY),
     promised: optional(BALLOT),
     accepted: optional(record<{ ballot: Ballot; change: MembershipChange }>({ ballot: BALLOT, change: CHANGE })),
   }),
@@ -91,7 +95,13 @@ export function withMembership(before: AuthorityRecord, membership: Membership):
   const voters = membership.members
     .filter(({ life }) => membership.voters.includes(life))
     .map(({ life, name, address }) => ({ life, name, address }))
-  return { ...before, view: idOf(membership), voters, promised: undefined, accepted: undefined }
+  return { ...before, view: idOf(membership), voters, remembered: undefined, promised: undefined, accepted: undefined }
+}
+
+/** Returns the record with a waiting shard's saved membership, unless it knows of a newer one. */
+export function withMemory(before: AuthorityRecord, memory: SavedMembership | undefined): AuthorityRecord {
+  if (memory === undefined || compareMemberships(memory, before.remembered ?? before.view) <= 0) return before
+  return { ...before, remembered: memory }
 }
 
 /** Returns the record as this shard writes it. */

@@ -170,7 +170,7 @@ const MEMBERSHIP = where(
     members.every((member, index) => index === 0 || (members[index - 1]?.life ?? '') < member.life),
 )
 const NAMES = listOf(text(128), MAX_VOTERS)
-const MEMORY = record<SavedMembership>({
+export const MEMORY = record<SavedMembership>({
   generation: COUNT,
   number: COUNT,
   voterNames: NAMES,

@@ -101,6 +101,14 @@ describe('a cluster of two with an authority', () => {
     expect(store.requests / 2 / 60).toBeLessThan(2.5)
   })
 
+  it('sends at most four requests a second for each shard while all its writes conflict', () => {
+    const { rig, store } = cluster('ab')
+    store.requests = 0
+    store.staleShare = 1
+    rig.run(60_000)
+    expect(store.requests / 2 / 60).toBeLessThan(4)
+  })
+
   it('does not let a removed shard use an authority that was restored from an old backup', () => {
     const { rig, store, a, b } = cluster('ab')
     const restore = store.backUp()
@@ -198,6 +206,17 @@ describe('starting a cluster with an authority', () => {
     const again = machines.map((machine) => rig.restart(machine))
     rig.until(() => isOne(rig, names), 10_000)
     expect(again[0]?.membership.view?.generation).toBeGreaterThan(a.membership.view?.generation ?? 0)
+  })
+
+  it('keeps a fresh machine from starting a cluster in an emptied store if a waiting shard remembers another', () => {
+    const { rig, store, machines, a, b } = cluster('abc')
+    store.cutOff.add('b').add('c')
+    rig.split([[b, ...machines.slice(2)]])
+    store.value = undefined
+    store.revision++
+    const [fresh, former] = [rig.add('f', JOIN), rig.restart(a)]
+    rig.run(30_000)
+    expect([rig.holds(b), fresh.membership.view, former.membership.view]).toEqual([true, undefined, undefined])
   })
 
   it('lets a fresh machine replace a single shard that is dead, after 15 s', () => {
