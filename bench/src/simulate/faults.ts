@@ -20,6 +20,7 @@ export interface FaultField {
   readonly machines: readonly Machine[]
   /** This many machines form the cluster at the start. The others join and leave during the run. */
   readonly shards: number
+  readonly hasAuthority: boolean
   /** Returns the newest two lists of the cluster's members. Some shards may still use the older one. */
   newestViews(): readonly Membership[]
   play(): Play
@@ -161,7 +162,9 @@ export class Faults {
 
   #crash(machine = this.#running()): boolean {
     if (machine === undefined || !this.#isSpared(machine)) return false
-    machine.crash('crashes')
+    const isOnlyMachine = this.#field.hasAuthority && this.#field.machines.length === 1
+    if (isOnlyMachine && this.#random.next() < 0.3) machine.replace()
+    else machine.crash('crashes')
     this.#after(this.#drawMs(30, 6_000), () => machine.start())
     return true
   }
@@ -326,9 +329,12 @@ export class Faults {
     for (const other of this.#field.machines) {
       if (other !== machine && other.process !== undefined && !other.process.isLeaving) alive.add(other.process.life)
     }
+    // An authority breaks a tie, and lets a single shard start again.
+    const needed = (voters: number) =>
+      !this.#field.hasAuthority ? majorityOf(voters) : voters === 1 ? 0 : Math.ceil(voters / 2)
     return this.#field
       .newestViews()
-      .every(({ voters }) => voters.filter((shardId) => alive.has(shardId)).length >= majorityOf(voters.length))
+      .every(({ voters }) => voters.filter((shardId) => alive.has(shardId)).length >= needed(voters.length))
   }
 
   #after(ms: number, run: () => void): void {

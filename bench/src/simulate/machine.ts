@@ -14,7 +14,7 @@ const ROOM_TICK_MS = 50
 
 export class Machine implements ProcessHome {
   readonly index: number
-  readonly self: ProcessHome['self']
+  self: ProcessHome['self']
   readonly clock: MachineClock
   /**
    * What the shard has stored on disk about the cluster's members. It survives a crash. The shard writes it before it
@@ -79,6 +79,17 @@ export class Machine implements ProcessHome {
     this.process = undefined
     this.#inbox.length = 0
     this.#hungUntilMs = 0
+  }
+
+  /** The machine dies for good. A fresh one takes its place behind its URL, with another name and address. */
+  replace(): void {
+    const { byAddress } = this.#around
+    const { boot, index } = this
+    this.crash('dies for good')
+    this.disk = undefined
+    byAddress.delete(this.self.address)
+    this.self = { ...this.self, name: `fresh-${boot}-shard-${index}`, address: `10.1.${boot}.${index + 1}:7946` }
+    byAddress.set(this.self.address, this)
   }
 
   /** Freezes the process for a while, like SIGSTOP followed by SIGCONT. */

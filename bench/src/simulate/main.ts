@@ -2,6 +2,7 @@
  * `npm run simulate [-- --seed 1 --shards 5 --minutes 2 --faults all|none|crash,hang,… --json]` simulates a whole
  * cluster in virtual time, causes faults, and checks that its guarantees hold. `-- --runs 1000` plays that many seeds
  * on up to 16 processors. If a guarantee is violated, the exit code is 1 and the output says how to repeat the run.
+ * With `--authority`, the cluster has a simulated store as one more vote.
  */
 import { parseArgs, styleText } from 'node:util'
 import { problemText } from '../command-line.ts'
@@ -135,7 +136,21 @@ function finishMany(played: readonly Played[], seconds: number, json: boolean): 
     roomTicks: sum(played.map(({ result }) => result.roomTicks)),
     ...playedCounts(played),
     ...coverageOf(played),
+    ...authorityCounts(played),
   })
+}
+
+function authorityCounts(played: readonly Played[]): { authority?: Record<string, number> } {
+  const all = played.flatMap(({ result }) => result.authority ?? [])
+  if (all.length === 0) return {}
+  return {
+    authority: {
+      requests: sum(all.map(({ requests }) => requests)),
+      faults: sum(all.map(({ faults }) => faults)),
+      failoverTrials: all.filter(({ trial }) => trial === 'failover').length,
+      replacementTrials: all.filter(({ trial }) => trial === 'replacement').length,
+    },
+  }
 }
 
 function playedCounts(played: readonly Played[]): Record<keyof PlayCounts, number> {
@@ -189,6 +204,7 @@ async function main(): Promise<void> {
       minutes: { type: 'string' },
       faults: { type: 'string', default: 'all' },
       runs: { type: 'string' },
+      authority: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
     },
   })
@@ -196,6 +212,7 @@ async function main(): Promise<void> {
     shards: numberOf('shards', values.shards, 1, MAX_SHARDS),
     minutes: numberOf('minutes', values.minutes, 0.1, MAX_MINUTES, false),
     faults: parseFaults(values.faults),
+    hasAuthority: values.authority,
   }
   const seed = numberOf('seed', values.seed, 0, 0xffff_ffff) ?? 1
   const runs = numberOf('runs', values.runs, 1, MAX_RUNS)

@@ -39,6 +39,7 @@ export class Process implements Accused {
         self: machine.self,
         founding: foundingNames.includes(machine.self.name) ? { kind: 'list', names: foundingNames } : { kind: 'join' },
         seeds: around.seeds,
+        authority: around.store?.link(machine),
         schema: 'simulated',
         memory: machine.disk,
         rules: rules.view,

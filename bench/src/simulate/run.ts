@@ -5,6 +5,9 @@
 import { compareMemberships, type Membership } from '@tickmesh/server/cluster'
 import { hash32, SeededRandom } from '@tickmesh/shared'
 import { VirtualScheduler } from '@tickmesh/shared/internal'
+import { SimStore } from './authority/sim-store.ts'
+import { StoreFaults } from './authority/store-faults.ts'
+import { runTrials, type Trial } from './authority/trials.ts'
 import { SimClient } from './client.ts'
 import { ClientGate } from './client-gate.ts'
 import type { FaultName } from './fault-names.ts'
@@ -29,6 +32,8 @@ export interface RunSettings {
    */
   readonly minutes: number
   readonly faults: readonly FaultName[]
+  /** Whether the cluster has an authority. Unless `faults` is empty, that has faults of its own. */
+  readonly hasAuthority?: boolean
   readonly rules?: SimRules
   /**
    * On how many other shards each room with a real match has a live copy. If left out, the number depends on the seed.
@@ -58,10 +63,21 @@ export interface RunResult extends PlayCounts {
   /** Which faults of the list `STEPS` in step-faults.ts this run caused, as indices. */
   readonly stepsHit: readonly number[]
   readonly lastEvents: readonly string[]
+  readonly authority?: AuthorityCounts
+}
+
+export interface AuthorityCounts {
+  readonly requests: number
+  readonly faults: number
+  readonly trial: Trial | undefined
 }
 
 /** The number of machines that are not in the cluster at the start. They join and leave during the run. */
 const SPARE_MACHINES = 2
+/** With an authority, most runs have no such machine, so that a cluster of two stays one. */
+const SPARE_WITH_AUTHORITY_SHARE = 0.3
+/** The mean time between two faults of the authority. Each run draws one of these. */
+const STORE_FAULT_GAPS_MS = [1_500, 4_000, 12_000]
 const CLIENTS = 4
 const CALM_MS = 2_500
 /**
@@ -92,14 +108,16 @@ class Run {
   readonly clients: SimClient[] = []
   readonly faults: Faults
   readonly play: Play
+  readonly authority: { readonly store: SimStore; readonly faults: StoreFaults } | undefined
   healedMs: number | undefined
+  trial: Trial | undefined
   readonly #random: SeededRandom
   #isCalm = false
   #newest: Membership[] = []
 
   constructor(settings: RunSettings) {
     this.settings = settings
-    const { seed, shards, faults } = settings
+    const { seed, shards, faults, hasAuthority = false } = settings
     this.#random = new SeededRandom(hash32(seed, shards, 0x5eed, 0))
     this.invariants = new Invariants(this.trace, () => this.time.now())
     this.network = new Network(this.time, new SeededRandom(this.#random.uint32()))
@@ -110,6 +128,7 @@ class Run {
         trace: this.trace,
         machines: this.machines,
         shards,
+        hasAuthority,
         newestViews: () => this.#newest,
         play: () => this.play,
         // A run causes about 5 faults of the list `STEPS`. So each seed begins 5 faults after the seed before it.
@@ -118,8 +137,13 @@ class Run {
       new SeededRandom(this.#random.uint32()),
       faults,
     )
+    const { time, network, invariants, machines, trace } = this
+    if (hasAuthority) {
+      const store = new SimStore({ time, trace, invariants }, new SeededRandom(this.#random.uint32()))
+      const random = new SeededRandom(this.#random.uint32())
+      this.authority = { store, faults: new StoreFaults({ time, trace, machines, store }, random) }
+    }
     this.#buildMachines()
-    const { time, network, invariants, machines } = this
     const { isPlayed = true } = settings
     this.play = new Play(
       { time, network, invariants, machines, shards, isPlayed },
@@ -136,15 +160,30 @@ class Run {
       this.time.at(500 * this.#random.next(), () => machine.start())
     }
     for (const client of this.clients) client.start()
+    if (this.settings.faults.length > 0)
+      this.authority?.faults.start(STORE_FAULT_GAPS_MS[this.#random.int(0, 2)] ?? 0, faultsEndMs)
     await this.#passUntil(CALM_MS)
     this.faults.start()
     await this.#passUntil(faultsEndMs)
     this.faults.heal()
+    this.authority?.faults.heal()
     for (const client of this.clients) client.stop()
     this.#isCalm = true
     this.play.rest()
     await this.#awaitHealth(faultsEndMs)
+    await this.#tryAuthority()
     this.play.finish()
+  }
+
+  async #tryAuthority(): Promise<void> {
+    const { time, invariants, machines, play, authority, healedMs } = this
+    if (authority === undefined || invariants.violations.length > 0) return
+    const passUntil = (timeMs: number) => this.#passUntil(timeMs)
+    const ground = { time, invariants, machines, play, storeFaults: authority.faults, passUntil }
+    this.trial = await runTrials(ground, this.settings.seed)
+    this.healedMs = undefined
+    await this.#awaitHealth(time.now())
+    if (this.healedMs !== undefined) this.healedMs = healedMs
   }
 
   async #passUntil(timeMs: number): Promise<void> {
@@ -158,6 +197,10 @@ class Run {
   #buildMachines(): void {
     const { shards, rules, seed } = this.settings
     const byAddress = new Map<string, Machine>()
+    const store = this.authority?.store
+    // With an authority, shards are not told who starts the cluster, or where the others are.
+    const named = store === undefined ? shards : 0
+    const spares = store === undefined ? SPARE_MACHINES : Number(this.#random.next() < SPARE_WITH_AUTHORITY_SHARE)
     const around: Surroundings = {
       time: this.time,
       network: this.network,
@@ -165,16 +208,17 @@ class Run {
       trace: this.trace,
       rules: this.#drawTimes(rules ?? TRUE_RULES),
       cluster: 'simulated',
-      foundingNames: Array.from({ length: shards }, (_, index) => `shard-${index}`),
+      foundingNames: Array.from({ length: named }, (_, index) => `shard-${index}`),
       byAddress,
-      seeds: Array.from({ length: Math.min(3, shards) }, (_, index) => `10.0.0.${index + 1}:7946`),
+      seeds: Array.from({ length: Math.min(3, named) }, (_, index) => `10.0.0.${index + 1}:7946`),
+      store,
       steps: this.faults.steps,
       holders: this.settings.holders ?? (this.#random.next() < 0.7 ? 1 : 2),
       play: () => this.play,
       onView: (membership) => this.#onView(membership),
       isCalm: () => this.#isCalm,
     }
-    for (let index = 0; index < shards + SPARE_MACHINES; index++) {
+    for (let index = 0; index < shards + spares; index++) {
       const clock = new MachineClock(
         this.time,
         1_000 + 1e6 * this.#random.next(),
@@ -233,7 +277,7 @@ export async function runSimulation(settings: RunSettings): Promise<RunResult> {
   for (const client of run.clients) {
     for (const [kind, count] of Object.entries(client.answers)) answers[kind] = (answers[kind] ?? 0) + count
   }
-  const { invariants, trace, time, network } = run
+  const { invariants, trace, time, network, authority, trial } = run
   return {
     seed: settings.seed,
     shards: settings.shards,
@@ -253,5 +297,6 @@ export async function runSimulation(settings: RunSettings): Promise<RunResult> {
     ...run.play.counts,
     stepsHit: run.faults.steps.hit,
     lastEvents: invariants.lastEvents,
+    ...(authority && { authority: { requests: authority.store.requests, faults: authority.faults.count, trial } }),
   }
 }

@@ -10,18 +10,31 @@ export interface Choice {
   readonly shards: number | undefined
   readonly minutes: number | undefined
   readonly faults: readonly FaultName[]
+  readonly hasAuthority?: boolean
 }
 
 const LEAST_SHARDS = 3
 const SIZES = 5
 const MINUTES = 0.65
+const SHARDS_WITH_AUTHORITY = [2, 2, 2, 1, 2, 2, 4, 2, 3, 2]
+/** With an authority, every 23rd seed runs so long that the store can be gone for two minutes. */
+const LONG = { every: 23, minutes: 2.6 } as const
 
-/** Without options a cluster has three to seven shards, depending on the seed. */
-export function settingsOf(seed: number, { shards, minutes, faults }: Choice): RunSettings {
+/** Without options a cluster has three to seven shards, depending on the seed. With an authority, it mostly has two. */
+export function settingsOf(seed: number, { shards, minutes, faults, hasAuthority }: Choice): RunSettings {
+  if (hasAuthority === true) {
+    return {
+      seed,
+      shards: shards ?? SHARDS_WITH_AUTHORITY[seed % SHARDS_WITH_AUTHORITY.length] ?? 2,
+      minutes: minutes ?? (seed % LONG.every === 0 ? LONG.minutes : MINUTES),
+      faults,
+      hasAuthority,
+    }
+  }
   return { seed, shards: shards ?? LEAST_SHARDS + (seed % SIZES), minutes: minutes ?? MINUTES, faults }
 }
 
-export function replayCommand({ seed, shards, minutes, faults }: RunSettings): string {
+export function replayCommand({ seed, shards, minutes, faults, hasAuthority }: RunSettings): string {
   const names = faults.length === FAULTS.length ? 'all' : faults.length === 0 ? 'none' : faults.join(',')
-  return `npm run simulate -- --seed ${seed} --shards ${shards} --minutes ${minutes} --faults ${names}`
+  return `npm run simulate -- --seed ${seed} --shards ${shards} --minutes ${minutes} --faults ${names}${hasAuthority ? ' --authority' : ''}`
 }

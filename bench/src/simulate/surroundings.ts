@@ -1,4 +1,10 @@
-import type { ClusterNode, ClusterNodeOptions, Membership, SavedMembership } from '@tickmesh/server/cluster'
+import type {
+  AuthorityLink,
+  ClusterNode,
+  ClusterNodeOptions,
+  Membership,
+  SavedMembership,
+} from '@tickmesh/server/cluster'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import type { Invariants } from './invariants.ts'
 import type { MachineClock } from './machine-clock.ts'
@@ -16,8 +22,10 @@ export interface Surroundings {
   readonly rules: SimRules
   readonly cluster: string
   readonly foundingNames: readonly string[]
-  readonly byAddress: ReadonlyMap<string, ProcessHome>
+  readonly byAddress: Map<string, ProcessHome>
   readonly seeds: readonly string[]
+  /** The cluster's authority, if it has one. */
+  readonly store: { link(machine: ProcessHome): AuthorityLink } | undefined
   /** Causes faults right before or after certain messages between shards. */
   readonly steps: StepFaults
   /** Each room in which real clients play has this many standbys: shards with a live copy of the room. */
