@@ -10,6 +10,8 @@
  *     --matches 10    how many matches run at the same time
  *     --bots 8        players in each match
  *     --shards 3      servers in the cluster
+ *     --authority none  or etcd: starts an etcd as the cluster's authority, which allows `--shards 2`. Before the first
+ *                     shard is lost, etcd itself is killed for ten seconds
  *     --standby 1     how many other shards have a copy of each match
  *     --seed 1        seed of the random numbers
  *     --json          the last line is one JSON object
@@ -27,11 +29,15 @@ import { ProgressMeter } from '../progress-meter.ts'
 import { finish, heading, judged, table } from '../report.ts'
 import { type Account, MatchPlayers } from '../shards/match-players.ts'
 import { type Shard, type ShardOptions, Shards } from '../shards/shards.ts'
+import { startEtcd } from './etcd-process.ts'
+import { type AuthorityLoss, loseAuthority } from './kill-authority.ts'
 import { type Fault, gapFigures, type KillResult, phasesOf, targetsOf } from './kill-result.ts'
 import { loseShard } from './kill-shard.ts'
 
 const FAULTS: readonly Fault[] = ['kill', 'freeze', 'vanish']
 const WORDS = ['yes', 'no', 'both'] as const
+const AUTHORITIES = ['none', 'etcd'] as const
+const AUTHORITY_AWAY_MS = 10_000
 const BOT_PROCESSES = 2
 /** Shortest pause between two faults. A random time of up to MORE_CALM_MS is added to it. */
 const LEAST_CALM_MS = 1_000
@@ -44,18 +50,21 @@ interface Plan {
   readonly matches: number
   readonly bots: number
   readonly shards: number
+  readonly authority: (typeof AUTHORITIES)[number]
   readonly standby: number
   readonly seed: number
 }
 
 export async function run(args: readonly string[]): Promise<void> {
+  const authority = oneOf(args, 'authority', AUTHORITIES)
   const plan: Plan = {
     kills: numberOption(args, 'kills', 20, 1, 1_000),
     fault: oneOf(args, 'fault', FAULTS),
     word: oneOf([...args, '--word=both'], 'word', WORDS),
     matches: numberOption(args, 'matches', 10, 1, 100),
     bots: numberOption(args, 'bots', 8, 1, 16),
-    shards: numberOption(args, 'shards', 3, 3, 9),
+    shards: numberOption(args, 'shards', 3, authority === 'none' ? 3 : 2, 9),
+    authority,
     standby: numberOption(args, 'standby', 1, 1, 2),
     seed: numberOption(args, 'seed', 1, 1, 1_000_000),
   }
@@ -74,7 +83,8 @@ function oneOf<Word extends string>(args: readonly string[], name: string, words
 async function measure(plan: Plan, meter: ProgressMeter) {
   const names = Array.from({ length: plan.shards }, (_, at) => `shard-${at + 1}`)
   const rooms = Array.from({ length: plan.matches }, (_, at) => `match-${at + 1}`)
-  const options = { standby: { holders: plan.standby } }
+  const etcd = plan.authority === 'etcd' ? await startEtcd() : undefined
+  const options = { standby: { holders: plan.standby }, ...(etcd && { authority: etcd.url }) }
   const shards = new Shards()
   let players: MatchPlayers | undefined
   try {
@@ -88,10 +98,17 @@ async function measure(plan: Plan, meter: ProgressMeter) {
     const accounts: Account[] = []
     const random = new SeededRandom(plan.seed)
     const problems: string[] = []
+    let authorityLoss: AuthorityLoss | undefined
+    if (etcd !== undefined) {
+      meter.begin('killing etcd')
+      await shards.even(rooms)
+      authorityLoss = await loseAuthority(shards, players, etcd, AUTHORITY_AWAY_MS)
+    }
     for (let at = 0; at < plan.kills && problems.length === 0; at++) {
       await shards.even(rooms)
       await wait(LEAST_CALM_MS + random.next() * MORE_CALM_MS)
       await shards.settled(rooms)
+      if (etcd !== undefined) await shards.authorityReady()
       const owners = shards.living.filter(({ rooms }) => rooms.length > 0)
       const victim = owners[random.int(0, owners.length - 1)]
       if (victim === undefined)
@@ -106,11 +123,13 @@ async function measure(plan: Plan, meter: ProgressMeter) {
       accounts.push(await players.account(shards))
       meter.advance()
     }
-    return await resultOf(plan, shards, players, { kills, accounts, problems })
+    const result = await resultOf(plan, shards, players, { kills, accounts, problems })
+    return { ...result, ...(authorityLoss && { authorityLoss }) }
   } finally {
     meter.end()
     await players?.end()
     await shards.end()
+    await etcd?.end()
   }
 }
 
@@ -225,6 +244,7 @@ function show(result: Result): void {
       ['  first tick to first frames', `${phases.tickToFrameMs} ms`],
     ])
   }
+  if (result.authorityLoss !== undefined) showAuthorityLoss(result.authorityLoss)
   console.log('')
   table([
     ['inputs lost', judged(result.inputsLost, 0)],
@@ -236,4 +256,16 @@ function show(result: Result): void {
     ['load average', `${result.loadAverage} on ${result.cores} cores`],
   ])
   for (const problem of result.problems) console.log(`  ${problem}`)
+}
+
+function showAuthorityLoss(loss: AuthorityLoss): void {
+  console.log(`\n  etcd killed, and started again after ${loss.awayMs} ms`)
+  table([
+    ['longest time without a frame', `${loss.silenceMs} ms`],
+    ['  in as long a time before', `${loss.calmSilenceMs} ms`],
+    ['pauses of rooms', judged(loss.pauses, 0)],
+    ['reconnects', judged(loss.reconnects, 0)],
+    ['inputs lost', judged(loss.inputsLost, 0)],
+    ['from its start until it can vote', `${loss.readyAfterMs} ms`],
+  ])
 }

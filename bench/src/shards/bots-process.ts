@@ -19,6 +19,8 @@ function carryOut(order: BotsOrder): void {
   if (order.order === 'gaps') {
     const connected = bots.filter(({ tally }) => tally.connected).length
     report({ report: 'gaps', gaps: bots.flatMap(({ gaps }) => gaps.splice(0)), connected })
+  } else if (order.order === 'silence') {
+    report({ report: 'silence', longestMs: Math.max(0, ...bots.map((bot) => bot.takeLongestSilenceMs())) })
   } else if (order.order === 'quiet') for (const bot of bots) bot.quiet = order.quiet
   else if (order.order === 'tallies') report({ report: 'tallies', bots: bots.map(({ tally }) => tally) })
   else process.exit(0)

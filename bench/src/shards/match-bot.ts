@@ -95,6 +95,7 @@ export class MatchBot {
   /** The number of connections that the client has opened so far. */
   #links = 0
   #frameMs = 0
+  #longestSilenceMs = 0
   #frameTick = 0
   #finalTick = 0
   #staleFrames = 0
@@ -157,6 +158,13 @@ export class MatchBot {
     }
   }
 
+  /** Returns the longest time without a snapshot since the last call. A silence that still lasts counts too. */
+  takeLongestSilenceMs(): number {
+    const longestMs = Math.max(this.#longestSilenceMs, machineMs() - this.#frameMs)
+    this.#longestSilenceMs = 0
+    return longestMs
+  }
+
   async leave(): Promise<void> {
     await this.#room?.leave()
   }
@@ -204,6 +212,7 @@ export class MatchBot {
     if (this.#frameLink > 0 && link !== this.#frameLink) this.#ownerChanged(nowMs, tick)
     else this.#recent.push({ atMs: nowMs, afterMs: nowMs - this.#frameMs })
     while ((this.#recent[0]?.atMs ?? nowMs) < nowMs - USUAL_MS) this.#recent.shift()
+    if (this.#frameLink > 0) this.#longestSilenceMs = Math.max(this.#longestSilenceMs, nowMs - this.#frameMs)
     this.#isNewSnapshot = true
     this.#frameLink = link
     this.#frameMs = nowMs

@@ -58,6 +58,12 @@ export class MatchPlayers {
     }
   }
 
+  /** Returns the longest time for which any bot got no snapshot, since the last call. */
+  async longestSilenceMs(): Promise<number> {
+    const answers = await Promise.all(this.#children.map((child) => child.ask('silence', { order: 'silence' })))
+    return Math.max(...answers.map(({ longestMs }) => longestMs))
+  }
+
   async tallies(): Promise<ClientTally[]> {
     const answers = await Promise.all(this.#children.map((child) => child.ask('tallies', { order: 'tallies' })))
     return answers.flatMap(({ bots }) => bots)

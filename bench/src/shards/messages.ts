@@ -2,6 +2,7 @@
  * Messages between a bench and its processes with shards and bots, over IPC. Times are on the clock that all processes
  * of the machine share.
  */
+import type { AuthorityStatus } from '@tickmesh/server/cluster'
 import type { Report } from '../child.ts'
 import type { ClientTally, Gap } from './match-bot.ts'
 
@@ -36,6 +37,7 @@ export interface ShardStatus extends Report {
   readonly view: number
   readonly members: readonly string[]
   readonly hasLease: boolean
+  readonly authority?: AuthorityStatus | undefined
   /**
    * The rooms that run on this shard. `isHeld` is true if another shard has a live copy of the room and could take it
    * over.
@@ -74,11 +76,13 @@ export interface BotsSetup {
 
 export type BotsOrder =
   | { readonly order: 'gaps' }
+  | { readonly order: 'silence' }
   | { readonly order: 'quiet'; readonly quiet: boolean }
   | { readonly order: 'tallies' }
   | { readonly order: 'stop' }
 
 export type BotsReport =
   | (Report & { readonly report: 'ready' })
+  | (Report & { readonly report: 'silence'; readonly longestMs: number })
   | (Report & { readonly report: 'gaps'; readonly gaps: readonly Gap[]; readonly connected: number })
   | (Report & { readonly report: 'tallies'; readonly bots: readonly ClientTally[] })

@@ -54,6 +54,7 @@ function tellStatus({ url, cluster }: Server<Shape>): void {
     view: views.view?.number ?? 0,
     members: (views.view?.members ?? []).map(({ name }) => name).sort(),
     hasLease: views.leaseLeftMs > 0,
+    authority: views.authority,
     rooms: standby.rooms.map(({ id, holders: standbys }) => ({
       id,
       isHeld: standbys.some(({ state }) => state === 'holding'),

@@ -12,6 +12,8 @@ const PATIENCE_MS = 40_000
 export interface ShardOptions {
   readonly standby?: object
   readonly rebalance?: boolean
+  /** The URL of an authority. The shards then find each other through it. */
+  readonly authority?: string
 }
 
 export class Shard {
@@ -65,7 +67,8 @@ export class Shards {
   async add(name: string, options: ShardOptions = {}): Promise<Shard> {
     const join = this.living.flatMap(({ status }) => status?.address ?? [])
     const bootstrap = join.length === 0 ? { found: 'alone' } : { found: 'join', join }
-    const cluster = { cluster: 'bench', name, port: 0, keys: [this.#key], dashboard: false, ...bootstrap, ...options }
+    const given = options.authority === undefined ? { ...bootstrap, ...options } : options
+    const cluster = { cluster: 'bench', name, port: 0, keys: [this.#key], dashboard: false, ...given }
     const shard = new Shard(name, cluster)
     const at = this.all.findIndex((other) => other.name === name)
     if (at < 0) this.all.push(shard)
@@ -93,6 +96,12 @@ export class Shards {
     await eventually('the cluster to settle', () => this.#isSettled(rooms), PATIENCE_MS).catch((error: unknown) => {
       throw new Error(`${String(error)} State of the cluster: ${this.#story(rooms)}`)
     })
+  }
+
+  /** Waits until each running shard could use the authority's vote. */
+  async authorityReady(): Promise<void> {
+    const isReady = ({ status }: Shard) => status?.authority !== undefined && status.authority.problem === undefined
+    await eventually('the authority to be ready to vote', () => this.living.every(isReady), PATIENCE_MS)
   }
 
   #story(rooms: readonly string[]): string {

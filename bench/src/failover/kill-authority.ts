@@ -1,0 +1,59 @@
+/** Kills the cluster's authority while matches are played, starts it again, and records what the players noticed. */
+import { setTimeout as wait } from 'node:timers/promises'
+import { round } from '../figures.ts'
+import { eventually } from '../shards/eventually.ts'
+import { machineMs } from '../shards/machine-ms.ts'
+import type { MatchPlayers } from '../shards/match-players.ts'
+import type { Shards } from '../shards/shards.ts'
+import type { EtcdProcess } from './etcd-process.ts'
+
+export interface AuthorityLoss {
+  readonly awayMs: number
+  /** The longest time for which any player got no snapshot, from the kill until the authority could vote again. */
+  readonly silenceMs: number
+  /** The same, during `awayMs` before the kill. */
+  readonly calmSilenceMs: number
+  /** How often a shard paused its rooms, because it had no lease. */
+  readonly pauses: number
+  readonly reconnects: number
+  readonly inputsLost: number
+  /** The time from the new start of the authority until all shards could use its vote. */
+  readonly readyAfterMs: number
+}
+
+/** The authority stays away for `leastMs`, and at least until all shards have noticed it. */
+export async function loseAuthority(
+  shards: Shards,
+  players: MatchPlayers,
+  authority: Pick<EtcdProcess, 'kill' | 'start'>,
+  leastMs: number,
+): Promise<AuthorityLoss> {
+  await shards.authorityReady()
+  const before = await players.account(shards)
+  await players.longestSilenceMs()
+  await wait(leastMs)
+  const calmSilenceMs = await players.longestSilenceMs()
+  await players.gaps()
+  const killedMs = machineMs()
+  const logged = (name: string) =>
+    shards.living.map(({ events }) => events.filter(({ event, atMs }) => event.endsWith(name) && atMs >= killedMs))
+  await authority.kill()
+  await wait(leastMs)
+  await eventually('the shards to miss the authority', () => logged('authority-away').every(({ length }) => length > 0))
+  const startedMs = machineMs()
+  await authority.start()
+  await shards.authorityReady()
+  const readyAfterMs = machineMs() - startedMs
+  const silenceMs = await players.longestSilenceMs()
+  const { gaps } = await players.gaps()
+  const after = await players.account(shards)
+  return {
+    awayMs: round(startedMs - killedMs),
+    silenceMs: round(silenceMs),
+    calmSilenceMs: round(calmSilenceMs),
+    pauses: logged('frozen').flat().length,
+    reconnects: gaps.length,
+    inputsLost: Math.max(0, after.inputsLost - before.inputsLost),
+    readyAfterMs: round(readyAfterMs),
+  }
+}
