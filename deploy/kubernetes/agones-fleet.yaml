@@ -27,7 +27,8 @@ spec:
           containers:
             - name: game
               image: registry.example/my-game:1
-              securityContext: { runAsNonRoot: true, runAsUser: 1000, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+              securityContext:
+                { runAsNonRoot: true, runAsUser: 1000, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
               env:
                 - { name: TICKMESH_AGONES, value: "true" }
                 - { name: TICKMESH_PORT, value: "8080" }

@@ -139,7 +139,8 @@ function summary(rows: readonly ShardRow[]): string[] {
     'player',
   )}`
   const lines = [`${counted(heard.length, 'shard')}, ${agreed}, ${counts}; ${lossesOf(survives)}`]
-  if (views.size === 0 && heard.length > 0 && heard.length < rows.length)
+  const hasAuthority = heard.some(({ report }) => report.cluster.views.authority !== undefined)
+  if (views.size === 0 && !hasAuthority && heard.length < rows.length)
     lines.push('A majority of the first shards must run to form the cluster. Start more of them.')
   const stuck = heard.filter(({ state }) => state === 'running')
   const hasNone = ({ report }: { report: ShardReport }): boolean => report.cluster.views.leaseLeftMs <= 0
