@@ -121,6 +121,11 @@ export const parts: readonly Part[] = [
       page('cluster.md', 'A cluster', 'running several servers as one'),
       page('failover.md', 'When a machine dies', 'what happens to its matches'),
       page('authority.md', 'An authority', 'one more vote, so that two shards can fail over'),
+      page(
+        'authority-stores.md',
+        'Stores for an authority',
+        'URLs, rights and TLS of the stores that can give a cluster a vote',
+      ),
       page('how-the-cluster-works.md', 'How the cluster works', 'leases, takeover, moves'),
       page('benchmarks.md', 'Benchmarks', 'all measured figures, with their commands'),
       page('simulation.md', 'Simulation', 'how the cluster is tested'),

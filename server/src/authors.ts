@@ -1,6 +1,7 @@
 /** What game authors import: everything of `@tickmesh/server` but the deprecated names. */
 
 export type { IceServer, IceServers, IceServersOption } from '@tickmesh/shared/internal'
+export type { Authority, Stored } from './cluster/authority/authority.ts'
 export type { ClusterStatus } from './cluster/node/cluster-node-api.ts'
 export type { ServeClusterOptions, ServerCluster } from './cluster/server/options.ts'
 export type { Authenticate, AuthRequest } from './connections/authentication.ts'

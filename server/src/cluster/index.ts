@@ -5,6 +5,7 @@
 
 export type { StandbyReplica } from '../room/backup/standby-stream.ts'
 export type {
+  Authority,
   AuthorityAnswer,
   AuthorityLink,
   AuthorityRequest,

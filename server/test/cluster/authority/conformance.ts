@@ -1,6 +1,6 @@
 /** The one suite that every kind of authority must pass. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import type { Authority, Stored } from '../../../src/cluster/authority/authority.ts'
+import { AUTHORITY_TIMEOUT_MS, type Authority, type Stored } from '../../../src/cluster/authority/authority.ts'
 import { startFaultyProxy } from './faulty-proxy.ts'
 import type { StoreUnderTest } from './store-under-test.ts'
 
@@ -9,9 +9,9 @@ const PATIENCE_MS = 60_000
 /** A signal for requests that should succeed, even on a slow machine. */
 export const patient = (): AbortSignal => AbortSignal.timeout(PATIENCE_MS / 2)
 
-/** Reads until the store answers. After a fault, a client may fail once on each connection that it had. */
+/** Reads until the store answers, as a shard does. After a fault, a client may fail once on each connection that it had. */
 export const readAgain = (authority: Authority): Promise<Stored> =>
-  vi.waitFor(() => authority.read(patient()), { timeout: PATIENCE_MS / 2 })
+  vi.waitFor(() => authority.read(AbortSignal.timeout(AUTHORITY_TIMEOUT_MS)), { timeout: PATIENCE_MS / 2 })
 
 /** Replaces whatever is stored, and returns the new state. */
 export async function write(authority: Authority, value: string): Promise<Stored> {

@@ -78,6 +78,8 @@ class EtcdAuthority implements Authority {
     } catch (error) {
       const { hosts } = this.#url
       this.#member = hosts[hosts.indexOf(member) + 1] ?? hosts[0]
+      // After a restored backup, etcd does not refuse a newer token: it waits until its log is that long again.
+      if (signal.aborted) this.#token = undefined
       throw error
     }
   }

@@ -4,12 +4,15 @@ import type { Authority } from '../../authority/authority.ts'
 import { openConsul } from './consul-authority.ts'
 import { openEtcd } from './etcd-authority.ts'
 import { openKubernetes } from './kubernetes-authority.ts'
+import { openPostgres } from './postgres-authority.ts'
 
 const STORES = new Map<string, (url: string) => Promise<Authority>>([
   // By the scheme of the URL.
   ['etcd', openEtcd],
   ['consul', openConsul],
   ['kubernetes', openKubernetes],
+  ['postgres', openPostgres],
+  ['postgresql', openPostgres],
 ])
 
 /** Does not contact the store, so a shard can start while that is away. Throws BAD_ARGUMENT. */

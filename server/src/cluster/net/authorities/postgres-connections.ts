@@ -1,0 +1,97 @@
+/** Sends SQL to PostgreSQL by the optional package `pg`. Its pool is not used, since that cannot abort a request. */
+import { Socket } from 'node:net'
+import { NetError } from '@tickmesh/shared'
+import type { Client, ClientConfig, QueryResult } from 'pg'
+import { readStoreTls, type StoreTls } from './store-tls.ts'
+
+export interface Pg {
+  readonly Client: new (config: ClientConfig) => Client
+  escapeLiteral(text: string): string
+}
+
+/** Rejects with BAD_STATE if `pg` is missing. */
+export async function loadPg(load: () => Promise<{ default: Pg }> = () => import('pg')): Promise<Pg> {
+  try {
+    return (await load()).default
+  } catch (error) {
+    const cause = error instanceof Error ? error.message : error
+    const problem = `An authority in PostgreSQL needs the package pg, which cannot be loaded (${cause}).`
+    throw new NetError('BAD_STATE', problem, 'Run `npm install pg`.')
+  }
+}
+
+interface Connection {
+  readonly client: Client
+  readonly socket: Socket
+}
+
+/** Each request has a connection to itself. One is kept for the next request, and does not keep the process alive. */
+export class PostgresConnections {
+  readonly #pg: Pg
+  readonly #config: ClientConfig
+  readonly #tls: StoreTls | undefined
+  readonly #open = new Set<Connection>()
+  #idle: Connection | undefined
+
+  constructor(pg: Pg, config: ClientConfig, tls: StoreTls | undefined) {
+    this.#pg = pg
+    this.#config = config
+    this.#tls = tls
+  }
+
+  /**
+   * Sends the statements in one message, so they are one transaction, and a client that is cut off holds no lock.
+   * Returns the result of the last one, after the commit.
+   */
+  async run(statements: readonly string[], signal: AbortSignal): Promise<QueryResult | undefined> {
+    const ssl = this.#tls && { host: this.#config.host, ...(await readStoreTls(this.#tls)) }
+    signal.throwIfAborted()
+    const kept = this.#idle
+    this.#idle = undefined
+    const connection = kept ?? this.#create(ssl === undefined ? this.#config : { ...this.#config, ssl })
+    // pg rejects what it is waiting for when its socket closes.
+    const abort = () => this.#drop(connection)
+    signal.addEventListener('abort', abort)
+    try {
+      connection.socket.ref()
+      if (kept === undefined) await connection.client.connect()
+      const results = await connection.client.query(statements.join('; '))
+      this.#keep(connection)
+      // For several statements, pg returns an array.
+      return [results].flat().at(-1)
+    } catch (error) {
+      this.#drop(connection)
+      throw error
+    } finally {
+      signal.removeEventListener('abort', abort)
+    }
+  }
+
+  close(): void {
+    // Without this goodbye, PostgreSQL may log a broken connection.
+    void this.#idle?.client.end()
+    for (const connection of this.#open) this.#drop(connection)
+  }
+
+  #create(config: ClientConfig): Connection {
+    const socket = new Socket()
+    const connection = { socket, client: new this.#pg.Client({ ...config, stream: () => socket }) }
+    // pg emits this if an idle connection breaks. Without a listener, that would end the process.
+    connection.client.on('error', () => this.#drop(connection))
+    this.#open.add(connection)
+    return connection
+  }
+
+  #keep(connection: Connection): void {
+    if (this.#idle === undefined && this.#open.has(connection)) {
+      connection.socket.unref()
+      this.#idle = connection
+    } else this.#drop(connection)
+  }
+
+  #drop(connection: Connection): void {
+    if (this.#idle === connection) this.#idle = undefined
+    this.#open.delete(connection)
+    connection.socket.destroy()
+  }
+}
