@@ -1,7 +1,8 @@
 /** What game authors import: everything of `@tickmesh/server` but the deprecated names. */
 
 export type { IceServer, IceServers, IceServersOption } from '@tickmesh/shared/internal'
-export type { Authority, Stored } from './cluster/authority/authority.ts'
+export type { Stored } from './cluster/authority/authority.ts'
+export type { Authority } from './cluster/net/authorities/store-api.ts'
 export type { ClusterStatus } from './cluster/node/cluster-node-api.ts'
 export type { ServeClusterOptions, ServerCluster } from './cluster/server/options.ts'
 export type { Authenticate, AuthRequest } from './connections/authentication.ts'

@@ -1,7 +1,7 @@
 /** Opens authorities by URL for the length of one test. */
 import { expect, onTestFinished } from 'vitest'
-import type { Authority } from '../../../server/src/cluster/authority/authority.ts'
 import { openAuthority } from '../../../server/src/cluster/net/authorities/open-authority.ts'
+import type { Authority } from '../../../server/src/cluster/net/authorities/store-api.ts'
 import { patient } from '../../../server/test/cluster/authority/conformance.ts'
 
 /** It has characters that a URL must escape. */

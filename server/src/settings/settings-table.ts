@@ -2,7 +2,7 @@
  * All options of `serve` as flags and environment variables. The help texts, docs/settings.md and the programs that
  * start servers go by this table. An option that is missing here does not compile.
  */
-import type { Authority } from '../cluster/authority/authority.ts'
+import type { Authority } from '../cluster/net/authorities/store-api.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import { AGONES_IDLE_MS } from '../operations/agones/agones.ts'
 import { DEFAULT_SPECTATORS } from '../room/snapshots/spectator-limits.ts'

@@ -1,11 +1,11 @@
 /** Lets the pure code of a cluster node use an `Authority`, whose functions are asynchronous and may throw. */
 import {
   AUTHORITY_TIMEOUT_MS,
-  type Authority,
   type AuthorityAnswer,
   type AuthorityLink,
   type AuthorityRequest,
 } from '../authority/authority.ts'
+import type { Authority } from './authorities/store-api.ts'
 
 /** `call` runs a task in the node that has asked, if that still runs. */
 export function linkTo(authority: Authority, call: (task: (nowMs: number) => void) => void): AuthorityLink {

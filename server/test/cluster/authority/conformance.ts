@@ -1,6 +1,7 @@
 /** The one suite that every kind of authority must pass. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { AUTHORITY_TIMEOUT_MS, type Authority, type Stored } from '../../../src/cluster/authority/authority.ts'
+import { AUTHORITY_TIMEOUT_MS, type Stored } from '../../../src/cluster/authority/authority.ts'
+import type { Authority } from '../../../src/cluster/net/authorities/store-api.ts'
 import { startFaultyProxy } from './faulty-proxy.ts'
 import type { StoreUnderTest } from './store-under-test.ts'
 

@@ -1,5 +1,5 @@
 /** What the conformance suite needs of a store. Each kind of authority has one of these in its test file. */
-import type { Authority } from '../../../src/cluster/authority/authority.ts'
+import type { Authority } from '../../../src/cluster/net/authorities/store-api.ts'
 
 export interface StoreUnderTest {
   /** The TCP port on 127.0.0.1. It stays the same over `stop` and `start`. */

@@ -1,7 +1,8 @@
 /** Keeps the authority's text under one key of Consul's KV store. */
 import { randomInt } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
-import type { Authority, Stored } from '../../authority/authority.ts'
+import type { Stored } from '../../authority/authority.ts'
+import type { Authority } from './store-api.ts'
 import { type StoreAnswer, StoreHttp, type StoreRequest } from './store-http.ts'
 import { storeTlsOf, TLS_PARAMETERS } from './store-tls.ts'
 import { badStoreUrl, formatHost, parseStoreUrl, type StoreHost, type StoreUrl } from './store-url.ts'

@@ -1,6 +1,7 @@
 /** Keeps the authority's text under one key of etcd, through the JSON gateway of etcd 3.4 and newer. */
 import { NetError } from '@tickmesh/shared'
-import type { Authority, Stored } from '../../authority/authority.ts'
+import type { Stored } from '../../authority/authority.ts'
+import type { Authority } from './store-api.ts'
 import { type StoreAnswer, StoreHttp } from './store-http.ts'
 import { storeTlsOf, TLS_PARAMETERS } from './store-tls.ts'
 import { badStoreUrl, formatHost, parseStoreUrl, type StoreHost, type StoreUrl } from './store-url.ts'

@@ -1,8 +1,9 @@
 /** Keeps the authority's text in an annotation of a Kubernetes Lease. The Lease has no holder, and never expires. */
 import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
-import type { Authority, Stored } from '../../authority/authority.ts'
+import type { Stored } from '../../authority/authority.ts'
 import { type KubernetesAccess, kubernetesAccessOf, type Pod } from './kubernetes-access.ts'
+import type { Authority } from './store-api.ts'
 import { StoreHttp, type StoreRequest } from './store-http.ts'
 import { badStoreUrl, formatHost, parseStoreUrl } from './store-url.ts'
 import { readTokenFile } from './token-file.ts'

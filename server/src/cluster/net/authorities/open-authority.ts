@@ -1,10 +1,10 @@
 /** Makes an authority from its URL. */
 import { NetError } from '@tickmesh/shared'
-import type { Authority } from '../../authority/authority.ts'
 import { openConsul } from './consul-authority.ts'
 import { openEtcd } from './etcd-authority.ts'
 import { openKubernetes } from './kubernetes-authority.ts'
 import { openPostgres } from './postgres-authority.ts'
+import type { Authority } from './store-api.ts'
 
 const STORES = new Map<string, (url: string) => Promise<Authority>>([
   // By the scheme of the URL.

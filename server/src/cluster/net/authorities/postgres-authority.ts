@@ -1,8 +1,9 @@
 /** Keeps the authority's text in one row of the table `tickmesh_authority` in PostgreSQL. */
 import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
-import { AUTHORITY_TIMEOUT_MS, type Authority, type Stored } from '../../authority/authority.ts'
+import { AUTHORITY_TIMEOUT_MS, type Stored } from '../../authority/authority.ts'
 import { loadPg, PostgresConnections } from './postgres-connections.ts'
+import type { Authority } from './store-api.ts'
 import { connectionProblem } from './store-problem.ts'
 import { type StoreTls, storeTlsOf, TLS_PARAMETERS } from './store-tls.ts'
 import { badStoreUrl, formatHost, parseStoreUrl, type StoreHost } from './store-url.ts'
