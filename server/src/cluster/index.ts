@@ -49,7 +49,6 @@ export type {
 export { MOVE_RULES, MOVE_TIMES, type MoveRules, type MoveTimes } from './migration/migrate-rules.ts'
 export { Migrations, type MigrationsApi } from './migration/migrations.ts'
 export { MovePlanner } from './migration/move-planner.ts'
-export type { Authority } from './net/authorities/store-api.ts'
 export type {
   ClusterNodeHost,
   ClusterNodeOptions,
