@@ -11,7 +11,7 @@ import type { AuthorityRecord } from './record.ts'
 /** Members write once a second. If none has for this long, they are gone, or cut off from the authority. */
 export const SILENT_MS = 2_500
 /** A single shard that has not written for this long can be replaced by one with another name. */
-export const REPLACE_MS = 15_000
+const REPLACE_MS = 15_000
 
 export interface Founder {
   readonly name: string

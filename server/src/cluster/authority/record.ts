@@ -44,7 +44,7 @@ export interface AuthorityRecord {
 }
 
 const FORMAT = 1
-export const MAX_WRITERS = 16
+const MAX_WRITERS = 16
 
 const parse = readerOf(
   record<AuthorityRecord>({
