@@ -97,6 +97,8 @@ export class Faults {
     trace.add(time.now(), 'all faults end', -1)
     network.healAll()
     for (const machine of machines) {
+      // With an authority even the last shard may be leaving. So each one that still leaves is started again.
+      if (this.#field.hasAuthority && machine.process !== undefined) machine.process.isLeaving = false
       if (machine.hung) machine.resume()
       if (machine.process === undefined && (machine.index < shards || machine.boot > 0)) machine.start()
     }

@@ -23,6 +23,8 @@ export type Trial = 'failover' | 'replacement'
 const LOOK_MS = 10
 const STORE_FAILS_MS = 5_000
 const STORE_FAULT_GAP_MS = 1_000
+/** Shards need this long to notice the store's last fault. Until then, they wrongly report that it could vote. */
+const NOTICE_MS = 3_500
 /** After an outage, shards wait 5 s before they use the authority's vote again. */
 const STORE_BACK_MS = 12_000
 /** Enough for the longest leases of the simulation, and a machine that vanishes without refusing connections. */
@@ -39,6 +41,7 @@ export async function runTrials(ground: TrialGround, seed: number): Promise<Tria
     const status = process?.node.status(clock.localMs).views.authority
     return status !== undefined && status.problem === undefined
   }
+  await ground.passUntil(ground.time.now() + NOTICE_MS)
   if (!(await comesTrue(ground, STORE_BACK_MS, () => running.every(canVote), 250))) {
     ground.invariants.accuse('authority not used again', `${STORE_BACK_MS} ms after its faults have ended`)
     return undefined
