@@ -3,7 +3,7 @@
  * authority's vote. Until it is a member, it finds the cluster there, or starts one. Decision 027 says why this is safe.
  */
 import type { NoteEvent } from '../cluster-events.ts'
-import type { MembershipOptions } from '../membership/api.ts'
+import type { MembershipOptions, SavedMembership } from '../membership/api.ts'
 import type { TieBreaker } from '../membership/ballot.ts'
 import { firstMembership } from '../membership/bootstrap.ts'
 import { compareMemberships, idOf, MAX_VOTERS, type Membership, memberOf } from '../membership/membership.ts'
@@ -39,6 +39,11 @@ const EVERY_MS = 1_000
 const AFTER_OUTAGE_MS = 5_000
 /** How long a shard does not start a cluster after it has heard of one that runs. */
 const PUT_OFF_MS = 5_000
+/**
+ * If other shards wait, a new cluster begins only when it has stood in the authority for this long. They have read it by
+ * then, and start no second one if the store loses it.
+ */
+const ANNOUNCE_MS = 1_200
 
 export class AuthorityAgent implements TieBreaker {
   /** What this shard waits for while it is in no cluster. */
@@ -56,6 +61,10 @@ export class AuthorityAgent implements TieBreaker {
   #recheck: 'due' | 'running' | undefined
   /** The membership with which this shard has tried to start a cluster. */
   #first: Membership | undefined
+  /** When that cluster may begin. Undefined until it is written. */
+  #beginMs: number | undefined
+  /** The newest membership that this shard has saved, or has read while it waited. */
+  #newest: SavedMembership | undefined
   #addresses = ''
   #nextPollMs = Number.NEGATIVE_INFINITY
   #notBeforeMs = Number.NEGATIVE_INFINITY
@@ -65,6 +74,7 @@ export class AuthorityAgent implements TieBreaker {
     const { cluster, life, self, memory, times } = options
     this.#options = options
     this.#host = host
+    this.#newest = memory
     const knows = idOf(memory ?? { generation: 0, number: 0 })
     this.#keeper = new RecordKeeper({ cluster, life, name: self.name, knows }, link, host.note)
     this.#founding = new Founding({ name: self.name, memory, waitMs: times.leaseMs * times.clockBound })
@@ -183,11 +193,14 @@ export class AuthorityAgent implements TieBreaker {
         const next = this.#asMember(before, nowMs)
         return next && { next, waits: false }
       },
-      written: ({ view, voters }, nowMs) => {
+      written: ({ view, voters, writers }, nowMs) => {
         const first = this.#first
         if (first === undefined || this.#isStopped || this.#host.view() !== undefined) return
+        if (!this.#isFounder(view, voters)) return
+        this.#beginMs ??= writers.some(({ waits }) => waits) ? nowMs + ANNOUNCE_MS : nowMs
+        if (nowMs < this.#beginMs) this.#nextPollMs = this.#beginMs
         // The write that has counted may be an earlier one, with another generation.
-        if (this.#isFounder(view, voters)) this.#host.founded({ ...first, generation: view.generation }, nowMs)
+        else this.#host.founded({ ...first, generation: view.generation }, nowMs)
       },
     }
   }
@@ -216,21 +229,24 @@ export class AuthorityAgent implements TieBreaker {
   }
 
   #asNewcomer(before: AuthorityRecord, nowMs: number): ReturnType<Update['change']> {
-    const { cluster, life, memory, wallMs, self } = this.#options
+    const { cluster, life, wallMs, self } = this.#options
     this.#writers = new Set(before.writers.map((writer) => writer.life))
-    // This shard has started the cluster already, but the answer to that write was lost.
+    // This shard has written its new cluster already. It begins after the next write that succeeds.
     if (this.#isFounder(before.view, before.voters)) return { next: before, waits: false }
     const addresses = before.voters.map(({ address }) => address).filter((address) => address !== self.address)
     if (addresses.join() !== this.#addresses) this.#host.found(addresses, nowMs)
     this.#addresses = addresses.join()
     const isRunning = this.#founding.see(before, nowMs)
     const contactMs = this.#keeper.answers(nowMs) ? this.#keeper.contactMs : nowMs
-    const next = withMemory(before, memory)
+    if (compareMemberships(before.view, this.#newest ?? { generation: 0, number: 0 }) > 0)
+      this.#newest = { ...before.view, voterNames: before.voters.map(({ name }) => name) }
+    const next = withMemory(before, this.#newest)
     const whyNot = this.#founding.whyNot(next, contactMs, nowMs)
     this.#waitsFor = whyNot ?? 'it has heard of a running cluster, and tries to join that'
     if (whyNot !== undefined || nowMs < this.#notBeforeMs)
       return isRunning && this.#writers.has(life) ? undefined : { next, waits: true }
     const below = Math.max(before.view.generation, next.remembered?.generation ?? 0, this.#first?.generation ?? 0)
+    this.#beginMs = undefined
     this.#first = firstMembership(cluster, [this.#host.self()], below, wallMs())
     return { next: withMembership(before, this.#first), waits: false }
   }

@@ -36,7 +36,7 @@ export interface AuthorityRecord {
   readonly voters: readonly StoredVoter[]
   /** The shards that have written last, the newest one first. */
   readonly writers: readonly Writer[]
-  /** The newest membership that a waiting shard has saved, if the authority has missed or lost that one. */
+  /** The newest membership that a waiting shard has saved or read, if the authority has missed or lost that one. */
   readonly remembered?: SavedMembership | undefined
   /** The authority's part in the ballot for the membership after `view`. */
   readonly promised?: Ballot | undefined
@@ -98,7 +98,7 @@ export function withMembership(before: AuthorityRecord, membership: Membership):
   return { ...before, view: idOf(membership), voters, remembered: undefined, promised: undefined, accepted: undefined }
 }
 
-/** Returns the record with a waiting shard's saved membership, unless it knows of a newer one. */
+/** Returns the record with the membership that a waiting shard remembers, unless it knows of a newer one. */
 export function withMemory(before: AuthorityRecord, memory: SavedMembership | undefined): AuthorityRecord {
   if (memory === undefined || compareMemberships(memory, before.remembered ?? before.view) <= 0) return before
   return { ...before, remembered: memory }

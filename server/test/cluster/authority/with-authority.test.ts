@@ -219,6 +219,23 @@ describe('starting a cluster with an authority', () => {
     expect([rig.holds(b), fresh.membership.view, former.membership.view]).toEqual([true, undefined, undefined])
   })
 
+  it.each([0, 500, 1_500])('starts one cluster if a backup is restored %i ms after the first start', (afterMs) => {
+    const { rig, store } = empty()
+    const machines = [rig.add('a', JOIN), rig.add('b', JOIN)]
+    rig.split(machines.map((one) => [one]))
+    rig.run(1_500)
+    const restore = store.backUp()
+    rig.until(() => store.value?.includes('"voters":[{') === true, 10_000)
+    rig.run(afterMs)
+    store.cutOff.add(store.value?.includes('a:7946') ? 'a' : 'b')
+    restore()
+    rig.run(10_000)
+    store.cutOff.clear()
+    rig.heal()
+    rig.until(() => isOne(rig, 'ab'), 30_000)
+    expect([...rig.decided.keys()].filter((id) => id.endsWith('.1'))).toHaveLength(1)
+  })
+
   it('lets a fresh machine replace a single shard that is dead, after 15 s', () => {
     const { rig, a } = cluster('a')
     rig.crash(a)
