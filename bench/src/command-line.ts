@@ -24,7 +24,7 @@ export const commandOptions = {
     words: 0,
   },
   failover: {
-    values: ['kills', 'fault', 'word', 'matches', 'bots', 'shards', 'standby', 'seed'],
+    values: ['kills', 'fault', 'word', 'matches', 'bots', 'shards', 'authority', 'standby', 'seed'],
     flags: ['json'],
     words: 0,
   },
