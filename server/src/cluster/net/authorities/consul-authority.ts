@@ -87,7 +87,7 @@ class ConsulAuthority implements Authority {
     const agent = this.#agent
     try {
       const token = await this.#token()
-      const headers = token ? { 'x-consul-token': token } : {}
+      const headers: Record<string, string> = token ? { 'x-consul-token': token } : {}
       const answer = await this.#http.request(agent, { ...request, headers }, signal)
       const result = parse(answer)
       if (result !== undefined) return result
