@@ -6,8 +6,8 @@ import { openKubernetes } from './kubernetes-authority.ts'
 import { openPostgres } from './postgres-authority.ts'
 import type { Authority } from './store-api.ts'
 
+/** Opens a store, for each scheme of a URL. */
 const STORES = new Map<string, (url: string) => Promise<Authority>>([
-  // By the scheme of the URL.
   ['etcd', openEtcd],
   ['consul', openConsul],
   ['kubernetes', openKubernetes],
