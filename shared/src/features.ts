@@ -16,6 +16,8 @@ export const USES_LINEAR = true
 export const USES_MESSAGES = true
 /** A `motion` of any kind. */
 export const USES_MOTION = true
+/** Entities with a `body`. */
+export const USES_PHYSICS = true
 export const USES_PRESSES = true
 /** A `prior` in the definition. Priors that the server learns need no constant. */
 export const USES_PRIOR = true

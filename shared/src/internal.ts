@@ -5,7 +5,7 @@
 export { IN_DEVELOPMENT } from '#development'
 export { FULL_TEXTS } from '#texts'
 export { assert } from './error.ts'
-export { USES_ANGLES, USES_EVENTS, USES_MESSAGES, USES_PRESSES } from './features.ts'
+export { USES_ANGLES, USES_EVENTS, USES_MESSAGES, USES_PHYSICS, USES_PRESSES } from './features.ts'
 export {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -18,8 +18,10 @@ export {
   type CompiledPress,
   type CompiledRecord,
   FLAG_ASLEEP,
+  FLAG_DEAD,
   HEADER_COUNTS,
   HEADER_TICK,
+  predictsAll,
   SEAT_LEVELS,
   SEAT_PRESENT,
   TELEPORT_MASK,
@@ -27,7 +29,8 @@ export {
 export type { OpaqueState, ShapeOf } from './game/define-game.ts'
 export type { AnyField } from './game/field.ts'
 export { codeFingerprint } from './game/fingerprint.ts'
-export { fromRaw, toRaw } from './game/quantize.ts'
+export type { Body, CompiledBody, CompiledPhysics, Contact } from './game/physics.ts'
+export { angleShift, fromRaw, ROUNDING, toRaw } from './game/quantize.ts'
 export type {
   AnyView,
   Attributes,
@@ -38,6 +41,7 @@ export type {
   ReadonlyAnyView,
   ReadonlyEntityView,
 } from './game/shape.ts'
+export type { UntypedDefinition, UntypedEntity } from './game/untyped-definition.ts'
 export { crc32 } from './journal/crc32.ts'
 export {
   headRecord,
@@ -89,7 +93,7 @@ export {
   worldAtStamp,
 } from './sim/seen-world.ts'
 export { Simulation, type SimulationOptions } from './sim/simulation.ts'
-export { MAX_COMMANDS, type QueuedCommand } from './sim/step-context.ts'
+export { type Context, MAX_COMMANDS, type QueuedCommand } from './sim/step-context.ts'
 export { describeDifference, describeEffects, notDeterministic, SyncTest } from './sim/sync-test.ts'
 export { ClockDiscipline } from './time/clock-discipline.ts'
 export { type ClockEstimate, ClockFilter } from './time/clock-filter.ts'
@@ -194,7 +198,7 @@ export { advanceByMotion } from './world/advance.ts'
 export { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from './world/event-log.ts'
 export { maxSnapshots, SnapshotRing } from './world/history.ts'
 export { FRACTION_ONE, interpolate } from './world/interpolate.ts'
-export { LOCKED_SHOWN, LOCKED_STALE } from './world/row-view.ts'
+export { LOCKED_SHOWN, LOCKED_STALE, refuse } from './world/row-view.ts'
 export { copyRow, findRow } from './world/rows.ts'
 export { seatOfKey } from './world/spawn-key.ts'
 export { type RowWatcher, type Table, type View, World } from './world/world.ts'

@@ -14,6 +14,7 @@ import {
   HEADER_COUNTS,
   HEADER_TICK,
   InputRing,
+  predictsAll,
   SEAT_LEVELS,
   Simulation,
   SnapshotRing,
@@ -365,7 +366,7 @@ export class Prediction {
         rowP++
         rowT++
       } else if (idP < idT) {
-        if (this.#game.predict === 'all' || predicted[owners + rowP] === this.#sim.seat) return true
+        if (predictsAll(this.#game) || predicted[owners + rowP] === this.#sim.seat) return true
         rowP++
       } else {
         if (this.#predictsRow(type, rowT)) return true

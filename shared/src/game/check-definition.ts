@@ -45,6 +45,8 @@ export function checkDefinition(definition: UntypedDefinition, tickRate: number,
     checkName(`${id}.entities`, name)
     checkEntity(`${id}.entities.${name}`, entity)
   }
+  if (definition.predict === 'near' && types.every(([, { body }]) => body === undefined))
+    throw wrong([`${id}.predict is 'near', but no entity has a body.`, "Give one a `body`, or choose 'own' or 'all'."])
   checkRecords(`${id}.events`, definition.events, checkPublic)
   checkRecords(`${id}.commands`, definition.commands, checkPublic)
   checkRecords(`${id}.messages.toServer`, messages?.toServer, checkMessageField)
@@ -84,10 +86,10 @@ function checkHead(definition: UntypedDefinition, tickRate: number, snapshotRate
   }
   if (maxPlayers !== undefined) checkWhole(`${id}.maxPlayers`, maxPlayers, 1, 1000)
   if (inputDelayTicks !== undefined) checkWhole(`${id}.inputDelayTicks`, inputDelayTicks, 0, 30)
-  if (predict !== undefined && predict !== 'own' && predict !== 'all' && typeof predict !== 'function') {
+  if (predict !== undefined && typeof predict !== 'function' && !['own', 'near', 'all'].includes(predict)) {
     throw wrong([
       `${id}.predict is ${String(predict)}.`,
-      `Give 'own', 'all', or a function (entity, seat, world) => boolean.`,
+      `Give 'own', 'near', 'all', or a function (entity, seat, world) => boolean.`,
     ])
   }
 }
@@ -137,6 +139,15 @@ function checkEntity(place: string, entity: UntypedEntity): void {
   }
   if (entity.hitbox !== undefined) checkHitbox(place, entity, entity.hitbox)
   checkMotion(place, entity)
+  checkBody(place, entity)
+}
+
+/** The rest is checked by the code that made the body. */
+function checkBody(place: string, { body, onContact }: UntypedEntity): void {
+  if (body !== undefined && typeof body?.prepare !== 'function')
+    throw wrong([`${place}.body was not made by physics.body().`, 'Write body: physics.body({ shape: … }).'])
+  if (body === undefined && onContact !== undefined)
+    throw wrong([`${place} has onContact, but no body.`, 'Add body: physics.body({ shape: … }), or remove onContact.'])
 }
 
 function checkUse(place: string, part: string, entity: UntypedEntity, name: string, kinds: readonly FieldKind[]): void {

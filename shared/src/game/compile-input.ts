@@ -28,18 +28,19 @@ export function compileInputs(inputs: Readonly<Record<string, InputDefinition>>)
 }
 
 /**
- * Marks the inputs that the game's `motion` functions read. The server sends them to all clients, which run these
- * functions, too.
+ * Marks the inputs that the game's `motion` functions read, or `all` that are not private. The server sends them to all
+ * clients, which run these functions, too.
  */
 export function markShared(
   levels: readonly CompiledLevel[],
   entities: readonly CompiledEntity[],
   dt: number,
+  all: boolean,
 ): CompiledLevel[] {
   const read = new Set<string>()
   for (const entity of entities) {
     if (entity.motion === undefined || entity.linear.length > 0) continue
     for (const name of heldLevelsOf(entity, levels, dt)) read.add(name)
   }
-  return levels.map((level) => ({ ...level, shared: !level.private && read.has(level.name) }))
+  return levels.map((level) => ({ ...level, shared: !level.private && (all || read.has(level.name)) }))
 }

@@ -1,7 +1,7 @@
 /** Resolves the names of a game definition to numbers and memory offsets. */
 
 import { checkDefinition, checkWorldSize } from '#check-definition'
-import { USES_MOTION } from '../features.ts'
+import { USES_MOTION, USES_PHYSICS } from '../features.ts'
 import { hashText } from '../wire/bytes/hash.ts'
 import { checkFeatures } from './check-features.ts'
 import { compileEntity } from './compile-entity.ts'
@@ -20,9 +20,10 @@ import type { MessageField, UntypedDefinition, UntypedEntity, UntypedRecords } f
 const DEFAULT_TICK_RATE = 60
 const DEFAULT_SNAPSHOT_RATE = 20
 
-export function compileGame(definition: UntypedDefinition): CompiledGame {
-  const { id, tickRate = DEFAULT_TICK_RATE, snapshotRate = usualSnapshotRate(tickRate), maxPlayers = 16 } = definition
-  checkDefinition(definition, tickRate, snapshotRate)
+export function compileGame(given: UntypedDefinition): CompiledGame {
+  const { id, tickRate = DEFAULT_TICK_RATE, snapshotRate = usualSnapshotRate(tickRate), maxPlayers = 16 } = given
+  checkDefinition(given, tickRate, snapshotRate)
+  const definition = USES_PHYSICS ? withBodies(given) : given
   const seatRows = maxPlayers + 1
   const { levels, presses, sticks } = compileInputs(definition.input)
   const inputWidth = levels.length + presses.length
@@ -30,6 +31,9 @@ export function compileGame(definition: UntypedDefinition): CompiledGame {
   const seatBase = HEADER_COUNTS + types.length
   const { entities, worldInts } = compileEntities(types, seatBase + (SEAT_LEVELS + inputWidth) * seatRows)
   checkWorldSize(id, worldInts)
+  const physics = USES_PHYSICS ? definition.compilePhysics?.(entities) : undefined
+  // Clients that compute the bodies of other players need all that these players hold.
+  const sharesAll = USES_PHYSICS && physics !== undefined && definition.predict !== 'own'
   const unhashed = {
     id,
     tickRate,
@@ -38,7 +42,7 @@ export function compileGame(definition: UntypedDefinition): CompiledGame {
     maxPlayers,
     seatRows,
     seatBase,
-    levels: USES_MOTION ? markShared(levels, entities, 1 / tickRate) : levels,
+    levels: USES_MOTION ? markShared(levels, entities, 1 / tickRate, sharesAll) : levels,
     presses,
     sticks,
     inputWidth,
@@ -55,11 +59,17 @@ export function compileGame(definition: UntypedDefinition): CompiledGame {
     prior: definition.prior ?? '',
     code: [definition.step, ...types.flatMap(([, type]) => [type.step, type.motion])],
     opaque: definition.opaque,
+    physics,
     worldInts,
   }
   const schema = schemaText(unhashed)
   checkFeatures(unhashed, schema)
   return Object.freeze({ ...unhashed, schemaHash: hashText(schema) })
+}
+
+function withBodies(definition: UntypedDefinition): UntypedDefinition {
+  const first = Object.values(definition.entities).find(({ body }) => body !== undefined)
+  return (first?.body?.prepare(definition) ?? definition) as UntypedDefinition
 }
 
 /** The greatest divisor of the tick rate that is not above 20, or the tick rate itself if it has none that fits. */

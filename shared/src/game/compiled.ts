@@ -11,9 +11,11 @@
  *     entities   [id, owner, flags, fields...], max + 1 rows; if the table is full, `spawn` returns the last row,
  *                which is then ignored
  */
+import { USES_PHYSICS } from '../features.ts'
 import type { Hitbox } from '../math/hitbox.ts'
 import type { AnyField } from './field.ts'
 import type { Text } from './message.ts'
+import type { CompiledPhysics } from './physics.ts'
 
 export const HEADER_TICK = 0
 export const HEADER_NEXT_ID = 1
@@ -64,7 +66,7 @@ export interface CompiledLevel {
   readonly field: AnyField
   /** Index in `CompiledGame.levels`, and also in the array with a player's inputs. */
   readonly index: number
-  /** True if the server sends this value to all clients, because the motion of an entity reads it. */
+  /** True if the server sends this value to all clients, because a motion reads it, or the game has bodies. */
   readonly shared: boolean
   readonly private: boolean
 }
@@ -87,7 +89,7 @@ export interface CompiledMessage {
   readonly fields: readonly { readonly name: string; readonly field: AnyField | Text }[]
 }
 
-export type PredictRule = 'own' | 'all' | ((entity: object, seat: number, world: object) => boolean)
+export type PredictRule = 'own' | 'near' | 'all' | ((entity: object, seat: number, world: object) => boolean)
 
 export interface CompiledGame {
   readonly id: string
@@ -125,6 +127,8 @@ export interface CompiledGame {
   readonly opaque:
     | { create(): unknown; save(state: unknown): Uint8Array; load(state: unknown, bytes: Uint8Array): void }
     | undefined
+  /** Undefined if no entity has a body. */
+  readonly physics?: CompiledPhysics | undefined
   /** Size of a world's memory in 32-bit integers. */
   readonly worldInts: number
   /**
@@ -139,3 +143,8 @@ export const SEAT_LEVELS = 1
 
 /** At most this many ticks lie between two snapshots. */
 export const MAX_TICKS_PER_SNAPSHOT = 32
+
+/** True if clients compute every entity, and the game's own `step`. */
+export function predictsAll({ predict }: CompiledGame): boolean {
+  return predict === 'all' || (USES_PHYSICS && predict === 'near')
+}

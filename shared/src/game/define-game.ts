@@ -5,6 +5,7 @@ import type { Hitbox } from '../math/hitbox.ts'
 import { compileGame } from './compile.ts'
 import type { CompiledGame } from './compiled.ts'
 import type { LinearMotion, MotionFunction } from './motion.ts'
+import type { Body, Contact } from './physics.ts'
 import type {
   Attributes,
   EntityView,
@@ -67,6 +68,16 @@ export interface EntityDefinition<Name extends string, F extends Fields, S exten
   readonly motion?: MotionFunction<F, S['inputs']> | LinearMotion<keyof F & string>
   /** Computes one tick of the entity. Without it, `motion` moves the entity. */
   step?(entity: EntityView<Name, F>, input: InputView<S['inputs']>, ctx: StepContext<S>): void
+  /**
+   * Makes the entity a body that falls, rolls and collides: `physics.body({ shape: … })`, with `...physics.fields` among
+   * its fields. Bodies move after the steps of all entities, and before the game's own `step`.
+   */
+  readonly body?: Body<keyof F & string>
+  /**
+   * Called after the bodies have moved, for each thing that this body pushed or was pushed by in this tick. A body at
+   * rest gets no calls. A sensor gets one in each tick for each body in it.
+   */
+  onContact?(entity: EntityView<Name, F>, contact: Contact, ctx: StepContext<S>): void
 }
 
 /**
@@ -86,6 +97,7 @@ export interface EntityDefinition<Name extends string, F extends Fields, S exten
  */
 export type Predict<S extends Shape = Shape> =
   | 'own'
+  | 'near'
   | 'all'
   | ((entity: ReadonlyAnyView<S>, seat: Seat, world: ReadonlyWorldView<S>) => boolean)
 
@@ -118,7 +130,7 @@ export interface GameDefinition<
   readonly messages?: { readonly toServer?: Ts; readonly toClient?: Tc }
   /** Data that changes seldom, such as names and scores. The initial values given here also define the types. */
   readonly attributes?: { readonly room?: Ra; readonly player?: Pa }
-  /** Which entities a client predicts. `'own'` by default: those that the player owns. */
+  /** Which entities a client predicts. By default `'own'`, those that the player owns; `'near'` if there are bodies. */
   readonly predict?: NoInfer<Predict<S>>
   /**
    * Delays the effect of a player's inputs by this many ticks, also on the player's own screen: 0 to 30, 0 by default.
@@ -128,7 +140,7 @@ export interface GameDefinition<
   readonly inputDelayTicks?: number
   /**
    * Computes what is not part of any entity's `step`, such as the rules of a round. It runs after the steps of the
-   * entities: on the server, and with `predict: 'all'` also on clients.
+   * entities: on the server, and with `predict: 'near'` or `'all'` also on clients.
    */
   step?(world: WorldView<S>, ctx: StepContext<S>): void
   /**

@@ -11,6 +11,7 @@ import type { CompiledGame } from './compiled.ts'
  * cluster's option `standby.build`, which is used instead of this hash.
  */
 export function codeFingerprint(game: CompiledGame): string {
-  const sources = [game.schemaHash, ...game.code, game.predict, ...Object.values(game.opaque ?? {})].map(String)
+  const code = [...game.code, ...(game.physics?.code ?? [])]
+  const sources = [game.schemaHash, ...code, game.predict, ...Object.values(game.opaque ?? {})].map(String)
   return hashText(JSON.stringify(sources)).toString(16).padStart(8, '0')
 }

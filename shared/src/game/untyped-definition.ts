@@ -1,10 +1,11 @@
 /** A game definition without the types that depend on the game, as the code that checks and compiles it sees it. */
 import type { Hitbox } from '../math/hitbox.ts'
-import type { CompiledGame, PredictRule } from './compiled.ts'
+import type { CompiledEntity, CompiledGame, PredictRule } from './compiled.ts'
 import type { AnyField } from './field.ts'
 import type { InputDefinition } from './input.ts'
 import type { Text } from './message.ts'
 import type { LinearMotion } from './motion.ts'
+import type { Body, CompiledPhysics, Contact } from './physics.ts'
 
 type AnyFunction = (...args: never[]) => unknown
 
@@ -14,6 +15,8 @@ export interface UntypedEntity {
   readonly hitbox?: Hitbox
   readonly motion?: LinearMotion | AnyFunction
   readonly step?: (entity: object, input: object, ctx: object) => void
+  readonly body?: Body
+  readonly onContact?: (entity: object, contact: Contact, ctx: object) => void
 }
 
 export interface UntypedDefinition {
@@ -38,6 +41,8 @@ export interface UntypedDefinition {
   readonly step?: (world: object, ctx: object) => void
   readonly prior?: string
   readonly opaque?: CompiledGame['opaque']
+  /** Added by `Body.prepare`. */
+  readonly compilePhysics?: (entities: readonly CompiledEntity[]) => CompiledPhysics
 }
 export type MessageField = AnyField | Text
 export type UntypedRecords<F> = Readonly<Record<string, Readonly<Record<string, F>>>>

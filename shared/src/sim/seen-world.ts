@@ -72,31 +72,31 @@ function targetsOf(game: CompiledGame): Target[] {
  */
 export class SeenWorld {
   world: Readonly<Record<string, unknown>>
-  #moment: World
+  moment: World
   /** Undefined if the game has no hitbox. Its pages then do not load that code. */
   readonly #finder: HitFinder | undefined
 
   constructor(moment: World) {
     const { game } = moment
-    this.#moment = moment
+    this.moment = moment
     this.world = moment.byName
     this.#finder = game.entities.find(({ hitbox }) => hitbox !== undefined)?.hitbox?.finder(targetsOf(game))
   }
 
   show(moment: World): void {
-    this.#moment = moment
+    this.moment = moment
     this.world = moment.byName
   }
 
   raycast(from: View, angle: number, query: RayQuery = ANY_RAY): Hit | undefined {
-    return this.#finder?.raycast(this.#moment, from, angle, query)
+    return this.#finder?.raycast(this.moment, from, angle, query)
   }
 
   raycast3(from: View, dx: number, dy: number, dz: number, query: RayQuery = ANY_RAY): Hit | undefined {
-    return this.#finder?.raycast3(this.#moment, from, dx, dy, dz, query)
+    return this.#finder?.raycast3(this.moment, from, dx, dy, dz, query)
   }
 
   within(x: number, y: number, radius: number, visit: (id: number, type: string) => void, z = 0): void {
-    this.#finder?.within(this.#moment, x, y, radius, visit, z)
+    this.#finder?.within(this.moment, x, y, radius, visit, z)
   }
 }

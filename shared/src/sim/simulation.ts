@@ -3,7 +3,7 @@
  * `step`. On the server, then carry out the `commands`. At the end, call `settle`. The same state and inputs give the
  * same result on every machine.
  */
-import { USES_PRESSES, USES_STICKS } from '../features.ts'
+import { USES_PHYSICS, USES_PRESSES, USES_STICKS } from '../features.ts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -12,6 +12,7 @@ import {
   FLAG_ASLEEP,
   FLAG_DEAD,
   HEADER_SEED,
+  predictsAll,
 } from '../game/compiled.ts'
 import { moveEntity } from '../world/advance.ts'
 import type { View } from '../world/entity-view.ts'
@@ -62,6 +63,7 @@ export class Simulation {
   readonly #predicting: boolean
   readonly #guard: DeterminismGuard | undefined
   readonly #stepAll: () => void
+  readonly #bodies: { step(): void } | undefined
 
   constructor(game: CompiledGame, options: SimulationOptions) {
     this.game = game
@@ -78,6 +80,7 @@ export class Simulation {
     })
     this.actAsRules()
     this.#guard = options.guard
+    if (USES_PHYSICS) this.#bodies = game.physics?.stepperFor(this.world, this.context)
     this.#stepAll = () => this.#stepEntities()
   }
 
@@ -161,7 +164,8 @@ export class Simulation {
     const { tables } = this.world
     if (this.#predicting) this.#lockRows()
     for (let index = 0; index < tables.length; index++) this.#stepTable(tables[index] as Table, index)
-    if (this.game.step !== undefined && (!this.#predicting || this.game.predict === 'all')) {
+    if (USES_PHYSICS) this.#bodies?.step()
+    if (this.game.step !== undefined && (!this.#predicting || predictsAll(this.game))) {
       this.context.actFor(0, 0)
       this.game.step(this.world.byName, this.context)
     }
@@ -182,14 +186,15 @@ export class Simulation {
   predicts(view: View, world: World = this.world): boolean {
     const { predict } = this.game
     if (predict === 'own') return view.owner === this.seat && this.seat !== 0
-    return predict === 'all' || predict(view, this.seat, world.byName)
+    return typeof predict !== 'function' || predict(view, this.seat, world.byName)
   }
 
   /** Steps the entities that existed when the tick began, except those that are asleep. */
   #stepTable({ type, views }: Table, index: number): void {
     const { world, context } = this
     const predicting = this.#predicting
-    if (type.step === undefined && type.motion === undefined) return
+    const isBody = USES_PHYSICS && this.game.physics?.bodies[index] !== undefined
+    if (type.step === undefined && (type.motion === undefined || isBody)) return
     const { ints } = world
     const ids = type.base + COLUMN_ID * type.rows
     const owners = type.base + COLUMN_OWNER * type.rows
@@ -199,7 +204,7 @@ export class Simulation {
       if (((ints[flags + row] ?? 0) & (FLAG_ASLEEP | FLAG_DEAD)) !== 0) continue
       const view = views[row] ?? world.table(index).viewAt(row)
       if (type.step === undefined || (predicting && view.locked !== UNLOCKED)) {
-        moveEntity(world, type, view, context.dt)
+        if (!isBody) moveEntity(world, type, view, context.dt)
       } else {
         const seat = ints[owners + row] ?? 0
         context.actFor(seat, ints[ids + row] ?? 0)

@@ -14,6 +14,7 @@ export const FEATURE_WORDS: Readonly<Record<string, readonly string[]>> = {
   USES_LINEAR: ['linear', 'pairs'],
   USES_MESSAGES: ['messages'],
   USES_MOTION: ['motion'],
+  USES_PHYSICS: ['compilePhysics'],
   USES_PRESSES: ['press'],
   USES_PRIOR: ['prior'],
   USES_SEEN_BY: ['seenBy'],

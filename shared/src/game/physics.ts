@@ -1,0 +1,58 @@
+/**
+ * What the core knows of physics. The code is in `tickmesh/physics2d` and `tickmesh/physics3d`, and a game brings it
+ * along with its bodies. So games without bodies load none of it.
+ */
+import type { AnyField, EntityId } from './field.ts'
+
+/** What `physics.body({ … })` returns. `Needs` has the names of the fields that its entity must have. */
+export interface Body<Needs extends string = string> {
+  /** Never set at run time. */
+  readonly needs?: Needs
+  /** Checks all bodies of a game, and returns the definition with what they need. */
+  prepare(definition: object): object
+}
+
+/** Where a body touches something. The object is reused, so copy what you want to keep. In 2D, `z` is always 0. */
+export interface Contact {
+  /** The other entity, or `NO_ENTITY` for scenery. `ctx.world.ball.get(contact.id)` gives the ball, if it is one. */
+  readonly id: EntityId
+  /** The type of the other entity, or the `name` of the scenery. */
+  readonly type: string
+  /** True if one of the two is a sensor, so that they pass through each other. */
+  readonly isSensor: boolean
+  readonly x: number
+  readonly y: number
+  readonly z: number
+  /** A direction of length 1, out of the other's surface. For a body on flat ground, it points up. */
+  readonly normalX: number
+  readonly normalY: number
+  readonly normalZ: number
+  /** How fast the two met, in units per second. Near 0 if they lie on each other, and below 0 if they move apart. */
+  readonly speed: number
+}
+
+interface Column {
+  readonly field: AnyField
+  readonly offset: number
+}
+
+export interface CompiledBody {
+  readonly kind: 'dynamic' | 'kinematic' | 'fixed'
+  readonly isSensor: boolean
+  /** No point of the shape is further than this from the body's position. */
+  readonly radius: number
+  /** True if the shape is a circle or a sphere around the body's position. */
+  readonly isRound: boolean
+  /** x and y, and z in 3D. */
+  readonly position: readonly Column[]
+  readonly velocity: readonly Column[]
+}
+
+export interface CompiledPhysics {
+  /** By the index of the entity type. Undefined for types without a body. */
+  readonly bodies: readonly (CompiledBody | undefined)[]
+  /** All that decides how bodies move, for the fingerprint of the game's code. */
+  readonly code: readonly unknown[]
+  /** Returns what moves the bodies of a `World` by one tick. It keeps no state that changes a result. */
+  stepperFor(world: object, context: object): { step(): void }
+}

@@ -1,0 +1,166 @@
+/** What authors declare: shapes, bodies, joints and scenery. No runtime code. All lengths are in the game's own units. */
+
+export interface Vector2 {
+  readonly x: number
+  readonly y: number
+}
+
+export interface Vector3 extends Vector2 {
+  readonly z: number
+}
+
+export interface Quaternion extends Vector3 {
+  readonly w: number
+}
+
+/** Moves and turns a shape, from the position of its body. For scenery: from the origin of the world. */
+interface Placed2 {
+  readonly at?: Vector2
+  /** In radians, from +x towards +y. */
+  readonly angle?: number
+}
+
+interface Placed3 {
+  readonly at?: Vector3
+  /** In radians about the y axis, as in three.js. For any other turn, give `rotation` instead. */
+  readonly angle?: number
+  readonly rotation?: Quaternion
+}
+
+interface Round<Kind> {
+  readonly kind: Kind
+  readonly radius: number
+}
+
+/** Stands along the y axis. `height` is from end to end, with the round caps of a capsule. */
+interface Upright<Kind> extends Round<Kind> {
+  readonly height: number
+}
+
+/** The smallest shape without dents that contains all points. */
+interface Hull<V> {
+  readonly kind: 'hull'
+  readonly points: readonly V[]
+}
+
+export type Shape2 = Placed2 &
+  (
+    | Round<'circle'>
+    | { readonly kind: 'box'; readonly width: number; readonly height: number }
+    | Upright<'capsule'>
+    | Hull<Vector2>
+  )
+
+export type Shape3 = Placed3 &
+  (
+    | Round<'sphere'>
+    | { readonly kind: 'box'; readonly width: number; readonly height: number; readonly depth: number }
+    | Upright<'capsule'>
+    | Upright<'cylinder'>
+    | Hull<Vector3>
+  )
+
+/** A thin line through the points. Only scenery can have this shape. */
+export type Line2 = Placed2 & { readonly kind: 'line'; readonly points: readonly Vector2[] }
+
+/** Triangles, each given by three indexes into `points`. Only scenery can have this shape. */
+export type Mesh3 = Placed3 & {
+  readonly kind: 'mesh'
+  readonly points: readonly Vector3[]
+  readonly triangles: readonly number[]
+}
+
+export interface Surface {
+  /** 0 is ice, 1 is rubber; 0.5 by default. Between two surfaces, the lower value counts. */
+  readonly friction?: number
+  /** 0 to 1: the part of the speed that is left after a bounce; 0 by default. The higher value of two counts. */
+  readonly bounce?: number
+  /** A sensor stops nothing. It only shows up in contacts. */
+  readonly sensor?: boolean
+  /** The name by which others ignore it. By default the type of the entity, or the name of the scenery. */
+  readonly group?: string
+  /** It passes through these groups. It is enough if one of two sides says so. */
+  readonly ignores?: readonly string[]
+}
+
+/** A part of the world that never moves, and is not sent: ground, walls, goals. */
+export interface Scenery<S> extends Surface {
+  readonly shape: S
+  /** What contacts and rays give as its `type`; 'scenery' by default. */
+  readonly name?: string
+}
+
+interface Anchored<V, To> {
+  /** The name of an `entityRef()` field that holds the other body. While it holds none, there is no joint. */
+  readonly to: To
+  /** Where the joint is fixed to this body, from its position. */
+  readonly at?: V
+  /** Where it is fixed to the other body. */
+  readonly atOther?: V
+}
+
+/** The least and the greatest angle of a hinge in radians, or distance of a slider. */
+type Limits = readonly [least: number, most: number]
+
+type AnyJoint<V> =
+  | { readonly kind: 'fixed' }
+  | { readonly kind: 'slider'; readonly axis: V; readonly limits?: Limits }
+  | { readonly kind: 'rope'; readonly length: number }
+  | { readonly kind: 'spring'; readonly length: number; readonly stiffness: number; readonly damping?: number }
+
+/** Ties a body to another. The two pass through each other, unless the joint is a rope or a spring. */
+export type Joint2<To extends string = string> = Anchored<Vector2, To> &
+  (AnyJoint<Vector2> | { readonly kind: 'hinge'; readonly limits?: Limits })
+
+export type Joint3<To extends string = string> = Anchored<Vector3, To> &
+  (
+    | AnyJoint<Vector3>
+    | { readonly kind: 'hinge'; readonly axis: Vector3; readonly limits?: Limits }
+    | { readonly kind: 'ball' }
+  )
+
+export interface BodyOptions<S, J, Turns, While extends string = string> extends Surface {
+  /** One shape, or several that are fixed to each other. */
+  readonly shape: S | readonly S[]
+  /**
+   * - `'dynamic'` (default): falls, and is pushed.
+   * - `'kinematic'`: moves by its velocity fields, and nothing stops it: a lift, a paddle.
+   * - `'fixed'`: stays where its fields say: a door, a wall that players build.
+   */
+  readonly kind?: 'dynamic' | 'kinematic' | 'fixed'
+  /** In kilograms; 1 by default. */
+  readonly mass?: number
+  /** Slows the body down: with 0.5, it loses about half a percent of its speed in 10 ms. 0 by default. */
+  readonly drag?: number
+  /** The same for its spin. */
+  readonly spinDrag?: number
+  /** Gravity is multiplied by this; 1 by default. */
+  readonly gravity?: number
+  /** False if no push turns the body, as for a player who stays upright. In 3D, 'y' lets it turn about that axis only. */
+  readonly turns?: Turns
+  /** False if the body never comes to rest, however slow it is. */
+  readonly sleeps?: boolean
+  /** More groups that it passes through while a field is true or not 0: `{ flying: ['player'] }`. */
+  readonly ignoresWhile?: { readonly [Field in While]: readonly string[] }
+  readonly joints?: readonly J[]
+}
+
+export interface PhysicsOptions<V, S> {
+  /** In units per second squared. By default there is none in 2D, and that of the earth along -y in 3D. */
+  readonly gravity?: V
+  /** How many of the game's units are a metre: 100 for centimetres, about 50 for pixels. 1 by default. */
+  readonly unitsPerMetre?: number
+  /** Bodies stop at this distance from the origin along each axis. By default 500 metres. */
+  readonly reach?: number
+  /** The greatest speed along each axis, in units per second. By default 200 metres per second. */
+  readonly topSpeed?: number
+  /** Steps of the solver per tick, 1 to 32. More make tall stacks and long chains firmer. At 60 Hz, 8 with gravity, else 4. */
+  readonly substeps?: number
+  readonly scenery?: readonly Scenery<S>[]
+}
+
+/** The same declarations for code that serves both 2D and 3D. It reads a missing `z` as 0. */
+export type AnyVector = Vector2 & { readonly z?: number }
+export type AnyShape = Shape2 | Shape3 | Line2 | Mesh3
+export type AnyBodyOptions = BodyOptions<AnyShape, Joint2 | Joint3, boolean | 'y'>
+export type AnyPhysicsOptions = PhysicsOptions<AnyVector, AnyShape>

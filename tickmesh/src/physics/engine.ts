@@ -1,0 +1,74 @@
+/** What Tickmesh needs of Rapier, the same for 2D and 3D. States are those of body-state.ts, and vectors have three numbers. */
+import type { AnyShape, AnyVector, Joint2, Joint3 } from './declarations.ts'
+
+/** How a body moves in one step. The first three numbers are Rapier's. */
+export const DYNAMIC = 0
+export const FIXED = 1
+export const KINEMATIC = 3
+export const SCENERY = -1
+
+/** A touch is a point, a normal, and one more number: a distance. */
+export const POINT = 0
+export const NORMAL = 3
+export const DISTANCE = 6
+export const TOUCH_LENGTH = 7
+
+/** What does not change about a body or a piece of scenery. */
+export interface Solid<Shape> {
+  readonly shape: Shape
+  readonly mass: number
+  readonly friction: number
+  readonly bounce: number
+  readonly drag: number
+  readonly spinDrag: number
+  readonly gravity: number
+  readonly turns: boolean | 'y'
+}
+
+export interface Inertia {
+  /** The centre of mass, from the body's position. */
+  readonly centre: Float64Array
+  /** The inverse of the inertia, in the body's own axes: xx, xy, xz, yy, yz, zz. */
+  readonly inverse: Float64Array
+}
+
+export interface Settings {
+  readonly gravity: AnyVector
+  readonly unitsPerMetre: number
+  readonly substeps: number
+  readonly dt: number
+}
+
+/**
+ * One of Rapier's worlds at a time, which lives for one step. Bodies and scenery are numbered together, from 0, in the
+ * order in which they are added.
+ */
+export interface Scene<Shape, Joint> {
+  add(solid: Solid<Shape>, groups: number, mode: number, state: Float64Array): void
+  join(joint: Joint, body: number, other: number): void
+  step(): void
+  read(body: number, state: Float64Array): void
+  /** Returns the number of things that were close to the body in the step. `pushOf` tells about each. */
+  findNeighbours(body: number): number
+  /** Returns the number of that neighbour and fills `touch`, or returns -1 if the two did not push each other. */
+  pushOf(body: number, neighbour: number, touch: Float64Array): number
+  /** Replaces the world by an empty one. */
+  clear(): void
+}
+
+/** `Shape` and `Joint` are Rapier's objects. They are made once, and only the engine looks into them. */
+export interface Engine<Shape = unknown, Joint = unknown> {
+  readonly dimensions: 2 | 3
+  readonly version: string
+  /** The shape at the origin, whatever its `at` and `angle` say. Undefined for a hull whose points enclose nothing. */
+  shape(shape: AnyShape): Shape | undefined
+  /** Each shape at the position and rotation of its state. */
+  compound(shapes: readonly AnyShape[], states: readonly Float64Array[]): Shape
+  joint(joint: Joint2 | Joint3): Joint
+  inertia(solid: Solid<Shape>): Inertia
+  scene(settings: Settings): Scene<Shape, Joint>
+  /** Fills `touch` if `a` is at most `margin` away from `b`. The normal points from `b` to `a`. */
+  touches(a: Shape, stateA: Float64Array, b: Shape, stateB: Float64Array, margin: number, touch: Float64Array): boolean
+  /** `ray` is a touch: its origin, its direction of length 1, and its length. Fills `hit` if it meets the shape. */
+  casts(shape: Shape, state: Float64Array, ray: Float64Array, hit: Float64Array): boolean
+}

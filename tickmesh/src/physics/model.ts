@@ -1,0 +1,71 @@
+/** The bodies and the scenery of a game in the form that the runtime uses. It never changes after `defineGame`. */
+import {
+  COLUMN_FLAGS,
+  type CompiledBody,
+  type CompiledEntity,
+  type CompiledField,
+  type Contact,
+  FLAG_DEAD,
+} from '@tickmesh/shared/internal'
+import type { StateCodec } from './body-state.ts'
+import type { Extent } from './bounds.ts'
+import type { Engine, Inertia, Settings, Solid } from './engine.ts'
+
+/** What bodies and scenery have in common. */
+export interface Thing {
+  /** What contacts and rays give as its `type`. */
+  readonly name: string
+  readonly solid: Solid<unknown>
+  readonly extent: Extent
+  readonly isSensor: boolean
+  readonly groups: number
+}
+
+export interface Piece extends Thing {
+  readonly state: Float64Array
+  readonly box: Float64Array
+}
+
+export interface BodyType extends Thing, CompiledBody {
+  readonly entity: CompiledEntity
+  /** DYNAMIC, KINEMATIC or FIXED. */
+  readonly mode: number
+  readonly sleeps: boolean
+  readonly inertia: Inertia
+  /** Where the columns of the state start in a world's memory, in the order of the codec. */
+  readonly offsets: Int32Array
+  readonly calm: CompiledField
+  readonly ignoresWhile: readonly { readonly field: CompiledField; readonly bits: number }[]
+  readonly joints: readonly { readonly to: CompiledField; readonly joint: unknown }[]
+  readonly onContact: ((entity: object, contact: Contact, ctx: object) => void) | undefined
+}
+
+export interface Model {
+  readonly engine: Engine
+  readonly settings: Settings
+  readonly codec: StateCodec
+  /** By the index of the entity type. */
+  readonly bodies: readonly (BodyType | undefined)[]
+  readonly types: readonly BodyType[]
+  readonly scenery: readonly Piece[]
+  /** How many bodies there can be. */
+  readonly most: number
+}
+
+/** The groups of the body in this row, with those that it ignores at the moment. */
+export function groupsOf({ groups, ignoresWhile }: BodyType, ints: Int32Array, row: number): number {
+  let now = groups
+  for (let i = 0; i < ignoresWhile.length; i++) {
+    const rule = ignoresWhile[i]
+    if (rule !== undefined && ints[rule.field.offset + row] !== 0) now &= ~rule.bits
+  }
+  return now
+}
+
+export function flagsOf({ entity }: BodyType, ints: Int32Array, row: number): number {
+  return ints[entity.base + COLUMN_FLAGS * entity.rows + row] ?? 0
+}
+
+export function isDespawned(type: BodyType, ints: Int32Array, row: number): boolean {
+  return (flagsOf(type, ints, row) & FLAG_DEAD) !== 0
+}

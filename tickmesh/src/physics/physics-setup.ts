@@ -1,0 +1,84 @@
+/** One call of `physics2d` or `physics3d`: it makes the fields and bodies of a game, and adds them to its definition. */
+import { linear } from '@tickmesh/shared/authors'
+import type { AnyField, Body, CompiledEntity, UntypedDefinition, UntypedEntity } from '@tickmesh/shared/internal'
+import { bodyFields, StateCodec } from './body-state.ts'
+import { checkBody, checkOptions, wrong } from './check-declarations.ts'
+import { compileModel } from './compile-model.ts'
+import type { AnyBodyOptions, AnyPhysicsOptions } from './declarations.ts'
+import type { Engine } from './engine.ts'
+import { GamePhysics } from './game-physics.ts'
+
+const EARTH = 9.81
+const REACH_METRES = 500
+const TOP_SPEED_METRES = 200
+/** Rapier must get enough steps per second for stiff contacts, also if the game has few ticks. */
+const SUBSTEPS_PER_SECOND = { withGravity: 480, without: 240 }
+const DEFAULT_TICK_RATE = 60
+
+export class PhysicsSetup {
+  readonly fields: Readonly<Record<string, AnyField>>
+  readonly #engine: Engine
+  readonly #options: AnyPhysicsOptions
+  readonly #bodies = new WeakMap<Body, AnyBodyOptions>()
+
+  constructor(engine: Engine, options: AnyPhysicsOptions) {
+    checkOptions(engine.dimensions, options)
+    const { unitsPerMetre: metre = 1, reach = REACH_METRES * metre, topSpeed = TOP_SPEED_METRES * metre } = options
+    this.#engine = engine
+    this.#options = options
+    this.fields = bodyFields(engine.dimensions, metre, reach, topSpeed)
+  }
+
+  /** The options are checked in `defineGame`, which knows the name of the entity. */
+  body(options: AnyBodyOptions): Body<never> {
+    const body = { prepare: (definition: UntypedDefinition) => this.#prepare(definition) }
+    this.#bodies.set(body, options)
+    return body
+  }
+
+  #prepare(definition: UntypedDefinition): UntypedDefinition {
+    const entities = Object.entries(definition.entities).map(([name, entity]) => {
+      if (entity.body === undefined) return [name, entity]
+      const place = `${definition.id}.entities.${name}`
+      checkBody(this.#engine.dimensions, place, this.#optionsOf(place, entity.body), entity, this.fields)
+      // The motion makes snapshots smaller, and keeps bodies moving on a screen that waits for a snapshot.
+      return [name, Object.assign(Object.create(entity), { motion: this.#motion() })]
+    })
+    const predict = definition.predict ?? 'near'
+    const compilePhysics = (compiled: readonly CompiledEntity[]) => this.#compile(definition, compiled)
+    return Object.assign(Object.create(definition), { entities: Object.fromEntries(entities), predict, compilePhysics })
+  }
+
+  #motion(): UntypedEntity['motion'] {
+    return linear(['x', 'vx'], ['y', 'vy'], this.#engine.dimensions === 2 ? ['angle', 'spin'] : ['z', 'vz'])
+  }
+
+  #optionsOf(place: string, body: Body): AnyBodyOptions {
+    if (this.#bodies.has(body)) return this.#bodies.get(body) as AnyBodyOptions
+    throw wrong(
+      `${place}.body is of another physics than the bodies before it.`,
+      'Call physics2d or physics3d once for a game.',
+    )
+  }
+
+  #compile(
+    { id, entities, tickRate = DEFAULT_TICK_RATE }: UntypedDefinition,
+    compiled: readonly CompiledEntity[],
+  ): GamePhysics {
+    const engine = this.#engine
+    const { unitsPerMetre = 1, scenery = [] } = this.#options
+    const { gravity = { x: 0, y: engine.dimensions === 3 ? -EARTH * unitsPerMetre : 0 } } = this.#options
+    const perSecond = SUBSTEPS_PER_SECOND[Object.values(gravity).some((part) => part !== 0) ? 'withGravity' : 'without']
+    const { substeps = Math.min(32, Math.ceil(perSecond / tickRate)) } = this.#options
+    const settings = { gravity, unitsPerMetre, substeps, dt: 1 / tickRate }
+    const declared = compiled.flatMap((entity) => {
+      const given = entities[entity.name]
+      if (given?.body === undefined) return []
+      const place = `${id}.entities.${entity.name}`
+      return [{ place, entity, options: this.#optionsOf(place, given.body), onContact: given.onContact?.bind(given) }]
+    })
+    const model = compileModel(engine, settings, new StateCodec(engine.dimensions, this.fields), declared, scenery)
+    const data = JSON.stringify([engine.version, settings, scenery, declared.map(({ options }) => options)])
+    return new GamePhysics(model, [data, ...Object.values(entities).map(({ onContact }) => onContact)])
+  }
+}

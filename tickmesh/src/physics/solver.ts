@@ -1,0 +1,146 @@
+/**
+ * Computes a job in a new world of Rapier. A world that lived on would remember contacts and forces that no snapshot
+ * has, and a client could not get the server's result again after a rollback (docs/decisions/028).
+ */
+import { lengthAt, newState, VELOCITY } from './body-state.ts'
+import { BOX_LENGTH, boxesMeet, putBox } from './bounds.ts'
+import { closingSpeed } from './contact-record.ts'
+import { DISTANCE, FIXED, SCENERY, type Scene, TOUCH_LENGTH } from './engine.ts'
+import { IntList } from './int-list.ts'
+import { BODY_HEAD, CONTACT_HEAD, CONTACT_LENGTH, JOB_HEAD, JOINT_LENGTH } from './job.ts'
+import type { BodyType, Model, Piece } from './model.ts'
+
+/** A body can get this much faster in one tick than the fastest one was, in metres per second and as a factor. */
+const GAINED_SPEED = 3
+const GAIN = 2
+
+export interface JobSolver {
+  /** Replaces the content of `result`. */
+  solve(job: IntList, result: IntList): void
+}
+
+export class Solver implements JobSolver {
+  readonly #model: Model
+  readonly #scene: Scene<unknown, unknown>
+  readonly #stride: number
+  /** 0, 1, 2, …: in a job, the raw values of a body follow each other. */
+  readonly #offsets: Int32Array
+  readonly #boxes: Float64Array
+  readonly #allBoxes = new Float64Array(BOX_LENGTH)
+  /** The numbers of the pieces of scenery in the scene. They come after the bodies. */
+  readonly #pieces = new IntList()
+  readonly #state = newState()
+  readonly #otherState = newState()
+  readonly #touch = new Float64Array(TOUCH_LENGTH)
+
+  constructor(model: Model) {
+    this.#model = model
+    this.#scene = model.engine.scene(model.settings)
+    this.#stride = BODY_HEAD + model.codec.width
+    this.#offsets = Int32Array.from(model.codec.names, (_name, index) => index)
+    this.#boxes = new Float64Array(model.most * BOX_LENGTH)
+  }
+
+  solve({ ints: job }: IntList, result: IntList): void {
+    const { codec } = this.#model
+    const scene = this.#scene
+    const bodies = job[0] ?? 0
+    try {
+      this.#addBodies(job)
+      this.#addScenery(bodies)
+      this.#addJoints(job)
+      scene.step()
+      result.length = 0
+      result.extend(bodies * codec.width)
+      for (let body = 0; body < bodies; body++) {
+        scene.read(body, this.#state)
+        codec.write(this.#state, result.ints, this.#offsets, body * codec.width, false)
+      }
+      for (let body = 0; body < bodies; body++)
+        if (this.#typeOf(job, body).onContact !== undefined) this.#addContacts(job, body, result)
+    } finally {
+      scene.clear()
+    }
+  }
+
+  #typeOf(job: Int32Array, body: number): BodyType {
+    return this.#model.bodies[job[JOB_HEAD + body * this.#stride] ?? 0] as BodyType
+  }
+
+  /** Reads the state from before the step. */
+  #read(job: Int32Array, body: number, state: Float64Array): Float64Array {
+    const at = JOB_HEAD + body * this.#stride
+    this.#model.codec.read(job, this.#offsets, at + BODY_HEAD, state)
+    if (job[at + 1] === FIXED) state.fill(0, VELOCITY, VELOCITY + 6)
+    return state
+  }
+
+  #addBodies(job: Int32Array): void {
+    const { dt, unitsPerMetre } = this.#model.settings
+    const bodies = job[0] ?? 0
+    const boxes = this.#boxes
+    const all = this.#allBoxes
+    let fastest = 0
+    for (let body = 0; body < bodies; body++) {
+      const at = JOB_HEAD + body * this.#stride
+      const { solid, extent } = this.#typeOf(job, body)
+      const state = this.#read(job, body, this.#state)
+      this.#scene.add(solid, job[at + 2] ?? 0, job[at + 1] ?? 0, state)
+      putBox(extent, state, 0, boxes, body * BOX_LENGTH)
+      fastest = Math.max(fastest, lengthAt(state, VELOCITY))
+    }
+    const margin = (GAIN * fastest + GAINED_SPEED * unitsPerMetre) * dt
+    all.fill(Number.POSITIVE_INFINITY, 0, 3).fill(Number.NEGATIVE_INFINITY, 3)
+    for (let at = 0; at < bodies * BOX_LENGTH; at += BOX_LENGTH) {
+      for (let axis = 0; axis < 3; axis++) {
+        boxes[at + axis] = (boxes[at + axis] ?? 0) - margin
+        boxes[at + 3 + axis] = (boxes[at + 3 + axis] ?? 0) + margin
+        all[axis] = Math.min(all[axis] ?? 0, boxes[at + axis] ?? 0)
+        all[3 + axis] = Math.max(all[3 + axis] ?? 0, boxes[at + 3 + axis] ?? 0)
+      }
+    }
+  }
+
+  /** Adds only the pieces that a body can reach, so a large level costs little. */
+  #addScenery(bodies: number): void {
+    const { scenery } = this.#model
+    this.#pieces.length = 0
+    for (let number = 0; number < scenery.length; number++) {
+      const { box, isSensor, solid, groups, state } = scenery[number] as Piece
+      if (isSensor || !boxesMeet(box, 0, this.#allBoxes, 0)) continue
+      let body = 0
+      while (body < bodies && !boxesMeet(box, 0, this.#boxes, body * BOX_LENGTH)) body++
+      if (body === bodies) continue
+      this.#scene.add(solid, groups, SCENERY, state)
+      this.#pieces.push(number)
+    }
+  }
+
+  #addJoints(job: Int32Array): void {
+    const first = JOB_HEAD + (job[0] ?? 0) * this.#stride
+    for (let at = first; at < first + (job[1] ?? 0) * JOINT_LENGTH; at += JOINT_LENGTH) {
+      const body = job[at] ?? 0
+      this.#scene.join(this.#typeOf(job, body).joints[job[at + 2] ?? 0]?.joint, body, job[at + 1] ?? 0)
+    }
+  }
+
+  #addContacts(job: Int32Array, body: number, result: IntList): void {
+    const bodies = job[0] ?? 0
+    const touch = this.#touch
+    const state = this.#read(job, body, this.#state)
+    const neighbours = this.#scene.findNeighbours(body)
+    for (let neighbour = 0; neighbour < neighbours; neighbour++) {
+      const other = this.#scene.pushOf(body, neighbour, touch)
+      if (other < 0) continue
+      touch[DISTANCE] = closingSpeed(
+        touch,
+        state,
+        other < bodies ? this.#read(job, other, this.#otherState) : undefined,
+      )
+      const at = result.extend(CONTACT_LENGTH)
+      result.ints[at] = body
+      result.ints[at + 1] = other < bodies ? other : -1 - (this.#pieces.ints[other - bodies] ?? 0)
+      result.floats.set(touch, at + CONTACT_HEAD)
+    }
+  }
+}

@@ -1,0 +1,131 @@
+/** Moves the bodies of one world by a tick, and then calls the game's `onContact` functions. */
+import type { Context, View, World } from '@tickmesh/shared/internal'
+import { BodyList } from './body-list.ts'
+import { ContactRecord } from './contact-record.ts'
+import { TOUCH_LENGTH } from './engine.ts'
+import { IntList } from './int-list.ts'
+import { Islands } from './islands.ts'
+import { CONTACT_HEAD, CONTACT_LENGTH, Jobs } from './job.ts'
+import type { BodyType, Model } from './model.ts'
+import { Touching } from './queries.ts'
+import type { JobSolver } from './solver.ts'
+
+/** Random numbers in `onContact` are counted from a multiple of this, so that they differ from those of the entity's step. */
+const DRAWS_PER_CALL = 1024
+
+export class Stepper {
+  readonly #model: Model
+  readonly #world: World
+  readonly #context: Context
+  readonly #solver: JobSolver
+  readonly #list: BodyList
+  readonly #islands: Islands
+  readonly #jobs: Jobs
+  readonly #result = new IntList()
+  /** For each body that has moved, its number and its raw values. They are written when all jobs have read the world. */
+  readonly #moves = new IntList()
+  /** As in the result of a job, but with the numbers of the list. */
+  readonly #contacts = new IntList()
+  readonly #record = new ContactRecord()
+  readonly #touching: Touching
+  readonly #calls: Int32Array
+  #sensor = 0
+  readonly #tellSensor = (contact: ContactRecord): void => this.#tell(this.#sensor, contact)
+
+  constructor(model: Model, world: World, context: Context, solver: JobSolver) {
+    this.#model = model
+    this.#world = world
+    this.#context = context
+    this.#solver = solver
+    this.#list = new BodyList(model, world)
+    this.#islands = new Islands(model, this.#list)
+    this.#jobs = new Jobs(model, this.#list, this.#islands)
+    this.#touching = new Touching(model)
+    this.#calls = new Int32Array(model.most)
+  }
+
+  step(): void {
+    const { ints, tick } = this.#world
+    const jobs = this.#jobs
+    this.#moves.length = 0
+    this.#contacts.length = 0
+    this.#list.read()
+    this.#islands.find(ints, tick)
+    jobs.assign()
+    for (let number = 0; number < jobs.count; number++) {
+      if (!jobs.write(number, ints)) continue
+      this.#solver.solve(jobs.job, this.#result)
+      this.#takeResult()
+    }
+    this.#move()
+    this.#calls.fill(0, 0, this.#list.count)
+    this.#tellContacts()
+    this.#tellSensors()
+  }
+
+  #takeResult(): void {
+    const { width } = this.#model.codec
+    const { bodies, moved } = this.#jobs
+    const result = this.#result
+    const contacts = this.#contacts
+    for (let body = 0; body < moved; body++) {
+      this.#moves.push(bodies.ints[body] ?? 0)
+      for (let i = 0; i < width; i++) this.#moves.push(result.ints[body * width + i] ?? 0)
+    }
+    for (let at = bodies.length * width; at < result.length; at += CONTACT_LENGTH) {
+      const other = result.ints[at + 1] ?? 0
+      contacts.push(bodies.ints[result.ints[at] ?? 0] ?? 0)
+      contacts.push(other < 0 ? other : (bodies.ints[other] ?? 0))
+      for (let i = CONTACT_HEAD; i < CONTACT_LENGTH; i++) contacts.push(result.ints[at + i] ?? 0)
+    }
+  }
+
+  #move(): void {
+    const { width } = this.#model.codec
+    const { types, rows } = this.#list
+    const { ints } = this.#world
+    const moves = this.#moves
+    for (let at = 0; at < moves.length; at += 1 + width) {
+      const body = moves.ints[at] ?? 0
+      const { offsets } = types[body] as BodyType
+      for (let i = 0; i < width; i++) ints[(offsets[i] ?? 0) + (rows[body] ?? 0)] = moves.ints[at + 1 + i] ?? 0
+    }
+  }
+
+  #viewOf(body: number): View {
+    const { types, rows } = this.#list
+    return this.#world.table((types[body] as BodyType).entity.index).viewAt(rows[body] ?? 0)
+  }
+
+  #tellContacts(): void {
+    const { ints, floats, length } = this.#contacts
+    const record = this.#record
+    for (let at = 0; at < length; at += CONTACT_LENGTH) {
+      const other = ints[at + 1] ?? 0
+      for (let i = 0; i < TOUCH_LENGTH; i++) record.touch[i] = floats[at + CONTACT_HEAD + i] ?? 0
+      if (other < 0) record.with(0, this.#model.scenery[-1 - other]?.name ?? '', false)
+      else record.with(this.#viewOf(other).id, this.#viewOf(other).type, false)
+      this.#tell(ints[at] ?? 0, record)
+    }
+  }
+
+  #tellSensors(): void {
+    const { count, types } = this.#list
+    for (let body = 0; body < count; body++) {
+      const type = types[body] as BodyType
+      if (!type.isSensor || type.onContact === undefined) continue
+      this.#sensor = body
+      this.#touching.visit(this.#world, type, this.#viewOf(body), this.#tellSensor)
+    }
+  }
+
+  #tell(body: number, contact: ContactRecord): void {
+    const view = this.#viewOf(body)
+    if (!view.alive || view.asleep || view.locked !== 0) return
+    this.#calls[body] = (this.#calls[body] ?? 0) + 1
+    this.#context.actFor(view.owner, view.id)
+    this.#context.draws = DRAWS_PER_CALL * (this.#calls[body] ?? 0)
+    this.#context.secretDraws = this.#context.draws
+    this.#list.types[body]?.onContact?.(view, contact, this.#context)
+  }
+}

@@ -1,0 +1,77 @@
+/** `tickmesh/physics3d`: bodies in 3D. It needs the package `@dimforge/rapier3d-deterministic-compat`. */
+import type { EntityId, Field } from '@tickmesh/shared/authors'
+import type { Body, Contact } from '@tickmesh/shared/internal'
+import { type BodyRayOptions, contacts, isResting, push, raycast, torque } from './physics/body-calls.ts'
+import type { BodyHit } from './physics/contact-record.ts'
+import type { BodyOptions, Joint3, Mesh3, PhysicsOptions, Scenery, Shape3, Vector3 } from './physics/declarations.ts'
+import { PhysicsSetup } from './physics/physics-setup.ts'
+import { engine } from './physics/rapier3d.ts'
+
+export type { Body, BodyHit, BodyOptions, BodyRayOptions, Contact, Joint3, Mesh3, PhysicsOptions, Shape3, Vector3 }
+
+/** A part of a 3D world that never moves: ground, walls, goals. */
+export type Scenery3 = Scenery<Shape3 | Mesh3>
+
+type FieldName = 'x' | 'y' | 'z' | 'qx' | 'qy' | 'qz' | 'qw' | 'vx' | 'vy' | 'vz' | 'spinX' | 'spinY' | 'spinZ' | 'calm'
+
+/** An entity that has a body. */
+export type BodyEntity3 = { readonly id: EntityId } & { readonly [Name in FieldName]: number }
+
+/** What `physics3d` returns. Its functions work on the entities of steps and of the server's rules. Those that only read also work in a page. */
+export interface Physics3 {
+  /**
+   * The position `x`, `y`, `z`; the rotation as the quaternion `qx`, `qy`, `qz`, `qw`; the velocity `vx`, `vy`, `vz`; and
+   * `spinX`, `spinY`, `spinZ` in radians per second.
+   * Game code may read and write them. `calm` belongs to Tickmesh.
+   */
+  readonly fields: { readonly [Name in FieldName]: Field<number, 'public'> }
+  /** The `body` of an entity type. */
+  body<const To extends string = never, const While extends string = never>(
+    options: BodyOptions<Shape3, Joint3<To>, boolean | 'y', While>,
+  ): Body<FieldName | NoInfer<To | While>>
+  /** A kick: the velocity changes at once, by the impulse divided by the mass. At a `point` of the world, it also turns the body. */
+  impulse(entity: BodyEntity3, x: number, y: number, z: number, point?: Vector3): void
+  /** Pushes the body for one tick. Call it in each tick for as long as the force acts. */
+  force(entity: BodyEntity3, x: number, y: number, z: number, point?: Vector3): void
+  /** Turns the body for one tick. */
+  torque(entity: BodyEntity3, x: number, y: number, z: number): void
+  /** Calls `visit` for each body and each piece of scenery that this body touches now, also if it rests. */
+  contacts(entity: BodyEntity3, visit: (contact: Contact) => void): void
+  /** Finds the nearest body or scenery that a ray hits. It never hits `from`. The direction can have any length. */
+  raycast(
+    from: { readonly id: EntityId },
+    dx: number,
+    dy: number,
+    dz: number,
+    options?: BodyRayOptions<Vector3>,
+  ): BodyHit | undefined
+  /** True if the body has come to rest. It then costs no time and no bytes, until something disturbs it. */
+  isResting(entity: BodyEntity3): boolean
+}
+
+/**
+ * Sets up the physics of a 3D game. Call it once, and use the result for all entities that are bodies.
+ *
+ * ```ts
+ * const physics = physics3d({
+ *   scenery: [{ shape: { kind: 'box', width: 40, height: 1, depth: 40, at: { x: 0, y: -0.5, z: 0 } } }],
+ * })
+ * const crate = {
+ *   fields: { ...physics.fields },
+ *   body: physics.body({ shape: { kind: 'box', width: 1, height: 1, depth: 1 }, mass: 20 }),
+ * }
+ * ```
+ */
+export function physics3d(options: PhysicsOptions<Vector3, Shape3 | Mesh3> = {}): Physics3 {
+  const setup = new PhysicsSetup(engine, options)
+  return {
+    fields: setup.fields as Physics3['fields'],
+    body: (body) => setup.body(body),
+    impulse: (entity, x, y, z, point) => push('impulse', entity, x, y, z, point),
+    force: (entity, x, y, z, point) => push('force', entity, x, y, z, point),
+    torque,
+    contacts,
+    raycast,
+    isResting,
+  }
+}
