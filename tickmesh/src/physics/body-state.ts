@@ -12,10 +12,10 @@ export const SPIN = 6
 /** x, y, z, w of a quaternion. In 2D, it follows from ANGLE. */
 export const ROTATION = 9
 export const ANGLE = 13
-export const STATE_LENGTH = 14
+const STATE_LENGTH = 14
 
 /** The fields of a body, with their places in the state. */
-export const PLACES = {
+const PLACES = {
   2: { x: 0, y: 1, vx: 3, vy: 4, spin: 8, angle: ANGLE },
   3: { x: 0, y: 1, z: 2, vx: 3, vy: 4, vz: 5, spinX: 6, spinY: 7, spinZ: 8, qx: 9, qy: 10, qz: 11, qw: 12 },
 } as const
