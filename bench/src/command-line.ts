@@ -46,7 +46,11 @@ export const commandOptions = {
   },
   migrate: { values: ['moves', 'matches', 'bots', 'shards', 'seed'], flags: ['json'], words: 0 },
   peers: { values: ['hz', 'rooms', 'seconds', 'rounds', 'only'], flags: ['json', 'quick', 'per-core'], words: 0 },
-  quality: { values: [...measured, 'players', 'processes', ...delivered], flags: ['json'], words: 0 },
+  quality: {
+    values: [...measured, 'game', 'predict', 'players', 'processes', ...delivered],
+    flags: ['json'],
+    words: 0,
+  },
   report: { values: ['html', 'compare', 'date', 'picture'], flags: ['json'], words: 2 },
   rollback: { values: [], flags: ['json'], words: 0 },
   size: { values: [], flags: ['json', 'all'], words: 0 },

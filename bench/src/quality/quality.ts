@@ -1,6 +1,7 @@
 /**
  * `npm run bench -- quality` measures how well a game plays on many kinds of bad networks, in virtual time.
  *
+ *     --game arena          a shooter (default), or football: see football/football.ts
  *     --grid full           96 network conditions (default), or small: 12
  *     --only "datagram 100 50 5, ordered 40 0 0"   only these: link, round trip, jitter, loss
  *     --jitter-shape        uniform (default) or exponential
@@ -25,13 +26,18 @@ import { PIXELS_PER_UNIT } from './measure.ts'
 import type { QualityResult } from './quality-result.ts'
 import { showQuality } from './quality-tables.ts'
 import { targetsOf } from './targets.ts'
-import type { CellTask } from './worker.ts'
+import type { CellReport, CellTask } from './worker.ts'
 import { playAll } from './workers.ts'
 
+const WORKER = new URL('./worker.ts', import.meta.url)
 const TICK_RATE = 60
 const SNAPSHOT_RATE = 20
 
 export async function run(args: readonly string[]): Promise<void> {
+  const game = option(args, 'game') ?? 'arena'
+  if (game === 'football') return (await import('./football/football.ts')).run(args)
+  if (game !== 'arena') throw new Error(`--game is ${game}, but must be arena or football.`)
+  if (option(args, 'predict') !== undefined) throw new Error('--predict works only with --game football. Add that.')
   const old = await readOld(args)
   const { tasks, settings } = planOf(args)
   const { players, seconds, seed, warmUpSeconds, displayHz } = settings
@@ -41,7 +47,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const meter = new ProgressMeter(tasks.length, 0, () => performance.now())
   meter.begin(`${tasks.length} cells`)
   const processes = numberOption(args, 'processes', availableParallelism(), 1, 64)
-  const reports = await playAll(tasks, processes, ({ cell }) => {
+  const reports = await playAll<CellTask, CellReport>(WORKER, tasks, processes, ({ cell }) => {
     meter.advance()
     meter.begin(nameOf(cell))
   })

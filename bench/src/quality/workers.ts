@@ -4,18 +4,19 @@
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import type { CellReport, CellTask } from './worker.ts'
 
-const WORKER = fileURLToPath(new URL('./worker.ts', import.meta.url))
-
-/** Resolves with the reports, in the same order as `tasks`. Rejects if a process dies. */
-export function playAll(
-  tasks: readonly CellTask[],
+/**
+ * Each process runs the file `worker`, which answers a task with a report. Resolves with the reports, in the same order
+ * as `tasks`. Rejects if a process dies.
+ */
+export function playAll<Task extends object, Report extends { readonly index: number }>(
+  worker: URL,
+  tasks: readonly Task[],
   processes: number,
-  onDone: (report: CellReport) => void,
-): Promise<CellReport[]> {
+  onDone: (report: Report) => void,
+): Promise<Report[]> {
   return new Promise((resolve, reject) => {
-    const reports: CellReport[] = []
+    const reports: Report[] = []
     const children: ChildProcess[] = []
     let next = 0
     let done = 0
@@ -29,9 +30,9 @@ export function playAll(
       if (task !== undefined) child.send(task)
     }
     for (let n = 0; n < Math.min(processes, tasks.length); n++) {
-      const child = fork(WORKER, { execArgv: ['--conditions=source', '--import', 'tsx'] })
+      const child = fork(fileURLToPath(worker), { execArgv: ['--conditions=source', '--import', 'tsx'] })
       children.push(child)
-      child.on('message', (report: CellReport) => {
+      child.on('message', (report: Report) => {
         reports[report.index] = report
         onDone(report)
         if (++done === tasks.length) finish()

@@ -1,0 +1,115 @@
+/**
+ * `npm run bench -- quality --game football` measures how a ball looks with each choice of `predict`, in virtual time.
+ *
+ *     --grid full           12 network conditions (default), or small: 3
+ *     --predict own,near    only these choices; by default own, all and near
+ *     --seconds 30          seconds that are measured per condition and choice
+ *     --warm-up 3           seconds before that
+ *     --players 6           players in the match
+ *
+ * --only, --jitter-shape, --seed, --processes, --json and --out work as in `quality`.
+ */
+import { writeFile } from 'node:fs/promises'
+import { availableParallelism } from 'node:os'
+import { numberOption, option } from '../../figures.ts'
+import { type Condition, conditionOf, jitterShapeOf, nameOf, networkModelText } from '../../lab/conditions.ts'
+import { ProgressMeter } from '../../progress-meter.ts'
+import { finish, heading, progress, table } from '../../report.ts'
+import { playAll } from '../workers.ts'
+import { CHOICES, type Choice } from './match.ts'
+import { type Figures, type FootballResult, figuresOf } from './result.ts'
+import type { MatchReport, MatchTask } from './worker.ts'
+
+const WORKER = new URL('./worker.ts', import.meta.url)
+const RTTS = [50, 100, 200]
+const GRIDS: Readonly<Record<string, readonly string[]>> = {
+  full: RTTS.flatMap((rtt) => [
+    `datagram ${rtt} 0 0`,
+    `datagram ${rtt} 10 1`,
+    `datagram ${rtt} 20 2`,
+    `ordered ${rtt} 20 2`,
+  ]),
+  small: RTTS.map((rtt) => `datagram ${rtt} 20 2`),
+}
+
+export async function run(args: readonly string[]): Promise<void> {
+  for (const name of ['html', 'compare', 'display-hz'])
+    if (option(args, name) !== undefined) throw new Error(`--${name} does not work with --game football. Leave it out.`)
+  const choices = option(args, 'predict')?.split(',').map(choiceOf) ?? CHOICES
+  const settings = {
+    jitterShape: jitterShapeOf(option(args, 'jitter-shape') ?? 'uniform'),
+    seed: numberOption(args, 'seed', 1, 1, 1_000_000),
+    players: numberOption(args, 'players', 6, 2, 10),
+    warmUpSeconds: numberOption(args, 'warm-up', 3, 1, 600),
+    seconds: numberOption(args, 'seconds', 30, 5, 3600),
+  }
+  const { seed, players, seconds } = settings
+  const tasks = conditionsOf(args)
+    .flatMap((condition) => choices.map((predict) => ({ ...settings, condition, predict })))
+    .map((settings, index): MatchTask => ({ index, settings }))
+  heading(`Football: ${tasks.length} matches of ${seconds} s with ${players} players, on virtual time`)
+  const meter = new ProgressMeter(tasks.length, 0, () => performance.now())
+  meter.begin(`${tasks.length} matches`)
+  const processes = numberOption(args, 'processes', availableParallelism(), 1, 64)
+  const reports = await playAll<MatchTask, MatchReport>(WORKER, tasks, processes, () => meter.advance())
+  meter.end()
+  const result: FootballResult = {
+    kind: 'football',
+    version: 1,
+    seed,
+    players,
+    secondsPerCell: seconds,
+    networkModel: networkModelText(settings.jitterShape),
+    cells: reports.map(({ settings: { condition, predict }, counts }) => ({
+      ...condition,
+      predict,
+      ...figuresOf([counts], players),
+    })),
+    totals: choices.map((predict) => {
+      const matches = reports.filter(({ settings }) => settings.predict === predict).map(({ counts }) => counts)
+      return { predict, ...figuresOf(matches, players) }
+    }),
+  }
+  show(result)
+  const out = option(args, 'out')
+  if (out !== undefined) await writeFile(out, `${JSON.stringify(result)}\n`)
+  finish(args, result)
+}
+
+function choiceOf(text: string): Choice {
+  const choice = CHOICES.find((name) => name === text.trim())
+  if (choice === undefined) throw new Error(`--predict has "${text}", but takes only ${CHOICES.join(', ')}.`)
+  return choice
+}
+
+function conditionsOf(args: readonly string[]): Condition[] {
+  const grid = option(args, 'grid') ?? 'full'
+  const names = option(args, 'only')?.split(',') ?? (Object.hasOwn(GRIDS, grid) ? GRIDS[grid] : undefined)
+  if (names === undefined) throw new Error(`--grid is ${grid}, but must be full or small.`)
+  return names.map(conditionOf)
+}
+
+function show({ cells, totals }: FootballResult): void {
+  table([
+    ['network', 'predict', 'inside %', 'jolts', 'sudden', 'astray %', 'player jolts', 'kick', 'next frame %'],
+    ...cells.map((cell) => [nameOf(cell), cell.predict, ...columns(cell)]),
+    ...totals.map((total) => ['all networks', total.predict, ...columns(total)]),
+  ])
+  progress('Pairs are: the player at the ball / those who watch. In brackets: the same count on the server.')
+  progress('inside: frames of a contact that are drawn deeper in the ball than a tenth of its radius')
+  progress("sudden: changes of the ball's step above 5 cm, a minute; jolts: those that the server's ball did not have")
+  progress("astray: frames with the ball further than its diameter from the server's path")
+  progress('player jolts: the own player / each other one, a minute; kick: frames until the ball answers, median')
+}
+
+function columns({ toucher, watcher, server, ...rest }: Figures): string[] {
+  return [
+    `${toucher.insidePct} / ${watcher.insidePct} (${server.insidePct})`,
+    `${toucher.joltsPerMinute} / ${watcher.joltsPerMinute}`,
+    `${toucher.suddenPerMinute} / ${watcher.suddenPerMinute} (${server.suddenPerMinute})`,
+    `${toucher.astrayPct} / ${watcher.astrayPct}`,
+    `${rest.ownPlayerJoltsPerMinute} / ${rest.otherPlayerJoltsPerMinute}`,
+    String(rest.kickFramesMedian ?? '-'),
+    `${rest.kicksInNextFramePct} of ${rest.kicks}`,
+  ]
+}
