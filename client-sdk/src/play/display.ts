@@ -1,5 +1,5 @@
 /** Decides which moment a display frame shows: the present of what is predicted, and the past of all others. */
-import type { CompiledGame, SnapshotSource } from '@tickmesh/shared/internal'
+import { type CompiledGame, type NearDrawing, nearOf, type SnapshotRing, USES_PHYSICS } from '@tickmesh/shared/internal'
 import type { InputLatch } from './input-latch.ts'
 import { Playback } from './playback.ts'
 import type { Prediction } from './prediction.ts'
@@ -12,39 +12,42 @@ export class Display {
   readonly smoothing: Smoothing
   /** The moment at which predicted entities were drawn last, in ticks. */
   drawnTick = 0
-  readonly #snapshots: SnapshotSource
-  readonly #prediction: Prediction
-  #advancedMs = Number.NaN
+  readonly snapshots: SnapshotRing
+  readonly prediction: Prediction
+  /** Draws the bodies of a game with `predict: 'near'`. Spectators see everything in the past, and have none. */
+  readonly near: NearDrawing | undefined
+  advancedMs = Number.NaN
 
   /** With `strict`, writing to a drawn entity throws an error. */
   constructor(
     game: CompiledGame,
-    snapshots: SnapshotSource,
+    snapshots: SnapshotRing,
     prediction: Prediction,
     smoothing: Smoothing,
     strict: boolean,
   ) {
-    this.#snapshots = snapshots
-    this.#prediction = prediction
+    this.snapshots = snapshots
+    this.prediction = prediction
     this.smoothing = smoothing
     this.playback = new Playback(game.tickRate, game.snapshotRate)
     this.screen = new Screen(game, (view, world) => prediction.predicts(view, world), strict)
+    if (USES_PHYSICS && prediction.seat !== 0) this.near = nearOf(game)?.screenFor(game, prediction.seat)
   }
 
   /** Moves on to local time `nowMs` without drawing. Returns false until there is something to draw. */
   advance(serverTick: number, nowMs: number): boolean {
     if (!this.playback.advance(serverTick, nowMs)) return false
-    this.smoothing.decay(nowMs - this.#advancedMs || 0)
-    this.#advancedMs = nowMs
+    this.smoothing.decay(nowMs - this.advancedMs || 0)
+    this.advancedMs = nowMs
     return true
   }
 
   /** Draws predicted entities as they are at `presentTick`. Returns false if a snapshot is missing. */
   draw(presentTick: number, latch: InputLatch): boolean {
-    const { tick, present } = this.#prediction
+    const { tick, present } = this.prediction
     // Never draw an earlier moment than in the last frame, even if the server's time stands still.
     const fraction = Math.min(1, Math.max(0, presentTick - tick, this.drawnTick - tick))
-    return this.#compose(fraction, present, this.#prediction.tentative(latch, this.playback.stamp))
+    return this.#compose(fraction, present, this.prediction.tentative(latch, this.playback.stamp))
   }
 
   /**
@@ -52,12 +55,14 @@ export class Display {
    * inputs may still change, must not be shown.
    */
   drawNewestTick(): boolean {
-    const { present } = this.#prediction
+    const { present } = this.prediction
     return this.#compose(0, present, present)
   }
 
   #compose(fraction: number, present: Int32Array, next: Int32Array): boolean {
-    this.drawnTick = this.#prediction.tick + fraction
-    return this.screen.compose(this.#snapshots, this.playback.stamp, present, next, fraction, this.smoothing)
+    this.drawnTick = this.prediction.tick + fraction
+    const isDrawn = this.screen.compose(this.snapshots, this.playback.stamp, present, next, fraction, this.smoothing)
+    if (USES_PHYSICS && isDrawn) this.near?.draw(this.screen.world, this, next)
+    return isDrawn
   }
 }

@@ -1,12 +1,12 @@
 /**
  * Plays events on a client, each of them once. Predicted events play at once, and the server's snapshots confirm or
  * withdraw them. An event that was not predicted, and that this player did not cause, waits until the screen shows its
- * tick.
+ * tick. With `predict: 'near'`, predicted events of others wait for that, too.
  *
  * If the server dies, a standby server continues the match from the last tick that it has received. So an event is
  * final only when all standby servers have its tick.
  */
-import { type CompiledGame, type EventLog, seatOfKey } from '@tickmesh/shared/internal'
+import { type CompiledGame, type EventLog, type NearDrawing, seatOfKey, USES_PHYSICS } from '@tickmesh/shared/internal'
 import { type KnownEvent, KnownEvents, keyOf } from './known-events.ts'
 
 type Values = Readonly<Record<string, unknown>>
@@ -57,6 +57,8 @@ export class EventTracker {
   committedTick = -1
   /** Events before this tick are too old to play. */
   oldestTick = -1
+  /** With `predict: 'near'`, says which tick the screen shows where an event happens. */
+  near: NearDrawing | undefined
 
   constructor(game: CompiledGame, listener: EventListener) {
     this.#game = game
@@ -81,8 +83,18 @@ export class EventTracker {
       this.#known.add(event)
       this.predictedCount++
       const { name, values, tick } = event
-      this.#listener.onEvent(name, values, { predicted: true, own: this.#isOwn(event), tick })
+      const own = this.#isOwn(event)
+      if (USES_PHYSICS && this.near !== undefined && !own) this.#wait({ event, tick, own, atOnce: false })
+      else this.#listener.onEvent(name, values, { predicted: true, own, tick })
     }
+  }
+
+  #wait(waiting: Waiting): void {
+    if (this.#waiting.length >= MAX_WAITING) {
+      this.#waiting.shift()
+      this.staleCount++
+    }
+    this.#waiting.push(waiting)
   }
 
   #isOwn(event: KnownEvent): boolean {
@@ -139,12 +151,8 @@ export class EventTracker {
       const own = this.#isOwn(event)
       // The client may still simulate this tick. The event must not play again then.
       if (own || predict !== 'own') this.#known.add(event)
-      if (this.#waiting.length >= MAX_WAITING) {
-        this.#waiting.shift()
-        this.staleCount++
-      }
       const atOnce = own || (this.seat !== 0 && predict === 'all')
-      this.#waiting.push({ event, tick: event.tick, own, atOnce })
+      this.#wait({ event, tick: event.tick, own, atOnce })
     }
     this.#seenTick = Math.max(this.#seenTick, tick)
     this.committedTick = Math.max(this.committedTick, committedTick)
@@ -177,6 +185,11 @@ export class EventTracker {
   #withdraw(event: KnownEvent): void {
     this.#known.delete(event)
     this.withdrawnCount++
+    if (USES_PHYSICS) {
+      // An event that still waits has not played, so the page has nothing to undo.
+      const at = this.#waiting.findIndex((waiting) => waiting.event === event)
+      if (at >= 0) return void this.#waiting.splice(at, 1)
+    }
     this.#listener.onWithdrawn(event.name, event.values)
   }
 
@@ -187,9 +200,21 @@ export class EventTracker {
   playUntil(viewTick: number): void {
     let left = 0
     for (const event of this.#waiting) {
-      if (event.atOnce || event.tick > Math.min(viewTick, this.committedTick)) this.#waiting[left++] = event
+      if (USES_PHYSICS && this.near !== undefined && !event.atOnce) {
+        if (!this.#playIfShown(event.event, viewTick, this.near)) this.#waiting[left++] = event
+      } else if (event.atOnce || event.tick > Math.min(viewTick, this.committedTick)) this.#waiting[left++] = event
       else this.#play(event, viewTick)
     }
     this.#waiting.length = left
+  }
+
+  /** A predicted event plays only if the newest prediction still has it. Returns false if the event must wait on. */
+  #playIfShown(event: KnownEvent, viewTick: number, near: NearDrawing): boolean {
+    const { name, values, tick, told } = event
+    if (told ? tick > this.committedTick : !this.#known.isInPass(event)) return false
+    if (tick > viewTick && tick > near.shownTickOf(seatOfKey(keyOf(event)), values)) return false
+    if (told) this.#play({ event, tick, own: false, atOnce: false }, viewTick)
+    else this.#listener.onEvent(name, values, { predicted: true, own: false, tick })
+    return true
   }
 }

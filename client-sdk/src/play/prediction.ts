@@ -20,6 +20,7 @@ import {
   SnapshotRing,
   type SnapshotSource,
   TICK_STAMP,
+  USES_PHYSICS,
   USES_PRESSES,
   type View,
   type World,
@@ -72,6 +73,8 @@ const MAX_INPUT_DELAY_TICKS = 30
 
 export class Prediction {
   readonly inputs: InputRing
+  /** The world after each simulated tick. */
+  readonly results: SnapshotRing
   readonly counts: PredictionCounts = {
     rollbacks: 0,
     resimulatedTicks: 0,
@@ -91,7 +94,6 @@ export class Prediction {
   readonly #game: CompiledGame
   readonly #sim: Simulation
   readonly #tentativeSim: Simulation
-  readonly #results: SnapshotRing
   readonly #before: Int32Array
   readonly #nextRow: Int32Array
   readonly #events: EventTracker | undefined
@@ -115,20 +117,24 @@ export class Prediction {
     this.maxAheadTicks = rollbackTicks(game.tickRate, this.inputDelayTicks, options.maxRollbackTicks)
     const { development, repeatTest: Test } = options
     const guard = development && Test !== undefined ? new Test.Guard() : undefined
-    const simulation = { side: 'client', development, guard, snapshots: frames } as const
+    // With 'near', shots are also judged by moments after the newest snapshot.
+    const snapshots = USES_PHYSICS && game.predict === 'near'
+      ? { find: (tick: number) => (tick > this.#snapshotTick ? this.results : frames).find(tick) }
+      : frames
+    const simulation = { side: 'client', development, guard, snapshots } as const
     this.#sim = new Simulation(game, simulation)
     this.#tentativeSim = new Simulation(game, { ...simulation, eventTicks: 1 })
     this.#sim.seat = seat
     this.#tentativeSim.seat = seat
     this.inputs = new InputRing(game, Math.max(KEPT_TICKS, 2 ** Math.ceil(Math.log2(game.tickRate * KEPT_INPUTS_S))))
-    this.#results = new SnapshotRing(KEPT_TICKS, game.worldInts)
+    this.results = new SnapshotRing(KEPT_TICKS, game.worldInts)
     this.#before = new Int32Array(game.worldInts)
     this.#nextRow = new Int32Array(game.inputWidth)
     if (USES_PRESSES) this.#pressOrder = new PressOrder(game, this.inputs, seat)
     this.#events = options.events
     this.#smoothing = options.smoothing
     const { repeatTicks = development ? 1 : 0 } = options
-    if (Test !== undefined && repeatTicks > 0) this.#repeatTest = new Test(this.#sim, this.#results, repeatTicks)
+    if (Test !== undefined && repeatTicks > 0) this.#repeatTest = new Test(this.#sim, this.results, repeatTicks)
   }
 
   /** True if a press was to be applied by now, but waits, because the server has applied earlier ones late. */
@@ -149,8 +155,9 @@ export class Prediction {
     return this.#snapshotTick < 0 || this.inputTick - this.inputDelayTicks - this.#snapshotTick >= this.maxAheadTicks
   }
 
+  /** True if the screen draws this entity in the present. With 'near', it then moves each body to its own moment. */
   predicts(view: View, world: World): boolean {
-    return this.#sim.predicts(view, world)
+    return USES_PHYSICS && this.#game.predict === 'near' ? view.owner === this.seat : this.#sim.predicts(view, world)
   }
 
   /** Records the next tick's input, and simulates what is due. `shown` is the moment that the screen shows. */
@@ -173,7 +180,7 @@ export class Prediction {
 
   #computeTick(tick: number): void {
     this.#simulate(tick)
-    this.#results.put(tick, this.#sim.world.ints)
+    this.results.put(tick, this.#sim.world.ints)
   }
 
   #record(tick: number, latch: InputLatch, shown: ViewStamp): void {
@@ -294,7 +301,7 @@ export class Prediction {
 
   #takeIn(tick: number, snapshot: Int32Array): void {
     this.#takenTick = tick
-    const predicted = this.#results.find(tick)
+    const predicted = this.results.find(tick)
     if (predicted !== undefined && tick <= this.tick && this.isAsPredicted(tick, predicted, snapshot)) {
       this.#events?.keepPass(tick)
       this.counts.skippedTicks += this.tick - tick
@@ -303,7 +310,7 @@ export class Prediction {
     this.#before.set(this.#sim.world.ints)
     this.#sim.world.load(snapshot)
     if (predicted !== undefined && tick <= this.tick && this.#differs(predicted)) this.counts.rollbacks++
-    this.#results.put(tick, snapshot)
+    this.results.put(tick, snapshot)
     this.#events?.beginPass()
     if (tick >= this.tick) {
       this.tick = tick
@@ -313,7 +320,8 @@ export class Prediction {
       this.counts.resimulatedTicks += this.tick - tick
     }
     if (predicted === undefined) return
-    const moved = this.#smoothing.onCorrection(this.#before, this.#sim.world.ints, this.#isPredicted, this.#isOwn)
+    const slides = USES_PHYSICS && this.#game.predict === 'near' ? this.#isOwn : this.#isPredicted
+    const moved = this.#smoothing.onCorrection(this.#before, this.#sim.world.ints, slides, this.#isOwn)
     if (moved === 0) return
     this.counts.corrections++
     if (this.#smoothing.ownMoved > 0) this.counts.ownCorrections++

@@ -2,7 +2,7 @@
  * The part of a room that runs in the client: runs its ticks, and takes in the server's snapshots. Clock, timers and
  * display are passed in, so the same code runs in browsers, in bots and on virtual time.
  */
-import { type CompiledGame, type FrameHead, packControl, USES_EVENTS } from '@tickmesh/shared/internal'
+import { type CompiledGame, type FrameHead, packControl, USES_EVENTS, USES_PHYSICS } from '@tickmesh/shared/internal'
 import type { OwnerChange } from '../session/reconnects.ts'
 import type { ClientHost } from './client-host.ts'
 import type { ClockSync } from './clock-sync.ts'
@@ -76,6 +76,7 @@ export class RoomClient {
       repeatTicks: options.syncTestTicks,
     })
     this.display = new Display(game, this.snapshots, this.prediction, smoothing, options.development)
+    if (USES_PHYSICS && this.events !== undefined) this.events.near = this.display.near
     this.#stall = new StallWatch(options.onStall)
     this.latch = new InputLatch(game, options.strictInputs ?? options.development)
     const firstLeadMs = options.seat === 0 ? 0 : clock.delayMs / 2 + this.#tickMs
@@ -325,8 +326,14 @@ export class RoomClient {
   /** Draws the display frame for local time `nowMs`. Returns false until there is something to draw. */
   draw(nowMs: number): boolean {
     if (!this.look(nowMs)) return false
-    if (this.#host.requestFrame === undefined) return this.display.drawNewestTick()
-    return this.display.draw(this.#playerTickAt(nowMs) - this.prediction.inputDelayTicks, this.latch)
+    const { display } = this
+    const isDrawn =
+      this.#host.requestFrame === undefined
+        ? display.drawNewestTick()
+        : display.draw(this.#playerTickAt(nowMs) - this.prediction.inputDelayTicks, this.latch)
+    // Drawing has moved the moments of the bodies on, so more events may be due.
+    if (USES_PHYSICS && display.near !== undefined) this.events?.playUntil(display.playback.viewTick)
+    return isDrawn
   }
 }
 

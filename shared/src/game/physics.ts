@@ -53,6 +53,8 @@ export interface CompiledPhysics {
   readonly bodies: readonly (CompiledBody | undefined)[]
   /** All that decides how bodies move, for the fingerprint of the game's code. */
   readonly code: readonly unknown[]
+  /** The code for `predict: 'near'`: a `Near`. */
+  readonly near: object
   /** Returns what moves the bodies of a `World` by one tick. It keeps no state that changes a result. */
   stepperFor(world: object, context: object): { step(): void }
 }

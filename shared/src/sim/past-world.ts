@@ -1,4 +1,6 @@
 /** Rebuilds, for `ctx.seenBy`, the world that a player's screen showed when the player made this tick's input. */
+import { USES_PHYSICS } from '../features.ts'
+import { type NearJudging, nearOf } from '../game/near.ts'
 import type { World } from '../world/world.ts'
 import { makePastWorld, type SeatViews, SeenWorld, type SnapshotSource, worldAtStamp } from './seen-world.ts'
 import { STAMP_WIDTH, type TickInputs } from './tick-inputs.ts'
@@ -15,6 +17,8 @@ export class PastWorld {
   readonly #snapshots: SnapshotSource
   readonly #past: World
   readonly #seen: SeenWorld
+  /** With `predict: 'near'`, moves the bodies near a player towards the present. Made when it is first needed. */
+  #near: NearJudging | undefined
   /** For which seat and view stamp `#past` was built. */
   #seat = -1
   readonly #stamp = new Int32Array(STAMP_WIDTH).fill(-1)
@@ -40,7 +44,9 @@ export class PastWorld {
     const newer = stamps[at + 1] ?? -1
     const fraction = stamps[at + 2] ?? 0
     const stamp = this.#stamp
-    const seat = views === undefined ? 0 : owner
+    const { game } = this.#live
+    const isNear = USES_PHYSICS && game.predict === 'near'
+    const seat = views === undefined && !isNear ? 0 : owner
     const isBuilt = stamp[0] === older && stamp[1] === newer && stamp[2] === fraction
     if (older >= 0 && isBuilt && this.#seat === seat) return this.#shown(this.#past)
     const source = views?.of(seat) ?? this.#snapshots
@@ -49,6 +55,10 @@ export class PastWorld {
     stamp[0] = older
     stamp[1] = newer
     stamp[2] = fraction
+    if (isNear) {
+      this.#near ??= nearOf(game)?.hitsFor(game)
+      this.#near?.show(this.#past, seat, stamp, this.#snapshots, this.#live.tick)
+    }
     return this.#shown(this.#past)
   }
 

@@ -45,7 +45,8 @@ function mixRaw(compiled: CompiledField, a: number, b: number, fraction: number)
   return a + Math.floor(((b - a) * fraction) / FRACTION_ONE + 0.5)
 }
 
-function mixRow(
+/** Writes an entity, `fraction`/256 of the way from its row in `a` to that in `b`, to row `to` of `out`. */
+export function mixRow(
   type: CompiledEntity,
   a: Int32Array,
   rowA: number,

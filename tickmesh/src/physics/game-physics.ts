@@ -1,7 +1,8 @@
 /** The physics of one game: what the core gets as `game.physics`. All worlds of the game share it. */
-import type { CompiledPhysics, Context, World } from '@tickmesh/shared/internal'
+import type { CompiledPhysics, Context, Near, World } from '@tickmesh/shared/internal'
 import { Impulses } from './impulses.ts'
 import type { Model } from './model.ts'
+import { makeNear } from './near/near.ts'
 import { Rays, Touching } from './queries.ts'
 import { SolvedJobs } from './solved-jobs.ts'
 import { Solver } from './solver.ts'
@@ -11,6 +12,7 @@ export class GamePhysics implements CompiledPhysics {
   readonly model: Model
   readonly bodies: Model['bodies']
   readonly code: readonly unknown[]
+  readonly near: Near
   readonly impulses: Impulses
   readonly rays: Rays
   /** Game code may ask for contacts while it visits those of another body. So each level of calls has its own. */
@@ -23,6 +25,7 @@ export class GamePhysics implements CompiledPhysics {
     this.model = model
     this.bodies = model.bodies
     this.code = code
+    this.near = makeNear(model)
     this.impulses = new Impulses(model)
     this.rays = new Rays(model)
     this.solver = new Solver(model)

@@ -1,0 +1,21 @@
+/** What a game with bodies brings along for `predict: 'near'`. */
+import type { Near } from '@tickmesh/shared/internal'
+import type { Model } from '../model.ts'
+import type { NearType } from './bodies.ts'
+import { NearHits } from './near-hits.ts'
+import { NearScreen } from './near-screen.ts'
+
+const QUATERNION = ['qx', 'qy', 'qz', 'qw']
+
+export function makeNear(model: Model): Near {
+  const types = model.types.map((body): NearType => {
+    const { entity: type, radius, position, kind, isSensor } = body
+    const rotation = position.length === 3 ? type.fields.filter(({ name }) => QUATERNION.includes(name)) : []
+    const places = position.flatMap(({ offset }) => type.fields.filter((field) => field.offset === offset))
+    return { body, type, radius, position: places, rotation, pushes: kind !== 'fixed' && !isSensor }
+  })
+  return {
+    screenFor: (game, seat) => new NearScreen(game, types, seat),
+    hitsFor: (game) => new NearHits(game, types),
+  }
+}

@@ -1,0 +1,166 @@
+/** What a screen remembers about a body from frame to frame: its moment, its offsets, and how it was moving. */
+import { FRACTION_ONE } from '@tickmesh/shared/internal'
+import { Anchor } from './anchor.ts'
+import { Body, type NearType, Point, teleportsOf } from './bodies.ts'
+import type { FrameTimes } from './frame-times.ts'
+import { Offsets, SPRING } from './offsets.ts'
+import type { Timeline } from './timeline.ts'
+
+/** A body's time runs at most this much faster or slower than the player's, and that changes by this much in a second. */
+const MOST_FASTER = Number(process.env.FASTER ?? 0.7)
+const MOST_SLOWER = Number(process.env.SLOWER ?? 0.5)
+const MOST_CHANGE = Number(process.env.CHANGE ?? 9)
+/** A body that is shown one tick too early or too late makes up for it at this many ticks a second. */
+const CATCH_UP = Number(process.env.CATCH ?? 20)
+/** A change of speed that may be wrong is spread over frames: at most this many radii a second, in a second. */
+const SOFT = Number(process.env.SOFT ?? 1200)
+
+const STILL = new Point()
+const way = new Point()
+const speed = new Point()
+
+export class ShownBody extends Body {
+  /** The moment at which the body is shown, and the same in ticks since the match began. */
+  moment = 0
+  tick = 0
+  /** The tick at which it was last drawn. */
+  drawnTick = 0
+  /** Its row in the drawn world, or -1 if it does not exist at its moment. */
+  row = -1
+  /** Where it is drawn. */
+  readonly place = new Point()
+  readonly offsets: Offsets
+  /** True if the last frame drew another player next to it. What the prediction says about it is then a guess. */
+  isContested = false
+  /** Where on the timeline it is shown, as in `wanted`. */
+  #share = 0
+  /** How much faster than the player's its time runs. */
+  #haste = 0
+  #teleports = 0
+  readonly #anchor: Anchor
+  /** Where the timeline has it, where the last frame drew it, and how fast it moved there. */
+  readonly #real = new Point()
+  readonly #lastPlace = new Point()
+  readonly #lastSpeed = new Point()
+  /** In how many frames in a row it was drawn, up to 2. */
+  #frames = 0
+
+  constructor(of: NearType) {
+    super(of)
+    this.offsets = new Offsets(of)
+    this.#anchor = new Anchor(of)
+  }
+
+  /** Chooses the body's moment for a new frame. */
+  advance(timeline: Timeline, times: FrameTimes): void {
+    if (this.isNew) this.#start()
+    if (this.row < 0) this.#frames = 0
+    this.row = -1
+    this.#anchor.correct(this, timeline, times, this.offsets)
+    this.#follow(timeline, times)
+    this.#anchor.set(this, this.moment, timeline, times)
+  }
+
+  #start(): void {
+    this.isNew = false
+    this.isContested = false
+    this.#share = this.wanted
+    this.#haste = 0
+    this.tick = -1
+    this.drawnTick = -1
+    this.row = -1
+    this.#anchor.drop()
+    this.offsets.drop()
+  }
+
+  /** Moves the body's moment on, and towards the wanted one. It never runs backwards. */
+  #follow(timeline: Timeline, times: FrameTimes): void {
+    const span = times.present - times.past
+    if (span <= 0) this.#share = 0
+    else if (this.#share !== this.wanted) {
+      const spanSeconds = span / FRACTION_ONE / times.tickRate
+      const lateSeconds = (this.#share - this.wanted) * spanSeconds
+      const haste = Math.min(MOST_FASTER, Math.max(-MOST_SLOWER, lateSeconds * CATCH_UP))
+      const most = MOST_CHANGE * times.seconds
+      this.#haste += Math.min(most, Math.max(-most, haste - this.#haste))
+      const share = this.#share - (this.#haste * times.seconds) / spanSeconds
+      const hasArrived = Math.abs(lateSeconds) < 0.001 || (share - this.wanted) * lateSeconds <= 0
+      this.#share = Math.min(1, Math.max(0, share))
+      if (hasArrived) this.#share = this.wanted
+    } else this.#haste = 0
+    const least = Math.round((this.tick - timeline.zeroTick) * FRACTION_ONE)
+    this.moment = Math.min(times.present, Math.max(least, Math.round(times.present - this.#share * span))) | 0
+    this.tick = timeline.zeroTick + this.moment / FRACTION_ONE
+  }
+
+  /** Writes the body to row `row` of `ints`. Returns false if it does not exist at its moment. */
+  draw(timeline: Timeline, times: FrameTimes, ints: Int32Array, row: number): boolean {
+    const { of, place } = this
+    if (!timeline.sample(of.type, this.id, this.moment, ints, row)) return false
+    this.row = row
+    this.drawnTick = this.tick
+    const teleports = teleportsOf(of.type, ints, row)
+    if (teleports !== this.#teleports || this.#frames === 0) {
+      this.#frames = 0
+      this.offsets.drop()
+    }
+    this.#teleports = teleports
+    this.#real.read(of, ints, row)
+    this.offsets.apply(times, ints, row)
+    place.read(of, ints, row)
+    return true
+  }
+
+  /**
+   * Spreads a sudden change of speed over a few frames, if it may not be real: the bounce off a player whose inputs are
+   * guessed, or any change while the body is drawn away from its place. A real bounce shows at once, but not harder
+   * because the body's time runs faster.
+   */
+  soften(times: FrameTimes, ints: Int32Array): void {
+    if (this.#frames < 2 || !times.runs) return
+    const { place, of } = this
+    const { seconds } = times
+    const x = (place.x - this.#lastPlace.x) / seconds - this.#lastSpeed.x
+    const y = (place.y - this.#lastPlace.y) / seconds - this.#lastSpeed.y
+    const z = (place.z - this.#lastPlace.z) / seconds - this.#lastSpeed.z
+    const change = Math.sqrt(x * x + y * y + z * z)
+    if (change <= SOFT * of.radius * seconds) return
+    const awayX = place.x - this.#real.x
+    const awayY = place.y - this.#real.y
+    const awayZ = place.z - this.#real.z
+    const away = Math.sqrt(awayX * awayX + awayY * awayY + awayZ * awayZ)
+    // Far from its place, a small body needs more than `SOFT` to get back.
+    let most = Math.max(SOFT * of.radius, (SPRING * SPRING * away) / 3) * seconds
+    const isGuess = away > of.radius || (this.isContested && this.moment > times.known)
+    if (!isGuess) most += change / (1 + Math.max(0, this.#haste))
+    if (change <= most) return
+    const part = most / change - 1
+    speed.x = x * part
+    speed.y = y * part
+    speed.z = z * part
+    way.x = speed.x * seconds
+    way.y = speed.y * seconds
+    way.z = speed.z * seconds
+    this.offsets.move(way, speed, ints, this.row)
+    place.read(of, ints, this.row)
+  }
+
+  /** Draws the body further along by `way`. It comes back as after a correction. */
+  push(by: Point, ints: Int32Array): void {
+    this.offsets.move(by, STILL, ints, this.row)
+    this.place.read(this.of, ints, this.row)
+  }
+
+  /** Call this when the frame is finished. */
+  remember({ seconds, runs }: FrameTimes): void {
+    const { place } = this
+    const last = this.#lastPlace
+    if (runs) {
+      this.#lastSpeed.x = (place.x - last.x) / seconds
+      this.#lastSpeed.y = (place.y - last.y) / seconds
+      this.#lastSpeed.z = (place.z - last.z) / seconds
+    }
+    last.copy(place)
+    this.#frames = Math.min(2, this.#frames + 1)
+  }
+}
