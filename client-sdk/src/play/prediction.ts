@@ -118,9 +118,10 @@ export class Prediction {
     const { development, repeatTest: Test } = options
     const guard = development && Test !== undefined ? new Test.Guard() : undefined
     // With 'near', shots are also judged by moments after the newest snapshot.
-    const snapshots = USES_PHYSICS && game.predict === 'near'
-      ? { find: (tick: number) => (tick > this.#snapshotTick ? this.results : frames).find(tick) }
-      : frames
+    const snapshots =
+      USES_PHYSICS && game.predict === 'near'
+        ? { find: (tick: number) => (tick > this.#snapshotTick ? this.results : frames).find(tick) }
+        : frames
     const simulation = { side: 'client', development, guard, snapshots } as const
     this.#sim = new Simulation(game, simulation)
     this.#tentativeSim = new Simulation(game, { ...simulation, eventTicks: 1 })

@@ -96,7 +96,6 @@ function countFrame(
   role.frames++
   if (length(change(pictures, at, ballOf)) > SUDDEN) role.sudden++
   if (isJolt(pictures, at, ballOf, truth)) role.jolts++
-  if (isJolt(pictures, at, ballOf, truth)) globalThis.J?.(seat, pictures, at) // DBG
   if (truth.every(({ ball }) => distance(ball, picture.ball) > 2 * radius.ball)) role.astray++
   for (const [n, player] of picture.players.entries()) {
     const isOwn = n === seat - 1

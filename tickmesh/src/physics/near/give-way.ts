@@ -12,7 +12,7 @@ import type { ShownBody } from './shown-body.ts'
 import type { Timeline } from './timeline.ts'
 
 /** Two bodies are next to each other within this many times the distance at which they touch. */
-const NEXT_TO = Number(process.env.NEXT ?? 2)
+const NEXT_TO = 2
 
 export class GiveWay {
   readonly #timeline: Timeline
@@ -31,7 +31,8 @@ export class GiveWay {
     for (let n = 0; n < count; n++) {
       const own = all[n] as ShownBody
       if (own.owner !== seat) continue
-      for (let m = 0; m < count; m++) if ((all[m] as ShownBody).owner !== seat) this.#part(own, all[m] as ShownBody, ints)
+      for (let m = 0; m < count; m++)
+        if ((all[m] as ShownBody).owner !== seat) this.#part(own, all[m] as ShownBody, ints)
     }
     for (let n = 0; n < count; n++) {
       const other = all[n] as ShownBody

@@ -41,7 +41,8 @@ export class NearHits implements NearJudging {
     // it had no snapshot, the screen showed the prediction instead, which the stored ticks are nearer to.
     this.#played.set(world.ints)
     if (older !== newer) timeline.addAt(past, this.#played, true)
-    for (let at = older === newer ? older : older + (past >> 8) + 1; at < tick; at++) timeline.add(at, ticks.find(at), true)
+    for (let at = older === newer ? older : older + (past >> 8) + 1; at < tick; at++)
+      timeline.add(at, ticks.find(at), true)
     const bodies = this.#bodies
     bodies.clear()
     bodies.list(timeline, past, timeline.momentOf(newer), present, never)

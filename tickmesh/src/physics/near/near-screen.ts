@@ -11,9 +11,9 @@ import {
   type World,
 } from '@tickmesh/shared/internal'
 import { Bodies, type BodyTable, type NearType } from './bodies.ts'
+import { FrameTimes } from './frame-times.ts'
 import { GiveWay } from './give-way.ts'
 import { Reach } from './reach.ts'
-import { FrameTimes } from './frame-times.ts'
 import { ShownBody } from './shown-body.ts'
 import { Timeline } from './timeline.ts'
 

@@ -7,7 +7,7 @@ import type { NearType, Point } from './bodies.ts'
 import type { FrameTimes } from './frame-times.ts'
 
 /** The frequency of the spring, in radians a second. After a quarter of a second, a fifth of an offset is left. */
-export const SPRING = Number(process.env.SPRING ?? 12)
+export const SPRING = 12
 /** Smaller offsets are dropped. The unit is the smallest step that a field can store. */
 const NEGLIGIBLE = 0.5
 
@@ -59,7 +59,8 @@ export class Offsets {
       const n = type.fields.indexOf(compiled)
       const steps = Math.round((axis === 0 ? way.x : axis === 1 ? way.y : way.z) / compiled.field.step) | 0
       this.values[n] = (this.values[n] ?? 0) + steps
-      this.speeds[n] = (this.speeds[n] ?? 0) + (axis === 0 ? speed.x : axis === 1 ? speed.y : speed.z) / compiled.field.step
+      this.speeds[n] =
+        (this.speeds[n] ?? 0) + (axis === 0 ? speed.x : axis === 1 ? speed.y : speed.z) / compiled.field.step
       shift(compiled, ints, row, steps)
     }
     this.isEmpty = false
@@ -75,7 +76,10 @@ export function wrapped({ field }: CompiledField, raw: number): number {
 
 function shift(compiled: CompiledField, ints: Int32Array, row: number, steps: number): void {
   const { offset, field } = compiled
-  ints[offset + row] = Math.min(field.rawMax, Math.max(field.rawMin, wrapped(compiled, (ints[offset + row] ?? 0) + steps)))
+  ints[offset + row] = Math.min(
+    field.rawMax,
+    Math.max(field.rawMin, wrapped(compiled, (ints[offset + row] ?? 0) + steps)),
+  )
 }
 
 /** With offsets, a quaternion is no longer of length 1, and would stretch the body's picture. */

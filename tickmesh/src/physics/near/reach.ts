@@ -9,11 +9,11 @@ import { FRACTION_ONE } from '@tickmesh/shared/internal'
 import type { Bodies, Body } from './bodies.ts'
 
 /** A body is shown this many ticks earlier for each tick that it takes to reach it. Below 1, no body runs backwards. */
-const SLOPE = Number(process.env.SLOPE ?? 0.7)
+const SLOPE = 0.7
 /** Bodies that can reach each other within this time share their moment. */
-const MARGIN_S = Number(process.env.MARGIN ?? 0.04)
+const MARGIN_S = 0.04
 /** Any two bodies may begin to move towards each other, by this many times the sum of their radii in a second. */
-const PACE = Number(process.env.PACE ?? 5)
+const PACE = 5
 
 export class Reach {
   readonly #tickRate: number

@@ -7,13 +7,13 @@ import { Offsets, SPRING } from './offsets.ts'
 import type { Timeline } from './timeline.ts'
 
 /** A body's time runs at most this much faster or slower than the player's, and that changes by this much in a second. */
-const MOST_FASTER = Number(process.env.FASTER ?? 0.7)
-const MOST_SLOWER = Number(process.env.SLOWER ?? 0.5)
-const MOST_CHANGE = Number(process.env.CHANGE ?? 9)
+const MOST_FASTER = 0.7
+const MOST_SLOWER = 0.5
+const MOST_CHANGE = 9
 /** A body that is shown one tick too early or too late makes up for it at this many ticks a second. */
-const CATCH_UP = Number(process.env.CATCH ?? 20)
+const CATCH_UP = 20
 /** A change of speed that may be wrong is spread over frames: at most this many radii a second, in a second. */
-const SOFT = Number(process.env.SOFT ?? 1200)
+const SOFT = 1200
 
 const STILL = new Point()
 const way = new Point()

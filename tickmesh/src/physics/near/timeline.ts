@@ -4,14 +4,7 @@
  *
  * A *moment* is a whole number here: 256ths of a tick since the timeline's `zeroTick`.
  */
-import {
-  type CompiledEntity,
-  copyRow,
-  FRACTION_ONE,
-  findRow,
-  HEADER_COUNTS,
-  mixRow,
-} from '@tickmesh/shared/internal'
+import { type CompiledEntity, copyRow, FRACTION_ONE, findRow, HEADER_COUNTS, mixRow } from '@tickmesh/shared/internal'
 
 /** If more worlds are added, the newest replaces the one before it. Clients keep 128 ticks, and predict fewer. */
 const MOST_WORLDS = 320

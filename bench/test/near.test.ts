@@ -1,0 +1,193 @@
+/** Tests at which moment `predict: 'near'` shows each body, and when it plays events. */
+import { describe, expect, it } from 'vitest'
+import { type Frame, type Screen, YardMatch } from './near-game.ts'
+
+const HOME = { x: 0, y: 0 }
+
+/** Starts a ball that rolls along x by `step` in each tick. So its place on a screen tells which tick is shown. */
+async function roll(match: YardMatch, x: number, y: number, step: number) {
+  const { id, tick } = await match.onServer((room) => ({
+    id: room.spawn('ball', { x, y, vx: 60 * step }).id,
+    tick: room.tick - 1,
+  }))
+  return (frame: Frame | undefined) =>
+    tick + ((frame?.balls.find((ball) => ball.id === id)?.x ?? Number.NaN) - x) / step
+}
+
+const last = ({ frames }: Screen) => frames.at(-1) as Frame
+/** How often the number of balls changes from one frame to the next. */
+const changes = ({ frames }: Screen) =>
+  frames.filter(({ balls }, at) => balls.length !== (frames[at - 1]?.balls ?? balls).length).length
+
+describe("with predict: 'near', a screen shows", () => {
+  it.each([
+    ['with a display', 60],
+    ['without a display', 0],
+  ])('a ball beside the player in the present, and a distant one in the past, %s', async (_, displayHz) => {
+    const match = new YardMatch()
+    const screen = await match.join(HOME, { displayHz })
+    const near = await roll(match, -30, 34, 0.5)
+    const far = await roll(match, -30, 2_000, 0.5)
+    await match.lab.run(1_000)
+    const frame = last(screen)
+    expect(frame.tick - frame.viewTick).toBeGreaterThan(12)
+    expect(near(frame)).toBeCloseTo(frame.tick, 0)
+    expect(far(frame)).toBeCloseTo(frame.viewTick, 0)
+  })
+
+  it('a passing ball first in the past, then in the present, then in the past, and never with a jump', async () => {
+    const match = new YardMatch()
+    const screen = await match.join(HOME)
+    const tickOf = await roll(match, -1_500, 34, 10)
+    await match.lab.run(5_500)
+    const frames = screen.frames.filter((frame) => frame.balls.length > 0).slice(5)
+    const behind = frames.map((frame) => (frame.tick - tickOf(frame)) / (frame.tick - frame.viewTick))
+    expect(behind[0]).toBeCloseTo(1, 1)
+    expect(Math.min(...behind)).toBeCloseTo(0, 1)
+    expect(behind.at(-1)).toBeCloseTo(1, 1)
+    const steps = frames.slice(1).map((frame, at) => tickOf(frame) - tickOf(frames[at]))
+    expect(Math.min(...steps)).toBeGreaterThan(0.4)
+    expect(Math.max(...steps)).toBeLessThan(1.8)
+    expect(Math.max(...steps.slice(1).map((step, at) => Math.abs(step - (steps[at] ?? 0))))).toBeLessThan(0.25)
+  })
+
+  it('a whole row of balls in the present if the player is beside its first', async () => {
+    const match = new YardMatch()
+    const screen = await match.join(HOME)
+    await match.onServer((room) => {
+      for (let n = 0; n < 20; n++) room.spawn('ball', { x: 0, y: 33 + 25 * n })
+    })
+    const atItsEnd = await roll(match, -30, 33 + 25 * 20, 0.5)
+    const alone = await roll(match, -30, -33 - 25 * 20, 0.5)
+    await match.lab.run(1_000)
+    const frame = last(screen)
+    expect(atItsEnd(frame)).toBeCloseTo(frame.tick, 0)
+    expect(alone(frame)).toBeCloseTo(frame.viewTick, 0)
+  })
+
+  it.each([
+    ['a spectator', { spectateMs: 0 }],
+    ['a player without a body', {}],
+  ])('all bodies in the past to %s', async (_, options) => {
+    const match = new YardMatch(undefined, {}, { spectators: { maxDelayMs: 1_000 } })
+    await match.join(HOME)
+    const screen = await match.join(undefined, options)
+    const tickOf = await roll(match, -30, 34, 0.5)
+    await match.lab.run(1_000)
+    expect(tickOf(last(screen))).toBeCloseTo(last(screen).viewTick, 0)
+  })
+
+  it("the player's own entities without a body in the present, and those of others in the past", async () => {
+    const match = new YardMatch()
+    const screen = await match.join(HOME)
+    const tick = await match.onServer((room) => {
+      room.spawn('cloud', { owner: screen.room.seat })
+      room.spawn('cloud')
+      return room.tick - 1
+    })
+    await match.lab.run(1_000)
+    const { clouds, ...frame } = last(screen)
+    expect(tick + (clouds[0]?.x ?? 0)).toBeCloseTo(frame.tick, 0)
+    expect(tick + (clouds[1]?.x ?? 0)).toBeCloseTo(frame.viewTick, 0)
+  })
+
+  it('a tossed ball at once to its player, and only once to all, although it lives shorter than a round trip', async () => {
+    const match = new YardMatch()
+    const ann = await match.join(HOME)
+    const far = await match.join({ x: 3_000, y: 0 })
+    const near = await match.join({ x: 100, y: 0 })
+    ann.room.press('toss')
+    const before = ann.frames.length
+    await match.lab.run(1_500)
+    expect(ann.frames[before]?.balls).toHaveLength(1)
+    expect([changes(ann), changes(far)]).toEqual([2, 2])
+    expect(changes(near)).toBeLessThanOrEqual(2)
+  })
+
+  it('a near ball vanish in the present, and not come back with playback', async () => {
+    const match = new YardMatch()
+    const screen = await match.join(HOME)
+    const lastTick = await match.onServer((room) => room.spawn('ball', { y: 34, lastTick: room.tick + 60 }).lastTick)
+    await match.lab.run(2_000)
+    expect(changes(screen)).toBe(2)
+    expect(screen.frames.findLast(({ balls }) => balls.length > 0)?.tick).toBeCloseTo(lastTick - 0.5, -0.3)
+  })
+
+  it('a teleported ball jump, and a ball that the rules have moved slide', async () => {
+    const match = new YardMatch()
+    const screen = await match.join(HOME)
+    await match.onServer((room) => [room.spawn('ball', { y: 34 }), room.spawn('ball', { y: -34 })].length)
+    await match.lab.run(1_000)
+    screen.frames.length = 0
+    await match.onServer(({ world }) => {
+      for (const ball of world.ball) ball.x = 60
+      world.ball.at(0).teleported()
+    })
+    await match.lab.run(2_000)
+    const places = (row: number) => screen.frames.map(({ balls }) => balls[row]?.x ?? Number.NaN)
+    expect(new Set(places(0))).toEqual(new Set([0, 60]))
+    const slid = places(1)
+    expect(Math.max(...slid.slice(1).map((x, at) => Math.abs(x - (slid[at] ?? 0))))).toBeLessThan(8)
+    expect(slid.at(-1)).toBe(60)
+  })
+
+  it('a ball that enters and leaves the area of interest once', async () => {
+    const match = new YardMatch(undefined, { interest: { grid: { x: 'x', y: 'y', radius: 300 } } })
+    const screen = await match.join(HOME)
+    const tickOf = await roll(match, -1_000, 34, 5)
+    await match.lab.run(7_000)
+    expect(changes(screen)).toBe(2)
+    const beside = screen.frames.find(({ balls }) => Math.abs(balls[0]?.x ?? 100) < 5)
+    expect(tickOf(beside)).toBeCloseTo(beside?.tick ?? 0, 0)
+  })
+})
+
+describe("with predict: 'near', an event plays once", () => {
+  /** Notes for each event how many ticks the present of the screen is past it. */
+  function lateness({ room }: Screen, name: 'waved' | 'burst'): number[] {
+    const ticks: number[] = []
+    room.onEvent(name, (_, { tick }) => ticks.push(room.tick - tick))
+    room.onEventWithdrawn(name, () => ticks.push(Number.NaN))
+    return ticks
+  }
+
+  it("when the screen shows its player's body at its tick", async () => {
+    const match = new YardMatch()
+    const screens = [await match.join(HOME), await match.join({ x: 41, y: 0 }), await match.join({ x: 3_000, y: 0 })]
+    const late = screens.map((screen) => lateness(screen, 'waved'))
+    await match.onServer((room) => {
+      room.world.player.at(0).waveTick = room.tick + 60
+    })
+    await match.lab.run(2_000)
+    const { tick, viewTick } = last(screens[2] as Screen)
+    expect(late).toEqual([[0], [0], [expect.closeTo(tick - viewTick, -0.6)]])
+  })
+
+  it('when the screen shows its place at its tick', async () => {
+    const match = new YardMatch()
+    const screen = await match.join(HOME)
+    const late = lateness(screen, 'burst')
+    await match.onServer((room) => {
+      room.spawn('ball', { y: 34, lastTick: room.tick + 60 })
+      room.spawn('ball', { y: 2_000, lastTick: room.tick + 70 })
+    })
+    await match.lab.run(2_000)
+    const { tick, viewTick } = last(screen)
+    expect(late).toEqual([0, expect.closeTo(tick - viewTick, -0.6)])
+  })
+
+  it('or never, if it was predicted wrongly and the screen had not reached it', async () => {
+    const match = new YardMatch()
+    const screen = await match.join(HOME)
+    const late = lateness(screen, 'burst')
+    const lastTick = await match.onServer((room) => room.spawn('ball', { y: 2_000, lastTick: room.tick + 60 }).lastTick)
+    await match.lab.runUntil(() => screen.room.tick > lastTick, 2_000)
+    await match.onServer(({ world }) => {
+      world.ball.at(0).lastTick = 0
+    })
+    await match.lab.run(2_000)
+    expect(screen.room.stats.rollbacks).toBeGreaterThan(0)
+    expect(last(screen).balls).toHaveLength(1)
+    expect(late).toEqual([])
+  })
+})
