@@ -46,6 +46,7 @@ export const commandOptions = {
   },
   migrate: { values: ['moves', 'matches', 'bots', 'shards', 'seed'], flags: ['json'], words: 0 },
   peers: { values: ['hz', 'rooms', 'seconds', 'rounds', 'only'], flags: ['json', 'quick', 'per-core'], words: 0 },
+  physics: { values: [], flags: ['json', 'quick'], words: 0 },
   quality: {
     values: [...measured, 'game', 'predict', 'players', 'processes', ...delivered],
     flags: ['json'],

@@ -16,6 +16,7 @@ const commands: Readonly<Record<CommandName, () => Promise<{ run(args: readonly 
   load: () => import('./load/load.ts'),
   migrate: () => import('./migrate/migrate.ts'),
   peers: () => import('./peers/peers.ts'),
+  physics: () => import('./physics/physics.ts'),
   quality: () => import('./quality/quality.ts'),
   report: () => import('./report-page/command.ts'),
   rollback: () => import('./rollback/rollback.ts'),

@@ -76,7 +76,8 @@ export class ServerRoom {
   private readonly tickMs: number
   private timeMs = 0
 
-  constructor(game: CompiledGame, players: number, entitiesEach: number, rooms = 1) {
+  /** Each player gets `entitiesEach` entities of the first type, unless `rules` has another `onJoin`. */
+  constructor(game: CompiledGame, players: number, entitiesEach: number, rooms = 1, rules: object = {}) {
     this.game = game
     this.tickMs = 1000 / game.tickRate
     this.codec = new InputCodec(game)
@@ -92,6 +93,7 @@ export class ServerRoom {
             room.spawn(name, { owner: player.seat, x: (player.seat * 97 + n * 31) % 2000, y: (n * 61) % 2000 })
           }
         },
+        ...rules,
       },
       { timer: this.timer, seed: 1, development: false },
     )
