@@ -69,6 +69,7 @@ export const parts: readonly Part[] = [
         'Jumping, and 3D',
         'heights, gravity, ground and walls; which axis is up; a whole page with three.js',
       ),
+      page('guide/physics.md', 'Balls and crates', 'bodies that fall, roll and collide; pushes, kicks and contacts'),
       page(
         'guide/grids.md',
         'Grids and painted ground',
@@ -101,6 +102,7 @@ export const parts: readonly Part[] = [
       page('how-it-works.md', 'How it works', 'prediction, rewinding and snapshots in depth'),
       page('bad-networks.md', 'Bad networks', 'the net graph, its numbers, and what to do about them'),
       page('connections.md', 'Connections', 'WebSocket and WebRTC, identity, tickets, reconnecting'),
+      page('physics.md', 'Physics', 'all shapes, joints, groups, rays and limits of bodies'),
       page('interest.md', 'Large rooms', 'what each player may see'),
       page('lobby.md', 'The lobby in depth', 'the list of rooms, quick match, parties, chat'),
       page('journal.md', 'Recordings', 'journals of matches: use and file format'),

@@ -44,7 +44,7 @@ export interface GameShape<
   readonly opaque: O
 }
 
-/** Creates, saves and loads game state that is not in the fields of entities, such as that of a physics engine. */
+/** Creates, saves and loads game state that is not in the fields of entities. */
 export interface OpaqueState<O> {
   create(): O
   save(state: O): Uint8Array
@@ -150,7 +150,7 @@ export interface GameDefinition<
    */
   readonly prior?: string
   /**
-   * State that is not in the fields of entities, such as that of a physics engine. When a client corrects its
+   * State that is not in the fields of entities. For physics, give entities a `body` instead. When a client corrects its
    * prediction, it does not restore this state. So the steps that it predicts must compute this state again from the
    * entities' fields.
    */
