@@ -1,8 +1,13 @@
 /** A world without a room, on which tests place bodies and step them. */
-import { Simulation } from '@tickmesh/shared/internal'
+import { DeterminismGuard, Simulation } from '@tickmesh/shared/internal'
 
 export function benchTop(game, side: 'server' | 'client' = 'server') {
-  const sim = new Simulation(game, { side, development: true, snapshots: { find: () => undefined } })
+  const sim = new Simulation(game, {
+    side,
+    development: true,
+    guard: new DeterminismGuard(),
+    snapshots: { find: () => undefined },
+  })
   const { world } = sim
   return {
     sim,
