@@ -1,26 +1,23 @@
 /** A player in Chromium plays on while the shard of the match is killed, and while another shard is drained. */
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { keepScreenshot } from './browser.ts'
 import { type ClusterCommand, startCluster } from './cluster-command.ts'
+import { type Moment, teleportsIn } from './teleports.ts'
 
 const PATIENCE = { timeout: 60_000 }
 /** If a page draws no frame for this long, the machine is too busy for this test. */
 const STARVED_MS = 100
-/** The greatest distance that a fighter may move per tick, in world units. */
-const MOST_PER_TICK = 10
 
-interface Moment {
-  readonly nowMs: number
-  readonly tick: number
+interface Frame extends Moment {
   readonly viewTick: number
-  readonly own: { readonly id: number; readonly x: number; readonly y: number } | undefined
   readonly state: string
 }
 
 interface Watched {
-  readonly moments: Moment[]
+  readonly moments: Frame[]
   /** Times at which the page began to wait for the server, in ms. */
   readonly stalls: number[]
   readonly states: string[]
@@ -33,6 +30,9 @@ interface ArenaWindow {
       readonly id: string
       readonly url: string
       readonly tick: number
+      readonly seat: number
+      readonly stats: Pick<Moment, 'serverTick' | 'corrections' | 'lastCorrection'>
+      readonly debug: { readonly server: { player: Iterable<{ id: number; owner: number; x: number; y: number }> } }
       readonly connection: { readonly state: string }
       onFrame(listener: (view: object, frame: { nowMs: number; tick: number; viewTick: number }) => void): void
       onStall(listener: (stall: { kind: string }) => void): void
@@ -48,17 +48,18 @@ interface ArenaWindow {
 let cluster: ClusterCommand
 let browser: Browser
 
-beforeAll(async () => {
-  cluster = await startCluster('--shards', '3', '--bots', '4')
-  browser = await launchChromium()
-  await cluster.table('three with bots', (_, summary) => /^3 shards, one membership, .*\b4 players/.test(summary))
-})
-
-afterAll(async () => {
-  await browser?.close()
-  cluster.order('quit')
-  await cluster.exited
-})
+shareUntilFailure(
+  async () => {
+    cluster = await startCluster('--shards', '3', '--bots', '4')
+    browser = await launchChromium()
+    await cluster.table('three with bots', (_, summary) => /^3 shards, one membership, .*\b4 players/.test(summary))
+  },
+  async () => {
+    await browser?.close()
+    cluster.order('quit')
+    await cluster.exited
+  },
+)
 
 async function play(name: string, room: string): Promise<Page> {
   const context = await browser.newContext({ viewport: { width: 1100, height: 720 } })
@@ -75,7 +76,11 @@ async function play(name: string, room: string): Promise<Page> {
     const { room } = here.__arena
     room.onFrame((_view, { nowMs, tick, viewTick }) => {
       const state = room.connection.state
-      watched.moments.push({ nowMs, tick, viewTick, own: here.__arena.own(), state })
+      const { serverTick, corrections, lastCorrection } = room.stats
+      const fighter = [...room.debug.server.player].find(({ owner }) => owner === room.seat)
+      const onServer = fighter && { id: fighter.id, x: fighter.x, y: fighter.y }
+      const own = here.__arena.own()
+      watched.moments.push({ nowMs, tick, viewTick, own, onServer, serverTick, corrections, lastCorrection, state })
     })
     room.onStall(({ kind }) => kind === 'waiting' && watched.stalls.push(performance.now()))
     room.onConnection(({ state }) => watched.states.push(state))
@@ -97,30 +102,29 @@ const killsOf = (page: Page) =>
     (window as unknown as ArenaWindow).__arena.scores().reduce((sum, { kills, deaths }) => sum + kills + deaths, 0),
   )
 
-function expectNoTeleports(moments: readonly Moment[]): void {
-  let worst = 0
-  let around: readonly Moment[] = []
-  for (let at = 1; at < moments.length; at++) {
-    const [before, now] = [moments[at - 1], moments[at]]
-    if (before === undefined || now === undefined) continue
+function expectNoTeleports(moments: readonly Frame[]): void {
+  for (const [at, now] of moments.entries()) {
+    const before = moments[at - 1] ?? now
     expect(now.tick).toBeGreaterThanOrEqual(before.tick)
     expect(now.viewTick).toBeGreaterThanOrEqual(before.viewTick)
-    if (before.own === undefined || now.own?.id !== before.own.id) continue
-    const distance = Math.hypot(now.own.x - before.own.x, now.own.y - before.own.y)
-    const perTick = distance / Math.max(1, now.tick - before.tick)
-    if (perTick > worst) {
-      worst = perTick
-      around = moments.slice(Math.max(0, at - 6), at + 6)
-    }
   }
-  expect(worst, JSON.stringify(around)).toBeLessThan(MOST_PER_TICK)
+  expect(teleportsIn(moments)).toEqual([])
+}
+
+/** Waits until the shards have as many standby copies as matches. */
+function allProtected(): Promise<unknown> {
+  return cluster.table('a standby for each match', (rows) => {
+    const counts = [...rows.values()].map((row) => /(\d+) +\d+ +(\d+) +[\d.,]+ ms +http/.exec(row) ?? [])
+    const sum = (column: number) => counts.reduce((all, row) => all + Number(row[column]), 0)
+    return sum(1) > 0 && sum(1) === sum(2)
+  })
 }
 
 it('a match continues with the same names, scores and positions after its shard was killed', async () => {
   const page = await play('Ada', 'failover')
   await page.keyboard.down('d')
-  await cluster.table('the match is protected', (rows) => [...rows.values()].some((row) => /\b1 +\d+\.\d ms/.test(row)))
   await page.waitForTimeout(1_500)
+  await allProtected()
   await keepScreenshot(page, 'failover-before')
   const [shard, names, score] = [await shardOf(page), await scoresOf(page), await killsOf(page)]
   cluster.order(`kill ${shard}`)
@@ -138,16 +142,14 @@ it('a match continues with the same names, scores and positions after its shard 
     undefined,
     PATIENCE,
   )
-  await page.waitForTimeout(1_000)
+  const shownTick = async () => (await watchedBy(page)).moments.at(-1)?.viewTick ?? 0
+  const backTick = await shownTick()
+  await expect.poll(shownTick, { ...PATIENCE, interval: 500 }).toBeGreaterThan(backTick + 60)
   await keepScreenshot(page, 'failover-after')
   expect(await shardOf(page)).not.toBe(shard)
   expect(await scoresOf(page)).toEqual(expect.arrayContaining(names))
   expect(await killsOf(page)).toBeGreaterThanOrEqual(score)
-  const { moments } = await watchedBy(page)
-  expectNoTeleports(moments)
-  const end = moments.at(-1)
-  const start = moments.find(({ state }) => state === 'reconnecting')
-  expect((end?.viewTick ?? 0) - (start?.viewTick ?? 0)).toBeGreaterThan(30)
+  expectNoTeleports((await watchedBy(page)).moments)
   cluster.order(`start ${shard}`)
   await cluster.table('three again', (_, summary) => /^3 shards, one membership/.test(summary))
   await page.context().close()
