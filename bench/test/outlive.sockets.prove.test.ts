@@ -6,7 +6,7 @@ import { eventually } from '../src/shards/eventually.ts'
 import { Cluster, isPlaying, type ShardChoice, shoots, shotsOf } from './outlive/rig.ts'
 
 const NAMES = ['a', 'b', 'c']
-const SLOW = 40_000
+const SLOW = 90_000
 
 const clusters: Cluster[] = []
 

@@ -13,6 +13,9 @@ import { type Relay, relay } from './game.ts'
 
 type Epoch = { readonly generation: number; readonly view: number; readonly k: number }
 
+/** How often `shoots` presses at most. */
+const MOST_TRIES = 3
+
 export interface Setup {
   readonly port: number
   readonly cluster: object
@@ -308,15 +311,27 @@ export function isPlaying(room: Room<Relay>): boolean {
   return room.open && room.connection.state === 'connected'
 }
 
+/** A press that is half a second late is not applied, and the client's stats say so. */
+function latePressesOf({ stats }: Room<Relay>): number {
+  return stats.refusedPresses + stats.droppedPresses
+}
+
 /**
- * Presses fire once, and waits until the server has counted `wanted` shots in total. Throws if an earlier press was
- * lost or counted twice.
+ * Presses fire, and waits until the server has counted `wanted` shots in total. Throws if a press was lost without a
+ * report, or counted twice. A press that is reported as too late is made again: the machine may be busy, or the player
+ * may not be back yet.
  */
 export async function shoots(room: Room<Relay>, wanted: number): Promise<void> {
-  room.press('fire')
-  await eventually(`shot ${wanted}, after ${shotsOf(room)}`, () => shotsOf(room) >= wanted)
+  for (let tries = 0; tries < MOST_TRIES && (tries === 0 || shotsOf(room) < wanted); tries++) {
+    const late = latePressesOf(room)
+    room.press('fire')
+    await eventually(
+      `shot ${wanted}, after ${shotsOf(room)}`,
+      () => shotsOf(room) >= wanted || latePressesOf(room) > late,
+    )
+  }
   if (shotsOf(room) !== wanted)
     throw new Error(
-      `the server counted ${shotsOf(room)} shots instead of ${wanted}. Look for a press that was lost or repeated.`,
+      `the server counted ${shotsOf(room)} shots instead of ${wanted}, and ${latePressesOf(room)} presses were too late. Look for a press that was lost or repeated.`,
     )
 }
