@@ -1,5 +1,6 @@
 /** Kills and freezes real shards while SDK bots play arena matches on them. */
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
+import { shareUntilFailure } from '../../scripts/shared-set-up.ts'
 import type { Fault } from '../src/failover/kill-result.ts'
 import { loseShard } from '../src/failover/kill-shard.ts'
 import { eventually } from '../src/shards/eventually.ts'
@@ -9,17 +10,20 @@ import { BOTS, MATCHES, startMatches } from './arena-matches.ts'
 
 const SLOW = 60_000
 
-const shards = new Shards()
+let shards: Shards
 let players: MatchPlayers
 
-beforeAll(async () => {
-  players = await startMatches(shards)
-}, SLOW)
-
-afterAll(async () => {
-  await players?.end()
-  await shards.end()
-})
+shareUntilFailure(
+  async () => {
+    shards = new Shards()
+    players = await startMatches(shards)
+  },
+  async () => {
+    await players?.end()
+    await shards.end()
+  },
+  SLOW,
+)
 
 /**
  * Kills or freezes a shard that runs a match. All its players must continue the match on another shard, and no tick

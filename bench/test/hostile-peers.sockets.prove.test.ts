@@ -7,8 +7,9 @@ import { connect as connectTcp, type Socket } from 'node:net'
 import { join, type Room } from '@tickmesh/client'
 import { type LogLine, type ServeOptions, type Server, serve } from '@tickmesh/server'
 import { CONTROL, fromWebSocketClose, packControl } from '@tickmesh/shared/internal'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { skipWithout, whyNot } from '../../server/test/transport/native-uws.ts'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { shareUntilFailure } from '../../scripts/shared-set-up.ts'
+import { skipWithout } from '../../server/test/transport/native-uws.ts'
 import { AttackPlayer, helloBytes } from '../src/hostile/attack-player.ts'
 import { type AttackedGame, attackedGame, attackedRules } from '../src/hostile/attacked-game.ts'
 import { FrameFinder, frameOf, PING, TEXT } from '../src/hostile/frames.ts'
@@ -215,36 +216,38 @@ for (const transport of ['ws', 'uWebSockets.js'] satisfies ServeOptions['transpo
 
     beforeEach(() => skipWithout(transport))
 
-    beforeAll(async () => {
-      if (whyNot(transport) !== undefined) return
-      const log = (line: LogLine) => void lines.push(line)
-      server = await serve(attackedGame, attackedRules, {
-        host: '127.0.0.1',
-        transport,
-        limits: LIMITS,
-        graceMs: 0,
-        log,
-        development: false,
-      })
-      for (let n = 0; n < 5; n++) {
-        const { sample } = pilot(n)
-        const room = await join(attackedGame, server.url, { room: ROOM, sample })
-        room.onConnection(({ state }) => changes.push(state))
-        honest.push(room)
-      }
-      fates = HOSTILE.map(async ({ act }) => {
-        const peer = await RawPeer.open(server.port)
-        await act(peer)
-        const since = performance.now()
-        return { why: await peer.ended, ms: performance.now() - since }
-      })
-      for (const fate of fates) fate.catch(() => {})
-    })
-
-    afterAll(async () => {
-      for (const room of honest) room.leave()
-      await server?.close()
-    })
+    shareUntilFailure(
+      async () => {
+        lines.length = 0
+        const log = (line: LogLine) => void lines.push(line)
+        server = await serve(attackedGame, attackedRules, {
+          host: '127.0.0.1',
+          transport,
+          limits: LIMITS,
+          graceMs: 0,
+          log,
+          development: false,
+        })
+        for (let n = 0; n < 5; n++) {
+          const { sample } = pilot(n)
+          const room = await join(attackedGame, server.url, { room: ROOM, sample })
+          room.onConnection(({ state }) => changes.push(state))
+          honest.push(room)
+        }
+        changes.length = 0
+        fates = HOSTILE.map(async ({ act }) => {
+          const peer = await RawPeer.open(server.port)
+          await act(peer)
+          const since = performance.now()
+          return { why: await peer.ended, ms: performance.now() - since }
+        })
+        for (const fate of fates) fate.catch(() => {})
+      },
+      async () => {
+        for (const room of honest.splice(0)) room.leave()
+        await server?.close()
+      },
+    )
 
     HOSTILE.forEach(({ name, told, withinMs }, n) => {
       it(`${name} is told why and dropped in time`, async () => {

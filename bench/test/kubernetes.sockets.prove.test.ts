@@ -8,9 +8,10 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join as pathOf } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { join, type Room } from '@tickmesh/client'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { type ArenaShape, arena } from '../../examples/arena/src/game.ts'
 import { findServer } from '../../scripts/servers.mjs'
+import { shareUntilFailure } from '../../scripts/shared-set-up.ts'
 import { eventually } from '../src/shards/eventually.ts'
 import { blockOf, Certificate, freePorts, RealProxy } from './proxies/real-proxy.ts'
 
@@ -101,32 +102,36 @@ class Pod {
 }
 
 describe.skipIf(findServer('nginx') === undefined)('the recipe for Kubernetes', () => {
-  const certificate = new Certificate()
+  let certificate: Certificate
   const pods: Pod[] = []
   let proxy: RealProxy
 
-  beforeAll(async () => {
-    browser.ca = certificate.text
-    const [game = 0, cluster = 0, port = 0] = await freePorts(3)
-    writeFileSync(pathOf(certificate.dir, 'cluster.key'), randomBytes(32).toString('base64'), { mode: 0o600 })
-    const addresses = Array.from({ length: Number(fieldOf('replicas')) }, (_, n) => `127.0.0.${n + 2}`)
-    for (const n of addresses.keys()) pods.push(new Pod(n, addresses, certificate.dir, { game, cluster, proxy: port }))
-    for (const pod of pods) {
-      let isReady = false
-      while (!isReady) {
-        isReady = await pod.isReady(game)
-        if (!isReady) await new Promise((resolve) => setTimeout(resolve, 200))
+  shareUntilFailure(
+    async () => {
+      certificate = new Certificate()
+      browser.ca = certificate.text
+      const [game = 0, cluster = 0, port = 0] = await freePorts(3)
+      writeFileSync(pathOf(certificate.dir, 'cluster.key'), randomBytes(32).toString('base64'), { mode: 0o600 })
+      const addresses = Array.from({ length: Number(fieldOf('replicas')) }, (_, n) => `127.0.0.${n + 2}`)
+      for (const n of addresses.keys())
+        pods.push(new Pod(n, addresses, certificate.dir, { game, cluster, proxy: port }))
+      for (const pod of pods) {
+        let isReady = false
+        while (!isReady) {
+          isReady = await pod.isReady(game)
+          if (!isReady) await new Promise((resolve) => setTimeout(resolve, 200))
+        }
       }
-    }
-    const places = addresses.map((address) => `${address}:${game}` as const)
-    proxy = new RealProxy('nginx', certificate.dir, port, places, blockOf('nginx').replace('/boats/', '/'))
-  }, START_MS)
-
-  afterAll(async () => {
-    await Promise.all(pods.map((pod) => pod.stop()))
-    await proxy.stop()
-    certificate.remove()
-  }, START_MS)
+      const places = addresses.map((address) => `${address}:${game}` as const)
+      proxy = new RealProxy('nginx', certificate.dir, port, places, blockOf('nginx').replace('/boats/', '/'))
+    },
+    async () => {
+      await Promise.all(pods.splice(0).map((pod) => pod.stop()))
+      await proxy?.stop()
+      certificate.remove()
+    },
+    START_MS,
+  )
 
   it('lets players meet in rooms of all shards, whichever shard the Service gives them', {
     timeout: 60_000,

@@ -1,22 +1,26 @@
 /** Moves arena matches between real shards while SDK bots play. No player may lose its connection or an input. */
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
+import { shareUntilFailure } from '../../scripts/shared-set-up.ts'
 import type { MatchPlayers } from '../src/shards/match-players.ts'
 import { type Shard, type ShardOptions, Shards } from '../src/shards/shards.ts'
 import { BOTS, MATCHES, NAMES, startMatches } from './arena-matches.ts'
 
 const SLOW = 90_000
 
-const shards = new Shards()
+let shards: Shards
 let players: MatchPlayers
 
-beforeAll(async () => {
-  players = await startMatches(shards)
-}, SLOW)
-
-afterAll(async () => {
-  await players?.end()
-  await shards.end()
-})
+shareUntilFailure(
+  async () => {
+    shards = new Shards()
+    players = await startMatches(shards)
+  },
+  async () => {
+    await players?.end()
+    await shards.end()
+  },
+  SLOW,
+)
 
 /**
  * Checks that all bots still play without a lost connection, and that each of their inputs was counted exactly once.

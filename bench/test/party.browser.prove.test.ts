@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { type Server, serve } from '@tickmesh/server'
 import type { Browser, Page } from 'playwright-core'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest'
 import { launchChromium } from '../../scripts/launch-chromium.ts'
 import { type Duel, duel, duelRules } from '../src/lab/duel.ts'
 import type { PartyPage } from './party-page/main.ts'
@@ -24,6 +24,9 @@ beforeAll(async () => {
     build: { write: false, target: 'es2022' },
   })) as Rolldown.RolldownOutput
   for (const file of built.output) files.set(`/${file.fileName}`, file.type === 'chunk' ? file.code : file.source)
+})
+
+beforeEach(async () => {
   browser = await launchChromium()
   for (const name of ['a', 'b', 'c']) {
     const seed = shards[0]?.cluster?.address
@@ -35,9 +38,9 @@ beforeAll(async () => {
   }
 })
 
-afterAll(async () => {
+afterEach(async () => {
   await browser?.close()
-  await Promise.all(shards.map((shard) => shard.close()))
+  await Promise.all(shards.splice(0).map((shard) => shard.close()))
 })
 
 function handleRequest(request: IncomingMessage, response: ServerResponse): void {

@@ -7,7 +7,7 @@ import { type ServeOptions, serve } from '@tickmesh/server'
 import type { Browser, Page } from 'playwright-core'
 import { servePage } from 'tickmesh/server'
 import { build, defaultClientConditions } from 'vite'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { Example } from '../../examples/arena/test/browser.ts'
 import * as dots from '../../examples/starters/dots/src/game.ts'
 import * as football from '../../examples/starters/football/src/server.ts'
@@ -42,9 +42,12 @@ describe.skipIf(findServer('nginx') === undefined)('under the path of a proxy', 
   beforeAll(async () => {
     browser = await launchChromium()
   })
+  afterEach(async () => {
+    for (const context of browser.contexts()) await context.close()
+    for (const end of ends.splice(0)) await end()
+  })
   afterAll(async () => {
     await browser?.close()
-    for (const end of ends) await end()
     certificate.remove()
   })
 

@@ -2,8 +2,9 @@
 import { request } from 'node:https'
 import { join, type Room } from '@tickmesh/client'
 import { type ServeOptions, type Server, serve } from '@tickmesh/server'
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
 import { findServer } from '../../scripts/servers.mjs'
+import { shareUntilFailure } from '../../scripts/shared-set-up.ts'
 import { eventually } from '../src/shards/eventually.ts'
 import { type Crowd, crowd, crowdRules } from './proxies/crowd.ts'
 import { blockOf, Certificate, freePorts, type ProxyProgram, RealProxy } from './proxies/real-proxy.ts'
@@ -143,13 +144,16 @@ const libraries = ['ws', 'uWebSockets.js'] as const
 const setups = programs.flatMap((program) => libraries.map((library) => ({ program, library })))
 
 describe.each(setups)('behind $program, with $library', ({ program, library }) => {
-  beforeAll(async () => {
-    service = new Service(program, library, await freePorts(4))
-    for (const n of [0, 1, 2]) await service.start(n)
-    await service.settled()
-    await service.proxy.ready(() => isReady(service.proxy.port))
-  }, SLOW)
-  afterAll(() => service.end(), SLOW)
+  shareUntilFailure(
+    async () => {
+      service = new Service(program, library, await freePorts(4))
+      for (const n of [0, 1, 2]) await service.start(n)
+      await service.settled()
+      await service.proxy.ready(() => isReady(service.proxy.port))
+    },
+    () => service.end(),
+    SLOW,
+  )
 
   it('players get the page and meet in a room, whatever cookies they have', async () => {
     browser.cookie = COOKIE

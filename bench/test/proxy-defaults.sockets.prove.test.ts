@@ -3,7 +3,7 @@ import { connect } from 'node:net'
 import { join as pathOf } from 'node:path'
 import { join, type Room } from '@tickmesh/client'
 import { DEFAULT_LIMITS, type Server, serve } from '@tickmesh/server'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { findServer } from '../../scripts/servers.mjs'
 import { type Crowd, crowd, crowdRules } from './proxies/crowd.ts'
 import { blockOf, Certificate, freePorts, RealProxy } from './proxies/real-proxy.ts'
@@ -11,7 +11,7 @@ import { blockOf, Certificate, freePorts, RealProxy } from './proxies/real-proxy
 const certificate = new Certificate()
 let server: Server<Crowd>
 
-beforeAll(async () => {
+beforeEach(async () => {
   server = await serve(crowd, crowdRules, {
     host: '127.0.0.1',
     log: () => {},
@@ -21,15 +21,15 @@ beforeAll(async () => {
     handleRequest: (_request, response) => void response.end('the page'),
   })
 })
-afterAll(async () => {
-  await server.close()
-  certificate.remove()
-})
+afterEach(() => server.close())
+afterAll(() => certificate.remove())
 
 async function behind(program: 'nginx' | 'haproxy', block: string): Promise<RealProxy> {
   const [port = 0] = await freePorts(1)
   const { port: game } = server
-  return new RealProxy(program, certificate.dir, port, [game, game, game], block)
+  const proxy = new RealProxy(program, certificate.dir, port, [game, game, game], block)
+  onTestFinished(() => proxy.stop())
+  return proxy
 }
 
 /** Returns what HAProxy found at its last check of the server, such as `UP L7OK 200`. */
@@ -54,7 +54,6 @@ it.skipIf(findServer('nginx') === undefined)(
     const proxy = await behind('nginx', 'server { listen 443; location / { proxy_pass http://10.0.0.4:8080; } }')
     const page = async () => (await fetch(`http://127.0.0.1:${proxy.port}/`)).text()
     await proxy.ready(async () => (await page()) === 'the page')
-    await proxy.stop()
   },
 )
 
@@ -72,7 +71,6 @@ it.skipIf(findServer('nginx') === undefined)(
     }
     expect(server.stats.players).toBe(100)
     await Promise.all(players.map((player) => player.leave()))
-    await proxy.stop()
   },
 )
 
@@ -98,6 +96,5 @@ it.skipIf(findServer('haproxy') === undefined)(
     expect(player.open).toBe(true)
     await player.leave()
     await drained
-    await proxy.stop()
   },
 )

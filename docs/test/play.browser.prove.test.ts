@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Browser, Frame, Locator, Page } from 'playwright-core'
 import { type PreviewServer, preview } from 'vite'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { launchChromium } from '../../scripts/launch-chromium.ts'
 import { buildStages } from '../.vitepress/play/build.ts'
 import { projectsOf, writeProjects } from '../.vitepress/projects.ts'
@@ -38,6 +38,7 @@ afterAll(async () => {
 
 test.each(projects)('$name plays in its page', async ({ name, players }) => {
   const page = await browser.newPage()
+  onTestFinished(() => page.close())
   const errors: string[] = []
   page.on('pageerror', ({ message }) => errors.push(message))
   await page.goto(`${server.resolvedUrls?.local[0]}${name}/stage.html`)
@@ -51,7 +52,6 @@ test.each(projects)('$name plays in its page', async ({ name, players }) => {
   if ((await buttons.count()) > 0) await buttons.first().click()
   await expect.poll(() => pictureOf(first), { timeout: 20_000 }).not.toBe(before)
   expect(errors).toEqual([])
-  await page.close()
 })
 
 async function framesOf(page: Page, players: number): Promise<Frame[]> {

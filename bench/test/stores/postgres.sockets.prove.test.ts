@@ -1,6 +1,7 @@
 /** Tests the authority in PostgreSQL against a real server. */
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { findServer } from '../../../scripts/servers.mjs'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { openAuthority } from '../../../server/src/cluster/net/authorities/open-authority.ts'
 import { describeAuthority, patient, readAgain, write } from '../../../server/test/cluster/authority/conformance.ts'
 import { IN_URL, open, PASSWORD, refusalAt } from './open-for-test.ts'
@@ -32,10 +33,13 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', { tim
 
   describe('with its usual settings', () => {
     let postgres: PostgresProcess
-    beforeAll(async () => {
-      postgres = await startWithUser([])
-    }, 60_000)
-    afterAll(() => postgres?.end(), 60_000)
+    shareUntilFailure(
+      async () => {
+        postgres = await startWithUser([])
+      },
+      () => postgres?.end(),
+      60_000,
+    )
 
     const url = (rest: string, user?: string) => urlAt(postgres.port, rest, user)
     const sessions = (where: string) =>

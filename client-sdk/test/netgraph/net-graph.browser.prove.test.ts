@@ -5,8 +5,9 @@ import type { AddressInfo } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import type { Browser, Page } from 'playwright-core'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 
 const GRAPH = '.tickmesh-net-graph'
 const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'"
@@ -76,24 +77,26 @@ describe('the net graph on a page', () => {
   let page: Page
   const problems: string[] = []
 
-  beforeAll(async () => {
-    server = serve(await bundle())
-    browser = await launchChromium()
-    url = `http://localhost:${(server.address() as AddressInfo).port}`
-    page = await (await browser.newContext({ viewport: { width: 800, height: 600 } })).newPage()
-    page.on('pageerror', (error) => problems.push(String(error.stack)))
-    page.on('console', (message) => {
-      if (/Content Security Policy/.test(message.text()) && !message.text().includes('favicon'))
-        problems.push(message.text())
-    })
-    await page.goto(url)
-    await page.locator(`${GRAPH} canvas`).waitFor()
-  })
-
-  afterAll(async () => {
-    await browser?.close()
-    server?.close()
-  })
+  shareUntilFailure(
+    async () => {
+      problems.length = 0
+      server = serve(await bundle())
+      browser = await launchChromium()
+      url = `http://localhost:${(server.address() as AddressInfo).port}`
+      page = await (await browser.newContext({ viewport: { width: 800, height: 600 } })).newPage()
+      page.on('pageerror', (error) => problems.push(String(error.stack)))
+      page.on('console', (message) => {
+        if (/Content Security Policy/.test(message.text()) && !message.text().includes('favicon'))
+          problems.push(message.text())
+      })
+      await page.goto(url)
+      await page.locator(`${GRAPH} canvas`).waitFor()
+    },
+    async () => {
+      await browser?.close()
+      server?.close()
+    },
+  )
 
   it('works under a strict content security policy', async () => {
     await expect.poll(() => coloursOf(page)).toBeGreaterThan(40)

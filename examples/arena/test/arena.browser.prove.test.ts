@@ -1,7 +1,8 @@
 /** Two players in the arena, on two pages in Chromium and over real sockets. */
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
 interface Fighter {
@@ -101,18 +102,20 @@ describe('the arena in Chromium', () => {
   let ada: Page
   let bob: Page
 
-  beforeAll(async () => {
-    example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', '0', '--duel'])
-    browser = await launchChromium()
-    ada = await openPage(browser, example.url, 'Ada')
-    await waitForFighters(ada, ['Ada'])
-    bob = await openPage(browser, example.url, 'Bob')
-  })
-
-  afterAll(async () => {
-    await browser?.close()
-    await example?.stop()
-  })
+  shareUntilFailure(
+    async () => {
+      example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', '0', '--duel'])
+      browser = await launchChromium()
+      ada = await openPage(browser, example.url, 'Ada')
+      await waitForFighters(ada, ['Ada'])
+      bob = await openPage(browser, example.url, 'Bob')
+      await Promise.all([waitForFighters(ada, ['Bob']), waitForFighters(bob, ['Ada'])])
+    },
+    async () => {
+      await browser?.close()
+      await example?.stop()
+    },
+  )
 
   it('shows both players on both pages', async () => {
     await Promise.all([waitForFighters(ada, ['Ada', 'Bob']), waitForFighters(bob, ['Ada', 'Bob'])])

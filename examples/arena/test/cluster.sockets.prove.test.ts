@@ -1,16 +1,10 @@
 /** Runs `npm run cluster` with real shards, and sends it commands. */
-import { afterAll, expect, it } from 'vitest'
+import { expect, it, type TestContext } from 'vitest'
 import { ClusterCommand, startCluster } from './cluster-command.ts'
 
-const commands: ClusterCommand[] = []
-
-afterAll(() => {
-  for (const { child } of commands.splice(0)) child.kill('SIGKILL')
-})
-
-async function start(...flags: string[]): Promise<ClusterCommand> {
+async function start({ onTestFinished }: TestContext, ...flags: string[]): Promise<ClusterCommand> {
   const command = await startCluster(...flags)
-  commands.push(command)
+  onTestFinished(() => void command.child.kill('SIGKILL'))
   return command
 }
 
@@ -33,8 +27,8 @@ function lives(pid: number): boolean {
 const inState = (rows: Map<string, string>, shard: string, state: string): boolean =>
   rows.get(shard)?.split(/\s+/)[1] === state
 
-it.concurrent('a cluster obeys kill, start, freeze, drain, add and quit, and leaves no process behind', async () => {
-  const cluster = await start('--bots', '4')
+it.concurrent('a cluster obeys kill, start, freeze, drain, add and quit, and leaves no process behind', async (context) => {
+  const cluster = await start(context, '--bots', '4')
   let rows = await cluster.table('4 players in one membership', (_, summary) =>
     /^3 shards, one membership, .*\b4 players/.test(summary),
   )
@@ -88,8 +82,8 @@ it.concurrent('a cluster obeys kill, start, freeze, drain, add and quit, and lea
   expect(seen.size).toBe(6)
 }, 120_000)
 
-it.concurrent('a second cluster on the same ports fails with PORT_IN_USE, and all shards end when their supervisor is killed', async () => {
-  const cluster = await start('--bots', '0', '--shards', '2')
+it.concurrent('a second cluster on the same ports fails with PORT_IN_USE, and all shards end when their supervisor is killed', async (context) => {
+  const cluster = await start(context, '--bots', '0', '--shards', '2')
   const rows = await cluster.table(
     'two in one membership',
     (now, summary) =>
@@ -98,7 +92,7 @@ it.concurrent('a second cluster on the same ports fails with PORT_IN_USE, and al
   const all = pids(rows)
   expect(all).toHaveLength(2)
   const second = new ClusterCommand([...cluster.child.spawnargs.slice(-8)])
-  commands.push(second)
+  context.onTestFinished(() => void second.child.kill('SIGKILL'))
   expect(await second.exited).toBe(1)
   expect(second.output).toContain('PORT_IN_USE')
   expect(second.output).toContain('choose other ports')

@@ -4,15 +4,15 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdir, mkdtemp, readdir, readFile, realpath, rm, stat, writeFile } from 'node:fs/promises'
+import { mkdtemp, readdir, readFile, realpath, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Browser } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import { type CarriedOutImage, carryOut } from '../../../scripts/carried-out-dockerfile.ts'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { freeRow } from './cluster-command.ts'
 
 interface ComposeFile {
@@ -30,7 +30,7 @@ const MOST_IMAGE_MB = 40
 let folder: string
 let image: CarriedOutImage
 let compose: ComposeFile
-let browser: Browser | undefined
+let startedMs = 0
 let firstPort = 0
 const shards: ChildProcess[] = []
 
@@ -42,8 +42,6 @@ beforeAll(async () => {
 }, SLOW)
 
 afterAll(async () => {
-  await browser?.close()
-  for (const shard of shards) if (shard.exitCode === null) shard.kill('SIGKILL')
   await rm(folder, { recursive: true, force: true })
 }, SLOW)
 
@@ -56,8 +54,7 @@ async function startServices(): Promise<void> {
   const names = Object.keys(compose.services)
   const addressOf = (name: string): string => `127.0.0.1:${firstClusterPort + names.indexOf(name)}`
   for (const [at, [name, { environment }]] of Object.entries(compose.services).entries()) {
-    const volume = join(folder, name)
-    await mkdir(volume)
+    const volume = await mkdtemp(join(folder, name))
     const shard = image.start([], {
       ...environment,
       TICKMESH_HOST: '127.0.0.1',
@@ -72,6 +69,13 @@ async function startServices(): Promise<void> {
     shard.stderr?.on('data', (bytes) => /"level":"(warn|error)"/.test(`${bytes}`) && console.log(`${name}: ${bytes}`))
     shards.push(shard)
   }
+  startedMs = performance.now()
+  const isReady = (at: number) => fetch(`http://127.0.0.1:${firstPort + at}/readyz`).then(({ ok }) => ok, String)
+  for (const at of shards.keys()) await expect.poll(() => isReady(at), { timeout: 60_000 }).toBe(true)
+}
+
+function killServices(): void {
+  for (const shard of shards.splice(0)) shard.kill('SIGKILL')
 }
 
 async function residentMb({ pid }: ChildProcess): Promise<number> {
@@ -92,49 +96,50 @@ it('the image is small, and has no keys, build tools or sources', async () => {
   expect(files.filter((name) => unwanted.test(name))).toEqual([])
 })
 
-it.runIf(process.platform === 'linux')(
-  `three idle shards take less than ${MOST_IDLE_MB} MB each, a minute after their first start`,
-  async () => {
-    await startServices()
-    const startedAt = performance.now()
-    const isReady = (at: number) => fetch(`http://127.0.0.1:${firstPort + at}/readyz`).then(({ ok }) => ok, String)
-    for (const at of shards.keys()) await expect.poll(() => isReady(at), { timeout: 60_000 }).toBe(true)
-    const idleMs = () => performance.now() - startedAt
-    await expect.poll(idleMs, { timeout: 2 * IDLE_MS, interval: 1_000 }).toBeGreaterThan(IDLE_MS)
-    const memory = await Promise.all(shards.map(residentMb))
-    console.log(`Idle shards on Node ${process.versions.node}: ${memory.map((mb) => mb.toFixed(0)).join(', ')} MB`)
-    for (const mb of memory) expect(mb).toBeLessThan(MOST_IDLE_MB)
-  },
-  SLOW,
-)
+describe('with the services of compose.yaml,', () => {
+  shareUntilFailure(startServices, killServices)
 
-it('the page of each shard plays', async () => {
-  browser = await launchChromium()
-  for (const at of shards.keys()) {
-    const page = await browser.newPage()
-    await page.goto(`http://127.0.0.1:${firstPort + at}/?quality=low`)
-    await page.getByLabel('Your name').fill(`Ann ${at}`)
-    await page.getByRole('button', { name: 'Play' }).click()
-    await page.getByRole('button', { name: 'Quick match' }).click()
-    const isPlaying = () => (window as unknown as { __arena: { state: string } }).__arena.state === 'playing'
-    await page.waitForFunction(isPlaying, undefined, { timeout: 60_000 })
-    await page.close()
-  }
-})
+  it.runIf(process.platform === 'linux')(
+    `three idle shards take less than ${MOST_IDLE_MB} MB each, a minute after their first start`,
+    async () => {
+      const idleMs = () => performance.now() - startedMs
+      await expect.poll(idleMs, { timeout: 2 * IDLE_MS, interval: 1_000 }).toBeGreaterThan(IDLE_MS)
+      const memory = await Promise.all(shards.map(residentMb))
+      console.log(`Idle shards on Node ${process.versions.node}: ${memory.map((mb) => mb.toFixed(0)).join(', ')} MB`)
+      for (const mb of memory) expect(mb).toBeLessThan(MOST_IDLE_MB)
+    },
+    SLOW,
+  )
 
-it('the health check of the containers knows whether a shard is ready', async () => {
-  const [{ healthcheck }] = Object.values(compose.services) as [ComposeFile['services'][string]]
-  const [, program = '', flag = '', script = ''] = healthcheck.test
-  const check = async (port: number): Promise<number> => {
-    const child = spawn(program, [flag, script.replace('8081', `${port}`)], { stdio: 'ignore' })
-    const [code] = await once(child, 'exit')
-    return code
-  }
-  expect(await check(firstPort)).toBe(0)
-  const [shard] = shards
-  const ended = once(shard as ChildProcess, 'exit')
-  shard?.kill('SIGTERM')
-  await expect.poll(() => check(firstPort), { timeout: 30_000 }).toBe(1)
-  const [code] = await ended
-  expect(code).toBe(0)
+  it('the page of each shard plays', async () => {
+    const browser = await launchChromium()
+    onTestFinished(() => browser.close())
+    for (const at of shards.keys()) {
+      const page = await browser.newPage()
+      await page.goto(`http://127.0.0.1:${firstPort + at}/?quality=low`)
+      await page.getByLabel('Your name').fill(`Ann ${at}`)
+      await page.getByRole('button', { name: 'Play' }).click()
+      await page.getByRole('button', { name: 'Quick match' }).click()
+      const isPlaying = () => (window as unknown as { __arena: { state: string } }).__arena.state === 'playing'
+      await page.waitForFunction(isPlaying, undefined, { timeout: 60_000 })
+      await page.close()
+    }
+  })
+
+  it('the health check of the containers knows whether a shard is ready', async () => {
+    const [{ healthcheck }] = Object.values(compose.services) as [ComposeFile['services'][string]]
+    const [, program = '', flag = '', script = ''] = healthcheck.test
+    const check = async (port: number): Promise<number> => {
+      const child = spawn(program, [flag, script.replace('8081', `${port}`)], { stdio: 'ignore' })
+      const [code] = await once(child, 'exit')
+      return code
+    }
+    expect(await check(firstPort)).toBe(0)
+    const [shard] = shards
+    const ended = once(shard as ChildProcess, 'exit')
+    shard?.kill('SIGTERM')
+    await expect.poll(() => check(firstPort), { timeout: 30_000 }).toBe(1)
+    const [code] = await ended
+    expect(code).toBe(0)
+  })
 })

@@ -2,8 +2,9 @@
 import { lobby } from '@tickmesh/client'
 import type { LobbyRoom } from '@tickmesh/shared'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { arena } from '../src/game.ts'
 import { keepScreenshot } from './browser.ts'
 import { type ClusterCommand, startCluster } from './cluster-command.ts'
@@ -14,20 +15,21 @@ const PATIENCE = { timeout: 60_000 }
 let cluster: ClusterCommand
 let browser: Browser
 
-beforeAll(async () => {
-  cluster = await startCluster('--shards', `${SHARDS}`, '--bots', '4')
-  browser = await launchChromium()
-  await vi.waitFor(async () => expect((await listOf(SHARDS - 1)).length).toBeGreaterThan(1), {
-    ...PATIENCE,
-    interval: 500,
-  })
-})
-
-afterAll(async () => {
-  await browser?.close()
-  cluster.order('quit')
-  await cluster.exited
-})
+shareUntilFailure(
+  async () => {
+    cluster = await startCluster('--shards', `${SHARDS}`, '--bots', '4')
+    browser = await launchChromium()
+    await vi.waitFor(async () => expect((await listOf(SHARDS - 1)).length).toBeGreaterThan(1), {
+      ...PATIENCE,
+      interval: 500,
+    })
+  },
+  async () => {
+    await browser?.close()
+    cluster.order('quit')
+    await cluster.exited
+  },
+)
 
 /** Returns the matches that a shard lists. */
 async function listOf(shard: number): Promise<readonly LobbyRoom[]> {

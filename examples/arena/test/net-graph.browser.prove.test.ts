@@ -1,6 +1,7 @@
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
 /** The part of `window.__arena` that this test uses: see ../src/page/hooks.ts. */
@@ -46,25 +47,31 @@ async function slide(page: Page, name: string, share: number): Promise<void> {
   await page.mouse.click(box.x + box.width * share, box.y + box.height / 2)
 }
 
+async function showGraph(page: Page): Promise<void> {
+  if (!(await page.locator(GRAPH).isVisible())) await page.keyboard.press('F3')
+  await page.locator(`${GRAPH} canvas`).waitFor()
+}
+
 describe('the net graph in the arena', () => {
   let browser: Browser
   let example: Example
   let page: Page
 
-  beforeAll(async () => {
-    example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', '3'])
-    browser = await launchChromium()
-    const context = await browser.newContext({ viewport: { width: 1280, height: 720 } })
-    page = await context.newPage()
-    page.on('pageerror', (error) => console.error(error.stack))
-    await page.goto(`${example.url}/?name=Ada&auto=1&quality=low`)
-    await page.locator('body.playing').waitFor({ ...PATIENCE, state: 'attached' })
-  })
-
-  afterAll(async () => {
-    await browser?.close()
-    await example?.stop()
-  })
+  shareUntilFailure(
+    async () => {
+      example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', '3'])
+      browser = await launchChromium()
+      const context = await browser.newContext({ viewport: { width: 1280, height: 720 } })
+      page = await context.newPage()
+      page.on('pageerror', (error) => console.error(error.stack))
+      await page.goto(`${example.url}/?name=Ada&auto=1&quality=low`)
+      await page.locator('body.playing').waitFor({ ...PATIENCE, state: 'attached' })
+    },
+    async () => {
+      await browser?.close()
+      await example?.stop()
+    },
+  )
 
   it('is shown by F3, and the browser does not open its search', async () => {
     await page.evaluate(() => {
@@ -82,6 +89,7 @@ describe('the net graph in the arena', () => {
   })
 
   it('lets clicks through to the game, except on its sliders', async () => {
+    await showGraph(page)
     const under = (x: number, y: number) =>
       page.evaluate(([left, top]) => document.elementFromPoint(left, top)?.className ?? '', [x, y] as const)
     const canvas = await page.locator(`${GRAPH} canvas`).boundingBox()
@@ -92,6 +100,7 @@ describe('the net graph in the arena', () => {
   })
 
   it('has a slider that adds delay, and a button that removes all impairments', async () => {
+    await showGraph(page)
     const before = await rttOf(page)
     await slide(page, 'added-delay', 0.6)
     await slide(page, 'jitter', 0.1)
@@ -107,6 +116,7 @@ describe('the net graph in the arena', () => {
   })
 
   it('freezes the network, and the page says that play waits and then that it continues', async () => {
+    await showGraph(page)
     const notice = page.locator('.notice')
     await notice.waitFor({ ...PATIENCE, state: 'hidden' })
     for (let n = 0; n < 3; n++) await page.getByRole('button', { name: 'freeze' }).click({ delay: 600 })
@@ -129,6 +139,7 @@ describe('the net graph in the arena', () => {
   })
 
   it('fits into a smaller window, and is hidden by F3', async () => {
+    await showGraph(page)
     await page.setViewportSize({ width: 800, height: 600 })
     await page.waitForTimeout(1500)
     const box = await page.locator(GRAPH).boundingBox()

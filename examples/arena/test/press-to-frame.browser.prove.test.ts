@@ -2,8 +2,9 @@
  * Measures the time from a key press to the first display frame that shows its effect, in Chromium over a bad network.
  */
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { Example } from './browser.ts'
 
 interface OwnFighter {
@@ -54,22 +55,23 @@ describe('a key press in Chromium', () => {
   let example: Example
   let page: Page
 
-  beforeAll(async () => {
-    example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', '0'])
-    browser = await launchChromium()
-    page = await browser.newPage({ viewport: { width: 800, height: 600 } })
-    await page.goto(`${example.url}/?name=Ada&auto=1&quality=low&delay=60&jitter=10`)
-    await page.waitForFunction(
-      () => (window as unknown as { __arena?: { own(): unknown } }).__arena?.own() !== undefined,
-      undefined,
-      PATIENCE,
-    )
-  })
-
-  afterAll(async () => {
-    await browser?.close()
-    await example?.stop()
-  })
+  shareUntilFailure(
+    async () => {
+      example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', '0'])
+      browser = await launchChromium()
+      page = await browser.newPage({ viewport: { width: 800, height: 600 } })
+      await page.goto(`${example.url}/?name=Ada&auto=1&quality=low&delay=60&jitter=10`)
+      await page.waitForFunction(
+        () => (window as unknown as { __arena?: { own(): unknown } }).__arena?.own() !== undefined,
+        undefined,
+        PATIENCE,
+      )
+    },
+    async () => {
+      await browser?.close()
+      await example?.stop()
+    },
+  )
 
   it('shows its effect in the next display frame, even if the round trip is 120 ms longer', async () => {
     const frames = await pressAndCount(page, PRESSES)

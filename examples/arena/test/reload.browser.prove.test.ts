@@ -1,8 +1,9 @@
 /** A player in Chromium reloads the page, and loses the connection. */
 import { type AddressInfo, createServer, connect as openSocket, type Socket } from 'node:net'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
 /** The part of `window.__arena` that this test uses: see ../src/page/hooks.ts. */
@@ -102,21 +103,22 @@ describe('a player of the arena', () => {
       PATIENCE,
     )
 
-  beforeAll(async () => {
-    example = await Example.start('arena/src/main.ts', [], { PORT: '0' })
-    wire = new Wire(Number(new URL(example.url).port))
-    await wire.listen()
-    browser = await launchChromium()
-    page = await (await browser.newContext({ viewport: { width: 800, height: 600 } })).newPage()
-    await page.goto(`http://localhost:${wire.port}/?name=Ada&auto=1&quality=low&link=websocket`)
-    await playing()
-  })
-
-  afterAll(async () => {
-    await browser?.close()
-    wire?.close()
-    await example?.stop()
-  })
+  shareUntilFailure(
+    async () => {
+      example = await Example.start('arena/src/main.ts', [], { PORT: '0' })
+      wire = new Wire(Number(new URL(example.url).port))
+      await wire.listen()
+      browser = await launchChromium()
+      page = await (await browser.newContext({ viewport: { width: 800, height: 600 } })).newPage()
+      await page.goto(`http://localhost:${wire.port}/?name=Ada&auto=1&quality=low&link=websocket`)
+      await playing()
+    },
+    async () => {
+      await browser?.close()
+      wire?.close()
+      await example?.stop()
+    },
+  )
 
   it('keeps its seat, fighter and name after a reload', async () => {
     const { seat, id } = await told()

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
@@ -61,6 +61,7 @@ describe('the replay page', () => {
 
   async function openPage(path: string): Promise<Page> {
     const context = await browser.newContext({ viewport: { width: 960, height: 600 } })
+    onTestFinished(() => context.close())
     const page = await context.newPage()
     page.on('pageerror', (error) => console.error(error.stack))
     await page.goto(`${example.url}${path}`)
@@ -132,7 +133,6 @@ describe('the replay page', () => {
     )
     expect(await page.locator('.status').textContent()).toContain('all equal')
     await keepScreenshot(page, 'arena-replay')
-    await page.context().close()
   })
 
   it('refuses a damaged file or one of another kind, and says why', async () => {
@@ -148,11 +148,14 @@ describe('the replay page', () => {
     await give('cat.tickmesh', Buffer.from('not a journal at all'))
     await page.waitForFunction(() => window.__replay.problem.includes('not a journal'), undefined, PATIENCE)
     expect(await page.locator('.problem').textContent()).toMatch(/^cat.tickmesh: /)
-    await page.context().close()
   })
 
   it('serves only recordings, and its scripts contain no game rules', async () => {
     const recorded = readdirSync(dir)
+    onTestFinished(() => {
+      for (const name of ['link', 'broken', 'folder'])
+        rmSync(join(dir, `${name}.tickmesh`), { recursive: true, force: true })
+    })
     symlinkSync(fileURLToPath(import.meta.url), join(dir, 'link.tickmesh'))
     symlinkSync(join(dir, 'nowhere'), join(dir, 'broken.tickmesh'))
     mkdirSync(join(dir, 'folder.tickmesh'))

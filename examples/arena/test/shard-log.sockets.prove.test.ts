@@ -4,12 +4,12 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import type { LogLine } from '@tickmesh/server'
-import { afterAll, expect, it } from 'vitest'
+import { afterEach, expect, it } from 'vitest'
 
 const program = fileURLToPath(new URL('../src/cluster/shard.ts', import.meta.url))
 const shards: ChildProcess[] = []
-afterAll(() => {
-  for (const shard of shards) shard.kill('SIGKILL')
+afterEach(() => {
+  for (const shard of shards.splice(0)) shard.kill('SIGKILL')
 })
 
 function start(level: string, ...flags: string[]) {

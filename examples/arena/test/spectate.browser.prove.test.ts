@@ -1,7 +1,8 @@
 /** Watches a match of bots in Chromium, with a delay of two seconds. */
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
 /** The part of `window.__arena` that this test uses: see ../src/page/hooks.ts. */
@@ -31,20 +32,23 @@ describe('a spectator of the arena', () => {
   let example: Example
   let page: Page
 
-  beforeAll(async () => {
-    example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', String(BOTS)])
-    browser = await launchChromium()
-    const context = await browser.newContext({ viewport: { width: 1280, height: 720 } })
-    page = await context.newPage()
-    page.on('pageerror', (error) => console.error(error.stack))
-  }, 60_000)
+  shareUntilFailure(
+    async () => {
+      example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', String(BOTS)])
+      browser = await launchChromium()
+      const context = await browser.newContext({ viewport: { width: 1280, height: 720 } })
+      page = await context.newPage()
+      page.on('pageerror', (error) => console.error(error.stack))
+    },
+    async () => {
+      await browser?.close()
+      await example?.stop()
+    },
+    60_000,
+  )
 
-  afterAll(async () => {
-    await browser?.close()
-    await example?.stop()
-  })
-
-  it('sees the match without a seat, and how far it is behind', async () => {
+  async function watch(): Promise<void> {
+    if (page.url() !== 'about:blank' && (await look(page)).state === 'watching') return
     // Watching is refused until the first bot has joined, because there is no match yet. So the test tries again.
     const tryToWatch = async () => {
       await page.goto(`${example.url}?spectate=2&quality=low`)
@@ -52,6 +56,10 @@ describe('a spectator of the arena', () => {
       return (await look(page)).state
     }
     await expect.poll(tryToWatch, PATIENCE).toBe('watching')
+  }
+
+  it('sees the match without a seat, and how far it is behind', async () => {
+    await watch()
     await expect.poll(() => look(page), PATIENCE).toMatchObject({ state: 'watching', seat: 0, players: BOTS })
     expect(await page.locator('.spectating').textContent()).toBe('SPECTATING, 2 s behindfree cameraTab')
     expect(await page.locator('.hud').isVisible()).toBe(false)
@@ -60,6 +68,8 @@ describe('a spectator of the arena', () => {
   }, 90_000)
 
   it('follows a player after Tab, and has a free camera again after moving it', async () => {
+    await watch()
+    await expect.poll(() => look(page), PATIENCE).toMatchObject({ players: BOTS })
     const label = page.locator('.spectating b')
     await page.keyboard.press('Tab')
     await expect.poll(() => label.textContent(), PATIENCE).not.toBe('free camera')
@@ -76,6 +86,8 @@ describe('a spectator of the arena', () => {
   }, 90_000)
 
   it('is told why spectating was refused', async () => {
+    // Without a match, the reason would be another one.
+    await watch()
     await page.goto(`${example.url}?spectate=31&quality=low`)
     await expect
       .poll(() => page.locator('.overlay .note').textContent(), PATIENCE)

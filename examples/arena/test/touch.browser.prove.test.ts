@@ -1,7 +1,8 @@
 /** The arena on a phone in Chromium. */
 import type { Browser } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
 interface OwnFighter {
@@ -12,15 +13,16 @@ interface OwnFighter {
 let browser: Browser
 let example: Example
 
-beforeAll(async () => {
-  example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', '0'])
-  browser = await launchChromium()
-})
-
-afterAll(async () => {
-  await browser?.close()
-  await example?.stop()
-})
+shareUntilFailure(
+  async () => {
+    example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', '0'])
+    browser = await launchChromium()
+  },
+  async () => {
+    await browser?.close()
+    await example?.stop()
+  },
+)
 
 it('the left stick moves, and the right one fires', async () => {
   const page = await browser.newPage({ viewport: { width: 844, height: 390 }, hasTouch: true, isMobile: true })

@@ -1,7 +1,8 @@
 /** A player in Chromium whose server is started again, and who comes back by the Back button. */
 import { type Browser, chromium, type Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { chromiumPath } from '../../../scripts/chromium.mjs'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { Example } from '../../arena/test/browser.ts'
 
 let browser: Browser
@@ -27,28 +28,30 @@ async function plays(page: Page): Promise<void> {
 
 const joined = (page: Page) => page.waitForSelector('circle', { ...PATIENCE, state: 'attached' })
 
-beforeAll(async () => {
-  example = await Example.start('hello/src/server.ts', [], { PORT })
-  browser = await chromium.launch({
-    executablePath: chromiumPath(),
-    args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking'],
-    // Real browsers keep pages for the Back button.
-    ignoreDefaultArgs: ['--disable-back-forward-cache'],
-  })
-  page = await browser.newPage()
-  await page.goto(example.url)
-  await joined(page)
-})
-
-afterAll(async () => {
-  await browser?.close()
-  await example?.stop()
-})
+shareUntilFailure(
+  async () => {
+    example = await Example.start('hello/src/server.ts', [], { PORT })
+    browser = await chromium.launch({
+      executablePath: chromiumPath(),
+      args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking'],
+      // Real browsers keep pages for the Back button.
+      ignoreDefaultArgs: ['--disable-back-forward-cache'],
+    })
+    page = await browser.newPage()
+    await page.goto(example.url)
+    await joined(page)
+    // A page that is loaded again loses this title.
+    await page.evaluate(() => {
+      document.title = 'the same page'
+    })
+  },
+  async () => {
+    await browser?.close()
+    await example?.stop()
+  },
+)
 
 it('a player who follows a link and goes back plays on', async () => {
-  await page.evaluate(() => {
-    document.title = 'the same page'
-  })
   await page.goto(`${example.url}/healthz`)
   await page.goBack({ waitUntil: 'commit' })
   expect(await page.title()).toBe('the same page')

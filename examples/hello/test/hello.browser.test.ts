@@ -1,7 +1,8 @@
 /** The smallest example in Chromium, with two players on two pages. */
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { Example, keepScreenshot } from '../../arena/test/browser.ts'
 
 interface Dot {
@@ -26,17 +27,18 @@ const dotsOn = (page: Page): Promise<Dot[]> =>
     }))
   })
 
-beforeAll(async () => {
-  example = await Example.start('hello/src/server.ts', [], { PORT: '0' })
-  browser = await launchChromium()
-  pages = [await browser.newPage(), await browser.newPage()]
-  for (const page of pages) await page.goto(example.url)
-})
-
-afterAll(async () => {
-  await browser?.close()
-  await example?.stop()
-})
+shareUntilFailure(
+  async () => {
+    example = await Example.start('hello/src/server.ts', [], { PORT: '0' })
+    browser = await launchChromium()
+    pages = [await browser.newPage(), await browser.newPage()]
+    for (const page of pages) await page.goto(example.url)
+  },
+  async () => {
+    await browser?.close()
+    await example?.stop()
+  },
+)
 
 it('both pages show two dots, one of which is "it"', async () => {
   for (const page of pages) {
@@ -46,6 +48,7 @@ it('both pages show two dots, one of which is "it"', async () => {
 
 it('a player sees how the other one moves', async () => {
   const [first, second] = pages as [Page, Page]
+  await expect.poll(() => dotsOn(second), { timeout: 30_000 }).toHaveLength(2)
   const before = await dotsOn(second)
   await first.mouse.move(20, 20)
   const moved = async () => {

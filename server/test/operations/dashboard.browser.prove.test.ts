@@ -32,6 +32,7 @@ describe('the dashboard', () => {
   const problems: string[] = []
 
   async function pageAt(address: string): Promise<Page> {
+    problems.length = 0
     const page = await browser.newPage({ viewport: { width: 1280, height: 900 } })
     page.on('pageerror', (error) => problems.push(error.message))
     page.on('console', (message) => {

@@ -1,18 +1,22 @@
 /** Opens a page of `tickmesh dev` in Chromium, as a phone in the same network does. */
 import type { Browser, ConsoleMessage } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { SampleProject } from './sample-project.ts'
 
-const project = new SampleProject()
+let project: SampleProject
 let browser: Browser
-beforeAll(async () => {
-  browser = await launchChromium()
-})
-afterAll(async () => {
-  await browser.close()
-  await project.remove()
-})
+shareUntilFailure(
+  async () => {
+    project = new SampleProject()
+    browser = await launchChromium()
+  },
+  async () => {
+    await browser.close()
+    await project.remove()
+  },
+)
 
 it("plays from the machine's address, and shows warnings of the server in the page's console", async () => {
   project.change('src/game.ts', "room.spawn('dot', { owner: seat })", "for (let n = 0; n < 300; n++) room.spawn('dot')")

@@ -1,19 +1,23 @@
 /** Edits the React starter while its page is open in Chromium. */
 import type { Browser } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { SampleProject } from './sample-project.ts'
 
 const party = new URL('../../../examples/starters/party', import.meta.url)
-const project = new SampleProject(party, ['@vitejs', 'react', 'react-dom', 'vite'])
+let project: SampleProject
 let browser: Browser
-beforeAll(async () => {
-  browser = await launchChromium()
-})
-afterAll(async () => {
-  await browser.close()
-  await project.remove()
-})
+shareUntilFailure(
+  async () => {
+    project = new SampleProject(party, ['@vitejs', 'react', 'react-dom', 'vite'])
+    browser = await launchChromium()
+  },
+  async () => {
+    await browser.close()
+    await project.remove()
+  },
+)
 
 it('shows an edited component at once, and keeps the typed words', async () => {
   const dev = project.run('dev', '--port', '0', '--host', 'localhost')

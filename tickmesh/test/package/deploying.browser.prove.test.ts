@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import type { Browser } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { freeRow } from '../../../examples/arena/test/cluster-command.ts'
 import { type CarriedOutImage, carryOut } from '../../../scripts/carried-out-dockerfile.ts'
@@ -88,9 +88,12 @@ beforeAll(async () => {
   browser = await launchChromium()
 }, SLOW)
 
+afterEach(() => {
+  for (const server of servers.splice(0)) server.kill('SIGKILL')
+})
+
 afterAll(async () => {
   await browser?.close()
-  for (const server of servers) if (server.exitCode === null) server.kill('SIGKILL')
   await rm(folder, { recursive: true, force: true })
 }, SLOW)
 
@@ -115,7 +118,7 @@ it('three machines with the Compose files of the guide are one cluster', async (
       TICKMESH_JOIN: MACHINES.map((_, other) => `127.0.0.1:${clusterPort + other}`).join(),
       TICKMESH_PUBLIC_URL: `ws://127.0.0.1:${port + at}`,
       TICKMESH_KEY_FILE: key,
-      TICKMESH_DATA_DIR: join(folder, shard),
+      TICKMESH_DATA_DIR: await mkdtemp(join(folder, shard)),
     })
   }
   for (const at of MACHINES.keys()) await expectToPlay(port + at)

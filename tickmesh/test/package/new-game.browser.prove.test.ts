@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { keepScreenshot } from '../../../examples/arena/test/browser.ts'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 
@@ -128,8 +128,13 @@ beforeAll(async () => {
   browser = await launchChromium('--enable-unsafe-swiftshader', '--use-angle=swiftshader')
 }, SLOW)
 
+afterEach(async () => {
+  for (const context of browser.contexts()) await context.close()
+  for (const { pid, exitCode } of running) if (pid !== undefined && exitCode === null) process.kill(-pid, 'SIGKILL')
+  running.clear()
+})
+
 afterAll(async () => {
-  for (const { pid } of running) if (pid !== undefined) process.kill(-pid, 'SIGKILL')
   await browser?.close()
   await rm(folder, { recursive: true, force: true })
 }, SLOW)
@@ -143,6 +148,7 @@ describe.each(STARTERS)('a new game from the starter %s', (starter) => {
     'is created, installed, checked, tested and built',
     async () => {
       game = join(folder, starter)
+      await rm(game, { recursive: true, force: true })
       await run(folder, 'npx', 'tickmesh', 'new', starter, '--starter', starter)
       await run(game, 'npm', 'install')
       await run(game, 'npx', 'tsc', '--noEmit', '-p', '.')
@@ -200,6 +206,7 @@ it(
   'a git URL gives the same package as the tarball',
   async () => {
     const project = join(folder, 'from git')
+    await rm(project, { recursive: true, force: true })
     await mkdir(project)
     await writeFile(join(project, 'package.json'), '{ "private": true, "type": "module" }')
     await run(project, 'npm', 'install', `git+file://${repository}`)

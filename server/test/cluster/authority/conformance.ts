@@ -1,5 +1,6 @@
 /** The one suite that every kind of authority must pass. */
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { shareUntilFailure } from '../../../../scripts/shared-set-up.ts'
 import { AUTHORITY_TIMEOUT_MS, type Stored } from '../../../src/cluster/authority/authority.ts'
 import type { Authority } from '../../../src/cluster/net/authorities/store-api.ts'
 import { startFaultyProxy } from './faulty-proxy.ts'
@@ -26,10 +27,13 @@ export function describeAuthority(name: string, start: () => Promise<StoreUnderT
   describe(`${name} as an authority`, { timeout: PATIENCE_MS }, () => {
     let store: StoreUnderTest
     let keys = 0
-    beforeAll(async () => {
-      store = await start()
-    }, PATIENCE_MS)
-    afterAll(() => store?.end(), PATIENCE_MS)
+    shareUntilFailure(
+      async () => {
+        store = await start()
+      },
+      () => store?.end(),
+      PATIENCE_MS,
+    )
 
     const newKey = (): string => `text-${++keys}`
     async function open(key = newKey(), port = store.port): Promise<Authority> {

@@ -1,24 +1,22 @@
 /** The tests that both the real Consul and its stand-in must pass. */
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { openConsul } from '../../../src/cluster/net/authorities/consul-authority.ts'
-import { openAuthority } from '../../../src/cluster/net/authorities/open-authority.ts'
-import { describeAuthority, patient, write } from './conformance.ts'
+import { patient, write } from './conformance.ts'
 import { asAdmin, type HttpsStore, TOKENS } from './https-store.ts'
+import { closedAfterTest, describeHttpsAuthority, shareStore } from './https-store-suite.ts'
 
 export function describeConsul(name: string, start: () => Promise<HttpsStore>): void {
-  describeAuthority(name, async () => {
-    const store = await start()
-    const url = (key: string, port: number) =>
-      `consul://:${TOKENS.admin}@127.0.0.1:${port}/${key}?ca=${store.files.certificate}`
-    return { ...store, open: (key, port) => openAuthority(url(key, port)) }
-  })
+  describeHttpsAuthority(
+    name,
+    start,
+    ({ files }, key, port) => `consul://:${TOKENS.admin}@127.0.0.1:${port}/${key}?ca=${files.certificate}`,
+  )
 
   describe(name, () => {
     let store: HttpsStore
-    beforeAll(async () => {
-      store = await start()
-    }, 60_000)
-    afterAll(() => store?.end())
+    shareStore(start, (started) => {
+      store = started
+    })
 
     async function open({
       login = '',
@@ -27,9 +25,9 @@ export function describeConsul(name: string, start: () => Promise<HttpsStore>): 
       more = '',
       env = {},
     }) {
-      const authority = await openConsul(`consul://${login}127.0.0.1:${store.port}/${prefix}?${query}${more}`, env)
-      onTestFinished(() => authority.close?.())
-      return authority
+      return closedAfterTest(
+        await openConsul(`consul://${login}127.0.0.1:${store.port}/${prefix}?${query}${more}`, env),
+      )
     }
     const login = `:${TOKENS.writer}@`
 

@@ -1,35 +1,30 @@
 /** The tests that both the real Kubernetes API server and its stand-in must pass. */
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { openKubernetes } from '../../../src/cluster/net/authorities/kubernetes-authority.ts'
-import { openAuthority } from '../../../src/cluster/net/authorities/open-authority.ts'
-import { describeAuthority, patient, write } from './conformance.ts'
+import { patient, write } from './conformance.ts'
 import { asAdmin, type HttpsStore, TOKENS } from './https-store.ts'
+import { closedAfterTest, describeHttpsAuthority, shareStore } from './https-store-suite.ts'
 import type { Lease } from './kubernetes-stand-in.ts'
 
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/games/leases'
 
 export function describeKubernetes(name: string, start: () => Promise<HttpsStore>): void {
-  describeAuthority(name, async () => {
-    const store = await start()
-    const files = `ca=${store.files.certificate}&token-file=${store.files.write('token', TOKENS.writer)}`
-    const url = (key: string, port: number) => `kubernetes://games/${key}?server=https://127.0.0.1:${port}&${files}`
-    return { ...store, open: (key, port) => openAuthority(url(key, port)) }
+  describeHttpsAuthority(name, start, ({ files }, key, port) => {
+    const access = `ca=${files.certificate}&token-file=${files.write('token', TOKENS.writer)}`
+    return `kubernetes://games/${key}?server=https://127.0.0.1:${port}&${access}`
   })
 
   describe(name, () => {
     let store: HttpsStore
-    beforeAll(async () => {
-      store = await start()
-    }, 60_000)
-    afterAll(() => store?.end())
+    shareStore(start, (started) => {
+      store = started
+    })
 
     /** Opens the authority as a pod would, whose service account has `token`. */
     async function open(place: string, token = TOKENS.writer) {
       store.files.write('token', token)
       const env = { KUBERNETES_SERVICE_HOST: '127.0.0.1', KUBERNETES_SERVICE_PORT: String(store.port) }
-      const authority = await openKubernetes(`kubernetes://${place}`, { env, accountDir: store.files.dir })
-      onTestFinished(() => authority.close?.())
-      return authority
+      return closedAfterTest(await openKubernetes(`kubernetes://${place}`, { env, accountDir: store.files.dir }))
     }
     const admin = async (method: string, path: string, body?: object): Promise<Lease> =>
       JSON.parse(String(await asAdmin(store, method, LEASES + path, body)))

@@ -4,8 +4,9 @@
  */
 import { mkdirSync } from 'node:fs'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { launchChromium } from '../../../../scripts/launch-chromium.ts'
+import { shareUntilFailure } from '../../../../scripts/shared-set-up.ts'
 import { walkers } from '../../test-game.ts'
 import { Player } from './player.ts'
 import { Shards } from './shards.ts'
@@ -14,17 +15,19 @@ const output = new URL('../../../../test-output/', import.meta.url)
 const PATIENCE = { timeout: 20_000 }
 
 let browser: Browser
-const shards = new Shards()
+let shards: Shards
 
-beforeAll(async () => {
-  mkdirSync(output, { recursive: true })
-  browser = await launchChromium()
-})
-
-afterAll(async () => {
-  await browser?.close()
-  await shards.end()
-})
+shareUntilFailure(
+  async () => {
+    mkdirSync(output, { recursive: true })
+    shards = new Shards()
+    browser = await launchChromium()
+  },
+  async () => {
+    await browser?.close()
+    await shards.end()
+  },
+)
 
 function rows(page: Page, table: string): Promise<string[]> {
   return page.locator(`#${table} tr`).allTextContents()
