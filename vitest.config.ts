@@ -19,6 +19,8 @@ export default defineConfig(({ mode }) => {
   const env = { TICKMESH_PROVE: proves ? 'yes' : 'no' }
   // On a busy machine, a test with real sockets or a browser can run into a time limit. CI tries it once more, and the summary names it.
   const retry = process.env.CI === undefined ? 0 : 1
+  // By default `expect.poll` gives up after a second, which a busy machine can lose at any time.
+  const expect = { poll: { timeout: 10_000 } }
   return {
     test: {
       reporters: ['default', './scripts/tally-reporter.ts'],
@@ -46,6 +48,7 @@ export default defineConfig(({ mode }) => {
             name: 'sockets',
             env,
             retry,
+            expect,
             include: [sockets],
             exclude,
             pool: 'forks',
@@ -62,6 +65,7 @@ export default defineConfig(({ mode }) => {
             name: 'browser',
             env,
             retry,
+            expect,
             include: [browser],
             exclude,
             pool: 'forks',

@@ -2,7 +2,7 @@
 import { request } from 'node:https'
 import { join, type Room } from '@tickmesh/client'
 import { type ServeOptions, type Server, serve } from '@tickmesh/server'
-import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
+import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { findServer } from '../../scripts/servers.mjs'
 import { shareUntilFailure } from '../../scripts/shared-set-up.ts'
 import { eventually } from '../src/shards/eventually.ts'
@@ -139,11 +139,12 @@ async function isReady(port: number): Promise<boolean> {
   return (await get(port, '/boats/readyz')).status === 200
 }
 
-const programs = (['nginx', 'haproxy', 'caddy'] as const).filter((name) => findServer(name) !== undefined)
+const programs = ['nginx', 'haproxy', 'caddy'] as const
 const libraries = ['ws', 'uWebSockets.js'] as const
 const setups = programs.flatMap((program) => libraries.map((library) => ({ program, library })))
 
 describe.each(setups)('behind $program, with $library', ({ program, library }) => {
+  beforeEach(({ skip }) => skip(findServer(program) === undefined, `there is no ${program}`))
   shareUntilFailure(
     async () => {
       service = new Service(program, library, await freePorts(4))

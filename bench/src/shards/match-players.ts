@@ -8,6 +8,7 @@ import type { BotsOrder, BotsReport, SeatTally } from './messages.ts'
 
 /** The bots pause for this long before their inputs are counted, so that those on the way can still arrive. */
 const QUIET_MS = 700
+const MOST_LOOKS = 8
 const JOIN_MS = 90_000
 
 export interface MatchPlayersOptions {
@@ -69,13 +70,19 @@ export class MatchPlayers {
     return answers.flatMap(({ bots }) => bots)
   }
 
-  /** Pauses all bots for a moment, then compares what they sent with what the shards have applied. */
+  /**
+   * Pauses all bots for a moment, then compares what they sent with what the shards have applied. On a busy machine an
+   * input may still be on its way, so it looks again before it counts one as lost.
+   */
   async account(shards: { tallies(): Promise<SeatTally[]> }): Promise<Account> {
     this.#quiet(true)
-    await wait(QUIET_MS)
-    const [bots, seats] = await Promise.all([this.tallies(), shards.tallies()])
-    this.#quiet(false)
-    return accountOf(bots, seats)
+    for (let looks = 1; ; looks++) {
+      await wait(QUIET_MS)
+      const account = accountOf(...(await Promise.all([this.tallies(), shards.tallies()])))
+      if (account.inputsLost + account.unseated > 0 && looks < MOST_LOOKS) continue
+      this.#quiet(false)
+      return account
+    }
   }
 
   async end(): Promise<void> {
