@@ -32,6 +32,11 @@ export const parts: readonly Part[] = [
         'what runs where; when to use fields, attributes, events or messages',
       ),
       page(
+        'guide/choosing-prediction.md',
+        'Choosing what to predict',
+        'which `predict` suits which game: own, near, all or a function',
+      ),
+      page(
         'guide/starters.md',
         'The starters',
         'what each of the four starter games shows, from canvas to React and three.js',

@@ -84,12 +84,16 @@ export interface EntityDefinition<Name extends string, F extends Fields, S exten
  * Which entities a client predicts, so that they react to its inputs without delay. It draws all others slightly in the
  * past. Predicted code can read those, but cannot change them.
  *
- * - `'own'` (default): the entities that the player owns. This is the cheapest, and shots hit what the player saw.
+ * - `'own'` (default without bodies): the entities that the player owns. This is the cheapest, and shots hit what the
+ * player saw.
+ * - `'near'` (default with bodies, and only for them): the client computes everything, as with `'all'`. It draws the
+ * player's own entities and the bodies that it can reach soon in the present, distant bodies in the past, and the others
+ * in between. So a ball answers at once, and does not jump when others kick it. `ctx.seenBy` follows the same rule.
  * - `'all'`: all entities, as if the other players kept holding the same inputs. Collisions between players look right.
  * When another player's input changes, that player slides to the corrected place. `ctx.seenBy` returns the present,
  * because the screen shows it, so shots can miss a player who has just turned. After each snapshot, the client must
- * simulate the whole world again for every tick since, unless its prediction was right. Only in this mode, the game's own
- * `step` also runs on clients.
+ * simulate the whole world again for every tick since, unless its prediction was right. In this mode and with `'near'`,
+ * the game's own `step` also runs on clients.
  * - a function `(entity, seat, world) => boolean`, for example for the own entities and the ball. It must depend on its
  * arguments only, and be fast, because it runs for each entity in each tick. When its answer changes, the entity slides
  * to its new place within a quarter of a second. If several entities without an owner emit events or spawn others,

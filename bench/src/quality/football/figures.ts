@@ -35,13 +35,15 @@ export interface MatchCounts {
   otherJolts: number
   /** For each kick that the server confirmed: in which frame after the press the ball answered. */
   readonly kickFrames: number[]
+  /** For each frame: how far the drawn ball is from the one by which the server would judge a shot, in cm. */
+  readonly hitErrors: number[]
   /** The same counts for the server's ticks, as if they were frames. */
   readonly server: Counts
 }
 
 export function noCounts(): MatchCounts {
   const none = (): Counts => ({ frames: 0, contacts: 0, inside: 0, sudden: 0, jolts: 0, astray: 0 })
-  return { toucher: none(), watcher: none(), ownJolts: 0, otherJolts: 0, kickFrames: [], server: none() }
+  return { toucher: none(), watcher: none(), ownJolts: 0, otherJolts: 0, kickFrames: [], hitErrors: [], server: none() }
 }
 
 type Place = (picture: Picture | undefined) => Point
@@ -52,13 +54,17 @@ const dot = (a: Point, b: Point): number => a.x * b.x + a.y * b.y
 const length = (a: Point): number => Math.sqrt(dot(a, a))
 const distance = (a: Point, b: Point): number => length(minus(a, b))
 
-export function countMatch({ screens, server }: MatchTrace): MatchCounts {
+export function countMatch({ screens, server, judged }: MatchTrace): MatchCounts {
   const counts = noCounts()
   const kickOffs = server.filter((_, at) => isKickOff(server, at)).map(({ tick }) => tick)
   const isPlay = ({ tick }: Picture) => kickOffs.every((at) => Math.abs(tick - at) > WINDOW_TICKS)
   for (const screen of screens) {
     for (const [at, picture] of screen.pictures.entries())
       if (at >= 2 && isPlay(picture)) countFrame(counts, screen, at, picture, around(server, picture.tick))
+    for (const [at, picture] of screen.pictures.entries()) {
+      const ball = judged.get(screen.inputs[at]?.tick ?? -1)?.[screen.seat - 1]
+      if (ball !== undefined && isPlay(picture)) counts.hitErrors.push(distance(ball, picture.ball))
+    }
     counts.kickFrames.push(...kickFrames(screen, server))
   }
   const { pictures = [] } = screens[0] ?? {}
@@ -141,8 +147,10 @@ function isJolt(pictures: readonly Picture[], at: number, place: Place, truth: r
 }
 
 /** Looks at the presses for which the server kicked in the very tick that they were meant for. */
-function kickFrames({ seat, pictures, presses }: ScreenTrace, server: readonly Picture[]): number[] {
-  return presses.flatMap(({ frame, tick }) => {
+function kickFrames({ seat, pictures, inputs }: ScreenTrace, server: readonly Picture[]): number[] {
+  return inputs.flatMap(({ kicks, tick }, frame) => {
+    // Of several pictures before a tick, the last decides its input.
+    if (!kicks || inputs[frame + 1]?.tick === tick) return []
     const at = tick - (server[0]?.tick ?? 0)
     if (server[at]?.resting.includes(seat) !== true || server[at - 1]?.resting.includes(seat) !== false) return []
     const kick = change(server, at + 1, ballOf, 2)

@@ -1,10 +1,10 @@
 /**
  * `npm run bench -- quality --game football` measures how a ball looks with each choice of `predict`, in virtual time.
  *
- *     --grid full           12 network conditions (default), or small: 3
+ *     --grid full           9 network conditions (default), or small: 3
  *     --predict own,near    only these choices; by default own, all and near
- *     --seconds 30          seconds that are measured per condition and choice
- *     --warm-up 3           seconds before that
+ *     --seconds 20          seconds that are measured per condition and choice
+ *     --warm-up 2           seconds before that
  *     --players 6           players in the match
  *
  * --only, --jitter-shape, --seed, --processes, --json and --out work as in `quality`.
@@ -23,12 +23,7 @@ import type { MatchReport, MatchTask } from './worker.ts'
 const WORKER = new URL('./worker.ts', import.meta.url)
 const RTTS = [50, 100, 200]
 const GRIDS: Readonly<Record<string, readonly string[]>> = {
-  full: RTTS.flatMap((rtt) => [
-    `datagram ${rtt} 0 0`,
-    `datagram ${rtt} 10 1`,
-    `datagram ${rtt} 20 2`,
-    `ordered ${rtt} 20 2`,
-  ]),
+  full: RTTS.flatMap((rtt) => [`datagram ${rtt} 0 0`, `datagram ${rtt} 20 2`, `ordered ${rtt} 20 2`]),
   small: RTTS.map((rtt) => `datagram ${rtt} 20 2`),
 }
 
@@ -40,8 +35,8 @@ export async function run(args: readonly string[]): Promise<void> {
     jitterShape: jitterShapeOf(option(args, 'jitter-shape') ?? 'uniform'),
     seed: numberOption(args, 'seed', 1, 1, 1_000_000),
     players: numberOption(args, 'players', 6, 2, 10),
-    warmUpSeconds: numberOption(args, 'warm-up', 3, 1, 600),
-    seconds: numberOption(args, 'seconds', 30, 5, 3600),
+    warmUpSeconds: numberOption(args, 'warm-up', 2, 1, 600),
+    seconds: numberOption(args, 'seconds', 20, 5, 3600),
   }
   const { seed, players, seconds } = settings
   const tasks = conditionsOf(args)
@@ -91,7 +86,7 @@ function conditionsOf(args: readonly string[]): Condition[] {
 
 function show({ cells, totals }: FootballResult): void {
   table([
-    ['network', 'predict', 'inside %', 'jolts', 'sudden', 'astray %', 'player jolts', 'kick', 'next frame %'],
+    ['network', 'predict', 'inside %', 'jolts', 'sudden', 'astray %', 'player jolts', 'kick', 'next frame %', 'hit cm'],
     ...cells.map((cell) => [nameOf(cell), cell.predict, ...columns(cell)]),
     ...totals.map((total) => ['all networks', total.predict, ...columns(total)]),
   ])
@@ -100,6 +95,7 @@ function show({ cells, totals }: FootballResult): void {
   progress("sudden: changes of the ball's step above 5 cm, a minute; jolts: those that the server's ball did not have")
   progress("astray: frames with the ball further than its diameter from the server's path")
   progress('player jolts: the own player / each other one, a minute; kick: frames until the ball answers, median')
+  progress('hit: from the drawn ball to the one of ctx.seenBy on the server, median / 95th percentile')
 }
 
 function columns({ toucher, watcher, server, ...rest }: Figures): string[] {
@@ -111,5 +107,6 @@ function columns({ toucher, watcher, server, ...rest }: Figures): string[] {
     `${rest.ownPlayerJoltsPerMinute} / ${rest.otherPlayerJoltsPerMinute}`,
     String(rest.kickFramesMedian ?? '-'),
     `${rest.kicksInNextFramePct} of ${rest.kicks}`,
+    `${rest.hitErrorMedianCm} / ${rest.hitErrorP95Cm}`,
   ]
 }

@@ -3,7 +3,7 @@
  * clients that draw 60 frames a second. The starter's bots steer them, by what these frames show.
  */
 import type { FrameView, Room } from '@tickmesh/client'
-import { type InputSample, SeededRandom, type ShapeOf } from '@tickmesh/shared'
+import { type InputSample, SeededRandom, type ShapeOf, type StepContext } from '@tickmesh/shared'
 import type { BotPlayer } from 'tickmesh'
 import { bots, game, rules } from '../../../../examples/starters/football/src/server.ts'
 import { type Condition, directionOf, type JitterShape } from '../../lab/conditions.ts'
@@ -42,24 +42,26 @@ export interface Picture {
   readonly resting: readonly number[]
 }
 
-/** A frame after which the player held the kick button. */
-export interface Press {
-  /** The index of the last picture that was drawn before the press. */
-  readonly frame: number
-  /** The tick for which the press is meant. */
+/** What the player did after it had seen a picture. */
+export interface Input {
+  /** The tick for which it is meant. */
   readonly tick: number
+  readonly kicks: boolean
 }
 
 export interface ScreenTrace {
   readonly seat: number
   readonly pictures: Picture[]
-  readonly presses: Press[]
+  /** One for each picture. */
+  readonly inputs: Input[]
 }
 
 export interface MatchTrace {
   readonly screens: readonly ScreenTrace[]
   /** One picture for each tick. It begins before the screens' pictures, and ends after them. */
   readonly server: readonly Picture[]
+  /** For each tick, by seat from seat 1: where `ctx.seenBy` has the ball on the server. */
+  readonly judged: ReadonlyMap<number, readonly Point[]>
 }
 
 /** Predicted pictures are ahead of the server, so it plays on for this long after the last picture. */
@@ -71,8 +73,13 @@ const JOIN_STAGGER_MS = 37
 export async function playMatch(settings: MatchSettings): Promise<MatchTrace> {
   const { condition, predict, seed } = settings
   const server: Picture[] = []
+  const judged = new Map<number, Point[]>()
+  const step = (world: object, ctx: object) => {
+    noteJudged(judged, ctx as StepContext<Football>)
+    game.step?.(world, ctx)
+  }
   const lab = new Lab<Football>({
-    game: { ...game, predict },
+    game: { ...game, predict, step },
     rules: {
       ...rules,
       onTick(room) {
@@ -100,7 +107,16 @@ export async function playMatch(settings: MatchSettings): Promise<MatchTrace> {
   await lab.run(settings.seconds * 1000)
   for (const player of players) player.records = false
   await lab.run(AFTER_MS)
-  return { screens: players.map((player) => player.trace), server }
+  return { screens: players.map((player) => player.trace), server, judged }
+}
+
+/** The game has no shots, so the bench asks in each tick where one would find the ball. */
+function noteJudged(judged: Map<number, Point[]>, ctx: StepContext<Football>): void {
+  if (ctx.predicting) return
+  const balls: Point[] = []
+  for (const player of ctx.world.player)
+    for (const { x, y } of ctx.seenBy(player).world.ball) balls[player.owner - 1] = { x, y }
+  judged.set(ctx.tick, balls)
 }
 
 function pictureOf(world: Pick<FrameView<Football>, 'ball' | 'player'>, tick: number): Picture {
@@ -128,17 +144,17 @@ class Player {
     this.#index = index
     this.#random = new SeededRandom(seed * 100 + index)
     this.#serverTick = serverTick
-    this.trace = { seat: index + 1, pictures: [], presses: [] }
+    this.trace = { seat: index + 1, pictures: [], inputs: [] }
   }
 
   play(room: Room<Football>): void {
-    const { pictures, presses } = this.trace
+    const { pictures, inputs } = this.trace
     room.onFrame((view) => {
       if (this.records) pictures.push(pictureOf(view, this.#serverTick()))
       const input = bots.play(this.#bot(room, view)) ?? {}
       if (input.kick) this.#releaseTick = room.tick + PRESS_TICKS
       this.held = { ...input, kick: room.tick < this.#releaseTick }
-      if (this.records && this.held.kick) presses.push({ frame: pictures.length - 1, tick: room.tick + 1 })
+      if (this.records) inputs.push({ tick: room.tick + 1, kicks: this.held.kick === true })
     })
   }
 

@@ -1,5 +1,5 @@
 /** The result of the football bench: the counts of matches as shares and rates. */
-import { median, round, sum } from '../../figures.ts'
+import { median, percentile, round, sum } from '../../figures.ts'
 import type { Condition } from '../../lab/conditions.ts'
 import type { Counts, MatchCounts } from './figures.ts'
 import type { Choice } from './match.ts'
@@ -25,6 +25,8 @@ export interface Figures {
   /** Null if there was no kick. */
   readonly kickFramesMedian: number | null
   readonly kicksInNextFramePct: number
+  readonly hitErrorMedianCm: number
+  readonly hitErrorP95Cm: number
 }
 
 export interface FootballResult {
@@ -45,6 +47,7 @@ const perMinute = (count: number, frames: number) => round((FRAMES_PER_MINUTE * 
 export function figuresOf(matches: readonly MatchCounts[], players: number): Figures {
   const frames = sum(matches.map(({ toucher, watcher }) => toucher.frames + watcher.frames))
   const kicks = matches.flatMap(({ kickFrames }) => kickFrames)
+  const hitErrors = matches.flatMap((match) => match.hitErrors)
   return {
     toucher: roleFigures(matches.map(({ toucher }) => toucher)),
     watcher: roleFigures(matches.map(({ watcher }) => watcher)),
@@ -54,6 +57,8 @@ export function figuresOf(matches: readonly MatchCounts[], players: number): Fig
     kicks: kicks.length,
     kickFramesMedian: kicks.length === 0 ? null : median(kicks),
     kicksInNextFramePct: percent(kicks.filter((frames) => frames === 1).length, kicks.length),
+    hitErrorMedianCm: round(median(hitErrors), 1),
+    hitErrorP95Cm: round(percentile(hitErrors, 0.95), 1),
   }
 }
 

@@ -1,89 +1,148 @@
 /**
- * Offsets and different moments can draw a player's body inside another body. This pushes the two apart on the screen,
- * until they are as far apart as they really are, or no longer touch.
+ * Offsets and different moments can draw a player's body inside another body. This keeps the two apart on the screen:
+ * round ones until they only touch, and others until their centres are as far apart as they really are.
  *
  * The body whose place is less certain gives way. The player's own bodies never do. Those of other players give way to
  * everything, because their inputs are guessed, and because all eyes follow the ball.
  */
 import { groupsMeet } from '../groups.ts'
-import { groupsOf } from '../model.ts'
+import { type BodyType, groupsOf } from '../model.ts'
 import { type Bodies, Point } from './bodies.ts'
-import type { ShownBody } from './shown-body.ts'
+import type { FrameTimes } from './frame-times.ts'
+import { type ShownBody, SOFT } from './shown-body.ts'
 import type { Timeline } from './timeline.ts'
 
 /** Two bodies are next to each other within this many times the distance at which they touch. */
-const NEXT_TO = 2
+const NEXT_TO = 2.5
+/** A body brakes a little softer than it may, so that it can still follow a player who moves. */
+const BRAKING = 0.7 * SOFT
+/** Bodies that press on each other overlap a little. Up to this part of their radii, they are drawn as they are. */
+const SLACK = 0.02
+const STILL = new Point()
 
 export class GiveWay {
   readonly #timeline: Timeline
+  readonly #times: FrameTimes
   readonly #realA = new Point()
   readonly #realB = new Point()
   readonly #way = new Point()
+  readonly #speed = new Point()
 
-  constructor(timeline: Timeline) {
+  constructor(timeline: Timeline, times: FrameTimes) {
     this.#timeline = timeline
+    this.#times = times
+  }
+
+  /** Call this before bodies are softened. Notes which are next to a player, and brakes those that would hit the own. */
+  foresee({ all, count }: Bodies<ShownBody>, seat: number, ints: Int32Array): void {
+    for (let n = 0; n < count; n++) (all[n] as ShownBody).isAtPlayer = (all[n] as ShownBody).owner !== 0
+    for (let n = 0; n < count; n++) {
+      const player = all[n] as ShownBody
+      if (player.owner === 0) continue
+      for (let m = 0; m < count; m++) {
+        const body = all[m] as ShownBody
+        if (body.owner === player.owner || !areNextTo(player, body)) continue
+        body.isAtPlayer = true
+        if (player.owner === seat && collide(player, body, ints)) this.#brake(player, body, ints)
+      }
+    }
   }
 
   /** `ints` is the drawn world. A later push may undo an earlier one, so those that matter most come last. */
-  separate(bodies: Bodies<ShownBody>, seat: number, ints: Int32Array): void {
-    const { all, count } = bodies
-    for (let n = 0; n < count; n++) (all[n] as ShownBody).isContested = false
+  separate({ all, count }: Bodies<ShownBody>, seat: number, ints: Int32Array): void {
     for (let n = 0; n < count; n++) {
       const own = all[n] as ShownBody
       if (own.owner !== seat) continue
       for (let m = 0; m < count; m++)
-        if ((all[m] as ShownBody).owner !== seat) this.#part(own, all[m] as ShownBody, ints)
+        if ((all[m] as ShownBody).owner !== seat) this.#push(own, all[m] as ShownBody, ints)
     }
     for (let n = 0; n < count; n++) {
       const other = all[n] as ShownBody
       if (other.owner === seat || other.owner === 0) continue
-      other.isContested = true
       for (let m = 0; m < n; m++) {
         const earlier = all[m] as ShownBody
-        if (earlier.owner !== 0 && earlier.owner !== other.owner) this.#part(earlier, other, ints)
+        if (earlier.owner !== 0 && earlier.owner !== other.owner) this.#push(earlier, other, ints)
       }
-      for (let m = 0; m < count; m++) {
-        const thing = all[m] as ShownBody
-        if (thing.owner === 0 && this.#part(thing, other, ints)) thing.isContested = true
-      }
+      for (let m = 0; m < count; m++)
+        if ((all[m] as ShownBody).owner === 0) this.#push(all[m] as ShownBody, other, ints)
     }
   }
 
-  /** Pushes `b` away from `a`, if need be. Returns true if they are next to each other. */
-  #part(a: ShownBody, b: ShownBody, ints: Int32Array): boolean {
-    const far = NEXT_TO * (a.of.radius + b.of.radius)
-    const x = b.place.x - a.place.x
-    const y = b.place.y - a.place.y
-    const z = b.place.z - a.place.z
-    if (x * x + y * y + z * z > far * far || a.row < 0 || b.row < 0 || !a.of.pushes || !b.of.pushes) return false
-    if (groupsMeet(groupsOf(a.of.body, ints, a.row), groupsOf(b.of.body, ints, b.row))) this.#push(a, b, ints)
-    return true
+  /** A ball that is drawn away from its place must not bounce off `own`, which it really misses. It slows down in time. */
+  #brake(own: ShownBody, b: ShownBody, ints: Int32Array): void {
+    const { seconds, runs } = this.#times
+    if (!runs || !own.of.body.isRound || !b.of.body.isRound || !own.hasSpeed || !b.hasSpeed || !b.isAway) return
+    const lastX = b.lastPlace.x - own.lastPlace.x
+    const lastY = b.lastPlace.y - own.lastPlace.y
+    const lastZ = b.lastPlace.z - own.lastPlace.z
+    const last = Math.sqrt(lastX * lastX + lastY * lastY + lastZ * lastZ)
+    const x = b.place.x - own.place.x
+    const y = b.place.y - own.place.y
+    const z = b.place.z - own.place.z
+    const distance = Math.sqrt(x * x + y * y + z * z)
+    // The longest step from which it can stop within the gap, if each frame's step is shorter by `less`.
+    const less = BRAKING * b.of.radius * seconds * seconds
+    const gap = Math.max(0, last - own.of.radius - b.of.radius)
+    const longest = Math.sqrt((less * less) / 4 + 2 * less * gap) - less / 2
+    if (last - distance <= longest || distance === 0) return
+    const part = (last - longest) / distance - 1
+    this.#way.x = x * part
+    this.#way.y = y * part
+    this.#way.z = z * part
+    this.#speed.x = this.#way.x / seconds
+    this.#speed.y = this.#way.y / seconds
+    this.#speed.z = this.#way.z / seconds
+    b.move(this.#way, this.#speed, ints)
   }
 
+  /** Pushes `b` away from `a`, if need be. */
   #push(a: ShownBody, b: ShownBody, ints: Int32Array): void {
     const radii = a.of.radius + b.of.radius
     const x = b.place.x - a.place.x
     const y = b.place.y - a.place.y
     const z = b.place.z - a.place.z
     const square = x * x + y * y + z * z
-    if (square >= radii * radii || square === 0) return
-    if (a.offsets.isEmpty && b.offsets.isEmpty && a.moment === b.moment) return
-    if (!this.#read(a, a.moment, this.#realA) || !this.#read(b, a.moment, this.#realB)) return
-    const realX = this.#realB.x - this.#realA.x
-    const realY = this.#realB.y - this.#realA.y
-    const realZ = this.#realB.z - this.#realA.z
-    const least = Math.min(radii, Math.sqrt(realX * realX + realY * realY + realZ * realZ))
+    if (square >= radii * radii || square === 0 || !areNextTo(a, b) || !collide(a, b, ints)) return
+    let least = radii * (1 - SLACK)
+    if (!neverOverlap(a.of.body, b.of.body)) {
+      if (a.offsets.isEmpty && b.offsets.isEmpty && a.moment === b.moment) return
+      if (!this.#read(a, a.moment, this.#realA) || !this.#read(b, a.moment, this.#realB)) return
+      const realX = this.#realB.x - this.#realA.x
+      const realY = this.#realB.y - this.#realA.y
+      const realZ = this.#realB.z - this.#realA.z
+      least = Math.min(least, Math.sqrt(realX * realX + realY * realY + realZ * realZ))
+    }
     const part = least / Math.sqrt(square) - 1
     if (part <= 0) return
     this.#way.x = x * part
     this.#way.y = y * part
     this.#way.z = z * part
-    b.push(this.#way, ints)
+    b.move(this.#way, STILL, ints)
   }
 
   #read({ of, id }: ShownBody, moment: number, place: Point): boolean {
-    if (!this.#timeline.sample(of.type, id, moment, this.#timeline.scratch, 0)) return false
-    place.read(of, this.#timeline.scratch, 0)
+    const { scratch } = this.#timeline
+    if (!this.#timeline.sample(of.type, id, moment, scratch, 0)) return false
+    place.read(of, scratch, 0)
     return true
   }
+}
+
+/** True if both are drawn, can push, and are next to each other. */
+function areNextTo(a: ShownBody, b: ShownBody): boolean {
+  const far = NEXT_TO * (a.of.radius + b.of.radius)
+  const x = b.place.x - a.place.x
+  const y = b.place.y - a.place.y
+  const z = b.place.z - a.place.z
+  return x * x + y * y + z * z <= far * far && a.row >= 0 && b.row >= 0 && a.of.pushes && b.of.pushes
+}
+
+/** True if the sum of their radii is the least distance that they should have. Joints may hold bodies inside each other. */
+function neverOverlap(a: BodyType, b: BodyType): boolean {
+  const isPushed = a.kind === 'dynamic' || b.kind === 'dynamic'
+  return isPushed && a.isRound && b.isRound && a.joints.length + b.joints.length === 0
+}
+
+function collide(a: ShownBody, b: ShownBody, ints: Int32Array): boolean {
+  return groupsMeet(groupsOf(a.of.body, ints, a.row), groupsOf(b.of.body, ints, b.row))
 }

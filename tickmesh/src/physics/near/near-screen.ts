@@ -43,7 +43,7 @@ export class NearScreen implements NearDrawing {
     this.#bodies = new Bodies(types, (of) => new ShownBody(of))
     this.#reach = new Reach(game.tickRate)
     this.#timeline = new Timeline(game.worldInts)
-    this.#giveWay = new GiveWay(this.#timeline)
+    this.#giveWay = new GiveWay(this.#timeline, this.#times)
   }
 
   draw(world: World, frame: NearFrame, next: Int32Array): void {
@@ -54,6 +54,7 @@ export class NearScreen implements NearDrawing {
     bodies.list(this.#timeline, times.past, times.known, times.present, this.#isAhead)
     this.#reach.choose(bodies, this.#seat, times.present - times.past)
     for (let n = 0; n < bodies.tables.length; n++) this.#drawTable(bodies.tables[n] as BodyTable<ShownBody>, world.ints)
+    this.#giveWay.foresee(bodies, this.#seat, world.ints)
     for (let n = 0; n < bodies.count; n++) {
       const body = bodies.all[n] as ShownBody
       if (body.owner === this.#seat || body.row < 0) continue

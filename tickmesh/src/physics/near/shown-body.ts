@@ -13,9 +13,8 @@ const MOST_CHANGE = 9
 /** A body that is shown one tick too early or too late makes up for it at this many ticks a second. */
 const CATCH_UP = 20
 /** A change of speed that may be wrong is spread over frames: at most this many radii a second, in a second. */
-const SOFT = 1200
+export const SOFT = 1200
 
-const STILL = new Point()
 const way = new Point()
 const speed = new Point()
 
@@ -30,17 +29,19 @@ export class ShownBody extends Body {
   /** Where it is drawn. */
   readonly place = new Point()
   readonly offsets: Offsets
-  /** True if the last frame drew another player next to it. What the prediction says about it is then a guess. */
-  isContested = false
+  /** True if it is a player's, or next to one. What the prediction says about it then depends on guessed inputs. */
+  isAtPlayer = false
+  /** Where the last frame drew it. */
+  readonly lastPlace = new Point()
   /** Where on the timeline it is shown, as in `wanted`. */
   #share = 0
   /** How much faster than the player's its time runs. */
   #haste = 0
   #teleports = 0
   readonly #anchor: Anchor
-  /** Where the timeline has it, where the last frame drew it, and how fast it moved there. */
-  readonly #real = new Point()
-  readonly #lastPlace = new Point()
+  /** How far its offsets draw it from its place on the timeline. */
+  #away = 0
+  /** How fast it moved in the last frame. */
   readonly #lastSpeed = new Point()
   /** In how many frames in a row it was drawn, up to 2. */
   #frames = 0
@@ -49,6 +50,15 @@ export class ShownBody extends Body {
     super(of)
     this.offsets = new Offsets(of)
     this.#anchor = new Anchor(of)
+  }
+
+  get isAway(): boolean {
+    return this.#away > this.of.radius
+  }
+
+  /** True if it was drawn in the last two frames, so that `lastPlace` and its speed are known. */
+  get hasSpeed(): boolean {
+    return this.#frames === 2
   }
 
   /** Chooses the body's moment for a new frame. */
@@ -63,7 +73,6 @@ export class ShownBody extends Body {
 
   #start(): void {
     this.isNew = false
-    this.isContested = false
     this.#share = this.wanted
     this.#haste = 0
     this.tick = -1
@@ -105,33 +114,33 @@ export class ShownBody extends Body {
       this.offsets.drop()
     }
     this.#teleports = teleports
-    this.#real.read(of, ints, row)
+    place.read(of, ints, row)
+    const { x, y, z } = place
     this.offsets.apply(times, ints, row)
     place.read(of, ints, row)
+    this.#away = Math.sqrt(
+      (place.x - x) * (place.x - x) + (place.y - y) * (place.y - y) + (place.z - z) * (place.z - z),
+    )
     return true
   }
 
   /**
-   * Spreads a sudden change of speed over a few frames, if it may not be real: the bounce off a player whose inputs are
-   * guessed, or any change while the body is drawn away from its place. A real bounce shows at once, but not harder
+   * Spreads a sudden change of speed over a few frames, if it may not be real: a predicted touch of a
+   * player, or any change while the body is drawn away from its place. A real bounce shows at once, but not harder
    * because the body's time runs faster.
    */
   soften(times: FrameTimes, ints: Int32Array): void {
-    if (this.#frames < 2 || !times.runs) return
+    if (!this.hasSpeed || !times.runs) return
     const { place, of } = this
     const { seconds } = times
-    const x = (place.x - this.#lastPlace.x) / seconds - this.#lastSpeed.x
-    const y = (place.y - this.#lastPlace.y) / seconds - this.#lastSpeed.y
-    const z = (place.z - this.#lastPlace.z) / seconds - this.#lastSpeed.z
+    const x = (place.x - this.lastPlace.x) / seconds - this.#lastSpeed.x
+    const y = (place.y - this.lastPlace.y) / seconds - this.#lastSpeed.y
+    const z = (place.z - this.lastPlace.z) / seconds - this.#lastSpeed.z
     const change = Math.sqrt(x * x + y * y + z * z)
     if (change <= SOFT * of.radius * seconds) return
-    const awayX = place.x - this.#real.x
-    const awayY = place.y - this.#real.y
-    const awayZ = place.z - this.#real.z
-    const away = Math.sqrt(awayX * awayX + awayY * awayY + awayZ * awayZ)
     // Far from its place, a small body needs more than `SOFT` to get back.
-    let most = Math.max(SOFT * of.radius, (SPRING * SPRING * away) / 3) * seconds
-    const isGuess = away > of.radius || (this.isContested && this.moment > times.known)
+    let most = Math.max(SOFT * of.radius, (SPRING * SPRING * this.#away) / 3) * seconds
+    const isGuess = this.isAway || (this.isAtPlayer && this.moment > times.known)
     if (!isGuess) most += change / (1 + Math.max(0, this.#haste))
     if (change <= most) return
     const part = most / change - 1
@@ -141,20 +150,19 @@ export class ShownBody extends Body {
     way.x = speed.x * seconds
     way.y = speed.y * seconds
     way.z = speed.z * seconds
-    this.offsets.move(way, speed, ints, this.row)
-    place.read(of, ints, this.row)
+    this.move(way, speed, ints)
   }
 
-  /** Draws the body further along by `way`. It comes back as after a correction. */
-  push(by: Point, ints: Int32Array): void {
-    this.offsets.move(by, STILL, ints, this.row)
+  /** Draws the body further along by `by`, and `faster`. It comes back as after a correction. */
+  move(by: Point, faster: Point, ints: Int32Array): void {
+    this.offsets.move(by, faster, ints, this.row)
     this.place.read(this.of, ints, this.row)
   }
 
   /** Call this when the frame is finished. */
   remember({ seconds, runs }: FrameTimes): void {
     const { place } = this
-    const last = this.#lastPlace
+    const last = this.lastPlace
     if (runs) {
       this.#lastSpeed.x = (place.x - last.x) / seconds
       this.#lastSpeed.y = (place.y - last.y) / seconds
