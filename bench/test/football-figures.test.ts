@@ -16,7 +16,6 @@ function count(drawn: (tick: number) => number, real = kicked) {
       (_, tick): Picture => ({
         tick,
         ball: { x: ballAt(tick), y: 0 },
-        flies: false,
         players: [{ x: 0, y: 0 }],
         resting: tick >= KICK_TICK ? [1] : [],
       }),

@@ -111,9 +111,9 @@ function countFrame(
   }
 }
 
-function countContact(counts: Counts, { ball, flies }: Picture, player: Point): void {
+function countContact(counts: Counts, { ball }: Picture, player: Point): void {
   const gap = distance(player, ball) - TOUCH
-  if (flies || gap > TENTH) return
+  if (gap > TENTH) return
   counts.contacts++
   if (gap < -TENTH) counts.inside++
 }

@@ -34,8 +34,6 @@ export interface Picture {
   /** The server's tick at the time of the picture. */
   readonly tick: number
   readonly ball: Point
-  /** True while the ball flies over the players. */
-  readonly flies: boolean
   /** By seat, from seat 1. */
   readonly players: readonly Point[]
   /** The seats of the players that cannot kick, because they have just kicked. */
@@ -125,7 +123,6 @@ function pictureOf(world: Pick<FrameView<Football>, 'ball' | 'player'>, tick: nu
   return {
     tick,
     ball: { x: ball.x, y: ball.y },
-    flies: ball.air > 0,
     players: players.map(({ x, y }) => ({ x, y })),
     resting: players.filter(({ rest }) => rest > 0).map(({ owner }) => owner),
   }
