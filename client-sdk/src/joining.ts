@@ -84,7 +84,7 @@ export function helloOf<S extends Shape>(
   const { options: data, spectate, ticket, auth, created, script } = options
   // A ticket names its room, so the hello message can leave it out.
   const room = before?.room ?? options.room ?? (ticket === undefined ? 'main' : undefined)
-  const { id, schemaHash } = game
+  const { id, schemaHash, build } = game
   const about = {
     t: 'hello',
     protocol: PROTOCOL_VERSION,
@@ -92,6 +92,7 @@ export function helloOf<S extends Shape>(
     schema: schemaHash >>> 0,
     countsWarnings: true,
     takesPriors: true,
+    ...(build && { build }),
     ...(script === undefined ? {} : { script }),
   }
   const { epoch } = where ?? {}

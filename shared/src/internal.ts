@@ -43,6 +43,7 @@ export type {
   ReadonlyEntityView,
 } from './game/shape.ts'
 export type { UntypedDefinition, UntypedEntity } from './game/untyped-definition.ts'
+export { MAX_BUILD_NAME, versionsFit, versionText } from './game/version.ts'
 export { crc32 } from './journal/crc32.ts'
 export {
   headRecord,

@@ -53,6 +53,7 @@ export async function lobbyOver<S extends Shape>(
     const credential = typeof auth === 'function' ? await auth() : auth
     return {
       ...about,
+      ...(game.build && { build: game.build }),
       filter: shown,
       resume,
       ...(name === undefined ? {} : { name }),

@@ -8,6 +8,7 @@ import { MAX_TICKS_PER_SNAPSHOT } from './compiled.ts'
 import type { AnyField, FieldKind } from './field.ts'
 import { type InputDefinition, toLevel } from './input.ts'
 import type { MessageField, UntypedDefinition, UntypedEntity, UntypedRecords } from './untyped-definition.ts'
+import { MAX_BUILD_NAME } from './version.ts'
 
 const MAX_ENTITY_TYPES = 64
 const MAX_RECORDS = 64
@@ -63,13 +64,15 @@ export function checkWorldSize(id: string, worldInts: number): void {
 }
 
 function checkHead(definition: UntypedDefinition, tickRate: number, snapshotRate: number): void {
-  const { id, maxPlayers, predict, inputDelayTicks } = definition
+  const { id, build, maxPlayers, predict, inputDelayTicks } = definition
   if (typeof id !== 'string' || !/^[a-z0-9][a-z0-9-]{0,39}$/.test(id)) {
     throw wrong([
       `the game's id is "${String(id)}", which is not allowed.`,
       'Use a to z, 0 to 9 and "-", 40 characters at most, and no "-" at the start.',
     ])
   }
+  if (build !== undefined && (typeof build !== 'string' || build === '' || build.length > MAX_BUILD_NAME))
+    throw wrong([`${id}.build is "${String(build)}".`, `Give a text of 1 to ${MAX_BUILD_NAME} characters.`])
   checkWhole(`${id}.tickRate`, tickRate, 1, 240)
   checkWhole(`${id}.snapshotRate`, snapshotRate, 1, 240)
   if (tickRate % snapshotRate !== 0) {

@@ -36,6 +36,7 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
   const sharesAll = USES_PHYSICS && physics !== undefined && definition.predict !== 'own'
   const unhashed = {
     id,
+    build: definition.build,
     tickRate,
     snapshotRate,
     ticksPerSnapshot: tickRate / snapshotRate,

@@ -93,6 +93,8 @@ export type PredictRule = 'own' | 'near' | 'all' | ((entity: object, seat: numbe
 
 export interface CompiledGame {
   readonly id: string
+  /** The name of this build, if it has one. Together with `schemaHash`, it is the game's version. */
+  readonly build?: string | undefined
   readonly tickRate: number
   readonly snapshotRate: number
   readonly ticksPerSnapshot: number

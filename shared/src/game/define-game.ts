@@ -119,6 +119,11 @@ export interface GameDefinition<
 > {
   /** A short name that never changes: a to z, 0 to 9 and `-`. Client and server must have the same. */
   readonly id: string
+  /**
+   * Names this version of the steps, in at most 64 characters. A page plays only on servers with the same name.
+   * `tickmesh build` sets one from the game's code, unless you do.
+   */
+  readonly build?: string | undefined
   /** Simulation steps per second, 1 to 240; 60 by default. */
   readonly tickRate?: number
   /** Snapshots per second that the server sends. Must divide `tickRate`. The default is 20, or the next lower divisor. */

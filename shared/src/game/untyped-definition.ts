@@ -21,6 +21,7 @@ export interface UntypedEntity {
 
 export interface UntypedDefinition {
   readonly id: string
+  readonly build?: string | undefined
   readonly tickRate?: number
   readonly snapshotRate?: number
   readonly maxPlayers?: number

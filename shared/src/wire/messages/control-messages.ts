@@ -3,7 +3,9 @@
  * return a new object with the known properties only. Unknown properties are ignored, so that a newer peer can send
  * more.
  */
+
 import type { NetErrorCode } from '../../error.ts'
+import { MAX_BUILD_NAME } from '../../game/version.ts'
 import { isErrorCode } from '../../link/close-codes.ts'
 import { PRIOR_ENTRY_BYTES } from '../snapshots/learned-prior.ts'
 import { type AttributePatch, isAttributePatch } from './attribute-patch.ts'
@@ -72,6 +74,8 @@ export interface HelloMessage {
    * an earlier version.
    */
   readonly script?: string
+  /** The build name of the page's game. A page without one may play on every build of its schema. */
+  readonly build?: string
   /** The `created` of an earlier welcome. Used only if the server has to create the room. */
   readonly created?: PlainObject
 }
@@ -374,7 +378,7 @@ const isGameId = (value: unknown): value is string => typeof value === 'string' 
 
 function parseHello(value: Fields): Parsed<HelloMessage> {
   const { protocol, game, schema, room, create, resume, ticket, auth, options, spectate, epoch } = value
-  const { heard, prepare, countsWarnings, takesPriors, script, created } = value
+  const { heard, prepare, countsWarnings, takesPriors, script, build, created } = value
   if (!isWhole(protocol, 0, 0xffff)) return refuse('hello.protocol must be a whole number from 0 to 65535')
   if (!isGameId(game)) return refuse('hello.game must be 1 to 40 of a-z, 0-9 and "-", and not begin with "-"')
   if (!isWhole(schema, 0, 0xffff_ffff)) return refuse('hello.schema must be a whole number from 0 to 4294967295')
@@ -396,9 +400,11 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
   if (!isOptional(takesPriors, isBoolean)) return refuse('hello.takesPriors must be a boolean')
   if (!isOptional(script, isScript))
     return refuse(`hello.script must be a text of up to ${MAX_SCRIPT_LENGTH} characters`)
+  if (build !== undefined && !isText(build, MAX_BUILD_NAME))
+    return refuse(`hello.build must be a text of up to ${MAX_BUILD_NAME} characters`)
   if (!isOptional(created, isPlainObject)) return refuse('hello.created must be a plain object')
   const optional = given({ room, create, resume, ticket, auth, options, spectate, epoch, heard, prepare })
-  const page = given({ countsWarnings, takesPriors, script, created })
+  const page = given({ countsWarnings, takesPriors, script, build, created })
   return accept({ t: 'hello', protocol, game, schema, ...optional, ...page })
 }
 

@@ -2,6 +2,7 @@
  * The messages between a client and the lobby, which has a connection of its own. The client first sends `lobby`
  * instead of a hello. Requests carry a number `q`, which the answer repeats.
  */
+import { MAX_BUILD_NAME } from '../../game/version.ts'
 import { isRoomId } from './control-messages.ts'
 import { accept, given, isText, isWhole, type Parsed, refuse, refuseType } from './message-checks.ts'
 import { isObject, isPlainKey } from './plain-data.ts'
@@ -33,6 +34,8 @@ export interface LobbyHello {
   readonly protocol: number
   readonly game: string
   readonly schema: number
+  /** The build name of the page's game. */
+  readonly build?: string
   /** A name to show to others, at most 32 characters. */
   readonly name?: string
   readonly auth?: string
@@ -209,10 +212,12 @@ function refuseFilter(filter: unknown): { readonly ok: false; readonly problem: 
 /** Checks only the form. The caller must check the version, the game and the credentials. */
 export function parseLobbyHello(value: unknown): Parsed<LobbyHello> {
   if (!isObject(value) || value.t !== 'lobby') return refuse('it must be a hello to the lobby')
-  const { protocol, game, schema, name, auth, resume } = value
+  const { protocol, game, schema, build, name, auth, resume } = value
   if (!isWhole(protocol, 0, 0xffff)) return refuse('lobby.protocol must be a whole number from 0 to 65535')
   if (!isText(game, 40)) return refuse('lobby.game must be a text of up to 40 characters')
   if (!isWhole(schema, 0, 0xffff_ffff)) return refuse('lobby.schema must be a whole number from 0 to 4294967295')
+  if (build !== undefined && !isText(build, MAX_BUILD_NAME))
+    return refuse(`lobby.build must be a text of up to ${MAX_BUILD_NAME} characters`)
   if (name !== undefined && !isText(name, MAX_LOBBY_NAME))
     return refuse(`lobby.name must be a text of up to ${MAX_LOBBY_NAME} characters`)
   if (auth !== undefined && !isText(auth, 8192)) return refuse('lobby.auth must be a text of up to 8192 characters')
@@ -220,7 +225,7 @@ export function parseLobbyHello(value: unknown): Parsed<LobbyHello> {
     return refuse(`lobby.resume must be a text of up to ${MAX_RESUME_LENGTH} characters`)
   const filter = value.filter === undefined ? {} : parseLobbyFilter(value.filter)
   if (filter === undefined) return refuseFilter(value.filter)
-  return accept({ t: 'lobby', protocol, game, schema, filter, ...given({ name, auth, resume }) })
+  return accept({ t: 'lobby', protocol, game, schema, filter, ...given({ build, name, auth, resume }) })
 }
 
 export function parseLobbyClientMessage(value: unknown): Parsed<LobbyClientMessage> {

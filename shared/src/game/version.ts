@@ -1,0 +1,20 @@
+/**
+ * The version of a game is its schema and its build name. Pages and shards of different versions must not meet: with
+ * other fields they cannot read each other's bytes, and with other steps every prediction goes wrong.
+ */
+import { hashText } from '../wire/bytes/hash.ts'
+
+export const MAX_BUILD_NAME = 64
+const HASH_DIGITS = 8
+
+const hex = (hash: number) => (hash >>> 0).toString(16).padStart(HASH_DIGITS, '0')
+
+/** Writes a version as shards send it to each other: 8 hex digits for the schema, and 8 more if there is a build name. */
+export function versionText(schemaHash: number, build = ''): string {
+  return build === '' ? hex(schemaHash) : hex(schemaHash) + hex(hashText(build))
+}
+
+/** A version without a build name fits every build of its schema. Earlier releases of Tickmesh have no build names. */
+export function versionsFit(a: string, b: string): boolean {
+  return a.startsWith(b) || b.startsWith(a)
+}
