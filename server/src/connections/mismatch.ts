@@ -1,10 +1,10 @@
-/** Checks whether a client was built for this server: protocol version, game and schema must match. */
+/** Checks whether a client was built for this server: protocol version, game, schema and build name must match. */
 import type { CloseReason } from '@tickmesh/shared'
 import { type CompiledGame, type HelloMessage, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 
 /** Returns why client and server cannot play together, or undefined if they can. */
 export function mismatchOf(
-  hello: Pick<HelloMessage, 'protocol' | 'game' | 'schema'>,
+  hello: Pick<HelloMessage, 'protocol' | 'game' | 'schema' | 'build'>,
   game: CompiledGame,
 ): CloseReason | undefined {
   if (hello.protocol !== PROTOCOL_VERSION) {
@@ -22,5 +22,21 @@ export function mismatchOf(
     const message = `the client's schema of "${game.id}" is ${client}, the server's is ${server}. Reload the page, or deploy both from one build.`
     return { code: 'SCHEMA_MISMATCH', message }
   }
+  const { build } = hello
+  if (build && game.build && build !== game.build) {
+    const message = `the client has the build ${JSON.stringify(build)} of "${game.id}", the server "${game.build}". Reload the page, or deploy both from one build.`
+    return { code: 'SCHEMA_MISMATCH', message }
+  }
   return undefined
+}
+
+/**
+ * The refusal for a page of a current version whose room runs another one. A reload would give it the same page again, so
+ * it gets the codes on which clients go on by themselves: as a new player, or to the next room of `overflow`.
+ */
+export function otherVersion({ room = 'main', resume }: Pick<HelloMessage, 'room' | 'resume'>): CloseReason {
+  const problem = `the room "${room}" runs another version of the game than this page.`
+  return resume === undefined
+    ? { code: 'ROOM_FULL', message: `${problem} Join another room, or try again when its match has ended.` }
+    : { code: 'RESUME_REFUSED', message: `${problem} Join again as a new player.` }
 }

@@ -52,18 +52,21 @@ export interface RoomDirectory {
    */
   find(room: string, signal: () => Cancellation, left?: EpochTriple): Found | Promise<Found>
   /**
-   * Creates a room on one of the shards that run the client's build of the game, or finds the room if it exists. `schema`
-   * is that of the client's hello, and `attributes` are for `room.options` of a new room. Rejects with SCHEMA_MISMATCH if
-   * there is no such shard.
+   * Creates a room on one of the shards that run the client's version of the game, or finds the room if it exists. `schema`
+   * and `build` are those of the client's hello, and `attributes` are for `room.options` of a new room. Rejects with
+   * SCHEMA_MISMATCH if no shard of that version takes new rooms.
    */
   create(
     room: string,
     signal: () => Cancellation,
     attributes?: Readonly<Record<string, unknown>>,
     schema?: number,
+    build?: string,
   ): Found | Promise<Found>
-  /** Whether another shard runs the build of the game with this schema. */
-  hasBuild?(schema: number): boolean
+  /** Whether another shard runs the version of the game with this schema and build name, or may do so. */
+  hasBuild?(schema: number, build?: string): boolean
+  /** Whether a shard that takes new rooms runs that version. A page of it would then get the same version by a reload. */
+  isCurrent?(schema: number, build?: string): boolean
   /** Where new players may go while this shard stops. Undefined if no other shard takes them. */
   otherShard?(): OtherShard | undefined
   /** Proxies a client to the shard that runs its room. Returns undefined if the client should connect there itself. */

@@ -72,6 +72,13 @@ export class Bots implements BotDoor {
     return people
   }
 
+  /** How many seats people have, or have reserved. */
+  get seatsOfPeople(): number {
+    let taken = 0
+    for (const { seats } of this.runner.rooms.values()) taken += seats.free.takenByPeople
+    return taken
+  }
+
   /** Removes all bots, and lets no more in. Call this when the server begins to stop. */
   sendAway(): void {
     this.areSentAway = true

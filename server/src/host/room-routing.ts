@@ -92,7 +92,7 @@ export class RoomRouting {
     opening.askers++
     try {
       const attributes = this.hasLobby ? madeWith(hello.created) : undefined
-      const found = await this.directory.create(room, signal, attributes, hello.schema)
+      const found = await this.directory.create(room, signal, attributes, hello.schema, hello.build)
       opening.isMade ||= found.kind === 'here' || found.kind === 'there'
       return found
     } finally {

@@ -53,8 +53,13 @@ export class RoomRunner {
   readonly stalls = new StallWatch()
   /** How many rooms were opened or restored, and the counters of those that have ended or moved away. */
   readonly totals = { rooms: 0, play: noPlayCounts() }
-  /** While it is `draining`, there are no new rooms and players, but those who lost their connection may come back. */
-  state: 'open' | 'draining' | 'stopped' = 'open'
+  /**
+   * While it is `draining`, there are no new rooms and players, but those who lost their connection may come back. While it
+   * is `outdated`, there are no new rooms either, but new players may join the others.
+   */
+  state: 'open' | 'draining' | 'outdated' | 'stopped' = 'open'
+  /** When an outdated server stops. */
+  private stopsAtMs = 0
   private readonly parts: RunnerParts
   private readonly options: HostOptions
   private readonly maxRooms: number
@@ -101,14 +106,25 @@ export class RoomRunner {
 
   /** Throws NOT_READY if another shard takes the client, or else SERVER_STOPPING. `isNew` is false for returning players. */
   refuseIfStopping(isNew: boolean): void {
-    if (this.state === 'open' || (this.state === 'draining' && !isNew)) return
+    if (this.state === 'stopped' || (this.state === 'draining' && isNew)) this.refuseAsStopping()
+  }
+
+  /** See `RoomHost.playOn`. */
+  playOn(ms: number): void {
+    if (this.state !== 'open') return
+    this.state = 'outdated'
+    this.stopsAtMs = this.options.timer.nowMs() + ms
+    for (const { news } of this.rooms.values()) news.versionEnds(this.stopsAtMs)
+  }
+
+  private refuseAsStopping(): never {
     if (this.options.directory?.otherShard?.() !== undefined)
       throw new NetError('NOT_READY', 'this shard is stopping.', 'Try again in a second. Another shard lets you in.')
     throw new NetError('SERVER_STOPPING', 'the server is stopping.', 'Join another server, or try again in a minute.')
   }
 
   openRoom(id: string, cluster?: Partial<ClusterRoom>): ServerRoom {
-    this.refuseIfStopping(true)
+    if (this.state !== 'open') this.refuseAsStopping()
     const { loop, maxRooms, parts } = this
     const { game, entropy } = parts
     if (this.rooms.size >= maxRooms && !this.endAwaitedRoom()) {
@@ -167,11 +183,17 @@ export class RoomRunner {
     this.rooms.set(room.id, room)
     this.forRules.set(room.id, room.forRules)
     this.totals.rooms++
+    if (this.state === 'outdated') room.news.versionEnds(this.stopsAtMs)
   }
 
   /** Opens a standby's copy of another shard's room, or throws an error that says why it cannot be read. */
   openReplica(keyframe: Keyframe): RoomReplica {
-    return new RoomReplica(this.parts.game, keyframe, this.options.timer)
+    const { game } = this.parts
+    const replica = new RoomReplica(game, keyframe, this.options.timer)
+    const { buildName } = replica.head
+    if (!buildName || !game.build || buildName === game.build) return replica
+    const problem = `the room runs the build "${buildName}", but this shard runs "${game.build}".`
+    throw new NetError('SCHEMA_MISMATCH', problem, 'Run the same version of the game on both shards.')
   }
 
   /**

@@ -25,7 +25,7 @@ import { CheckTimeout } from '../connections/authentication.ts'
 import type { Grant } from '../connections/grant.ts'
 import type { Limits } from '../connections/limits.ts'
 import { ConnectionAllowance } from '../connections/message-allowance.ts'
-import { mismatchOf } from '../connections/mismatch.ts'
+import { mismatchOf, otherVersion } from '../connections/mismatch.ts'
 import type { Elsewhere, OtherShard, ProxyConnection, RoomDirectory } from '../connections/room-directory.ts'
 import { TokenBucket } from '../connections/token-bucket.ts'
 import { failureLine } from '../log/failure-line.ts'
@@ -455,15 +455,17 @@ export class Session implements LinkReceiver, InputReader {
   }
 
   /**
-   * Returns why the client cannot play here. `orElsewhere`: another shard may run the client's build of the game, so
-   * that pages can use any shard during a deployment.
+   * Returns why the client cannot play here. `orElsewhere`: another shard may run the client's version of the game, so
+   * that pages can use any shard during a release.
    */
   private mismatchOf(hello: HelloMessage | LobbyHello, orElsewhere: boolean): CloseReason | undefined {
     const { game, directory } = this.host
     const mismatch = mismatchOf(hello, game)
-    const isElsewhere =
-      orElsewhere && mismatch?.code === 'SCHEMA_MISMATCH' && directory?.hasBuild?.(hello.schema) === true
-    return isElsewhere ? undefined : mismatch
+    if (mismatch?.code !== 'SCHEMA_MISMATCH') return mismatch
+    if (orElsewhere) return directory?.hasBuild?.(hello.schema, hello.build) === true ? undefined : mismatch
+    return hello.t === 'hello' && directory?.isCurrent?.(hello.schema, hello.build) === true
+      ? otherVersion(hello)
+      : mismatch
   }
 
   private enter(hello: HelloMessage, grant: Grant): void {

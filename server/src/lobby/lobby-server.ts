@@ -1,9 +1,9 @@
 /** Serves the clients that opened the lobby on this shard: lists of rooms and people, chat, parties and matchmaking. */
 import type { LobbyPerson } from '@tickmesh/shared'
 import type { Link, LobbyHello } from '@tickmesh/shared/internal'
+import { versionText } from '@tickmesh/shared/internal'
 import { AWAY } from '../cluster/lobby/listing.ts'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
-import { schemaText } from '../cluster/ownership/builds.ts'
 import type { LobbyConnection } from '../host/lobby-door.ts'
 import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
@@ -73,7 +73,7 @@ export class LobbyServer implements LobbyClientHost {
     const resume = isBack ? (hello.resume ?? '') : drawVisitorSecret(this.options.entropy)
     const id = visitorIdOf(resume)
     const name = hello.name?.trim() || `guest-${id.slice(-4)}`
-    const schema = schemaText(hello.schema)
+    const schema = versionText(hello.schema, hello.build)
     const returns = hello.resume !== undefined
     // Clients of earlier releases need a URL. They send no `resume`.
     const hidesUrls = returns && this.options.hidesUrls === true

@@ -22,15 +22,17 @@ export interface OpsOptions {
   readonly metrics?: boolean | { readonly token?: string }
 }
 
+type OperatedShard = Pick<ClusterServer, 'figures' | 'moveAway' | 'drain' | 'isLastOfVersion' | 'keepsRooms'>
+
 export interface OperatedServer {
-  readonly host: Pick<RoomHost, 'stats' | 'counts' | 'bots' | 'drain'>
+  readonly host: Pick<RoomHost, 'stats' | 'counts' | 'bots' | 'drain' | 'playOn'>
   /** Counts refused connections and requests since the start, by reason. */
   readonly guard: { readonly counts: { readonly refused: Readonly<Record<string, number>> } }
   readonly maxConnections: number
   /** Log lines since the start, by level. */
   readonly lines?: LineCounts
   /** Undefined on a server that is not part of a cluster. */
-  readonly cluster?: Pick<ClusterServer, 'figures' | 'moveAway' | 'drain'> | undefined
+  readonly cluster?: OperatedShard | undefined
   /** Undefined unless Agones runs this server. */
   readonly agones?: Pick<Agones, 'start' | 'stop'> | undefined
   /** Logs from now on when the process stands still. Returns a function that ends that. */
@@ -98,7 +100,7 @@ export class Operations {
     if (this.closing !== undefined) return this.closing
     this.phase = 'draining'
     const endMs = performance.now() + timeoutMs
-    if (cluster !== undefined) {
+    if (cluster !== undefined && !cluster.keepsRooms) {
       const message = 'this shard is stopping and moves its rooms to other shards.'
       this.log({ level: 'info', event: 'draining', message })
       host.bots.sendAway()
@@ -106,7 +108,8 @@ export class Operations {
       if (this.closing !== undefined) return this.closing
     }
     const leftMs = Math.max(0, Math.round(endMs - performance.now()))
-    if (cluster === undefined || host.stats.rooms > 0) await this.sendAway(leftMs)
+    if (cluster?.isLastOfVersion === true) await this.playOn(cluster, leftMs)
+    else if (cluster === undefined || host.stats.rooms > 0) await this.sendAway(leftMs)
     return this.close(Math.max(0, endMs - performance.now()))
   }
 
@@ -118,8 +121,27 @@ export class Operations {
     log({ level: 'info', event: 'draining', message })
     host.drain(timeoutMs)
     cluster?.drain()
+    await this.waitWhile(() => host.stats.players > 0, timeoutMs)
+  }
+
+  /** Lets the matches on the last shard of a version end, which may take `timeoutMs`. Pages of it may still join them. */
+  private async playOn(cluster: OperatedShard, timeoutMs: number): Promise<void> {
+    const { host } = this.server
+    const isInUse = (): boolean => host.bots.seatsOfPeople > 0
+    host.playOn(timeoutMs)
+    cluster.drain(true)
+    if (!isInUse()) return
+    const told = `${playersWere(host.bots.people)} told that there is a new version`
+    const message = `this is the last shard of its version, so its matches play on for up to ${timeoutMs} ms; ${told}.`
+    this.log({ level: 'info', event: 'draining', message })
+    await this.waitWhile(isInUse, timeoutMs)
+  }
+
+  private async waitWhile(isInUse: () => boolean, timeoutMs: number): Promise<void> {
+    const { log } = this
+    const { host } = this.server
     const untilMs = performance.now() + timeoutMs
-    while (this.closing === undefined && host.stats.players > 0 && performance.now() < untilMs) {
+    while (this.closing === undefined && isInUse() && performance.now() < untilMs) {
       await new Promise((resolve) => setTimeout(resolve, Math.min(LOOK_EVERY_MS, timeoutMs)))
     }
     const left = host.bots.people

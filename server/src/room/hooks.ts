@@ -38,9 +38,9 @@ export class Hooks {
     }
   }
 
-  onDrain(ms: number): void {
+  onDrain(ms: number, newVersion: boolean): void {
     try {
-      const result = this.rules.onDrain?.(this.room, ms)
+      const result = this.rules.onDrain?.(this.room, ms, { newVersion })
       if (isThenable(result)) this.watch(result, 'onDrain')
     } catch (error) {
       this.checks.caught('onDrain', error)

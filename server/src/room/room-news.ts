@@ -34,6 +34,8 @@ export class RoomNews {
   private readonly options: RoomOptions
   /** In how many ms the server stops, if the game has not been told yet. The next tick does that. */
   stopsInMs: number | undefined
+  /** Set if the server stops because there is a new version: when it stops, and which players know. */
+  newVersion: { readonly stopsAtMs: number; readonly told: WeakSet<ServerPlayer> } | undefined
   /** Address of the shard to which the room is about to move; empty if it stays here. */
   movesTo = ''
 
@@ -72,7 +74,12 @@ export class RoomNews {
       }),
     }
     const moving = this.movesTo === '' ? [] : [packToClient({ t: 'moving', url: this.movesTo })]
-    connection.greet(packToClient(welcome), [...roster.more, ...moving], back?.heard, keeps)
+    connection.greet(
+      packToClient(welcome),
+      [...roster.more, ...moving, ...this.newVersionFor(player)],
+      back?.heard,
+      keeps,
+    )
   }
 
   standbyChanged(): void {
@@ -102,6 +109,31 @@ export class RoomNews {
     for (const { connection } of this.parts.players)
       connection.isOpen ? connection.sendNow(bytes) : connection.sendLater(bytes)
     this.parts.feed?.send(bytes)
+  }
+
+  /** Like `serverStops`, for a match that plays on while there is a new version. Players who come later learn it, too. */
+  versionEnds(stopsAtMs: number): void {
+    this.newVersion = { stopsAtMs, told: new WeakSet() }
+    const notice = this.stopping(stopsAtMs)
+    this.stopsInMs = notice.ms
+    for (const player of this.parts.players) {
+      if (!player.seated || !player.connection.isOpen) continue
+      for (const bytes of this.newVersionFor(player)) player.connection.sendNow(bytes)
+    }
+    this.parts.feed?.sendNow(notice)
+  }
+
+  /** Returns the notice about a new version, unless there is none, or the player has got it. */
+  private newVersionFor(player: ServerPlayer): Uint8Array[] {
+    const { newVersion } = this
+    if (newVersion === undefined || newVersion.told.has(player)) return []
+    newVersion.told.add(player)
+    return [packToClient(this.stopping(newVersion.stopsAtMs))]
+  }
+
+  private stopping(atMs: number) {
+    const ms = Math.max(0, Math.round(atMs - this.parts.time.nowMs()))
+    return { t: 'notice', kind: 'stopping', ms, newVersion: true }
   }
 
   private tellPlayers(message: object): void {

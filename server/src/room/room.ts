@@ -229,7 +229,7 @@ export class ServerRoom implements TickedRoom {
 
   private reportDrain(): void {
     const { news } = this
-    if (news.stopsInMs !== undefined) this.hooks.onDrain(news.stopsInMs)
+    if (news.stopsInMs !== undefined) this.hooks.onDrain(news.stopsInMs, news.newVersion !== undefined)
     news.stopsInMs = undefined
   }
 

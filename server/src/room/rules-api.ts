@@ -399,8 +399,11 @@ export type Rules<S extends Shape = Shape> = {
   /**
    * The server is going to stop. Its bots have left, no new players can join, and all rooms end after `ms`. Players'
    * pages learn it by `room.onNotice`. You can finish the match earlier and call `room.close()`.
+   *
+   * If `why.newVersion` is true, this is the last shard of its version, and other shards run a new one. Pages of this version
+   * can then still join. Close the room between two rounds, and its players get the new version.
    */
-  onDrain?(room: Room<S>, ms: number): unknown
+  onDrain?(room: Room<S>, ms: number, why: { readonly newVersion: boolean }): unknown
   /** Runs in each tick, before the steps. */
   onTick?(room: Room<S>): unknown
   /**

@@ -13,7 +13,7 @@ export interface UntypedRules {
   onDisconnect?(room: object, player: object, reason: CloseReason): unknown
   onReconnect?(room: object, player: object): unknown
   onDispose?(room: object): unknown
-  onDrain?(room: object, ms: number): unknown
+  onDrain?(room: object, ms: number, why: { readonly newVersion: boolean }): unknown
   onTick?(room: object): unknown
   onSuspicion?(room: object, player: object, what: Suspicion): unknown
   readonly commands?: Readonly<Record<string, ((room: object, values: Values) => unknown) | undefined>>

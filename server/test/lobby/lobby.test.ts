@@ -11,11 +11,11 @@ import {
   parseLobbyServerMessage,
   parseServerMessage,
   SERVER_CONTROL_LIMITS,
+  versionText,
 } from '@tickmesh/shared/internal'
 import { describe, expect, it, vi } from 'vitest'
 import type { ChatLine, ListedRoom, LobbyApi, Party, Presence } from '../../src/cluster/lobby/lobby-api.ts'
 import type { Seeker } from '../../src/cluster/matchmaking/criteria.ts'
-import { schemaText } from '../../src/cluster/ownership/builds.ts'
 import { LobbyServer } from '../../src/lobby/lobby-server.ts'
 import type { LobbyBackend } from '../../src/lobby/lobby-service.ts'
 import { TestServer } from '../raw-client.ts'
@@ -479,7 +479,7 @@ describe('the lobby', () => {
         attributes: { region: 'eu' },
         skill: 1200,
         skillRange: 300,
-        schema: schemaText(walkers.schemaHash),
+        schema: versionText(walkers.schemaHash),
       },
     ])
     expect(ada.of('answer')[0]?.place?.ticket).toBe(`for ${ada.you}`)

@@ -22,7 +22,7 @@ async function shard() {
       host: new TestServer(walkers, walkerRules).host,
       guard: { counts: { refused: {} } },
       maxConnections: 10,
-      cluster: { figures, moveAway: async () => {}, drain: () => {} },
+      cluster: { figures, moveAway: async () => {}, drain: () => {}, isLastOfVersion: false, keepsRooms: false },
       close: async () => {},
     },
     {},

@@ -47,6 +47,7 @@ export class HostedRooms {
   /** The room that is being taken over, with the time and the tick at which that began. */
   #begun: { readonly id: string; readonly ms: number; readonly tick: number | undefined } | undefined
   #isDraining = false
+  #playsOn = false
 
   constructor(options: HostingOptions) {
     this.#options = options
@@ -91,8 +92,9 @@ export class HostedRooms {
     this.#lister.clear()
   }
 
-  /** Takes no new rooms from now on. */
-  drain(): void {
+  /** Takes no new rooms from now on. The lobby lists its rooms as closed, unless their matches play on here. */
+  drain(playsOn = false): void {
+    this.#playsOn = playsOn
     this.#isDraining = true
   }
 
@@ -375,7 +377,7 @@ export class HostedRooms {
   }
 
   #list(id: string, { epoch, stream }: Hosted): void {
-    const about = { draining: this.#isDraining, holders: stream.standbys }
+    const about = { draining: this.#isDraining && !this.#playsOn, holders: stream.standbys }
     this.#lister.list(id, epoch, this.#host.roomNamed(id), about)
   }
 }

@@ -3,7 +3,7 @@
  * copy of the room, players wait here for a while, because the room may continue here.
  */
 import { NetError } from '@tickmesh/shared'
-import { type EpochTriple, type HelloMessage, isStaleEpoch, type Link } from '@tickmesh/shared/internal'
+import { type EpochTriple, type HelloMessage, isStaleEpoch, type Link, versionText } from '@tickmesh/shared/internal'
 import type {
   Cancellation,
   Elsewhere,
@@ -15,7 +15,7 @@ import type {
 } from '../../connections/room-directory.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN, type RoomPlace } from '../ownership/api.ts'
-import { schemaText } from '../ownership/builds.ts'
+import { versionFields } from '../ownership/versions.ts'
 import { tripleOf } from './hosted-rooms.ts'
 
 /** Finds and creates rooms in the cluster. */
@@ -24,8 +24,10 @@ export interface RoomSource {
   /** Never rejects. */
   locate(id: string): Promise<LocateAnswer>
   create(request: CreateRequest): Promise<LocateAnswer>
-  /** Whether another shard runs the game with this schema. */
-  hasBuild?(schema: string): boolean
+  /** Whether another shard runs this version of the game, or may do so. */
+  runsElsewhere?(version: string): boolean
+  /** Whether a shard that takes new rooms runs this version. */
+  isCurrent?(version: string): boolean
   /**
    * Whether the cluster was started anew after this generation, and so recently that shards which have its matches may
    * still be about to join.
@@ -79,17 +81,23 @@ export class RoomGate implements RoomDirectory {
     signal: () => Cancellation,
     attributes?: Readonly<Record<string, unknown>>,
     schema?: number,
+    build?: string,
   ): Found | Promise<Found> {
     const request = {
       id: room,
       ...(attributes === undefined ? {} : { attributes }),
-      ...(schema === undefined ? {} : { schema: schemaText(schema) }),
+      ...(schema === undefined ? {} : versionFields(versionText(schema, build))),
     }
     return this.here(room) ?? this.ask((source) => source.create(request), room, signal())
   }
 
-  hasBuild(schema: number): boolean {
-    return this.source()?.hasBuild?.(schemaText(schema)) === true
+  hasBuild(schema: number, build?: string): boolean {
+    const source = this.source()
+    return source === undefined || source.runsElsewhere?.(versionText(schema, build)) === true
+  }
+
+  isCurrent(schema: number, build?: string): boolean {
+    return this.source()?.isCurrent?.(versionText(schema, build)) === true
   }
 
   otherShard(): OtherShard | undefined {

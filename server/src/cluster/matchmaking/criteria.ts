@@ -28,7 +28,9 @@ export interface Seeker {
   readonly skillRange: number
   /** False: only rooms that exist will do, because the player's address has created too many. */
   readonly mayCreate?: boolean
-  /** The schema of the game that the players have. Only rooms on shards with the same one will do. */
+  /** The version of the game that the players have. Only rooms on shards of that version will do. */
+  readonly version?: string | undefined
+  /** The version without its build name. Earlier releases send and read only this. */
   readonly schema?: string | undefined
 }
 
@@ -67,6 +69,7 @@ const readSeeker = readerOf(
     skillRange: optional(is((value): value is number => typeof value === 'number' && value >= 0)),
     mayCreate: optional(flag),
     schema: optional(text(MAX_TEXT)),
+    version: optional(text(MAX_TEXT)),
   }),
 )
 

@@ -6,7 +6,7 @@
 
 import type { ListedRoom, LobbyApi } from '../lobby/lobby-api.ts'
 import type { CreateRequest, LocateAnswer } from '../ownership/api.ts'
-import { runsSchema, type SchemaOf } from '../ownership/builds.ts'
+import { runsVersion, type VersionOf, versionFields, versionIn } from '../ownership/versions.ts'
 import type { ShardId } from '../shard-id.ts'
 import { parseSeeker, type Seeker, suitability } from './criteria.ts'
 import type { Answer, PeerCalls } from './peer-calls.ts'
@@ -22,7 +22,7 @@ export interface MatchHost {
   singleton(): ShardId | undefined
   create(request: CreateRequest, nowMs: number, done: (answer: LocateAnswer) => void): void
   urlOf(shardId: ShardId): string | undefined
-  readonly schemaOf: SchemaOf
+  readonly versionOf: VersionOf
 }
 
 const MATCH = 'match'
@@ -76,8 +76,8 @@ export class Matchmaker {
         const message = `${count} players want to stay together, but a room has ${host.maxPlayers} seats. Split the group.`
         answer({ ok: false, code: 'BAD_ARGUMENT', message })
       } else if (!host.isSingleton(nowMs)) answer(UNAVAILABLE)
-      // Shards of earlier releases do not say which schema their players have. It is their own.
-      else this.#find({ seeker: { ...seeker, schema: seeker.schema ?? host.schemaOf(from) }, answer }, nowMs)
+      // Shards of earlier releases do not say which version their players have. It is their own.
+      else this.#find({ seeker: { ...seeker, version: versionIn(seeker) ?? host.versionOf(from) }, answer }, nowMs)
     })
   }
 
@@ -88,7 +88,7 @@ export class Matchmaker {
   seek(seeker: Seeker, nowMs: number, done: (answer: Answer) => void): void {
     const to = this.#host.singleton()
     if (to === undefined) done(UNAVAILABLE)
-    else this.#host.calls.ask(to, MATCH, seeker, nowMs, done, 8_000)
+    else this.#host.calls.ask(to, MATCH, { ...seeker, ...versionFields(versionIn(seeker)) }, nowMs, done, 8_000)
   }
 
   #find(search: Search, nowMs: number, refusals: readonly string[] = []): void {
@@ -104,13 +104,14 @@ export class Matchmaker {
   }
 
   #best(seeker: Seeker, refusals: readonly string[]): ListedRoom | undefined {
-    const { lobby, schemaOf } = this.#host
+    const { lobby, versionOf } = this.#host
     let best: ListedRoom | undefined
     let most = Number.NEGATIVE_INFINITY
     const look = (room: ListedRoom): void => {
       const known = this.#promised.get(room.id)?.seats ?? 0
       const score = suitability(room, seeker, Math.max(0, known - room.players))
-      if (score === undefined || refusals.includes(room.id) || !runsSchema(room.owner, seeker.schema, schemaOf)) return
+      if (score === undefined || refusals.includes(room.id) || !runsVersion(room.owner, seeker.version, versionOf))
+        return
       // Of equally good rooms, always choose the one with the lowest id.
       if (score < most || (score === most && best !== undefined && best.id < room.id)) return
       most = score
@@ -134,9 +135,9 @@ export class Matchmaker {
     }
     if (seeker.mayCreate === false) return answer({ ok: false, code: 'TOO_FAST', message: TOO_MANY })
     this.#isCreating = true
-    const { skill, schema } = seeker
+    const { skill, version } = seeker
     const attributes = skill === undefined ? seeker.attributes : { ...seeker.attributes, skill }
-    this.#host.create({ attributes, ...(schema !== undefined && { schema }) }, nowMs, (created) => {
+    this.#host.create({ attributes, ...versionFields(version) }, nowMs, (created) => {
       this.#isCreating = false
       this.#created(created, attributes, search)
       for (const waiting of this.#waiting.splice(0)) this.#find(waiting, this.#host.calls.nowMs)

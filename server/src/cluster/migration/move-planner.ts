@@ -14,6 +14,8 @@ import type { MoveOutcome } from './migrate-api.ts'
 
 export interface PlanFacts {
   readonly view: Membership
+  /** The shards that can run this shard's matches, which depends on their version. By default all can. */
+  readonly targets?: readonly ShardId[]
   /** The rooms that this shard runs and is not moving. */
   readonly rooms: readonly string[]
   /** Number of moves that are under way or waiting. */
@@ -167,9 +169,9 @@ export class MovePlanner {
     return room === undefined ? undefined : { room, to }
   }
 
-  #others({ view: membership }: PlanFacts): ShardId[] {
+  #others({ view: membership, targets }: PlanFacts): ShardId[] {
     return membership.members
-      .filter(({ life, draining }) => !draining && life !== this.#options.life)
+      .filter(({ life, draining }) => !draining && life !== this.#options.life && targets?.includes(life) !== false)
       .map(({ life }) => life)
   }
 

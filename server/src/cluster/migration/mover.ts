@@ -19,6 +19,8 @@ export interface MoverOptions extends MigrationsOptions {
   readonly loadOf: (shardId: ShardId) => number
   /** How many rooms another shard runs, according to the lobby. */
   readonly roomsOf: (shardId: ShardId) => number
+  /** The other shards that take new rooms and can run this shard's matches. */
+  readonly targets: (isDraining: boolean) => readonly ShardId[]
 }
 
 export interface MovesStatus {
@@ -94,8 +96,9 @@ export class Mover implements Protocol<MoveMessage> {
     const { moving, inLine } = this.migrations
     const isHolding = (room: string, shardId: ShardId) => parts.standby.isHolding(room, shardId)
     const rooms = [...parts.rooms.owned.keys()].filter((room) => !moving.has(room))
+    const targets = this.#options.targets(this.#planner.isDraining)
     return this.#planner.next(
-      { view: membership, rooms, moving: moving.size + inLine, isHolding, loadOf, roomsOf },
+      { view: membership, targets, rooms, moving: moving.size + inLine, isHolding, loadOf, roomsOf },
       nowMs,
     )
   }

@@ -47,6 +47,12 @@ export interface ClusterNodeOptions {
   /** Addresses of other shards, through which this one joins the cluster. */
   readonly seeds: readonly ClusterAddress[]
   readonly schema: string
+  /** Schema and build name, as `versionText` writes them; by default `schema`. Rooms stay on shards of their version. */
+  readonly version?: string
+  /** The game's build name, for operators. */
+  readonly buildName?: string
+  /** Whether the rules can continue matches of other versions. The last shard of such a version then moves its rooms here. */
+  readonly upgrades?: boolean
   /** Seats of each room. Matchmaking needs this number. */
   readonly maxPlayers?: number
   readonly memory: SavedMembership | undefined
@@ -58,7 +64,7 @@ export interface ClusterNodeOptions {
   readonly capacity?: number
   /** Computes XXH32, a fast hash, of a text. */
   readonly hash: (text: string) => number
-  /** The version of the game's code. A standby with another version gets states instead of inputs. */
+  /** Identifies the game's code. A standby with other code gets states instead of inputs. */
   readonly build?: string
   /** How many other shards have a live copy of each room; 1 by default. */
   readonly holders?: number

@@ -34,6 +34,7 @@ import { listingCallbacks, makeMover, makeSwim, tagsOf } from './node-parts.ts'
 import { NODE_RULES } from './node-rules.ts'
 import { RecoveringRooms } from './recovering-rooms.ts'
 import { ShardAddresses } from './shard-addresses.ts'
+import { ShardVersions } from './shard-versions.ts'
 
 /** The longest time that a leaving shard waits until the others have removed it from the membership. */
 const LEAVE_PATIENCE_MS = 2_500
@@ -65,6 +66,8 @@ export class ClusterNode {
   readonly standby: Standby
   /** Planned moves of rooms to other shards. */
   readonly moves: Migrations
+  /** Which version of the game each shard runs. */
+  readonly versions: ShardVersions
   /** Call this for everything that arrives from other shards. */
   readonly network: NodeNetwork
   readonly #options: ClusterNodeOptions
@@ -124,12 +127,13 @@ export class ClusterNode {
     this.lobby = lobby
     this.#recoveringRooms = new RecoveringRooms(lobby, shardId)
     const mayAct = (atMs: number): boolean => this.mayAct(atMs)
-    const schemaOf = (of: ShardId): string | undefined => (of === shardId ? options.schema : addresses.schemaOf(of))
+    const versions = new ShardVersions(options)
+    this.versions = versions
     const rooms = new Ownership(
       {
         ...common,
         mayAct,
-        schemaOf,
+        versionOf: versions.of,
         ...(options.roomRules && { rules: options.roomRules }),
         onOver: (id, epoch) => this.standby.over(id, epoch),
       },
@@ -150,14 +154,14 @@ export class ClusterNode {
       options.standbyRules,
     )
     this.standby = standby
-    this.#mover = makeMover(options, { rooms, standby, lobby, mayAct }, host, this.#peers('moves'))
+    this.#mover = makeMover(options, { rooms, standby, lobby, versions, mayAct }, host, this.#peers('moves'))
     this.moves = this.#mover.migrations
     const { jobRules: rules, maxPlayers = Number.POSITIVE_INFINITY } = options
     const jobs = new Jobs({ life: shardId, mayAct, leaseEndMs: () => this.leaseEndMs, ...(rules && { rules }) })
     this.jobs = jobs
     this.services = new MatchmakingService(
       {
-        ...{ life: shardId, random, maxPlayers, lobby, schemaOf },
+        ...{ life: shardId, random, maxPlayers, lobby, versionOf: versions.of },
         isSingleton: (atMs) => jobs.mayRun(atMs),
         create: (request, atMs, done) => rooms.create(request, atMs, done),
       },
@@ -225,6 +229,7 @@ export class ClusterNode {
     if (!this.#isPresent()) return result
     if (this.#gossipNews) {
       this.#gossipNews = false
+      this.versions.gossipChanged(this.#swim.members.values())
       this.#membership.knowShards(this.#addresses.gossipChanged(this.#swim.members.values()), nowMs)
     }
     this.#lookAtLease(nowMs)
@@ -319,6 +324,7 @@ export class ClusterNode {
   #membershipInstalled(membership: Membership, before: Membership | undefined, nowMs: number): void {
     const { takeoverFromMs } = this.#membership
     this.#addresses.viewInstalled(membership)
+    this.versions.viewInstalled(membership)
     const gone = this.#recoveringRooms.ownersGone(membership)
     this.lobby.viewInstalled(membership, before, nowMs)
     this.#recoveringRooms.viewInstalled(membership, takeoverFromMs, nowMs)

@@ -16,24 +16,22 @@ export interface MatchmakingServiceOptions {
   /** Whether this shard makes the matches for the whole cluster, and has a valid lease. */
   readonly isSingleton: (nowMs: number) => boolean
   readonly create: MatchHost['create']
-  /** By default, all shards are assumed to run the same build of the game. */
-  readonly schemaOf?: MatchHost['schemaOf']
+  /** By default, all shards are assumed to run the same version of the game. */
+  readonly versionOf?: MatchHost['versionOf']
 }
 
 export class MatchmakingService implements Protocol<CallsMessage> {
   readonly maxPlayers: number
   readonly calls: PeerCalls
   readonly matchmaker: Matchmaker
-  readonly #schemaOf: MatchHost['schemaOf']
   #membership: Membership | undefined
 
   constructor({ life: shardId, random, ...options }: MatchmakingServiceOptions, peers: ProtocolHost<CallsMessage>) {
     this.maxPlayers = options.maxPlayers
-    this.#schemaOf = options.schemaOf ?? (() => undefined)
     this.calls = new PeerCalls({ life: shardId, random }, peers)
     this.matchmaker = new Matchmaker({
       ...options,
-      schemaOf: this.#schemaOf,
+      versionOf: options.versionOf ?? (() => undefined),
       life: shardId,
       calls: this.calls,
       singleton: () => (this.#membership === undefined ? undefined : oldestOf(this.#membership)?.life),
@@ -44,11 +42,6 @@ export class MatchmakingService implements Protocol<CallsMessage> {
   others(): ShardId[] {
     const shardIds = this.#membership?.members.map(({ life: shardId }) => shardId) ?? []
     return shardIds.filter((shardId) => shardId !== this.calls.shardId)
-  }
-
-  /** Whether another shard runs the game with this schema. */
-  hasBuild(schema: string): boolean {
-    return this.others().some((shardId) => this.#schemaOf(shardId) === schema)
   }
 
   viewInstalled(membership: Membership, before: Membership | undefined): void {

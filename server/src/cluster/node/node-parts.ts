@@ -14,33 +14,37 @@ import type { ShardId } from '../shard-id.ts'
 import type { Standby } from '../standby/standby.ts'
 import type { ClusterNodeHost, ClusterNodeOptions } from './cluster-node-api.ts'
 import type { RecoveringRooms } from './recovering-rooms.ts'
+import type { ShardVersions } from './shard-versions.ts'
 
 /** The state of a shard, as it tells others by gossip. */
 export type TagStatus = 'joining' | 'ready' | 'draining' | 'leaving'
 
-/** The dashboard shows this many characters of the code's version. */
+/** The dashboard shows this many characters of the code's fingerprint. */
 const MAX_BUILD_LENGTH = 24
 
 export function tagsOf(options: ClusterNodeOptions, status: TagStatus): Record<string, string> {
-  const { cluster, life: shardId, schema, self } = options
+  const { cluster, life: shardId, schema, version = schema, buildName = '', self } = options
   const { url, zone, weight } = self
   const capacity = String(options.capacity ?? weight)
-  const tags = { role: 'tickmesh', cluster, life: shardId, url, zone, schema, capacity, status }
-  const shown = { ...tags, build: (options.build ?? '').slice(0, MAX_BUILD_LENGTH) }
-  // Only operators read it, so a long URL is no reason to refuse the start.
-  return tagsFit({ ...shown, status: 'draining' }) ? shown : tags
+  const game = { schema, ...(version !== schema && { version }), ...(options.upgrades === true && { upgrades: '1' }) }
+  const tags = { role: 'tickmesh', cluster, life: shardId, url, zone, ...game, capacity, status }
+  const named = { ...tags, ...(buildName !== '' && { buildName }) }
+  const shown = { ...named, build: (options.build ?? '').slice(0, MAX_BUILD_LENGTH) }
+  // Only operators read these two, so a long URL is no reason to refuse the start.
+  return [shown, named].find((more) => tagsFit({ ...more, status: 'draining' })) ?? tags
 }
 
 export interface MoverParts {
   readonly rooms: MoveParts['rooms'] & { candidatesFor(room: string): readonly ShardId[] }
   readonly standby: Standby
   readonly lobby: Lobby
+  readonly versions: ShardVersions
   readonly mayAct: (nowMs: number) => boolean
 }
 
 export function makeMover(
   { life: shardId, random, holders: standbys, moveRules, rebalance }: ClusterNodeOptions,
-  { rooms, standby, lobby, mayAct }: MoverParts,
+  { rooms, standby, lobby, versions, mayAct }: MoverParts,
   callbacks: ClusterNodeHost,
   host: ProtocolHost<MoveMessage>,
 ): Mover {
@@ -67,9 +71,10 @@ export function makeMover(
     for (const { owner } of lobby.rooms()) if (owner === of) count++
     return count
   }
+  const targets = (isDraining: boolean) => versions.moveTargets(isDraining)
   const rules = moveRules && { rules: moveRules }
   return new Mover(
-    { life: shardId, random, parts, loadOf, roomsOf, rebalance: rebalance ?? true, ...rules },
+    { life: shardId, random, parts, loadOf, roomsOf, targets, rebalance: rebalance ?? true, ...rules },
     callbacks,
     host,
   )

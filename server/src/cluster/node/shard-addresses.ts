@@ -1,6 +1,6 @@
 /**
- * Stores the addresses of other shards, and which build of the game they run. If gossip and the membership have
- * different addresses for a shard, the one in the membership counts.
+ * Stores the addresses of other shards. If gossip and the membership have different addresses for a shard, the one in the
+ * membership counts.
  */
 
 import type { KnownShard } from '../membership/api.ts'
@@ -12,15 +12,9 @@ export class ShardAddresses {
   readonly #cluster: string
   readonly #byView = new Map<ShardId, ClusterAddress>()
   readonly #byGossip = new Map<ShardId, ClusterAddress>()
-  readonly #schemas = new Map<ShardId, string>()
 
   constructor(cluster: string) {
     this.#cluster = cluster
-  }
-
-  /** The schema of the game that a shard runs. */
-  schemaOf(shardId: ShardId): string | undefined {
-    return this.#schemas.get(shardId)
   }
 
   addressOf(shardId: ShardId): ClusterAddress | undefined {
@@ -42,12 +36,10 @@ export class ShardAddresses {
   /** Stores the addresses that gossip has found. Returns the shards of this cluster that are alive or suspect. */
   gossipChanged(members: Iterable<GossipMember>): KnownShard[] {
     this.#byGossip.clear()
-    this.#schemas.clear()
     const known: KnownShard[] = []
     for (const { name, address, state, tags } of members) {
       const { life: shardId } = tags
       if (shardId === undefined || !isShardOf(this.#cluster, tags)) continue
-      if (tags.schema !== undefined) this.#schemas.set(shardId, tags.schema)
       if (state !== 'alive' && state !== 'suspect') continue
       this.#byGossip.set(shardId, address)
       known.push({ life: shardId, name, address })

@@ -22,7 +22,7 @@ export type LocateAnswer =
   | { readonly kind: 'lost' }
   /**
    * There is no answer now, for example because the coordinator has no lease. Ask again after a moment, unless there is a
-   * `code`: SCHEMA_MISMATCH means that no shard that takes new rooms runs the wanted build of the game.
+   * `code`: SCHEMA_MISMATCH means that no shard that takes new rooms runs the wanted version of the game.
    */
   | { readonly kind: 'unknown'; readonly why: string; readonly code?: 'SCHEMA_MISMATCH' }
 
@@ -33,10 +33,9 @@ export interface CreateRequest {
   readonly id?: string
   /** Plain data that becomes the room's attributes. The game can read them in `onCreate`. */
   readonly attributes?: Readonly<Record<string, unknown>>
-  /**
-   * The schema of the game that the players have, as 8 hexadecimal digits. A new room is then created on a shard with the
-   * same one. By default on any shard.
-   */
+  /** The version of the game that the players have. A new room is then created on a shard of it; by default on any. */
+  readonly version?: string
+  /** The schema of the game as 8 hexadecimal digits: a `version` without a build name. */
   readonly schema?: string
 }
 

@@ -10,13 +10,13 @@ import type { Member, RoomEpoch } from '../membership/membership.ts'
 import { firstDue, postpone } from '../retry.ts'
 import type { ShardId } from '../shard-id.ts'
 import { type Answers, answersTo } from './answers.ts'
-import { runsSchema } from './builds.ts'
 import { MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
 import type { CoordinatedRooms } from './coordinated-rooms.ts'
 import type { CoordinatorAnswer, RoomMessageBody } from './messages.ts'
 import type { Owner } from './owner.ts'
 import { pickOwner } from './placement.ts'
 import { type CopyOwner, whyNot } from './rules.ts'
+import { runsVersion, versionIn } from './versions.ts'
 
 /** How many other shards are asked to run a new room, one after another, before the request fails. */
 const MAX_ASKED = 3
@@ -38,7 +38,7 @@ interface Waiter {
 
 /** A room that is getting an owner. */
 interface Opening {
-  readonly room: Pick<MakeRequest, 'id' | 'attributes' | 'schema'>
+  readonly room: Pick<MakeRequest, 'id' | 'attributes' | 'schema' | 'version'>
   /** The shards with a copy, if the room has lost its owner. Undefined for a new room. */
   readonly standbys: readonly CopyOwner[] | undefined
   /** Shards that were asked to run the room. */
@@ -175,11 +175,11 @@ export class Assignment {
 
   /** Runs the new room on this shard. Returns false if it cannot, or has refused the room before. */
   #openHere(opening: Opening, nowMs: number): boolean {
-    const { callbacks, life: self, schemaOf } = this.#context
+    const { callbacks, life: self, versionOf } = this.#context
     const { room, tried } = opening
     if (tried.has(self)) return false
     tried.add(self)
-    if (callbacks.load() >= 1 || !runsSchema(self, room.schema, schemaOf)) return false
+    if (callbacks.load() >= 1 || !runsVersion(self, versionIn(room), versionOf)) return false
     opening.owner = self
     opening.epoch = this.nextEpoch()
     if (!this.#owner.openOwn(room.id, opening.epoch, room.attributes)) return false
@@ -187,11 +187,11 @@ export class Assignment {
     return true
   }
 
-  /** The other members that run the build of the game which the room's players have. */
+  /** The other members that run the version of the game which the room's players have. */
   #othersFor({ room }: Opening): Member[] {
-    const { life: self, schemaOf } = this.#context
+    const { life: self, versionOf } = this.#context
     return this.#rooms.installed.view.members.filter(
-      ({ life }) => life !== self && runsSchema(life, room.schema, schemaOf),
+      ({ life }) => life !== self && runsVersion(life, versionIn(room), versionOf),
     )
   }
 
@@ -253,7 +253,9 @@ export class Assignment {
     const [settled = this.#epochs + 1] = this.#awaited.keys()
     postpone(opening, MAX_RETRY_MS, nowMs)
     const takeOver = standbys !== undefined
-    this.#context.send(owner, { t: 'open', settled, id, epoch, attributes, takeOver }, nowMs)
+    const version = versionIn(room)
+    const wanted = version === undefined ? {} : { version }
+    this.#context.send(owner, { t: 'open', settled, id, epoch, attributes, takeOver, ...wanted }, nowMs)
   }
 
   #settle({ room: { id }, owner, epoch, waiters, standbys = [] }: Opening, nowMs: number): void {

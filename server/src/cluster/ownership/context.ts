@@ -3,11 +3,11 @@
 import type { Membership, RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { OwnershipCallbacks } from './api.ts'
-import type { SchemaOf } from './builds.ts'
 import type { EndedRooms } from './ended-rooms.ts'
 import type { Ring, TextHash } from './hash-ring.ts'
 import type { RoomMessageBody } from './messages.ts'
 import type { RoomRules } from './rules.ts'
+import type { VersionOf } from './versions.ts'
 
 export interface ClusterRoomsOptions {
   readonly life: ShardId
@@ -16,8 +16,8 @@ export interface ClusterRoomsOptions {
   /** Returns 32 random bits. */
   readonly random: () => number
   readonly mayAct: (nowMs: number) => boolean
-  /** By default, all shards are assumed to run the same build of the game. */
-  readonly schemaOf?: SchemaOf
+  /** By default, all shards are assumed to run the same version of the game. */
+  readonly versionOf?: VersionOf
   /** Only tests set this: they put in a wrong rule, and check that the simulation finds the mistake. */
   readonly rules?: RoomRules
   /**

@@ -9,11 +9,11 @@ import { memberOf } from '../membership/membership.ts'
 import { firstDue, postpone } from '../retry.ts'
 import type { ShardId } from '../shard-id.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN, type RoomPlace } from './api.ts'
-import { isOutdated, runsSchema } from './builds.ts'
 import { type Installed, MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
 import type { CoordinatorAnswer } from './messages.ts'
 import type { Owner } from './owner.ts'
 import { drawPlacedId } from './placement.ts'
+import { isOutdated, runsVersion, versionFields, versionIn } from './versions.ts'
 
 /** Time limits for finding and for creating a room. After that, the request is answered with `unknown`. */
 const LOCATE_MS = 3_000
@@ -144,11 +144,11 @@ export class LocationRequests {
   }
 
   #ask(request: Request, nowMs: number): void {
-    const { installed, schemaOf, send } = this.#context
+    const { installed, versionOf, send } = this.#context
     const { create } = request
     if (installed === undefined) return
-    if (isOutdated(installed.view.members, create?.schema, schemaOf)) {
-      const why = 'no shard that takes new rooms runs the same build of the game'
+    if (isOutdated(installed.view.members, versionIn(create ?? {}), versionOf)) {
+      const why = 'no shard that takes new rooms runs the same version of the game'
       return this.#finish(request, { kind: 'unknown', why, code: 'SCHEMA_MISMATCH' })
     }
     const isDrawn = create !== undefined && create.id === undefined
@@ -164,10 +164,10 @@ export class LocationRequests {
     const { number, id } = request
     const coordinator = installed.ring.coordinatorOf(id)
     if (create === undefined) return send(coordinator, { t: 'find', request: number, id }, nowMs)
-    const { attributes = {}, schema } = create
+    const { attributes = {} } = create
     // Coordinators can forget their answers to all requests before the oldest open one.
     const [settled = number] = this.#open.keys()
-    const room = { id, attributes, ...(schema === undefined ? {} : { schema }) }
+    const room = { id, attributes, ...versionFields(versionIn(create)) }
     send(coordinator, { t: 'make', request: number, settled, ...room }, nowMs)
   }
 
@@ -187,9 +187,9 @@ export class LocationRequests {
 
   /** Prefers coordinators that can run the room themselves. */
   #draw({ silent, create }: Request, { ring, lives }: Installed): string {
-    const { callbacks, life: self, random, schemaOf } = this.#context
+    const { callbacks, life: self, random, versionOf } = this.#context
     const loadOf = (member: ShardId) => (member === self ? callbacks.load() : callbacks.loadOf(member))
-    const others = [...lives].filter((member) => !runsSchema(member, create?.schema, schemaOf))
+    const others = [...lives].filter((member) => !runsVersion(member, versionIn(create ?? {}), versionOf))
     return drawPlacedId(ring, { random, loadOf }, new Set([...silent, ...others]))
   }
 

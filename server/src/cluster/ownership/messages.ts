@@ -66,6 +66,8 @@ type Body =
       readonly attributes: Attributes
       /** Only shards with this schema may run a new room. Older shards do not send it, and ignore it. */
       readonly schema?: string
+      /** Schema and build, if the players' game has a build name. Older shards ignore it. */
+      readonly version?: string
     }
   | { readonly t: 'found'; readonly request: number; readonly answer: CoordinatorAnswer }
   /**
@@ -80,6 +82,8 @@ type Body =
       readonly attributes: Attributes
       /** True: continue the room from the receiver's copy. False: start a new room. */
       readonly takeOver: boolean
+      /** The version of a new room's players. The coordinator may not know that of the receiver yet. */
+      readonly version?: string
     }
   | { readonly t: 'opened'; readonly k: number; readonly isOpen: boolean }
   /** To a coordinator: the sender does not run this room any more. */
@@ -114,6 +118,7 @@ export const CHUNK_ROOMS = 400
 const MAX_CHUNKS = 1_000
 
 const CLAIM = { id: ROOM_ID, epoch: EPOCH }
+const VERSION = optional(text(16))
 const CLAIMS = listOf(record<RoomClaim>(CLAIM), CHUNK_ROOMS)
 const ATTRIBUTES = is(isPlainObject)
 const ANSWER = kindsOf<CoordinatorAnswer, 'kind'>('kind', {
@@ -134,9 +139,9 @@ const BODY = kindsOf<Body, 't'>('t', {
   claimed: { chunk: COUNT },
   outranked: CLAIM,
   find: { request: COUNT, id: ROOM_ID },
-  make: { request: COUNT, settled: COUNT, id: ROOM_ID, attributes: ATTRIBUTES, schema: optional(text(16)) },
+  make: { request: COUNT, settled: COUNT, id: ROOM_ID, attributes: ATTRIBUTES, schema: VERSION, version: VERSION },
   found: { request: COUNT, answer: ANSWER },
-  open: { settled: COUNT, ...CLAIM, attributes: ATTRIBUTES, takeOver: flag },
+  open: { settled: COUNT, ...CLAIM, attributes: ATTRIBUTES, takeOver: flag, version: VERSION },
   opened: { k: COUNT, isOpen: flag },
   ended: CLAIM,
   noted: CLAIM,

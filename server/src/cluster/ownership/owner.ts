@@ -11,6 +11,7 @@ import { type Answers, answersTo, settle } from './answers.ts'
 import { MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
 import type { Attributes, RoomClaim } from './messages.ts'
 import { type Grant, Preparations } from './preparations.ts'
+import { runsVersion } from './versions.ts'
 
 /** The most answers to one coordinator, reports and rooms that have moved away that this shard remembers. */
 const MAX_KEPT = 20_000
@@ -106,7 +107,8 @@ export class Owner {
     if (!mayOpen && before === undefined && epoch.k < settled) return
     // Until the copy is ready, the coordinator gets no answer, and lets no other shard run the room.
     if (takeOver && mayOpen && !this.#preparations.isReady({ coordinator, grant }, nowMs)) return
-    const open = () => (takeOver ? this.#takeOver(id, epoch) : this.openOwn(id, epoch, attributes))
+    const fits = runsVersion(this.#context.life, grant.version, this.#context.versionOf)
+    const open = () => (takeOver ? this.#takeOver(id, epoch) : fits && this.openOwn(id, epoch, attributes))
     const isOpen = mayOpen ? open() : (before ?? false)
     byRequest.set(epoch.k, isOpen)
     // If there are too many answers, forget the older half. Late repetitions of those assignments are then ignored, so

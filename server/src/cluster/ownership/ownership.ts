@@ -5,6 +5,7 @@
  * When the membership changes, rooms can get other coordinators. So every member then reports the rooms that it runs or
  * has copies of. The rules that keep a room from having two owners are in `rules.ts`.
  */
+
 import { NetError } from '@tickmesh/shared'
 import { assertPlain, isRoomId } from '@tickmesh/shared/internal'
 import { compareMemberships, idOf, type Membership, memberOf, type RoomEpoch } from '../membership/membership.ts'
@@ -23,6 +24,7 @@ import type { RoomClaim, RoomMessage, RoomMessageBody } from './messages.ts'
 import { Owner } from './owner.ts'
 import { ReassignmentRequests } from './reassignment-requests.ts'
 import { ROOM_RULES } from './rules.ts'
+import { runsVersion } from './versions.ts'
 
 const LEFT = { kind: 'unknown', why: 'this shard has left the cluster' } as const
 
@@ -46,7 +48,7 @@ export class Ownership implements Protocol<RoomMessage> {
       ...options,
       rules: options.rules ?? ROOM_RULES,
       onOver: options.onOver ?? (() => {}),
-      schemaOf: options.schemaOf ?? (() => undefined),
+      versionOf: options.versionOf ?? (() => undefined),
       over: new EndedRooms(),
       callbacks,
       get installed() {
@@ -125,18 +127,19 @@ export class Ownership implements Protocol<RoomMessage> {
   }
 
   /**
-   * The shards that could get a copy of a room, best first. Shards in another zone than this one come first. Draining
-   * shards are included only if there are no others. This shard is never included.
+   * The shards of this one's version that could get a copy of a room, best first. Shards in another zone than this one
+   * come first. Draining shards are included only if there are no others. This shard is never included.
    */
   candidatesFor(id: string): readonly ShardId[] {
     if (this.#installed === undefined) return []
     const { ring, view: membership } = this.#installed
-    const { life: self } = this.#context
+    const { life: self, versionOf } = this.#context
+    const fits = (other: ShardId) => other !== self && runsVersion(other, versionOf(self), versionOf)
     const ours = memberOf(membership, self)?.zone
     const staying = [ring.coordinatorOf(id), ...ring.successorsOf(id, membership.members.length)]
       .flatMap((other) => memberOf(membership, other) ?? [])
-      .filter(({ life, draining }) => life !== self && !draining)
-    const able = staying.length > 0 ? staying : membership.members.filter(({ life }) => life !== self)
+      .filter(({ life, draining }) => fits(life) && !draining)
+    const able = staying.length > 0 ? staying : membership.members.filter(({ life }) => fits(life))
     return [...able.filter(({ zone }) => zone !== ours), ...able.filter(({ zone }) => zone === ours)].map(
       ({ life }) => life,
     )

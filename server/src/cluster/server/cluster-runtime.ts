@@ -49,7 +49,10 @@ export interface RuntimeParts {
   readonly earlier: EarlierShards
   /** Receives connections of players that another shard passes on to this one. */
   readonly player?: (socket: Duplex) => void
-  readonly node: Pick<ClusterNodeOptions, 'schema' | 'maxPlayers' | 'build' | 'holders' | 'standbyMode' | 'rebalance'>
+  readonly node: Pick<
+    ClusterNodeOptions,
+    'schema' | 'version' | 'buildName' | 'upgrades' | 'maxPlayers' | 'build' | 'holders' | 'standbyMode' | 'rebalance'
+  >
 }
 
 /** What the network code of the cluster has counted. */

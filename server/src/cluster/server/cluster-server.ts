@@ -4,7 +4,7 @@
  * and no room runs.
  */
 import { NetError } from '@tickmesh/shared'
-import { codeFingerprint } from '@tickmesh/shared/internal'
+import { codeFingerprint, versionText } from '@tickmesh/shared/internal'
 import type { ConnectionAttempt, ConnectionGuardOptions, Visit } from '../../connections/connection-guard.ts'
 import { directUrl, type Listening } from '../../connections/direct-url.ts'
 import type { Limits } from '../../connections/limits.ts'
@@ -34,7 +34,6 @@ import { RestartJournals } from '../net/restart-journals.ts'
 import { SignedAddresses } from '../net/signed-address.ts'
 import { LEFT } from '../node/cluster-node-api.ts'
 import { limitRepeats } from '../note-limit.ts'
-import { schemaText } from '../ownership/builds.ts'
 import { figuresOf } from './cluster-figures.ts'
 import { ClusterRuntime } from './cluster-runtime.ts'
 import { Ingress } from './ingress.ts'
@@ -225,6 +224,7 @@ export class ClusterServer {
       ...(this.#journals === undefined ? {} : { store: this.#journals }),
       ...(onRoomLost === undefined ? {} : { onLost: (room: string) => this.#report(room, onRoomLost) }),
     })
+    const { game } = host
     this.#host = host
     this.#rooms = rooms
     this.#runtime = await ClusterRuntime.open(this.#checked, {
@@ -234,9 +234,11 @@ export class ClusterServer {
       keyring: this.#keyring,
       earlier: this.#earlier,
       node: {
-        maxPlayers: host.game.maxPlayers,
-        schema: schemaText(host.game.schemaHash),
-        build: standby.build ?? codeFingerprint(host.game),
+        maxPlayers: game.maxPlayers,
+        schema: versionText(game.schemaHash),
+        version: versionText(game.schemaHash, game.build),
+        buildName: game.build ?? '',
+        build: standby.build ?? `${codeFingerprint(game)} ${game.build ?? ''}`.trim(),
         holders: standby.holders ?? 1,
         standbyMode: standby.mode ?? 'inputs',
         rebalance,
@@ -310,12 +312,21 @@ export class ClusterServer {
 
   /** Whether other shards could take over this shard's rooms. */
   get #hasOthers(): boolean {
-    const { view: membership, life: shardId } = this.#runtime?.node ?? {}
-    return membership?.members.some(({ life, draining }) => life !== shardId && !draining) === true
+    return (this.#runtime?.node?.versions.moveTargets(true).length ?? 0) > 0
+  }
+
+  /** Whether all other shards that take new rooms run another version of the game. */
+  get isLastOfVersion(): boolean {
+    return this.#runtime?.node?.versions.isLast === true
+  }
+
+  /** Whether the rooms have to stay here when this shard drains, because only shards of other versions remain. */
+  get keepsRooms(): boolean {
+    return this.isLastOfVersion && !this.#hasOthers
   }
 
   /**
-   * Moves all rooms to other shards, while they are played. Resolves when none is left, when there is no other shard,
+   * Moves all rooms to other shards, while they are played. Resolves when none is left, when no shard can take them,
    * or after `withinMs`.
    */
   async moveAway(withinMs: number): Promise<void> {
@@ -326,9 +337,9 @@ export class ClusterServer {
     }
   }
 
-  /** Takes no new rooms from now on, and moves all rooms to other shards. */
-  drain(): void {
-    this.#rooms?.drain()
+  /** Takes no new rooms from now on, and moves all rooms to other shards. `playsOn`: the lobby still fills the rooms. */
+  drain(playsOn = false): void {
+    this.#rooms?.drain(playsOn)
     this.#rooms?.list()
     this.#runtime?.call((node, nowMs) => node.drain(nowMs))
   }

@@ -61,8 +61,8 @@ export interface StandbyOptions {
    */
   readonly mode?: StandbyMode
   /**
-   * The version of the game's code. Shards with another version get results of ticks instead of inputs. By default this
-   * is a hash of the game's own functions. It does not notice changes in functions that they import.
+   * Identifies the game's code. Standbys with other code get results of ticks instead of inputs. By default this is the
+   * game's build name and a hash of its own functions. The hash does not notice changes in functions that they import.
    */
   readonly build?: string
   /**

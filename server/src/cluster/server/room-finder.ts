@@ -24,7 +24,7 @@ export interface FinderRuntime {
 
 interface FinderNode extends Pick<ClusterNode, 'mayAct' | 'view'> {
   readonly rooms: Pick<ClusterNode['rooms'], 'create' | 'locate'>
-  readonly services: Pick<ClusterNode['services'], 'hasBuild'>
+  readonly versions: Pick<ClusterNode['versions'], 'runsElsewhere' | 'isCurrent'>
 }
 
 type Ask = (node: FinderNode, nowMs: number, done: (answer: LocateAnswer) => void) => void
@@ -60,8 +60,12 @@ export class RoomFinder implements RoomSource {
     return this.#ask((node, nowMs, done) => node.rooms.create(request, nowMs, done))
   }
 
-  hasBuild(schema: string): boolean {
-    return this.#runtime()?.node?.services.hasBuild(schema) === true
+  runsElsewhere(version: string): boolean {
+    return this.#runtime()?.node?.versions.runsElsewhere(version) !== false
+  }
+
+  isCurrent(version: string): boolean {
+    return this.#runtime()?.node?.versions.isCurrent(version) === true
   }
 
   isAnewSince(generation: number): boolean {

@@ -17,6 +17,7 @@ import {
   isCount,
   isPlainObject,
   isRecord,
+  optional,
   type PlainObject,
   readerOf,
   record,
@@ -100,6 +101,8 @@ export interface StandbyHead {
   readonly schema: number
   /** Identifies the build of the game's code. A shard with another build cannot compute the room's ticks. */
   readonly build: string
+  /** The game's build name, if it has one. With the schema, it is the version of the match. */
+  readonly buildName?: string
   readonly tickRate: number
   readonly worldInts: number
   readonly historyTicks: number
@@ -179,6 +182,7 @@ const readHead = readerOf(
     game: is(isText),
     schema: is(isCount),
     build: is(isText),
+    buildName: optional(is(isText)),
     tickRate: is(isCount),
     worldInts: is(isCount),
     historyTicks: is(isCount),

@@ -99,6 +99,7 @@ export class StandbyRecorder implements Stepper {
       game: game.id,
       schema: game.schemaHash,
       build: options.build ?? '',
+      ...(game.build !== undefined && { buildName: game.build }),
       tickRate: game.tickRate,
       worldInts: game.worldInts,
       historyTicks: history.capacity,

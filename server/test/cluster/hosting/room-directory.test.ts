@@ -2,12 +2,13 @@
  * What happens to players who connect to a shard: they are admitted, sent to another shard, or get an error. Runs in
  * virtual time, with a fake cluster.
  */
+
+import { versionText } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import type { HostOptions, RoomHost } from '../../../src/advanced.ts'
 import { HostedRooms } from '../../../src/cluster/hosting/hosted-rooms.ts'
 import { RoomGate } from '../../../src/cluster/hosting/room-directory.ts'
 import type { CreateRequest, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
-import { schemaText } from '../../../src/cluster/ownership/builds.ts'
 import { AddressBudget } from '../../../src/connections/address-budget.ts'
 import { DEFAULT_LIMITS } from '../../../src/connections/limits.ts'
 import type { PeerInfo } from '../../../src/host/session.ts'
@@ -18,7 +19,7 @@ import { type Walkers, walkerRules, walkers } from '../../test-game.ts'
 const epoch = { generation: 7, view: 3, k: 1 }
 const url = 'ws://10.0.0.4:8081/tickmesh'
 const PATIENCE_MS = 3_000
-const schema = schemaText(walkers.schemaHash)
+const schema = versionText(walkers.schemaHash)
 
 /**
  * A shard with a fake cluster. `answers` says what the cluster knows about each room. A room without an answer does not
@@ -49,7 +50,7 @@ function shard(options: Partial<HostOptions> = {}, rules: Partial<Rules<Walkers>
         answers.set(request.id ?? '', { kind: 'here', id: 'arena', epoch })
         return { kind: 'here', id: 'arena', epoch }
       },
-      hasBuild: (build) => state.builds.has(build),
+      runsElsewhere: (build) => state.builds.has(build),
       isAnewSince: (generation) => generation < state.anewSince,
     }),
     {

@@ -56,7 +56,7 @@ class Rig {
         lobby: { rooms: () => this.listed.values(), room: (id) => this.listed.get(id) },
         isSingleton: () => this.singleton === shardId,
         singleton: () => this.singleton,
-        schemaOf: (of) => this.schemas.get(of),
+        versionOf: (of) => this.schemas.get(of),
         create: ({ schema = 'new' }, _nowMs, done) => {
           this.creating.push(() => {
             if (schema !== 'new') return done({ kind: 'unknown', why: 'outdated', code: 'SCHEMA_MISMATCH' })
@@ -145,7 +145,7 @@ describe('the matchmaker', () => {
     expect(seekers.map(roomOf).sort()).toEqual(['made-1', 'made-1', 'made-1', 'made-1', 'made-2', 'made-2'])
   })
 
-  it('sends players only to rooms whose shard runs the same build of the game', () => {
+  it('sends players only to rooms whose shard runs the same version of the game', () => {
     const rig = new Rig()
     rig.schemas.set(A, 'old').set(B, 'new')
     rig.list('den', 1)

@@ -52,7 +52,7 @@ export class Shard {
         hash,
         random: () => random.uint32(),
         mayAct: (nowMs) => nowMs < this.leaseEndMs,
-        schemaOf: (of) => rig.schemas.get(of),
+        versionOf: (of) => rig.schemas.get(of),
         rules,
         onOver: (id, epoch) => {
           if (compareEpochs(this.held.get(id)?.epoch ?? epoch, epoch) <= 0) this.held.delete(id)

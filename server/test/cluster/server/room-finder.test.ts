@@ -28,7 +28,7 @@ function started(answer: LocateAnswer | undefined): { finder: RoomFinder; join(n
     },
     mayAct: () => true,
     rooms: { locate, create: locate },
-    services: { hasBuild: () => false },
+    versions: { runsElsewhere: () => false, isCurrent: () => false },
   }
   const runtime: FinderRuntime = { node, call: (use) => use(node, 0) }
   const finder = new RoomFinder(() => runtime, earlier)

@@ -260,6 +260,8 @@ export interface NoticeMessage {
   readonly message?: string
   /** Only for the kind `stopping`: the server stops within this many milliseconds. */
   readonly ms?: number
+  /** Only for the kind `stopping`: other servers run a new version of the game, which the page gets by a reload. */
+  readonly newVersion?: boolean
   /**
    * Replaces the `epochMs` of the welcome message, because ticks are now due at other times. Only for the kinds
    * `timeline` and `resumed`.
@@ -485,6 +487,7 @@ const NOTICE: Checks<NoticeMessage> = {
   kind: (value): value is NoticeKind => NOTICE_KINDS.includes(value as NoticeKind),
   message: optional(text(MAX_TEXT_LENGTH)),
   ms: optional(isMs),
+  newVersion: optional(isBoolean),
   epochMs: optional(isMs),
   counted: optional(isBoolean),
 }

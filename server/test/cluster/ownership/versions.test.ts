@@ -1,4 +1,4 @@
-/** Tests where new rooms run while shards with two builds of the game are in one cluster. */
+/** Tests where new rooms run while shards with two versions of the game are in one cluster. */
 import { expect, it } from 'vitest'
 import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
 import { idWith } from './ids-with.ts'
@@ -7,7 +7,7 @@ import { lifeOf, memberOf, membershipOf, numbers } from './test-membership.ts'
 
 const ALL = numbers(5)
 
-/** Shard 0 runs the old build, and shard 1, too. The others run the new one. */
+/** Shard 0 runs the old version, and shard 1, too. The others run the new one. */
 function started(): Rig {
   const rig = new Rig(ALL.length)
   for (const number of ALL) rig.schemas.set(lifeOf(number), number < 2 ? 'old' : 'new')
@@ -32,7 +32,7 @@ it('a new room runs where its players can play, whichever shard they ask and whi
   expect(rig.violations).toEqual([])
 })
 
-it('a room that exists is found, whatever build the players have', () => {
+it('a room that exists is found, whatever version the players have', () => {
   const rig = started()
   const id = idWith({ members: ALL, home: 3 })
   rig.create(3, { id, schema: 'new' })
@@ -42,9 +42,9 @@ it('a room that exists is found, whatever build the players have', () => {
   expect(ownerOf(answers, 0)).toBe(lifeOf(3))
 })
 
-it('players hear at once that no shard takes new rooms of their build', () => {
+it('players hear at once that no shard takes new rooms of their version', () => {
   const rig = started()
-  const why = 'no shard that takes new rooms runs the same build of the game'
+  const why = 'no shard that takes new rooms runs the same version of the game'
   expect(rig.create(2, { schema: 'ancient' })).toEqual([{ kind: 'unknown', why, code: 'SCHEMA_MISMATCH' }])
   rig.view = membershipOf(
     ALL.map((number) => memberOf(number, { draining: number < 2 })),

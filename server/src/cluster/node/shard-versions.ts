@@ -1,0 +1,74 @@
+/**
+ * Knows which version of the game each shard runs, from its gossip tags. A member whose tags have not arrived yet may run
+ * any version, so it never makes a page reload.
+ */
+import type { Member, Membership } from '../membership/membership.ts'
+import { isOutdated, runsVersion, type VersionOf, versionIn } from '../ownership/versions.ts'
+import type { ShardId } from '../shard-id.ts'
+import type { ClusterNodeOptions, GossipMember } from './cluster-node-api.ts'
+
+export class ShardVersions {
+  /** The version of this shard. */
+  readonly own: string
+  readonly #self: ShardId
+  readonly #tags = new Map<ShardId, GossipMember['tags']>()
+  #members: readonly Member[] = []
+
+  constructor({ life, schema, version }: Pick<ClusterNodeOptions, 'life' | 'schema' | 'version'>) {
+    this.#self = life
+    this.own = version ?? schema
+  }
+
+  readonly of: VersionOf = (shard) => (shard === this.#self ? this.own : versionIn(this.#tags.get(shard) ?? {}))
+
+  /** Whether a shard runs the version of this one. */
+  isSame(shard: ShardId): boolean {
+    return runsVersion(shard, this.own, this.of)
+  }
+
+  /** Whether another shard runs this version, even if it drains. True until this shard has joined, and so can know. */
+  runsElsewhere(version: string): boolean {
+    return this.#members.length === 0 || this.#others.some(({ life }) => runsVersion(life, version, this.of))
+  }
+
+  /** Whether a shard that takes new rooms runs this version. */
+  isCurrent(version: string): boolean {
+    return this.#members.some(({ life, draining }) => !draining && runsVersion(life, version, this.of))
+  }
+
+  /** Whether shards take new rooms, but none of them runs this version. */
+  isOutdated(version: string): boolean {
+    return isOutdated(this.#members, version, this.of)
+  }
+
+  /** Whether other shards take new rooms, but none of this shard's version. If this one drains, its version is outdated. */
+  get isLast(): boolean {
+    return isOutdated(this.#others, this.own, this.of)
+  }
+
+  /**
+   * The shards to which this one can move its rooms: those of its version that take new rooms. If there is none, and this
+   * shard drains, those of other versions whose rules can upgrade a match.
+   */
+  moveTargets(isDraining: boolean): ShardId[] {
+    const staying = this.#others.filter(({ draining }) => !draining).map(({ life }) => life)
+    const same = staying.filter((shard) => this.isSame(shard))
+    if (same.length > 0 || !isDraining) return same
+    return staying.filter((shard) => this.#tags.get(shard)?.upgrades !== undefined)
+  }
+
+  viewInstalled({ members }: Membership): void {
+    this.#members = members
+  }
+
+  gossipChanged(members: Iterable<GossipMember>): void {
+    // A restarted shard replaces its earlier run in gossip, which may still be a member for a moment.
+    for (const shard of this.#tags.keys())
+      if (!this.#members.some(({ life }) => life === shard)) this.#tags.delete(shard)
+    for (const { tags } of members) if (tags.life !== undefined) this.#tags.set(tags.life, tags)
+  }
+
+  get #others(): Member[] {
+    return this.#members.filter(({ life }) => life !== this.#self)
+  }
+}
