@@ -1,14 +1,22 @@
 /** Checks whether a client was built for this server: protocol version, game, schema and build name must match. */
 import type { CloseReason } from '@tickmesh/shared'
-import { type CompiledGame, type HelloMessage, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import {
+  type CompiledGame,
+  type HelloMessage,
+  OLDEST_PROTOCOL_VERSION,
+  PROTOCOL_VERSION,
+} from '@tickmesh/shared/internal'
 
 /** Returns why client and server cannot play together, or undefined if they can. */
 export function mismatchOf(
   hello: Pick<HelloMessage, 'protocol' | 'game' | 'schema' | 'build'>,
   game: CompiledGame,
 ): CloseReason | undefined {
-  if (hello.protocol !== PROTOCOL_VERSION) {
-    const message = `the client uses protocol ${hello.protocol}, the server ${PROTOCOL_VERSION}. Reload the page, or deploy both from one build.`
+  if (hello.protocol < OLDEST_PROTOCOL_VERSION || hello.protocol > PROTOCOL_VERSION) {
+    const message =
+      hello.protocol > PROTOCOL_VERSION
+        ? `the client uses protocol ${hello.protocol}, the server at most ${PROTOCOL_VERSION}. Update the server, or reload the page.`
+        : `the client uses protocol ${hello.protocol}, the server at least ${OLDEST_PROTOCOL_VERSION}. Reload the page.`
     return { code: 'PROTOCOL_MISMATCH', message }
   }
   if (hello.game !== game.id) {

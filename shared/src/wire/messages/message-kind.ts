@@ -16,3 +16,8 @@ export const PROVISIONAL_SNAPSHOT = 5
 
 /** Raise this with every change that an older client or server would misread. The handshake compares it. */
 export const PROTOCOL_VERSION = 4
+/**
+ * The oldest protocol that a server still speaks: at least the one before its own, so that open pages outlast an update
+ * of Tickmesh. No protocol before 4 was released.
+ */
+export const OLDEST_PROTOCOL_VERSION = 4

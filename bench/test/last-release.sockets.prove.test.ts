@@ -1,0 +1,87 @@
+/** Pages and shards of the last release of Tickmesh play together with today's, in both roles. */
+import { expect, it } from 'vitest'
+import { hasLastRelease, startPeer, unpackLastRelease } from './last-release/peers.ts'
+
+const PATIENCE = { timeout: 40_000, interval: 100 }
+const ROOM = 'duel'
+
+type Peer = ReturnType<typeof startPeer>
+interface Shard {
+  readonly life: string
+  readonly standbys?: readonly unknown[]
+  readonly dots?: readonly number[]
+  readonly problems: readonly string[]
+}
+
+const soon = (peer: Peer, name: string, ...args: unknown[]) => expect.poll(() => peer.call(name, ...args), PATIENCE)
+const shardOf = (peer: Peer) => peer.call<Shard>('shard', ROOM)
+const serve = (peer: Peer, name: string, seeds: string[]) =>
+  peer.call<{ url: string; address: string }>('serve', name, seeds)
+
+async function useLobby(leader: Peer, friend: Peer, urls: readonly string[]): Promise<void> {
+  await Promise.all([leader.call('enter', urls[0], 'Ada'), friend.call('enter', urls[1], 'Bo')])
+  await Promise.all([leader.call('create', 'adas'), friend.call('create', 'bos')])
+  await Promise.all([leader.call('chat', 'hi'), friend.call('chat', 'ho')])
+  const both = { rooms: expect.arrayContaining(['adas', 'bos']), lines: expect.arrayContaining(['hi', 'ho']) }
+  for (const page of [leader, friend]) await soon(page, 'lobby').toMatchObject(both)
+  const code = await leader.call('createParty')
+  await soon(friend, 'joinParty', code).toBe(code)
+  await soon(leader, 'lobby').toMatchObject({ party: 2 })
+  const room = await leader.call('quickMatch')
+  await soon(friend, 'lobby').toMatchObject({ called: room })
+}
+
+it.runIf(hasLastRelease).each([
+  ['the last release', 'this one'],
+  ['this release', 'the last one'],
+])(
+  'a shard of %s shares lobby and matches with two of %s, moves a match there and back, and is outlived by it',
+  async (founder) => {
+    const old = unpackLastRelease()
+    const [one, other] = founder === 'the last release' ? [old, undefined] : [undefined, old]
+    const [first, second, third] = [startPeer(one), startPeer(other), startPeer(other)]
+    const [ada, bo] = [startPeer(other), startPeer(one)]
+    const isOld = async (peer: Peer) => (await peer.call<string>('source')).includes('tickmesh-release-')
+    expect([await isOld(first), await isOld(second)]).toEqual([one === old, other === old])
+    const { url, address } = await serve(first, 'first', [])
+    await ada.call('join', url, ROOM)
+    await bo.call('join', url, ROOM)
+    const [{ url: otherUrl }] = await Promise.all([
+      serve(second, 'second', [address]),
+      serve(third, 'third', [address]),
+    ])
+    for (const shard of [first, second, third]) await soon(shard, 'shard').toMatchObject({ members: 3, hasLease: true })
+
+    const lines: string[] = []
+    /** Both pages are heard, keep their seats, and see the other one move. */
+    async function playOn(when: string): Promise<void> {
+      for (const [index, page] of [ada, bo].entries()) {
+        lines.push(`${when} ${index}`)
+        await page.call('say', lines.at(-1))
+        await soon(page, 'page').toMatchObject({ seat: index + 1, open: true, lines })
+        const drawnX = async () => (await page.call<{ drawnX: number }>('page')).drawnX
+        const before = await drawnX()
+        await expect.poll(drawnX, PATIENCE).toBeGreaterThan(before + 5)
+      }
+    }
+    async function move(from: Peer, to: Peer): Promise<void> {
+      await soon(from, 'move', ROOM, (await shardOf(to)).life).toBe('moved')
+      await soon(to, 'shard', ROOM).toMatchObject({ dots: [expect.any(Number), expect.any(Number)] })
+    }
+
+    await playOn('first')
+    await useLobby(ada, bo, [url, otherUrl])
+    await move(first, second)
+    await playOn('moved')
+    await move(second, first)
+    await playOn('back')
+    await soon(first, 'shard', ROOM).toMatchObject({
+      standbys: [expect.objectContaining({ state: 'holding' })],
+      problems: [],
+    })
+    first.kill()
+    await playOn('outlived')
+    for (const shard of [second, third]) expect((await shardOf(shard)).problems).toEqual([])
+  },
+  150_000,
+)

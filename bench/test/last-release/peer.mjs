@@ -1,0 +1,100 @@
+/**
+ * A shard, or a page with a lobby, that a test steers by messages. The same program runs on today's packages and on those of
+ * the last release, so it uses only what both export.
+ */
+import { join, lobby } from '@tickmesh/client'
+import { serve } from '@tickmesh/server'
+import { defineGame, int, stick, text } from '@tickmesh/shared'
+
+const game = defineGame({
+  id: 'two-releases',
+  build: process.argv[2] || undefined,
+  tickRate: 20,
+  snapshotRate: 10,
+  input: { move: stick() },
+  messages: { toServer: { say: { line: text(20) } } },
+  attributes: { room: { lines: [] } },
+  entities: {
+    dot: {
+      fields: { x: int(0, 1_000_000) },
+      step(dot, { move }) {
+        dot.x += move.x
+      },
+    },
+  },
+})
+
+const rules = {
+  onJoin: (room, { seat }) => void room.spawn('dot', { owner: seat }),
+  messages: { say: (room, _player, { line }) => room.setAttributes({ lines: [...room.attributes.lines, line] }) },
+}
+
+let server
+let room
+let hall
+let called
+let drawnX = 0
+const problems = []
+
+const calls = {
+  source: () => import.meta.resolve('@tickmesh/server'),
+  async serve(name, seeds) {
+    const keys = [Buffer.alloc(32, 9).toString('base64')]
+    server = await serve(game, rules, {
+      host: '127.0.0.1',
+      roomIdleMs: 120_000,
+      log: ({ event }) => /other-version|not-deterministic|unreadable/.test(event) && problems.push(event),
+      cluster: { cluster: 'mixed', name, port: 0, keys, join: seeds, rebalance: false, dashboard: false },
+    })
+    return { url: server.url, address: server.cluster.address }
+  },
+  shard(id) {
+    const status = server.cluster.status()
+    return {
+      life: status?.life,
+      members: status?.views.view?.members.length,
+      hasLease: status?.views.leaseLeftMs > 0,
+      standbys: status?.standby.rooms.find((each) => each.id === id)?.holders,
+      dots: server.rooms.get(id) && [...server.rooms.get(id).world.dot].map(({ x }) => x),
+      problems,
+    }
+  },
+  move: (id, to) => server.cluster.move(id, to),
+
+  async join(url, id) {
+    room = await join(game, url, { room: id, retryMs: 20_000, sample: () => ({ move: { x: 1, y: 0 } }) })
+    room.onFrame((view) => {
+      drawnX = [...view.dot].find(({ owner }) => owner !== room.seat)?.x ?? 0
+    })
+  },
+  say: (line) => room.send('say', { line }),
+  page: () => ({ seat: room.seat, open: room.open, lines: room.attributes.lines, drawnX }),
+
+  async enter(url, name) {
+    hall = await lobby(game, url, { name })
+    hall.lines('all')
+    hall.onCalled((place) => {
+      called = place.room
+    })
+  },
+  create: async (id) => (await hall.create({ room: id })).room,
+  createParty: async () => (await hall.createParty()).code,
+  joinParty: async (code) => (await hall.joinParty(code)).code,
+  quickMatch: async () => (await hall.quickMatch({ attributes: { mode: 'quick' } })).room,
+  chat: (line) => void hall.say('all', line),
+  lobby: () => ({
+    rooms: hall.rooms.map(({ id }) => id),
+    party: hall.party?.members.length,
+    lines: hall.lines('all').map((line) => line.text),
+    called,
+  }),
+}
+
+process.on('message', async ({ id, name, args }) => {
+  try {
+    process.send({ id, value: await calls[name](...args) })
+  } catch (error) {
+    process.send({ id, error: String(error) })
+  }
+})
+process.on('disconnect', () => process.exit())
