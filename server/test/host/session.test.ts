@@ -29,7 +29,7 @@ describe('the handshake', () => {
     [
       'PROTOCOL_MISMATCH',
       { protocol: PROTOCOL_VERSION + 1 },
-      [`protocol ${PROTOCOL_VERSION + 1}`, `server ${PROTOCOL_VERSION}`],
+      [`protocol ${PROTOCOL_VERSION + 1}`, `server at most ${PROTOCOL_VERSION}`],
     ],
     ['GAME_MISMATCH', { game: 'runners' }, ['"runners"', '"walkers"']],
     ['SCHEMA_MISMATCH', { schema: 0xabc }, ['00000abc', walkers.schemaHash.toString(16).padStart(8, '0')]],
