@@ -16,8 +16,17 @@ export type { JoinOptions, PlaceOptions } from './join-options.ts'
 export { type JoinOverOptions, joinOver, joinThrough } from './join-over.ts'
 export { lobby, lobbyOver } from './lobby/lobby.ts'
 export type { CreateOptions, Lobby, LobbyOptions, MatchOptions } from './lobby/lobby-api.ts'
+export {
+  type AutoReload,
+  type AutoReloadOptions,
+  autoReload,
+  type ReloadedRoom,
+  type ReloadState,
+  type ReloadWhen,
+} from './page/auto-reload.ts'
 export { type KeepPlayingOptions, keepPlaying, type PlayTarget } from './page/keep-playing.ts'
-export { type FollowedRoom, type StatusLine, statusLine } from './page/status-line.ts'
+export { placeBeforeReload } from './page/reload-memory.ts'
+export { type FollowedRoom, type StatusLine, type StatusLineOptions, statusLine } from './page/status-line.ts'
 export type { StatusTexts } from './page/status-texts.ts'
 export type { ClientHost, ClientPage } from './play/client-host.ts'
 export type { CarrierKind } from './play/current-link.ts'

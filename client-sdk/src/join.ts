@@ -13,6 +13,7 @@ import type { Room } from './room.ts'
 import type { Redial } from './session/attempt.ts'
 import { joinPatiently } from './session/join-again.ts'
 import { MAX_FULL_ROOMS, roomAfter } from './session/next-room.ts'
+import { isOtherVersion } from './session/other-version.ts'
 import { retryResumeOf } from './session/retry-resume.ts'
 import { RoomAddresses } from './session/room-addresses.ts'
 import { SavedSession, type Taken } from './session/saved-session.ts'
@@ -122,8 +123,8 @@ export async function connectAndJoin<S extends Shape>(
     })
   // A spectator must not take the seat of a player whose page was left in the same tab.
   const role = options.spectate === undefined ? '' : 'spectator '
-  const key = `${role}${url} ${game.id} ${options.room ?? 'main'}`
-  const saved = options.saved ?? (host.page === undefined ? undefined : new SavedSession(host.page, key))
+  const key = `${game.id} ${options.room ?? 'main'}`
+  const saved = options.saved ?? (host.page && new SavedSession(host.page, `${role}${url} ${key}`, role + key))
   const again: HandshakeOptions<S>['again'] =
     options.again ?? ((changes) => connectAndJoin(game, url, changed(options, changes), host, open))
   let { room } = options
@@ -153,9 +154,11 @@ export async function connectAndJoin<S extends Shape>(
       return new Promise<void>((resolve) => host.at(host.now() + waitMs, resolve)).then(() => connect(before))
     })
   const before = saved?.take()
+  /** True if this page was refused for its version. The seat then stays for the next page. */
+  let keepsSeat = false
   const connectAnew = (): Promise<Room<S>> =>
     connect().catch((error: unknown) => {
-      if (saved?.created !== undefined) saved.giveBack()
+      if (keepsSeat || saved?.created !== undefined) saved?.giveBack()
       throw error
     })
   if (saved === undefined || before === undefined) return connectAnew()
@@ -166,12 +169,13 @@ export async function connectAndJoin<S extends Shape>(
   const stopReturn = host.page?.onReturn(() => saved.remove())
   try {
     const room = await connect(before)
-    if (options.resumeAfterReload === true) return room
+    if (options.resumeAfterReload === true || saved.wasRefused) return room
     // The browser did not keep the page that had this player, or the page was opened anew.
     await room.leave()
   } catch (error) {
-    const isRefused = error instanceof NetError && error.code !== 'LEFT' && retryResumeOf(error.code) === 'never'
-    if (!isRefused) {
+    const code = error instanceof NetError ? error.code : 'LEFT'
+    keepsSeat = isOtherVersion(code)
+    if (!keepsSeat && (code === 'LEFT' || retryResumeOf(code) !== 'never')) {
       saved.giveBack()
       throw error
     }

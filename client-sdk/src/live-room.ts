@@ -56,6 +56,7 @@ export class LiveRoom implements SessionRoom {
   readonly session: Session
   readonly debug: { readonly server: Readonly<Record<string, unknown>>; readonly serverNowMs: number }
   open = true
+  outdated = false
   /** As `onConnection` reported it last. The session's own state also changes in planned moves, which no page notices. */
   connection: ConnectionState = CONNECTED
   /** Keeps Vue from wrapping the room in a proxy, for which private fields do not work. */
@@ -294,6 +295,7 @@ export class LiveRoom implements SessionRoom {
   #onNotice(notice: Extract<ServerMessage, { t: 'notice' }>, nowMs: number): void {
     const { kind, epochMs: tickZeroMs } = notice
     const { timeline } = this.client
+    if (notice.newVersion) this.outdated = true
     if (kind === 'paused') timeline.pause(nowMs)
     if (tickZeroMs !== undefined) timeline.shift(tickZeroMs, nowMs)
     if (kind === 'resumed') timeline.goOn()

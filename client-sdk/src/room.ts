@@ -45,8 +45,8 @@ export interface RoomPlayer<A = Attributes> {
 export type Notice =
   /** The game's server code called `room.warn`. */
   | { readonly kind: 'warning'; readonly message: string }
-  /** The server stops within `ms`, and the room ends then. */
-  | { readonly kind: 'stopping'; readonly message: string; readonly ms: number }
+  /** The server stops within `ms`, and the room ends then. `newVersion`: a reload brings a new version of the game. */
+  | { readonly kind: 'stopping'; readonly message: string; readonly ms: number; readonly newVersion?: true }
   /** The match stands still, because the server has lost contact with the rest of its cluster; or it continues. */
   | { readonly kind: 'paused' | 'resumed'; readonly message: string }
 
@@ -86,6 +86,8 @@ export interface Room<S extends Shape> {
    * `connection`.
    */
   readonly open: boolean
+  /** True once the server has said that there is a new version, and that this match ends on the old one: see `autoReload`. */
+  readonly outdated: boolean
   /**
    * Whether the room is connected. The SDK reconnects by itself, to the same seat; this object and its listeners stay
    * valid.

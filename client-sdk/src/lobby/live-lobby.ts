@@ -53,6 +53,7 @@ const SEAT_MS = 30_000
 export class LiveLobby implements Lobby {
   you = ''
   connected = false
+  outdated = false
   rooms: readonly LobbyRoom[] = []
   counts = { rooms: 0, players: 0 }
   present: readonly LobbyPerson[] = []
@@ -68,6 +69,7 @@ export class LiveLobby implements Lobby {
   readonly #onParty = new Listeners<[LobbyParty | undefined]>()
   readonly #onCalled = new Listeners<[LobbyPlace]>()
   readonly #onConnection = new Listeners<[boolean]>()
+  readonly #onOutdated = new Listeners<[boolean]>()
   readonly #onClose = new EndListeners<[CloseReason]>()
   readonly #chat: ChatLines
   #connection: LobbyConnection | undefined
@@ -168,6 +170,7 @@ export class LiveLobby implements Lobby {
     return this.#onCalled.add(listener)
   }
   onConnection = (listener: (connected: boolean) => void): Unsubscribe => this.#onConnection.add(listener)
+  onOutdated = (listener: (outdated: boolean) => void): Unsubscribe => this.#onOutdated.add(listener)
   onClose = (listener: (reason: CloseReason) => void): Unsubscribe => this.#onClose.add(listener)
 
   close(reason: CloseReason = { code: 'LEFT', message: 'this client left the lobby.' }): void {
@@ -213,6 +216,8 @@ export class LiveLobby implements Lobby {
         this.party = party
         return this.#onParty.call(party)
       }
+      case 'version':
+        return this.#takeVersion(message.outdated)
       case 'called': {
         const { ticket = '' } = message.place
         if (ticket !== '' && ticket === this.lastTicket) return
@@ -220,6 +225,12 @@ export class LiveLobby implements Lobby {
         return this.#called(this.#reachable(message.place))
       }
     }
+  }
+
+  #takeVersion(outdated: boolean): void {
+    if (outdated === this.outdated) return
+    this.outdated = outdated
+    this.#onOutdated.call(outdated)
   }
 
   #called(place: LobbyPlace): void {

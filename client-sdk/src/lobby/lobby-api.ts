@@ -65,8 +65,13 @@ export interface Lobby {
   /** False while the lobby reconnects. */
   readonly connected: boolean
   /**
-   * Rooms that match the filter, in the order of its `sort`: those with the most players first by default. At most 100,
-   * unless the filter has another `limit`. A new array after each change.
+   * True if the page should load a new version of the game: see `autoReload`. Until it does, it can still join the rooms
+   * of its own version.
+   */
+  readonly outdated: boolean
+  /**
+   * Rooms of this page's version that match the filter, in the order of its `sort`: those with the most players first by
+   * default. At most 100, unless the filter has another `limit`. A new array after each change.
    */
   readonly rooms: readonly LobbyRoom[]
   /** Totals of the whole cluster, whatever the filter. */
@@ -117,6 +122,7 @@ export interface Lobby {
    */
   onCalled(listener: (place: LobbyPlace) => void): Unsubscribe
   onConnection(listener: (connected: boolean) => void): Unsubscribe
+  onOutdated(listener: (outdated: boolean) => void): Unsubscribe
   /** Called once when the lobby ends: after `close`, or when the server refused this client for good. */
   onClose(listener: (reason: CloseReason) => void): Unsubscribe
   close(): void

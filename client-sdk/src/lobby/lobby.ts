@@ -6,6 +6,7 @@ import { serverUrl } from '../connection/server-url.ts'
 import type { Dial } from '../join.ts'
 import type { ClientHost, ClientPage } from '../play/client-host.ts'
 import { realHost } from '../real-host.ts'
+import { isOtherVersion } from '../session/other-version.ts'
 import { SavedSession } from '../session/saved-session.ts'
 import { LiveLobby } from './live-lobby.ts'
 import type { Lobby, LobbyOptions } from './lobby-api.ts'
@@ -103,14 +104,19 @@ export async function lobbyOver<S extends Shape>(
   return live
 }
 
-/** When the page is left, saves who this visitor is, so that a reloaded page comes back as the same one. */
+/**
+ * When the page is left, or refused for its version, saves who this visitor is, so that a reloaded page comes back as the
+ * same one.
+ */
 function followReload(page: ClientPage, live: LiveLobby, saved: SavedSession): void {
-  const stopHide = page.onHide(() => {
+  const save = (): void => {
     const { resume: secret, lastTicket: room } = live
     if (secret !== '') saved.keep({ secret, graceMs: AWAY_MS, room, epoch: undefined, heard: 0, urls: [] })
-  })
+  }
+  const stopHide = page.onHide(save)
   const stopReturn = page.onReturn(() => saved.remove())
-  live.onClose(() => {
+  live.onClose(({ code }) => {
+    if (isOtherVersion(code)) save()
     stopHide()
     stopReturn()
   })

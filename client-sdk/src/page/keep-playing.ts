@@ -3,6 +3,7 @@ import { type Game, type LobbyPlace, NetError, retryOf, type Shape } from '@tick
 import { join } from '../join.ts'
 import type { JoinOptions } from '../join-options.ts'
 import type { Room } from '../room.ts'
+import type { ReloadWhen } from './auto-reload.ts'
 import { statusLine } from './status-line.ts'
 import type { StatusTexts } from './status-texts.ts'
 
@@ -15,6 +16,11 @@ export type PlayTarget<S extends Shape> = string | LobbyPlace | ((options: JoinO
 export interface KeepPlayingOptions<S extends Shape> extends JoinOptions<S> {
   /** Other words for the player, or another language. */
   readonly texts?: Partial<StatusTexts>
+  /**
+   * When the page loads a new version by itself: `'now'`, when the room has `'ended'`, or when a function returns true.
+   * By default it waits until the player has `'asked'` for it, by a button.
+   */
+  readonly reloadWhen?: ReloadWhen<Room<S>>
 }
 
 const RETRY_MS = 120_000
@@ -23,7 +29,7 @@ const UNKNOWN = { code: 'INTERNAL', message: 'This page has an error.' } as cons
 /**
  * Joins a room, and calls `play` with it. When the server was started again, the player gets into a new room, and `play`
  * is called anew. A line above the game says when the page joins or reconnects, when all places are taken, when the
- * server restarts, and when there is a new version, with a button that loads it.
+ * server restarts, and when there is a new version, with a button that loads it: see `reloadWhen`.
  *
  * If `main` is full, players get into `main-2`: see `overflow`. Rooms that you name by `room` do not overflow.
  *
@@ -37,8 +43,9 @@ export function keepPlaying<S extends Shape>(
   options: KeepPlayingOptions<S>,
   play: (room: Room<S>) => void,
 ): void {
-  const { texts, ...rest } = options
-  const line = statusLine(texts)
+  const { texts, reloadWhen, ...rest } = options
+  const line = statusLine<Room<S>>({ ...texts, reloadWhen })
+  const place = typeof where === 'object' ? where : undefined
   const asked: JoinOptions<S> = {
     retryMs: RETRY_MS,
     overflow: (options.room ?? 'main') === 'main',
@@ -49,7 +56,7 @@ export function keepPlaying<S extends Shape>(
     },
   }
   const enter = (join: () => Promise<Room<S>>): void => {
-    void join().then(opened, (error: unknown) => {
+    void line.reloads.room(join(), place).then(opened, (error: unknown) => {
       const { code, message } = error instanceof NetError ? { code: error.code, message: error.text } : UNKNOWN
       line.ended({ code, message }, () => {
         line.joining()
@@ -66,7 +73,7 @@ export function keepPlaying<S extends Shape>(
         line.reconnecting()
         enter(() => room.joinAgain())
       }
-      if (retryOf(reason.code) === 'never') line.ended(reason, again)
+      if (retryOf(reason.code) === 'never' || line.reloads.state === 'reloading') line.ended(reason, again)
       else again()
     })
     play(room)

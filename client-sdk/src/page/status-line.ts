@@ -1,31 +1,38 @@
 /** `statusLine`: a line above the game that tells players about their connection. While all is well, it is hidden. */
 import type { CloseReason, NetErrorCode, Shape } from '@tickmesh/shared'
 import type { Notice, Room, Unsubscribe } from '../room.ts'
+import { isOtherVersion } from '../session/other-version.ts'
+import { type AutoReload, autoReload, type ReloadedRoom, type ReloadWhen } from './auto-reload.ts'
 import { STATUS_STYLE } from './status-style.ts'
 import { ENGLISH, type StatusTexts } from './status-texts.ts'
 
 /** What the line listens to in a room of any game. */
-export type FollowedRoom = Pick<Room<Shape>, 'onConnection' | 'onStall' | 'onNotice'>
+export type FollowedRoom = Pick<Room<Shape>, 'onConnection' | 'onStall' | 'onNotice'> & ReloadedRoom
 
-export interface StatusLine {
+/** Other words for the player, and when to load a new version. */
+export interface StatusLineOptions<Joined = FollowedRoom> extends Partial<StatusTexts> {
+  /** `'asked'` by default: the line has a button. */
+  readonly reloadWhen?: ReloadWhen<Joined> | undefined
+}
+
+export interface StatusLine<Joined extends FollowedRoom = FollowedRoom> {
   /** A `<tickmesh-status>`, which the page's CSS can move. */
   readonly element: HTMLElement
+  /** Loads new versions for this line. Give it the page's lobby, too: `line.reloads.lobby(visit)`. */
+  readonly reloads: AutoReload<Joined>
   /** The page joins, or joins again. Players read that only if it takes longer than half a second. */
   joining(): void
   reconnecting(): void
   /** An attempt to join has failed, and another one follows. */
   waiting(code: NetErrorCode): void
-  /** The player is in this room: shows when it reconnects, is paused, warns, or stops. */
-  follow(room: FollowedRoom): void
+  /** The player is in this room: shows when it reconnects, is paused, warns, stops, or is outdated. */
+  follow(room: Joined): void
   /** The player is out. Offers to call `joinAgain`, or to reload the page if it is of another version than the server. */
   ended(reason: CloseReason, joinAgain: () => void): void
   hide(): void
   /** Removes the line from the page, and stops to follow the room. */
   remove(): void
 }
-
-/** The page and the server have different versions of the game, or of Tickmesh. */
-const OTHER_VERSION: ReadonlySet<NetErrorCode> = new Set(['SCHEMA_MISMATCH', 'PROTOCOL_MISMATCH', 'GAME_MISMATCH'])
 
 /**
  * Adds a status line to the page. `keepPlaying` and `useStatusLine` do so by themselves; this is for pages that join in
@@ -37,11 +44,15 @@ const OTHER_VERSION: ReadonlySet<NetErrorCode> = new Set(['SCHEMA_MISMATCH', 'PR
  *     line.follow(room)
  *     room.onClose((reason) => line.ended(reason, () => location.reload()))
  */
-export function statusLine(texts: Partial<StatusTexts> = {}): StatusLine {
-  return new Line({ ...ENGLISH, ...texts })
+export function statusLine<Joined extends FollowedRoom = FollowedRoom>(
+  options: StatusLineOptions<Joined> = {},
+): StatusLine<Joined> {
+  const { reloadWhen = 'asked', ...texts } = options
+  return new Line({ ...ENGLISH, ...texts }, autoReload({ reloadWhen }))
 }
 
-class Line implements StatusLine {
+class Line<Joined extends FollowedRoom> implements StatusLine<Joined> {
+  readonly reloads: AutoReload<Joined>
   readonly element = document.createElement('tickmesh-status')
   readonly #text = document.createElement('span')
   readonly #button = document.createElement('button')
@@ -51,8 +62,10 @@ class Line implements StatusLine {
   #leaveRoom: Unsubscribe = () => {}
   #countdown: ReturnType<typeof setInterval> | undefined
 
-  constructor(texts: StatusTexts) {
+  constructor(texts: StatusTexts, reloads: AutoReload<Joined>) {
     this.#texts = texts
+    this.reloads = reloads
+    reloads.onChange((state) => (state === 'waiting' ? this.#begin(this.#newVersion, 'briefly') : this.#rest()))
     const shadow = this.element.attachShadow({ mode: 'open' })
     const sheet = new CSSStyleSheet()
     sheet.replaceSync(STATUS_STYLE)
@@ -77,9 +90,10 @@ class Line implements StatusLine {
     this.#begin(this.#texts.reconnecting, 'soon')
   }
 
-  follow(room: FollowedRoom): void {
+  follow(room: Joined): void {
     this.#leaveRoom()
-    this.hide()
+    this.#rest()
+    void this.reloads.room(room)
     const listeners = [
       room.onNotice((notice) => this.#tell(notice)),
       room.onConnection(({ state }) => this.#connected(state === 'connected')),
@@ -93,12 +107,10 @@ class Line implements StatusLine {
   ended({ code, message }: CloseReason, joinAgain: () => void): void {
     // The player has left, or the page has cancelled.
     if (code === 'LEFT') return this.hide()
+    this.reloads.refused({ code })
     const texts = this.#texts
-    const isOld = OTHER_VERSION.has(code)
-    this.#begin(texts[isOld ? 'SCHEMA_MISMATCH' : code] ?? message)
-    this.#button.textContent = isOld ? texts.reload : texts.joinAgain
-    this.#button.onclick = isOld ? () => location.reload() : joinAgain
-    this.#button.hidden = false
+    if (isOtherVersion(code) || code === 'GAME_MISMATCH' || this.reloads.state === 'reloading') this.#offerReload()
+    else this.#offer(texts[code] ?? message, texts.joinAgain, joinAgain)
   }
 
   hide(): void {
@@ -107,17 +119,39 @@ class Line implements StatusLine {
 
   remove(): void {
     this.#leaveRoom()
+    this.reloads.stop()
     this.hide()
     this.element.remove()
   }
 
+  get #newVersion(): string {
+    return this.#texts.SCHEMA_MISMATCH ?? ''
+  }
+
+  /** Shows what stays when nothing else is to say. */
+  #rest(): void {
+    const { state } = this.reloads
+    if (state === 'asking' || state === 'reloading') this.#offerReload()
+    else this.hide()
+  }
+
+  #offerReload(): void {
+    this.#offer(this.#newVersion, this.#texts.reload, this.reloads.reload)
+  }
+
+  #offer(text: string, label: string, act: () => void): void {
+    this.#begin(text)
+    this.#button.textContent = label
+    this.#button.onclick = act
+    this.#button.hidden = false
+  }
+
   #tell(notice: Notice): void {
-    if (notice.kind === 'stopping') return this.#countDown(Math.ceil(notice.ms / 1000))
+    // `reloads` tells of a new version.
+    if (notice.kind === 'stopping') return notice.newVersion ? undefined : this.#countDown(Math.ceil(notice.ms / 1000))
+    if (notice.kind === 'resumed') return this.#rest()
     const isPaused = notice.kind === 'paused'
-    this.#begin(
-      isPaused ? this.#texts.paused : notice.kind === 'warning' ? notice.message : '',
-      isPaused ? '' : 'briefly',
-    )
+    this.#begin(isPaused ? this.#texts.paused : notice.message, isPaused ? '' : 'briefly')
     this.#isAnnounced = isPaused
   }
 
@@ -125,7 +159,7 @@ class Line implements StatusLine {
     let left = seconds
     const tell = () => {
       // A room that goes on after that has moved to another server.
-      if (left < 0) return this.hide()
+      if (left < 0) return this.#rest()
       this.#text.textContent = this.#texts.stopping(left--)
     }
     this.#begin(' ')
@@ -137,7 +171,7 @@ class Line implements StatusLine {
   /** `isKnown`: the player already reads why the match stands still. */
   #connected(isConnected: boolean, isKnown = false): void {
     if (!isConnected && !isKnown) this.reconnecting()
-    else if (isConnected && !this.#isAnnounced) this.hide()
+    else if (isConnected && !this.#isAnnounced) this.#rest()
   }
 
   /** Replaces whatever the line shows. `when`: `soon` for what players need to know only if it lasts. */

@@ -1,21 +1,24 @@
 /** Keeps or frees a player's seat when its page is left, reloaded, or shown again. */
 import type { LiveRoom } from '../live-room.ts'
 import type { ClientPage } from '../play/client-host.ts'
+import { isOtherVersion } from './other-version.ts'
 import type { SavedSession } from './saved-session.ts'
 
 /**
  * A page that the browser may show again, by its Back button, loses its links and keeps its seat. So does a page that
- * is reloaded, if `staysOnReload`. Any other page leaves the room, which frees the seat at once.
+ * is reloaded, if `staysOnReload`. Any other page leaves the room, which frees the seat at once. A page that is
+ * refused for its version always keeps the seat for the next page, because the match may go on in the new version.
  */
 export function followPage(page: ClientPage, room: LiveRoom, saved: SavedSession, staysOnReload: boolean): void {
   const { session } = room
   let isAway = false
-  const save = (): boolean => {
+  const save = (isRefused?: boolean): boolean => {
     const { resumable, where } = session
     const { epoch, url, standbys } = where
     if (resumable === undefined) return false
     const { id, heard, created } = room
-    return saved.keep({ ...resumable, room: id, epoch, heard, urls: [url, ...standbys], created })
+    const urls = isRefused ? where.known : [url, ...standbys]
+    return saved.keep({ ...resumable, room: id, epoch, heard, urls, created }, isRefused)
   }
   const stops = [
     page.onHide((mayReturn = false) => {
@@ -32,7 +35,8 @@ export function followPage(page: ClientPage, room: LiveRoom, saved: SavedSession
     }),
     page.onOnline?.(() => session.networkChanged()),
   ]
-  room.onClose(() => {
+  room.onClose(({ code }) => {
+    if (isOtherVersion(code)) save(true)
     for (const stop of stops) stop?.()
   })
 }

@@ -23,32 +23,43 @@ export interface Kept extends Taken {
 export class SavedSession {
   readonly #page: ClientPage
   readonly #key: string
+  readonly #refusedKey: string
+  /** True if what `take` removed is from a page that was refused for its version. Its player did not want to leave. */
+  wasRefused = false
   /** The attributes of the room of what `take` removed. If the room is gone, it is made anew with them. */
   created: PlainObject | undefined
   /** What `take` removed. */
   #taken: string | undefined
 
-  /** `key` identifies the address, game and room that a session belongs to. */
-  constructor(page: ClientPage, key: string) {
+  /**
+   * `key` identifies the address, game and room that a session belongs to. `refusedKey` lacks the address, because a
+   * match that moves on to a new version gets another one.
+   */
+  constructor(page: ClientPage, key: string, refusedKey = key) {
     this.#page = page
     this.#key = `tickmesh ${key}`
+    this.#refusedKey = `tickmesh refused ${refusedKey}`
   }
 
   /** Returns false if the page has no storage, as in some frames. */
-  keep({ secret, graceMs, room, epoch, heard, urls, created }: Kept): boolean {
+  keep({ secret, graceMs, room, epoch, heard, urls, created }: Kept, isRefused = false): boolean {
+    const key = isRefused ? this.#refusedKey : this.#key
     const untilMs = this.#page.wallMs() + graceMs
     const player = [untilMs, secret, room, `${epoch ?? ''}`, heard, ...urls].join(' ')
-    this.#page.write(this.#key, created === undefined ? player : `${player}\n${JSON.stringify(created)}`)
-    return this.#page.read(this.#key) !== undefined
+    this.#page.write(key, created === undefined ? player : `${player}\n${JSON.stringify(created)}`)
+    return this.#page.read(key) !== undefined
   }
 
   remove(): void {
     this.#page.write(this.#key, undefined)
+    this.#page.write(this.#refusedKey, undefined)
   }
 
   /** Reads and removes the session, so that it is used only once. Undefined if its grace time is over. */
   take(): Taken | undefined {
-    this.#taken = this.#page.read(this.#key)
+    const refused = this.#page.read(this.#refusedKey)
+    this.wasRefused = refused !== undefined
+    this.#taken = refused ?? this.#page.read(this.#key)
     const [player = '', created] = (this.#taken ?? '').split('\n')
     const [untilMs = '', secret = '', room, parts = '', heard, ...urls] = player.split(' ')
     this.remove()
@@ -61,6 +72,6 @@ export class SavedSession {
 
   /** Stores again what `take` returned, because the player is not back yet. */
   giveBack(): void {
-    this.#page.write(this.#key, this.#taken)
+    this.#page.write(this.wasRefused ? this.#refusedKey : this.#key, this.#taken)
   }
 }

@@ -1,30 +1,43 @@
 /** `useStatusLine`: tells players about their connection, in a line above the game. */
-import { type StatusTexts, statusLine } from '@tickmesh/client'
+import { type Room, type StatusLine, type StatusLineOptions, statusLine } from '@tickmesh/client'
 import type { Shape } from '@tickmesh/shared/authors'
-import { useEffect, useRef } from 'react'
+import { useEffect, useRef, useState } from 'react'
 import type { JoinedRoom } from './use-room.ts'
 
 /**
  * Shows what `useRoom` does while the game is not playing: joining, reconnecting, waiting for a free place or for a server
- * that restarts. Offers a button when the player is out, or when there is a new version of the page. `texts` are in
- * another language, or for players of your game.
+ * that restarts. Offers a button when the player is out, or when there is a new version of the page. `options` has texts in
+ * another language, and `reloadWhen`, by which the page loads a new version by itself. If that is a function, it may read
+ * the component's current props and state.
  *
  *     const joined = useRoom(game, '/tickmesh')
- *     useStatusLine(joined)
+ *     useStatusLine(joined, { reloadWhen: (room) => room.attributes.phase === 'over' })
  */
-export function useStatusLine<S extends Shape>(joined: JoinedRoom<S>, texts?: Partial<StatusTexts>): void {
-  const latest = useRef(texts)
+export function useStatusLine<S extends Shape>(joined: JoinedRoom<S>, options: StatusLineOptions<Room<S>> = {}): void {
+  const latest = useRef(options)
   useEffect(() => {
-    latest.current = texts
+    latest.current = options
   })
+  const { reloadWhen, ...texts } = options
+  const key = JSON.stringify([typeof reloadWhen === 'function' ? 'function' : reloadWhen, texts])
+  const [shown, setShown] = useState<{ readonly key: string; readonly line: StatusLine<Room<S>> }>()
+  // One line serves all rooms, because a reload may be due when a room has just ended.
+  useEffect(() => {
+    const isGood = (room: Room<S>) => typeof latest.current.reloadWhen === 'function' && latest.current.reloadWhen(room)
+    const first = latest.current
+    const line = statusLine(typeof first.reloadWhen === 'function' ? { ...first, reloadWhen: isGood } : first)
+    setShown({ key, line })
+    return () => line.remove()
+  }, [key])
+  const line = shown?.line
   const { state, room, error, isRetrying, joinAgain } = joined
   useEffect(() => {
-    const line = statusLine(latest.current)
+    if (line === undefined) return
+    if (state === 'open') return line.follow(room)
+    line.hide()
     if (state === 'joining') line.joining()
     else if (state === 'reconnecting') line.reconnecting()
-    else if (state === 'open') line.follow(room)
     else if (error !== undefined && isRetrying) line.waiting(error.code)
     else if (error !== undefined) line.ended(error.reason, joinAgain)
-    return () => line.remove()
-  }, [state, room, error, isRetrying, joinAgain])
+  }, [line, state, room, error, isRetrying, joinAgain])
 }

@@ -41,6 +41,8 @@ export function parseLobbyServerMessage(value: unknown): Parsed<LobbyServerMessa
       const { t, party } = value
       return party === null || isParty(party) ? good({ t, party }) : bad(t)
     }
+    case 'version':
+      return good({ t: value.t, outdated: value.outdated === true })
     case 'called':
       return isPlace(value.place) ? good({ t: value.t, place: value.place }) : bad(value.t)
     default:

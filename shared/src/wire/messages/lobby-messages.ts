@@ -121,8 +121,16 @@ export interface LobbyParty {
   /** The code with which others join the party. */
   readonly code: string
   readonly leader: string
-  /** `away`: this member has lost the connection, and has half a minute to come back. */
-  readonly members: readonly { readonly id: string; readonly name: string; readonly away?: boolean }[]
+  /**
+   * `away`: this member has lost the connection, and has half a minute to come back. `outdated`: this member must load a
+   * new version of the page.
+   */
+  readonly members: readonly {
+    readonly id: string
+    readonly name: string
+    readonly away?: boolean
+    readonly outdated?: boolean
+  }[]
 }
 
 export type LobbyServerMessage =
@@ -158,6 +166,8 @@ export type LobbyServerMessage =
     }
   /** The current state of your party, or null if you are in none. */
   | { readonly t: 'party-is'; readonly party: LobbyParty | null }
+  /** Whether the page should load a new version of the game. Clients of earlier releases ignore this message. */
+  | { readonly t: 'version'; readonly outdated: boolean }
   /** The leader of your party found a match, and this is your seat. */
   | { readonly t: 'called'; readonly place: LobbyPlace }
 

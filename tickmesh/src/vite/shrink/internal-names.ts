@@ -5,7 +5,7 @@
 const NAMES = `
 ackHoldMs ackTick acknowledge actAsRules actFor addPrior addSample afterSettle age ageModels also answered anyPresence
 anyRemoved applyAll applyPresses arrive atOnce base baseCounters baseline baselineTick beforeSettle begin beginBody
-beginPass beginTail behind bitWidth blocked bodyBytes boundTo build burst byMotion byPress capacity changeTick
+beginPass beginTail behind bitWidth blocked bodyBytes boundTo burst byMotion byPress capacity changeTick
 clearPresses coding column committedTick compose connectionChanged continueWith contradicts copyRows decay decodeBit
 decodeBody decodeDirect decodeTail despawnedRow detachView differs doubt drawNewestTick drawnTick draws driftPpm
 dropOld dropped droppedCommands droppedIndex earlier echo echoMs emitted entered errorBoundMs eventBits eventIndex

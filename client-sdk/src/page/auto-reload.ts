@@ -1,0 +1,225 @@
+/** `autoReload`: loads a new version of the page at a good moment, and never in a loop. */
+import { type CloseReason, type LobbyPlace, NetError, type Shape } from '@tickmesh/shared'
+import { Listeners } from '../listeners.ts'
+import type { Lobby } from '../lobby/lobby-api.ts'
+import type { ClientHost } from '../play/client-host.ts'
+import { realHost } from '../real-host.ts'
+import type { Room, Unsubscribe } from '../room.ts'
+import { isOtherVersion } from '../session/other-version.ts'
+import { countReload, forgetReloads, keepPlace, vainReloads } from './reload-memory.ts'
+
+/** What `autoReload` uses of a room of any game. */
+export type ReloadedRoom = Pick<Room<Shape>, 'id' | 'url' | 'outdated' | 'onAttributes' | 'onClose' | 'leave'>
+type ReloadedLobby = Pick<Lobby, 'outdated' | 'onOutdated' | 'onClose'>
+
+/**
+ * When a page leaves a match that ends on the old version, to load the new one:
+ * - `'now'`: at once
+ * - a function: as soon as it returns true, such as `(room) => room.attributes.phase === 'over'`
+ * - `'ended'`: when the room ends
+ * - `'asked'`: only when the player asks for it
+ *
+ * With all but `'asked'`, a page that is in no room reloads at once. So does one whose match moves on to the new version.
+ */
+export type ReloadWhen<Joined> = 'now' | 'ended' | 'asked' | ((room: Joined) => boolean)
+
+export interface AutoReloadOptions<Joined> {
+  /** `'ended'` by default. */
+  readonly reloadWhen?: ReloadWhen<Joined>
+  /** For tests: the clock, and the page with its storage. */
+  readonly host?: ClientHost
+  /** Loads the page anew; `location.reload()` by default. One for tests must call the listeners of `page.onHide`. */
+  readonly reload?: () => void
+}
+
+/**
+ * `current`: no new version is known. `waiting`: for the moment of `reloadWhen`. `reloading`: the page is about to go.
+ * `asking`: show the player a button that calls `reload`, because the page does not reload by itself, or has tried in vain.
+ */
+export type ReloadState = 'current' | 'waiting' | 'reloading' | 'asking'
+
+export interface AutoReload<Joined extends ReloadedRoom = ReloadedRoom> {
+  readonly state: ReloadState
+  /**
+   * Watches a room, or a `join` that is under way, and settles as that does. Pass the lobby's `place`, too: if it refuses
+   * this page, the next one gets it from `placeBeforeReload`.
+   */
+  room<Own extends Joined>(joining: Own | Promise<Own>, place?: LobbyPlace): Promise<Own>
+  /** Watches a lobby, or a call of `lobby` that is under way, and settles as that does. */
+  lobby<Own extends ReloadedLobby>(opening: Own | Promise<Own>): Promise<Own>
+  /** Reports a refusal that neither `room` nor `lobby` has seen. Only those for another version count. */
+  refused(reason: Pick<CloseReason, 'code'>): void
+  /** Reloads now. For the player's button. */
+  reload(): void
+  onChange(listener: (state: ReloadState) => void): Unsubscribe
+  /** Stops watching, and cancels a reload that has not begun. */
+  stop(): void
+}
+
+/**
+ * The waits before the reloads in a row, in ms. A cache or a shard of the old version may serve the old page again. After
+ * the last one, the player decides.
+ */
+const WAITS_MS = [0, 500, 2_000, 5_000]
+/** A page that a server has accepted for this long, without word of a new version, is the right one. */
+const SETTLED_MS = 5_000
+const LOOK_MS = 250
+
+/**
+ * Reloads the page when there is a new version of the game. The player stays in the party, and keeps the seat if the
+ * match moves on to the new version. `keepPlaying`, `statusLine` and `useStatusLine` do this by their option `reloadWhen`.
+ *
+ *     const reloads = autoReload({ reloadWhen: 'ended' })
+ *     const visit = await reloads.lobby(lobby(game, '/tickmesh'))
+ *     const place = placeBeforeReload() ?? (await visit.quickMatch())
+ *     const room = await reloads.room(join(game, place), place)
+ */
+export function autoReload<Joined extends ReloadedRoom = ReloadedRoom>(
+  options: AutoReloadOptions<Joined> = {},
+): AutoReload<Joined> {
+  return new Reloader(options)
+}
+
+class Reloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
+  state: ReloadState = 'current'
+  readonly #when: ReloadWhen<Joined>
+  readonly #host: ClientHost
+  readonly #load: () => void
+  readonly #rooms = new Set<Joined>()
+  readonly #lobbies = new Set<ReloadedLobby>()
+  readonly #listeners = new Listeners<[ReloadState]>()
+  /** How many joins are under way. A reload would leave their seats empty. */
+  #joins = 0
+  /** A server has refused this page, or a room that has ended was outdated. */
+  #isOutdated = false
+  #isStopped = false
+  #cancelLook = () => {}
+  #cancelSettling = () => {}
+  #cancelReload = () => {}
+
+  constructor({
+    reloadWhen = 'ended',
+    host = realHost(),
+    reload = () => location.reload(),
+  }: AutoReloadOptions<Joined>) {
+    this.#when = reloadWhen
+    this.#host = host
+    this.#load = reload
+  }
+
+  async room<Own extends Joined>(joining: Own | Promise<Own>, place?: LobbyPlace): Promise<Own> {
+    this.#joins++
+    try {
+      const room = joining instanceof Promise ? await joining : joining
+      this.#watch(room, place)
+      return room
+    } catch (error) {
+      if (error instanceof NetError) this.#ended(error, place)
+      throw error
+    } finally {
+      this.#joins--
+      this.#look()
+    }
+  }
+
+  async lobby<Own extends ReloadedLobby>(opening: Own | Promise<Own>): Promise<Own> {
+    try {
+      const lobby = await opening
+      this.#lobbies.add(lobby)
+      lobby.onOutdated(this.#look)
+      lobby.onClose((reason) => {
+        this.#lobbies.delete(lobby)
+        this.refused(reason)
+      })
+      this.#accepted()
+      this.#look()
+      return lobby
+    } catch (error) {
+      if (error instanceof NetError) this.refused(error)
+      throw error
+    }
+  }
+
+  refused({ code }: Pick<CloseReason, 'code'>): void {
+    this.#isOutdated ||= isOtherVersion(code)
+    this.#look()
+  }
+
+  reload = (): void => {
+    this.#cancelReload()
+    this.#enter('reloading')
+    // Their matches end on the old version, so the next page cannot return to them. Others may need the seats.
+    for (const room of [...this.#rooms]) if (room.outdated) void room.leave()
+    this.#load()
+  }
+
+  onChange = (listener: (state: ReloadState) => void): Unsubscribe => this.#listeners.add(listener)
+
+  stop(): void {
+    this.#isStopped = true
+    this.#cancelLook()
+    this.#cancelSettling()
+    this.#cancelReload()
+  }
+
+  #watch(room: Joined, place: LobbyPlace | undefined): void {
+    if (this.#rooms.has(room)) return
+    this.#rooms.add(room)
+    keepPlace(this.#host.page, undefined)
+    room.onAttributes(this.#look)
+    room.onClose((reason) => {
+      this.#rooms.delete(room)
+      this.#isOutdated ||= room.outdated
+      // The ticket is used up.
+      const lobby = place?.lobby === undefined ? {} : { lobby: place.lobby }
+      this.#ended(reason, { room: room.id, url: room.url, ...lobby })
+      this.#look()
+    })
+    this.#accepted()
+  }
+
+  #ended({ code }: Pick<CloseReason, 'code'>, place: LobbyPlace | undefined): void {
+    const isRefused = isOtherVersion(code)
+    this.#isOutdated ||= isRefused
+    if (place !== undefined) keepPlace(this.#host.page, isRefused ? place : undefined)
+  }
+
+  #accepted(): void {
+    const host = this.#host
+    this.#cancelSettling()
+    if (this.#isStopped || vainReloads(host.page) === 0) return
+    this.#cancelSettling = host.at(host.now() + SETTLED_MS, () => {
+      if (this.state === 'current') forgetReloads(host.page)
+    })
+  }
+
+  readonly #look = (): void => {
+    const host = this.#host
+    this.#cancelLook()
+    if (this.#isStopped || this.state === 'reloading') return
+    // A listener for notices would take those that wait for the page's own. And `reloadWhen` may read anything.
+    if (this.#rooms.size > 0) this.#cancelLook = host.at(host.now() + LOOK_MS, this.#look)
+    const isOutdated = this.#isOutdated || [...this.#rooms, ...this.#lobbies].some(({ outdated }) => outdated)
+    if (!isOutdated) return this.#enter('current')
+    const waitMs = WAITS_MS[vainReloads(host.page)]
+    if (this.#when === 'asked' || waitMs === undefined) return this.#enter('asking')
+    if (!this.#isGoodMoment()) return this.#enter('waiting')
+    if (!countReload(host.page)) return this.#enter('asking')
+    // Always by a timer: a page that the player is just leaving ends its rooms, too, and must not reload then.
+    this.#cancelReload = host.at(host.now() + waitMs, this.reload)
+    this.#enter('reloading')
+  }
+
+  /** Only a room itself knows whether its match ends on the old version, or will move on. */
+  #isGoodMoment(): boolean {
+    const when = this.#when
+    const mayLeave = (room: Joined) => room.outdated && (typeof when === 'function' ? when(room) : when === 'now')
+    return this.#joins === 0 && [...this.#rooms].every(mayLeave)
+  }
+
+  #enter(state: ReloadState): void {
+    if (state === this.state) return
+    this.state = state
+    this.#listeners.call(state)
+  }
+}

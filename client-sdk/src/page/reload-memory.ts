@@ -1,0 +1,53 @@
+/** What a page that reloads for a new version leaves in the tab's storage for the next page. */
+import type { LobbyPlace } from '@tickmesh/shared'
+import type { ClientHost, ClientPage } from '../play/client-host.ts'
+import { realHost } from '../real-host.ts'
+
+const RELOADS_KEY = 'tickmesh reloads'
+const PLACE_KEY = 'tickmesh place'
+/** Reloads that are further apart than this are no loop. */
+const RELOADS_MS = 600_000
+/** After this time, the server has given the player's seat to someone else. */
+const PLACE_MS = 60_000
+
+/** How often the tab has reloaded without getting a page that the server accepts. */
+export function vainReloads(page: ClientPage | undefined): number {
+  return Number(recall(page, RELOADS_KEY)) || 0
+}
+
+/** Returns false if the page has no storage. It then cannot notice a loop. */
+export function countReload(page: ClientPage | undefined): boolean {
+  const count = vainReloads(page) + 1
+  remember(page, RELOADS_KEY, `${count}`, RELOADS_MS)
+  return vainReloads(page) === count
+}
+
+export function forgetReloads(page: ClientPage | undefined): void {
+  page?.write(RELOADS_KEY, undefined)
+}
+
+/** Undefined forgets the place. */
+export function keepPlace(page: ClientPage | undefined, place: LobbyPlace | undefined): void {
+  if (place === undefined) page?.write(PLACE_KEY, undefined)
+  else remember(page, PLACE_KEY, JSON.stringify(place), PLACE_MS)
+}
+
+/**
+ * The room that refused this tab's last page, because it runs a new version. Join it, and the player has its seat again.
+ * Undefined if there is none. Pages that always join the same room, or have it in their address, do not need this.
+ *
+ *     const place = placeBeforeReload() ?? (await visit.quickMatch())
+ */
+export function placeBeforeReload({ page }: Pick<ClientHost, 'page'> = realHost()): LobbyPlace | undefined {
+  const place = recall(page, PLACE_KEY)
+  return place === undefined ? undefined : JSON.parse(place)
+}
+
+function remember(page: ClientPage | undefined, key: string, text: string, forMs: number): void {
+  page?.write(key, `${page.wallMs() + forMs}\n${text}`)
+}
+
+function recall(page: ClientPage | undefined, key: string): string | undefined {
+  const [untilMs, text] = page?.read(key)?.split('\n') ?? []
+  return page !== undefined && Number(untilMs) > page.wallMs() ? text : undefined
+}
