@@ -1,15 +1,16 @@
 /**
  * Shards with a lobby and rooms, and pages that use them through the SDK, all in virtual time. Shards run the real lobby
- * data, matchmaking and connections. Only the choice of a room's shard is faked: the first shard runs all rooms.
+ * data, matchmaking and connections. Only the choice of a room's shard is faked: the first shard of a version runs its rooms.
  */
 import { type Lobby, type LobbyOptions, lobbyOver } from '@tickmesh/client'
 import { NetError } from '@tickmesh/shared'
-import { createLinkPair, type Link, VirtualScheduler } from '@tickmesh/shared/internal'
+import { createLinkPair, type Link, VirtualScheduler, versionText } from '@tickmesh/shared/internal'
 import { RoomLister } from '../../server/src/cluster/hosting/room-lister.ts'
 import { Lobby as LobbyData } from '../../server/src/cluster/lobby/lobby.ts'
 import { LOBBY_LIMITS, LOBBY_RULES } from '../../server/src/cluster/lobby/lobby-rules.ts'
 import { MatchmakingService } from '../../server/src/cluster/node/matchmaking-service.ts'
 import type { CreateRequest, LocateAnswer } from '../../server/src/cluster/ownership/api.ts'
+import { runsVersion, type VersionOf } from '../../server/src/cluster/ownership/versions.ts'
 import type { AddressBudget } from '../../server/src/connections/address-budget.ts'
 import { LobbyServer } from '../../server/src/lobby/lobby-server.ts'
 import { type LobbyRuntime, LobbyService } from '../../server/src/lobby/lobby-service.ts'
@@ -35,6 +36,8 @@ export class Tab {
   readonly onHide = new Set<() => void>()
   /** How many pages were open in this tab. The code of earlier ones does not run any more. */
   pages = 1
+  /** The build name of the next page. */
+  build: string | undefined
 }
 
 export class LobbyShards {
@@ -46,13 +49,17 @@ export class LobbyShards {
   budget: AddressBudget | undefined
   /** How long a shard takes to reserve a seat. */
   seatMs = 0
+  /** The build name that each shard is said to run. Later shards have joined later. */
+  private readonly builds: readonly string[]
+  private readonly draining = new Set<string>()
   private membership = 0
   /** How many tickets are being signed. That takes real time, so the virtual time waits for it. */
   private signing = 0
   private drawn = 1
   private readonly links: { readonly shard: number; readonly tab: Tab; readonly near: Link }[] = []
 
-  constructor(count: number) {
+  constructor(count: number, builds: readonly string[] = []) {
+    this.builds = builds
     for (let n = 0; n < count; n++) this.shards.push(this.add(n))
     this.agree()
   }
@@ -117,7 +124,9 @@ export class LobbyShards {
       random: () => 0.5,
       page,
     }
-    return this.get(lobbyOver(walkers, urls, options, host, async (url) => this.dial(tab, urlIndex(url))))
+    return this.get(
+      lobbyOver({ ...walkers, build: tab.build }, urls, options, host, async (url) => this.dial(tab, urlIndex(url))),
+    )
   }
 
   /** Closes the page as a browser does: without a word to the server. */
@@ -145,6 +154,16 @@ export class LobbyShards {
     this.agree()
   }
 
+  /** The shard takes no new rooms, or takes them again. */
+  drain(index: number, drains = true): void {
+    if (drains) this.draining.add(lifeOf(index))
+    else this.draining.delete(lifeOf(index))
+    this.agree()
+  }
+
+  private readonly versionOf: VersionOf = (life) =>
+    versionText(walkers.schemaHash, this.builds[this.shards.findIndex((shard) => shard.life === life)])
+
   private async dial(tab: Tab, index: number): Promise<Link> {
     const shard = this.shards[index]
     if (shard?.isUp !== true) throw new NetError('CONNECT_FAILED', 'the shard is down.', '')
@@ -160,7 +179,9 @@ export class LobbyShards {
   private agree(): void {
     this.membership++
     const up = this.shards.flatMap(({ isUp, life }) => (isUp ? [life] : []))
-    const next = membershipOf(this.membership, up)
+    const plain = membershipOf(this.membership, up)
+    const members = plain.members.map((one) => ({ ...one, draining: this.draining.has(one.life) }))
+    const next = { ...plain, members }
     for (const shard of this.shards) {
       if (!shard.isUp) continue
       const before = shard.view
@@ -185,14 +206,18 @@ export class LobbyShards {
     )
     const options = { life, random, maxPlayers: walkers.maxPlayers, lobby, isSingleton: () => index === 0 }
     const services = new MatchmakingService(
-      { ...options, create: (request, _nowMs, done) => void this.create(index, request).then(done) },
+      {
+        ...options,
+        versionOf: this.versionOf,
+        create: (request, _nowMs, done) => void this.create(index, request).then(done),
+      },
       {
         send: (shardId, message) =>
           send(() => to(shardId)?.services.receive(life, structuredClone(message), scheduler.now())),
       },
     )
     const runtime = (): LobbyRuntime => ({
-      node: shard.isUp ? { life, lobby, services, view: shard.view } : undefined,
+      node: shard.isUp ? { life, lobby, services, view: shard.view, versions: { of: this.versionOf } } : undefined,
       nowMs: () => scheduler.now(),
       wake: () => {},
       locate: async (id) => this.locate(index, id),
@@ -239,9 +264,11 @@ export class LobbyShards {
     return { kind: 'there', place: { id, owner: lifeOf(at), url: `ws://${lifeOf(at)}`, epoch: EPOCH } }
   }
 
-  private async create(from: number, { id = `room-${this.drawn++}`, attributes = {} }: CreateRequest) {
+  private async create(from: number, { id = `room-${this.drawn++}`, attributes = {}, version }: CreateRequest) {
     if (this.locate(from, id).kind === 'none')
-      this.shards.find(({ isUp }) => isUp)?.server.host.runner.openRoom(id, { created: attributes })
+      this.shards
+        .find(({ isUp, life }) => isUp && runsVersion(life, version, this.versionOf))
+        ?.server.host.runner.openRoom(id, { created: attributes })
     return this.locate(from, id)
   }
 }

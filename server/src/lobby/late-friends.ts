@@ -55,12 +55,12 @@ export class LateFriends {
         for (const member of party.members) {
           if (match.called.has(member) || match.called.size >= MAX_CALLED) continue
           match.called.add(member)
-          this.bring(member, id, match).catch(this.options.onFailure)
+          this.bring(member, id, match, lobby).catch(this.options.onFailure)
         }
     }
   }
 
-  private async bring(member: string, party: string, match: Match): Promise<void> {
+  private async bring(member: string, party: string, match: Match, lobby: LobbyApi): Promise<void> {
     const { backend, identities, call } = this.options
     const { room, url } = match.place
     try {
@@ -68,7 +68,9 @@ export class LateFriends {
       if (!known.has(member) && !backend.isAlone) known = await backend.identitiesOf([member])
       // The member is just connecting to another shard. Look again.
       if (!known.has(member)) return void match.called.delete(member)
-      call(party, new Map([[member, await backend.find(room, { id: member, identity: known.get(member) })]]))
+      const version = [...lobby.present()].find(({ id }) => id === member)?.version
+      const place = await backend.find(room, { id: member, identity: known.get(member) }, version)
+      call(party, new Map([[member, place]]))
     } catch (error) {
       if (!(error instanceof NetError)) throw error
       if (ENDED.has(error.code)) this.matches.delete(party)

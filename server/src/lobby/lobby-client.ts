@@ -21,8 +21,8 @@ export interface LobbyClientInfo extends LobbyConnection {
   readonly id: string
   readonly name: string
   readonly identity: unknown
-  /** The schema of the game that the client has. */
-  readonly schema: string
+  /** The version of the game that the client has. */
+  readonly version: string
   /** Whether the client can come back with the same id after it has lost the connection. */
   readonly returns: boolean
   /** Whether the client joins all rooms at the address at which it reached the lobby. */
@@ -77,12 +77,15 @@ export class LobbyClient implements ProxyConnection {
   private leaves = false
   /** The party that the client knows of, as text. */
   private party: string
+  /** Whether the client was told last that it should reload. */
+  private isOutdated: boolean | undefined
   /** The newest match to which the client was called, until it has certainly heard of it. */
   private called: { readonly place: LobbyPlace; readonly atMs: number } | undefined
 
   /** `isBack`: the client was here before, and may believe that it is in a party. */
   constructor(server: LobbyClientHost, link: Link, about: LobbyClientInfo, nowMs: number, isBack: boolean) {
     this.party = isBack ? 'unknown' : NO_PARTY
+    this.isOutdated = isBack ? undefined : false
     this.server = server
     this.link = link
     this.about = about
@@ -107,6 +110,13 @@ export class LobbyClient implements ProxyConnection {
     if (text === this.party) return
     this.party = text
     this.sendMessage({ t: 'party-is', party: party ?? null })
+  }
+
+  /** Tells the client whether it should load a new version, if that has changed. */
+  sendOutdated(outdated: boolean): void {
+    if (outdated === this.isOutdated) return
+    this.isOutdated = outdated
+    this.sendMessage({ t: 'version', outdated })
   }
 
   /** Tells the client that its party has begun a match. */

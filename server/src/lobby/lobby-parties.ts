@@ -3,6 +3,7 @@
  * and everyone who has joined it gets a seat in its match, also if this shard has not heard of all members yet.
  */
 import { type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
+import { versionsFit } from '@tickmesh/shared/internal'
 import { AWAY } from '../cluster/lobby/listing.ts'
 import type { LobbyApi, Party, Presence } from '../cluster/lobby/lobby-api.ts'
 import type { SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
@@ -19,7 +20,7 @@ export interface LobbyPartiesOptions {
 }
 
 /** A party member who has lost the connection to this shard, and may come back. */
-interface AwayMember extends Pick<LobbyClientInfo, 'name' | 'identity'> {
+interface AwayMember extends Pick<LobbyClientInfo, 'name' | 'identity' | 'version'> {
   /** The seat of this member in a match that has begun in the meantime, or just before the connection broke. */
   place: LobbyPlace | undefined
 }
@@ -32,6 +33,8 @@ const LOST_AFTER_MS = 30_000
 const HEARD_WITHIN_MS = 2_000
 /** How long a match waits for members who are just now connecting to another shard, because theirs has died. */
 const WAIT_FOR_MEMBERS_MS = 3_000
+/** How long a match waits for members whose pages reload, because they had another version. */
+const WAIT_FOR_RELOADS_MS = 4_000
 const NOBODY: ReadonlyMap<string, Presence> = new Map()
 const LOOK_AGAIN_MS = 200
 /** When this shard has joined the cluster, it takes a moment until it knows the parties. */
@@ -100,21 +103,23 @@ export class LobbyParties {
 
   /** Call this when a client's connection has ended. `isOver`: the client will not come back. */
   disconnected(lobby: LobbyApi, client: LobbyClient, isOver: boolean): void {
-    const { id, name, identity, returns } = client.about
+    const { id, name, identity, version, returns } = client.about
     const party = lobby.parties.of(id)
     if (party !== undefined && returns && !isOver && this.away.size < MAX_AWAY) {
-      this.away.set(id, { name, identity, place: client.unheardCall })
-      lobby.setPresent({ id, name, where: AWAY })
+      this.away.set(id, { name, identity, version, place: client.unheardCall })
+      lobby.setPresent({ id, name, where: AWAY, version })
       return
     }
     lobby.removePresent(id)
     if (party !== undefined) lobby.parties.leave(party.id, id)
   }
 
-  /** Sends a client that has come back the party that it is in. */
+  /** Sends a client that has come back the party that it is in. Tells each client whether it should reload. */
   show(lobby: LobbyApi, client: LobbyClient): void {
     const party = lobby.parties.of(client.about.id)
-    if (party !== undefined) client.sendParty(this.shown(party, peopleOf(lobby)))
+    const people = party === undefined ? NOBODY : peopleOf(lobby)
+    if (party !== undefined) client.sendParty(this.shown(party, people))
+    client.sendOutdated(this.options.backend.versions.isBehind(client.about.version, versionsIn(party, people)))
   }
 
   /**
@@ -125,19 +130,20 @@ export class LobbyParties {
     const { id } = client.about
     const place = this.away.get(id)?.place ?? before?.unheardCall
     this.away.delete(id)
-    if (place !== undefined) client.call(place)
+    if (place !== undefined) this.callIfFits(client, place)
   }
 
   /** Call this when this shard has joined the cluster, and has a new lobby. Publishes again which members are away. */
   introduce(lobby: LobbyApi): void {
     const { backend, timer } = this.options
     this.unsureUntilMs = backend.isAlone ? 0 : timer.nowMs() + HEARD_ALL_MS
-    for (const [id, { name }] of this.away) lobby.setPresent({ id, name, where: AWAY })
+    for (const [id, { name, version }] of this.away) lobby.setPresent({ id, name, where: AWAY, version })
   }
 
   /** Sends clients what has changed in their parties, and removes members who did not come back. */
   update(lobby: LobbyApi): void {
     const { clients, timer } = this.options
+    const { versions } = this.options.backend
     const isSure = timer.nowMs() >= this.unsureUntilMs
     const parties = new Set<Party>()
     for (const { about } of clients.values()) {
@@ -148,6 +154,7 @@ export class LobbyParties {
     for (const client of clients.values()) {
       const party = lobby.parties.of(client.about.id)
       if (party !== undefined || isSure) client.sendParty(party && this.shown(party, people))
+      client.sendOutdated(versions.isBehind(client.about.version, versionsIn(party, people)))
     }
     for (const [id, { place }] of this.away) {
       const party = lobby.parties.of(id)
@@ -196,6 +203,39 @@ export class LobbyParties {
     return known
   }
 
+  /**
+   * Returns the version on which the whole party can play. Waits a moment for members who have another one, because they
+   * were asked to reload. Rejects if they do not, or if the leader is the one who has to.
+   */
+  async versionOf(lobby: LobbyApi, { id }: Party, { about: leader }: LobbyClient): Promise<string> {
+    const { backend, timer } = this.options
+    const untilMs = timer.nowMs() + WAIT_FOR_RELOADS_MS
+    for (;;) {
+      const party = lobby.parties.party(id)
+      const people = peopleOf(lobby)
+      const present = versionsIn(party, people)
+      // A leader without a build name can play on the build of a member.
+      const version =
+        present.find((other) => other.startsWith(leader.version) && other !== leader.version) ?? leader.version
+      const others = (party?.members ?? [])
+        .flatMap((member) => people.get(member) ?? [])
+        .filter((person) => !versionsFit(person.version ?? version, version))
+      const other = others.find(isHere)
+      const isLate = timer.nowMs() >= untilMs
+      // A member who is away may have closed the page, so the others do not wait long.
+      if (others.length === 0 || (isLate && other === undefined)) return version
+      if (other !== undefined && backend.versions.isBehind(leader.version, present))
+        throw new NetError('SCHEMA_MISMATCH', `${other.name} has a newer version of the game.`, 'Reload the page.')
+      if (other !== undefined && isLate)
+        throw new NetError(
+          'NOT_READY',
+          `${other.name} has another version of the game, and must reload the page.`,
+          'Try again after that.',
+        )
+      await this.wait()
+    }
+  }
+
   /** Returns all members who need a seat: also those who joined through another shard a moment ago. */
   async seatsOf(lobby: LobbyApi, { id, members: first }: Party): Promise<readonly SeekingPlayer[]> {
     const { backend, timer } = this.options
@@ -238,12 +278,24 @@ export class LobbyParties {
     for (const [id, place] of places) {
       if (party !== undefined && backend.lobby?.parties.of(id)?.id !== party) continue
       const member = this.away.get(id)
+      const client = clients.get(id)
       if (member !== undefined) member.place = place
-      else clients.get(id)?.call(place)
+      else if (client !== undefined) this.callIfFits(client, place)
     }
   }
 
-  private shown({ id, leader, members }: Party, people: ReadonlyMap<string, Presence>): LobbyParty {
+  /** A new page cannot follow its party into an old room. An outdated one is called, and follows after its reload. */
+  private callIfFits(client: LobbyClient, place: LobbyPlace): void {
+    const { lobby, versions } = this.options.backend
+    const { version } = client.about
+    const owner = lobby?.room(place.room)?.owner
+    if (owner === undefined || versions.runs(owner, version) || versions.isOutdated(version)) client.call(place)
+  }
+
+  private shown(party: Party, people: ReadonlyMap<string, Presence>): LobbyParty {
+    const { id, leader, members } = party
+    const { versions } = this.options.backend
+    const present = versionsIn(party, people)
     return {
       code: id,
       leader,
@@ -251,7 +303,8 @@ export class LobbyParties {
         const person = people.get(member)
         if (person !== undefined) this.names.set(member, person.name)
         const name = this.names.get(member) ?? ''
-        return isHere(person) ? { id: member, name } : { id: member, name, away: true }
+        if (!isHere(person)) return { id: member, name, away: true }
+        return versions.isBehind(person?.version, present) ? { id: member, name, outdated: true } : { id: member, name }
       }),
     }
   }
@@ -269,6 +322,12 @@ export class LobbyParties {
 
 function isHere(person: Presence | undefined): boolean {
   return person !== undefined && person.where !== AWAY
+}
+
+/** The versions of the members who are connected, that of the leader first. */
+function versionsIn(party: Party | undefined, people: ReadonlyMap<string, Presence>): string[] {
+  const members = party?.members.map((member) => people.get(member)) ?? []
+  return members.filter(isHere).flatMap((person) => person?.version ?? [])
 }
 
 function peopleOf(lobby: LobbyApi): ReadonlyMap<string, Presence> {

@@ -26,7 +26,8 @@ export class LobbyRequests {
   async carryOut(client: LobbyClient, request: Asked<'create' | 'find' | 'match' | 'party'>): Promise<LobbyAnswer> {
     if (request.t === 'party') return { party: await this.changeParty(client, request) }
     client.takeSeat()
-    if (request.t === 'find') return { place: await this.backend.find(request.room, seatOf(client)) }
+    if (request.t === 'find')
+      return { place: await this.backend.find(request.room, seatOf(client), client.about.version) }
     return { place: await (request.t === 'create' ? this.create(client, request) : this.match(client, request)) }
   }
 
@@ -39,10 +40,10 @@ export class LobbyRequests {
   }
 
   private create(client: LobbyClient, { room, attributes = {}, code }: Asked<'create'>): Promise<LobbyPlace> {
-    const { schema } = client.about
+    const { version } = client.about
     const isPrivate = code === true
     const id = room ?? (isPrivate ? drawRoomCode(this.entropy) : undefined)
-    const asked = { attributes: isPrivate ? { ...attributes, private: true } : attributes, schema }
+    const asked = { attributes: isPrivate ? { ...attributes, private: true } : attributes, version }
     client.about.opens()
     return counted(client, (onMade) =>
       this.backend.create(id === undefined ? asked : { id, ...asked }, seatOf(client), onMade),
@@ -69,7 +70,7 @@ export class LobbyRequests {
     onMade: () => void,
   ): Promise<LobbyPlace> {
     const lobby = lobbyOf(this.backend)
-    const { id, schema } = client.about
+    const { id } = client.about
     const party = lobby.parties.of(id)
     if (party !== undefined && party.leader !== id)
       throw new NetError(
@@ -77,8 +78,9 @@ export class LobbyRequests {
         'only the leader of your party can start matchmaking.',
         'Wait for the leader, or leave the party.',
       )
+    const version = party === undefined ? client.about.version : await this.parties.versionOf(lobby, party, client)
     const players = party === undefined ? [seatOf(client)] : await this.parties.seatsOf(lobby, party)
-    const seeker = { players, attributes, skill, skillRange, schema, ...(mayCreate ? {} : { mayCreate }) }
+    const seeker = { players, attributes, skill, skillRange, version, ...(mayCreate ? {} : { mayCreate }) }
     const places = await this.backend.match(seeker, onMade)
     const found = new Map(places.map((place, at) => [players[at]?.id ?? '', place]))
     const place = found.get(id)

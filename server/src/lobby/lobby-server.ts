@@ -73,15 +73,15 @@ export class LobbyServer implements LobbyClientHost {
     const resume = isBack ? (hello.resume ?? '') : drawVisitorSecret(this.options.entropy)
     const id = visitorIdOf(resume)
     const name = hello.name?.trim() || `guest-${id.slice(-4)}`
-    const schema = versionText(hello.schema, hello.build)
+    const version = versionText(hello.schema, hello.build)
     const returns = hello.resume !== undefined
     // Clients of earlier releases need a URL. They send no `resume`.
     const hidesUrls = returns && this.options.hidesUrls === true
-    const about = { ...connection, id, name, identity, schema, returns, hidesUrls }
+    const about = { ...connection, id, name, identity, version, returns, hidesUrls }
     const client = new LobbyClient(this, link, about, this.nowMs(), isBack)
     this.introduce(lobby)
     // Throws if this shard already lists too many people.
-    lobby.setPresent({ id, name, where: 'lobby' })
+    lobby.setPresent({ id, name, where: 'lobby', version })
     // Send the change to the other clients before the new client is added, because the new client gets the complete
     // list.
     this.updatePeople(lobby)
@@ -90,7 +90,7 @@ export class LobbyServer implements LobbyClientHost {
     before?.about.replaced()
     client.sendMessage({ t: 'lobby-welcome', you: id, ...(about.returns ? { resume } : {}) })
     this.parties.show(lobby, client)
-    this.lists.show(client, hello.filter ?? {}, lobby)
+    this.lists.show(client, hello.filter ?? {}, this.options.backend)
     client.sendMessage({ t: 'present', all: true, put: this.people.items, gone: [] })
     this.parties.connected(client, before)
     this.plan()
@@ -113,7 +113,7 @@ export class LobbyServer implements LobbyClientHost {
     const { lobby } = this.options.backend
     switch (request.t) {
       case 'filter':
-        return this.lists.show(client, request.filter, lobby)
+        return this.lists.show(client, request.filter, this.options.backend)
       case 'listen':
         return this.feeds.listen(client, request.channel, lobby)
       case 'say':
@@ -151,7 +151,8 @@ export class LobbyServer implements LobbyClientHost {
   private introduce(lobby: LobbyApi): void {
     if (this.known === lobby) return
     this.known = lobby
-    for (const { about } of this.clients.values()) lobby.setPresent({ id: about.id, name: about.name, where: 'lobby' })
+    for (const { about } of this.clients.values())
+      lobby.setPresent({ id: about.id, name: about.name, where: 'lobby', version: about.version })
     this.parties.introduce(lobby)
   }
 
@@ -159,7 +160,7 @@ export class LobbyServer implements LobbyClientHost {
     const { lobby } = this.options.backend
     if (lobby === undefined) return
     this.introduce(lobby)
-    this.lists.update(lobby)
+    this.lists.update(this.options.backend)
     this.updatePeople(lobby)
     this.feeds.update(lobby)
     this.parties.update(lobby)

@@ -13,7 +13,9 @@ import type { Membership } from '../cluster/membership/membership.ts'
 import { ROOM_ID, UNCHECKED } from '../cluster/message-fields.ts'
 import type { MatchmakingService } from '../cluster/node/matchmaking-service.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN } from '../cluster/ownership/api.ts'
+import { type VersionOf, versionIn } from '../cluster/ownership/versions.ts'
 import type { ShardId } from '../cluster/shard-id.ts'
+import { LobbyVersions } from './lobby-versions.ts'
 
 /** The parts of a shard's cluster node that the lobby uses. */
 interface LobbyNode {
@@ -21,6 +23,8 @@ interface LobbyNode {
   readonly lobby: LobbyApi
   readonly services: MatchmakingService
   readonly view: Membership | undefined
+  /** Left out on a server that runs alone. */
+  readonly versions?: { readonly of: VersionOf }
 }
 
 export interface LobbyRuntime {
@@ -109,6 +113,12 @@ export class LobbyService {
     return (this.#runtime()?.node?.services.others().length ?? 0) === 0
   }
 
+  /** The versions of the game that the shards run now. */
+  get versions(): LobbyVersions {
+    const node = this.#runtime()?.node
+    return new LobbyVersions(node?.view?.members, node?.versions?.of)
+  }
+
   /** How many seats a room has. */
   get maxPlayers(): number {
     return this.#runtime()?.node?.services.maxPlayers ?? 0
@@ -127,17 +137,18 @@ export class LobbyService {
         // If no seat can be reserved yet, the next attempt is for the same room.
         request = { ...room, id: answer.kind === 'here' ? answer.id : answer.place.id }
       }
-      return this.#seatAt(answer, seat, room.id)
+      return this.#seatAt(answer, seat, room.id, versionIn(room))
     })
   }
 
-  find(room: string, seat: SeekingPlayer): Promise<LobbyPlace> {
+  /** `version` is that of the player's page, if it is known. */
+  find(room: string, seat: SeekingPlayer, version?: string): Promise<LobbyPlace> {
     return this.#patiently(async () => {
       const code = room.toUpperCase()
       let found = await this.#runtime()?.locate(room)
       // Players may type a room's code in lower case.
       if (found?.kind === 'none' && code !== room) found = await this.#runtime()?.locate(code)
-      return this.#seatAt(found ?? NOT_IN, seat, room)
+      return this.#seatAt(found ?? NOT_IN, seat, room, version)
     })
   }
 
@@ -193,10 +204,16 @@ export class LobbyService {
     this.#runtime()?.wake()
   }
 
-  async #seatAt(answer: LocateAnswer, seat: SeekingPlayer, asked: string | undefined): Promise<LobbyPlace> {
+  async #seatAt(
+    answer: LocateAnswer,
+    seat: SeekingPlayer,
+    asked: string | undefined,
+    version: string | undefined,
+  ): Promise<LobbyPlace> {
     const { node, nowMs } = this.#needRuntime()
     const what = asked === undefined ? 'the new room' : `the room "${asked}"`
     const { room, owner, url } = this.#whereIs(answer, node, what)
+    this.versions.refuseOther(room, owner, version)
     const body = { room, players: [seat] }
     const kept = await this.#asked((done) => node.services.calls.ask(owner, SEATS, body, nowMs, done))
     const { tickets } = (kept ?? {}) as { readonly tickets?: unknown }

@@ -1,5 +1,5 @@
 /**
- * Sends lists of rooms to lobby clients. Clients with the same filter share one list. A client first gets the whole
+ * Sends lists of rooms to lobby clients. Clients with the same version and filter share one list. A client first gets the whole
  * list, then only changes.
  */
 import type { LobbyFilter, LobbyRoom } from '@tickmesh/shared'
@@ -7,11 +7,17 @@ import type { LobbyServerMessage } from '@tickmesh/shared/internal'
 import { countRooms, isPrivate, listRooms, type RoomCount } from '../cluster/lobby/filters.ts'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import type { LobbyClient } from './lobby-client.ts'
+import type { LobbyBackend } from './lobby-service.ts'
+import type { LobbyVersions } from './lobby-versions.ts'
 import { SentItems } from './sent-items.ts'
 
 type RoomsMessage = Extract<LobbyServerMessage, { t: 'rooms' }>
 
+type Source = Pick<LobbyBackend, 'lobby' | 'versions'>
+
 interface List {
+  /** The version of the game that the viewers have. Undefined for a list of all rooms. */
+  readonly version: string | undefined
   readonly filter: LobbyFilter
   readonly viewers: Set<LobbyClient>
   readonly sent: SentItems<LobbyRoom>
@@ -21,6 +27,8 @@ interface List {
  * How many different filters there can be at a time. Above that, a client with a new filter gets the unfiltered list.
  */
 const MAX_LISTS = 500
+/** So many more lists may be unfiltered ones. Above that, a client of yet another version sees the rooms of all. */
+const MAX_VERSIONS = 16
 const NO_FILTER: LobbyFilter = {}
 const DEFAULT_LIMIT = 100
 /**
@@ -31,14 +39,15 @@ const NOBODY: RoomCount = { rooms: 0, players: 0 }
 
 export class RoomLists {
   private readonly lists = new Map<string, List>()
-  private version = -1
+  /** Changes when a room changes, or what is known of the version of its shard. */
+  private state = ''
   private counts: RoomCount = NOBODY
 
   /** Sends a client the rooms that match its filter. This replaces its previous list. */
-  show(viewer: LobbyClient, filter: LobbyFilter, lobby: LobbyApi | undefined): void {
+  show(viewer: LobbyClient, filter: LobbyFilter, { lobby, versions }: Source): void {
     this.drop(viewer)
-    const list = this.listOf(filter)
-    if (list.viewers.size === 0 && lobby !== undefined) list.sent.update(listed(lobby, list.filter))
+    const list = this.listOf(viewer.about.version, filter)
+    if (list.viewers.size === 0 && lobby !== undefined) list.sent.update(listed(lobby, versions, list))
     list.viewers.add(viewer)
     for (const message of this.messages(true, list.sent.items, [])) viewer.sendMessage(message)
   }
@@ -49,26 +58,28 @@ export class RoomLists {
   }
 
   /** Sends all clients what has changed since the last update. */
-  update(lobby: LobbyApi | undefined): void {
-    if (lobby === undefined || lobby.version === this.version) return
-    this.version = lobby.version
+  update({ lobby, versions }: Source): void {
+    const state = `${lobby?.version} ${versions.key}`
+    if (lobby === undefined || state === this.state) return
+    this.state = state
     const before = this.counts
     this.counts = countRooms(lobby.rooms())
     const counted = before.rooms !== this.counts.rooms || before.players !== this.counts.players
     for (const list of this.lists.values()) {
-      const { put, gone } = list.sent.update(listed(lobby, list.filter))
+      const { put, gone } = list.sent.update(listed(lobby, versions, list))
       if (put.length === 0 && gone.length === 0 && !counted) continue
       for (const message of this.messages(false, put, gone))
         for (const viewer of list.viewers) viewer.sendMessage(message)
     }
   }
 
-  private listOf(filter: LobbyFilter): List {
-    const key = keyOf(filter)
+  private listOf(version: string | undefined, filter: LobbyFilter): List {
+    const key = `${version} ${keyOf(filter)}`
     const known = this.lists.get(key)
     if (known !== undefined) return known
-    if (this.lists.size >= MAX_LISTS && key !== keyOf(NO_FILTER)) return this.listOf(NO_FILTER)
-    const list: List = { filter, viewers: new Set(), sent: new SentItems() }
+    if (this.lists.size >= MAX_LISTS && filter !== NO_FILTER) return this.listOf(version, NO_FILTER)
+    if (this.lists.size >= MAX_LISTS + MAX_VERSIONS && version !== undefined) return this.listOf(undefined, NO_FILTER)
+    const list: List = { version, filter, viewers: new Set(), sent: new SentItems() }
     this.lists.set(key, list)
     return list
   }
@@ -84,8 +95,8 @@ export class RoomLists {
   }
 }
 
-function listed(lobby: LobbyApi, filter: LobbyFilter): LobbyRoom[] {
-  const open = [...lobby.rooms()].filter((room) => !isPrivate(room))
+function listed(lobby: LobbyApi, versions: LobbyVersions, { version, filter }: List): LobbyRoom[] {
+  const open = [...lobby.rooms()].filter((room) => !isPrivate(room) && versions.runs(room.owner, version))
   const found = listRooms(open, { sort: 'most-players', limit: DEFAULT_LIMIT, ...filter })
   // Clients may not see the other fields.
   return found.map(({ id, state, players, maxPlayers, attributes }) => ({ id, state, players, maxPlayers, attributes }))

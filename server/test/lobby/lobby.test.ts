@@ -18,6 +18,7 @@ import type { ChatLine, ListedRoom, LobbyApi, Party, Presence } from '../../src/
 import type { Seeker } from '../../src/cluster/matchmaking/criteria.ts'
 import { LobbyServer } from '../../src/lobby/lobby-server.ts'
 import type { LobbyBackend } from '../../src/lobby/lobby-service.ts'
+import { LobbyVersions } from '../../src/lobby/lobby-versions.ts'
 import { TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
 
@@ -62,6 +63,7 @@ class FakeLobby {
     this.said.push({ id: `${this.said.length}`, channel, from, text, atMs: this.said.length })
   }
 
+  room = (id: string) => this.listed.get(id)
   lines = (channel: string) => this.said.filter((line) => line.channel === channel)
   setPresent = (one: Presence) => void this.people.set(one.id, one)
   removePresent = (id: string) => void this.people.delete(id)
@@ -87,6 +89,7 @@ class Rig {
     const backend: LobbyBackend = {
       lobby: this.lobby as unknown as LobbyApi,
       isAlone: false,
+      versions: new LobbyVersions(),
       maxPlayers: 8,
       create: async ({ id, attributes }) => {
         this.created.push([id, attributes])
@@ -479,7 +482,7 @@ describe('the lobby', () => {
         attributes: { region: 'eu' },
         skill: 1200,
         skillRange: 300,
-        schema: versionText(walkers.schemaHash),
+        version: versionText(walkers.schemaHash),
       },
     ])
     expect(ada.of('answer')[0]?.place?.ticket).toBe(`for ${ada.you}`)

@@ -126,7 +126,9 @@ const readRoom = readerOf(
     holders: optional(listOf(SHARD_ID, MAX_HOLDERS)),
   }),
 )
-const readPresence = readerOf(record<Omit<Presence, 'id'>>({ name: text(256), where: text(256) }))
+const readPresence = readerOf(
+  record<Omit<Presence, 'id'>>({ name: text(256), where: text(256), version: optional(text(256)) }),
+)
 
 function publishedRoom(value: Plain): PublishedRoom | undefined {
   const room = readRoom(value)

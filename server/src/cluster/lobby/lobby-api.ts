@@ -47,6 +47,8 @@ export interface Presence {
   readonly name: string
   /** `lobby`, or empty for a party member who has lost the connection, and may come back. */
   readonly where: string
+  /** The version of the game that this person's page has. Shards of earlier releases do not tell it. */
+  readonly version?: string
 }
 
 /** Players who stay together. */

@@ -193,9 +193,9 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
     return this.#state.lines.of(channel)
   }
 
-  setPresent({ id, name, where }: Presence): void {
+  setPresent({ id, name, where, version }: Presence): void {
     const value = { name: name.slice(0, MAX_ID_LENGTH), where: where.slice(0, MAX_ID_LENGTH) }
-    this.#publish(PRESENCE_KEY + id.slice(0, MAX_ID_LENGTH), value)
+    this.#publish(PRESENCE_KEY + id.slice(0, MAX_ID_LENGTH), version === undefined ? value : { ...value, version })
   }
 
   removePresent(id: string): void {

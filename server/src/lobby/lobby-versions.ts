@@ -1,0 +1,57 @@
+/** Says which pages can play where, and with whom, while the shards of a cluster run several versions of the game. */
+import { NetError } from '@tickmesh/shared'
+import { versionsFit } from '@tickmesh/shared/internal'
+import type { Member } from '../cluster/membership/membership.ts'
+import { isOutdated, runsVersion, type VersionOf } from '../cluster/ownership/versions.ts'
+import type { ShardId } from '../cluster/shard-id.ts'
+
+export class LobbyVersions {
+  readonly #members: readonly Member[]
+  readonly #versionOf: VersionOf
+
+  /** Without arguments, every page can play everywhere, as on a server that runs alone. */
+  constructor(members: readonly Member[] = [], versionOf: VersionOf = () => undefined) {
+    this.#members = members
+    this.#versionOf = versionOf
+  }
+
+  /** A text that changes when an answer of `runs` may have changed. */
+  get key(): string {
+    return this.#members.map(({ life }) => `${life}${this.#versionOf(life)}`).join()
+  }
+
+  runs(shard: ShardId, version: string | undefined): boolean {
+    return runsVersion(shard, version, this.#versionOf)
+  }
+
+  isOutdated(version: string | undefined): boolean {
+    return isOutdated(this.#members, version, this.#versionOf)
+  }
+
+  /** Throws if a page cannot play in a room of this shard. A reload helps only a page that is outdated. */
+  refuseOther(room: string, owner: ShardId, version: string | undefined): void {
+    if (this.runs(owner, version)) return
+    const problem = `the room "${room}" runs another version of the game than this page.`
+    if (this.isOutdated(version)) throw new NetError('SCHEMA_MISMATCH', problem, 'Reload the page.')
+    throw new NetError('ROOM_FULL', problem, 'Join another room, or try again when its match has ended.')
+  }
+
+  /**
+   * Whether a page should reload: it is outdated, or a friend in its party has a version that was released later. Versions
+   * have no order, so the later one is that whose shard joined last. In a rollback, that is the former version.
+   */
+  isBehind(version: string | undefined, friends: readonly string[]): boolean {
+    if (version === undefined) return false
+    if (this.isOutdated(version)) return true
+    if (friends.every((other) => versionsFit(other, version))) return false
+    // The sort is stable, so the leader's version wins a tie.
+    const [latest = version] = [...friends].sort((a, b) => this.#since(b) - this.#since(a))
+    return !versionsFit(latest, version)
+  }
+
+  /** When the newest shard of this version joined, of those that take new rooms. */
+  #since(version: string): number {
+    const shards = this.#members.filter(({ life, draining }) => !draining && this.runs(life, version))
+    return Math.max(0, ...shards.map(({ since }) => since))
+  }
+}
