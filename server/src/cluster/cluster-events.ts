@@ -35,6 +35,8 @@ export const CLUSTER_EVENTS = {
   'room-taken-over': 'info',
   'room-moved': 'info',
   'room-goes-on': 'info',
+  'room-upgraded': 'info',
+  'room-not-upgraded': 'warn',
   'room-not-kept': 'warn',
   'room-not-moved': 'warn',
   'room-not-listed': 'warn',

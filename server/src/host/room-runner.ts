@@ -10,9 +10,11 @@ import { addPlayCounts, noPlayCounts } from '../log/play-counts.ts'
 import type { TokenMaker } from '../room/backup/restore-room.ts'
 import { roomOffsetMs } from '../room/backup/restored-time.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
-import type { Keyframe } from '../room/backup/standby-stream.ts'
+import type { Keyframe, TickRecord } from '../room/backup/standby-stream.ts'
+import { needsUpgrade, upgradeRoom } from '../room/backup/upgrade-room.ts'
 import { EffectKeys } from '../room/effect-keys.ts'
 import { packToClient } from '../room/player-connection.ts'
+import { RELOAD_WAIT_MS } from '../room/returning-players.ts'
 import { ServerRoom } from '../room/room.ts'
 import { countsOf } from '../room/room-counts.ts'
 import type { RoomOptions } from '../room/room-options.ts'
@@ -196,13 +198,28 @@ export class RoomRunner {
     throw new NetError('SCHEMA_MISMATCH', problem, 'Run the same version of the game on both shards.')
   }
 
+  /** Whether the rules let matches of other versions of the game move on to this one. */
+  get takesUpgrades(): boolean {
+    return (this.parts.rules.upgrade ?? false) !== false
+  }
+
+  /** Whether a stored copy of a room is of another version of the game, and must be converted. */
+  needsUpgrade(keyframe: Keyframe): boolean {
+    return needsUpgrade(this.parts, keyframe)
+  }
+
+  /** Converts a copy of a room from another version of the game, or throws an error that says why it cannot. */
+  upgradeReplica(keyframe: Keyframe, records?: readonly TickRecord[]): RoomReplica {
+    return upgradeRoom(this.parts, keyframe, records)
+  }
+
   /**
    * Continues a room that another shard ran, from this shard's copy of it (`replica`).
    * - After a planned move, pass as `late` the inputs that the old shard had not used yet. The room continues at once if
    *   players have connected here in advance.
    * - If the old shard has died, leave `late` out.
    *
-   * Otherwise the room waits up to 300 ms for its players to reconnect. Players
+   * Otherwise the room waits up to 300 ms for its players to reconnect, and longer after an upgrade. Players
    * whose messages another shard passes on never connect in advance.
    *
    * The room may exceed `maxRooms`, so that no match is lost. Throws a NetError if the room cannot be restored.
@@ -225,7 +242,7 @@ export class RoomRunner {
     room.restore(replica, this.parts.tokensOf(room), late)
     this.keep(room)
     const goesOn = late !== undefined && (room.seats.returning.missing.size === 0 || this.early.count(id) > 0)
-    if (!goesOn) room.lifecycle.waitForPlayers()
+    if (!goesOn) room.lifecycle.waitForPlayers(replica.isUpgraded ? RELOAD_WAIT_MS : undefined)
     this.early.enter(id)
     if (goesOn) room.lifecycle.goOn()
     return room

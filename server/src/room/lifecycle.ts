@@ -15,6 +15,7 @@ import type { ArrivedInputs } from './arrived-inputs.ts'
 import { packHandoffInputs } from './backup/handoff-inputs.ts'
 import type { Hooks } from './hooks.ts'
 import type { Match } from './match.ts'
+import type { ServerPlayer } from './player.ts'
 import type { RoomNews } from './room-news.ts'
 import type { RoomOptions } from './room-options.ts'
 import type { RoomOutput } from './room-output.ts'
@@ -162,6 +163,24 @@ export class Lifecycle {
     return nextMs > nowMs ? nextMs : nowMs + LATE_MS
   }
 
+  /**
+   * Prepares an upgrade. Reloaded pages cannot send their inputs again, so the room takes no more of them, and uses up
+   * those that it has. Returns `nowMs` when that is done, or else when to call this again.
+   */
+  closeInputs(nowMs: number): number {
+    const { match, time, seats, arrived } = this.parts
+    arrived.read()
+    time.areInputsClosed = true
+    const isOpen = ({ input: { buffer }, messages }: ServerPlayer) =>
+      buffer.ring.newestTick > match.tick || buffer.standing.hasLatePresses || messages.waiting > 0
+    return seats.players.some(isOpen) ? Math.max(time.dueMs(match.tick + 1) + RUN_MS, nowMs + LATE_MS) : nowMs
+  }
+
+  /** Takes inputs again, because the upgrade was called off. */
+  openInputs(): void {
+    this.parts.time.areInputsClosed = false
+  }
+
   /** Stops the room for a planned move. Call this between two ticks. If the move fails, call `stay`. */
   stop(): StoppedRoom {
     const { match, time, seats, output } = this.parts
@@ -184,6 +203,7 @@ export class Lifecycle {
     if (time.state !== 'stopped' || match.isOver) return
     this.options.epoch = epoch
     news.movesTo = ''
+    this.openInputs()
     output.renew(epoch, RENEWED)
     seats.redial(RENEWED)
     this.waitForPlayers()
@@ -196,14 +216,14 @@ export class Lifecycle {
     this.parts.time.state = 'waiting'
   }
 
-  /** Lets ticks run, on a later schedule, when the players are back, or soon without them. */
-  waitForPlayers(): void {
+  /** Lets ticks run, on a later schedule, when the players are back, or after `waitMs` without them. */
+  waitForPlayers(waitMs?: number): void {
     const { time, seats } = this.parts
     const { tickZeroMs } = time
     time.state = 'waiting'
     // Clients learn the schedule from the welcome, which they get during the wait. So postpone it now.
     if (seats.returning.missing.size > 0) time.handle.shift()
-    seats.returning.wait(this.options.timer, () => this.goOn(true, tickZeroMs))
+    seats.returning.wait(this.options.timer, () => this.goOn(true, tickZeroMs), waitMs)
   }
 
   /** Lets ticks run. Without `postpones`, the room catches up with its schedule. */

@@ -62,7 +62,7 @@ export class PlayerParticipant implements Participant {
   receiveInput(bytes: Uint8Array): boolean {
     const { player } = this
     const { match, time, seats, replication, tools } = this.parts
-    if (!player.seated || match.isOver) return true
+    if (!player.seated || match.isOver || time.areInputsClosed) return true
     if (!player.input.receive(bytes, tools, match.tick, time, this.link.ordered)) return false
     replication.readHead(player, tools.inputHead)
     if (player.input.hasPlayed) seats.hasPlayed = true

@@ -7,6 +7,8 @@ import type { TickTimer } from '../tick/tick-timer.ts'
 import type { ServerPlayer } from './player.ts'
 
 const WAIT_MS = 300
+/** After an upgrade, pages must load the new version before they connect. */
+export const RELOAD_WAIT_MS = 4_000
 /** When all players are back, the room waits at most this long for their inputs. */
 const INPUTS_MS = 150
 
@@ -26,11 +28,11 @@ export class ReturningPlayers {
   private readonly silent = new Set<ServerPlayer>()
   private current: Wait | undefined
 
-  /** Calls `end` when all players are back, or after 300 ms. Without a timer, or if all are back, calls it at once. */
-  wait(timer: TickTimer | undefined, end: () => void): void {
+  /** Calls `end` when all players are back, or after `waitMs`. Without a timer, or if all are back, calls it at once. */
+  wait(timer: TickTimer | undefined, end: () => void, waitMs = WAIT_MS): void {
     this.cancel()
     if (this.missing.size === 0 || timer === undefined) return end()
-    const untilMs = timer.nowMs() + WAIT_MS
+    const untilMs = timer.nowMs() + waitMs
     this.current = { timer, untilMs, end, cancel: timer.wakeAt(untilMs, () => this.end()), isForInputs: false }
   }
 

@@ -14,6 +14,8 @@ export class RoomTime {
    * - waiting: after a move or a takeover, for the players to connect again
    */
   state: 'running' | 'paused' | 'stopped' | 'waiting' = 'running'
+  /** True shortly before the room stops for an upgrade. Inputs that arrive are ignored, as if they were lost. */
+  areInputsClosed = false
   private readonly options: RoomOptions
 
   constructor(handle: TickHandle, options: RoomOptions) {

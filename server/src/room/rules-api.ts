@@ -13,7 +13,7 @@ import type {
   ViewOf,
   WorldView,
 } from '@tickmesh/shared'
-import type { AnyView, InitOf } from '@tickmesh/shared/internal'
+import type { AnyView, InitOf, UpgradeFunctions } from '@tickmesh/shared/internal'
 import type { InterestOf } from '../interest/interest-api.ts'
 import type { EffectRules } from './effects.ts'
 import type { SuspicionKind } from './plausibility.ts'
@@ -436,6 +436,22 @@ export type Rules<S extends Shape = Shape> = {
    * Which part of the world each player gets. Without it, players get everything, which is cheapest in small worlds.
    */
   readonly interest?: Interest<S>
+  /**
+   * Lets running matches of another version of the game move on to this one, when a cluster gets a release. Players
+   * reload, and are back in their seats. Without it, a match ends on the version that it began on.
+   *
+   * With `true`, fields, entity types, inputs and attributes are matched by name: added ones get their initial value, and
+   * removed ones go. A value that its new field cannot hold needs a function. `onRestore` runs afterwards.
+   *
+   *     upgrade: {
+   *       entities: {
+   *         player(old, player) {
+   *           if (typeof old.armed === 'boolean') player.weapon = old.armed ? 'sword' : 'none'
+   *         },
+   *       },
+   *     },
+   */
+  readonly upgrade?: boolean | UpgradeFunctions<S>
 } & (keyof S['commands'] extends never
   ? { readonly commands?: CommandRules<S> }
   : { readonly commands: CommandRules<S> })

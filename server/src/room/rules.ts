@@ -1,5 +1,6 @@
 /** `Rules` without type parameters, for the server's own code. Game authors use the typed `Rules`. */
 import type { CloseReason } from '@tickmesh/shared'
+import type { UntypedUpgrade } from '@tickmesh/shared/internal'
 import type { UntypedInterest } from '../interest/interest-api.ts'
 import type { EffectRules } from './effects.ts'
 import type { Rules, Suspicion } from './rules-api.ts'
@@ -23,11 +24,12 @@ export interface UntypedRules {
   readonly effects?: EffectRules
   readonly keepEntities?: boolean
   readonly interest?: UntypedInterest
+  readonly upgrade?: boolean | UntypedUpgrade
 }
 
 /** Throws if the rules handle something that the game does not declare, or miss a declared command. */
 export function checkedRules(
-  game: { readonly id: string; readonly commands: readonly Named[]; readonly toServer: readonly Named[] },
+  game: { readonly id: string } & Readonly<Record<'commands' | 'toServer' | 'entities', readonly Named[]>>,
   typed: Rules,
   refuse: (problem: string, remedy: string) => Error,
 ): UntypedRules {
@@ -42,6 +44,7 @@ export function checkedRules(
   }
   checkNames('commands', rules.commands, game.commands, refuse)
   checkNames('messages', rules.messages, game.toServer, refuse)
+  if (typeof rules.upgrade === 'object') checkNames('upgrade.entities', rules.upgrade.entities, game.entities, refuse)
   return rules
 }
 

@@ -111,9 +111,10 @@ export class JournalStream {
 
   /**
    * Returns everything that is needed to continue after the newest tick: the world, and past snapshots and events. Call
-   * this between two ticks. `notes` must describe all current players and attributes.
+   * this between two ticks. `notes` must describe all current players and attributes. Only the snapshots of the
+   * newest `historyTicks` ticks are included.
    */
-  keyframe(notes: readonly JournalNote[]): Uint8Array {
+  keyframe(notes: readonly JournalNote[], historyTicks = this.history.capacity): Uint8Array {
     const { game, history, endedTick, ended } = this
     const opaque = this.saveOpaque()
     const packed = notes.map(packNote)
@@ -121,7 +122,7 @@ export class JournalStream {
       writer.varint(endedTick)
       writeDifference(writer, game, this.nothing, ended)
       let newer = ended
-      for (let at = endedTick; at > endedTick - history.capacity && at >= 0; at--) {
+      for (let at = endedTick; at > endedTick - historyTicks && at >= 0; at--) {
         const snapshot = history.find(at)
         if (snapshot === undefined) continue
         writer.varint(endedTick - at + 1)

@@ -20,6 +20,7 @@ import {
   type ShardCallbacks,
 } from './api.ts'
 import { RoomLister } from './room-lister.ts'
+import { RoomUpgrades } from './room-upgrades.ts'
 import { NOT_YET, RoomStandbyStream } from './standby-stream.ts'
 import { StoredRooms } from './stored-rooms.ts'
 
@@ -44,6 +45,7 @@ export class HostedRooms {
   /** Rooms from before this shard lost its place in the cluster. */
   readonly #stored: StoredRooms
   readonly #lister: RoomLister
+  readonly #upgrades: RoomUpgrades
   /** The room that is being taken over, with the time and the tick at which that began. */
   #begun: { readonly id: string; readonly ms: number; readonly tick: number | undefined } | undefined
   #isDraining = false
@@ -54,6 +56,7 @@ export class HostedRooms {
     this.#host = options.host
     this.#stored = new StoredRooms(options)
     this.#lister = new RoomLister(() => this.#node?.lobby, options.note)
+    this.#upgrades = new RoomUpgrades(options)
   }
 
   get #node(): HostingNode | undefined {
@@ -69,6 +72,11 @@ export class HostedRooms {
   /** Whether this shard could take over a room that it does not run: it stopped the room for a move, or has a copy. */
   standsBy(id: string): boolean {
     return this.#rooms.get(id)?.stoppedAfter !== undefined || this.#node?.standby.held.has(id) === true
+  }
+
+  /** Whether rooms run here, and another version has said of each that it cannot take it. */
+  get areAllDeclined(): boolean {
+    return this.#rooms.size > 0 && [...this.#rooms.keys()].every((id) => this.#upgrades.isDeclined(id))
   }
 
   /** A room has ended. It leaves the lobby, but keeps its standbys until the game has finished its work: see `over`. */
@@ -210,7 +218,9 @@ export class HostedRooms {
       this.#host.expectRoom(id, replica instanceof RoomReplica ? replica : undefined)
     },
     arrived: (id) => this.#host.arrived(id),
-    openAt: (id, epoch, stopped) => this.#openAt(id, epoch, stopped),
+    openAt: (id, epoch, stopped) =>
+      stopped.isUpgrade === true ? this.#upgradeAt(id, epoch, stopped) : this.#openAt(id, epoch, stopped),
+    upgrades: () => this.#upgrades,
   } satisfies ShardCallbacks
 
   #memberOf(shardId: ShardId): Member | undefined {
@@ -279,6 +289,24 @@ export class HostedRooms {
     return this.#restore(id, epoch, replica, stopped.late)
   }
 
+  /** Continues a room that a shard of another version has stopped. */
+  #upgradeAt(id: string, epoch: RoomEpoch, { tick, late: state }: StoppedAt): boolean {
+    const { note, nowMs } = this.#options
+    const replica = this.#upgrades.convert(state)
+    if (typeof replica === 'string') {
+      note(
+        'room-not-upgraded',
+        `the match in the room "${id}" stays on its version, because this one cannot take it: ${replica}`,
+      )
+      return false
+    }
+    if (replica.tick !== tick) return false
+    this.#node?.standby.succeed(id, epoch, nowMs())
+    if (!this.#restore(id, epoch, replica)) return false
+    note('room-upgraded', `the match in the room "${id}" has moved on to this version after tick ${tick}`)
+    return true
+  }
+
   /** Continues a room on this shard, from a copy of it. */
   #restore(id: string, epoch: RoomEpoch, replica: RoomReplica, late?: Uint8Array): boolean {
     try {
@@ -320,7 +348,7 @@ export class HostedRooms {
       return false
     }
     this.#node?.standby.protect(id, epoch, stream, nowMs())
-    store?.began(id, epoch, () => stream.keyframe())
+    store?.began(id, epoch, () => stream.keyframe('for-restart'))
     // The lobby lists the room only now, when its listing is complete. Otherwise a private room could appear for a
     // moment, or matchmaking could miss the room's attributes.
     this.#list(id, hosted)

@@ -2,7 +2,7 @@
  * Connects one room with its standbys, the shards that have a live copy of it. The standbys get what happened in each
  * tick, and the room learns which ticks all of them have.
  */
-import type { Keyframe, StandbyMode, StandbyStream, TickRecord } from '../../room/backup/standby-stream.ts'
+import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream, TickRecord } from '../../room/backup/standby-stream.ts'
 import type { ServerRoom } from '../../room/room.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { JournalSource } from '../standby/standby-api.ts'
@@ -31,13 +31,13 @@ export class RoomStandbyStream implements StandbyStream, JournalSource {
     this.#send(record)
   }
 
-  keyframe(): Keyframe {
+  keyframe(use?: KeyframeUse): Keyframe {
     const { room } = this
     if (room === undefined)
       throw new TypeError(
         'a keyframe was asked for before the room was created. This is a bug in Tickmesh: please report it.',
       )
-    return room.backup.keyframe()
+    return room.backup.keyframe(use)
   }
 
   stateAt(tick: number): Uint8Array | undefined {

@@ -3,6 +3,7 @@
  * journals on disk. If the cluster was started anew, because too many shards had died, their matches can continue from
  * here. If it was not, the other shards have continued the rooms, and these are dropped.
  */
+import { UpgradeRefusal } from '@tickmesh/shared/internal'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { Keyframe, StandbyReplica } from '../../room/backup/standby-stream.ts'
 import { compareEpochs, type RoomEpoch } from '../membership/membership.ts'
@@ -156,7 +157,9 @@ export class StoredRooms {
     try {
       if (this.#restored?.journal !== journal) {
         if (maxMs <= 0) return 'later'
-        this.#restored = { journal, replica: host.openReplica(journal.keyframe) }
+        const { keyframe, records } = journal
+        const upgraded = host.needsUpgrade?.(keyframe) === true ? host.upgradeReplica?.(keyframe, records) : undefined
+        this.#restored = { journal, replica: upgraded ?? host.openReplica(keyframe) }
       }
       const { replica } = this.#restored
       for (const record of journal.records.slice(replica.tick - journal.keyframe.tick)) {
@@ -167,6 +170,14 @@ export class StoredRooms {
       return replica
     } catch (error) {
       this.#restored = undefined
+      if (error instanceof UpgradeRefusal) {
+        const kept = `Its journal stays on disk as ${store.setAside(id)}`
+        note(
+          'room-not-restored',
+          `the saved match in the room "${id}" is of another version of the game, and this one cannot take it: ${error.message}. ${kept}`,
+        )
+        return undefined
+      }
       note(
         'journal-unreadable',
         `cannot restore the room "${id}" from its journal, which stays on disk as ${store.setAside(id)}. Another shard continues the room if it has a copy. The cause: ${String(error)}`,

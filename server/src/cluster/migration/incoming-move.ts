@@ -5,12 +5,13 @@
  * move, it never starts the room because of that move.
  */
 
+import { cutText } from '@tickmesh/shared/internal'
 import { compareEpochs, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 import { firstDue } from '../retry.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { HandoffAnswer } from './migrate-rules.ts'
 import type { Handoff, MoveContext } from './move-memory.ts'
-import type { MoveMessageOf } from './move-messages.ts'
+import { MAX_WHY, type MoveMessageOf } from './move-messages.ts'
 
 /**
  * For how many rooms this shard remembers its answer to the request to continue them. If there are more, it refuses
@@ -57,6 +58,16 @@ export class IncomingMoves {
     this.#context.send(from, { t: 'arrived', room, next, players: callbacks.arrived(room) })
   }
 
+  /** Tries to convert a room of another version. Nothing is kept, because the handoff message has a newer state. */
+  offer(from: ShardId, { room, next, state }: MoveMessageOf<'offer'>, nowMs: number): void {
+    const { parts, callbacks, send } = this.#context
+    const upgrades = callbacks.upgrades?.()
+    if (upgrades === undefined || this.#answerTo(room, next) !== undefined || !parts.mayAct(nowMs)) return
+    const why = upgrades.problemOf(state)
+    if (why === undefined) send(from, { t: 'arrived', room, next, players: 0 })
+    else send(from, { t: 'declined', room, next, why: cutText(why, MAX_WHY) })
+  }
+
   off({ room, next }: MoveMessageOf<'off'>): void {
     const known = this.#context.memory.expected.get(room)
     if (known !== undefined && compareEpochs(known.next, next) <= 0) this.#refusePlayers(room)
@@ -99,7 +110,8 @@ export class IncomingMoves {
     const { memory, parts, rules } = this.#context
     const { room, next, epoch, tick } = handoff
     const answered = this.#answerTo(room, next)
-    const copy = parts.standby.held.get(room)
+    // For an upgrade, the message itself has the copy.
+    const copy = handoff.isUpgrade === true ? { epoch, tick } : parts.standby.held.get(room)
     const verdict = rules.mayOpen({ epoch, tick, held: copy, answered, mayAct: parts.mayAct(nowMs) })
     if (verdict === 'wait' && !isLast) return false
     memory.early.delete(room)
@@ -109,10 +121,10 @@ export class IncomingMoves {
     return true
   }
 
-  #open({ room, next, tick, hash, late }: Handoff, nowMs: number): boolean {
+  #open({ room, next, tick, hash, late, isUpgrade }: Handoff, nowMs: number): boolean {
     const { memory, callbacks, parts } = this.#context
     if (memory.answered.size >= MAX_ANSWERED && !memory.answered.has(room)) return false
-    if (!callbacks.openAt(room, next, { tick, hash, late })) return false
+    if (!callbacks.openAt(room, next, { tick, hash, late, ...(isUpgrade && { isUpgrade }) })) return false
     memory.expected.delete(room)
     parts.rooms.runs(room, next, nowMs)
     this.taken++

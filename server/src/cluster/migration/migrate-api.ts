@@ -9,6 +9,10 @@
  *
  * After the handoff message, the old owner may continue the room only if the target has refused or cancelled, and only
  * with a new epoch. If the membership changes first, the coordinator decides which shard continues.
+ *
+ * An upgrade is a move to a shard of another version of the game. That shard cannot be a standby, and players cannot
+ * connect to it in advance. Instead, the owner offers it the room's state for a trial, and the handoff message contains
+ * the whole state.
  */
 
 import type { RoomEpoch } from '../membership/membership.ts'
@@ -27,9 +31,27 @@ export interface StoppedAt {
    * passes these bytes on without reading them.
    */
   readonly late: Uint8Array
+  /** True if the target runs another version of the game. `late` is then the room's whole state. */
+  readonly isUpgrade?: boolean
 }
 
 export type MoveOutcome = 'moved' | 'refused' | 'aborted' | 'unknown'
+
+/** The functions of a shard for moves to and from other versions of the game. */
+export interface UpgradeCallbacks {
+  /** On the owner: the room's present state. Undefined if it cannot be sent. */
+  stateOf(room: string): Uint8Array | undefined
+  /** On the target: tries to convert a state, and returns why that fails. Undefined if it works. */
+  problemOf(state: Uint8Array): string | undefined
+  /** On the owner: the target cannot convert the room, which has not stopped. */
+  declined(room: string, why: string): void
+  /** On the owner: takes no more inputs. Returns when the room may have used those that it has, on the clock of `nowMs`. */
+  closeInputs(room: string): number
+  /** On the owner: the move was aborted before the room stopped. */
+  openInputs(room: string): void
+  /** On the owner: the target runs the room, so the players' pages must reload. */
+  upgraded(room: string): void
+}
 
 /**
  * The functions of a shard that the move protocol calls. A function that starts or stops a room must also tell the
@@ -64,6 +86,8 @@ export interface MigrationCallbacks {
    * that fails, for example because the state of the copy does not have the expected hash.
    */
   openAt(room: string, epoch: RoomEpoch, stopped: StoppedAt): boolean
+  /** Without this, the shard neither upgrades rooms nor lets its own be upgraded. */
+  upgrades?(): UpgradeCallbacks
   /** Closes a room that was stopped here, and that no shard will continue. */
   close(room: string, why: 'lost-ownership' | 'removed'): void
 }
@@ -85,7 +109,7 @@ export interface MoveStatus {
    * How far the move has come.
    * - `holding`: the target is getting its copy
    * - `naming`: the coordinator is reserving an epoch
-   * - `gathering`: players connect to the target
+   * - `gathering`: players connect to the target, or it tries to convert the room for an upgrade
    * - `halted`: the room has stopped, and the handoff message was sent
    * - `opened`: the target runs the room, but has no standby yet
    */

@@ -19,9 +19,13 @@ import { OutgoingMoves } from './outgoing-move.ts'
  */
 const MAX_AT_A_TIME = 2
 
+type KindOfMove = (to: ShardId) => 'move' | 'upgrade' | undefined
+
 export interface MigrationsOptions {
   readonly life: ShardId
   readonly parts: MoveParts
+  /** How a room can get to this shard, if at all. By default all shards run the same version. */
+  readonly kindOfMove?: KindOfMove
   /**
    * The decisions that make a move safe, as functions. Only tests set this: they put in a wrong function, and check
    * that the simulation finds the mistake.
@@ -39,6 +43,7 @@ export class Migrations implements Protocol<MoveMessage> {
   readonly #context: MoveContext
   readonly #out: OutgoingMoves
   readonly #in: IncomingMoves
+  readonly #kindOfMove: KindOfMove
   readonly #ended: Record<MoveOutcome, number> = { moved: 0, refused: 0, aborted: 0, unknown: 0 }
   #isOver = false
 
@@ -52,6 +57,7 @@ export class Migrations implements Protocol<MoveMessage> {
       this.#ended[outcome]++
       done(outcome)
     })
+    this.#kindOfMove = options.kindOfMove ?? (() => 'move')
     this.#in = new IncomingMoves(this.#context)
   }
 
@@ -89,16 +95,20 @@ export class Migrations implements Protocol<MoveMessage> {
     this.#in.forgetAll()
   }
 
-  /** Moves a room that this shard runs to another member. The callback is called once. */
+  /**
+   * Moves a room that this shard runs to another member. The callback is called once. If the member runs another
+   * version of the game, the move is an upgrade, which that version must allow.
+   */
   move(room: string, to: ShardId, nowMs: number, done: (outcome: MoveOutcome) => void): void {
     const { view: membership, line, outgoing } = this.#context.memory
     const isGoing = outgoing.has(room) || line.some((waiting) => waiting.room === room)
     const isMember = membership !== undefined && memberOf(membership, to) !== undefined
-    if (this.#isOver || isGoing || !isMember || !this.#context.parts.rooms.owned.has(room)) {
+    const kind = this.#kindOfMove(to)
+    if (this.#isOver || isGoing || kind === undefined || !isMember || !this.#context.parts.rooms.owned.has(room)) {
       this.#ended.aborted++
       return done('aborted')
     }
-    line.push({ room, to, done })
+    line.push({ room, to, isUpgrade: kind === 'upgrade', done })
     this.#beginNext(nowMs)
   }
 
@@ -140,6 +150,10 @@ export class Migrations implements Protocol<MoveMessage> {
         return this.#in.prepare(from, message, nowMs)
       case 'arrived':
         return this.#out.arrived(from, message, nowMs)
+      case 'offer':
+        return this.#in.offer(from, message, nowMs)
+      case 'declined':
+        return this.#out.declined(from, message, nowMs)
       case 'off':
         return this.#in.off(message)
       case 'word':
@@ -170,8 +184,9 @@ export class Migrations implements Protocol<MoveMessage> {
 
 /**
  * The message that asks the target to continue the room goes by stream, because it can be long. It also must not
- * overtake the data of the room's last ticks, which uses the same stream.
+ * overtake the data of the room's last ticks, which uses the same stream. An offer is long, too, and its refusal
+ * may be.
  */
 function laneOf({ t }: MoveMessageBody): PeerLane {
-  return t === 'word' ? 'stream' : 'datagram'
+  return t === 'word' || t === 'offer' || t === 'declined' ? 'stream' : 'datagram'
 }

@@ -14,6 +14,7 @@ export interface Outgoing extends MoveStatus {
   readonly url: string
   /** The epoch (owner number) with which this shard runs the room. */
   readonly epoch: RoomEpoch
+  readonly isUpgrade: boolean
   step: MoveStatus['step']
   sinceMs: number
   /** When the time limit of the present step ends. */
@@ -78,6 +79,8 @@ interface Early {
 export interface WaitingMove {
   readonly room: string
   readonly to: ShardId
+  /** Whether the target runs another version of the game. */
+  readonly isUpgrade: boolean
   readonly done: (outcome: MoveOutcome) => void
 }
 

@@ -3,10 +3,10 @@
  * message names the sender's version of the member list (the membership). A shard with another version ignores the
  * message. The owner repeats messages until they are answered, except `off`. The target only answers.
  */
-import { flag, is, isRecord, kindsOf, oneOf, readerOf } from '@tickmesh/shared/internal'
+import { flag, is, isRecord, kindsOf, oneOf, optional, readerOf } from '@tickmesh/shared/internal'
 import { MAX_HANDOFF_BYTES } from '../../room/backup/handoff-inputs.ts'
 import type { MembershipId, RoomEpoch } from '../membership/membership.ts'
-import { bytes, COUNT, EPOCH, parseMembershipId, ROOM_ID } from '../message-fields.ts'
+import { bytes, COUNT, EPOCH, parseMembershipId, ROOM_ID, text } from '../message-fields.ts'
 import type { HandoffAnswer } from './migrate-rules.ts'
 
 /** Identifies a move by the room and the epoch (owner number) of its next owner. */
@@ -24,13 +24,19 @@ type Body =
   | (Named & { readonly t: 'prepare'; readonly epoch: RoomEpoch })
   /** From the target: it accepts players, and this many have connected. */
   | (Named & { readonly t: 'arrived'; readonly players: number })
+  /**
+   * To a target of another version, instead of `prepare`: try to convert this state of the room. The answer is `arrived`
+   * or `declined`. Only shards that say by gossip that they take upgrades get this message.
+   */
+  | (Named & { readonly t: 'offer'; readonly state: Uint8Array })
+  | (Named & { readonly t: 'declined'; readonly why: string })
   /** To the target: the move is aborted, so no players will come. */
   | (Named & { readonly t: 'off' })
   /**
    * The handoff message, to the target: the owner has stopped the room after `tick`, so continue it.
    * - `epoch`: the old owner's epoch (owner number), with which it never runs the room again
    * - `hash`: a hash of the room's state
-   * - `late`: inputs and other data for later ticks
+   * - `late`: inputs and other data for later ticks, or the whole state if `isUpgrade` is true
    */
   | (Named & {
       readonly t: 'word'
@@ -38,6 +44,7 @@ type Body =
       readonly tick: number
       readonly hash: number
       readonly late: Uint8Array
+      readonly isUpgrade?: boolean
     })
   /** To the target: the move is cancelled, unless you run the room already. */
   | (Named & { readonly t: 'cancel' })
@@ -55,14 +62,18 @@ export type MoveMessage = { readonly view: MembershipId } & Body
 export type MoveMessageBody = Body
 export type MoveMessageOf<Kind extends Body['t']> = Extract<Body, { readonly t: Kind }>
 
+export const MAX_WHY = 1_000
+const STATE = bytes(MAX_HANDOFF_BYTES)
 const MOVE = { room: ROOM_ID, next: EPOCH }
 const HASH = is((value): value is number => Number.isSafeInteger(value))
 const readBody = readerOf(
   kindsOf<Body, 't'>('t', {
     prepare: { ...MOVE, epoch: EPOCH },
     arrived: { ...MOVE, players: COUNT },
+    offer: { ...MOVE, state: STATE },
+    declined: { ...MOVE, why: text(MAX_WHY) },
     off: MOVE,
-    word: { ...MOVE, epoch: EPOCH, tick: COUNT, hash: HASH, late: bytes(MAX_HANDOFF_BYTES) },
+    word: { ...MOVE, epoch: EPOCH, tick: COUNT, hash: HASH, late: STATE, isUpgrade: optional(flag) },
     cancel: MOVE,
     ask: MOVE,
     answer: { ...MOVE, answer: oneOf('opened', 'refused', 'cancelled'), isHeld: flag },

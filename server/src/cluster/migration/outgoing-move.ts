@@ -36,7 +36,7 @@ export class OutgoingMoves {
   }
 
   /** Starts to move a room. Returns false if the room cannot be moved to the shard `to`. */
-  begin({ room, to, done }: WaitingMove, nowMs: number): boolean {
+  begin({ room, to, isUpgrade, done }: WaitingMove, nowMs: number): boolean {
     const { memory, parts, times, life: self } = this.#context
     const epoch = parts.rooms.owned.get(room)
     const url = memory.view && memberOf(memory.view, to)?.url
@@ -46,6 +46,7 @@ export class OutgoingMoves {
       to,
       url,
       epoch,
+      isUpgrade,
       done,
       step: 'holding',
       sinceMs: nowMs,
@@ -63,7 +64,7 @@ export class OutgoingMoves {
       heardMs: Number.NEGATIVE_INFINITY,
       answer: undefined,
     })
-    parts.standby.addHolder(room, to, nowMs)
+    if (!isUpgrade) parts.standby.addHolder(room, to, nowMs)
     return true
   }
 
@@ -95,11 +96,18 @@ export class OutgoingMoves {
     move.heardMs = nowMs
     move.arrived = players
     // Tell the players about the target only now, because it would have refused them before.
-    if (!move.announced) {
+    if (!move.announced && !move.isUpgrade) {
       move.announced = true
       this.#context.callbacks.announce(room, move.url)
     }
     this.#step(move, nowMs)
+  }
+
+  declined(from: ShardId, { room, next, why }: MoveMessageOf<'declined'>, nowMs: number): void {
+    const move = this.#moveOf(from, room, next)
+    if (move?.step !== 'gathering') return
+    this.#context.callbacks.upgrades?.().declined(room, why)
+    this.#abort(move, nowMs)
   }
 
   answered(from: ShardId, { room, next, answer, isHeld }: MoveMessageOf<'answer'>, nowMs: number): void {
@@ -152,17 +160,22 @@ export class OutgoingMoves {
   }
 
   #waitForCopy(move: Outgoing, nowMs: number): void {
-    const { parts, times } = this.#context
-    if (!parts.standby.isHolding(move.room, move.to)) return
-    this.#enter(move, 'naming', times.namingMs, nowMs)
+    if (!this.#hasCopy(move)) return
+    this.#enter(move, 'naming', this.#context.times.namingMs, nowMs)
     this.#name(move, nowMs)
+  }
+
+  /** The target of an upgrade needs no copy, because it gets the state with the handoff message. */
+  #hasCopy({ room, to, isUpgrade }: Outgoing): boolean {
+    return isUpgrade || this.#context.parts.standby.isHolding(room, to)
   }
 
   #name(move: Outgoing, nowMs: number): void {
     const next = this.#epochFor(move, move.to, nowMs)
     if (next === undefined || compareEpochs(next, move.epoch) <= 0) return
     move.next = next
-    this.#enter(move, 'gathering', this.#context.times.gatheringMs, nowMs)
+    const { offerMs, gatheringMs } = this.#context.times
+    this.#enter(move, 'gathering', move.isUpgrade ? offerMs : gatheringMs, nowMs)
     this.#gather(move, nowMs)
   }
 
@@ -170,8 +183,20 @@ export class OutgoingMoves {
     const { callbacks, send } = this.#context
     const { room, next, epoch } = move
     if (next === undefined) return
-    if (this.#acceptsPlayers(move, nowMs) && move.arrived >= callbacks.connected(room)) this.#stop(move, nowMs)
+    if (move.isUpgrade) this.#offer(move, next, nowMs)
+    else if (this.#acceptsPlayers(move, nowMs) && move.arrived >= callbacks.connected(room)) this.#stop(move, nowMs)
     else if (this.#isTimeToSend(move, nowMs)) send(move.to, { t: 'prepare', room, next, epoch })
+  }
+
+  /** Stops the room only when the target has shown that it can convert it. So a room that does not fit never stops. */
+  #offer(move: Outgoing, next: RoomEpoch, nowMs: number): void {
+    const { callbacks, times, send } = this.#context
+    if (Number.isFinite(move.heardMs)) return this.#stop(move, nowMs)
+    if (nowMs < move.sendMs) return
+    move.sendMs = nowMs + times.offerAgainMs
+    const state = callbacks.upgrades?.().stateOf(move.room)
+    if (state === undefined) this.#abort(move, nowMs)
+    else send(move.to, { t: 'offer', room: move.room, next, state })
   }
 
   /**
@@ -180,15 +205,19 @@ export class OutgoingMoves {
    */
   #stop(move: Outgoing, nowMs: number): void {
     const { callbacks, parts, times } = this.#context
-    const bestMs = callbacks.bestHaltMs(move.room)
+    const upgrades = move.isUpgrade ? callbacks.upgrades?.() : undefined
+    const bestMs = upgrades?.closeInputs(move.room) ?? callbacks.bestHaltMs(move.room)
     if (nowMs < bestMs) {
-      move.haltByMs = Math.min(move.haltByMs, nowMs + times.haltingMs)
+      move.haltByMs = Math.min(move.haltByMs, nowMs + (move.isUpgrade ? times.lastInputsMs : times.haltingMs))
       move.dueMs = Math.min(move.dueMs, bestMs, move.haltByMs)
       if (nowMs < move.haltByMs) return
     }
-    const mayStop = parts.mayAct(nowMs) && parts.standby.isHolding(move.room, move.to)
+    const mayStop = parts.mayAct(nowMs) && this.#hasCopy(move)
     move.stoppedAt = mayStop ? callbacks.halt(move.room) : undefined
     if (move.stoppedAt === undefined) return this.#abort(move, nowMs)
+    // The target refuses an empty state, and the room then continues here.
+    if (upgrades !== undefined)
+      move.stoppedAt = { ...move.stoppedAt, late: upgrades.stateOf(move.room) ?? new Uint8Array(0), isUpgrade: true }
     parts.rooms.halted(move.room, nowMs)
     this.#enter(move, 'halted', times.answerMs, nowMs)
     if (this.#isTimeToSend(move, nowMs)) this.#sendHandoff(move)
@@ -222,6 +251,7 @@ export class OutgoingMoves {
     const { rules, times, callbacks } = this.#context
     const isFirst = move.step === 'halted'
     if (isFirst) this.#enter(move, 'opened', times.openedMs, nowMs)
+    if (isFirst && move.isUpgrade) callbacks.upgrades?.().upgraded(move.room)
     if (rules.mayForget(isHeld)) this.#moved(move, nowMs)
     else if (isFirst) callbacks.runsElsewhere?.(move.room)
   }
@@ -283,7 +313,8 @@ export class OutgoingMoves {
     const { room, to, next } = move
     if (next !== undefined) {
       send(to, { t: 'off', room, next })
-      callbacks.calledOff(room)
+      if (move.isUpgrade) callbacks.upgrades?.().openInputs(room)
+      else callbacks.calledOff(room)
     }
     parts.standby.releaseHolder(room, to, nowMs)
     this.#end(move, 'aborted')

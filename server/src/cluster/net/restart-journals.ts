@@ -195,10 +195,16 @@ export class RestartJournals implements JournalStore {
 
   /**
    * Call this when the server stops, before its rooms end. The files then stay as they are, and the rooms continue
-   * after a restart.
+   * after a restart. Each file gets the room's present state, because another version of the game cannot compute ticks
+   * that follow it.
    */
   keep(): void {
-    this.flush(performance.now())
+    if (this.#isKept) return
+    for (const writing of this.#rooms.values()) {
+      // If the new file cannot be written, the old one still has all ticks.
+      this.#append(writing)
+      this.#beginAnew(writing, performance.now())
+    }
     this.#isKept = true
   }
 

@@ -72,9 +72,10 @@ export function makeMover(
     return count
   }
   const targets = (isDraining: boolean) => versions.moveTargets(isDraining)
+  const { kindOfMove } = versions
   const rules = moveRules && { rules: moveRules }
   return new Mover(
-    { life: shardId, random, parts, loadOf, roomsOf, targets, rebalance: rebalance ?? true, ...rules },
+    { life: shardId, random, parts, loadOf, roomsOf, targets, kindOfMove, rebalance: rebalance ?? true, ...rules },
     callbacks,
     host,
   )

@@ -54,7 +54,13 @@ export class ShardVersions {
     const staying = this.#others.filter(({ draining }) => !draining).map(({ life }) => life)
     const same = staying.filter((shard) => this.isSame(shard))
     if (same.length > 0 || !isDraining) return same
-    return staying.filter((shard) => this.#tags.get(shard)?.upgrades !== undefined)
+    return staying.filter((shard) => this.kindOfMove(shard) === 'upgrade')
+  }
+
+  /** How a room of this shard can get to another one. Undefined: it cannot. */
+  readonly kindOfMove = (to: ShardId): 'move' | 'upgrade' | undefined => {
+    if (this.isSame(to)) return 'move'
+    return this.#tags.get(to)?.upgrades === undefined ? undefined : 'upgrade'
   }
 
   viewInstalled({ members }: Membership): void {

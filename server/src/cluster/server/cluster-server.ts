@@ -238,6 +238,7 @@ export class ClusterServer {
         schema: versionText(game.schemaHash),
         version: versionText(game.schemaHash, game.build),
         buildName: game.build ?? '',
+        upgrades: host.runner.takesUpgrades,
         build: standby.build ?? `${codeFingerprint(game)} ${game.build ?? ''}`.trim(),
         holders: standby.holders ?? 1,
         standbyMode: standby.mode ?? 'inputs',
@@ -333,6 +334,7 @@ export class ClusterServer {
     const untilMs = performance.now() + withinMs
     this.drain()
     while (performance.now() < untilMs && (this.#host?.rooms.size ?? 0) > 0 && this.#hasOthers) {
+      if (this.#rooms?.areAllDeclined === true) return
       await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
     }
   }

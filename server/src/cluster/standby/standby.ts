@@ -169,12 +169,17 @@ export class Standby implements Protocol<StandbyMessage> {
     if (this.#hasLeft) return undefined
     this.#nowMs = nowMs
     const replica = this.#copies.take(room, epoch, nowMs)
-    if (replica === undefined) return undefined
+    if (replica !== undefined) this.succeed(room, epoch, nowMs)
+    return replica
+  }
+
+  /** Like `takeOver`, for a room whose state this shard has got from the earlier owner, and not from a copy. */
+  succeed(room: string, epoch: RoomEpoch, nowMs: number): void {
+    if (this.#hasLeft) return
     this.#taken.add(room)
     const others = [...this.#members].filter((shardId) => shardId !== this.#context.options.life)
     this.#ackedMessages.send({ t: 'fence', room, epoch, drops: false }, others, nowMs)
     this.#arm(nowMs)
-    return replica
   }
 
   /**

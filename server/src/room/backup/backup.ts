@@ -2,7 +2,7 @@
 import { NetError } from '@tickmesh/shared'
 import { JournalRecorder, type Recording } from './journal-recorder.ts'
 import { type CopiedParts, StandbyRecorder } from './standby-recorder.ts'
-import type { Keyframe } from './standby-stream.ts'
+import type { Keyframe, KeyframeUse } from './standby-stream.ts'
 
 export class Backup {
   private readonly parts: CopiedParts
@@ -37,8 +37,8 @@ export class Backup {
   }
 
   /** What a new standby needs to continue after the newest tick. Throws BAD_STATE in a room without standbys. */
-  keyframe(): Keyframe {
-    return this.stream.keyframe()
+  keyframe(use: KeyframeUse = 'for-standby'): Keyframe {
+    return this.stream.keyframe(use)
   }
 
   /** Returns the world at the end of an earlier tick, or undefined if that is no longer kept. */

@@ -31,6 +31,8 @@ export class RoomReplica implements StandbyReplica {
   diverged: number | undefined
   /** True if a tick could not be read or computed. No room can be restored from this copy then. */
   isDamaged = false
+  /** True if the copy was converted from another version of the game. The players' pages must reload then. */
+  isUpgraded = false
   private readonly clock: { nowMs(): number }
   private readonly maxWaiting: number
   private queue: Waiting[] = []

@@ -13,6 +13,8 @@ import {
   ByteWriter,
   decodeControl,
   encodeControl,
+  GAME_DESCRIPTION,
+  type GameDescription,
   is,
   isCount,
   isPlainObject,
@@ -110,6 +112,8 @@ export interface StandbyHead {
   readonly publicSeed: number
   /** Plain data from the client that created the room in the lobby. */
   readonly created: PlainObject
+  /** What another version of the game needs to read the copy. Standbys do not get it. */
+  readonly definition?: GameDescription
 }
 
 /** Size limits of one note. They are large because a `said` note contains a whole message. */
@@ -189,6 +193,8 @@ const readHead = readerOf(
     secretSeed: is(isWord),
     publicSeed: is(isWord),
     created: is(isPlainObject),
+    // The game's own version needs no description, so an unreadable one only counts as missing.
+    definition: readerOf(GAME_DESCRIPTION),
   }),
 )
 

@@ -1,6 +1,6 @@
 /** Sends each tick to the room's standbys. Some changes may be sent twice, which does no harm. */
 import type { CloseReason, RandomState } from '@tickmesh/shared'
-import { JournalStream } from '@tickmesh/shared/internal'
+import { describeGame, JournalStream } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
 import type { Absence } from '../absences.ts'
 import type { Effects } from '../effects.ts'
@@ -23,7 +23,7 @@ import {
   timerNote,
   type WhoNote,
 } from './session-notes.ts'
-import type { Keyframe, StandbyMode, StandbyStream } from './standby-stream.ts'
+import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream } from './standby-stream.ts'
 
 export interface CopiedParts extends NotedParts {
   readonly options: RoomOptions
@@ -92,9 +92,10 @@ export class StandbyRecorder implements Stepper {
   }
 
   /** Returns everything that a new standby needs to continue after the newest tick. Call this between two ticks. */
-  keyframe(): Keyframe {
+  keyframe(use: KeyframeUse): Keyframe {
     const { options, match } = this.parts
     const { game, history, seeds } = match
+    const historyTicks = use === 'for-upgrade' ? 1 : history.capacity
     const about = packHead({
       game: game.id,
       schema: game.schemaHash,
@@ -102,11 +103,12 @@ export class StandbyRecorder implements Stepper {
       ...(game.build !== undefined && { buildName: game.build }),
       tickRate: game.tickRate,
       worldInts: game.worldInts,
-      historyTicks: history.capacity,
+      historyTicks,
       ...seeds,
       created: (options.created ?? {}) as Parameters<typeof packHead>[0]['created'],
+      ...(use === 'for-standby' ? {} : { definition: describeGame(game) }),
     })
-    const journal = this.stream.keyframe(this.taker.state())
+    const journal = this.stream.keyframe(this.taker.state(), historyTicks)
     return { tick: match.tick, about, journal, session: packNotes(this.state()) }
   }
 

@@ -21,6 +21,12 @@ export interface Keyframe {
 }
 
 /**
+ * Who reads a keyframe. Those for a restart and for an upgrade have the description of the game, so that another version
+ * can read them. Those for an upgrade have no past snapshots.
+ */
+export type KeyframeUse = 'for-standby' | 'for-restart' | 'for-upgrade'
+
+/**
  * What standbys get. `inputs`: the inputs of each tick, so that they can compute it again. `states`: the result of each
  * tick. That takes more bytes, but works for games that are not deterministic.
  */

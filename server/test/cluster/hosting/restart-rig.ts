@@ -2,8 +2,8 @@
  * Shards in virtual time that were all restarted, and have the matches from before on their disks. While a shard
  * computes ticks again, its process does nothing else: messages and timers wait.
  */
-import { hash32, SeededRandom } from '@tickmesh/shared'
-import { VirtualScheduler } from '@tickmesh/shared/internal'
+import { type Game, hash32, SeededRandom, type Shape } from '@tickmesh/shared'
+import { VirtualScheduler, versionText } from '@tickmesh/shared/internal'
 import { HostedRooms } from '../../../src/cluster/hosting/hosted-rooms.ts'
 import type { JournalStore, StoredJournal } from '../../../src/cluster/hosting/journal-store.ts'
 import type { RoomEpoch } from '../../../src/cluster/membership/membership.ts'
@@ -12,6 +12,7 @@ import { LEASE_TIMES } from '../../../src/cluster/membership/times.ts'
 import { ClusterNode } from '../../../src/cluster/node/cluster-node.ts'
 import type { CopyClaim, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
 import { drawShardId } from '../../../src/cluster/shard-id.ts'
+import type { Rules } from '../../../src/index.ts'
 import type { TickRecord } from '../../../src/room/backup/standby-stream.ts'
 import { TestServer } from '../../raw-client.ts'
 import { protectedRoom } from '../../room/backup/standby-rig.ts'
@@ -74,6 +75,12 @@ export class TestJournals implements JournalStore {
   }
 }
 
+/** A version of a game, of any shape. */
+export interface Version {
+  readonly game: object
+  readonly rules: object
+}
+
 export class RestartedShard {
   readonly index: number
   readonly address: string
@@ -81,9 +88,7 @@ export class RestartedShard {
   readonly notes: string[] = []
   readonly ended: string[] = []
   readonly node: ClusterNode
-  readonly server: TestServer<
-    ReturnType<typeof makeWalkers> extends { readonly shape?: infer S } ? NonNullable<S> : never
-  >
+  readonly server: TestServer<Shape>
   readonly rooms: HostedRooms
   /** The longest time for which the process did nothing but compute ticks again. */
   longestMs = 0
@@ -92,8 +97,9 @@ export class RestartedShard {
   #busyMs = 0
   #cancel = (): void => {}
 
-  constructor(index: number, rig: RestartRig, costMs: number) {
+  constructor(index: number, rig: RestartRig, costMs: number, version: Version) {
     const { time, random } = rig
+    const game = version.game as Game
     this.index = index
     this.#time = time
     this.#costMs = costMs
@@ -102,17 +108,24 @@ export class RestartedShard {
       nowMs: () => this.nowMs,
       wakeAt: (timeMs: number, run: () => void) => time.at(timeMs, () => this.do(run)),
     }
-    this.server = new TestServer(makeWalkers(), walkerRules, {
-      timer,
-      mayAct: () => this.node.mayAct(this.nowMs),
-      graceMs: 120_000,
-      roomIdleMs: 120_000,
-    })
+    this.server = new TestServer(
+      game,
+      version.rules as Rules,
+      {
+        timer,
+        mayAct: () => this.node.mayAct(this.nowMs),
+        graceMs: 120_000,
+        roomIdleMs: 120_000,
+      },
+      time,
+    )
     const { host } = this.server
     this.rooms = new HostedRooms({
       host: {
         openRoom: (...given) => host.runner.openRoom(...given),
         openReplica: (keyframe) => this.#slow(host.runner.openReplica(keyframe)),
+        needsUpgrade: (keyframe) => host.runner.needsUpgrade(keyframe),
+        upgradeReplica: (...given) => host.runner.upgradeReplica(...given),
         restoreRoom: (...given) => host.runner.restoreRoom(...given),
         expectRoom: (...given) => host.runner.expectRoom(...given),
         arrived: (id) => host.runner.arrived(id),
@@ -136,7 +149,9 @@ export class RestartedShard {
         self: { name, address: this.address, url: `ws://${name}`, zone: '', weight: 10, draining: false },
         founding: { kind: 'list', names: ['shard-0', 'shard-1', 'shard-2'] },
         seeds: ['10.0.0.1:7946', '10.0.0.2:7946', '10.0.0.3:7946'].filter((seed) => seed !== this.address),
-        schema: 'rig',
+        schema: versionText(game.schemaHash),
+        version: versionText(game.schemaHash, game.build),
+        upgrades: host.runner.takesUpgrades,
         memory: undefined,
         rules: MEMBERSHIP_RULES,
         times: LEASE_TIMES,
@@ -213,9 +228,12 @@ export class RestartRig {
   readonly shards: RestartedShard[] = []
 
   /** Starts three shards. Each tick that they compute again takes `costMs`. */
-  constructor(costMs: number) {
+  constructor(costMs: number, versions: readonly Version[] = []) {
     this.time.runUntil(1_000)
-    for (let index = 0; index < 3; index++) this.shards.push(new RestartedShard(index, this, costMs))
+    for (let index = 0; index < 3; index++) {
+      const version = versions[index] ?? { game: makeWalkers(), rules: walkerRules }
+      this.shards.push(new RestartedShard(index, this, costMs, version))
+    }
   }
 
   after(to: string, run: (shard: RestartedShard) => void): void {

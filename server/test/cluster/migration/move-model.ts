@@ -21,6 +21,7 @@ const SHARDS = 3
 const TIMES: MoveTimes = {
   ...{ holdingMs: 2, namingMs: 2, gatheringMs: 2, answerMs: 1, waitMs: 1, expectMs: 2 },
   ...{ lookMs: 1, retryMs: 1, maxRetryMs: 1, askMs: 1, haltingMs: 0 },
+  ...{ offerMs: 2, offerAgainMs: 1, lastInputsMs: 0 },
   // In reality, the old owner deletes its copy after this time. The model leaves this limit out.
   openedMs: Number.POSITIVE_INFINITY,
 }

@@ -180,8 +180,9 @@ describe('journals on disk', () => {
 
   it('are kept when rooms end only because the server stops', async () => {
     const folder = opened()
-    folder.began('den', EPOCH, () => keyframe(10))
-    folder.record('den', record(11))
+    let tick = 10
+    folder.began('den', EPOCH, () => keyframe(tick))
+    folder.record('den', record(++tick))
     folder.keep()
     folder.record('den', record(12))
     folder.ended('den')
@@ -194,6 +195,8 @@ describe('journals on disk', () => {
         .found.map(({ id, tick }) => `${id} ${tick}`)
         .sort(),
     ).toEqual(['den 11', 'pit 20'])
+    // Another version of the game could not compute ticks after the keyframe.
+    expect(opened().load('den')?.records).toEqual([])
   })
 
   it('can be deleted, unless the room runs here again', async () => {

@@ -1,0 +1,85 @@
+/**
+ * What a shard does for rooms that move to or from another version of the game. Such a room has no standby on its target.
+ * Its whole state goes there as bytes: once for a trial while it runs, and again when it has stopped.
+ */
+import type { CloseReason } from '@tickmesh/shared'
+import { decodeControl, encodeControl, readerOf, record, UpgradeRefusal } from '@tickmesh/shared/internal'
+import { MAX_HANDOFF_BYTES } from '../../room/backup/handoff-inputs.ts'
+import type { RoomReplica } from '../../room/backup/room-replica.ts'
+import type { Keyframe } from '../../room/backup/standby-stream.ts'
+import { bytes, COUNT } from '../message-fields.ts'
+import type { UpgradeCallbacks } from '../migration/migrate-api.ts'
+import type { HostingOptions, KeptRoom } from './api.ts'
+
+const NEW_VERSION: CloseReason = {
+  code: 'SCHEMA_MISMATCH',
+  message: 'The match continues on another version of the game. Reload the page to get back into it.',
+}
+const LIMITS = { maxBytes: MAX_HANDOFF_BYTES, maxDepth: 2, maxElements: 16, maxStringBytes: MAX_HANDOFF_BYTES }
+const PART = bytes(MAX_HANDOFF_BYTES)
+const readKeyframe = readerOf(record<Keyframe>({ tick: COUNT, about: PART, journal: PART, session: PART }))
+
+export class RoomUpgrades implements UpgradeCallbacks {
+  readonly #options: Pick<HostingOptions, 'host' | 'nowMs' | 'note'>
+  /** Rooms of which the log has said why they stay. They are offered again and again, because their state changes. */
+  readonly #explained = new WeakSet<KeptRoom>()
+
+  constructor(options: Pick<HostingOptions, 'host' | 'nowMs' | 'note'>) {
+    this.#options = options
+  }
+
+  stateOf(id: string): Uint8Array | undefined {
+    try {
+      const keyframe = this.#options.host.roomNamed(id)?.backup.keyframe('for-upgrade')
+      return keyframe && encodeControl(keyframe, LIMITS)
+    } catch (error) {
+      this.declined(id, `its state cannot be packed into ${MAX_HANDOFF_BYTES} bytes (${String(error)})`)
+      return undefined
+    }
+  }
+
+  problemOf(state: Uint8Array): string | undefined {
+    const converted = this.convert(state)
+    return typeof converted === 'string' ? converted : undefined
+  }
+
+  /** Returns a copy of the room in this shard's version, or why there is none. */
+  convert(state: Uint8Array): RoomReplica | string {
+    const decoded = decodeControl(state, LIMITS)
+    const keyframe = decoded.ok ? readKeyframe(decoded.value) : undefined
+    if (keyframe === undefined) return 'its state cannot be read'
+    try {
+      return this.#options.host.upgradeReplica?.(keyframe) ?? 'this shard cannot convert matches'
+    } catch (error) {
+      return error instanceof UpgradeRefusal ? error.message : `its state cannot be read (${String(error)})`
+    }
+  }
+
+  declined(id: string, why: string): void {
+    const room = this.#options.host.roomNamed(id)
+    if (room === undefined || this.#explained.has(room)) return
+    this.#explained.add(room)
+    this.#options.note(
+      'room-not-upgraded',
+      `the match in the room "${id}" stays on this version, because the other version cannot take it: ${why}`,
+    )
+  }
+
+  isDeclined(id: string): boolean {
+    const room = this.#options.host.roomNamed(id)
+    return room !== undefined && this.#explained.has(room)
+  }
+
+  closeInputs(id: string): number {
+    const nowMs = this.#options.nowMs()
+    return this.#options.host.roomNamed(id)?.lifecycle.closeInputs(nowMs) ?? nowMs
+  }
+
+  openInputs(id: string): void {
+    this.#options.host.roomNamed(id)?.lifecycle.openInputs()
+  }
+
+  upgraded(id: string): void {
+    this.#options.host.roomNamed(id)?.seats.redial(NEW_VERSION)
+  }
+}

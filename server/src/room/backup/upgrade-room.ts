@@ -1,0 +1,101 @@
+/**
+ * Converts the copy of a room from another version of the game to this one: the match, and the sessions, timers and
+ * effects that belong to it. The result is a copy like that of a standby, from which the room can be restored.
+ */
+import {
+  type CompiledGame,
+  describedGame,
+  describeGame,
+  type GameDescription,
+  refuseSeat,
+  UpgradeRefusal,
+  upgradeMatch,
+  versionsFit,
+  versionText,
+} from '@tickmesh/shared/internal'
+import { AttributeSet } from '../attribute-set.ts'
+import type { UntypedRules } from '../rules.ts'
+import { RoomReplica } from './room-replica.ts'
+import type { SessionLedger } from './session-ledger.ts'
+import { packHead, packNotes, type SessionNote, unpackHead } from './session-notes.ts'
+import type { Keyframe, TickRecord } from './standby-stream.ts'
+
+/** The version to which a room moves on. */
+export interface NextVersion {
+  readonly game: CompiledGame
+  readonly rules: Pick<UntypedRules, 'upgrade' | 'timers' | 'effects'>
+}
+
+/** Converting takes no time that a caller could limit. */
+const NO_CLOCK = { nowMs: () => 0 }
+
+/** Without `upgrade` in the rules, a stored match of another build with the same schema continues as it is. */
+export function needsUpgrade({ game, rules }: NextVersion, keyframe: Keyframe): boolean {
+  const from = unpackHead(keyframe.about)?.definition
+  if (from === undefined || versionsFit(versionText(from.schema, from.build), versionText(game.schemaHash, game.build)))
+    return false
+  return from.schema !== game.schemaHash || (rules.upgrade ?? false) !== false
+}
+
+/**
+ * The keyframe's head must have the description of its game. `records` are the ticks after it. Throws UpgradeRefusal if
+ * the match does not fit, and another error if the copy is damaged.
+ */
+export function upgradeRoom(next: NextVersion, keyframe: Keyframe, records: readonly TickRecord[] = []): RoomReplica {
+  const from = unpackHead(keyframe.about)?.definition
+  if (from === undefined) throw new UpgradeRefusal('it was saved without a description of its version')
+  // After a crash, the last ticks must be computed again. With the same schema, the new steps can do that.
+  const usesNewSteps = records.length > 0 && from.schema === next.game.schemaHash
+  const old = new RoomReplica(usesNewSteps ? next.game : describedGame(from), keyframe, NO_CLOCK)
+  for (const record of records) {
+    old.append(record)
+    old.replay(Number.POSITIVE_INFINITY)
+    if (old.isDamaged || (old.diverged !== undefined && !usesNewSteps))
+      throw new UpgradeRefusal(`its ticks from ${old.diverged} on can only be computed with the code of its version`)
+  }
+  return upgradeReplica(next, from, old)
+}
+
+/** Like `upgradeRoom`, for a match that is in memory. Only reads `old`. */
+export function upgradeReplica(
+  { game, rules }: NextVersion,
+  from: GameDescription,
+  old: Pick<RoomReplica, 'head' | 'match' | 'ledger'>,
+): RoomReplica {
+  const { upgrade = false } = rules
+  if (upgrade === false) throw new UpgradeRefusal('the rules have no `upgrade`')
+  checkLedger(old.ledger, { game, rules })
+  const journal = upgradeMatch(old.match, {
+    from,
+    to: game,
+    functions: upgrade === true ? {} : upgrade,
+    checkAttributes: (attributes, owner) => new AttributeSet({}, owner).merge(attributes),
+  })
+  const { definition: _, ...head } = old.head
+  const about = packHead({ ...head, schema: game.schemaHash, worldInts: game.worldInts, historyTicks: 1 })
+  const session = packNotes(notesOf(old.ledger, readsOldMessages(from, describeGame(game))))
+  const replica = new RoomReplica(game, { tick: old.match.tick, about, journal, session }, NO_CLOCK)
+  replica.isUpgraded = true
+  return replica
+}
+
+function checkLedger({ timers, effects, reservations }: SessionLedger, { game, rules }: NextVersion): void {
+  for (const seat of reservations.keys()) refuseSeat(seat, game)
+  for (const { name } of timers.values())
+    if (rules.timers?.[name] === undefined)
+      throw new UpgradeRefusal(`the timer "${name}" runs, but there is no rules.timers.${name} any more`)
+  for (const { name } of effects.values())
+    if (rules.effects?.[name] === undefined)
+      throw new UpgradeRefusal(`the effect "${name}" is not done, but there is no rules.effects.${name} any more`)
+}
+
+/** Messages are packed with their number and fields. So new pages can read them if messages were at most appended. */
+function readsOldMessages(from: GameDescription, to: GameDescription): boolean {
+  return from.toClient.every(({ name, hash }, at) => to.toClient[at]?.name === name && to.toClient[at]?.hash === hash)
+}
+
+/** Without `keepsSaid`, messages that a player may not have got yet are not sent again. */
+function notesOf(ledger: SessionLedger, keepsSaid: boolean): SessionNote[] {
+  const notes = ledger.notes()
+  return keepsSaid ? notes : notes.filter(([kind]) => kind !== 'said')
+}

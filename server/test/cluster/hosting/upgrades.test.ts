@@ -1,0 +1,206 @@
+/** Tests matches that move on to another version of their game: in a cluster in virtual time, and after a restart. */
+import { axis, defineGame, type Field, int, press, type Shape } from '@tickmesh/shared'
+import { expect, it } from 'vitest'
+import type { Rules } from '../../../src/index.ts'
+import type { RawClient } from '../../raw-client.ts'
+import { type RestartedShard, RestartRig, type Version } from './restart-rig.ts'
+
+interface Counter {
+  shots: number
+  owner: number
+}
+
+/** Each player has a counter, which counts its presses. A timer counts the room's seconds. */
+function version(build: string, fields: Record<string, Field<number, 'public'>>, rules: object = {}, calls: string[] = []): Version {
+  const game = defineGame({
+    id: 'counters',
+    build,
+    input: { move: axis(), fire: press() },
+    attributes: { room: { seconds: 0 } },
+    entities: {
+      counter: {
+        fields: { ...fields, shots: int(0, 1_000) },
+        step(counter, input) {
+          counter.shots = Number(counter.shots) + input.fire
+        },
+      },
+    },
+  })
+  const all: Rules<Shape> = {
+    commands: {},
+    onCreate: (room) => room.scheduleEvery('second', 1_000),
+    onJoin: (room, { seat }) => room.spawn('counter', { owner: seat }),
+    onDisconnect: () => calls.push('onDisconnect'),
+    onRestore: () => calls.push('onRestore'),
+    timers: { second: (room) => room.setAttributes({ seconds: Number(room.attributes.seconds) + 1 }) },
+    ...rules,
+  }
+  return { game, rules: all }
+}
+
+const OLD = version('old', { hp: int(0, 100, { initial: 80 }) })
+
+/** A match with two players on the first shard. The two other shards run `next`. */
+function playing(next: Version) {
+  const rig = new RestartRig(0, [OLD, next, next])
+  const [old, ...others] = rig.shards as [RestartedShard, ...RestartedShard[]]
+  rig.run(5_000)
+  old.do(() => {
+    const { node, nowMs } = old
+    node.call(nowMs, () => node.rooms.create({ id: 'main', version: node.versions.own }, nowMs, () => {}))
+  })
+  rig.run(500)
+  const players = [old.server.join(), old.server.join()] as const
+  old.server.play(players, 30)
+  const owners = () => rig.shards.filter(({ rooms }) => rooms.epochOf('main') !== undefined)
+  const drain = () => old.do(() => old.node.drain(old.nowMs))
+  return { rig, old, others, players, owners, drain }
+}
+
+function roomOf(shard: RestartedShard | undefined) {
+  const room = shard?.server.host.rooms.get('main')
+  if (room === undefined) throw new Error('the room does not run here')
+  return room
+}
+
+function countersOf(shard: RestartedShard | undefined): (Counter & Record<string, unknown>)[] {
+  return [...(roomOf(shard).world.counter ?? [])] as never
+}
+
+function reload(shard: RestartedShard | undefined, { welcome }: RawClient): RawClient | undefined {
+  const client = shard?.server.connect()
+  client?.hello({ room: 'main', resume: welcome?.resume })
+  return client
+}
+
+it('a match moves on to a version with an added field, and waits for its players to reload into their seats', () => {
+  const calls: string[] = []
+  const next = version('new', { mana: int(0, 9, { initial: 3 }), hp: int(0, 200) }, { upgrade: true }, calls)
+  const { rig, old, players, owners, drain } = playing(next)
+  const ids = [...roomOf(old).players.values()].map(({ id }) => id)
+  drain()
+  rig.run(1_500)
+  const [owner, ...more] = owners()
+  expect([owner === old, more, old.server.host.rooms.size]).toEqual([false, [], 0])
+  expect(players.map(({ closed }) => closed?.code)).toEqual(['SCHEMA_MISMATCH', 'SCHEMA_MISMATCH'])
+  const { tick, attributes } = roomOf(owner)
+  const { seconds } = attributes
+  rig.run(1_000)
+  expect(roomOf(owner).tick).toBe(tick)
+
+  const back = players.map((player) => reload(owner, player))
+  rig.run(2_300)
+  expect(back.map((client) => [client?.welcome?.seat, client?.welcome?.resumed])).toEqual([
+    [1, true],
+    [2, true],
+  ])
+  expect([...roomOf(owner).players.values()].map(({ id }) => id)).toEqual(ids)
+  expect(countersOf(owner).map(({ owner: seat, hp, mana }) => [seat, hp, mana])).toEqual([
+    [1, 80, 3],
+    [2, 80, 3],
+  ])
+  expect(Number(roomOf(owner).attributes.seconds) - Number(seconds)).toBeGreaterThanOrEqual(2)
+  expect(back[0]?.statuses.at(-1)).toBe('ok')
+  expect(calls).toEqual(['onRestore'])
+  expect(rig.shards.filter(({ node }) => node.standby.held.has('main')).length).toBe(1)
+})
+
+it('every press that the old version has confirmed counts once, although it was sent for a later tick', () => {
+  const { old, players, owners, drain } = playing(version('new', {}, { upgrade: true }))
+  const [player] = players
+  const pressed: number[] = []
+  drain()
+  while (player.closed === undefined && pressed.length < 300) {
+    const tick = old.server.nextTick(player) + 10
+    player.input(tick, [0], [1])
+    pressed.push(tick)
+    old.server.run(1000 / 60)
+  }
+  const confirmed = Math.max(...player.heads.map(({ newestInputTick }) => newestInputTick))
+  const shots = countersOf(owners()[0])[0]?.shots ?? 0
+  expect(shots).toBeGreaterThan(0)
+  expect(shots).toBe(pressed.filter((tick) => tick <= confirmed).length)
+})
+
+it('players who do not reload are away after a few seconds, and the match goes on without them', () => {
+  const calls: string[] = []
+  const { rig, owners, drain } = playing(version('new', {}, { upgrade: true }, calls))
+  drain()
+  rig.run(6_000)
+  expect([roomOf(owners()[0]).stats.away, calls]).toEqual([2, ['onRestore', 'onDisconnect', 'onDisconnect']])
+})
+
+const throwing = () => {
+  throw new Error('oops')
+}
+
+it.each([
+  ['a value that does not fit', { hp: int(0, 50) }, {}, 'counter.hp is 80, which int(0, 50) cannot hold'],
+  ['a timer that is gone', {}, { timers: {} }, 'there is no rules.timers.second'],
+  [
+    'a function that throws',
+    {},
+    { upgrade: { entities: { counter: throwing } } },
+    'entities.counter threw Error: oops',
+  ],
+])('with %s, a match plays on where it is without a stop, and the log says why once', (_, fields, rules, why) => {
+  const { rig, old, players, owners, drain } = playing(version('new', fields, { upgrade: true, ...rules }))
+  const { tick } = roomOf(old)
+  drain()
+  old.server.play(players, 300)
+  expect([owners(), players[0].closed, roomOf(old).tick - tick]).toEqual([[old], undefined, 300])
+  const said = rig.shards.flatMap(({ notes }) => notes).filter((note) => note.startsWith('room-not-upgraded'))
+  expect(said).toEqual([expect.stringContaining(why)])
+  expect(old.rooms.areAllDeclined).toBe(true)
+})
+
+it('a match continues on its version if the conversion fails only after the room has stopped', () => {
+  let calls = 0
+  const failsLater = () => calls++ > 0 && throwing()
+  const next = version('new', {}, { upgrade: { roomAttributes: failsLater } })
+  const { rig, old, players, owners, drain } = playing(next)
+  drain()
+  rig.run(3_000)
+  expect([owners(), players[0].closed?.code]).toEqual([[old], 'STALE_EPOCH'])
+  const back = reload(old, players[0]) as RawClient
+  rig.run(100)
+  back.input(old.server.nextTick(back) + 2, [0], [1])
+  rig.run(200)
+  expect(countersOf(old)[0]?.shots).toBe(1)
+})
+
+it('a match stays where it is if the other version has no `upgrade`', () => {
+  const { rig, old, owners, drain } = playing(version('new', {}))
+  drain()
+  rig.run(3_000)
+  expect([owners(), old.node.moves.counts.aborted]).toEqual([[old], 0])
+})
+
+/** Restarts all shards with `next`, and a journal of the old version that has `ticks` ticks after its keyframe. */
+function restarted(next: Version, ticks: number) {
+  const { old, players } = playing(next)
+  const records: Parameters<typeof old.journals.record>[1][] = []
+  old.journals.record = (_, record) => void records.push(record)
+  const keyframe = old.server.host.runner.roomNamed('main')?.backup.keyframe('for-restart')
+  players[0].input(old.server.nextTick(players[0]), [0], [1])
+  old.server.run(100)
+  const rig = new RestartRig(0, [next, next, next])
+  const [shard] = rig.shards
+  if (keyframe !== undefined) shard?.journals.put('main', { keyframe, records: records.slice(0, ticks) })
+  rig.run(8_000)
+  return shard
+}
+
+it('a shard that starts with the journal of another version upgrades the match', () => {
+  const shard = restarted(version('new', { mana: int(0, 9, { initial: 3 }) }, { upgrade: true }), 0)
+  expect(countersOf(shard).map(({ mana }) => mana)).toEqual([3, 3])
+})
+
+it.each([
+  ['the rules have no `upgrade`', {}, 0],
+  ['can only be computed with the code of its version', { upgrade: true }, 5],
+])('a journal of another version stays on disk if %s', (why, rules, ticks) => {
+  const shard = restarted(version('new', {}, rules), ticks)
+  expect([shard?.server.host.rooms.size, shard?.journals.unused]).toEqual([0, ['main']])
+  expect(shard?.notes.join()).toContain(why)
+})

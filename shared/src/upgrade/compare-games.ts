@@ -1,0 +1,106 @@
+/** Lists what differs between two versions of a game, and what each difference means for a running match. */
+import { carriedShare, fieldText, isSameField } from './carry-value.ts'
+import type { EntityDescription, GameDescription, NamedField } from './description.ts'
+import { isOtherKind } from './upgrade-attributes.ts'
+
+export interface GameChange {
+  /** Such as `entities.player.hp`. */
+  readonly place: string
+  readonly kind: 'added' | 'removed' | 'changed'
+  /** What it was and what it is, for people. Empty if `kind` says it all. */
+  readonly detail: string
+  /**
+   * Which matches can move on with this change, without a function of the author's:
+   * - `all`
+   * - `some`: those whose present values fit
+   * - `none`
+   */
+  readonly fits: 'all' | 'some' | 'none'
+  /** The function in `rules.upgrade` that can convert the others, such as `entities.player`. */
+  readonly convertedBy?: string
+}
+
+type Difference = Omit<GameChange, 'place' | 'kind'>
+
+export function compareGames(old: GameDescription, next: GameDescription): GameChange[] {
+  const asNamed = (name: string) => ({ name })
+  const records = (['events', 'commands', 'toServer', 'toClient'] as const).flatMap((list) =>
+    compareLists(list.startsWith('to') ? `messages.${list}` : list, old[list], next[list], (a, b, place) =>
+      a.hash === b.hash ? [] : changed(place, { detail: 'other fields', fits: 'all' }),
+    ),
+  )
+  const attributes = (['room', 'player'] as const).flatMap((owner) => {
+    const convertedBy = `${owner}Attributes` as const
+    return compareLists(`attributes.${owner}`, old[convertedBy], next[convertedBy], (a, b, place) =>
+      isOtherKind(a.kind, b.kind) ? changed(place, { detail: `${a.kind} → ${b.kind}`, fits: 'none', convertedBy }) : [],
+    )
+  })
+  return [
+    ...compareValues('id', old.id, next.id, 'none'),
+    ...compareValues('tickRate', old.tickRate, next.tickRate, 'none'),
+    ...compareValues('snapshotRate', old.snapshotRate, next.snapshotRate, 'all'),
+    ...compareValues('maxPlayers', old.maxPlayers, next.maxPlayers, next.maxPlayers < old.maxPlayers ? 'some' : 'all'),
+    ...compareLists('input', old.levels, next.levels, (a, b, place) => compareFields(a, b, place, undefined)),
+    ...compareLists('input', old.presses.map(asNamed), next.presses.map(asNamed), () => []),
+    ...compareLists('entities', old.entities, next.entities, compareEntities),
+    ...records,
+    ...attributes,
+    ...compareLists('', old.hasOpaque ? [OPAQUE] : [], next.hasOpaque ? [OPAQUE] : [], () => []),
+  ]
+}
+
+const OPAQUE = { name: 'opaque' }
+
+function changed(place: string, difference: Difference): GameChange[] {
+  return [{ place, kind: 'changed', ...difference }]
+}
+
+function compareValues<Value>(place: string, old: Value, next: Value, fits: GameChange['fits']): GameChange[] {
+  return old === next ? [] : changed(place, { detail: `${String(old)} → ${String(next)}`, fits })
+}
+
+function compareLists<Item extends { readonly name: string }>(
+  list: string,
+  old: readonly Item[],
+  next: readonly Item[],
+  compare: (old: Item, next: Item, place: string) => GameChange[],
+): GameChange[] {
+  const placeOf = ({ name }: Item) => (list === '' ? name : `${list}.${name}`)
+  const only = (item: Item, kind: GameChange['kind']): GameChange[] => [
+    { place: placeOf(item), kind, detail: '', fits: 'all' },
+  ]
+  const removed = old.filter(({ name }) => !next.some((item) => item.name === name))
+  return [
+    ...next.flatMap((item) => {
+      const before = old.find(({ name }) => name === item.name)
+      return before === undefined ? only(item, 'added') : compare(before, item, placeOf(item))
+    }),
+    ...removed.flatMap((item) => only(item, 'removed')),
+  ]
+}
+
+function compareEntities(old: EntityDescription, next: EntityDescription, place: string): GameChange[] {
+  return [
+    ...compareValues(`${place}.max`, old.max, next.max, next.max < old.max ? 'some' : 'all'),
+    ...compareLists(place, old.fields, next.fields, (a, b, field) => compareFields(a, b, field, place)),
+  ]
+}
+
+/** Inputs have no function (`convertedBy`), and need none: a value that does not carry over becomes neutral. */
+function compareFields(
+  { field: old }: NamedField,
+  { field: next }: NamedField,
+  place: string,
+  convertedBy: string | undefined,
+): GameChange[] {
+  if (isSameField(old, next)) {
+    const others = (['visibility', 'initial', 'smooth'] as const).filter((key) => old[key] !== next[key])
+    return others.length === 0 ? [] : changed(place, { detail: `other ${others.join(', ')}`, fits: 'all' })
+  }
+  const detail = `${fieldText(old)} → ${fieldText(next)}`
+  const fits = carriedShare(old, next)
+  return changed(
+    place,
+    convertedBy === undefined || fits === 'all' ? { detail, fits: 'all' } : { detail, fits, convertedBy },
+  )
+}

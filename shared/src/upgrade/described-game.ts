@@ -1,0 +1,64 @@
+/** Makes a game from its description. It can read the state of that game's matches, but has no code to compute ticks. */
+import { checkWorldSize } from '#check-definition'
+import { compileEntity } from '../game/compile-entity.ts'
+import { type CompiledEntity, type CompiledGame, HEADER_COUNTS, SEAT_LEVELS } from '../game/compiled.ts'
+import { int } from '../game/field.ts'
+import type { GameDescription, RecordDescription } from './description.ts'
+
+interface SavedOpaque {
+  bytes: Uint8Array
+}
+
+/** Keeps the bytes that the other version has saved, without reading them. */
+const KEEPS_BYTES = {
+  create: (): SavedOpaque => ({ bytes: new Uint8Array(0) }),
+  save: (state: SavedOpaque) => state.bytes,
+  load: (state: SavedOpaque, bytes: Uint8Array) => {
+    state.bytes = bytes.slice()
+  },
+}
+
+/** Throws if the world would be too large. */
+export function describedGame(description: GameDescription): CompiledGame {
+  const { id, build, schema: schemaHash, tickRate, snapshotRate, maxPlayers, levels, presses } = description
+  const seatRows = maxPlayers + 1
+  const inputWidth = levels.length + presses.length
+  const seatBase = HEADER_COUNTS + description.entities.length
+  let worldInts = seatBase + (SEAT_LEVELS + inputWidth) * seatRows
+  const entities: CompiledEntity[] = []
+  for (const { name, max, fields: list } of description.entities) {
+    const fields = Object.fromEntries(list.map((one) => [one.name, one.field]))
+    const entity = compileEntity(name, { max, fields }, entities.length, worldInts)
+    entities.push(entity)
+    worldInts += entity.columns * entity.rows
+  }
+  checkWorldSize(id, worldInts)
+  return {
+    ...{
+      id,
+      build,
+      schemaHash,
+      tickRate,
+      snapshotRate,
+      maxPlayers,
+      seatRows,
+      seatBase,
+      inputWidth,
+      entities,
+      worldInts,
+    },
+    ticksPerSnapshot: tickRate / snapshotRate,
+    levels: levels.map(({ name, field }, index) => ({ name, part: '', field, index, shared: false, private: false })),
+    presses: presses.map((name, index) => ({ name, index })),
+    events: description.events.map(unreadEvent),
+    ...{ sticks: [], commands: [], toServer: [], toClient: [], roomAttributes: {}, playerAttributes: {}, code: [] },
+    ...{ predict: 'own' as const, inputDelayTicks: 0, step: undefined, prior: '' },
+    opaque: description.hasOpaque ? KEEPS_BYTES : undefined,
+  }
+}
+
+/** To skip an event in a journal, only the number of its fields is needed. */
+function unreadEvent({ name, fieldCount }: RecordDescription, index: number): CompiledGame['events'][number] {
+  const fields = Array.from({ length: fieldCount }, (_, at) => ({ name: `field${at}`, field: int(0, 1), place: name }))
+  return { name, index, fields }
+}

@@ -1,0 +1,135 @@
+/**
+ * A game's definition as plain data, without its code. With it, a shard can read the matches of another version of the
+ * game, and two versions can be compared.
+ */
+import type { CompiledGame, CompiledMessage, CompiledRecord } from '../game/compiled.ts'
+import type { AnyField } from '../game/field.ts'
+import { hashText } from '../wire/bytes/hash.ts'
+import { isCount, isText, isWhole } from '../wire/messages/message-checks.ts'
+import { type Form, flag, is, listOf, oneOf, record } from '../wire/messages/message-form.ts'
+
+export type FieldDescription = Omit<AnyField, 'valueType'>
+
+export interface NamedField {
+  readonly name: string
+  readonly field: FieldDescription
+}
+
+/** An event, a command or a message. */
+export interface RecordDescription {
+  readonly name: string
+  readonly fieldCount: number
+  /** A hash of the fields. Their values are never converted, so it is enough to know whether they differ. */
+  readonly hash: number
+}
+
+export interface EntityDescription {
+  readonly name: string
+  readonly max: number
+  readonly fields: readonly NamedField[]
+}
+
+/** What the initial value of an attribute is. `any`: it is null or undefined, which says nothing about its type. */
+export type AttributeKind = 'boolean' | 'number' | 'string' | 'array' | 'object' | 'any'
+
+export interface AttributeDescription {
+  readonly name: string
+  readonly kind: AttributeKind
+}
+
+export interface GameDescription {
+  readonly id: string
+  /** Empty if the game has no build name. */
+  readonly build: string
+  readonly schema: number
+  readonly tickRate: number
+  readonly snapshotRate: number
+  readonly maxPlayers: number
+  /** The inputs that keep their value. The two parts of a direction are named like `move.x`. */
+  readonly levels: readonly NamedField[]
+  readonly presses: readonly string[]
+  readonly entities: readonly EntityDescription[]
+  readonly events: readonly RecordDescription[]
+  readonly commands: readonly RecordDescription[]
+  readonly toServer: readonly RecordDescription[]
+  readonly toClient: readonly RecordDescription[]
+  readonly roomAttributes: readonly AttributeDescription[]
+  readonly playerAttributes: readonly AttributeDescription[]
+  readonly hasOpaque: boolean
+}
+
+export function describeGame(game: CompiledGame): GameDescription {
+  const { id, build = '', schemaHash: schema, tickRate, snapshotRate, maxPlayers } = game
+  return {
+    ...{ id, build, schema, tickRate, snapshotRate, maxPlayers },
+    levels: game.levels.map(({ name, part, field }) => describeField(part === '' ? name : `${name}.${part}`, field)),
+    presses: game.presses.map(({ name }) => name),
+    entities: game.entities.map(({ name, max, fields }) => ({
+      name,
+      max,
+      fields: fields.map((one) => describeField(one.name, one.field)),
+    })),
+    events: game.events.map(describeRecord),
+    commands: game.commands.map(describeRecord),
+    toServer: game.toServer.map(describeRecord),
+    toClient: game.toClient.map(describeRecord),
+    roomAttributes: describeAttributes(game.roomAttributes),
+    playerAttributes: describeAttributes(game.playerAttributes),
+    hasOpaque: game.opaque !== undefined,
+  }
+}
+
+function describeField(name: string, field: AnyField): NamedField {
+  const { kind, visibility, rawMin, rawMax, step, initial, smooth, names } = field
+  return { name, field: { kind, visibility, rawMin, rawMax, step, initial, smooth, names: [...names] } }
+}
+
+function describeRecord({ name, fields }: CompiledRecord | CompiledMessage): RecordDescription {
+  const plain = fields.map((one) =>
+    one.field.kind === 'text' ? [one.name, one.field.maxLength] : describeField(one.name, one.field),
+  )
+  return { name, fieldCount: fields.length, hash: hashText(JSON.stringify(plain)) }
+}
+
+function describeAttributes(initial: Readonly<Record<string, unknown>>): AttributeDescription[] {
+  return Object.entries(initial).map(([name, value]) => ({ name, kind: attributeKindOf(value) }))
+}
+
+export function attributeKindOf(value: unknown): AttributeKind {
+  if (value === null || value === undefined) return 'any'
+  const type = typeof value
+  if (type === 'boolean' || type === 'number' || type === 'string') return type
+  return Array.isArray(value) ? 'array' : 'object'
+}
+
+const MAX_ITEMS = 4_096
+const NAME = is((value): value is string => isText(value, 1_024))
+const COUNT = is(isCount)
+const NUMBER = is((value): value is number => Number.isFinite(value))
+const FIELDS = listOf(
+  record<NamedField>({
+    name: NAME,
+    field: record<FieldDescription>({
+      kind: oneOf('int', 'fixed', 'angle', 'bool', 'flags', 'enumeration', 'entityRef', 'float32'),
+      visibility: oneOf('public', 'owner', 'server'),
+      ...{ rawMin: NUMBER, rawMax: NUMBER, step: NUMBER, initial: NUMBER },
+      smooth: flag,
+      names: listOf(NAME, MAX_ITEMS),
+    }),
+  }),
+  MAX_ITEMS,
+)
+const SIZE = is((value): value is number => isWhole(value, 0, MAX_ITEMS))
+const RECORDS = listOf(record<RecordDescription>({ name: NAME, fieldCount: SIZE, hash: NUMBER }), MAX_ITEMS)
+const KIND = oneOf<AttributeKind>('boolean', 'number', 'string', 'array', 'object', 'any')
+const ATTRIBUTES = listOf(record<AttributeDescription>({ name: NAME, kind: KIND }), MAX_ITEMS)
+
+/** Reads a description that comes from another shard or from a file. */
+export const GAME_DESCRIPTION: Form<GameDescription> = record<GameDescription>({
+  ...{ id: NAME, build: NAME, schema: COUNT, tickRate: COUNT, snapshotRate: COUNT, maxPlayers: SIZE },
+  levels: FIELDS,
+  presses: listOf(NAME, MAX_ITEMS),
+  entities: listOf(record<EntityDescription>({ name: NAME, max: COUNT, fields: FIELDS }), MAX_ITEMS),
+  ...{ events: RECORDS, commands: RECORDS, toServer: RECORDS, toClient: RECORDS },
+  ...{ roomAttributes: ATTRIBUTES, playerAttributes: ATTRIBUTES, hasOpaque: flag },
+})

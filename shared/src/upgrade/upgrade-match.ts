@@ -1,0 +1,78 @@
+/**
+ * Converts a match to another version of the game, by names. What was added gets its initial value, and what was removed
+ * goes. Values carry over if their new field holds them, and the author's functions set the others.
+ *
+ * Past snapshots and events are left behind: pages reload, and see the match only from its next tick on.
+ */
+import type { CompiledGame } from '../game/compiled.ts'
+import { progressWidth, resumeAfter, saveProgress } from '../journal/go-on.ts'
+import type { JournalNote } from '../journal/journal-note.ts'
+import { JournalStream } from '../journal/journal-stream.ts'
+import type { Replica } from '../journal/replica.ts'
+import { Simulation } from '../sim/simulation.ts'
+import { copyPlain, type PlainObject } from '../wire/messages/plain-data.ts'
+import { SnapshotRing } from '../world/history.ts'
+import type { GameDescription } from './description.ts'
+import { upgradeAttributes } from './upgrade-attributes.ts'
+import { type UntypedUpgrade, UpgradeRefusal } from './upgrade-rules.ts'
+import { upgradeWorld } from './upgrade-world.ts'
+
+export interface MatchUpgrade {
+  readonly from: GameDescription
+  readonly to: CompiledGame
+  readonly functions: UntypedUpgrade
+  /** Throws if a room could not have these attributes. */
+  readonly checkAttributes: (attributes: Readonly<Record<string, unknown>>, owner: 'room' | 'player') => void
+}
+
+/** The counts of `saveProgress` that do not depend on the game's events. */
+const DRAWS_AND_SPAWNS = 3
+
+/** Returns a keyframe of the new version, which `Replica.load` reads. Only reads `old`. Throws UpgradeRefusal. */
+export function upgradeMatch(old: Pick<Replica, 'sim' | 'book' | 'tick'>, upgrade: MatchUpgrade): Uint8Array {
+  const { from, to, functions } = upgrade
+  if (from.id !== to.id) throw new UpgradeRefusal(`it is a match of the game "${from.id}", not of "${to.id}"`)
+  if (from.tickRate !== to.tickRate)
+    throw new UpgradeRefusal(`its tick rate is ${from.tickRate}, but now it is ${to.tickRate}`)
+  const history = new SnapshotRing(1, to.worldInts)
+  const sim = new Simulation(to, { side: 'server', development: false, snapshots: history })
+  upgradeWorld(old.sim.world, sim.world, functions, from.build)
+  history.put(old.tick, sim.world.ints)
+  upgradeOpaque(old.sim, sim)
+  const [before, progress] = [new Int32Array(progressWidth(old.sim.game)), new Int32Array(progressWidth(to))]
+  saveProgress(old.sim.context, before)
+  progress.set(before.subarray(0, DRAWS_AND_SPAWNS))
+  resumeAfter(sim, old.tick, progress)
+  return new JournalStream(sim, history).keyframe(notesOf(old.book, upgrade))
+}
+
+function upgradeOpaque(old: Simulation, next: Simulation): void {
+  const bytes = old.game.opaque?.save(old.context.opaque)
+  try {
+    if (bytes !== undefined) next.game.opaque?.load(next.context.opaque, bytes)
+  } catch (error) {
+    throw new UpgradeRefusal(`opaque.load cannot read what the other version has saved: ${String(error)}`)
+  }
+}
+
+function notesOf(book: Replica['book'], { from, to, functions, checkAttributes }: MatchUpgrade): JournalNote[] {
+  const noteOf = (seat: number, old: Readonly<Record<string, unknown>>): JournalNote => {
+    const name = seat === 0 ? 'roomAttributes' : 'playerAttributes'
+    const set = upgradeAttributes(old, {
+      name,
+      from: from[name],
+      build: from.build,
+      initial: to[name],
+      convert: functions[name],
+    })
+    try {
+      checkAttributes(set, seat === 0 ? 'room' : 'player')
+    } catch (error) {
+      throw new UpgradeRefusal(`the converted ${name} cannot be used: ${String(error)}`)
+    }
+    return ['attr', seat, { set: copyPlain(set) as PlainObject }]
+  }
+  const notes: JournalNote[] = [['epoch', book.epochMs], noteOf(0, book.attributes)]
+  for (const { seat, id, attributes } of book.players.values()) notes.push(['join', seat, id], noteOf(seat, attributes))
+  return notes
+}

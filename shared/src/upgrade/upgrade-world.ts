@@ -1,0 +1,123 @@
+/** Copies a world into one of another version of the game, by the names of inputs, entity types and fields. */
+import { NetError } from '../error.ts'
+import {
+  BUILT_IN_COLUMNS,
+  COLUMN_ID,
+  COLUMN_OWNER,
+  type CompiledEntity,
+  type CompiledGame,
+  type CompiledLevel,
+  HEADER_COUNTS,
+  SEAT_PRESENT,
+} from '../game/compiled.ts'
+import { fromRaw, toRaw } from '../game/quantize.ts'
+import { levelOffset, pressOffset } from '../world/input-view.ts'
+import type { World } from '../world/world.ts'
+import { carryValue, fieldText, isSameField } from './carry-value.ts'
+import { callConvert, type UntypedConvert, type UntypedUpgrade, UpgradeRefusal } from './upgrade-rules.ts'
+
+/** `next` must be new and empty. `old` is only read, and `build` is its build name. Throws UpgradeRefusal. */
+export function upgradeWorld(old: World, next: World, upgrade: UntypedUpgrade, build: string): void {
+  next.ints.set(old.ints.subarray(0, HEADER_COUNTS))
+  for (let seat = 1; seat <= old.game.maxPlayers; seat++) upgradeSeat(old, next, seat)
+  for (const to of next.game.entities) {
+    const from = old.game.entities.find(({ name }) => name === to.name)
+    if (from !== undefined) upgradeTable({ old, next, from, to, build, convert: upgrade.entities?.[to.name] })
+  }
+  next.adopt()
+}
+
+export function refuseSeat(seat: number, { maxPlayers }: CompiledGame): void {
+  if (seat > maxPlayers) throw new UpgradeRefusal(`seat ${seat} is in use, but maxPlayers is now ${maxPlayers}`)
+}
+
+function nameOf({ name, part }: CompiledLevel): string {
+  return part === '' ? name : `${name}.${part}`
+}
+
+/** A held input that does not carry over is neutral until the player's page sends the next one. */
+function upgradeSeat(old: World, next: World, seat: number): void {
+  const [from, to] = [old.game, next.game]
+  if (old.ints[from.seatBase + SEAT_PRESENT * from.seatRows + seat] !== 1) return
+  refuseSeat(seat, to)
+  next.ints[to.seatBase + SEAT_PRESENT * to.seatRows + seat] = 1
+  for (const level of to.levels) {
+    const before = from.levels.find((other) => nameOf(other) === nameOf(level))
+    if (before === undefined) continue
+    const raw = carryValue(before.field, level.field, old.ints[levelOffset(from, before.index) + seat] ?? 0)
+    next.ints[levelOffset(to, level.index) + seat] = raw ?? level.field.initial
+  }
+  for (const { name, index } of to.presses) {
+    const before = from.presses.find((other) => other.name === name)
+    if (before !== undefined)
+      next.ints[pressOffset(to, index) + seat] = old.ints[pressOffset(from, before.index) + seat] ?? 0
+  }
+}
+
+interface Tables {
+  readonly old: World
+  readonly next: World
+  readonly from: CompiledEntity
+  readonly to: CompiledEntity
+  readonly build: string
+  readonly convert: UntypedConvert | undefined
+}
+
+function upgradeTable(tables: Tables): void {
+  const { old, next, from, to, convert } = tables
+  const count = old.ints[HEADER_COUNTS + from.index] ?? 0
+  if (count > to.max)
+    throw new UpgradeRefusal(`there are ${count} entities of the type "${to.name}", but its max is now ${to.max}`)
+  next.ints[HEADER_COUNTS + to.index] = count
+  for (let column = 0; column < BUILT_IN_COLUMNS; column++) {
+    const at = from.base + column * from.rows
+    next.ints.set(old.ints.subarray(at, at + count), to.base + column * to.rows)
+  }
+  const pairs = to.fields.map((now) => ({ now, before: from.fields.find(({ name }) => name === now.name) }))
+  const changed = pairs.flatMap(({ now, before }) => (before && !isSameField(before.field, now.field) ? now.name : []))
+  for (let row = 0; row < count; row++) {
+    refuseSeat(old.ints[from.base + COLUMN_OWNER * from.rows + row] ?? 0, next.game)
+    const carried = pairs.map(({ now, before }) =>
+      before === undefined
+        ? now.field.initial
+        : carryValue(before.field, now.field, old.ints[before.offset + row] ?? 0),
+    )
+    const raws = convert === undefined ? carried : convertRow(tables, row, carried, changed)
+    for (const [at, { now, before }] of pairs.entries()) {
+      const raw = raws[at]
+      if (raw === undefined) {
+        const value = JSON.stringify(before && fromRaw(before.field, old.ints[before.offset + row] ?? 0))
+        throw new UpgradeRefusal(
+          `${to.name}.${now.name} is ${value}, which ${fieldText(now.field)} cannot hold. Set it in rules.upgrade.entities.${to.name}`,
+        )
+      }
+      next.ints[now.offset + row] = raw
+    }
+  }
+}
+
+/** Returns the raw values of an entity after the author's function. Undefined: the field has no value. */
+function convertRow(
+  { old, from, to, build, convert }: Tables,
+  row: number,
+  carried: readonly (number | undefined)[],
+  changed: readonly string[],
+): (number | undefined)[] {
+  const [id, owner] = [COLUMN_ID, COLUMN_OWNER].map((column) => old.ints[from.base + column * from.rows + row])
+  const before: Record<string, unknown> = { id, owner }
+  for (const { name, field, offset } of from.fields) before[name] = fromRaw(field, old.ints[offset + row] ?? 0)
+  const values: Record<string, unknown> = { id, owner }
+  for (const [at, { name, field }] of to.fields.entries()) {
+    const raw = carried[at]
+    if (raw !== undefined) values[name] = fromRaw(field, raw)
+  }
+  callConvert(`entities.${to.name}`, () => convert?.(before, values, { build, changed }))
+  try {
+    return to.fields.map(({ name, field }) =>
+      values[name] === undefined ? undefined : toRaw(field, values[name], true, `${to.name}.${name}`),
+    )
+  } catch (error) {
+    if (!(error instanceof NetError)) throw error
+    throw new UpgradeRefusal(`after rules.upgrade.entities.${to.name}, ${error.text.replace(/\.$/, '')}`)
+  }
+}
