@@ -13,6 +13,7 @@ import {
   memberRows,
   roomRows,
   standbyRows,
+  versionRows,
   viewName,
   viewRows,
 } from './tables.js'
@@ -40,6 +41,7 @@ function show(state) {
   /** @param {string} life */
   const colour = (life) => colourOf(lives.indexOf(life))
   fill(find('members'), memberRows(state, colour))
+  fill(find('versions'), versionRows(state))
   fill(find('rooms'), roomRows(state))
   fill(find('standby'), standbyRows(state))
   fill(find('journeys'), journeyRows(state))
@@ -76,6 +78,7 @@ function badges({ cluster, stats }) {
       survives > 0 ? 'good' : 'warn',
     ],
     ...(authority === undefined ? [] : [authorityBadge(authority)]),
+    ...(cluster.versions ?? []).filter(({ isOutdated }) => isOutdated).map(outdatedBadge),
     [`${stats.rooms} rooms, ${stats.players} players on this shard`, ''],
     cluster.gossip.awareness > 0 ? [`gossip slow: level ${cluster.gossip.awareness}`, 'warn'] : ['gossip healthy', ''],
     [`lobby hash ${cluster.lobby.root.slice(0, 8)}`, cluster.lobby.alarms > 0 ? 'bad' : 'dim'],
@@ -88,6 +91,14 @@ function badges({ cluster, stats }) {
       return span
     }),
   )
+}
+
+/**
+ * @param {import('../src/cluster/node/cluster-node-api.ts').VersionStatus} version
+ * @returns {[text: string, style: string]}
+ */
+function outdatedBadge({ name, players }) {
+  return [`${players} ${players === 1 ? 'player' : 'players'} left on the outdated version ${name}`, 'warn']
 }
 
 /**

@@ -95,7 +95,7 @@ export function memberRows({ cluster, ring, rooms }, colour) {
     'rooms',
     'players',
     'clock',
-    'schema',
+    'version',
     'code',
     'WebSocket URL',
   ]
@@ -122,7 +122,7 @@ export function memberRows({ cluster, ring, rooms }, colour) {
       { text: String(own.length) },
       { text: String(own.reduce((sum, { players }) => sum + players, 0)) },
       { text: clock === undefined ? '' : `${clock.offsetMs.toFixed(2)} ± ${(clock.errorMs ?? 0).toFixed(2)} ms` },
-      { text: seen?.tags.schema ?? '' },
+      { text: seen?.tags.buildName ?? seen?.tags.schema ?? '' },
       { text: seen?.tags.build ?? '' },
       link === undefined ? { text: url } : { text: url, href: link },
     ]
@@ -145,13 +145,26 @@ export function memberRows({ cluster, ring, rooms }, colour) {
       '',
       '',
       '',
-      tags.schema ?? '',
+      tags.buildName ?? tags.schema ?? '',
       tags.build ?? '',
       address,
     ]
     rows.push(cells.map((text) => ({ text, style: 'dim' })))
   }
   return { heads, rows }
+}
+
+/** @param {DashboardState} state @returns {Table} */
+export function versionRows({ cluster }) {
+  const rows = (cluster.versions ?? []).map(({ name, schema, shards, rooms, players, isOutdated }) => [
+    { text: name },
+    { text: schema, style: 'dim' },
+    isOutdated ? { text: 'outdated', style: 'warn' } : { text: 'takes new rooms', style: 'good' },
+    { text: shards.join(', ') },
+    { text: String(rooms) },
+    { text: String(players) },
+  ])
+  return { heads: ['version', 'schema', 'state', 'shards', 'rooms', 'players'], rows }
 }
 
 /** @param {DashboardState} state */

@@ -151,7 +151,7 @@ export async function serve<S extends Shape>(
     ask: (visit, path) => guard.ask(visit, OPERATIONS_PATHS.has(path), performance.now()),
     whenTime: (address, go) => host.pages.when(address, go),
     accept: (link, entry) => host.accept(link, { transport: carrier, ...entry }),
-    handleRequest: guardedHandler(routes, handleRequest, log, cluster?.findFile),
+    handleRequest: guardedHandler(routes, cluster?.currentPage(handleRequest) ?? handleRequest, log, cluster?.findFile),
     onDefect,
   }).catch(async (error: unknown) => {
     await rtc.close()
@@ -167,7 +167,8 @@ export async function serve<S extends Shape>(
     })
   operations.started()
   const url = directUrl(nameOf(options.host), { path, ...about })
-  log({ level: 'info', event: 'listening', message: `players connect at ${url}, by ${front.name}.`, ...about })
+  const build = game.build === undefined ? '' : ` The game's build is ${game.build}.`
+  log({ level: 'info', event: 'listening', message: `players connect at ${url}, by ${front.name}.${build}`, ...about })
   const server = serverOf({ url, front, rtc, host, cluster: cluster?.operator, ownLobby, operations })
   if (cluster !== undefined) {
     // `resetLateness` sets `host.stats.ticks` to 0, but the dashboard needs a number that never decreases.

@@ -163,7 +163,7 @@ export class Faults {
   }
 
   #crash(machine = this.#running()): boolean {
-    if (machine === undefined || !this.#isSpared(machine)) return false
+    if (machine === undefined || !this.isSpared(machine)) return false
     const isOnlyMachine = this.#field.hasAuthority && this.#field.machines.length === 1
     if (isOnlyMachine && this.#random.next() < 0.3) machine.replace()
     else machine.crash('crashes')
@@ -309,7 +309,7 @@ export class Faults {
     if (machine === undefined) return
     const running = machine.process
     if (running === undefined) return machine.start()
-    if (!this.#isSpared(machine) || running.isLeaving) return
+    if (!this.isSpared(machine) || running.isLeaving) return
     running.isLeaving = true
     machine.accept((process, nowMs) => process.node.leave(nowMs))
     const { boot } = machine
@@ -326,7 +326,7 @@ export class Faults {
   }
 
   /** Returns true if the cluster still has a majority without this machine. */
-  #isSpared(machine: Machine): boolean {
+  isSpared(machine: Machine): boolean {
     const alive = new Set<string>()
     for (const other of this.#field.machines) {
       if (other !== machine && other.process !== undefined && !other.process.isLeaving) alive.add(other.process.life)

@@ -21,6 +21,7 @@ export class Machine implements ProcessHome {
    * answers a vote on a new list of members.
    */
   disk: SavedMembership | undefined
+  build: ProcessHome['build']
   process: Process | undefined
   boot = 0
   readonly #around: Surroundings

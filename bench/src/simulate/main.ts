@@ -2,7 +2,8 @@
  * `npm run simulate [-- --seed 1 --shards 5 --minutes 2 --faults all|none|crash,hang,… --json]` simulates a whole
  * cluster in virtual time, causes faults, and checks that its guarantees hold. `-- --runs 1000` plays that many seeds
  * on up to 16 processors. If a guarantee is violated, the exit code is 1 and the output says how to repeat the run.
- * With `--authority`, the cluster has a simulated store as one more vote.
+ * With `--authority`, the cluster has a simulated store as one more vote. With `--versions`, new versions of the game
+ * are released and rolled back meanwhile.
  */
 import { parseArgs, styleText } from 'node:util'
 import { problemText } from '../command-line.ts'
@@ -137,6 +138,7 @@ function finishMany(played: readonly Played[], seconds: number, json: boolean): 
     ...playedCounts(played),
     ...coverageOf(played),
     ...authorityCounts(played),
+    ...versionCounts(played),
   })
 }
 
@@ -149,6 +151,18 @@ function authorityCounts(played: readonly Played[]): { authority?: Record<string
       faults: sum(all.map(({ faults }) => faults)),
       failoverTrials: all.filter(({ trial }) => trial === 'failover').length,
       replacementTrials: all.filter(({ trial }) => trial === 'replacement').length,
+    },
+  }
+}
+
+function versionCounts(played: readonly Played[]): { versions?: Record<string, number> } {
+  const all = played.flatMap(({ result }) => result.versions ?? [])
+  if (all.length === 0) return {}
+  return {
+    versions: {
+      releases: sum(all.map(({ releases }) => releases)),
+      rollbacks: sum(all.map(({ rollbacks }) => rollbacks)),
+      reloads: sum(all.map(({ reloads }) => reloads)),
     },
   }
 }
@@ -205,6 +219,7 @@ async function main(): Promise<void> {
       faults: { type: 'string', default: 'all' },
       runs: { type: 'string' },
       authority: { type: 'boolean', default: false },
+      versions: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
     },
   })
@@ -213,6 +228,7 @@ async function main(): Promise<void> {
     minutes: numberOf('minutes', values.minutes, 0.1, MAX_MINUTES, false),
     faults: parseFaults(values.faults),
     hasAuthority: values.authority,
+    hasVersions: values.versions,
   }
   const seed = numberOf('seed', values.seed, 0, 0xffff_ffff) ?? 1
   const runs = numberOf('runs', values.runs, 1, MAX_RUNS)

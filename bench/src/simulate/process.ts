@@ -4,6 +4,7 @@
  */
 import { ClusterNode, type ClusterNodeHost, type RoomEpoch, type ShardId } from '@tickmesh/server/cluster'
 import { SeededRandom } from '@tickmesh/shared'
+import { type CompiledGame, versionText } from '@tickmesh/shared/internal'
 import type { Accused } from './invariants.ts'
 import { LightRooms } from './light-rooms.ts'
 import { PlayedRooms } from './play/played-rooms.ts'
@@ -40,7 +41,7 @@ export class Process implements Accused {
         founding: foundingNames.includes(machine.self.name) ? { kind: 'list', names: foundingNames } : { kind: 'join' },
         seeds: around.seeds,
         authority: around.store?.link(machine),
-        schema: 'simulated',
+        ...versionOf(this.played.host.game),
         memory: machine.disk,
         rules: rules.view,
         roomRules: rules.rooms,
@@ -143,4 +144,9 @@ export class Process implements Accused {
       note: (event, message) => note(`notes ${event}:`, message),
     }
   }
+}
+
+function versionOf({ schemaHash, build }: CompiledGame): { schema: string; version?: string } {
+  if (build === undefined) return { schema: 'simulated' }
+  return { schema: versionText(schemaHash), version: versionText(schemaHash, build) }
 }

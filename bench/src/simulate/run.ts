@@ -19,6 +19,8 @@ import { MachineClock } from './machine-clock.ts'
 import { Network } from './network.ts'
 import { Play, type PlayCounts } from './play/play.ts'
 import { GRACE_MS } from './play/played-rooms.ts'
+import { BUILDS } from './play/tally-game.ts'
+import { Releases } from './releases.ts'
 import { type SimRules, TRUE_RULES } from './sim-rules.ts'
 import type { Surroundings } from './surroundings.ts'
 import { Trace } from './trace.ts'
@@ -34,6 +36,8 @@ export interface RunSettings {
   readonly faults: readonly FaultName[]
   /** Whether the cluster has an authority. Unless `faults` is empty, that has faults of its own. */
   readonly hasAuthority?: boolean
+  /** Whether new versions of the game are released during the run, and rolled back. */
+  readonly hasVersions?: boolean
   readonly rules?: SimRules
   /**
    * On how many other shards each room with a real match has a live copy. If left out, the number depends on the seed.
@@ -64,6 +68,14 @@ export interface RunResult extends PlayCounts {
   readonly stepsHit: readonly number[]
   readonly lastEvents: readonly string[]
   readonly authority?: AuthorityCounts
+  readonly versions?: VersionCounts
+}
+
+interface VersionCounts {
+  /** All releases, including rollbacks. */
+  readonly releases: number
+  readonly rollbacks: number
+  readonly reloads: number
 }
 
 export interface AuthorityCounts {
@@ -87,6 +99,8 @@ const CALM_MS = 2_500
 const HEAL_MS = 45_000
 /** A player who waited for a seat must have joined this long after the seat became free. */
 const REJOIN_MS = 5_000
+/** A release that is under way when the faults end must be over within this time. */
+const RELEASE_MS = 180_000
 const CHECK_EVERY_MS = 500
 /** After it has recovered, the cluster must stay healthy for this long. */
 const STAYS_MS = 2_000
@@ -109,6 +123,7 @@ class Run {
   readonly faults: Faults
   readonly play: Play
   readonly authority: { readonly store: SimStore; readonly faults: StoreFaults } | undefined
+  readonly releases: Releases | undefined
   healedMs: number | undefined
   trial: Trial | undefined
   readonly #random: SeededRandom
@@ -144,6 +159,11 @@ class Run {
       this.authority = { store, faults: new StoreFaults({ time, trace, machines, store }, random) }
     }
     this.#buildMachines()
+    if (settings.hasVersions === true) {
+      for (const machine of machines) machine.build = BUILDS[0]
+      const isSpared = (machine: Machine) => this.faults.isSpared(machine)
+      this.releases = new Releases({ time, trace, machines, isSpared }, new SeededRandom(this.#random.uint32()))
+    }
     const { isPlayed = true } = settings
     this.play = new Play(
       { time, network, invariants, machines, shards, isPlayed },
@@ -164,15 +184,24 @@ class Run {
       this.authority?.faults.start(STORE_FAULT_GAPS_MS[this.#random.int(0, 2)] ?? 0, faultsEndMs)
     await this.#passUntil(CALM_MS)
     this.faults.start()
+    this.releases?.start(faultsEndMs)
     await this.#passUntil(faultsEndMs)
     this.faults.heal()
     this.authority?.faults.heal()
+    await this.#finishRelease()
     for (const client of this.clients) client.stop()
     this.#isCalm = true
     this.play.rest()
-    await this.#awaitHealth(faultsEndMs)
+    await this.#awaitHealth(this.time.now())
     await this.#tryAuthority()
     this.play.finish()
+  }
+
+  async #finishRelease(): Promise<void> {
+    const { time, releases } = this
+    const untilMs = time.now() + RELEASE_MS
+    while (releases?.isUnderWay === true && time.now() < untilMs) await this.#passUntil(time.now() + CHECK_EVERY_MS)
+    if (releases?.isUnderWay === true) this.invariants.accuse('release did not end', `within ${RELEASE_MS} ms`)
   }
 
   async #tryAuthority(): Promise<void> {
@@ -277,7 +306,8 @@ export async function runSimulation(settings: RunSettings): Promise<RunResult> {
   for (const client of run.clients) {
     for (const [kind, count] of Object.entries(client.answers)) answers[kind] = (answers[kind] ?? 0) + count
   }
-  const { invariants, trace, time, network, authority, trial } = run
+  const { invariants, trace, time, network, authority, trial, releases } = run
+  const reloads = run.play.players.reduce((sum, player) => sum + player.reloads, 0)
   return {
     seed: settings.seed,
     shards: settings.shards,
@@ -298,5 +328,6 @@ export async function runSimulation(settings: RunSettings): Promise<RunResult> {
     stepsHit: run.faults.steps.hit,
     lastEvents: invariants.lastEvents,
     ...(authority && { authority: { requests: authority.store.requests, faults: authority.faults.count, trial } }),
+    ...(releases && { versions: { ...releases.counts, reloads } }),
   }
 }

@@ -11,6 +11,7 @@ export interface Choice {
   readonly minutes: number | undefined
   readonly faults: readonly FaultName[]
   readonly hasAuthority?: boolean
+  readonly hasVersions?: boolean
 }
 
 const LEAST_SHARDS = 3
@@ -21,7 +22,8 @@ const SHARDS_WITH_AUTHORITY = [2, 2, 2, 1, 2, 2, 4, 2, 3, 2]
 const LONG = { every: 23, minutes: 2.6 } as const
 
 /** Without options a cluster has three to seven shards, depending on the seed. With an authority, it mostly has two. */
-export function settingsOf(seed: number, { shards, minutes, faults, hasAuthority }: Choice): RunSettings {
+export function settingsOf(seed: number, { shards, minutes, faults, hasAuthority, hasVersions }: Choice): RunSettings {
+  const versions = hasVersions === true && { hasVersions }
   if (hasAuthority === true) {
     return {
       seed,
@@ -29,12 +31,13 @@ export function settingsOf(seed: number, { shards, minutes, faults, hasAuthority
       minutes: minutes ?? (seed % LONG.every === 0 ? LONG.minutes : MINUTES),
       faults,
       hasAuthority,
+      ...versions,
     }
   }
-  return { seed, shards: shards ?? LEAST_SHARDS + (seed % SIZES), minutes: minutes ?? MINUTES, faults }
+  return { seed, shards: shards ?? LEAST_SHARDS + (seed % SIZES), minutes: minutes ?? MINUTES, faults, ...versions }
 }
 
-export function replayCommand({ seed, shards, minutes, faults, hasAuthority }: RunSettings): string {
+export function replayCommand({ seed, shards, minutes, faults, hasAuthority, hasVersions }: RunSettings): string {
   const names = faults.length === FAULTS.length ? 'all' : faults.length === 0 ? 'none' : faults.join(',')
-  return `npm run simulate -- --seed ${seed} --shards ${shards} --minutes ${minutes} --faults ${names}${hasAuthority ? ' --authority' : ''}`
+  return `npm run simulate -- --seed ${seed} --shards ${shards} --minutes ${minutes} --faults ${names}${hasAuthority ? ' --authority' : ''}${hasVersions ? ' --versions' : ''}`
 }

@@ -10,6 +10,7 @@ import type { Invariants } from './invariants.ts'
 import type { MachineClock } from './machine-clock.ts'
 import type { Network, Port } from './network.ts'
 import type { PlayGround } from './play/play-ground.ts'
+import type { BuildName } from './play/tally-game.ts'
 import type { SimRules } from './sim-rules.ts'
 import type { StepFaults } from './step-faults.ts'
 import type { Trace } from './trace.ts'
@@ -44,6 +45,8 @@ export interface ProcessHome extends Port {
   readonly self: ClusterNodeOptions['self']
   readonly clock: MachineClock
   readonly hung: boolean
+  /** The version of the game with which the next process starts. Undefined in a run without releases. */
+  readonly build: BuildName | undefined
   disk: SavedMembership | undefined
   /** Runs `what` in the machine's process: now, or when the process is no longer frozen. */
   accept(what: (process: { readonly node: ClusterNode }, nowMs: number) => void): void

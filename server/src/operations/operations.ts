@@ -132,7 +132,7 @@ export class Operations {
     cluster.drain(true)
     if (!isInUse()) return
     const told = `${playersWere(host.bots.people)} told that there is a new version`
-    const message = `this is the last shard of its version, so its matches play on for up to ${timeoutMs} ms; ${told}.`
+    const message = `this is the last shard of the version ${cluster.figures.version}, so its matches play on for up to ${timeoutMs} ms; ${told}.`
     this.log({ level: 'info', event: 'draining', message })
     await this.waitWhile(isInUse, timeoutMs)
   }

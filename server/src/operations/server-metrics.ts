@@ -5,6 +5,7 @@
 import type { NetErrorCode } from '@tickmesh/shared'
 import { Counter, Gauge, Registry } from 'prom-client'
 import type { AuthorityStatus } from '../cluster/authority/authority.ts'
+import type { VersionStatus } from '../cluster/node/cluster-node-api.ts'
 import type { ClusterFigures } from '../cluster/server/options.ts'
 import type { HostCounts } from '../host/host-options.ts'
 import type { ServerStats } from '../host/server-stats.ts'
@@ -94,7 +95,7 @@ const PLAY_METRICS: Readonly<Record<keyof PlayCounts, Described>> = {
   overflows: ['tickmesh_entities_overflowed_total', 'Entities that did not fit into the table of their type.'],
 }
 
-type ClusterNumber = Exclude<keyof ClusterFigures, 'hasCalmOthers' | 'waitsFor' | 'authority'>
+type ClusterNumber = Exclude<keyof ClusterFigures, 'hasCalmOthers' | 'waitsFor' | 'authority' | 'versions' | 'version'>
 
 /** Figures whose names end with `Ms` are shown in seconds. */
 const CLUSTER_METRICS: Readonly<Record<ClusterNumber, Described>> = {
@@ -121,6 +122,13 @@ const CLUSTER_METRICS: Readonly<Record<ClusterNumber, Described>> = {
   takenOver: ['tickmesh_cluster_takeovers_total', 'Rooms that this shard took over from shards that died.'],
   moved: ['tickmesh_cluster_moves_total', 'Rooms that moved from this shard to others.'],
 }
+
+/** These count the whole cluster, so all its shards report the same figures. */
+const VERSION_METRICS: readonly (readonly [name: string, help: string, read: (version: VersionStatus) => number])[] = [
+  ['tickmesh_cluster_version_shards', 'Shards in the cluster, by version of the game.', ({ shards }) => shards.length],
+  ['tickmesh_cluster_version_rooms', 'Rooms in the cluster, by version of the game.', ({ rooms }) => rooms],
+  ['tickmesh_cluster_version_players', 'Players in the cluster, by version of the game.', ({ players }) => players],
+]
 
 /** Only shards with an authority have these. The status is undefined between two runs in the cluster. */
 const AUTHORITY_METRICS: readonly (readonly [...Described, read: (status: AuthorityStatus | undefined) => number])[] = [
@@ -186,6 +194,7 @@ export class ServerMetrics {
     for (const key of keysOf(PLAY_METRICS)) this.add(...PLAY_METRICS[key], () => this.now.counts.play[key])
     for (const key of this.now.cluster === undefined ? [] : keysOf(CLUSTER_METRICS))
       this.add(...CLUSTER_METRICS[key], () => (this.now.cluster?.[key] ?? 0) / (key.endsWith('Ms') ? 1000 : 1))
+    if (this.now.cluster !== undefined) this.addVersions()
     for (const [name, help, read] of PROCESS_METRICS) this.add(name, help, () => read(this.process))
     for (const [name, help, label, read] of LABELLED_METRICS) this.add(name, help, () => read(this.now), label)
     const { lateness, durations } = this.now.counts
@@ -208,6 +217,29 @@ export class ServerMetrics {
   stop(): void {
     this.process.stop()
     this.registry.clear()
+  }
+
+  private addVersions(): void {
+    const all = () => this.now.cluster?.versions ?? []
+    const own = () => all().filter(({ name }) => name === this.now.cluster?.version)
+    const ownHelp = 'The version of the game that this shard runs; always 1.'
+    this.add(
+      'tickmesh_cluster_own_version',
+      ownHelp,
+      () =>
+        own()
+          .slice(0, 1)
+          .map(({ name }) => [name, 1]),
+      'version',
+    )
+    for (const [name, help, read] of VERSION_METRICS)
+      this.add(name, help, () => all().map((version) => [version.name, read(version)]), 'version')
+    const outdated = () => all().reduce((sum, { isOutdated, players }) => (isOutdated ? sum + players : sum), 0)
+    this.add(
+      'tickmesh_cluster_outdated_players',
+      'Players in the cluster who are left on an outdated version.',
+      outdated,
+    )
   }
 
   /** The constructor cannot do this, because it runs before the shard has opened its authority. */

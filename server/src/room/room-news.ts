@@ -120,7 +120,10 @@ export class RoomNews {
       if (!player.seated || !player.connection.isOpen) continue
       for (const bytes of this.newVersionFor(player)) player.connection.sendNow(bytes)
     }
-    this.parts.feed?.sendNow(notice)
+    const { feed } = this.parts
+    if (feed === undefined) return
+    feed.sendNow(notice)
+    feed.withWelcome = () => [packToClient(this.stopping(stopsAtMs))]
   }
 
   /** Returns the notice about a new version, unless there is none, or the player has got it. */

@@ -42,7 +42,13 @@ function clusterStatus(): ClusterStatus {
           address,
           incarnation: at + 1,
           state: at === 3 ? ('suspect' as const) : ('alive' as const),
-          tags: { role: 'tickmesh', life: shardId, schema: '5c4e3a00', build: at === 4 ? 'v2' : 'v1' },
+          tags: {
+            role: 'tickmesh',
+            life: shardId,
+            schema: '5c4e3a00',
+            buildName: at === 4 ? 'v1' : 'v2',
+            build: '77e1b2c0',
+          },
         })),
         { name: 'serf-1', address: '127.0.0.1:9000', incarnation: 3, state: 'alive', tags: { role: 'ops' } },
       ],
@@ -53,6 +59,17 @@ function clusterStatus(): ClusterStatus {
       bytesReceived: 400_000,
       refused: {},
     },
+    versions: [
+      {
+        name: 'v2',
+        schema: '5c4e3a00',
+        shards: members.slice(0, 4).map(({ name }) => name),
+        rooms: 10,
+        players: 88,
+        isOutdated: false,
+      },
+      { name: 'v1', schema: '5c4e3a00', shards: ['shard-5'], rooms: 2, players: 16, isOutdated: true },
+    ],
     rooms: { owned: 4, homed: 5, waiting: 0 },
     standby: {
       rooms: [

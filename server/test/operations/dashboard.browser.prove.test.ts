@@ -65,12 +65,16 @@ describe('the dashboard', () => {
       'silent',
       'suspect',
       'serf-1',
-      '5c4e3a00v1',
-      '5c4e3a00v2',
+      'v177e1b2c0',
+      'v277e1b2c0',
     ])
       expect(members).toContain(name)
     expect(await page.locator('#badges .bad').allTextContents()).toContain(
       'authority etcd://store:2379/arena away for 5 s: no answer',
+    )
+    expect(await page.locator('#versions tr').nth(2).textContent()).toBe('v15c4e3a00outdatedshard-5216')
+    expect(await page.locator('#badges .warn').allTextContents()).toContain(
+      '16 players left on the outdated version v1',
     )
     expect(await page.locator('#rooms tr').count()).toBe(13)
     expect(await page.locator('#views').textContent()).toContain('+ shard-5')

@@ -102,3 +102,38 @@ it('a server whose players have left early gives the rest of the time to unfinis
   await new Operations(server, { metrics: false }, () => {}).drain({ timeoutMs: 1e9 })
   expect(closed[0]).toBeGreaterThan(9e8)
 })
+
+describe('the last shard of a version', () => {
+  it('tells each player once that there is a new version, also those who come back or join later', () => {
+    const server = new TestServer(walkers, walkerRules, { graceMs: 10_000 })
+    const [stays, away] = [server.join(), server.join()]
+    away.link.close(LOST)
+    server.run(50)
+    server.host.playOn(5_000)
+    server.run(1_000)
+    expect(stays.of('notice')).toEqual([{ t: 'notice', kind: 'stopping', ms: 5_000, newVersion: true }])
+    stays.link.close(LOST)
+    server.run(50)
+    const [again, back, late] = [server.connect(), server.connect(), server.connect()]
+    again.hello({ resume: stays.welcome?.resume })
+    back.hello({ resume: away.welcome?.resume })
+    late.hello({})
+    server.run(200)
+    expect(again.welcome?.resumed).toBe(true)
+    expect(again.of('notice')).toEqual([])
+    for (const client of [back, late]) {
+      expect(client.closed).toBeUndefined()
+      expect(client.of('notice')).toMatchObject([{ kind: 'stopping', newVersion: true }])
+      expect(client.of('notice')[0]?.ms).toBeLessThan(4_000)
+    }
+  })
+
+  it('opens no new room', () => {
+    const server = new TestServer(walkers, walkerRules)
+    server.host.playOn(5_000)
+    const client = server.connect()
+    client.hello({ room: 'new' })
+    server.run(50)
+    expect(client.closed?.code).toBe('SERVER_STOPPING')
+  })
+})

@@ -34,6 +34,8 @@ interface Kept extends TickOutcome {
 
 export class Match {
   readonly room: string
+  /** The version of the game on which the match began. */
+  readonly game: CompiledGame
   /** The newest tick that every standby has received. A standby is a shard with a live copy of the match. */
   committedTick = -1
   /** Identifies the match's owner. Each new owner gets a greater epoch than the one before. */
@@ -46,7 +48,6 @@ export class Match {
   readonly effects: MatchEffects
   readonly #invariants: Invariants
   readonly #onSetBack: () => void
-  readonly #game: CompiledGame
   readonly #head: MatchHead
   readonly #base: TickOutcome
   readonly #records = new Map<number, Kept>()
@@ -73,7 +74,7 @@ export class Match {
   ) {
     this.room = room
     this.epoch = epoch
-    this.#game = game
+    this.game = game
     this.#base = base
     this.#newestTick = base.tick
     this.#head = head
@@ -161,7 +162,7 @@ export class Match {
 
   /** Simulates the match again from its record, and counts the ticks whose result differs from the recorded one. */
   replay(): { readonly ticks: number; readonly mismatches: number; readonly hash: number } {
-    const replica = new Replica(this.#game, this.#head)
+    const replica = new Replica(this.game, this.#head)
     replica.load(this.#base.journal)
     let mismatches = 0
     const first = this.#base.tick + 1

@@ -10,18 +10,15 @@ import { type Continued, Match, type MatchHead, type TickOutcome } from './match
 export class Matches {
   readonly all: Match[] = []
   readonly #invariants: Invariants
-  readonly #game: CompiledGame
   readonly #isHeldByAnybody: (room: string, match: Match) => string | undefined
 
   readonly #onSetBack: (room: string) => void
 
   constructor(
-    game: CompiledGame,
     invariants: Invariants,
     isHeldByAnybody: (room: string, match: Match) => string | undefined,
     onSetBack: (room: string) => void,
   ) {
-    this.#game = game
     this.#onSetBack = onSetBack
     this.#invariants = invariants
     this.#isHeldByAnybody = isHeldByAnybody
@@ -31,10 +28,10 @@ export class Matches {
     return this.all.findLast((match) => match.room === room)
   }
 
-  opened(room: string, epoch: RoomEpoch, base: TickOutcome, head: MatchHead): void {
+  opened(room: string, epoch: RoomEpoch, game: CompiledGame, base: TickOutcome, head: MatchHead): void {
     const before = this.of(room)
     if (before !== undefined && before.over === undefined) this.lost(room, epoch)
-    this.all.push(new Match(room, epoch, this.#game, base, head, this.#invariants, () => this.#onSetBack(room)))
+    this.all.push(new Match(room, epoch, game, base, head, this.#invariants, () => this.#onSetBack(room)))
   }
 
   restored(room: string, epoch: RoomEpoch, tick: number, how: Continued): void {

@@ -16,7 +16,7 @@ import { Matches } from './matches.ts'
 import { Outside } from './outside.ts'
 import type { PlayGround } from './play-ground.ts'
 import { SimPlayer } from './player.ts'
-import { makeTally, type Tally, type TallyEffect, tallyText, tallyWorld } from './tally-game.ts'
+import { BUILDS, type BuildName, makeTally, type Tally, type TallyEffect, tallyText, tallyWorld } from './tally-game.ts'
 
 export interface PlayOptions {
   readonly time: VirtualScheduler
@@ -55,21 +55,25 @@ const FIRST_JOIN_MS = 1_500
 
 export class Play implements PlayGround {
   readonly game: Game<Tally>
+  readonly pageBuilds = new Map<string, string>()
   readonly matches: Matches
   readonly lines: ClientConnections
   readonly players: SimPlayer[] = []
   readonly rooms: readonly string[]
   readonly moves: Record<MoveOutcome, number> = { moved: 0, refused: 0, aborted: 0, unknown: 0 }
   readonly #options: PlayOptions
+  readonly #games: ReadonlyMap<BuildName | undefined, Game<Tally>>
   readonly #outside: Outside
   #replayed: { ticks: number; mismatches: number } | undefined
 
   constructor(options: PlayOptions, random: SeededRandom) {
     this.#options = options
     const { time, network, invariants, machines, shards } = options
-    this.game = makeTally(random.next() < 0.5 ? 10 : 20)
+    const [rate, otherRate] = random.next() < 0.5 ? ([10, 20] as const) : ([20, 10] as const)
+    this.game = makeTally(rate)
+    // The snapshot rate is part of the schema.
+    this.#games = new Map(BUILDS.map((build) => [build, makeTally(build === 'v3' ? otherRate : rate, build)]))
     this.matches = new Matches(
-      this.game,
       invariants,
       (room, match) => this.#standbysOf(room, match),
       (room) => {
@@ -90,7 +94,8 @@ export class Play implements PlayGround {
       time,
       invariants,
       shards,
-      game: this.game,
+      pageBuilds: this.pageBuilds,
+      pageOf: (shard: number) => this.gameOf(machines[shard]?.build),
       lines: this.lines,
       urlOf: (shard: number) => machines[shard]?.self.url ?? '',
       placeLost: (player: SimPlayer, reason: CloseReason) => this.#placeLost(player, reason),
@@ -99,6 +104,10 @@ export class Play implements PlayGround {
       for (let n = 1; n <= PLAYERS; n++) this.players.push(new SimPlayer(`player ${n}`, room, random.uint32(), ground))
     }
     for (const player of this.players) player.start(FIRST_JOIN_MS * (0.5 + random.next()))
+  }
+
+  gameOf(build: BuildName | undefined): Game<Tally> {
+    return this.#games.get(build) ?? this.game
   }
 
   isPlayed(room: string): boolean {

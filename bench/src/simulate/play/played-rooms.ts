@@ -68,7 +68,7 @@ export class PlayedRooms {
       ticks: (room) => this.#ticks(room.id),
       effect: (effect) => ground.effect(effect, this.#timer),
     })
-    this.host = new RoomHost<Tally>(ground.game, tally, {
+    this.host = new RoomHost<Tally>(ground.gameOf(machine.build), tally, {
       timer: this.#timer,
       entropy,
       graceMs: GRACE_MS,
@@ -116,6 +116,12 @@ export class PlayedRooms {
 
   drain(): void {
     this.#hosted.drain()
+  }
+
+  /** Lets the matches play on for `ms`, because this is the last shard of its version. */
+  playOn(ms: number): void {
+    this.host.playOn(ms)
+    this.#hosted.drain(true)
   }
 
   #recorded(callbacks: ShardCallbacks): ShardCallbacks {
@@ -194,6 +200,13 @@ export class PlayedRooms {
   #ticks(id: string): void {
     const epoch = this.running.get(id)
     if (epoch !== undefined) this.#around.invariants.acted(this.#shard, id, epoch)
+    const { build } = this.host.game
+    if (build === undefined) return
+    for (const player of this.host.runner.roomNamed(id)?.seats.players ?? []) {
+      const ofPage: string = this.#ground.pageBuilds.get(player.id) ?? build
+      if (ofPage !== build)
+        this.#around.invariants.accuse('page plays in a room of another version', `${id}: ${ofPage} in ${build}`)
+    }
   }
 
   #record(id: string, record: TickRecord): void {
@@ -212,7 +225,10 @@ export class PlayedRooms {
     return {
       mayAct: () => node.mayAct(this.#machine.clock.localMs),
       locate: (id) => ask((done, nowMs) => node.rooms.locate(id, nowMs, done)),
-      create: ({ id = '' }) => ask((done, nowMs) => node.rooms.create({ id }, nowMs, done)),
+      create: ({ id = '', version }) =>
+        ask((done, nowMs) => node.rooms.create({ id, ...(version !== undefined && { version }) }, nowMs, done)),
+      runsElsewhere: (version) => node.versions.runsElsewhere(version),
+      isCurrent: (version) => node.versions.isCurrent(version),
     }
   }
 
@@ -248,7 +264,7 @@ export class PlayedRooms {
         this.#runs(id, epoch)
         const { tick, journal } = core.backup.keyframe()
         const head = { historyTicks: core.match.history.capacity, ...core.match.seeds }
-        matches.opened(id, epoch, { tick, journal: journal.slice() }, head)
+        matches.opened(id, epoch, host.game, { tick, journal: journal.slice() }, head)
         return core
       },
       openReplica: (keyframe) => host.runner.openReplica(keyframe),
@@ -257,6 +273,9 @@ export class PlayedRooms {
         const core = host.runner.restoreRoom(id, tapped(id, room), replica, late)
         const epoch = epochOf(room.epoch)
         this.#runs(id, epoch)
+        const began = matches.of(id)?.game.build
+        if (began !== host.game.build)
+          this.#around.invariants.accuse('room changed its version', `${id}: from ${began} to ${host.game.build}`)
         matches.restored(id, epoch, tick, late === undefined ? 'failover' : 'move')
         return core
       },

@@ -14,7 +14,9 @@ export interface PlayerGround {
   readonly time: VirtualScheduler
   readonly lines: ClientConnections
   readonly invariants: Invariants
-  readonly game: Game<Tally>
+  /** The game of the page that a shard serves. */
+  pageOf(shard: number): Game<Tally>
+  readonly pageBuilds: Map<string, string>
   urlOf(shard: number): string
   readonly shards: number
   /** Called when the player has lost its seat in the room. */
@@ -27,6 +29,8 @@ const AGAIN_MS = 400
 const JOIN_MS = 8_000
 const SILENCE_MS = 2_000
 const MAX_WAITING = 10
+const STAYING_SHARE = 0.3
+const RELOAD_MS = 2_000
 
 export class SimPlayer {
   readonly name: string
@@ -41,6 +45,8 @@ export class SimPlayer {
   wasSetBack = false
   joins = 0
   reconnects = 0
+  /** How often the page was loaded again, because there was a new version. */
+  reloads = 0
   joinError = ''
   /** The player ids that it got in all joins that finished. */
   readonly ids = new Set<string>()
@@ -53,6 +59,7 @@ export class SimPlayer {
   readonly #predicted = new Map<string, number>()
   /** Events of other players that were shown. The client does not predict these, so it must never withdraw them. */
   readonly #final = new Set<string>()
+  #game: Game<Tally>
   #resting = false
   #steps = 0
   #move = { x: 0, y: 0 }
@@ -63,6 +70,7 @@ export class SimPlayer {
     this.name = name
     this.roomId = roomId
     this.#ground = ground
+    this.#game = ground.pageOf(0)
     this.#random = new SeededRandom(seed)
     this.place = ground.lines.attach()
     const { time } = ground
@@ -92,7 +100,7 @@ export class SimPlayer {
   }
 
   #join(): void {
-    const { game, lines, shards, urlOf } = this.#ground
+    const { lines, shards, urlOf } = this.#ground
     const url = urlOf(this.#random.int(0, shards - 1))
     const open = (to: string, options: Parameters<ClientConnections['dial']>[2]) => lines.dial(this.place, to, options)
     const options = {
@@ -102,7 +110,7 @@ export class SimPlayer {
       sample: () => this.#sample(),
     }
     this.#startAnew()
-    joinThrough(game, url, this.#host, open, options).then(
+    joinThrough(this.#game, url, this.#host, open, options).then(
       (room) => this.#joined(room),
       (error: unknown) => this.#notJoined(error),
     )
@@ -123,7 +131,26 @@ export class SimPlayer {
   #notJoined(error: unknown): void {
     if (!(error instanceof NetError)) throw error
     this.joinError = `${error.code}: ${error.message}`
+    if (error.code === 'SCHEMA_MISMATCH') this.#reload()
     this.#again()
+  }
+
+  /** During a release, the page may come from a shard of either version. */
+  #reload(): void {
+    this.reloads++
+    this.#game = this.#ground.pageOf(this.#random.int(0, this.#ground.shards - 1))
+  }
+
+  /** Some players reload soon after they hear of a new version. The others play on until their room ends. */
+  #reloadSoon(room: Room<Tally>): void {
+    if (this.#random.next() < STAYING_SHARE) return
+    const { time } = this.#ground
+    time.at(time.now() + RELOAD_MS * this.#random.next(), () => {
+      if (this.room !== room) return
+      this.room = undefined
+      this.#reload()
+      room.leave()
+    })
   }
 
   #again(): void {
@@ -137,6 +164,11 @@ export class SimPlayer {
     this.joinError = ''
     const own = room.players.get(room.seat)
     if (own !== undefined) this.ids.add(own.id)
+    const { build } = this.#game
+    if (own !== undefined && build !== undefined) this.#ground.pageBuilds.set(own.id, build)
+    room.onNotice(({ kind }) => {
+      if (kind === 'stopping') this.#reloadSoon(room)
+    })
     room.onFrame((_view, { tick, viewTick }) => {
       // The client may correct its time by a fraction of a tick, so only whole ticks are compared.
       this.#mustGrow('tick', Math.floor(this.#tick), Math.floor(tick))
@@ -158,8 +190,10 @@ export class SimPlayer {
       if (state === 'connected') this.reconnects++
     })
     room.onClose((reason) => {
+      const hasLeft = this.room !== room
       this.room = undefined
-      this.#ground.placeLost(this, reason)
+      if (!hasLeft) this.#ground.placeLost(this, reason)
+      if (reason.code === 'SCHEMA_MISMATCH') this.#reload()
       this.#again()
     })
     if (!room.open) this.#again()

@@ -21,9 +21,14 @@ const SIZE = 2_000
 const count = () => int(0, 1_000_000)
 const place = () => int(-SIZE, SIZE)
 
-export function makeTally(snapshotRate: 10 | 20) {
+/** The versions of a run with releases. The first two have the same schema. */
+export const BUILDS = ['v1', 'v2', 'v3'] as const
+export type BuildName = (typeof BUILDS)[number]
+
+export function makeTally(snapshotRate: 10 | 20, build?: BuildName) {
   return defineGame({
     id: 'tally',
+    ...(build !== undefined && { build }),
     tickRate: TICK_RATE,
     snapshotRate,
     maxPlayers: 3,

@@ -93,7 +93,8 @@ export class RoomGate implements RoomDirectory {
 
   hasBuild(schema: number, build?: string): boolean {
     const source = this.source()
-    return source === undefined || source.runsElsewhere?.(versionText(schema, build)) === true
+    // Without a lease, this shard may have missed a release.
+    return source?.mayAct() !== true || source.runsElsewhere?.(versionText(schema, build)) === true
   }
 
   isCurrent(schema: number, build?: string): boolean {

@@ -19,7 +19,15 @@ const MAX_SEARCHES = 256
 const MAX_KEPT_BYTES = 67_108_864
 const ANSWER_MS = 5_000
 const NOT_STORED = { 'Cache-Control': 'no-store' }
-const PASSED_ON = ['cache-control', 'content-encoding', 'content-type', 'etag', 'vary'] as const
+const PASSED_ON = new Set(['cache-control', 'content-encoding', 'content-type', 'etag', 'vary'])
+/** Of a page, all headers but these are passed on, because they include its security policy. */
+const OF_CONNECTION = new Set(['connection', 'content-length', 'date', 'keep-alive', 'transfer-encoding'])
+
+interface Wanted {
+  readonly path: string
+  readonly headers: Readonly<Record<string, string>>
+  passesOn(header: string): boolean
+}
 
 interface PageFile {
   readonly headers: Readonly<Record<string, string>>
@@ -27,7 +35,7 @@ interface PageFile {
 }
 
 export interface FilesElsewhereOptions {
-  readonly others: () => readonly Pick<Member, 'address' | 'since'>[]
+  readonly others: () => readonly Pick<Member, 'address' | 'since' | 'draining'>[]
   /** Connects to a shard's cluster port. Resolves with undefined if that shard runs an earlier release. */
   readonly open: (address: ClusterAddress) => Promise<Duplex | undefined>
 }
@@ -46,26 +54,47 @@ export class FilesElsewhere {
   /** Answers with the file of another shard, or with 404 if none has it. */
   async answer({ method, url = '', headers }: IncomingMessage, response: ServerResponse): Promise<void> {
     const isFile = method === 'GET' || method === 'HEAD'
-    const encoding = /\bgzip\b/.test(String(headers['accept-encoding'] ?? '')) ? 'gzip' : 'identity'
+    const encoding = encodingOf(headers)
     const key = `${encoding} ${url}`
+    const passesOn = (header: string) => PASSED_ON.has(header)
+    const wanted = { path: url, headers: { host: 'shard', 'accept-encoding': encoding }, passesOn }
     const kept = this.#kept.get(key)
     if (kept === undefined && !this.#coming.has(key) && this.#coming.size >= MAX_SEARCHES)
       return answerPlainly(response, { status: 503, text: 'The server is busy. Try again in a second.' }, NOT_STORED)
-    const file = kept ?? (isFile ? await this.#fetched(key, url, encoding) : undefined)
+    const file = kept ?? (isFile ? await this.#fetched(key, wanted, this.#options.others()) : undefined)
     if (file === undefined) return answerPlainly(response, { status: 404, text: 'Not found' }, NOT_STORED)
     response.writeHead(200, { ...file.headers, 'Content-Length': file.body.length })
     response.end(method === 'HEAD' ? undefined : file.body)
   }
 
-  #fetched(key: string, url: string, encoding: string): Promise<PageFile | undefined> {
+  /** If the request is for an HTML page, answers with that of a shard that does not drain. Returns whether it has answered. */
+  async sendPage({ method, url = '', headers }: IncomingMessage, response: ServerResponse): Promise<boolean> {
+    const { host = 'shard', accept = '' } = headers
+    const isPage = accept.includes('text/html') || /^[^?]*(\/|\.html)(\?|$)/.test(url)
+    if (method !== 'GET' || !isPage || this.#coming.size >= MAX_SEARCHES) return false
+    const asked = { host, accept: 'text/html', 'accept-encoding': encodingOf(headers) }
+    const wanted = { path: url, headers: asked, passesOn: (header: string) => !OF_CONNECTION.has(header) }
+    const staying = this.#options.others().filter(({ draining }) => !draining)
+    const page = await this.#fetched(JSON.stringify([url, asked]), wanted, staying)
+    if (page === undefined) return false
+    response.writeHead(200, { ...page.headers, 'Content-Length': page.body.length }).end(page.body)
+    return true
+  }
+
+  #fetched(
+    key: string,
+    wanted: Wanted,
+    shards: ReturnType<FilesElsewhereOptions['others']>,
+  ): Promise<PageFile | undefined> {
     const coming = this.#coming.get(key)
     if (coming !== undefined) return coming
-    const asked = likely(this.#options.others()).map(({ address }) => this.#ask(address, url, encoding))
+    const asked = likely(shards).map(({ address }) => this.#ask(address, wanted))
     const file = Promise.any(asked)
       .catch(() => undefined)
       .then((found) => {
         this.#coming.delete(key)
-        if (found?.headers['cache-control']?.includes('immutable') === true) this.#keep(key, found)
+        if (found?.headers['cache-control']?.includes('immutable') === true && !this.#kept.has(key))
+          this.#keep(key, found)
         return found
       })
     this.#coming.set(key, file)
@@ -83,28 +112,32 @@ export class FilesElsewhere {
   }
 
   /** Rejects if that shard does not have the file. */
-  async #ask(address: ClusterAddress, path: string, encoding: string): Promise<PageFile> {
+  async #ask(address: ClusterAddress, { path, headers, passesOn }: Wanted): Promise<PageFile> {
     const stream = await this.#options.open(address)
     if (stream === undefined) throw new Error(`${address} runs an earlier release`)
     try {
       const asking = request({
         createConnection: () => stream,
         path,
-        headers: { host: 'shard', 'accept-encoding': encoding },
+        headers,
         signal: AbortSignal.timeout(ANSWER_MS),
       })
       // `once` hears only errors before the answer begins. Later ones also end the answer itself.
       asking.on('error', () => {}).end()
       const [answer]: IncomingMessage[] = await once(asking, 'response')
       if (answer?.statusCode !== 200) throw new Error(`the shard answered ${answer?.statusCode}`)
-      return await read(answer)
+      return await read(answer, passesOn)
     } finally {
       stream.destroy()
     }
   }
 }
 
-async function read(answer: IncomingMessage): Promise<PageFile> {
+function encodingOf(headers: IncomingMessage['headers']): string {
+  return /\bgzip\b/.test(String(headers['accept-encoding'] ?? '')) ? 'gzip' : 'identity'
+}
+
+async function read(answer: IncomingMessage, passesOn: Wanted['passesOn']): Promise<PageFile> {
   const chunks: Buffer[] = []
   let length = 0
   for await (const chunk of answer) {
@@ -112,10 +145,9 @@ async function read(answer: IncomingMessage): Promise<PageFile> {
     length += chunk.length
     if (length > MAX_KEPT_BYTES) throw new Error(`the file has more than ${MAX_KEPT_BYTES} bytes`)
   }
-  const headers = PASSED_ON.flatMap((name) => {
-    const value = answer.headers[name]
-    return value === undefined ? [] : [[name, value]]
-  })
+  const headers = Object.entries(answer.headers).flatMap(([name, value]) =>
+    passesOn(name) ? [[name, String(value)]] : [],
+  )
   return { headers: Object.fromEntries(headers), body: Buffer.concat(chunks) }
 }
 

@@ -114,6 +114,19 @@ export interface GossipMember {
   readonly tags: Readonly<Record<string, string>>
 }
 
+/** A version of the game that shards of the cluster run. */
+export interface VersionStatus {
+  /** The build name, or the schema if there is none. */
+  readonly name: string
+  readonly schema: string
+  /** The names of the shards that run it. */
+  readonly shards: readonly string[]
+  readonly rooms: number
+  readonly players: number
+  /** True if only shards of other versions take new rooms. */
+  readonly isOutdated: boolean
+}
+
 /** Everything that operators can see of a shard, as plain data for JSON. */
 export interface ClusterStatus {
   readonly cluster: string
@@ -132,6 +145,7 @@ export interface ClusterStatus {
   }
   /** How many rooms this shard runs and coordinates, and how many requests about rooms are not answered yet. */
   readonly rooms: { readonly owned: number; readonly homed: number; readonly waiting: number }
+  readonly versions?: readonly VersionStatus[]
   readonly standby: StandbyStatus
   readonly moves: MovesStatus
   readonly clock: {

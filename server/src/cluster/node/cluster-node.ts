@@ -294,7 +294,8 @@ export class ClusterNode {
   status(nowMs: number): ClusterStatus {
     const { dropped } = this.network
     const others = { swim: this.#swim, jobs: this.jobs, dropped, otherKey: this.#host.otherKey?.() }
-    return statusOf(this.#options, this.#protocols, others, nowMs)
+    const versions = this.versions.status(this.lobby.rooms())
+    return { ...statusOf(this.#options, this.#protocols, others, nowMs), versions }
   }
 
   #compareClocks(nowMs: number): void {

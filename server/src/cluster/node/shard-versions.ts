@@ -2,19 +2,29 @@
  * Knows which version of the game each shard runs, from its gossip tags. A member whose tags have not arrived yet may run
  * any version, so it never makes a page reload.
  */
+import type { ListedRoom } from '../lobby/lobby-api.ts'
 import type { Member, Membership } from '../membership/membership.ts'
-import { isOutdated, runsVersion, type VersionOf, versionIn } from '../ownership/versions.ts'
+import { isOutdated, runsVersion, type VersionOf, versionFields, versionIn } from '../ownership/versions.ts'
 import type { ShardId } from '../shard-id.ts'
-import type { ClusterNodeOptions, GossipMember } from './cluster-node-api.ts'
+import type { ClusterNodeOptions, GossipMember, VersionStatus } from './cluster-node-api.ts'
+
+type Counted = { -readonly [Key in keyof VersionStatus]: VersionStatus[Key] }
 
 export class ShardVersions {
   /** The version of this shard. */
   readonly own: string
   readonly #self: ShardId
+  readonly #buildName: string | undefined
   readonly #tags = new Map<ShardId, GossipMember['tags']>()
   #members: readonly Member[] = []
 
-  constructor({ life, schema, version }: Pick<ClusterNodeOptions, 'life' | 'schema' | 'version'>) {
+  constructor({
+    life,
+    schema,
+    version,
+    buildName,
+  }: Pick<ClusterNodeOptions, 'life' | 'schema' | 'version' | 'buildName'>) {
+    this.#buildName = buildName
     this.#self = life
     this.own = version ?? schema
   }
@@ -26,9 +36,9 @@ export class ShardVersions {
     return runsVersion(shard, this.own, this.of)
   }
 
-  /** Whether another shard runs this version, even if it drains. True until this shard has joined, and so can know. */
+  /** Whether another shard runs this version, even if it drains. */
   runsElsewhere(version: string): boolean {
-    return this.#members.length === 0 || this.#others.some(({ life }) => runsVersion(life, version, this.of))
+    return this.#others.some(({ life }) => runsVersion(life, version, this.of))
   }
 
   /** Whether a shard that takes new rooms runs this version. */
@@ -61,6 +71,30 @@ export class ShardVersions {
   readonly kindOfMove = (to: ShardId): 'move' | 'upgrade' | undefined => {
     if (this.isSame(to)) return 'move'
     return this.#tags.get(to)?.upgrades === undefined ? undefined : 'upgrade'
+  }
+
+  /** The versions that members run, with the rooms and players that the lobby lists for each. */
+  status(rooms: Iterable<Pick<ListedRoom, 'owner' | 'players'>>): VersionStatus[] {
+    const byVersion = new Map<string, Counted>()
+    const byShard = new Map<ShardId, Counted>()
+    for (const { life, name: shard } of this.#members) {
+      const version = this.of(life)
+      if (version === undefined) continue
+      const { schema = version } = versionFields(version)
+      const name = (life === this.#self ? this.#buildName : this.#tags.get(life)?.buildName) || version
+      const fresh = { name, schema, shards: [], rooms: 0, players: 0, isOutdated: this.isOutdated(version) }
+      const counted: Counted = byVersion.get(version) ?? fresh
+      counted.shards = [...counted.shards, shard]
+      byVersion.set(version, counted)
+      byShard.set(life, counted)
+    }
+    for (const { owner, players } of rooms) {
+      const counted = byShard.get(owner)
+      if (counted === undefined) continue
+      counted.rooms++
+      counted.players += players
+    }
+    return [...byVersion.values()]
   }
 
   viewInstalled({ members }: Membership): void {

@@ -8,7 +8,7 @@ type NodeFigures = Omit<ClusterFigures, 'frozenRooms' | 'pauses' | 'takenOver' |
 
 /** `node` is undefined while this shard neither belongs to a cluster nor tries to join one. */
 export function figuresOf(node: ClusterNode | undefined, nowMs: number): NodeFigures {
-  const { views, standby, moves } = node?.status(nowMs) ?? {}
+  const { views, standby, moves, versions = [], name = '' } = node?.status(nowMs) ?? {}
   const { members = [], number = 0 } = views?.view ?? {}
   const rooms = standby?.rooms ?? []
   const isSafe = ({ holders }: ProtectedStatus): boolean => holders.some(({ state }) => state !== 'joining')
@@ -21,6 +21,8 @@ export function figuresOf(node: ClusterNode | undefined, nowMs: number): NodeFig
     heldRooms: standby?.held.length ?? 0,
     standbyLagMs: Math.max(0, ...rooms.flatMap(({ holders }) => holders.map(({ lagMs }) => lagMs))),
     moved: moves?.counts.moved ?? 0,
+    versions,
+    version: versions.find(({ shards }) => shards.includes(name))?.name,
     hasCalmOthers: members.some(
       ({ life, draining }) => life !== node?.life && !draining && (node?.lobby.loadOf(life) ?? 1) < STRAINED_LOAD,
     ),

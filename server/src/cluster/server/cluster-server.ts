@@ -80,6 +80,7 @@ export class ClusterServer {
   readonly #keyring: Keyring
   readonly #signedAddresses: SignedAddresses
   readonly #ingress: Ingress
+  readonly #files: FilesElsewhere
   readonly #pageHosts: PageHosts
   readonly #earlier = new EarlierShards()
   readonly #finder: RoomFinder
@@ -91,6 +92,7 @@ export class ClusterServer {
   #journals: RestartJournals | undefined
   #runtime: ClusterRuntime | undefined
   #listing: NodeJS.Timeout | undefined
+  #isDraining = false
 
   /** Throws BAD_ARGUMENT for invalid options. */
   constructor(options: ServeClusterOptions, parts: ClusterServerParts) {
@@ -118,6 +120,7 @@ export class ClusterServer {
     })
     this.#ingress = ingress
     const files = new FilesElsewhere({ others: () => ingress.others, open: (address) => streams.open(address) })
+    this.#files = files
     this.findFile = (request, response) => files.answer(request, response)
     this.#pageHosts = new PageHosts(dataDir, cluster, performance.now())
     const finder = new RoomFinder(runtime, this.#earlier)
@@ -178,6 +181,20 @@ export class ClusterServer {
         if (this.#rooms?.over(room) === true) this.#runtime?.call((node, nowMs) => node.roomEnded(room, nowMs))
       },
       ...(keyring.encrypts ? { tickets } : {}),
+    }
+  }
+
+  /**
+   * A reload must give the current page. So while this shard's version is outdated, the returned function gets the page from
+   * a shard that stays. That works only for the files of `servePage`: other handlers may need cookies or the address.
+   */
+  currentPage(own: PageHandler): PageHandler {
+    if (own.hasFile === undefined) return own
+    return (request, response, next) => {
+      if (!this.#isDraining || !this.isLastOfVersion) return own(request, response, next)
+      return this.#files
+        .sendPage(request, response)
+        .then((isSent) => (isSent ? undefined : own(request, response, next)))
     }
   }
 
@@ -341,6 +358,7 @@ export class ClusterServer {
 
   /** Takes no new rooms from now on, and moves all rooms to other shards. `playsOn`: the lobby still fills the rooms. */
   drain(playsOn = false): void {
+    this.#isDraining = true
     this.#rooms?.drain(playsOn)
     this.#rooms?.list()
     this.#runtime?.call((node, nowMs) => node.drain(nowMs))

@@ -7,7 +7,7 @@ import type { LobbyApi } from '../lobby/lobby-api.ts'
 import type { MoveOutcome } from '../migration/migrate-api.ts'
 import type { ClusterOptions } from '../net/cluster-options.ts'
 import type { Keyring } from '../net/keyring.ts'
-import type { ClusterStatus } from '../node/cluster-node-api.ts'
+import type { ClusterStatus, VersionStatus } from '../node/cluster-node-api.ts'
 import type { CreateRequest, LocateAnswer } from '../ownership/api.ts'
 import type { RingSample } from '../ownership/hash-ring-sample.ts'
 import type { ClusterAddress, ShardId } from '../shard-id.ts'
@@ -130,6 +130,10 @@ export interface ClusterFigures {
   readonly unsavedRooms: number
   /** Messages and connection attempts that no key of this shard decrypts. */
   readonly undecryptable?: number
+  /** The versions of the game in the whole cluster. */
+  readonly versions?: readonly VersionStatus[]
+  /** The name of this shard's version, once it is a member. */
+  readonly version?: string | undefined
   /** Whether another shard of the cluster has time for new players. */
   readonly hasCalmOthers?: boolean
   /** Why this shard has no membership or no lease yet, in words. Undefined if it has a lease. */

@@ -61,7 +61,7 @@ export class RoomFinder implements RoomSource {
   }
 
   runsElsewhere(version: string): boolean {
-    return this.#runtime()?.node?.versions.runsElsewhere(version) !== false
+    return this.#runtime()?.node?.versions.runsElsewhere(version) === true || this.#mayReturn()
   }
 
   isCurrent(version: string): boolean {

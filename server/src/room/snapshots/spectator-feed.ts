@@ -90,6 +90,8 @@ interface Audience {
 }
 
 export class SpectatorFeed {
+  /** Returns notices about the server that a new spectator gets after its welcome. */
+  withWelcome: () => readonly Uint8Array[] = () => []
   readonly replication: Replication
   ignoredMessages = 0
   private readonly game: CompiledGame
@@ -282,7 +284,7 @@ export class SpectatorFeed {
       tickZeroMs: this.shifted(tickZeroMs, delayTicks),
       nowMs: this.serverMs(),
     })
-    player.connection.greet(packToClient({ ...welcome, ...roster.first }), roster.more)
+    player.connection.greet(packToClient({ ...welcome, ...roster.first }), [...roster.more, ...this.withWelcome()])
     spectator.nextMessage = next
     player.snapshots.lastFrameTick = before
     player.seated = true

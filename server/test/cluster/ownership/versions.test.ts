@@ -1,6 +1,7 @@
 /** Tests where new rooms run while shards with two versions of the game are in one cluster. */
 import { expect, it } from 'vitest'
 import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
+import { versionFields } from '../../../src/cluster/ownership/versions.ts'
 import { idWith } from './ids-with.ts'
 import { Rig } from './rooms-rig.ts'
 import { lifeOf, memberOf, membershipOf, numbers } from './test-membership.ts'
@@ -54,4 +55,24 @@ it('players hear at once that no shard takes new rooms of their version', () => 
   rig.run(500)
   expect(rig.create(0, { schema: 'old' })).toMatchObject([{ code: 'SCHEMA_MISMATCH' }])
   expect(rig.opens).toBe(0)
+})
+
+it('a room goes to a shard with the build of its players, and a side without a build name fits every build', () => {
+  const [schema, one, two] = ['0000beef', '0000beef00000001', '0000beef00000002']
+  const rig = new Rig(3)
+  for (const [at, version] of [one, two, two].entries()) rig.schemas.set(lifeOf(at), version)
+  rig.install(numbers(3))
+  rig.run(2_000)
+  for (const at of numbers(3)) {
+    const [named, nameless] = [rig.create(at, { version: one }), rig.create(at, { schema })]
+    rig.run(100)
+    expect(ownerOf(named, at)).toBe(lifeOf(0))
+    expect(rig.schemas.has(ownerOf(nameless, at) ?? '')).toBe(true)
+  }
+  expect(rig.create(0, { version: '0000beef00000003' })).toMatchObject([{ code: 'SCHEMA_MISMATCH' }])
+})
+
+it('the field schema of a message never contains the build, because earlier releases compare it as a plain text', () => {
+  expect(versionFields('0000beef00000001')).toEqual({ schema: '0000beef', version: '0000beef00000001' })
+  expect(versionFields('0000beef')).toEqual({ schema: '0000beef' })
 })

@@ -11,7 +11,7 @@ import { makeWalkers, type Walkers, walkerRules } from '../../test-game.ts'
 export const EPOCH = [1, 1, 1] as const
 export const LOST: CloseReason = { code: 'CONNECTION_LOST', message: '' }
 
-class FakeStream implements StandbyStream {
+export class FakeStream implements StandbyStream {
   mode: StandbyMode = 'inputs'
   heldTick = Number.POSITIVE_INFINITY
   urls: readonly string[] = []
