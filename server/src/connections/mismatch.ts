@@ -41,9 +41,14 @@ export function mismatchOf(
 /**
  * The refusal for a page of a current version whose room runs another one. A reload would give it the same page again, so
  * it gets the codes on which clients go on by themselves: as a new player, or to the next room of `overflow`.
+ * `isMovingOn`: the match is about to move on to a current version, so the page should ask again.
  */
-export function otherVersion({ room = 'main', resume }: Pick<HelloMessage, 'room' | 'resume'>): CloseReason {
+export function otherVersion(
+  { room = 'main', resume }: Pick<HelloMessage, 'room' | 'resume'>,
+  isMovingOn: boolean,
+): CloseReason {
   const problem = `the room "${room}" runs another version of the game than this page.`
+  if (isMovingOn) return { code: 'NOT_READY', message: `${problem} It is about to move on. Try again in a second.` }
   return resume === undefined
     ? { code: 'ROOM_FULL', message: `${problem} Join another room, or try again when its match has ended.` }
     : { code: 'RESUME_REFUSED', message: `${problem} Join again as a new player.` }

@@ -67,6 +67,8 @@ export interface RoomDirectory {
   hasBuild?(schema: number, build?: string): boolean
   /** Whether a shard that takes new rooms runs that version. A page of it would then get the same version by a reload. */
   isCurrent?(schema: number, build?: string): boolean
+  /** Whether this shard is handing its matches to shards of another version at the moment. */
+  isUpgrading?(): boolean
   /** Where new players may go while this shard stops. Undefined if no other shard takes them. */
   otherShard?(): OtherShard | undefined
   /** Proxies a client to the shard that runs its room. Returns undefined if the client should connect there itself. */

@@ -464,7 +464,7 @@ export class Session implements LinkReceiver, InputReader {
     if (mismatch?.code !== 'SCHEMA_MISMATCH') return mismatch
     if (orElsewhere) return directory?.hasBuild?.(hello.schema, hello.build) === true ? undefined : mismatch
     return hello.t === 'hello' && directory?.isCurrent?.(hello.schema, hello.build) === true
-      ? otherVersion(hello)
+      ? otherVersion(hello, directory.isUpgrading?.() === true)
       : mismatch
   }
 

@@ -105,12 +105,12 @@ it('a server whose players have left early gives the rest of the time to unfinis
 
 describe('the last shard of a version', () => {
   it('tells each player once that there is a new version, also those who come back or join later', () => {
-    const server = new TestServer(walkers, walkerRules, { graceMs: 10_000 })
+    const server = new TestServer(walkers, walkerRules)
     const [stays, away] = [server.join(), server.join()]
     away.link.close(LOST)
     server.run(50)
     server.host.playOn(5_000)
-    server.run(1_000)
+    server.run(200)
     expect(stays.of('notice')).toEqual([{ t: 'notice', kind: 'stopping', ms: 5_000, newVersion: true }])
     stays.link.close(LOST)
     server.run(50)
@@ -124,7 +124,7 @@ describe('the last shard of a version', () => {
     for (const client of [back, late]) {
       expect(client.closed).toBeUndefined()
       expect(client.of('notice')).toMatchObject([{ kind: 'stopping', newVersion: true }])
-      expect(client.of('notice')[0]?.ms).toBeLessThan(4_000)
+      expect(client.of('notice')[0]?.ms).toBeLessThan(4_800)
     }
   })
 

@@ -48,6 +48,8 @@ export interface RoomGateOptions {
   readonly patienceMs: number
   /** Proxies a client to the room's shard. Returns undefined if the client should connect there itself. */
   readonly carry?: (hello: HelloMessage, link: Link, place: Elsewhere, address: string) => ProxyConnection | undefined
+  /** Whether this shard is handing its matches to shards of another version at the moment. */
+  readonly isUpgrading?: () => boolean
   /** Where new players may go while this shard stops. */
   readonly otherShard?: () => OtherShard | undefined
 }
@@ -99,6 +101,10 @@ export class RoomGate implements RoomDirectory {
 
   isCurrent(schema: number, build?: string): boolean {
     return this.source()?.isCurrent?.(versionText(schema, build)) === true
+  }
+
+  isUpgrading(): boolean {
+    return this.options.isUpgrading?.() === true
   }
 
   otherShard(): OtherShard | undefined {

@@ -92,7 +92,8 @@ export class ClusterServer {
   #journals: RestartJournals | undefined
   #runtime: ClusterRuntime | undefined
   #listing: NodeJS.Timeout | undefined
-  #isDraining = false
+  /** What happens to the rooms. Undefined unless this shard drains. */
+  #drains: 'moving' | 'playing on' | undefined
 
   /** Throws BAD_ARGUMENT for invalid options. */
   constructor(options: ServeClusterOptions, parts: ClusterServerParts) {
@@ -152,6 +153,7 @@ export class ClusterServer {
       patienceMs: parts.handshakeMs * PATIENCE_SHARE,
       carry: (hello, link, place, address) => ingress.proxy(hello, link, place, address),
       otherShard: () => ingress.otherShard(),
+      isUpgrading: () => this.#drains === 'moving' && this.isLastOfVersion && this.#hasOthers,
     })
   }
 
@@ -191,7 +193,7 @@ export class ClusterServer {
   currentPage(own: PageHandler): PageHandler {
     if (own.hasFile === undefined) return own
     return (request, response, next) => {
-      if (!this.#isDraining || !this.isLastOfVersion) return own(request, response, next)
+      if (this.#drains === undefined || !this.isLastOfVersion) return own(request, response, next)
       return this.#files
         .sendPage(request, response)
         .then((isSent) => (isSent ? undefined : own(request, response, next)))
@@ -358,7 +360,7 @@ export class ClusterServer {
 
   /** Takes no new rooms from now on, and moves all rooms to other shards. `playsOn`: the lobby still fills the rooms. */
   drain(playsOn = false): void {
-    this.#isDraining = true
+    this.#drains = playsOn ? 'playing on' : 'moving'
     this.#rooms?.drain(playsOn)
     this.#rooms?.list()
     this.#runtime?.call((node, nowMs) => node.drain(nowMs))

@@ -11,6 +11,7 @@ import { RoomGate } from '../../../src/cluster/hosting/room-directory.ts'
 import type { CreateRequest, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
 import { AddressBudget } from '../../../src/connections/address-budget.ts'
 import { DEFAULT_LIMITS } from '../../../src/connections/limits.ts'
+import { otherVersion } from '../../../src/connections/mismatch.ts'
 import type { PeerInfo } from '../../../src/host/session.ts'
 import { makeTickets, type Rules } from '../../../src/index.ts'
 import { type RawClient, TestServer } from '../../raw-client.ts'
@@ -413,4 +414,10 @@ it('lets players into a new room after 5 s while the last one of that name still
   expect((await come(near, { room: 'den' })).closed?.code).toBe('NOT_READY')
   expect(near.ended).toEqual(['den'])
   expect((await come(near, { room: 'den' })).welcome?.roomId).toBe('den')
+})
+
+it('a current page whose room runs another version tries again if the match is about to move on', () => {
+  const hello = { room: 'den', resume: 'abc.def' }
+  expect(otherVersion(hello, true).code).toBe('NOT_READY')
+  expect(otherVersion(hello, false).code).toBe('RESUME_REFUSED')
 })
