@@ -18,6 +18,7 @@ const commands: Readonly<Record<CommandName, () => Promise<{ run(args: readonly 
   peers: () => import('./peers/peers.ts'),
   physics: () => import('./physics/physics.ts'),
   quality: () => import('./quality/quality.ts'),
+  release: () => import('./release/release.ts'),
   report: () => import('./report-page/command.ts'),
   rollback: () => import('./rollback/rollback.ts'),
   size: () => import('./size/size.ts'),

@@ -1,0 +1,103 @@
+/**
+ * One load of the game's page in a browser tab: the SDK with one version of the game. When the page goes, so do its timers
+ * and sockets. Only the tab's storage is left for the next page.
+ */
+import {
+  type AutoReload,
+  autoReload,
+  type ClientHost,
+  connectWebSocket,
+  type Dial,
+  type JoinOptions,
+  joinThrough,
+  type Lobby,
+  lobbyOver,
+  type Room,
+} from '@tickmesh/client'
+import { type LobbyPlace, NetError } from '@tickmesh/shared'
+import type { Link } from '@tickmesh/shared/internal'
+import type { ReleasedCluster } from './released-cluster.ts'
+import { gameOf, type ReleaseGame, type ReleaseShape, type VersionName } from './versions.ts'
+
+/** The address of the load balancer. It is never dialled: `open` picks a shard instead. */
+const BALANCER = 'ws://balancer.invalid/tickmesh'
+const GONE = { code: 'LEFT', message: 'the page is gone.' } as const
+
+const games = new Map<VersionName, ReleaseGame>()
+
+export class Page {
+  readonly host: ClientHost
+  readonly reloads: AutoReload
+  isGone = false
+  readonly #game: ReleaseGame
+  readonly #cluster: ReleasedCluster
+  readonly #links: Link[] = []
+  readonly #onHide = new Set<() => void>()
+
+  constructor(cluster: ReleasedCluster, storage: Map<string, string>, reload: () => void) {
+    const { version } = cluster.next()
+    this.#cluster = cluster
+    this.#game = games.get(version) ?? gameOf(version)
+    games.set(version, this.#game)
+    this.host = {
+      now: () => performance.now(),
+      at: (timeMs, run) => {
+        const timer = setTimeout(() => this.isGone || run(), Math.max(0, timeMs - performance.now())).unref()
+        return () => clearTimeout(timer)
+      },
+      requestFrame: undefined,
+      isAway: () => false,
+      random: Math.random,
+      page: {
+        onHide: (run) => {
+          this.#onHide.add(run)
+          return () => void this.#onHide.delete(run)
+        },
+        onReturn: () => () => {},
+        read: (key) => storage.get(key),
+        write: (key, value) => {
+          if (this.isGone) return
+          if (value === undefined) storage.delete(key)
+          else storage.set(key, value)
+        },
+        wallMs: Date.now,
+      },
+    }
+    this.reloads = autoReload({ host: this.host, reload })
+  }
+
+  lobby(): Promise<Lobby> {
+    return this.reloads.lobby(lobbyOver(this.#game, [BALANCER], {}, this.host, this.#open))
+  }
+
+  /** Does what `join(game, place)` does, which cannot be given another page. */
+  join(place: LobbyPlace, options: JoinOptions<ReleaseShape>): Promise<Room<ReleaseShape>> {
+    const { url, room, ticket } = place
+    const seat = { ...options, room, urls: [url, BALANCER], ...(ticket !== undefined && { ticket }) }
+    return this.reloads.room(joinThrough(this.#game, url, this.host, this.#open, seat), place)
+  }
+
+  /** Settles as `promise` does. Rejects if the page goes first. */
+  whileOpen<T>(promise: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const fail = () => reject(new NetError(GONE.code, GONE.message, ''))
+      if (this.isGone) fail()
+      this.#onHide.add(fail)
+      void promise.then(resolve, reject).finally(() => this.#onHide.delete(fail))
+    })
+  }
+
+  unload(): void {
+    for (const run of [...this.#onHide]) run()
+    this.isGone = true
+    for (const link of this.#links) link.close(GONE)
+  }
+
+  readonly #open: Dial = async (url, options) => {
+    const link = await connectWebSocket(url === BALANCER ? this.#cluster.next().url : url, options)
+    this.#links.push(link)
+    if (!this.isGone) return link
+    link.close(GONE)
+    throw new NetError(GONE.code, GONE.message, '')
+  }
+}

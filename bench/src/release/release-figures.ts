@@ -1,0 +1,75 @@
+/** Computes the figures of the release bench from what players and shards have recorded. */
+import { percentile, round, sum } from '../figures.ts'
+import type { ShardReport } from './messages.ts'
+import type { TurnRecord } from './turn.ts'
+import type { PartyRecord } from './visits.ts'
+
+const MAX_PROBLEMS = 12
+
+/** What the shards have reported. */
+export class Observations {
+  /** The presses that a match had applied when its player left, by room and player. */
+  readonly taps = new Map<string, number>()
+  readonly movedOnMs: number[] = []
+  readonly endedOnOldMs: number[] = []
+  readonly errors: string[] = []
+
+  add(report: ShardReport, nowMs: number): void {
+    if (report.report === 'left') this.taps.set(`${report.room} ${report.player}`, report.taps)
+    else if (report.report === 'match-over' && report.isOutdated) this.endedOnOldMs.push(nowMs)
+    else if (report.report === 'logged' && report.event === 'cluster-room-upgraded') this.movedOnMs.push(nowMs)
+    else if (report.report === 'logged' && report.level === 'error') this.errors.push(`log: ${report.event}`)
+  }
+}
+
+interface Records {
+  readonly turns: readonly TurnRecord[]
+  readonly parties: readonly PartyRecord[]
+  readonly seen: Observations
+}
+
+export type Figures = ReturnType<typeof figuresOf>
+
+/** A turn belongs to the time in which it ended. So one that a release has interrupted never counts as before it. */
+export function figuresOf({ turns: all, parties: allParties, seen }: Records, fromMs: number, untilMs: number) {
+  const isThen = (ms: number) => ms >= fromMs && ms < untilMs
+  const turns = all.filter(({ endedMs }) => isThen(endedMs))
+  const parties = allParties.filter(({ endedMs }) => isThen(endedMs))
+  const failed = (kind: string) => turns.filter(({ failure }) => failure?.kind === kind)
+  const missing = turns.map(({ room, player, taps }) => taps - (seen.taps.get(`${room} ${player}`) ?? 0))
+  const waits = turns.map(({ waitedMs }) => waitedMs)
+  const reloadWaits = turns.filter(({ reloads }) => reloads > 0).map(({ waitedMs }) => waitedMs)
+  const ms = (values: readonly number[], share: number) => round(percentile(values, share) || 0)
+  return {
+    joins: turns.length,
+    refusedJoins: failed('refused').length,
+    matchesMovedOn: seen.movedOnMs.filter(isThen).length,
+    matchesEndedOnOld: seen.endedOnOldMs.filter(isThen).length,
+    matchesLost: new Set(failed('match-lost').map(({ room }) => room)).size,
+    inputs: sum(turns.map(({ taps }) => taps)),
+    inputsLost: sum(missing.map((count) => Math.max(0, count))),
+    inputsTwice: sum(missing.map((count) => Math.max(0, -count))),
+    reloads: sum(turns.map(({ reloads }) => reloads)),
+    seatsKept: sum(turns.map(({ returns }) => returns)),
+    seatsLost: failed('seat-lost').length,
+    partyMatches: parties.length,
+    partiesBroken: parties.filter(({ isWhole }) => !isWhole).length,
+    waitMsP50: ms(waits, 0.5),
+    waitMsP99: ms(waits, 0.99),
+    waitMsMax: ms(waits, 1),
+    reloadWaitMsP50: ms(reloadWaits, 0.5),
+    reloadWaitMsP99: ms(reloadWaits, 0.99),
+  }
+}
+
+/** The most frequent failures of players and errors of shards, each with its count. */
+export function problemsOf({ turns, seen }: Records): string[] {
+  const counts = new Map<string, number>()
+  const failures = turns.flatMap(({ failure }) => (failure === undefined ? [] : `${failure.kind}: ${failure.why}`))
+  for (const problem of [...failures, ...seen.errors]) {
+    const text = problem.replace(/"[^"]*"/g, '"…"')
+    counts.set(text, (counts.get(text) ?? 0) + 1)
+  }
+  const sorted = [...counts].sort(([, a], [, b]) => b - a)
+  return sorted.slice(0, MAX_PROBLEMS).map(([text, count]) => `${count} × ${text}`)
+}

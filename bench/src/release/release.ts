@@ -1,0 +1,140 @@
+/**
+ * `npm run bench -- release` releases new versions of a game on a real cluster while players come, play and go, and
+ * measures what they notice.
+ *
+ *     --players 200   how many players there are at a time
+ *     --quick         only two releases, with shorter matches and 24 players
+ *     --json          the last line is one JSON object
+ *
+ * docs/benchmarks.md defines the figures.
+ */
+import { cpus, loadavg } from 'node:os'
+import { setTimeout as wait } from 'node:timers/promises'
+import { numberOption, round } from '../figures.ts'
+import { ProgressMeter } from '../progress-meter.ts'
+import { finish, heading, judged, table } from '../report.ts'
+import { type Figures, figuresOf, Observations, problemsOf } from './release-figures.ts'
+import { ReleasedCluster, SHARDS } from './released-cluster.ts'
+import { LOAD_MS } from './tab.ts'
+import { RELEASES, type Release } from './versions.ts'
+import { Visits } from './visits.ts'
+
+/** The shards report the last players' presses within this time. */
+const LAST_REPORTS_MS = 500
+const WAIT_GOAL_MS = 2_000
+
+interface Plan {
+  readonly players: number
+  readonly matchMs: number
+  readonly releases: readonly Release[]
+}
+
+export async function run(args: readonly string[]): Promise<void> {
+  const isQuick = args.includes('--quick')
+  const result = await measureReleases({
+    players: numberOption(args, 'players', isQuick ? 24 : 200, 8, 2_000),
+    matchMs: isQuick ? 5_000 : 10_000,
+    releases: RELEASES.filter((_, at) => !isQuick || at % 2 === 0),
+  })
+  show(result)
+  finish(args, result)
+  if (result.unproven.length > 0) throw new Error(`the run proves too little: ${result.unproven.join('; ')}.`)
+}
+
+export async function measureReleases({ players, matchMs, releases }: Plan) {
+  const meter = new ProgressMeter(releases.length, 0, () => performance.now())
+  const seen = new Observations()
+  const cluster = new ReleasedCluster(matchMs, (report) => seen.add(report, performance.now()))
+  let visits: Visits | undefined
+  try {
+    meter.begin('starting the cluster and its players')
+    await cluster.start('first')
+    visits = new Visits(cluster, players, matchMs)
+    await wait(matchMs * 1.5)
+    const startsMs: number[] = []
+    const seconds: number[] = []
+    for (const { name, to } of releases) {
+      meter.begin(name)
+      const fromMs = performance.now()
+      startsMs.push(fromMs)
+      await cluster.release(to)
+      seconds.push(round((performance.now() - fromMs) / 1000, 1))
+      await wait(matchMs)
+      meter.advance()
+    }
+    const loadAverage = round(loadavg()[0] ?? 0, 1)
+    await visits.end()
+    await wait(LAST_REPORTS_MS)
+    const all = { turns: visits.turns, parties: visits.parties, seen }
+    const [firstMs = 0] = startsMs
+    const each = releases.map((release, at) => ({
+      ...release,
+      seconds: seconds[at] ?? 0,
+      ...figuresOf(all, startsMs[at] ?? 0, startsMs[at + 1] ?? Number.POSITIVE_INFINITY),
+    }))
+    return {
+      kind: 'release',
+      players,
+      shards: SHARDS,
+      loadMs: LOAD_MS,
+      matchMs,
+      ...figuresOf(all, firstMs, Number.POSITIVE_INFINITY),
+      before: figuresOf(all, 0, firstMs),
+      releases: each,
+      unproven: each.flatMap(unprovenOf),
+      problems: problemsOf(all),
+      loadAverage,
+      cores: cpus().length,
+    }
+  } finally {
+    meter.end()
+    void visits?.end()
+    await cluster.end()
+  }
+}
+
+/** Zeros mean nothing unless the release has met players in each situation. */
+function unprovenOf(release: Release & Figures): string[] {
+  const { name, movesOn, reloads, partyMatches, matchesMovedOn, seatsKept, matchesEndedOnOld } = release
+  const lacks = [
+    reloads === 0 && 'no page reloaded',
+    partyMatches === 0 && 'no party played',
+    movesOn && (matchesMovedOn === 0 || seatsKept === 0) && 'no match moved on with its players',
+    !movesOn && matchesEndedOnOld === 0 && 'no match ended on the old version',
+    !movesOn && matchesMovedOn > 0 && 'a match moved on that must not',
+  ]
+  return lacks.flatMap((lack) => (lack === false ? [] : `${lack} in "${name}"`))
+}
+
+function show(result: Awaited<ReturnType<typeof measureReleases>>): void {
+  const columns: readonly Figures[] = [result.before, ...result.releases, result]
+  const row = (name: string, key: keyof Figures, goal?: number) => [
+    name,
+    ...columns.map((figures) => (goal === undefined || figures[key] <= goal ? `${figures[key]}` : judged(figures[key], goal))),
+  ]
+  heading(`${result.players} players on ${result.shards} shards; a page loads in ${result.loadMs} ms`)
+  table([
+    ['', 'before', ...result.releases.map(({ name }) => name), 'all releases'],
+    row('joins', 'joins'),
+    row('  refused', 'refusedJoins', 0),
+    row('matches that moved on', 'matchesMovedOn'),
+    row('  that ended on the old version', 'matchesEndedOnOld'),
+    row('  lost', 'matchesLost', 0),
+    row('inputs', 'inputs'),
+    row('  lost', 'inputsLost', 0),
+    row('  applied twice', 'inputsTwice', 0),
+    row('reloads', 'reloads'),
+    row('  back into the seat', 'seatsKept'),
+    row('  seats lost', 'seatsLost', 0),
+    row('matches of parties', 'partyMatches'),
+    row('  parties broken', 'partiesBroken', 0),
+    row('wait, p50 in ms', 'waitMsP50'),
+    row('  p99', 'waitMsP99', WAIT_GOAL_MS),
+    row('  longest', 'waitMsMax'),
+    row('  with a reload, p50', 'reloadWaitMsP50'),
+    row('  with a reload, p99', 'reloadWaitMsP99'),
+    ['seconds to replace all shards', '', ...result.releases.map(({ seconds }) => `${seconds}`), ''],
+  ])
+  console.log(`  load average ${result.loadAverage} on ${result.cores} cores`)
+  for (const problem of result.problems) console.log(`  ${problem}`)
+}

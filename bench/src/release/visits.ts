@@ -1,0 +1,106 @@
+/** Players who come to the game alone or with friends, play a few matches, and go. Others then take their place. */
+import { setTimeout as wait } from 'node:timers/promises'
+import { type LobbyPlace, SeededRandom } from '@tickmesh/shared'
+import type { ReleasedCluster } from './released-cluster.ts'
+import { type OpenPage, Tab } from './tab.ts'
+import { Turn, type TurnRecord } from './turn.ts'
+
+/** The sizes of the groups, in turn. Half of the players are in parties. */
+const GROUPS = [2, 1, 1, 3, 1, 1, 1]
+const MOST_MATCHES = 3
+/** The share of visits that end before their last match does. */
+const LEAVING_SHARE = 0.3
+const MOST_PAUSE_MS = 1_000
+/** A member who is not called to the leader's match within this time gives up. */
+const CALL_MS = 25_000
+const LOOK_MS = 10
+
+export interface PartyRecord {
+  readonly endedMs: number
+  /** Whether all members played in the same room, and were still in the party then. */
+  readonly isWhole: boolean
+}
+
+export class Visits {
+  readonly turns: TurnRecord[] = []
+  /** One for each match that a party asked for. */
+  readonly parties: PartyRecord[] = []
+  readonly #cluster: ReleasedCluster
+  readonly #matchMs: number
+  readonly #groups: Promise<void>[] = []
+  #isEnding = false
+
+  constructor(cluster: ReleasedCluster, players: number, matchMs: number) {
+    this.#cluster = cluster
+    this.#matchMs = matchMs
+    for (let left = players, at = 0; left > 0; at++) {
+      const size = Math.min(left, GROUPS[at % GROUPS.length] ?? 1)
+      left -= size
+      this.#groups.push(this.#keepComing(size, new SeededRandom(at + 1)))
+    }
+  }
+
+  /** Resolves when all players have finished their present match. */
+  async end(): Promise<void> {
+    this.#isEnding = true
+    await Promise.all(this.#groups)
+  }
+
+  async #keepComing(size: number, random: SeededRandom): Promise<void> {
+    await wait(random.next() * this.#matchMs)
+    while (!this.#isEnding) {
+      const tabs = Array.from({ length: size }, () => new Tab(this.#cluster))
+      await this.#visit(tabs, random)
+      for (const tab of tabs) tab.close()
+      await wait(random.next() * MOST_PAUSE_MS)
+    }
+  }
+
+  async #visit(tabs: readonly Tab[], random: SeededRandom): Promise<void> {
+    const matches = random.int(1, MOST_MATCHES)
+    const lastStayMs = random.next() < LEAVING_SHARE ? (random.next() * this.#matchMs) / 2 : Number.POSITIVE_INFINITY
+    let code: Promise<string | undefined> | undefined
+    for (let match = 1; match <= matches && !this.#isEnding; match++) {
+      const askedMs = performance.now()
+      const stayMs = match === matches ? lastStayMs : Number.POSITIVE_INFINITY
+      const turns = tabs.map((tab) => new Turn(tab, random, askedMs, stayMs))
+      if (tabs.length > 1) code ??= formParty(tabs).catch(() => undefined)
+      const party = await code
+      const isInParty: boolean[] = []
+      const records = await Promise.all(
+        turns.map((turn, at) =>
+          turn.play(async (open) => {
+            const place = await findPlace(open)
+            isInParty[at] = party !== undefined && open.lobby.party?.code === party
+            return place
+          }),
+        ),
+      )
+      this.turns.push(...records)
+      const isWhole = records.every(({ room }, at) => room === records[0]?.room && isInParty[at] !== false)
+      if (tabs.length > 1) this.parties.push({ endedMs: performance.now(), isWhole })
+      if (!isWhole && tabs.length > 1) return
+      if (records.some(({ failure }) => failure !== undefined)) return
+    }
+  }
+}
+
+/** Returns the party's code. */
+async function formParty([leader, ...friends]: readonly Tab[]): Promise<string | undefined> {
+  const party = await leader?.use(async ({ lobby }) => lobby.party ?? (await lobby.createParty()))
+  const code = party?.code ?? ''
+  await Promise.all(friends.map((tab) => tab.use(async ({ lobby }) => lobby.party ?? (await lobby.joinParty(code)))))
+  return code
+}
+
+/** A leader, or a player who is alone, asks for a match. The others wait for their call. */
+async function findPlace(open: OpenPage): Promise<LobbyPlace> {
+  const { lobby, page } = open
+  for (const untilMs = performance.now() + CALL_MS; !page.isGone && performance.now() < untilMs; await wait(LOOK_MS)) {
+    const { called } = open
+    open.called = undefined
+    if (called !== undefined) return called
+    if (lobby.party === undefined || lobby.party.leader === lobby.you) return lobby.quickMatch()
+  }
+  throw new Error('the member of a party was not called to a match.')
+}
