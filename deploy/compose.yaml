@@ -8,7 +8,7 @@
 # A new version without lost matches: build it with a new TAG, and replace one shard after the other. To go back, run the loop with the old TAG.
 #
 #   export TAG=2; docker compose -f deploy/compose.yaml build
-#   for n in 1 2 3; do docker compose -f deploy/compose.yaml up --detach --wait --no-deps shard-$n; done
+#   for n in 1 2 3; do docker compose -f deploy/compose.yaml up --detach --wait --no-deps shard-$n || break; done
 name: tickmesh
 
 x-shard: &shard
@@ -18,7 +18,7 @@ x-shard: &shard
     dockerfile: deploy/Dockerfile
   restart: unless-stopped
   init: true
-  # Up to 5 s for matches to move or end, and some to leave the cluster.
+  # The drain (TICKMESH_DRAIN_MS, 5 s in the arena), and some seconds to leave the cluster.
   stop_grace_period: 45s
   secrets: [cluster-key]
   # Healthy means ready for players. Bash asks, because to start Node for it would delay ticks.

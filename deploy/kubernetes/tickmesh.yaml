@@ -65,7 +65,7 @@ spec:
     metadata:
       labels: { app: tickmesh }
     spec:
-      # preStop takes 5 s, draining up to 30 s (less in the arena), and leaving the cluster some seconds.
+      # preStop takes 5 s, draining up to 30 s (--drain-ms; less in the arena), and leaving the cluster some seconds.
       terminationGracePeriodSeconds: 50
       # 1000 is the user `node` of the image. The volume belongs to it.
       securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }

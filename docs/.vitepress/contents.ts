@@ -122,6 +122,7 @@ export const parts: readonly Part[] = [
     pages: [
       page('settings.md', 'Settings', 'all options of a server as flags and variables'),
       page('operations.md', 'Operations', 'health, metrics, logs, stopping a server'),
+      page('releases.md', 'Releases', 'new versions while people play, and the way back'),
       page('doctor.md', 'The doctor', 'says what will not work for players of a server'),
       page('proxies.md', 'Behind a proxy', 'nginx, HAProxy, Caddy and load balancers in front of servers'),
       page('agones.md', 'Agones', 'servers in a fleet that Agones scales'),

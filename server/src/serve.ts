@@ -71,6 +71,8 @@ export interface Server<S extends Shape = Shape> {
    * Players who lost their connection may still come back. Further calls return the same promise.
    */
   drain(options?: DrainOptions): Promise<void>
+  /** How long `drain` lets players continue by default, in ms: the option `ops.drainMs`. */
+  readonly drainMs: number
   /**
    * Stops the server now: players are notified, `onLeave` and `onDispose` run, and all connections are closed. Further
    * calls return the same promise.
@@ -249,6 +251,7 @@ function serverOf<S extends Shape>({ url, front, rtc, host, cluster, ownLobby, o
     },
     resetLateness: () => host.resetLateness(),
     reserve: (seat) => host.reserve(seat),
+    drainMs: operations.drainMs,
     drain: (drainOptions) => operations.drain(drainOptions),
     close: () => operations.close(),
   }

@@ -20,6 +20,11 @@ export interface OpsOptions {
    * least 16 characters is set, any machine may request the metrics, but only with the token.
    */
   readonly metrics?: boolean | { readonly token?: string }
+  /**
+   * How long players may continue to play when the server is stopped, in ms; 30,000 by default. In a release, the matches of
+   * the old version have this long to end. The `timeoutMs` of `drain` or `stopOnSignals` overrides it.
+   */
+  readonly drainMs?: number
 }
 
 type OperatedShard = Pick<ClusterServer, 'figures' | 'moveAway' | 'drain' | 'isLastOfVersion' | 'keepsRooms'>
@@ -42,7 +47,7 @@ export interface OperatedServer {
 }
 
 export interface DrainOptions {
-  /** How long players may continue to play, in ms; 30,000 by default. */
+  /** How long players may continue to play, in ms; by default `ops.drainMs`, or 30,000. */
   readonly timeoutMs?: number
 }
 
@@ -56,6 +61,7 @@ const LOOK_EVERY_MS = 50
 
 export class Operations {
   readonly routes: readonly HttpRoute[]
+  readonly drainMs: number
   private phase: ReadinessSource['phase'] = 'starting'
   private readonly server: OperatedServer
   private readonly log: Log
@@ -66,6 +72,7 @@ export class Operations {
 
   constructor(server: OperatedServer, options: OpsOptions, log: Log) {
     const { health = true, metrics = true } = options
+    this.drainMs = options.drainMs ?? DRAIN_MS
     this.server = server
     this.log = log
     const routes: HttpRoute[] = []
@@ -85,7 +92,7 @@ export class Operations {
   }
 
   /** Stops the server gently. Further calls return the same promise. */
-  drain({ timeoutMs = DRAIN_MS }: DrainOptions = {}): Promise<void> {
+  drain({ timeoutMs = this.drainMs }: DrainOptions = {}): Promise<void> {
     this.draining ??= this.runDrain(timeoutMs)
     return this.draining
   }

@@ -6,13 +6,14 @@ import { Worker } from 'node:worker_threads'
 import { callGuarded } from '../log/call-guarded.ts'
 
 export interface Stoppable {
+  readonly drainMs?: number
   drain(options: { readonly timeoutMs: number }): Promise<void>
 }
 
 export interface StopOptions {
   /**
-   * How long players may continue to play, in ms; 30,000 by default. The platform must allow about 10 s more than this
-   * before it kills the process.
+   * How long players may continue to play, in ms; by default the server's `ops.drainMs`, or 30,000. The platform must allow
+   * about 10 s more than this before it kills the process.
    */
   readonly timeoutMs?: number
   /**
@@ -46,7 +47,7 @@ const WATCHDOG = `
 
 /** Exits with code 0 after the drain, or with 1 after an error. Returns a function that removes the signal handlers. */
 export function stopOnSignals(server: Stoppable, options: StopOptions = {}): () => void {
-  const { timeoutMs = TIMEOUT_MS, onStopping, onStopped } = options
+  const { timeoutMs = server.drainMs ?? TIMEOUT_MS, onStopping, onStopped } = options
   let first: { readonly signal: string; readonly atMs: number } | undefined
   const onSignal = (signal: string): void => {
     const nowMs = performance.now()

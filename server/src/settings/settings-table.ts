@@ -202,6 +202,9 @@ const operations = {
     'lets other machines read /metrics with this token of at least 16 characters',
     { file: 'metrics-token-file' },
   ),
+  'ops.drainMs': setting('drain-ms', ms(86_400_000), 'how long players may finish when the server is stopped', {
+    usual: 30_000,
+  }),
   agones: setting(
     'agones',
     onOrOff,

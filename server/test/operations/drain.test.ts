@@ -137,3 +137,15 @@ describe('the last shard of a version', () => {
     expect(client.closed?.code).toBe('SERVER_STOPPING')
   })
 })
+
+it('a drain without a time of its own takes that of the option drainMs', async () => {
+  const server = new TestServer(walkers, walkerRules)
+  const player = server.join()
+  const operated = { host: server.host, guard: { counts: { refused: {} } }, maxConnections: 1, close: async () => {} }
+  const operations = new Operations(operated, { metrics: false, drainMs: 600_000 }, () => {})
+  const drained = operations.drain()
+  server.run(50)
+  expect(player.of('notice')[0]?.ms).toBeGreaterThan(500_000)
+  await operations.close()
+  await drained
+})

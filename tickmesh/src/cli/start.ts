@@ -30,7 +30,8 @@ export async function run(args: readonly string[]): Promise<number> {
   stopOnSignals(server, {
     onStopping() {
       const { players } = server.stats
-      if (players > 0) console.log('Players may finish for up to 30 s. Press Ctrl-C again to stop at once.')
+      const seconds = Math.ceil(server.drainMs / 1000)
+      if (players > 0) console.log(`Players may finish for up to ${seconds} s. Press Ctrl-C again to stop at once.`)
     },
   })
   stopWithNpm()

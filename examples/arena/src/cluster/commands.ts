@@ -1,9 +1,10 @@
 /** Reads commands for `npm run cluster`: single keys in a terminal, else lines from the standard input. */
 import { createInterface, emitKeypressEvents } from 'node:readline'
+import { programIn } from './builds.ts'
 import type { ShardProcess } from './shard-process.ts'
 import type { Supervisor } from './supervisor.ts'
 
-export const KEYS_HELP = 'k kill   f freeze   d drain   s start   a add   r roll   q quit'
+export const KEYS_HELP = 'k kill   f freeze   d drain   s start   a add   r roll   n new build   q quit'
 
 const VERBS: Readonly<Record<string, string>> = {
   k: 'kill',
@@ -15,58 +16,72 @@ const VERBS: Readonly<Record<string, string>> = {
   q: 'quit',
 }
 const HELP =
-  'kill, freeze, drain, start (each with the number of a shard), add, roll (restarts all shards, one after another), show, quit'
+  'kill, freeze, drain, start (each with the number of a shard), add, roll (restarts all shards, one after another; with a folder, on the build in it), show, quit'
 const MOST_DIGITS = 2
 
 export interface Commands {
   /** The shard to which the next key applies: `2` is the second one. Empty if no shard was chosen. */
   readonly chosen: string
+  /** What the user has typed of the folder of a new build. Undefined unless `n` has asked for one. */
+  readonly folder: string | undefined
 }
 
-/** Calls `order` with a command and a shard's number. `exists` tells whether there is a shard with the given number. */
+/** Calls `order` with a command and a shard's number, or a folder. `exists` tells whether there is a shard with the given number. */
 export function listen(order: (verb: string, shard: string) => void, exists: (shard: string) => boolean): Commands {
-  const commands = { chosen: '' }
+  const commands: { chosen: string; folder: string | undefined } = { chosen: '', folder: undefined }
   const { stdin } = process
   if (stdin.isTTY !== true) {
     createInterface({ input: stdin }).on('line', (line) => {
-      const [verb = '', shard = ''] = line.trim().split(/\s+/)
-      if (verb !== '') order(verb, shard)
+      const [verb = ''] = line.trim().split(/\s+/)
+      if (verb !== '') order(verb, line.trim().slice(verb.length).trim())
     })
     return commands
   }
   emitKeypressEvents(stdin)
   stdin.setRawMode(true)
-  stdin.on('keypress', (_text: string | undefined, key: { name?: string; ctrl?: boolean; sequence?: string }) => {
+  stdin.on('keypress', (text: string | undefined, key: { name?: string; ctrl?: boolean; sequence?: string }) => {
     const pressed = key.sequence ?? ''
     const verb = VERBS[pressed]
     if (key.ctrl === true && key.name === 'c') order('quit', '')
+    else if (commands.folder !== undefined) {
+      const { folder } = commands
+      const isEntered = key.name === 'return' || key.name === 'enter'
+      if (isEntered || key.name === 'escape') commands.folder = undefined
+      else commands.folder = key.name === 'backspace' ? folder.slice(0, -1) : folder + (text ?? '')
+      if (isEntered && folder !== '') order('roll', folder)
+    } else if (pressed === 'n') commands.folder = ''
     else if (/^\d$/.test(pressed)) {
       // Pressing 1, then 2 chooses shard 12, if there is one.
       const both = commands.chosen + pressed
       commands.chosen = both.length <= MOST_DIGITS && exists(both) ? both : exists(pressed) ? pressed : ''
-    } else if (verb !== undefined) order(verb, commands.chosen)
+    } else if (verb !== undefined) order(verb, verb === 'roll' ? '' : commands.chosen)
   })
   return commands
 }
 
-export function carryOut(supervisor: Supervisor, verb: string, number: string): string {
+export function carryOut(supervisor: Supervisor, verb: string, argument: string): string {
   if (verb === 'add') {
     const added = supervisor.add()
     return added === undefined
       ? 'The cluster has the maximum number of shards. Start a stopped one instead.'
       : `shard-${added} starts.`
   }
-  if (verb === 'roll')
-    return supervisor.roll()
-      ? 'Restarting all shards, one after another.'
-      : 'The shards are being restarted already. Wait until that is done.'
+  if (verb === 'roll') return roll(supervisor, argument)
   if (!Object.hasOwn(ORDERS, verb)) return `"${verb}" is no command. Use one of these: ${HELP}.`
-  const shard = supervisor.find(number)
+  const shard = supervisor.find(argument)
   if (shard === undefined)
-    return number === ''
+    return argument === ''
       ? `Which shard? Type its number, then ${verb}.`
-      : `There is no shard ${number}. Use a number from the table.`
+      : `There is no shard ${argument}. Use a number from the table.`
   return ORDERS[verb]?.(supervisor, shard) ?? ''
+}
+
+function roll(supervisor: Supervisor, folder: string): string {
+  const program = folder === '' ? undefined : programIn(folder)
+  if (folder !== '' && program === undefined)
+    return `There is no build in "${folder}". Name a checkout of this repository, or a copy of examples/arena/dist/image.`
+  if (!supervisor.roll(program)) return 'The shards are being restarted already. Wait until that is done.'
+  return `Restarting all shards${program === undefined ? '' : ` with ${program}`}, one after another.`
 }
 
 const ORDERS: Readonly<Record<string, (supervisor: Supervisor, shard: ShardProcess) => string>> = {

@@ -6,13 +6,14 @@
  *     --cluster-port 7946   cluster port of the first shard; the other shards use the next ports
  *     --bots 12             how many bots play, in two matches per shard
  *     --standby 1           how many other shards keep a live copy of each match
+ *     --drain-ms 5000       how long matches may play on when their shard is drained, and cannot give them away
  *     --journal-dir DIR     stores matches and memberships there, so that a stopped cluster can continue
  *     --authority URL       a store that gives one more vote, so that two shards can fail over (or TICKMESH_AUTHORITY)
  *
  * Keys: type a shard's number, then k to kill it, f to freeze it or let it continue, d to drain it, s to start it
- * again. a adds a shard, r restarts all shards in turn, q quits. Without a terminal, write the same commands as lines
- * to the standard input: `kill 2`, `freeze 2`, `drain 2`, `start 2`, `add`, `roll`, `quit`, and `show` to print the
- * table.
+ * again. a adds a shard, r restarts all shards in turn, n does so with the build in a folder, q quits. Without a terminal,
+ * write the same commands as lines to the standard input: `kill 2`, `freeze 2`, `drain 2`, `start 2`, `add`, `roll`,
+ * `roll FOLDER`, `quit`, and `show` to print the table.
  */
 import { parseArgs, styleText } from 'node:util'
 import { preparePage } from '@tickmesh/example-page-server'
@@ -20,6 +21,7 @@ import { BotProcess } from '../bots/process.ts'
 import { wholeNumber } from '../command-line.ts'
 import { carryOut, KEYS_HELP, listen } from './commands.ts'
 import { Screen } from './screen.ts'
+import { DRAIN_MS } from './shard-settings.ts'
 import { Supervisor } from './supervisor.ts'
 import { tableOf } from './table.ts'
 
@@ -40,6 +42,7 @@ interface Settings {
   readonly port: number
   readonly clusterPort: number
   readonly shardArgs: readonly string[]
+  readonly drainMs: number
   readonly dir: string | undefined
   readonly authority: string | undefined
 }
@@ -53,6 +56,7 @@ function readSettings(): Settings {
       'cluster-port': { type: 'string', default: '7946' },
       bots: { type: 'string', default: '12' },
       standby: { type: 'string', default: '1' },
+      'drain-ms': { type: 'string', default: String(DRAIN_MS) },
       'journal-dir': { type: 'string' },
       authority: { type: 'string' },
     },
@@ -66,12 +70,13 @@ function readSettings(): Settings {
     port: wholeNumber('--port', values.port, 65_000),
     clusterPort: wholeNumber('--cluster-port', values['cluster-port'], 65_000, 1),
     shardArgs: ['--standby', String(wholeNumber('--standby', values.standby, 2))],
+    drainMs: wholeNumber('--drain-ms', values['drain-ms'], 86_400_000),
     dir: values['journal-dir'],
     authority: values.authority || process.env.TICKMESH_AUTHORITY || undefined,
   }
 }
 
-async function start({ shards, bots, port, clusterPort, shardArgs, dir, authority }: Settings): Promise<void> {
+async function start({ shards, bots, port, clusterPort, shardArgs, drainMs, dir, authority }: Settings): Promise<void> {
   const screen = new Screen()
   const said: string[] = []
   const say = (line: string): void => {
@@ -107,6 +112,7 @@ async function start({ shards, bots, port, clusterPort, shardArgs, dir, authorit
     cluster: 'arena',
     say,
     shardArgs,
+    drainMs,
     dir,
     authority,
     failed(problem) {
@@ -138,7 +144,8 @@ async function start({ shards, bots, port, clusterPort, shardArgs, dir, authorit
     const table = tableOf(supervisor.rows, { colours, width })
     if (!screen.watched) return screen.show(table)
     const chosen = commands.chosen === '' ? 'type the number of a shard' : `shard ${commands.chosen}:`
-    const keys = `${chosen}   ${KEYS_HELP}`
+    const { folder } = commands
+    const keys = folder === undefined ? `${chosen}   ${KEYS_HELP}` : `Folder of the build (Esc cancels): ${folder}`
     screen.show(['', ...table, '', ...said, '', colours ? styleText('dim', keys, { validateStream: false }) : keys])
   }
   const looking = setInterval(look, screen.watched ? PAINT_MS : PRINT_MS)

@@ -3,7 +3,6 @@
  */
 import { type ChildProcess, fork, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
-import { fileURLToPath } from 'node:url'
 import type { Variables } from '@tickmesh/server'
 import { type ShardMessage, type ShardReport, SUPERVISED, type SupervisorMessage } from './messages.ts'
 import type { ShardRow, ShardState } from './table.ts'
@@ -26,9 +25,18 @@ export interface ShardProcessEvents {
   said(line: string): void
 }
 
-export class ShardProcess {
+/** Which shard to start, and of which build. */
+export interface ShardPlan {
+  readonly name: string
+  /** Its number in commands. */
+  readonly key: string
+  readonly program: string
+}
+
+export class ShardProcess implements ShardPlan {
   readonly name: string
   readonly key: string
+  readonly program: string
   report: ShardReport | undefined
   problem: string | undefined
   private readonly child: ChildProcess
@@ -40,11 +48,13 @@ export class ShardProcess {
    * `args` are the flags of `npm run shard`. `secrets`, such as the cluster's key, are passed in the environment,
    * because other users can see a process's arguments.
    */
-  constructor(key: string, name: string, args: readonly string[], secrets: Variables, events: ShardProcessEvents) {
+  constructor({ name, key, program }: ShardPlan, args: readonly string[], secrets: Variables, events: ShardProcessEvents) {
     this.key = key
     this.name = name
-    this.child = fork(fileURLToPath(new URL('shard.ts', import.meta.url)), args, {
-      execArgv: process.execArgv,
+    this.program = program
+    this.child = fork(program, args, {
+      // A built image runs without tsx, and on the built package.
+      execArgv: program.endsWith('.ts') ? process.execArgv : [],
       env: { ...process.env, ...secrets, [SUPERVISED]: 'yes' },
       // The shard gets its own process group, so that Ctrl-C only reaches the supervisor.
       detached: true,
@@ -102,9 +112,9 @@ export class ShardProcess {
     this.child.kill('SIGSTOP')
   }
 
-  drain(): void {
+  drain(timeoutMs: number): void {
     this.wish = 'drain'
-    this.tell({ t: 'drain' })
+    this.tell({ t: 'drain', timeoutMs })
   }
 
   /** Stops the shard. Resolves with false if it had to be killed. */

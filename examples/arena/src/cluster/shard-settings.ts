@@ -20,7 +20,7 @@ export const SHARD_USAGE = `
 
   Unlike other servers, a shard of the arena is in the cluster "arena", listens on 127.0.0.1, and lets clients watch. Its
   port is 8080 by default, and its cluster port 7946, or with --join any free one. To join a cluster of \`npm run cluster\`
-  on this machine, it needs no key.
+  on this machine, it needs no key. It drains for 5 s by default.
 
 ${settingsHelp()}
 `
@@ -30,6 +30,11 @@ export interface ShardSettings {
   readonly bots: number
 }
 
+/**
+ * How long a stopping shard waits for its players by default, in ms. It moves its matches to other shards during this
+ * time. Players whose match cannot be moved are told that it ends.
+ */
+export const DRAIN_MS = 5_000
 const MAX_BOTS = 64
 const DEFAULTS: ShardSettings['options'] = {
   port: 8080,

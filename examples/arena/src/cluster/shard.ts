@@ -10,15 +10,10 @@ import { type ArenaShape, arena } from '../game.ts'
 import { terminalLog } from '../log.ts'
 import { arenaRules } from '../rules.ts'
 import { type ShardMessage, SUPERVISED, type SupervisorMessage } from './messages.ts'
-import { readShardSettings, SHARD_USAGE, type ShardSettings } from './shard-settings.ts'
+import { DRAIN_MS, readShardSettings, SHARD_USAGE, type ShardSettings } from './shard-settings.ts'
 
 const REPORT_MS = 250
 const isSupervised = process.env[SUPERVISED] !== undefined
-/**
- * How long a stopping shard waits for its players, in ms. It moves its matches to other shards during this time.
- * Players whose match cannot be moved are told that it ends.
- */
-const DRAIN_MS = 5_000
 
 async function start({ options, bots }: ShardSettings): Promise<void> {
   const page = await preparePage({ root: new URL('../..', import.meta.url), pages: ['index', 'replay'], cluster: true })
@@ -42,7 +37,7 @@ async function start({ options, bots }: ShardSettings): Promise<void> {
     console.log('  Ctrl-C stops the shard.\n')
   }
   stopOnSignals(server, {
-    timeoutMs: DRAIN_MS,
+    timeoutMs: options.ops?.drainMs ?? DRAIN_MS,
     onStopping: () => void botProcess?.stop(),
     async onStopped() {
       await botProcess?.stop()
@@ -71,7 +66,7 @@ function reportTo(server: Server<ArenaShape>, shard: ServerCluster, page: string
   setInterval(tell, REPORT_MS)
   process.on('message', (message: SupervisorMessage) => {
     if (message.t === 'ended') shard.endProven(message.life)
-    else void server.drain({ timeoutMs: DRAIN_MS }).then(() => process.exit(0))
+    else void server.drain({ timeoutMs: message.timeoutMs }).then(() => process.exit(0))
   })
   // This process ends when the supervisor that started it is gone. The supervisor may already have ended while this
   // shard was starting.

@@ -6,8 +6,9 @@ import { randomBytes } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { OWN_PROGRAM } from './builds.ts'
 import { forgetLocalKey, writeLocalKey } from './local-key.ts'
-import { ShardProcess, type ShardProcessEvents } from './shard-process.ts'
+import { type ShardPlan, ShardProcess, type ShardProcessEvents } from './shard-process.ts'
 import type { ShardRow } from './table.ts'
 
 export interface SupervisorOptions {
@@ -17,6 +18,8 @@ export interface SupervisorOptions {
   readonly clusterPort: number
   readonly cluster: string
   readonly shardArgs: readonly string[]
+  /** How long matches may play on when their shard is drained, and cannot give them away. */
+  readonly drainMs: number
   /**
    * Folder in which each shard stores its matches and the list of the cluster's members, so that both survive a restart
    * of the whole cluster. If it is undefined, matches are not stored, and the list is deleted when the supervisor ends.
@@ -31,7 +34,10 @@ export interface SupervisorOptions {
 
 const MAX_SHARDS = 50
 const RESTART_MS = 1_000
-const ROLL_STEP_MS = 30_000
+/** After its drain, a shard has this long to leave the cluster. */
+const LEAVE_MS = 25_000
+/** The first shard of another checkout may have to build its page. */
+const START_MS = 60_000
 
 export class Supervisor {
   private readonly options: SupervisorOptions
@@ -45,6 +51,8 @@ export class Supervisor {
   /** Names of shards that are not restarted automatically, because a user stopped them or they could not start. */
   private readonly put = new Set<string>()
   private readonly founders: readonly string[]
+  /** The build of the last complete roll. Shards that are added, or started by hand, get it. */
+  private program = OWN_PROGRAM
   private announced = false
   private rolling = false
   private stopping = false
@@ -70,7 +78,7 @@ export class Supervisor {
   add(): string | undefined {
     if (this.shards.size >= MAX_SHARDS) return undefined
     const key = String(this.shards.size + 1)
-    this.start(`shard-${key}`, key)
+    this.start({ name: `shard-${key}`, key, program: this.program })
     return key
   }
 
@@ -80,7 +88,7 @@ export class Supervisor {
 
   restart({ name, key }: ShardProcess): void {
     this.put.delete(name)
-    this.start(name, key)
+    this.start({ name, key, program: this.program })
   }
 
   kill(shard: ShardProcess): void {
@@ -90,43 +98,61 @@ export class Supervisor {
 
   drain(shard: ShardProcess): void {
     this.put.add(shard.name)
-    shard.drain()
+    shard.drain(this.options.drainMs)
   }
 
   /**
-   * Restarts all running shards, one after another. Each drains and must be back in the cluster before the next one
-   * follows. Returns false if a restart is in progress.
+   * Replaces all running shards by shards of `program`, one after another. Each drains, and its successor must be in the
+   * cluster before the next one follows. Returns false if a roll is in progress.
    */
-  roll(): boolean {
+  roll(program = this.program): boolean {
     if (this.rolling) return false
     this.rolling = true
-    void this.rollAll().finally(() => {
+    void this.rollAll(program).finally(() => {
       this.rolling = false
     })
     return true
   }
 
-  private async rollAll(): Promise<void> {
+  private async rollAll(program: string): Promise<void> {
+    const { say, drainMs } = this.options
     for (const name of [...this.shards.keys()]) {
       const shard = this.shards.get(name)
       if (shard?.state !== 'running') continue
       this.drain(shard)
-      if (!(await this.waitFor(() => shard.isGone)))
-        return this.options.say(
-          `${name} does not stop, so the restart of the other shards was cancelled. Kill it, then roll again.`,
-        )
-      this.restart(shard)
-      const isBack = (): boolean => (this.shards.get(name)?.report?.cluster.views.leaseLeftMs ?? 0) > 0
-      if (!(await this.waitFor(isBack)))
-        return this.options.say(
-          `${name} has not come back, so the restart of the other shards was cancelled. Start it, then roll again.`,
-        )
+      if (!(await this.waitFor(() => shard.isGone, drainMs + LEAVE_MS)))
+        return say(`${name} does not stop, so the roll was cancelled. Kill it, then roll again.`)
+      if (await this.replace({ name, key: shard.key, program })) continue
+      if (this.stopping) return
+      say(`${name} did not become ready with ${program}, so the roll was cancelled. It gets its former build again.`)
+      return say(
+        (await this.replace(shard))
+          ? `${name} is back, and the cluster is whole.`
+          : `${name} has not come back. To try again: start ${shard.key}`,
+      )
     }
-    this.options.say('All shards were restarted.')
+    const isNew = program !== this.program
+    this.program = program
+    say(isNew ? `All running shards now run ${program}.` : 'All shards were restarted.')
   }
 
-  private async waitFor(isSo: () => boolean): Promise<boolean> {
-    for (const endMs = performance.now() + ROLL_STEP_MS; performance.now() < endMs; ) {
+  /** Starts a shard, and resolves with whether it got a lease. If it did not, its process has ended, and stays so. */
+  private async replace(plan: ShardPlan): Promise<boolean> {
+    const shard = this.start(plan)
+    const isReady = (): boolean => !shard.isGone && (shard.report?.cluster.views.leaseLeftMs ?? 0) > 0
+    await this.waitFor(() => shard.isGone || isReady(), START_MS)
+    if (isReady()) {
+      this.put.delete(plan.name)
+      return true
+    }
+    if (this.stopping) return false
+    shard.kill()
+    await this.waitFor(() => shard.isGone, LEAVE_MS)
+    return false
+  }
+
+  private async waitFor(isSo: () => boolean, ms: number): Promise<boolean> {
+    for (const endMs = performance.now() + ms; performance.now() < endMs; ) {
       if (this.stopping) return false
       if (isSo()) return true
       await new Promise((resolve) => setTimeout(resolve, 100))
@@ -165,7 +191,8 @@ export class Supervisor {
     if (this.options.dir === undefined) rmSync(this.memory, { recursive: true, force: true })
   }
 
-  private start(name: string, key: string): void {
+  private start(plan: ShardPlan): ShardProcess {
+    const { name, key } = plan
     const at = Number(key) - 1
     const { port, clusterPort, cluster, shardArgs, dir, authority } = this.options
     // The first shards form the cluster, and later ones join it.
@@ -181,7 +208,9 @@ export class Supervisor {
       ...shardArgs,
     ]
     const secrets = { TICKMESH_CLUSTER_KEY: this.clusterKey, TICKMESH_AUTHORITY: authority }
-    this.shards.set(name, new ShardProcess(key, name, args, secrets, this.events(name)))
+    const shard = new ShardProcess(plan, args, secrets, this.events(name))
+    this.shards.set(name, shard)
+    return shard
   }
 
   private events(name: string): ShardProcessEvents {
@@ -195,7 +224,7 @@ export class Supervisor {
         this.put.add(name)
         say(`${name} cannot start: ${problem}`)
         if (!wasThere && this.founders.includes(name)) failed(problem)
-        else say(`To try again: start ${shard.key}`)
+        else if (!this.rolling) say(`To try again: start ${shard.key}`)
       },
       said: (line) => say(`${name}: ${line}`),
     }
@@ -211,7 +240,7 @@ export class Supervisor {
     if (shardId !== undefined) for (const other of this.shards.values()) other.tell({ t: 'ended', life: shardId })
     if (this.put.has(shard.name)) return
     setTimeout(() => {
-      if (!this.stopping && this.shards.get(shard.name) === shard) this.start(shard.name, shard.key)
+      if (!this.stopping && this.shards.get(shard.name) === shard) this.start(shard)
     }, RESTART_MS)
   }
 }

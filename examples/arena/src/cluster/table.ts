@@ -139,6 +139,7 @@ function summary(rows: readonly ShardRow[]): string[] {
     'player',
   )}`
   const lines = [`${counted(heard.length, 'shard')}, ${agreed}, ${counts}; ${lossesOf(survives)}`]
+  lines.push(...versionLines(heard.find(({ state }) => state === 'running')?.report))
   const hasAuthority = heard.some(({ report }) => report.cluster.views.authority !== undefined)
   if (views.size === 0 && !hasAuthority && heard.length < rows.length)
     lines.push('A majority of the first shards must run to form the cluster. Start more of them.')
@@ -149,6 +150,14 @@ function summary(rows: readonly ShardRow[]): string[] {
       'No majority of the shards is running, so rooms are paused. Start the dead shards, or let the frozen ones continue.',
     )
   return lines
+}
+
+/** Each shard knows the versions of all. */
+function versionLines(report: ShardReport | undefined): string[] {
+  return (report?.cluster.versions ?? []).map(
+    ({ name, shards, players, isOutdated }) =>
+      `version ${name}${isOutdated ? ' (outdated)' : ''}: ${counted(players, 'player')} on ${[...shards].sort().join(', ')}`,
+  )
 }
 
 function lossesOf(survives: number): string {
