@@ -110,7 +110,9 @@ function show(result: Awaited<ReturnType<typeof measureReleases>>): void {
   const columns: readonly Figures[] = [result.before, ...result.releases, result]
   const row = (name: string, key: keyof Figures, goal?: number) => [
     name,
-    ...columns.map((figures) => (goal === undefined || figures[key] <= goal ? `${figures[key]}` : judged(figures[key], goal))),
+    ...columns.map((figures) =>
+      goal === undefined || figures[key] <= goal ? `${figures[key]}` : judged(figures[key], goal),
+    ),
   ]
   heading(`${result.players} players on ${result.shards} shards; a page loads in ${result.loadMs} ms`)
   table([

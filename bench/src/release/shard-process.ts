@@ -15,7 +15,8 @@ const { version, port, matchMs, drainMs, cluster } = JSON.parse(process.argv[2] 
 let isOutdated = false
 
 function report(report: ShardReport): void {
-  if (process.connected) process.send?.(report)
+  // The callback takes the error if the bench has just ended.
+  if (process.connected) process.send?.(report, () => {})
 }
 
 const rules: Rules<ReleaseShape> = {

@@ -34,4 +34,6 @@ export type ShardMessage = ShardReport | ShardFailure
  * `ended`: the process of the shard with the id `life` has ended, so the other shards can take over its matches at
  * once.
  */
-export type SupervisorMessage = { readonly t: 'drain'; readonly timeoutMs: number } | { readonly t: 'ended'; readonly life: string }
+export type SupervisorMessage =
+  | { readonly t: 'drain'; readonly timeoutMs: number }
+  | { readonly t: 'ended'; readonly life: string }

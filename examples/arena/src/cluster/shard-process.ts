@@ -48,7 +48,12 @@ export class ShardProcess implements ShardPlan {
    * `args` are the flags of `npm run shard`. `secrets`, such as the cluster's key, are passed in the environment,
    * because other users can see a process's arguments.
    */
-  constructor({ name, key, program }: ShardPlan, args: readonly string[], secrets: Variables, events: ShardProcessEvents) {
+  constructor(
+    { name, key, program }: ShardPlan,
+    args: readonly string[],
+    secrets: Variables,
+    events: ShardProcessEvents,
+  ) {
     this.key = key
     this.name = name
     this.program = program
