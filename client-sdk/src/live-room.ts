@@ -296,7 +296,7 @@ export class LiveRoom implements SessionRoom {
     const { kind, epochMs: tickZeroMs } = notice
     const { timeline } = this.client
     if (notice.newVersion) this.outdated = true
-    if (kind === 'paused') timeline.pause(nowMs)
+    if (kind === 'paused') this.client.pause(nowMs)
     if (tickZeroMs !== undefined) timeline.shift(tickZeroMs, nowMs)
     if (kind === 'resumed') timeline.goOn()
     if (notice.counted !== true || this.#messages.count()) this.#notices.receive(notice)

@@ -49,6 +49,7 @@ export function figuresOf({ turns: all, parties: allParties, seen }: Records, fr
     inputs: sum(turns.map(({ taps }) => taps)),
     inputsLost: sum(missing.map((count) => Math.max(0, count))),
     inputsTwice: sum(missing.map((count) => Math.max(0, -count))),
+    inputsWhilePaused: sum(turns.map(({ pausedTaps }) => pausedTaps)),
     reloads: sum(turns.map(({ reloads }) => reloads)),
     seatsKept: sum(turns.map(({ returns }) => returns)),
     seatsLost: failed('seat-lost').length,

@@ -125,6 +125,7 @@ function show(result: Awaited<ReturnType<typeof measureReleases>>): void {
     row('inputs', 'inputs'),
     row('  lost', 'inputsLost', 0),
     row('  applied twice', 'inputsTwice', 0),
+    row('  not taken: paused for a reload', 'inputsWhilePaused'),
     row('reloads', 'reloads'),
     row('  back into the seat', 'seatsKept'),
     row('  seats lost', 'seatsLost', 0),

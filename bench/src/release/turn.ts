@@ -17,6 +17,8 @@ export interface TurnRecord {
   room: string
   player: string
   taps: number
+  /** Presses that fell into a pause before the reload. They are not made, because the page would drop them. */
+  pausedTaps: number
   waitedMs: number
   reloads: number
   /** How often the player was back in its seat after a reload. */
@@ -35,9 +37,11 @@ export class Turn {
   #age: number | undefined
   #tickSeenMs: number
   #tapMs = 0
+  /** The server has said that the match stands still. The page then shows no effect of a press, and drops it. */
+  #isPaused = false
 
   constructor(tab: Tab, random: SeededRandom, askedMs: number, stayMs: number) {
-    this.record = { endedMs: 0, room: '', player: '', taps: 0, waitedMs: 0, reloads: 0, returns: 0 }
+    this.record = { endedMs: 0, room: '', player: '', taps: 0, pausedTaps: 0, waitedMs: 0, reloads: 0, returns: 0 }
     this.#tab = tab
     this.#random = random
     this.#leaveMs = performance.now() + stayMs
@@ -52,6 +56,7 @@ export class Turn {
         const kept = placeBeforeReload(open.page.host)
         if (kept === undefined && record.room !== '') throw new Error('the reloaded page does not know its room.')
         const place = kept ?? (await findPlace(open))
+        this.#isPaused = false
         let room: Room<ReleaseShape> | undefined
         room = await open.page.join(place, { sample: () => this.#sample(room) })
         if (this.#takeSeat(room)) await this.#stay(room, open)
@@ -86,6 +91,9 @@ export class Turn {
       this.#look(room)
       if (performance.now() > this.#leaveMs + LAST_TAP_MS && room.open) void room.leave()
     }, LOOK_MS)
+    room.onNotice(({ kind }) => {
+      if (kind === 'paused' || kind === 'resumed') this.#isPaused = kind === 'paused'
+    })
     this.#look(room)
     const { code, message } = await new Promise<Pick<NetError, 'code' | 'message'>>((resolve) => room.onClose(resolve))
     clearInterval(looking)
@@ -110,7 +118,8 @@ export class Turn {
     const move = { x: Math.sign(Math.sin(nowMs / 700 + this.#seat)), y: 0 }
     if (room === undefined || room.attributes.isOver || nowMs > this.#leaveMs || nowMs < this.#tapMs) return { move }
     this.#tapMs = nowMs + (this.#random.next() * 2_000) / TAPS_PER_SECOND
-    this.record.taps++
-    return { move, tap: 1 }
+    if (this.#isPaused) this.record.pausedTaps++
+    else this.record.taps++
+    return { move, tap: this.#isPaused ? 0 : 1 }
   }
 }

@@ -255,6 +255,12 @@ export class RoomClient {
     return Math.max(nowMs + 1, Math.min(nowMs + waitMs, sender.repeatMs))
   }
 
+  /** Stops play. Presses that wait get their tick first, because the screen has shown them already. */
+  pause(nowMs: number): void {
+    if (this.latch.pressStamp() && this.inStep(nowMs) && !this.prediction.blocked) this.#runTick(nowMs)
+    this.timeline.pause(nowMs)
+  }
+
   /** False while play stands still, because the server is paused or silent. No inputs are made then. */
   inStep(nowMs: number): boolean {
     if (this.timeline.stands) return false

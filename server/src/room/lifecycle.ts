@@ -58,6 +58,11 @@ const RUN_MS = 1
 /** While the room's ticks are late, look again after this many ms for a good moment to stop it. */
 const LATE_MS = 2
 
+/** Before an upgrade, the room waits for inputs for the longest round trip up to this limit, and for pages that are busy. */
+const MAX_TRIP_MS = 400
+const SLOW_PAGE_MS = 100
+
+const UPGRADING = 'The match is paused, because it moves on to a new version.'
 const USUAL = 'This is normal after a move or a takeover'
 const MOVING: CloseReason = { code: 'NOT_READY', message: 'the room is moving to another server. Try again.' }
 const RENEWED: CloseReason = {
@@ -71,6 +76,8 @@ export class Lifecycle {
   private preparation: Preparation | undefined
   /** True until the first tick of a room that another shard ran before. `onRestore` runs then. */
   private isRestored = false
+  /** Set while pages are paused for an upgrade: when their last inputs should have arrived. */
+  private lastInputsMs: number | undefined
 
   constructor(parts: LifecycleParts, options: RoomOptions) {
     this.parts = parts
@@ -164,11 +171,17 @@ export class Lifecycle {
   }
 
   /**
-   * Prepares an upgrade. Reloaded pages cannot send their inputs again, so the room takes no more of them, and uses up
-   * those that it has. Returns `nowMs` when that is done, or else when to call this again.
+   * Prepares an upgrade. Reloaded pages cannot send their inputs again, so the room pauses the pages, waits for the inputs
+   * that are under way, and uses them up. Returns `nowMs` when that is done, or else when to call this again.
    */
   closeInputs(nowMs: number): number {
-    const { match, time, seats, arrived } = this.parts
+    const { match, time, seats, arrived, news } = this.parts
+    if (this.lastInputsMs === undefined) {
+      news.notify({ t: 'notice', kind: 'paused', message: UPGRADING })
+      const tripMs = Math.max(0, ...seats.players.map(({ input }) => input.timing.rttMs))
+      this.lastInputsMs = nowMs + Math.min(MAX_TRIP_MS, tripMs) + SLOW_PAGE_MS
+    }
+    if (nowMs < this.lastInputsMs) return this.lastInputsMs
     arrived.read()
     time.areInputsClosed = true
     const isOpen = ({ input: { buffer }, messages }: ServerPlayer) =>
@@ -178,6 +191,8 @@ export class Lifecycle {
 
   /** Takes inputs again, because the upgrade was called off. */
   openInputs(): void {
+    if (this.lastInputsMs !== undefined) this.parts.news.notify({ t: 'notice', kind: 'resumed' })
+    this.lastInputsMs = undefined
     this.parts.time.areInputsClosed = false
   }
 

@@ -122,6 +122,23 @@ it('every press that the old version has confirmed counts once, although it was 
   expect(shots).toBe(pressed.filter((tick) => tick <= confirmed).length)
 })
 
+it('pages are paused before an upgrade, and the presses that they had made by then all count', () => {
+  const { old, players, owners, drain } = playing(version('new', {}, { upgrade: true }))
+  const [player] = players
+  const isPaused = () => player.of('notice').some(({ kind }) => kind === 'paused')
+  let pressed = 0
+  drain()
+  // Three inputs are under way when the notice arrives.
+  for (let underWay = 3; underWay > 0 && pressed < 300; pressed++) {
+    if (isPaused()) underWay--
+    player.input(old.server.nextTick(player) + 2, [0], [1])
+    old.server.run(1000 / 60)
+  }
+  old.server.run(1_500)
+  expect(player.closed?.code).toBe('SCHEMA_MISMATCH')
+  expect(countersOf(owners()[0])[0]?.shots).toBe(pressed)
+})
+
 it('players who do not reload are away after a few seconds, and the match goes on without them', () => {
   const calls: string[] = []
   const { rig, owners, drain } = playing(version('new', {}, { upgrade: true }, calls))
