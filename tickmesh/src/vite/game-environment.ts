@@ -19,7 +19,7 @@ export const GAME_ENVIRONMENT = 'game'
 
 /** Node loads these itself, so that the game and the server share one copy of each. */
 const FRAMEWORK = ['tickmesh', '@tickmesh/client', '@tickmesh/server', '@tickmesh/shared']
-const IN_FRAMEWORK = /^(tickmesh|@tickmesh\/\w+)(\/|$)/
+export const IN_FRAMEWORK = /^(tickmesh|@tickmesh\/\w+)(\/|$)/
 
 /** The options of both environments: the game's and the page's. `input` is the game's file, if it will be built. */
 export function environments(input: string | undefined): Record<string, EnvironmentOptions> {

@@ -6,6 +6,7 @@ import type { Log } from '@tickmesh/server/authors'
 import { type DevEnvironment, normalizePath, type Plugin, type ViteDevServer } from 'vite'
 import { findGameFile, GAME_FILES, type GameModule } from '../project/game-module.ts'
 import { serveGame } from '../project/serve-game.ts'
+import { buildName } from './build-name.ts'
 import { explainError } from './explain-error.ts'
 import { passConnections, type ServedGame } from './game-connections.ts'
 import { environments, GAME_ENVIRONMENT, gameEnvironmentOf, importGame } from './game-environment.ts'
@@ -50,6 +51,7 @@ export function tickmesh({ shrink = true }: PluginOptions = {}): Plugin {
         environments: environments(command === 'build' ? findGameFile(config.root ?? process.cwd()) : undefined),
       }
     },
+    applyToEnvironment: ({ config }) => !isFirst || config.command !== 'build' || [plugin, buildName(config)],
     configureServer(vite) {
       // Without an HTTP server, as in Vitest, there are no players.
       if (!isFirst || vite.httpServer === null) return

@@ -22,7 +22,7 @@ onOpen onPast onReady onRestored onSample onServer onServerTime onSimulated onSn
 onWelcome onWithdrawn opens ordinal original overflows overflowsOf overrun ownMoved ownerChanged ownerFields
 ownerMoved owners pass past patch plain plan playUntil playback playerListeners predictedCount prediction predicts
 prefersWebRtc pressOffsets pressStamp pressStamps pressTotals provisionalFrames publicSeed purpose quantile readHead
-receive received records refusal removed repeatIfDue repeatMs repeatTest repeatTicks resets residual rest resumable
+receive received records refusal repeatIfDue repeatMs repeatTest repeatTicks resets residual rest resumable
 reuseRow reusedRows rowOf rowOffset rowWatcher run runTicks safetyMs saved seatBase seatBits seatChanged seatRows
 seats secretDraws sendOffsetMs sendOne sendRest sendText sendTick sent sentAt sentInputs sentMs serverHas serverNow
 session setLevels setNeutral setStamp settle settledCount sharedModels shortRooms side signedVarint skipTo skipToEnd
