@@ -8,7 +8,7 @@ import {
   VirtualScheduler,
 } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { type Lobby, type LobbyOptions, lobbyOver } from '../src/index.ts'
+import { autoReload, type Lobby, type LobbyOptions, lobbyOver } from '../src/index.ts'
 import { pond } from './pond-game.ts'
 import { TestHost } from './pond-lab.ts'
 
@@ -412,6 +412,42 @@ describe('a visitor whose page is reloaded', () => {
     hide()
     await shards.enter()
     expect(shards.of('lobby').at(-1)?.resume).toBe('secret')
+  })
+
+  it('is still the same visitor if the lobby has refused the page for its version before the reload', async () => {
+    const { shards, hide } = await reloaded()
+    let reloads = 0
+    const visit = await autoReload({ host: shards.host, reload: () => reloads++ }).lobby(shards.enter())
+    shards.say({ t: 'lobby-welcome', you: 'me-1', resume: 'secret' })
+    shards.refusal = { t: 'refused', code: 'SCHEMA_MISMATCH', message: 'another version.' }
+    await shards.run(40)
+    shards.links.at(-1)?.close({ code: 'SERVER_STOPPING', message: '' })
+    await shards.run(1_000)
+    expect([visit.connected, reloads]).toEqual([false, 1])
+    hide()
+    shards.refusal = undefined
+    await shards.enter()
+    expect(shards.of('lobby').at(-1)?.resume).toBe('secret')
+  })
+
+  it('reloads when the lobby says that it is outdated, but not while it joins a room', async () => {
+    const { shards } = await reloaded()
+    let reloads = 0
+    const watching = autoReload({ host: shards.host, reload: () => reloads++ })
+    await watching.lobby(shards.enter())
+    let refuse = (_error: NetError) => {}
+    const joining = watching.room(
+      new Promise<never>((_resolve, reject) => {
+        refuse = reject
+      }),
+    )
+    shards.say({ t: 'version', outdated: true })
+    await shards.run(100)
+    expect([watching.state, reloads]).toEqual(['waiting', 0])
+    refuse(new NetError('ROOM_FULL', 'the room is full.', ''))
+    expect(await codeOf(joining)).toBe('ROOM_FULL')
+    await shards.run(100)
+    expect(reloads).toBe(1)
   })
 
   it('is still the same visitor after a call whose signal was aborted before', async () => {

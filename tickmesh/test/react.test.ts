@@ -360,6 +360,7 @@ class FakeLobby implements Pick<Lobby, 'rooms' | 'counts' | 'present' | 'party' 
   present: Lobby['present'] = []
   party: Lobby['party']
   connected = true
+  outdated = false
   isOpen = true
   readonly filters: unknown[] = []
   readonly chat = new Map<string, readonly LobbyLine[]>()
@@ -374,6 +375,7 @@ class FakeLobby implements Pick<Lobby, 'rooms' | 'counts' | 'present' | 'party' 
   readonly onPresent = this.#on
   readonly onParty = this.#on
   readonly onConnection = this.#on
+  readonly onOutdated = this.#on
   readonly onClose = () => () => {}
 
   /** Like a real lobby, returns another empty list at the first call. */
@@ -435,12 +437,14 @@ describe('useLobby and useChat', () => {
       visit.counts = { rooms: 1, players: 1 }
       visit.chat.set('all', [line])
       visit.connected = false
+      visit.outdated = true
     })
     await soon(() => hall.now).toMatchObject({
       state: 'reconnecting',
       rooms: [room],
       counts: { rooms: 1, players: 1 },
       lines: [line],
+      isOutdated: true,
     })
     hall.render({ mode: 'team' })
     await soon(() => visit.filters.at(-1)).toEqual({ attributes: { mode: 'team' } })

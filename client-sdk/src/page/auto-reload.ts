@@ -6,7 +6,7 @@ import type { ClientHost } from '../play/client-host.ts'
 import { realHost } from '../real-host.ts'
 import type { Room, Unsubscribe } from '../room.ts'
 import { isOtherVersion } from '../session/other-version.ts'
-import { countReload, forgetReloads, keepPlace, vainReloads } from './reload-memory.ts'
+import { canCountReloads, countReload, forgetReloads, keepPlace, vainReloads } from './reload-memory.ts'
 
 /** What `autoReload` uses of a room of any game. */
 export type ReloadedRoom = Pick<Room<Shape>, 'id' | 'url' | 'outdated' | 'onAttributes' | 'onClose' | 'leave'>
@@ -204,9 +204,12 @@ class Reloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
     const waitMs = WAITS_MS[vainReloads(host.page)]
     if (this.#when === 'asked' || waitMs === undefined) return this.#enter('asking')
     if (!this.#isGoodMoment()) return this.#enter('waiting')
-    if (!countReload(host.page)) return this.#enter('asking')
+    if (!canCountReloads(host.page)) return this.#enter('asking')
     // Always by a timer: a page that the player is just leaving ends its rooms, too, and must not reload then.
-    this.#cancelReload = host.at(host.now() + waitMs, this.reload)
+    this.#cancelReload = host.at(host.now() + waitMs, () => {
+      countReload(host.page)
+      this.reload()
+    })
     this.#enter('reloading')
   }
 

@@ -15,11 +15,14 @@ export function vainReloads(page: ClientPage | undefined): number {
   return Number(recall(page, RELOADS_KEY)) || 0
 }
 
-/** Returns false if the page has no storage. It then cannot notice a loop. */
-export function countReload(page: ClientPage | undefined): boolean {
-  const count = vainReloads(page) + 1
-  remember(page, RELOADS_KEY, `${count}`, RELOADS_MS)
-  return vainReloads(page) === count
+/** False if the page has no storage. It then cannot notice a loop. */
+export function canCountReloads(page: ClientPage | undefined): boolean {
+  remember(page, RELOADS_KEY, `${vainReloads(page)}`, RELOADS_MS)
+  return recall(page, RELOADS_KEY) !== undefined
+}
+
+export function countReload(page: ClientPage | undefined): void {
+  remember(page, RELOADS_KEY, `${vainReloads(page) + 1}`, RELOADS_MS)
 }
 
 export function forgetReloads(page: ClientPage | undefined): void {

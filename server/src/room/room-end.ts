@@ -33,6 +33,8 @@ const NOBODY_LEFT: CloseReason = {
 export class RoomEnd {
   /** Why the room ends. Setting this ends it after the tick that is running, or between two ticks after the next one. */
   reason: CloseReason | undefined
+  /** True if the room runs an outdated version. It then ends as soon as it is empty, so that new pages can use its id. */
+  isOutdated = false
   private readonly options: RoomOptions
   /** The last tick of the match. -1: the room does not end. */
   private lastTick = -1
@@ -76,7 +78,8 @@ export class RoomEnd {
     if (this.emptyTicks > 0 && emptyMs >= (hasPlayed ? DOZE_AFTER_MS : 0) && !isWatched)
       handle.doze(Math.max(1, Math.floor((DOZE_MS * handle.rate) / 1000)))
     const maxMs = this.isAwaited ? AWAITED_MS : hasPlayed ? idleMs : Math.min(idleMs, UNPLAYED_MS)
-    if (emptyMs > maxMs && free.taken === 0) this.reason = NOBODY_LEFT
+    if (emptyMs > (this.isOutdated && hasPlayed && !this.isAwaited ? 0 : maxMs) && free.taken === 0)
+      this.reason = NOBODY_LEFT
   }
 
   private remainsAwaited(players: Seats['players']): boolean {

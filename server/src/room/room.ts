@@ -231,6 +231,7 @@ export class ServerRoom implements TickedRoom {
     const { news } = this
     if (news.stopsInMs !== undefined) this.hooks.onDrain(news.stopsInMs, news.newVersion !== undefined)
     news.stopsInMs = undefined
+    this.end.isOutdated = news.newVersion !== undefined
   }
 
   /** Continues another shard's match. Then call `waitForPlayers` or `goOn` of the lifecycle. Throws MALFORMED. */

@@ -1,6 +1,6 @@
 /** `tickmesh/react`: hooks for games whose page is made with React. */
 export { useControls } from './use-controls.ts'
-export { type JoinedLobby, type LobbyTarget, useChat, useLobby } from './use-lobby.ts'
+export { type JoinedLobby, type LobbyTarget, type UseLobbyOptions, useChat, useLobby } from './use-lobby.ts'
 export {
   type JoinedRoom,
   type JoinTarget,

@@ -1,5 +1,5 @@
 /** Hooks for the lobby: rooms, people, the party and chat. */
-import { type Lobby, type LobbyOptions, lobby } from '@tickmesh/client'
+import { autoReload, type Lobby, type LobbyOptions, lobby } from '@tickmesh/client'
 import type { Game, LobbyLine, LobbyParty, LobbyPerson, LobbyRoom, NetError, Shape } from '@tickmesh/shared/authors'
 import { useEffect } from 'react'
 import { useConnection } from './use-connection.ts'
@@ -8,6 +8,14 @@ import { useFollowed } from './use-followed.ts'
 /** The URLs of one server or several, or a function that connects. */
 export type LobbyTarget = string | readonly string[] | ((options: LobbyOptions) => Promise<Lobby>)
 
+export interface UseLobbyOptions extends LobbyOptions {
+  /**
+   * `'now'` reloads the page as soon as there is a new version, and the player stays in the party. Change it to `'asked'`,
+   * the default, while the page also plays in a room.
+   */
+  readonly reloadWhen?: 'now' | 'asked'
+}
+
 export interface JoinedLobby {
   readonly state: 'joining' | 'open' | 'reconnecting' | 'closed'
   /** Undefined while `state` is `'joining'` or `'closed'`. */
@@ -15,6 +23,8 @@ export interface JoinedLobby {
   readonly error: NetError | undefined
   /** True if the server is stopping or full. `error` says why, and the page keeps trying for 15 s (`options.timeoutMs`). */
   readonly isRetrying: boolean
+  /** True if there is a new version of the game. Offer the player to reload the page, or set `reloadWhen`. */
+  readonly isOutdated: boolean
   /** Rooms that match the filter, those with the most players first. */
   readonly rooms: readonly LobbyRoom[]
   /** Totals of all rooms, whatever the filter. */
@@ -36,7 +46,11 @@ export interface JoinedLobby {
  *       return rooms.map(({ id, players }) => <button key={id} onClick={() => enter(id)}>{id}: {players}</button>)
  *     }
  */
-export function useLobby<S extends Shape>(game: Game<S>, target: LobbyTarget, options: LobbyOptions = {}): JoinedLobby {
+export function useLobby<S extends Shape>(
+  game: Game<S>,
+  target: LobbyTarget,
+  options: UseLobbyOptions = {},
+): JoinedLobby {
   const key = JSON.stringify([typeof target === 'function' ? 'function' : target, options.name, game.schemaHash])
   const [now, joinAgain] = useConnection(key, {
     open(signal, onRetry) {
@@ -56,7 +70,17 @@ export function useLobby<S extends Shape>(game: Game<S>, target: LobbyTarget, op
   const filter = JSON.stringify(options.filter ?? {})
   useEffect(() => opened?.setFilter(JSON.parse(filter)), [opened, filter])
   const isConnected = useFollowed(opened, onConnection, readConnected)
+  const isOutdated = useFollowed(opened, onOutdated, readOutdated) || error?.code === 'SCHEMA_MISMATCH'
+  const { reloadWhen } = options
+  useEffect(() => {
+    if (reloadWhen !== 'now') return
+    const reloads = autoReload({ reloadWhen })
+    if (opened !== undefined) void reloads.lobby(opened)
+    if (error !== undefined) reloads.refused(error)
+    return () => reloads.stop()
+  }, [reloadWhen, opened, error])
   return {
+    isOutdated,
     state: state === 'returning' || (state === 'open' && !isConnected) ? 'reconnecting' : state,
     lobby: opened,
     error,
@@ -87,11 +111,13 @@ const NO_LINES: readonly LobbyLine[] = []
 const NO_COUNTS: Lobby['counts'] = { rooms: 0, players: 0 }
 
 const onConnection = (from: Lobby, changed: () => void) => from.onConnection(changed)
+const onOutdated = (from: Lobby, changed: () => void) => from.onOutdated(changed)
 const onRooms = (from: Lobby, changed: () => void) => from.onRooms(changed)
 const onPresent = (from: Lobby, changed: () => void) => from.onPresent(changed)
 const onParty = (from: Lobby, changed: () => void) => from.onParty(changed)
 const onChat = (from: Lobby, changed: () => void) => from.onChat(changed)
 const readConnected = (from: Lobby | undefined) => from?.connected ?? true
+const readOutdated = (from: Lobby | undefined) => from?.outdated ?? false
 const readRooms = (from: Lobby | undefined) => from?.rooms ?? NO_ROOMS
 const readCounts = (from: Lobby | undefined) => from?.counts ?? NO_COUNTS
 const readPresent = (from: Lobby | undefined) => from?.present ?? NO_PEOPLE

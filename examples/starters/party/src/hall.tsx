@@ -41,7 +41,7 @@ export function Hall({ name, isInvited, onName }: HallProps) {
 }
 
 function Rooms({ name }: { readonly name: string }) {
-  const { rooms, error } = useLobby(game, 'tickmesh', { name })
+  const { rooms, error } = useLobby(game, 'tickmesh', { name, reloadWhen: 'now' })
   return (
     <>
       <a className="button" href={`#${newRoomName()}`}>

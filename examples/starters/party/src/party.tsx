@@ -27,9 +27,9 @@ export function Party({ place, name, onLeave }: PartyProps) {
     sample: () => ({ move: hands.current?.move ?? still }),
   })
   const { room } = joined
-  // Says when the page reconnects, when the room is full, and when there is a new version.
-  useStatusLine(joined)
   const round = useView(room, 'waiting', ({ stage }) => [...stage][0]?.round ?? 'waiting')
+  // Says when the page reconnects and when the room is full. Loads a new version between two games.
+  useStatusLine(joined, { reloadWhen: () => round === 'waiting' })
   const left = useView(room, 0, ({ stage }) => Math.ceil(([...stage][0]?.left ?? 0) / game.tickRate))
   const isPlaying = round === 'coins' || round === 'bomb' || round === 'ice'
 
