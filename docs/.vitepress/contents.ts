@@ -98,6 +98,7 @@ export const parts: readonly Part[] = [
       page('guide/spectators.md', 'Spectators', 'let people watch, some seconds late'),
       page('guide/replays.md', 'Replays', 'record matches, look at them again, find out what happened'),
       page('guide/deploying.md', 'Deploying', 'on one machine, behind a proxy, on three machines'),
+      page('guide/upgrading.md', 'Upgrading matches', 'running matches move on to a new version of the game'),
     ],
   },
   {

@@ -15,6 +15,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   doctor: () => import('./doctor.ts'),
   check: () => import('./check.ts'),
   synctest: () => import('./synctest.ts'),
+  diff: () => import('./diff.ts'),
 }
 
 /** These commands answer `--help` themselves. */
@@ -26,6 +27,7 @@ const HELP = `Tickmesh makes multiplayer browser games.
   tickmesh dev [--port 5173] [--host ip]    plays the game of this folder, and reloads it on changes
   tickmesh check [--json] [--seconds 15]    finds mistakes in the game's definition and rules
   tickmesh synctest                         tests that the game computes the same in pages and on the server
+  tickmesh diff OLD [--recordings folder]   says what a release means for players; OLD is a folder or a git revision
   tickmesh build                            builds the page and the server into dist
   tickmesh start [flags]                    serves what was built; "tickmesh start --help" lists all flags
   tickmesh doctor [--json] [flags]          says what will not work for players, with the flags of start

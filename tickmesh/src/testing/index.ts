@@ -6,3 +6,4 @@ export { type SyncTestOptions, type SyncTestResult, syncTest } from './sync-test
 export type { TestBot } from './test-bot.ts'
 export { type TestMatch, type TestMatchOptions, type TestNetwork, testMatch } from './test-match.ts'
 export type { HeldInputs, TestPlayer, TestPlayerOptions } from './test-player.ts'
+export { testUpgrade, type UpgradeFailure, type UpgradeTestOptions, type UpgradeTestResult } from './test-upgrade.ts'

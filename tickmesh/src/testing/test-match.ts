@@ -35,6 +35,8 @@ export interface TestMatchOptions<S extends Shape> {
   /** The network of players that join without one of their own. */
   readonly network?: TestNetwork
   readonly bots?: Bots<S>
+  /** Records the match, for `recording()`. */
+  readonly record?: boolean
   /** Options of the server that matter to a match, as `serve` has them. You can pass all that your game uses. */
   readonly server?: Pick<ServeOptions, 'authenticate' | 'graceMs' | 'maxRewindMs' | 'roomIdleMs' | 'limits'>
 }
@@ -69,19 +71,27 @@ export class TestMatch<S extends Shape> implements Play {
   readonly #lab: Lab<S>
   readonly #network: TestNetwork
   readonly #errors = new GameErrors()
+  /** The parts of the recording so far. Undefined if the match is not recorded. */
+  readonly #recorded: Uint8Array[] | undefined
   readonly #botFill: number
   readonly #bots: WatchedKeeper<S> | undefined
 
   /** @internal */
-  constructor(game: Game<S>, rules: Rules<S>, { seed = 1, network = {}, bots, server = {} }: TestMatchOptions<S>) {
+  constructor(game: Game<S>, rules: Rules<S>, options: TestMatchOptions<S>) {
+    const { seed = 1, network = {}, bots, server = {}, record = false } = options
     const { authenticate, graceMs, maxRewindMs, roomIdleMs, limits } = server
     this.#game = game
     this.#network = network
+    const recorded: Uint8Array[] = []
+    const sink = { write: (bytes: Uint8Array) => void recorded.push(bytes), end: () => {} }
+    this.#recorded = record ? recorded : undefined
     this.#lab = new Lab({
       game,
       rules,
       seed,
       log: this.#errors.log,
+      // If the room ends and begins anew, only its first match is recorded.
+      ...(record && { record: () => (recorded.length === 0 ? { sink, startedAt: '' } : undefined) }),
       ...(authenticate === undefined ? {} : { authenticate }),
       ...(graceMs === undefined ? {} : { graceMs }),
       ...(maxRewindMs === undefined ? {} : { maxRewindMs }),
@@ -180,6 +190,19 @@ export class TestMatch<S extends Shape> implements Play {
   /** All entities of a type as the server has them. What a player's screen shows is `player.state(...)`. */
   state<Name extends EntityName<S>>(type: Name): EntityState<S, Name>[] {
     return entityStates(this.#game, this.room.world, type, 'server')
+  }
+
+  /** Ends the match, and returns the bytes of its recording, as `testUpgrade` and `openJournal` read them. */
+  recording(): Uint8Array {
+    if (this.#recorded === undefined) throw new Error('the match was not recorded. Pass `record: true` to testMatch.')
+    this.#lab.host.close()
+    const bytes = new Uint8Array(this.#recorded.reduce((sum, { length }) => sum + length, 0))
+    let at = 0
+    for (const part of this.#recorded) {
+      bytes.set(part, at)
+      at += part.length
+    }
+    return bytes
   }
 
   /** @internal */

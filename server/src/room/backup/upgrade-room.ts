@@ -71,7 +71,7 @@ export function upgradeReplica(
     functions: upgrade === true ? {} : upgrade,
     checkAttributes: (attributes, owner) => new AttributeSet({}, owner).merge(attributes),
   })
-  const { definition: _, ...head } = old.head
+  const { definition: _definition, buildName: _buildName, ...head } = old.head
   const about = packHead({ ...head, schema: game.schemaHash, worldInts: game.worldInts, historyTicks: 1 })
   const session = packNotes(notesOf(old.ledger, readsOldMessages(from, describeGame(game))))
   const replica = new RoomReplica(game, { tick: old.match.tick, about, journal, session }, NO_CLOCK)

@@ -1,0 +1,110 @@
+/** `tickmesh diff OLD`: says what has changed since an old version of the game, and what a release means for players. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { styleText } from 'node:util'
+import type { GameChange } from '@tickmesh/shared/internal'
+import { type Comparison, compareVersions, type Outlook } from '../check/compare-versions.ts'
+import type { GameModule } from '../project/game-module.ts'
+import { loadVersion } from '../project/load-version.ts'
+import { ProjectError } from '../project/project-error.ts'
+import { testUpgrade, type UpgradeFailure } from '../testing/test-upgrade.ts'
+import { readArguments } from './command-line.ts'
+
+interface Trial {
+  readonly tried: number
+  readonly failed: number
+  readonly failures: readonly (Omit<UpgradeFailure, 'recording'> & { readonly file: string })[]
+}
+
+const OUTLOOKS: Readonly<Record<Outlook['matches'], string>> = {
+  'go-on': 'it is the same version. Matches go on, and players notice nothing.',
+  end: 'running matches end on their version, and players reload afterwards.',
+  'move-on': 'running matches move on. Players reload, and are back in their seats.',
+  'some-move-on': 'running matches move on if they fit. The others end on their version.',
+}
+
+export async function run(args: readonly string[]): Promise<number> {
+  const { values, names } = readArguments(args, { json: { type: 'boolean' }, recordings: { type: 'string' } }, 1)
+  const [source] = names
+  if (source === undefined)
+    throw new ProjectError(
+      'Name the old version: its folder, its dist folder, or a git revision. For example: tickmesh diff HEAD',
+    )
+  const files = typeof values.recordings === 'string' ? recordingsIn(values.recordings) : undefined
+  const scratch = mkdtempSync(join(process.cwd(), '.tickmesh-diff-'))
+  try {
+    const next = await loadVersion('.', join(scratch, 'new'))
+    const old = await loadVersion(source, join(scratch, 'old'))
+    const comparison = compareVersions(old, next)
+    const recordings = files && (await tryRecordings(old, next, files))
+    const ok = comparison.release.obstacles.length === 0 && (recordings?.failures.length ?? 0) === 0
+    const builds = { old: old.game.build ?? '', new: next.game.build ?? '' }
+    if (values.json === true) console.log(JSON.stringify({ ok, builds, ...comparison, recordings }))
+    else console.log([...textOf(comparison, builds), ...(recordings ? trialText(recordings) : [])].join('\n'))
+    return ok ? 0 : 1
+  } finally {
+    rmSync(scratch, { recursive: true, force: true })
+  }
+}
+
+function recordingsIn(path: string): string[] {
+  const found = statSync(path, { throwIfNoEntry: false })
+  if (found?.isFile() === true) return [path]
+  const files = found === undefined ? [] : readdirSync(path).filter((name) => name.endsWith('.tickmesh'))
+  if (files.length > 0) return files.sort().map((name) => join(path, name))
+  throw new ProjectError(
+    `--recordings is "${path}", but that is neither a recording nor a folder with .tickmesh files.`,
+  )
+}
+
+/** Reads one file at a time, because recordings can be large. */
+async function tryRecordings(old: GameModule, { game, rules }: GameModule, files: readonly string[]): Promise<Trial> {
+  const trial = { tried: 0, failed: 0, failures: [] as Trial['failures'][number][] }
+  for (const file of files) {
+    const result = await testUpgrade(game, rules, { from: old.game, recordings: [readFileSync(file)] })
+    trial.tried += result.tried
+    trial.failed += result.failed
+    for (const { tick, during, message } of result.failures) trial.failures.push({ file, tick, during, message })
+  }
+  return trial
+}
+
+function textOf({ changes, release, rollback }: Comparison, builds: { old: string; new: string }): string[] {
+  const named = (build: string) => (build === '' ? 'no name' : build)
+  const head = builds.old === builds.new ? named(builds.new) : `${named(builds.old)} → ${named(builds.new)}`
+  const lacksUpgrade = release.matches === 'end' && release.obstacles.length === 0
+  return [
+    `Build: ${head}`,
+    ...(changes.length === 0 ? ['No field, input, message or attribute has changed.'] : changes.map(changeText)),
+    '',
+    ...outlookText('Release', release),
+    ...(lacksUpgrade ? ['  To let them move on, add `upgrade: true` to the rules.'] : []),
+    ...(release.matches === 'go-on' ? [] : outlookText('Rollback', rollback)),
+  ]
+}
+
+function changeText({ kind, place, detail }: GameChange): string {
+  return `  ${kind.padEnd(8)}${place}${detail === '' ? '' : `: ${detail}`}`
+}
+
+function outlookText(title: string, { matches, obstacles }: Outlook): string[] {
+  return [
+    styleText(obstacles.length === 0 ? 'green' : 'yellow', `${title}: ${OUTLOOKS[matches]}`),
+    ...obstacles.map(obstacleText),
+  ]
+}
+
+function obstacleText({ place, kind, fits, convertedBy }: GameChange): string {
+  if (convertedBy !== undefined)
+    return `  ${place} cannot hold ${fits === 'none' ? 'the' : 'all'} earlier values, and rules.upgrade.${convertedBy} is missing.`
+  if (kind === 'removed') return `  ${place} is missing, so a match that still waits for it stays.`
+  return fits === 'none' ? `  No match can move on to another ${place}.` : `  A match that exceeds ${place} stays.`
+}
+
+function trialText({ tried, failed, failures }: Trial): string[] {
+  const head = `Recordings: ${tried - failed} of ${tried} upgrades worked.`
+  return [
+    styleText(failures.length === 0 ? 'green' : 'red', head),
+    ...failures.map(({ file, tick, during, message }) => `  ${file}, tick ${tick}, ${during}: ${message}`),
+  ]
+}

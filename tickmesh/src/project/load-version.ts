@@ -1,0 +1,67 @@
+/**
+ * Loads a version of a game as `tickmesh build` makes it, so that it has its build name. All is built or copied into a
+ * folder inside the current project, where it finds that project's packages.
+ */
+import { execFileSync } from 'node:child_process'
+import { cpSync, existsSync, statSync } from 'node:fs'
+import { basename, join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { createBuilder, type Plugin } from 'vite'
+import { explainError } from '../vite/explain-error.ts'
+import { GAME_ENVIRONMENT } from '../vite/game-environment.ts'
+import { tickmesh } from '../vite/plugin.ts'
+import { BUILT_GAME, BUILT_SERVER } from './built-files.ts'
+import { findGameFile, type GameModule, gameModule } from './game-module.ts'
+import { ProjectError } from './project-error.ts'
+
+/** `source` is the folder of a project, a `dist` folder, or a git revision. `scratch` is a folder that does not exist yet. */
+export async function loadVersion(source: string, scratch: string): Promise<GameModule> {
+  const server = join(scratch, 'server')
+  const built = join(source, basename(BUILT_SERVER))
+  const isFolder = statSync(source, { throwIfNoEntry: false })?.isDirectory() === true
+  if (existsSync(join(built, BUILT_GAME))) cpSync(built, server, { recursive: true })
+  else await buildServer(isFolder ? resolve(source) : checkOut(source, scratch), server, source)
+  try {
+    return gameModule(await import(pathToFileURL(join(server, BUILT_GAME)).href), source)
+  } catch (error) {
+    throw failure(source, error, scratch)
+  }
+}
+
+async function buildServer(root: string, outDir: string, source: string): Promise<void> {
+  findGameFile(root)
+  const elsewhere: Plugin = {
+    name: 'tickmesh:out-dir',
+    enforce: 'post',
+    config: () => ({ environments: { [GAME_ENVIRONMENT]: { build: { outDir } } } }),
+  }
+  try {
+    const builder = await createBuilder({ root, plugins: [tickmesh(), elsewhere], logLevel: 'silent' })
+    const environment = builder.environments[GAME_ENVIRONMENT]
+    if (environment === undefined) throw new Error(`Vite has no environment "${GAME_ENVIRONMENT}".`)
+    await builder.build(environment)
+  } catch (error) {
+    throw failure(source, error, root)
+  }
+}
+
+function failure(source: string, error: unknown, root: string): ProjectError {
+  const { message, stack } = explainError(error, root)
+  return new ProjectError(`The game of "${source}" cannot be loaded.\n${message}\n${stack}`.trimEnd())
+}
+
+/** Writes the current project's files of a revision, and returns their folder. An index of its own leaves git's untouched. */
+function checkOut(revision: string, scratch: string): string {
+  const env = { ...process.env, GIT_INDEX_FILE: `${scratch}.index` }
+  const git = (...args: string[]) => execFileSync('git', args, { env, encoding: 'utf8', stdio: 'pipe' }).trim()
+  const files = join(scratch, 'files')
+  try {
+    git('read-tree', git('rev-parse', '--verify', '--end-of-options', `${revision}^{tree}`))
+    git('checkout-index', '--all', `--prefix=${files}/`)
+    return join(files, git('rev-parse', '--show-prefix'))
+  } catch {
+    throw new ProjectError(
+      `"${revision}" is neither a folder nor a git revision of this project. Name the old version's folder, its dist folder, or a revision such as HEAD.`,
+    )
+  }
+}

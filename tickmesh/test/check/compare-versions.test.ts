@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest'
+import { compareVersions } from '../../src/check/compare-versions.ts'
+import { defineGame, int } from '../../src/index.ts'
+import type { GameModule } from '../../src/project/game-module.ts'
+
+function version(build: string, rules: object, { most = 100, max = 8, tickRate = 60 } = {}) {
+  const game = defineGame({
+    id: 'g',
+    build,
+    tickRate,
+    input: {},
+    entities: { dot: { max, fields: { hp: int(0, most) } } },
+  })
+  return { game, rules } as unknown as GameModule
+}
+
+const OLD = version('a', { upgrade: true, timers: { round() {} } })
+const KEEPS = { upgrade: true, timers: { round() {} } }
+
+it.each([
+  ['the same build', version('a', {}), 'go-on', []],
+  ['another build without `upgrade`', version('b', {}), 'end', []],
+  ['a wider field', version('b', KEEPS, { most: 200 }), 'move-on', []],
+  ['a narrower field', version('b', KEEPS, { most: 5 }), 'some-move-on', ['entities.dot.hp']],
+  [
+    'a narrower field and its function',
+    version('b', { ...KEEPS, upgrade: { entities: { dot() {} } } }, { most: 5 }),
+    'move-on',
+    [],
+  ],
+  ['fewer entities', version('b', KEEPS, { max: 4 }), 'some-move-on', ['entities.dot.max']],
+  ['a timer less', version('b', { upgrade: true }), 'some-move-on', ['rules.timers.round']],
+  ['another tick rate', version('b', KEEPS, { tickRate: 40 }), 'end', ['tickRate']],
+])('says what happens to matches at a release with %s', (_, next, matches, places) => {
+  const { release } = compareVersions(OLD, next)
+  expect([release.matches, release.obstacles.map(({ place }) => place)]).toEqual([matches, places])
+})
+
+it('the rollback of a wider field lacks a function in the old version', () => {
+  const { rollback } = compareVersions(OLD, version('b', KEEPS, { most: 200 }))
+  expect(rollback).toMatchObject({ matches: 'some-move-on', missing: ['rules.upgrade.entities.dot'] })
+})

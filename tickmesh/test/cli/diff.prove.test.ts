@@ -1,0 +1,59 @@
+/** Runs `tickmesh diff` in a project, as authors do. */
+import { execFileSync } from 'node:child_process'
+import { readdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, it } from 'vitest'
+import { testMatch } from '../../src/testing/index.ts'
+import { game, rules } from './sample-game/src/game.ts'
+import { SampleProject } from './sample-project.ts'
+
+let project: SampleProject
+
+beforeEach(() => {
+  project = new SampleProject()
+})
+afterEach(() => project.remove())
+
+async function diff(...args: string[]) {
+  const running = project.run('diff', ...args)
+  return { code: await running.exited, text: running.text() }
+}
+
+it('compares with a git revision, names the missing function, and leaves nothing behind', async () => {
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@b.example', ...args], {
+      cwd: project.folder,
+    }).toString()
+  git('init', '--quiet')
+  git('add', 'src', 'index.html')
+  git('commit', '--quiet', '--no-gpg-sign', '--message', 'First')
+  project.change('src/game.ts', 'fixed(0, 100, 1 / 256)', 'fixed(0, 50, 1 / 256), y: fixed(0, 1, 1)')
+  project.change('src/game.ts', '  onJoin', '  upgrade: true,\n  onJoin')
+  const before = [git('status', '--short'), readdirSync(project.folder)]
+  const { code, text } = await diff('HEAD')
+  expect(text).toContain('added   entities.dot.y')
+  expect(text).toContain('entities.dot.x cannot hold all earlier values, and rules.upgrade.entities.dot is missing')
+  expect([code, git('status', '--short'), readdirSync(project.folder)]).toEqual([1, ...before])
+}, 120_000)
+
+it('compares with a dist folder, and tries recordings', async () => {
+  expect(await project.run('build').exited).toBe(0)
+  expect(await diff('dist')).toEqual({ code: 0, text: expect.stringContaining('players notice nothing') })
+  const match = testMatch(game, rules, { record: true })
+  await match.join()
+  await match.run(1_000)
+  writeFileSync(join(project.folder, 'one.tickmesh'), match.recording())
+  project.change('src/game.ts', '  onJoin', '  upgrade: true,\n  onJoin')
+  const { code, text } = await diff('dist', '--json', '--recordings', '.')
+  expect([code, JSON.parse(text)]).toMatchObject([
+    0,
+    { ok: true, changes: [], release: { matches: 'move-on' }, rollback: { matches: 'end' }, recordings: { tried: 10 } },
+  ])
+}, 120_000)
+
+it('says what the old version may be if it finds none', async () => {
+  expect(await diff('nowhere')).toEqual({
+    code: 1,
+    text: expect.stringContaining('neither a folder nor a git revision'),
+  })
+}, 120_000)
