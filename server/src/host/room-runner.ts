@@ -205,7 +205,7 @@ export class RoomRunner {
 
   /** Whether a stored copy of a room is of another version of the game, and must be converted. */
   needsUpgrade(keyframe: Keyframe): boolean {
-    return needsUpgrade(this.parts, keyframe)
+    return needsUpgrade(this.parts.game, keyframe)
   }
 
   /** Converts a copy of a room from another version of the game, or throws an error that says why it cannot. */

@@ -29,12 +29,10 @@ export interface NextVersion {
 /** Converting takes no time that a caller could limit. */
 const NO_CLOCK = { nowMs: () => 0 }
 
-/** Without `upgrade` in the rules, a stored match of another build with the same schema continues as it is. */
-export function needsUpgrade({ game, rules }: NextVersion, keyframe: Keyframe): boolean {
+/** False if the keyframe does not describe its game, as in files of earlier releases of Tickmesh. */
+export function needsUpgrade(game: CompiledGame, keyframe: Keyframe): boolean {
   const from = unpackHead(keyframe.about)?.definition
-  if (from === undefined || versionsFit(versionText(from.schema, from.build), versionText(game.schemaHash, game.build)))
-    return false
-  return from.schema !== game.schemaHash || (rules.upgrade ?? false) !== false
+  return from !== undefined && !versionsFit(versionText(from.schema, from.build), versionText(game.schemaHash, game.build))
 }
 
 /**

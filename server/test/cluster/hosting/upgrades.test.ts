@@ -213,6 +213,11 @@ it('a shard that starts with the journal of another version upgrades the match',
   expect(countersOf(shard).map(({ mana }) => mana)).toEqual([3, 3])
 })
 
+it('after a crash, a build with the same schema computes the last ticks itself, and upgrades the match', () => {
+  const shard = restarted(version('new', { hp: int(0, 100, { initial: 80 }) }, { upgrade: true }), 5)
+  expect(countersOf(shard).map(({ shots }) => shots)).toEqual([1, 0])
+})
+
 it.each([
   ['the rules have no `upgrade`', {}, 0],
   ['can only be computed with the code of its version', { upgrade: true }, 5],
