@@ -49,7 +49,13 @@ it('compares with a dist folder, and tries recordings', async () => {
   const { code, text } = await diff('dist', '--json', '--recordings', '.')
   expect([code, JSON.parse(text)]).toMatchObject([
     0,
-    { ok: true, changes: [{ place: 'entities.dot.x' }, { place: 'attributes.room.round' }], release: { matches: 'move-on' }, rollback: { matches: 'end' }, recordings: { tried: 10 } },
+    {
+      ok: true,
+      changes: [{ place: 'entities.dot.x' }, { place: 'attributes.room.round' }],
+      release: { matches: 'move-on' },
+      rollback: { matches: 'end' },
+      recordings: { tried: 10 },
+    },
   ])
 }, 120_000)
 

@@ -32,7 +32,9 @@ const NO_CLOCK = { nowMs: () => 0 }
 /** False if the keyframe does not describe its game, as in files of earlier releases of Tickmesh. */
 export function needsUpgrade(game: CompiledGame, keyframe: Keyframe): boolean {
   const from = unpackHead(keyframe.about)?.definition
-  return from !== undefined && !versionsFit(versionText(from.schema, from.build), versionText(game.schemaHash, game.build))
+  return (
+    from !== undefined && !versionsFit(versionText(from.schema, from.build), versionText(game.schemaHash, game.build))
+  )
 }
 
 /**

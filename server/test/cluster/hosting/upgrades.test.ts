@@ -11,7 +11,12 @@ interface Counter {
 }
 
 /** Each player has a counter, which counts its presses. A timer counts the room's seconds. */
-function version(build: string, fields: Record<string, Field<number, 'public'>>, rules: object = {}, calls: string[] = []): Version {
+function version(
+  build: string,
+  fields: Record<string, Field<number, 'public'>>,
+  rules: object = {},
+  calls: string[] = [],
+): Version {
   const game = defineGame({
     id: 'counters',
     build,
