@@ -103,9 +103,16 @@ export { PeerClock } from './time/peer-clock.ts'
 export { WindowedQuantile } from './time/quantile.ts'
 export type { Cancel, Scheduler } from './time/scheduler.ts'
 export { VirtualScheduler } from './time/virtual-scheduler.ts'
-export { compareGames, type GameChange } from './upgrade/compare-games.ts'
+export { carriedShare, fieldText, isSameField } from './upgrade/carry-value.ts'
 export { describedGame } from './upgrade/described-game.ts'
-export { describeGame, GAME_DESCRIPTION, type GameDescription } from './upgrade/description.ts'
+export {
+  describeGame,
+  type EntityDescription,
+  GAME_DESCRIPTION,
+  type GameDescription,
+  type NamedField,
+} from './upgrade/description.ts'
+export { isOtherKind } from './upgrade/upgrade-attributes.ts'
 export { upgradeMatch } from './upgrade/upgrade-match.ts'
 export { type UntypedUpgrade, type UpgradeFunctions, UpgradeRefusal } from './upgrade/upgrade-rules.ts'
 export { refuseSeat } from './upgrade/upgrade-world.ts'

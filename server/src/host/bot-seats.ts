@@ -6,7 +6,7 @@ import type { Room } from '../room/rules-api.ts'
 import type { Seats } from '../room/seats.ts'
 import type { RoomRunner } from './room-runner.ts'
 
-type Rooms = Pick<RoomRunner, 'rooms' | 'forRules' | 'state'>
+type Rooms = Pick<RoomRunner, 'rooms' | 'state'>
 
 /** Who has the seats of a room. */
 export interface Headcount {
@@ -57,7 +57,7 @@ export class Bots implements BotDoor {
   }
 
   find(room: string): Room | undefined {
-    return this.runner.forRules.get(room)
+    return this.runner.rooms.get(room)?.forRules
   }
 
   count(id: string): Headcount {

@@ -7,6 +7,7 @@ import type { Link } from '@tickmesh/shared/internal'
 import { BackgroundWork } from '../connections/background-work.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import { makeInterestGame } from '../interest/interest-game.ts'
+import { type Upgrader, upgraderOf } from '../room/backup/upgrade-room.ts'
 import { checkedRules } from '../room/rules.ts'
 import type { Room, Rules } from '../room/rules-api.ts'
 import { spectatorLimits } from '../room/snapshots/spectator-limits.ts'
@@ -31,6 +32,8 @@ export class RoomHost<S extends Shape = Shape> {
   /** The rooms of this process, for the cluster and the lobby. */
   readonly runner: RoomRunner
   readonly bots: Bots
+  /** Converts matches of other versions of the game, for the cluster. */
+  readonly upgrader: Upgrader
   /** Runs slow work that clients cause, such as creating WebRTC peers, in the gaps between ticks. */
   readonly chores: BackgroundWork
   /** Answers plain HTTP requests in the gaps between ticks. They are shorter and more frequent than `chores`. */
@@ -39,6 +42,7 @@ export class RoomHost<S extends Shape = Shape> {
   private readonly admission: Admission
   private readonly sessions: Sessions
   private readonly options: HostOptions
+  private readonly forRules = new Map<string, Room>()
   private readonly dropped = new Map<NetErrorCode, number>()
 
   constructor(game: Game<S>, rules: Rules<S>, options: HostOptions) {
@@ -56,7 +60,12 @@ export class RoomHost<S extends Shape = Shape> {
     this.sessions = new Sessions(timer)
     const tokensOf: Admission['tokensOf'] = (room) => this.admission.tokensOf(room)
     const connectionLoad = () => this.sessions.clients / this.limits.maxConnections
-    this.runner = new RoomRunner({ game, rules: untyped, tools, log, entropy, tokensOf, connectionLoad }, options)
+    const { forRules } = this
+    this.upgrader = upgraderOf({ game, rules: untyped })
+    this.runner = new RoomRunner(
+      { game, rules: untyped, forRules, tools, log, entropy, tokensOf, connectionLoad },
+      options,
+    )
     this.bots = new Bots(this.runner, (link) => this.accept(link, { isBot: true, transport: 'memory' }))
     const spectators = spectatorLimits(options.spectators)
     const wallMs = options.wallMs ?? (() => timer.nowMs())
@@ -86,7 +95,7 @@ export class RoomHost<S extends Shape = Shape> {
 
   /** The rooms as the game's server code has them. */
   get rooms(): ReadonlyMap<string, Room<S>> {
-    return this.runner.forRules as ReadonlyMap<string, unknown> as ReadonlyMap<string, Room<S>>
+    return this.forRules as ReadonlyMap<string, unknown> as ReadonlyMap<string, Room<S>>
   }
 
   /** Whether a client may be a player who returns to its seat, here or on another shard. */

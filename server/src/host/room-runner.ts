@@ -10,8 +10,7 @@ import { addPlayCounts, noPlayCounts } from '../log/play-counts.ts'
 import type { TokenMaker } from '../room/backup/restore-room.ts'
 import { roomOffsetMs } from '../room/backup/restored-time.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
-import type { Keyframe, TickRecord } from '../room/backup/standby-stream.ts'
-import { needsUpgrade, upgradeRoom } from '../room/backup/upgrade-room.ts'
+import type { Keyframe } from '../room/backup/standby-stream.ts'
 import { EffectKeys } from '../room/effect-keys.ts'
 import { packToClient } from '../room/player-connection.ts'
 import { RELOAD_WAIT_MS } from '../room/returning-players.ts'
@@ -32,6 +31,8 @@ import { UnfinishedRooms } from './unfinished-rooms.ts'
 export interface RunnerParts {
   readonly game: CompiledGame
   readonly rules: UntypedRules
+  /** The runner keeps this list of the `room` objects that the game's server code gets. */
+  readonly forRules: Map<string, Room>
   readonly tools: WireTools
   readonly log: Log
   /** Returns 32 unpredictable random bits. */
@@ -44,8 +45,6 @@ export interface RunnerParts {
 
 export class RoomRunner {
   readonly rooms = new Map<string, ServerRoom>()
-  /** The `room` objects that the game's server code gets. */
-  readonly forRules = new Map<string, Room>()
   /** Players who connect before their room moves here. */
   readonly early = new EarlyConnections()
   readonly unfinished: UnfinishedRooms
@@ -183,7 +182,7 @@ export class RoomRunner {
   private keep(room: ServerRoom): void {
     room.backup.start(this.options.record?.(room.id))
     this.rooms.set(room.id, room)
-    this.forRules.set(room.id, room.forRules)
+    this.parts.forRules.set(room.id, room.forRules)
     this.totals.rooms++
     if (this.state === 'outdated') room.news.versionEnds(this.stopsAtMs)
   }
@@ -196,21 +195,6 @@ export class RoomRunner {
     if (!buildName || !game.build || buildName === game.build) return replica
     const problem = `the room runs the build "${buildName}", but this shard runs "${game.build}".`
     throw new NetError('SCHEMA_MISMATCH', problem, 'Run the same version of the game on both shards.')
-  }
-
-  /** Whether the rules let matches of other versions of the game move on to this one. */
-  get takesUpgrades(): boolean {
-    return (this.parts.rules.upgrade ?? false) !== false
-  }
-
-  /** Whether a stored copy of a room is of another version of the game, and must be converted. */
-  needsUpgrade(keyframe: Keyframe): boolean {
-    return needsUpgrade(this.parts.game, keyframe)
-  }
-
-  /** Converts a copy of a room from another version of the game, or throws an error that says why it cannot. */
-  upgradeReplica(keyframe: Keyframe, records?: readonly TickRecord[]): RoomReplica {
-    return upgradeRoom(this.parts, keyframe, records)
   }
 
   /**
@@ -282,7 +266,7 @@ export class RoomRunner {
   private takeOut(room: ServerRoom): void {
     addPlayCounts(this.totals.play, countsOf(room.seats, room.stats))
     this.rooms.delete(room.id)
-    this.forRules.delete(room.id)
+    this.parts.forRules.delete(room.id)
   }
 
   private fail(room: ServerRoom, error: unknown): void {

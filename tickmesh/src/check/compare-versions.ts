@@ -1,13 +1,7 @@
 /** Says what a release means for players, from the definitions and rules of two versions. */
-import {
-  compareGames,
-  describeGame,
-  type GameChange,
-  type UntypedUpgrade,
-  versionsFit,
-  versionText,
-} from '@tickmesh/shared/internal'
+import { describeGame, type UntypedUpgrade, versionsFit, versionText } from '@tickmesh/shared/internal'
 import type { GameModule } from '../project/game-module.ts'
+import { compareGames, type GameChange } from './compare-games.ts'
 
 type Version = Pick<GameModule, 'game' | 'rules'>
 

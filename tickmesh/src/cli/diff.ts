@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { styleText } from 'node:util'
-import type { GameChange } from '@tickmesh/shared/internal'
+import type { GameChange } from '../check/compare-games.ts'
 import { type Comparison, compareVersions, type Outlook } from '../check/compare-versions.ts'
 import type { GameModule } from '../project/game-module.ts'
 import { loadVersion } from '../project/load-version.ts'

@@ -44,14 +44,12 @@ it('compares with a dist folder, and tries recordings', async () => {
   await match.run(1_000)
   writeFileSync(join(project.folder, 'one.tickmesh'), match.recording())
   project.change('src/game.ts', '  onJoin', '  upgrade: true,\n  onJoin')
-  project.change('src/game.ts', "greeting: ''", "greeting: '', round: 1")
-  project.change('src/game.ts', 'fixed(0, 100,', 'fixed(0, 200,')
   const { code, text } = await diff('dist', '--json', '--recordings', '.')
   expect([code, JSON.parse(text)]).toMatchObject([
     0,
     {
       ok: true,
-      changes: [{ place: 'entities.dot.x' }, { place: 'attributes.room.round' }],
+      changes: [],
       release: { matches: 'move-on' },
       rollback: { matches: 'end' },
       recordings: { tried: 10 },

@@ -2,7 +2,8 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
-import type { Keyframe, StandbyMode, StandbyStream, TickRecord } from '../../room/backup/standby-stream.ts'
+import type { Keyframe, StandbyMode, StandbyStream } from '../../room/backup/standby-stream.ts'
+import type { Upgrader } from '../../room/backup/upgrade-room.ts'
 import type { ServerRoom } from '../../room/room.ts'
 import type { NoteEvent } from '../cluster-events.ts'
 import type { LobbyApi } from '../lobby/lobby-api.ts'
@@ -26,10 +27,6 @@ export type KeptRoom = Pick<ServerRoom, 'match' | 'seats' | 'news' | 'backup' | 
 export interface KeptHost {
   openRoom(id: string, room: HostedRoom): KeptRoom
   openReplica(keyframe: Keyframe): RoomReplica
-  /** Converts a copy from another version of the game. Throws if the rules do not allow that, or it does not fit. */
-  upgradeReplica?(keyframe: Keyframe, records?: readonly TickRecord[]): RoomReplica
-  /** Whether a stored copy is of another version, so that it must go through `upgradeReplica`. */
-  needsUpgrade?(keyframe: Keyframe): boolean
   restoreRoom(id: string, room: HostedRoom, replica: RoomReplica, late?: Uint8Array): KeptRoom
   /** Lets players connect to a room before it moves here. Pass undefined to accept no more players. */
   expectRoom(id: string, replica: RoomReplica | undefined): void
@@ -55,6 +52,8 @@ export interface HostingNode {
 
 export interface HostingOptions {
   readonly host: KeptHost
+  /** Without it, this shard takes no matches of other versions of the game. */
+  readonly upgrader?: Upgrader
   /** Returns this shard's node in the cluster, or undefined while the shard is not in the cluster. */
   readonly life: () => HostingNode | undefined
   /** Must be the clock that the cluster node uses. */

@@ -20,11 +20,11 @@ const PART = bytes(MAX_HANDOFF_BYTES)
 const readKeyframe = readerOf(record<Keyframe>({ tick: COUNT, about: PART, journal: PART, session: PART }))
 
 export class RoomUpgrades implements UpgradeCallbacks {
-  readonly #options: Pick<HostingOptions, 'host' | 'nowMs' | 'note'>
+  readonly #options: Pick<HostingOptions, 'host' | 'upgrader' | 'nowMs' | 'note'>
   /** Rooms of which the log has said why they stay. They are offered again and again, because their state changes. */
   readonly #explained = new WeakSet<KeptRoom>()
 
-  constructor(options: Pick<HostingOptions, 'host' | 'nowMs' | 'note'>) {
+  constructor(options: Pick<HostingOptions, 'host' | 'upgrader' | 'nowMs' | 'note'>) {
     this.#options = options
   }
 
@@ -49,7 +49,7 @@ export class RoomUpgrades implements UpgradeCallbacks {
     const keyframe = decoded.ok ? readKeyframe(decoded.value) : undefined
     if (keyframe === undefined) return 'its state cannot be read'
     try {
-      return this.#options.host.upgradeReplica?.(keyframe) ?? 'this shard cannot convert matches'
+      return this.#options.upgrader?.upgrade(keyframe) ?? 'this shard cannot convert matches'
     } catch (error) {
       return error instanceof UpgradeRefusal ? error.message : `its state cannot be read (${String(error)})`
     }

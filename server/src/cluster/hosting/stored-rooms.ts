@@ -21,7 +21,7 @@ const MAX_KEPT = 20_000
 type KeptRoom = Keyframe | RoomReplica
 
 export class StoredRooms {
-  readonly #options: Pick<HostingOptions, 'host' | 'nowMs' | 'note' | 'store'>
+  readonly #options: Pick<HostingOptions, 'host' | 'upgrader' | 'nowMs' | 'note' | 'store'>
   readonly #kept = new Map<string, { readonly claim: CopyClaim; readonly room: KeptRoom }>()
   /** The room whose journal is being computed. Only one at a time. */
   #restored: { readonly journal: StoredJournal; readonly replica: RoomReplica } | undefined
@@ -32,7 +32,7 @@ export class StoredRooms {
   /** When to drop the rooms that no shard has continued. */
   #untilMs: number | undefined
 
-  constructor(options: Pick<HostingOptions, 'host' | 'nowMs' | 'note' | 'store'>) {
+  constructor(options: Pick<HostingOptions, 'host' | 'upgrader' | 'nowMs' | 'note' | 'store'>) {
     this.#options = options
   }
 
@@ -150,7 +150,7 @@ export class StoredRooms {
 
   /** Computes ticks since the journal's keyframe for up to `maxMs`. Returns 'later' if there are more. */
   #fromJournal(id: string, maxMs: number): RoomReplica | 'later' | undefined {
-    const { store, note, host, nowMs } = this.#options
+    const { store, note, host, upgrader, nowMs } = this.#options
     const journal = store?.load(id)
     if (store === undefined || journal === undefined) return undefined
     const untilMs = nowMs() + maxMs
@@ -158,7 +158,7 @@ export class StoredRooms {
       if (this.#restored?.journal !== journal) {
         if (maxMs <= 0) return 'later'
         const { keyframe, records } = journal
-        const upgraded = host.needsUpgrade?.(keyframe) === true ? host.upgradeReplica?.(keyframe, records) : undefined
+        const upgraded = upgrader?.isNeeded(keyframe) === true ? upgrader.upgrade(keyframe, records) : undefined
         this.#restored = { journal, replica: upgraded ?? host.openReplica(keyframe) }
       }
       const { replica } = this.#restored

@@ -231,6 +231,7 @@ export class ClusterServer {
     if (standby.journalDir !== undefined) this.#journals = new RestartJournals(standby.journalDir, note)
     const rooms = new HostedRooms({
       host: host.runner,
+      upgrader: host.upgrader,
       life: () => this.#runtime?.node,
       nowMs: () => performance.now(),
       mode: standby.mode ?? 'inputs',
@@ -257,7 +258,7 @@ export class ClusterServer {
         schema: versionText(game.schemaHash),
         version: versionText(game.schemaHash, game.build),
         buildName: game.build ?? '',
-        upgrades: host.runner.takesUpgrades,
+        upgrades: host.upgrader.isAllowed,
         build: standby.build ?? `${codeFingerprint(game)} ${game.build ?? ''}`.trim(),
         holders: standby.holders ?? 1,
         standbyMode: standby.mode ?? 'inputs',

@@ -29,19 +29,35 @@ export interface NextVersion {
 /** Converting takes no time that a caller could limit. */
 const NO_CLOCK = { nowMs: () => 0 }
 
+export interface Upgrader {
+  /** Whether the rules let matches of other versions move on to this one. */
+  readonly isAllowed: boolean
+  /** Whether a stored copy of a room is of another version, and must be converted. */
+  isNeeded(keyframe: Keyframe): boolean
+  /**
+   * The keyframe's head must have the description of its game. `records` are the ticks after it. Throws UpgradeRefusal if
+   * the match does not fit, and another error if the copy is damaged.
+   */
+  upgrade(keyframe: Keyframe, records?: readonly TickRecord[]): RoomReplica
+}
+
+export function upgraderOf(next: NextVersion): Upgrader {
+  return {
+    isAllowed: (next.rules.upgrade ?? false) !== false,
+    isNeeded: (keyframe) => needsUpgrade(next.game, keyframe),
+    upgrade: (keyframe, records = []) => upgradeRoom(next, keyframe, records),
+  }
+}
+
 /** False if the keyframe does not describe its game, as in files of earlier releases of Tickmesh. */
-export function needsUpgrade(game: CompiledGame, keyframe: Keyframe): boolean {
+function needsUpgrade(game: CompiledGame, keyframe: Keyframe): boolean {
   const from = unpackHead(keyframe.about)?.definition
   return (
     from !== undefined && !versionsFit(versionText(from.schema, from.build), versionText(game.schemaHash, game.build))
   )
 }
 
-/**
- * The keyframe's head must have the description of its game. `records` are the ticks after it. Throws UpgradeRefusal if
- * the match does not fit, and another error if the copy is damaged.
- */
-export function upgradeRoom(next: NextVersion, keyframe: Keyframe, records: readonly TickRecord[] = []): RoomReplica {
+function upgradeRoom(next: NextVersion, keyframe: Keyframe, records: readonly TickRecord[]): RoomReplica {
   const from = unpackHead(keyframe.about)?.definition
   if (from === undefined) throw new UpgradeRefusal('it was saved without a description of its version')
   // After a crash, the last ticks must be computed again. With the same schema, the new steps can do that.
@@ -56,7 +72,7 @@ export function upgradeRoom(next: NextVersion, keyframe: Keyframe, records: read
   return upgradeReplica(next, from, old)
 }
 
-/** Like `upgradeRoom`, for a match that is in memory. Only reads `old`. */
+/** Converts a match that is in memory. Only reads `old`. */
 export function upgradeReplica(
   { game, rules }: NextVersion,
   from: GameDescription,

@@ -1,7 +1,13 @@
 /** Lists what differs between two versions of a game, and what each difference means for a running match. */
-import { carriedShare, fieldText, isSameField } from './carry-value.ts'
-import type { EntityDescription, GameDescription, NamedField } from './description.ts'
-import { isOtherKind } from './upgrade-attributes.ts'
+import {
+  carriedShare,
+  type EntityDescription,
+  fieldText,
+  type GameDescription,
+  isOtherKind,
+  isSameField,
+  type NamedField,
+} from '@tickmesh/shared/internal'
 
 export interface GameChange {
   /** Such as `entities.player.hp`. */
