@@ -49,9 +49,11 @@ export class Turn {
     this.#reloadsBefore = tab.reloads
   }
 
-  async play(findPlace: (open: OpenPage) => Promise<LobbyPlace>): Promise<TurnRecord> {
+  /** `formed` resolves when the player's party, if any, is complete. */
+  async play(formed: Promise<void>, findPlace: (open: OpenPage) => Promise<LobbyPlace>): Promise<TurnRecord> {
     const { record } = this
     try {
+      await formed
       await this.#tab.use(async (open) => {
         const kept = placeBeforeReload(open.page.host)
         if (kept === undefined && record.room !== '') throw new Error('the reloaded page does not know its room.')

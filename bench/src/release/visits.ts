@@ -17,7 +17,7 @@ const LOOK_MS = 10
 
 export interface PartyRecord {
   readonly endedMs: number
-  /** Whether all members played in the same room, and were still in the party then. */
+  /** Whether all members played in the same room. */
   readonly isWhole: boolean
 }
 
@@ -59,48 +59,35 @@ export class Visits {
   async #visit(tabs: readonly Tab[], random: SeededRandom): Promise<void> {
     const matches = random.int(1, MOST_MATCHES)
     const lastStayMs = random.next() < LEAVING_SHARE ? (random.next() * this.#matchMs) / 2 : Number.POSITIVE_INFINITY
-    let code: Promise<string | undefined> | undefined
+    const isParty = tabs.length > 1
     for (let match = 1; match <= matches && !this.#isEnding; match++) {
       const askedMs = performance.now()
       const stayMs = match === matches ? lastStayMs : Number.POSITIVE_INFINITY
       const turns = tabs.map((tab) => new Turn(tab, random, askedMs, stayMs))
-      if (tabs.length > 1) code ??= formParty(tabs).catch(() => undefined)
-      const party = await code
-      const isInParty: boolean[] = []
+      const formed = isParty && match === 1 ? formParty(tabs) : Promise.resolve()
       const records = await Promise.all(
-        turns.map((turn, at) =>
-          turn.play(async (open) => {
-            const place = await findPlace(open)
-            isInParty[at] = party !== undefined && open.lobby.party?.code === party
-            return place
-          }),
-        ),
+        turns.map((turn, at) => turn.play(formed, at === 0 ? ({ lobby }) => lobby.quickMatch() : waitForCall)),
       )
       this.turns.push(...records)
-      const isWhole = records.every(({ room }, at) => room === records[0]?.room && isInParty[at] !== false)
-      if (tabs.length > 1) this.parties.push({ endedMs: performance.now(), isWhole })
-      if (!isWhole && tabs.length > 1) return
-      if (records.some(({ failure }) => failure !== undefined)) return
+      const isWhole = records.every(({ room }) => room !== '' && room === records[0]?.room)
+      if (isParty) this.parties.push({ endedMs: performance.now(), isWhole })
+      if (!isWhole || records.some(({ failure }) => failure !== undefined)) return
     }
   }
 }
 
-/** Returns the party's code. */
-async function formParty([leader, ...friends]: readonly Tab[]): Promise<string | undefined> {
+async function formParty([leader, ...friends]: readonly Tab[]): Promise<void> {
   const party = await leader?.use(async ({ lobby }) => lobby.party ?? (await lobby.createParty()))
   const code = party?.code ?? ''
   await Promise.all(friends.map((tab) => tab.use(async ({ lobby }) => lobby.party ?? (await lobby.joinParty(code)))))
-  return code
 }
 
-/** A leader, or a player who is alone, asks for a match. The others wait for their call. */
-async function findPlace(open: OpenPage): Promise<LobbyPlace> {
-  const { lobby, page } = open
-  for (const untilMs = performance.now() + CALL_MS; !page.isGone && performance.now() < untilMs; await wait(LOOK_MS)) {
-    const { called } = open
-    open.called = undefined
-    if (called !== undefined) return called
-    if (lobby.party === undefined || lobby.party.leader === lobby.you) return lobby.quickMatch()
-  }
-  throw new Error('the member of a party was not called to a match.')
+/** Members get into a match only by their leader's call. So a party whose members meet in a room is still whole. */
+async function waitForCall(open: OpenPage): Promise<LobbyPlace> {
+  const untilMs = performance.now() + CALL_MS
+  while (open.called === undefined && !open.page.isGone && performance.now() < untilMs) await wait(LOOK_MS)
+  const { called } = open
+  open.called = undefined
+  if (called === undefined) throw new Error('the member of a party was not called to a match.')
+  return called
 }
