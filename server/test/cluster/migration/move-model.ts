@@ -40,6 +40,8 @@ export interface MoveCase {
   /** How many ticks the room may run. */
   readonly ticks?: number
   readonly aborts?: boolean
+  /** The target runs another version, so it gets the state with the handoff message. */
+  readonly isUpgrade?: boolean
 }
 
 interface Copy {
@@ -265,7 +267,7 @@ export class MoveModel implements Model<MoveState> {
         of().halted = undefined
       },
       openAt: (_room, epoch, stopped) => {
-        const state = of().replica?.state
+        const state = stopped.isUpgrade === true ? new TextDecoder().decode(stopped.late) : of().replica?.state
         if (state?.length !== stopped.tick)
           this.#state.wrong = `${shard} goes on after another tick than its owner stopped at`
         return this.#run(shard, epoch, state)
@@ -273,6 +275,13 @@ export class MoveModel implements Model<MoveState> {
       close: () => {
         of().halted = undefined
       },
+      upgrades: () => ({
+        // The offer is only a trial, so its state does not matter.
+        stateOf: () => new TextEncoder().encode(of().halted?.state ?? ''),
+        problemOf: () => undefined,
+        closeInputs: () => Number.NEGATIVE_INFINITY,
+        ...{ declined: DONE, openInputs: DONE, upgraded: DONE },
+      }),
     }
     const send = (to: string, message: MoveMessage) => {
       const letter = { from: shard, to: Number.parseInt(to, 16), message }
@@ -282,8 +291,9 @@ export class MoveModel implements Model<MoveState> {
       this.#state.letters.set(number, letter)
     }
     const memory = this.#memories[shard] ?? new MoveMemory()
+    const kindOfMove = () => (this.#case.isUpgrade === true ? 'upgrade' : 'move')
     return new Migrations(
-      { life: lifeOf(shard), parts: this.#parts(shard), rules: this.#case.rules, times: TIMES, memory },
+      { life: lifeOf(shard), parts: this.#parts(shard), rules: this.#case.rules, times: TIMES, memory, kindOfMove },
       callbacks,
       { send },
     )

@@ -29,6 +29,13 @@ const cases: readonly (readonly [string, MoveCase, number])[] = [
   ['the owner dies', { ...base, views: [all, [1, 2]], homes: [2, 1], crashes: [0] }, 24_000],
   ['the owner is removed while it is alive', { ...base, views: [all, [1, 2]], homes: [0, 2] }, 15_000],
   ['the coordinator dies', { ...base, views: [all, [0, 1]], homes: [2, 1], crashes: [2] }, 13_000],
+  ['an upgrade, in which messages are lost', { ...base, isUpgrade: true, aborts: true, ticks: 2 }, 1_000],
+  ['an upgrade, whose target dies', { ...targetDies, isUpgrade: true }, 5_000],
+  [
+    'an upgrade, whose owner dies',
+    { ...base, isUpgrade: true, views: [all, [1, 2]], homes: [2, 1], crashes: [0] },
+    5_000,
+  ],
 ]
 
 /** Bugs that the test puts in on purpose. Each one replaces a rule of the move protocol by a wrong one. */
