@@ -34,8 +34,7 @@ export class Page {
   readonly #links: Link[] = []
   readonly #onHide = new Set<() => void>()
 
-  constructor(cluster: ReleasedCluster, storage: Map<string, string>, reload: () => void) {
-    const { version } = cluster.next()
+  constructor(version: VersionName, cluster: ReleasedCluster, storage: Map<string, string>, reload: () => void) {
     this.#cluster = cluster
     this.#game = games.get(version) ?? gameOf(version)
     games.set(version, this.#game)
@@ -94,7 +93,7 @@ export class Page {
   }
 
   readonly #open: Dial = async (url, options) => {
-    const link = await connectWebSocket(url === BALANCER ? this.#cluster.next().url : url, options)
+    const link = await connectWebSocket(url === BALANCER ? this.#cluster.anyUrl() : url, options)
     this.#links.push(link)
     if (!this.isGone) return link
     link.close(GONE)

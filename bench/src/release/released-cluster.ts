@@ -1,17 +1,19 @@
 /** Three shards, each in its own process, behind a load balancer. An operator's release replaces one after the other. */
 import { randomBytes } from 'node:crypto'
+import { setTimeout as wait } from 'node:timers/promises'
+import { SeededRandom } from '@tickmesh/shared'
 import { Child } from '../child.ts'
 import { eventually } from '../shards/eventually.ts'
 import type { ShardReport, ShardSetup, ShardStatus } from './messages.ts'
-import type { VersionName } from './versions.ts'
+import { isVersionName, type VersionName } from './versions.ts'
 
 export const SHARDS = 3
 /** The deadline of a drain: the default of `stopOnSignals`. */
-export const DRAIN_MS = 30_000
+const DRAIN_MS = 30_000
+const RETRY_MS = 100
 const START_MS = 60_000
 
 interface Shard {
-  readonly version: VersionName
   readonly child: Child<never, ShardReport>
   status: ShardStatus | undefined
   isDraining: boolean
@@ -22,7 +24,8 @@ export class ReleasedCluster {
   readonly #key = randomBytes(32).toString('base64')
   readonly #matchMs: number
   readonly #onReport: (report: ShardReport) => void
-  #requests = 0
+  readonly #random = new SeededRandom(1)
+  #isOver = false
 
   constructor(matchMs: number, onReport: (report: ShardReport) => void) {
     this.#matchMs = matchMs
@@ -47,15 +50,28 @@ export class ReleasedCluster {
     }
   }
 
-  /** The load balancer: it passes each request for the page, and each connection, to the next shard that is ready. */
-  next(): { readonly url: string; readonly version: VersionName } {
+  /** The load balancer: it passes each request for the page, and each connection, to any shard that is ready. */
+  anyUrl(): string {
     const ready = this.#shards.filter(({ status, isDraining }) => status?.hasLease === true && !isDraining)
     const shards = ready.length > 0 ? ready : this.#shards
-    const { status, version = 'first' } = shards[this.#requests++ % shards.length] ?? {}
-    return { url: status?.url ?? '', version }
+    return shards[this.#random.int(0, shards.length - 1)]?.status?.url ?? ''
+  }
+
+  /** Requests the page as a browser does, and returns its version. If a shard fails, the load balancer tries another. */
+  async pageVersion(isReload: boolean): Promise<VersionName> {
+    const headers = isReload ? { 'Cache-Control': 'max-age=0' } : {}
+    while (!this.#isOver) {
+      const text = await fetch(new URL('/', this.anyUrl().replace('ws:', 'http:')), { headers })
+        .then((response) => response.text())
+        .catch(() => '')
+      if (isVersionName(text)) return text
+      await wait(RETRY_MS, undefined, { ref: false })
+    }
+    throw new Error('the cluster has ended.')
   }
 
   async end(): Promise<void> {
+    this.#isOver = true
     for (const { child } of this.#shards) child.signal('SIGKILL')
     await Promise.all(this.#shards.map(({ child }) => new Promise<void>((resolve) => child.onceGone(resolve))))
   }
@@ -73,7 +89,7 @@ export class ReleasedCluster {
       cluster: { cluster: 'release', name, port: 0, keys: [this.#key], dashboard: false, ...found },
     }
     const child = new Child<never, ShardReport>(name, new URL('./shard-process.ts', import.meta.url), setup)
-    const shard: Shard = { version, child, status: undefined, isDraining: false }
+    const shard: Shard = { child, status: undefined, isDraining: false }
     child.onReport = (report) => {
       if (report.report === 'status') shard.status = report
       else this.#onReport(report)

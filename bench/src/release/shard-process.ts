@@ -1,4 +1,5 @@
 /** A child process with one shard that runs one version of the release bench's game. SIGTERM drains it. */
+import type { RequestListener } from 'node:http'
 import { type Rules, type ServeClusterOptions, serve, stopOnSignals } from '@tickmesh/server'
 import type { ShardReport, ShardSetup } from './messages.ts'
 import { gameOf, MATCH_OVER, type ReleaseShape, VERSIONS } from './versions.ts'
@@ -45,11 +46,15 @@ const rules: Rules<ReleaseShape> = {
   },
 }
 
+/** Stands for `servePage`. The page is only the name of its version. */
+const page: RequestListener = (_request, response) => void response.writeHead(200).end(version)
+
 const server = await serve(gameOf(version), rules, {
   host: '127.0.0.1',
   port,
   development: false,
   limits: LIMITS,
+  handleRequest: Object.assign(page, { hasFile: () => true }),
   log: ({ event, level, message }) => report({ report: 'logged', event, level, message }),
   cluster: cluster as ServeClusterOptions,
 })

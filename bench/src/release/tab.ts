@@ -5,7 +5,7 @@ import { type LobbyPlace, NetError } from '@tickmesh/shared'
 import { Page } from './page.ts'
 import type { ReleasedCluster } from './released-cluster.ts'
 
-/** The time from a reload until the new page's script runs. */
+/** What a reload takes, besides the request for the page. */
 export const LOAD_MS = 500
 /** If the page has stopped reloading by itself, the player presses its button after this time. */
 const BUTTON_MS = 1_000
@@ -18,7 +18,7 @@ export interface OpenPage {
   called: LobbyPlace | undefined
 }
 
-export function isOtherVersion(error: unknown): error is NetError {
+function isOtherVersion(error: unknown): error is NetError {
   return error instanceof NetError && error.code === 'SCHEMA_MISMATCH'
 }
 
@@ -33,7 +33,7 @@ export class Tab {
 
   constructor(cluster: ReleasedCluster) {
     this.#cluster = cluster
-    this.#load()
+    void this.#load()
   }
 
   /** Waits for a page that is in the lobby, and is not about to reload. Rejects if the lobby refuses it for good. */
@@ -67,9 +67,12 @@ export class Tab {
     this.#page?.unload()
   }
 
-  #load(): void {
-    if (this.#isClosed) return
-    const page = new Page(this.#cluster, this.#storage, () => this.#reload(page))
+  async #load(): Promise<void> {
+    const version = await this.#cluster.pageVersion(this.reloads > 0).catch((error: unknown) => {
+      this.#failure = error
+    })
+    if (version === undefined || this.#isClosed) return
+    const page = new Page(version, this.#cluster, this.#storage, () => this.#reload(page))
     this.#page = page
     page.reloads.onChange((state) => {
       if (state === 'asking') page.host.at(page.host.now() + BUTTON_MS, page.reloads.reload)

@@ -2,7 +2,7 @@
 import { defineGame, fixed, int, press, stick } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 
-export const SEATS = 8
+const SEATS = 8
 /** A room ends with this message when its match was played to the end. */
 export const MATCH_OVER = 'The match is over.'
 
@@ -14,6 +14,10 @@ export const VERSIONS = {
 } as const
 
 export type VersionName = keyof typeof VERSIONS
+
+export function isVersionName(text: string): text is VersionName {
+  return Object.hasOwn(VERSIONS, text)
+}
 
 export interface Release {
   readonly name: string

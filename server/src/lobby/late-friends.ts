@@ -3,7 +3,7 @@
  * the match does this, for all shards.
  */
 import { type LobbyPlace, NetError, type NetErrorCode } from '@tickmesh/shared'
-import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
+import type { LobbyApi, Presence } from '../cluster/lobby/lobby-api.ts'
 import type { LobbyBackend } from './lobby-service.ts'
 
 export interface LateFriendsOptions {
@@ -20,12 +20,18 @@ interface Match {
   readonly untilMs: number
   /** The members who have a seat, or are about to get one. */
   readonly called: Set<string>
+  /** The seats that matchmaking gave to the members. */
+  readonly places: ReadonlyMap<string, LobbyPlace>
+  /** Until then, members whose shard is gone may have missed their call. */
+  readonly repeatUntilMs: number
+  readonly cutOff: Set<string>
 }
 
 /** A friend who joins the party later than this after the match was found waits for its next match. */
 const LATE_MS = 60_000
 /** At most this many players are called to one match. Otherwise people who join and leave could reserve endless seats. */
 const MAX_CALLED = 64
+const REPEAT_MS = 5_000
 const ENDED: ReadonlySet<NetErrorCode> = new Set(['ROOM_NOT_FOUND', 'ROOM_LOST'])
 
 export class LateFriends {
@@ -43,8 +49,9 @@ export class LateFriends {
   }
 
   /** Call this when a party has found a match, in which these members have seats. */
-  began(party: string, place: LobbyPlace, members: Iterable<string>, nowMs: number): void {
-    this.matches.set(party, { place, untilMs: nowMs + LATE_MS, called: new Set(members) })
+  began(party: string, place: LobbyPlace, places: ReadonlyMap<string, LobbyPlace>, nowMs: number): void {
+    const times = { untilMs: nowMs + LATE_MS, repeatUntilMs: nowMs + REPEAT_MS }
+    this.matches.set(party, { place, places, ...times, called: new Set(places.keys()), cutOff: new Set() })
   }
 
   look(lobby: LobbyApi, nowMs: number): void {
@@ -58,6 +65,19 @@ export class LateFriends {
           this.bring(member, id, match, lobby).catch(this.options.onFailure)
         }
     }
+  }
+
+  /**
+   * Calls members again who were between two shards when their match began. A page ignores a call whose ticket it has had
+   * already.
+   */
+  repeatCalls(people: ReadonlyMap<string, Presence>, nowMs: number): void {
+    for (const [party, { places, repeatUntilMs, cutOff }] of this.matches)
+      for (const [member, place] of places) {
+        if (place.ticket === undefined) continue
+        if (!people.has(member) && nowMs < repeatUntilMs) cutOff.add(member)
+        else if (people.has(member) && cutOff.delete(member)) this.options.call(party, new Map([[member, place]]))
+      }
   }
 
   private async bring(member: string, party: string, match: Match, lobby: LobbyApi): Promise<void> {

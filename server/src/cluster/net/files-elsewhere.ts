@@ -67,14 +67,21 @@ export class FilesElsewhere {
     response.end(method === 'HEAD' ? undefined : file.body)
   }
 
-  /** If the request is for an HTML page, answers with that of a shard that does not drain. Returns whether it has answered. */
-  async sendPage({ method, url = '', headers }: IncomingMessage, response: ServerResponse): Promise<boolean> {
+  /**
+   * If the request is for an HTML page, answers with that of one of `shards` that does not drain. Returns whether it has
+   * answered.
+   */
+  async sendPage(
+    { method, url = '', headers }: IncomingMessage,
+    response: ServerResponse,
+    shards = this.#options.others(),
+  ): Promise<boolean> {
     const { host = 'shard', accept = '' } = headers
     const isPage = accept.includes('text/html') || /^[^?]*(\/|\.html)(\?|$)/.test(url)
     if (method !== 'GET' || !isPage || this.#coming.size >= MAX_SEARCHES) return false
     const asked = { host, accept: 'text/html', 'accept-encoding': encodingOf(headers) }
     const wanted = { path: url, headers: asked, passesOn: (header: string) => !OF_CONNECTION.has(header) }
-    const staying = this.#options.others().filter(({ draining }) => !draining)
+    const staying = shards.filter(({ draining }) => !draining)
     const page = await this.#fetched(JSON.stringify([url, asked]), wanted, staying)
     if (page === undefined) return false
     response.writeHead(200, { ...page.headers, 'Content-Length': page.body.length }).end(page.body)

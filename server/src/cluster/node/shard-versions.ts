@@ -67,6 +67,12 @@ export class ShardVersions {
     return staying.filter((shard) => this.kindOfMove(shard) === 'upgrade')
   }
 
+  /** The shard that has joined last of those that take new rooms, if it runs another version than this one. */
+  get later(): Member | undefined {
+    const [last] = this.#members.filter(({ draining }) => !draining).sort((a, b) => b.since - a.since)
+    return last === undefined || this.isSame(last.life) ? undefined : last
+  }
+
   /** How a room of this shard can get to another one. Undefined: it cannot. */
   readonly kindOfMove = (to: ShardId): 'move' | 'upgrade' | undefined => {
     if (this.isSame(to)) return 'move'

@@ -188,14 +188,18 @@ export class ClusterServer {
 
   /**
    * A reload must give the current page. So while this shard's version is outdated, the returned function gets the page from
-   * a shard that stays. That works only for the files of `servePage`: other handlers may need cookies or the address.
+   * a shard that stays. Before that, it does so only for reloads, by which members of a party catch up with their friends.
+   * That works only for the files of `servePage`: other handlers may need cookies or the address.
    */
   currentPage(own: PageHandler): PageHandler {
     if (own.hasFile === undefined) return own
     return (request, response, next) => {
-      if (this.#drains === undefined || !this.isLastOfVersion) return own(request, response, next)
+      const isReload = /max-age=0|no-cache/.test(request.headers['cache-control'] ?? '')
+      const later = isReload ? this.#runtime?.node?.versions.later : undefined
+      const isOutdated = this.#drains !== undefined && this.isLastOfVersion
+      if (later === undefined && !isOutdated) return own(request, response, next)
       return this.#files
-        .sendPage(request, response)
+        .sendPage(request, response, later && [later])
         .then((isSent) => (isSent ? undefined : own(request, response, next)))
     }
   }

@@ -78,6 +78,17 @@ it('rooms, standbys and moves stay within their version, and a current page is n
   expect(peers.flatMap(({ peer }) => stopping(peer))).toEqual([])
 }, 120_000)
 
+it('while two versions take players, a reload gets the page of the later one from any shard', async () => {
+  const [a, b] = [await start('a', 'one'), await start('b', 'two')]
+  const pageAt = async (shard: Server<Walkers>, headers = {}) => (await fetch(httpOf(shard), { headers })).text()
+  const reload = { 'Cache-Control': 'max-age=0' }
+  expect(await Promise.all([pageAt(a), pageAt(a, reload), pageAt(b, reload)])).toEqual([
+    'page one',
+    'page two',
+    'page two',
+  ])
+}, 120_000)
+
 it('a match plays on on the last shard of its version, which ends when its players have left', async () => {
   const old = await start('a', 'one')
   const next = await start('b', 'two')
