@@ -15,6 +15,8 @@ type Epoch = { readonly generation: number; readonly view: number; readonly k: n
 
 /** How often `shoots` presses at most. */
 const MOST_TRIES = 3
+/** This includes the start of the processes, which can take 20 s on a busy machine. */
+const SETTLE_MS = 40_000
 
 export interface Setup {
   readonly port: number
@@ -201,21 +203,23 @@ export class Cluster {
    * copies on `standbys` others.
    */
   async settled(rooms: readonly string[] = [], standbys = 1): Promise<void> {
-    await eventually(`the cluster to settle, with ${rooms.join()}`, () => this.#isSettled(rooms, standbys)).catch(
-      (error: unknown) => {
-        const story = this.living.map(({ name, status, events }) =>
-          JSON.stringify({
-            name,
-            members: status?.members,
-            view: status?.view,
-            lease: status?.hasLease,
-            rooms: status?.rooms,
-            events: events.slice(-8),
-          }),
-        )
-        throw new Error(`${String(error)}\n${story.join('\n')}`)
-      },
-    )
+    await eventually(
+      `the cluster to settle, with ${rooms.join()}`,
+      () => this.#isSettled(rooms, standbys),
+      SETTLE_MS,
+    ).catch((error: unknown) => {
+      const story = this.living.map(({ name, status, events }) =>
+        JSON.stringify({
+          name,
+          members: status?.members,
+          view: status?.view,
+          lease: status?.hasLease,
+          rooms: status?.rooms,
+          events: events.slice(-8),
+        }),
+      )
+      throw new Error(`${String(error)}\n${story.join('\n')}`)
+    })
   }
 
   #isSettled(rooms: readonly string[], standbys: number): boolean {
