@@ -107,11 +107,9 @@ export class Stage {
       const shadow = add.ellipse(0, 0, 2 * radius.ball, 2 * radius.ball, 0x000000, 0.35)
       return { shadow: shadow.setDepth(1), ball: add.image(0, 0, 'ball').setScale(0.5).setDepth(2) }
     },
-    update: ({ shadow, ball }, { x, y, vx, vy, air }) => {
-      const height = 5 + air
-      shadow.setPosition(x + (this.#turn === 0 ? height : -height), y + height)
+    update: ({ shadow, ball }, { x, y, vx, vy }) => {
+      shadow.setPosition(x + (this.#turn === 0 ? 5 : -5), y + 5)
       ball.setPosition(x, y).setRotation(ball.rotation + (vx + vy) / 2000)
-      ball.setScale(0.5 + 0.02 * air)
     },
     remove({ shadow, ball }) {
       shadow.destroy()
