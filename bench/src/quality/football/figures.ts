@@ -1,5 +1,5 @@
 /** Counts what went wrong on the screens of a football match. docs/benchmarks.md explains each figure. */
-import { radius } from '../../../../examples/starters/football/src/pitch.ts'
+import { pitch, radius } from '../../../../examples/starters/football/src/pitch.ts'
 import type { MatchTrace, Picture, Point, ScreenTrace } from './match.ts'
 
 /** A player touches the ball if its edge is nearer than this to the ball's, and is inside if they overlap by more. */
@@ -25,6 +25,8 @@ export interface Counts {
   jolts: number
   /** Frames in which the ball is further than its diameter from every place that it had on the server. */
   astray: number
+  /** Frames in which the centre of the ball is beyond a straight wall. */
+  throughWall: number
 }
 
 export interface MatchCounts {
@@ -42,7 +44,7 @@ export interface MatchCounts {
 }
 
 export function noCounts(): MatchCounts {
-  const none = (): Counts => ({ frames: 0, contacts: 0, inside: 0, sudden: 0, jolts: 0, astray: 0 })
+  const none = (): Counts => ({ frames: 0, contacts: 0, inside: 0, sudden: 0, jolts: 0, astray: 0, throughWall: 0 })
   return { toucher: none(), watcher: none(), ownJolts: 0, otherJolts: 0, kickFrames: [], hitErrors: [], server: none() }
 }
 
@@ -103,12 +105,17 @@ function countFrame(
   if (length(change(pictures, at, ballOf)) > SUDDEN) role.sudden++
   if (isJolt(pictures, at, ballOf, truth)) role.jolts++
   if (truth.every(({ ball }) => distance(ball, picture.ball) > 2 * radius.ball)) role.astray++
+  if (isThroughWall(picture.ball)) role.throughWall++
   for (const [n, player] of picture.players.entries()) {
     const isOwn = n === seat - 1
     countContact(isOwn ? counts.toucher : counts.watcher, picture, player)
     if (isJolt(pictures, at, (other) => other?.players[n] ?? NOWHERE, truth))
       counts[isOwn ? 'ownJolts' : 'otherJolts']++
   }
+}
+
+function isThroughWall({ x, y }: Point): boolean {
+  return Math.abs(y) > (Math.abs(x) > pitch.halfLength ? pitch.halfGoal : pitch.halfWidth)
 }
 
 function countContact(counts: Counts, { ball }: Picture, player: Point): void {

@@ -86,14 +86,28 @@ function conditionsOf(args: readonly string[]): Condition[] {
 
 function show({ cells, totals }: FootballResult): void {
   table([
-    ['network', 'predict', 'inside %', 'jolts', 'sudden', 'astray %', 'player jolts', 'kick', 'next frame %', 'hit cm'],
+    [
+      'network',
+      'predict',
+      'inside %',
+      'jolts',
+      'sudden',
+      'astray %',
+      'wall %',
+      'player jolts',
+      'kick',
+      'next frame %',
+      'hit cm',
+    ],
     ...cells.map((cell) => [nameOf(cell), cell.predict, ...columns(cell)]),
     ...totals.map((total) => ['all networks', total.predict, ...columns(total)]),
   ])
   progress('Pairs are: the player at the ball / those who watch. In brackets: the same count on the server.')
   progress('inside: frames of a contact that are drawn deeper in the ball than a tenth of its radius')
   progress("sudden: changes of the ball's step above 5 cm, a minute; jolts: those that the server's ball did not have")
-  progress("astray: frames with the ball further than its diameter from the server's path")
+  progress(
+    "astray: frames with the ball further than its diameter from the server's path; wall: with its centre beyond a wall",
+  )
   progress('player jolts: the own player / each other one, a minute; kick: frames until the ball answers, median')
   progress('hit: from the drawn ball to the one of ctx.seenBy on the server, median / 95th percentile')
 }
@@ -104,6 +118,7 @@ function columns({ toucher, watcher, server, ...rest }: Figures): string[] {
     `${toucher.joltsPerMinute} / ${watcher.joltsPerMinute}`,
     `${toucher.suddenPerMinute} / ${watcher.suddenPerMinute} (${server.suddenPerMinute})`,
     `${toucher.astrayPct} / ${watcher.astrayPct}`,
+    `${toucher.throughWallPct} / ${watcher.throughWallPct}`,
     `${rest.ownPlayerJoltsPerMinute} / ${rest.otherPlayerJoltsPerMinute}`,
     String(rest.kickFramesMedian ?? '-'),
     `${rest.kicksInNextFramePct} of ${rest.kicks}`,

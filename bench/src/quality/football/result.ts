@@ -12,6 +12,7 @@ export interface RoleFigures {
   readonly joltsPerMinute: number
   readonly suddenPerMinute: number
   readonly astrayPct: number
+  readonly throughWallPct: number
 }
 
 export interface Figures {
@@ -70,5 +71,6 @@ function roleFigures(counts: readonly Counts[]): RoleFigures {
     joltsPerMinute: perMinute(total('jolts'), total('frames')),
     suddenPerMinute: perMinute(total('sudden'), total('frames')),
     astrayPct: percent(total('astray'), total('frames')),
+    throughWallPct: percent(total('throughWall'), total('frames')),
   }
 }

@@ -1,6 +1,9 @@
 /**
  * Measures corrections of a body at its own moment. After each frame, it notes the body's fields at a predicted tick next
  * to that moment, the *anchor*. If the next frame finds others at that tick, a snapshot has corrected them.
+ *
+ * A new input also changes the tick that the last frame had begun to show. A kicked ball would jump by that part of a tick.
+ * So the offsets take up this change of its place, but not that of its speed: it starts at once, from where it was drawn.
  */
 import { type CompiledField, FRACTION_ONE } from '@tickmesh/shared/internal'
 import { type Body, type NearType, teleportsOf } from './bodies.ts'
@@ -17,6 +20,8 @@ export class Anchor {
   /** The body's fields at the anchor, and a tick earlier. */
   readonly #values: Int32Array
   readonly #earlier: Int32Array
+  /** Its position at the moment that was shown, in the fields' smallest steps. */
+  readonly #shown = new Int32Array(3)
 
   constructor({ type }: NearType) {
     this.#values = new Int32Array(type.fields.length)
@@ -33,7 +38,7 @@ export class Anchor {
     this.#tick = timeline.zeroTick + Math.floor(Math.min(times.settled, moment + FRACTION_ONE - 1) / FRACTION_ONE)
     if (moment <= times.known || !this.#sample(body, timeline)) return this.drop()
     const { scratch } = timeline
-    const { type } = body.of
+    const { type, position } = body.of
     this.#later = moment - timeline.momentOf(this.#tick)
     this.#teleports = teleportsOf(type, scratch, 0)
     for (let n = 0; n < type.fields.length; n++) {
@@ -41,10 +46,17 @@ export class Anchor {
       this.#values[n] = scratch[offset] ?? 0
       this.#earlier[n] = scratch[offset + 1] ?? 0
     }
+    if (!timeline.sample(type, body.id, moment, scratch, 0) || teleportsOf(type, scratch, 0) !== this.#teleports)
+      return this.drop()
+    for (let axis = 0; axis < position.length; axis++)
+      this.#shown[axis] = scratch[(position[axis] as CompiledField).offset] ?? 0
   }
 
-  /** Adds what has changed since `set` to the offsets, so that the body goes on as it was drawn. */
-  correct(body: Body, timeline: Timeline, times: FrameTimes, offsets: Offsets): void {
+  /**
+   * Adds what has changed since `set` to the offsets, so that the body goes on as it was drawn. The player's own bodies
+   * show new inputs in full.
+   */
+  correct(body: Body, timeline: Timeline, times: FrameTimes, offsets: Offsets, isOwn: boolean): void {
     const { scratch } = timeline
     const { type, position } = body.of
     if (this.#tick < 0 || !this.#sample(body, timeline) || teleportsOf(type, scratch, 0) !== this.#teleports) return
@@ -54,8 +66,24 @@ export class Anchor {
       const earlierGap = (this.#earlier[n] ?? 0) - (scratch[compiled.offset + 1] ?? 0)
       if ((gap === 0 && earlierGap === 0) || !compiled.field.smooth || compiled.field.kind === 'float32') continue
       const step = position.includes(compiled) ? gap - earlierGap : 0
-      offsets.values[n] = (offsets.values[n] ?? 0) + wrapped(compiled, gap) + (step * this.#later) / FRACTION_ONE
+      if (isOwn || !position.includes(compiled))
+        offsets.values[n] = (offsets.values[n] ?? 0) + wrapped(compiled, gap) + (step * this.#later) / FRACTION_ONE
       offsets.speeds[n] = (offsets.speeds[n] ?? 0) + step * times.tickRate
+      offsets.isEmpty = false
+    }
+    if (!isOwn) this.#correctPlace(body, timeline, offsets)
+  }
+
+  #correctPlace({ of: { type, position }, id }: Body, timeline: Timeline, offsets: Offsets): void {
+    const { scratch } = timeline
+    if (!timeline.sample(type, id, timeline.momentOf(this.#tick) + this.#later, scratch, 0)) return
+    if (teleportsOf(type, scratch, 0) !== this.#teleports) return
+    for (let axis = 0; axis < position.length; axis++) {
+      const compiled = position[axis] as CompiledField
+      const gap = (this.#shown[axis] ?? 0) - (scratch[compiled.offset] ?? 0)
+      if (gap === 0) continue
+      const n = type.fields.indexOf(compiled)
+      offsets.values[n] = (offsets.values[n] ?? 0) + gap
       offsets.isEmpty = false
     }
   }

@@ -129,7 +129,7 @@ export class NearScreen implements NearDrawing {
     let rows = 0
     for (let n = 0; n < count; n++) {
       const body = bodies[n] as ShownBody
-      body.advance(timeline, times)
+      body.advance(timeline, times, this.#seat)
       if (rows < type.max && body.draw(timeline, times, ints, rows)) rows++
     }
     ints[HEADER_COUNTS + type.index] = rows

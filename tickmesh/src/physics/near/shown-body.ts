@@ -62,11 +62,11 @@ export class ShownBody extends Body {
   }
 
   /** Chooses the body's moment for a new frame. */
-  advance(timeline: Timeline, times: FrameTimes): void {
+  advance(timeline: Timeline, times: FrameTimes, seat: number): void {
     if (this.isNew) this.#start()
     if (this.row < 0) this.#frames = 0
     this.row = -1
-    this.#anchor.correct(this, timeline, times, this.offsets)
+    this.#anchor.correct(this, timeline, times, this.offsets, this.owner === seat)
     this.#follow(timeline, times)
     this.#anchor.set(this, this.moment, timeline, times)
   }
