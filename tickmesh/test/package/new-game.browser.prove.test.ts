@@ -15,7 +15,7 @@ import { keepScreenshot } from '../../../examples/arena/test/browser.ts'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 
 const repository = fileURLToPath(new URL('../../..', import.meta.url))
-const STARTERS = ['dots', 'football', 'party', 'racers']
+const STARTERS = ['dots', 'crates', 'football', 'party', 'racers']
 const ENTRIES = ['', '/client', '/server', '/netgraph', '/testing', '/local', '/controls', '/vite']
 const SLOW = 600_000
 
