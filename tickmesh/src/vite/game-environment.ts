@@ -31,7 +31,8 @@ export function environments(input: string | undefined): Record<string, Environm
     [GAME_ENVIRONMENT]: {
       ...game,
       resolve: {
-        ...game.resolve,
+        // Vite compiles an entry that is a TypeScript file itself, unless the list has its whole name.
+        external: [...FRAMEWORK, 'tickmesh/physics2d', 'tickmesh/physics3d'],
         conditions: ['source', ...defaultServerConditions],
         externalConditions: ['source', ...defaultExternalConditions],
       },
