@@ -67,6 +67,8 @@ export function readRayHit(
   found.normal(buffer)
   found.free()
   copyVector(dimensions, 0, hit, NORMAL)
+  // For a ray that starts inside a shape, Rapier's normal may be 0 or NaN. It then points back along the ray.
+  if (distance === 0) for (let axis = 0; axis < 3; axis++) hit[NORMAL + axis] = 0 - (ray[NORMAL + axis] ?? 0)
   hit[DISTANCE] = distance
   for (let axis = 0; axis < 3; axis++)
     hit[POINT + axis] = (ray[POINT + axis] ?? 0) + distance * (ray[NORMAL + axis] ?? 0)
