@@ -22,17 +22,18 @@ export function makeYard(onShot: OnShot = () => {}) {
   return defineGame({
     id: 'yard',
     maxPlayers: 4,
-    input: { move: stick(), shoot: press(), toss: press() },
+    input: { move: stick(), shoot: press(), toss: press(), kick: press() },
     events: { waved: {}, burst: { x: fixed(-9000, 9000, 1), y: fixed(-9000, 9000, 1) } },
     entities: {
       player: {
         fields: { ...physics.fields, seen: int(0, 1_000_000), waveTick: int(0, 100_000) },
         body: physics.body({ shape: { kind: 'circle', radius: RADIUS.player }, mass: 50, turns: false }),
-        step(player, { move, shoot, toss }, ctx) {
+        step(player, { move, shoot, toss, kick }, ctx) {
           player.vx += (250 * move.x - player.vx) * 5 * ctx.dt
           player.vy += (250 * move.y - player.vy) * 5 * ctx.dt
           if (player.waveTick === ctx.tick) ctx.emit('waved', {})
           if (toss > 0) ctx.spawn('ball', { x: player.x, y: player.y + 40, vy: 300, lastTick: ctx.tick + 6 })
+          if (kick > 0) ctx.world.ball.at(0).vx = 600
           if (shoot === 0) return
           const balls = [...ctx.seenBy(player).world.ball].map(({ id, x, y }) => ({ id, x, y }))
           // This puts what the shot saw into the state, so that a replay must find exactly the same.

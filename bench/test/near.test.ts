@@ -131,6 +131,19 @@ describe("with predict: 'near', a screen shows", () => {
     expect(slid.at(-1)).toBe(60)
   })
 
+  it('a kicked ball moving from the next frame on, ever faster up to its speed', async () => {
+    const match = new YardMatch()
+    const screen = await match.join(HOME)
+    await match.onServer((room) => room.spawn('ball', { x: 34 }))
+    await match.lab.run(1_000)
+    screen.frames.splice(0, screen.frames.length - 1)
+    screen.room.press('kick')
+    await match.lab.run(80)
+    const places = screen.frames.map(({ balls }) => balls[0]?.x ?? Number.NaN)
+    const steps = places.slice(1).map((x, at) => x - (places[at] ?? 0))
+    expect(steps.slice(0, 3)).toEqual([expect.closeTo(4, 0), expect.closeTo(8, 0), expect.closeTo(12, -0.7)])
+  })
+
   it('a ball that enters and leaves the area of interest once', async () => {
     const match = new YardMatch(undefined, { interest: { grid: { x: 'x', y: 'y', radius: 300 } } })
     const screen = await match.join(HOME)

@@ -54,6 +54,9 @@ export class Point {
   }
 }
 
+/** No speed. */
+export const STILL = new Point()
+
 export class Body {
   readonly of: NearType
   id = 0

@@ -7,7 +7,7 @@
  */
 import { groupsMeet } from '../groups.ts'
 import { type BodyType, groupsOf } from '../model.ts'
-import { type Bodies, Point } from './bodies.ts'
+import { type Bodies, Point, STILL } from './bodies.ts'
 import type { FrameTimes } from './frame-times.ts'
 import { type ShownBody, SOFT } from './shown-body.ts'
 import type { Timeline } from './timeline.ts'
@@ -18,7 +18,6 @@ const NEXT_TO = 2.5
 const BRAKING = 0.7 * SOFT
 /** Bodies that press on each other overlap a little. Up to this part of their radii, they are drawn as they are. */
 const SLACK = 0.02
-const STILL = new Point()
 
 export class GiveWay {
   readonly #timeline: Timeline

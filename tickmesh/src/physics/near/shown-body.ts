@@ -1,7 +1,7 @@
 /** What a screen remembers about a body from frame to frame: its moment, its offsets, and how it was moving. */
 import { FRACTION_ONE } from '@tickmesh/shared/internal'
 import { Anchor } from './anchor.ts'
-import { Body, type NearType, Point, teleportsOf } from './bodies.ts'
+import { Body, type NearType, Point, STILL, teleportsOf } from './bodies.ts'
 import type { FrameTimes } from './frame-times.ts'
 import { Offsets, SPRING } from './offsets.ts'
 import type { Timeline } from './timeline.ts'
@@ -16,7 +16,6 @@ const CATCH_UP = 20
 export const SOFT = 1200
 
 const way = new Point()
-const speed = new Point()
 
 export class ShownBody extends Body {
   /** The moment at which the body is shown, and the same in ticks since the match began. */
@@ -143,14 +142,12 @@ export class ShownBody extends Body {
     const isGuess = this.isAway || (this.isAtPlayer && this.moment > times.known)
     if (!isGuess) most += change / (1 + Math.max(0, this.#haste))
     if (change <= most) return
-    const part = most / change - 1
-    speed.x = x * part
-    speed.y = y * part
-    speed.z = z * part
-    way.x = speed.x * seconds
-    way.y = speed.y * seconds
-    way.z = speed.z * seconds
-    this.move(way, speed, ints)
+    // Only the place is held back, so the next frame tries to reach the full speed again.
+    const part = (most / change - 1) * seconds
+    way.x = x * part
+    way.y = y * part
+    way.z = z * part
+    this.move(way, STILL, ints)
   }
 
   /** Draws the body further along by `by`, and `faster`. It comes back as after a correction. */
