@@ -18,7 +18,7 @@ export interface Spot {
 /** Called in the step of a shot, with the balls that `ctx.seenBy` gives. */
 export type OnShot = (seat: number, balls: Spot[], predicting: boolean) => void
 
-export function makeYard(onShot: OnShot = () => {}) {
+function makeYard(onShot: OnShot = () => {}) {
   return defineGame({
     id: 'yard',
     maxPlayers: 4,
@@ -76,7 +76,7 @@ export interface Screen {
   readonly frames: Frame[]
 }
 
-export const FAR_PATH = { rttMs: 200, ordered: false }
+const FAR_PATH = { rttMs: 200, ordered: false }
 
 export class YardMatch {
   readonly lab: Lab<Yard>

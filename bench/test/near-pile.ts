@@ -7,7 +7,7 @@ const physics = physics3d({
   scenery: [{ shape: { kind: 'box', width: 200, height: 1, depth: 200, at: { x: 0, y: -0.5, z: 0 } } }],
 })
 
-export const pile = defineGame({
+const pile = defineGame({
   id: 'pile',
   input: { move: stick() },
   entities: {
