@@ -43,7 +43,7 @@ export interface MatchCounts {
   readonly server: Counts
 }
 
-export function noCounts(): MatchCounts {
+function noCounts(): MatchCounts {
   const none = (): Counts => ({ frames: 0, contacts: 0, inside: 0, sudden: 0, jolts: 0, astray: 0, throughWall: 0 })
   return { toucher: none(), watcher: none(), ownJolts: 0, otherJolts: 0, kickFrames: [], hitErrors: [], server: none() }
 }
