@@ -76,7 +76,7 @@ export function markerModel(): Mesh {
 }
 
 export function yardModel(): Group {
-  const yard = new Group().add(part(new BoxGeometry(WIDTH, 1, DEPTH), '#e9d8ae', 0, -0.5, 0))
+  const yard = new Group().add(part(new BoxGeometry(WIDTH, 0.1, DEPTH), '#e9d8ae', 0, -0.05, 0))
   for (const team of TEAMS) {
     const { x, z } = pads[team]
     yard.add(part(new BoxGeometry(PAD + 0.4, 0.02, PAD + 0.4), '#fff', x, 0, z))

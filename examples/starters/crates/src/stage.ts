@@ -20,7 +20,7 @@ const GROUND = new Plane(new Vector3(0, 1, 0), -0.75)
 export class Stage {
   readonly scene = new Scene()
   readonly #renderer: WebGLRenderer
-  readonly #camera = new PerspectiveCamera(45, 1, 1, 150)
+  readonly #camera = new PerspectiveCamera(30, 1, 5, 150)
   readonly #focus = new Vector3()
   readonly #point = new Vector3()
   readonly #ray = new Raycaster()
@@ -29,7 +29,7 @@ export class Stage {
     this.#renderer = new WebGLRenderer({ canvas, antialias: devicePixelRatio < 2, powerPreference: 'high-performance' })
     this.#renderer.shadowMap.enabled = true
     const sun = new DirectionalLight('#fff3d6', 2)
-    sun.position.set(-12, 26, 14)
+    sun.position.set(-17, 24, 9)
     sun.castShadow = true
     sun.shadow.mapSize.set(1024, 1024)
     sun.shadow.normalBias = 0.06
@@ -41,7 +41,7 @@ export class Stage {
       this.#renderer.setSize(innerWidth, innerHeight, false)
       this.#camera.aspect = innerWidth / innerHeight
       // Upright phones see less to the sides, so they get a wider lens.
-      this.#camera.fov = this.#camera.aspect < 1 ? 70 : 45
+      this.#camera.fov = this.#camera.aspect < 1 ? 46 : 30
       this.#camera.updateProjectionMatrix()
     }
     addEventListener('resize', fillPage)
@@ -50,9 +50,9 @@ export class Stage {
 
   follow({ x, z }: Vector3Like, seconds: number): void {
     // A wide screen shows most of the yard, so its camera moves less.
-    const share = this.#camera.aspect < 1 ? 0.9 : 0.4
-    this.#focus.lerp(this.#point.set(x * share, 2, z * 0.5), 1 - Math.exp(-5 * seconds))
-    this.#camera.position.copy(this.#focus).add(this.#point.set(0, 13, 19))
+    const share = this.#camera.aspect < 1 ? 0.9 : 0.25
+    this.#focus.lerp(this.#point.set(x * share, 2.5, z * 0.4), 1 - Math.exp(-5 * seconds))
+    this.#camera.position.copy(this.#focus).add(this.#point.set(0, 19, 31))
     this.#camera.lookAt(this.#focus)
     this.#camera.updateMatrixWorld()
   }
