@@ -9,10 +9,11 @@ const NAMES = ['Boxer', 'Pallet', 'Dolly', 'Jenga', 'Cargo']
 export const bots = defineBots(game, {
   fill: 4,
   options: (index) => ({ name: NAMES[index % NAMES.length], bot: true }),
-  play({ view, seat, random }) {
+  play({ view, seat, index, seconds, random }) {
     const me = view.player.ownedBy(seat)
     if (!me) return {}
     const crates = [...view.crate]
+    const inReach = crates.filter((crate) => !crate.held && Math.abs(crate.y - me.y + 0.2) < 0.5)
     const others = me.team === 'blue' ? 'red' : 'blue'
     const tower = topOf(me.team, crates)
 
@@ -21,8 +22,9 @@ export const bots = defineBots(game, {
       const aim = Math.atan2(target.z - me.z, target.x - me.x)
       const left = distance(me, target) - near
       if (left < 0) return { aim, [button]: random() < 0.05 }
-      // It keeps to the side of its own tower, and jumps when something else is in its way.
-      const way = aim + (tower && left > 1 ? swerve(me, aim, tower, distance(me, target)) : 0)
+      // It walks around crates, and tries the other side after some seconds. If it is stuck, it jumps.
+      const isBlocked = left > 1 && inReach.some((crate) => isInWay(me, aim, crate))
+      const way = aim + (isBlocked ? 1.4 * Math.sign(Math.sin(seconds + 2 * index)) : 0)
       const pace = Math.min(0.8, 0.3 + left / 2)
       const jump = Math.hypot(me.vx, me.vz) < 1 && random() < 0.04
       return { aim, move: { x: pace * Math.cos(way), y: pace * Math.sin(way) }, jump }
@@ -32,8 +34,7 @@ export const bots = defineBots(game, {
     const theirs = topOf(others, crates)
     if (theirs && me.reload === 0 && heightOf(others, crates) > Math.max(4, heightOf(me.team, crates)))
       return goAnd('fire', theirs, 7)
-    const [nearest] = crates
-      .filter((crate) => !crate.held && Math.abs(crate.y - me.y + 0.2) < 0.5)
+    const [nearest] = inReach
       .filter((crate) => !tower || !isOnPad(crate, me.team) || distance(crate, tower) > 1.5)
       .sort((a, b) => distance(me, a) - distance(me, b))
     // On top of a pile there is nothing to lift, so it walks off.
@@ -41,9 +42,8 @@ export const bots = defineBots(game, {
   },
 })
 
-/** The angle by which to turn away from an obstacle that is close, in front, and nearer than the target. */
-function swerve(me: Spot, aim: number, obstacle: Spot, toTarget: number): number {
-  const angle = Math.atan2(obstacle.z - me.z, obstacle.x - me.x) - aim
-  if (distance(me, obstacle) > Math.min(2.5, toTarget - 0.5) || Math.cos(angle) < 0.4) return 0
-  return Math.sin(angle) > 0 ? -1 : 1
+function isInWay(me: Spot, aim: number, crate: Spot): boolean {
+  const [x, z] = [crate.x - me.x, crate.z - me.z]
+  const ahead = x * Math.cos(aim) + z * Math.sin(aim)
+  return ahead > 0 && ahead < 1.8 && Math.abs(z * Math.cos(aim) - x * Math.sin(aim)) < 1.1
 }
