@@ -32,7 +32,7 @@ export class SampleProject {
   constructor(source = new URL('sample-game', import.meta.url), packages: readonly string[] = []) {
     const packagesFolder = join(this.folder, 'node_modules')
     cpSync(fileURLToPath(source), this.folder, { recursive: true })
-    mkdirSync(packagesFolder)
+    mkdirSync(packagesFolder, { recursive: true })
     symlinkSync(PACKAGE, join(packagesFolder, 'tickmesh'))
     for (const name of packages) symlinkSync(join(PACKAGE, '..', 'node_modules', name), join(packagesFolder, name))
   }
