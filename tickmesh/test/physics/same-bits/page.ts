@@ -1,0 +1,14 @@
+/** What Chromium runs. The test passes the tape as JSON, with its bytes in base64. */
+import { recompute } from './recompute.ts'
+
+const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0))
+
+globalThis.recomputeTape = (dimensions: 2 | 3, json: string): string => {
+  const { head, keyframe, records } = JSON.parse(json)
+  const { whole, rolledBack } = recompute(dimensions, {
+    head,
+    keyframe: bytesOf(keyframe),
+    records: records.map(bytesOf),
+  })
+  return JSON.stringify({ whole, rolledBack })
+}

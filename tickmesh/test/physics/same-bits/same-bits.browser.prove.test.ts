@@ -1,0 +1,95 @@
+/**
+ * Ten minutes of play on a cluster in virtual time, with five moves and five killed shards. The hash of each tick is
+ * compared between the owners, the standbys, the clients, the replays, Chromium, and a run without any interruption.
+ */
+import { fileURLToPath } from 'node:url'
+import { build, defaultClientConditions } from 'vite'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { launchChromium } from '../../../../scripts/launch-chromium.ts'
+import { expectAtLeast, expectSameBits, firstDifference } from './compare.ts'
+import { playMatch } from './played-match.ts'
+import type { Tape } from './recompute.ts'
+
+const TICKS = 36_000
+const ROUNDS = 5
+const TIMEOUT_MS = 900_000
+/** A leak of 16 bytes in each of Rapier's steps would be more than this. */
+const MOST_GROWTH_BYTES = 512 * 1024
+
+/** Rapier does not export its memory, so the test notes it while Rapier loads. */
+const memories = vi.hoisted(() => {
+  const found = []
+  const { instantiate } = WebAssembly
+  WebAssembly.instantiate = async (...given) => {
+    const made = await instantiate(...given)
+    const { exports } = made.instance ?? made
+    if (Object.keys(exports).some((name) => name.startsWith('rawrigidbodyset'))) found.push(exports.memory)
+    return made
+  }
+  return found
+})
+
+async function openPage() {
+  const entry = fileURLToPath(new URL('./page.ts', import.meta.url))
+  const [{ output }] = await build({
+    configFile: false,
+    logLevel: 'error',
+    resolve: { conditions: ['source', ...defaultClientConditions] },
+    build: { write: false, target: 'esnext', minify: false, lib: { entry, formats: ['es'] } },
+  })
+  const browser = await launchChromium()
+  onTestFinished(() => browser.close())
+  const page = await browser.newPage()
+  await page.addScriptTag({ type: 'module', content: output[0].code })
+  await page.waitForFunction('globalThis.recomputeTape !== undefined')
+  return page
+}
+
+function jsonOf({ head, keyframe, records }: Tape): string {
+  const base64 = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64')
+  return JSON.stringify({ head, keyframe: base64(keyframe), records: records.map(base64) })
+}
+
+it.each([2, 3] as const)(
+  'in %iD, each tick of ten minutes has the same bits on shards, on clients, in replays and in Chromium',
+  async (dimensions) => {
+    const sizes = []
+    const noteSize = () => sizes.push(memories.reduce((sum, { buffer }) => sum + buffer.byteLength, 0))
+    const match = await playMatch(dimensions, TICKS, ROUNDS, noteSize)
+    expect(memories).toHaveLength(2)
+    expect(sizes.at(-1) - sizes[0]).toBeLessThanOrEqual(MOST_GROWTH_BYTES)
+
+    const page = await openPage()
+    // Chromium computes on a timer, so that it works while Node does.
+    await page.evaluate(
+      ([count, json]) => {
+        globalThis.hashes = new Promise((resolve) => setTimeout(resolve)).then(() =>
+          globalThis.recomputeTape(count, json),
+        )
+      },
+      [dimensions, jsonOf(match.tape)],
+    )
+    const { reference, counts } = expectSameBits(dimensions, match)
+    const inChromium = JSON.parse(await page.evaluate('globalThis.hashes'))
+    expect(firstDifference(inChromium.whole, reference.whole)).toBeUndefined()
+    expect(firstDifference(inChromium.rolledBack, reference.stepped)).toBeUndefined()
+
+    expect(counts).toMatchObject({ failovers: ROUNDS, moves: ROUNDS, message: 2 * ROUNDS })
+    const nearlyAll = 0.95 * TICKS
+    expectAtLeast(counts, {
+      ownerTicks: TICKS,
+      standbyTicks: nearlyAll,
+      replayedTicks: nearlyAll,
+      clientTicks: 0.8 * TICKS,
+    })
+    expectAtLeast(counts, { movingTicks: TICKS / 2, rollbacks: TICKS / 50, stepsInRollbacks: TICKS / 10 })
+    expectAtLeast(counts, {
+      pileWakes: TICKS / 6_000,
+      weightWakes: TICKS / 1_000,
+      timer: TICKS / 500,
+      onTick: TICKS / 4_000,
+    })
+    expectAtLeast(counts, { chips: TICKS / 600, hits: TICKS / 9_000, jumps: TICKS / 1_000, sensorTouches: TICKS / 50 })
+  },
+  TIMEOUT_MS,
+)
