@@ -141,6 +141,8 @@ export async function playMatch(dimensions: 2 | 3, ticks: number, rounds: number
       afterRound()
     }
     for (const { host } of cluster.shards) host.runner.roomNamed(ROOM)?.backup.end('the test is over')
+  } catch (cause) {
+    throw new Error(`the match has stopped at tick ${match.tick}. Problems: ${match.problems.join(' ')}`, { cause })
   } finally {
     stopWatching()
   }

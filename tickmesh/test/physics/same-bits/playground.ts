@@ -160,6 +160,8 @@ export function playgroundRules({ physics, joints }: ReturnType<typeof makePlayg
   const pushes = { message: 0, timer: 0, onTick: 0 }
   const push = (by: keyof typeof pushes, room, table, strength: number) => {
     const body = [...table][Math.floor(room.random() * table.count)]
+    // There are no crates in the tick in which the pile is replaced.
+    if (body === undefined) return
     physics.impulse(
       body,
       strength * (room.random() - 0.5),
