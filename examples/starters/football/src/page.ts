@@ -10,6 +10,7 @@ const element = (id: string) => document.getElementById(id) as HTMLElement
 
 const input = controls({ buttons: { kick: { keys: ['Space', 'KeyX'], mouse: 'left', label: 'Kick' } } })
 const stage = await startStage()
+element('loading').remove()
 const name = element('name') as HTMLInputElement
 name.value ||= localStorage.getItem('name') ?? ''
 

@@ -1,5 +1,6 @@
 /** The cars, made of boxes, and how they lean, steer and follow the ground. */
 import { CylinderGeometry, Group, Mesh, MeshLambertMaterial } from 'three'
+import { clamp } from 'tickmesh'
 import type { EntityOf } from 'tickmesh/client'
 import { boxes } from './boxes.ts'
 import type { game } from './game.ts'
@@ -45,12 +46,14 @@ export class CarModel {
     this.group.add(this.#body, ...this.#wheels)
   }
 
-  show({ x, y, heading, turn, boost }: Car): void {
-    const [dirX, dirY] = [Math.cos(heading), Math.sin(heading)]
+  show({ x, y, angle, spin, boost }: Car): void {
+    // A crash spins a car faster than its wheels can steer.
+    const turn = clamp(spin, -3, 3)
+    const [dirX, dirY] = [Math.cos(angle), Math.sin(angle)]
     const slope = (alongX: number, alongY: number) =>
       (heightAt(x + alongX, y + alongY) - heightAt(x - alongX, y - alongY)) / 2
     this.group.position.set(x, heightAt(x, y) + 0.1, y)
-    this.group.rotation.set(-Math.atan(slope(-dirY, dirX)), -heading, Math.atan(slope(dirX, dirY)))
+    this.group.rotation.set(-Math.atan(slope(-dirY, dirX)), -angle, Math.atan(slope(dirX, dirY)))
     this.#body.rotation.set(turn * 0.05, 0, boost > 0 ? 0.06 : 0)
     for (const wheel of this.#wheels.slice(0, 2)) wheel.rotation.y = -turn * 0.25
   }

@@ -1,6 +1,5 @@
 /** What exists, and how cars drive. The server and all pages run this code, so it uses only the maths of `tickmesh`. */
 import {
-  angle,
   axis,
   bool,
   button,
@@ -14,6 +13,7 @@ import {
   sin,
   type ViewOf,
 } from 'tickmesh'
+import { physics2d } from 'tickmesh/physics2d'
 import { advance, PIECES, pieceAt, ROAD, sideOf, steerAlong } from './track.ts'
 
 const TICKS = 60
@@ -24,7 +24,6 @@ const TOP = 34
 const BOOSTED = 46
 /** Grass takes most of the speed. */
 const ON_GRASS = 0.4
-const CAR_SIZE = 2.6
 /** Arrows on the road that make cars faster: the piece of the road, and metres right of its middle. */
 export const boosts = [
   { piece: 22, side: 3 },
@@ -35,14 +34,23 @@ export const boosts = [
 ] as const
 
 const metres = fixed(-250, 250, 1 / 256)
-const speed = fixed(-80, 80, 1 / 1024)
+/** Seen from above, the race is flat, so its physics is in 2D. The hills are only drawn. */
+const physics = physics2d({ reach: 250, topSpeed: 80 })
+/** Cones stand in rows of three beside the ideal line: the first piece of each row, and metres right of the middle. */
+export const cones = [
+  { piece: 12, side: -5.5 },
+  { piece: 96, side: 5.5 },
+  { piece: 160, side: -5.5 },
+  { piece: 228, side: -5.5 },
+].flatMap(({ piece, side }) => [0, 1, 2].map((step) => ({ piece: piece + step, side })))
 
 export const game = defineGame({
   id: 'racers',
   tickRate: TICKS,
   snapshotRate: 20,
   maxPlayers: SEATS,
-  // Every page computes all cars ahead of the server. So cars side by side are where they seem to be, and can collide.
+  // Every page draws all cars ahead of the server. With 'near', a distant rival would be drawn in the past, which is
+  // several car lengths behind its place in the race.
   predict: 'all',
   input: { steer: axis(), brake: button(), drift: button() },
   events: {
@@ -71,13 +79,7 @@ export const game = defineGame({
     car: {
       max: SEATS,
       fields: {
-        x: metres,
-        y: metres,
-        vx: speed,
-        vy: speed,
-        heading: angle(16),
-        /** How fast the car turns, in radians per second. */
-        turn: fixed(-4, 4, 1 / 1024),
+        ...physics.fields,
         /** Where on the road it is, from 0 to PIECES - 1. */
         piece: int(0, PIECES - 1),
         lap: int(-1, LAPS),
@@ -88,18 +90,37 @@ export const game = defineGame({
         time: int(0, 600 * TICKS),
         bot: bool(),
       },
+      // A capsule stands along y, and a car points along x. Round ends let cars slide past each other.
+      body: physics.body({
+        shape: { kind: 'capsule', radius: 1, height: 3.9, angle: Math.PI / 2 },
+        mass: 800,
+        friction: 0.1,
+        bounce: 0.4,
+      }),
       step(car, input, ctx) {
         const clock = ctx.world.race.at(0).clock
-        if (clock < 0) return
+        if (clock < 0) return stop(car)
         // After the finish, cars go on by themselves.
         if (car.time > 0) drive(car, steerAlong(car, 6), TOP * 0.6, false, ctx.dt)
         else drive(car, input.steer, input.brake ? -8 : TOP, input.drift, ctx.dt)
         followRoad(car, clock, ctx)
       },
+      onContact(car, { id, type, x, y, speed }, ctx) {
+        // Both cars get this call, and one of them makes the sound.
+        if (type === 'car' && id > car.id && speed > 3)
+          ctx.emit('bump', { x, y, force: Math.min(40, Math.round(speed)) })
+      },
     },
-  },
-  step(world, ctx) {
-    for (let i = 1; i < world.car.count; i++) for (let j = 0; j < i; j++) collide(i, j, ctx)
+    cone: {
+      max: cones.length,
+      fields: { ...physics.fields, fallen: bool() },
+      body: physics.body({ shape: { kind: 'circle', radius: 0.45 }, mass: 5, drag: 2, spinDrag: 2, bounce: 0.4 }),
+      onContact(cone, { x, y, speed }, ctx) {
+        if (cone.fallen || speed < 3) return
+        cone.fallen = true
+        ctx.emit('bump', { x, y, force: 4 })
+      },
+    },
   },
 })
 
@@ -107,8 +128,9 @@ export type Racers = ShapeOf<typeof game>
 export type Car = ViewOf<Racers, 'car'>
 type Context = StepContext<Racers>
 
+/** Engine and tyres change only the speed and the spin. The physics then moves the car, and lets it collide. */
 function drive(car: Car, steer: number, wanted: number, drift: boolean, dt: number): void {
-  const [dirX, dirY] = [cos(car.heading), sin(car.heading)]
+  const [dirX, dirY] = [cos(car.angle), sin(car.angle)]
   let forward = car.vx * dirX + car.vy * dirY
   let sideways = car.vy * dirX - car.vx * dirY
 
@@ -119,7 +141,7 @@ function drive(car: Car, steer: number, wanted: number, drift: boolean, dt: numb
 
   // A drifting car turns faster, and slides. That charges a boost for the moment when its driver lets go.
   const agility = (drift ? 2.5 : 1.4) * clamp(forward / 9, -1, 1)
-  car.turn += (steer * agility - car.turn) * 9 * dt
+  car.spin += (steer * agility - car.spin) * 9 * dt
   const grip = sideways * (drift ? 2.2 : 7) * dt
   sideways -= grip
   forward += Math.abs(grip) * 0.5
@@ -133,9 +155,12 @@ function drive(car: Car, steer: number, wanted: number, drift: boolean, dt: numb
 
   car.vx = forward * dirX - sideways * dirY
   car.vy = forward * dirY + sideways * dirX
-  car.heading += car.turn * dt
-  car.x += car.vx * dt
-  car.y += car.vy * dt
+}
+
+function stop(car: Car): void {
+  car.vx = 0
+  car.vy = 0
+  car.spin = 0
 }
 
 function followRoad(car: Car, clock: number, ctx: Context): void {
@@ -164,34 +189,10 @@ export function putOnRoad(car: Car, piece: number, side: number): void {
   const { x, y, dirX, dirY, heading } = pieceAt(piece)
   car.x = x - dirY * side
   car.y = y + dirX * side
-  car.vx = 0
-  car.vy = 0
-  car.turn = 0
-  car.heading = heading
+  car.angle = heading
+  stop(car)
   car.piece = (piece + PIECES) % PIECES
   car.teleported()
-}
-
-/** Cars are round for this, and bounce off each other like billiard balls. */
-function collide(i: number, j: number, ctx: Context): void {
-  const [a, b] = [ctx.world.car.at(i), ctx.world.car.at(j)]
-  const [dx, dy] = [b.x - a.x, b.y - a.y]
-  const distance = Math.sqrt(dx * dx + dy * dy)
-  if (distance >= CAR_SIZE || distance === 0) return
-  const [nx, ny] = [dx / distance, dy / distance]
-  const apart = (CAR_SIZE - distance) / 2
-  a.x -= nx * apart
-  a.y -= ny * apart
-  b.x += nx * apart
-  b.y += ny * apart
-  const closing = (a.vx - b.vx) * nx + (a.vy - b.vy) * ny
-  if (closing <= 0) return
-  const push = closing * 0.8
-  a.vx -= push * nx
-  a.vy -= push * ny
-  b.vx += push * nx
-  b.vy += push * ny
-  if (closing > 3) ctx.emit('bump', { x: a.x, y: a.y, force: Math.min(40, Math.round(closing)) })
 }
 
 /** How far a car has come in this race, in pieces of the road. Cars that finished are ahead of all others. */

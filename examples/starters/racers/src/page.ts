@@ -1,6 +1,7 @@
 import { entityObjects, keepPlaying, type RoomOf } from 'tickmesh/client'
 import { controls } from 'tickmesh/controls'
 import { type Car, CarModel } from './car-model.ts'
+import { coneModels } from './cone-model.ts'
 import { game } from './game.ts'
 import { Hud } from './hud.ts'
 import { Engine, sounds } from './sounds.ts'
@@ -23,6 +24,7 @@ const options = {
   sample: () => ({ steer: hands.move.x, brake: hands.move.y > 0.7, drift: hands.held('drift') }),
 }
 const engine = new Engine()
+document.getElementById('loading')?.remove()
 keepPlaying(game, 'tickmesh', options, play)
 
 function play(room: RoomOf<typeof game>): void {
@@ -39,6 +41,7 @@ function play(room: RoomOf<typeof game>): void {
     },
     remove: (model) => void stage.scene.remove(model.group),
   })
+  const cones = coneModels(stage.scene)
   const labels = entityObjects({
     create: (_car: Car) => names.appendChild(document.createElement('span')),
     update(label, car, { own }) {
@@ -62,6 +65,7 @@ function play(room: RoomOf<typeof game>): void {
     if (own === undefined || race === undefined) return
     stage.chase(own, seconds)
     cars.show(view.car, frame)
+    cones.show(view.cone, frame)
     labels.show(view.car, frame)
     trails.update(seconds)
     hud.show(all, own, race, frame)
@@ -78,6 +82,7 @@ function play(room: RoomOf<typeof game>): void {
 
   room.onClose(() => {
     cars.clear()
+    cones.clear()
     labels.clear()
   })
 }

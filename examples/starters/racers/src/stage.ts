@@ -47,7 +47,7 @@ export class Stage {
   /** Moves the camera behind a car. It follows where the car goes more than where it points, so drifts show. */
   chase(car: Car, seconds: number): void {
     const speed = Math.hypot(car.vx, car.vy)
-    const going = speed > 6 ? Math.atan2(car.vy, car.vx) : car.heading
+    const going = speed > 6 ? Math.atan2(car.vy, car.vx) : car.angle
     const turn = Math.atan2(Math.sin(going - this.#direction), Math.cos(going - this.#direction))
     const isFar = this.#point.set(car.x, 0, car.y).distanceTo(this.#sun.target.position) > 30
     this.#direction += turn * (isFar ? 1 : 1 - Math.exp(-6 * seconds))

@@ -142,7 +142,7 @@ export function advance(from: number, { x, y }: Point): number {
 
 /** How to steer from here to a place `ahead` pieces further on, `side` metres right of the ideal line: -1 to 1. */
 export function steerAlong(
-  car: Point & { readonly heading: number; readonly piece: number },
+  car: Point & { readonly angle: number; readonly piece: number },
   ahead: number,
   side = 0,
 ): number {
@@ -150,5 +150,5 @@ export function steerAlong(
   const offset = clamp(target.line + side, 2 - ROAD, ROAD - 2)
   const x = target.x - target.dirY * offset - car.x
   const y = target.y + target.dirX * offset - car.y
-  return clamp(wrapAngle(atan2(y, x) - car.heading) * 2.5, -1, 1)
+  return clamp(wrapAngle(atan2(y, x) - car.angle) * 2.5, -1, 1)
 }

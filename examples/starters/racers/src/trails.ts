@@ -39,7 +39,7 @@ export class Trails {
 
   /** Call it in each frame for each car. */
   follow(car: Car): void {
-    const [dirX, dirY] = [Math.cos(car.heading), Math.sin(car.heading)]
+    const [dirX, dirY] = [Math.cos(car.angle), Math.sin(car.angle)]
     const sideways = Math.abs(car.vy * dirX - car.vx * dirY)
     if (car.boost > 0) this.#addPuff(car.x - dirX * 2, car.y - dirY * 2, '#ffb52e', 0.7)
     if (sideways < 4) return

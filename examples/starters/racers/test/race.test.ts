@@ -1,6 +1,6 @@
 import { testMatch } from 'tickmesh/testing'
 import { expect, test } from 'vitest'
-import { LAPS, putOnRoad } from '../src/game.ts'
+import { cones, LAPS, putOnRoad } from '../src/game.ts'
 import { bots, game, rules } from '../src/server.ts'
 import { PIECES, pieceAt, ROAD, sideOf, steerAlong } from '../src/track.ts'
 
@@ -54,18 +54,34 @@ test('a car that gets lost is put back on the road', async () => {
   await match.until(() => distance() < 1)
 })
 
-test('cars that touch push each other away', async () => {
-  const match = testMatch(game, rules)
-  const ann = await match.join()
-  const bob = await match.join()
-  const [first, second] = match.room.world.car
-  if (first && second) first.x = second.x + 1
-  if (first && second) first.y = second.y
-  await match.run(500)
-  for (const player of [ann, bob]) {
-    const [a, b] = player.state('car')
-    expect(Math.hypot((a?.x ?? 0) - (b?.x ?? 0), (a?.y ?? 0) - (b?.y ?? 0))).toBeGreaterThan(2.5)
+test('a car that is hit at its tail spins round, on every screen', async () => {
+  const match = testMatch(game, rules, { network: { rttMs: 100 } })
+  const players = [await match.join(), await match.join()]
+  const [hit, hitter] = [match.room.world.car.at(0), match.room.world.car.at(1)]
+  match.room.world.race.at(0).clock = 0
+  putOnRoad(hit, 4, 0)
+  Object.assign(hit, { angle: 0 })
+  Object.assign(hitter, { x: hit.x - 1.3, y: hit.y - 4, angle: Math.PI / 2, vy: 25 })
+  const { id } = hit
+  await match.run(400)
+  for (const seen of [match, ...players]) {
+    const car = seen.state('car').find((car) => car.id === id)
+    expect(Math.sin(car?.angle ?? 0)).toBeLessThan(-0.3)
   }
+  expect(players[0]?.events('bump').length).toBeGreaterThan(0)
+})
+
+test('a car knocks cones over, and they stand again in the next race', async () => {
+  const match = testMatch(game, rules)
+  await match.join()
+  const standing = match.state('cone').map(({ x, y, fallen }) => ({ x, y, fallen }))
+  match.room.world.race.at(0).clock = 0
+  for (const { piece, side } of cones.slice(0, 1)) putOnRoad(match.room.world.car.at(0), piece - 2, side)
+  await match.run(2_000)
+  expect(match.state('cone')[0]?.fallen).toBe(true)
+  match.room.world.race.at(0).next = 1
+  await match.run(500)
+  expect(match.state('cone')).toMatchObject(standing)
 })
 
 test('bots know the way', async () => {
