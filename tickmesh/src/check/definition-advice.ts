@@ -21,7 +21,7 @@ export function adviseOnDefinition(game: Game, rules: Rules, problems: Problems)
           'Declare it as angle(12).',
         )
     }
-    adviseOnCode(entity, game.code, problems)
+    adviseOnCode(entity, game, problems)
   }
   const { messages = {} } = rules as { readonly messages?: Readonly<Record<string, unknown>> }
   for (const { name } of game.toServer) {
@@ -41,10 +41,16 @@ function isPlainAngle({ kind, smooth, rawMin, rawMax, step }: AnyField): boolean
 }
 
 /** The checks during play cannot see these two, because they are no calls of functions. */
-function adviseOnCode({ name, index }: CompiledEntity, functions: readonly unknown[], problems: Problems): void {
-  // `functions` has the game's own step first, then the step and the motion of each entity type.
-  for (const [place, part] of ['step', 'motion'].entries()) {
-    const code = String(functions[1 + 2 * index + place] ?? '').replace(COMMENTS_AND_TEXTS, ' ')
+function adviseOnCode({ name, index }: CompiledEntity, game: Game, problems: Problems): void {
+  // The game's code has its own step first, then the step and the motion of each entity type. That of its physics has
+  // the settings first, then the onContact of each type.
+  const functions = {
+    step: game.code[1 + 2 * index],
+    motion: game.code[2 + 2 * index],
+    onContact: game.physics?.code[1 + index],
+  }
+  for (const [part, run] of Object.entries(functions)) {
+    const code = String(run ?? '').replace(COMMENTS_AND_TEXTS, ' ')
     const where = `entities.${name}.${part}`
     if (POWER.test(code))
       problems.warn(

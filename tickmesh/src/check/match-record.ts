@@ -58,7 +58,9 @@ export class MatchRecord {
         'MISPREDICTED',
         'rules.onTick',
         `On a good network, ${Math.round(100 * share)} % of the snapshots corrected the player's own entities, so they stutter.`,
-        "Move them in their step or motion, which browsers compute, too, and not in the rules. If players push each other, set predict: 'all'.",
+        this.#game.physics === undefined
+          ? "Move them in their step or motion, which browsers compute, too, and not in the rules. If players push each other, set predict: 'all'."
+          : "Push bodies in a step or in onContact, which browsers compute, too, and not in the rules. If players touch other bodies, set predict: 'near' or 'all'.",
       )
   }
 

@@ -11,6 +11,7 @@ import {
   type Shape,
   text,
 } from 'tickmesh'
+import { physics2d } from 'tickmesh/physics2d'
 import { describe, expect, it } from 'vitest'
 import { type CheckedGame, checkGame } from '../../src/check/check-game.ts'
 import * as tag from '../testing/tag-game.ts'
@@ -235,5 +236,32 @@ describe('checkGame', () => {
       },
     })
     expect(await problemsOf({ game, rules: pushing })).toEqual(['warning MISPREDICTED rules.onTick'])
+  })
+})
+
+describe('checkGame, for a game with bodies', () => {
+  it('reads onContact, too, and advises to push bodies in steps', async () => {
+    const physics = physics2d()
+    const game = defineGame({
+      id: 'pucks',
+      input: {},
+      entities: {
+        puck: {
+          fields: { ...physics.fields },
+          body: physics.body({ shape: { kind: 'circle', radius: 1 }, drag: 5 }),
+          onContact: (puck, { speed }) => physics.torque(puck, speed ** 0.5),
+        },
+      },
+    })
+    const rules = defineRules(game, {
+      onJoin: (room, { seat }) => void room.spawn('puck', { owner: seat, y: 10 * seat }),
+      onTick(room) {
+        for (const puck of room.world.puck) physics.force(puck, 50, 0)
+      },
+    })
+    expect(await checkGame({ game, rules }, { seconds: 3 })).toMatchObject([
+      { code: 'NON_DETERMINISTIC', where: 'entities.puck.onContact' },
+      { code: 'MISPREDICTED', remedy: expect.stringContaining('Push bodies in a step') },
+    ])
   })
 })
