@@ -1,5 +1,5 @@
 /** The engine in 2D. It calls Rapier's raw bindings, for the reason that rapier3d.ts gives. */
-import * as Rapier from '@dimforge/rapier2d-deterministic-compat'
+import type * as Types from '@dimforge/rapier2d-deterministic-compat'
 import { ANGLE, lengthAt, newState, POSITION, SPIN, VELOCITY } from './body-state.ts'
 import type { AnyShape, Joint2, Joint3 } from './declarations.ts'
 import {
@@ -13,6 +13,7 @@ import {
   type Settings,
   type Solid,
 } from './engine.ts'
+import { startRapier } from './rapier-package.ts'
 import {
   BY_MASS,
   buffer,
@@ -27,12 +28,12 @@ import {
   WITH_DYNAMIC,
 } from './rapier-parts.ts'
 
-await Rapier.init()
+const Rapier = await startRapier(2, import('@dimforge/rapier2d-deterministic-compat'))
 
-type Shape = ReturnType<Rapier.Shape['intoRaw']>
+type Shape = ReturnType<Types.Shape['intoRaw']>
 type Vector = ReturnType<typeof Rapier.VectorOps.intoRaw>
 interface Joint {
-  readonly raw: ReturnType<Rapier.JointData['intoRaw']>
+  readonly raw: ReturnType<Types.JointData['intoRaw']>
   readonly declared: Joint2 | Joint3
 }
 
@@ -54,14 +55,14 @@ const positionOf = ([x = 0, y = 0]: Float64Array) => ({ x, y })
 const angleOf = (state: Float64Array) => state[ANGLE] ?? 0
 const rotationOf = (state: Float64Array) => Rapier.RotationOps.intoRaw(angleOf(state))
 
-function shapeOf(shape: AnyShape): Rapier.Shape {
+function shapeOf(shape: AnyShape): Types.Shape {
   if (shape.kind === 'box') return new Rapier.Cuboid(shape.width / 2, shape.height / 2)
   if (shape.kind === 'capsule') return new Rapier.Capsule(shape.height / 2 - shape.radius, shape.radius)
   if (shape.kind === 'line') return new Rapier.Polyline(flat(2, shape.points))
   return 'points' in shape ? new Rapier.ConvexPolygon(flat(2, shape.points), false) : new Rapier.Ball(shape.radius)
 }
 
-function jointOf(joint: Joint2 | Joint3): Rapier.JointData {
+function jointOf(joint: Joint2 | Joint3): Types.JointData {
   // The other body is the first one of the joint, so angles and distances are those of this body.
   const [a, b] = [joint.atOther ?? ORIGIN, joint.at ?? ORIGIN]
   if (joint.kind === 'hinge') return Rapier.JointData.revolute(a, b)
@@ -86,7 +87,7 @@ function newParts() {
 
 class Scene2 implements Scene<Shape, Joint> {
   parts = newParts()
-  readonly members = new Members<Rapier.RigidBodySet['raw']>(2)
+  readonly members = new Members<Types.RigidBodySet['raw']>(2)
   readonly #pipeline = new Rapier.PhysicsPipeline().raw
   readonly #parameters = new Rapier.IntegrationParameters().raw
   readonly #gravity: Vector

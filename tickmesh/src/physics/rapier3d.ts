@@ -2,7 +2,7 @@
  * The engine in 3D. It calls Rapier's raw bindings, because the usual ones make a dozen objects for each body. These
  * bindings differ between versions, and so do the results. That is why Tickmesh asks for one exact version.
  */
-import * as Rapier from '@dimforge/rapier3d-deterministic-compat'
+import type * as Types from '@dimforge/rapier3d-deterministic-compat'
 import { lengthAt, newState, POSITION, ROTATION, SPIN, VELOCITY } from './body-state.ts'
 import type { AnyShape, AnyVector, Joint2, Joint3 } from './declarations.ts'
 import {
@@ -16,6 +16,7 @@ import {
   type Settings,
   type Solid,
 } from './engine.ts'
+import { startRapier } from './rapier-package.ts'
 import {
   BY_MASS,
   buffer,
@@ -30,12 +31,12 @@ import {
   WITH_DYNAMIC,
 } from './rapier-parts.ts'
 
-await Rapier.init()
+const Rapier = await startRapier(3, import('@dimforge/rapier3d-deterministic-compat'))
 
-type Shape = ReturnType<Rapier.Shape['intoRaw']>
+type Shape = ReturnType<Types.Shape['intoRaw']>
 type Vector = ReturnType<typeof Rapier.VectorOps.intoRaw>
 interface Joint {
-  readonly raw: ReturnType<Rapier.JointData['intoRaw']>
+  readonly raw: ReturnType<Types.JointData['intoRaw']>
   readonly declared: Joint2 | Joint3
 }
 
@@ -65,7 +66,7 @@ const quaternionOf = (state: Float64Array) => ({
 })
 const rotationOf = (state: Float64Array) => Rapier.RotationOps.intoRaw(quaternionOf(state))
 
-function shapeOf(shape: AnyShape): Rapier.Shape {
+function shapeOf(shape: AnyShape): Types.Shape {
   if (shape.kind === 'box')
     return new Rapier.Cuboid(shape.width / 2, shape.height / 2, 'depth' in shape ? shape.depth / 2 : 0)
   if (shape.kind === 'capsule') return new Rapier.Capsule(shape.height / 2 - shape.radius, shape.radius)
@@ -79,7 +80,7 @@ function shapeOf(shape: AnyShape): Rapier.Shape {
   return 'points' in shape ? new Rapier.ConvexPolyhedron(flat(3, shape.points)) : new Rapier.Ball(shape.radius)
 }
 
-function jointOf(joint: Joint2 | Joint3): Rapier.JointData {
+function jointOf(joint: Joint2 | Joint3): Types.JointData {
   // The other body is the first one of the joint, so angles and distances are those of this body.
   const [a, b] = [full(joint.atOther), full(joint.at)]
   const axis = full('axis' in joint ? joint.axis : undefined)
@@ -107,7 +108,7 @@ function newParts() {
 
 class Scene3 implements Scene<Shape, Joint> {
   parts = newParts()
-  readonly members = new Members<Rapier.RigidBodySet['raw']>(3)
+  readonly members = new Members<Types.RigidBodySet['raw']>(3)
   readonly #pipeline = new Rapier.PhysicsPipeline().raw
   readonly #parameters = new Rapier.IntegrationParameters().raw
   readonly #gravity: Vector

@@ -11,6 +11,7 @@ import { passConnections, type ServedGame } from './game-connections.ts'
 import { environments, GAME_ENVIRONMENT, gameEnvironmentOf, importGame } from './game-environment.ts'
 import { GameReloader } from './game-reloader.ts'
 import { consoleScript, logToPages } from './page-console.ts'
+import { requireRapier } from './require-rapier.ts'
 import { isProblem, serverLog } from './server-log.ts'
 import { shrinkPage } from './shrink/shrink-page.ts'
 
@@ -38,6 +39,7 @@ export function tickmesh({ shrink = true }: PluginOptions = {}): Plugin {
   const plugin: Plugin = {
     name: NAME,
     ...shrinkPage(() => shrink && isFirst),
+    ...requireRapier,
     config(config, { command }) {
       const plugins: readonly unknown[] = config.plugins ?? []
       isFirst = plugins.flat(Number.POSITIVE_INFINITY).find(isTickmesh) === plugin
