@@ -29,11 +29,16 @@ export async function startRapier<Module extends RapierModule>(
   loading: Promise<Module>,
 ): Promise<Module> {
   const rapier = await loading.catch((error: unknown) => {
-    if (error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND')
-      checkRapier(dimensions, undefined)
+    if (isMissingPackage(error)) checkRapier(dimensions, undefined)
     throw error
   })
   await rapier.init()
   checkRapier(dimensions, rapier.version())
   return rapier
+}
+
+/** Node says so by a code. Vite puts a module that throws in the place of a missing optional peer. */
+function isMissingPackage(error: unknown): boolean {
+  if (!(error instanceof Error)) return false
+  return ('code' in error && error.code === 'ERR_MODULE_NOT_FOUND') || error.message.startsWith('Could not resolve')
 }
