@@ -3,7 +3,7 @@
 import { checkDefinition, checkWorldSize } from '#check-definition'
 import { USES_MOTION, USES_PHYSICS } from '../features.ts'
 import { hashText } from '../wire/bytes/hash.ts'
-import { checkFeatures } from './check-features.ts'
+import { checkFeatures, leftOut } from './check-features.ts'
 import { compileEntity } from './compile-entity.ts'
 import { compileInputs, markShared } from './compile-input.ts'
 import {
@@ -23,7 +23,7 @@ const DEFAULT_SNAPSHOT_RATE = 20
 export function compileGame(given: UntypedDefinition): CompiledGame {
   const { id, tickRate = DEFAULT_TICK_RATE, snapshotRate = usualSnapshotRate(tickRate), maxPlayers = 16 } = given
   checkDefinition(given, tickRate, snapshotRate)
-  const definition = USES_PHYSICS ? withBodies(given) : given
+  const definition = withBodies(given)
   const seatRows = maxPlayers + 1
   const { levels, presses, sticks } = compileInputs(definition.input)
   const inputWidth = levels.length + presses.length
@@ -69,7 +69,9 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
 
 function withBodies(definition: UntypedDefinition): UntypedDefinition {
   const first = Object.values(definition.entities).find(({ body }) => body !== undefined)
-  return (first?.body?.prepare(definition) ?? definition) as UntypedDefinition
+  if (first === undefined) return definition
+  if (!USES_PHYSICS) throw leftOut('bodies')
+  return first.body?.prepare(definition) as UntypedDefinition
 }
 
 /** The greatest divisor of the tick rate that is not above 20, or the tick rate itself if it has none that fits. */

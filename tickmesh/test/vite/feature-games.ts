@@ -1,7 +1,10 @@
 /** Writes the source of games that use chosen features, and contain no word of any other feature. */
+import { fileURLToPath } from 'node:url'
+
+const PHYSICS = JSON.stringify(fileURLToPath(new URL('../../src/physics2d.ts', import.meta.url)))
 
 /** Pieces of source text, by their place in the game. */
-type Pieces = Partial<Record<'game' | 'input' | 'fields' | 'dot' | 'step' | 'rules', string>>
+type Pieces = Partial<Record<'head' | 'game' | 'entities' | 'input' | 'fields' | 'dot' | 'step' | 'rules', string>>
 
 export const FEATURES: Readonly<Record<string, Pieces>> = {
   USES_ANGLES: { input: 'aim: t.angle(12),', fields: 'turn: t.angle(12),', step: 'dot.turn += input.aim;' },
@@ -31,6 +34,17 @@ export const FEATURES: Readonly<Record<string, Pieces>> = {
     rules: "messages: { say: (room, player, values) => room.send(player, 'said', values) },",
   },
   USES_MOTION: { dot: 'motion(dot, { move }, dt) { dot.y += move.y * 9 * dt },', step: 'ctx.move(dot);' },
+  USES_PHYSICS: {
+    head: `import { physics2d } from ${PHYSICS}; const physics = physics2d();`,
+    entities: `ball: {
+      fields: physics.fields,
+      body: physics.body({ shape: { kind: 'circle', radius: 1 }, drag: 1 }),
+      step(ball, { move }) { physics.force(ball, 9 * move.x, 0) },
+    },`,
+    step: 'dot.y = 200 + (ctx.world.ball.ownedBy(dot.owner)?.x ?? 0);',
+    rules:
+      "onTick(room) { if (room.tick === 90) for (const owner of [1, 2]) room.spawn('ball', { owner, x: 3 * owner }) },",
+  },
   USES_PRESSES: { input: 'jump: t.press(),', step: 'if (input.jump > 0) dot.y = 100;' },
   USES_PRIOR: { game: 'prior: PRIOR,' },
   USES_SEEN_BY: { step: 'for (const other of ctx.seenBy(dot).world.dot) if (other.id !== dot.id) dot.y = other.x;' },
@@ -44,6 +58,7 @@ export const FEATURES: Readonly<Record<string, Pieces>> = {
 export function gameSource(features: readonly string[]): string {
   const all = (place: keyof Pieces) => features.map((name) => FEATURES[name]?.[place] ?? '').join(' ')
   return `
+    ${all('head')}
     export const definition = {
       id: 'dots', ${all('game')}
       input: { move: t.axis2(), ${all('input')} },
@@ -53,6 +68,7 @@ export function gameSource(features: readonly string[]): string {
           ${all('dot')}
           step(dot, input, ctx) { dot.x += input.move.x; ${all('step')} },
         },
+        ${all('entities')}
       },
     }
     export const rules = { onJoin: (room, { seat }) => void room.spawn('dot', { owner: seat, x: 200, y: 200 }), ${all('rules')} }`

@@ -154,7 +154,9 @@ it('the plugin and these tests know every constant of features.ts', () => {
 })
 
 describe('a page that the plugin has shrunk', { timeout: 60_000 }, () => {
-  const halves = [0, 1].map((half) => NAMES.filter((name, n) => n % 2 === half && name !== 'USES_MOTION'))
+  // The code of physics has the words of many other features.
+  const small = NAMES.filter((name) => name !== 'USES_PHYSICS')
+  const halves = [0, 1].map((half) => small.filter((name, n) => n % 2 === half && name !== 'USES_MOTION'))
   const games = [[], ...halves, ['USES_MOTION'], ...NAMES.map((name) => [name]).slice(0, rounds(0, NAMES.length))]
 
   it.each(games.map((features) => ({ features })))(
@@ -162,7 +164,7 @@ describe('a page that the plugin has shrunk', { timeout: 60_000 }, () => {
     async ({ features }) => {
       const sources = await project(features)
       const { file, code } = await build(sources.root)
-      expect(code).not.toMatch(/USES_|newestTick/)
+      expect(code).not.toMatch(/USES_|newestInputTick/)
       expect(code).toContain('{session:1}.session')
       expect(await play(await import(file), sources)).toEqual(await play(sources, sources))
     },

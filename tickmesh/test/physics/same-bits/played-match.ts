@@ -11,7 +11,7 @@ const PATHS = [
   { delayMs: 60, jitterMs: 10, loss: 0.01, ordered: true },
 ]
 
-export class PlayedMatch implements Watcher {
+class PlayedMatch implements Watcher {
   tape
   /** The newest tick of the room's owner. */
   tick = 0

@@ -10,7 +10,7 @@ export interface Tape {
 }
 
 /** The client of `recompute` goes back this far, once in that many ticks. So it computes each tick after a rollback. */
-export const ROLLBACK_TICKS = 8
+const ROLLBACK_TICKS = 8
 
 function hashOf(ints: Int32Array, from: number, to: number, seed = 0): number {
   let hash = seed
