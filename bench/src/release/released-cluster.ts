@@ -53,7 +53,7 @@ export class ReleasedCluster {
   /** The load balancer: it passes each request for the page, and each connection, to any shard that is ready. */
   anyUrl(): string {
     const ready = this.#shards.filter(({ status, isDraining }) => status?.hasLease === true && !isDraining)
-    const shards = ready.length > 0 ? ready : this.#shards
+    const shards = ready.length > 0 ? ready : this.#shards.filter(({ status }) => status !== undefined)
     return shards[this.#random.int(0, shards.length - 1)]?.status?.url ?? ''
   }
 

@@ -3,6 +3,7 @@
  * the match does this, for all shards.
  */
 import { type LobbyPlace, NetError, type NetErrorCode } from '@tickmesh/shared'
+import { versionsFit } from '@tickmesh/shared/internal'
 import type { LobbyApi, Presence } from '../cluster/lobby/lobby-api.ts'
 import type { LobbyBackend } from './lobby-service.ts'
 
@@ -22,7 +23,9 @@ interface Match {
   readonly called: Set<string>
   /** The seats that matchmaking gave to the members. */
   readonly places: ReadonlyMap<string, LobbyPlace>
-  /** Until then, members whose shard is gone may have missed their call. */
+  /** The version of the leader's page. */
+  readonly version: string
+  /** Until then, members who cannot follow may have missed their call. */
   readonly repeatUntilMs: number
   readonly cutOff: Set<string>
 }
@@ -48,10 +51,10 @@ export class LateFriends {
     return this.matches.size
   }
 
-  /** Call this when a party has found a match, in which these members have seats. */
-  began(party: string, place: LobbyPlace, places: ReadonlyMap<string, LobbyPlace>, nowMs: number): void {
+  /** Call this when a party has found a match, in which its members have seats. */
+  began(party: string, found: Pick<Match, 'place' | 'places' | 'version'>, nowMs: number): void {
     const times = { untilMs: nowMs + LATE_MS, repeatUntilMs: nowMs + REPEAT_MS }
-    this.matches.set(party, { place, places, ...times, called: new Set(places.keys()), cutOff: new Set() })
+    this.matches.set(party, { ...found, ...times, called: new Set(found.places.keys()), cutOff: new Set() })
   }
 
   look(lobby: LobbyApi, nowMs: number): void {
@@ -68,15 +71,17 @@ export class LateFriends {
   }
 
   /**
-   * Calls members again who were between two shards when their match began. A page ignores a call whose ticket it has had
-   * already.
+   * Calls members again who were between two shards when their match began, or had another version than their leader. A
+   * page ignores a call whose ticket it has had already.
    */
   repeatCalls(people: ReadonlyMap<string, Presence>, nowMs: number): void {
-    for (const [party, { places, repeatUntilMs, cutOff }] of this.matches)
+    for (const [party, { places, version, repeatUntilMs, cutOff }] of this.matches)
       for (const [member, place] of places) {
         if (place.ticket === undefined) continue
-        if (!people.has(member) && nowMs < repeatUntilMs) cutOff.add(member)
-        else if (people.has(member) && cutOff.delete(member)) this.options.call(party, new Map([[member, place]]))
+        const person = people.get(member)
+        const canFollow = person !== undefined && versionsFit(person.version ?? '', version)
+        if (!canFollow && nowMs < repeatUntilMs) cutOff.add(member)
+        else if (canFollow && cutOff.delete(member)) this.options.call(party, new Map([[member, place]]))
       }
   }
 

@@ -255,7 +255,7 @@ export class LobbyParties {
 
   /** Call this when the party's leader has found a match. `places` has the leader's place, too. */
   found(party: string, leader: LobbyClient, place: LobbyPlace, places: ReadonlyMap<string, LobbyPlace>): void {
-    this.late.began(party, place, places, this.options.timer.nowMs())
+    this.late.began(party, { place, places, version: leader.about.version }, this.options.timer.nowMs())
     const others = new Map(places)
     // A leader whose connection was lost in the meantime gets no answer, so it is called like the others.
     if (this.options.clients.get(leader.about.id) === leader) {

@@ -1,18 +1,33 @@
-/** Calls to party members who were between two shards when their match began. */
+/** Calls to party members who could not follow when their match began. */
 import { expect, it } from 'vitest'
 import { LateFriends, type LateFriendsOptions } from '../../src/lobby/late-friends.ts'
 
 const placeOf = (ticket: string) => ({ room: 'den', url: 'ws://shard', ticket })
-const present = (...ids: string[]) => new Map(ids.map((id) => [id, { id, name: id, where: 'lobby' }]))
+const present = (versions: Record<string, string>) =>
+  new Map(Object.entries(versions).map(([id, version]) => [id, { id, name: id, where: 'lobby', version }]))
 
-it('a member whose shard was gone when the match began is called again, once, and one who goes later is not', () => {
+function matchOf(members: readonly string[]) {
   const calls: string[] = []
   const call: LateFriendsOptions['call'] = (_, places) => calls.push(...places.keys())
   const late = new LateFriends({ call } as LateFriendsOptions)
-  late.began('party', placeOf('ada'), new Map(['ada', 'bob', 'cy'].map((id) => [id, placeOf(id)])), 0)
-  late.repeatCalls(present('ada', 'cy'), 100)
+  const places = new Map(members.map((id) => [id, placeOf(id)]))
+  late.began('party', { place: placeOf('ada'), places, version: 'new' }, 0)
+  return { late, calls }
+}
+
+it('a member whose shard was gone when the match began is called again, once, and one who goes later is not', () => {
+  const { late, calls } = matchOf(['ada', 'bob', 'cy'])
+  late.repeatCalls(present({ ada: 'new', cy: 'new' }), 100)
   expect(calls).toEqual([])
-  late.repeatCalls(present('ada', 'bob'), 6_000)
-  late.repeatCalls(present('ada', 'bob', 'cy'), 7_000)
+  late.repeatCalls(present({ ada: 'new', bob: 'new' }), 6_000)
+  late.repeatCalls(present({ ada: 'new', bob: 'new', cy: 'new' }), 7_000)
+  expect(calls).toEqual(['bob'])
+})
+
+it('a member who had another version when the match began is called again after its reload', () => {
+  const { late, calls } = matchOf(['ada', 'bob'])
+  for (const nowMs of [100, 200]) late.repeatCalls(present({ ada: 'new', bob: 'old' }), nowMs)
+  expect(calls).toEqual([])
+  late.repeatCalls(present({ ada: 'new', bob: 'new' }), 900)
   expect(calls).toEqual(['bob'])
 })
