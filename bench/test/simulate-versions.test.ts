@@ -6,8 +6,9 @@ import { replayCommand, settingsOf } from '../src/simulate/seeds.ts'
 
 const choice = { shards: 3, minutes: 0.4, faults: FAULTS, hasVersions: true }
 
-it('a cluster keeps its versions apart during a release, while shards and network fail', async () => {
-  const result = await runSimulation(settingsOf(1, choice))
+// Seed 1 releases another schema, and seed 5 another build of the same schema.
+it.each([1, 5])('a cluster keeps its versions apart while shards and network fail: seed %i', async (seed) => {
+  const result = await runSimulation(settingsOf(seed, choice))
   expect(result.violations, result.lastEvents.join('\n')).toEqual([])
   expect(result.versions?.releases).toBeGreaterThan(0)
   expect(result.versions?.reloads).toBeGreaterThan(0)
