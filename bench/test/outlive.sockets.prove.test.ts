@@ -1,5 +1,5 @@
 /** Tests what survives when real shards are killed, restarted and drained while SDK players are in their rooms. */
-import { existsSync, readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, it } from 'vitest'
 import { eventually } from '../src/shards/eventually.ts'
@@ -76,7 +76,8 @@ it(
       cluster.shards.map(({ name }) => join(cluster.matches(name), `${room}.journal`)).filter(existsSync)
     expect(rooms.map((room) => filesOf(room).length > 0)).toEqual([true, true, true])
     for (const path of filesOf('pit')) writeFileSync(path, readFileSync(path).fill(0xa5, 20, 60))
-    for (const path of filesOf('hut')) truncateSync(path, statSync(path).size - 7)
+    // A stopped shard leaves only a keyframe. The first bytes of a tick follow it here, as after a crash during a write.
+    for (const path of filesOf('hut')) appendFileSync(path, Uint8Array.of(3, 40, 1, 7))
     await cluster.start()
     await cluster.settled(['den', 'hut'])
     const damaged = cluster.noted('cluster-journal-damaged').join('\n')
