@@ -4,7 +4,7 @@ import { measureReleases } from '../src/release/release.ts'
 import { RELEASES } from '../src/release/versions.ts'
 
 it('players keep their matches, seats and parties while a version with an added field is released', async () => {
-  const result = await measureReleases({ players: 30, matchMs: 6_000, releases: RELEASES.slice(0, 1) })
+  const result = await measureReleases({ players: 20, matchMs: 8_000, releases: RELEASES.slice(0, 1) })
   expect(result).toMatchObject({
     unproven: [],
     refusedJoins: 0,

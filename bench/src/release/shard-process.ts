@@ -61,6 +61,8 @@ const server = await serve(gameOf(version), rules, {
 
 stopOnSignals(server, { timeoutMs: drainMs })
 process.on('disconnect', () => process.exit(0))
+// The bench may have ended while this shard was starting.
+if (!process.connected) process.exit(0)
 setInterval(() => {
   const { views } = server.cluster?.status() ?? {}
   report({
