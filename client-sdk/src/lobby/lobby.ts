@@ -110,9 +110,7 @@ export async function lobbyOver<S extends Shape>(
  */
 function followReload(page: ClientPage, live: LiveLobby, saved: SavedSession): void {
   const save = (): void => {
-    const { resume: secret, lastTicket, outdated } = live
-    // An outdated page may have had no time to follow its last call, so the next one must hear it again.
-    const room = outdated ? '' : lastTicket
+    const { resume: secret, lastTicket: room } = live
     if (secret !== '') saved.keep({ secret, graceMs: AWAY_MS, room, epoch: undefined, heard: 0, urls: [] })
   }
   const stopHide = page.onHide(save)
