@@ -297,6 +297,8 @@ export class LiveRoom implements SessionRoom {
     const { timeline } = this.client
     if (notice.newVersion) this.outdated = true
     if (kind === 'paused') this.client.pause(nowMs)
+    // A page that has shown nothing yet need not stand still until the server reaches the tick that it expected.
+    if (!this.client.ready) timeline.tickZeroMs = tickZeroMs ?? timeline.tickZeroMs
     if (tickZeroMs !== undefined) timeline.shift(tickZeroMs, nowMs)
     if (kind === 'resumed') timeline.goOn()
     if (notice.counted !== true || this.#messages.count()) this.#notices.receive(notice)
