@@ -262,6 +262,21 @@ describe('a room', () => {
     expect(frames).toBeGreaterThan(55)
   })
 
+  it('plays at once after its room has waited for a long time before the first snapshot', async () => {
+    const lab = new PondLab()
+    await lab.run(500)
+    lab.server.stopped = true
+    const { joined } = lab.dial({ sample: () => ({ move: { x: 1, y: 0 } }) })
+    await lab.run(1_500)
+    lab.server.stopped = false
+    for (const player of lab.server.players.values())
+      player.tell({ t: 'notice', kind: 'timeline', epochMs: lab.server.tickZeroMs })
+    const room = await lab.settle(joined)
+    const first = room.debug.server.boat.at(0).x
+    await lab.run(700)
+    expect(room.debug.server.boat.at(0).x).toBeGreaterThan(first + 20)
+  })
+
   it('keeps its inputs in time when tick zero moves', async () => {
     const lab = new PondLab()
     const { room, client, player } = await lab.join()
