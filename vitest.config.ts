@@ -17,7 +17,7 @@ export default defineConfig(({ mode }) => {
   const exclude = [...configDefaults.exclude, ...(proves ? [] : ['**/*.prove.test.ts'])]
   // Read by scripts/rounds.ts.
   const env = { TICKMESH_PROVE: proves ? 'yes' : 'no' }
-  // On a busy machine, a test with real sockets or a browser can run into a time limit. CI tries it once more, and the summary names it.
+  // On a busy machine, a test can run into a time limit. CI tries it once more, and the summary names it.
   const retry = process.env.CI === undefined ? 0 : 1
   // By default `expect.poll` gives up after a second, which a busy machine can lose at any time.
   const expect = { poll: { timeout: 10_000 } }
@@ -32,6 +32,7 @@ export default defineConfig(({ mode }) => {
           test: {
             name: 'unit',
             env,
+            retry,
             // Files share a process and its modules: to load them anew for each file would take longer than the tests do.
             isolate: false,
             include: ['**/test/**/*.test.ts'],

@@ -184,9 +184,9 @@ it('sends players to the shard that runs their room, whether they join, return, 
   const ticket = await makeTickets({ ...keys, nowMs: () => near.server.scheduler.now() }).issue({ room: 'den' })
   for (const hello of [{ room: 'den' }, { room: 'den', resume: 'abc.def' }, { room: 'den', spectate: 0 }, { ticket }]) {
     const client = await come(near, hello)
-    // Another thread checks the ticket's signature, which takes real time.
-    for (let n = 0; n < 2_000 && client.closed === undefined; n++) {
-      await new Promise<void>((resolve) => setImmediate(resolve))
+    // Another thread checks the ticket's signature, which takes real time. Virtual time must stay below the handshake's limit.
+    for (let n = 0; n < 400 && client.closed === undefined; n++) {
+      await new Promise<void>((resolve) => setTimeout(resolve, 10))
       await pass(near.server, 1)
     }
     expect(client.messages).toEqual([{ t: 'moved', url, room: 'den', epoch: [7, 3, 1] }])
