@@ -46,7 +46,7 @@ export class Tab {
     }
   }
 
-  /** Does something on the page. If the page is reloaded meanwhile, or is told to reload, does it again on the next one. */
+  /** Does something on the page. If the page is reloaded meanwhile, or must reload, does it again on the next one. */
   async use<T>(act: (open: OpenPage) => Promise<T>): Promise<T> {
     for (;;) {
       const open = await this.ready()

@@ -8,7 +8,7 @@ import type { BodyType, Model } from './model.ts'
 const INERTIA = [0, 1, 2, 1, 3, 4, 2, 4, 5]
 
 export class Impulses {
-  /** The caller fills these three. `apply` uses `point` only if it is told to. */
+  /** The caller fills these three. `apply` uses `point` only with `atPoint`. */
   readonly linear = new Float64Array(3)
   readonly angular = new Float64Array(3)
   readonly point = new Float64Array(3)
