@@ -35,7 +35,13 @@ async function openPage() {
     configFile: false,
     logLevel: 'error',
     resolve: { conditions: ['source', ...defaultClientConditions] },
-    build: { write: false, target: 'esnext', minify: false, lib: { entry, formats: ['es'] } },
+    build: {
+      write: false,
+      target: 'esnext',
+      minify: false,
+      lib: { entry, formats: ['es'] },
+      rolldownOptions: { output: { codeSplitting: false } },
+    },
   })
   const browser = await launchChromium()
   onTestFinished(() => browser.close())
