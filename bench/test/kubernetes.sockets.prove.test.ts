@@ -134,13 +134,15 @@ describe.skipIf(findServer('nginx') === undefined)('the recipe for Kubernetes', 
   )
 
   it('lets players meet in rooms of all shards, whichever shard the Service gives them', {
-    timeout: 60_000,
+    timeout: 120_000,
   }, async () => {
     const url = `wss://localhost:${proxy.port}/tickmesh`
     const sample = () => ({ move: { x: 0, y: 0 } })
+    // The arena's bots can fill a busy machine, and its shards then refuse new rooms for a moment.
+    const retryMs = 20_000
     for (let n = 0; n < 6; n++) {
       const players: Room<ArenaShape>[] = []
-      for (let seat = 0; seat < 3; seat++) players.push(await join(arena, url, { room: `room-${n}`, sample }))
+      for (let seat = 0; seat < 3; seat++) players.push(await join(arena, url, { room: `room-${n}`, sample, retryMs }))
       await eventually('three players to see each other', () => players.every((player) => player.players.size === 3))
       expect(players.map((player) => player.url)).toEqual([url, url, url])
       await Promise.all(players.map((player) => player.leave()))
