@@ -56,6 +56,7 @@ it('a match that no other shard can continue plays on until its shard stops', as
   const before = shown
   const drained = first.drain({ timeoutMs: 5_000 })
   expect(await isTold).toMatchObject({ kind: 'stopping' })
-  expect(shown).toBeGreaterThan(before + 50)
+  // The notice comes at once, because the match has the whole time of the drain.
+  await expect.poll(() => shown).toBeGreaterThan(before + 50)
   await drained
 }, 90_000)
