@@ -138,7 +138,7 @@ describe.skipIf(findServer('nginx') === undefined)('the recipe for Kubernetes', 
   }, async () => {
     const url = `wss://localhost:${proxy.port}/tickmesh`
     const sample = () => ({ move: { x: 0, y: 0 } })
-    // The arena's bots can fill a busy machine, and its shards then refuse new rooms for a moment.
+    // On a busy machine, nginx may not listen yet.
     const retryMs = 20_000
     for (let n = 0; n < 6; n++) {
       const players: Room<ArenaShape>[] = []
