@@ -53,7 +53,7 @@ it.runIf(hasLastRelease).each([
     for (const shard of [first, second, third]) await soon(shard, 'shard').toMatchObject({ members: 3, hasLease: true })
 
     const lines: string[] = []
-    /** Both pages are heard, keep their seats, and see the other one move. */
+    /** Each page sends a message, keeps its seat, and sees the other player move. */
     async function playOn(when: string): Promise<void> {
       for (const [index, page] of [ada, bo].entries()) {
         lines.push(`${when} ${index}`)

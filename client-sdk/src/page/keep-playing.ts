@@ -18,7 +18,7 @@ export interface KeepPlayingOptions<S extends Shape> extends JoinOptions<S> {
   readonly texts?: Partial<StatusTexts>
   /**
    * When the page loads a new version by itself: `'now'`, when the room has `'ended'`, or when a function returns true.
-   * By default it waits until the player has `'asked'` for it, by a button.
+   * The default is `'asked'`: the page shows a button, and reloads when the player presses it.
    */
   readonly reloadWhen?: ReloadWhen<Room<S>>
 }

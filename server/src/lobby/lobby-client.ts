@@ -77,7 +77,7 @@ export class LobbyClient implements ProxyConnection {
   private leaves = false
   /** The party that the client knows of, as text. */
   private party: string
-  /** Whether the client was told last that it should reload. */
+  /** True if the last message about versions asked the client to reload. */
   private isOutdated: boolean | undefined
   /** The newest match to which the client was called, until it has certainly heard of it. */
   private called: { readonly place: LobbyPlace; readonly atMs: number } | undefined

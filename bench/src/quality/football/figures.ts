@@ -156,7 +156,7 @@ function isJolt(pictures: readonly Picture[], at: number, place: Place, truth: r
 /** Looks at the presses for which the server kicked in the very tick that they were meant for. */
 function kickFrames({ seat, pictures, inputs }: ScreenTrace, server: readonly Picture[]): number[] {
   return inputs.flatMap(({ kicks, tick }, frame) => {
-    // Of several pictures before a tick, the last decides its input.
+    // The last frame before a tick decides the input of that tick.
     if (!kicks || inputs[frame + 1]?.tick === tick) return []
     const at = tick - (server[0]?.tick ?? 0)
     if (server[at]?.resting.includes(seat) !== true || server[at - 1]?.resting.includes(seat) !== false) return []

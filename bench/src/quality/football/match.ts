@@ -34,7 +34,7 @@ export interface Picture {
   /** The server's tick at the time of the picture. */
   readonly tick: number
   readonly ball: Point
-  /** By seat, from seat 1. */
+  /** One for each seat. Index 0 is seat 1. */
   readonly players: readonly Point[]
   /** The seats of the players that cannot kick, because they have just kicked. */
   readonly resting: readonly number[]

@@ -20,7 +20,7 @@ const MAX_KEPT_BYTES = 67_108_864
 const ANSWER_MS = 5_000
 const NOT_STORED = { 'Cache-Control': 'no-store' }
 const PASSED_ON = new Set(['cache-control', 'content-encoding', 'content-type', 'etag', 'vary'])
-/** Of a page, all headers but these are passed on, because they include its security policy. */
+/** A page keeps all its headers except these, so that its security policy still applies. */
 const OF_CONNECTION = new Set(['connection', 'content-length', 'date', 'keep-alive', 'transfer-encoding'])
 
 interface Wanted {
