@@ -68,14 +68,3 @@ function afterPatch(before: Attributes, { unset = [], set = {}, in: inside = {} 
   for (const key of removed) delete after[key]
   return after
 }
-
-/** Like `keepUnchanged`, for a list whose items may have come, left or moved. */
-export function keepItems<Item extends { readonly id: string }>(
-  before: readonly Item[],
-  after: readonly Item[],
-): readonly Item[] {
-  const known = new Map(before.map((item) => [item.id, item]))
-  const items = after.map((item) => keepUnchanged(known.get(item.id), item))
-  const isSame = items.length === before.length && items.every((item, index) => item === before[index])
-  return isSame ? before : items
-}

@@ -22,6 +22,11 @@ export function buildAttackedServer(): Promise<URL> {
   return buildInto(BENCH_FOLDER, ['src/hostile/server-process.ts'], [/^@tickmesh\//], 'dist/hostile')
 }
 
+/** Builds the shard of the release bench. Returns the folder that contains `shard-process.js`. */
+export function buildReleasedShard(): Promise<URL> {
+  return buildInto(BENCH_FOLDER, ['src/release/shard-process.ts'], [/^@tickmesh\//], 'dist/release')
+}
+
 /** Packages other than `compiled` stay in `node_modules`, and are loaded from there. */
 export async function buildInto(
   folder: URL,

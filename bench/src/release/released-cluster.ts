@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import { SeededRandom } from '@tickmesh/shared'
 import { Child } from '../child.ts'
+import { buildReleasedShard } from '../load/build-servers.ts'
 import { eventually } from '../shards/eventually.ts'
 import type { ShardReport, ShardSetup, ShardStatus } from './messages.ts'
 import { isVersionName, type VersionName } from './versions.ts'
@@ -25,6 +26,7 @@ export class ReleasedCluster {
   readonly #matchMs: number
   readonly #onReport: (report: ShardReport) => void
   readonly #random = new SeededRandom(1)
+  readonly #built = buildReleasedShard()
   #isOver = false
 
   constructor(matchMs: number, onReport: (report: ShardReport) => void) {
@@ -88,7 +90,7 @@ export class ReleasedCluster {
       drainMs: DRAIN_MS,
       cluster: { cluster: 'release', name, port: 0, keys: [this.#key], dashboard: false, ...found },
     }
-    const child = new Child<never, ShardReport>(name, new URL('./shard-process.ts', import.meta.url), setup)
+    const child = new Child<never, ShardReport>(name, new URL('shard-process.js', await this.#built), setup)
     const shard: Shard = { child, status: undefined, isDraining: false }
     child.onReport = (report) => {
       if (report.report === 'status') shard.status = report

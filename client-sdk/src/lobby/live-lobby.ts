@@ -12,7 +12,7 @@ import {
   retryOf,
 } from '@tickmesh/shared'
 import { isErrorCode, type Link, type LobbyServerMessage } from '@tickmesh/shared/internal'
-import { keepItems, keepUnchanged } from '../keep-unchanged.ts'
+import { keepUnchanged } from '../keep-unchanged.ts'
 import { EndListeners, Listeners } from '../listeners.ts'
 import type { ClientHost } from '../play/client-host.ts'
 import type { Unsubscribe } from '../room.ts'
@@ -20,6 +20,7 @@ import { backoffMs } from '../session/backoff.ts'
 import { ChatLines } from './chat-lines.ts'
 import type { CreateOptions, Lobby, MatchOptions } from './lobby-api.ts'
 import { LobbyConnection } from './lobby-connection.ts'
+import { LobbyList } from './lobby-list.ts'
 
 export interface LiveLobbyOptions {
   readonly host: ClientHost
@@ -59,8 +60,8 @@ export class LiveLobby implements Lobby {
   present: readonly LobbyPerson[] = []
   party: LobbyParty | undefined
   readonly #options: LiveLobbyOptions
-  readonly #rooms = new Map<string, LobbyRoom>()
-  readonly #present = new Map<string, LobbyPerson>()
+  readonly #rooms = new LobbyList<LobbyRoom>()
+  readonly #present = new LobbyList<LobbyPerson>()
   readonly #lines = new Map<string, readonly LobbyLine[]>()
   readonly #questions = new Map<number, Question>()
   readonly #onRooms = new Listeners<[readonly LobbyRoom[]]>()
@@ -202,10 +203,7 @@ export class LiveLobby implements Lobby {
       case 'lines':
         return this.#takeLines(message.channel, message.lines)
       case 'present': {
-        if (message.all) this.#present.clear()
-        for (const id of message.gone) this.#present.delete(id)
-        for (const person of message.put) this.#present.set(person.id, person)
-        const present = keepItems(this.present, [...this.#present.values()])
+        const present = this.#present.after(message)
         if (present === this.present) return
         this.present = present
         return this.#onPresent.call(present)
@@ -255,16 +253,12 @@ export class LiveLobby implements Lobby {
     this.#lost(reason)
   }
 
-  #takeRooms({ all, put, gone, rooms, players }: Extract<LobbyServerMessage, { t: 'rooms' }>): void {
-    if (all) this.#rooms.clear()
-    for (const id of gone) this.#rooms.delete(id)
-    for (const room of put) this.#rooms.set(room.id, room)
+  #takeRooms({ rooms, players, ...change }: Extract<LobbyServerMessage, { t: 'rooms' }>): void {
     const { sort } = this.#filter
     const sign = sort === 'id' ? 0 : sort === 'fewest-players' ? 1 : -1
-    const sorted = [...this.#rooms.values()].sort((a, b) => sign * (a.players - b.players) || (a.id < b.id ? -1 : 1))
+    const list = this.#rooms.after(change, (a, b) => sign * (a.players - b.players) || (a.id < b.id ? -1 : 1))
     this.#first?.resolve()
     this.#first = undefined
-    const list = keepItems(this.rooms, sorted)
     const counts = keepUnchanged(this.counts, { rooms, players })
     if (list === this.rooms && counts === this.counts) return
     this.rooms = list

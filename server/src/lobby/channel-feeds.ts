@@ -4,7 +4,7 @@
  */
 import type { LobbyLine } from '@tickmesh/shared'
 import type { ChatLine, LobbyApi } from '../cluster/lobby/lobby-api.ts'
-import type { LobbyClient } from './lobby-client.ts'
+import { LobbyClient } from './lobby-client.ts'
 
 const MAX_CHANNELS = 16
 
@@ -58,7 +58,7 @@ export class ChannelFeeds {
 function sendLines(listeners: Iterable<LobbyClient>, channel: string, lines: readonly ChatLine[]): void {
   for (let from = 0; from < lines.length; from += MAX_AT_ONCE) {
     const some = lines.slice(from, from + MAX_AT_ONCE).map(lineOf)
-    for (const listener of listeners) listener.sendMessage({ t: 'lines', channel, lines: some })
+    LobbyClient.sendToAll(listeners, { t: 'lines', channel, lines: some })
   }
 }
 

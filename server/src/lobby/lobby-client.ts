@@ -94,14 +94,24 @@ export class LobbyClient implements ProxyConnection {
     this.seats = new TokenBucket(SEAT_RATE, SEAT_BURST, nowMs)
   }
 
+  /** Packs the message only once. */
+  static sendToAll(clients: Iterable<LobbyClient>, message: LobbyServerMessage): void {
+    const bytes = packToClient(message)
+    for (const client of clients) client.sendPacked(bytes)
+  }
+
   sendMessage(message: LobbyServerMessage): void {
+    this.sendPacked(packToClient(message))
+  }
+
+  private sendPacked(bytes: Uint8Array): void {
     if (this.gone) return
     if (this.link.bufferedBytes > MAX_BUFFERED_BYTES)
       return this.about.refuse(
         'TOO_SLOW',
         `the client reads too slowly: ${this.link.bufferedBytes} bytes wait for it. Connect again.`,
       )
-    this.link.send('reliable', packToClient(message))
+    this.link.send('reliable', bytes)
   }
 
   /** Sends the client the members of its party, if they have changed. */

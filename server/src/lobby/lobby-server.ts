@@ -169,7 +169,7 @@ export class LobbyServer implements LobbyClientHost {
   private updatePeople(lobby: LobbyApi): void {
     const { put, gone } = this.people.update(peopleOf(lobby))
     if (put.length === 0 && gone.length === 0) return
-    for (const client of this.clients.values()) client.sendMessage({ t: 'present', all: false, put, gone })
+    LobbyClient.sendToAll(this.clients.values(), { t: 'present', all: false, put, gone })
   }
 }
 

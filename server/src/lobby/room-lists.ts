@@ -6,7 +6,7 @@ import type { LobbyFilter, LobbyRoom } from '@tickmesh/shared'
 import type { LobbyServerMessage } from '@tickmesh/shared/internal'
 import { countRooms, isPrivate, listRooms, type RoomCount } from '../cluster/lobby/filters.ts'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
-import type { LobbyClient } from './lobby-client.ts'
+import { LobbyClient } from './lobby-client.ts'
 import type { LobbyBackend } from './lobby-service.ts'
 import type { LobbyVersions } from './lobby-versions.ts'
 import { SentItems } from './sent-items.ts'
@@ -68,8 +68,7 @@ export class RoomLists {
     for (const list of this.lists.values()) {
       const { put, gone } = list.sent.update(listed(lobby, versions, list))
       if (put.length === 0 && gone.length === 0 && !counted) continue
-      for (const message of this.messages(false, put, gone))
-        for (const viewer of list.viewers) viewer.sendMessage(message)
+      for (const message of this.messages(false, put, gone)) LobbyClient.sendToAll(list.viewers, message)
     }
   }
 
