@@ -114,7 +114,51 @@ describe('a party during a release', () => {
     await expect(net.get(ada.lobby.quickMatch())).rejects.toMatchObject({ code: 'SCHEMA_MISMATCH' })
   })
 
-  it('does not call a member who has reloaded into a match of the old version', async () => {
+  it('notices the version of a friend who has joined through another shard a moment ago', async () => {
+    const net = new LobbyShards(2, ['old', 'new'])
+    const ada = await new Visitor(net, 'Ada').load('old', OLD)
+    const { code } = await net.get(ada.lobby.createParty())
+    await net.run(600)
+    net.spreads = false
+    const bo = await new Visitor(net, 'Bo').load('new', NEW)
+    await net.get(bo.lobby.joinParty(code))
+    const match = ada.lobby.quickMatch().catch((error) => error)
+    await net.run(300)
+    net.spreads = true
+    expect(await net.get(match)).toMatchObject({ code: 'SCHEMA_MISMATCH' })
+  })
+
+  it('waits for a member who is reloading, and may come back with the new version', async () => {
+    const { net, ada, bo } = await party('old', 'old')
+    await net.leavePage(bo.tab)
+    await net.run(300)
+    const match = ada.lobby.quickMatch().catch((error) => error)
+    await net.run(1_000)
+    await bo.load('new', NEW)
+    expect(await net.get(match)).toMatchObject({ code: 'SCHEMA_MISMATCH' })
+  })
+
+  it('is called before it hears of a new version, or gets no old room, whenever the old shard drains', async () => {
+    const outcomes = new Set<string>()
+    for (let drainMs = 0; drainMs <= 300; drainMs += 20) {
+      const { net, ada, bo } = await party('old', 'old')
+      const heard: string[] = []
+      bo.lobby.onCalled(() => heard.push('called'))
+      bo.lobby.onOutdated(() => heard.push('outdated'))
+      net.seatMs = 40
+      const match = ada.lobby.quickMatch().then(
+        () => 'found',
+        ({ code }) => code,
+      )
+      await net.run(drainMs)
+      net.drain(OLD)
+      await net.run(1_000)
+      outcomes.add([await match, ...heard].join())
+    }
+    expect([...outcomes]).toEqual(['SCHEMA_MISMATCH,outdated', 'found,called,outdated'])
+  })
+
+  it('does not call a member who comes back late with the new version into an old match', async () => {
     const { net, ada, bo } = await party('old', 'old')
     await net.leavePage(bo.tab)
     await net.get(ada.lobby.quickMatch())

@@ -450,6 +450,36 @@ describe('a visitor whose page is reloaded', () => {
     expect(reloads).toBe(1)
   })
 
+  it('follows a call that comes just after the word of a new version, and reloads later', async () => {
+    const { shards } = await reloaded()
+    let reloads = 0
+    const watching = autoReload({ host: shards.host, reload: () => reloads++ })
+    const visit = await watching.lobby(shards.enter())
+    visit.onOutdated(() => void watching.room(new Promise<never>(() => {})))
+    shards.say({ t: 'version', outdated: true })
+    await shards.run(100)
+    expect([watching.state, reloads]).toEqual(['waiting', 0])
+  })
+
+  it.each([
+    ['hears a call again if the last page had no listener for it', false, 1],
+    ['ignores a call that the last page has heard', true, 0],
+  ])('%s', async (_name, listens, calls) => {
+    const { shards, hide } = await reloaded()
+    const called = { t: 'called', place: { room: 'pond', url: 'ws://a', ticket: 'first' } }
+    const before = await shards.enter()
+    if (listens) before.onCalled(() => {})
+    shards.say({ t: 'lobby-welcome', you: 'me-1', resume: 'secret' })
+    shards.say(called)
+    await shards.run(40)
+    hide()
+    const heard: unknown[] = []
+    ;(await shards.enter()).onCalled((place) => heard.push(place))
+    shards.say(called)
+    await shards.run(40)
+    expect(heard).toHaveLength(calls)
+  })
+
   it('is still the same visitor after a call whose signal was aborted before', async () => {
     const { shards } = await reloaded()
     expect(await codeOf(shards.enter({ signal: AbortSignal.abort() }))).toBe('LEFT')

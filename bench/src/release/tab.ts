@@ -16,6 +16,7 @@ export interface OpenPage {
   readonly lobby: Lobby
   /** The seat in the match that the party's leader has found. */
   called: LobbyPlace | undefined
+  onCalled: () => void
 }
 
 function isOtherVersion(error: unknown): error is NetError {
@@ -80,9 +81,10 @@ export class Tab {
     page.lobby().then(
       (lobby) => {
         if (page.isGone) return
-        const open: OpenPage = { page, lobby, called: undefined }
+        const open: OpenPage = { page, lobby, called: undefined, onCalled: () => {} }
         lobby.onCalled((place) => {
           open.called = place
+          open.onCalled()
         })
         this.#open = open
       },

@@ -13,7 +13,6 @@ const LEAVING_SHARE = 0.3
 const MOST_PAUSE_MS = 1_000
 /** A member who is not called to the leader's match within this time gives up. */
 const CALL_MS = 25_000
-const LOOK_MS = 10
 
 export interface PartyRecord {
   readonly endedMs: number
@@ -84,8 +83,11 @@ async function formParty([leader, ...friends]: readonly Tab[]): Promise<void> {
 
 /** Members get into a match only by their leader's call. So a party whose members meet in a room is still whole. */
 async function waitForCall(open: OpenPage): Promise<LobbyPlace> {
-  const untilMs = performance.now() + CALL_MS
-  while (open.called === undefined && !open.page.isGone && performance.now() < untilMs) await wait(LOOK_MS)
+  if (open.called === undefined)
+    await new Promise<void>((resolve) => {
+      open.onCalled = resolve
+      open.page.host.at(performance.now() + CALL_MS, resolve)
+    })
   const { called } = open
   open.called = undefined
   if (called === undefined) throw new Error('the member of a party was not called to a match.')

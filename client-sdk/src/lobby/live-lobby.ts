@@ -82,7 +82,7 @@ export class LiveLobby implements Lobby {
   /** A match to which the party was called when the page had no listener. */
   #call: { readonly place: LobbyPlace; readonly untilMs: number } | undefined
   /** Servers call a page again if they do not know whether it has heard of the match. */
-  lastTicket: string
+  #lastTicket: string
   /** Why the first connection has failed so far. */
   refusal: CloseReason | undefined
   #lastQuestion = 0
@@ -98,7 +98,7 @@ export class LiveLobby implements Lobby {
     this.#options = options
     this.#filter = options.filter
     this.#resume = options.resume
-    this.lastTicket = options.lastTicket
+    this.#lastTicket = options.lastTicket
     this.#chat = new ChatLines(options.host, (message) => {
       if (this.connected) this.#connection?.send(message)
       return this.connected
@@ -107,6 +107,11 @@ export class LiveLobby implements Lobby {
 
   get resume(): string {
     return this.#resume
+  }
+
+  /** Empty while no listener has heard of the last call, so that a reloaded page does not ignore it. */
+  get lastTicket(): string {
+    return this.#call === undefined ? this.#lastTicket : ''
   }
 
   /** Resolves when the first list of rooms arrives. Rejects if the lobby ends before that. */
@@ -218,8 +223,8 @@ export class LiveLobby implements Lobby {
         return this.#takeVersion(message.outdated)
       case 'called': {
         const { ticket = '' } = message.place
-        if (ticket !== '' && ticket === this.lastTicket) return
-        this.lastTicket = ticket
+        if (ticket !== '' && ticket === this.#lastTicket) return
+        this.#lastTicket = ticket
         return this.#called(this.#reachable(message.place))
       }
     }
@@ -351,7 +356,7 @@ export class LiveLobby implements Lobby {
   async #askPlace(message: object): Promise<LobbyPlace> {
     const { place } = await this.#ask(message)
     if (place === undefined) throw new NetError('MALFORMED', "the lobby's answer names no room. Reload the page.", '')
-    this.lastTicket = place.ticket ?? ''
+    this.#lastTicket = place.ticket ?? ''
     return this.#reachable(place)
   }
 

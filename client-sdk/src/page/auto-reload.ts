@@ -93,6 +93,7 @@ class Reloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
   /** A server has refused this page, or a room that has ended was outdated. */
   #isOutdated = false
   #isStopped = false
+  #isLoading = false
   #cancelLook = () => {}
   #cancelSettling = () => {}
   #cancelReload = () => {}
@@ -109,6 +110,7 @@ class Reloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
 
   async room<Own extends Joined>(joining: Own | Promise<Own>, place?: LobbyPlace): Promise<Own> {
     this.#joins++
+    this.#putOffReload()
     try {
       const room = joining instanceof Promise ? await joining : joining
       this.#watch(room, place)
@@ -147,6 +149,7 @@ class Reloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
 
   reload = (): void => {
     this.#cancelReload()
+    this.#isLoading = true
     this.#enter('reloading')
     // Their matches end on the old version, so the next page cannot return to them. Others may need the seats.
     for (const room of [...this.#rooms]) if (room.outdated) void room.leave()
@@ -160,6 +163,13 @@ class Reloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
     this.#cancelLook()
     this.#cancelSettling()
     this.#cancelReload()
+  }
+
+  /** The page's party may have called it into an old match. The next page could not follow there. */
+  #putOffReload(): void {
+    if (this.state !== 'reloading' || this.#isOutdated || this.#isLoading) return
+    this.#cancelReload()
+    this.#enter('waiting')
   }
 
   #watch(room: Joined, place: LobbyPlace | undefined): void {

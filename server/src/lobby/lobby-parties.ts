@@ -3,7 +3,6 @@
  * and everyone who has joined it gets a seat in its match, also if this shard has not heard of all members yet.
  */
 import { type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
-import { versionsFit } from '@tickmesh/shared/internal'
 import { AWAY } from '../cluster/lobby/listing.ts'
 import type { LobbyApi, Party, Presence } from '../cluster/lobby/lobby-api.ts'
 import type { SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
@@ -11,6 +10,8 @@ import type { TickTimer } from '../tick/tick-timer.ts'
 import { LateFriends } from './late-friends.ts'
 import type { LobbyClient, LobbyClientInfo } from './lobby-client.ts'
 import type { LobbyBackend } from './lobby-service.ts'
+import { LobbyVersions } from './lobby-versions.ts'
+import { isHere, partyVersion, versionsOf } from './party-version.ts'
 
 export interface LobbyPartiesOptions {
   readonly backend: LobbyBackend
@@ -25,6 +26,11 @@ interface AwayMember extends Pick<LobbyClientInfo, 'name' | 'identity' | 'versio
   place: LobbyPlace | undefined
 }
 
+export interface Seekers {
+  readonly players: readonly SeekingPlayer[]
+  readonly version: string
+}
+
 /** Above that, a member who loses the connection leaves the party at once. */
 const MAX_AWAY = 5_000
 /** How long members keep their place in the party without a connection, also if their shard has died. */
@@ -36,7 +42,7 @@ const WAIT_FOR_MEMBERS_MS = 3_000
 /** How long a match waits for members whose pages reload, because they had another version. */
 const WAIT_FOR_RELOADS_MS = 4_000
 const NOBODY: ReadonlyMap<string, Presence> = new Map()
-const LOOK_AGAIN_MS = 200
+const LOOK_AGAIN_MS = 100
 /** When this shard has joined the cluster, it takes a moment until it knows the parties. */
 const HEARD_ALL_MS = 2_000
 
@@ -50,6 +56,8 @@ export class LobbyParties {
   private readonly names = new Map<string, string>()
   /** Until then, a party that is unknown here may exist. */
   private unsureUntilMs = 0
+  /** The versions of the shards at the last update. */
+  private versionsBefore = new LobbyVersions()
 
   constructor(options: LobbyPartiesOptions) {
     this.options = options
@@ -154,8 +162,12 @@ export class LobbyParties {
     for (const client of clients.values()) {
       const party = lobby.parties.of(client.about.id)
       if (party !== undefined || isSure) client.sendParty(party && this.shown(party, people))
-      client.sendOutdated(versions.isBehind(client.about.version, versionsIn(party, people)))
+      const { version } = client.about
+      // Members hear of a new version one update later. By then, a match that their leader has just found has called them.
+      const waits = party !== undefined && versions.isOutdated(version) && !this.versionsBefore.isOutdated(version)
+      if (!waits) client.sendOutdated(versions.isBehind(version, versionsIn(party, people)))
     }
+    this.versionsBefore = versions
     for (const [id, { place }] of this.away) {
       const party = lobby.parties.of(id)
       const isBack = isHere(people.get(id))
@@ -205,42 +217,26 @@ export class LobbyParties {
   }
 
   /**
-   * Returns the version on which the whole party can play. Waits a moment for members who have another one, because they
-   * were asked to reload. Rejects if they do not, or if the leader is the one who has to.
+   * Returns the members who need a seat, and the version on which all of them can play. Waits a moment for members who were
+   * asked to reload. Rejects if they do not, or if the leader is the one who has to.
    */
-  async versionOf(lobby: LobbyApi, { id }: Party, { about: leader }: LobbyClient): Promise<string> {
+  async gather(lobby: LobbyApi, party: Party, leader: LobbyClient): Promise<Seekers> {
     const { backend, timer } = this.options
-    const untilMs = timer.nowMs() + WAIT_FOR_RELOADS_MS
+    const startMs = timer.nowMs()
     for (;;) {
-      const party = lobby.parties.party(id)
+      const players = await this.seatsOf(lobby, party, startMs + WAIT_FOR_MEMBERS_MS)
       const people = peopleOf(lobby)
-      const present = versionsIn(party, people)
-      // A leader without a build name can play on the build of a member.
-      const version =
-        present.find((other) => other.startsWith(leader.version) && other !== leader.version) ?? leader.version
-      const others = (party?.members ?? [])
-        .flatMap((member) => people.get(member) ?? [])
-        .filter((person) => !versionsFit(person.version ?? version, version))
-      const other = others.find(isHere)
-      const isLate = timer.nowMs() >= untilMs
-      // A member who is away may have closed the page, so the others do not wait long.
-      if (others.length === 0 || (isLate && other === undefined)) return version
-      if (other !== undefined && backend.versions.isBehind(leader.version, present))
-        throw new NetError('SCHEMA_MISMATCH', `${other.name} has a newer version of the game.`, 'Reload the page.')
-      if (other !== undefined && isLate)
-        throw new NetError(
-          'NOT_READY',
-          `${other.name} has another version of the game, and must reload the page.`,
-          'Try again after that.',
-        )
+      const members = players.map(({ id }) => people.get(id))
+      const isLate = timer.nowMs() >= startMs + WAIT_FOR_RELOADS_MS
+      const version = partyVersion(leader.about.version, members, backend.versions, isLate)
+      if (version !== undefined) return { players, version }
       await this.wait()
     }
   }
 
   /** Returns all members who need a seat: also those who joined through another shard a moment ago. */
-  async seatsOf(lobby: LobbyApi, { id, members: first }: Party): Promise<readonly SeekingPlayer[]> {
+  private async seatsOf(lobby: LobbyApi, { id, members: first }: Party, untilMs: number): Promise<SeekingPlayer[]> {
     const { backend, timer } = this.options
-    const untilMs = timer.nowMs() + WAIT_FOR_MEMBERS_MS
     for (;;) {
       const members = lobby.parties.party(id)?.members ?? first
       const known = new Map(this.identities([...members, id]))
@@ -321,14 +317,9 @@ export class LobbyParties {
   }
 }
 
-function isHere(person: Presence | undefined): boolean {
-  return person !== undefined && person.where !== AWAY
-}
-
 /** The versions of the members who are connected, that of the leader first. */
 function versionsIn(party: Party | undefined, people: ReadonlyMap<string, Presence>): string[] {
-  const members = party?.members.map((member) => people.get(member)) ?? []
-  return members.filter(isHere).flatMap((person) => person?.version ?? [])
+  return versionsOf(party?.members.map((member) => people.get(member)) ?? [])
 }
 
 function peopleOf(lobby: LobbyApi): ReadonlyMap<string, Presence> {

@@ -5,6 +5,7 @@ import type { SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
 import type { LobbyAnswer, LobbyClient, LobbyRequest } from './lobby-client.ts'
 import type { LobbyParties } from './lobby-parties.ts'
 import { type LobbyBackend, lobbyOf } from './lobby-service.ts'
+import { refuseOutdatedParty } from './party-version.ts'
 
 type Asked<Type extends LobbyRequest['t']> = Extract<LobbyRequest, { readonly t: Type }>
 
@@ -78,10 +79,11 @@ export class LobbyRequests {
         'only the leader of your party can start matchmaking.',
         'Wait for the leader, or leave the party.',
       )
-    const version = party === undefined ? client.about.version : await this.parties.versionOf(lobby, party, client)
-    const players = party === undefined ? [seatOf(client)] : await this.parties.seatsOf(lobby, party)
+    const alone = { players: [seatOf(client)], version: client.about.version }
+    const { players, version } = party === undefined ? alone : await this.parties.gather(lobby, party, client)
     const seeker = { players, attributes, skill, skillRange, version, ...(mayCreate ? {} : { mayCreate }) }
     const places = await this.backend.match(seeker, onMade)
+    refuseOutdatedParty(version, players.length, this.backend.versions)
     const found = new Map(places.map((place, at) => [players[at]?.id ?? '', place]))
     const place = found.get(id)
     if (place === undefined)

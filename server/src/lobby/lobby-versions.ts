@@ -20,6 +20,11 @@ export class LobbyVersions {
     return this.#members.map(({ life }) => `${life}${this.#versionOf(life)}`).join()
   }
 
+  /** Whether the shards run more than one version. */
+  get areSeveral(): boolean {
+    return new Set(this.#members.flatMap(({ life }) => this.#versionOf(life) ?? [])).size > 1
+  }
+
   runs(shard: ShardId, version: string | undefined): boolean {
     return runsVersion(shard, version, this.#versionOf)
   }
