@@ -297,6 +297,7 @@ export class LiveRoom implements SessionRoom {
     const { timeline } = this.client
     if (notice.newVersion) this.outdated = true
     if (kind === 'paused') this.client.pause(nowMs)
+    if (notice.confirm) this.#sendControl({ t: 'stopped' })
     // A page that has shown nothing yet need not stand still until the server reaches the tick that it expected.
     if (!this.client.ready) timeline.tickZeroMs = tickZeroMs ?? timeline.tickZeroMs
     if (tickZeroMs !== undefined) timeline.shift(tickZeroMs, nowMs)

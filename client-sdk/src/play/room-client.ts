@@ -257,6 +257,7 @@ export class RoomClient {
 
   /** Stops play. Presses that wait get their tick first, because the screen has shown them already. */
   pause(nowMs: number): void {
+    this.runTicks(nowMs)
     if (this.latch.pressStamp() && this.inStep(nowMs) && !this.prediction.blocked) this.#runTick(nowMs)
     this.timeline.pause(nowMs)
   }
@@ -296,7 +297,8 @@ export class RoomClient {
   #giveUpOldPresses(nowMs: number): void {
     const { prediction } = this
     const { newestTick } = prediction.inputs
-    const tooLate = this.#oldestUseful(nowMs) - 1
+    // Never after the next input: the server would take its presses for a counter that runs backwards.
+    const tooLate = Math.min(this.#oldestUseful(nowMs) - 1, prediction.inputTick)
     if (newestTick < 0 || newestTick >= tooLate) return
     prediction.fillIn(tooLate, this.latch.levels)
     this.#sender.sendOne(tooLate, nowMs)

@@ -135,6 +135,35 @@ describe('a client on a bad network', () => {
   })
 })
 
+describe('a client that the server pauses', () => {
+  it('sends its last press, and then confirms the pause if it is asked to', async () => {
+    const lab = new PondLab()
+    const { room, player } = await lab.join({})
+    await lab.run(1000)
+    player.tell({ t: 'notice', kind: 'paused' })
+    player.tell({ t: 'notice', kind: 'resumed' })
+    await lab.run(1000)
+    const confirmations = () => player.messages.filter(({ t }) => t === 'stopped').length
+    expect(confirmations()).toBe(0)
+    room.press('fire')
+    player.tell({ t: 'notice', kind: 'paused', confirm: true })
+    await lab.run(200)
+    expect([player.ring.newestCounter(0), confirmations()]).toEqual([1, 1])
+  })
+
+  it.each([300, 600, 800])('sends valid inputs if its page was busy for the last %i ms', async (busyMs) => {
+    const lab = new PondLab()
+    const { room, player, client, host } = await lab.join({})
+    await lab.run(2000)
+    host.frozenUntilMs = lab.scheduler.now() + busyMs + 1
+    await lab.run(busyMs)
+    room.press('fire')
+    client.pause(host.now())
+    await lab.run(200)
+    expect(player.applied[0]).toBe(1)
+  })
+})
+
 describe('a client after a pause', () => {
   it.each([
     ['two seconds', 2_000],

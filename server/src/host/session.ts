@@ -536,6 +536,9 @@ export class Session implements LinkReceiver, InputReader {
         return participant.player.connection.sendNow(
           packToClient({ t: 'pong', id: message.id, serverMs: participant.serverMs() }),
         )
+      case 'stopped':
+        participant.player.input.hasStopped = true
+        return
       case 'full':
         // This proves that the client has its welcome. A ping may have been sent earlier.
         participant.welcomeReceived()

@@ -14,6 +14,7 @@ import { isThenable } from '../log/call-guarded.ts'
 import type { ArrivedInputs } from './arrived-inputs.ts'
 import { packHandoffInputs } from './backup/handoff-inputs.ts'
 import type { Hooks } from './hooks.ts'
+import { LastInputs } from './last-inputs.ts'
 import type { Match } from './match.ts'
 import type { ServerPlayer } from './player.ts'
 import type { RoomNews } from './room-news.ts'
@@ -58,9 +59,8 @@ const RUN_MS = 1
 /** While the room's ticks are late, look again after this many ms for a good moment to stop it. */
 const LATE_MS = 2
 
-/** Before an upgrade, the room waits for inputs for the longest round trip up to this limit, and for pages that are busy. */
-const MAX_TRIP_MS = 400
-const SLOW_PAGE_MS = 100
+/** While the room waits for its pages to stop, it looks again after this many ms. */
+const LOOK_MS = 10
 
 const UPGRADING = 'The match is paused, because it moves on to a new version.'
 const USUAL = 'This is normal after a move or a takeover'
@@ -76,8 +76,8 @@ export class Lifecycle {
   private preparation: Preparation | undefined
   /** True until the first tick of a room that another shard ran before. `onRestore` runs then. */
   private isRestored = false
-  /** Set while pages are paused for an upgrade: when their last inputs should have arrived. */
-  private lastInputsMs: number | undefined
+  /** Set while pages are paused for an upgrade. */
+  private lastInputs: LastInputs | undefined
 
   constructor(parts: LifecycleParts, options: RoomOptions) {
     this.parts = parts
@@ -176,12 +176,11 @@ export class Lifecycle {
    */
   closeInputs(nowMs: number): number {
     const { match, time, seats, arrived, news } = this.parts
-    if (this.lastInputsMs === undefined) {
-      news.notify({ t: 'notice', kind: 'paused', message: UPGRADING })
-      const tripMs = Math.max(0, ...seats.players.map(({ input }) => input.timing.rttMs))
-      this.lastInputsMs = nowMs + Math.min(MAX_TRIP_MS, tripMs) + SLOW_PAGE_MS
+    if (this.lastInputs === undefined) {
+      this.lastInputs = new LastInputs(seats.players, nowMs)
+      news.pausePages(UPGRADING)
     }
-    if (nowMs < this.lastInputsMs) return this.lastInputsMs
+    if (!time.areInputsClosed && !this.lastInputs.haveArrived(seats.players, nowMs)) return nowMs + LOOK_MS
     arrived.read()
     time.areInputsClosed = true
     const isOpen = ({ input: { buffer }, messages }: ServerPlayer) =>
@@ -191,8 +190,8 @@ export class Lifecycle {
 
   /** Takes inputs again, because the upgrade was called off. */
   openInputs(): void {
-    if (this.lastInputsMs !== undefined) this.parts.news.notify({ t: 'notice', kind: 'resumed' })
-    this.lastInputsMs = undefined
+    if (this.lastInputs !== undefined) this.parts.news.resumePages()
+    this.lastInputs = undefined
     this.parts.time.areInputsClosed = false
   }
 

@@ -28,6 +28,8 @@ export class PlayerInput {
   receivedAtMs = 0
   /** True once the player has sent a usable input. */
   hasPlayed = false
+  /** True if the page has confirmed a pause, and so has sent its last input. */
+  hasStopped = false
   private readonly snapshots: ClientSnapshots
   /** The newest tick in the client's last input message; -1: none. */
   private receivedTick = -1

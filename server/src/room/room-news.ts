@@ -38,6 +38,8 @@ export class RoomNews {
   newVersion: { readonly stopsAtMs: number; readonly told: WeakSet<ServerPlayer> } | undefined
   /** Address of the shard to which the room is about to move; empty if it stays here. */
   movesTo = ''
+  /** The notice by which pages are paused, while they are. */
+  private pause: object | undefined
 
   constructor(parts: NewsParts, options: RoomOptions) {
     this.changes = parts.changes
@@ -74,9 +76,10 @@ export class RoomNews {
       }),
     }
     const moving = this.movesTo === '' ? [] : [packToClient({ t: 'moving', url: this.movesTo })]
+    const pause = this.pause === undefined ? [] : [packToClient(this.pause)]
     connection.greet(
       packToClient(welcome),
-      [...roster.more, ...moving, ...this.newVersionFor(player)],
+      [...roster.more, ...moving, ...pause, ...this.newVersionFor(player)],
       back?.heard,
       keeps,
     )
@@ -100,6 +103,17 @@ export class RoomNews {
     const tickZeroMs = withSchedule ? this.parts.time.tickZeroMs : undefined
     this.tellPlayers({ ...notice, ...(tickZeroMs === undefined ? {} : { epochMs: tickZeroMs }) })
     this.parts.feed?.sendNow(notice, tickZeroMs)
+  }
+
+  /** Asks pages to make no more inputs, and to confirm that. Also those that come before `resumePages`. */
+  pausePages(message: string): void {
+    this.pause = { t: 'notice', kind: 'paused', message, confirm: true }
+    this.notify(this.pause)
+  }
+
+  resumePages(): void {
+    this.pause = undefined
+    this.notify({ t: 'notice', kind: 'resumed' })
   }
 
   /** Tells players and spectators that the server stops within `ms`. Those who are away learn it when they are back. */

@@ -80,8 +80,8 @@ export const MOVE_TIMES = {
   /** How long the target of an upgrade may take to try the room's state, and when the owner offers it again. */
   offerMs: 5_000,
   offerAgainMs: 1_000,
-  /** Before an upgrade, how long the room may run to use the inputs that it has. They are at most a second early. */
-  lastInputsMs: 1_200,
+  /** Before an upgrade, the room waits up to a second for the last inputs, which are at most another second early. */
+  lastInputsMs: 2_200,
   /** If the target has not answered the handoff message after this time, the old owner asks it to cancel the move. */
   answerMs: 1_000,
   /** The handoff message may arrive before the data of the room's last ticks. The target waits this long for them. */

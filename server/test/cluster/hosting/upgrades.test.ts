@@ -130,18 +130,44 @@ it('every press that the old version has confirmed counts once, although it was 
 it('pages are paused before an upgrade, and the presses that they had made by then all count', () => {
   const { old, players, owners, drain } = playing(version('new', {}, { upgrade: true }))
   const [player] = players
-  const isPaused = () => player.of('notice').some(({ kind }) => kind === 'paused')
   let pressed = 0
   drain()
   // Three inputs are under way when the notice arrives.
   for (let underWay = 3; underWay > 0 && pressed < 300; pressed++) {
-    if (isPaused()) underWay--
+    if (isPaused(player)) underWay--
     player.input(old.server.nextTick(player) + 2, [0], [1])
     old.server.run(1000 / 60)
   }
   old.server.run(1_500)
   expect(player.closed?.code).toBe('SCHEMA_MISMATCH')
   expect(countersOf(owners()[0])[0]?.shots).toBe(pressed)
+})
+
+const isPaused = (player: RawClient) => player.of('notice').some(({ kind, confirm }) => kind === 'paused' && confirm)
+
+function pausedForUpgrade() {
+  const match = playing(version('new', {}, { upgrade: true }))
+  match.drain()
+  for (let ms = 0; ms < 2_000 && !isPaused(match.players[0]); ms += 10) match.old.server.run(10)
+  return match
+}
+
+it('an upgrade waits for the last press of a slow page, and begins as soon as all pages have stopped', () => {
+  const { old, players, owners } = pausedForUpgrade()
+  const [slow, quick] = players
+  quick.control({ t: 'stopped' })
+  old.server.run(600)
+  slow.input(old.server.nextTick(slow), [0], [1])
+  slow.control({ t: 'stopped' })
+  old.server.run(200)
+  expect([slow.closed?.code, countersOf(owners()[0])[0]?.shots]).toEqual(['SCHEMA_MISMATCH', 1])
+})
+
+it('a player who joins just before an upgrade is paused, too', () => {
+  const { old } = pausedForUpgrade()
+  const late = old.server.join()
+  old.server.run(100)
+  expect(isPaused(late)).toBe(true)
 })
 
 it('players who do not reload are away after a few seconds, and the match goes on without them', () => {

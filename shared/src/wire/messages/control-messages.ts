@@ -89,6 +89,11 @@ export interface FullMessage {
   readonly t: 'full'
 }
 
+/** The answer to a notice with `confirm`: the client has sent its last input. */
+export interface StoppedMessage {
+  readonly t: 'stopped'
+}
+
 /** Asks for the server's time. The client sends several after the welcome to set its clock, and later single ones. */
 export interface PingMessage {
   readonly t: 'ping'
@@ -262,6 +267,8 @@ export interface NoticeMessage {
   readonly ms?: number
   /** Only for the kind `stopping`: other servers run a new version of the game, which the page gets by a reload. */
   readonly newVersion?: boolean
+  /** Only for the kind `paused`: the client answers with `stopped`. */
+  readonly confirm?: boolean
   /**
    * Replaces the `epochMs` of the welcome message, because ticks are now due at other times. Only for the kinds
    * `timeline` and `resumed`.
@@ -271,7 +278,7 @@ export interface NoticeMessage {
   readonly counted?: boolean
 }
 
-export type ClientMessage = HelloMessage | LeaveMessage | TypedMessage | FullMessage | PingMessage
+export type ClientMessage = HelloMessage | LeaveMessage | TypedMessage | FullMessage | StoppedMessage | PingMessage
 export type ServerMessage =
   | WelcomeMessage
   | MovedMessage
@@ -320,6 +327,8 @@ export function parseClientMessage(value: unknown): Parsed<ClientMessage> {
       return parseHello(value)
     case 'leave':
       return accept({ t: 'leave' })
+    case 'stopped':
+      return accept({ t: 'stopped' })
     case 'full':
       return accept({ t: 'full' })
     case 'msg':
@@ -488,6 +497,7 @@ const NOTICE: Checks<NoticeMessage> = {
   message: optional(text(MAX_TEXT_LENGTH)),
   ms: optional(isMs),
   newVersion: optional(isBoolean),
+  confirm: optional(isBoolean),
   epochMs: optional(isMs),
   counted: optional(isBoolean),
 }

@@ -46,6 +46,7 @@ const CLIENT: readonly ClientMessage[] = [
   { ...HELLO, room: 'main', epoch: [1_795_000_000_000, 7, 0] },
   { t: 'leave' },
   { t: 'full' },
+  { t: 'stopped' },
   { t: 'msg', i: 0, v: [] },
   { t: 'msg', i: 63, v: [1, 'two', -3] },
 ]
