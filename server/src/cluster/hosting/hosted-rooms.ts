@@ -197,10 +197,7 @@ export class HostedRooms {
       const players = this.#host.roomNamed(id)?.seats.players ?? []
       return players.filter(({ connection }) => connection.isOpen).length
     },
-    bestHaltMs: (id) => {
-      const nowMs = this.#options.nowMs()
-      return this.#host.roomNamed(id)?.lifecycle.bestStopMs(nowMs) ?? nowMs
-    },
+    bestHaltMs: (id, nowMs = this.#options.nowMs()) => this.#host.roomNamed(id)?.lifecycle.bestStopMs(nowMs) ?? nowMs,
     halt: (id) => {
       const [room, hosted] = [this.#host.roomNamed(id), this.#rooms.get(id)]
       if (room === undefined || hosted === undefined || hosted.stoppedAfter !== undefined) return undefined

@@ -20,11 +20,11 @@ const PART = bytes(MAX_HANDOFF_BYTES)
 const readKeyframe = readerOf(record<Keyframe>({ tick: COUNT, about: PART, journal: PART, session: PART }))
 
 export class RoomUpgrades implements UpgradeCallbacks {
-  readonly #options: Pick<HostingOptions, 'host' | 'upgrader' | 'nowMs' | 'note'>
+  readonly #options: Pick<HostingOptions, 'host' | 'upgrader' | 'note'>
   /** Rooms of which the log has said why they stay. They are offered again and again, because their state changes. */
   readonly #explained = new WeakSet<KeptRoom>()
 
-  constructor(options: Pick<HostingOptions, 'host' | 'upgrader' | 'nowMs' | 'note'>) {
+  constructor(options: Pick<HostingOptions, 'host' | 'upgrader' | 'note'>) {
     this.#options = options
   }
 
@@ -70,8 +70,7 @@ export class RoomUpgrades implements UpgradeCallbacks {
     return room !== undefined && this.#explained.has(room)
   }
 
-  closeInputs(id: string): number {
-    const nowMs = this.#options.nowMs()
+  closeInputs(id: string, nowMs: number): number {
     return this.#options.host.roomNamed(id)?.lifecycle.closeInputs(nowMs) ?? nowMs
   }
 

@@ -45,8 +45,8 @@ export interface UpgradeCallbacks {
   problemOf(state: Uint8Array): string | undefined
   /** On the owner: the target cannot convert the room, which has not stopped. */
   declined(room: string, why: string): void
-  /** On the owner: takes no more inputs. Returns when the room may have used those that it has, on the clock of `nowMs`. */
-  closeInputs(room: string): number
+  /** On the owner: takes no more inputs. Returns when the room may have used those that it has: `nowMs` if it has. */
+  closeInputs(room: string, nowMs: number): number
   /** On the owner: the move was aborted before the room stopped. */
   openInputs(room: string): void
   /** On the owner: the target runs the room, so the players' pages must reload. */
@@ -62,8 +62,8 @@ export interface MigrationCallbacks {
   announce(room: string, url: string): void
   /** On the owner: how many players are connected to the room. */
   connected(room: string): number
-  /** On the owner: when to stop the room so that players notice it least, on the clock of `nowMs`. */
-  bestHaltMs(room: string): number
+  /** On the owner: when to stop the room so that players notice it least: `nowMs` if that is now. */
+  bestHaltMs(room: string, nowMs?: number): number
   /** On the owner: stops the room. Returns undefined if the room does not run here. */
   halt(room: string): StoppedAt | undefined
   /** On the owner: the move has failed after the room was stopped. The room continues here with a new epoch. */

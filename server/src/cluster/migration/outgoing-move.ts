@@ -206,7 +206,7 @@ export class OutgoingMoves {
   #stop(move: Outgoing, nowMs: number): void {
     const { callbacks, parts, times } = this.#context
     const upgrades = move.isUpgrade ? callbacks.upgrades?.() : undefined
-    const bestMs = upgrades?.closeInputs(move.room) ?? callbacks.bestHaltMs(move.room)
+    const bestMs = upgrades?.closeInputs(move.room, nowMs) ?? callbacks.bestHaltMs(move.room, nowMs)
     if (nowMs < bestMs) {
       move.haltByMs = Math.min(move.haltByMs, nowMs + (move.isUpgrade ? times.lastInputsMs : times.haltingMs))
       move.dueMs = Math.min(move.dueMs, bestMs, move.haltByMs)

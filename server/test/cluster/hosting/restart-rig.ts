@@ -134,7 +134,8 @@ export class RestartedShard {
       },
       upgrader: host.upgrader,
       life: () => this.node,
-      nowMs: () => this.nowMs,
+      // A real clock goes on while the shard handles a message.
+      nowMs: () => this.nowMs + 0.01,
       mode: 'inputs',
       wake: () => this.#arm(),
       note: (event, message) => this.notes.push(`${event}: ${message}`),
