@@ -14,6 +14,7 @@ class Visit {
   readonly tab = new Tab(this.lab)
   /** When the page has reloaded. */
   readonly reloadsMs: number[] = []
+  readonly dialled: string[] = []
   /** The server refuses so many of the next pages, because they are old. */
   stalePages = 0
   url = 'ws://old.test'
@@ -31,7 +32,8 @@ class Visit {
     const { lab, tab } = this
     const { host } = tab
     const isStale = this.stalePages-- > 0
-    const dial = async () => {
+    const dial = async (url: string) => {
+      this.dialled.push(url)
       const { link, far } = lab.connect(host, true)
       if (!isStale) lab.server.accept(far)
       else
@@ -132,6 +134,12 @@ describe('a page whose match moves on to the new version', () => {
     const visit = await playing(() => false)
     await visit.moveOn()
     expect([visit.reloadsMs.length, visit.room?.resumed, visit.lab.server.players.length]).toEqual([1, true, 1])
+  })
+
+  it('goes straight to the server that has the match now', async () => {
+    const visit = await playing('ended')
+    await visit.tell({ t: 'bye', ...MISMATCH, url: 'ws://other.test' })
+    expect([visit.dialled, visit.room?.resumed]).toEqual([['ws://old.test', 'ws://other.test'], true])
   })
 
   it('keeps the seat while a cache serves the old page, and waits longer each time', async () => {

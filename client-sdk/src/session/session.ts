@@ -203,7 +203,10 @@ export class Session {
       this.#setSilence()
     } else if (message.t === 'moving') this.#moving(message.url)
     else if (message.t === 'moved') this.#moved(message)
-    else if (message.t === 'bye') this.#lose({ code: message.code, message: message.message })
+    else if (message.t === 'bye') {
+      if (message.url) this.where.seek([message.url])
+      this.#lose({ code: message.code, message: message.message })
+    }
   }
 
   /** The link has ended, or the server has announced that it will close it. */

@@ -178,9 +178,9 @@ export class Seats {
     return player
   }
 
-  /** Lets all players connect again. They keep their seats, and the next ticks wait for them. */
-  redial(reason: CloseReason): void {
-    const bye = packToClient({ t: 'bye', ...reason })
+  /** Lets all players connect again, to `url` if it is given. They keep their seats, and the next ticks wait for them. */
+  redial(reason: CloseReason, url = ''): void {
+    const bye = packToClient({ t: 'bye', ...reason, ...(url !== '' && { url }) })
     for (const player of this.players) {
       const { connection, who } = player
       if (!player.seated || player.away || player.leaveReason !== undefined) continue

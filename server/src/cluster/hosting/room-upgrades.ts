@@ -78,7 +78,7 @@ export class RoomUpgrades implements UpgradeCallbacks {
     this.#options.host.roomNamed(id)?.lifecycle.openInputs()
   }
 
-  upgraded(id: string): void {
-    this.#options.host.roomNamed(id)?.seats.redial(NEW_VERSION)
+  upgraded(id: string, url: string): void {
+    this.#options.host.roomNamed(id)?.seats.redial(NEW_VERSION, url)
   }
 }

@@ -49,8 +49,8 @@ export interface UpgradeCallbacks {
   closeInputs(room: string, nowMs: number): number
   /** On the owner: the move was aborted before the room stopped. */
   openInputs(room: string): void
-  /** On the owner: the target runs the room, so the players' pages must reload. */
-  upgraded(room: string): void
+  /** On the owner: the target at `url` runs the room, so the players' pages must reload. */
+  upgraded(room: string, url: string): void
 }
 
 /**

@@ -16,6 +16,8 @@ export interface PlanFacts {
   readonly view: Membership
   /** The shards that can run this shard's matches, which depends on their version. By default all can. */
   readonly targets?: readonly ShardId[]
+  /** True if the targets run another version, so that the pages of each moved room reload. */
+  readonly isUpgrade?: boolean
   /** The rooms that this shard runs and is not moving. */
   readonly rooms: readonly string[]
   /** Number of moves that are under way or waiting. */
@@ -44,6 +46,12 @@ const DRAIN_AT_A_TIME = 2
 /** After a failed move, the shard waits this long before it moves the same room again. */
 const AGAIN_MS = 1_000
 const DRAIN_LOOK_MS = 50
+/**
+ * If all pages reloaded at once, each would wait for the others. So upgrades are spread over this share of the time that
+ * the shard has for its moves, but are never further apart than UPGRADE_GAP_MS.
+ */
+const UPGRADES_SHARE = 2 / 3
+const UPGRADE_GAP_MS = 1_000
 const REBALANCE_EVERY_MS = 5_000
 /** The time between two decisions varies at random by up to 20 %, so that the shards do not all decide at once. */
 const JITTER = 0.4
@@ -75,6 +83,8 @@ export class MovePlanner {
   #rebalanceMs = Number.POSITIVE_INFINITY
   #drainMs = Number.POSITIVE_INFINITY
   #drainFromMs = Number.POSITIVE_INFINITY
+  #upgradesUntilMs = Number.NEGATIVE_INFINITY
+  #nextUpgradeMs = Number.NEGATIVE_INFINITY
 
   constructor(options: PlannerOptions) {
     this.#options = options
@@ -95,8 +105,12 @@ export class MovePlanner {
     if (this.#options.rebalance && !this.isDraining) this.#rebalanceMs = nowMs + VIEW_AGE_MS + this.#every()
   }
 
-  drain(nowMs: number): void {
-    if (!this.isDraining) this.#drainMs = this.#drainFromMs = nowMs
+  /** `withinMs`: how long the shard has for all its moves. */
+  drain(nowMs: number, withinMs = 0): void {
+    if (!this.isDraining) {
+      this.#drainMs = this.#drainFromMs = nowMs
+      this.#upgradesUntilMs = nowMs + withinMs * UPGRADES_SHARE
+    }
     this.#rebalanceMs = Number.POSITIVE_INFINITY
   }
 
@@ -105,6 +119,8 @@ export class MovePlanner {
       this.#failures.delete(room)
       return
     }
+    // No page reloads, so the next room need not wait.
+    this.#nextUpgradeMs = nowMs
     const failure = this.#failures.get(room) ?? { tried: new Set(), againMs: 0 }
     failure.tried.add(to)
     failure.againMs = nowMs + AGAIN_MS
@@ -127,10 +143,12 @@ export class MovePlanner {
   #drain(facts: PlanFacts, nowMs: number): Plan[] {
     const plans: Plan[] = []
     for (const room of facts.rooms) {
-      if (facts.moving + plans.length >= DRAIN_AT_A_TIME) break
+      if (facts.moving + plans.length >= DRAIN_AT_A_TIME || nowMs < this.#nextUpgradeMs) break
       const failure = this.#failures.get(room)
       if (failure !== undefined && nowMs < failure.againMs) continue
       const to = this.#targetOf(room, facts, failure?.tried)
+      if (to !== undefined && facts.isUpgrade === true)
+        this.#nextUpgradeMs = nowMs + Math.min(UPGRADE_GAP_MS, (this.#upgradesUntilMs - nowMs) / facts.rooms.length)
       if (to !== undefined) plans.push({ room, to })
       // The move has failed with each possible target, so start again with the first one after a while.
       else if (failure !== undefined) this.#failures.set(room, { tried: new Set(), againMs: nowMs + AGAIN_MS })

@@ -62,8 +62,8 @@ export class Mover implements Protocol<MoveMessage> {
     this.#planner.viewInstalled(membership, nowMs)
   }
 
-  drain(nowMs: number): void {
-    this.#planner.drain(nowMs)
+  drain(nowMs: number, withinMs?: number): void {
+    this.#planner.drain(nowMs, withinMs)
   }
 
   receive(from: ShardId, message: MoveMessage, nowMs: number): void {
@@ -97,8 +97,9 @@ export class Mover implements Protocol<MoveMessage> {
     const isHolding = (room: string, shardId: ShardId) => parts.standby.isHolding(room, shardId)
     const rooms = [...parts.rooms.owned.keys()].filter((room) => !moving.has(room))
     const targets = this.#options.targets(this.#planner.isDraining)
+    const isUpgrade = targets.some((shardId) => this.#options.kindOfMove?.(shardId) === 'upgrade')
     return this.#planner.next(
-      { view: membership, targets, rooms, moving: moving.size + inLine, isHolding, loadOf, roomsOf },
+      { view: membership, targets, isUpgrade, rooms, moving: moving.size + inLine, isHolding, loadOf, roomsOf },
       nowMs,
     )
   }

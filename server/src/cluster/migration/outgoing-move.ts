@@ -251,7 +251,7 @@ export class OutgoingMoves {
     const { rules, times, callbacks } = this.#context
     const isFirst = move.step === 'halted'
     if (isFirst) this.#enter(move, 'opened', times.openedMs, nowMs)
-    if (isFirst && move.isUpgrade) callbacks.upgrades?.().upgraded(move.room)
+    if (isFirst && move.isUpgrade) callbacks.upgrades?.().upgraded(move.room, move.url)
     if (rules.mayForget(isHeld)) this.#moved(move, nowMs)
     else if (isFirst) callbacks.runsElsewhere?.(move.room)
   }

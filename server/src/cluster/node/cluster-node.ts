@@ -267,12 +267,12 @@ export class ClusterNode {
     })
   }
 
-  /** Takes no new rooms from now on, moves all rooms to other shards, and then leaves the cluster. */
-  drain(nowMs: number): void {
+  /** Takes no new rooms from now on, moves all rooms to other shards, and then leaves the cluster. Upgrades use a part of `withinMs`. */
+  drain(nowMs: number, withinMs?: number): void {
     this.call(nowMs, () => {
       if (this.#phase !== 'running' || this.#isDraining) return
       this.#isDraining = true
-      this.#mover.drain(nowMs)
+      this.#mover.drain(nowMs, withinMs)
       this.#membership.describe({ draining: true }, nowMs)
       this.#swim.setTags(tagsOf(this.#options, 'draining'), nowMs)
     })

@@ -356,7 +356,7 @@ export class ClusterServer {
    */
   async moveAway(withinMs: number): Promise<void> {
     const untilMs = performance.now() + withinMs
-    this.drain()
+    this.drain(false, withinMs)
     while (performance.now() < untilMs && (this.#host?.rooms.size ?? 0) > 0 && this.#hasOthers) {
       if (this.#rooms?.areAllDeclined === true) return
       await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
@@ -364,11 +364,11 @@ export class ClusterServer {
   }
 
   /** Takes no new rooms from now on, and moves all rooms to other shards. `playsOn`: the lobby still fills the rooms. */
-  drain(playsOn = false): void {
+  drain(playsOn = false, withinMs?: number): void {
     this.#drains = playsOn ? 'playing on' : 'moving'
     this.#rooms?.drain(playsOn)
     this.#rooms?.list()
-    this.#runtime?.call((node, nowMs) => node.drain(nowMs))
+    this.#runtime?.call((node, nowMs) => node.drain(nowMs, withinMs))
   }
 
   /** Call this before the server ends its rooms. Those with a journal on disk then continue after a restart. */

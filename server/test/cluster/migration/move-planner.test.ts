@@ -18,6 +18,7 @@ const MOVE_MS = 400
 class PlannersRig {
   nowMs = 0
   moves = 0
+  isUpgrade = false
   readonly rooms: Set<string>[]
   readonly #planners: MovePlanner[]
   readonly #known: number[]
@@ -50,10 +51,10 @@ class PlannersRig {
     )
   }
 
-  drain(shard: number): void {
+  drain(shard: number, withinMs?: number): void {
     const members = this.#membership.members.map((member) => ({ ...member, draining: member.life === lifeOf(shard) }))
     this.install(membershipOf(members, this.#membership.number + 1))
-    this.#planners[shard]?.drain(this.nowMs)
+    this.#planners[shard]?.drain(this.nowMs, withinMs)
   }
 
   get counts(): number[] {
@@ -78,7 +79,7 @@ class PlannersRig {
     }
     const loadOf = (shardId: ShardId) => Math.min(1, roomsOf(shardId) / FULL)
     const facts = { view: this.#membership, rooms, moving: mine.length, isHolding: () => false, loadOf, roomsOf }
-    for (const plan of this.#planners[shard]?.next(facts, this.nowMs) ?? []) {
+    for (const plan of this.#planners[shard]?.next({ ...facts, isUpgrade: this.isUpgrade }, this.nowMs) ?? []) {
       this.moves++
       this.#moving.push({ from: shard, plan, endMs: this.nowMs + MOVE_MS })
       const moves = this.#moving.filter(({ from }) => from === shard).length
@@ -194,5 +195,33 @@ describe('draining', () => {
     rig.drain(0)
     rig.run(10_000)
     expect([rig.moves, rig.counts[0]]).toEqual([0, 3])
+  })
+})
+
+describe('upgrades, after which pages reload,', () => {
+  function upgrading(rooms: number): PlannersRig {
+    const rig = new PlannersRig([rooms, 0, 0], { rebalance: false })
+    rig.isUpgrade = true
+    rig.drain(0, 18_000)
+    return rig
+  }
+
+  it.each([
+    [4, 4_000],
+    [24, 12_000],
+    [48, 12_000],
+  ])('of %i rooms are spread evenly over %i ms', (rooms, forMs) => {
+    const rig = upgrading(rooms)
+    rig.run(forMs / 2)
+    expect(Math.abs(rig.moves - rooms / 2)).toBeLessThanOrEqual(2)
+    rig.run(forMs / 2 + 500)
+    expect(rig.counts[0]).toBe(0)
+  })
+
+  it('do not wait after a room that was declined', () => {
+    const rig = upgrading(4)
+    rig.fails = () => true
+    rig.run(1_500)
+    expect(rig.moves).toBeGreaterThanOrEqual(4)
   })
 })

@@ -252,6 +252,8 @@ export interface AttributesMessage {
 /** The reason why the server closes the connection after this message. */
 export interface ByeMessage {
   readonly t: 'bye'
+  /** Where the match goes on in another version of the game. */
+  readonly url?: string
   readonly code: NetErrorCode
   readonly message: string
 }
@@ -501,8 +503,10 @@ const NOTICE: Checks<NoticeMessage> = {
   epochMs: optional(isMs),
   counted: optional(isBoolean),
 }
+type EndFields = { readonly code: string; readonly message: string; readonly url?: string }
 /** The code can be any text, because a newer server may have codes that this client does not know. */
-const END: Checks<{ readonly code: string; readonly message: string }> = {
+const END: Checks<EndFields> = {
+  url: optional(text(MAX_URL_LENGTH)),
   code: text(64),
   message: text(MAX_TEXT_LENGTH),
 }
@@ -518,8 +522,8 @@ function parseEnd<End extends 'refused' | 'bye'>(
   value: Fields,
   t: End,
 ): Parsed<{ readonly t: End; readonly code: NetErrorCode; readonly message: string }> {
-  const parsed = take<{ readonly t: End; readonly code: string; readonly message: string }>(t, value, END)
+  const parsed = take<EndFields & { readonly t: End }>(t, value, END)
   if (!parsed.ok) return parsed
-  const { code, message } = parsed.message
-  return accept({ t, code: isErrorCode(code) ? code : 'INTERNAL', message })
+  const { code } = parsed.message
+  return accept({ ...parsed.message, code: isErrorCode(code) ? code : 'INTERNAL' })
 }
