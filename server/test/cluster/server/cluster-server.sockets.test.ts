@@ -67,16 +67,19 @@ it('a page goes on at another shard, by WebSocket and WebRTC, when the shard tha
       cluster: { cluster: 'pages', name, port: 0, join, url: `wss://${name}.example`, dataDir: joinPath(folder, name) },
     })
   shard = await start('a', [])
-  const members = () =>
-    shard?.cluster
+  const members = (of = shard) =>
+    of?.cluster
       ?.status()
       ?.views.view?.members.map(({ name }) => name)
       .sort()
-  const other = await start('b', [shard.cluster?.address ?? '']).catch(() => undefined)
+  const other = await start('b', [shard.cluster?.address ?? ''])
   try {
     await expect.poll(members, { timeout: 20_000 }).toEqual(['a', 'b'])
+    // Shard a cannot remove b without b's vote, and b votes only once it knows that it is a member.
+    await expect.poll(() => members(other), { timeout: 20_000 }).toEqual(['a', 'b'])
+    await expect.poll(() => other.cluster?.status()?.views.leaseLeftMs, { timeout: 20_000 }).toBeGreaterThan(0)
   } finally {
-    await other?.close()
+    await other.close()
   }
   await expect.poll(members, { timeout: 20_000 }).toEqual(['a'])
 
