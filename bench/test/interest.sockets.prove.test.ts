@@ -1,12 +1,13 @@
 /** Runs a small interest bench with real sockets and processes. */
 import { expect, it, vi } from 'vitest'
+import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
 import { run } from '../src/interest/interest.ts'
 
 it('a small room is measured with and without interest, and clients show only states that were once true', async () => {
   const printed: string[] = []
   const log = vi.spyOn(console, 'log').mockImplementation((line) => void printed.push(String(line)))
   const flags = process.execArgv
-  process.execArgv = ['--conditions=source', '--import', 'tsx']
+  process.execArgv = [...SOURCE_FLAGS]
   try {
     await run(['--entities', '120', '--players', '6', '--seconds', '2', '--sample', '3', '--json'])
   } finally {

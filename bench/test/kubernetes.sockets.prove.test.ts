@@ -12,6 +12,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { type ArenaShape, arena } from '../../examples/arena/src/game.ts'
 import { findServer } from '../../scripts/servers.mjs'
 import { shareUntilFailure } from '../../scripts/shared-set-up.ts'
+import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
 import { eventually } from '../src/shards/eventually.ts'
 import { blockOf, Certificate, freePorts, RealProxy } from './proxies/real-proxy.ts'
 
@@ -73,7 +74,7 @@ class Pod {
       replaced.reduce((text, [from, to]) => text.replace(from, to), argument),
     )
     const shard = pathOf(root, 'examples/arena/src/cluster/shard.ts')
-    this.#process = spawn(process.execPath, ['--conditions=source', '--import', 'tsx', shard, ...args], {
+    this.#process = spawn(process.execPath, [...SOURCE_FLAGS, shard, ...args], {
       env: { ...process.env, NODE_ENV: 'production' },
       stdio: ['ignore', 'pipe', 'pipe'],
     })

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { syncTest } from 'tickmesh/testing'
 import { describe, expect, it } from 'vitest'
+import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
 import { loadGame } from '../src/synctest/games.ts'
 
 const MAIN = fileURLToPath(new URL('../src/synctest/main.ts', import.meta.url))
@@ -10,7 +11,7 @@ const PLANTED = fileURLToPath(new URL('../../tickmesh/test/testing/planted-game.
 
 function command(...args: string[]): Promise<{ code: number | null; output: string }> {
   return new Promise((resolve) => {
-    const child = spawn(process.execPath, ['--conditions=source', '--import', 'tsx', MAIN, ...args])
+    const child = spawn(process.execPath, [...SOURCE_FLAGS, MAIN, ...args])
     let output = ''
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += String(text)))
     child.on('close', (code) => resolve({ code, output }))

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { join } from '@tickmesh/client'
 import { type LogLine, type Server, serve } from '@tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
+import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
 import { type Duel, duel, duelRules } from '../src/lab/duel.ts'
 
 let server: Server<Duel> | undefined
@@ -46,7 +47,7 @@ it('neither server nor client keeps its process alive after closing', async () =
     room.leave()
     await server.close()
     console.log('closed')`
-  const args = ['--conditions=source', '--import', 'tsx', '--input-type=module', '-e', script]
+  const args = [...SOURCE_FLAGS, '--input-type=module', '-e', script]
   const cwd = fileURLToPath(new URL('..', import.meta.url))
   const child = spawn(process.execPath, args, { cwd, stdio: ['ignore', 'pipe', 'inherit'] })
   let closedMs = Number.NaN

@@ -4,6 +4,7 @@ import { promisify } from 'node:util'
 import { CONTROL, decodeControl, encodeControl, PROTOCOL_VERSION, SNAPSHOT } from '@tickmesh/shared/internal'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
+import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
 import { type LogLine, type ServeOptions, type Server, serve } from '../src/index.ts'
 import { type Walkers, walkerRules, walkers } from './test-game.ts'
 import { skipWithout } from './transport/native-uws.ts'
@@ -184,7 +185,7 @@ describe('a served game', () => {
     async (name) => {
       skipWithout(name)
       const script = fileURLToPath(new URL('serve-and-close.ts', import.meta.url))
-      const args = ['--conditions=source', '--import', 'tsx', script, name]
+      const args = [...SOURCE_FLAGS, script, name]
       const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 20_000 })
       const { aliveMs, ...rest } = JSON.parse(stdout)
       expect(rest).toEqual({ transport: name, page: 'a page', closed: 'SERVER_STOPPING' })

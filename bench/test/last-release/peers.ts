@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { onTestFinished } from 'vitest'
+import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
 
 /** After a release, write its commit here. */
 const LAST_RELEASE = '468995b0ff111213492df16c06a2ab9c4ba3c973'
@@ -36,7 +37,7 @@ export function unpackLastRelease(): string {
 export function startPeer(program?: string) {
   const child = fork(program ?? today, [program === undefined ? 'named' : ''], {
     cwd: root,
-    execArgv: ['--conditions=source', '--import', 'tsx'],
+    execArgv: [...SOURCE_FLAGS],
   })
   const kill = () => void child.kill('SIGKILL')
   onTestFinished(kill)

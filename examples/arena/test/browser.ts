@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { mkdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import type { Page } from 'playwright-core'
+import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
 
 const repository = new URL('../../../', import.meta.url)
 
@@ -23,7 +24,7 @@ export class Example {
     env: Readonly<Record<string, string>> = {},
   ): Promise<Example> {
     const path = fileURLToPath(new URL(`examples/${script}`, repository))
-    const child = spawn(process.execPath, ['--conditions=source', '--import', 'tsx', path, ...args], {
+    const child = spawn(process.execPath, [...SOURCE_FLAGS, path, ...args], {
       cwd: fileURLToPath(repository),
       env: { ...process.env, ...env },
       stdio: ['ignore', 'pipe', 'pipe'],

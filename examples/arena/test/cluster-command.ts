@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { fileURLToPath } from 'node:url'
+import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
 
 const main = fileURLToPath(new URL('../src/cluster/main.ts', import.meta.url))
 const MAX_SHARDS = 6
@@ -18,7 +19,7 @@ export class ClusterCommand {
 
   constructor(args: readonly string[], port = 0) {
     this.port = port
-    this.child = spawn(process.execPath, ['--conditions=source', '--import', 'tsx', main, ...args], {
+    this.child = spawn(process.execPath, [...SOURCE_FLAGS, main, ...args], {
       stdio: ['pipe', 'pipe', 'pipe'],
     })
     for (const stream of [this.child.stdout, this.child.stderr])

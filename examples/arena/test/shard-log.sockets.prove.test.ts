@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import type { LogLine } from '@tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
+import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
 
 const program = fileURLToPath(new URL('../src/cluster/shard.ts', import.meta.url))
 const shards: ChildProcess[] = []
@@ -13,7 +14,7 @@ afterEach(() => {
 })
 
 function start(level: string, ...flags: string[]) {
-  const args = ['--conditions=source', '--import', 'tsx', program, '--port', '0', '--cluster-port', '0', ...flags]
+  const args = [...SOURCE_FLAGS, program, '--port', '0', '--cluster-port', '0', ...flags]
   const shard = spawn(process.execPath, args, {
     env: { ...process.env, LOG_LEVEL: level },
     stdio: ['ignore', 'ignore', 'pipe'],

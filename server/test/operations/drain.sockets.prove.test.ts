@@ -2,6 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { afterEach, describe, expect, it } from 'vitest'
+import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
 import { walkers } from '../test-game.ts'
 import { SocketPeer } from './socket-peer.ts'
 
@@ -15,7 +16,7 @@ class GameProcess {
   private signalledMs = 0
 
   private constructor(timeoutMs: number, mode: string) {
-    const args = ['--conditions=source', '--import', 'tsx', script, String(timeoutMs), mode]
+    const args = [...SOURCE_FLAGS, script, String(timeoutMs), mode]
     this.child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'] })
     for (const stream of [this.child.stdout, this.child.stderr])
       stream?.on('data', (data: Buffer) => this.lines.push(...data.toString().split('\n').filter(Boolean)))

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { expect, test } from 'vitest'
+import { SOURCE_FLAGS } from '../../../../scripts/source-flags.ts'
 import { MAX_QUEUE_BYTES } from '../../../src/cluster/net/peer-stream.ts'
 import { closing, envelope, KEY, OTHER_KEY, openPeer, stranger, until } from './port-rig.ts'
 
@@ -75,7 +76,7 @@ test('a refused connection is reported at once, and again with each new attempt'
 
 async function startPeerProcess() {
   const script = new URL('peer-process.ts', import.meta.url).pathname
-  const child = spawn(process.execPath, ['--conditions=source', '--import', 'tsx', script], {
+  const child = spawn(process.execPath, [...SOURCE_FLAGS, script], {
     stdio: ['ignore', 'pipe', 'inherit'],
   })
   closing({ close: () => child.kill('SIGKILL') })

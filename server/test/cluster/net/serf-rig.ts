@@ -3,6 +3,7 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { promisify } from 'node:util'
 import { findSerf } from '../../../../scripts/serf.mjs'
+import { SOURCE_FLAGS } from '../../../../scripts/source-flags.ts'
 import { NO_HOSTING } from '../../../src/cluster/hosting/api.ts'
 import { EarlierShards } from '../../../src/cluster/membership/earlier-shards.ts'
 import { type ClusterOptions, checkClusterOptions } from '../../../src/cluster/net/cluster-options.ts'
@@ -184,7 +185,7 @@ export async function spawnShard(
   options: Partial<ClusterOptions> & { name: string },
 ): Promise<{ readonly address: string; readonly child: ChildProcess }> {
   const script = new URL('shard-process.ts', import.meta.url).pathname
-  const args = ['--conditions=source', '--import', 'tsx', script, JSON.stringify(options)]
+  const args = [...SOURCE_FLAGS, script, JSON.stringify(options)]
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
   ends.add(() => child.kill('SIGKILL'))
   const [said] = await once(child.stdout, 'data')

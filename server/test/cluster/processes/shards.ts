@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
+import { SOURCE_FLAGS } from '../../../../scripts/source-flags.ts'
 import type { RoomEpoch } from '../../../src/cluster/membership/membership.ts'
 
 export type Order =
@@ -48,7 +49,7 @@ export class Shard {
   /** `command` is put in front of the command that starts Node.js, for example to run it in a network namespace. */
   constructor(name: string, options: object, command: readonly string[] = []) {
     this.name = name
-    const node = [process.execPath, '--conditions=source', '--import', 'tsx', script, JSON.stringify(options)]
+    const node = [process.execPath, ...SOURCE_FLAGS, script, JSON.stringify(options)]
     const [file = '', ...args] = [...command, ...node]
     this.child = spawn(file, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
     this.child.on('message', (said: Said) => {
