@@ -52,7 +52,7 @@ export const commandOptions = {
     flags: ['json'],
     words: 0,
   },
-  release: { values: ['players'], flags: ['json', 'quick'], words: 0 },
+  release: { values: ['players', 'slow'], flags: ['json', 'quick'], words: 0 },
   report: { values: ['html', 'compare', 'date', 'picture'], flags: ['json'], words: 2 },
   rollback: { values: [], flags: ['json'], words: 0 },
   size: { values: [], flags: ['json', 'all'], words: 0 },

@@ -1,4 +1,5 @@
 /** Messages between the release bench and its shards, over IPC. */
+import type { Slowness } from './slow-clock.ts'
 import type { VersionName } from './versions.ts'
 
 export interface ShardSetup {
@@ -6,6 +7,7 @@ export interface ShardSetup {
   readonly port: number
   readonly matchMs: number
   readonly drainMs: number
+  readonly slowness: Slowness
   /** The option `cluster` of the function `serve`. */
   readonly cluster: object
 }

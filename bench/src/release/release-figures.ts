@@ -38,6 +38,7 @@ export function figuresOf({ turns: all, parties: allParties, seen }: Records, fr
   const failed = (kind: string) => turns.filter(({ failure }) => failure?.kind === kind)
   const missing = turns.map(({ room, player, taps }) => taps - (seen.taps.get(`${room} ${player}`) ?? 0))
   const waits = turns.map(({ waitedMs }) => waitedMs)
+  const joins = turns.map(({ joinMs }) => joinMs)
   const reloadWaits = turns.filter(({ reloads }) => reloads > 0).map(({ waitedMs }) => waitedMs)
   const ms = (values: readonly number[], share: number) => round(percentile(values, share) || 0)
   return {
@@ -55,6 +56,8 @@ export function figuresOf({ turns: all, parties: allParties, seen }: Records, fr
     seatsLost: failed('seat-lost').length,
     partyMatches: parties.length,
     partiesBroken: parties.filter(({ isWhole }) => !isWhole).length,
+    joinMsP50: ms(joins, 0.5),
+    joinMsP99: ms(joins, 0.99),
     waitMsP50: ms(waits, 0.5),
     waitMsP99: ms(waits, 0.99),
     waitMsMax: ms(waits, 1),

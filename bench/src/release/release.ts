@@ -4,6 +4,7 @@
  *
  *     --players 200   how many players there are at a time
  *     --quick         only two releases, with shorter matches and 24 players
+ *     --slow 1        all clocks run so many times slower, for a machine that is too small for the players
  *     --json          the last line is one JSON object
  *
  * docs/benchmarks.md defines the figures.
@@ -15,6 +16,7 @@ import { ProgressMeter } from '../progress-meter.ts'
 import { finish, heading, judged, table } from '../report.ts'
 import { type Figures, figuresOf, Observations, problemsOf } from './release-figures.ts'
 import { ReleasedCluster, SHARDS } from './released-cluster.ts'
+import { REAL_TIME, type Slowness, slowDown } from './slow-clock.ts'
 import { LOAD_MS } from './tab.ts'
 import { RELEASES, type Release } from './versions.ts'
 import { Visits } from './visits.ts'
@@ -22,18 +24,26 @@ import { Visits } from './visits.ts'
 /** The shards report the last players' presses within this time. */
 const LAST_REPORTS_MS = 500
 const WAIT_GOAL_MS = 2_000
+const TOO_BUSY =
+  'Players waited even before the first release, so this machine is too busy for them. Use fewer --players, or --slow 3.'
 
 interface Plan {
   readonly players: number
   readonly matchMs: number
   readonly releases: readonly Release[]
+  /** The caller has slowed down its own process in this way. */
+  readonly slowness?: Slowness
 }
 
 export async function run(args: readonly string[]): Promise<void> {
   const isQuick = args.includes('--quick')
+  const players = numberOption(args, 'players', isQuick ? 24 : 200, 8, 2_000)
+  const slowness = { factor: numberOption(args, 'slow', 1, 1, 20), sinceMs: Date.now() }
+  slowDown(slowness)
   const result = await measureReleases({
-    players: numberOption(args, 'players', isQuick ? 24 : 200, 8, 2_000),
-    matchMs: isQuick ? 5_000 : 10_000,
+    players,
+    slowness,
+    matchMs: isQuick ? 8_000 : 15_000,
     releases: RELEASES.filter((_, at) => !isQuick || at % 2 === 0),
   })
   show(result)
@@ -41,10 +51,10 @@ export async function run(args: readonly string[]): Promise<void> {
   if (result.unproven.length > 0) throw new Error(`the run proves too little: ${result.unproven.join('; ')}.`)
 }
 
-export async function measureReleases({ players, matchMs, releases }: Plan) {
-  const meter = new ProgressMeter(releases.length, 0, () => performance.now())
+export async function measureReleases({ players, matchMs, releases, slowness = REAL_TIME }: Plan) {
+  const meter = new ProgressMeter(releases.length, 0, () => performance.now() * slowness.factor)
   const seen = new Observations()
-  const cluster = new ReleasedCluster(matchMs, (report) => seen.add(report, performance.now()))
+  const cluster = new ReleasedCluster(matchMs, (report) => seen.add(report, performance.now()), slowness)
   let visits: Visits | undefined
   try {
     meter.begin('starting the cluster and its players')
@@ -78,6 +88,7 @@ export async function measureReleases({ players, matchMs, releases }: Plan) {
       shards: SHARDS,
       loadMs: LOAD_MS,
       matchMs,
+      slow: slowness.factor,
       ...figuresOf(all, firstMs, Number.POSITIVE_INFINITY),
       before: figuresOf(all, 0, firstMs),
       releases: each,
@@ -131,7 +142,9 @@ function show(result: Awaited<ReturnType<typeof measureReleases>>): void {
     row('  seats lost', 'seatsLost', 0),
     row('matches of parties', 'partyMatches'),
     row('  parties broken', 'partiesBroken', 0),
-    row('wait, p50 in ms', 'waitMsP50'),
+    row('time to join, p50 in ms', 'joinMsP50'),
+    row('  p99', 'joinMsP99'),
+    row('wait, p50 in ms', 'waitMsP50', 0),
     row('  p99', 'waitMsP99', WAIT_GOAL_MS),
     row('  longest', 'waitMsMax'),
     row('  with a reload, p50', 'reloadWaitMsP50'),
@@ -139,5 +152,8 @@ function show(result: Awaited<ReturnType<typeof measureReleases>>): void {
     ['seconds to replace all shards', '', ...result.releases.map(({ seconds }) => `${seconds}`), ''],
   ])
   console.log(`  load average ${result.loadAverage} on ${result.cores} cores`)
+  if (result.slow > 1)
+    console.log(`  All clocks ran ${result.slow} times slower, as if the machine were so much faster.`)
+  if (result.before.waitMsP50 > 0) console.log(`  ${TOO_BUSY}`)
   for (const problem of result.problems) console.log(`  ${problem}`)
 }

@@ -6,6 +6,7 @@ import { Child } from '../child.ts'
 import { buildReleasedShard } from '../load/build-servers.ts'
 import { eventually } from '../shards/eventually.ts'
 import type { ShardReport, ShardSetup, ShardStatus } from './messages.ts'
+import { REAL_TIME, type Slowness } from './slow-clock.ts'
 import { isVersionName, type VersionName } from './versions.ts'
 
 export const SHARDS = 3
@@ -24,12 +25,14 @@ export class ReleasedCluster {
   readonly #shards: Shard[] = []
   readonly #key = randomBytes(32).toString('base64')
   readonly #matchMs: number
+  readonly #slowness: Slowness
   readonly #onReport: (report: ShardReport) => void
   readonly #random = new SeededRandom(1)
   readonly #built = buildReleasedShard()
   #isOver = false
 
-  constructor(matchMs: number, onReport: (report: ShardReport) => void) {
+  constructor(matchMs: number, onReport: (report: ShardReport) => void, slowness = REAL_TIME) {
+    this.#slowness = slowness
     this.#matchMs = matchMs
     this.#onReport = onReport
   }
@@ -88,6 +91,7 @@ export class ReleasedCluster {
       port: before === undefined ? 0 : Number(new URL(before).port),
       matchMs: this.#matchMs,
       drainMs: DRAIN_MS,
+      slowness: this.#slowness,
       cluster: { cluster: 'release', name, port: 0, keys: [this.#key], dashboard: false, ...found },
     }
     const child = new Child<never, ShardReport>(name, new URL('shard-process.js', await this.#built), setup)

@@ -2,6 +2,7 @@
 import type { RequestListener } from 'node:http'
 import { type Rules, type ServeClusterOptions, serve, stopOnSignals } from '@tickmesh/server'
 import type { ShardReport, ShardSetup } from './messages.ts'
+import { slowDown } from './slow-clock.ts'
 import { gameOf, MATCH_OVER, type ReleaseShape, VERSIONS } from './versions.ts'
 
 const STATUS_MS = 100
@@ -12,7 +13,8 @@ const RESULT_MS = 1_000
 /** All players connect from one IP address. */
 const LIMITS = { connectionsPerAddress: 5_000, handshakesPerSecond: 5_000, roomsPerMinute: 5_000 }
 
-const { version, port, matchMs, drainMs, cluster } = JSON.parse(process.argv[2] ?? '{}') as ShardSetup
+const { version, port, matchMs, drainMs, slowness, cluster } = JSON.parse(process.argv[2] ?? '{}') as ShardSetup
+slowDown(slowness)
 let isOutdated = false
 
 function report(report: ShardReport): void {

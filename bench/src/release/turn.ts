@@ -4,9 +4,11 @@ import { type LobbyPlace, NetError, type SeededRandom } from '@tickmesh/shared'
 import type { OpenPage, Tab } from './tab.ts'
 import { MATCH_OVER, type ReleaseShape } from './versions.ts'
 
+/** Even without a release, a join takes some 200 ms. A longer one than this is a wait. */
+const SLOW_JOIN_MS = 500
 /** Snapshots come every 100 ms. A longer time than this without a new tick is a wait. */
 const STANDSTILL_MS = 300
-const LOOK_MS = 25
+const LOOK_MS = 50
 const TAPS_PER_SECOND = 2
 /** A player who leaves early has pressed nothing for this long, so that all presses can be counted. */
 const LAST_TAP_MS = 1_000
@@ -19,6 +21,8 @@ export interface TurnRecord {
   taps: number
   /** Presses that fell into a pause before the reload. They are not made, because the page would drop them. */
   pausedTaps: number
+  /** From asking for the match to its first snapshot. */
+  joinMs: number
   waitedMs: number
   reloads: number
   /** How often the player was back in its seat after a reload. */
@@ -41,7 +45,17 @@ export class Turn {
   #isPaused = false
 
   constructor(tab: Tab, random: SeededRandom, askedMs: number, stayMs: number) {
-    this.record = { endedMs: 0, room: '', player: '', taps: 0, pausedTaps: 0, waitedMs: 0, reloads: 0, returns: 0 }
+    this.record = {
+      endedMs: 0,
+      room: '',
+      player: '',
+      taps: 0,
+      pausedTaps: 0,
+      joinMs: 0,
+      waitedMs: 0,
+      reloads: 0,
+      returns: 0,
+    }
     this.#tab = tab
     this.#random = random
     this.#leaveMs = performance.now() + stayMs
@@ -110,7 +124,9 @@ export class Turn {
     if (age === undefined || age === this.#age) return
     const nowMs = performance.now()
     const stillMs = nowMs - this.#tickSeenMs
-    if (this.#age === undefined || stillMs > STANDSTILL_MS) this.record.waitedMs += stillMs
+    const isJoin = this.#age === undefined
+    if (isJoin) this.record.joinMs = stillMs
+    if (stillMs > (isJoin ? SLOW_JOIN_MS : STANDSTILL_MS)) this.record.waitedMs += stillMs
     this.#age = age
     this.#tickSeenMs = nowMs
   }

@@ -7,10 +7,10 @@ const SEATS = 8
 export const MATCH_OVER = 'The match is over.'
 
 export const VERSIONS = {
-  first: { tickRate: 20, speed: 100, hasStamina: false, upgrade: false },
-  stamina: { tickRate: 20, speed: 100, hasStamina: true, upgrade: true },
-  faster: { tickRate: 20, speed: 150, hasStamina: true, upgrade: true },
-  finer: { tickRate: 30, speed: 150, hasStamina: true, upgrade: false },
+  first: { tickRate: 10, speed: 100, hasStamina: false, upgrade: false },
+  stamina: { tickRate: 10, speed: 100, hasStamina: true, upgrade: true },
+  faster: { tickRate: 10, speed: 150, hasStamina: true, upgrade: true },
+  finer: { tickRate: 12, speed: 150, hasStamina: true, upgrade: false },
 } as const
 
 export type VersionName = keyof typeof VERSIONS
@@ -43,7 +43,7 @@ export function gameOf(version: VersionName) {
     id: 'release',
     build: version,
     tickRate,
-    snapshotRate: 10,
+    snapshotRate: tickRate,
     maxPlayers: SEATS,
     input: { move: stick(), tap: press() },
     attributes: { room: { isOver: false } },

@@ -8,7 +8,7 @@ import { onTestFinished } from 'vitest'
 import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
 
 /** After a release, write its commit here. */
-const LAST_RELEASE = '468995b0ff111213492df16c06a2ab9c4ba3c973'
+const LAST_RELEASE = '3eb1a773a19fca0a6adedda37b85902472c86bcb'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const today = fileURLToPath(new URL('peer.mjs', import.meta.url))
