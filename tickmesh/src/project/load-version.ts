@@ -3,7 +3,7 @@
  * folder inside the current project, where it finds that project's packages.
  */
 import { execFileSync } from 'node:child_process'
-import { cpSync, existsSync, statSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { createBuilder, type Plugin } from 'vite'
@@ -58,10 +58,17 @@ function checkOut(revision: string, scratch: string): string {
   try {
     git('read-tree', git('rev-parse', '--verify', '--end-of-options', `${revision}^{tree}`))
     git('checkout-index', '--all', `--prefix=${files}/`)
-    return join(files, git('rev-parse', '--show-prefix'))
+    return withEnvFiles(join(files, git('rev-parse', '--show-prefix')))
   } catch {
     throw new ProjectError(
       `"${revision}" is neither a folder nor a git revision of this project. Name the old version's folder, its dist folder, or a revision such as HEAD.`,
     )
   }
+}
+
+/** Adds this project's `.env` files that git does not have, because their values can be part of the build name. */
+function withEnvFiles(folder: string): string {
+  for (const file of readdirSync('.'))
+    if (/^\.env(\.|$)/.test(file) && statSync(file).isFile()) cpSync(file, join(folder, file), { force: false })
+  return folder
 }

@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs'
 import type { Plugin, ResolvedConfig } from 'vite'
 import { GAME_ENVIRONMENT, IN_FRAMEWORK } from './game-environment.ts'
+import { sharedCode } from './shared-code.ts'
 import { type SyntaxNode, walk } from './shrink/syntax-tree.ts'
 import { sourceHash } from './source-hash.ts'
 
@@ -39,7 +40,7 @@ export function buildName(config: ResolvedConfig): Plugin {
       async handler(code, id) {
         const definitions = existsSync(id) ? unnamedDefinitions(this.parse(code)) : []
         if (definitions.length === 0) return undefined
-        const name = await sourceHash(id, resolve)
+        const name = await sourceHash(id, sharedCode(this, resolve, config.root), this.environment.getTopLevelConfig())
         names.set(name, id)
         let named = code
         for (const { start, end } of definitions.reverse())
@@ -64,7 +65,7 @@ function disagreement(one: Names, other: Names): string | undefined {
   if (one.size === 0 || other.size === 0 || [...one.keys()].some((name) => other.has(name))) return undefined
   const files = [...new Set([...one.values(), ...other.values()])]
   return files.length === 1
-    ? `The code of ${files[0]} changed during the build, so the server would refuse the page. Build again.`
+    ? `Page and server got different code from ${files[0]} and its imports, so the server would refuse the page. If a file changed during the build, build again. If a \`define\` or a virtual module differs between the two, give defineGame a \`build\` of your own.`
     : `Page and server define the game in different files, so the server would refuse the page: ${files.join(', ')}. Import the game from one file, or give each defineGame the same \`build\`.`
 }
 

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { createBuilder } from 'vite'
+import { createBuilder, type Plugin } from 'vite'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { tickmesh } from '../../src/vite/plugin.ts'
 
@@ -17,21 +17,40 @@ import type { Secret } from './server.ts'
 import { speed } from './tuning.ts'
 export const game = define({ id: 'named', ${more} step: (_: Secret) => speed * pull })
 `
-const gravity = (version: string) => ({
+const gravity = (version: string, massVersion = '1.0.0') => ({
+  'node_modules/mass/package.json': JSON.stringify({ name: 'mass', version: massVersion }),
   'node_modules/gravity/package.json': JSON.stringify({
     name: 'gravity',
     version,
     type: 'module',
+    dependencies: { mass: '1', gravity: '1' },
     exports: { browser: './browser.js', default: './node.js' },
   }),
   'node_modules/gravity/browser.js': 'export const pull = 10',
   'node_modules/gravity/node.js': 'export const pull = 5 + 5',
 })
+const SPEED = `import { wind } from 'virtual:wind'
+import map from './map.json'
+// Not any more: import { old } from '@/gone.ts'
+const texts = import.meta.glob('./hats/*.ts', { query: '?raw' })
+const levels = import.meta.glob(['./levels/*.ts', '!**/draft.ts'], { eager: true })
+const hat = (name: string) => import(\`./hats/\${name}.ts\`)
+export const speed = [3, wind, map, texts, levels, hat, import.meta.env.VITE_PACE, __DRAG__]
+`
+/** What the configuration of Vite gives the code. */
+const SETTINGS = { wind: 1, define: { __DRAG__: '1', __TITLE__: '1' } }
+const settings = (changes: object) => ({ 'settings.json': JSON.stringify({ ...SETTINGS, ...changes }) })
 const FILES: Files = {
   ...gravity('1.0.0'),
   'src/game.ts': gameWith(),
   'src/tuning.ts': "export { speed } from './speed.ts'\n",
-  'src/speed.ts': 'export const speed = 3\n',
+  'src/speed.ts': SPEED,
+  'src/gust.ts': 'export const gust = 1\n',
+  'src/map.json': '{\n"size": 1\n}\n',
+  'src/levels/one.ts': 'export const size = 1\n',
+  'src/hats/red.ts': 'export const size = 1\n',
+  '.env': 'VITE_PACE=1\nVITE_TITLE=a\n',
+  'settings.json': JSON.stringify(SETTINGS),
   'src/server.ts': "export { game } from './game.ts'\nexport type Secret = 1\nexport const rules = {}\n",
   'src/page.ts': "import { game } from './game.ts'\nconsole.log(game)\n",
 }
@@ -45,13 +64,27 @@ async function namesOf(changes: Files = {}): Promise<string[]> {
   }
   const rolldownOptions = { input: join(root, 'src/page.ts'), external: ['tickmesh'] }
   const environments = { client: { build: { rolldownOptions } } }
-  const builder = await createBuilder({ root, plugins: [tickmesh()], logLevel: 'silent', environments })
+  const { wind, define } = JSON.parse(readFileSync(join(root, 'settings.json'), 'utf8'))
+  const virtual: Plugin = {
+    name: 'wind',
+    resolveId: (id) => (id === 'virtual:wind' ? '\0wind' : undefined),
+    load: (id) => (id === '\0wind' ? `export const wind = [${wind}, () => import("${root}/src/gust.ts")]` : undefined),
+  }
+  const builder = await createBuilder({
+    root,
+    define,
+    base: './',
+    resolve: { alias: { '@': join(root, 'src') } },
+    plugins: [tickmesh(), virtual],
+    logLevel: 'silent',
+    environments,
+  })
   for (const [name, environment] of Object.entries(builder.environments))
     if (name !== 'ssr') await builder.build(environment)
   const built = readdirSync(join(root, 'dist'), { recursive: true, encoding: 'utf8' })
   return built
     .filter((file) => /\.m?js$/.test(file))
-    .map((file) => /build: ?["`](\w+)/.exec(readFileSync(join(root, 'dist', file), 'utf8'))?.[1] ?? '')
+    .flatMap((file) => /build: ?["`](\w+)/.exec(readFileSync(join(root, 'dist', file), 'utf8'))?.[1] ?? [])
 }
 
 let first = ''
@@ -61,7 +94,8 @@ beforeAll(async () => {
 
 it('page and server get the same name, in any folder and with any line ends', async () => {
   expect(first).toMatch(/^[0-9a-f]{12}$/)
-  expect(await namesOf({ 'src/game.ts': gameWith().replaceAll('\n', '\r\n') })).toEqual([first, first])
+  const onWindows = Object.entries(FILES).map(([file, text]) => [file, text.replaceAll('\n', '\r\n')])
+  expect(await namesOf(Object.fromEntries(onWindows))).toEqual([first, first])
 })
 
 it('a change of the page, or of rules in a file of their own, keeps the name', async () => {
@@ -69,8 +103,25 @@ it('a change of the page, or of rules in a file of their own, keeps the name', a
   expect(await namesOf({ ...more('src/page.ts'), ...more('src/server.ts') })).toEqual([first, first])
 })
 
+it('values and files that the shared code does not use keep the name', async () => {
+  const unused = { '.env': 'VITE_PACE=1\nVITE_TITLE=b\n', 'src/levels/draft.ts': '' }
+  expect(await namesOf({ ...unused, ...settings({ define: { __DRAG__: '1', __TITLE__: '2' } }) })).toEqual([
+    first,
+    first,
+  ])
+})
+
 it.each([
-  ['a file that the game imports through another', { 'src/speed.ts': 'export const speed = 4\n' }],
+  ['a file that the game imports through another', { 'src/speed.ts': SPEED.replace('3', '4') }],
+  ['a JSON file', { 'src/map.json': '{ "size": 2 }' }],
+  ['a file that import.meta.glob finds', { 'src/levels/one.ts': 'export const size = 2\n' }],
+  ['the list of such files', { 'src/levels/two.ts': '' }],
+  ['a file that an import with a variable finds', { 'src/hats/red.ts': 'export const size = 2\n' }],
+  ['a value of import.meta.env', { '.env': 'VITE_PACE=2\n' }],
+  ['a value of `define`', settings({ define: { __DRAG__: '2' } })],
+  ['a file that a virtual module imports', { 'src/gust.ts': 'export const gust = 2\n' }],
+  ['a virtual module', settings({ wind: 2 })],
+  ['the version of a package that an imported one needs', gravity('1.0.0', '1.0.1')],
   ['the version of a package that it imports', gravity('1.0.1')],
 ])('a change of %s gives another name', async (_what, changes) => {
   const [page, server] = await namesOf(changes)
