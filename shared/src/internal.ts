@@ -43,7 +43,7 @@ export type {
   ReadonlyEntityView,
 } from './game/shape.ts'
 export type { UntypedDefinition, UntypedEntity } from './game/untyped-definition.ts'
-export { MAX_BUILD_NAME, versionsFit, versionText } from './game/version.ts'
+export { MAX_BUILD_NAME, ROOM_OF_OTHER_VERSION, versionsFit, versionText } from './game/version.ts'
 export { crc32 } from './journal/crc32.ts'
 export {
   headRecord,
@@ -114,8 +114,14 @@ export {
 } from './upgrade/description.ts'
 export { isOtherKind } from './upgrade/upgrade-attributes.ts'
 export { upgradeMatch } from './upgrade/upgrade-match.ts'
-export { type UntypedUpgrade, type UpgradeFunctions, UpgradeRefusal } from './upgrade/upgrade-rules.ts'
+export {
+  type UntypedUpgrade,
+  type UntypedWayBack,
+  type UpgradeFunctions,
+  UpgradeRefusal,
+} from './upgrade/upgrade-rules.ts'
 export { refuseSeat } from './upgrade/upgrade-world.ts'
+export { packValuesBack, unpackValuesBack } from './upgrade/way-back.ts'
 export { type ModelTable, modelProbability } from './wire/bytes/bit-model.ts'
 export { ByteReader } from './wire/bytes/byte-reader.ts'
 export { ByteWriter } from './wire/bytes/byte-writer.ts'

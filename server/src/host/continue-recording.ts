@@ -1,7 +1,8 @@
 /** Continues a recorded match of another version of the game in a room, as an upgrade would. For authors' tests. */
-import type { GameDescription, Replica } from '@tickmesh/shared/internal'
+import { type GameDescription, packValuesBack, type Replica } from '@tickmesh/shared/internal'
 import { SessionLedger } from '../room/backup/session-ledger.ts'
 import { type NextVersion, upgradeReplica } from '../room/backup/upgrade-room.ts'
+import { wayBackOf } from '../room/rules.ts'
 import type { RoomRunner } from './room-runner.ts'
 
 export interface RecordedMatch {
@@ -10,6 +11,8 @@ export interface RecordedMatch {
   /** The match at the tick after which it continues. It is only read. */
   readonly match: Replica
   readonly secretSeed: number
+  /** In a rollback: the rules of the recorded version, for their `upgrade.back`. */
+  readonly fromRules: object | undefined
 }
 
 /**
@@ -19,7 +22,7 @@ export interface RecordedMatch {
 export function continueRecording(
   host: { readonly game: NextVersion['game']; readonly runner: Pick<RoomRunner, 'restoreRoom'> },
   rules: object,
-  { room: id, from, match, secretSeed }: RecordedMatch,
+  { room: id, from, match, secretSeed, fromRules = {} }: RecordedMatch,
 ): string[] {
   const { game, world } = match.sim
   const ledger = new SessionLedger(game.maxPlayers)
@@ -28,7 +31,9 @@ export function continueRecording(
     ...{ game: game.id, schema: game.schemaHash, build: '', tickRate: game.tickRate, worldInts: game.worldInts },
     ...{ historyTicks: 1, secretSeed, publicSeed: world.seed, created: {} },
   }
-  const replica = upgradeReplica({ game: host.game, rules }, from, { head, match, ledger })
+  const back = wayBackOf(fromRules)
+  const valuesBack = back && packValuesBack(match, back)
+  const replica = upgradeReplica({ game: host.game, rules }, from, { head, match, ledger }, valuesBack)
   const room = host.runner.restoreRoom(id, { epoch: [1, 1, 1], created: {} }, replica)
   return room.seats.players.flatMap(({ who }) => who.pass?.nextSecret() ?? [])
 }

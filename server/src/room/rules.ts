@@ -1,6 +1,6 @@
 /** `Rules` without type parameters, for the server's own code. Game authors use the typed `Rules`. */
 import type { CloseReason } from '@tickmesh/shared'
-import type { UntypedUpgrade } from '@tickmesh/shared/internal'
+import { isText, MAX_BUILD_NAME, type UntypedUpgrade, type UntypedWayBack } from '@tickmesh/shared/internal'
 import type { UntypedInterest } from '../interest/interest-api.ts'
 import type { EffectRules } from './effects.ts'
 import type { Rules, Suspicion } from './rules-api.ts'
@@ -45,7 +45,18 @@ export function checkedRules(
   checkNames('commands', rules.commands, game.commands, refuse)
   checkNames('messages', rules.messages, game.toServer, refuse)
   if (typeof rules.upgrade === 'object') checkNames('upgrade.entities', rules.upgrade.entities, game.entities, refuse)
+  const back = wayBackOf(rules)
+  checkNames('upgrade.back.entities', back?.entities, game.entities, refuse)
+  if (back !== undefined && !isText(back.to, MAX_BUILD_NAME))
+    throw refuse(
+      `rules.upgrade.back.to is ${JSON.stringify(back.to)}, which is no build name.`,
+      'Set it to the name of the earlier build, which `tickmesh diff` shows.',
+    )
   return rules
+}
+
+export function wayBackOf({ upgrade }: Pick<UntypedRules, 'upgrade'>): UntypedWayBack | undefined {
+  return typeof upgrade === 'object' ? upgrade.back : undefined
 }
 
 interface Named {

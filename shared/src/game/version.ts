@@ -18,3 +18,9 @@ export function versionText(schemaHash: number, build = ''): string {
 export function versionsFit(a: string, b: string): boolean {
   return a.startsWith(b) || b.startsWith(a)
 }
+
+/**
+ * Part of the message that refuses a page for a room of another version. Its code is ROOM_FULL, which all pages know, so
+ * the status line tells the two apart by these words. They must not change.
+ */
+export const ROOM_OF_OTHER_VERSION = 'runs another version of the game'

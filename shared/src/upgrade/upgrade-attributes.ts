@@ -6,7 +6,10 @@ import { callConvert, type UntypedConvert, UpgradeRefusal } from './upgrade-rule
 type Values = Record<string, unknown>
 
 export interface AttributeUpgrade {
-  readonly name: 'roomAttributes' | 'playerAttributes'
+  /** Names `convert` in errors. */
+  readonly place: string
+  /** 0 for the room. */
+  readonly seat: number
   readonly from: readonly AttributeDescription[]
   readonly build: string
   /** The attributes that the new version declares, with their initial values. */
@@ -20,7 +23,7 @@ export function isOtherKind(from: AttributeDescription['kind'], to: AttributeDes
 
 /** Attributes that neither version declares stay. Throws UpgradeRefusal. */
 export function upgradeAttributes(old: Readonly<Values>, upgrade: AttributeUpgrade): Values {
-  const { name: place, from, build, initial, convert } = upgrade
+  const { place, seat, from, build, initial, convert } = upgrade
   const next = copyPlain(old) as Values
   for (const { name } of from) if (!Object.hasOwn(initial, name)) delete next[name]
   for (const [name, value] of Object.entries(initial)) {
@@ -32,9 +35,9 @@ export function upgradeAttributes(old: Readonly<Values>, upgrade: AttributeUpgra
     .map(({ name }) => name)
   const unfit = changed.filter((name) => isOtherKind(attributeKindOf(old[name]), attributeKindOf(initial[name])))
   for (const name of unfit) delete next[name]
-  callConvert(place, () => convert?.(copyPlain(old) as Values, next, { build, changed }))
+  callConvert(place, () => convert?.(copyPlain(old) as Values, next, { build, changed }, seat))
   const unset = unfit.find((name) => next[name] === undefined)
   if (unset === undefined) return next
   const types = `${attributeKindOf(old[unset])}, but now ${attributeKindOf(initial[unset])}`
-  throw new UpgradeRefusal(`the type of the attribute "${unset}" was ${types}. Set it in rules.upgrade.${place}`)
+  throw new UpgradeRefusal(`the type of the attribute "${unset}" was ${types}. Set it in ${place}`)
 }

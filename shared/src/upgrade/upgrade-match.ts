@@ -14,7 +14,7 @@ import { copyPlain, type PlainObject } from '../wire/messages/plain-data.ts'
 import { SnapshotRing } from '../world/history.ts'
 import type { GameDescription } from './description.ts'
 import { upgradeAttributes } from './upgrade-attributes.ts'
-import { type UntypedUpgrade, UpgradeRefusal } from './upgrade-rules.ts'
+import { placeOf, type UntypedUpgrade, UpgradeRefusal } from './upgrade-rules.ts'
 import { upgradeWorld } from './upgrade-world.ts'
 
 export interface MatchUpgrade {
@@ -59,7 +59,8 @@ function notesOf(book: Replica['book'], { from, to, functions, checkAttributes }
   const noteOf = (seat: number, old: Readonly<Record<string, unknown>>): JournalNote => {
     const name = seat === 0 ? 'roomAttributes' : 'playerAttributes'
     const set = upgradeAttributes(old, {
-      name,
+      place: placeOf(functions, name),
+      seat,
       from: from[name],
       build: from.build,
       initial: to[name],

@@ -18,33 +18,68 @@ type Values = Readonly<Record<string, unknown>>
  */
 type Convert<Next> = (old: Values, next: Next, from: UpgradeSource) => void
 
-/** Functions that convert a match of another version. They run for every entity or player, and must not be `async`. */
-export interface UpgradeFunctions<S extends Shape = Shape> {
-  readonly entities?: {
-    readonly [Name in EntityName<S>]?: Convert<
-      RecordOf<S['entities'][Name]> & { readonly id: EntityId; readonly owner: Seat }
-    >
-  }
-  readonly roomAttributes?: Convert<S['roomAttributes']>
-  readonly playerAttributes?: Convert<S['playerAttributes']>
+type EntityValues<S extends Shape, Name extends EntityName<S>> = RecordOf<S['entities'][Name]> & {
+  readonly id: EntityId
+  readonly owner: Seat
 }
 
-export type UntypedConvert = Convert<Record<string, unknown>>
+/** Sets in `earlier`, by the earlier build's names, the values that would not carry back by themselves. It begins empty. */
+type ConvertBack<Now> = (now: Readonly<Now>, earlier: Record<string, unknown>) => void
+
+/** Functions that undo this version's changes in a rollback. They replace those of the earlier build. */
+interface WayBack<S extends Shape> {
+  /** The name of the earlier build, as `tickmesh diff` shows it. The functions have no effect on moves to other builds. */
+  readonly to: string
+  readonly entities?: { readonly [Name in EntityName<S>]?: ConvertBack<EntityValues<S, Name>> }
+  readonly roomAttributes?: ConvertBack<S['roomAttributes']>
+  readonly playerAttributes?: ConvertBack<S['playerAttributes']>
+}
+
+/** Functions that convert a match of another version. They run for every entity or player, and must not be `async`. */
+export interface UpgradeFunctions<S extends Shape = Shape> {
+  readonly entities?: { readonly [Name in EntityName<S>]?: Convert<EntityValues<S, Name>> }
+  readonly roomAttributes?: Convert<S['roomAttributes']>
+  readonly playerAttributes?: Convert<S['playerAttributes']>
+  readonly back?: WayBack<S>
+}
+
+/** `key` is the entity's id, the player's seat, or 0 for the room. */
+export type UntypedConvert = (old: Values, next: Record<string, unknown>, from: UpgradeSource, key: number) => void
+
+export interface UntypedWayBack {
+  readonly to: string
+  readonly entities?: Readonly<Record<string, ConvertBack<Values> | undefined>>
+  readonly roomAttributes?: ConvertBack<Values>
+  readonly playerAttributes?: ConvertBack<Values>
+}
 
 export interface UntypedUpgrade {
   readonly entities?: Readonly<Record<string, UntypedConvert | undefined>>
   readonly roomAttributes?: UntypedConvert
   readonly playerAttributes?: UntypedConvert
+  readonly back?: UntypedWayBack
+  /** Where the author has written the functions, if not in `rules.upgrade`. */
+  readonly place?: string
+}
+
+/** Names one of the functions for an error, such as `rules.upgrade.entities.knight`. */
+export function placeOf({ place = 'rules.upgrade' }: UntypedUpgrade, name: string): string {
+  return `${place}.${name}`
 }
 
 /** Says why a match cannot move on to this version. The message is part of a sentence. */
 export class UpgradeRefusal extends Error {}
 
-/** Calls one of the author's functions. `name` is its place in `rules.upgrade`. */
-export function callConvert(name: string, call: () => void): void {
+/** Calls one of the author's functions. `place` names it. */
+export function callConvert(place: string, call: () => unknown): void {
+  let result: unknown
   try {
-    call()
+    result = call()
   } catch (error) {
-    throw new UpgradeRefusal(`rules.upgrade.${name} threw ${String(error)}`)
+    throw new UpgradeRefusal(`${place} threw ${String(error)}`)
   }
+  if (!(result instanceof Promise)) return
+  // An unhandled rejection would end the process.
+  result.catch(() => {})
+  throw new UpgradeRefusal(`${place} is async, but an upgrade cannot wait for it`)
 }

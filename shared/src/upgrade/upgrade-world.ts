@@ -14,7 +14,7 @@ import { fromRaw, toRaw } from '../game/quantize.ts'
 import { levelOffset, pressOffset } from '../world/input-view.ts'
 import type { World } from '../world/world.ts'
 import { carryValue, fieldText, isSameField } from './carry-value.ts'
-import { callConvert, type UntypedConvert, type UntypedUpgrade, UpgradeRefusal } from './upgrade-rules.ts'
+import { callConvert, placeOf, type UntypedConvert, type UntypedUpgrade, UpgradeRefusal } from './upgrade-rules.ts'
 
 /** `next` must be new and empty. `old` is only read, and `build` is its build name. Throws UpgradeRefusal. */
 export function upgradeWorld(old: World, next: World, upgrade: UntypedUpgrade, build: string): void {
@@ -22,7 +22,8 @@ export function upgradeWorld(old: World, next: World, upgrade: UntypedUpgrade, b
   for (let seat = 1; seat <= old.game.maxPlayers; seat++) upgradeSeat(old, next, seat)
   for (const to of next.game.entities) {
     const from = old.game.entities.find(({ name }) => name === to.name)
-    if (from !== undefined) upgradeTable({ old, next, from, to, build, convert: upgrade.entities?.[to.name] })
+    const place = placeOf(upgrade, `entities.${to.name}`)
+    if (from !== undefined) upgradeTable({ old, next, from, to, build, place, convert: upgrade.entities?.[to.name] })
   }
   next.adopt()
 }
@@ -60,11 +61,13 @@ interface Tables {
   readonly from: CompiledEntity
   readonly to: CompiledEntity
   readonly build: string
+  /** Names `convert` in errors. */
+  readonly place: string
   readonly convert: UntypedConvert | undefined
 }
 
 function upgradeTable(tables: Tables): void {
-  const { old, next, from, to, convert } = tables
+  const { old, next, from, to, place, convert } = tables
   const count = old.ints[HEADER_COUNTS + from.index] ?? 0
   if (count > to.max)
     throw new UpgradeRefusal(`there are ${count} entities of the type "${to.name}", but its max is now ${to.max}`)
@@ -88,7 +91,7 @@ function upgradeTable(tables: Tables): void {
       if (raw === undefined) {
         const value = JSON.stringify(before && fromRaw(before.field, old.ints[before.offset + row] ?? 0))
         throw new UpgradeRefusal(
-          `${to.name}.${now.name} is ${value}, which ${fieldText(now.field)} cannot hold. Set it in rules.upgrade.entities.${to.name}`,
+          `${to.name}.${now.name} is ${value}, which ${fieldText(now.field)} cannot hold. Set it in ${place}`,
         )
       }
       next.ints[now.offset + row] = raw
@@ -96,28 +99,35 @@ function upgradeTable(tables: Tables): void {
   }
 }
 
+/** The values of an entity, as the author's functions get them. */
+export function valuesOfRow({ ints }: World, entity: CompiledEntity, row: number): Record<string, unknown> {
+  const [id, owner] = [COLUMN_ID, COLUMN_OWNER].map((column) => ints[entity.base + column * entity.rows + row])
+  const values: Record<string, unknown> = { id, owner }
+  for (const { name, field, offset } of entity.fields) values[name] = fromRaw(field, ints[offset + row] ?? 0)
+  return values
+}
+
 /** Returns the raw values of an entity after the author's function. Undefined: the field has no value. */
 function convertRow(
-  { old, from, to, build, convert }: Tables,
+  { old, from, to, build, place, convert }: Tables,
   row: number,
   carried: readonly (number | undefined)[],
   changed: readonly string[],
 ): (number | undefined)[] {
-  const [id, owner] = [COLUMN_ID, COLUMN_OWNER].map((column) => old.ints[from.base + column * from.rows + row])
-  const before: Record<string, unknown> = { id, owner }
-  for (const { name, field, offset } of from.fields) before[name] = fromRaw(field, old.ints[offset + row] ?? 0)
+  const before = valuesOfRow(old, from, row)
+  const { id, owner } = before
   const values: Record<string, unknown> = { id, owner }
   for (const [at, { name, field }] of to.fields.entries()) {
     const raw = carried[at]
     if (raw !== undefined) values[name] = fromRaw(field, raw)
   }
-  callConvert(`entities.${to.name}`, () => convert?.(before, values, { build, changed }))
+  callConvert(place, () => convert?.(before, values, { build, changed }, Number(id)))
   try {
     return to.fields.map(({ name, field }) =>
       values[name] === undefined ? undefined : toRaw(field, values[name], true, `${to.name}.${name}`),
     )
   } catch (error) {
     if (!(error instanceof NetError)) throw error
-    throw new UpgradeRefusal(`after rules.upgrade.entities.${to.name}, ${error.text.replace(/\.$/, '')}`)
+    throw new UpgradeRefusal(`after ${place}, ${error.text.replace(/\.$/, '')}`)
   }
 }

@@ -1,5 +1,11 @@
 /** Says what a release means for players, from the definitions and rules of two versions. */
-import { describeGame, type UntypedUpgrade, versionsFit, versionText } from '@tickmesh/shared/internal'
+import {
+  describeGame,
+  type UntypedUpgrade,
+  type UntypedWayBack,
+  versionsFit,
+  versionText,
+} from '@tickmesh/shared/internal'
 import type { GameModule } from '../project/game-module.ts'
 import { compareGames, type GameChange } from './compare-games.ts'
 
@@ -24,10 +30,19 @@ export interface Comparison {
   readonly changes: readonly GameChange[]
   readonly release: Outlook
   readonly rollback: Outlook
+  /**
+   * The functions, such as `entities.player`, whose fields have changed, and that have no counterpart in
+   * `rules.upgrade.back`. Matches would move back, but their values may mean something else there.
+   */
+  readonly notUndone: readonly string[]
 }
 
 export function compareVersions(old: Version, next: Version): Comparison {
-  return { changes: changesOf(old, next), release: outlookOf(old, next), rollback: outlookOf(next, old) }
+  const changes = changesOf(old, next)
+  const rollback = outlookOf(next, old, 'rules.upgrade.back')
+  const movesBack = rollback.matches === 'move-on' || rollback.matches === 'some-move-on'
+  const notUndone = movesBack ? notUndoneOf(old, next, changes) : []
+  return { changes, release: outlookOf(old, next, 'rules.upgrade'), rollback, notUndone }
 }
 
 function changesOf(from: Version, to: Version): GameChange[] {
@@ -41,22 +56,44 @@ function changesOf(from: Version, to: Version): GameChange[] {
   return changes
 }
 
-function outlookOf(from: Version, to: Version): Outlook {
+function upgradeOf({ rules }: Version): UntypedUpgrade | undefined {
+  const { upgrade = false } = rules as { readonly upgrade?: boolean | UntypedUpgrade }
+  return upgrade === true ? {} : upgrade || undefined
+}
+
+/** The functions of `from` for the way back, if they are meant for `to`. */
+function wayBackOf(from: Version, to: Version): UntypedWayBack | undefined {
+  const back = upgradeOf(from)?.back
+  return back?.to === to.game.build ? back : undefined
+}
+
+/** `place`: where the author can still write a missing function. */
+function outlookOf(from: Version, to: Version, place: string): Outlook {
   const textOf = ({ game }: Version) => versionText(game.schemaHash, game.build)
   if (versionsFit(textOf(from), textOf(to))) return { matches: 'go-on', obstacles: [], missing: [] }
-  const { upgrade = false } = to.rules as { readonly upgrade?: boolean | UntypedUpgrade }
-  if (upgrade === false) return { matches: 'end', obstacles: [], missing: [] }
-  const written = new Set(upgrade === true ? [] : functionsOf(upgrade))
+  const upgrade = upgradeOf(to)
+  if (upgrade === undefined) return { matches: 'end', obstacles: [], missing: [] }
+  const written = functionsOf(wayBackOf(from, to) ?? upgrade)
   const obstacles = changesOf(from, to).filter(
-    ({ fits, convertedBy = '' }) => fits !== 'all' && !written.has(convertedBy),
+    ({ fits, convertedBy = '' }) => fits !== 'all' && !written.includes(convertedBy),
   )
-  const missing = [
-    ...new Set(obstacles.flatMap(({ convertedBy }) => (convertedBy ? `rules.upgrade.${convertedBy}` : []))),
-  ]
+  const missing = [...new Set(obstacles.flatMap(({ convertedBy }) => (convertedBy ? `${place}.${convertedBy}` : [])))]
   if (obstacles.length === 0) return { matches: 'move-on', obstacles, missing }
   return { matches: obstacles.some(({ fits }) => fits === 'none') ? 'end' : 'some-move-on', obstacles, missing }
 }
 
-function functionsOf({ entities = {}, ...attributes }: UntypedUpgrade): string[] {
-  return [...Object.keys(entities).map((name) => `entities.${name}`), ...Object.keys(attributes)]
+/** A function of either version may give a field another meaning, and only one in `back` knows both meanings. */
+function notUndoneOf(old: Version, next: Version, changes: readonly GameChange[]): string[] {
+  const undone = functionsOf(wayBackOf(next, old) ?? {})
+  const written = new Set([old, next].flatMap((version) => functionsOf(upgradeOf(version) ?? {})))
+  const hasChanged = (name: string) => {
+    const list = name.startsWith('entities.') ? name : `attributes.${name.replace('Attributes', '')}`
+    return changes.some(({ place, kind }) => kind !== 'added' && place.startsWith(`${list}.`))
+  }
+  return [...written].filter((name) => !undone.includes(name) && hasChanged(name))
+}
+
+function functionsOf(functions: Partial<Record<'entities' | 'roomAttributes' | 'playerAttributes', object>>): string[] {
+  const attributes = (['roomAttributes', 'playerAttributes'] as const).filter((name) => functions[name] !== undefined)
+  return [...Object.keys(functions.entities ?? {}).map((name) => `entities.${name}`), ...attributes]
 }

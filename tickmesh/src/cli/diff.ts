@@ -69,34 +69,45 @@ async function tryRecordings(old: GameModule, { game, rules }: GameModule, files
   return trial
 }
 
-function textOf({ changes, release, rollback }: Comparison, builds: { old: string; new: string }): string[] {
+function textOf({ changes, release, rollback, notUndone }: Comparison, builds: { old: string; new: string }): string[] {
   const named = (build: string) => (build === '' ? 'no name' : build)
   const head = builds.old === builds.new ? named(builds.new) : `${named(builds.old)} → ${named(builds.new)}`
-  const lacksUpgrade = release.matches === 'end' && release.obstacles.length === 0
+  const lacksUpgrade = ({ matches, obstacles }: Outlook) => matches === 'end' && obstacles.length === 0
   return [
     `Build: ${head}`,
     ...(changes.length === 0 ? ['No field, input, message or attribute has changed.'] : changes.map(changeText)),
     '',
-    ...outlookText('Release', release),
-    ...(lacksUpgrade ? ['  To let them move on, add `upgrade: true` to the rules.'] : []),
-    ...(release.matches === 'go-on' ? [] : outlookText('Rollback', rollback)),
+    ...outlookText('Release', release, 'rules.upgrade'),
+    ...(lacksUpgrade(release) ? ['  To let them move on, add `upgrade: true` to the rules.'] : []),
+    ...(release.matches === 'go-on' ? [] : outlookText('Rollback', rollback, 'rules.upgrade.back')),
+    ...(lacksUpgrade(rollback) ? ["  They cannot move back, because the old version's rules have no `upgrade`."] : []),
+    ...notUndone.map(
+      (name) => `  The values of ${name} may be wrong afterwards, because rules.upgrade.back.${name} is missing.`,
+    ),
+    ...(notUndone.length + rollback.missing.length === 0 ? [] : [wayBackAdvice(builds.old)]),
   ]
+}
+
+function wayBackAdvice(build: string): string {
+  return build === ''
+    ? '  The old version has no build name, so rules.upgrade.back cannot lead to it.'
+    : `  rules.upgrade.back needs \`to: '${build}'\`.`
 }
 
 function changeText({ kind, place, detail }: GameChange): string {
   return `  ${kind.padEnd(8)}${place}${detail === '' ? '' : `: ${detail}`}`
 }
 
-function outlookText(title: string, { matches, obstacles }: Outlook): string[] {
+function outlookText(title: string, { matches, obstacles }: Outlook, functions: string): string[] {
   return [
     styleText(obstacles.length === 0 ? 'green' : 'yellow', `${title}: ${OUTLOOKS[matches]}`),
-    ...obstacles.map(obstacleText),
+    ...obstacles.map((obstacle) => obstacleText(obstacle, functions)),
   ]
 }
 
-function obstacleText({ place, kind, fits, convertedBy }: GameChange): string {
+function obstacleText({ place, kind, fits, convertedBy }: GameChange, functions: string): string {
   if (convertedBy !== undefined)
-    return `  ${place} cannot hold ${fits === 'none' ? 'the' : 'all'} earlier values, and rules.upgrade.${convertedBy} is missing.`
+    return `  ${place} cannot hold ${fits === 'none' ? 'the' : 'all'} values of the other version, and ${functions}.${convertedBy} is missing.`
   if (kind === 'removed') return `  ${place} is missing, so a match that still waits for it stays.`
   return fits === 'none' ? `  No match can move on to another ${place}.` : `  A match that exceeds ${place} stays.`
 }

@@ -9,6 +9,8 @@ import { randomPlayer } from './random-player.ts'
 export interface UpgradeTestOptions {
   /** The definition of the version that made the recordings. */
   readonly from: Game
+  /** To test a rollback: the rules of that version. Their `upgrade.back` converts the match, whatever its `to` is. */
+  readonly fromRules?: object
   /** The bytes of files that the server's option `record` or `TestMatch.recording` wrote. */
   readonly recordings: readonly Uint8Array[]
   /** At how many ticks of each recording the match is upgraded, at equal distances; 10 by default. */
@@ -42,6 +44,13 @@ export interface UpgradeTestResult {
 
 type Failure = Pick<UpgradeFailure, 'during' | 'message'>
 
+interface Moment {
+  readonly journal: Journal
+  readonly match: Replica
+  readonly playMs: number
+  readonly fromRules: object | undefined
+}
+
 const ROOM = 'main'
 const PATH = { rttMs: 50 }
 
@@ -55,7 +64,7 @@ const PATH = { rttMs: 50 }
 export async function testUpgrade<S extends Shape>(
   game: Game<S>,
   rules: Rules<S>,
-  { from, recordings, times = 10, playMs = 1_000 }: UpgradeTestOptions,
+  { from, fromRules, recordings, times = 10, playMs = 1_000 }: UpgradeTestOptions,
 ): Promise<UpgradeTestResult> {
   const failures: UpgradeFailure[] = []
   let [tried, failed] = [0, 0]
@@ -66,7 +75,7 @@ export async function testUpgrade<S extends Shape>(
       for (const match of momentsOf(journal, times)) {
         tick = match.tick
         tried++
-        const failure = await playOn(game, rules, { journal, match, playMs })
+        const failure = await playOn(game, rules, { journal, match, playMs, fromRules })
         if (failure === undefined) continue
         failed++
         const isKnown = failures.some((other) => other.recording === recording && other.message === failure.message)
@@ -97,11 +106,12 @@ function* momentsOf(journal: Journal, times: number): Generator<Replica> {
 async function playOn<S extends Shape>(
   game: Game<S>,
   rules: Rules<S>,
-  { journal, match, playMs }: { readonly journal: Journal; readonly match: Replica; readonly playMs: number },
+  { journal, match, playMs, fromRules }: Moment,
 ): Promise<Failure | undefined> {
   const errors = new GameErrors()
   const lab = new Lab({ game, rules, seed: match.tick, log: errors.log })
-  const recorded = { room: ROOM, from: describeGame(journal.game), match, secretSeed: journal.head.secretSeed }
+  const { secretSeed } = journal.head
+  const recorded = { room: ROOM, from: describeGame(journal.game), fromRules, match, secretSeed }
   try {
     const tokens = continueRecording(lab.host, rules, recorded)
     const joins = tokens.map((resume, seat) => {

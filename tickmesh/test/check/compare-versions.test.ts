@@ -36,7 +36,22 @@ it.each([
   expect([release.matches, release.obstacles.map(({ place }) => place)]).toEqual([matches, places])
 })
 
-it('the rollback of a wider field lacks a function in the old version', () => {
+it('the rollback of a wider field lacks a function for the way back', () => {
   const { rollback } = compareVersions(OLD, version('b', KEEPS, { most: 200 }))
-  expect(rollback).toMatchObject({ matches: 'some-move-on', missing: ['rules.upgrade.entities.dot'] })
+  expect(rollback).toMatchObject({ matches: 'some-move-on', missing: ['rules.upgrade.back.entities.dot'] })
+})
+
+it.each([
+  ['no way back', undefined, ['entities.dot']],
+  ['a way back to another build', { to: 'z', entities: { dot() {} } }, ['entities.dot']],
+  ['a way back to the old build', { to: 'a', entities: { dot() {} } }, []],
+])('says whether a rollback undoes a function, with %s', (_, back, expected) => {
+  const next = version('b', { ...KEEPS, upgrade: { entities: { dot() {} }, back } }, { most: 5 })
+  const { rollback, notUndone } = compareVersions(OLD, next)
+  expect([rollback.matches, notUndone]).toEqual(['move-on', expected])
+})
+
+it('a function for the way back lets all matches move back into a narrower field', () => {
+  const next = version('b', { ...KEEPS, upgrade: { back: { to: 'a', entities: { dot() {} } } } }, { most: 200 })
+  expect(compareVersions(OLD, next).rollback.matches).toBe('move-on')
 })

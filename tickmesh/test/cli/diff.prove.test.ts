@@ -25,14 +25,20 @@ it('compares with a git revision, names the missing function, and leaves nothing
       cwd: project.folder,
     }).toString()
   git('init', '--quiet')
+  // Git does not get this file, but the old version's name needs its value.
+  writeFileSync(join(project.folder, '.env'), 'VITE_PACE=1\n')
+  project.change('src/game.ts', 'export const game', 'export const pace = import.meta.env.VITE_PACE\nexport const game')
   git('add', 'src', 'index.html')
   git('commit', '--quiet', '--no-gpg-sign', '--message', 'First')
+  expect((await diff('HEAD')).text).toContain('players notice nothing')
   project.change('src/game.ts', 'fixed(0, 100, 1 / 256)', 'fixed(0, 50, 1 / 256), y: fixed(0, 1, 1)')
   project.change('src/game.ts', '  onJoin', '  upgrade: true,\n  onJoin')
   const before = [git('status', '--short'), readdirSync(project.folder)]
   const { code, text } = await diff('HEAD')
   expect(text).toContain('added   entities.dot.y')
-  expect(text).toContain('entities.dot.x cannot hold all earlier values, and rules.upgrade.entities.dot is missing')
+  expect(text).toContain(
+    'entities.dot.x cannot hold all values of the other version, and rules.upgrade.entities.dot is missing',
+  )
   expect([code, git('status', '--short'), readdirSync(project.folder)]).toEqual([1, ...before])
 }, 120_000)
 

@@ -55,6 +55,16 @@ it('names the ticks at which a value does not fit', async () => {
   expect(failures[0]).toMatchObject({ during: 'upgrade', message: expect.stringContaining('int(0, 12) cannot hold') })
 })
 
+it('in a rollback, the way back of the recorded version converts the match', async () => {
+  const fromRules = defineRules(from, {
+    upgrade: {
+      back: { to: 'any', entities: { counter: ({ count }, earlier) => Object.assign(earlier, { count: count >> 1 }) } },
+    },
+  })
+  const result = await testUpgrade(counters(12), { upgrade: true }, { from, fromRules, recordings, times: 2 })
+  expect(result).toEqual({ tried: 2, failed: 0, failures: [] })
+})
+
 it('reports once what the new rules throw after an upgrade', async () => {
   const game = counters(1_000)
   const rules = defineRules(game, {

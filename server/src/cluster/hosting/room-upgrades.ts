@@ -3,10 +3,10 @@
  * Its whole state goes there as bytes: once for a trial while it runs, and again when it has stopped.
  */
 import type { CloseReason } from '@tickmesh/shared'
-import { decodeControl, encodeControl, readerOf, record, UpgradeRefusal } from '@tickmesh/shared/internal'
+import { decodeControl, encodeControl, optional, readerOf, record, UpgradeRefusal } from '@tickmesh/shared/internal'
 import { MAX_HANDOFF_BYTES } from '../../room/backup/handoff-inputs.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
-import type { Keyframe } from '../../room/backup/standby-stream.ts'
+import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
 import { bytes, COUNT } from '../message-fields.ts'
 import type { UpgradeCallbacks } from '../migration/migrate-api.ts'
 import type { HostingOptions, KeptRoom } from './api.ts'
@@ -17,7 +17,9 @@ const NEW_VERSION: CloseReason = {
 }
 const LIMITS = { maxBytes: MAX_HANDOFF_BYTES, maxDepth: 2, maxElements: 16, maxStringBytes: MAX_HANDOFF_BYTES }
 const PART = bytes(MAX_HANDOFF_BYTES)
-const readKeyframe = readerOf(record<Keyframe>({ tick: COUNT, about: PART, journal: PART, session: PART }))
+const readKeyframe = readerOf(
+  record<MovingRoom>({ tick: COUNT, about: PART, journal: PART, session: PART, back: optional(PART) }),
+)
 
 export class RoomUpgrades implements UpgradeCallbacks {
   readonly #options: Pick<HostingOptions, 'host' | 'upgrader' | 'note'>
@@ -31,7 +33,7 @@ export class RoomUpgrades implements UpgradeCallbacks {
   stateOf(id: string): Uint8Array | undefined {
     try {
       const keyframe = this.#options.host.roomNamed(id)?.backup.keyframe('for-upgrade')
-      return keyframe && encodeControl(keyframe, LIMITS)
+      return keyframe && encodeControl(this.#options.upgrader?.withWayBack(keyframe) ?? keyframe, LIMITS)
     } catch (error) {
       this.declined(id, `its state cannot be packed into ${MAX_HANDOFF_BYTES} bytes (${String(error)})`)
       return undefined

@@ -114,6 +114,8 @@ export interface StandbyHead {
   readonly created: PlainObject
   /** What another version of the game needs to read the copy. Standbys do not get it. */
   readonly definition?: GameDescription
+  /** The build for which the rules have `upgrade.back`. It must not take the match without the values of those functions. */
+  readonly backTo?: string
 }
 
 /** Size limits of one note. They are large because a `said` note contains a whole message. */
@@ -195,6 +197,7 @@ const readHead = readerOf(
     created: is(isPlainObject),
     // The game's own version needs no description, so an unreadable one only counts as missing.
     definition: readerOf(GAME_DESCRIPTION),
+    backTo: optional(is(isText)),
   }),
 )
 

@@ -10,6 +10,7 @@ import type { ServerPlayer } from '../player.ts'
 import type { Reservation } from '../resume-token.ts'
 import type { RoomListing } from '../room-listing.ts'
 import type { RoomOptions } from '../room-options.ts'
+import { type UntypedRules, wayBackOf } from '../rules.ts'
 import type { TickTimers } from '../tick-timers.ts'
 import { type NotedParts, NoteTaker } from './note-taker.ts'
 import { MAX_SAID_BYTES } from './session-ledger.ts'
@@ -27,7 +28,7 @@ import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream } from './standb
 
 export interface CopiedParts extends NotedParts {
   readonly options: RoomOptions
-  readonly hooks: { readonly rules: { readonly interest?: unknown } }
+  readonly hooks: { readonly rules: Pick<UntypedRules, 'interest' | 'upgrade'> }
   readonly timers: TickTimers
   readonly effects: Effects
   /** `reason` is set if the room ends after this tick. */
@@ -93,7 +94,8 @@ export class StandbyRecorder implements Stepper {
 
   /** Returns everything that a new standby needs to continue after the newest tick. Call this between two ticks. */
   keyframe(use: KeyframeUse): Keyframe {
-    const { options, match } = this.parts
+    const { options, match, hooks } = this.parts
+    const back = wayBackOf(hooks.rules)
     const { game, history, seeds } = match
     const historyTicks = use === 'for-upgrade' ? 1 : history.capacity
     const about = packHead({
@@ -106,7 +108,7 @@ export class StandbyRecorder implements Stepper {
       historyTicks,
       ...seeds,
       created: (options.created ?? {}) as Parameters<typeof packHead>[0]['created'],
-      ...(use === 'for-standby' ? {} : { definition: describeGame(game) }),
+      ...(use === 'for-standby' ? {} : { definition: describeGame(game), ...(back && { backTo: back.to }) }),
     })
     const journal = this.stream.keyframe(this.taker.state(), historyTicks)
     return { tick: match.tick, about, journal, session: packNotes(this.state()) }

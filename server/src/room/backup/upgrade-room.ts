@@ -7,14 +7,16 @@ import {
   describedGame,
   describeGame,
   type GameDescription,
+  packValuesBack,
   refuseSeat,
   UpgradeRefusal,
+  unpackValuesBack,
   upgradeMatch,
   versionsFit,
   versionText,
 } from '@tickmesh/shared/internal'
 import { AttributeSet } from '../attribute-set.ts'
-import type { UntypedRules } from '../rules.ts'
+import { type UntypedRules, wayBackOf } from '../rules.ts'
 import { RoomReplica } from './room-replica.ts'
 import type { SessionLedger } from './session-ledger.ts'
 import { packHead, packNotes, type SessionNote, unpackHead } from './session-notes.ts'
@@ -29,7 +31,14 @@ export interface NextVersion {
 /** Converting takes no time that a caller could limit. */
 const NO_CLOCK = { nowMs: () => 0 }
 
+/** The copy of a room that moves to another version. `back` has the values that `rules.upgrade.back` has set. */
+export interface MovingRoom extends Keyframe {
+  readonly back?: Uint8Array
+}
+
 export interface Upgrader {
+  /** Adds to a keyframe of this version what the earlier build needs in a rollback. */
+  withWayBack(keyframe: Keyframe): MovingRoom
   /** Whether the rules let matches of other versions move on to this one. */
   readonly isAllowed: boolean
   /** Whether a stored copy of a room is of another version, and must be converted. */
@@ -38,11 +47,16 @@ export interface Upgrader {
    * The keyframe's head must have the description of its game. `records` are the ticks after it. Throws UpgradeRefusal if
    * the match does not fit, and another error if the copy is damaged.
    */
-  upgrade(keyframe: Keyframe, records?: readonly TickRecord[]): RoomReplica
+  upgrade(keyframe: MovingRoom, records?: readonly TickRecord[]): RoomReplica
 }
 
 export function upgraderOf(next: NextVersion): Upgrader {
+  const back = wayBackOf(next.rules)
   return {
+    withWayBack: (keyframe) =>
+      back === undefined
+        ? keyframe
+        : { ...keyframe, back: packValuesBack(new RoomReplica(next.game, keyframe, NO_CLOCK).match, back) },
     isAllowed: (next.rules.upgrade ?? false) !== false,
     isNeeded: (keyframe) => needsUpgrade(next.game, keyframe),
     upgrade: (keyframe, records = []) => upgradeRoom(next, keyframe, records),
@@ -57,9 +71,12 @@ function needsUpgrade(game: CompiledGame, keyframe: Keyframe): boolean {
   )
 }
 
-function upgradeRoom(next: NextVersion, keyframe: Keyframe, records: readonly TickRecord[]): RoomReplica {
-  const from = unpackHead(keyframe.about)?.definition
+function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly TickRecord[]): RoomReplica {
+  const { definition: from, backTo } = unpackHead(keyframe.about) ?? {}
   if (from === undefined) throw new UpgradeRefusal('it was saved without a description of its version')
+  const goesBack = backTo !== undefined && backTo === next.game.build
+  if (goesBack && keyframe.back === undefined)
+    throw new UpgradeRefusal('it needs `rules.upgrade.back`, which only a running shard of its version has')
   // After a crash, the last ticks must be computed again. With the same schema, the new steps can do that.
   const usesNewSteps = records.length > 0 && from.schema === next.game.schemaHash
   const old = new RoomReplica(usesNewSteps ? next.game : describedGame(from), keyframe, NO_CLOCK)
@@ -69,25 +86,27 @@ function upgradeRoom(next: NextVersion, keyframe: Keyframe, records: readonly Ti
     if (old.isDamaged || (old.diverged !== undefined && !usesNewSteps))
       throw new UpgradeRefusal(`its ticks from ${old.diverged} on can only be computed with the code of its version`)
   }
-  return upgradeReplica(next, from, old)
+  return upgradeReplica(next, from, old, goesBack ? keyframe.back : undefined)
 }
 
-/** Converts a match that is in memory. Only reads `old`. */
+/** Converts a match that is in memory. Only reads `old`. With `back`, its values replace the rules' own functions. */
 export function upgradeReplica(
   { game, rules }: NextVersion,
   from: GameDescription,
   old: Pick<RoomReplica, 'head' | 'match' | 'ledger'>,
+  back?: Uint8Array,
 ): RoomReplica {
   const { upgrade = false } = rules
   if (upgrade === false) throw new UpgradeRefusal('the rules have no `upgrade`')
   checkLedger(old.ledger, { game, rules })
+  const own = upgrade === true ? {} : upgrade
   const journal = upgradeMatch(old.match, {
     from,
     to: game,
-    functions: upgrade === true ? {} : upgrade,
+    functions: back === undefined ? own : unpackValuesBack(back, game),
     checkAttributes: (attributes, owner) => new AttributeSet({}, owner).merge(attributes),
   })
-  const { definition: _definition, buildName: _buildName, ...head } = old.head
+  const { definition: _definition, buildName: _buildName, backTo: _backTo, ...head } = old.head
   const about = packHead({ ...head, schema: game.schemaHash, worldInts: game.worldInts, historyTicks: 1 })
   const session = packNotes(notesOf(old.ledger, readsOldMessages(from, describeGame(game))))
   const replica = new RoomReplica(game, { tick: old.match.tick, about, journal, session }, NO_CLOCK)

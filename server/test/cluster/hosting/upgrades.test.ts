@@ -46,8 +46,8 @@ function version(
 const OLD = version('old', { hp: int(0, 100, { initial: 80 }) })
 
 /** A match with two players on the first shard. The two other shards run `next`. */
-function playing(next: Version) {
-  const rig = new RestartRig(0, [OLD, next, next])
+function playing(next: Version, first = OLD) {
+  const rig = new RestartRig(0, [first, next, next])
   const [old, ...others] = rig.shards as [RestartedShard, ...RestartedShard[]]
   rig.run(5_000)
   old.do(() => {
@@ -184,6 +184,7 @@ const throwing = () => {
 
 it.each([
   ['a value that does not fit', { hp: int(0, 50) }, {}, 'counter.hp is 80, which int(0, 50) cannot hold'],
+  ['an async function', {}, { upgrade: { roomAttributes: async () => throwing() } }, 'roomAttributes is async'],
   ['a timer that is gone', {}, { timers: {} }, 'there is no rules.timers.second'],
   [
     'a function that throws',
@@ -224,9 +225,60 @@ it('a match stays where it is if the other version has no `upgrade`', () => {
   expect([owners(), old.node.moves.counts.aborted]).toEqual([[old], 0])
 })
 
+type Values = Record<string, unknown>
+
+/** A later version that counts hearts, of 20 points each. */
+function withHearts(counter: (now: Values, earlier: Values) => void): Version {
+  const roomAttributes = (_: Values, earlier: Values) => Object.assign(earlier, { mode: 'points' })
+  const playerAttributes = (_: Values, earlier: Values) => Object.assign(earlier, { isBack: true })
+  const back = { to: 'earlier', entities: { counter }, roomAttributes, playerAttributes }
+  return version('later', { hp: int(0, 5, { initial: 3 }) }, { upgrade: { back } })
+}
+
+const toPoints = (now: Values, earlier: Values) =>
+  Object.assign(earlier, { hp: Number(now.hp) * 20 + Number(now.owner) })
+
+it("in a rollback, the later build's functions convert the match, and those of the earlier one do not run", () => {
+  const earlier = version('earlier', { hp: int(0, 100) }, { upgrade: { entities: { counter: throwing } } })
+  const { rig, owners, drain } = playing(earlier, withHearts(toPoints))
+  drain()
+  rig.run(1_500)
+  const { attributes, players } = roomOf(owners()[0])
+  expect(countersOf(owners()[0]).map(({ hp }) => hp)).toEqual([61, 62])
+  expect(attributes).toMatchObject({ mode: 'points' })
+  expect([...players.values()].map((player) => player.attributes)).toEqual([{ isBack: true }, { isBack: true }])
+})
+
+it.each([toPoints, throwing])('the way back has no effect on a move to a third build (%#)', (counter) => {
+  const { rig, old, owners, drain } = playing(
+    version('third', { hp: int(0, 100) }, { upgrade: true }),
+    withHearts(counter),
+  )
+  drain()
+  rig.run(1_500)
+  expect([old.server.host.rooms.size, countersOf(owners()[0]).map(({ hp }) => hp)]).toEqual([0, [3, 3]])
+})
+
+it.each([
+  ['rules.upgrade.back.entities.counter threw Error: oops', throwing],
+  [
+    'sets "ph", but the earlier build has no such field',
+    (_: Values, earlier: Values) => Object.assign(earlier, { ph: 1 }),
+  ],
+  ['after rules.upgrade.back.entities.counter', (_: Values, earlier: Values) => Object.assign(earlier, { hp: 101 })],
+])('a match does not move back, and the log says: %s', (why, counter) => {
+  const { rig, old, owners, drain } = playing(
+    version('earlier', { hp: int(0, 100) }, { upgrade: true }),
+    withHearts(counter),
+  )
+  drain()
+  rig.run(1_500)
+  expect([owners(), old.notes.join()]).toEqual([[old], expect.stringContaining(why)])
+})
+
 /** Restarts all shards with `next`, and a journal of the old version that has `ticks` ticks after its keyframe. */
-function restarted(next: Version, ticks: number) {
-  const { old, players } = playing(next)
+function restarted(next: Version, ticks: number, first = OLD) {
+  const { old, players } = playing(next, first)
   const records: Parameters<typeof old.journals.record>[1][] = []
   old.journals.record = (_, record) => void records.push(record)
   const keyframe = old.server.host.runner.roomNamed('main')?.backup.keyframe('for-restart')
@@ -256,4 +308,10 @@ it.each([
   const shard = restarted(version('new', {}, rules), ticks)
   expect([shard?.server.host.rooms.size, shard?.journals.unused]).toEqual([0, ['main']])
   expect(shard?.notes.join()).toContain(why)
+})
+
+it('a journal that needs the way back of its version stays on disk', () => {
+  const shard = restarted(version('earlier', { hp: int(0, 100) }, { upgrade: true }), 0, withHearts(toPoints))
+  expect([shard?.server.host.rooms.size, shard?.journals.unused]).toEqual([0, ['main']])
+  expect(shard?.notes.join()).toContain('it needs `rules.upgrade.back`')
 })
