@@ -1,14 +1,15 @@
 # Three shards on one machine, to try a cluster. It survives the loss of one shard.
 #
 #   openssl rand -base64 32 > deploy/cluster.key     # the shards read it as the user 1000
-#   docker compose -f deploy/compose.yaml up --build --detach --wait
+#   docker compose -f deploy/compose.yaml build shard-1     # all three use this image
+#   docker compose -f deploy/compose.yaml up --detach --wait
 #
 # Play at http://127.0.0.1:8081, 8082 or 8083. In production, run the shards on several machines (docs/guide/deploying.md).
 #
-# A new version without lost matches: build it with a new TAG, and replace one shard after the other. To go back, run the loop with the old TAG.
+# A new version (docs/releases.md): build it with a new TAG, and replace one shard after the other. To go back, run the loop with the old TAG.
 #
-#   export TAG=2; docker compose -f deploy/compose.yaml build
-#   for n in 1 2 3; do docker compose -f deploy/compose.yaml up --detach --wait --no-deps shard-$n || break; done
+#   export TAG=2; docker compose -f deploy/compose.yaml build shard-1
+#   for n in 1 2 3; do docker compose -f deploy/compose.yaml up --detach --wait --no-deps --no-build shard-$n || break; done
 name: tickmesh
 
 x-shard: &shard
