@@ -1,10 +1,10 @@
 /** What players read above the game, in Chromium, when their server is full, stops, and comes back in another version. */
 import type { RequestListener } from 'node:http'
 import { fileURLToPath } from 'node:url'
-import { type Server, serve } from '@tickmesh/server'
+import { type ServeOptions, type Server, serve } from '@tickmesh/server'
 import type { Browser, Page } from 'playwright-core'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { keepScreenshot } from '../../examples/arena/test/browser.ts'
 import { launchChromium } from '../../scripts/launch-chromium.ts'
 import { gameOf } from './status-page/status-game.ts'
@@ -13,11 +13,11 @@ const PATIENCE = { timeout: 60_000 }
 
 let browser: Browser
 let code: string
-let server: Pick<Server, 'port' | 'drain' | 'close'>
+let server: Pick<Server, 'port' | 'drain' | 'close' | 'cluster'>
 let pages: Page[] = []
 let logged: string[] = []
 
-async function start(version: string, port = 0): Promise<void> {
+async function start(version: string, port = 0, cluster?: Exclude<ServeOptions['cluster'], boolean>): Promise<void> {
   const script = `page-${version}.js`
   const html = `<!doctype html><html data-version="${version}"><script type="module" src="./${script}"></script>`
   const handleRequest: RequestListener = (request, response) => {
@@ -32,6 +32,8 @@ async function start(version: string, port = 0): Promise<void> {
     { onJoin: (room, { seat }) => void room.spawn('dot', { owner: seat }) },
     {
       port,
+      // The page may connect only to its own server.
+      ...(cluster && { cluster: { ...cluster, ingress: 'proxy' } }),
       host: 'localhost',
       log: ({ message }) => logged.push(message),
       handleRequest: Object.assign(handleRequest, { hasFile }),
@@ -94,6 +96,17 @@ it('a player who was invited to a full room reads that, and gets in when a place
   await first.close()
   await plays(second, 'duel 1')
   await readsNothing(second)
+})
+
+it('a page that names a room of another version reads that, and not that the room is full', async () => {
+  await server.close()
+  await start('1', 0, { cluster: 'status', name: 'old', port: 0 })
+  const old = server
+  onTestFinished(() => old.close())
+  await plays(await open('#duel'), 'duel 1')
+  await start('3', 0, { cluster: 'status', name: 'new', port: 0, join: [old.cluster?.address ?? ''] })
+  await expect.poll(() => server.cluster?.status()?.versions?.length, PATIENCE).toBe(2)
+  await reads(await open('#duel'), 'This room plays another version of the game. Please wait …')
 })
 
 it('players read that the server restarts, and play on afterwards', async () => {

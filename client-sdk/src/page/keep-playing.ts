@@ -51,7 +51,7 @@ export function keepPlaying<S extends Shape>(
     overflow: (options.room ?? 'main') === 'main',
     ...rest,
     onRetry(error) {
-      line.waiting(error.code)
+      line.waiting(error.code, error.text)
       options.onRetry?.(error)
     },
   }

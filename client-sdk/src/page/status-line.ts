@@ -4,7 +4,7 @@ import type { Notice, Room, Unsubscribe } from '../room.ts'
 import { isOtherVersion } from '../session/other-version.ts'
 import { type AutoReload, autoReload, type ReloadedRoom, type ReloadWhen } from './auto-reload.ts'
 import { STATUS_STYLE } from './status-style.ts'
-import { ENGLISH, type StatusTexts } from './status-texts.ts'
+import { ENGLISH, problemText, type StatusTexts } from './status-texts.ts'
 
 /** What the line listens to in a room of any game. */
 export type FollowedRoom = Pick<Room<Shape>, 'onConnection' | 'onStall' | 'onNotice'> & ReloadedRoom
@@ -23,8 +23,8 @@ export interface StatusLine<Joined extends FollowedRoom = FollowedRoom> {
   /** The page joins, or joins again. Players read that only if it takes longer than half a second. */
   joining(): void
   reconnecting(): void
-  /** An attempt to join has failed, and another one follows. */
-  waiting(code: NetErrorCode): void
+  /** An attempt to join has failed, and another one follows. Pass the error's `code` and `text`. */
+  waiting(code: NetErrorCode, message?: string): void
   /** The player is in this room: shows when it reconnects, is paused, warns, stops, or is outdated. */
   follow(room: Joined): void
   /** The player is out. Offers to call `joinAgain`, or to reload the page if it is of another version than the server. */
@@ -81,9 +81,9 @@ class Line<Joined extends FollowedRoom> implements StatusLine<Joined> {
     this.#begin(this.#texts.joining, 'soon')
   }
 
-  waiting(code: NetErrorCode): void {
-    const { waiting, [code]: problem } = this.#texts
-    if (problem !== undefined) this.#begin(`${problem} ${waiting}`)
+  waiting(code: NetErrorCode, message = ''): void {
+    const problem = problemText(this.#texts, code, message)
+    if (problem !== undefined) this.#begin(`${problem} ${this.#texts.waiting}`)
   }
 
   reconnecting(): void {
@@ -110,7 +110,7 @@ class Line<Joined extends FollowedRoom> implements StatusLine<Joined> {
     this.reloads.refused({ code })
     const texts = this.#texts
     if (isOtherVersion(code) || code === 'GAME_MISMATCH' || this.reloads.state === 'reloading') this.#offerReload()
-    else this.#offer(texts[code] ?? message, texts.joinAgain, joinAgain)
+    else this.#offer(problemText(texts, code, message) ?? message, texts.joinAgain, joinAgain)
   }
 
   hide(): void {

@@ -1,5 +1,6 @@
 /** What a page tells its players about the connection, in English. A page can replace each text. */
 import type { NetErrorCode } from '@tickmesh/shared'
+import { ROOM_OF_OTHER_VERSION } from '@tickmesh/shared/internal'
 
 /**
  * Beside the texts below, there may be one for each error code, such as `KICKED: 'Du bist raus.'`. For other codes,
@@ -14,6 +15,8 @@ export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, strin
   readonly stopping: (seconds: number) => string
   /** The match stands still, because the server has lost the rest of its cluster. */
   readonly paused: string
+  /** Stands for `ROOM_FULL` during a release, if the room runs another version than the page. */
+  readonly otherVersion?: string
   /** Two buttons: one loads the new version of the page, the other joins again. */
   readonly reload: string
   readonly joinAgain: string
@@ -25,6 +28,7 @@ export const ENGLISH: StatusTexts = {
   waiting: 'Please wait …',
   stopping: (seconds) => `The server restarts in ${seconds} s.`,
   paused: 'The match is paused for a moment.',
+  otherVersion: 'This room plays another version of the game.',
   reload: 'Reload',
   joinAgain: 'Play again',
   ROOM_FULL: 'All places are taken.',
@@ -32,4 +36,9 @@ export const ENGLISH: StatusTexts = {
   CONNECT_FAILED: 'The server does not answer.',
   TIMED_OUT: 'The server does not answer.',
   REPLACED: 'You play in another tab.',
+}
+
+/** What players read for an error, or undefined if there is no text for it. `message` is what the server says. */
+export function problemText(texts: StatusTexts, code: NetErrorCode, message: string): string | undefined {
+  return code === 'ROOM_FULL' && message.includes(ROOM_OF_OTHER_VERSION) ? texts.otherVersion : texts[code]
 }

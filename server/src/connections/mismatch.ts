@@ -5,6 +5,7 @@ import {
   type HelloMessage,
   OLDEST_PROTOCOL_VERSION,
   PROTOCOL_VERSION,
+  ROOM_OF_OTHER_VERSION,
 } from '@tickmesh/shared/internal'
 
 /** Returns why client and server cannot play together, or undefined if they can. */
@@ -47,7 +48,7 @@ export function otherVersion(
   { room = 'main', resume }: Pick<HelloMessage, 'room' | 'resume'>,
   isMovingOn: boolean,
 ): CloseReason {
-  const problem = `the room "${room}" runs another version of the game than this page.`
+  const problem = `the room "${room}" ${ROOM_OF_OTHER_VERSION} than this page.`
   if (isMovingOn) return { code: 'NOT_READY', message: `${problem} It is about to move on. Try again in a second.` }
   return resume === undefined
     ? { code: 'ROOM_FULL', message: `${problem} Join another room, or try again when its match has ended.` }

@@ -1,6 +1,6 @@
 /** Says which pages can play where, and with whom, while the shards of a cluster run several versions of the game. */
 import { NetError } from '@tickmesh/shared'
-import { versionsFit } from '@tickmesh/shared/internal'
+import { ROOM_OF_OTHER_VERSION, versionsFit } from '@tickmesh/shared/internal'
 import type { Member } from '../cluster/membership/membership.ts'
 import { isOutdated, runsVersion, type VersionOf } from '../cluster/ownership/versions.ts'
 import type { ShardId } from '../cluster/shard-id.ts'
@@ -36,7 +36,7 @@ export class LobbyVersions {
   /** Throws if a page cannot play in a room of this shard. A reload helps only a page that is outdated. */
   refuseOther(room: string, owner: ShardId, version: string | undefined): void {
     if (this.runs(owner, version)) return
-    const problem = `the room "${room}" runs another version of the game than this page.`
+    const problem = `the room "${room}" ${ROOM_OF_OTHER_VERSION} than this page.`
     if (this.isOutdated(version)) throw new NetError('SCHEMA_MISMATCH', problem, 'Reload the page.')
     throw new NetError('ROOM_FULL', problem, 'Join another room, or try again when its match has ended.')
   }

@@ -37,7 +37,7 @@ export function useStatusLine<S extends Shape>(joined: JoinedRoom<S>, options: S
     line.hide()
     if (state === 'joining') line.joining()
     else if (state === 'reconnecting') line.reconnecting()
-    else if (error !== undefined && isRetrying) line.waiting(error.code)
+    else if (error !== undefined && isRetrying) line.waiting(error.code, error.text)
     else if (error !== undefined) line.ended(error.reason, joinAgain)
   }, [line, state, room, error, isRetrying, joinAgain])
 }
