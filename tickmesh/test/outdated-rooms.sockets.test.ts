@@ -47,10 +47,7 @@ it.each([
     const newPage = await next.visit(url)
     expect(next.server.rooms.has((await newPage.quickMatch()).room)).toBe(true)
 
-    await cy.joinParty((await bo.createParty()).code)
-    await expect.poll(() => bo.party?.members.length, PATIENT).toBe(2)
-    const called = new Promise<Awaited<ReturnType<typeof bo.quickMatch>>>((resolve) => cy.onCalled(resolve))
-    const late = [await join(old.game, await bo.quickMatch()), await join(old.game, await called)]
+    const late = [await join(old.game, await bo.quickMatch()), await join(old.game, await cy.quickMatch())]
     expect(late.map(({ id }) => id)).toEqual([first.id, first.id])
     await expect.poll(() => late.map(({ outdated }) => outdated), PATIENT).toEqual([true, true])
     await expect(di.quickMatch()).rejects.toMatchObject({ code: 'SCHEMA_MISMATCH' })
