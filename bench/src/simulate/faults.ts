@@ -10,7 +10,7 @@ import type { FaultName } from './fault-names.ts'
 import type { Machine } from './machine.ts'
 import type { Network } from './network.ts'
 import type { Play } from './play/play.ts'
-import { StepFaults, type StepWhat, stepName } from './step-faults.ts'
+import { STEPS, StepFaults, type StepGround, type StepWhat, stepName, UPGRADE_STEPS } from './step-faults.ts'
 import type { Trace } from './trace.ts'
 
 export interface FaultField {
@@ -21,6 +21,7 @@ export interface FaultField {
   /** This many machines form the cluster at the start. The others join and leave during the run. */
   readonly shards: number
   readonly hasAuthority: boolean
+  readonly hasVersions: boolean
   /** Returns the newest two lists of the cluster's members. Some shards may still use the older one. */
   newestViews(): readonly Membership[]
   play(): Play
@@ -32,6 +33,11 @@ export interface FaultField {
 }
 
 const MEAN_GAP_MS = 800
+/** A run with releases draws one of these. In a cluster that hardly recovers, few upgrades would begin. */
+const MEAN_GAPS_WITH_VERSIONS_MS = [MEAN_GAP_MS, 2_000, 5_000]
+const STEP_REST_MS = 1_500
+/** Longer, so that the next attempt to upgrade the match may succeed. */
+const UPGRADE_REST_MS = 5_000
 const USUAL_RATE = 500e-6
 const WORST_RATE = 0.08
 
@@ -41,12 +47,14 @@ const OFTEN: ReadonlySet<FaultName> = new Set(['crash', 'hang', 'partition', 'on
 export class Faults {
   count = 0
   readonly steps: StepFaults
+  readonly upgradeSteps: StepFaults
   readonly #field: FaultField
   readonly #random: SeededRandom
   readonly #names: readonly FaultName[]
   /** True if clocks in this run may be wrong by up to 8 %. */
   readonly #wildClocks: boolean
   readonly #strikesSteps: boolean
+  readonly #meanGapMs: number
   #stopped = false
 
   constructor(field: FaultField, random: SeededRandom, names: readonly FaultName[]) {
@@ -55,20 +63,28 @@ export class Faults {
     // Restarts of the whole cluster happen only in a quarter of the runs.
     const rare = random.next() < 0.25
     this.#wildClocks = random.next() < 0.3
+    this.#meanGapMs = MEAN_GAPS_WITH_VERSIONS_MS[field.hasVersions ? random.int(0, 2) : 0] ?? MEAN_GAP_MS
     // `StepFaults` causes the fault `step`, so it is not chosen here.
     const drawn = names.filter((name) => name !== 'step' && (name !== 'restart-all' || rare))
     this.#strikesSteps = names.includes('step')
     this.#names = [...drawn, ...drawn.filter((name) => OFTEN.has(name))]
-    this.steps = new StepFaults(
-      {
-        time: field.time,
-        isPlayed: (room) => field.play().isPlayed(room),
-        strike: (what, at, from, to) => this.#strikeAt(what, at, from, to),
-        struck: (step) => {
-          this.count++
-          field.trace.add(field.time.now(), 'step fault:', -1, stepName(step))
-        },
+    const ground: StepGround = {
+      time: field.time,
+      steps: STEPS,
+      restMs: STEP_REST_MS,
+      isPlayed: (room) => field.play().isPlayed(room),
+      strike: (what, at, from, to) => this.#strikeAt(what, at, from, to),
+      struck: (step) => {
+        this.count++
+        field.trace.add(field.time.now(), 'step fault:', -1, stepName(step))
       },
+    }
+    this.steps = new StepFaults(ground, field.firstStep)
+    const buildAt = (index: number) => field.machines[index]?.process?.played.build
+    const strike: StepGround['strike'] = (what, at, from, to) =>
+      buildAt(from) !== buildAt(to) && this.#strikeAt(what, at, from, to)
+    this.upgradeSteps = new StepFaults(
+      { ...ground, steps: UPGRADE_STEPS, restMs: UPGRADE_REST_MS, strike },
       field.firstStep,
     )
   }
@@ -87,12 +103,14 @@ export class Faults {
   start(): void {
     if (this.#names.length > 0) this.#later()
     if (this.#strikesSteps) this.steps.start()
+    if (this.#strikesSteps && this.#field.hasVersions) this.upgradeSteps.start()
   }
 
   /** Ends all faults, lets no new ones begin, and restarts the machines that are down. */
   heal(): void {
     this.#stopped = true
     this.steps.stop()
+    this.upgradeSteps.stop()
     const { network, machines, shards, time, trace } = this.#field
     trace.add(time.now(), 'all faults end', -1)
     network.healAll()
@@ -106,7 +124,7 @@ export class Faults {
 
   #later(): void {
     const { time } = this.#field
-    time.at(time.now() - Math.log(1 - this.#random.next()) * MEAN_GAP_MS, () => {
+    time.at(time.now() - Math.log(1 - this.#random.next()) * this.#meanGapMs, () => {
       if (this.#stopped) return
       this.#strike()
       this.#later()

@@ -12,7 +12,7 @@ import { finish, heading, progress, table } from '../report.ts'
 import { parseFaults } from './fault-names.ts'
 import { foldHashes, type Played, playSeeds } from './many-runs.ts'
 import type { PlayCounts } from './play/play.ts'
-import { type RunResult, type RunSettings, runSimulation } from './run.ts'
+import { type RunResult, type RunSettings, runSimulation, type VersionCounts } from './run.ts'
 import { type Choice, replayCommand, settingsOf } from './seeds.ts'
 import { STEPS, stepName } from './step-faults.ts'
 
@@ -85,6 +85,7 @@ async function playOne(settings: RunSettings, json: boolean): Promise<void> {
       counts.reconnects,
     ].map(String),
   ])
+  showVersions(counts.versions)
   console.log(
     `  ${round(counts.virtualSeconds)} virtual seconds in ${round(seconds, 2)} s, ${round(counts.events / seconds)} events/s, trace ${counts.traceHash}`,
   )
@@ -114,6 +115,7 @@ function finishMany(played: readonly Played[], seconds: number, json: boolean): 
   const failing = played.filter(({ result }) => result.violations.length > 0)
   const violations = sum(failing.map(({ result }) => result.violations.length))
   const events = sum(played.map(({ result }) => result.events))
+  showVersions(versionCounts(played).versions)
   const colour = violations === 0 ? 'green' : 'red'
   const virtualHours = round(sum(played.map(({ result }) => result.virtualSeconds)) / 3600, 1)
   console.log(
@@ -155,16 +157,31 @@ function authorityCounts(played: readonly Played[]): { authority?: Record<string
   }
 }
 
-function versionCounts(played: readonly Played[]): { versions?: Record<string, number> } {
+function versionCounts(played: readonly Played[]): { versions?: VersionCounts } {
   const all = played.flatMap(({ result }) => result.versions ?? [])
   if (all.length === 0) return {}
+  const total = (name: keyof VersionCounts): number => sum(all.map((counts) => counts[name]))
   return {
     versions: {
-      releases: sum(all.map(({ releases }) => releases)),
-      rollbacks: sum(all.map(({ rollbacks }) => rollbacks)),
-      reloads: sum(all.map(({ reloads }) => reloads)),
+      releases: total('releases'),
+      rollbacks: total('rollbacks'),
+      rollbacksMidway: total('rollbacksMidway'),
+      upgrades: total('upgrades'),
+      upgradesUndone: total('upgradesUndone'),
+      upgradeFaults: total('upgradeFaults'),
+      reloads: total('reloads'),
+      resumes: total('resumes'),
     },
   }
+}
+
+function showVersions(counts: VersionCounts | undefined): void {
+  if (counts === undefined) return
+  const { releases, rollbacks, upgrades, upgradesUndone, upgradeFaults, reloads, resumes } = counts
+  table([
+    ['releases', 'rollbacks', 'matches moved on', 'undone', 'faults in upgrades', 'reloads', 'back in their seats'],
+    [releases, rollbacks, upgrades, upgradesUndone, upgradeFaults, reloads, resumes].map(String),
+  ])
 }
 
 function playedCounts(played: readonly Played[]): Record<keyof PlayCounts, number> {

@@ -42,6 +42,7 @@ export class Process implements Accused {
         seeds: around.seeds,
         authority: around.store?.link(machine),
         ...versionOf(this.played.host.game),
+        upgrades: this.played.host.upgrader.isAllowed,
         memory: machine.disk,
         rules: rules.view,
         roomRules: rules.rooms,

@@ -4,34 +4,44 @@
  */
 import type { SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
+import type { Invariants } from './invariants.ts'
 import type { Machine } from './machine.ts'
-import { BUILDS, type BuildName } from './play/tally-game.ts'
+import { BUILDS, type BuildName, buildOf, FIRST_BUILD } from './play/builds.ts'
+import type { Process } from './process.ts'
 import type { Trace } from './trace.ts'
 
 export interface ReleaseField {
   readonly time: VirtualScheduler
   readonly trace: Trace
+  readonly invariants: Invariants
+  readonly hasFaults: boolean
   readonly machines: readonly Machine[]
   /** Whether the cluster still has a majority without this machine. */
   isSpared(machine: Machine): boolean
 }
 
 const LOOK_MS = 100
-const MAX_GAP_MS = 5_000
+const MAX_GAP_MS = 3_000
 /** The time limit of a drain is drawn from this range. Players who reload need some of it, and an empty room waits 5 s. */
 const DRAIN_MS = { least: 1_000, most: 9_000 }
 /** A shard that has not left the cluster this long after its time limit is killed. */
 const KILL_MS = 5_000
 /** The operator waits this long at most until a new shard is ready. */
 const READY_MS = 4_000
-const BACK_SHARE = 0.4
+/** Like a real shard, a simulated one spends at most this share of its drain on waiting for moves. */
+const MOVING_SHARE = 0.6
+/** Without faults, matches must have left a draining shard after this time, if the other version takes them. */
+const MOVED_ON_MS = 4_000
+const BACK_SHARE = 0.3
+/** This share of the releases is rolled back before it has reached all machines. */
+const TURNED_SHARE = 0.25
 
 export class Releases {
-  readonly counts = { releases: 0, rollbacks: 0 }
+  readonly counts = { releases: 0, rollbacks: 0, rollbacksMidway: 0 }
   isUnderWay = false
   readonly #field: ReleaseField
   readonly #random: SeededRandom
-  #build: BuildName = BUILDS[0]
+  #build: BuildName = FIRST_BUILD
   #before: BuildName | undefined
 
   constructor(field: ReleaseField, random: SeededRandom) {
@@ -43,24 +53,36 @@ export class Releases {
   start(untilMs: number): void {
     const { time } = this.#field
     const atMs = time.now() + MAX_GAP_MS * this.#random.next()
-    if (atMs < untilMs) time.at(atMs, () => this.#release(() => this.start(untilMs)))
+    if (atMs < untilMs) time.at(atMs, () => this.#release(this.#drawBuild(), () => this.start(untilMs)))
   }
 
-  #release(done: () => void): void {
-    const { machines, time, trace } = this.#field
+  #drawBuild(): BuildName {
     const others = BUILDS.filter((build) => build !== this.#build)
     const back = this.#random.next() < BACK_SHARE ? this.#before : undefined
-    const build = back ?? others[this.#random.int(0, others.length - 1)] ?? this.#build
+    return back ?? others[this.#random.int(0, others.length - 1)] ?? this.#build
+  }
+
+  #release(build: BuildName, done: () => void, mayTurn = true): void {
+    const { machines, time, trace } = this.#field
+    const before = this.#build
     this.counts.releases++
     if (build === this.#before) this.counts.rollbacks++
     this.#before = this.#build
     this.#build = build
     this.isUnderWay = true
     trace.add(time.now(), 'fault: release', -1, build)
+    const running = machines.filter(({ process }) => process !== undefined)
+    const isTurned = mayTurn && running.length > 1 && this.#random.next() < TURNED_SHARE
+    const turnAt = isTurned ? running[this.#random.int(1, running.length - 1)] : undefined
     const roll = ([machine, ...rest]: readonly Machine[]): void => {
-      if (machine !== undefined) return this.#replace(machine, () => roll(rest))
-      this.isUnderWay = false
-      done()
+      if (machine === undefined) {
+        this.isUnderWay = false
+        done()
+      } else if (machine === turnAt) {
+        this.counts.rollbacksMidway++
+        this.#release(before, done, false)
+      } else if (machine.build === build) roll(rest)
+      else this.#replace(machine, () => roll(rest))
     }
     roll(machines)
   }
@@ -70,23 +92,32 @@ export class Releases {
     const { process } = machine
     machine.build = this.#build
     if (process === undefined) return done()
-    const endMs = time.now() + DRAIN_MS.least + (DRAIN_MS.most - DRAIN_MS.least) * this.#random.next()
+    const startMs = time.now()
+    const drainMs = DRAIN_MS.least + (DRAIN_MS.most - DRAIN_MS.least) * this.#random.next()
     const look = (): void => {
       if (machine.process !== process) return this.#awaitReady(machine, time.now() + READY_MS, done)
-      const leftMs = endMs - time.now()
+      const leftMs = startMs + drainMs - time.now()
       if (leftMs < -KILL_MS && isSpared(machine)) {
         machine.crash('is killed after its drain')
         machine.start()
       } else if (isSpared(machine) || this.#allHaveLeases())
-        machine.accept(({ node, played }, nowMs) => {
-          played.drain()
-          node.drain(nowMs)
-          if (leftMs <= 0) node.leave(nowMs)
-          else if (node.versions.isLast) played.playOn(leftMs)
-        })
+        machine.accept((_, nowMs) => this.#drain(process, time.now() - startMs, drainMs, nowMs))
       time.at(time.now() + LOOK_MS, look)
     }
     look()
+  }
+
+  /** Does what a real shard does that has drained for `sinceMs`. It leaves as soon as it has no match. */
+  #drain({ node, played, index }: Process, sinceMs: number, drainMs: number, nowMs: number): void {
+    const { hasFaults, invariants } = this.#field
+    played.drain()
+    node.drain(nowMs)
+    const mustHaveLeft = !hasFaults && sinceMs > MOVED_ON_MS && buildOf(this.#build).takes === 'all'
+    if (mustHaveLeft && played.running.size > 0 && (node.view?.members.length ?? 0) > 1)
+      invariants.accuse('match did not move on', `shard ${index} still runs ${[...played.running.keys()]}`)
+    const isMoving = played.mayMove && sinceMs < MOVING_SHARE * drainMs
+    if (sinceMs >= drainMs || played.host.rooms.size === 0) node.leave(nowMs)
+    else if (node.versions.isLast && !isMoving) played.playOn(drainMs - sinceMs)
   }
 
   /** Then a shard can leave in order, even from a cluster that could not lose it by a crash. */

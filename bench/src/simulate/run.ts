@@ -5,6 +5,7 @@
 import { compareMemberships, type Membership } from '@tickmesh/server/cluster'
 import { hash32, SeededRandom } from '@tickmesh/shared'
 import { VirtualScheduler } from '@tickmesh/shared/internal'
+import { sum } from '../figures.ts'
 import { SimStore } from './authority/sim-store.ts'
 import { StoreFaults } from './authority/store-faults.ts'
 import { runTrials, type Trial } from './authority/trials.ts'
@@ -17,9 +18,9 @@ import { Invariants, type Violation } from './invariants.ts'
 import { Machine } from './machine.ts'
 import { MachineClock } from './machine-clock.ts'
 import { Network } from './network.ts'
+import { FIRST_BUILD } from './play/builds.ts'
 import { Play, type PlayCounts } from './play/play.ts'
 import { GRACE_MS } from './play/played-rooms.ts'
-import { BUILDS } from './play/tally-game.ts'
 import { Releases } from './releases.ts'
 import { type SimRules, TRUE_RULES } from './sim-rules.ts'
 import type { Surroundings } from './surroundings.ts'
@@ -71,11 +72,21 @@ export interface RunResult extends PlayCounts {
   readonly versions?: VersionCounts
 }
 
-interface VersionCounts {
+export interface VersionCounts {
   /** All releases, including rollbacks. */
   readonly releases: number
   readonly rollbacks: number
+  /** Rollbacks that began before the release had reached all machines. */
+  readonly rollbacksMidway: number
+  /** How often a match moved on to another version. */
+  readonly upgrades: number
+  /** How often the version before then continued it, because the shards of the new one had died. */
+  readonly upgradesUndone: number
+  /** Faults right before or after a message of an upgrade. */
+  readonly upgradeFaults: number
   readonly reloads: number
+  /** How often a reloaded page got the seat of the page before it. */
+  readonly resumes: number
 }
 
 export interface AuthorityCounts {
@@ -91,6 +102,8 @@ const SPARE_WITH_AUTHORITY_SHARE = 0.3
 /** The mean time between two faults of the authority. Each run draws one of these. */
 const STORE_FAULT_GAPS_MS = [1_500, 4_000, 12_000]
 const CLIENTS = 4
+/** Releases concern the played matches, so such runs spend less time on light rooms. */
+const CLIENTS_WITH_VERSIONS = 1
 const CALM_MS = 2_500
 /**
  * The cluster must recover within this time after the faults. All shards must find each other again, and those that
@@ -132,7 +145,8 @@ class Run {
 
   constructor(settings: RunSettings) {
     this.settings = settings
-    const { seed, shards, faults, hasAuthority = false } = settings
+    const { seed, shards, faults, hasAuthority = false, hasVersions = false } = settings
+    const hasFaults = faults.length > 0
     this.#random = new SeededRandom(hash32(seed, shards, 0x5eed, 0))
     this.invariants = new Invariants(this.trace, () => this.time.now())
     this.network = new Network(this.time, new SeededRandom(this.#random.uint32()))
@@ -144,6 +158,7 @@ class Run {
         machines: this.machines,
         shards,
         hasAuthority,
+        hasVersions,
         newestViews: () => this.#newest,
         play: () => this.play,
         // A run causes about 5 faults of the list `STEPS`. So each seed begins 5 faults after the seed before it.
@@ -159,18 +174,21 @@ class Run {
       this.authority = { store, faults: new StoreFaults({ time, trace, machines, store }, random) }
     }
     this.#buildMachines()
-    if (settings.hasVersions === true) {
-      for (const machine of machines) machine.build = BUILDS[0]
+    if (hasVersions) {
+      for (const machine of machines) machine.build = FIRST_BUILD
       const isSpared = (machine: Machine) => this.faults.isSpared(machine)
-      this.releases = new Releases({ time, trace, machines, isSpared }, new SeededRandom(this.#random.uint32()))
+      this.releases = new Releases(
+        { time, trace, invariants, hasFaults, machines, isSpared },
+        new SeededRandom(this.#random.uint32()),
+      )
     }
     const { isPlayed = true } = settings
     this.play = new Play(
-      { time, network, invariants, machines, shards, isPlayed },
+      { time, network, invariants, machines, shards, isPlayed, hasFaults },
       new SeededRandom(this.#random.uint32()),
     )
     const gate = new ClientGate(time, network, machines)
-    for (let index = 0; index < CLIENTS; index++)
+    for (let index = 0; index < (hasVersions ? CLIENTS_WITH_VERSIONS : CLIENTS); index++)
       this.clients.push(new SimClient(time, new SeededRandom(this.#random.uint32()), gate, invariants))
   }
 
@@ -241,7 +259,7 @@ class Run {
       byAddress,
       seeds: Array.from({ length: Math.min(3, named) }, (_, index) => `10.0.0.${index + 1}:7946`),
       store,
-      steps: this.faults.steps,
+      steps: [this.faults.steps, this.faults.upgradeSteps],
       holders: this.settings.holders ?? (this.#random.next() < 0.7 ? 1 : 2),
       play: () => this.play,
       onView: (membership) => this.#onView(membership),
@@ -307,7 +325,6 @@ export async function runSimulation(settings: RunSettings): Promise<RunResult> {
     for (const [kind, count] of Object.entries(client.answers)) answers[kind] = (answers[kind] ?? 0) + count
   }
   const { invariants, trace, time, network, authority, trial, releases } = run
-  const reloads = run.play.players.reduce((sum, player) => sum + player.reloads, 0)
   return {
     seed: settings.seed,
     shards: settings.shards,
@@ -321,13 +338,25 @@ export async function runSimulation(settings: RunSettings): Promise<RunResult> {
     roomsOpened: invariants.opens,
     roomTicks: invariants.acts,
     packets: network.sent,
-    frames: run.clients.reduce((sum, { frames }) => sum + frames, 0),
-    framesRefused: run.clients.reduce((sum, { refused }) => sum + refused, 0),
+    frames: sum(run.clients.map(({ frames }) => frames)),
+    framesRefused: sum(run.clients.map(({ refused }) => refused)),
     answers,
     ...run.play.counts,
     stepsHit: run.faults.steps.hit,
     lastEvents: invariants.lastEvents,
     ...(authority && { authority: { requests: authority.store.requests, faults: authority.faults.count, trial } }),
-    ...(releases && { versions: { ...releases.counts, reloads } }),
+    ...(releases && { versions: versionCountsOf(run, releases) }),
+  }
+}
+
+function versionCountsOf({ play, faults }: Run, { counts }: Releases): VersionCounts {
+  const { players, matches } = play
+  return {
+    ...counts,
+    upgrades: sum(matches.all.map(({ continued }) => continued.upgrade)),
+    upgradesUndone: sum(matches.all.map(({ versions }) => versions.undone)),
+    upgradeFaults: faults.upgradeSteps.hit.length,
+    reloads: sum(players.map(({ reloads }) => reloads)),
+    resumes: sum(players.map(({ resumes }) => resumes)),
   }
 }

@@ -18,6 +18,8 @@ const LEAST_SHARDS = 3
 const SIZES = 5
 const MINUTES = 0.65
 const SHARDS_WITH_AUTHORITY = [2, 2, 2, 1, 2, 2, 4, 2, 3, 2]
+/** Matches move on only from the last shard of a version, which a release reaches sooner in a small cluster. */
+const SHARDS_WITH_VERSIONS = [3, 3, 3, 4, 3, 3, 5]
 /** With an authority, every 23rd seed runs so long that the store can be gone for two minutes. */
 const LONG = { every: 23, minutes: 2.6 } as const
 
@@ -34,7 +36,8 @@ export function settingsOf(seed: number, { shards, minutes, faults, hasAuthority
       ...versions,
     }
   }
-  return { seed, shards: shards ?? LEAST_SHARDS + (seed % SIZES), minutes: minutes ?? MINUTES, faults, ...versions }
+  const few = hasVersions === true ? SHARDS_WITH_VERSIONS[seed % SHARDS_WITH_VERSIONS.length] : undefined
+  return { seed, shards: shards ?? few ?? LEAST_SHARDS + (seed % SIZES), minutes: minutes ?? MINUTES, faults, ...versions }
 }
 
 export function replayCommand({ seed, shards, minutes, faults, hasAuthority, hasVersions }: RunSettings): string {

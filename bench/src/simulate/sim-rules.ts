@@ -2,6 +2,7 @@
  * The functions with which a simulated cluster makes its decisions. Tests replace some of them with wrong ones, to
  * check that the simulation finds the bug.
  */
+import type { RoomHost } from '@tickmesh/server/advanced'
 import {
   drawShardId,
   JOB_RULES,
@@ -32,6 +33,10 @@ export interface RuntimeRules {
 export interface PlayRules {
   heldTick(tick: number): number
   mayAct(byNode: boolean): boolean
+  /** May change a match that was just converted to this version. */
+  converted(replica: ReturnType<RoomHost['upgrader']['upgrade']>): void
+  /** When a room may stop for an upgrade. `usedMs`: when it will have used the inputs of its pages. */
+  stopMs(usedMs: number, nowMs: number): number
 }
 
 export interface SimRules {
@@ -59,6 +64,8 @@ export const TRUE_RULES: SimRules = {
   play: {
     heldTick: (tick) => tick,
     mayAct: (byNode) => byNode,
+    converted: () => {},
+    stopMs: (usedMs) => usedMs,
   },
   times: LEASE_TIMES,
 }

@@ -33,17 +33,17 @@ export function openSockets(machine: ProcessHome, around: Surroundings): Sockets
   const sendPeer: Sockets['sendPeer'] = (address, envelope, lane) => {
     const target = byAddress.get(address)
     if (target === undefined || isClosed()) return
-    steps.sending(envelope, index, target.index)
+    for (const faults of steps) faults.sending(envelope, index, target.index)
     // The call above may have crashed or frozen this process, to simulate a fault at this step.
     if (isClosed()) return
     if (machine.hung) return machine.accept(() => sendPeer(address, envelope, lane))
     const carried = ++sent % PACK_EVERY === 0 ? packed(envelope, lane) : envelope
     const deliver = () => {
-      steps.arriving(carried, index, target.index)
+      for (const faults of steps) faults.arriving(carried, index, target.index)
       target.accept(({ node }, nowMs) => {
         trace.add(time.now(), carried.part, target.index, index)
         node.network.message(carried, nowMs)
-        steps.heard(carried, index, target.index)
+        for (const faults of steps) faults.heard(carried, index, target.index)
       })
     }
     if (lane === 'datagram') return network.datagram(index, target.index, deliver)

@@ -38,18 +38,25 @@ const KINDS: readonly (readonly [part: PeerEnvelope['part'], ...kinds: readonly 
   ],
 ]
 
-export const STEPS: readonly Step[] = KINDS.flatMap(([part, ...kinds]) =>
-  kinds.flatMap((kind) =>
-    (['before', 'after'] as const).flatMap((when) =>
-      (['from', 'to'] as const).flatMap((who) =>
-        (['crash', 'hang', 'cut'] as const)
-          // A cut connection affects sender and receiver alike, so it is listed only once.
-          .filter((what) => what !== 'cut' || who === 'from')
-          .map((what) => ({ part, kind, when, who, what })),
+export const STEPS = stepsOf(KINDS)
+
+/** Faults at the messages by which a match moves on to another version. */
+export const UPGRADE_STEPS = stepsOf([['moves', 'offer', 'arrived', 'word', 'answer']])
+
+function stepsOf(protocols: typeof KINDS): readonly Step[] {
+  return protocols.flatMap(([part, ...kinds]) =>
+    kinds.flatMap((kind) =>
+      (['before', 'after'] as const).flatMap((when) =>
+        (['from', 'to'] as const).flatMap((who) =>
+          (['crash', 'hang', 'cut'] as const)
+            // A cut connection affects sender and receiver alike, so it is listed only once.
+            .filter((what) => what !== 'cut' || who === 'from')
+            .map((what) => ({ part, kind, when, who, what })),
+        ),
       ),
     ),
-  ),
-)
+  )
+}
 
 export function stepName(step: Step | undefined): string {
   if (step === undefined) return 'none'
@@ -60,11 +67,12 @@ export function stepName(step: Step | undefined): string {
 
 /** Each fault waits for a certain message. If that message does not come within this time, the next fault is tried. */
 const PATIENCE_MS = 5_000
-/** Pause after each fault, so that the cluster can recover. */
-const REST_MS = 1_500
 
 export interface StepGround {
   readonly time: VirtualScheduler
+  readonly steps: readonly Step[]
+  /** Pause after each fault, so that the cluster can recover. */
+  readonly restMs: number
   isPlayed(room: string): boolean
   /** Causes the fault on machine `at`, or between `from` and `to`. Returns false if that is not possible now. */
   strike(what: StepWhat, at: number, from: number, to: number): boolean
@@ -72,17 +80,17 @@ export interface StepGround {
 }
 
 export class StepFaults {
-  /** The faults that were caused, as indices into `STEPS`. */
+  /** The faults that were caused, as indices into the ground's `steps`. */
   readonly hit: number[] = []
   readonly #ground: StepGround
   #next: number
   #armed: Step | undefined
   #stopped = true
 
-  /** `first` is the index in `STEPS` of the fault to begin with. */
+  /** `first` is the index of the fault to begin with. */
   constructor(ground: StepGround, first: number) {
     this.#ground = ground
-    this.#next = first % STEPS.length
+    this.#next = first % ground.steps.length
   }
 
   start(): void {
@@ -97,9 +105,9 @@ export class StepFaults {
 
   #arm(): void {
     if (this.#stopped) return
-    const { time } = this.#ground
-    const step = STEPS[this.#next]
-    this.#next = (this.#next + 1) % STEPS.length
+    const { time, steps } = this.#ground
+    const step = steps[this.#next]
+    this.#next = (this.#next + 1) % steps.length
     this.#armed = step
     time.at(time.now() + PATIENCE_MS, () => {
       if (this.#armed === step) this.#arm()
@@ -136,12 +144,12 @@ export class StepFaults {
   }
 
   #strike(step: Step, from: number, to: number): void {
-    const { time } = this.#ground
+    const { time, steps, restMs } = this.#ground
     const at = step.who === 'from' ? from : to
     if (!this.#ground.strike(step.what, at, from, to)) return
-    this.hit.push(STEPS.indexOf(step))
+    this.hit.push(steps.indexOf(step))
     this.#ground.struck(step)
     this.#armed = undefined
-    time.at(time.now() + REST_MS, () => this.#arm())
+    time.at(time.now() + restMs, () => this.#arm())
   }
 }

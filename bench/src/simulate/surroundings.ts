@@ -9,8 +9,8 @@ import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import type { Invariants } from './invariants.ts'
 import type { MachineClock } from './machine-clock.ts'
 import type { Network, Port } from './network.ts'
+import type { BuildName } from './play/builds.ts'
 import type { PlayGround } from './play/play-ground.ts'
-import type { BuildName } from './play/tally-game.ts'
 import type { SimRules } from './sim-rules.ts'
 import type { StepFaults } from './step-faults.ts'
 import type { Trace } from './trace.ts'
@@ -28,7 +28,7 @@ export interface Surroundings {
   /** The cluster's authority, if it has one. */
   readonly store: { link(machine: ProcessHome): AuthorityLink } | undefined
   /** Causes faults right before or after certain messages between shards. */
-  readonly steps: StepFaults
+  readonly steps: readonly StepFaults[]
   /** Each room in which real clients play has this many standbys: shards with a live copy of the room. */
   readonly holders: number
   /** Returns the matches that real clients play. Call it only when all machines exist. */

@@ -4,29 +4,15 @@
  * *committed*: it must not be lost, and no shard may run it again.
  */
 import { compareEpochs, type RoomEpoch } from '@tickmesh/server/cluster'
-import { type CompiledGame, Replica } from '@tickmesh/shared/internal'
 import { epochText, type Invariants } from '../invariants.ts'
 import { MatchEffects } from './match-effects.ts'
-
-/**
- * What a shard recorded about one tick: the inputs of all players, or a snapshot from which another shard can continue.
- */
-export interface TickOutcome {
-  readonly tick: number
-  readonly journal: Uint8Array
-}
-
-export interface MatchHead {
-  readonly historyTicks: number
-  readonly secretSeed: number
-  readonly publicSeed: number
-}
+import { type Beginning, MatchVersions, type TickOutcome } from './match-versions.ts'
 
 /**
  * `failover`: the match's shard died, and another one continued the match. `move`: the match was moved to another
- * shard. `return`: a move failed, and the old shard continued.
+ * shard. `return`: a move failed, and the old shard continued. `upgrade`: it moved on to another version.
  */
-export type Continued = 'failover' | 'move' | 'return'
+export type Continued = 'failover' | 'move' | 'return' | 'upgrade'
 
 interface Kept extends TickOutcome {
   readonly epoch: RoomEpoch
@@ -34,13 +20,12 @@ interface Kept extends TickOutcome {
 
 export class Match {
   readonly room: string
-  /** The version of the game on which the match began. */
-  readonly game: CompiledGame
+  readonly versions: MatchVersions
   /** The newest tick that every standby has received. A standby is a shard with a live copy of the match. */
   committedTick = -1
   /** Identifies the match's owner. Each new owner gets a greater epoch than the one before. */
   epoch: RoomEpoch
-  readonly continued: Record<Continued, number> = { failover: 0, move: 0, return: 0 }
+  readonly continued: Record<Continued, number> = { failover: 0, move: 0, return: 0, upgrade: 0 }
   /** How often the match lost ticks because its shard died and no other shard had a complete copy. */
   setBacks = 0
   /** Why the match has ended, or undefined while it is played. */
@@ -48,8 +33,6 @@ export class Match {
   readonly effects: MatchEffects
   readonly #invariants: Invariants
   readonly #onSetBack: () => void
-  readonly #head: MatchHead
-  readonly #base: TickOutcome
   readonly #records = new Map<number, Kept>()
   readonly #refused = new Map<string, number>()
   #newestTick: number
@@ -63,22 +46,12 @@ export class Match {
    */
   #closingTick = Number.POSITIVE_INFINITY
 
-  constructor(
-    room: string,
-    epoch: RoomEpoch,
-    game: CompiledGame,
-    base: TickOutcome,
-    head: MatchHead,
-    invariants: Invariants,
-    onSetBack: () => void,
-  ) {
+  constructor(room: string, epoch: RoomEpoch, first: Beginning, invariants: Invariants, onSetBack: () => void) {
     this.room = room
     this.epoch = epoch
-    this.game = game
-    this.#base = base
-    this.#newestTick = base.tick
-    this.#head = head
-    this.effects = new MatchEffects(room, head.publicSeed, invariants)
+    this.versions = new MatchVersions(room, first, invariants)
+    this.#newestTick = first.base.tick
+    this.effects = new MatchEffects(room, first.head.publicSeed, invariants)
     this.#invariants = invariants
     this.#onSetBack = onSetBack
   }
@@ -161,26 +134,24 @@ export class Match {
   }
 
   /** Simulates the match again from its record, and counts the ticks whose result differs from the recorded one. */
-  replay(): { readonly ticks: number; readonly mismatches: number; readonly hash: number } {
-    const replica = new Replica(this.game, this.#head)
-    replica.load(this.#base.journal)
+  replay(): { readonly ticks: number; readonly mismatches: number } {
     let mismatches = 0
-    const first = this.#base.tick + 1
-    for (let tick = first; tick <= this.committedTick; tick++) {
+    const ticks = this.versions.replay(this.committedTick, (replica, tick) => {
       const record = this.#records.get(tick)
       if (record === undefined) {
         this.#invariants.accuse(
           'committed tick has no record',
           `${this.room}: tick ${tick}, though ticks up to ${this.committedTick} are committed`,
         )
-        break
+        return false
       }
-      if (replica.apply(record.journal)) continue
+      if (replica.apply(record.journal)) return true
       mismatches++
-      if (mismatches > 1) continue
+      if (mismatches > 1) return true
       const what = `tick ${tick} of ${epochText(record.epoch)} gives another state when it is replayed`
       this.#invariants.accuse('committed tick differs', `${this.room}: ${what}`)
-    }
-    return { ticks: Math.max(0, this.committedTick - first + 1), mismatches, hash: replica.hash() }
+      return true
+    })
+    return { ticks, mismatches }
   }
 }

@@ -5,7 +5,8 @@
 import type { RoomEpoch } from '@tickmesh/server/cluster'
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import { epochText, type Invariants } from '../invariants.ts'
-import { type Continued, Match, type MatchHead, type TickOutcome } from './match.ts'
+import { type Continued, Match } from './match.ts'
+import type { Beginning } from './match-versions.ts'
 
 export class Matches {
   readonly all: Match[] = []
@@ -28,16 +29,17 @@ export class Matches {
     return this.all.findLast((match) => match.room === room)
   }
 
-  opened(room: string, epoch: RoomEpoch, game: CompiledGame, base: TickOutcome, head: MatchHead): void {
+  opened(room: string, epoch: RoomEpoch, first: Beginning): void {
     const before = this.of(room)
     if (before !== undefined && before.over === undefined) this.lost(room, epoch)
-    this.all.push(new Match(room, epoch, game, base, head, this.#invariants, () => this.#onSetBack(room)))
+    this.all.push(new Match(room, epoch, first, this.#invariants, () => this.#onSetBack(room)))
   }
 
-  restored(room: string, epoch: RoomEpoch, tick: number, how: Continued): void {
+  restored(room: string, epoch: RoomEpoch, game: CompiledGame, tick: number, how: Continued): void {
     const match = this.of(room)
     if (match === undefined) return this.#invariants.accuse('restored a match that never began', room)
     if (match.over === 'lost') this.#invariants.accuse('continues after its end', `${room}: lost`)
+    if (how !== 'upgrade') match.versions.continued(game, tick)
     match.restored(epoch, tick, how)
   }
 

@@ -10,13 +10,14 @@ import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import type { Invariants } from '../invariants.ts'
 import type { Machine } from '../machine.ts'
 import type { Network } from '../network.ts'
+import { BUILDS, type BuildName } from './builds.ts'
 import { ClientConnections } from './client-connections.ts'
 import type { Match } from './match.ts'
 import { Matches } from './matches.ts'
 import { Outside } from './outside.ts'
 import type { PlayGround } from './play-ground.ts'
 import { SimPlayer } from './player.ts'
-import { BUILDS, type BuildName, makeTally, type Tally, type TallyEffect, tallyText, tallyWorld } from './tally-game.ts'
+import { makeTally, type Tally, type TallyEffect, tallyText, tallyWorld } from './tally-game.ts'
 
 export interface PlayOptions {
   readonly time: VirtualScheduler
@@ -25,6 +26,7 @@ export interface PlayOptions {
   readonly machines: readonly Machine[]
   readonly shards: number
   readonly isPlayed: boolean
+  readonly hasFaults: boolean
 }
 
 export interface PlayCounts {
@@ -55,7 +57,6 @@ const FIRST_JOIN_MS = 1_500
 
 export class Play implements PlayGround {
   readonly game: Game<Tally>
-  readonly pageBuilds = new Map<string, string>()
   readonly matches: Matches
   readonly lines: ClientConnections
   readonly players: SimPlayer[] = []
@@ -69,10 +70,9 @@ export class Play implements PlayGround {
   constructor(options: PlayOptions, random: SeededRandom) {
     this.#options = options
     const { time, network, invariants, machines, shards } = options
-    const [rate, otherRate] = random.next() < 0.5 ? ([10, 20] as const) : ([20, 10] as const)
+    const rate = random.next() < 0.5 ? 10 : 20
     this.game = makeTally(rate)
-    // The snapshot rate is part of the schema.
-    this.#games = new Map(BUILDS.map((build) => [build, makeTally(build === 'v3' ? otherRate : rate, build)]))
+    this.#games = new Map(BUILDS.map((build) => [build, makeTally(rate, build)]))
     this.matches = new Matches(
       invariants,
       (room, match) => this.#standbysOf(room, match),
@@ -94,7 +94,8 @@ export class Play implements PlayGround {
       time,
       invariants,
       shards,
-      pageBuilds: this.pageBuilds,
+      hasFaults: options.hasFaults,
+      matchOf: (room: string) => this.matches.of(room),
       pageOf: (shard: number) => this.gameOf(machines[shard]?.build),
       lines: this.lines,
       urlOf: (shard: number) => machines[shard]?.self.url ?? '',
@@ -144,6 +145,13 @@ export class Play implements PlayGround {
    */
   #standbysOf(room: string, { committedTick, epoch }: Match): string | undefined {
     for (const { process, index } of this.#options.machines) {
+      const stoppedAfter = process?.played.hasStopped(room) ? process.played.host.rooms.get(room)?.tick : undefined
+      if (
+        stoppedAfter !== undefined &&
+        stoppedAfter >= committedTick &&
+        process?.node.mayAct(process.machine.clock.localMs)
+      )
+        return `shard ${index} has stopped it after tick ${stoppedAfter}`
       const held = process?.node.standby.held.get(room)
       if (held?.isHolder !== true || held.tick < committedTick || process === undefined) continue
       const { view: membership } = process.node
@@ -180,7 +188,8 @@ export class Play implements PlayGround {
   }
 
   #lookAtPlayer(player: SimPlayer, wrong: string[]): void {
-    const { roomId, room, presses, sent, told } = player
+    const { roomId, room, counts } = player
+    const { presses, unconfirmed, sent, surelySent, told } = counts
     const who = `${roomId} ${player.name}`
     const core = this.#ownerOf(roomId)?.process?.played.host.runner.roomNamed(roomId)
     if (room === undefined || !room.open) wrong.push(`${who} has not joined: ${player.joinError}`)
@@ -194,19 +203,20 @@ export class Play implements PlayGround {
         wrong.push(`${who} is at tick ${serverTick}, but the room at ${core.match.tick}`)
       const ints = core.match.history.find(serverTick)
       if (ints === undefined) return void wrong.push(`${who} is at tick ${serverTick}, which ${roomId} does not have`)
-      const [truth, seen] = [tallyText(tallyWorld(this.game, ints)), tallyText(room.debug.server)]
+      const [truth, seen] = [tallyText(tallyWorld(core.match.game, ints)), tallyText(room.debug.server)]
       if (truth !== seen)
         wrong.push(`${who} has another state of tick ${serverTick}: ${seen}, but the server has ${truth}`)
       for (const own of room.debug.server.player) {
         if (own.owner !== room.seat || player.wasSetBack) continue
         const most = presses - droppedPresses
-        if (own.fires > most || own.fires < most - refusedPresses)
+        if (own.fires > most || own.fires < most - refusedPresses - unconfirmed)
           wrong.push(
-            `${who}: ${own.fires} of ${presses} presses were applied, ${refusedPresses} refused, ${droppedPresses} dropped`,
+            `${who}: ${own.fires} of ${presses} presses were applied, ${refusedPresses} refused, ${droppedPresses} dropped, ${unconfirmed} unconfirmed at a reload`,
           )
-        if (own.said !== sent || own.outOfTurn > 0)
+        if (own.said > sent || own.said < surelySent || own.outOfTurn > 0)
           wrong.push(`${who}: ${own.said} of ${sent} messages were applied in order, ${own.outOfTurn} out of order`)
         if (own.told !== told) wrong.push(`${who} received ${told} of ${own.told} messages`)
+        if (counts.isReloaded) continue
         // Each `fired` event carries the number of its press. After a reconnect, or a late or refused press, the client
         // may have counted wrongly. So the events of such players are not checked.
         if (room.stats.eventTicksUntold > 0 || refusedPresses + room.stats.lateInputs + room.stats.reconnects > 0)
@@ -221,9 +231,9 @@ export class Play implements PlayGround {
   }
 
   /** Returns how many of the player's presses were refused. The player itself may not know of all of them. */
-  #refused({ room, roomId }: SimPlayer): number {
+  #refused({ room, roomId, counts }: SimPlayer): number {
     if (room === undefined) return 0
-    return Math.max(room.stats.refusedPresses, this.matches.of(roomId)?.refusedIn(room.seat) ?? 0)
+    return Math.max(counts.refused + room.stats.refusedPresses, this.matches.of(roomId)?.refusedIn(room.seat) ?? 0)
   }
 
   #lookAtRoom(room: string, wrong: string[]): void {
@@ -235,7 +245,7 @@ export class Play implements PlayGround {
     const tick = core.match.tick
     const ints = core.match.history.find(tick)
     if (ints === undefined) return void wrong.push(`${room} has no snapshot of tick ${tick}`)
-    for (const table of tallyWorld(this.game, ints).table) {
+    for (const table of tallyWorld(core.match.game, ints).table) {
       const problem = match.effects.problem(table.effects)
       if (problem !== undefined) wrong.push(`${room}: ${problem}`)
       if (table.offBeat > 0)
@@ -268,13 +278,14 @@ export class Play implements PlayGround {
     const sum = (of: (match: Match) => number): number => all.reduce((total, match) => total + of(match), 0)
     const inputs = { accepted: 0, lost: 0, twice: 0 }
     for (const player of this.players) {
-      const { room, presses } = player
+      const { room, counts } = player
+      const { presses, unconfirmed } = counts
       if (room === undefined || player.wasSetBack) continue
       const own = [...room.debug.server.player].find(({ owner }) => owner === room.seat)
       const fires = own?.fires ?? 0
       const most = presses - room.stats.droppedPresses
       inputs.accepted += fires
-      inputs.lost += Math.max(0, most - this.#refused(player) - fires)
+      inputs.lost += Math.max(0, most - this.#refused(player) - unconfirmed - fires)
       inputs.twice += Math.max(0, fires - most)
     }
     return {

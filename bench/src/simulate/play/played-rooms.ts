@@ -2,7 +2,7 @@
  * Runs real matches on a simulated shard, with the same code as a real shard. It reports every tick and every change of
  * a match's owner to the simulation's checks.
  */
-import type { LogLine } from '@tickmesh/server'
+import type { LogLine, Room } from '@tickmesh/server'
 import { RoomHost } from '@tickmesh/server/advanced'
 import {
   type ClusterNode,
@@ -17,11 +17,15 @@ import {
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
 import { type Accused, epochText } from '../invariants.ts'
 import type { ProcessHome, Surroundings } from '../surroundings.ts'
+import { type BuildName, markOf } from './builds.ts'
 import { MachineTimer } from './machine-timer.ts'
+import type { Beginning } from './match-versions.ts'
 import type { PlayGround } from './play-ground.ts'
-import { type Tally, tallyRules } from './tally-game.ts'
+import { type Tally, tallyRules, tallyText, tallyWorld } from './tally-game.ts'
 
 type TickRecord = Parameters<HostedRoom['standby']['append']>[0]
+type KeptRoom = ReturnType<KeptHost['openRoom']>
+type Upgrades = ReturnType<NonNullable<ShardCallbacks['upgrades']>>
 
 export interface PlayedShard extends Accused {
   readonly node: ClusterNode
@@ -38,6 +42,7 @@ export class PlayedRooms {
   /** What the cluster calls. Does the real work, and records it for the simulation's checks. */
   readonly callbacks: ShardCallbacks
   readonly running = new Map<string, RoomEpoch>()
+  readonly build: BuildName | undefined
   readonly #machine: ProcessHome
   readonly #around: Surroundings
   readonly #shard: PlayedShard
@@ -47,9 +52,11 @@ export class PlayedRooms {
   readonly #hosted: HostedRooms
   /** For each room on this shard: on how many other shards it has a live copy. */
   readonly #standbys = new Map<string, number>()
+  #drains: 'moving' | 'playing on' | undefined
 
   constructor(machine: ProcessHome, around: Surroundings, shard: PlayedShard, entropy: () => number) {
     const ground = around.play()
+    this.build = machine.build
     this.#machine = machine
     this.#around = around
     this.#shard = shard
@@ -63,11 +70,15 @@ export class PlayedRooms {
       nowMs: () => this.#timer.nowMs(),
       after: (ms, run) => this.#timer.wakeAt(this.#timer.nowMs() + ms, run),
       patienceMs: PATIENCE_MS,
+      isUpgrading: () => this.#drains === 'moving' && shard.node.versions.isLast && this.#hasTargets,
     })
-    const tally = tallyRules({
-      ticks: (room) => this.#ticks(room.id),
-      effect: (effect) => ground.effect(effect, this.#timer),
-    })
+    const tally = tallyRules(
+      {
+        ticks: (room) => this.#ticks(room),
+        effect: (effect) => ground.effect(effect, this.#timer),
+      },
+      machine.build,
+    )
     this.host = new RoomHost<Tally>(ground.gameOf(machine.build), tally, {
       timer: this.#timer,
       entropy,
@@ -89,6 +100,7 @@ export class PlayedRooms {
     })
     this.#hosted = new HostedRooms({
       host: this.#kept(),
+      upgrader: this.#upgrader(),
       life: () => shard.node,
       nowMs: () => this.#timer.nowMs(),
       mode: 'inputs',
@@ -114,20 +126,39 @@ export class PlayedRooms {
     this.#hosted.closeAll()
   }
 
+  get #hasTargets(): boolean {
+    return this.#shard.node.versions.moveTargets(true).length > 0
+  }
+
+  /** Whether a draining shard has reason to wait for its matches to move. */
+  get mayMove(): boolean {
+    return this.#hasTargets && !this.#hosted.areAllDeclined
+  }
+
+  /** Whether this shard has stopped the room for a move, and could continue it. */
+  hasStopped(room: string): boolean {
+    return !this.running.has(room) && this.#hosted.standsBy(room) && this.host.rooms.has(room)
+  }
+
   drain(): void {
+    if (this.#drains !== undefined) return
+    this.#drains = 'moving'
     this.#hosted.drain()
   }
 
   /** Lets the matches play on for `ms`, because this is the last shard of its version. */
   playOn(ms: number): void {
+    this.#drains = 'playing on'
     this.host.playOn(ms)
     this.#hosted.drain(true)
   }
 
   #recorded(callbacks: ShardCallbacks): ShardCallbacks {
     const { invariants, rules } = this.#around
+    const upgrades = callbacks.upgrades && this.#upgrades(callbacks.upgrades())
     return {
       ...callbacks,
+      ...(upgrades && { upgrades: () => upgrades }),
       heldTo: (room, tick) => {
         const epoch = this.running.get(room)
         const hasStandby = (this.#standbys.get(room) ?? 0) > 0
@@ -165,9 +196,38 @@ export class PlayedRooms {
     }
   }
 
+  #upgrades(real: Upgrades): Upgrades {
+    return {
+      stateOf: (room) => real.stateOf(room),
+      problemOf: (state) => real.problemOf(state),
+      declined: (room, why) => real.declined(room, why),
+      closeInputs: (room) => this.#around.rules.play.stopMs(real.closeInputs(room), this.#timer.nowMs()),
+      openInputs: (room) => real.openInputs(room),
+      upgraded: (room) => real.upgraded(room),
+    }
+  }
+
+  #upgrader(): RoomHost['upgrader'] {
+    const { upgrader } = this.host
+    return {
+      ...upgrader,
+      upgrade: (keyframe, records) => {
+        const replica = upgrader.upgrade(keyframe, records)
+        this.#around.rules.play.converted(replica)
+        return replica
+      },
+    }
+  }
+
   #returns(room: string, epoch: RoomEpoch): void {
     this.#runs(room, epoch)
-    this.#ground.matches.restored(room, epoch, this.host.runner.roomNamed(room)?.match.tick ?? -1, 'return')
+    this.#ground.matches.restored(
+      room,
+      epoch,
+      this.host.game,
+      this.host.runner.roomNamed(room)?.match.tick ?? -1,
+      'return',
+    )
   }
 
   #stops(room: string): void {
@@ -197,16 +257,13 @@ export class PlayedRooms {
     if (epoch !== undefined) this.#ground.matches.lost(room, epoch)
   }
 
-  #ticks(id: string): void {
+  #ticks({ id, world }: Room<Tally>): void {
+    const { invariants } = this.#around
     const epoch = this.running.get(id)
-    if (epoch !== undefined) this.#around.invariants.acted(this.#shard, id, epoch)
-    const { build } = this.host.game
-    if (build === undefined) return
-    for (const player of this.host.runner.roomNamed(id)?.seats.players ?? []) {
-      const ofPage: string = this.#ground.pageBuilds.get(player.id) ?? build
-      if (ofPage !== build)
-        this.#around.invariants.accuse('page plays in a room of another version', `${id}: ${ofPage} in ${build}`)
-    }
+    if (epoch !== undefined) invariants.acted(this.#shard, id, epoch)
+    for (const { mark } of world.table)
+      if (mark !== markOf(this.build))
+        invariants.accuse('room runs without being converted', `${id}: state of build ${mark} on ${this.build}`)
   }
 
   #record(id: string, record: TickRecord): void {
@@ -262,21 +319,18 @@ export class PlayedRooms {
         const core = host.runner.openRoom(id, tapped(id, room))
         const epoch = epochOf(room.epoch)
         this.#runs(id, epoch)
-        const { tick, journal } = core.backup.keyframe()
-        const head = { historyTicks: core.match.history.capacity, ...core.match.seeds }
-        matches.opened(id, epoch, host.game, { tick, journal: journal.slice() }, head)
+        matches.opened(id, epoch, beginningOf(core))
         return core
       },
       openReplica: (keyframe) => host.runner.openReplica(keyframe),
       restoreRoom: (id, room, replica, late) => {
-        const { tick } = replica
+        const { tick, isUpgraded } = replica
+        const converted = isUpgraded ? tallyText(tallyWorld(host.game, replica.match.sim.world.ints)) : undefined
         const core = host.runner.restoreRoom(id, tapped(id, room), replica, late)
         const epoch = epochOf(room.epoch)
         this.#runs(id, epoch)
-        const began = matches.of(id)?.game.build
-        if (began !== host.game.build)
-          this.#around.invariants.accuse('room changed its version', `${id}: from ${began} to ${host.game.build}`)
-        matches.restored(id, epoch, tick, late === undefined ? 'failover' : 'move')
+        matches.restored(id, epoch, host.game, tick, isUpgraded ? 'upgrade' : late === undefined ? 'failover' : 'move')
+        if (converted !== undefined) matches.of(id)?.versions.upgraded(beginningOf(core), converted)
         return core
       },
       expectRoom: (id, replica) => host.runner.expectRoom(id, replica),
@@ -296,6 +350,12 @@ export class PlayedRooms {
       this.#listSoon()
     })
   }
+}
+
+function beginningOf({ match, backup }: KeptRoom): Beginning {
+  const { tick, journal } = backup.keyframe()
+  const head = { historyTicks: match.history.capacity, ...match.seeds }
+  return { game: match.game, base: { tick, journal: journal.slice() }, head }
 }
 
 function epochOf([generation, view, k]: EpochTriple): RoomEpoch {

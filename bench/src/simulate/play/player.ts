@@ -7,7 +7,11 @@ import { type ClientHost, joinThrough, type Room } from '@tickmesh/client'
 import { type CloseReason, type Game, NetError, SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import type { Invariants } from '../invariants.ts'
+import { markOf } from './builds.ts'
 import type { ClientConnections } from './client-connections.ts'
+import type { Match } from './match.ts'
+import { SeatCounts } from './seat-counts.ts'
+import { openTab } from './tab.ts'
 import type { Tally } from './tally-game.ts'
 
 export interface PlayerGround {
@@ -16,7 +20,9 @@ export interface PlayerGround {
   readonly invariants: Invariants
   /** The game of the page that a shard serves. */
   pageOf(shard: number): Game<Tally>
-  readonly pageBuilds: Map<string, string>
+  matchOf(room: string): Match | undefined
+  /** False in a run without faults. A reload for an upgrade must then lose no press. */
+  readonly hasFaults: boolean
   urlOf(shard: number): string
   readonly shards: number
   /** Called when the player has lost its seat in the room. */
@@ -31,22 +37,22 @@ const SILENCE_MS = 2_000
 const MAX_WAITING = 10
 const STAYING_SHARE = 0.3
 const RELOAD_MS = 2_000
+/** This share of the pages takes so long to load that an upgraded room stops waiting for it. */
+const SLOW_PAGE = { share: 0.15, ms: 4_500 }
 
 export class SimPlayer {
   readonly name: string
   readonly roomId: string
   room: Room<Tally> | undefined
-  /** Number of presses since the last join. */
-  presses = 0
-  /** Number of messages that the player has sent since the last join. */
-  sent = 0
-  /** Number of messages that the player has received since the last join. */
-  told = 0
+  /** What the player has done since it got its seat. */
+  counts = new SeatCounts()
   wasSetBack = false
   joins = 0
   reconnects = 0
   /** How often the page was loaded again, because there was a new version. */
   reloads = 0
+  /** How often a reloaded page got the seat of the page before it. */
+  resumes = 0
   joinError = ''
   /** The player ids that it got in all joins that finished. */
   readonly ids = new Set<string>()
@@ -60,6 +66,9 @@ export class SimPlayer {
   /** Events of other players that were shown. The client does not predict these, so it must never withdraw them. */
   readonly #final = new Set<string>()
   #game: Game<Tally>
+  /** The seat to which the next page must return, because the last one was refused for its version. */
+  #kept: { readonly id: string | undefined; readonly match: Match | undefined } | undefined
+  #isPaused = false
   #resting = false
   #steps = 0
   #move = { x: 0, y: 0 }
@@ -81,6 +90,7 @@ export class SimPlayer {
       requestFrame: (run) => time.at((Math.floor(time.now() / FRAME_MS + 1e-6) + 1) * FRAME_MS, run),
       isAway: () => false,
       random: () => this.#random.next(),
+      page: this.#game.build === undefined ? undefined : openTab(() => time.now()),
     }
   }
 
@@ -117,15 +127,18 @@ export class SimPlayer {
   }
 
   #startAnew(): void {
-    this.wasSetBack = false
-    this.presses = 0
-    this.sent = 0
-    this.told = 0
+    this.#isPaused = false
+    if (this.#kept === undefined) this.#forgetSeat()
     this.#tick = Number.NEGATIVE_INFINITY
     this.#viewTick = Number.NEGATIVE_INFINITY
     this.#shown.clear()
     this.#predicted.clear()
     this.#final.clear()
+  }
+
+  #forgetSeat(): void {
+    this.wasSetBack = false
+    this.counts = new SeatCounts()
   }
 
   #notJoined(error: unknown): void {
@@ -148,14 +161,16 @@ export class SimPlayer {
     time.at(time.now() + RELOAD_MS * this.#random.next(), () => {
       if (this.room !== room) return
       this.room = undefined
+      // If the room does not hear that the player has left, it keeps this seat like that of an unfinished join.
+      this.ids.clear()
       this.#reload()
       room.leave()
     })
   }
 
-  #again(): void {
+  #again(loadMs = 0): void {
     const { time } = this.#ground
-    time.at(time.now() + AGAIN_MS * (1 + this.#random.next()), () => this.#join())
+    time.at(time.now() + loadMs + AGAIN_MS * (1 + this.#random.next()), () => this.#join())
   }
 
   #joined(room: Room<Tally>): void {
@@ -164,15 +179,17 @@ export class SimPlayer {
     this.joinError = ''
     const own = room.players.get(room.seat)
     if (own !== undefined) this.ids.add(own.id)
-    const { build } = this.#game
-    if (own !== undefined && build !== undefined) this.#ground.pageBuilds.set(own.id, build)
+    const seat = { id: own?.id, match: this.#ground.matchOf(this.roomId) }
+    this.#returnTo(seat.id)
     room.onNotice(({ kind }) => {
       if (kind === 'stopping') this.#reloadSoon(room)
+      if (kind === 'paused' || kind === 'resumed') this.#isPaused = kind === 'paused'
     })
     room.onFrame((_view, { tick, viewTick }) => {
       // The client may correct its time by a fraction of a tick, so only whole ticks are compared.
       this.#mustGrow('tick', Math.floor(this.#tick), Math.floor(tick))
       this.#mustGrow('view', this.#viewTick, viewTick)
+      this.#mustFit(room)
       this.#tick = tick
       this.#viewTick = viewTick
     })
@@ -182,9 +199,11 @@ export class SimPlayer {
       )
       room.onEventWithdrawn(name, ({ seat, number }) => this.#withdraws(`${name} ${seat} ${number}`))
     }
-    room.onMessage('told', ({ number }) => {
-      if (number !== this.told + 1) this.#accuse('message out of order', `${number} after ${this.told}`)
-      this.told = number
+    room.onMessage('told', ({ number, said }) => {
+      const { counts } = this
+      if (number !== counts.told + 1) this.#accuse('message out of order', `${number} after ${counts.told}`)
+      counts.told = number
+      counts.toldSaid = said
     })
     room.onConnection(({ state }) => {
       if (state === 'connected') this.reconnects++
@@ -192,11 +211,34 @@ export class SimPlayer {
     room.onClose((reason) => {
       const hasLeft = this.room !== room
       this.room = undefined
-      if (!hasLeft) this.#ground.placeLost(this, reason)
-      if (reason.code === 'SCHEMA_MISMATCH') this.#reload()
-      this.#again()
+      if (hasLeft) return this.#again()
+      if (reason.code !== 'SCHEMA_MISMATCH') {
+        this.#ground.placeLost(this, reason)
+        return this.#again()
+      }
+      this.#kept = seat
+      this.counts.pageEnded(room.stats, this.#ground.hasFaults)
+      this.#reload()
+      this.#again(this.#random.next() < SLOW_PAGE.share ? SLOW_PAGE.ms : 0)
     })
     if (!room.open) this.#again()
+  }
+
+  /** A page that was refused for its version must get its seat back, unless the match is over. */
+  #returnTo(id: string | undefined): void {
+    const kept = this.#kept
+    this.#kept = undefined
+    if (kept === undefined) return
+    if (id === kept.id) return void this.resumes++
+    if (kept.match?.over === undefined && !this.wasSetBack)
+      this.#accuse('reloaded page lost its seat', `it was ${kept.id}, and has joined as ${id}`)
+    this.#forgetSeat()
+  }
+
+  #mustFit(room: Room<Tally>): void {
+    const { build } = this.#game
+    for (const { mark } of room.debug.server.table)
+      if (mark !== markOf(build)) this.#accuse('page plays in a room of another version', `${build} in build ${mark}`)
   }
 
   #mustGrow(what: string, before: number, now: number): void {
@@ -236,8 +278,10 @@ export class SimPlayer {
       this.#steps = this.#random.int(4, 30)
       this.#move = { x: this.#random.int(-1, 1), y: this.#random.int(-1, 1) }
     }
-    const fire = this.#random.next() < 0.07 ? 1 : 0
-    this.presses += fire
+    // A paused page takes no inputs. Without faults, the player waits meanwhile, so that every press must count.
+    const waits = this.#isPaused && !this.#ground.hasFaults
+    const fire = this.#random.next() < 0.07 && !waits ? 1 : 0
+    this.counts.presses += fire
     return { move: this.#move, fire }
   }
 
@@ -248,7 +292,7 @@ export class SimPlayer {
     if (this.#resting || room === undefined || !room.open) return
     this.#waiting = room.connection.state === 'connected' ? 0 : this.#waiting + 1
     if (this.#waiting > MAX_WAITING) return
-    room.send('say', { number: ++this.sent })
+    room.send('say', this.counts.say())
   }
 
   /** How often the player has tried to send a message since it lost its connection. */

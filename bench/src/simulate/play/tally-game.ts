@@ -4,8 +4,9 @@
  * keeps no variables of its own, because it may continue on another shard.
  */
 import type { Room, Rules } from '@tickmesh/server'
-import { axis2, clamp, defineGame, type Game, int, press, type ReadonlyWorldView } from '@tickmesh/shared'
-import { type ShapeOf, World } from '@tickmesh/shared/internal'
+import { axis2, clamp, defineGame, int, press, type ReadonlyWorldView } from '@tickmesh/shared'
+import { type CompiledGame, type ShapeOf, World } from '@tickmesh/shared/internal'
+import { type BuildName, buildOf, markOf } from './builds.ts'
 
 const TICK_RATE = 20
 /** The room's timer fires at this interval. */
@@ -21,11 +22,11 @@ const SIZE = 2_000
 const count = () => int(0, 1_000_000)
 const place = () => int(-SIZE, SIZE)
 
-/** The versions of a run with releases. The first two have the same schema. */
-export const BUILDS = ['v1', 'v2', 'v3'] as const
-export type BuildName = (typeof BUILDS)[number]
-
-export function makeTally(snapshotRate: 10 | 20, build?: BuildName) {
+export function makeTally(usualRate: 10 | 20, build?: BuildName) {
+  const { speed, hasMana, hasOtherRate } = buildOf(build)
+  const snapshotRate = hasOtherRate ? (usualRate === 10 ? 20 : 10) : usualRate
+  // Nothing reads the added field, so all builds have one type.
+  const added: object = hasMana ? { mana: int(0, 9, { initial: 3 }) } : {}
   return defineGame({
     id: 'tally',
     ...(build !== undefined && { build }),
@@ -35,17 +36,22 @@ export function makeTally(snapshotRate: 10 | 20, build?: BuildName) {
     input: { move: axis2(), fire: press() },
     events: { fired: { seat: int(0, 3), number: count() }, faded: { seat: int(0, 3), number: count() } },
     commands: { pressed: { by: int(0, 3), number: count() } },
-    messages: { toServer: { say: { number: count() } }, toClient: { told: { number: count() } } },
+    messages: {
+      /** `after`: the message that the room must have applied before. After a reload, those in between may be lost. */
+      toServer: { say: { number: count(), after: count() } },
+      toClient: { told: { number: count(), said: count() } },
+    },
     attributes: { room: { scores: 0 }, player: { fires: 0 } },
     entities: {
       player: {
         max: 3,
         fields: {
+          ...added,
           x: place(),
           y: place(),
           luck: int(0, 9_999),
           fires: count(),
-          /** The number of this player's messages that the room applied in the right order. */
+          /** The last of this player's messages that the room applied in the right order. */
           said: count(),
           /** The number of this player's messages that came out of order. Should be 0. */
           outOfTurn: count(),
@@ -53,8 +59,8 @@ export function makeTally(snapshotRate: 10 | 20, build?: BuildName) {
           told: count(),
         },
         motion(p, held) {
-          p.x = clamp(p.x + held.move.x * 7, -SIZE, SIZE)
-          p.y = clamp(p.y + held.move.y * 7, -SIZE, SIZE)
+          p.x = clamp(p.x + held.move.x * speed, -SIZE, SIZE)
+          p.y = clamp(p.y + held.move.y * speed, -SIZE, SIZE)
         },
         step(p, input, ctx) {
           ctx.move(p)
@@ -81,7 +87,15 @@ export function makeTally(snapshotRate: 10 | 20, build?: BuildName) {
       },
       table: {
         max: 1,
-        fields: { beats: count(), beatTick: count(), offBeat: count(), effects: count(), dice: int(0, 9_999) },
+        fields: {
+          beats: count(),
+          beatTick: count(),
+          offBeat: count(),
+          effects: count(),
+          dice: int(0, 9_999),
+          /** Which build has made or converted this state: see `markOf`. */
+          mark: int(0, 9),
+        },
       },
     },
   })
@@ -102,10 +116,11 @@ export interface TallyWitness {
   effect(effect: TallyEffect): Promise<void>
 }
 
-export function tallyRules(witness: TallyWitness): Rules<Tally> {
+export function tallyRules(witness: TallyWitness, build: BuildName | undefined): Rules<Tally> {
   return {
+    upgrade: upgradeTo(build),
     onCreate(room) {
-      room.spawn('table', { beatTick: room.tick })
+      room.spawn('table', { beatTick: room.tick, mark: markOf(build) })
       room.schedule('beat', BEAT_MS)
     },
     onJoin(room, player) {
@@ -121,7 +136,7 @@ export function tallyRules(witness: TallyWitness): Rules<Tally> {
         for (const own of room.world.player) {
           if (own.owner !== by || player === undefined) continue
           own.told += 1
-          room.send(player, 'told', { number: own.told })
+          room.send(player, 'told', { number: own.told, said: own.said })
         }
         if (number % PRESSES_PER_SCORE !== 0) return
         for (const table of room.world.table) {
@@ -133,10 +148,10 @@ export function tallyRules(witness: TallyWitness): Rules<Tally> {
       },
     },
     messages: {
-      say(room, player, { number }) {
+      say(room, player, { number, after }) {
         for (const own of room.world.player) {
           if (own.owner !== player.seat) continue
-          if (number === own.said + 1) own.said += 1
+          if (own.said >= after && own.said < number) own.said = number
           else own.outOfTurn += 1
         }
       },
@@ -157,14 +172,28 @@ export function tallyRules(witness: TallyWitness): Rules<Tally> {
   }
 }
 
+function upgradeTo(build: BuildName | undefined): NonNullable<Rules<Tally>['upgrade']> {
+  const { takes } = buildOf(build)
+  if (build === undefined || takes === 'none') return false
+  return {
+    entities: {
+      table(_old, table) {
+        if (takes === 'some' && table.beats % 2 === 1) throw new Error('this build takes no match after an odd beat')
+        table.mark = markOf(build)
+      },
+    },
+  }
+}
+
 const BEAT_TICKS = (BEAT_MS * TICK_RATE) / 1_000
 
-export function tallyWorld(game: Game<Tally>, ints: Int32Array): ReadonlyWorldView<Tally> {
+export function tallyWorld(game: CompiledGame, ints: Int32Array): ReadonlyWorldView<Tally> {
   const world = new World(game)
   world.load(ints)
   return world.byName as unknown as ReadonlyWorldView<Tally>
 }
 
+/** Writes what all builds have in common. So an upgrade must not change this text. */
 export function tallyText({ player, spark, table }: ReadonlyWorldView<Tally>): string {
   const rows: string[] = []
   for (const p of player) rows.push(`player ${p.owner}: ${[p.x, p.y, p.luck, p.fires, p.said, p.outOfTurn, p.told]}`)

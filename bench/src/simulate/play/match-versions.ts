@@ -1,0 +1,89 @@
+/**
+ * The versions of the game on which one simulated match has run. Each upgrade begins a stage, with the state that the new
+ * version has converted. If that version's shards die before it has committed a tick, the stage before may continue.
+ */
+import { type CompiledGame, Replica } from '@tickmesh/shared/internal'
+import type { Invariants } from '../invariants.ts'
+import { tallyText, tallyWorld } from './tally-game.ts'
+
+/**
+ * What a shard recorded about one tick: the inputs of all players, or a snapshot from which another shard can continue.
+ */
+export interface TickOutcome {
+  readonly tick: number
+  readonly journal: Uint8Array
+}
+
+export interface MatchHead {
+  readonly historyTicks: number
+  readonly secretSeed: number
+  readonly publicSeed: number
+}
+
+/** A room as it began on a version. */
+export interface Beginning {
+  readonly game: CompiledGame
+  readonly base: TickOutcome
+  readonly head: MatchHead
+}
+
+interface Stage extends Beginning {
+  readonly before: Stage | undefined
+  /** The converted state, as `tallyText` writes it. Undefined in the first stage. */
+  readonly converted: string | undefined
+}
+
+export class MatchVersions {
+  /** How often an earlier version continued the match, because the shards of the new one had died. */
+  undone = 0
+  readonly #room: string
+  readonly #invariants: Invariants
+  readonly #all: Stage[]
+  #stage: Stage
+
+  constructor(room: string, first: Beginning, invariants: Invariants) {
+    this.#room = room
+    this.#invariants = invariants
+    this.#stage = { ...first, before: undefined, converted: undefined }
+    this.#all = [this.#stage]
+  }
+
+  upgraded(beginning: Beginning, converted: string): void {
+    this.#stage = { ...beginning, before: this.#stage, converted }
+    this.#all.push(this.#stage)
+  }
+
+  /** Call this when a shard continues the match after `tick`, from a copy that it has not converted. */
+  continued({ build }: CompiledGame, tick: number): void {
+    const stage = this.#all.findLast(({ game, base }) => game.build === build && base.tick <= tick)
+    if (stage === undefined) {
+      const what = `${this.#room}: from ${this.#stage.game.build} to ${build} after tick ${tick}`
+      return this.#invariants.accuse('room changed its version without an upgrade', what)
+    }
+    if (stage !== this.#stage) this.undone++
+    this.#stage = stage
+  }
+
+  /**
+   * Computes the match again up to `lastTick`, each tick with the steps of its version, and checks that each upgrade has
+   * kept the state. `apply` computes one tick, and returns false to stop. Returns the number of ticks.
+   */
+  replay(lastTick: number, apply: (replica: Replica, tick: number) => boolean): number {
+    let ticks = 0
+    let next: Stage | undefined
+    for (let stage: Stage | undefined = this.#stage; stage !== undefined; stage = stage.before) {
+      const { game, head, base } = stage
+      const replica = new Replica(game, head)
+      replica.load(base.journal)
+      const untilTick = next?.base.tick ?? lastTick
+      for (let tick = base.tick + 1; tick <= untilTick && apply(replica, tick); tick++) ticks++
+      const before = tallyText(tallyWorld(game, replica.sim.world.ints))
+      if (next !== undefined && next.converted !== before) {
+        const what = `${this.#room} after tick ${untilTick}: ${before} became ${next.converted}`
+        this.#invariants.accuse('upgrade changed the state', what)
+      }
+      next = stage
+    }
+    return ticks
+  }
+}

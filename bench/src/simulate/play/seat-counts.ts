@@ -1,0 +1,40 @@
+/**
+ * What a simulated player has done in its seat, over all pages that it has loaded since it joined. A page that is
+ * reloaded cannot send its last presses and messages again, so only those that the room has confirmed must count.
+ */
+import type { Room } from '@tickmesh/client'
+import type { Tally } from './tally-game.ts'
+
+export class SeatCounts {
+  /** Presses, without those that earlier pages have dropped. */
+  presses = 0
+  /** At most this many presses may have been lost with earlier pages. */
+  unconfirmed = 0
+  /** The presses that the room has refused to earlier pages. */
+  refused = 0
+  /** The number of the last message that the player has sent. */
+  sent = 0
+  /** The room must get at least the messages up to this number. */
+  surelySent = 0
+  /** Messages from the room. It sends one for each press, once that is committed. */
+  told = 0
+  /** How many of the player's messages the room had applied when it sent the last of these. */
+  toldSaid = 0
+  isReloaded = false
+
+  /** Returns the next message of the player. */
+  say(): { readonly number: number; readonly after: number } {
+    const after = this.surelySent
+    this.surelySent = ++this.sent
+    return { number: this.sent, after }
+  }
+
+  /** Call this when a page ends, and the next one will resume. `mayLose`: faults may have kept inputs from the room. */
+  pageEnded({ droppedPresses, refusedPresses }: Room<Tally>['stats'], mayLose: boolean): void {
+    this.isReloaded = true
+    this.presses -= droppedPresses
+    this.refused += refusedPresses
+    if (mayLose) this.unconfirmed = Math.max(0, this.presses - this.told)
+    this.surelySent = this.toldSaid
+  }
+}
