@@ -21,6 +21,7 @@ export class LightRooms {
   readonly #shard: Accused & { readonly node: ClusterNode }
   readonly #around: Surroundings
   readonly #random: SeededRandom
+  #isEnding = false
 
   constructor(shard: Accused & { readonly node: ClusterNode }, around: Surroundings, random: SeededRandom) {
     this.#shard = shard
@@ -50,13 +51,18 @@ export class LightRooms {
     invariants.closed(this.#shard, id)
   }
 
+  /** Ends all rooms with their next tick. They cannot move, and would keep a draining shard's matches waiting in line. */
+  endAll(): void {
+    this.#isEnding = true
+  }
+
   tick(nowMs: number): void {
     const { invariants, isCalm, network, time, trace } = this.#around
     const { index, life, node } = this.#shard
     const trueMs = time.now()
     for (const [id, { endsAtMs, epoch, followers }] of this.running) {
       if (!node.mayAct(nowMs)) continue
-      if (trueMs > endsAtMs && !isCalm()) {
+      if (this.#isEnding || (trueMs > endsAtMs && !isCalm())) {
         this.running.delete(id)
         invariants.closed(this.#shard, id)
         trace.add(trueMs, 'room ends', index, id)

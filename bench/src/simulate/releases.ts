@@ -108,8 +108,9 @@ export class Releases {
   }
 
   /** Does what a real shard does that has drained for `sinceMs`. It leaves as soon as it has no match. */
-  #drain({ node, played, index }: Process, sinceMs: number, drainMs: number, nowMs: number): void {
+  #drain({ node, played, light, index }: Process, sinceMs: number, drainMs: number, nowMs: number): void {
     const { hasFaults, invariants } = this.#field
+    light.endAll()
     played.drain()
     node.drain(nowMs)
     const mustHaveLeft = !hasFaults && sinceMs > MOVED_ON_MS && buildOf(this.#build).takes === 'all'

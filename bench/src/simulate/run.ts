@@ -184,7 +184,7 @@ class Run {
     }
     const { isPlayed = true } = settings
     this.play = new Play(
-      { time, network, invariants, machines, shards, isPlayed, hasFaults },
+      { time, trace, network, invariants, machines, shards, isPlayed, hasFaults },
       new SeededRandom(this.#random.uint32()),
     )
     const gate = new ClientGate(time, network, machines)

@@ -14,4 +14,6 @@ export interface SeededBug {
   /** Number of standby shards per room. Depends on the seed if left out. */
   readonly holders?: number
   readonly firstSeed?: number
+  /** Whether the bug shows only in a run with releases. */
+  readonly hasVersions?: boolean
 }

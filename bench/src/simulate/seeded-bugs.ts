@@ -201,9 +201,9 @@ export async function findMistake(mistake: SeededBug): Promise<Found | undefined
 const OF_PLAY: ReadonlySet<string> = new Set(['move', 'cut-client', 'step'])
 
 function settingsFor(mistake: SeededBug, seed: number): RunSettings {
-  const { faults, shards, holders: standbys } = mistake
+  const { faults, shards, holders: standbys, hasVersions = false } = mistake
   const isPlayed = PLAY_MISTAKES.some(({ name }) => name === mistake.name)
   const all = isPlayed ? FAULTS : FAULTS.filter((name) => !OF_PLAY.has(name))
-  const settings = { ...settingsOf(seed, { shards, minutes: 0.5, faults: faults ?? all }), isPlayed }
+  const settings = { ...settingsOf(seed, { shards, minutes: 0.5, faults: faults ?? all, hasVersions }), isPlayed }
   return standbys === undefined ? settings : { ...settings, holders: standbys }
 }

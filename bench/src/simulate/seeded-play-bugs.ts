@@ -52,4 +52,36 @@ const SHELL_MISTAKES: readonly SeededBug[] = [
   },
 ]
 
-export const PLAY_MISTAKES: readonly SeededBug[] = [...STANDBY_MISTAKES, ...MOVE_MISTAKES, ...SHELL_MISTAKES]
+const DURING_RELEASES = { hasVersions: true, faults: [], shards: 3, firstSeed: 3, withinSeeds: 20 }
+
+const UPGRADE_MISTAKES: readonly SeededBug[] = [
+  {
+    name: 'an upgrade forgets the resume tokens',
+    what: 'reloaded pages do not get their seats back',
+    rules: mistaken('play', {
+      converted: ({ ledger }) => {
+        for (const seat of ledger.seats.values()) seat.secrets = { known: null, newest: null }
+      },
+    }),
+    ...DURING_RELEASES,
+  },
+  {
+    name: 'an upgrade forgets the timers',
+    what: 'the match goes on, but what it has scheduled never happens',
+    rules: mistaken('play', { converted: ({ ledger }) => ledger.timers.clear() }),
+    ...DURING_RELEASES,
+  },
+  {
+    name: 'a room stops for an upgrade before it has used its inputs',
+    what: 'reloaded pages cannot send them again',
+    rules: mistaken('play', { stopMs: (_usedMs, nowMs) => nowMs }),
+    ...DURING_RELEASES,
+  },
+]
+
+export const PLAY_MISTAKES: readonly SeededBug[] = [
+  ...STANDBY_MISTAKES,
+  ...MOVE_MISTAKES,
+  ...SHELL_MISTAKES,
+  ...UPGRADE_MISTAKES,
+]

@@ -37,7 +37,13 @@ export function settingsOf(seed: number, { shards, minutes, faults, hasAuthority
     }
   }
   const few = hasVersions === true ? SHARDS_WITH_VERSIONS[seed % SHARDS_WITH_VERSIONS.length] : undefined
-  return { seed, shards: shards ?? few ?? LEAST_SHARDS + (seed % SIZES), minutes: minutes ?? MINUTES, faults, ...versions }
+  return {
+    seed,
+    shards: shards ?? few ?? LEAST_SHARDS + (seed % SIZES),
+    minutes: minutes ?? MINUTES,
+    faults,
+    ...versions,
+  }
 }
 
 export function replayCommand({ seed, shards, minutes, faults, hasAuthority, hasVersions }: RunSettings): string {

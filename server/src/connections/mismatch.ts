@@ -43,13 +43,17 @@ export function mismatchOf(
  * The refusal for a page of a current version whose room runs another one. A reload would give it the same page again, so
  * it gets the codes on which clients go on by themselves: as a new player, or to the next room of `overflow`.
  * `isMovingOn`: the match is about to move on to a current version, so the page should ask again.
+ * `hasSeat`: the match may have moved on here, and has a seat of this page's player. The page must keep its session then,
+ * because it will fit the match again when the release has ended, or was rolled back.
  */
 export function otherVersion(
   { room = 'main', resume }: Pick<HelloMessage, 'room' | 'resume'>,
   isMovingOn: boolean,
+  hasSeat = false,
 ): CloseReason {
   const problem = `the room "${room}" ${ROOM_OF_OTHER_VERSION} than this page.`
   if (isMovingOn) return { code: 'NOT_READY', message: `${problem} It is about to move on. Try again in a second.` }
+  if (hasSeat) return { code: 'SCHEMA_MISMATCH', message: `${problem} Your seat is kept. Reload the page.` }
   return resume === undefined
     ? { code: 'ROOM_FULL', message: `${problem} Join another room, or try again when its match has ended.` }
     : { code: 'RESUME_REFUSED', message: `${problem} Join again as a new player.` }

@@ -87,6 +87,11 @@ export class ResumeTokens {
     return this.players.has(id)
   }
 
+  /** Whether the player that a resume token names has a seat here. The token's secret is not checked. */
+  knowsPlayerOf(resume: string | undefined): boolean {
+    return resume !== undefined && this.has(playerOf(resume))
+  }
+
   /**
    * Creates the resume token of a player who is about to get a seat. Call `placed` as soon as the player has the seat.
    * `onGone` is called when the player has left, or did not get a seat. If another shard ran the room before, pass the

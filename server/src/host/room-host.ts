@@ -76,6 +76,7 @@ export class RoomHost<S extends Shape = Shape> {
       log,
       clock: timer,
       admission: this.admission,
+      takesUpgrades: this.upgrader.isAllowed,
       directory,
       lobby,
       serverMs: () => options.clusterMs?.() ?? timer.nowMs(),

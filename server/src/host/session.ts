@@ -44,6 +44,8 @@ export interface SessionHost {
   readonly log: Log
   readonly clock: { nowMs(): number }
   readonly admission: Admission
+  /** Whether matches of other versions of the game may have moved on to this server. */
+  readonly takesUpgrades?: boolean
   /** On a shard of a cluster: the other shards and their rooms. */
   readonly directory: RoomDirectory | undefined
   /** Undefined if this server has no lobby. */
@@ -459,12 +461,16 @@ export class Session implements LinkReceiver, InputReader {
    * that pages can use any shard during a release.
    */
   private mismatchOf(hello: HelloMessage | LobbyHello, orElsewhere: boolean): CloseReason | undefined {
-    const { game, directory } = this.host
+    const { game, directory, admission, takesUpgrades = false } = this.host
     const mismatch = mismatchOf(hello, game)
     if (mismatch?.code !== 'SCHEMA_MISMATCH') return mismatch
     if (orElsewhere) return directory?.hasBuild?.(hello.schema, hello.build) === true ? undefined : mismatch
     return hello.t === 'hello' && directory?.isCurrent?.(hello.schema, hello.build) === true
-      ? otherVersion(hello, directory.isUpgrading?.() === true)
+      ? otherVersion(
+          hello,
+          directory.isUpgrading?.() === true,
+          takesUpgrades && admission.resumeTokens.knowsPlayerOf(hello.resume),
+        )
       : mismatch
   }
 

@@ -10,6 +10,7 @@ import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import type { Invariants } from '../invariants.ts'
 import type { Machine } from '../machine.ts'
 import type { Network } from '../network.ts'
+import type { Trace } from '../trace.ts'
 import { BUILDS, type BuildName } from './builds.ts'
 import { ClientConnections } from './client-connections.ts'
 import type { Match } from './match.ts'
@@ -21,6 +22,7 @@ import { makeTally, type Tally, type TallyEffect, tallyText, tallyWorld } from '
 
 export interface PlayOptions {
   readonly time: VirtualScheduler
+  readonly trace: Trace
   readonly network: Network
   readonly invariants: Invariants
   readonly machines: readonly Machine[]
@@ -94,6 +96,7 @@ export class Play implements PlayGround {
       time,
       invariants,
       shards,
+      note: (event: string, what: string) => options.trace.add(time.now(), event, -1, what),
       hasFaults: options.hasFaults,
       matchOf: (room: string) => this.matches.of(room),
       pageOf: (shard: number) => this.gameOf(machines[shard]?.build),
@@ -222,7 +225,7 @@ export class Play implements PlayGround {
         if (room.stats.eventTicksUntold > 0 || refusedPresses + room.stats.lateInputs + room.stats.reconnects > 0)
           continue
         for (let n = 1; n <= own.fires; n++) {
-          const times = player.timesShown(`fired ${room.seat} ${n}`)
+          const times = player.timesShown(`fired ${room.seat} ${own.joined} ${n}`)
           if (times !== 1)
             wrong.push(`${who} saw the event of press ${n} of ${own.fires} ${times} times, instead of once`)
         }

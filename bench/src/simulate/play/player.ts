@@ -23,6 +23,8 @@ export interface PlayerGround {
   matchOf(room: string): Match | undefined
   /** False in a run without faults. A reload for an upgrade must then lose no press. */
   readonly hasFaults: boolean
+  /** Adds a line to the run's trace. */
+  note(event: string, what: string): void
   urlOf(shard: number): string
   readonly shards: number
   /** Called when the player has lost its seat in the room. */
@@ -66,7 +68,7 @@ export class SimPlayer {
   /** Events of other players that were shown. The client does not predict these, so it must never withdraw them. */
   readonly #final = new Set<string>()
   #game: Game<Tally>
-  /** The seat to which the next page must return, because the last one was refused for its version. */
+  /** The seat of a page that was refused for its version. The next page must get it back while `match` lives. */
   #kept: { readonly id: string | undefined; readonly match: Match | undefined } | undefined
   #isPaused = false
   #resting = false
@@ -144,6 +146,7 @@ export class SimPlayer {
   #notJoined(error: unknown): void {
     if (!(error instanceof NetError)) throw error
     this.joinError = `${error.code}: ${error.message}`
+    this.#note(`is refused: ${error.code}`)
     if (error.code === 'SCHEMA_MISMATCH') this.#reload()
     this.#again()
   }
@@ -180,6 +183,7 @@ export class SimPlayer {
     const own = room.players.get(room.seat)
     if (own !== undefined) this.ids.add(own.id)
     const seat = { id: own?.id, match: this.#ground.matchOf(this.roomId) }
+    this.#note(`joins with ${this.#game.build} as ${seat.id}`)
     this.#returnTo(seat.id)
     room.onNotice(({ kind }) => {
       if (kind === 'stopping') this.#reloadSoon(room)
@@ -194,10 +198,10 @@ export class SimPlayer {
       this.#viewTick = viewTick
     })
     for (const name of ['fired', 'faded'] as const) {
-      room.onEvent(name, ({ seat, number }, { own, predicted }) =>
-        this.#plays(`${name} ${seat} ${number}`, predicted ? 'predicted' : own ? 'own' : 'final'),
+      room.onEvent(name, ({ seat, joined, number }, { own, predicted }) =>
+        this.#plays(`${name} ${seat} ${joined} ${number}`, predicted ? 'predicted' : own ? 'own' : 'final'),
       )
-      room.onEventWithdrawn(name, ({ seat, number }) => this.#withdraws(`${name} ${seat} ${number}`))
+      room.onEventWithdrawn(name, ({ seat, joined, number }) => this.#withdraws(`${name} ${seat} ${joined} ${number}`))
     }
     room.onMessage('told', ({ number, said }) => {
       const { counts } = this
@@ -211,13 +215,14 @@ export class SimPlayer {
     room.onClose((reason) => {
       const hasLeft = this.room !== room
       this.room = undefined
-      if (hasLeft) return this.#again()
+      this.#note(`${hasLeft ? 'has left' : 'is closed'}: ${reason.code}`)
       if (reason.code !== 'SCHEMA_MISMATCH') {
-        this.#ground.placeLost(this, reason)
+        if (!hasLeft) this.#ground.placeLost(this, reason)
         return this.#again()
       }
-      this.#kept = seat
-      this.counts.pageEnded(room.stats, this.#ground.hasFaults)
+      // A player who was leaving gets its seat back if the room had stopped before it heard of that.
+      this.#kept = hasLeft ? { ...seat, match: undefined } : seat
+      this.counts.pageEnded(room.stats, hasLeft || this.#ground.hasFaults)
       this.#reload()
       this.#again(this.#random.next() < SLOW_PAGE.share ? SLOW_PAGE.ms : 0)
     })
@@ -230,7 +235,7 @@ export class SimPlayer {
     this.#kept = undefined
     if (kept === undefined) return
     if (id === kept.id) return void this.resumes++
-    if (kept.match?.over === undefined && !this.wasSetBack)
+    if (kept.match !== undefined && kept.match.over === undefined && !this.wasSetBack)
       this.#accuse('reloaded page lost its seat', `it was ${kept.id}, and has joined as ${id}`)
     this.#forgetSeat()
   }
@@ -265,6 +270,10 @@ export class SimPlayer {
   /** Returns how often the screen shows the event. Should be 0 or 1. */
   timesShown(event: string): number {
     return this.#shown.get(event) ?? 0
+  }
+
+  #note(what: string): void {
+    if (this.#game.build !== undefined) this.#ground.note('page', `${this.roomId} ${this.name} ${what}`)
   }
 
   #accuse(rule: string, what: string): void {

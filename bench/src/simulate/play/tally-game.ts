@@ -21,6 +21,8 @@ const SIZE = 2_000
 
 const count = () => int(0, 1_000_000)
 const place = () => int(-SIZE, SIZE)
+/** `joined` tells the events of a seat's players apart. */
+const EVENT = { seat: int(0, 3), joined: count(), number: count() }
 
 export function makeTally(usualRate: 10 | 20, build?: BuildName) {
   const { speed, hasMana, hasOtherRate } = buildOf(build)
@@ -34,7 +36,7 @@ export function makeTally(usualRate: 10 | 20, build?: BuildName) {
     snapshotRate,
     maxPlayers: 3,
     input: { move: axis2(), fire: press() },
-    events: { fired: { seat: int(0, 3), number: count() }, faded: { seat: int(0, 3), number: count() } },
+    events: { fired: EVENT, faded: EVENT },
     commands: { pressed: { by: int(0, 3), number: count() } },
     messages: {
       /** `after`: the message that the room must have applied before. After a reload, those in between may be lost. */
@@ -50,6 +52,8 @@ export function makeTally(usualRate: 10 | 20, build?: BuildName) {
           x: place(),
           y: place(),
           luck: int(0, 9_999),
+          /** The tick in which the player got its seat. */
+          joined: count(),
           fires: count(),
           /** The last of this player's messages that the room applied in the right order. */
           said: count(),
@@ -67,21 +71,21 @@ export function makeTally(usualRate: 10 | 20, build?: BuildName) {
           if (input.fire === 0) return
           for (let n = 0; n < input.fire; n++) {
             p.fires += 1
-            ctx.emit('fired', { seat: p.owner, number: p.fires })
+            ctx.emit('fired', { seat: p.owner, joined: p.joined, number: p.fires })
             ctx.command('pressed', { by: p.owner, number: p.fires })
           }
           p.luck = (p.luck + Math.floor(ctx.random() * 9_999)) % 9_999
-          ctx.spawn('spark', { x: p.x, y: p.y, fuse: FUSE, number: p.fires })
+          ctx.spawn('spark', { x: p.x, y: p.y, fuse: FUSE, joined: p.joined, number: p.fires })
         },
       },
       spark: {
         max: 32,
-        fields: { x: place(), y: place(), fuse: int(0, FUSE), number: count() },
+        fields: { x: place(), y: place(), fuse: int(0, FUSE), joined: count(), number: count() },
         step(s, _input, ctx) {
           s.x = clamp(s.x + 11, -SIZE, SIZE)
           s.fuse -= 1
           if (s.fuse > 0) return
-          ctx.emit('faded', { seat: s.owner, number: s.number })
+          ctx.emit('faded', { seat: s.owner, joined: s.joined, number: s.number })
           ctx.despawn(s)
         },
       },
@@ -124,7 +128,7 @@ export function tallyRules(witness: TallyWitness, build: BuildName | undefined):
       room.schedule('beat', BEAT_MS)
     },
     onJoin(room, player) {
-      room.spawn('player', { owner: player.seat, x: 100 * player.seat })
+      room.spawn('player', { owner: player.seat, x: 100 * player.seat, joined: room.tick })
     },
     onTick(room) {
       witness.ticks(room)

@@ -36,6 +36,7 @@ function shard(options: Partial<HostOptions> = {}, rules: Partial<Rules<Walkers>
   const others: { answer?: Promise<boolean> } = {}
   /** If it is set, the cluster gives this answer when it should create a room. */
   const refusal: { answer?: LocateAnswer } = {}
+  const current = new Set<string>()
   let kept: HostedRooms | undefined
   const gate = new RoomGate(
     () => ({
@@ -52,6 +53,7 @@ function shard(options: Partial<HostOptions> = {}, rules: Partial<Rules<Walkers>
         return { kind: 'here', id: 'arena', epoch }
       },
       runsElsewhere: (build) => state.builds.has(build),
+      isCurrent: (build) => current.has(build),
       isAnewSince: (generation) => generation < state.anewSince,
     }),
     {
@@ -96,7 +98,7 @@ function shard(options: Partial<HostOptions> = {}, rules: Partial<Rules<Walkers>
     note: () => {},
     onOpened: (room) => gate.opened(room),
   })
-  return { gate, server, answers, created, refusal, ended, listed, state, others, kept, host }
+  return { gate, server, answers, created, refusal, ended, listed, state, current, others, kept, host }
 }
 
 type Shard = ReturnType<typeof shard>
@@ -420,4 +422,15 @@ it('a current page whose room runs another version tries again if the match is a
   const hello = { room: 'den', resume: 'abc.def' }
   expect(otherVersion(hello, true).code).toBe('NOT_READY')
   expect(otherVersion(hello, false).code).toBe('RESUME_REFUSED')
+})
+
+it('a current page keeps its seat in a match that may have moved on to another version', async () => {
+  const here = shard({}, { upgrade: true })
+  const other = { room: 'den', schema: (walkers.schemaHash ^ 1) >>> 0 }
+  here.state.builds.add(versionText(other.schema))
+  here.current.add(versionText(other.schema))
+  const { welcome } = await come(here, { room: 'den' })
+  expect((await come(here, { ...other, resume: welcome?.resume })).closed?.code).toBe('SCHEMA_MISMATCH')
+  expect((await come(here, { ...other, resume: 'abc.def' })).closed?.code).toBe('RESUME_REFUSED')
+  expect((await come(here, { room: 'den', resume: welcome?.resume })).welcome?.resumed).toBe(true)
 })
