@@ -6,12 +6,19 @@ import { replayCommand, settingsOf } from '../src/simulate/seeds.ts'
 
 const choice = { shards: 3, minutes: 0.4, faults: FAULTS, hasVersions: true }
 
-// Seed 1 releases another schema, and seed 5 another build of the same schema.
-it.each([1, 5])('a cluster keeps its versions apart while shards and network fail: seed %i', async (seed) => {
-  const result = await runSimulation(settingsOf(seed, choice))
-  expect(result.violations, result.lastEvents.join('\n')).toEqual([])
-  expect(result.versions?.releases).toBeGreaterThan(0)
-  expect(result.versions?.reloads).toBeGreaterThan(0)
+it.each([
+  ['nothing fails', 3, { faults: [] }],
+  ['shards and network fail', 6, {}],
+  ['two shards and their authority fail', 7, { shards: 2, hasAuthority: true }],
+])('matches move on to another version, and pages resume into their seats, while %s', async (_, first, more) => {
+  // Not every seed has an upgrade. The first one does, unless a change of the cluster has changed its run.
+  let resumes = 0
+  for (let seed = first; seed < first + 20 && resumes === 0; seed++) {
+    const { violations, lastEvents, versions } = await runSimulation(settingsOf(seed, { ...choice, ...more }))
+    expect(violations, `seed ${seed}\n${lastEvents.join('\n')}`).toEqual([])
+    if (versions !== undefined && versions.upgrades > 0) resumes = versions.resumes
+  }
+  expect(resumes).toBeGreaterThan(0)
 })
 
 it('the command that repeats a seed names the releases', () => {

@@ -112,7 +112,7 @@ export class Releases {
     const { hasFaults, invariants } = this.#field
     light.endAll()
     played.drain()
-    node.drain(nowMs)
+    node.drain(nowMs, MOVING_SHARE * drainMs)
     const mustHaveLeft = !hasFaults && sinceMs > MOVED_ON_MS && buildOf(this.#build).takes === 'all'
     if (mustHaveLeft && played.running.size > 0 && (node.view?.members.length ?? 0) > 1)
       invariants.accuse('match did not move on', `shard ${index} still runs ${[...played.running.keys()]}`)

@@ -201,9 +201,9 @@ export class PlayedRooms {
       stateOf: (room) => real.stateOf(room),
       problemOf: (state) => real.problemOf(state),
       declined: (room, why) => real.declined(room, why),
-      closeInputs: (room) => this.#around.rules.play.stopMs(real.closeInputs(room), this.#timer.nowMs()),
+      closeInputs: (room, nowMs) => this.#around.rules.play.stopMs(real.closeInputs(room, nowMs), nowMs),
       openInputs: (room) => real.openInputs(room),
-      upgraded: (room) => real.upgraded(room),
+      upgraded: (room, url) => real.upgraded(room, url),
     }
   }
 
