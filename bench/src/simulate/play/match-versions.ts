@@ -14,7 +14,7 @@ export interface TickOutcome {
   readonly journal: Uint8Array
 }
 
-export interface MatchHead {
+interface MatchHead {
   readonly historyTicks: number
   readonly secretSeed: number
   readonly publicSeed: number
