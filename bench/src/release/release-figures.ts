@@ -12,12 +12,14 @@ export class Observations {
   readonly taps = new Map<string, number>()
   readonly movedOnMs: number[] = []
   readonly endedOnOldMs: number[] = []
+  readonly overloadedMs: number[] = []
   readonly errors: string[] = []
 
   add(report: ShardReport, nowMs: number): void {
     if (report.report === 'left') this.taps.set(`${report.room} ${report.player}`, report.taps)
     else if (report.report === 'match-over' && report.isOutdated) this.endedOnOldMs.push(nowMs)
     else if (report.report === 'logged' && report.event === 'cluster-room-upgraded') this.movedOnMs.push(nowMs)
+    else if (report.report === 'logged' && report.event === 'overload') this.overloadedMs.push(nowMs)
     else if (report.report === 'logged' && report.level === 'error') this.errors.push(`log: ${report.event}`)
   }
 }
@@ -56,6 +58,7 @@ export function figuresOf({ turns: all, parties: allParties, seen }: Records, fr
     seatsLost: failed('seat-lost').length,
     partyMatches: parties.length,
     partiesBroken: parties.filter(({ isWhole }) => !isWhole).length,
+    overloadWarnings: seen.overloadedMs.filter(isThen).length,
     joinMsP50: ms(joins, 0.5),
     joinMsP99: ms(joins, 0.99),
     waitMsP50: ms(waits, 0.5),

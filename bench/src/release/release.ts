@@ -25,7 +25,7 @@ import { Visits } from './visits.ts'
 const LAST_REPORTS_MS = 500
 const WAIT_GOAL_MS = 2_000
 const TOO_BUSY =
-  'Players waited even before the first release, so this machine is too busy for them. Use fewer --players, or --slow 3.'
+  'The shards were overloaded, so the waits also measure this machine. Use fewer --players, or a greater --slow.'
 
 interface Plan {
   readonly players: number
@@ -149,11 +149,12 @@ function show(result: Awaited<ReturnType<typeof measureReleases>>): void {
     row('  longest', 'waitMsMax'),
     row('  with a reload, p50', 'reloadWaitMsP50'),
     row('  with a reload, p99', 'reloadWaitMsP99'),
+    row('warnings of overload', 'overloadWarnings'),
     ['seconds to replace all shards', '', ...result.releases.map(({ seconds }) => `${seconds}`), ''],
   ])
   console.log(`  load average ${result.loadAverage} on ${result.cores} cores`)
   if (result.slow > 1)
     console.log(`  All clocks ran ${result.slow} times slower, as if the machine were so much faster.`)
-  if (result.before.waitMsP50 > 0) console.log(`  ${TOO_BUSY}`)
+  if (result.overloadWarnings > 0 && result.waitMsP99 > WAIT_GOAL_MS) console.log(`  ${TOO_BUSY}`)
   for (const problem of result.problems) console.log(`  ${problem}`)
 }
