@@ -61,7 +61,8 @@ const server = await serve(gameOf(version), rules, {
   cluster: cluster as ServeClusterOptions,
 })
 
-stopOnSignals(server, { timeoutMs: drainMs })
+// A thread of its own kills a shard that stops too slowly. That one has the real time.
+stopOnSignals({ drain: () => server.drain({ timeoutMs: drainMs }) }, { timeoutMs: drainMs * slowness.factor })
 process.on('disconnect', () => process.exit(0))
 // The bench may have ended while this shard was starting.
 if (!process.connected) process.exit(0)
