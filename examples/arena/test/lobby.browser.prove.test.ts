@@ -88,13 +88,16 @@ it('the lobby lists the matches of all shards, and players join by code, by quic
   await bo.reload()
   await playing(bo)
   expect(await roomOf(bo)).toBe(code)
+  // Without a graphics card, each page that draws the arena takes most of a core.
+  await bo.close()
 
   // Ada returns to the lobby, and joins another room by quick match. Cy joins a listed room directly by its address.
   await ada.keyboard.press('l')
   await ada.getByRole('button', { name: 'Quick match' }).click()
   await playing(ada)
   expect(await roomOf(ada)).not.toBe(code)
+  await ada.close()
   const cy = await open(2, 'Cy', `&room=${listed[0]}`)
   await playing(cy)
   expect(await roomOf(cy)).toBe(listed[0])
-})
+}, 240_000)
