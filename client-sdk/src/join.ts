@@ -175,7 +175,8 @@ export async function connectAndJoin<S extends Shape>(
   } catch (error) {
     const code = error instanceof NetError ? error.code : 'LEFT'
     keepsSeat = isOtherVersion(code)
-    if (!keepsSeat && (code === 'LEFT' || retryResumeOf(code) !== 'never')) {
+    // A match that moves on may fit this page a moment later. A new join would then get a second seat.
+    if (keepsSeat ? saved.wasRefused : code === 'LEFT' || retryResumeOf(code) !== 'never') {
       saved.giveBack()
       throw error
     }

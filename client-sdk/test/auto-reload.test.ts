@@ -14,6 +14,8 @@ class Visit {
   readonly tab = new Tab(this.lab)
   /** When the page has reloaded. */
   readonly reloadsMs: number[] = []
+  /** The server refuses so many of the next connections, whatever their page. */
+  refusedDials = 0
   readonly dialled: string[] = []
   /** The server refuses so many of the next pages, because they are old. */
   stalePages = 0
@@ -35,7 +37,7 @@ class Visit {
     const dial = async (url: string) => {
       this.dialled.push(url)
       const { link, far } = lab.connect(host, true)
-      if (!isStale) lab.server.accept(far)
+      if (!isStale && this.refusedDials-- <= 0) lab.server.accept(far)
       else
         far.attach({ onMessage: () => far.send('reliable', packControl({ t: 'refused', ...MISMATCH })), onClose() {} })
       return link
@@ -140,6 +142,13 @@ describe('a page whose match moves on to the new version', () => {
     const visit = await playing('ended')
     await visit.tell({ t: 'bye', ...MISMATCH, url: 'ws://other.test' })
     expect([visit.dialled, visit.room?.resumed]).toEqual([['ws://old.test', 'ws://other.test'], true])
+  })
+
+  it('does not become a new player if the match reaches its version just after it was refused', async () => {
+    const visit = await playing('ended')
+    visit.refusedDials = 1
+    await visit.moveOn(0, 3_000)
+    expect([visit.room?.resumed, visit.lab.server.players.length]).toEqual([true, 1])
   })
 
   it('keeps the seat while a cache serves the old page, and waits longer each time', async () => {
