@@ -61,7 +61,7 @@ const server = await serve(gameOf(version), rules, {
   cluster: cluster as ServeClusterOptions,
 })
 
-// A thread of its own kills a shard that stops too slowly. That one has the real time.
+// `stopOnSignals` kills a late shard from another thread, whose clock is not slowed. So it needs a longer limit.
 stopOnSignals({ drain: () => server.drain({ timeoutMs: drainMs }) }, { timeoutMs: drainMs * slowness.factor })
 process.on('disconnect', () => process.exit(0))
 // The bench may have ended while this shard was starting.

@@ -165,7 +165,7 @@ class Reloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
     this.#cancelReload()
   }
 
-  /** The page's party may have called it into an old match. The next page could not follow there. */
+  /** A join cancels a planned reload. The party may be going into an old match, which a reloaded page cannot enter. */
   #putOffReload(): void {
     if (this.state !== 'reloading' || this.#isOutdated || this.#isLoading) return
     this.#cancelReload()

@@ -297,7 +297,7 @@ export class RoomClient {
   #giveUpOldPresses(nowMs: number): void {
     const { prediction } = this
     const { newestTick } = prediction.inputs
-    // Never after the next input: the server would take its presses for a counter that runs backwards.
+    // Fill in only a skipped tick. The server drops a client that sends new presses for a tick before its newest one.
     const tooLate = Math.min(this.#oldestUseful(nowMs) - 1, prediction.inputTick)
     if (newestTick < 0 || newestTick >= tooLate) return
     prediction.fillIn(tooLate, this.latch.levels)

@@ -163,7 +163,8 @@ export class LobbyParties {
       const party = lobby.parties.of(client.about.id)
       if (party !== undefined || isSure) client.sendParty(party && this.shown(party, people))
       const { version } = client.about
-      // Members hear of a new version one update later. By then, a match that their leader has just found has called them.
+      // Tell party members one update later that they are outdated. Their leader may have just found a match, and they
+      // must get that call before they reload.
       const waits = party !== undefined && versions.isOutdated(version) && !this.versionsBefore.isOutdated(version)
       if (!waits) client.sendOutdated(versions.isBehind(version, versionsIn(party, people)))
     }

@@ -45,7 +45,7 @@ export interface UpgradeCallbacks {
   problemOf(state: Uint8Array): string | undefined
   /** On the owner: the target cannot convert the room, which has not stopped. */
   declined(room: string, why: string): void
-  /** On the owner: takes no more inputs. Returns when the room may have used those that it has: `nowMs` if it has. */
+  /** On the owner: takes no more inputs. Returns `nowMs` once the room has applied all, and else when to ask again. */
   closeInputs(room: string, nowMs: number): number
   /** On the owner: the move was aborted before the room stopped. */
   openInputs(room: string): void

@@ -80,7 +80,7 @@ export const MOVE_TIMES = {
   /** How long the target of an upgrade may take to try the room's state, and when the owner offers it again. */
   offerMs: 5_000,
   offerAgainMs: 1_000,
-  /** Before an upgrade, the room waits up to a second for the last inputs, which are at most another second early. */
+  /** Before an upgrade, the room waits up to a second for the last inputs, and runs up to another one to apply them. */
   lastInputsMs: 2_200,
   /** If the target has not answered the handoff message after this time, the old owner asks it to cancel the move. */
   answerMs: 1_000,

@@ -119,7 +119,7 @@ export class MovePlanner {
       this.#failures.delete(room)
       return
     }
-    // No page reloads, so the next room need not wait.
+    // The move has failed, so no page reloads, and the next upgrade need not wait.
     this.#nextUpgradeMs = nowMs
     const failure = this.#failures.get(room) ?? { tried: new Set(), againMs: 0 }
     failure.tried.add(to)
