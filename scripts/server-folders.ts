@@ -16,7 +16,7 @@ const order = [
   'transport',
   'cluster',
   'lobby',
-  'cluster/server',
+  'shard',
   'operations',
   'settings',
   'doctor',
@@ -26,7 +26,6 @@ const order = [
 
 function folderOf(path: string): string {
   const folder = posix.dirname(path.slice(source.length))
-  if (folder === 'cluster/server') return folder
   return folder === '.' ? '' : (folder.split('/')[0] ?? '')
 }
 

@@ -7,8 +7,6 @@ import type { ServerResponse } from 'node:http'
 import type { Game, Shape } from '@tickmesh/shared'
 import { asyncCaller } from './async-caller.ts'
 import type { LobbyApi } from './cluster/lobby/lobby-api.ts'
-import type { ClusterServer } from './cluster/server/cluster-server.ts'
-import type { ServeClusterOptions, ServerCluster } from './cluster/server/options.ts'
 import { ConnectionGuard, type ConnectionGuardOptions, type Visit } from './connections/connection-guard.ts'
 import { directUrl } from './connections/direct-url.ts'
 import type { HttpRoute } from './connections/http-route.ts'
@@ -30,8 +28,10 @@ import { type DrainOptions, OPERATIONS_PATHS, Operations } from './operations/op
 import { RefusalLog } from './operations/refusal-log.ts'
 import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
 import { RealTickTimer } from './real-timer.ts'
-import type { Room, Rules } from './room/rules-api.ts'
+import type { Room, Rules } from './room/rules/rules-api.ts'
 import type { ServeOptions } from './settings/serve-options.ts'
+import type { ClusterServer } from './shard/cluster-server.ts'
+import type { ServeClusterOptions, ServerCluster } from './shard/options.ts'
 import { listenOn } from './transport/choose-front.ts'
 import { setUpRtc } from './transport/choose-rtc.ts'
 import { answerPlainly, type Front, type FrontName } from './transport/front.ts'
@@ -264,7 +264,7 @@ function outsideWorld() {
 
 /** Cluster code is loaded only here, because most servers run alone. */
 async function shardOf(options: ServeClusterOptions, limits: Limits, log: Log): Promise<ClusterServer> {
-  const { ClusterServer: ShardCluster } = await import('./cluster/server/cluster-server.ts')
+  const { ClusterServer: ShardCluster } = await import('./shard/cluster-server.ts')
   return new ShardCluster(options, {
     log,
     handshakeMs: limits.handshakeMs,

@@ -1,5 +1,5 @@
 /** What one connection may do with the game's messages: how many may wait, and how fast they are applied. */
-import type { MessageAllowance } from '../room/message-inbox.ts'
+import type { MessageAllowance } from '../room/messages/message-inbox.ts'
 import type { AddressBudget } from './address-budget.ts'
 import type { Limits } from './limits.ts'
 import { MessageBuckets } from './token-bucket.ts'

@@ -1,6 +1,7 @@
 /** Checks that the public URL leads back to this server, as players need it. */
-import { publicUrl } from '../cluster/server/public-url.ts'
+
 import { PRIVATE_ADDRESSES, parseAddress } from '../connections/address.ts'
+import { publicUrl } from '../shard/public-url.ts'
 import { checkCertificate } from './certificate.ts'
 import type { ClockReading } from './clock.ts'
 import { type Finding, type Findings, problem, problemOf, textOf, warning } from './finding.ts'

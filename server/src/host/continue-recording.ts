@@ -2,7 +2,7 @@
 import { type GameDescription, packValuesBack, type Replica } from '@tickmesh/shared/internal'
 import { SessionLedger } from '../room/backup/session-ledger.ts'
 import { type NextVersion, upgradeReplica } from '../room/backup/upgrade-room.ts'
-import { wayBackOf } from '../room/rules.ts'
+import { wayBackOf } from '../room/rules/rules.ts'
 import type { RoomRunner } from './room-runner.ts'
 
 export interface RecordedMatch {

@@ -7,8 +7,8 @@
 import { NetError } from '@tickmesh/shared'
 import { hashOf, isSameHash } from '#secret-hash'
 import type { SeatClaim } from '../connections/address-budget.ts'
-import type { ServerPlayer } from '../room/player.ts'
-import type { ResumeToken, SecretHashes } from '../room/resume-token.ts'
+import type { ServerPlayer } from '../room/players/player.ts'
+import type { ResumeToken, SecretHashes } from '../room/players/resume-token.ts'
 import type { ServerRoom } from '../room/room.ts'
 
 export interface Place {

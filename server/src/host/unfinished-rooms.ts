@@ -3,7 +3,7 @@
  * stops waits for them, because its process often exits right after that. Effects of ended rooms have a common bound.
  */
 import type { Log } from '../log/log-line.ts'
-import type { Effects } from '../room/effects.ts'
+import type { Effects } from '../room/effects/effects.ts'
 import type { Remains } from '../room/room.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 

@@ -3,7 +3,7 @@
  * are logged, and the rest are counted. Effects that were given up are all logged: their data exist nowhere else.
  */
 import type { Log, LogLine } from '../log/log-line.ts'
-import { GIVEN_UP } from '../room/effect-problems.ts'
+import { GIVEN_UP } from '../room/effects/effect-problems.ts'
 
 export interface LogLimitClock {
   nowMs(): number

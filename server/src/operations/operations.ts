@@ -1,9 +1,10 @@
 /** Health checks, metrics and a gentle stop for one server. */
-import type { ClusterServer } from '../cluster/server/cluster-server.ts'
+
 import type { HttpRoute } from '../connections/http-route.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import type { LineCounts } from '../log/line-counts.ts'
 import type { Log } from '../log/log-line.ts'
+import type { ClusterServer } from '../shard/cluster-server.ts'
 import type { Agones } from './agones/agones.ts'
 import type { Occupancy } from './agones/allocation.ts'
 import { HealthRoute, notReady, type ReadinessSource } from './health-route.ts'

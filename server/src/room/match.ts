@@ -1,11 +1,11 @@
 /** The state of one match: the world and its latest snapshots, random numbers, attributes, and how the lobby shows it. */
 import { SeededRandom } from '@tickmesh/shared'
 import { type CompiledGame, DeterminismGuard, Simulation, SnapshotRing, SyncTest } from '@tickmesh/shared/internal'
-import { AttributeSet } from './attribute-set.ts'
-import { firstListing, type RoomListing } from './room-listing.ts'
+import { AttributeSet } from './attributes/attribute-set.ts'
+import { firstListing, type RoomListing } from './attributes/room-listing.ts'
+import type { ViewWindow } from './inputs/view-stamp.ts'
 import type { RoomOptions } from './room-options.ts'
-import { StaleEntities } from './stale-entities.ts'
-import type { ViewWindow } from './view-stamp.ts'
+import { StaleEntities } from './rules/stale-entities.ts'
 
 /** Runs the steps of a tick. This is either the simulation itself, or a wrapper that also records or checks it. */
 export interface Stepper {

@@ -1,6 +1,6 @@
 /** Adds up a room's counters since it was created, including those of players who have left. */
 import { addPlayCounts, noPlayCounts, type PlayCounts } from '../log/play-counts.ts'
-import type { Player, RoomStats } from './rules-api.ts'
+import type { Player, RoomStats } from './rules/rules-api.ts'
 
 export function addPlayer(sum: PlayCounts, { stats }: Player): void {
   const { lateInputs, ignoredInputs, refusedPresses, clampedStamps } = stats

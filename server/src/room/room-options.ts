@@ -3,8 +3,8 @@ import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Log } from '../log/log-line.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { StandbyStream } from './backup/standby-stream.ts'
-import type { EffectKeys } from './effect-keys.ts'
-import type { Caller } from './late-call.ts'
+import type { EffectKeys } from './effects/effect-keys.ts'
+import type { Caller } from './rules/late-call.ts'
 import type { SpectatorLimits } from './snapshots/spectator-limits.ts'
 
 export interface RoomOptions {

@@ -1,7 +1,7 @@
+import type { RoomTime } from './lifecycle/room-time.ts'
 import type { Match } from './match.ts'
-import type { RoomTime } from './room-time.ts'
-import type { RoomStats } from './rules-api.ts'
-import type { Seats } from './seats.ts'
+import type { Seats } from './players/seats.ts'
+import type { RoomStats } from './rules/rules-api.ts'
 import type { ReplicationCounts } from './snapshots/replication.ts'
 import { NOBODY_WATCHES, type SpectatorFeed } from './snapshots/spectator-feed.ts'
 

@@ -1,5 +1,5 @@
 /** The options of `serve`. Each one that is no function is also a flag and a variable: see settings-table.ts. */
-import type { ServeClusterOptions } from '../cluster/server/options.ts'
+
 import type { Authenticate } from '../connections/authentication.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { AllowedOrigins } from '../connections/origins.ts'
@@ -9,6 +9,7 @@ import type { AgonesOptions } from '../operations/agones/agones.ts'
 import type { OpsOptions } from '../operations/operations.ts'
 import type { LogLevel } from '../operations/pino-log.ts'
 import type { SpectatorLimits } from '../room/snapshots/spectator-limits.ts'
+import type { ServeClusterOptions } from '../shard/options.ts'
 import type { FrontName, PageHandler, TlsFiles } from '../transport/front.ts'
 import type { WebRtcOptions } from '../transport/rtc-options.ts'
 

@@ -9,7 +9,7 @@ import type { LogLine } from '../../src/log/log-line.ts'
 import { LogLimit } from '../../src/operations/log-limit.ts'
 import { REDACTED, SECRET_NAMES, scrubbed, scrubText } from '../../src/operations/log-scrub.ts'
 import { levelOf, pinoLog, prettyLine } from '../../src/operations/pino-log.ts'
-import { givenUpLine } from '../../src/room/effect-problems.ts'
+import { givenUpLine } from '../../src/room/effects/effect-problems.ts'
 
 /** A clock that moves only when the test calls `pass`. */
 class HandClock {

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { ArrivedInputs, type InputReader } from '../../src/room/arrived-inputs.ts'
+import { ArrivedInputs, type InputReader } from '../../src/room/inputs/arrived-inputs.ts'
 
 function setUp(capacity = 4) {
   const clock = { ms: 0, nowMs: () => clock.ms }

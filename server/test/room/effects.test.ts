@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import type { LogLine } from '../../src/log/log-line.ts'
 import { unpackNotes } from '../../src/room/backup/session-notes.ts'
-import { Effects } from '../../src/room/effects.ts'
+import { Effects } from '../../src/room/effects/effects.ts'
 import { later, settled } from '../later.ts'
 import { TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import type { Player, Room } from '../../src/index.ts'
 import { unpackNotes } from '../../src/room/backup/session-notes.ts'
-import type { Effect } from '../../src/room/effects.ts'
+import type { Effect } from '../../src/room/effects/effects.ts'
 import { later, settled } from '../later.ts'
 import { TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'

@@ -2,7 +2,7 @@ import type { Link } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { OutputCommit } from '../../src/room/backup/output-commit.ts'
 import type { StandbyStream } from '../../src/room/backup/standby-stream.ts'
-import { NO_LINK, PlayerConnection } from '../../src/room/player-connection.ts'
+import { NO_LINK, PlayerConnection } from '../../src/room/players/player-connection.ts'
 
 const WELCOME = Uint8Array.of(0)
 

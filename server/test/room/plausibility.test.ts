@@ -7,7 +7,7 @@ import {
   PRESS_TOO_FAST,
   SHARE_SECONDS,
   SUSPICION_KINDS,
-} from '../../src/room/plausibility.ts'
+} from '../../src/room/inputs/plausibility.ts'
 import { type RawClient, TestServer } from '../raw-client.ts'
 import { makeWalkers, type Walkers, walkerRules } from '../test-game.ts'
 

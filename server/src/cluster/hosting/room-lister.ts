@@ -1,5 +1,5 @@
 /** Lists the rooms of a shard in the lobby, and sends only what has changed. */
-import type { RoomListing } from '../../room/room-listing.ts'
+import type { RoomListing } from '../../room/attributes/room-listing.ts'
 import type { NoteEvent } from '../cluster-events.ts'
 import type { LobbyApi, OwnRoom } from '../lobby/lobby-api.ts'
 import type { RoomEpoch } from '../membership/membership.ts'

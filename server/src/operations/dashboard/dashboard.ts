@@ -1,8 +1,9 @@
 /** The dashboard of one shard: collects figures over time, and serves the page that shows them. */
-import type { DashboardOptions, ServerCluster } from '../../cluster/server/options.ts'
+
 import type { HttpRoute } from '../../connections/http-route.ts'
 import type { ServerStats } from '../../host/server-stats.ts'
 import type { Log } from '../../log/log-line.ts'
+import type { DashboardOptions, ServerCluster } from '../../shard/options.ts'
 import { DashboardMemory } from './dashboard-memory.ts'
 import { DashboardRoute } from './dashboard-route.ts'
 import type { DashboardState, RoomEntry } from './dashboard-state.ts'

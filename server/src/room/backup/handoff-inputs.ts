@@ -10,10 +10,10 @@ import {
   isWhole,
   SERVER_CONTROL_LIMITS,
 } from '@tickmesh/shared/internal'
-import type { InputBuffer, InputStanding } from '../input-buffer.ts'
-import type { ServerPlayer } from '../player.ts'
+import type { InputBuffer, InputStanding } from '../inputs/input-buffer.ts'
+import type { StampOrder } from '../inputs/view-stamp.ts'
+import type { ServerPlayer } from '../players/player.ts'
 import type { SentTicks } from '../snapshots/sent-ticks.ts'
-import type { StampOrder } from '../view-stamp.ts'
 
 export interface HandoffPlayer {
   readonly seat: number

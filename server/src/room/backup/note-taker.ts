@@ -5,10 +5,10 @@
  * These are not the session notes, such as who is away: standby-recorder.ts writes those.
  */
 import { type AttributePatch, diffAttributes, type JournalNote, type PlainObject } from '@tickmesh/shared/internal'
+import type { RoomTime } from '../lifecycle/room-time.ts'
 import type { Match } from '../match.ts'
-import type { ServerPlayer } from '../player.ts'
-import type { RoomTime } from '../room-time.ts'
-import type { Seats } from '../seats.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import type { Seats } from '../players/seats.ts'
 
 export interface NotedParts {
   readonly match: Match

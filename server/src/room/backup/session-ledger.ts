@@ -3,8 +3,9 @@
  * Together with the world, this is what another shard needs to continue the room. Notes that exceed the limits of a
  * room count as damaged.
  */
-import type { SecretHashes } from '../resume-token.ts'
-import type { RoomListing } from '../room-listing.ts'
+
+import type { RoomListing } from '../attributes/room-listing.ts'
+import type { SecretHashes } from '../players/resume-token.ts'
 import {
   type AwayNote,
   effectNote,

@@ -25,7 +25,7 @@ import {
   record,
   SERVER_CONTROL_LIMITS,
 } from '@tickmesh/shared/internal'
-import type { RoomListing } from '../room-listing.ts'
+import type { RoomListing } from '../attributes/room-listing.ts'
 
 /** Describes a player who has joined. The journal contains only the player's id. */
 export interface WhoNote {

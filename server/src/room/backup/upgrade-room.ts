@@ -15,8 +15,8 @@ import {
   versionsFit,
   versionText,
 } from '@tickmesh/shared/internal'
-import { AttributeSet } from '../attribute-set.ts'
-import { type UntypedRules, wayBackOf } from '../rules.ts'
+import { AttributeSet } from '../attributes/attribute-set.ts'
+import { type UntypedRules, wayBackOf } from '../rules/rules.ts'
 import { RoomReplica } from './room-replica.ts'
 import type { SessionLedger } from './session-ledger.ts'
 import { packHead, packNotes, type SessionNote, unpackHead } from './session-notes.ts'

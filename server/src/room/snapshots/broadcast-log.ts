@@ -4,7 +4,7 @@
  * have not got them yet.
  */
 import { type AttributePatch, applyPatch, copyPlain, type PlainObject } from '@tickmesh/shared/internal'
-import type { KnownPlayer } from '../player-list.ts'
+import type { KnownPlayer } from '../players/player-list.ts'
 
 export type SeatPatch = readonly [seat: number, patch: AttributePatch | null]
 

@@ -4,7 +4,7 @@
  * costs more than sending a frame.
  */
 import type { Lane } from '@tickmesh/shared/internal'
-import type { ServerPlayer } from '../player.ts'
+import type { ServerPlayer } from '../players/player.ts'
 import { BODY_AT, type FrameMemory } from './frame-memory.ts'
 
 const BATCH_BYTES = 131_072

@@ -3,7 +3,7 @@
  * client that does not acknowledge them gets few or none, and the next one covers what it has missed.
  */
 import { type CompiledGame, MAX_WINDOW_TICKS, type SnapshotSource } from '@tickmesh/shared/internal'
-import type { ServerPlayer } from '../player.ts'
+import type { ServerPlayer } from '../players/player.ts'
 import type { RoomOptions } from '../room-options.ts'
 import { FULL, NO_FRAME } from './client-snapshots.ts'
 

@@ -5,7 +5,7 @@
  * further frames both with the candidate and with the prior in use, and keeps the better one.
  */
 import { type BodyInput, hashStep, type SnapshotEncoder } from '@tickmesh/shared/internal'
-import { packToClient } from '../player-connection.ts'
+import { packToClient } from '../players/player-connection.ts'
 import { BitCounts } from './bit-counts.ts'
 
 export interface LearnedPrior {

@@ -19,7 +19,7 @@ import {
   TAGGED_SNAPSHOT,
 } from '@tickmesh/shared/internal'
 import type { Interest } from '../../interest/interest.ts'
-import type { ServerPlayer } from '../player.ts'
+import type { ServerPlayer } from '../players/player.ts'
 import type { RoomOptions } from '../room-options.ts'
 import { FULL, NO_FRAME } from './client-snapshots.ts'
 import { FrameBatch } from './frame-batch.ts'

@@ -11,9 +11,9 @@ import { ClusterPort } from '../../../src/cluster/net/cluster-port.ts'
 import { Keyring } from '../../../src/cluster/net/keyring.ts'
 import type { ClusterStatus } from '../../../src/cluster/node/cluster-node-api.ts'
 import type { CreateRequest, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
-import { ClusterRuntime, type RuntimeCounts, type RuntimeEvents } from '../../../src/cluster/server/cluster-runtime.ts'
-import { ClusterOperator } from '../../../src/cluster/server/operator.ts'
-import { RoomFinder } from '../../../src/cluster/server/room-finder.ts'
+import { ClusterRuntime, type RuntimeCounts, type RuntimeEvents } from '../../../src/shard/cluster-runtime.ts'
+import { ClusterOperator } from '../../../src/shard/operator.ts'
+import { RoomFinder } from '../../../src/shard/room-finder.ts'
 import { NO_MOVES } from '../node/no-moves.ts'
 
 const run = promisify(execFile)

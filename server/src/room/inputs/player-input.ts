@@ -1,0 +1,122 @@
+/** What one player does: reads its input messages, and says which inputs each tick uses. Allocates nothing. */
+import type { CompiledGame, FrameHead, InputMessageHead, Simulation } from '@tickmesh/shared/internal'
+import type { ClientSnapshots } from '../snapshots/client-snapshots.ts'
+import type { WireTools } from '../snapshots/wire-tools.ts'
+import { IdleTime } from './idle-time.ts'
+import { InputBuffer, type InputBufferOptions } from './input-buffer.ts'
+import { ACK_IMPOSSIBLE, DELAY_TOO_LONG, INPUT_CONTRADICTS, INPUT_IGNORED, Plausibility } from './plausibility.ts'
+import { MAX_TRUSTED_JITTER_MS, ViewStamps, type ViewTiming, type ViewWindow } from './view-stamp.ts'
+
+export interface PlayerInputOptions extends InputBufferOptions {
+  /** The newest tick that has run. */
+  readonly tick: number
+  readonly window: ViewWindow
+}
+
+interface Schedule {
+  dueMs(tick: number): number
+}
+
+export class PlayerInput {
+  readonly buffer: InputBuffer
+  readonly idle: IdleTime
+  readonly plausibility: Plausibility
+  /** Which moment of the match the player's screen showed at each input. */
+  readonly stamps: ViewStamps
+  readonly timing: ViewTiming = { marginMs: 0, rttMs: 0, jitterMs: 0, delayMs: 0 }
+  /** When the message has arrived. Set this before `receive`: as an argument, a fraction would allocate memory. */
+  receivedAtMs = 0
+  /** True once the player has sent a usable input. */
+  hasPlayed = false
+  /** True if the page has confirmed a pause, and so has sent its last input. */
+  hasStopped = false
+  private readonly snapshots: ClientSnapshots
+  /** The newest tick in the client's last input message; -1: none. */
+  private receivedTick = -1
+  /** When the message that `receivedTick` belongs to has arrived. */
+  private firstReceivedAtMs = 0
+  private isReported = true
+
+  constructor(game: CompiledGame, snapshots: ClientSnapshots, options: PlayerInputOptions, nowMs: number) {
+    this.snapshots = snapshots
+    this.receivedAtMs = nowMs
+    this.plausibility = new Plausibility(game.tickRate, game.presses.length)
+    this.buffer = new InputBuffer(game, options.tick, options, this.plausibility)
+    this.idle = new IdleTime(game)
+    this.stamps = new ViewStamps(snapshots.sent, options.window, 1000 / game.tickRate, 1000 / game.snapshotRate)
+  }
+
+  /** Call this when the player has a new connection. With `goesOn`, its client still has its inputs for later ticks. */
+  newLink(nowMs: number, goesOn: boolean): void {
+    if (!goesOn) this.buffer.newLink()
+    this.receivedTick = -1
+    this.isReported = true
+    this.receivedAtMs = nowMs
+  }
+
+  /** Reads an input message. `tick` is the newest that has run. Returns false if the message is malformed. */
+  receive(bytes: Uint8Array, tools: WireTools, tick: number, schedule: Schedule, ordered: boolean): boolean {
+    const { buffer } = this
+    const { ring } = buffer
+    const { inputHead: head } = tools
+    const newestBefore = ring.newestTick
+    const result = tools.inputCodec.decode(tools.reader.start(bytes, 1), head, ring, tick)
+    if (result === 'malformed') return false
+    this.readHead(head, ordered)
+    if (result === 'far') {
+      this.plausibility.note(INPUT_IGNORED, 1, Math.max(0, head.newestTick - tick))
+      return true
+    }
+    this.hasPlayed = true
+    if (!ordered)
+      this.snapshots.path.onInputMessage(this.receivedAtMs, newestBefore < 0 ? 1 : head.newestTick - newestBefore)
+    buffer.marginMs = schedule.dueMs(head.newestTick) - this.receivedAtMs
+    buffer.arrived(head, newestBefore)
+    return true
+  }
+
+  /** Learns about the connection and the client's screen from the first fields of an input message. */
+  readHead(head: InputMessageHead, ordered: boolean): void {
+    const { plausibility, timing, snapshots } = this
+    plausibility.messages++
+    if (head.contradicts) plausibility.note(INPUT_CONTRADICTS, 1, 1)
+    // Ignore repeated copies of a message: the client measures its round trip with the first one.
+    if (head.newestTick !== this.receivedTick) {
+      this.receivedTick = head.newestTick
+      this.firstReceivedAtMs = this.receivedAtMs
+      this.isReported = false
+    }
+    const invented = snapshots.acknowledge(head, this, ordered)
+    if (invented > 0) plausibility.note(ACK_IMPOSSIBLE, 1, invented)
+    const { meanMs, jitterMs } = snapshots.trip
+    timing.rttMs = meanMs
+    timing.jitterMs = Math.min(jitterMs, MAX_TRUSTED_JITTER_MS)
+    timing.delayMs = head.interpolationDelayMs
+    const delayOverMs = this.stamps.boundDelay(timing)
+    // On a slow connection, the client rightly shows other players with a long delay. So do not judge this delay before
+    // a round trip was measured.
+    if (delayOverMs > 0 && snapshots.ackTick >= 0) plausibility.note(DELAY_TOO_LONG, 1, delayOverMs)
+    timing.marginMs = this.buffer.usualMarginMs
+  }
+
+  resolve(tick: number, seat: number, sim: Simulation): void {
+    this.plausibility.startTick(tick)
+    this.buffer.resolve(tick, seat, sim, this.stamps, this.timing)
+    this.idle.update(sim, seat, this.buffer.neutral)
+  }
+
+  /** Tells the client in the head of a frame what has become of its inputs since the last frame. */
+  report(head: FrameHead, nowMs: number): void {
+    const { buffer } = this
+    head.newestInputTick = buffer.ring.newestTick
+    head.usedMask = buffer.usedMask
+    head.marginMs = buffer.leastMarginMs
+    head.lateInputs = buffer.lateSinceFrame
+    head.refusedPresses = buffer.refusedSinceFrame
+    // The lowest 8 bits of the newest received tick, from which the client computes its round trip; -1: no news.
+    head.echo = this.isReported ? -1 : this.receivedTick & 255
+    head.holdMs = nowMs - this.firstReceivedAtMs
+    this.isReported = true
+    buffer.frameSent()
+  }
+}

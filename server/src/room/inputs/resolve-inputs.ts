@@ -1,0 +1,35 @@
+/**
+ * Gives the simulation the inputs of all players for a tick. Suspicious behaviour is reported to the game's
+ * `onSuspicion`, at most once per tick, player and kind.
+ */
+
+import type { Match } from '../match.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import type { Hooks } from '../rules/hooks.ts'
+import type { Suspicion } from '../rules/rules-api.ts'
+import { SUSPICION_KINDS } from './plausibility.ts'
+
+export function resolveInputs(players: readonly ServerPlayer[], { sim, tick }: Match, hooks: Hooks): void {
+  sim.inputs.clear()
+  for (let i = 0; i < players.length; i++) {
+    const player = players[i]
+    if (player === undefined || !player.seated) continue
+    player.input.resolve(tick, player.seat, sim)
+    if (player.input.plausibility.raised !== 0) raiseSuspicions(hooks, player, tick)
+  }
+}
+
+function raiseSuspicions(hooks: Hooks, player: ServerPlayer, tick: number): void {
+  const { plausibility } = player.input
+  const { raised } = plausibility
+  const suspicions: Suspicion[] = []
+  for (const [index, kind] of SUSPICION_KINDS.entries()) {
+    if ((raised & (1 << index)) === 0 || hooks.rules.onSuspicion === undefined) continue
+    const [count, share] = [plausibility.totals[index] ?? 0, plausibility.shareOf(index)]
+    suspicions.push({ kind, tick, count, share, amount: plausibility.amountOf(index) })
+  }
+  plausibility.clearRaised()
+  for (const what of suspicions)
+    if (!player.connection.isEnding)
+      hooks.call('onSuspicion', player, (rules, room) => rules.onSuspicion?.(room, player.forRules, what))
+}

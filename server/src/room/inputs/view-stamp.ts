@@ -1,0 +1,248 @@
+/**
+ * With each input, a client says which moment of the match its screen showed. This is the input's view stamp. The
+ * server judges shots by that moment. If the player cannot have seen it, the server uses the nearest possible moment
+ * instead.
+ *
+ * For the input of tick T, the player should have seen this moment:
+ *
+ *     due(T) - margin - rtt / 2 - delay
+ *
+ * - `margin`: how early the player's inputs usually arrive
+ * - `delay`: how far in the past the client draws other players
+ *
+ * The arrival time of a single input does not matter, so a network stall does not make honest players suspicious. If
+ * one direction of the connection is slower than the other, `rtt / 2` is wrong. But the client's clock is then wrong by
+ * the same amount, so the two errors cancel out.
+ */
+import { FRACTION_ONE, MAX_EXTRAPOLATED_TICKS } from '@tickmesh/shared/internal'
+import type { SentTicks } from '../snapshots/sent-ticks.ts'
+
+export interface ViewTiming {
+  /** How early the client's inputs usually arrive, in ms before their tick is due. */
+  marginMs: number
+  rttMs: number
+  /** How much the round trip varies, in ms. At most MAX_TRUSTED_JITTER_MS, because a client could fake more. */
+  jitterMs: number
+  /** How far in the past the client says it draws other players, in ms. */
+  delayMs: number
+}
+
+/** Limits for what the server believes that players saw. The room updates them in each tick. */
+export interface ViewWindow {
+  /** The oldest moment to which the server may go back to judge a shot, in ticks. */
+  oldestView: number
+  /** A client that claims to see a snapshot from before this tick is not believed. */
+  oldestKept: number
+}
+
+/** Jitter above this value is ignored. Otherwise a client could fake jitter, to be checked less strictly. */
+export const MAX_TRUSTED_JITTER_MS = 50
+/** A client may always be wrong by this much about which moment of the match its screen showed, in ms. */
+const LEAST_TOLERANCE_MS = 25
+/** With 30 display frames per second, the picture may be this old when a player presses a button, in ms. */
+const DISPLAY_FRAME_MS = 34
+/** A client may draw other players this much further in the past than its connection requires, in ms. */
+const MAX_EXTRA_DELAY_MS = 150
+
+/** The connection is steady if inputs usually arrive between these margins, in ms. */
+const LEAST_STEADY_MARGIN_MS = -50
+const MOST_STEADY_MARGIN_MS = 150
+
+/**
+ * What a player has seen so far. All values are in ticks.
+ * - `lastView`: the moment that its screen showed at its last input
+ * - `lastTick`: the tick of that input
+ * - `lastPressView`: the latest moment that its screen showed when it pressed a button
+ */
+export type StampOrder = readonly [lastView: number, lastTick: number, lastPressView: number]
+
+export class ViewStamps {
+  /** Clients draw a moment between two snapshots. `resolve` sets this to the tick of the older one; -1: unknown. */
+  older = -1
+  /** `resolve` sets this to the tick of the newer of the two snapshots. */
+  newer = -1
+  /** From `older` (0) to `newer` (FRACTION_ONE). If both are the same: by how many ticks the moment is later. */
+  fraction = 0
+  /** By how many ms the client was wrong about what its screen showed, rounded up. 0: not suspicious. */
+  beyondMs = 0
+  private readonly sent: SentTicks
+  private readonly window: ViewWindow
+  private readonly tickMs: number
+  private readonly snapshotMs: number
+  /** The moment of the match that the screen showed when the player made its last input, in ticks. */
+  private lastView = -1
+  /** The tick of the input to which `lastView` belongs. */
+  private lastTick = -1
+  /** The latest moment of the match that the screen showed at any button press, in ticks. */
+  private lastPressView = -1
+  /** Up to this tick after a takeover, the player's connection is not measured yet, so old pictures are possible. */
+  private untimedTo = -1
+  /** `lastView` comes from another shard and may be wrong, so the next input may show an earlier moment. */
+  private isGuessed = false
+  // The moments that `resolve` compares, in ticks. They are fields, because as arguments, fractions allocate memory.
+  /** What the client says that its screen showed. */
+  private claimed = 0
+  /** The earliest and the latest moment that the player's connection explains. */
+  private earliest = 0
+  private latest = 0
+  /** What the server believes that the screen showed. */
+  private view = 0
+
+  constructor(sent: SentTicks, window: ViewWindow, tickMs: number, snapshotMs: number) {
+    this.sent = sent
+    this.window = window
+    this.tickMs = tickMs
+    this.snapshotMs = snapshotMs
+  }
+
+  /** Limits `timing.delayMs` to what is possible. Returns by how many ms it was too high, rounded up. */
+  boundDelay(timing: ViewTiming): number {
+    const most = timing.rttMs / 2 + 3 * this.snapshotMs + 3 * timing.jitterMs + MAX_EXTRA_DELAY_MS
+    if (!(timing.delayMs > 0)) timing.delayMs = 0
+    if (timing.delayMs <= most) return 0
+    const over = Math.ceil(timing.delayMs - most)
+    timing.delayMs = most
+    return over
+  }
+
+  /**
+   * Checks which moment the client's screen showed when the player made the input for `inputTick`. The client says: a
+   * moment between the snapshots `older` and `newer`. If that is impossible, the server uses the nearest possible
+   * moment and returns false. If `older` is negative, the client said nothing, and the server estimates the moment.
+   * `this.older`, `this.newer` and `this.fraction` contain the result.
+   */
+  resolve(
+    older: number,
+    newer: number,
+    fraction: number,
+    inputTick: number,
+    ofPress: boolean,
+    timing: ViewTiming,
+  ): boolean {
+    const { tickMs, window } = this
+    const expected = inputTick - (timing.marginMs + timing.rttMs / 2 + timing.delayMs) / tickMs
+    const tolerance = Math.max(LEAST_TOLERANCE_MS, tickMs + 3 * timing.jitterMs) / tickMs
+    if (inputTick <= this.untimedTo) {
+      this.earliest = 0
+      this.latest = inputTick
+    } else {
+      this.earliest = expected - tolerance - (ofPress ? 1 + DISPLAY_FRAME_MS / tickMs : 0)
+      this.latest = expected + tolerance
+    }
+    const low = Math.max(
+      this.earliest,
+      window.oldestView,
+      ofPress ? this.lastPressView : this.isGuessed ? -1 : this.lastView,
+    )
+    const high = ofPress && inputTick <= this.lastTick ? Math.min(this.latest, this.lastView) : this.latest
+    const silent = older < 0
+    this.claimed = silent ? expected : viewOf(older, newer, fraction)
+    this.view = Math.max(low, Math.min(this.claimed, high))
+    const believed = !silent && this.view === this.claimed && this.isKnown(older, newer)
+    if (believed) this.keep(older, newer, fraction)
+    else this.keepNearest()
+    if (!believed && !silent) this.measure(older, newer, timing)
+    if (!silent) this.remember(inputTick, ofPress)
+    return believed || silent
+  }
+
+  /**
+   * Call this when another shard has run the room until `tick`. `older`, `newer` and `fraction` say which moment the
+   * player's screen showed in that tick; a negative `older` means that this is unknown. `untimedTo` is explained at the
+   * field.
+   */
+  restore(tick: number, older: number, newer: number, fraction: number, untimedTo: number): void {
+    this.untimedTo = untimedTo
+    if (older < 0) return
+    this.lastTick = tick
+    this.lastView = viewOf(older, newer, fraction)
+    this.isGuessed = true
+  }
+
+  get order(): StampOrder {
+    return [this.lastView, this.lastTick, this.lastPressView]
+  }
+
+  set order([lastView, lastTick, lastPressView]: StampOrder) {
+    this.lastView = lastView
+    this.lastTick = lastTick
+    this.lastPressView = lastPressView
+    this.isGuessed = false
+  }
+
+  /** Uses the newest state for a tick without an input, because what the player sees is unknown after a long gap. */
+  showPresent(): void {
+    this.keep(-1, -1, 0)
+  }
+
+  /** Estimates what the player sees in a tick without an input, as if the match had gone on on its screen. */
+  continueFrom(tick: number): void {
+    if (this.lastTick < 0) return this.keep(-1, -1, 0)
+    this.view = Math.max(this.lastView + (tick - this.lastTick), this.window.oldestView)
+    this.keepNearest()
+  }
+
+  /**
+   * Sets `beyondMs`: by how much the moment that the client says it showed (`claimed`) is before `earliest` or after
+   * `latest`. If the moment is possible, but the client names snapshots that it was never sent, sets it to 1. It is not
+   * suspicious if the client contradicts its earlier inputs, because the server may have corrected those.
+   */
+  private measure(older: number, newer: number, timing: ViewTiming): void {
+    const { claimed, earliest, latest } = this
+    this.beyondMs = 0
+    if (!isSteady(timing)) return
+    const beyond = claimed < earliest ? earliest - claimed : claimed > latest ? claimed - latest : 0
+    if (beyond > 0) this.beyondMs = Math.ceil(beyond * this.tickMs)
+    else this.beyondMs = newer < older || this.sent.isInvented(older) || this.sent.isInvented(newer) ? 1 : 0
+  }
+
+  private isKnown(older: number, newer: number): boolean {
+    const { sent } = this
+    return newer >= older && older >= this.window.oldestKept && sent.has(older) && (newer === older || sent.has(newer))
+  }
+
+  private keep(older: number, newer: number, fraction: number): void {
+    this.older = older
+    this.newer = newer
+    this.fraction = fraction
+  }
+
+  private remember(inputTick: number, ofPress: boolean): void {
+    if (this.older < 0) return
+    const view = viewOf(this.older, this.newer, this.fraction)
+    if (ofPress) {
+      if (view > this.lastPressView) this.lastPressView = view
+    } else {
+      this.lastView = view
+      this.lastTick = inputTick
+      this.isGuessed = false
+    }
+  }
+
+  /** Sets the moment closest to `view` that the sent snapshots can show. Without recent ones: the newest state. */
+  private keepNearest(): void {
+    const { sent, view } = this
+    const before = sent.atOrBefore(Math.floor(view))
+    const after = sent.after(Math.floor(view))
+    if (before < this.window.oldestKept) {
+      if (after < 0) this.keep(-1, -1, 0)
+      else this.keep(after, after, 0)
+    } else if (after < 0) {
+      this.keep(before, before, Math.min(MAX_EXTRAPOLATED_TICKS, Math.ceil(view - before)))
+    } else {
+      const fraction = Math.ceil(((view - before) * FRACTION_ONE) / (after - before))
+      if (fraction < FRACTION_ONE) this.keep(before, after, fraction)
+      else this.keep(after, after, 0)
+    }
+  }
+}
+
+/** On an unsteady connection, clients can be wrong about what their screen showed without cheating. */
+function isSteady({ marginMs, jitterMs }: ViewTiming): boolean {
+  return jitterMs < MAX_TRUSTED_JITTER_MS && marginMs >= LEAST_STEADY_MARGIN_MS && marginMs <= MOST_STEADY_MARGIN_MS
+}
+
+/** Returns the moment between two snapshots that a player saw, in ticks. */
+function viewOf(older: number, newer: number, fraction: number): number {
+  return newer === older ? older + fraction : older + ((newer - older) * fraction) / FRACTION_ONE
+}

@@ -1,0 +1,281 @@
+/**
+ * Decides whether a room's ticks run. They wait
+ *
+ * - while an `async` `onCreate` or `onRestore` runs, but not for long: then the room closes,
+ * - while the room is stopped for a move to another shard,
+ * - after a takeover or a failed move, for a short time, until the players have connected again.
+ *
+ * After a failed move, the room has a new epoch. Clients learn it only when they connect, so all connections are closed,
+ * and clients connect again at once.
+ */
+import { type CloseReason, NetError } from '@tickmesh/shared'
+import { type EpochTriple, hashTick } from '@tickmesh/shared/internal'
+import { isThenable } from '../../log/call-guarded.ts'
+import { packHandoffInputs } from '../backup/handoff-inputs.ts'
+import type { ArrivedInputs } from '../inputs/arrived-inputs.ts'
+import { LastInputs } from '../inputs/last-inputs.ts'
+import type { Match } from '../match.ts'
+import type { RoomNews } from '../output/room-news.ts'
+import type { RoomOutput } from '../output/room-output.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import type { Seats } from '../players/seats.ts'
+import type { RoomOptions } from '../room-options.ts'
+import type { Hooks } from '../rules/hooks.ts'
+import type { RoomTime } from './room-time.ts'
+
+/** The state of a room at the moment when it was stopped for a move. */
+export interface StoppedRoom {
+  readonly tick: number
+  /** Hash of the match at this tick. The next shard compares it with its own copy. */
+  readonly hash: number
+  /** Inputs that the room has received but not used, packed for the next shard. */
+  readonly late: Uint8Array
+}
+
+export interface LifecycleParts {
+  readonly match: Match
+  readonly time: RoomTime
+  readonly hooks: Hooks
+  readonly seats: Seats
+  readonly arrived: ArrivedInputs
+  readonly output: RoomOutput
+  readonly news: RoomNews
+}
+
+/** An `async` `onCreate` or `onRestore` that has not been dealt with yet. */
+interface Preparation {
+  state: 'running' | 'done' | 'failed'
+  error: unknown
+  /** The first tick that was due meanwhile, and has to run later. */
+  firstTick: number | undefined
+  cancelLimit: (() => void) | undefined
+}
+
+const MAX_PREPARATION_MS = 10_000
+/** If a snapshot was due at most this many ms ago, stop the room at once, and otherwise after the next one. */
+const FRESH_MS = 5
+/** A tick has usually finished this long after it was due, in ms. */
+const RUN_MS = 1
+/** While the room's ticks are late, look again after this many ms for a good moment to stop it. */
+const LATE_MS = 2
+
+/** While the room waits for its pages to stop, it looks again after this many ms. */
+const LOOK_MS = 10
+
+const UPGRADING = 'The match is paused, because it moves on to a new version.'
+const USUAL = 'This is normal after a move or a takeover'
+const MOVING: CloseReason = { code: 'NOT_READY', message: 'the room is moving to another server. Try again.' }
+const RENEWED: CloseReason = {
+  code: 'STALE_EPOCH',
+  message: 'The room continues under a new epoch. The client reconnects by itself.',
+}
+
+export class Lifecycle {
+  private readonly parts: LifecycleParts
+  private readonly options: RoomOptions
+  private preparation: Preparation | undefined
+  /** True until the first tick of a room that another shard ran before. `onRestore` runs then. */
+  private isRestored = false
+  /** Set while pages are paused for an upgrade. */
+  private lastInputs: LastInputs | undefined
+
+  constructor(parts: LifecycleParts, options: RoomOptions) {
+    this.parts = parts
+    this.options = options
+  }
+
+  /** How many `async` functions of the rules run, and for how many of them players wait. */
+  get calls(): { readonly running: number; readonly awaited: number } {
+    const { hooks, seats } = this.parts
+    const isPreparing = this.preparation?.state === 'running'
+    return { running: hooks.calls.running, awaited: seats.awaitedJoins.pending + (isPreparing ? 1 : 0) }
+  }
+
+  /** Calls the game's `onCreate`. If that is `async`, the first tick waits for it. */
+  create(): void {
+    const { rules, room } = this.parts.hooks
+    this.prepare(rules.onCreate?.(room), 'onCreate')
+  }
+
+  /** Returns the first tick to run now that `tick` is due, if any. Throws if `onCreate` or `onRestore` has failed. */
+  firstTick(tick: number): number | undefined {
+    if (this.isRestored) this.restore(tick)
+    const { preparation } = this
+    if (preparation === undefined) return tick
+    if (preparation.state === 'failed') throw preparation.error
+    preparation.firstTick ??= tick
+    if (preparation.state === 'running') {
+      this.parts.time.handle.pause()
+      return undefined
+    }
+    this.preparation = undefined
+    return preparation.firstTick
+  }
+
+  /** Calls the game's `onRestore`, or `onCreate` if no tick of the room has run on any shard. */
+  private restore(tick: number): void {
+    const { match, hooks } = this.parts
+    this.isRestored = false
+    if (match.tick === 0) return this.create()
+    const lastTick = match.tick
+    match.tick = tick
+    match.inTick = true
+    const result = hooks.rules.onRestore?.(hooks.room)
+    match.inTick = false
+    // If the first tick has to wait, copies for standbys must name the tick that they contain.
+    if (isThenable(result)) match.tick = lastTick
+    this.prepare(result, 'onRestore')
+  }
+
+  /** `result` is what the function `rules[name]` returned. */
+  private prepare(result: unknown, name: string): void {
+    if (!isThenable(result)) return
+    const { time, hooks } = this.parts
+    const { timer } = this.options
+    const preparation: Preparation = {
+      state: 'running',
+      error: undefined,
+      firstTick: undefined,
+      cancelLimit: undefined,
+    }
+    const end = (state: 'done' | 'failed', error?: unknown): void => {
+      if (preparation.state !== 'running' || this.preparation !== preparation) return
+      preparation.state = state
+      preparation.error = error
+      preparation.cancelLimit?.()
+      // If the room is stopped or waits for its players, that lets ticks run again.
+      if (time.state === 'stopped' || time.state === 'waiting') return
+      const skipped = time.handle.open(true)
+      if (skipped > 0 && preparation.firstTick !== undefined) this.postponed(skipped, `rules.${name}`)
+    }
+    this.preparation = preparation
+    time.handle.pause()
+    preparation.cancelLimit = timer?.wakeAt(timer.nowMs() + MAX_PREPARATION_MS, () => end('failed', tooSlow(name)))
+    hooks.count(result).then(
+      () => end('done'),
+      (error: unknown) => end('failed', error),
+    )
+  }
+
+  /**
+   * Returns the best time to stop the room for a move: right after a snapshot, so that the next shard has the most time
+   * until the next one. While ticks are late, it is not known: call this again at the returned time.
+   */
+  bestStopMs(nowMs: number): number {
+    const { match, time } = this.parts
+    const { ticksPerSnapshot } = match.game
+    const ticksSince = match.tick % ticksPerSnapshot
+    if (ticksSince === 0 && nowMs - time.dueMs(match.tick) < FRESH_MS) return nowMs
+    const nextMs = time.dueMs(match.tick - ticksSince + ticksPerSnapshot) + RUN_MS
+    return nextMs > nowMs ? nextMs : nowMs + LATE_MS
+  }
+
+  /**
+   * Prepares an upgrade. Reloaded pages cannot send their inputs again, so the room pauses the pages, waits for the inputs
+   * that are under way, and uses them up. Returns `nowMs` when that is done, or else when to call this again.
+   */
+  closeInputs(nowMs: number): number {
+    const { match, time, seats, arrived, news } = this.parts
+    if (this.lastInputs === undefined) {
+      this.lastInputs = new LastInputs(seats.players, nowMs)
+      news.pausePages(UPGRADING)
+    }
+    if (!time.areInputsClosed && !this.lastInputs.haveArrived(seats.players, nowMs)) return nowMs + LOOK_MS
+    arrived.read()
+    time.areInputsClosed = true
+    const isOpen = ({ input: { buffer }, messages }: ServerPlayer) =>
+      buffer.ring.newestTick > match.tick || buffer.standing.hasLatePresses || messages.waiting > 0
+    return seats.players.some(isOpen) ? Math.max(time.dueMs(match.tick + 1) + RUN_MS, nowMs + LATE_MS) : nowMs
+  }
+
+  /** Takes inputs again, because the upgrade was called off. */
+  openInputs(): void {
+    if (this.lastInputs !== undefined) this.parts.news.resumePages()
+    this.lastInputs = undefined
+    this.parts.time.areInputsClosed = false
+  }
+
+  /** Stops the room for a planned move. Call this between two ticks. If the move fails, call `stay`. */
+  stop(): StoppedRoom {
+    const { match, time, seats, output } = this.parts
+    seats.returning.cancel()
+    this.parts.arrived.close()
+    time.handle.pause()
+    // Send the waiting snapshot messages now, because the next shard sends only snapshots of later ticks.
+    output.flush()
+    output.sendAway()
+    seats.refuseJoining(MOVING)
+    const late = packHandoffInputs(seats.players)
+    // Inputs that arrive from now on are not in `late`. Clients send them again, here or to the next shard.
+    time.state = 'stopped'
+    return { tick: match.tick, hash: hashTick(match.sim, match.tick), late }
+  }
+
+  /** Continues the room on this shard under a new epoch, because its move has failed. */
+  stay(epoch: EpochTriple): void {
+    const { match, time, seats, output, news } = this.parts
+    if (time.state !== 'stopped' || match.isOver) return
+    this.options.epoch = epoch
+    news.movesTo = ''
+    this.openInputs()
+    output.renew(epoch, RENEWED)
+    seats.redial(RENEWED)
+    this.waitForPlayers()
+    output.committed()
+  }
+
+  /** Call this when the room's state was restored from a copy. Then call `waitForPlayers` or `goOn`. */
+  restored(): void {
+    this.isRestored = true
+    this.parts.time.state = 'waiting'
+  }
+
+  /** Lets ticks run, on a later schedule, when the players are back, or after `waitMs` without them. */
+  waitForPlayers(waitMs?: number): void {
+    const { time, seats } = this.parts
+    const { tickZeroMs } = time
+    time.state = 'waiting'
+    // Clients learn the schedule from the welcome, which they get during the wait. So postpone it now.
+    if (seats.returning.missing.size > 0) time.handle.shift()
+    seats.returning.wait(this.options.timer, () => this.goOn(true, tickZeroMs), waitMs)
+  }
+
+  /** Lets ticks run. Without `postpones`, the room catches up with its schedule. */
+  goOn(postpones = false, tickZeroMs = this.parts.time.tickZeroMs): void {
+    const { match, time, seats } = this.parts
+    if (match.isOver || time.state === 'stopped') return
+    time.state = 'running'
+    const skipped = time.handle.open(postpones)
+    seats.endReturn(Math.max(0, time.tickZeroMs - tickZeroMs))
+    if (skipped > 0) this.postponed(skipped, `its players. ${USUAL}`)
+  }
+
+  /** Call this when so many ticks were overdue that all later ones are due `skippedTicks` ticks later. */
+  shifted(skippedTicks: number): void {
+    if (this.isRestored) return this.postponed(skippedTicks, `its way to this shard. ${USUAL}`)
+    this.parts.time.pace.log.shifted(skippedTicks)
+    this.parts.news.notify({ t: 'notice', kind: 'timeline' }, true)
+  }
+
+  cancel(): void {
+    this.parts.seats.returning.cancel()
+    this.preparation?.cancelLimit?.()
+    this.preparation = undefined
+  }
+
+  private postponed(skippedTicks: number, why: string): void {
+    const { id, log } = this.options
+    const ms = Math.round((skippedTicks * 1000) / this.parts.match.game.tickRate)
+    const message = `the room continues ${ms} ms later than planned, because it waited for ${why}.`
+    log({ level: 'warn', event: 'timeline-shifted', message, room: id })
+    this.parts.news.notify({ t: 'notice', kind: 'timeline' }, true)
+  }
+}
+
+function tooSlow(name: string): NetError {
+  return new NetError(
+    'TIMED_OUT',
+    `rules.${name} did not finish within ${MAX_PREPARATION_MS / 1000} s.`,
+    'Players wait for it. Load less there, or load it before the server starts.',
+  )
+}

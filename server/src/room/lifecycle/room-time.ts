@@ -1,0 +1,44 @@
+/** When a room's ticks are due, and whether they run. */
+import type { TickHandle } from '../../tick/tick-loop.ts'
+import type { RoomOptions } from '../room-options.ts'
+import { RoomPace } from './room-pace.ts'
+
+export class RoomTime {
+  readonly handle: TickHandle
+  /** How long ticks take, and how late they start. */
+  readonly pace: RoomPace
+  /**
+   * - running
+   * - paused: this shard has lost its lease, the permission to run rooms
+   * - stopped: the room is about to move to another shard
+   * - waiting: after a move or a takeover, for the players to connect again
+   */
+  state: 'running' | 'paused' | 'stopped' | 'waiting' = 'running'
+  /** True shortly before the room stops for an upgrade. Inputs that arrive are ignored, as if they were lost. */
+  areInputsClosed = false
+  private readonly options: RoomOptions
+
+  constructor(handle: TickHandle, options: RoomOptions) {
+    this.handle = handle
+    this.options = options
+    this.pace = new RoomPace(options.id, 1000 / handle.rate, options.log)
+  }
+
+  nowMs(): number {
+    return this.options.clock.nowMs()
+  }
+
+  /** Converts a time of this machine's clock to the clock that all shards share. Clients set theirs by that one. */
+  shared(ms: number): number {
+    return ms + (this.options.clusterOffsetMs ?? 0)
+  }
+
+  /** When tick 0 was due, on the shared clock. It grows when the room falls behind its schedule. */
+  get tickZeroMs(): number {
+    return this.shared(this.handle.tickZeroMs)
+  }
+
+  dueMs(tick: number): number {
+    return this.handle.dueMs(tick)
+  }
+}

@@ -1,0 +1,227 @@
+/**
+ * Queues the game's messages from players. The next tick applies them, in the order in which they arrived. If a player
+ * sends more than a tick should apply, or sends too fast, the rest waits for later ticks. The server counts the applied
+ * messages, so that a client with a new connection knows which ones to send again.
+ */
+import type { CloseReason } from '@tickmesh/shared'
+import { isThenable } from '../../log/call-guarded.ts'
+import { failureLine } from '../../log/failure-line.ts'
+import type { RoomTime } from '../lifecycle/room-time.ts'
+import type { Match } from '../match.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import type { RoomOptions } from '../room-options.ts'
+import type { Hooks } from '../rules/hooks.ts'
+import { LimitError } from '../rules/limit-error.ts'
+
+/** What the connection of a player may do: how many of its messages may wait, and how fast they are applied. */
+export interface MessageAllowance {
+  readonly maxMessages: number
+  readonly maxBytes: number
+  /** Counts a message that waits. Returns false if the server has no memory for it at the moment. */
+  keep(byteLength: number): boolean
+  /** Call this when a message does not wait any more. */
+  release(byteLength: number): void
+  /** Returns whether a message may be applied in the next tick, and counts it if so. */
+  apply(byteLength: number, nowMs: number): boolean
+}
+
+interface WaitingMessage {
+  readonly player: ServerPlayer
+  readonly index: number
+  readonly values: Readonly<Record<string, unknown>>
+  readonly byteLength: number
+  readonly allowance: MessageAllowance
+}
+
+/** A player has at most about this many messages applied per second, so that they never take much of a tick. */
+const MOST_PER_SECOND = 4_096
+/** All players with a backlog together get at most this many times as much as one of them. */
+const MOST_BACKLOGS_AT_ONCE = 4
+const NO_MEMORY: CloseReason = {
+  code: 'TOO_SLOW',
+  message: 'The server has too many messages to apply. The client reconnects and sends the rest again.',
+}
+
+/** A client waits for confirmations before it sends more. So after this much, it gets one at once. */
+const CONFIRMED_COST = 4_096
+const MESSAGE_COST = 64
+
+export class MessageInbox {
+  /** How much was applied since clients last got a confirmation: bytes, and something for each message. */
+  private unconfirmed = 0
+  private readonly match: Match
+  private readonly hooks: Hooks
+  private readonly time: RoomTime
+  private readonly options: RoomOptions
+  private readonly mostPerTick: number
+  private messages: WaitingMessage[] = []
+  /** What later ticks apply, for each player who sent more than one tick should apply. */
+  private readonly backlogs = new Map<ServerPlayer, WaitingMessage[]>()
+  /** Players whose messages had to be dropped. The next tick closes their connections. */
+  private readonly dropping: ServerPlayer[] = []
+  /** Names of messages of which the log says that the rules do not handle them. */
+  private readonly unhandled = new Set<string>()
+
+  constructor(match: Match, hooks: Hooks, time: RoomTime, options: RoomOptions) {
+    this.match = match
+    this.hooks = hooks
+    this.time = time
+    this.options = options
+    this.mostPerTick = Math.ceil(MOST_PER_SECOND / match.game.tickRate)
+  }
+
+  /**
+   * Queues a message. Returns false if too many messages of this player wait. If that is not the player's fault, because
+   * the room is paused or the server has no memory left, it returns true: further messages are dropped, and the client
+   * sends them again after a reconnect.
+   */
+  receive(
+    player: ServerPlayer,
+    index: number,
+    values: Readonly<Record<string, unknown>>,
+    byteLength: number,
+    allowance: MessageAllowance,
+  ): boolean {
+    const { messages } = player
+    if (messages.areDropped || this.match.isOver) return true
+    const isFull = messages.waiting >= allowance.maxMessages || messages.waitingBytes + byteLength > allowance.maxBytes
+    if (isFull && this.time.state === 'running') return false
+    if (isFull || !allowance.keep(byteLength)) {
+      messages.areDropped = true
+      this.dropping.push(player)
+      return true
+    }
+    messages.waiting++
+    messages.waitingBytes += byteLength
+    const message = { player, index, values, byteLength, allowance }
+    const backlog = this.backlogs.get(player)
+    if (backlog !== undefined) backlog.push(message)
+    else if (messages.due < this.mostPerTick && allowance.apply(byteLength, this.time.nowMs())) this.plan(message)
+    else this.backlogs.set(player, [message])
+    return true
+  }
+
+  run(): void {
+    if (this.dropping.length > 0)
+      for (const { messages, connection } of this.dropping.splice(0)) if (messages.areDropped) connection.end(NO_MEMORY)
+    if (this.messages.length > 0) {
+      const { messages } = this
+      this.messages = []
+      for (const message of messages) {
+        message.player.messages.due--
+        this.apply(message)
+      }
+    }
+    if (this.backlogs.size > 0) this.planBacklogs()
+  }
+
+  /** Returns whether clients should get a confirmation now, because they may wait for it. */
+  shouldConfirm(): boolean {
+    if (this.unconfirmed < CONFIRMED_COST) return false
+    this.unconfirmed = 0
+    return true
+  }
+
+  /** Applies everything that a player has sent. Call this before the player leaves. */
+  finish(player: ServerPlayer): void {
+    if (player.messages.waiting === 0) return
+    const due = this.messages.filter((message) => message.player === player)
+    if (due.length > 0) this.messages = this.messages.filter((message) => message.player !== player)
+    player.messages.due = 0
+    const backlog = this.backlogs.get(player) ?? []
+    this.backlogs.delete(player)
+    for (const message of due) this.apply(message)
+    for (const message of backlog) this.apply(message)
+  }
+
+  /** Applies everything that players have sent. Call this before the room ends. */
+  finishAll(): void {
+    // `run` plans a part of each backlog for the next tick. No tick follows, so `finish` applies that part, too.
+    const busy = [...this.backlogs.keys()]
+    this.run()
+    for (const player of busy) this.finish(player)
+  }
+
+  clear(): void {
+    for (const message of this.messages) this.release(message)
+    for (const backlog of this.backlogs.values()) for (const message of backlog) this.release(message)
+    this.messages = []
+    this.backlogs.clear()
+  }
+
+  private plan(message: WaitingMessage): void {
+    message.player.messages.due++
+    this.messages.push(message)
+  }
+
+  /** Chooses what the next tick applies of messages that had to wait. */
+  private planBacklogs(): void {
+    const { backlogs, mostPerTick } = this
+    const nowMs = this.time.nowMs()
+    const most = Math.max(1, Math.min(mostPerTick, Math.floor((mostPerTick * MOST_BACKLOGS_AT_ONCE) / backlogs.size)))
+    for (const [player, backlog] of backlogs) {
+      let count = 0
+      for (const message of backlog) {
+        if (count >= most || !message.allowance.apply(message.byteLength, nowMs)) break
+        this.plan(message)
+        count++
+      }
+      if (count === backlog.length) backlogs.delete(player)
+      else backlog.splice(0, count)
+    }
+  }
+
+  private release({ player, byteLength, allowance }: WaitingMessage): void {
+    player.messages.waiting--
+    player.messages.waitingBytes -= byteLength
+    allowance.release(byteLength)
+  }
+
+  private apply(message: WaitingMessage): void {
+    const { player, index, values } = message
+    this.release(message)
+    player.messages.applied++
+    this.unconfirmed += message.byteLength + MESSAGE_COST
+    if (player.seated && !player.messages.areIgnored) this.call(player, index, values)
+  }
+
+  private call(player: ServerPlayer, index: number, values: Readonly<Record<string, unknown>>): void {
+    const { hooks, options } = this
+    const { rules, room, checks } = hooks
+    const name = this.match.game.toServer[index]?.name ?? ''
+    const handle = rules.messages?.[name]
+    if (!handle) return this.warnOfUnhandled(name)
+    const before = hooks.enter(player)
+    try {
+      const result = handle.call(rules.messages, room, player.forRules, values)
+      if (isThenable(result)) hooks.watch(result, `messages.${name}`, player)
+    } catch (error) {
+      if (error instanceof LimitError) return checks.caught(`messages.${name}`, error, player.id)
+      // If the game's function throws, only the sender loses its seat. The match continues for all others.
+      const where = { room: options.id, player: player.id }
+      options.log(
+        failureLine(
+          'message-rule-failed',
+          `rules.messages.${name} threw an error, so the sender was disconnected. Fix the function. The cause`,
+          error,
+          where,
+        ),
+      )
+      player.messages.areIgnored = true
+      player.connection.end({
+        code: 'INTERNAL',
+        message: `The game's server code failed on the message "${name}". Join again.`,
+      })
+    } finally {
+      hooks.exit(before)
+    }
+  }
+
+  private warnOfUnhandled(name: string): void {
+    const { id, log, development } = this.options
+    if (!development || this.unhandled.has(name)) return
+    this.unhandled.add(name)
+    const message = `a player sent the message "${name}", but the rules do not handle it. Add the function rules.messages.${name}.`
+    log({ level: 'warn', event: 'message-not-handled', message, room: id })
+  }
+}

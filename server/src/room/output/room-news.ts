@@ -1,0 +1,160 @@
+/**
+ * Tells clients about the room: the welcome, who is there, changed attributes, where the match continues, and notices
+ * about the server.
+ */
+import type { WelcomeMessage } from '@tickmesh/shared/internal'
+import type { AttributeBroadcast } from '../attributes/attribute-broadcast.ts'
+import type { RoomTime } from '../lifecycle/room-time.ts'
+import type { Match } from '../match.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import { packToClient } from '../players/player-connection.ts'
+import type { RoomOptions } from '../room-options.ts'
+import type { SpectatorFeed } from '../snapshots/spectator-feed.ts'
+import { welcomeOf } from './welcome.ts'
+
+interface Return {
+  /** How many of the game's messages the client has received. */
+  readonly heard: number | undefined
+  /** True if the client keeps its resume token. It then gets the welcome without waiting for the standbys. */
+  readonly keepsToken: boolean
+}
+
+export interface NewsParts {
+  readonly match: Match
+  readonly time: RoomTime
+  readonly players: readonly ServerPlayer[]
+  readonly changes: AttributeBroadcast
+  readonly feed: SpectatorFeed | undefined
+}
+
+export class RoomNews {
+  /** Attributes, joins and leaves. */
+  readonly changes: AttributeBroadcast
+  private readonly parts: NewsParts
+  private readonly options: RoomOptions
+  /** In how many ms the server stops, if the game has not been told yet. The next tick does that. */
+  stopsInMs: number | undefined
+  /** Set if the server stops because there is a new version: when it stops, and which players know. */
+  newVersion: { readonly stopsAtMs: number; readonly told: WeakSet<ServerPlayer> } | undefined
+  /** Address of the shard to which the room is about to move; empty if it stays here. */
+  movesTo = ''
+  /** The notice by which pages are paused, while they are. */
+  private pause: object | undefined
+
+  constructor(parts: NewsParts, options: RoomOptions) {
+    this.changes = parts.changes
+    this.parts = parts
+    this.options = options
+  }
+
+  /** Sends the welcome. `tick` is the next tick. `back` is given if the player has come back to its seat. */
+  greet(player: ServerPlayer, tick: number, back?: Return): void {
+    const { match, time } = this.parts
+    const { graceMs, standby } = this.options
+    const urls = standby?.urls ?? []
+    const { connection, who, messages } = player
+    const roster = this.changes.roster(tick, player)
+    const keeps = back?.keepsToken === true
+    if (keeps) who.pass?.keepSecret()
+    const resume = graceMs > 0 && !keeps ? (who.pass?.nextSecret() ?? '') : ''
+    const welcome: WelcomeMessage = {
+      ...welcomeOf(this.options, match.game, player, {
+        attributes: match.attributes.known,
+        tick,
+        tickZeroMs: time.tickZeroMs,
+        nowMs: time.shared(time.nowMs()),
+      }),
+      ...roster.first,
+      resume,
+      ...(resume === '' && !keeps ? {} : { graceMs }),
+      ...(urls.length === 0 ? {} : { standby: urls }),
+      // `heard` is how many of the client's messages have arrived. The client sends only later ones again.
+      ...(back && {
+        resumed: true,
+        heard: messages.applied + messages.waiting,
+        said: connection.messages.settled(back.heard),
+      }),
+    }
+    const moving = this.movesTo === '' ? [] : [packToClient({ t: 'moving', url: this.movesTo })]
+    const pause = this.pause === undefined ? [] : [packToClient(this.pause)]
+    connection.greet(
+      packToClient(welcome),
+      [...roster.more, ...moving, ...pause, ...this.newVersionFor(player)],
+      back?.heard,
+      keeps,
+    )
+  }
+
+  standbyChanged(): void {
+    this.tellPlayers({ t: 'standby', urls: this.options.standby?.urls ?? [] })
+  }
+
+  /** Tells players to connect to the room's next shard. An empty `url`: the room stays here after all. */
+  announceMove(url: string): void {
+    this.movesTo = url
+    this.tellPlayers({ t: 'moving', url })
+  }
+
+  /**
+   * Sends a notice about the server, not the match, so spectators get it without their delay. `withSchedule`: ticks are
+   * due at other times than before.
+   */
+  notify(notice: object, withSchedule = false): void {
+    const tickZeroMs = withSchedule ? this.parts.time.tickZeroMs : undefined
+    this.tellPlayers({ ...notice, ...(tickZeroMs === undefined ? {} : { epochMs: tickZeroMs }) })
+    this.parts.feed?.sendNow(notice, tickZeroMs)
+  }
+
+  /** Asks pages to make no more inputs, and to confirm that. Also those that come before `resumePages`. */
+  pausePages(message: string): void {
+    this.pause = { t: 'notice', kind: 'paused', message, confirm: true }
+    this.notify(this.pause)
+  }
+
+  resumePages(): void {
+    this.pause = undefined
+    this.notify({ t: 'notice', kind: 'resumed' })
+  }
+
+  /** Tells players and spectators that the server stops within `ms`. Those who are away learn it when they are back. */
+  serverStops(ms: number): void {
+    this.stopsInMs = ms
+    const bytes = packToClient({ t: 'notice', kind: 'stopping', ms })
+    for (const { connection } of this.parts.players)
+      connection.isOpen ? connection.sendNow(bytes) : connection.sendLater(bytes)
+    this.parts.feed?.send(bytes)
+  }
+
+  /** Like `serverStops`, for a match that plays on while there is a new version. Players who come later learn it, too. */
+  versionEnds(stopsAtMs: number): void {
+    this.newVersion = { stopsAtMs, told: new WeakSet() }
+    const notice = this.stopping(stopsAtMs)
+    this.stopsInMs = notice.ms
+    for (const player of this.parts.players) {
+      if (!player.seated || !player.connection.isOpen) continue
+      for (const bytes of this.newVersionFor(player)) player.connection.sendNow(bytes)
+    }
+    const { feed } = this.parts
+    if (feed === undefined) return
+    feed.sendNow(notice)
+    feed.withWelcome = () => [packToClient(this.stopping(stopsAtMs))]
+  }
+
+  /** Returns the notice about a new version, unless there is none, or the player has got it. */
+  private newVersionFor(player: ServerPlayer): Uint8Array[] {
+    const { newVersion } = this
+    if (newVersion === undefined || newVersion.told.has(player)) return []
+    newVersion.told.add(player)
+    return [packToClient(this.stopping(newVersion.stopsAtMs))]
+  }
+
+  private stopping(atMs: number) {
+    const ms = Math.max(0, Math.round(atMs - this.parts.time.nowMs()))
+    return { t: 'notice', kind: 'stopping', ms, newVersion: true }
+  }
+
+  private tellPlayers(message: object): void {
+    const bytes = packToClient(message)
+    for (const { seated, connection } of this.parts.players) if (seated) connection.sendNow(bytes)
+  }
+}

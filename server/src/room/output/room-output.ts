@@ -1,0 +1,209 @@
+/**
+ * Sends a room's output at the end of each tick: changed attributes, frames, and the feed for spectators. In a room
+ * with standbys, the output waits until they have the tick.
+ *
+ * Frames wait at most until the next tick begins. If they are sent before the standbys have the tick, they are marked
+ * as provisional.
+ */
+import type { CloseReason } from '@tickmesh/shared'
+import { type EpochTriple, MAX_WINDOW_TICKS } from '@tickmesh/shared/internal'
+import type { OutputCommit } from '../backup/output-commit.ts'
+import type { RoomTime } from '../lifecycle/room-time.ts'
+import type { Match } from '../match.ts'
+import type { MessageInbox } from '../messages/message-inbox.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import { packToClient } from '../players/player-connection.ts'
+import type { RoomOptions } from '../room-options.ts'
+import type { Replication } from '../snapshots/replication.ts'
+import type { SpectatorFeed } from '../snapshots/spectator-feed.ts'
+import type { RoomNews } from './room-news.ts'
+
+export interface OutputParts {
+  readonly match: Match
+  readonly time: RoomTime
+  readonly players: readonly ServerPlayer[]
+  readonly inbox: MessageInbox
+  readonly news: RoomNews
+  readonly replication: Replication
+  /** Sends the delayed match to spectators. Undefined if the server allows none. */
+  readonly feed: SpectatorFeed | undefined
+  /** Undefined in a room without standbys. */
+  readonly commit: OutputCommit | undefined
+  /** `reason` is set if the room ends after this tick. */
+  readonly end: { readonly reason: CloseReason | undefined }
+}
+
+/** How often clients learn how many of their messages were handled. They learn it sooner if they may wait for it. */
+const GOT_MS = 250
+const NO_TICK = -1
+/** If the standbys are more than this many ticks behind, frames do not wait for them at all. */
+const SOON_HELD_TICKS = 8
+/** After a long wait for the standbys, spectators are shown at most this many ticks at once. */
+const MAX_SHOWN_TICKS = 64
+
+export class RoomOutput {
+  private readonly parts: OutputParts
+  private readonly mayAct: () => boolean
+  private readonly gotTicks: number
+  /** The tick whose frames were not sent yet; NO_TICK: there is none. */
+  private frameTick = NO_TICK
+  /** The newest tick that has run. */
+  private tick = 0
+  /** The newest tick that was passed on to spectators. */
+  private shownTick = 0
+  private isOver = false
+  /** Players who were removed in this tick, and why. */
+  private readonly dismissed: { readonly player: ServerPlayer; readonly reason: CloseReason }[] = []
+
+  constructor(parts: OutputParts, { mayAct = () => true }: RoomOptions) {
+    this.parts = parts
+    this.mayAct = mayAct
+    this.gotTicks = Math.max(1, Math.round((GOT_MS * parts.match.game.tickRate) / 1000))
+  }
+
+  /** Call this for a restored room that continues after `tick`. */
+  startAfter(tick: number): void {
+    this.tick = tick
+    this.shownTick = tick
+    this.parts.commit?.end(tick)
+  }
+
+  /** Marks all later frames with this epoch. Spectators have to connect again. */
+  renew(epoch: EpochTriple, reason: CloseReason): void {
+    this.parts.replication.retag(epoch)
+    this.parts.feed?.redial(reason, epoch)
+  }
+
+  /** Call this before each tick. Sends the frames of the previous one, even if the standbys do not have it yet. */
+  beginTick(tick: number): void {
+    this.flush()
+    this.parts.commit?.begin(tick)
+  }
+
+  /** Sends the waiting frames now, because the next tick begins, or because no more ticks run here. */
+  flush(): void {
+    if (this.mayAct()) {
+      this.release()
+      if (this.frameTick !== NO_TICK) this.sendFrames(this.frameTick, this.frameTick - this.committedTick)
+    }
+    this.frameTick = NO_TICK
+  }
+
+  /**
+   * Removes a player, but only after the tick that runs now or comes next. So the player still sees and hears what
+   * happened in it, such as the goal that ended the match.
+   */
+  dismiss(player: ServerPlayer, reason: CloseReason): void {
+    const { connection } = player
+    if (!player.seated || !connection.isOpen || connection.welcome === 'missing' || this.isOver)
+      return connection.end(reason)
+    if (connection.isEnding) return
+    connection.endReason = reason
+    this.dismissed.push({ player, reason })
+  }
+
+  /** Sends the removed players their last snapshot, and closes their connections. */
+  sendAway(): void {
+    // If a player has left by itself, its connection is closed already.
+    const connected = this.dismissed.splice(0).filter(({ player }) => player.connection.isOpen)
+    if (connected.length === 0) return
+    this.sendLast(connected.map(({ player }) => player))
+    for (const { player, reason } of connected) player.connection.end(reason)
+  }
+
+  private sendLast(players: readonly ServerPlayer[]): void {
+    const { replication, time } = this.parts
+    const { tick } = this
+    replication.behind = Math.max(0, tick - this.committedTick)
+    replication.sendLast(players, tick, time.nowMs(), time.dueMs(tick))
+  }
+
+  /** Call this before the connections close. Sends everything that waits, and the last snapshot. */
+  finish(): void {
+    const speaks = this.mayAct()
+    this.isOver = true
+    this.parts.commit?.close(speaks)
+    this.frameTick = NO_TICK
+    this.sendAway()
+    if (speaks) this.sendLast(this.parts.players)
+  }
+
+  /** Call this after each tick, once the tick is in the history and was sent to the standbys. */
+  endTick(tick: number): void {
+    const { news, inbox, feed, commit } = this.parts
+    this.tick = tick
+    // If this shard has lost its lease during this tick, it sends nothing now.
+    const speaks = this.mayAct()
+    if (speaks) {
+      news.changes.tellAll()
+      if (inbox.shouldConfirm() || tick % this.gotTicks === 0) this.sendApplied()
+      if (this.dismissed.length > 0) this.sendAway()
+    }
+    feed?.keep(tick)
+    commit?.end(tick)
+    this.frameTick = tick
+    if (!speaks) return
+    this.release()
+    if (this.frameTick !== NO_TICK && tick - this.committedTick > SOON_HELD_TICKS) this.flush()
+  }
+
+  /** Sends the waiting output of all ticks that the standbys have received by now. Call this between two ticks. */
+  committed(): void {
+    if (this.parts.commit?.inTick !== true && this.mayAct()) this.release()
+  }
+
+  /** The newest tick that all standbys have. Without standbys, nothing has to wait. */
+  private get committedTick(): number {
+    return this.parts.commit?.committedTick ?? Number.POSITIVE_INFINITY
+  }
+
+  private release(): void {
+    this.parts.commit?.release()
+    const { committedTick } = this
+    if (this.frameTick !== NO_TICK && this.frameTick <= committedTick) {
+      this.sendFrames(this.frameTick, 0)
+      this.frameTick = NO_TICK
+    }
+    this.show(committedTick < this.tick ? committedTick : this.tick)
+  }
+
+  /** Passes the ticks up to `until` on to spectators. No takeover can undo these ticks any more. */
+  private show(until: number): void {
+    if (this.parts.feed === undefined || until <= this.shownTick) return
+    for (let tick = Math.max(this.shownTick + 1, until - MAX_SHOWN_TICKS); tick <= until; tick++) this.showTick(tick)
+    this.shownTick = until
+  }
+
+  private showTick(tick: number): void {
+    const { feed, time } = this.parts
+    feed?.tick(tick, time.dueMs(tick), time.tickZeroMs, time.pace.governor.level)
+  }
+
+  private sendFrames(tick: number, behind: number): void {
+    // `finish` sends the last one.
+    const { match, replication, players, time, end } = this.parts
+    const { governor } = time.pace
+    if (end.reason !== undefined) return
+    const { ticksPerSnapshot } = match.game
+    // Overload makes snapshots rarer. But after more than MAX_WINDOW_TICKS, one would have to contain the whole world.
+    const divisor = Math.min(governor.snapshotDivisor, Math.floor(MAX_WINDOW_TICKS / ticksPerSnapshot))
+    const everyTicks = ticksPerSnapshot * divisor
+    const { level } = governor
+    if (!replication.isDue(tick, everyTicks, level)) return
+    replication.behind = behind
+    replication.send(players, tick, time.nowMs(), time.dueMs(tick), level, everyTicks)
+  }
+
+  /** Tells clients how many of their messages were handled, so that they need not keep these messages any longer. */
+  private sendApplied(): void {
+    const { players } = this.parts
+    for (let i = 0; i < players.length; i++) {
+      const player = players[i]
+      if (player === undefined || !player.connection.isOpen) continue
+      const { messages, connection } = player
+      if (messages.applied === messages.reported) continue
+      messages.reported = messages.applied
+      connection.send(packToClient({ t: 'got', heard: messages.applied }))
+    }
+  }
+}

@@ -1,0 +1,44 @@
+/** Builds the welcome, the first message that a client gets from its room. */
+import type { CompiledGame, PlainObject, WelcomeMessage } from '@tickmesh/shared/internal'
+import { madeWith } from '../attributes/made-with.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import type { RoomOptions } from '../room-options.ts'
+
+/** What the client sees first. To a spectator, it looks as if the delayed match were a live one. */
+export interface FirstView {
+  readonly attributes: Readonly<PlainObject>
+  /** The first tick that the client gets. */
+  readonly tick: number
+  /** When tick 0 was due, and the present time, on the clock that all shards share. */
+  readonly tickZeroMs: number
+  readonly nowMs: number
+}
+
+/** Returns what all clients get: players and spectators, new ones and those who come back. */
+export function welcomeOf(
+  options: RoomOptions,
+  { tickRate, maxPlayers }: CompiledGame,
+  { seat, id }: ServerPlayer,
+  { attributes, tick, tickZeroMs, nowMs }: FirstView,
+): Omit<WelcomeMessage, 'players'> {
+  const { messagesAhead: ahead, epoch, publicSeed: seed, maxRewindMs } = options
+  const created = seat === 0 ? undefined : madeWith(options.created)
+  return {
+    t: 'welcome',
+    seat,
+    roomId: options.id,
+    tickRate,
+    epochMs: tickZeroMs,
+    serverNowMs: nowMs,
+    tick: tick - 1,
+    seed,
+    playerId: id,
+    resume: '',
+    attributes,
+    maxPlayers,
+    maxRewindMs,
+    ...(epoch === undefined ? {} : { epoch }),
+    ...(seat === 0 || ahead === undefined ? {} : { ahead }),
+    ...(created === undefined ? {} : { created }),
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * Chooses the seats of newcomers. Some seats are reserved for tickets. Seats for whose last player `async` functions of
+ * the rules still run are given away last, because these functions may change what belongs to the seat.
+ */
+import { LateCallError, type LateCalls, type Stay } from '../rules/late-call.ts'
+import type { ServerPlayer } from './player.ts'
+import type { Newcomer, Reservation } from './resume-token.ts'
+
+export class FreeSeats {
+  readonly reservations = new Map<number, Reservation>()
+  /** The last players who left while `async` functions ran for them, by seat. */
+  private readonly lastStays = new Map<number, Stay>()
+  private readonly maxPlayers: number
+  private readonly players: readonly ServerPlayer[]
+  private readonly clock: { nowMs(): number }
+  private readonly lateCalls: LateCalls
+
+  constructor(maxPlayers: number, players: readonly ServerPlayer[], clock: { nowMs(): number }, lateCalls: LateCalls) {
+    this.maxPlayers = maxPlayers
+    this.players = players
+    this.clock = clock
+    this.lateCalls = lateCalls
+  }
+
+  get taken(): number {
+    this.forgetExpired()
+    let taken = this.players.length + this.reservations.size
+    // A reservation stays until its player is in, so that it is not lost if the room moves before that.
+    for (const { seat, reservation } of this.players)
+      if (reservation !== undefined && this.reservations.get(seat) === reservation) taken--
+    return taken
+  }
+
+  /** How many seats are in use or reserved, without those of bots, which leave when people need them. */
+  get takenByPeople(): number {
+    return this.players.reduce((count, { who }) => (who.isBot === true ? count - 1 : count), this.taken)
+  }
+
+  /** Reserves a seat for a ticket until `untilMs`. Returns the seat's number, or 0 if no seat is free. */
+  reserve(ticketId: string, untilMs: number): number {
+    const seat = this.freeSeat()
+    if (seat !== 0) this.reservations.set(seat, { ticketId, seat, untilMs })
+    return seat
+  }
+
+  release(ticketId: string): void {
+    for (const { seat, ticketId: known } of this.reservations.values())
+      if (known === ticketId) this.reservations.delete(seat)
+  }
+
+  reservedFor({ ticketId, wantedSeat = 0 }: Newcomer): Reservation | undefined {
+    const reservation = this.reservations.get(wantedSeat)
+    return reservation !== undefined && reservation.ticketId === ticketId && this.isUnused(wantedSeat)
+      ? reservation
+      : undefined
+  }
+
+  /** Returns `wanted` or the first free seat, or 0. A seat counts as free if its player leaves in the next tick. */
+  freeSeat(wanted = 0): number {
+    this.forgetExpired()
+    const { maxPlayers } = this
+    if (wanted >= 1 && wanted <= maxPlayers && this.isFree(wanted)) return wanted
+    let lateSeat = 0
+    for (let seat = 1; seat <= maxPlayers; seat++) {
+      if (!this.isFree(seat)) continue
+      if (!isLate(this.lastStays.get(seat))) return seat
+      if (lateSeat === 0) lateSeat = seat
+    }
+    return lateSeat
+  }
+
+  private isFree(seat: number): boolean {
+    return !this.reservations.has(seat) && this.isUnused(seat)
+  }
+
+  private isUnused(seat: number): boolean {
+    return !this.players.some((player) => player.seat === seat && player.leaveReason === undefined)
+  }
+
+  leftBy({ stay }: ServerPlayer): void {
+    if (stay.runningHooks > 0) this.lastStays.set(stay.seat, stay)
+  }
+
+  /**
+   * Refuses to spawn an entity for a player who has left, if an `async` function of the rules that still runs for it
+   * asks for this. Where the server cannot know who asks, as in browsers, such functions are suspected if the seat is
+   * empty. Call this between two ticks: only then can such a function be at work.
+   */
+  refuseLateOwner(seat: number): void {
+    const asking = this.lateCalls.callingStay
+    const present = this.players.find((player) => player.seat === seat)
+    const suspected = asking ?? present?.stay ?? this.lastStays.get(seat)
+    if (suspected?.seat === seat && isLate(suspected)) throw new LateCallError('room.spawn')
+  }
+
+  private forgetExpired(): void {
+    const nowMs = this.clock.nowMs()
+    for (const { seat, untilMs } of this.reservations.values()) if (untilMs <= nowMs) this.reservations.delete(seat)
+  }
+}
+
+function isLate(stay: Stay | undefined): boolean {
+  return stay !== undefined && stay.state === 'gone' && stay.runningHooks > 0
+}

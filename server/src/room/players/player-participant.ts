@@ -1,0 +1,98 @@
+/**
+ * Passes the messages of one connection to its player. Once the player has reconnected, the old connection has no
+ * effect on the player any more, not even when it ends.
+ */
+import type { CloseReason } from '@tickmesh/shared'
+import type { ArrivedInputs } from '../inputs/arrived-inputs.ts'
+import type { RoomTime } from '../lifecycle/room-time.ts'
+import type { Match } from '../match.ts'
+import type { MessageAllowance, MessageInbox } from '../messages/message-inbox.ts'
+import type { Replication } from '../snapshots/replication.ts'
+import type { WireTools } from '../snapshots/wire-tools.ts'
+import type { Participant } from './participant.ts'
+import type { ServerPlayer } from './player.ts'
+import type { Seats } from './seats.ts'
+
+export interface SeatParts {
+  readonly match: Match
+  readonly time: RoomTime
+  readonly seats: Seats
+  readonly arrived: ArrivedInputs
+  readonly inbox: MessageInbox
+  readonly replication: Replication
+  readonly tools: WireTools
+}
+
+export class PlayerParticipant implements Participant {
+  readonly player: ServerPlayer
+  readonly roomId: string
+  private readonly parts: SeatParts
+  private readonly link: ServerPlayer['connection']['link']
+  private readonly isInAdvance: boolean
+  private isKnownToHear = false
+
+  /** `isInAdvance`: the client connected before the room moved here. It sends inputs before it has a welcome. */
+  constructor(parts: SeatParts, player: ServerPlayer, roomId: string, isInAdvance: boolean) {
+    this.parts = parts
+    this.player = player
+    this.isInAdvance = isInAdvance
+    this.link = player.connection.link
+    this.roomId = roomId
+  }
+
+  get arrived(): ArrivedInputs {
+    return this.parts.arrived
+  }
+
+  get ended(): boolean {
+    const { connection } = this.player
+    return connection.isEnding || connection.link !== this.link
+  }
+
+  welcomeReceived(): void {
+    const { connection, snapshots, who } = this.player
+    if (this.isKnownToHear || connection.welcome !== 'sent') return
+    // An input proves that the client has the welcome. But one that connected in advance must acknowledge a frame.
+    if (this.isInAdvance && snapshots.ackTick < 0) return
+    this.isKnownToHear = true
+    who.pass?.secretArrived()
+  }
+
+  /** Returns false if the input message is malformed. Ignores it before the player's first tick and after the end. */
+  receiveInput(bytes: Uint8Array): boolean {
+    const { player } = this
+    const { match, time, seats, replication, tools } = this.parts
+    if (!player.seated || match.isOver || time.areInputsClosed) return true
+    if (!player.input.receive(bytes, tools, match.tick, time, this.link.ordered)) return false
+    replication.readHead(player, tools.inputHead)
+    if (player.input.hasPlayed) seats.hasPlayed = true
+    seats.returning.spoke(player)
+    return true
+  }
+
+  receiveMessage(
+    index: number,
+    values: Readonly<Record<string, unknown>>,
+    byteLength: number,
+    allowance: MessageAllowance,
+  ): boolean {
+    return this.parts.inbox.receive(this.player, index, values, byteLength, allowance)
+  }
+
+  serverMs(): number {
+    const { time } = this.parts
+    return time.shared(time.nowMs())
+  }
+
+  requestFull(nowMs: number): void {
+    this.parts.replication.requestFull(this.player, nowMs)
+  }
+
+  end(reason: CloseReason): void {
+    if (this.player.connection.link === this.link) this.player.connection.end(reason)
+  }
+
+  leave(reason: CloseReason, isByServer = false): void {
+    if (this.player.connection.link === this.link) this.parts.seats.leave(this.player, reason, isByServer)
+  }
+}

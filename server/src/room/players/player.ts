@@ -1,0 +1,93 @@
+/**
+ * What the server keeps for one player: who it is, its seat, its inputs and its connection. Spectators have such an
+ * object, too, with seat 0. The game's server code gets only `forRules`.
+ */
+import type { CloseReason } from '@tickmesh/shared'
+import type { CompiledGame, Link } from '@tickmesh/shared/internal'
+import { AttributeSet } from '../attributes/attribute-set.ts'
+import type { LedgerSeat } from '../backup/session-ledger.ts'
+import { PlayerInput, type PlayerInputOptions } from '../inputs/player-input.ts'
+import { ReceivedMessages } from '../messages/received-messages.ts'
+import type { LateCalls, Stay } from '../rules/late-call.ts'
+import type { Player } from '../rules/rules-api.ts'
+import { RulesPlayer } from '../rules/rules-player.ts'
+import { ClientSnapshots } from '../snapshots/client-snapshots.ts'
+import { type ConnectionOptions, PlayerConnection } from './player-connection.ts'
+import type { Newcomer, Reservation } from './resume-token.ts'
+
+export interface PlayerOptions extends PlayerInputOptions, ConnectionOptions {
+  /** Undefined for spectators. */
+  readonly lateCalls?: LateCalls
+}
+
+export class ServerPlayer {
+  readonly id: string
+  readonly seat: number
+  readonly who: Newcomer
+  readonly attributes: AttributeSet
+  readonly connection: PlayerConnection
+  readonly input: PlayerInput
+  readonly snapshots: ClientSnapshots
+  /** The game's messages from this player. */
+  readonly messages = new ReceivedMessages()
+  /**
+   * What clients know. `isListed`: the others know of this player. `isAway`: they know that its connection is lost.
+   * `changes`: how many changes of attributes and players this client has got.
+   */
+  readonly known = { isListed: false, isAway: false, changes: 0 }
+  readonly forRules: Player
+  readonly stay: Stay
+  reservation: Reservation | undefined
+  /** True from the moment that `onJoin` runs until the player leaves. */
+  seated = false
+  /** True once `onJoin` has accepted the player. */
+  hasSat = false
+  /**
+   * True from the loss of the connection until the player is back. It stays true if the grace time runs out. It is false
+   * while the room waits for the player after a move or a takeover, although the player has no connection then.
+   */
+  away = false
+  /** For how many ticks the player has been away. `Absences` sets it. */
+  awayTicks = 0
+  /** Why the player has to give up its seat. Undefined while it may keep the seat. */
+  leaveReason: CloseReason | undefined
+
+  constructor(game: CompiledGame, seat: number, who: Newcomer, link: Link, options: PlayerOptions) {
+    const nowMs = options.clock.nowMs()
+    this.id = who.id
+    this.seat = seat
+    this.who = who
+    this.stay = { seat, lateCalls: options.lateCalls, state: 'here', isJoining: false, runningHooks: 0 }
+    this.attributes = new AttributeSet(game.playerAttributes)
+    this.connection = new PlayerConnection(link, options)
+    this.snapshots = new ClientSnapshots(options.tick, nowMs)
+    this.input = new PlayerInput(game, this.snapshots, options, nowMs)
+    this.forRules = new RulesPlayer(this, options.clock, game.tickRate)
+  }
+
+  /** Restores what another shard knew about this player. The client connects later. */
+  restore({ played, heard, said, saidCount }: LedgerSeat, nowMs: number): void {
+    this.seated = true
+    this.hasSat = true
+    this.known.isListed = true
+    this.connection.detach()
+    this.connection.messages.restore(saidCount, said, nowMs)
+    this.input.hasPlayed = played
+    this.messages.applied = heard
+  }
+
+  /**
+   * Gives the player a new connection, after the old one was closed. `goesOn`: the client was connected to this shard
+   * before the room moved here, so its measured round trip and its inputs stay valid.
+   */
+  reconnect(link: Link, tick: number, nowMs: number, goesOn = false): void {
+    this.away = false
+    this.messages.areDropped = false
+    // The welcome says how many of the client's messages were handled. But if this shard died now, a standby might not
+    // know the last of them. So let the number be sent once more, when all standbys know it.
+    this.messages.reported = 0
+    this.connection.attach(link)
+    this.snapshots.newLink(tick, nowMs, goesOn)
+    this.input.newLink(nowMs, goesOn)
+  }
+}

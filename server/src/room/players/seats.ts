@@ -1,0 +1,363 @@
+/**
+ * Players take a seat, lose their connection, come back, and leave. Connections open and close between ticks. The game's
+ * server code learns of this at the beginning of the next tick.
+ */
+import type { CloseReason } from '@tickmesh/shared'
+import type { Link } from '@tickmesh/shared/internal'
+import { isThenable } from '../../log/call-guarded.ts'
+import { turnedAway } from '../../log/failure-line.ts'
+import { noPlayCounts } from '../../log/play-counts.ts'
+import type { OutputCommit } from '../backup/output-commit.ts'
+import type { LedgerSeat } from '../backup/session-ledger.ts'
+import type { ArrivedInputs } from '../inputs/arrived-inputs.ts'
+import type { RoomTime } from '../lifecycle/room-time.ts'
+import type { Match } from '../match.ts'
+import type { MessageInbox } from '../messages/message-inbox.ts'
+import type { RoomNews } from '../output/room-news.ts'
+import { addPlayer } from '../room-counts.ts'
+import type { RoomOptions } from '../room-options.ts'
+import type { Hooks } from '../rules/hooks.ts'
+import type { Player } from '../rules/rules-api.ts'
+import { type Absence, Absences } from './absences.ts'
+import { AwaitedJoins } from './awaited-joins.ts'
+import { FreeSeats } from './free-seats.ts'
+import { ServerPlayer } from './player.ts'
+import { MAY_COME_BACK, NO_LINK, packToClient } from './player-connection.ts'
+import type { Newcomer } from './resume-token.ts'
+import { ReturningPlayers } from './returning-players.ts'
+import { releaseEntities, setPresent } from './seat-columns.ts'
+
+/**
+ * If a player who has never sent an input loses its connection, its seat is kept only this long, unless the player came
+ * with a ticket, or a server was at fault. A room in which nobody has ever played is kept only this long, too. Otherwise
+ * strangers could block seats by joining and vanishing.
+ */
+export const UNPLAYED_MS = 1_000
+
+export interface SeatsParts {
+  readonly match: Match
+  readonly time: RoomTime
+  readonly hooks: Hooks
+  readonly arrived: ArrivedInputs
+  readonly inbox: MessageInbox
+  readonly news: RoomNews
+  /** Undefined in a room without standbys. */
+  readonly commit: OutputCommit | undefined
+}
+
+export class Seats {
+  /** All players with a seat, sorted by seat, including those whose `onJoin` has not run yet. */
+  readonly players: ServerPlayer[]
+  /** The players that the game's server code can see, by seat. */
+  readonly seated = new Map<number, Player>()
+  readonly free: FreeSeats
+  readonly absences: Absences
+  readonly returning = new ReturningPlayers()
+  /** Players whose `async` `onJoin` still runs. */
+  readonly awaitedJoins: AwaitedJoins
+  /** Statistics of all players who have left, added up. */
+  readonly past = noPlayCounts()
+  /** True once any player has sent a usable input. */
+  hasPlayed = false
+  private readonly parts: SeatsParts
+  private readonly options: RoomOptions
+  private readonly joining: ServerPlayer[] = []
+  private readonly leaving: ServerPlayer[] = []
+
+  /** `players` is an empty list, which other parts of the room may already have. */
+  constructor(players: ServerPlayer[], parts: SeatsParts, options: RoomOptions) {
+    const { hooks, match } = parts
+    this.players = players
+    this.parts = parts
+    this.options = options
+    this.awaitedJoins = new AwaitedJoins(hooks, {
+      accept: (player) => this.accept(player),
+      refuse: (player, error) => this.refuse(player, error),
+    })
+    this.absences = new Absences(hooks, options.clock)
+    this.free = new FreeSeats(match.game.maxPlayers, players, options.clock, hooks.lateCalls)
+  }
+
+  /** Gives a newcomer a seat. `onJoin` runs in the next tick. Returns undefined if all seats are taken. */
+  admit(link: Link, newcomer: Newcomer): ServerPlayer | undefined {
+    this.parts.time.handle.rouse()
+    const reserved = this.free.reservedFor(newcomer)
+    const seat = reserved?.seat ?? this.free.freeSeat(newcomer.wantedSeat)
+    if (seat === 0) return undefined
+    const player = this.add(seat, newcomer, link)
+    player.reservation = reserved
+    this.joining.push(player)
+    return player
+  }
+
+  private add(seat: number, who: Newcomer, link: Link): ServerPlayer {
+    const { match, hooks, commit } = this.parts
+    const { game, window, tick } = match
+    const options = { ...this.options, tick, window, commit, lateCalls: hooks.lateCalls }
+    const player = new ServerPlayer(game, seat, who, link, options)
+    this.players.push(player)
+    this.players.sort((a, b) => a.seat - b.seat)
+    return player
+  }
+
+  /**
+   * Call this when a player's connection has ended. If the connection was lost by accident, the seat is kept for a
+   * while. Otherwise the seat is free after the next tick. Set `isByServer` if a server has ended the connection, and
+   * not the player or its network: the seat is then kept for the full grace time, even if the player never played.
+   */
+  leave(player: ServerPlayer, reason: CloseReason, isByServer = false): void {
+    const { connection, who } = player
+    const why = connection.endReason ?? reason
+    connection.detach()
+    if (player.leaveReason !== undefined || player.away || this.parts.match.isOver) return
+    // The player's client connects to the room's new shard. A client that was still joining has to join again.
+    if (this.parts.time.state === 'stopped' && player.seated) return
+    const { graceMs } = this.options
+    if (!player.seated || who.isBot === true || graceMs === 0 || !MAY_COME_BACK.has(why.code))
+      return this.leaveNextTick(player, why)
+    who.pass?.away(true)
+    connection.endReason = undefined
+    const isKnown = isByServer || player.input.hasPlayed || who.ticketId !== undefined
+    const keptMs = isKnown ? graceMs : Math.min(graceMs, UNPLAYED_MS)
+    this.absences.begin(player, why, keptMs, this.parts.match.tick + 1)
+  }
+
+  private leaveNextTick(player: ServerPlayer, reason: CloseReason): void {
+    player.leaveReason = reason
+    player.stay.state = player.seated ? 'leaving' : 'gone'
+    this.leaving.push(player)
+    // A failed join does not use up the reservation. Restore it before another player can get the seat.
+    const { hasSat, reservation } = player
+    if (!hasSat && reservation !== undefined) this.free.reservations.set(reservation.seat, reservation)
+  }
+
+  /** Returns whether a client with the right resume token may continue as this player. */
+  mayResume(player: ServerPlayer): boolean {
+    // Inputs that came over the old connection still count, and a malformed one costs the seat.
+    this.parts.arrived.read()
+    const { seated, leaveReason } = player
+    const { endReason } = player.connection
+    const isEnding = endReason !== undefined && !MAY_COME_BACK.has(endReason.code)
+    return seated && leaveReason === undefined && !isEnding && !this.parts.match.isOver
+  }
+
+  /**
+   * Moves a player to a new connection. `heard`: how many of the game's messages the client has. `goesOn`: it was
+   * connected to this shard before the room moved here.
+   */
+  resume(player: ServerPlayer, link: Link, heard?: number, goesOn = false): void {
+    const { time, match, news } = this.parts
+    const { connection, who } = player
+    time.handle.rouse()
+    const wasMissing = this.returning.missing.delete(player)
+    if (wasMissing || player.away) {
+      who.pass?.away(false)
+      this.absences.end(player)
+    } else {
+      this.absences.lostLink(player, connection.endReason ?? REPLACED)
+      connection.end(REPLACED)
+    }
+    player.reconnect(link, match.tick, time.nowMs(), goesOn)
+    news.greet(player, match.tick + 1, { heard, keepsToken: wasMissing })
+    if (wasMissing) this.returning.connected(player)
+  }
+
+  /**
+   * Adds a player of a room that another shard ran. `absence` says why the player is away. If it is undefined, the
+   * player was connected to the other shard, and should soon connect to this one. Bots ran in the other shard's process
+   * and cannot come, so they leave.
+   */
+  restore(seat: number, who: Newcomer, of: LedgerSeat, absence: Absence | undefined): ServerPlayer {
+    const player = this.add(seat, who, NO_LINK)
+    player.restore(of, this.parts.time.nowMs())
+    this.hasPlayed ||= of.played
+    this.seated.set(seat, player.forRules)
+    if (who.isBot === true) this.leaveNextTick(player, BOT_GONE)
+    else if (absence === undefined) this.returning.missing.add(player)
+    else this.absences.restore(player, absence)
+    return player
+  }
+
+  /** Lets all players connect again, to `url` if it is given. They keep their seats, and the next ticks wait for them. */
+  redial(reason: CloseReason, url = ''): void {
+    const bye = packToClient({ t: 'bye', ...reason, ...(url !== '' && { url }) })
+    for (const player of this.players) {
+      const { connection, who } = player
+      if (!player.seated || player.away || player.leaveReason !== undefined) continue
+      const { isOpen } = connection
+      const link = connection.detach()
+      if (who.isBot === true) this.leaveNextTick(player, BOT_GONE)
+      else this.returning.missing.add(player)
+      if (isOpen) link.send('reliable', bye)
+      // A player who was removed may still be connected, because that waited for the standbys.
+      link.close(reason)
+    }
+  }
+
+  refuseJoining(reason: CloseReason): void {
+    for (const { connection } of [...this.joining, ...this.awaitedJoins.players]) connection.end(reason)
+  }
+
+  /** Those who are not back after a move or a takeover count as away from now on. The room stood still for `lostMs`. */
+  endReturn(lostMs: number): void {
+    this.absences.prolong(lostMs)
+    for (const player of this.returning.takeMissing()) this.leave(player, NOT_BACK, true)
+  }
+
+  /**
+   * Updates how long players have been away, and marks those whose grace time is over: `enterAndLeave` removes them.
+   * Then tells the game's server code which players have lost their connection or are back since the last tick.
+   */
+  reportConnections(): void {
+    if (this.absences.count > 0) {
+      this.absences.countUpTo(this.parts.match.tick)
+      for (const [player, reason] of this.absences.takeExpired()) this.leaveNextTick(player, reason)
+    }
+    this.absences.report()
+  }
+
+  /** Removes the players who leave, and then lets new ones in. So `onLeave` runs before `onJoin` in a tick. */
+  enterAndLeave(): void {
+    while (this.leaving.length > 0) this.remove(this.leaving.shift())
+    if (this.awaitedJoins.size > 0) this.awaitedJoins.settle(this.parts.time.nowMs())
+    while (this.joining.length > 0) this.callOnJoin(this.joining.shift())
+  }
+
+  private callOnJoin(player: ServerPlayer | undefined): void {
+    if (player === undefined || !player.connection.isOpen) return
+    const { match, hooks, time } = this.parts
+    setPresent(match.sim, player.seat, true)
+    this.showToRules(player)
+    const before = hooks.enter(player)
+    try {
+      const result = hooks.rules.onJoin?.(hooks.room, player.forRules)
+      if (isThenable(result)) {
+        this.hideFromRules(player)
+        return this.awaitedJoins.add(player, result, time.nowMs())
+      }
+    } catch (error) {
+      return this.refuse(player, error)
+    } finally {
+      hooks.exit(before)
+    }
+    this.welcome(player)
+  }
+
+  private accept(player: ServerPlayer): void {
+    this.showToRules(player)
+    this.welcome(player)
+  }
+
+  private refuse(player: ServerPlayer, error: unknown): void {
+    const { id, log } = this.options
+    this.emptySeat(player)
+    player.stay.state = 'gone'
+    player.connection.end(turnedAway(log, error, { room: id, player: player.id }))
+  }
+
+  private welcome(player: ServerPlayer): void {
+    if (!player.connection.isOpen) return
+    const { seat, reservation } = player
+    player.hasSat = true
+    if (reservation !== undefined && this.free.reservations.get(seat) === reservation)
+      this.free.reservations.delete(seat)
+    this.parts.news.changes.joined(player)
+    this.parts.news.greet(player, this.parts.match.tick)
+  }
+
+  /** From now on, the game's server code finds the player in `room.players`. */
+  private showToRules(player: ServerPlayer): void {
+    player.seated = true
+    player.snapshots.lastFrameTick = this.parts.match.tick - 1
+    player.snapshots.lastFrameAtMs = this.parts.time.nowMs()
+    this.seated.set(player.seat, player.forRules)
+  }
+
+  private hideFromRules(player: ServerPlayer): void {
+    player.seated = false
+    this.parts.news.changes.left(player)
+    this.seated.delete(player.seat)
+  }
+
+  private remove(player: ServerPlayer | undefined): void {
+    if (player === undefined) return
+    const { seated, leaveReason, who } = player
+    const wasJoining = this.awaitedJoins.remove(player)
+    const reason = leaveReason ?? { code: 'CONNECTION_LOST', message: 'The connection ended.' }
+    this.parts.inbox.finish(player)
+    player.seated = false
+    if (seated) this.callOnLeave(player, reason)
+    player.stay.state = 'gone'
+    this.free.leftBy(player)
+    addPlayer(this.past, player.forRules)
+    this.players.splice(this.players.indexOf(player), 1)
+    this.absences.forget(player)
+    who.pass?.gone(player.hasSat)
+    if (seated || wasJoining) this.emptySeat(player)
+  }
+
+  private callOnLeave(player: ServerPlayer, reason: CloseReason): void {
+    this.parts.hooks.call('onLeave', player, (rules, room) => rules.onLeave?.(room, player.forRules, reason))
+  }
+
+  private emptySeat(player: ServerPlayer): void {
+    const { match, hooks } = this.parts
+    this.hideFromRules(player)
+    // What `onJoin` has created for a player who did not get in is of no use.
+    releaseEntities(match.sim, player.seat, hooks.rules.keepEntities === true && player.hasSat)
+    setPresent(match.sim, player.seat, false)
+  }
+
+  /** Closes all connections, because the room is lost or moved. After a move, clients know where to go. */
+  abandon(reason: CloseReason): void {
+    const bye = reason.code === 'MOVED' ? undefined : packToClient({ t: 'bye', ...reason })
+    for (const player of this.players) {
+      player.seated = false
+      player.stay.state = 'gone'
+      const { isOpen } = player.connection
+      const link = player.connection.detach()
+      if (isOpen && bye !== undefined) link.send('reliable', bye)
+      link.close(reason)
+      player.who.pass?.gone(player.hasSat)
+    }
+    this.forgetAll()
+  }
+
+  /** Removes all players because the room ends. Calls `onLeave` for all players whose `onJoin` has run. */
+  end(reason: CloseReason): void {
+    const { changes } = this.parts.news
+    for (const player of this.players) {
+      player.stay.state = 'leaving'
+      if (player.seated) this.callOnLeave(player, player.leaveReason ?? reason)
+      player.stay.state = 'gone'
+      changes.tell(player)
+      player.seated = false
+      player.connection.end(reason)
+      player.who.pass?.gone(player.hasSat)
+    }
+    changes.tellAll()
+    this.forgetAll()
+  }
+
+  private forgetAll(): void {
+    for (const player of this.players) this.absences.forget(player)
+    this.players.length = 0
+    this.returning.takeMissing()
+    this.free.reservations.clear()
+    this.seated.clear()
+  }
+}
+
+const NOT_BACK: CloseReason = {
+  code: 'CONNECTION_LOST',
+  message:
+    'The player did not connect to the new server in time. It can still come back while its seat is kept (option graceMs).',
+}
+const BOT_GONE: CloseReason = {
+  code: 'LEFT',
+  message: 'The bot left, because its server does not run the room any more.',
+}
+const REPLACED: CloseReason = {
+  code: 'REPLACED',
+  message: 'The same player has connected again, perhaps in another tab. Continue there, or join again here.',
+}

@@ -1,0 +1,129 @@
+/**
+ * Calls the game's server code, its rules. Their functions may be `async`, for example to wait for a database. The tick
+ * does not wait for them. If one fails later, the log says so, and the match goes on.
+ */
+import { isThenable } from '../../log/call-guarded.ts'
+import { failureLine } from '../../log/failure-line.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import type { RoomOptions } from '../room-options.ts'
+import type { GameChecks } from './game-checks.ts'
+import { LateCallError, LateCalls, type Stay } from './late-call.ts'
+import type { UntypedRules } from './rules.ts'
+
+export class Hooks {
+  readonly rules: UntypedRules
+  room: object = {}
+  readonly checks: GameChecks
+  readonly lateCalls: LateCalls
+  /** True once another shard runs the room. */
+  isElsewhere = false
+  /** How many `async` functions of the rules run. This small object may outlive the room. */
+  readonly calls = { running: 0 }
+  private readonly options: RoomOptions
+
+  constructor(rules: UntypedRules, checks: GameChecks, options: RoomOptions) {
+    this.rules = rules
+    this.checks = checks
+    this.options = options
+    this.lateCalls = new LateCalls(options)
+  }
+
+  onTick(): void {
+    const { rules, room, checks } = this
+    try {
+      const result = rules.onTick?.(room)
+      if (isThenable(result)) checks.repeated(rules, this.ended(result, 'onTick'), () => 'rules.onTick')
+    } catch (error) {
+      checks.caught('onTick', error)
+    }
+  }
+
+  onDrain(ms: number, newVersion: boolean): void {
+    try {
+      const result = this.rules.onDrain?.(this.room, ms, { newVersion })
+      if (isThenable(result)) this.watch(result, 'onDrain')
+    } catch (error) {
+      this.checks.caught('onDrain', error)
+    }
+  }
+
+  /** Call this before a function about a player, to recognize its late calls. Pass the result to `exit` after it. */
+  enter(player: ServerPlayer | undefined): Stay | undefined {
+    const { caller } = this.options
+    const before = caller?.stay
+    if (caller !== undefined && before !== player?.stay) caller.stay = player?.stay
+    return before
+  }
+
+  exit(before: Stay | undefined): void {
+    const { caller } = this.options
+    if (caller !== undefined && caller.stay !== before) caller.stay = before
+  }
+
+  /** Calls a function such as `onLeave`, without which the match can go on. If it throws, that is only logged. */
+  call(name: string, player: ServerPlayer | undefined, run: (rules: UntypedRules, room: object) => unknown): void {
+    const before = this.enter(player)
+    try {
+      const result = run(this.rules, this.room)
+      if (isThenable(result)) this.watch(result, name, player)
+    } catch (error) {
+      this.failed(name, error, player)
+    } finally {
+      this.exit(before)
+    }
+  }
+
+  /** Call this with what an `async` function of the rules returned. `name` is its name, such as `onLeave`. */
+  watch(result: PromiseLike<unknown>, name: string, player?: ServerPlayer): void {
+    void this.ended(result, name, player)
+  }
+
+  /** Like `watch`. Resolves when the function is over, even if it has failed. */
+  ended(result: PromiseLike<unknown>, name: string, player?: ServerPlayer): Promise<void> {
+    if (player !== undefined) player.stay.runningHooks++
+    const done = (): void => {
+      if (player !== undefined) player.stay.runningHooks--
+      if (this.isElsewhere) this.tooLate(name, player)
+    }
+    return this.count(result).then(done, (error: unknown) => {
+      done()
+      this.failed(name, error, player)
+    })
+  }
+
+  /** Counts a function as running until its promise is settled, which this returns. */
+  count(result: PromiseLike<unknown>): Promise<unknown> {
+    const { calls } = this
+    calls.running++
+    return Promise.resolve(result).finally(() => {
+      calls.running--
+    })
+  }
+
+  failed(name: string, error: unknown, player: ServerPlayer | undefined): void {
+    const { log } = this.options
+    const where = this.where(player)
+    if (error instanceof LateCallError)
+      return log({
+        level: 'info',
+        event: 'hook-too-late',
+        message: `rules.${name} ended early: ${error.text}`,
+        ...where,
+      })
+    const event = name === 'onJoin' ? 'join-rule-failed' : isMessage(name) ? 'message-rule-failed' : 'hook-failed'
+    log(failureLine(event, `rules.${name} failed. The match goes on, but fix the function. The cause`, error, where))
+  }
+
+  private tooLate(name: string, player: ServerPlayer | undefined): void {
+    const message = `the room moved to another shard while rules.${name} was waiting. What the function did to the room after that is lost. Use room.effect for what must not get lost.`
+    this.options.log({ level: 'warn', event: 'hook-outlived-room', message, ...this.where(player) })
+  }
+
+  private where(player: ServerPlayer | undefined): { room: string; player?: string } {
+    return { room: this.options.id, ...(player === undefined ? {} : { player: player.id }) }
+  }
+}
+
+function isMessage(name: string): boolean {
+  return name.startsWith('messages.')
+}

@@ -1,0 +1,458 @@
+/**
+ * Types for the part of a game that runs only on the server (its rules): rooms, players and hooks. Rules run inside a
+ * room's tick. They never run on a client, and no browser downloads them.
+ */
+import type {
+  CloseReason,
+  EntityBase,
+  EntityId,
+  EntityName,
+  RecordOf,
+  Seat,
+  Shape,
+  ViewOf,
+  WorldView,
+} from '@tickmesh/shared'
+import type { AnyView, InitOf, UpgradeFunctions } from '@tickmesh/shared/internal'
+import type { InterestOf } from '../../interest/interest-api.ts'
+import type { RoomListing } from '../attributes/room-listing.ts'
+import type { EffectRules } from '../effects/effects.ts'
+import type { SuspicionKind } from '../inputs/plausibility.ts'
+
+/** A timer that the game's server code has started. */
+export interface Timer {
+  /** Stops the timer. This is harmless if it has already run. */
+  cancel(): void
+}
+
+type MessageOf<S extends Shape, Way extends 'toServer' | 'toClient', Name extends keyof S[Way]> = RecordOf<S[Way][Name]>
+
+/** Attributes to change. */
+type AttributeChange<A> = { readonly [Name in keyof A]?: A[Name] | undefined }
+
+/**
+ * What a patch `P` of attributes `A` must fit, too. `undefined` removes an attribute, so this refuses it for attributes
+ * that a game always has.
+ */
+type KeepsRequired<A, P> = {
+  readonly [Name in keyof P]: Name extends keyof A
+    ? Record<never, never> extends Pick<P, Name>
+      ? P[Name]
+      : A[Name]
+    : string extends Name
+      ? P[Name]
+      : never
+}
+
+/** Statistics of a room. Each read gives a new copy. */
+export interface RoomStats {
+  readonly tick: number
+  /** Players with a seat, including those whose connection is lost. */
+  readonly players: number
+  /** Players whose connection is lost, and whose seat is still kept for them. */
+  readonly away: number
+  /** Connected spectators. `players` does not include them. */
+  readonly spectators: number
+  /** Game messages that spectators sent. The server ignores them. */
+  readonly spectatorMessagesIgnored: number
+  readonly entities: number
+  /**
+   * How overloaded the room is. 0: not at all. 1: players get every second snapshot. 2: every fourth. 3: every fourth,
+   * and the room is still overloaded.
+   */
+  readonly overload: number
+  /** How late the newest tick started, in ms. */
+  readonly tickLatenessMs: number
+  /** 99 % of this room's ticks started at most this many ms after they were due. */
+  readonly tickLatenessP99Ms: number
+  readonly tickDurationMeanMs: number
+  /** By how many ticks the room has fallen behind its original schedule, because the process could not keep up. */
+  readonly skippedTicks: number
+  readonly framesSent: number
+  readonly framesSkipped: number
+  readonly bytesSent: number
+  /**
+   * How often a snapshot was encoded. One encoding can serve several players, so this can be less than `framesSent`.
+   */
+  readonly bodiesEncoded: number
+  readonly droppedEvents: number
+  readonly droppedCommands: number
+  /** How often an entity could not be created, because its type already had as many as its `max` allows. */
+  readonly overflows: number
+}
+
+export interface PlayerStats {
+  readonly rttMs: number
+  readonly jitterMs: number
+  /**
+   * How early this player's inputs usually arrive, in ms before the server needs them. Negative: they come too late.
+   */
+  readonly marginMs: number
+  readonly lateInputs: number
+  /** Input messages that were ignored, because their ticks were too far ahead or too long past. */
+  readonly ignoredInputs: number
+  /** Input messages that changed an input which the player had already sent. */
+  readonly contradictedInputs: number
+  /**
+   * With each input, the client says which moment of the match its screen showed. This counts how often that was
+   * impossible or too old. The server has corrected it.
+   */
+  readonly clampedStamps: number
+  /** Presses that were refused, because they came too late, or too many came at once. */
+  readonly refusedPresses: number
+  /** Presses that came faster than a hand can press. They still count. */
+  readonly fastPresses: number
+  /** Input messages in which the client claimed to show other players further in the past than is possible. */
+  readonly excessDelays: number
+  /** Acknowledgements of snapshots that were never sent to this player. */
+  readonly inventedAcks: number
+  /** Messages to this player that were dropped, because too many were waiting while its connection was lost. */
+  readonly lostMessages: number
+  /** Bytes sent to this player, averaged over its time in the room. */
+  readonly bytesPerSecond: number
+  readonly framesSkipped: number
+}
+
+/**
+ * Something that honest clients seldom send. The server has already corrected or refused whatever was impossible. A bad
+ * network can cause some of these, too, so judge by `share`: docs/limits.md lists which values honest players reach.
+ * The server reports each kind at most once per player and tick.
+ */
+export interface Suspicion {
+  /**
+   * What the player's client has done:
+   * - stamp-clamped: the client claimed that its screen showed a moment of the match that it cannot have shown.
+   * - press-refused: a press came too late, or too many came at once.
+   * - input-ignored: an input was for a tick too far ahead or too long past.
+   * - press-too-fast: a button was pressed more than 20 times a second. No hand does that, but a mouse wheel may.
+   * - delay-too-long: the client says that it draws other players with a longer delay than its connection needs.
+   * - ack-impossible: the client acknowledged a snapshot that was never sent to it.
+   * - input-contradicts: the client sent an input again with different content.
+   */
+  readonly kind: SuspicionKind
+  readonly tick: number
+  /** How often this player has done this in total. */
+  readonly count: number
+  /**
+   * Which share of what the player sent in the last 5 seconds was suspicious, from 0 to 1. If the player sent fewer
+   * than ten inputs or presses, the share is computed as if there were ten. What a bad network can explain, such as
+   * late presses, is not counted.
+   */
+  readonly share: number
+  /**
+   * How bad the worst violation in this tick was. The unit depends on `kind`: milliseconds (stamp-clamped,
+   * delay-too-long), presses (press-refused, press-too-fast), or ticks (input-ignored, ack-impossible). For
+   * input-contradicts it is always 1. It is 0 if a bad network can explain what happened.
+   */
+  readonly amount: number
+}
+
+export interface Player<S extends Shape = Shape> {
+  readonly seat: Seat
+  /** Unique for as long as the server runs. */
+  readonly id: string
+  readonly attributes: Readonly<S['playerAttributes']>
+  /** Changes attributes of the player, as `room.setAttributes` does for the room. */
+  setAttributes<P extends AttributeChange<S['playerAttributes']>>(
+    patch: P & KeepsRequired<S['playerAttributes'], P>,
+  ): void
+  /** Plain data that the client passed to `join`. The server has not checked it, so validate it before you use it. */
+  readonly options: unknown
+  /**
+   * What `authenticate` returned, or what the player's ticket says. Undefined if the server does not authenticate
+   * players.
+   */
+  readonly identity: unknown
+  /** True if the server plays it (`defineBots`). If the room moves to another shard, its bots leave, and others come. */
+  readonly isBot: boolean
+  /**
+   * True once the player has left for good, from `onLeave` on. Look at it after each `await` and in timers: what you do
+   * for this player then has no effect, and `player.seat` may be somebody else's.
+   */
+  readonly hasLeft: boolean
+  /**
+   * False after the player has left, and while its connection is lost and its seat is kept. During this time its inputs
+   * are neutral, and the server keeps the newest 4,096 messages to it, up to 512 kB.
+   */
+  readonly connected: boolean
+  /**
+   * For how many ms the player has been away: its connection is lost, and its seat is kept. It is 0 while the player is
+   * connected, also in `onReconnect`. It starts at 0 in `onDisconnect`, has its last value in `onLeave`, and is 0 after
+   * that.
+   *
+   * It counts ticks, so it stands still while the room is paused or waits for a takeover. On the room's next shard, it
+   * continues where it was.
+   *
+   * This marks players whom the game should steer, because they have been away for five seconds:
+   *
+   *     onTick(room) {
+   *       for (const player of room.players.values()) {
+   *         const autopilot = player.awayMs >= 5_000
+   *         if (autopilot !== player.attributes.autopilot) player.setAttributes({ autopilot })
+   *       }
+   *     }
+   */
+  readonly awayMs: number
+  /**
+   * For how many ms the player has not changed what it holds, and has not pressed anything. Messages do not count, nor
+   * does the time while the room is paused. It is 0 in the tick in which the player does something. `onTick` sees that
+   * one tick later, because it runs before the inputs are used. If another shard takes the room over, it may start again
+   * at 0.
+   *
+   * This removes players who have done nothing for a minute:
+   *
+   *     onTick(room) {
+   *       for (const player of room.players.values())
+   *         if (player.idleMs >= 60_000) room.kick(player, 'You did nothing for a minute.')
+   *     }
+   */
+  readonly idleMs: number
+  readonly stats: PlayerStats
+}
+
+export interface Room<S extends Shape = Shape> {
+  readonly id: string
+  /** The tick that runs now, or the newest one that ran. */
+  readonly tick: number
+  readonly world: WorldView<S>
+  /** All players and bots by seat, also those whose connection is lost. During `onLeave`, the player is still there. */
+  readonly players: ReadonlyMap<Seat, Player<S>>
+  /** Players whose `async` `onJoin` still runs. They are not in `players` yet. */
+  readonly joining: readonly Player<S>[]
+  readonly attributes: Readonly<S['roomAttributes']>
+  /**
+   * Replaces the attributes in `patch`. The others stay as they are. Players get the change with the next message to
+   * them, or at the end of the tick; spectators after their delay. Without this call, nobody gets what you change
+   * inside an array or object:
+   *
+   *     room.attributes.scores.push(3)
+   *     room.setAttributes({ scores: room.attributes.scores })
+   *
+   * `undefined` removes an attribute that the game declares as optional, such as `winner: undefined as string |
+   * undefined`.
+   */
+  setAttributes<P extends AttributeChange<S['roomAttributes']>>(patch: P & KeepsRequired<S['roomAttributes'], P>): void
+  /**
+   * Plain data from the client that created this room in the lobby. The server has not checked it, so validate it
+   * before you use it. Empty if the room was created by a join.
+   */
+  readonly options: Readonly<Record<string, unknown>>
+  /**
+   * Changes how the cluster's lobby shows this room. What `listing` leaves out stays as it was. By default a room is
+   * shown as open, or as full when no seat is free. Other shards get changes a few times a second.
+   */
+  list(listing: RoomListing): void
+  /**
+   * Creates an entity. It takes part in all steps that run after this call. If there are already as many entities of
+   * this type as its `max` allows, you get an object that no client will ever see, and the log says so once in a room.
+   * An entity object is valid only during this tick: keep its `id`, and `find` it again in later ticks.
+   */
+  spawn<Name extends EntityName<S>>(
+    type: Name,
+    fields?: InitOf<S['entities'][Name]> & { readonly owner?: Seat },
+  ): ViewOf<S, Name>
+  /** Removes an entity. `spawn` can use its place at once. */
+  despawn(entity: EntityBase): void
+  find(id: EntityId): AnyView<S> | undefined
+  /**
+   * Sends an event to the players. With `rules.interest`, a player gets only events that concern what it sees. A player
+   * who is just joining does not get the event.
+   */
+  emit<Name extends keyof S['events'] & string>(event: Name, fields?: InitOf<S['events'][Name]>): void
+  /**
+   * Sends a message to one player. When its page handles the message, `room.attributes` and `room.players` are there as
+   * they are here now. A new entity is not: screens show the world a moment later. To tell of one, use `emit`.
+   */
+  send<Name extends keyof S['toClient'] & string>(
+    player: Player<S>,
+    message: Name,
+    values: MessageOf<S, 'toClient', Name>,
+  ): void
+  /**
+   * Like `send`, but to all players. Spectators get it after their delay. In `onLeave`, the player who leaves is still
+   * in `room.players`, here and on the pages.
+   */
+  broadcast<Name extends keyof S['toClient'] & string>(message: Name, values: MessageOf<S, 'toClient', Name>): void
+  /**
+   * Runs a function once, `ms` from now, rounded to whole ticks and at least one tick later. The timer is lost if
+   * another shard takes the room over. Use `schedule` for a timer that survives this.
+   */
+  after(ms: number, run: () => unknown): Timer
+  /**
+   * Runs a function every `ms`. The timer is lost if another shard takes the room over. Use `scheduleEvery` for a timer
+   * that survives this.
+   */
+  every(ms: number, run: () => unknown): Timer
+  /**
+   * Runs `rules.timers[name]` with `data` once, `ms` from now. Unlike timers from `after`, this one survives if another
+   * shard takes the room over. `data` is plain data of at most 1 kB, packed.
+   *
+   * For a phase that may end earlier, keep the tick at which it ends in an attribute instead, and compare it with
+   * `room.tick` in `onTick`.
+   */
+  schedule(name: string, ms: number, data?: unknown): Timer
+  /** Like `schedule`, but runs the function every `ms`. */
+  scheduleEvery(name: string, ms: number, data?: unknown): Timer
+  /**
+   * Does something outside of the match, such as saving a score. Runs `rules.effects[name]` with `data` as soon as this
+   * tick is final, so that not even the death of a shard can undo it. The function runs at least once, even if another
+   * shard takes the room over. `data` is plain data of at most 64 kB, packed. Throws BAD_STATE while 4,000 effects of
+   * this room are unfinished.
+   *
+   * Pass a `key` to save a whole value, such as all that a player owns:
+   *
+   *     room.effect('save', { user, coins }, { key: user })
+   *
+   * On one server, effects with the same name and key run one after the other. A newer one takes the place of those that
+   * still wait, so the newest value is the last one saved.
+   */
+  effect(name: string, data?: unknown, options?: { readonly key?: string | undefined }): void
+  /**
+   * Resolves when no effect with this key is unfinished on this server, also in other rooms and in those that have ended.
+   * Wait for it in `onJoin` before you load what an effect saves. Rejects after 8 s: `onJoin` then refuses the player, who
+   * can try again, and nothing is lost.
+   */
+  effectsDone(key: string): Promise<void>
+  /** Returns a random number, at least 0 and below 1, from the room's secret seed. */
+  random(): number
+  /** Sends a warning to a player. The page gets it by `room.onNotice`, and should show it. */
+  warn(player: Player<S>, message: string): void
+  /**
+   * Removes a player from the room at the end of this tick, or of the next one if you call it between ticks. The player's
+   * page still gets everything up to then, and the message. `onLeave` runs one tick later; until then, the player is still
+   * in `players`.
+   */
+  kick(player: Player<S>, message: string): void
+  /**
+   * Ends the room at the end of this tick, or of the next one if you call it between ticks. The clients get the message.
+   * `onLeave` runs for each player, then `onDispose`.
+   *
+   * Pages still see and hear everything that happened up to the end of this tick, such as the last goal. `onClose` comes
+   * after that.
+   */
+  close(message?: string): void
+  readonly stats: RoomStats
+}
+
+/** Which part of the world each player gets, and how many bytes that may cost. */
+export type Interest<S extends Shape = Shape> = InterestOf<S, Room<S>, Player<S>>
+
+/**
+ * Functions that handle the commands of the game's steps, by name. Steps also run on clients, so they issue a command
+ * for what only the server may decide. These functions run after all steps of a tick, in the order of the commands.
+ */
+type CommandRules<S extends Shape> = {
+  readonly [Name in keyof S['commands']]: (room: Room<S>, values: RecordOf<S['commands'][Name]>) => unknown
+}
+
+/**
+ * The code of your game that runs on the server.
+ *
+ * Its functions may be `async`, except those of `interest`. Players wait for `onCreate`, `onRestore` and `onJoin`, up to
+ * 10 s. Nothing waits for the others. After an `await`, the match has gone on: `find` entities again by their `id`, and
+ * return if `player.hasLeft` is true.
+ *
+ * If a function throws, the log has the error, and:
+ * - `onJoin`, `messages`: only this player is removed.
+ * - `effects`: the function runs again later.
+ * - `onCreate`, `onRestore`, `onTick`, `onDrain`, `timers`, `commands`: the room closes. Other rooms continue.
+ * - the others: the match goes on.
+ *
+ * If an `async` function fails, even before its first `await`, the same happens for `onCreate`, `onRestore`, `onJoin` and
+ * `effects`. For all others, the match goes on, and no player is removed.
+ */
+export type Rules<S extends Shape = Shape> = {
+  onCreate?(room: Room<S>): unknown
+  /**
+   * Runs before the player's first tick. Create its entities here. To refuse the player, throw `new
+   * NetError('JOIN_REFUSED', why, remedy)`. If it is `async`, the player is in the room when it is done.
+   */
+  onJoin?(room: Room<S>, player: Player<S>): unknown
+  /**
+   * The player has left for good. After this function, the server removes the player's entities (unless `keepEntities`
+   * is set) and frees its seat. So `room.players` and `room.world` still have them here.
+   */
+  onLeave?(room: Room<S>, player: Player<S>, reason: CloseReason): unknown
+  /**
+   * The player's connection was lost. Its seat and entities are kept for `graceMs`. If it does not return in that time,
+   * `onLeave` follows. If a player connects again while its old connection is still open, this runs with the code
+   * `REPLACED`, right before `onReconnect`.
+   */
+  onDisconnect?(room: Room<S>, player: Player<S>, reason: CloseReason): unknown
+  /**
+   * The same player is back, perhaps after reloading the page. The server sends it the world and all attributes, so you
+   * need not.
+   */
+  onReconnect?(room: Room<S>, player: Player<S>): unknown
+  /**
+   * The room has ended. `onLeave` has run for every player, so `room.players` is empty. `room.world` and
+   * `room.attributes` are as they were in the last tick, and `room.effect` still works. To save who took part, note the
+   * players in an attribute, or use `onLeave`.
+   */
+  onDispose?(room: Room<S>): unknown
+  /**
+   * Runs instead of `onCreate`, before the first tick, when this shard continues a room that another shard ran. The
+   * world, players, attributes, named timers and `random` continue unchanged. Variables of your rules and timers from
+   * `after` and `every` are lost, so set them up again here.
+   */
+  onRestore?(room: Room<S>): unknown
+  /**
+   * The server is going to stop. Its bots have left, no new players can join, and all rooms end after `ms`. Players'
+   * pages learn it by `room.onNotice`. You can finish the match earlier and call `room.close()`.
+   *
+   * If `why.newVersion` is true, this is the last shard of its version, and other shards run a new one. Pages of this version
+   * can then still join. Close the room between two rounds, and its players get the new version.
+   */
+  onDrain?(room: Room<S>, ms: number, why: { readonly newVersion: boolean }): unknown
+  /** Runs in each tick, before the steps. */
+  onTick?(room: Room<S>): unknown
+  /**
+   * Functions that handle messages from players, by name. They run at the beginning of the next tick, in the order in
+   * which the messages arrived.
+   */
+  readonly messages?: {
+    readonly [Name in keyof S['toServer']]?: (
+      room: Room<S>,
+      player: Player<S>,
+      values: MessageOf<S, 'toServer', Name>,
+    ) => unknown
+  }
+  /** Functions that `room.schedule` and `room.scheduleEvery` run, by name. */
+  readonly timers?: Readonly<Record<string, (room: Room<S>, data: unknown) => unknown>>
+  /**
+   * Functions that `room.effect` runs, by name, outside of ticks. Each runs at least once, so a database or service
+   * that gets the result must ignore an `id` that it has already seen. If a function throws or rejects, it runs again
+   * after 1 s, 2 s, 4 s and so on, with at most 30 s in between.
+   */
+  readonly effects?: EffectRules
+  /** Runs when a player's client has sent something that honest clients seldom send. */
+  onSuspicion?(room: Room<S>, player: Player<S>, what: Suspicion): unknown
+  /**
+   * If true, the entities of players who leave stay in the world, without an owner, such as what they built. Remove the
+   * others in `onLeave` by `room.despawn`. By default all are removed.
+   */
+  readonly keepEntities?: boolean
+  /**
+   * Which part of the world each player gets. Without it, players get everything, which is cheapest in small worlds.
+   */
+  readonly interest?: Interest<S>
+  /**
+   * Lets running matches of another version of the game move on to this one, when a cluster gets a release. Players
+   * reload, and are back in their seats. Without it, a match ends on the version that it began on.
+   *
+   * With `true`, fields, entity types, inputs and attributes are matched by name: added ones get their initial value, and
+   * removed ones go. A value that its new field cannot hold needs a function. `onRestore` runs afterwards. `back`
+   * has the functions that undo these in a rollback.
+   *
+   *     upgrade: {
+   *       entities: {
+   *         player(old, player) {
+   *           if (typeof old.armed === 'boolean') player.weapon = old.armed ? 'sword' : 'none'
+   *         },
+   *       },
+   *     },
+   */
+  readonly upgrade?: boolean | UpgradeFunctions<S>
+} & (keyof S['commands'] extends never
+  ? { readonly commands?: CommandRules<S> }
+  : { readonly commands: CommandRules<S> })

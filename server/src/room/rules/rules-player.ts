@@ -1,0 +1,106 @@
+/** The `player` object that the game's server code gets. */
+import type { PlainObject } from '@tickmesh/shared/internal'
+import type { AttributeSet } from '../attributes/attribute-set.ts'
+import {
+  ACK_IMPOSSIBLE,
+  DELAY_TOO_LONG,
+  INPUT_CONTRADICTS,
+  INPUT_IGNORED,
+  PRESS_TOO_FAST,
+  STAMP_CLAMPED,
+} from '../inputs/plausibility.ts'
+import type { PlayerInput } from '../inputs/player-input.ts'
+import type { PlayerConnection } from '../players/player-connection.ts'
+import type { Newcomer } from '../players/resume-token.ts'
+import type { ClientSnapshots } from '../snapshots/client-snapshots.ts'
+import type { Stay } from './late-call.ts'
+import type { Player, PlayerStats } from './rules-api.ts'
+
+interface PlayerParts {
+  readonly seat: number
+  readonly who: Newcomer
+  readonly stay: Stay
+  readonly awayTicks: number
+  readonly attributes: AttributeSet
+  readonly connection: PlayerConnection
+  readonly input: PlayerInput
+  readonly snapshots: ClientSnapshots
+}
+
+export class RulesPlayer implements Player {
+  readonly seat: number
+  readonly id: string
+  readonly options: unknown
+  readonly identity: unknown
+  readonly isBot: boolean
+  readonly #parts: PlayerParts
+  readonly #clock: { nowMs(): number }
+  readonly #joinedAtMs: number
+  readonly #tickRate: number
+
+  constructor(parts: PlayerParts, clock: { nowMs(): number }, tickRate: number) {
+    this.#parts = parts
+    this.#clock = clock
+    this.#joinedAtMs = clock.nowMs()
+    this.#tickRate = tickRate
+    this.seat = parts.seat
+    this.id = parts.who.id
+    this.options = parts.who.options
+    this.identity = parts.who.identity
+    this.isBot = parts.who.isBot === true
+  }
+
+  /** Call this when the rules do something for a player. `call` is what they have called, such as `room.send`. */
+  static checkPresence(player: object, call: string): void {
+    if (!(#parts in player)) return
+    const { who, stay } = player.#parts
+    stay.lateCalls?.check(who.id, stay, call)
+  }
+
+  get hasLeft(): boolean {
+    return this.#parts.stay.state !== 'here'
+  }
+
+  get connected(): boolean {
+    return !this.#parts.connection.isEnding
+  }
+
+  get awayMs(): number {
+    return (this.#parts.awayTicks * 1000) / this.#tickRate
+  }
+
+  get idleMs(): number {
+    return this.#parts.input.idle.ms
+  }
+
+  get attributes(): Readonly<PlainObject> {
+    return this.#parts.attributes.forRules
+  }
+
+  setAttributes(patch: Readonly<Record<string, unknown>>): void {
+    RulesPlayer.checkPresence(this, 'player.setAttributes')
+    this.#parts.attributes.merge(patch)
+  }
+
+  get stats(): PlayerStats {
+    const { connection, snapshots, input } = this.#parts
+    const { totals } = input.plausibility
+    const seconds = Math.max(1, (this.#clock.nowMs() - this.#joinedAtMs) / 1000)
+    return {
+      rttMs: snapshots.trip.meanMs,
+      jitterMs: snapshots.trip.jitterMs,
+      marginMs: input.buffer.usualMarginMs,
+      lateInputs: input.buffer.lateInputs,
+      ignoredInputs: totals[INPUT_IGNORED] ?? 0,
+      contradictedInputs: totals[INPUT_CONTRADICTS] ?? 0,
+      clampedStamps: totals[STAMP_CLAMPED] ?? 0,
+      refusedPresses: input.buffer.refusedPresses,
+      fastPresses: totals[PRESS_TOO_FAST] ?? 0,
+      excessDelays: totals[DELAY_TOO_LONG] ?? 0,
+      inventedAcks: totals[ACK_IMPOSSIBLE] ?? 0,
+      lostMessages: connection.lostMessages,
+      bytesPerSecond: connection.bytesSent / seconds,
+      framesSkipped: snapshots.framesSkipped,
+    }
+  }
+}

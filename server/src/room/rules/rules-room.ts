@@ -1,0 +1,216 @@
+/** The `room` object that the game's server code gets. */
+import { NetError } from '@tickmesh/shared'
+import { encodeMessage, type PlainObject, type View } from '@tickmesh/shared/internal'
+import type { TickHandle } from '../../tick/tick-loop.ts'
+import type { AttributeBroadcast } from '../attributes/attribute-broadcast.ts'
+import { checkedListing, type RoomListing } from '../attributes/room-listing.ts'
+import type { Effects } from '../effects/effects.ts'
+import type { RoomEnd } from '../lifecycle/room-end.ts'
+import type { Match } from '../match.ts'
+import type { RoomOutput } from '../output/room-output.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import { packToClient } from '../players/player-connection.ts'
+import type { Seats } from '../players/seats.ts'
+import type { RoomOptions } from '../room-options.ts'
+import type { SpectatorFeed } from '../snapshots/spectator-feed.ts'
+import type { Hooks } from './hooks.ts'
+import { checkedData, checkedKey } from './named-data.ts'
+import type { RuleEvents } from './rule-events.ts'
+import type { Player, RoomStats, Timer } from './rules-api.ts'
+import { RulesPlayer } from './rules-player.ts'
+import type { TickTimers } from './tick-timers.ts'
+
+type Values = Readonly<Record<string, unknown>>
+
+export interface RulesParts {
+  readonly match: Match
+  readonly hooks: Hooks
+  readonly seats: Seats
+  readonly events: RuleEvents
+  readonly timers: TickTimers
+  readonly effects: Effects
+  readonly output: RoomOutput
+  readonly changes: AttributeBroadcast
+  readonly feed: SpectatorFeed | undefined
+  readonly end: RoomEnd
+  readonly handle: TickHandle
+  stats(): RoomStats
+}
+
+export class RulesRoom {
+  readonly id: string
+  readonly world: object
+  readonly players: ReadonlyMap<number, Player>
+  readonly options: Values
+  readonly #parts: RulesParts
+  readonly #options: RoomOptions
+  #warned = false
+
+  constructor(parts: RulesParts, options: RoomOptions) {
+    this.#parts = parts
+    this.#options = options
+    this.id = options.id
+    this.options = options.created ?? {}
+    this.world = parts.match.sim.world.byName
+    this.players = parts.seats.seated
+  }
+
+  get joining(): readonly Player[] {
+    const { players } = this.#parts.seats.awaitedJoins
+    return players.flatMap(({ stay, forRules }) => (stay.state === 'here' ? [forRules] : []))
+  }
+
+  get tick(): number {
+    return this.#parts.match.tick
+  }
+
+  get attributes(): Readonly<PlainObject> {
+    return this.#parts.match.attributes.forRules
+  }
+
+  get stats(): RoomStats {
+    return this.#parts.stats()
+  }
+
+  setAttributes(patch: Values): void {
+    this.#parts.match.attributes.merge(patch)
+  }
+
+  list(listing: RoomListing): void {
+    const { match } = this.#parts
+    match.listing = checkedListing(match.listing, listing)
+  }
+
+  spawn(type: string, fields: Values = {}): View {
+    const { match, seats } = this.#parts
+    const { world } = match.sim
+    const table = world.byName[type]
+    if (table === undefined) {
+      const declared = Object.keys(world.byName).join(', ')
+      throw new NetError(
+        'BAD_ARGUMENT',
+        `there is no entity type "${type}".`,
+        `Use a type that the game declares: ${declared}.`,
+      )
+    }
+    const owner = (fields.owner ?? 0) as number
+    if (owner > 0 && !match.inTick && !match.isOver) seats.free.refuseLateOwner(owner)
+    const view = world.spawnByRules(table.type.index, world.takeId(), owner)
+    world.assign(view, fields)
+    return view
+  }
+
+  despawn(entity: View): void {
+    this.#parts.match.sim.world.despawn(entity)
+  }
+
+  find(id: number): View | undefined {
+    return this.#parts.match.sim.world.find(id)
+  }
+
+  emit(event: string, fields?: Values): void {
+    this.#parts.events.emit(event, fields)
+  }
+
+  send(player: Player, message: string, values?: Values): void {
+    const bytes = this.#pack(message, values)
+    this.#addressed(player, 'room.send')?.connection.sendMessage(bytes)
+  }
+
+  broadcast(message: string, values?: Values): void {
+    const bytes = this.#pack(message, values)
+    const { changes, seats, feed } = this.#parts
+    changes.tellAll()
+    for (const { seated, connection } of seats.players) if (seated) connection.sendMessage(bytes)
+    feed?.send(bytes)
+  }
+
+  after(ms: number, run: () => void): Timer {
+    this.#warnOfClosure()
+    return this.#parts.timers.after(this.tick, ms, run)
+  }
+
+  every(ms: number, run: () => void): Timer {
+    this.#warnOfClosure()
+    return this.#parts.timers.every(this.tick, ms, run)
+  }
+
+  schedule(name: string, ms: number, data?: unknown): Timer {
+    return this.#schedule(name, ms, data, false)
+  }
+
+  scheduleEvery(name: string, ms: number, data?: unknown): Timer {
+    return this.#schedule(name, ms, data, true)
+  }
+
+  effect(name: string, data?: unknown, { key }: { readonly key?: string | undefined } = {}): void {
+    const { effects, hooks, match } = this.#parts
+    const checked = checkedData('effects', hooks.rules.effects, name, data)
+    effects.add(match.openTick, name, checked, key === undefined ? undefined : checkedKey(key))
+  }
+
+  effectsDone(key: string): Promise<void> {
+    return this.#parts.effects.whenDone(checkedKey(key))
+  }
+
+  random(): number {
+    return this.#parts.match.random.next()
+  }
+
+  warn(player: Player, message: string): void {
+    this.#addressed(player, 'room.warn')?.connection.warn(message)
+  }
+
+  kick(player: Player, message: string): void {
+    const kicked = this.#addressed(player, 'room.kick')
+    const { match, output, handle } = this.#parts
+    // Between two ticks, what the player has sent arrived before the kick, so it still counts.
+    if (kicked !== undefined && match.inTick) kicked.messages.areIgnored = true
+    if (kicked !== undefined) output.dismiss(kicked, { code: 'KICKED', message })
+    handle.rouse()
+  }
+
+  close(message = 'The game closed the room.'): void {
+    this.#parts.end.reason = { code: 'ROOM_CLOSED', message }
+    this.#parts.handle.rouse()
+  }
+
+  #schedule(name: string, ms: number, data: unknown, again: boolean): Timer {
+    const { timers, hooks } = this.#parts
+    const { data: plain } = checkedData('timers', hooks.rules.timers, name, data)
+    return timers.schedule(this.tick, ms, again, name, plain)
+  }
+
+  /** Warns once, in development, that another shard could not continue the timers of `after` and `every`. */
+  #warnOfClosure(): void {
+    const { development, standby, log } = this.#options
+    if (this.#warned || !development || standby === undefined) return
+    this.#warned = true
+    const message =
+      'room.after and room.every were used in a room with standbys. Their functions are lost if another shard takes the room over. Use room.schedule with a function in rules.timers instead.'
+    log({ level: 'warn', event: 'timer-does-not-survive', message, room: this.id })
+  }
+
+  /** Finds the player for a message, and first sends it everything that has changed before this message. */
+  #addressed(player: Player, call: string): ServerPlayer | undefined {
+    RulesPlayer.checkPresence(player, call)
+    const { seats, changes } = this.#parts
+    const found = seats.players.find(({ forRules }) => forRules === player)
+    if (found !== undefined) changes.tell(found)
+    return found
+  }
+
+  #pack(message: string, values?: Values): Uint8Array {
+    const { toClient } = this.#parts.match.game
+    const declared = toClient.find(({ name }) => name === message)
+    if (declared === undefined) {
+      const names = toClient.map(({ name }) => name).join(', ')
+      throw new NetError(
+        'BAD_ARGUMENT',
+        `there is no message "${message}" to clients.`,
+        `Use a message that the game declares under \`toClient\`: ${names}.`,
+      )
+    }
+    return packToClient({ t: 'msg', i: declared.index, v: encodeMessage(declared, values) })
+  }
+}

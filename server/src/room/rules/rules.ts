@@ -1,0 +1,101 @@
+/** `Rules` without type parameters, for the server's own code. Game authors use the typed `Rules`. */
+import type { CloseReason } from '@tickmesh/shared'
+import { isText, MAX_BUILD_NAME, type UntypedUpgrade, type UntypedWayBack } from '@tickmesh/shared/internal'
+import type { UntypedInterest } from '../../interest/interest-api.ts'
+import type { EffectRules } from '../effects/effects.ts'
+import type { Rules, Suspicion } from './rules-api.ts'
+
+type Values = Readonly<Record<string, unknown>>
+
+export interface UntypedRules {
+  onCreate?(room: object): unknown
+  onJoin?(room: object, player: object): unknown
+  onLeave?(room: object, player: object, reason: CloseReason): unknown
+  onDisconnect?(room: object, player: object, reason: CloseReason): unknown
+  onReconnect?(room: object, player: object): unknown
+  onDispose?(room: object): unknown
+  onDrain?(room: object, ms: number, why: { readonly newVersion: boolean }): unknown
+  onTick?(room: object): unknown
+  onSuspicion?(room: object, player: object, what: Suspicion): unknown
+  readonly commands?: Readonly<Record<string, ((room: object, values: Values) => unknown) | undefined>>
+  readonly messages?: Readonly<Record<string, ((room: object, player: object, values: Values) => unknown) | undefined>>
+  onRestore?(room: object): unknown
+  readonly timers?: Readonly<Record<string, ((room: object, data: unknown) => unknown) | undefined>>
+  readonly effects?: EffectRules
+  readonly keepEntities?: boolean
+  readonly interest?: UntypedInterest
+  readonly upgrade?: boolean | UntypedUpgrade
+}
+
+/** Throws if the rules handle something that the game does not declare, or miss a declared command. */
+export function checkedRules(
+  game: { readonly id: string } & Readonly<Record<'commands' | 'toServer' | 'entities', readonly Named[]>>,
+  typed: Rules,
+  refuse: (problem: string, remedy: string) => Error,
+): UntypedRules {
+  const rules = typed as unknown as UntypedRules
+  for (const { name } of game.commands) {
+    if (rules.commands?.[name] === undefined) {
+      throw refuse(
+        `${game.id} declares the command "${name}", but the rules do not handle it.`,
+        `Add the function rules.commands.${name}.`,
+      )
+    }
+  }
+  checkNames('commands', rules.commands, game.commands, refuse)
+  checkNames('messages', rules.messages, game.toServer, refuse)
+  if (typeof rules.upgrade === 'object') checkNames('upgrade.entities', rules.upgrade.entities, game.entities, refuse)
+  const back = wayBackOf(rules)
+  checkNames('upgrade.back.entities', back?.entities, game.entities, refuse)
+  if (back !== undefined && !isText(back.to, MAX_BUILD_NAME))
+    throw refuse(
+      `rules.upgrade.back.to is ${JSON.stringify(back.to)}, which is no build name.`,
+      'Set it to the name of the earlier build, which `tickmesh diff` shows.',
+    )
+  return rules
+}
+
+export function wayBackOf({ upgrade }: Pick<UntypedRules, 'upgrade'>): UntypedWayBack | undefined {
+  return typeof upgrade === 'object' ? upgrade.back : undefined
+}
+
+interface Named {
+  readonly name: string
+}
+
+function checkNames(
+  what: string,
+  there: object | undefined,
+  declared: readonly Named[],
+  refuse: (problem: string, remedy: string) => Error,
+): void {
+  for (const name of Object.keys(there ?? {})) {
+    if (declared.some((known) => known.name === name)) continue
+    const names = declared.map((known) => known.name).join(', ')
+    throw refuse(
+      `rules.${what}.${name} matches nothing that the game declares.`,
+      `Rename or remove it. The game declares: ${names === '' ? 'none' : names}.`,
+    )
+  }
+}
+
+const HOOKS = [
+  'onCreate',
+  'onJoin',
+  'onLeave',
+  'onDisconnect',
+  'onReconnect',
+  'onDispose',
+  'onDrain',
+  'onTick',
+  'onSuspicion',
+  'onRestore',
+] as const satisfies readonly (keyof UntypedRules)[]
+
+/** Finds functions that are never called because of wrong capitals, such as `onjoin`. Returns a text for each. */
+export function misspeltHooks(rules: UntypedRules): string[] {
+  return Object.keys(rules).flatMap((name) => {
+    const hook = HOOKS.find((known) => known !== name && known.toLowerCase() === name.toLowerCase())
+    return hook === undefined ? [] : [`rules.${name} is never called. Rename it to ${hook}.`]
+  })
+}

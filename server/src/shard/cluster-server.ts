@@ -1,0 +1,387 @@
+/**
+ * Makes a server a shard of a cluster. Connects the server's rooms, journals and lobby with the cluster, and passes
+ * clients on to other shards. Until the shard has joined, and whenever it has no lease, no player can join a room here
+ * and no room runs.
+ */
+import { NetError } from '@tickmesh/shared'
+import { codeFingerprint, versionText } from '@tickmesh/shared/internal'
+import { CLUSTER_EVENTS } from '../cluster/cluster-events.ts'
+import { NO_HOSTING } from '../cluster/hosting/api.ts'
+import { HostedRooms } from '../cluster/hosting/hosted-rooms.ts'
+import { RoomGate } from '../cluster/hosting/room-directory.ts'
+import { EarlierShards } from '../cluster/membership/earlier-shards.ts'
+import { memberOf } from '../cluster/membership/membership.ts'
+import { advertisedHost, type CheckedClusterOptions, checkClusterOptions } from '../cluster/net/cluster-options.ts'
+import { FilesElsewhere } from '../cluster/net/files-elsewhere.ts'
+import { Keyring } from '../cluster/net/keyring.ts'
+import { PageHosts } from '../cluster/net/page-hosts.ts'
+import { PassedPlayers } from '../cluster/net/passed-players.ts'
+import { PlayerStreams } from '../cluster/net/player-streams.ts'
+import { RestartJournals } from '../cluster/net/restart-journals.ts'
+import { SignedAddresses } from '../cluster/net/signed-address.ts'
+import { LEFT } from '../cluster/node/cluster-node-api.ts'
+import { limitRepeats } from '../cluster/note-limit.ts'
+import type { ConnectionAttempt, ConnectionGuardOptions, Visit } from '../connections/connection-guard.ts'
+import { directUrl, type Listening } from '../connections/direct-url.ts'
+import type { Limits } from '../connections/limits.ts'
+import type { HostOptions } from '../host/host-options.ts'
+import type { RoomHost } from '../host/room-host.ts'
+import { LobbyServer } from '../lobby/lobby-server.ts'
+import { LobbyService } from '../lobby/lobby-service.ts'
+import { callGuarded } from '../log/call-guarded.ts'
+import { failureLine } from '../log/failure-line.ts'
+import type { Log } from '../log/log-line.ts'
+import type { TickTimer } from '../tick/tick-timer.ts'
+import type { PageHandler, RequestHandler } from '../transport/front.ts'
+import { guardedHandler } from '../transport/guarded-handler.ts'
+import { figuresOf } from './cluster-figures.ts'
+import { ClusterRuntime } from './cluster-runtime.ts'
+import { Ingress } from './ingress.ts'
+import { ClusterOperator } from './operator.ts'
+import type { ClusterFigures, ServeClusterOptions, ServerCluster } from './options.ts'
+import { publicUrl } from './public-url.ts'
+import { RoomFinder } from './room-finder.ts'
+
+export interface ClusterServerParts {
+  readonly log: Log
+  readonly handshakeMs: number
+  /** Schedules the messages that the lobby sends to clients. */
+  readonly timer: TickTimer
+  /** Returns 32 random bits that cannot be guessed. */
+  readonly entropy: () => number
+  readonly wallMs: () => number
+}
+
+/** Where this server listens, and how it lets players in. */
+export interface PlayersPort extends Listening {
+  readonly limits: Pick<Limits, 'maxMessageBytes' | 'maxBufferedBytes'>
+  knock(visit: Visit): ConnectionAttempt
+  /** Receives errors that ended a player's connection. */
+  onDefect(error: unknown): void
+  /** Answers requests for the game's page. Other shards may ask for its files, too. */
+  readonly handleRequest: PageHandler
+}
+
+const LIST_EVERY_MS = 250
+const LOOK_EVERY_MS = 20
+/** How long a seat is reserved for a player who has found the room in the lobby. */
+const SEAT_MS = 30_000
+/** The search for a client's room may take this share of the handshake's time limit. The rest is for the answer. */
+const PATIENCE_SHARE = 0.7
+
+export class ClusterServer {
+  /** `server.cluster` */
+  readonly operator: ServerCluster
+  /** Answers requests for files of the game's page that this shard does not have. */
+  readonly findFile: RequestHandler
+  readonly #options: ServeClusterOptions
+  readonly #checked: CheckedClusterOptions
+  readonly #parts: ClusterServerParts
+  readonly #keyring: Keyring
+  readonly #signedAddresses: SignedAddresses
+  readonly #ingress: Ingress
+  readonly #files: FilesElsewhere
+  readonly #pageHosts: PageHosts
+  readonly #earlier = new EarlierShards()
+  readonly #finder: RoomFinder
+  readonly #gate: RoomGate
+  readonly #lobby: LobbyServer
+  readonly #lobbyService: LobbyService
+  #host: RoomHost | undefined
+  #rooms: HostedRooms | undefined
+  #journals: RestartJournals | undefined
+  #runtime: ClusterRuntime | undefined
+  #listing: NodeJS.Timeout | undefined
+  /** What happens to the rooms. Undefined unless this shard drains. */
+  #drains: 'moving' | 'playing on' | undefined
+
+  /** Throws BAD_ARGUMENT for invalid options. */
+  constructor(options: ServeClusterOptions, parts: ClusterServerParts) {
+    const checked = checkClusterOptions(options)
+    const { cluster, keys, dataDir } = checked
+    // Checked now, so that a mistake ends the start before the server listens. The path is added in `start`.
+    if (options.url !== undefined) publicUrl(options.url, '/')
+    const keyring = new Keyring(cluster, keys)
+    const streams = new PlayerStreams(keyring)
+    const isProxy = options.ingress === 'proxy'
+    this.#options = options
+    this.#checked = checked
+    this.#parts = parts
+    this.#keyring = keyring
+    this.#signedAddresses = new SignedAddresses(keyring, parts.wallMs)
+    const runtime = () => this.#runtime
+    const ingress = new Ingress({
+      isProxy,
+      streams,
+      signedAddresses: this.#signedAddresses,
+      member: (shard) => {
+        const membership = this.#runtime?.node?.view
+        return membership && memberOf(membership, shard)
+      },
+    })
+    this.#ingress = ingress
+    const files = new FilesElsewhere({ others: () => ingress.others, open: (address) => streams.open(address) })
+    this.#files = files
+    this.findFile = (request, response) => files.answer(request, response)
+    this.#pageHosts = new PageHosts(dataDir, cluster, performance.now())
+    const finder = new RoomFinder(runtime, this.#earlier)
+    this.#finder = finder
+    this.operator = new ClusterOperator({ runtime, finder, keyring, hosting: () => this.#rooms?.counts ?? NO_HOSTING })
+    this.#lobbyService = new LobbyService(
+      () =>
+        this.#runtime && {
+          node: this.#runtime.node,
+          nowMs: () => performance.now(),
+          wake: () => this.#runtime?.wake(),
+          locate: (id) => finder.locate(id),
+          create: (request) => finder.create(request),
+        },
+      (room, identity) => this.#keepSeat(room, identity),
+      keyring.encrypts,
+    )
+    const { timer, entropy, log } = parts
+    this.#lobby = new LobbyServer({ timer, entropy, log, backend: this.#lobbyService, hidesUrls: isProxy })
+    this.#gate = new RoomGate(() => this.#runtime && finder, {
+      owned: (room) => this.#rooms?.epochOf(room),
+      standsBy: (room) => this.#rooms?.standsBy(room) === true,
+      answers: (place) => ingress.answers(place),
+      nowMs: () => performance.now(),
+      after: (ms, run) => {
+        const timer = setTimeout(run, ms)
+        return () => clearTimeout(timer)
+      },
+      patienceMs: parts.handshakeMs * PATIENCE_SHARE,
+      carry: (hello, link, place, address) => ingress.proxy(hello, link, place, address),
+      otherShard: () => ingress.otherShard(),
+      isUpgrading: () => this.#drains === 'moving' && this.isLastOfVersion && this.#hasOthers,
+    })
+  }
+
+  /**
+   * Options for the server's `RoomHost`. If the cluster has keys, join tickets are signed with one of them, so they are
+   * valid on all shards.
+   */
+  get hostOptions(): Pick<
+    HostOptions,
+    'banned' | 'clusterMs' | 'directory' | 'lobby' | 'mayAct' | 'onEffectsDone' | 'onRoomEnded' | 'tickets'
+  > {
+    const keyring = this.#keyring
+    const tickets = {
+      audience: `tickmesh ${this.#options.cluster}`,
+      get keys() {
+        return keyring.ticketKeys()
+      },
+    }
+    return {
+      directory: this.#gate,
+      lobby: this.#lobby,
+      banned: () => this.operator.lobby?.banned(),
+      mayAct: () => this.#finder.mayAct(),
+      clusterMs: () => this.#runtime?.node?.clusterMs(performance.now()) ?? Date.now(),
+      onRoomEnded: (room) => this.#rooms?.ended(room),
+      onEffectsDone: (room) => {
+        if (this.#rooms?.over(room) === true) this.#runtime?.call((node, nowMs) => node.roomEnded(room, nowMs))
+      },
+      ...(keyring.encrypts ? { tickets } : {}),
+    }
+  }
+
+  /**
+   * A reload must give the current page. So while this shard's version is outdated, the returned function gets the page from
+   * a shard that stays. Before that, it does so only for reloads, by which members of a party catch up with their friends.
+   * That works only for the files of `servePage`: other handlers may need cookies or the address.
+   */
+  currentPage(own: PageHandler): PageHandler {
+    if (own.hasFile === undefined) return own
+    return (request, response, next) => {
+      const isReload = /max-age=0|no-cache/.test(request.headers['cache-control'] ?? '')
+      const later = isReload ? this.#runtime?.node?.versions.later : undefined
+      const isOutdated = this.#drains !== undefined && this.isLastOfVersion
+      if (later === undefined && !isOutdated) return own(request, response, next)
+      return this.#files
+        .sendPage(request, response, later && [later])
+        .then((isSent) => (isSent ? undefined : own(request, response, next)))
+    }
+  }
+
+  /** Tells the game that a room is lost. */
+  #report(room: string, onRoomLost: (room: string) => unknown): void {
+    callGuarded(
+      () => onRoomLost(room),
+      (error) =>
+        this.#parts.log(failureLine('hook-failed', 'the option onRoomLost failed. The cause', error, { room })),
+    )
+  }
+
+  /** Starts to join the cluster. The server must be listening already; `players` says where. */
+  async start(host: RoomHost, players: PlayersPort): Promise<void> {
+    const { url } = this.#options
+    const ingress = this.#ingress
+    ingress.url = url === undefined ? directUrl(advertisedHost(this.#checked), players) : publicUrl(url, players.path)
+    const passed = new PassedPlayers({
+      limits: players.limits,
+      addresses: this.#signedAddresses,
+      knock: (visit) => players.knock(visit),
+      accept: (link, entry) => host.accept(link, { ...entry, transport: 'ws' }),
+      onDefect: (error) => players.onDefect(error),
+      sendFile: guardedHandler([], players.handleRequest, this.#parts.log),
+    })
+    const { log } = this.#parts
+    const note = limitRepeats(
+      (event, message) => log({ level: CLUSTER_EVENTS[event], event: `cluster-${event}`, message }),
+      () => performance.now(),
+    )
+    const { standby = {}, rebalance = true, onRoomLost } = this.#options
+    if (standby.journalDir !== undefined) this.#journals = new RestartJournals(standby.journalDir, note)
+    const rooms = new HostedRooms({
+      host: host.runner,
+      upgrader: host.upgrader,
+      life: () => this.#runtime?.node,
+      nowMs: () => performance.now(),
+      mode: standby.mode ?? 'inputs',
+      get carries() {
+        return ingress.sharesUrl
+      },
+      wake: () => this.#runtime?.wake(),
+      onOpened: (room) => this.#gate.opened(room),
+      note,
+      ...(this.#journals === undefined ? {} : { store: this.#journals }),
+      ...(onRoomLost === undefined ? {} : { onLost: (room: string) => this.#report(room, onRoomLost) }),
+    })
+    const { game } = host
+    this.#host = host
+    this.#rooms = rooms
+    this.#runtime = await ClusterRuntime.open(this.#checked, {
+      url: ingress.url,
+      player: (socket) => passed.take(socket),
+      callbacks: rooms.callbacks,
+      keyring: this.#keyring,
+      earlier: this.#earlier,
+      node: {
+        maxPlayers: game.maxPlayers,
+        schema: versionText(game.schemaHash),
+        version: versionText(game.schemaHash, game.build),
+        buildName: game.build ?? '',
+        upgrades: host.upgrader.isAllowed,
+        build: standby.build ?? `${codeFingerprint(game)} ${game.build ?? ''}`.trim(),
+        holders: standby.holders ?? 1,
+        standbyMode: standby.mode ?? 'inputs',
+        rebalance,
+      },
+      events: {
+        leaseChanged: (held) => {
+          const { lease, rooms: running } = host.runner
+          if (held) lease.thaw()
+          else if (running.size > 0) lease.freeze()
+        },
+        viewInstalled: ({ members }, before) => {
+          if (before === undefined) this.#finder.joined()
+          const urls = members.map(({ url }) => url)
+          this.#pageHosts.membersChanged(urls, performance.now())
+          ingress.membersChanged(members, this.operator.address)
+        },
+        lifeEnded: (reason, isReplaced) => {
+          // The shard was asked to leave, so there is nothing to look at.
+          if (reason === LEFT) log({ level: 'info', event: 'cluster-life-ended', message: reason })
+          else note('life-ended', reason)
+          this.#finder.left()
+          rooms.closeAll(isReplaced)
+        },
+        note,
+      },
+    })
+    this.#listing = setInterval(() => {
+      this.#lobbyService.attach(this.#lobby.parties)
+      rooms.list()
+      this.#runtime?.wake()
+    }, LIST_EVERY_MS)
+  }
+
+  /** Reserves a seat, and returns the ticket with which a player can take it. */
+  async #keepSeat(room: string, identity: unknown): Promise<string> {
+    const host = this.#host
+    if (host === undefined || this.#rooms?.epochOf(room) === undefined)
+      throw new NetError(
+        'NOT_READY',
+        `the room "${room}" does not run on this shard at the moment.`,
+        'Try again in a second.',
+      )
+    return host.reserve({ room, ms: SEAT_MS, ...(identity === undefined ? {} : { identity }) })
+  }
+
+  /**
+   * Functions with which the server checks new connections.
+   * - `vouched`: returns the real IP address of a client that another shard proxies
+   * - `isOurs`: whether a web page comes from a shard of this cluster, or a former one. It may connect to any shard
+   */
+  get doors(): Pick<ConnectionGuardOptions, 'vouched' | 'isOurs'> {
+    return {
+      vouched: (signedAddress, visit) => this.#signedAddresses.addressOf(signedAddress, visit),
+      isOurs: (host) => this.#pageHosts.has(host, performance.now()),
+    }
+  }
+
+  get figures(): ClusterFigures {
+    const { unsavedMs = 0, undecryptable = 0 } = this.#runtime?.counts ?? {}
+    const { frozen = false, pauses = 0 } = this.#host?.runner.lease ?? {}
+    return {
+      ...figuresOf(this.#runtime?.node, performance.now()),
+      frozenRooms: frozen ? (this.#host?.rooms.size ?? 0) : 0,
+      pauses,
+      takenOver: this.#rooms?.counts.takenOver ?? 0,
+      unsavedRooms: this.#journals?.unsaved ?? 0,
+      unsavedMs,
+      undecryptable,
+    }
+  }
+
+  /** Whether other shards could take over this shard's rooms. */
+  get #hasOthers(): boolean {
+    return (this.#runtime?.node?.versions.moveTargets(true).length ?? 0) > 0
+  }
+
+  /** Whether all other shards that take new rooms run another version of the game. */
+  get isLastOfVersion(): boolean {
+    return this.#runtime?.node?.versions.isLast === true
+  }
+
+  /** Whether the rooms have to stay here when this shard drains, because only shards of other versions remain. */
+  get keepsRooms(): boolean {
+    return this.isLastOfVersion && !this.#hasOthers
+  }
+
+  /**
+   * Moves all rooms to other shards, while they are played. Resolves when none is left, when no shard can take them,
+   * or after `withinMs`.
+   */
+  async moveAway(withinMs: number): Promise<void> {
+    const untilMs = performance.now() + withinMs
+    this.drain(false, withinMs)
+    while (performance.now() < untilMs && (this.#host?.rooms.size ?? 0) > 0 && this.#hasOthers) {
+      if (this.#rooms?.areAllDeclined === true) return
+      await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
+    }
+  }
+
+  /** Takes no new rooms from now on, and moves all rooms to other shards. `playsOn`: the lobby still fills the rooms. */
+  drain(playsOn = false, withinMs?: number): void {
+    this.#drains = playsOn ? 'playing on' : 'moving'
+    this.#rooms?.drain(playsOn)
+    this.#rooms?.list()
+    this.#runtime?.call((node, nowMs) => node.drain(nowMs, withinMs))
+  }
+
+  /** Call this before the server ends its rooms. Those with a journal on disk then continue after a restart. */
+  stopping(): void {
+    this.#journals?.keep()
+  }
+
+  /** Leaves the cluster. Call this when all rooms have ended. */
+  async close(): Promise<void> {
+    clearInterval(this.#listing)
+    this.#lobby.close()
+    await this.#journals?.close()
+    await this.#runtime?.close()
+    this.#finder.left()
+  }
+}

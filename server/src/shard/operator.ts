@@ -1,0 +1,80 @@
+/** What operators and the game's own code can do with the cluster: `server.cluster`. */
+import { assertPlain, isRoomId } from '@tickmesh/shared/internal'
+import type { HostingCounts } from '../cluster/hosting/api.ts'
+import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
+import type { MoveOutcome } from '../cluster/migration/migrate-api.ts'
+import type { Keyring } from '../cluster/net/keyring.ts'
+import type { ClusterStatus } from '../cluster/node/cluster-node-api.ts'
+import type { CreateRequest, LocateAnswer } from '../cluster/ownership/api.ts'
+import type { RingSample } from '../cluster/ownership/hash-ring-sample.ts'
+import type { ClusterAddress, ShardId } from '../cluster/shard-id.ts'
+import type { ClusterRuntime } from './cluster-runtime.ts'
+import type { ServerCluster } from './options.ts'
+import type { RoomFinder } from './room-finder.ts'
+
+const RING_SAMPLES = 720
+
+export interface OperatorParts {
+  /** Undefined until this server has opened its cluster port. */
+  readonly runtime: () => ClusterRuntime | undefined
+  readonly finder: RoomFinder
+  readonly keyring: Keyring
+  readonly hosting: () => HostingCounts
+}
+
+export class ClusterOperator implements ServerCluster {
+  readonly keyring: ServerCluster['keyring']
+  readonly #parts: OperatorParts
+
+  constructor(parts: OperatorParts) {
+    this.keyring = parts.keyring
+    this.#parts = parts
+  }
+
+  get name(): string {
+    return this.#parts.runtime()?.name ?? ''
+  }
+
+  get address(): ClusterAddress {
+    return this.#parts.runtime()?.address ?? ''
+  }
+
+  get lobby(): LobbyApi | undefined {
+    return this.#parts.runtime()?.node?.lobby
+  }
+
+  get hosting(): HostingCounts {
+    return this.#parts.hosting()
+  }
+
+  status(): ClusterStatus | undefined {
+    return this.#parts.runtime()?.node?.status(performance.now())
+  }
+
+  sampleRing(): RingSample {
+    return this.#parts.runtime()?.node?.rooms.sampleRing(RING_SAMPLES) ?? []
+  }
+
+  /** Rejects with BAD_ARGUMENT if the attributes are not plain data. */
+  async create(request: CreateRequest = {}): Promise<LocateAnswer> {
+    if (request.id !== undefined && !isRoomId(request.id)) return { kind: 'none' }
+    assertPlain(request.attributes ?? {}, 'attributes')
+    return this.#parts.finder.create(request)
+  }
+
+  async locate(id: string): Promise<LocateAnswer> {
+    return isRoomId(id) ? this.#parts.finder.locate(id) : { kind: 'none' }
+  }
+
+  move(room: string, to: ShardId): Promise<MoveOutcome> {
+    return new Promise((resolve) => {
+      const runtime = this.#parts.runtime()
+      if (runtime?.node === undefined) resolve('aborted')
+      else runtime.call((node, nowMs) => node.moves.move(room, to, nowMs, resolve))
+    })
+  }
+
+  endProven(shardId: ShardId): void {
+    this.#parts.runtime()?.call((node, nowMs) => node.network.endProven(shardId, nowMs))
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * Finds and creates rooms in the cluster. If the cluster was started anew a moment ago, it does not give up a room of
+ * the earlier one yet: a shard that has the match may still join.
+ */
+import type { RoomSource } from '../cluster/hosting/room-directory.ts'
+import type { EarlierShards } from '../cluster/membership/earlier-shards.ts'
+import type { ClusterNode } from '../cluster/node/cluster-node.ts'
+import { type CreateRequest, type LocateAnswer, NOT_IN } from '../cluster/ownership/api.ts'
+
+/** When a cluster is started anew, shards that ran in the old one join it within this time. */
+const ANEW_MS = 10_000
+
+const MAY_RETURN: LocateAnswer = {
+  kind: 'unknown',
+  why: 'the cluster has just started anew, and a shard that may have the match has not joined yet',
+}
+const LEFT_CLUSTER: LocateAnswer = { kind: 'unknown', why: 'this shard has left the cluster' }
+
+/** What `RoomFinder` uses of the `ClusterRuntime`. */
+export interface FinderRuntime {
+  readonly node: FinderNode | undefined
+  call(use: (node: FinderNode, nowMs: number) => void): void
+}
+
+interface FinderNode extends Pick<ClusterNode, 'mayAct' | 'view'> {
+  readonly rooms: Pick<ClusterNode['rooms'], 'create' | 'locate'>
+  readonly versions: Pick<ClusterNode['versions'], 'runsElsewhere' | 'isCurrent'>
+}
+
+type Ask = (node: FinderNode, nowMs: number, done: (answer: LocateAnswer) => void) => void
+
+export class RoomFinder implements RoomSource {
+  readonly #runtime: () => FinderRuntime | undefined
+  readonly #earlier: EarlierShards
+  /** Callbacks of requests that are not answered yet. */
+  readonly #waiting = new Set<(answer: LocateAnswer) => void>()
+  /** When this shard installed its first membership of the present generation. */
+  #joinedMs = Number.NEGATIVE_INFINITY
+
+  /** `runtime` returns undefined until this server has opened its cluster port. */
+  constructor(runtime: () => FinderRuntime | undefined, earlier: EarlierShards) {
+    this.#runtime = runtime
+    this.#earlier = earlier
+  }
+
+  mayAct(): boolean {
+    return this.#runtime()?.node?.mayAct(performance.now()) === true
+  }
+
+  async locate(id: string): Promise<LocateAnswer> {
+    const answer = await this.#ask((node, nowMs, done) => node.rooms.locate(id, nowMs, done))
+    return (answer.kind === 'none' || answer.kind === 'lost') && this.#mayReturn() ? MAY_RETURN : answer
+  }
+
+  async create(request: CreateRequest): Promise<LocateAnswer> {
+    if (request.id !== undefined && this.#mayReturn()) {
+      const known = await this.locate(request.id)
+      if (known.kind !== 'none' && known.kind !== 'lost') return known
+    }
+    return this.#ask((node, nowMs, done) => node.rooms.create(request, nowMs, done))
+  }
+
+  runsElsewhere(version: string): boolean {
+    return this.#runtime()?.node?.versions.runsElsewhere(version) === true || this.#mayReturn()
+  }
+
+  isCurrent(version: string): boolean {
+    return this.#runtime()?.node?.versions.isCurrent(version) === true
+  }
+
+  isAnewSince(generation: number): boolean {
+    return (this.#runtime()?.node?.view?.generation ?? 0) > generation && this.#isAnew
+  }
+
+  /** Call this when this shard has joined the cluster. */
+  joined(): void {
+    this.#joinedMs = performance.now()
+  }
+
+  /** Call this when this shard has left the cluster. Answers all open requests. */
+  left(): void {
+    for (const done of this.#waiting) done(LEFT_CLUSTER)
+  }
+
+  get #isAnew(): boolean {
+    return performance.now() - this.#joinedMs < ANEW_MS
+  }
+
+  /** Whether a shard that has not joined the new cluster yet may bring back a match of the earlier one. */
+  #mayReturn(): boolean {
+    const membership = this.#runtime()?.node?.view
+    return this.#isAnew && membership !== undefined && this.#earlier.areMissing(membership)
+  }
+
+  #ask(ask: Ask): Promise<LocateAnswer> {
+    return new Promise((resolve) => {
+      const runtime = this.#runtime()
+      if (runtime?.node === undefined) return resolve(runtime === undefined ? NOT_IN : LEFT_CLUSTER)
+      const done = (answer: LocateAnswer): void => {
+        this.#waiting.delete(done)
+        resolve(answer)
+      }
+      this.#waiting.add(done)
+      runtime.call((node, nowMs) => ask(node, nowMs, done))
+    })
+  }
+}

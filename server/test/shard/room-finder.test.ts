@@ -1,0 +1,58 @@
+/** Tests the search for rooms with a stand-in for the cluster node. */
+import { expect, it } from 'vitest'
+import { EarlierShards } from '../../src/cluster/membership/earlier-shards.ts'
+import type { Membership } from '../../src/cluster/membership/membership.ts'
+import type { LocateAnswer } from '../../src/cluster/ownership/api.ts'
+import { type FinderRuntime, RoomFinder } from '../../src/shard/room-finder.ts'
+
+function memberOf(name: string): Membership['members'][number] {
+  return { life: name, name, address: `${name}:1`, url: `ws://${name}`, zone: '', weight: 1, draining: false, since: 1 }
+}
+
+function membershipOf(generation: number, names: readonly string[]): Membership {
+  return { cluster: 'c', generation, number: 1, members: names.map(memberOf), voters: [...names] }
+}
+
+/** A shard in a cluster that was started anew. In the one before, there were the shards a and b. */
+function started(answer: LocateAnswer | undefined): { finder: RoomFinder; join(name: string): void } {
+  const earlier = new EarlierShards()
+  earlier.remember({ generation: 3, number: 7, voterNames: ['a', 'b'] })
+  earlier.remember({ generation: 4, number: 1, voterNames: ['a'] })
+  const names = ['a']
+  const locate = (_id: unknown, _nowMs: number, done: (answer: LocateAnswer) => void): void => {
+    if (answer !== undefined) done(answer)
+  }
+  const node = {
+    get view() {
+      return membershipOf(4, names)
+    },
+    mayAct: () => true,
+    rooms: { locate, create: locate },
+    versions: { runsElsewhere: () => false, isCurrent: () => false },
+  }
+  const runtime: FinderRuntime = { node, call: (use) => use(node, 0) }
+  const finder = new RoomFinder(() => runtime, earlier)
+  finder.joined()
+  return { finder, join: (name) => names.push(name) }
+}
+
+it('a room counts as missing only when all shards of the earlier cluster are back', async () => {
+  const { finder, join } = started({ kind: 'none' })
+  expect(await finder.locate('match')).toMatchObject({ kind: 'unknown' })
+  expect(await finder.create({ id: 'match' })).toMatchObject({ kind: 'unknown' })
+  join('b')
+  expect(await finder.locate('match')).toEqual({ kind: 'none' })
+})
+
+it('a shard that leaves the cluster answers the requests that the cluster has not answered', async () => {
+  const { finder } = started(undefined)
+  const answers = [finder.locate('match'), finder.create({})]
+  finder.left()
+  for (const answer of answers) expect(await answer).toMatchObject({ kind: 'unknown' })
+})
+
+it('before the cluster port is open, no room can be found', async () => {
+  const finder = new RoomFinder(() => undefined, new EarlierShards())
+  expect(finder.mayAct()).toBe(false)
+  expect(await finder.locate('match')).toMatchObject({ kind: 'unknown' })
+})
