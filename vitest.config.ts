@@ -15,16 +15,17 @@ const browser = '**/test/**/*.browser{,.prove}.test.ts'
  * `outlive` starts clusters of processes. A second such file would fill the machine, and shards would lose their leases.
  */
 const waitingInProve = [
-  'bench/test/{doctor,draining-match,outlive,proxies,rolling-restart}.sockets.prove.test.ts',
-  'bench/test/moved-match.sockets.test.ts',
-  'bench/test/stores/{etcd,postgres}.sockets.prove.test.ts',
+  'test/cluster/{draining-match,outlive,rolling-restart}.sockets.prove.test.ts',
+  'test/proxies/{doctor,proxies}.sockets.prove.test.ts',
+  'test/cluster/moved-match.sockets.test.ts',
+  'test/stores/{etcd,postgres}.sockets.prove.test.ts',
   'server/test/cluster/net/serf.sockets.prove.test.ts',
   'server/test/operations/{drain,prometheus}.sockets.prove.test.ts',
   'server/test/transport/rtc-link.sockets.test.ts',
 ]
 /** Long tests that only compute or build, and have no cluster in real time. They run beside the pure ones. */
 const computing = [
-  'bench/test/simulate.sockets.prove.test.ts',
+  'test/simulation/simulate.sockets.prove.test.ts',
   'tickmesh/test/cli/missing-rapier.sockets.prove.test.ts',
   'tickmesh/test/physics/same-bits/same-bits.browser.prove.test.ts',
 ]

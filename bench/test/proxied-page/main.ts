@@ -1,8 +1,0 @@
-/** A page that joins as docs/proxies.md says, and lists the visible players in the document. */
-import { join } from '@tickmesh/client'
-import { crowd } from '../proxies/crowd.ts'
-
-const room = await join(crowd, 'tickmesh', { sample: () => ({ move: { x: 1, y: 0 } }) })
-room.onFrame(() => {
-  document.body.dataset.players = String(room.players.size)
-})

@@ -1,0 +1,128 @@
+/** A match with real clients on two shards, in virtual time. It moves from the first shard to the second like in a cluster. */
+import { type ClientHost, joinThrough, type Room } from '@tickmesh/client'
+import { RoomHost } from '@tickmesh/server/host'
+import { Impairment, SeededRandom } from '@tickmesh/shared'
+import { createLinkPair, type EpochTriple, type Link, VirtualScheduler } from '@tickmesh/shared/internal'
+import { pilot } from '../../bench/src/lab/pilot.ts'
+import { type Battery, batteryRules, makeBattery } from '../games/battery-game.ts'
+
+export interface MoveConditions {
+  readonly seed: number
+  readonly rttMs: number
+  /** How much longer the round trip to the second shard is. */
+  readonly fartherMs?: number
+  /** How far the second shard believes cluster time to be ahead. Its ticks are due this much earlier. */
+  readonly clockErrorMs?: number
+}
+
+type TickRecord = Parameters<ReturnType<RoomHost<Battery>['runner']['openReplica']>['append']>[0]
+
+const ROOM = 'main'
+const FIRST_URL = 'ws://first'
+const SECOND_URL = 'ws://second'
+const SECOND_EPOCH: EpochTriple = [1, 2, 1]
+/** Opening a secure WebSocket takes this many round trips. */
+const DIAL_TRIPS = 3
+const PLAYERS = 4
+
+export class MovingMatch {
+  readonly players: Room<Battery>[] = []
+  readonly #conditions: MoveConditions
+  readonly #time = new VirtualScheduler()
+  readonly #game = makeBattery()
+  readonly #first: RoomHost<Battery>
+  readonly #second: RoomHost<Battery>
+  readonly #records: TickRecord[] = []
+  readonly #room
+  readonly #replica
+  #links = 0
+
+  constructor(conditions: MoveConditions) {
+    this.#conditions = conditions
+    this.#first = this.#shard(0)
+    this.#second = this.#shard(conditions.clockErrorMs ?? 0)
+    const standby = standbyStream((record) => this.#records.push(record))
+    this.#room = this.#first.runner.openRoom(ROOM, { epoch: [1, 1, 1], created: {}, standby })
+    this.#replica = this.#second.runner.openReplica(this.#room.backup.keyframe())
+  }
+
+  async join(): Promise<void> {
+    const { seed } = this.#conditions
+    for (let n = 0; n < PLAYERS; n++) {
+      const { sample } = pilot(seed * PLAYERS + n, { fire: 0.06, rocket: 0.03 })
+      const options = { room: ROOM, sample: () => (({ aim: _aim, ...input }) => input)(sample()) }
+      void joinThrough(this.#game, FIRST_URL, this.#page(), (url) => this.#dial(url), options).then((room) =>
+        this.players.push(room),
+      )
+    }
+    await this.#runUntil(() => this.players.length === PLAYERS)
+  }
+
+  /** Lets the players connect to the second shard, and hands the room over right after a snapshot. */
+  async move(): Promise<void> {
+    const [from, to, room] = [this.#first.runner, this.#second.runner, this.#room]
+    to.expectRoom(ROOM, this.#replica)
+    room.news.announceMove(SECOND_URL)
+    await this.#runUntil(() => to.arrived(ROOM) === PLAYERS)
+    await this.#runUntil(() => room.lifecycle.bestStopMs(this.#time.now()) <= this.#time.now())
+    const { late } = room.lifecycle.stop()
+    await this.run(1)
+    to.restoreRoom(ROOM, { epoch: SECOND_EPOCH, created: {}, standby: standbyStream() }, this.#replica, late)
+    await this.run(1)
+    from.handOver(ROOM, { url: SECOND_URL, epoch: SECOND_EPOCH })
+  }
+
+  async run(ms: number): Promise<void> {
+    for (let passed = 0; passed < ms; passed++) {
+      this.#time.runUntil(this.#time.now() + 1)
+      for (const record of this.#records.splice(0)) {
+        this.#replica.append(record)
+        this.#replica.replay(Number.POSITIVE_INFINITY)
+      }
+      await Promise.resolve()
+    }
+  }
+
+  async #runUntil(isDone: () => boolean): Promise<void> {
+    for (let waitedMs = 0; !isDone(); waitedMs++) {
+      if (waitedMs > 5_000) throw new Error(`this did not happen within 5 s of virtual time: ${isDone}`)
+      await this.run(1)
+    }
+  }
+
+  #shard(clockErrorMs: number): RoomHost<Battery> {
+    const time = this.#time
+    const timer = { nowMs: () => time.now(), wakeAt: (timeMs: number, run: () => void) => time.at(timeMs, run) }
+    const clusterMs = () => time.now() + clockErrorMs
+    return new RoomHost(this.#game, batteryRules, { timer, clusterMs, seed: this.#conditions.seed, log: () => {} })
+  }
+
+  #page(): ClientHost {
+    const time = this.#time
+    const random = new SeededRandom(this.#conditions.seed)
+    return {
+      now: () => time.now(),
+      at: (timeMs, run) => time.at(timeMs, run),
+      requestFrame: undefined,
+      isAway: () => false,
+      random: () => random.next(),
+    }
+  }
+
+  async #dial(url: string): Promise<Link> {
+    const { seed, rttMs, fartherMs = 0 } = this.#conditions
+    const isSecond = url === SECOND_URL
+    const tripMs = rttMs + (isSecond ? fartherMs : 0)
+    await new Promise<void>((resolve) => this.#time.at(this.#time.now() + DIAL_TRIPS * tripMs, resolve))
+    const way = () =>
+      new Impairment({ seed: seed * 1_000 + this.#links++, delayMs: tripMs / 2, jitterMs: 1, jitterShape: 'uniform' })
+    const [near, far] = createLinkPair(this.#time, way(), way(), { ordered: true })
+    const shard = isSecond ? this.#second : this.#first
+    shard.accept(far)
+    return near
+  }
+}
+
+function standbyStream(append: (record: TickRecord) => void = () => {}) {
+  return { mode: 'inputs', heldTick: Number.POSITIVE_INFINITY, urls: [], append } as const
+}

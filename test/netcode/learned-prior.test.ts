@@ -1,0 +1,172 @@
+/** Plays matches in virtual time, in which the server learns a prior and hands it to real clients. */
+import type { Room } from '@tickmesh/client'
+import { CONTROL, decodeControl, type Lane, type Link, packControl } from '@tickmesh/shared/internal'
+import { Lab, type LabOptions, type LabPlayerOptions, type Path } from 'tickmesh/testing/advanced'
+import { describe, expect, it } from 'vitest'
+import { makeArena } from '../../bench/src/codec/arena-game.ts'
+import { Learning } from '../../bench/src/codec/learning.ts'
+import { measure } from '../../bench/src/codec/measure.ts'
+import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
+import { pilot } from '../../bench/src/lab/pilot.ts'
+import { TapLink } from '../../bench/src/lab/tap-link.ts'
+import { blankPrior } from '../../shared/src/wire/snapshots/prior.ts'
+import { makeLayout } from '../../shared/src/wire/snapshots/snapshot-layout.ts'
+
+const ORDERED: Path = { rttMs: 60 }
+const LOSSY: Path = { rttMs: 120, jitterMs: 40, loss: 0.1, ordered: false }
+/** A new server has its first prior after this time. */
+const LEARNING_MS = 12_000
+
+function controlOf(bytes: Uint8Array): Record<string, unknown> {
+  const decoded = bytes[0] === CONTROL ? decodeControl(bytes.subarray(1)) : undefined
+  return decoded?.ok === true ? Object(decoded.value) : {}
+}
+
+/** Returns a link that calls `send` instead of sending. */
+function intercepted(link: Link, send: (lane: Lane, bytes: Uint8Array) => void): Link {
+  return Object.assign(new TapLink(link, {}), { send })
+}
+
+/** Makes the client look like a page of the first release, which does not know learned priors. */
+function asOlderPage(link: Link): Link {
+  return intercepted(link, (lane, bytes) => {
+    const { takesPriors, ...hello } = controlOf(bytes)
+    link.send(lane, takesPriors === undefined ? bytes : packControl(hello))
+  })
+}
+
+class Client {
+  /** When the server sent each prior. */
+  readonly priorsMs: number[] = []
+  readonly serverLinks: Link[] = []
+  frameBytes = 0
+  fullFrames = 0
+  room: Room<Duel> | undefined
+
+  expectHealthy(): void {
+    expect(this.room?.open).toBe(true)
+    expect(this.room?.stats.checkFailures).toBe(0)
+    expect(this.fullFrames).toBe(this.serverLinks.length)
+  }
+}
+
+class Match {
+  readonly lab: Lab<Duel>
+  private joined = 0
+
+  constructor(options: Partial<LabOptions<Duel>> = {}) {
+    this.lab = new Lab<Duel>({ game: duel, rules: duelRules, seed: 1, development: false, ...options })
+  }
+
+  async join({ tapServer, ...options }: Partial<LabPlayerOptions<Duel>> = {}): Promise<Client> {
+    const client = new Client()
+    const watch = (link: Link): Link => {
+      client.serverLinks.push(link)
+      const inner = tapServer?.(link) ?? link
+      return intercepted(inner, (lane, bytes) => {
+        if (controlOf(bytes).t === 'prior') client.priorsMs.push(this.lab.scheduler.now())
+        if (bytes[0] !== CONTROL) client.frameBytes += bytes.length
+        if (bytes[0] !== CONTROL && lane === 'reliable') client.fullFrames++
+        inner.send(lane, bytes)
+      })
+    }
+    const { sample } = pilot(++this.joined)
+    client.room = await this.lab.join({ path: ORDERED, displayHz: 0, sample, ...options, tapServer: watch })
+    return client
+  }
+
+  /** Plays for a while, and returns the bytes of frames that the first client got for each byte of the second. */
+  async compare(first: Client, second: Client): Promise<number> {
+    first.frameBytes = 0
+    second.frameBytes = 0
+    await this.lab.run(3_000)
+    return first.frameBytes / second.frameBytes
+  }
+}
+
+describe('a prior that the server learns', () => {
+  it('makes frames smaller during the first match, while an older page in the room plays on without it', async () => {
+    const match = new Match()
+    const [newer, older] = [await match.join(), await match.join({ tapClient: asOlderPage })]
+    await match.join()
+    expect(await match.compare(newer, older)).toBeGreaterThan(0.97)
+    await match.lab.run(LEARNING_MS)
+    expect(await match.compare(newer, older)).toBeLessThan(0.93)
+    expect(older.priorsMs).toEqual([])
+    newer.expectHealthy()
+    older.expectHealthy()
+  })
+
+  it('is used in the next room at once, and again after a reconnect over another kind of link', async () => {
+    const match = new Match()
+    await match.join()
+    await match.join()
+    await match.lab.run(LEARNING_MS)
+    const client = await match.join({ room: 'next', redials: () => LOSSY })
+    await match.lab.run(500)
+    expect(client.priorsMs).toHaveLength(1)
+    client.serverLinks[0]?.close({ code: 'CONNECTION_LOST', message: 'cut' })
+    await match.lab.run(5_000)
+    expect(client.serverLinks).toHaveLength(2)
+    expect(client.priorsMs.length).toBeGreaterThanOrEqual(2)
+    client.expectHealthy()
+  })
+
+  it('is replaced when the play changes, over a link that loses and reorders frames', async () => {
+    const match = new Match()
+    const client = await match.join({ path: LOSSY })
+    await match.lab.run(LEARNING_MS)
+    const before = client.priorsMs.length
+    for (let n = 0; n < 3; n++) await match.join()
+    await match.lab.run(2 * LEARNING_MS)
+    expect(before).toBeGreaterThan(0)
+    expect(client.priorsMs.length).toBeGreaterThan(before)
+    client.expectHealthy()
+  })
+
+  it('may be overtaken by the frames that use it', async () => {
+    const match = new Match()
+    const slowPriors = (link: Link) =>
+      intercepted(link, (lane, bytes) => {
+        if (controlOf(bytes).t !== 'prior') return link.send(lane, bytes)
+        match.lab.scheduler.at(match.lab.scheduler.now() + 2_400, () => link.send(lane, bytes))
+      })
+    const client = await match.join({ path: { rttMs: 60, ordered: false }, tapServer: slowPriors })
+    await match.join()
+    await match.lab.run(LEARNING_MS + 3_000)
+    expect(client.priorsMs.length).toBeGreaterThan(0)
+    client.expectHealthy()
+  })
+
+  it('reaches spectators only after their delay', async () => {
+    const match = new Match({ spectators: {} })
+    const player = await match.join()
+    await match.join()
+    await match.lab.run(2_500)
+    const spectator = await match.join({ spectateMs: 2_000 })
+    await match.lab.run(LEARNING_MS + 2_000)
+    expect((spectator.priorsMs[0] ?? 0) - (player.priorsMs[0] ?? 0)).toBeGreaterThan(1_900)
+    spectator.expectHealthy()
+  })
+
+  it.each([
+    ['the author has trained one', { game: { ...duel, prior: blankPrior(makeLayout(duel).modelCount).text } }],
+    ['rules hide entities from players', { rules: { ...duelRules, interest: { visible: () => true } } }],
+  ] as const)('is not sent if %s', async (_why, options) => {
+    const match = new Match(options)
+    const client = await match.join()
+    await match.join()
+    await match.lab.run(LEARNING_MS)
+    expect(client.priorsMs).toEqual([])
+    client.expectHealthy()
+  })
+
+  it('keeps 100 players below 2,000 bytes a second, its own bytes included', () => {
+    const game = makeArena('motion')
+    const match = { seconds: 15, ageSnapshots: 1 }
+    const learned = measure(game, { ...match, learning: new Learning(game) })
+    expect(learned.mismatches).toBe(0)
+    expect(learned.bytesPerClientPerSecond).toBeLessThan(2_000)
+    expect(learned.bytesPerClientPerSecond).toBeLessThan(measure(game, match).bytesPerClientPerSecond)
+  })
+})

@@ -1,0 +1,41 @@
+/** Tests how the simulation checks the effects of a match, such as saved scores. */
+import { expect, it } from 'vitest'
+import { Invariants } from '../../bench/src/simulate/invariants.ts'
+import { MatchEffects } from '../../bench/src/simulate/play/match-effects.ts'
+import { Trace } from '../../bench/src/simulate/trace.ts'
+
+function makeEffects() {
+  const invariants = new Invariants(new Trace(), () => 0)
+  const effects = new MatchEffects('match-1', 0xab, invariants)
+  const store = (tick: number, number: number, sentTick = 100) =>
+    effects.stored(`${effects.prefix}${tick}/0`, number, sentTick)
+  return { effects, store, rules: () => invariants.violations.map(({ rule }) => rule) }
+}
+
+it('an effect that is sent again with the same id is counted, and is no violation', () => {
+  const { effects, store, rules } = makeEffects()
+  store(5, 1)
+  store(5, 1)
+  expect([effects.count, effects.repeated, rules()]).toEqual([1, 1, []])
+  expect(effects.problem(1)).toBeUndefined()
+  expect(effects.problem(2)).toContain('effect 2 of 2')
+  expect(effects.problem(0)).toContain('only 0')
+})
+
+it('an effect of a tick that is not committed, and one with two ids, are violations', () => {
+  const { store, rules } = makeEffects()
+  store(8, 1, 7)
+  store(9, 1)
+  expect(rules()).toEqual(['effect of a tick that is not committed', 'effect has two ids'])
+})
+
+it('effects of lost ticks may come again with another id', () => {
+  const { effects, store, rules } = makeEffects()
+  store(5, 1)
+  store(8, 2)
+  effects.undoAfter(6)
+  expect(effects.count).toBe(1)
+  store(8, 2)
+  store(9, 2)
+  expect([effects.count, effects.repeated, rules()]).toEqual([2, 0, []])
+})

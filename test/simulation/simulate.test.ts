@@ -1,0 +1,75 @@
+/**
+ * Tests the simulation of a cluster: the real code keeps all invariants, a run can be repeated exactly, and the
+ * simulation finds bugs that are put in on purpose. `npm run simulate -- --runs 1000` plays a thousand seeds.
+ */
+import { describe, expect, it } from 'vitest'
+import { FAULTS, parseFaults } from '../../bench/src/simulate/fault-names.ts'
+import { runSimulation } from '../../bench/src/simulate/run.ts'
+import { findMistake, PLANTED, violationsWithout } from '../../bench/src/simulate/seeded-bugs.ts'
+import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
+import { rounds } from '../../scripts/rounds.ts'
+
+const anything = { shards: undefined, minutes: undefined, faults: FAULTS }
+
+describe('a simulated cluster', () => {
+  it.each([2, 1, 3].slice(0, rounds(1, 3)))(
+    'keeps all invariants during faults, and recovers afterwards: seed %i',
+    async (seed) => {
+      const result = await runSimulation(settingsOf(seed, anything))
+      expect(result.violations, result.lastEvents.join('\n')).toEqual([])
+      expect(result.healedMs).toBeDefined()
+      expect(result.faults).toBeGreaterThan(10)
+      expect(result.views).toBeGreaterThan(3)
+      expect(result.roomTicks).toBeGreaterThan(500)
+    },
+  )
+
+  it('keeps its membership and runs every room when nothing fails', async () => {
+    const result = await runSimulation(settingsOf(7, { ...anything, minutes: 0.5, faults: [] }))
+    expect(result.violations).toEqual([])
+    expect(result.views).toBeLessThan(4)
+    expect(result.framesRefused).toBe(0)
+    expect(result.answers.lost ?? 0).toBe(0)
+  })
+
+  it('lets a player in when the seats of joins that a crash cut short are free again', async () => {
+    // With this seed, the owner crashes at 2.5 s, between two joins and their welcomes. The faults end soon after.
+    const result = await runSimulation(settingsOf(341, { ...anything, shards: 4, minutes: 0.22 }))
+    expect(result.violations).toEqual([])
+    expect(result.healedMs, 'no player waited for a seat: choose another seed').toBeGreaterThan(100_000)
+    expect(result.joins).toBe(2 * result.playedRooms)
+  })
+
+  it('has the same trace for the same seed, and another for another seed', async () => {
+    const short = { ...anything, shards: 3, minutes: 0.4 }
+    const first = await runSimulation(settingsOf(11, short))
+    const again = await runSimulation(settingsOf(11, short))
+    expect(again).toEqual(first)
+    expect((await runSimulation(settingsOf(12, short))).traceHash).not.toBe(first.traceHash)
+  })
+
+  // A short test run looks for only one bug: the one that is found fastest.
+  it.each(PLANTED.slice(rounds(5, 0), rounds(6, PLANTED.length)))(
+    'finds the seeded bug that $name',
+    async (mistake) => {
+      const found = await findMistake(mistake)
+      expect(found, `not found in ${mistake.withinSeeds} seeds`).toBeDefined()
+      if (found !== undefined) expect(await violationsWithout(mistake, found.seed)).toEqual([])
+    },
+  )
+
+  it('has at least ten seeded bugs to find', () => {
+    expect(new Set(PLANTED.map(({ name }) => name)).size).toBeGreaterThanOrEqual(10)
+  })
+
+  it('prints the command that repeats a seed, and refuses unknown faults', () => {
+    expect(replayCommand(settingsOf(4, anything))).toBe(
+      'npm run simulate -- --seed 4 --shards 7 --minutes 0.65 --faults all',
+    )
+    expect(replayCommand(settingsOf(5, { ...anything, faults: parseFaults('hang,drift') }))).toContain(
+      '--faults hang,drift',
+    )
+    expect(parseFaults('none')).toEqual([])
+    expect(() => parseFaults('hang,earthquake')).toThrow(/unknown name "earthquake"/)
+  })
+})
