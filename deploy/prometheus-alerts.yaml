@@ -1,4 +1,4 @@
-# Alerts for Prometheus about Tickmesh servers. docs/operations.md lists the metrics, and how to scrape them.
+# Alerts for Prometheus about Tickmesh servers. docs/operations/monitoring.md lists the metrics, and how to scrape them.
 # `severity: page` means that players are affected now, and `ticket` that somebody should look within days.
 groups:
   - name: tickmesh
@@ -87,7 +87,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} dropped {{ $value | humanize }} clients that broke a rule or a limit."
-          action: The lines "peer-dropped" of its log say what they did. docs/limits.md lists the limits.
+          action: The lines "peer-dropped" of its log say what they did. docs/manual/limits.md lists the limits.
 
       - alert: TickmeshNoLease
         # 0: it never had one.

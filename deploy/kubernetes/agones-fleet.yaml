@@ -1,4 +1,4 @@
-# A fleet of your own game for Agones, in which each server runs alone. docs/agones.md explains it. It was not run against a real Agones.
+# A fleet of your own game for Agones, in which each server runs alone. docs/operations/agones.md explains it. It was not run against a real Agones.
 # Build and push the image of docs/guide/deploying.md, write its name below, then apply this file:
 #
 #   kubectl apply -f deploy/kubernetes/agones-fleet.yaml

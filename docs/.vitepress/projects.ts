@@ -3,7 +3,7 @@
  * same name replaces the file. Where a page says `<!-- play -->`, the project as it is there plays on the site. With
  * `<!-- play 2 -->` it has two players, and with `<!-- play 0 -->` it is only tested.
  */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
 export interface Project {
@@ -40,6 +40,15 @@ export function projectsOf(file: string, markdown: string): Project[] {
   }
   if (hasNews) add(0)
   return projects
+}
+
+/** Returns the projects of all pages in these folders of the docs. */
+export function allProjects(): Project[] {
+  const docs = new URL('..', import.meta.url)
+  return ['guide/', 'recipes/']
+    .flatMap((folder) => readdirSync(new URL(folder, docs)).map((name) => folder + name))
+    .filter((file) => file.endsWith('.md'))
+    .flatMap((file) => projectsOf(file, readFileSync(new URL(file, docs), 'utf8')))
 }
 
 /** Writes each project into its own folder in `folder`, which loses what it had. */

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { llmsTxt } from './llms.ts'
 import { ASSISTANTS, HOME, type LinkTargets, sitePath, withSiteBlocks, withSiteLinks } from './pages.ts'
 import { buildStages } from './play/build.ts'
-import { projectsOf, writeProjects } from './projects.ts'
+import { allProjects, writeProjects } from './projects.ts'
 import { referenceFile, referencePages } from './reference.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -24,7 +24,7 @@ export async function writeSite(): Promise<ReadonlyMap<string, string>> {
     plain.set(file, markdown)
     write(join(site, file), markdown)
   }
-  const projects = markdownFiles('docs/guide').flatMap((file) => projectsOf(sitePath(file), read(file)))
+  const projects = allProjects()
   const folder = join(cache, 'projects')
   writeProjects(folder, projects)
   await buildStages(folder, projects, join(site, 'public/play'))

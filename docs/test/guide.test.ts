@@ -1,21 +1,16 @@
 /** The code blocks of the guide and of the README are projects: their types are checked, their own tests run, and each of them plays. */
 import { execFileSync } from 'node:child_process'
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Shape } from 'tickmesh'
 import { type CheckedGame, checkGame } from 'tickmesh/testing'
 import { describe, expect, test } from 'vitest'
-import { projectsOf, writeProjects } from '../.vitepress/projects.ts'
+import { allProjects, projectsOf, writeProjects } from '../.vitepress/projects.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const guide = join(root, 'docs/guide')
 const folder = join(root, 'docs/.vitepress/cache/tested')
-const files = readdirSync(guide).filter((file) => file.endsWith('.md'))
-const projects = [
-  ...projectsOf('readme.md', readFileSync(join(root, 'README.md'), 'utf8')),
-  ...files.flatMap((file) => projectsOf(`guide/${file}`, readFileSync(join(guide, file), 'utf8'))),
-]
+const projects = [...projectsOf('readme.md', readFileSync(join(root, 'README.md'), 'utf8')), ...allProjects()]
 writeProjects(folder, projects)
 
 test('the types of all code blocks are right', () => {

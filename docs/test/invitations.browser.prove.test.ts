@@ -13,7 +13,7 @@ const docs = fileURLToPath(new URL('..', import.meta.url))
 const folder = join(docs, '.vitepress/cache/invitations')
 
 test('a link leads friends into the room, Back leaves it, and Forward and a reload lead there again', async () => {
-  const [project] = projectsOf('game.md', readFileSync(join(docs, 'guide/invitations.md'), 'utf8'))
+  const [project] = projectsOf('game.md', readFileSync(join(docs, 'recipes/invitations.md'), 'utf8'))
   if (project === undefined) throw new Error('the page has no project.')
   writeProjects(folder, [project])
   const root = join(folder, project.name)

@@ -1,5 +1,4 @@
 /** Opens every game that the guide plays in its pages, and steers the first player. */
-import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Browser, Frame, Locator, Page } from 'playwright-core'
@@ -7,14 +6,12 @@ import { type PreviewServer, preview } from 'vite'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { launchChromium } from '../../scripts/launch-chromium.ts'
 import { buildStages } from '../.vitepress/play/build.ts'
-import { projectsOf, writeProjects } from '../.vitepress/projects.ts'
+import { allProjects, writeProjects } from '../.vitepress/projects.ts'
 
 const docs = fileURLToPath(new URL('..', import.meta.url))
 const folder = join(docs, '.vitepress/cache/played')
 const outDir = join(docs, '.vitepress/cache/played-pages')
-const projects = readdirSync(join(docs, 'guide'))
-  .flatMap((file) => projectsOf(`guide/${file}`, readFileSync(join(docs, 'guide', file), 'utf8')))
-  .filter(({ players }) => players > 0)
+const projects = allProjects().filter(({ players }) => players > 0)
 
 let server: PreviewServer
 let browser: Browser

@@ -1,4 +1,4 @@
-/** Examines a server behind real proxies: as docs/proxies.md configures them, and with what people often forget. */
+/** Examines a server behind real proxies: as docs/operations/proxies.md configures them, and with what people often forget. */
 import { request } from 'node:https'
 import { type Server, serve } from '@tickmesh/server'
 import { examineServer } from '@tickmesh/server/advanced'

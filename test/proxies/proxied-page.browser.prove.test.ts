@@ -1,4 +1,4 @@
-/** Plays in Chromium through a real nginx that serves games under a path, as docs/proxies.md says. */
+/** Plays in Chromium through a real nginx that serves games under a path, as docs/operations/proxies.md says. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-/** Plays through real proxies, started by the configurations in docs/proxies.md, on both WebSocket libraries. */
+/** Plays through real proxies, started by the configurations in docs/operations/proxies.md, on both WebSocket libraries. */
 import { request } from 'node:https'
 import { join, type Room } from '@tickmesh/client'
 import { type ServeOptions, type Server, serve } from '@tickmesh/server'

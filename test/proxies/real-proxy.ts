@@ -1,5 +1,5 @@
 /**
- * Starts real proxies by the configurations in docs/proxies.md. Only names, ports and paths are replaced, and what the
+ * Starts real proxies by the configurations in docs/operations/proxies.md. Only names, ports and paths are replaced, and what the
  * program's own main file says outside of the block is added. Each runs as a process of its own, on loopback.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
@@ -17,12 +17,12 @@ const DOC_PORT = '443'
 const DOC_HOST = 'game.example'
 const DOC_CERTIFICATES = '/etc/ssl/game.example'
 
-const page = readFileSync(new URL('../../docs/proxies.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../docs/operations/proxies.md', import.meta.url), 'utf8')
 
-/** Returns the code block of a language in docs/proxies.md. */
+/** Returns the code block of a language in docs/operations/proxies.md. */
 export function blockOf(language: string): string {
   const block = new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``).exec(page)?.[1]
-  if (block === undefined) throw new Error(`docs/proxies.md has no code block in "${language}". Add one.`)
+  if (block === undefined) throw new Error(`docs/operations/proxies.md has no code block in "${language}". Add one.`)
   return block
 }
 

@@ -35,7 +35,7 @@ const CONFIG = {
   include: ['*'],
 }
 
-it('the examples in docs/controls.md and docs/react.md have right types', () => {
+it('the examples in docs/manual/controls.md and docs/manual/react.md have right types', () => {
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
   writeFileSync(`${folder}game.ts`, GAME)

@@ -1,5 +1,5 @@
 /**
- * Estimates the server's clock from exchanged timestamps (docs/clock.md). The estimate changes gradually and does not
+ * Estimates the server's clock from exchanged timestamps (docs/internals/clock.md). The estimate changes gradually and does not
  * run backwards. If it was clearly wrong, it is set to a new value at once. `steps` counts how often that happened.
  */
 import { ClockDiscipline, ClockFilter } from '@tickmesh/shared/internal'

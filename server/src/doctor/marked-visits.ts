@@ -10,7 +10,7 @@ import type { Answer, Ask, Network } from './network.ts'
 import { atPath, isProxyWithoutServer, leadsElsewhere, notTickmesh, type PublicServer } from './url-answers.ts'
 import type { ArrivedVisit, VisitAnswer } from './visit-route.ts'
 
-/** HAProxy and Caddy check a server's health every 2 s, as docs/proxies.md has it. nginx waits 10 s after an error. */
+/** HAProxy and Caddy check a server's health every 2 s, as docs/operations/proxies.md has it. nginx waits 10 s after an error. */
 const ROUNDS = 11
 const PAUSE_MS = 1_000
 const FIRST_VISITS = 12

@@ -1,5 +1,5 @@
 /**
- * The Prometheus metrics of one server, listed in docs/operations.md. All values are read only when the metrics are
+ * The Prometheus metrics of one server, listed in docs/operations/monitoring.md. All values are read only when the metrics are
  * requested. No label has a value that clients choose, so the number of time series is bounded.
  */
 import type { NetErrorCode } from '@tickmesh/shared'

@@ -1,4 +1,4 @@
-/** Compares the fixed limits on the page docs/limits.md with the constants in the code. */
+/** Compares the fixed limits on the page docs/manual/limits.md with the constants in the code. */
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 
@@ -53,8 +53,8 @@ const FIXED: readonly (readonly [row: string, path: string, constant: string, un
   ['events, commands, messages', 'shared/src/game/check-definition.ts', 'MAX_RECORDS ='],
 ]
 
-it('docs/limits.md gives the fixed limits as they are in the code', () => {
-  const rows = read('docs/limits.md').split('\n')
+it('docs/manual/limits.md gives the fixed limits as they are in the code', () => {
+  const rows = read('docs/manual/limits.md').split('\n')
   for (const [begins, path, constant, unit = 1] of FIXED) {
     const [, text = ''] = new RegExp(`\\b${constant} ([\\d_]+)`).exec(read(path)) ?? []
     const value = Number(text.replaceAll('_', '')) / unit

@@ -1,5 +1,5 @@
 /**
- * Tests every limit: exceeds it, and expects what docs/limits.md promises. A limit without a test does not compile. A
+ * Tests every limit: exceeds it, and expects what docs/manual/limits.md promises. A limit without a test does not compile. A
  * limit that is missing in the document makes a test fail.
  */
 import { readFileSync } from 'node:fs'
@@ -253,7 +253,7 @@ function comeAndGo(entry: { readonly code: string; left(): void }): string {
   return entry.code
 }
 
-const document = readFileSync(new URL('../../../docs/limits.md', import.meta.url), 'utf8')
+const document = readFileSync(new URL('../../../docs/manual/limits.md', import.meta.url), 'utf8')
 
 describe('limits', () => {
   for (const [name, holds] of Object.entries(CASES)) it(`${name} holds`, holds)
@@ -264,7 +264,7 @@ describe('limits', () => {
     expect(() => budget.takeRoom(60_000)).toThrow('0 per minute. Join an existing room.')
   })
 
-  it('are all in docs/limits.md, with their defaults', () => {
+  it('are all in docs/manual/limits.md, with their defaults', () => {
     for (const [name, value] of Object.entries(DEFAULT_LIMITS)) {
       const row = document.split('\n').find((line) => line.startsWith(`| \`${name}\` `))
       expect(row, name).toBeDefined()

@@ -15,6 +15,6 @@ test('writes the report that the docs show', () => {
     checkFolder({ flag: '--data-dir', path: '/var/lib/boats', freeBytes: 400 * 1024 ** 2 }),
     checkSeed({ address: '10.0.0.6:7946', tcp: { kind: 'shards', shards }, udp: true }, 'boats'),
   ])
-  const page = readFileSync(new URL('../../../docs/doctor.md', import.meta.url), 'utf8')
+  const page = readFileSync(new URL('../../../docs/operations/doctor.md', import.meta.url), 'utf8')
   expect(page).toContain(stripVTControlCharacters(report))
 })

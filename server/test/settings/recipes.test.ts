@@ -18,9 +18,9 @@ it('recipes set only variables that a server reads', () => {
   for (const path of [
     ...filesIn('deploy/'),
     'docs/guide/deploying.md',
-    'docs/proxies.md',
-    'docs/cluster.md',
-    'docs/agones.md',
+    'docs/operations/proxies.md',
+    'docs/operations/cluster.md',
+    'docs/operations/agones.md',
   ]) {
     const named = readFileSync(new URL(path, root), 'utf8').match(/\bTICKMESH_[A-Z_]+\b/g) ?? []
     expect({ path, unknown: named.filter((name) => !variables.has(name)) }).toEqual({ path, unknown: [] })
@@ -31,7 +31,12 @@ it('recipes give a server only flags that it knows', () => {
   // What follows the name of a program that starts a server, up to the end of the command.
   const commands = /(?:shard\.[jt]s|npm run shard --|tickmesh start)((?:[^\n]*\\\n)*[^\n`#]*)/g
   const found = new Set<string>()
-  for (const path of [...filesIn('deploy/'), 'docs/guide/deploying.md', 'docs/proxies.md', 'docs/cluster.md']) {
+  for (const path of [
+    ...filesIn('deploy/'),
+    'docs/guide/deploying.md',
+    'docs/operations/proxies.md',
+    'docs/operations/cluster.md',
+  ]) {
     const text = readFileSync(new URL(path, root), 'utf8')
     const isArguments = path.endsWith('.yaml') && text.includes('--cluster-port')
     const parts = isArguments

@@ -1,9 +1,9 @@
-/** Compares the tables of docs/settings.md with the table in the code. */
+/** Compares the tables of docs/operations/settings.md with the table in the code. */
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { SETTINGS_GROUPS, type Setting } from '../../src/settings/settings-table.ts'
 
-const page = readFileSync(new URL('../../../docs/settings.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../../docs/operations/settings.md', import.meta.url), 'utf8')
 
 /** If a test fails, copy the expected lines into the page. */
 function row(option: string, { flag, kind, about, usual = '' }: Setting): string {
@@ -11,7 +11,7 @@ function row(option: string, { flag, kind, about, usual = '' }: Setting): string
   return `| \`--${flag}${value}\` | \`${option}\` | ${about} | ${usual} |`.replace(' |  |', ' | |')
 }
 
-it.each(SETTINGS_GROUPS)('docs/settings.md describes all flags of "$title"', ({ title, settings }) => {
+it.each(SETTINGS_GROUPS)('docs/operations/settings.md describes all flags of "$title"', ({ title, settings }) => {
   const [, section = ''] = page.split(`\n### ${title}\n`)
   const [table = ''] = section.split('\n### ')
   const rows = table.split('\n').filter((line) => line.startsWith('| `--'))
@@ -22,7 +22,7 @@ it.each(SETTINGS_GROUPS)('docs/settings.md describes all flags of "$title"', ({ 
   )
 })
 
-it('docs/settings.md says which flags read a secret from a file', () => {
+it('docs/operations/settings.md says which flags read a secret from a file', () => {
   const files = SETTINGS_GROUPS.flatMap(({ settings }) => Object.values(settings).flatMap(({ file }) => file ?? []))
   for (const flag of files) expect(page).toContain(`\`--${flag}\``)
 })

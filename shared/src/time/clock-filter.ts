@@ -4,7 +4,7 @@
  *
  * A message never arrives before it was sent, so each exchange gives a lower and an upper limit for this offset. The
  * estimate is the middle between the tightest limits of the last ten seconds. An exchange that contradicts the others
- * is ignored, unless three in a row agree: then they replace all older ones. docs/clock.md has sources and
+ * is ignored, unless three in a row agree: then they replace all older ones. docs/internals/clock.md has sources and
  * measurements.
  */
 import { LeastRing } from './least-ring.ts'

@@ -1,4 +1,4 @@
-/** A page that joins as docs/proxies.md says, and lists the visible players in the document. */
+/** A page that joins as docs/operations/proxies.md says, and lists the visible players in the document. */
 import { join } from '@tickmesh/client'
 import { crowd } from '../crowd.ts'
 

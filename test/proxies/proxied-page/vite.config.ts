@@ -1,2 +1,2 @@
-/** As docs/proxies.md says. */
+/** As docs/operations/proxies.md says. */
 export default { base: './' }

@@ -1,4 +1,4 @@
-/** Reads the file from which a room continues after a restart of the whole cluster. docs/journal.md has its format. */
+/** Reads the file from which a room continues after a restart of the whole cluster. docs/internals/journal.md has its format. */
 import { JournalError } from '@tickmesh/shared'
 import {
   crc32,

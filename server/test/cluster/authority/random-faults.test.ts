@@ -5,7 +5,7 @@ import { type Machine, Rig } from '../membership/rig.ts'
 import { RigStore } from './rig-store.ts'
 
 const JOIN = { kind: 'join' } as const
-/** A backup from just before a failover is a known limit (docs/authority.md), so backups are older than this. */
+/** A backup from just before a failover is a known limit (docs/operations/authority.md), so backups are older than this. */
 const BACKUP_AGE_MS = 4_000
 
 function play(seed: number): void {
