@@ -1,4 +1,4 @@
-/** All pages of the site, in their order. The sidebar and `llms.txt` are made from this list. */
+/** All pages of the site, with one part for each folder. The sidebar and `llms.txt` are made from this list. */
 
 export interface Page {
   /** The Markdown file, from the folder `docs`. */
@@ -39,17 +39,11 @@ export const parts: readonly Part[] = [
       page(
         'guide/starters.md',
         'The starters',
-        'what each of the four starter games shows, from canvas to React and three.js',
-      ),
-      page(
-        'manual/commands.md',
-        'Commands',
-        '`tickmesh dev`, `build`, `start`, `check` and the others, with all their flags',
+        'what each of the five starter games shows, from canvas to React and three.js',
       ),
       page('guide/testing.md', 'Testing', 'matches in virtual time, what tests can see, how long they take'),
-      page('manual/controls.md', 'Controls', 'keyboard, mouse, touch screen and gamepad'),
-      page('manual/react.md', 'React', 'hooks for rooms, players and the lobby'),
       page('guide/assistants.md', 'For coding assistants', 'the rules, commands and usual mistakes on one page'),
+      page('guide/deploying.md', 'Deploying', 'on one machine, behind a proxy, on three machines'),
     ],
   },
   {
@@ -105,28 +99,30 @@ export const parts: readonly Part[] = [
       page('recipes/saving.md', 'Saving progress', 'know players again, load and save what they own'),
       page('recipes/spectators.md', 'Spectators', 'let people watch, some seconds late'),
       page('recipes/replays.md', 'Replays', 'record matches, look at them again, find out what happened'),
-      page('guide/deploying.md', 'Deploying', 'on one machine, behind a proxy, on three machines'),
       page('recipes/upgrading.md', 'Upgrading matches', 'running matches move on to a new version of the game'),
     ],
   },
   {
-    title: 'In depth',
-    folded: true,
+    title: 'Manual',
     pages: [
-      page('internals/netcode.md', 'How it works', 'prediction, rewinding and snapshots in depth'),
+      page(
+        'manual/commands.md',
+        'Commands',
+        '`tickmesh dev`, `build`, `start`, `check` and the others, with all their flags',
+      ),
+      page('manual/controls.md', 'Controls', 'keyboard, mouse, touch screen and gamepad'),
+      page('manual/react.md', 'React', 'hooks for rooms, players and the lobby'),
       page('manual/bad-networks.md', 'Bad networks', 'the net graph, its numbers, and what to do about them'),
       page('manual/joining.md', 'Connections', 'WebSocket and WebRTC, identity, tickets, reconnecting'),
       page('manual/physics.md', 'Physics', 'all shapes, joints, groups, rays and limits of bodies'),
       page('manual/interest.md', 'Large rooms', 'what each player may see'),
       page('manual/lobby.md', 'The lobby in depth', 'the list of rooms, quick match, parties, chat'),
-      page('internals/journal.md', 'Recordings', 'journals of matches: use and file format'),
       page('manual/limits.md', 'Limits', 'limits per connection and address'),
-      page('internals/clock.md', 'Clocks', 'how clients and servers agree on the time'),
       page('manual/glossary.md', 'Glossary', 'what each word means'),
     ],
   },
   {
-    title: 'Running servers',
+    title: 'Operations',
     folded: true,
     pages: [
       page('operations/settings.md', 'Settings', 'all options of a server as flags and variables'),
@@ -143,11 +139,28 @@ export const parts: readonly Part[] = [
         'Stores for an authority',
         'URLs, rights and TLS of the stores that can give a cluster a vote',
       ),
-      page('internals/cluster.md', 'How the cluster works', 'leases, takeover, moves'),
-      page('benchmarks/index.md', 'Benchmarks', 'all measured figures, with their commands'),
-      page('internals/simulation.md', 'Simulation', 'how the cluster is tested'),
-      page('decisions/README.md', 'Decisions', 'what was chosen, what was not, and why'),
     ],
+  },
+  {
+    title: 'Benchmarks',
+    folded: true,
+    pages: [page('benchmarks/index.md', 'Benchmarks', 'all measured figures, with their commands')],
+  },
+  {
+    title: 'Internals',
+    folded: true,
+    pages: [
+      page('internals/netcode.md', 'How it works', 'prediction, rewinding and snapshots in depth'),
+      page('internals/journal.md', 'Recordings', 'journals of matches: use and file format'),
+      page('internals/clock.md', 'Clocks', 'how clients and servers agree on the time'),
+      page('internals/cluster.md', 'How the cluster works', 'leases, takeover, moves'),
+      page('internals/simulation.md', 'Simulation', 'how the cluster is tested'),
+    ],
+  },
+  {
+    title: 'Decisions',
+    folded: true,
+    pages: [page('decisions/README.md', 'Decisions', 'what was chosen, what was not, and why')],
   },
 ]
 

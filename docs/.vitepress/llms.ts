@@ -13,8 +13,8 @@ export function llmsTxt(reference: ReadonlyMap<string, string>): string {
     title: 'Reference',
     pages: [...reference].map(([path, file]) => ({ file, title: path, about: `every name that ${path} exports` })),
   }
-  const [guide, recipes, ...others] = parts
-  const first = [guide, recipes, entries].filter((part) => part !== undefined)
+  const [guide, recipes, manual, ...others] = parts
+  const first = [guide, recipes, manual, entries].filter((part) => part !== undefined)
   // The convention: what stands under "Optional" can be left out where space is short.
   const optional: Part = { title: 'Optional', pages: others.flatMap(({ pages }) => pages) }
   return `${[INTRODUCTION, ...[...first, optional].map(listOf)].join('\n\n')}\n`
