@@ -10,6 +10,7 @@ import { brokenLinks } from './doc-links.ts'
 import { largeFiles, largeTypes } from './large-parts.ts'
 import { lockViolations } from './lock-file.ts'
 import { packageFieldProblems } from './package-fields.ts'
+import { publicNameProblems } from './public-names.ts'
 import { importsAgainstTheOrder } from './server-folders.ts'
 import type { SourceFile } from './source-file.ts'
 import { wrongWays } from './ways-through-the-code.ts'
@@ -148,6 +149,7 @@ const rules: readonly Rule[] = [
     name: 'the root package has the entries and dependencies of the packages in it',
     check: () => packageFieldProblems(root),
   },
+  { name: 'the packages export the names in public-names.txt, and no others', check: () => publicNameProblems(root) },
   { name: 'the lock file fits the packages, every platform and any registry', check: () => lockViolations(root) },
 ]
 

@@ -1,0 +1,101 @@
+/**
+ * Asks the compiler which names the entries of a package export. TypeScript 7 answers only through its `unstable` API,
+ * so a new version of TypeScript may need changes in this file.
+ */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import {
+  API,
+  type Checker,
+  ModifierFlags,
+  type Symbol as Named,
+  SymbolFlags,
+  type Type,
+  TypeFlags,
+} from 'typescript/unstable/sync'
+
+/**
+ * For each entry, such as `tickmesh/client`, its names: `value join`, `type Room`, and members such as `type Room.send`.
+ * A class is a value and a type. A union has the members of all its parts, and a string counts as a member.
+ */
+export type Names = ReadonlyMap<string, ReadonlySet<string>>
+
+const HIDDEN = ModifierFlags.Private | ModifierFlags.Protected
+
+/** `folders` are the folders of the packages in `root`. */
+export function exportedNames(root: string, folders: readonly string[]): Names {
+  const entries = folders.flatMap((folder) => entriesOf(join(root, folder)))
+  // The compiler reads this project from memory. The file does not exist.
+  const config = join(root, 'tsconfig.entries.json')
+  const text = JSON.stringify({
+    extends: './tickmesh/tsconfig.json',
+    include: [],
+    files: entries.map(([, file]) => file),
+  })
+  const api = new API({ cwd: root, fs: { readFile: (path) => (path === config ? text : undefined) } })
+  try {
+    const project = api.updateSnapshot({ openProjects: [config] }).getProject(config)
+    if (project === undefined) throw new Error(`The compiler could not open the sources in ${root}.`)
+    const { program, checker } = project
+    return new Map(
+      entries.map(([entry, file]) => {
+        const source = program.getSourceFile(file)
+        const module = source && checker.getSymbolAtLocation(source)
+        if (module === undefined) throw new Error(`${file}, the source of ${entry}, is missing or exports nothing.`)
+        return [entry, new Set(namesOf(checker, module))]
+      }),
+    )
+  } finally {
+    // The compiler may print "context canceled" when it ends. That is no error.
+    api.close()
+  }
+}
+
+/** Returns each entry of a package, with its source file. */
+function entriesOf(folder: string): (readonly [string, string])[] {
+  const manifest: { name: string; exports: Record<string, { source: string }> } = JSON.parse(
+    readFileSync(join(folder, 'package.json'), 'utf8'),
+  )
+  return Object.entries(manifest.exports).map(([path, { source }]) => [
+    `${manifest.name}${path.slice(1)}`,
+    join(folder, source),
+  ])
+}
+
+function namesOf(checker: Checker, module: Named): string[] {
+  const withMembers = (name: string, type: Type | undefined) => [
+    name,
+    ...(type === undefined ? [] : membersOf(checker, type)).map((member) => `${name}.${member}`),
+  ]
+  const values = checker.getTypeOfSymbol(module)
+  return checker.getExportsOfModule(module).flatMap((exported) => {
+    const symbol = exported.flags & SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported
+    const { name } = exported
+    // The flags cannot say this: a class keeps the flags of a value if only its type is exported.
+    const isValue = values !== undefined && checker.getPropertyOfType(values, name) !== undefined
+    return [
+      ...(isValue ? withMembers(`value ${name}`, checker.getTypeOfSymbol(symbol)) : []),
+      ...(symbol.flags & SymbolFlags.Type ? withMembers(`type ${name}`, checker.getDeclaredTypeOfSymbol(symbol)) : []),
+    ]
+  })
+}
+
+function membersOf(checker: Checker, type: Type): string[] {
+  if (type.isUnionType()) return (type.getTypes() ?? []).flatMap((one) => membersOf(checker, one))
+  if (type.isStringLiteralType()) return [type.value]
+  if (!(type.flags & (TypeFlags.Object | TypeFlags.Intersection)) || checker.isTupleType(type)) return []
+  return checker
+    .getPropertiesOfType(type)
+    .filter(isOurPublicMember)
+    .map(({ name }) => name)
+}
+
+/** Members that a type inherits from another package, such as `Error.stack`, change with that package. */
+function isOurPublicMember({ name, flags, declarations }: Named): boolean {
+  if (flags & SymbolFlags.Prototype || /^(#|__[#@])/.test(name)) return false
+  const [declaration] = declarations
+  if (declaration === undefined) return true
+  if (declaration.path.endsWith('.d.ts')) return false
+  const node = declaration.resolve()
+  return !(node !== undefined && 'modifierFlags' in node && Number(node.modifierFlags) & HIDDEN)
+}
