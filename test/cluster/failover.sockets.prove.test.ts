@@ -2,9 +2,9 @@
 import { expect, it } from 'vitest'
 import type { Fault } from '../../bench/src/failover/kill-result.ts'
 import { loseShard } from '../../bench/src/failover/kill-shard.ts'
-import { eventually } from '../../bench/src/shards/eventually.ts'
 import type { MatchPlayers } from '../../bench/src/shards/match-players.ts'
 import { type Shard, Shards } from '../../bench/src/shards/shards.ts'
+import { eventually } from '../../scripts/eventually.ts'
 import { shareUntilFailure } from '../../scripts/shared-set-up.ts'
 import { BOTS, MATCHES, startMatches } from './arena-matches.ts'
 

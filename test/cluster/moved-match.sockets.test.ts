@@ -2,9 +2,9 @@
 import { join, type Room } from '@tickmesh/client'
 import { type Server, serve } from '@tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
+import { freePort } from '../../scripts/free-ports.ts'
 import { rounds } from '../../scripts/rounds.ts'
 import { type Walkers, walkerRules, walkers } from '../../server/test/test-game.ts'
-import { freePort } from '../../server/test/transport/port-mapping.ts'
 import { RoundRobin } from '../proxies/round-robin.ts'
 
 const KEYS = [Buffer.alloc(32, 7).toString('base64')]

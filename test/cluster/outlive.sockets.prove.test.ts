@@ -2,7 +2,7 @@
 import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, it } from 'vitest'
-import { eventually } from '../../bench/src/shards/eventually.ts'
+import { eventually } from '../../scripts/eventually.ts'
 import { Cluster, isPlaying, type ShardChoice, shoots, shotsOf } from './outlive/rig.ts'
 
 const NAMES = ['a', 'b', 'c']

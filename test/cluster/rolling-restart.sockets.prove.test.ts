@@ -4,8 +4,8 @@ import { join, lobby, type Room } from '@tickmesh/client'
 import { type Server, serve } from '@tickmesh/server'
 import type { NetError } from '@tickmesh/shared'
 import { afterEach, expect, it } from 'vitest'
+import { freePort } from '../../scripts/free-ports.ts'
 import { type Walkers, walkerRules, walkers } from '../../server/test/test-game.ts'
-import { freePort } from '../../server/test/transport/port-mapping.ts'
 import { RoundRobin } from '../proxies/round-robin.ts'
 
 /** So long may a join take on a busy machine. */

@@ -5,8 +5,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { freePort } from '../../scripts/free-ports.ts'
 import { findServer, serverEnvironment } from '../../scripts/servers.mjs'
-import { freePort } from '../../server/test/transport/port-mapping.ts'
 
 const HOST = '127.0.0.1'
 

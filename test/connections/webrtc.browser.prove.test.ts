@@ -7,9 +7,10 @@ import type { Browser, Page } from 'playwright-core'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
+import { freePort } from '../../scripts/free-ports.ts'
 import { launchChromium } from '../../scripts/launch-chromium.ts'
 import { findServer } from '../../scripts/servers.mjs'
-import { freePort as freeUdpPort, PortMapping } from '../../server/test/transport/port-mapping.ts'
+import { PortMapping } from '../../server/test/transport/port-mapping.ts'
 import { shrinkPage } from '../../tickmesh/src/vite/shrink/shrink-page.ts'
 import { startTurnServer } from './turn-server.ts'
 
@@ -106,7 +107,7 @@ describe('WebRTC in Chromium', () => {
 
   it('carries the game of a page from another origin that is allowed', async () => {
     const page = await served({})
-    const server = await served({ webrtc: { bindAddress: '127.0.0.1', portRange: await freePort() } })
+    const server = await served({ webrtc: { bindAddress: '127.0.0.1', portRange: await freeRange() } })
     const playing = await play(page, `url=${encodeURIComponent(server.url)}`)
     expect((await playing.stats()).link).toBe('webrtc')
     await expectPlay(server, playing)
@@ -130,7 +131,7 @@ describe('WebRTC in Chromium', () => {
   })
 
   it('goes through a port mapping, such as that of a container', async () => {
-    const portRange = await freePort()
+    const portRange = await freeRange()
     const mapping = await PortMapping.to(portRange.begin)
     ends.push(() => mapping.close())
     const addresses = { publicAddress: '127.0.0.1', publicPort: mapping.port }
@@ -180,7 +181,7 @@ const ONLY_RELAYED = `globalThis.RTCPeerConnection = class extends RTCPeerConnec
 }`
 
 /** Finds a free UDP port that all peers can share. */
-async function freePort(): Promise<{ begin: number; end: number }> {
-  const port = await freeUdpPort()
+async function freeRange(): Promise<{ begin: number; end: number }> {
+  const port = await freePort()
   return { begin: port, end: port }
 }

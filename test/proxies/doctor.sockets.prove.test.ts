@@ -3,10 +3,11 @@ import { request } from 'node:https'
 import { type Server, serve } from '@tickmesh/server'
 import { examineServer } from '@tickmesh/server/advanced'
 import { afterAll, afterEach, describe, expect, it } from 'vitest'
-import { eventually } from '../../bench/src/shards/eventually.ts'
+import { eventually } from '../../scripts/eventually.ts'
+import { freePort } from '../../scripts/free-ports.ts'
 import { findServer } from '../../scripts/servers.mjs'
 import { type Crowd, crowd, crowdRules } from './crowd.ts'
-import { blockOf, Certificate, freePorts, type ProxyProgram, RealProxy } from './real-proxy.ts'
+import { blockOf, Certificate, type ProxyProgram, RealProxy } from './real-proxy.ts'
 
 const LOOPBACK = { host: '127.0.0.1', development: false, log: () => {} } as const
 /** An address of this machine that is not its usual one. So its pages are let in only if the proxy passes on `Host`. */
@@ -41,7 +42,7 @@ interface Examined {
 async function examineBehind(program: ProxyProgram, block: string, { trustedProxies, isStopped = false }: Examined) {
   server = await serve(crowd, crowdRules, { ...LOOPBACK, port: 0, trustedProxies })
   const { port } = server
-  const [publicPort = 0] = await freePorts(1)
+  const publicPort = await freePort()
   proxy = new RealProxy(program, certificate.dir, publicPort, [port, port, port], block)
   await proxy.ready(() => isUp(publicPort))
   if (isStopped) {

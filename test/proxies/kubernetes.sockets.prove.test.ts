@@ -9,12 +9,13 @@ import { join as pathOf } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { join, type Room } from '@tickmesh/client'
 import { describe, expect, it, vi } from 'vitest'
-import { eventually } from '../../bench/src/shards/eventually.ts'
 import { type ArenaShape, arena } from '../../examples/arena/src/game.ts'
+import { eventually } from '../../scripts/eventually.ts'
+import { freePorts } from '../../scripts/free-ports.ts'
 import { findServer } from '../../scripts/servers.mjs'
 import { shareUntilFailure } from '../../scripts/shared-set-up.ts'
 import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
-import { blockOf, Certificate, freePorts, RealProxy } from './real-proxy.ts'
+import { blockOf, Certificate, RealProxy } from './real-proxy.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const recipe = readFileSync(pathOf(root, 'deploy/kubernetes/tickmesh.yaml'), 'utf8')

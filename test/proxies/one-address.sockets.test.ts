@@ -7,8 +7,8 @@ import { join, lobby, type Room } from '@tickmesh/client'
 import { type ServeOptions, type Server, serve } from '@tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
 import { readShardSettings } from '../../examples/arena/src/cluster/shard-settings.ts'
+import { freePort } from '../../scripts/free-ports.ts'
 import { makeWalkers, type Walkers, walkerRules, walkers } from '../../server/test/test-game.ts'
-import { freePort } from '../../server/test/transport/port-mapping.ts'
 import { RoundRobin } from './round-robin.ts'
 
 const KEYS = [Buffer.alloc(32, 7).toString('base64')]

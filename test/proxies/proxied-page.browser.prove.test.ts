@@ -11,10 +11,11 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { Example } from '../../examples/arena/test/browser.ts'
 import * as dots from '../../examples/starters/dots/src/game.ts'
 import * as football from '../../examples/starters/football/src/server.ts'
+import { freePort } from '../../scripts/free-ports.ts'
 import { launchChromium } from '../../scripts/launch-chromium.ts'
 import { findServer } from '../../scripts/servers.mjs'
 import { crowd, crowdRules } from './crowd.ts'
-import { blockOf, Certificate, freePorts, RealProxy } from './real-proxy.ts'
+import { blockOf, Certificate, RealProxy } from './real-proxy.ts'
 
 const PATIENCE = { timeout: 60_000 }
 
@@ -53,7 +54,7 @@ describe.skipIf(findServer('nginx') === undefined)('under the path of a proxy', 
 
   /** Starts nginx before a server, and returns the address of its page. */
   async function addressOf(server: number): Promise<string> {
-    const [port = 0] = await freePorts(1)
+    const port = await freePort()
     const proxy = new RealProxy('nginx', certificate.dir, port, [server, server, server], blockOf('nginx'))
     ends.push(() => proxy.stop())
     return `https://localhost:${port}/boats/`

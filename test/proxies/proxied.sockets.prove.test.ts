@@ -4,7 +4,7 @@
  */
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { afterEach, expect, it, vi } from 'vitest'
-import { eventually } from '../../bench/src/shards/eventually.ts'
+import { eventually } from '../../scripts/eventually.ts'
 import { Cluster, isPlaying, type Shard, shoots } from '../cluster/outlive/rig.ts'
 
 const SLOW = 60_000

@@ -4,9 +4,10 @@ import { join as pathOf } from 'node:path'
 import { join, type Room } from '@tickmesh/client'
 import { DEFAULT_LIMITS, type Server, serve } from '@tickmesh/server'
 import { afterAll, afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
+import { freePort } from '../../scripts/free-ports.ts'
 import { findServer } from '../../scripts/servers.mjs'
 import { type Crowd, crowd, crowdRules } from './crowd.ts'
-import { blockOf, Certificate, freePorts, RealProxy } from './real-proxy.ts'
+import { blockOf, Certificate, RealProxy } from './real-proxy.ts'
 
 const certificate = new Certificate()
 let server: Server<Crowd>
@@ -25,7 +26,7 @@ afterEach(() => server.close())
 afterAll(() => certificate.remove())
 
 async function behind(program: 'nginx' | 'haproxy', block: string): Promise<RealProxy> {
-  const [port = 0] = await freePorts(1)
+  const port = await freePort()
   const { port: game } = server
   const proxy = new RealProxy(program, certificate.dir, port, [game, game, game], block)
   onTestFinished(() => proxy.stop())

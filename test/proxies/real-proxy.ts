@@ -4,10 +4,9 @@
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { eventually } from '../../bench/src/shards/eventually.ts'
+import { eventually } from '../../scripts/eventually.ts'
 import { findServer, serverEnvironment } from '../../scripts/servers.mjs'
 
 export type ProxyProgram = 'nginx' | 'haproxy' | 'caddy'
@@ -24,19 +23,6 @@ export function blockOf(language: string): string {
   const block = new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``).exec(page)?.[1]
   if (block === undefined) throw new Error(`docs/operations/proxies.md has no code block in "${language}". Add one.`)
   return block
-}
-
-export async function freePorts(count: number): Promise<number[]> {
-  const servers = await Promise.all(
-    Array.from({ length: count }, async () => {
-      const server = createServer()
-      await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-      return server
-    }),
-  )
-  const ports = servers.map((server) => (server.address() as AddressInfo).port)
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))))
-  return ports
 }
 
 /** A folder with a certificate for `localhost`, in the files that the docs name. */

@@ -4,7 +4,8 @@ import { chownSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import pg from 'pg'
-import { freeStorePorts, StoreProcess } from '../../bench/src/failover/store-process.ts'
+import { StoreProcess } from '../../bench/src/failover/store-process.ts'
+import { freePort } from '../../scripts/free-ports.ts'
 import { findServer, serverEnvironment } from '../../scripts/servers.mjs'
 import { makeCertificate } from './store-files.ts'
 
@@ -31,7 +32,7 @@ export async function startPostgres(settings: readonly string[]) {
   const initial = ['-D', dataDir, '-U', 'admin', '-E', 'UTF8', '--no-locale', '--no-sync']
   execFileSync(join(dirname(program), 'initdb'), initial, { ...options, stdio: 'pipe' })
   writeFileSync(join(dataDir, 'pg_hba.conf'), ACCESS_RULES)
-  const [port = 0] = await freeStorePorts(1)
+  const port = await freePort()
   const all = [
     ...[`port=${port}`, 'listen_addresses=127.0.0.1', 'unix_socket_directories=', 'shared_buffers=8MB'],
     ...['ssl=on', `ssl_cert_file=${server.cert}`, `ssl_key_file=${server.key}`, `ssl_ca_file=${client.cert}`],

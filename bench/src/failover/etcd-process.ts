@@ -2,7 +2,8 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freeStorePorts, StoreProcess, storePrograms } from './store-process.ts'
+import { freePorts } from '../../../scripts/free-ports.ts'
+import { StoreProcess, storePrograms } from './store-process.ts'
 
 export interface EtcdProcess {
   /** For `cluster.authority`. */
@@ -23,7 +24,7 @@ export async function startEtcd(flags: readonly string[] = []): Promise<EtcdProc
   const program = (await storePrograms()).findServer('etcd')
   if (program === undefined)
     throw new Error('There is no etcd. Run `node scripts/servers.mjs`, or set ETCD_PATH to the executable.')
-  const [port = 0, peerPort, healthPort] = await freeStorePorts(3)
+  const [port = 0, peerPort, healthPort] = await freePorts(3)
   const dir = mkdtempSync(join(tmpdir(), 'tickmesh-etcd-'))
   const dataDir = join(dir, 'data')
   const clients = `${flags.includes('--cert-file') ? 'https' : 'http'}://127.0.0.1:${port}`

@@ -1,7 +1,7 @@
 /** Kills the cluster's authority while matches are played, starts it again, and records what the players noticed. */
 import { setTimeout as wait } from 'node:timers/promises'
+import { eventually } from '../../../scripts/eventually.ts'
 import { round } from '../figures.ts'
-import { eventually } from '../shards/eventually.ts'
 import { machineMs } from '../shards/machine-ms.ts'
 import type { MatchPlayers } from '../shards/match-players.ts'
 import type { Shards } from '../shards/shards.ts'

@@ -1,7 +1,5 @@
 /** Starts and kills the process of a real store, such as etcd. */
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
 import { setTimeout as wait } from 'node:timers/promises'
 
 const PATIENCE_MS = 45_000
@@ -10,14 +8,6 @@ const KEPT_OUTPUT_CHARS = 2_000
 /** Loads the script that finds programs. It is no part of this package, so it is not imported by name. */
 export function storePrograms(): Promise<{ findServer(name: 'etcd'): string | undefined }> {
   return import(new URL('../../../scripts/servers.mjs', import.meta.url).href)
-}
-
-export async function freeStorePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'))
-  await Promise.all(servers.map((server) => once(server, 'listening')))
-  const ports = servers.map((server) => (server.address() as AddressInfo).port)
-  await Promise.all(servers.map((server) => once(server.close(), 'close')))
-  return ports
 }
 
 export class StoreProcess {

@@ -3,8 +3,8 @@
  * and drain them.
  */
 import { randomBytes } from 'node:crypto'
+import { eventually } from '../../../scripts/eventually.ts'
 import { Child } from '../child.ts'
-import { eventually } from './eventually.ts'
 import type { SeatTally, ShardEvent, ShardOrder, ShardReport, ShardStatus } from './messages.ts'
 
 const PATIENCE_MS = 40_000

@@ -3,8 +3,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
+import { eventually } from '../../../scripts/eventually.ts'
 import { MembershipFile } from '../../src/cluster/net/membership-file.ts'
-import { Ends, eventually, spawnShard, startShard, type TestShard } from '../cluster/net/serf-rig.ts'
+import { Ends, spawnShard, startShard, type TestShard } from '../cluster/net/serf-rig.ts'
 
 const KEY = Buffer.alloc(32, 7).toString('base64')
 const OTHER_KEY = Buffer.alloc(32, 8).toString('base64')

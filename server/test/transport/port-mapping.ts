@@ -43,12 +43,3 @@ export class PortMapping {
     for (const socket of [this.#outside, ...this.#inside.values()]) socket.close()
   }
 }
-
-/** Finds a free UDP port that all peers can share. */
-export async function freePort(): Promise<number> {
-  const socket = createSocket('udp4').bind(0, HOST)
-  await once(socket, 'listening')
-  const { port } = socket.address()
-  await new Promise<void>((resolve) => socket.close(() => resolve()))
-  return port
-}

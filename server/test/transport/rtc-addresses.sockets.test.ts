@@ -6,8 +6,9 @@ import { text } from 'node:stream/consumers'
 import type { Link } from '@tickmesh/shared/internal'
 import { afterEach, expect, it } from 'vitest'
 import { connectWebRtc } from '../../../client-sdk/src/connection/webrtc-link.ts'
+import { freePort } from '../../../scripts/free-ports.ts'
 import { canary, expectCanary, Recorder } from '../link-conformance.ts'
-import { freePort, PortMapping } from './port-mapping.ts'
+import { PortMapping } from './port-mapping.ts'
 import { type RtcServer, scheduler, startRtcServer } from './rtc-server.ts'
 
 const ends: (() => unknown)[] = []

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join as pathOf } from 'node:path'
 import { type JoinOptions, join, type Room, spectate } from '@tickmesh/client'
 import { Child } from '../../../bench/src/child.ts'
-import { eventually } from '../../../bench/src/shards/eventually.ts'
+import { eventually } from '../../../scripts/eventually.ts'
 import { type Relay, relay } from './game.ts'
 
 type Epoch = { readonly generation: number; readonly view: number; readonly k: number }

@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { createServer, request } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
+import { freePort } from '../../../scripts/free-ports.ts'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
-import { freePort } from '../../../server/test/transport/port-mapping.ts'
 import { SampleProject } from './sample-project.ts'
 
 const PATIENCE = { timeout: 60_000 }

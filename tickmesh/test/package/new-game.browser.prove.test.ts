@@ -4,7 +4,6 @@
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -12,6 +11,7 @@ import { promisify } from 'node:util'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { keepScreenshot } from '../../../examples/arena/test/browser.ts'
+import { freePort } from '../../../scripts/free-ports.ts'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 
 const repository = fileURLToPath(new URL('../../..', import.meta.url))
@@ -38,15 +38,6 @@ async function run(cwd: string, program: string, ...args: readonly string[]): Pr
     throw new Error(`${error.message}\n${error.stdout}\n${error.stderr}`)
   })
   return stdout + stderr
-}
-
-function freePort(): Promise<number> {
-  return new Promise((resolve) => {
-    const server = createServer().listen(0, () => {
-      const address = server.address()
-      server.close(() => resolve(typeof address === 'object' && address !== null ? address.port : 0))
-    })
-  })
 }
 
 /** Starts an npm script that serves the game, and resolves to its address. */

@@ -3,9 +3,9 @@ import { spawn } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
 import { once } from 'node:events'
 import { cpSync, rmSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { vi } from 'vitest'
+import { freePorts } from '../../../../scripts/free-ports.ts'
 import { asAdmin, type HttpsStore, StoreFiles, TOKENS } from './https-store.ts'
 
 const PATIENCE = { timeout: 60_000, interval: 200 }
@@ -145,12 +145,4 @@ async function orEnd(end: () => Promise<void>, setUp: () => Promise<void>): Prom
     await end()
     throw error
   }
-}
-
-async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'))
-  await Promise.all(servers.map((server) => once(server, 'listening')))
-  const ports = servers.map((server) => server.address()).map((at) => (typeof at === 'object' ? (at?.port ?? 0) : 0))
-  await Promise.all(servers.map((server) => once(server.close(), 'close')))
-  return ports
 }

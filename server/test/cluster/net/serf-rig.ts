@@ -2,12 +2,13 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { promisify } from 'node:util'
+import { eventually } from '../../../../scripts/eventually.ts'
+import { freePort } from '../../../../scripts/free-ports.ts'
 import { findSerf } from '../../../../scripts/serf.mjs'
 import { SOURCE_FLAGS } from '../../../../scripts/source-flags.ts'
 import { NO_HOSTING } from '../../../src/cluster/hosting/api.ts'
 import { EarlierShards } from '../../../src/cluster/membership/earlier-shards.ts'
 import { type ClusterOptions, checkClusterOptions } from '../../../src/cluster/net/cluster-options.ts'
-import { ClusterPort } from '../../../src/cluster/net/cluster-port.ts'
 import { Keyring } from '../../../src/cluster/net/keyring.ts'
 import type { ClusterStatus } from '../../../src/cluster/node/cluster-node-api.ts'
 import type { CreateRequest, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
@@ -41,15 +42,6 @@ export class Ends {
   async endAll(): Promise<void> {
     for (const end of this.#all.splice(0).reverse()) await end()
   }
-}
-
-/** A port that was free for UDP and TCP a moment ago. */
-async function freePort(): Promise<number> {
-  const receiver = { packet: () => {}, asked: () => 'close' as const, datagram: () => {}, stream: () => {} }
-  const keyring = new Keyring('free', [])
-  const port = await ClusterPort.open({ host: '127.0.0.1', port: 0, keyring, receiver, note: () => {} })
-  await port.close()
-  return port.port
 }
 
 export class SerfAgent {
@@ -190,18 +182,4 @@ export async function spawnShard(
   ends.add(() => child.kill('SIGKILL'))
   const [said] = await once(child.stdout, 'data')
   return { address: `${said}`.trim(), child }
-}
-
-/** Calls `ask` repeatedly until it returns true. An error counts as false. */
-export async function eventually(
-  what: string,
-  ask: () => Promise<boolean> | boolean,
-  patienceMs = 15_000,
-): Promise<void> {
-  const end = performance.now() + patienceMs
-  for (;;) {
-    if (await Promise.resolve(ask()).catch(() => false)) return
-    if (performance.now() > end) throw new Error(`waited ${patienceMs} ms for ${what}`)
-    await new Promise((resolve) => setTimeout(resolve, 50))
-  }
 }

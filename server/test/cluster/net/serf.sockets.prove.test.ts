@@ -3,7 +3,8 @@
  * tests run in parallel, because Serf is slow.
  */
 import { describe, expect, test } from 'vitest'
-import { Ends, eventually, hasSerf, SerfAgent, spawnShard, startShard } from './serf-rig.ts'
+import { eventually } from '../../../../scripts/eventually.ts'
+import { Ends, hasSerf, SerfAgent, spawnShard, startShard } from './serf-rig.ts'
 
 const KEY = Buffer.alloc(32, 42).toString('base64')
 
