@@ -21,7 +21,7 @@ COPY --from=build /build/examples/arena/dist/image arena
 # The newest membership and votes. Give each shard a volume of its own.
 RUN install -d -o node -g node /var/lib/tickmesh
 VOLUME /var/lib/tickmesh
-# With 4 MB for new objects, an idle shard takes 105 MB. On a machine with much memory and many players, set 16.
+# Little memory for new objects (docs/operations/sizing.md). On a machine with much memory and many players, set 16.
 ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=4
 # Otherwise the C library keeps free memory for each thread.
 ENV MALLOC_ARENA_MAX=2

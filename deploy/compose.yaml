@@ -1,10 +1,10 @@
-# Three shards on one machine, to try a cluster. It survives the loss of one shard.
+# Three shards of the arena on one machine, to try a cluster. It survives the loss of one shard.
 #
 #   openssl rand -base64 32 > deploy/cluster.key     # the shards read it as the user 1000
 #   docker compose -f deploy/compose.yaml build shard-1     # all three use this image
 #   docker compose -f deploy/compose.yaml up --detach --wait
 #
-# Play at http://127.0.0.1:8081, 8082 or 8083. In production, run the shards on several machines (docs/guide/deploying.md).
+# Play at http://127.0.0.1:8081, 8082 or 8083. For your own game on several machines, see docs/operations/cluster.md.
 #
 # A new version (docs/operations/releases.md): build it with a new TAG, and replace one shard after the other. To go back, run the loop with the old TAG.
 #
@@ -19,7 +19,7 @@ x-shard: &shard
     dockerfile: deploy/Dockerfile
   restart: unless-stopped
   init: true
-  # The drain (TICKMESH_DRAIN_MS, 5 s in the arena), and some seconds to leave the cluster.
+  # The drain (TICKMESH_DRAIN_MS: 5 s in the arena, 30 s in other games), and 15 s more to end.
   stop_grace_period: 45s
   secrets: [cluster-key]
   # Healthy means ready for players. Bash asks, because to start Node for it would delay ticks.

@@ -20,8 +20,8 @@ spec:
       health: { initialDelaySeconds: 15, periodSeconds: 5, failureThreshold: 6 }
       template:
         spec:
-          # Up to 30 s for players to finish, and 8 s to end.
-          terminationGracePeriodSeconds: 40
+          # Up to 30 s for players to finish, and 15 s more to end.
+          terminationGracePeriodSeconds: 45
           # Otherwise Kubernetes sets TICKMESH_PORT if a Service is called tickmesh.
           enableServiceLinks: false
           containers:

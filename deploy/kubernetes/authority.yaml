@@ -1,4 +1,4 @@
-# Lets shards use the Lease `my-game` as their authority, so that two shards fail over. docs/operations/authority-stores.md explains it.
+# Lets shards use the Lease `my-game` as their authority, so that two shards fail over. docs/operations/authority.md explains it.
 #
 #   kubectl -n tickmesh apply -f deploy/kubernetes/authority.yaml
 #

@@ -1,4 +1,4 @@
-# Three shards on Kubernetes. Build and push the image of deploy/Dockerfile, write its name below, then create the key and apply this file:
+# Three shards of your game on Kubernetes. Build and push the image of docs/guide/deploying.md, write its name below, then create the key and apply this file:
 #
 #   kubectl create namespace tickmesh
 #   kubectl -n tickmesh create secret generic tickmesh-cluster-key --from-literal=cluster.key="$(openssl rand -base64 32)"
@@ -6,7 +6,7 @@
 #
 # A new version replaces one shard after the other (docs/operations/releases.md). The second command goes back:
 #
-#   kubectl -n tickmesh set image statefulset/tickmesh shard=registry.example/tickmesh-shard:2
+#   kubectl -n tickmesh set image statefulset/tickmesh shard=registry.example/my-game:2
 #   kubectl -n tickmesh rollout undo statefulset/tickmesh
 #
 # The Secret is created by hand, so that no file has the key. secret.example.yaml shows its format.
@@ -65,7 +65,7 @@ spec:
     metadata:
       labels: { app: tickmesh }
     spec:
-      # preStop takes 5 s, draining up to 30 s (--drain-ms; less in the arena), and leaving the cluster some seconds.
+      # preStop takes 5 s, the drain up to 30 s (--drain-ms), and the shard gets 15 s more to end.
       terminationGracePeriodSeconds: 50
       # 1000 is the user `node` of the image. The volume belongs to it.
       securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
@@ -79,7 +79,7 @@ spec:
           labelSelector: { matchLabels: { app: tickmesh } }
       containers:
         - name: shard
-          image: registry.example/tickmesh-shard:1
+          image: registry.example/my-game:1
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env:
             - name: POD_NAME
@@ -87,6 +87,7 @@ spec:
             - name: POD_IP
               valueFrom: { fieldRef: { fieldPath: status.podIP } }
           args:
+            - --cluster=my-game
             - --name=$(POD_NAME)
             - --host=0.0.0.0
             - --port=8081

@@ -90,7 +90,7 @@ const SETTLE_MS = 1_500
 const SWEPT_SETTLE_MS = 400
 /**
  * Without this, V8 would shrink the memory for new objects to 1 MB whenever the bench requests a garbage collection.
- * docs/operations/monitoring.md recommends it for real servers too.
+ * docs/operations/sizing.md recommends it for real servers too.
  */
 const SERVER_FLAGS = ['--min-semi-space-size=16']
 

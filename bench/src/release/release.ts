@@ -7,7 +7,7 @@
  *     --slow 1        all clocks run so many times slower, for a machine that is too small for the players
  *     --json          the last line is one JSON object
  *
- * docs/benchmarks/index.md defines the figures.
+ * docs/benchmarks/cluster.md defines the figures.
  */
 import { cpus, loadavg } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'

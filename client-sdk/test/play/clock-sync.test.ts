@@ -1,4 +1,4 @@
-/** Checks the client's clock against the true server time. docs/internals/clock.md quotes these bounds. */
+/** Checks the client's clock against the true server time. docs/benchmarks/networks.md quotes these bounds. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ClockSync } from '../../src/play/clock-sync.ts'

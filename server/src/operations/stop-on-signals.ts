@@ -13,7 +13,7 @@ export interface Stoppable {
 export interface StopOptions {
   /**
    * How long players may continue to play, in ms; by default the server's `ops.drainMs`, or 30,000. The platform must allow
-   * about 10 s more than this before it kills the process.
+   * 15 s more than this before it kills the process.
    */
   readonly timeoutMs?: number
   /**

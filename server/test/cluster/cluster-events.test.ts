@@ -1,11 +1,11 @@
-/** Compares the events that the cluster logs with the tables in docs/operations/cluster.md, by which operators act. */
+/** Compares the events that the cluster logs with the tables in docs/operations/cluster-events.md, by which operators act. */
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { CLUSTER_EVENTS } from '../../src/cluster/cluster-events.ts'
 import { limitRepeats } from '../../src/cluster/note-limit.ts'
 
 it('the manual has each event, with its level', () => {
-  const manual = readFileSync(new URL('../../../docs/operations/cluster.md', import.meta.url), 'utf8')
+  const manual = readFileSync(new URL('../../../docs/operations/cluster-events.md', import.meta.url), 'utf8')
   const documented = new Map<string, string>()
   for (const [, events = '', level = ''] of manual.matchAll(
     /^\| ((?:`cluster-[a-z-]+`(?:, )?)+) \| (info|warn|error) \|/gm,

@@ -14,14 +14,15 @@ function filesIn(folder: string): string[] {
     .filter((path) => statSync(new URL(path, root)).isFile())
 }
 
+const recipes = [
+  ...filesIn('deploy/'),
+  ...filesIn('docs/operations/').filter((path) => path.endsWith('.md')),
+  'docs/guide/deploying.md',
+  'docs/internals/arena.md',
+]
+
 it('recipes set only variables that a server reads', () => {
-  for (const path of [
-    ...filesIn('deploy/'),
-    'docs/guide/deploying.md',
-    'docs/operations/proxies.md',
-    'docs/operations/cluster.md',
-    'docs/operations/agones.md',
-  ]) {
+  for (const path of recipes) {
     const named = readFileSync(new URL(path, root), 'utf8').match(/\bTICKMESH_[A-Z_]+\b/g) ?? []
     expect({ path, unknown: named.filter((name) => !variables.has(name)) }).toEqual({ path, unknown: [] })
   }
@@ -31,12 +32,7 @@ it('recipes give a server only flags that it knows', () => {
   // What follows the name of a program that starts a server, up to the end of the command.
   const commands = /(?:shard\.[jt]s|npm run shard --|tickmesh start)((?:[^\n]*\\\n)*[^\n`#]*)/g
   const found = new Set<string>()
-  for (const path of [
-    ...filesIn('deploy/'),
-    'docs/guide/deploying.md',
-    'docs/operations/proxies.md',
-    'docs/operations/cluster.md',
-  ]) {
+  for (const path of recipes) {
     const text = readFileSync(new URL(path, root), 'utf8')
     const isArguments = path.endsWith('.yaml') && text.includes('--cluster-port')
     const parts = isArguments

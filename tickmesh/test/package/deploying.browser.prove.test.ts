@@ -1,6 +1,6 @@
 /**
- * Carries out the Dockerfile of docs/guide/deploying.md for a new game, and starts it with the variables of the guide's
- * Compose files: alone, and on three machines. Docker is not needed.
+ * Carries out the Dockerfile of docs/guide/deploying.md for a new game, and starts it with the variables of the
+ * Compose files: alone, and on three machines as in docs/operations/cluster.md. Docker is not needed.
  */
 import { type ChildProcess, execFile } from 'node:child_process'
 import { mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises'
@@ -17,6 +17,7 @@ import { launchChromium } from '../../../scripts/launch-chromium.ts'
 
 const repository = fileURLToPath(new URL('../../..', import.meta.url))
 const SLOW = 900_000
+const PAGES = ['docs/guide/deploying.md', 'docs/operations/cluster.md']
 const MACHINES = ['a', 'b', 'c']
 
 let folder: string
@@ -39,7 +40,7 @@ async function run(cwd: string, program: string, ...args: readonly string[]): Pr
 /** Returns the block of the guide that has this file. */
 function fileOfGuide(name: string): string {
   const [, text] = new RegExp(`^\`\`\`\\w+ ${name.replaceAll('.', '\\.')}\n(.*?)^\`\`\``, 'ms').exec(guide) ?? []
-  if (text === undefined) throw new Error(`docs/guide/deploying.md has no file ${name}.`)
+  if (text === undefined) throw new Error(`${PAGES.join(' and ')} have no file ${name}.`)
   return text
 }
 
@@ -74,7 +75,7 @@ async function expectToPlay(port: number): Promise<void> {
 
 beforeAll(async () => {
   folder = await realpath(await mkdtemp(join(tmpdir(), 'deploying-')))
-  guide = await readFile(join(repository, 'docs/guide/deploying.md'), 'utf8')
+  guide = (await Promise.all(PAGES.map((page) => readFile(join(repository, page), 'utf8')))).join('\n')
   const packed = await run(repository, 'npm', 'pack', '--json', '--pack-destination', folder)
   await writeFile(join(folder, 'package.json'), '{ "private": true }')
   await run(folder, 'npm', 'install', join(folder, /"filename": "([^"]+)"/.exec(packed)?.[1] ?? ''))

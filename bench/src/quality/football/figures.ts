@@ -1,4 +1,4 @@
-/** Counts what went wrong on the screens of a football match. docs/benchmarks/index.md explains each figure. */
+/** Counts what went wrong on the screens of a football match. docs/benchmarks/physics.md explains each figure. */
 import { pitch, radius } from '../../../../examples/starters/football/src/pitch.ts'
 import type { MatchTrace, Picture, Point, ScreenTrace } from './match.ts'
 

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
 import type { StoreUnderTest } from './store-under-test.ts'
 
-/** The writer has the rights that docs/operations/authority-stores.md asks for. The reader may only read. */
+/** The writer has the rights that docs/operations/authority.md asks for. The reader may only read. */
 export const TOKENS = {
   admin: 'aaaaaaaa-0000-4000-8000-000000000001',
   writer: 'aaaaaaaa-0000-4000-8000-000000000002',

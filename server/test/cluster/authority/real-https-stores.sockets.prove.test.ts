@@ -1,4 +1,4 @@
-/** Runs only if environment variables name the programs: Debian has neither. See docs/operations/authority-stores.md. */
+/** Runs only if environment variables name the programs: Debian has neither. See docs/internals/cluster.md. */
 import { describe } from 'vitest'
 import { describeConsul } from './consul-suite.ts'
 import { describeKubernetes } from './kubernetes-suite.ts'

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { readShardSettings } from '../src/cluster/shard-settings.ts'
+import { readSettings } from '../../src/settings/read-settings.ts'
 
 const unit = readFileSync(new URL('../../../deploy/tickmesh-shard@.service', import.meta.url), 'utf8').replaceAll(
   '\\\n',
@@ -18,9 +18,12 @@ it('the systemd unit starts a shard with the settings that its comments show', (
     )
     const [, command = ''] = /^ExecStart=(.*)/m.exec(unit) ?? []
     const flags = command.replaceAll(/\$\{\w+\}/g, folder).split(/\s+/)
-    const { options } = readShardSettings(flags.slice(flags.indexOf('--key-file')), variables)
+    const start = flags.indexOf('start')
+    expect(flags[start - 1]).toBe('node_modules/.bin/tickmesh')
+    const options = readSettings(flags.slice(start + 1), variables)
     expect(options).toMatchObject({ host: '0.0.0.0', port: 8081, trustedProxies: ['loopback'] })
     expect(options.cluster).toMatchObject({
+      cluster: 'my-game',
       name: 'game-1-1',
       port: 7946,
       advertise: '10.0.0.4',
