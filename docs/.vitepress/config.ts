@@ -33,6 +33,8 @@ export default defineConfig({
     search: { provider: 'local' },
     nav: [
       { text: 'Guide', link: '/guide/' },
+      { text: 'Recipes', link: '/recipes/' },
+      { text: 'Manual', link: '/manual/' },
       { text: 'Reference', link: '/reference/tickmesh' },
     ],
     outline: 'deep',

@@ -1,10 +1,11 @@
 /**
- * The code blocks of a guide page make a project: ```ts src/game.ts is the file `src/game.ts`. A later block with the
+ * The code blocks of a page make a project: ```ts src/game.ts is the file `src/game.ts`. A later block with the
  * same name replaces the file. Where a page says `<!-- play -->`, the project as it is there plays on the site. With
  * `<!-- play 2 -->` it has two players, and with `<!-- play 0 -->` it is only tested.
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { docsFiles } from './files.ts'
 
 export interface Project {
   /** The page and the number of the project in it, such as `guide/index/2`. */
@@ -42,13 +43,10 @@ export function projectsOf(file: string, markdown: string): Project[] {
   return projects
 }
 
-/** Returns the projects of all pages in these folders of the docs. */
+/** Returns the projects of all pages of the docs. */
 export function allProjects(): Project[] {
   const docs = new URL('..', import.meta.url)
-  return ['guide/', 'recipes/']
-    .flatMap((folder) => readdirSync(new URL(folder, docs)).map((name) => folder + name))
-    .filter((file) => file.endsWith('.md'))
-    .flatMap((file) => projectsOf(file, readFileSync(new URL(file, docs), 'utf8')))
+  return docsFiles(/\.md$/).flatMap((file) => projectsOf(file, readFileSync(new URL(file, docs), 'utf8')))
 }
 
 /** Writes each project into its own folder in `folder`, which loses what it had. */

@@ -2,8 +2,9 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { docsFiles } from './files.ts'
 import { llmsTxt } from './llms.ts'
-import { ASSISTANTS, HOME, type LinkTargets, sitePath, withSiteBlocks, withSiteLinks } from './pages.ts'
+import { ASSISTANTS, HOME, type LinkTargets, PICTURE, sitePath, withSiteBlocks, withSiteLinks } from './pages.ts'
 import { buildStages } from './play/build.ts'
 import { allProjects, writeProjects } from './projects.ts'
 import { referenceFile, referencePages } from './reference.ts'
@@ -34,7 +35,8 @@ export async function writeSite(): Promise<ReadonlyMap<string, string>> {
 
 /** Writes the pages that are in the repository. The dev server calls it again when one of them has changed. */
 export function writePages(): Map<string, string> {
-  const files = [...markdownFiles('docs'), ...markdownFiles('.', false), ASSISTANTS, HOME]
+  const inRoot = readdirSync(root).filter((name) => name.endsWith('.md'))
+  const files = [...docsFiles(/\.md$/).map((file) => `docs/${file}`), ...inRoot, ASSISTANTS, HOME]
   const targets: LinkTargets = { pages: new Map(files.map((file) => [file, sitePath(file)])), repository: repository() }
   const plain = new Map<string, string>()
   for (const file of files) {
@@ -43,9 +45,7 @@ export function writePages(): Map<string, string> {
     plain.set(page, markdown)
     write(join(site, page), withSiteBlocks(page, markdown))
   }
-  for (const picture of readdirSync(join(root, 'docs'))) {
-    if (/\.(png|svg|jpg)$/.test(picture)) cpSync(join(root, 'docs', picture), join(site, picture))
-  }
+  for (const picture of docsFiles(PICTURE)) cpSync(join(root, 'docs', picture), join(site, picture))
   return plain
 }
 
@@ -54,15 +54,6 @@ function repository(): string | undefined {
   const { repository } = JSON.parse(read('package.json')) as { repository?: string | { url: string } }
   const url = typeof repository === 'object' ? repository.url : repository
   return url && `${url.replace(/^git\+/, '').replace(/\.git$/, '')}/blob/main/`
-}
-
-function markdownFiles(folder: string, deep = true): string[] {
-  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
-    const path = folder === '.' ? entry.name : `${folder}/${entry.name}`
-    if (entry.name.startsWith('.') || entry.name === 'node_modules') return []
-    if (entry.isDirectory()) return deep ? markdownFiles(path) : []
-    return entry.name.endsWith('.md') ? [path] : []
-  })
 }
 
 function read(file: string): string {

@@ -1,21 +1,27 @@
-import { readdirSync } from 'node:fs'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { readFileSync } from 'node:fs'
+import { basename, dirname } from 'node:path/posix'
 import { expect, test } from 'vitest'
 import { pages } from '../.vitepress/contents.ts'
+import { docsFiles } from '../.vitepress/files.ts'
 import { llmsTxt } from '../.vitepress/llms.ts'
-import { withSiteBlocks, withSiteLinks } from '../.vitepress/pages.ts'
+import { ASSISTANTS, sitePath, withSiteBlocks, withSiteLinks } from '../.vitepress/pages.ts'
 import { projectsOf } from '../.vitepress/projects.ts'
 
-const docs = fileURLToPath(new URL('..', import.meta.url))
+const written = docsFiles(/\.md$/)
 
-test('docs/.vitepress/contents.ts lists every page of docs and docs/guide', () => {
-  const listed = pages.map(({ file }) => file)
-  const written = ['', 'guide/'].flatMap((folder) =>
-    readdirSync(join(docs, folder)).flatMap((name) => (name.endsWith('.md') ? [folder + name] : [])),
-  )
-  expect(written.filter((file) => !listed.includes(file))).toEqual([])
+test('docs/.vitepress/contents.ts lists every page but the single decisions, and no other file', () => {
+  const listed = pages.map(({ file }) => file).filter((file) => file !== sitePath(ASSISTANTS))
+  expect(listed.sort()).toEqual(written.filter((file) => !/^decisions\/\d/.test(file)).sort())
 })
+
+test.each(['recipes/index.md', 'manual/index.md', 'decisions/README.md'])(
+  '%s links to every page of its folder',
+  (index) => {
+    const text = readFileSync(new URL(`../${index}`, import.meta.url), 'utf8')
+    const others = written.filter((file) => dirname(file) === dirname(index) && file !== index)
+    expect(others.filter((file) => !text.includes(`](${basename(file)})`))).toEqual([])
+  },
+)
 
 test('links lead to pages of the site, to the repository, or nowhere', () => {
   const known = new Map([

@@ -1,4 +1,4 @@
-/** The code blocks of the guide and of the README are projects: their types are checked, their own tests run, and each of them plays. */
+/** The code blocks of the docs and of the README are projects: their types are checked, their own tests run, and each of them plays. */
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

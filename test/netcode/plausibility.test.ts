@@ -1,5 +1,5 @@
 /**
- * Checks that honest players on bad networks stay below the shares of suspicious actions that docs/manual/limits.md states.
+ * Checks that honest players on bad networks stay below the shares of suspicious actions that docs/manual/cheating.md states.
  */
 import { expect, it } from 'vitest'
 import { conditionOf, directionOf } from '../../bench/src/lab/conditions.ts'
@@ -7,7 +7,7 @@ import { type Duel, duelRules, makeDuel } from '../../bench/src/lab/duel.ts'
 import { Lab } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 
-/** The largest shares of suspicious actions that docs/manual/limits.md allows for honest players. */
+/** The largest shares of suspicious actions that docs/manual/cheating.md allows for honest players. */
 const DOCUMENTED: Readonly<Record<string, number>> = { 'stamp-clamped': 0.3 }
 
 async function worstShares(network: string): Promise<Record<string, number>> {

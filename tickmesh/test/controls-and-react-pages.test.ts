@@ -45,7 +45,7 @@ it('the examples in docs/manual/controls.md and docs/manual/react.md have right 
   writeFileSync(`${folder}tsconfig.json`, JSON.stringify(CONFIG))
   let examples = 0
   for (const page of ['controls', 'react']) {
-    const text = readFileSync(`${root}docs/${page}.md`, 'utf8')
+    const text = readFileSync(`${root}docs/manual/${page}.md`, 'utf8')
     for (const [, kind, code = ''] of text.matchAll(/^```(tsx?)\n(.*?)^```$/gms))
       writeFileSync(`${folder}${page}-${++examples}.${kind}`, code)
   }

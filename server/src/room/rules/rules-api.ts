@@ -115,7 +115,7 @@ export interface PlayerStats {
 
 /**
  * Something that honest clients seldom send. The server has already corrected or refused whatever was impossible. A bad
- * network can cause some of these, too, so judge by `share`: docs/manual/limits.md lists which values honest players reach.
+ * network can cause some of these, too, so judge by `share`: docs/manual/cheating.md lists which values honest players reach.
  * The server reports each kind at most once per player and tick.
  */
 export interface Suspicion {

@@ -1,0 +1,84 @@
+/** Compares the tables of the manual with the code, so that a new name cannot be left out. */
+import { readdirSync, readFileSync } from 'node:fs'
+import * as tickmesh from 'tickmesh'
+import { expect, test } from 'vitest'
+
+const root = new URL('../../', import.meta.url)
+const read = (path: string) => readFileSync(new URL(path, root), 'utf8')
+
+/** Returns what the pattern's first group matches. Fails if there is nothing, because then the code has changed its form. */
+function namesIn(text: string, pattern: RegExp): string[] {
+  const names = [...text.matchAll(pattern)].map(([, name = '']) => name)
+  expect(names, `matches of ${pattern}`).not.toEqual([])
+  return names
+}
+
+/** Returns the names that no table of the page has in its first column. `heading` limits this to one section. */
+function missing(names: readonly string[], page: string, heading?: string): string[] {
+  const text = read(`docs/manual/${page}.md`)
+  const [section = ''] = heading === undefined ? [text] : (text.split(`# ${heading}\n`)[1] ?? '').split(/^#/m)
+  const cells = namesIn(section, /^\| ([^|]+) \|/gm).join()
+  return names.filter((name) => !new RegExp(`\`${name}[\`(: ]`).test(cells))
+}
+
+/** Returns the properties and methods of an exported interface or object type. */
+function membersOf(path: string, type: string): string[] {
+  const [body = ''] = namesIn(read(path), new RegExp(`^export (?:interface|type) ${type}\\b.*?\\{$(.*?)^\\}`, 'gms'))
+  return namesIn(body, /^ {2}(?:readonly )?(\w+)[?:(<]/gm)
+}
+
+const DEFINITION = 'shared/src/game/define-game.ts'
+const SHAPE = 'shared/src/game/shape.ts'
+const RULES = 'server/src/room/rules/rules-api.ts'
+
+test.each([
+  ['definition', 'Options of `defineGame`', DEFINITION, 'GameDefinition'],
+  ['definition', 'Options of an entity type', DEFINITION, 'EntityDefinition'],
+  ['definition', 'What every entity has', SHAPE, 'EntityBase'],
+  ['definition', 'What every entity has', SHAPE, 'EntityTable'],
+  ['definition', 'What a step can use', SHAPE, 'StepContext'],
+  ['definition', 'What a step can use', SHAPE, 'SeenWorld'],
+  ['rules', 'Hooks', RULES, 'Rules'],
+  ['rules', 'What `room` offers', RULES, 'Room'],
+  ['rules', 'What `player` offers', RULES, 'Player'],
+  ['joining', 'Options of `join`', 'client-sdk/src/join-options.ts', 'JoinOptions'],
+])('%s.md, "%s", has all members in %s of %s', (page, heading, path, type) => {
+  expect(missing(membersOf(path, type), page, heading)).toEqual([])
+})
+
+test.each([
+  ['Field types', 'game/field.ts'],
+  ['Field types', 'game/message.ts'],
+  ['Inputs', 'game/input.ts'],
+  ['Motion', 'game/motion.ts'],
+  ['Hitboxes', 'math/hitbox.ts'],
+])('definition.md, "%s", has all public functions of %s', (heading, path) => {
+  const functions = namesIn(read(`shared/src/${path}`), /^export function (\w+)/gm).filter((name) => name in tickmesh)
+  expect(missing(functions, 'definition', heading)).toEqual([])
+})
+
+test('errors.md has each error code once, with what retryOf says', () => {
+  const codes = namesIn(read('shared/src/error.ts'), /^ {2}\| '(\w+)'/gm) as tickmesh.NetErrorCode[]
+  const rows = namesIn(read('docs/manual/errors.md'), /^\| (`\w+` \| (?:now|later|never)) \|/gm)
+  expect(rows.sort()).toEqual(codes.map((code) => `\`${code}\` | ${tickmesh.retryOf(code)}`).sort())
+})
+
+test('errors.md has each finding of tickmesh check', () => {
+  const files = readdirSync(new URL('tickmesh/src/check/', root)).map((name) => `check/${name}`)
+  const code = [...files, 'cli/check.ts'].map((file) => read(`tickmesh/src/${file}`)).join('\n')
+  expect(missing(namesIn(code, /(?:\.warn\(\s*|code: )'([A-Z_]+)'/g), 'errors')).toEqual([])
+})
+
+test('commands.md has each command of tickmesh', () => {
+  const commands = namesIn(read('tickmesh/src/cli/main.ts'), /^ {2}(\w+): \(\) => import/gm).map(
+    (name) => `tickmesh ${name}`,
+  )
+  expect(missing(commands, 'commands')).toEqual([])
+})
+
+test('index.md has each entry of the package', () => {
+  const entries = Object.keys(JSON.parse(read('tickmesh/package.json')).exports).map(
+    (path) => `tickmesh${path.slice(1)}`,
+  )
+  expect(missing(entries, 'index')).toEqual([])
+})
