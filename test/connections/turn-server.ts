@@ -1,4 +1,4 @@
-/** Starts a real coturn on this machine, with the settings that docs/manual/joining.md names. */
+/** Starts a real coturn on this machine, with the settings that docs/operations/transports.md names. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
