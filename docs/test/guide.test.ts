@@ -1,6 +1,6 @@
 /** The code blocks of the docs and of the README are projects: their types are checked, their own tests run, and each of them plays. */
 import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Shape } from 'tickmesh'
@@ -20,10 +20,13 @@ test('the types of all code blocks are right', () => {
   expect(problemsOf(join(folder, 'tsconfig.json'))).toBe('')
 })
 
-describe.each(projects)('$name', ({ name, files }) => {
+/** Some pages have only files of settings, such as a `compose.yaml`. */
+const games = projects.filter(({ files }) => files.has('src/server.ts') || files.has('src/game.ts'))
+
+describe.each(games)('$name', ({ name, files }) => {
   const code = join(folder, name, files.has('src/server.ts') ? 'src/server.ts' : 'src/game.ts')
 
-  test.runIf(existsSync(code))('plays, and tickmesh check finds no problem', async () => {
+  test('plays, and tickmesh check finds no problem', async () => {
     const checked = (await import(code)) as CheckedGame<Shape>
     expect(await checkGame(checked, { seconds: 2 })).toEqual([])
   })
