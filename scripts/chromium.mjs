@@ -1,13 +1,13 @@
 #!/usr/bin/env node
 /**
- * Finds a Chromium for the browser tests, and installs one if the machine has none. If that fails, it throws an error
- * that says what to do. This file must not import npm packages, because it can run before `npm install`.
+ * Finds a Chromium for the browser tests. If the machine has none, root gets Debian's package. Other users get an error
+ * that says what to install. This file must not import npm packages, because it can run before `npm install`.
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { candidatesInPath, configuredProgram, installDebianPackage, isExecutable, runLoudly } from './programs.mjs'
+import { candidatesInPath, configuredProgram, installDebianPackages, isExecutable } from './programs.mjs'
 
 const names = ['chromium', 'chromium-browser', 'google-chrome-stable', 'google-chrome']
 const macApps = [
@@ -15,7 +15,8 @@ const macApps = [
   'Google Chrome.app/Contents/MacOS/Google Chrome',
   'Google Chrome for Testing.app/Contents/MacOS/Google Chrome for Testing',
 ]
-const remedy = 'Install Chromium or Chrome, or set CHROMIUM_PATH to the executable.'
+const remedy =
+  'Install Chromium or Chrome (on Debian: `sudo apt-get install chromium`), or set CHROMIUM_PATH to the executable.'
 
 /** Returns the folder in which Playwright stores the browsers that it downloads. */
 function playwrightCache() {
@@ -25,7 +26,7 @@ function playwrightCache() {
   return join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'ms-playwright')
 }
 
-/** Returns the path of the newest Chromium that Playwright has downloaded, if there is one. */
+/** Returns the path of the newest Chromium that the user has downloaded with Playwright, if there is one. */
 function playwrightChromium() {
   const cache = playwrightCache()
   if (!existsSync(cache)) return undefined
@@ -62,25 +63,16 @@ export function chromiumPath() {
   return found
 }
 
-/** Installs the Chromium of Playwright. Does nothing before `npm install`, because Playwright is an npm package. */
-function installWithPlaywright() {
-  const cli = fileURLToPath(new URL('../node_modules/playwright-core/cli.js', import.meta.url))
-  if (existsSync(cli)) runLoudly('chromium', process.execPath, [cli, 'install', 'chromium'])
-}
-
 /**
  * Returns the path of a Chromium on this machine, and installs one first if there is none.
  * @returns {string}
  */
 export function ensureChromium() {
   if (findChromium() !== undefined) return chromiumPath()
-  console.log('[chromium] found none. Installing one for the browser tests (about 100 MB)')
-  for (const install of [() => installDebianPackage('chromium'), installWithPlaywright]) {
-    install()
-    const installed = findChromium()
-    if (installed !== undefined) return installed
-  }
-  throw new Error(`found no Chromium, and could not install one. ${remedy}`)
+  installDebianPackages(['chromium'])
+  const installed = findChromium()
+  if (installed !== undefined) return installed
+  throw new Error(`found no Chromium for the browser tests, and could not install one. ${remedy}`)
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

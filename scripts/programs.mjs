@@ -3,7 +3,7 @@
  * modules, because it can run before `npm install`.
  */
 import { spawnSync } from 'node:child_process'
-import { accessSync, constants, existsSync } from 'node:fs'
+import { accessSync, constants, existsSync, readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 
 /** Time limit for one command, in ms. Without a network, package managers would keep trying for very long. */
@@ -55,13 +55,14 @@ export function runLoudly(label, command, args, extraEnv = {}) {
 }
 
 /**
- * Installs a Debian package. Does nothing on other systems, or if this process does not run as root.
- * @param {string} name
+ * Installs packages of Debian. Does nothing without root rights, or on another system. Ubuntu counts as another system,
+ * because its packages of browsers download them from a store.
+ * @param {string[]} names
  */
-export function installDebianPackage(name) {
-  const isRoot = process.getuid?.() === 0
-  if (!isRoot || !existsSync('/etc/debian_version')) return
+export function installDebianPackages(names) {
+  const isDebian = existsSync('/etc/os-release') && /^ID=debian$/m.test(readFileSync('/etc/os-release', 'utf8'))
+  if (!isDebian || process.getuid?.() !== 0) return
   const quiet = { DEBIAN_FRONTEND: 'noninteractive' }
-  runLoudly(name, 'apt-get', ['update'], quiet)
-  runLoudly(name, 'apt-get', ['install', '-y', name], quiet)
+  runLoudly('setup', 'apt-get', ['update'], quiet)
+  runLoudly('setup', 'apt-get', ['install', '-y', ...names], quiet)
 }

@@ -1,11 +1,12 @@
 #!/usr/bin/env node
 /**
- * Finds the proxies, the TURN server, Prometheus's `promtool`, etcd and PostgreSQL, with which tests try the real thing.
+ * Finds the proxies, the TURN server, Prometheus's `promtool`, etcd, PostgreSQL and Serf, which some tests run.
  * Missing ones are unpacked from Debian's packages into a folder in node_modules. They are not installed, so none of
  * them runs as a service, and no root rights are needed. This file may import only Node's own modules.
  */
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { candidatesInPath, configuredProgram, isExecutable, runLoudly } from './programs.mjs'
@@ -19,6 +20,7 @@ const PACKAGES = {
   turnserver: 'coturn',
   etcd: 'etcd-server',
   postgres: 'postgresql',
+  serf: 'serf',
 }
 /** What these packages want for their web pages. The programs run without. */
 const PAGE_PARTS = /^(libjs|fonts)-/
@@ -71,22 +73,26 @@ export function serverEnvironment() {
 /**
  * Returns the Debian packages that a package needs and that this machine lacks, with the package itself.
  * @param {string} name
+ * @param {string[]} aptOptions
  */
-function missingPackages(name) {
-  const { stdout } = spawnSync('apt-get', ['install', '--simulate', '--no-install-recommends', name], {
+function missingPackages(name, aptOptions) {
+  const { stdout } = spawnSync('apt-get', [...aptOptions, 'install', '--simulate', '--no-install-recommends', name], {
     encoding: 'utf8',
   })
   const names = [...(stdout ?? '').matchAll(/^Inst (\S+)/gm)].map(([, found = '']) => found)
   return names.filter((found) => !PAGE_PARTS.test(found))
 }
 
-/** @param {string} name */
-function unpack(name) {
-  const wanted = missingPackages(name)
+/**
+ * @param {string} name
+ * @param {string[]} aptOptions
+ */
+function unpack(name, aptOptions) {
+  const wanted = missingPackages(name, aptOptions)
   if (wanted.length === 0) return
   const downloads = join(unpacked, 'downloads')
   mkdirSync(downloads, { recursive: true })
-  const { status } = spawnSync('apt-get', ['download', ...wanted], {
+  const { status } = spawnSync('apt-get', [...aptOptions, 'download', ...wanted], {
     cwd: downloads,
     stdio: 'ignore',
     timeout: 120_000,
@@ -96,21 +102,32 @@ function unpack(name) {
   rmSync(downloads, { recursive: true, force: true })
 }
 
-/** Unpacks the programs that this machine lacks. If that fails, it prints what to do. */
-export function ensureServers() {
-  const names = /** @type {ServerProgram[]} */ (Object.keys(PACKAGES))
+/**
+ * Unpacks packages with new lists of packages. Only root may update the machine's own lists, so the new ones go into a
+ * temporary folder.
+ * @param {string[]} names
+ */
+function unpackWithNewLists(names) {
+  if (names.length === 0 || !isExecutable('/usr/bin/apt-get')) return
+  const folder = mkdtempSync(join(tmpdir(), 'tickmesh-apt-'))
+  // If root runs apt-get, it downloads as another user.
+  chmodSync(folder, 0o755)
+  mkdirSync(join(folder, 'lists', 'partial'), { recursive: true })
+  const aptOptions = ['-o', `Dir::State::Lists=${join(folder, 'lists')}`, '-o', `Dir::Cache=${folder}`]
+  runLoudly('servers', 'apt-get', [...aptOptions, '-qq', 'update'])
+  for (const name of names) unpack(name, aptOptions)
+  rmSync(folder, { recursive: true, force: true })
+}
+
+/**
+ * Unpacks the programs that this machine lacks. If that fails, it prints what to do.
+ * @param {ServerProgram[]} names
+ */
+export function ensureServers(names = /** @type {ServerProgram[]} */ (Object.keys(PACKAGES))) {
   const lacking = () => names.filter((name) => findServer(name) === undefined)
-  const [first] = lacking()
-  // Without lists of packages, apt-get knows none of them. Only root can fetch the lists.
-  const isRoot = process.getuid?.() === 0
-  if (
-    first !== undefined &&
-    isRoot &&
-    isExecutable('/usr/bin/apt-get') &&
-    missingPackages(PACKAGES[first]).length === 0
-  )
-    runLoudly('servers', 'apt-get', ['update'])
-  for (const name of lacking()) unpack(PACKAGES[name])
+  for (const name of lacking()) unpack(PACKAGES[name], [])
+  // The machine's lists of packages may be missing, or so old that the files in them are gone.
+  unpackWithNewLists(lacking().map((name) => PACKAGES[name]))
   for (const name of lacking())
     console.error(`[servers] there is no ${name}, so tests that need a real one will be skipped. ${remedy(name)}`)
   return names.map(findServer).filter((path) => path !== undefined)

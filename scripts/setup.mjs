@@ -2,8 +2,8 @@
 /**
  * Prepares a clone: installs the npm packages if they are missing, or if they were installed for another lock file,
  * platform or version of Node. npm scripts that need packages run this first. It may import only Node's own modules.
- * `--browser` also installs a Chromium for the browser tests, `--serf` a Serf for the tests of gossip, and `--servers`
- * unpacks the proxies, `promtool`, etcd and PostgreSQL, which the long tests run.
+ * `--browser` also installs a Chromium for the browser tests. `--servers` unpacks the proxies, `promtool`, etcd,
+ * PostgreSQL and Serf, which the long tests run. `--serf` unpacks only Serf.
  */
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -11,7 +11,6 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ensureChromium } from './chromium.mjs'
-import { ensureSerf } from './serf.mjs'
 import { ensureServers } from './servers.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -67,7 +66,7 @@ try {
   const isReady = existsSync(stampFile) && readFileSync(stampFile, 'utf8') === wantedStamp()
   if (!isReady) install()
   if (process.argv.includes('--browser')) console.log(`[setup] browser: ${ensureChromium()}`)
-  if (process.argv.includes('--serf')) console.log(`[setup] serf: ${ensureSerf() ?? 'none'}`)
+  if (process.argv.includes('--serf')) console.log(`[setup] serf: ${ensureServers(['serf'])[0] ?? 'none'}`)
   if (process.argv.includes('--servers')) console.log(`[setup] servers: ${ensureServers().join(', ')}`)
 } catch (error) {
   console.error(`[setup] ${error instanceof Error ? error.message : error}`)

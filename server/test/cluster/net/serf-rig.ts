@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { promisify } from 'node:util'
 import { eventually } from '../../../../scripts/eventually.ts'
 import { freePort } from '../../../../scripts/free-ports.ts'
-import { findSerf } from '../../../../scripts/serf.mjs'
+import { findServer } from '../../../../scripts/servers.mjs'
 import { SOURCE_FLAGS } from '../../../../scripts/source-flags.ts'
 import { NO_HOSTING } from '../../../src/cluster/hosting/api.ts'
 import { EarlierShards } from '../../../src/cluster/membership/earlier-shards.ts'
@@ -19,7 +19,7 @@ import { NO_MOVES } from '../node/no-moves.ts'
 
 const run = promisify(execFile)
 
-const found = findSerf()
+const found = findServer('serf')
 /** If Serf is not installed and could not be installed, the tests that need it are skipped. */
 export const hasSerf = found !== undefined
 const SERF = found ?? 'serf'

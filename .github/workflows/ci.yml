@@ -1,0 +1,33 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    # This image has Chrome. `.ci/run` unpacks the other programs that tests need, which takes no root rights.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # A test takes the last release from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          # The oldest supported version, and the only one on which the tests of uWebSockets.js run.
+          node-version: 20
+          cache: npm
+      - name: Install the npm that package.json names
+        run: npm install --global "$(node --print 'require("./package.json").packageManager')"
+      - run: .ci/run
