@@ -4,7 +4,7 @@
  */
 import { type Lobby, type LobbyOptions, lobbyOver } from '@tickmesh/client'
 import { NetError } from '@tickmesh/shared'
-import { createLinkPair, type Link, VirtualScheduler, versionText } from '@tickmesh/shared/internal'
+import { createLinkPair, type Link, versionText } from '@tickmesh/shared/internal'
 import { RoomLister } from '../../server/src/cluster/hosting/room-lister.ts'
 import { Lobby as LobbyData } from '../../server/src/cluster/lobby/lobby.ts'
 import { LOBBY_LIMITS, LOBBY_RULES } from '../../server/src/cluster/lobby/lobby-rules.ts'
@@ -18,6 +18,7 @@ import type { LogLine } from '../../server/src/log/log-line.ts'
 import { lifeOf, membershipOf, testHash } from '../../server/test/cluster/lobby/lobby-net.ts'
 import { TestServer } from '../../server/test/raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../../server/test/test-game.ts'
+import { SimulatedNetwork } from '../../shared/test/network/simulated-network.ts'
 
 const EPOCH = { generation: 1, view: 1, k: 1 }
 const HIDDEN_TIMER_MS = 60_000
@@ -41,7 +42,8 @@ export class Tab {
 }
 
 export class LobbyShards {
-  readonly scheduler = new VirtualScheduler()
+  private readonly network = new SimulatedNetwork({ weather: { delayMs: 2 } })
+  readonly scheduler = this.network.time
   readonly shards: Shard[] = []
   /** If false, changes of the lobby's data do not reach the other shards. */
   spreads = true
@@ -196,12 +198,17 @@ export class LobbyShards {
     const life = lifeOf(index)
     const random = (): number => Math.imul(this.drawn++, 0x9e3779b1) ^ (this.drawn << 7)
     const to = (shardId: string): Shard | undefined => this.shards.find((one) => one.life === shardId && one.isUp)
-    const send = (deliver: () => void): void => void scheduler.at(scheduler.now() + 2, deliver)
+    const send = (shardId: string, deliver: () => void): void =>
+      this.network.datagram(index, Number.parseInt(shardId, 16), deliver)
+    this.network.attach({ listens: true, boot: 1 })
     const lobby = new LobbyData(
       { life, hash: testHash, random, clusterNowMs: () => scheduler.now(), limits: LOBBY_LIMITS, rules: LOBBY_RULES },
       {
         send: (shardId, message) =>
-          send(() => this.spreads && to(shardId)?.lobby.receive(life, structuredClone(message), scheduler.now())),
+          send(
+            shardId,
+            () => this.spreads && to(shardId)?.lobby.receive(life, structuredClone(message), scheduler.now()),
+          ),
       },
     )
     const options = { life, random, maxPlayers: walkers.maxPlayers, lobby, isSingleton: () => index === 0 }
@@ -213,7 +220,7 @@ export class LobbyShards {
       },
       {
         send: (shardId, message) =>
-          send(() => to(shardId)?.services.receive(life, structuredClone(message), scheduler.now())),
+          send(shardId, () => to(shardId)?.services.receive(life, structuredClone(message), scheduler.now())),
       },
     )
     const runtime = (): LobbyRuntime => ({

@@ -1,7 +1,4 @@
-/**
- * Simulates many members of a gossip cluster in one process, in virtual time. It simulates network delays, crashes, and
- * overloaded members whose messages are held back for a while. The same seed gives the same run.
- */
+/** Many members of a gossip cluster on the simulated network. They know each other from the start. */
 import {
   encodeTags,
   type GossipMember,
@@ -13,10 +10,9 @@ import {
   type SwimTimes,
 } from '@tickmesh/server/cluster'
 import { SeededRandom } from '@tickmesh/shared'
-import { VirtualScheduler } from '@tickmesh/shared/internal'
+import { SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
+import { SimulatedProcess } from '../../../shared/test/network/simulated-process.ts'
 
-const MIN_DELAY_MS = 0.2
-const JITTER_MS = 0.8
 const TCP_GIVES_UP_MS = 10_000
 
 export interface GossipSettings {
@@ -27,18 +23,6 @@ export interface GossipSettings {
   readonly changed: (observer: number, member: GossipMember, before: GossipMember | undefined) => void
 }
 
-interface Machine {
-  readonly swim: Swim
-  readonly index: number
-  crashed: boolean
-  /**
-   * Messages to and from this member that wait because the member is simulated as overloaded. Undefined while it works
-   * normally.
-   */
-  held: { readonly out: (() => void)[]; readonly in: (() => void)[] } | undefined
-  wakeMs: number
-}
-
 export function nameOf(index: number): string {
   return `member-${index}`
 }
@@ -47,160 +31,80 @@ function addressOf(index: number): string {
   return `10.${index >> 16}.${(index >> 8) & 255}.${index & 255}:7946`
 }
 
-export class GossipNetwork {
-  readonly scheduler = new VirtualScheduler()
-  readonly #random: SeededRandom
-  readonly #machines: Machine[] = []
-  readonly #byAddress = new Map<string, Machine>()
+type Task = (nowMs: number) => void
 
-  /** All members know each other from the start. */
-  constructor(settings: GossipSettings) {
-    this.#random = new SeededRandom(settings.seed)
-    const states = Array.from({ length: settings.members }, (_, index) => stateOf(index))
-    for (let index = 0; index < settings.members; index++) this.#add(index, settings, states)
-    for (const machine of this.#machines) this.#wake(machine)
-  }
+class Member extends SimulatedProcess {
+  readonly swim: Swim
+  readonly #address = addressOf(this.index)
+  readonly #network: GossipNetwork
+  /** What waits to be sent and to be read while the member is overloaded. */
+  #held: Record<'out' | 'in', Task[]> | undefined
 
-  get nowMs(): number {
-    return this.scheduler.now()
-  }
-
-  swim(index: number): Swim {
-    const machine = this.#machines[index]
-    if (machine === undefined)
-      throw new RangeError(`there is no member ${index}. Use a number from 0 to ${this.#machines.length - 1}.`)
-    return machine.swim
-  }
-
-  /** Call this after every call to a method of `swim(index)`. It reschedules the member's timer. */
-  touched(index: number): void {
-    const machine = this.#machines[index]
-    if (machine !== undefined) this.#wake(machine)
-  }
-
-  crash(index: number): void {
-    const machine = this.#machines[index]
-    if (machine !== undefined) machine.crashed = true
-  }
-
-  /**
-   * Simulates an overloaded machine, as the Lifeguard paper does: all messages to and from the member wait, but its
-   * timers still run.
-   */
-  hold(index: number): void {
-    const machine = this.#machines[index]
-    if (machine !== undefined) machine.held ??= { out: [], in: [] }
-  }
-
-  release(index: number): void {
-    const machine = this.#machines[index]
-    if (machine?.held === undefined) return
-    const { held } = machine
-    machine.held = undefined
-    for (const run of held.out) run()
-    for (const run of held.in) run()
-    this.#wake(machine)
-  }
-
-  run(ms: number): void {
-    this.scheduler.runUntil(this.nowMs + ms)
-  }
-
-  #add(index: number, { times, lifeguard, changed }: GossipSettings, states: readonly NodeState[]): void {
-    const draw = new SeededRandom(this.#random.uint32())
-    const machine: Machine = {
-      swim: new Swim(
-        {
-          name: nameOf(index),
-          address: addressOf(index),
-          tags: TAGS,
-          times,
-          lifeguard,
-          random: () => draw.uint32(),
-          incarnation: 1,
-        },
-        {
-          sendPacket: (to, packet) => this.#send(machine, to, packet),
-          exchange: (to, request, id) => this.#exchange(machine, to, request, id),
-          memberChanged: (member, before) => changed(index, member, before),
-          note: () => {},
-        },
-      ),
-      index,
-      crashed: false,
-      held: undefined,
-      wakeMs: Number.POSITIVE_INFINITY,
-    }
-    machine.swim.remember(states, 0)
-    this.#machines.push(machine)
-    this.#byAddress.set(addressOf(index), machine)
-  }
-
-  #wake(machine: Machine): void {
-    const atMs = Math.max(this.nowMs, machine.swim.nextMs)
-    if (atMs >= machine.wakeMs || atMs === Number.POSITIVE_INFINITY) return
-    machine.wakeMs = atMs
-    this.scheduler.at(atMs, () => {
-      if (machine.wakeMs !== atMs) return
-      machine.wakeMs = Number.POSITIVE_INFINITY
-      this.#tick(machine)
-    })
-  }
-
-  #tick(machine: Machine): void {
-    if (machine.crashed) return
-    machine.swim.tick(this.nowMs)
-    this.#wake(machine)
-  }
-
-  #deliver(machine: Machine, run: () => void): void {
-    if (machine.crashed) return
-    if (machine.held !== undefined) {
-      machine.held.in.push(run)
-      return
-    }
-    run()
-    this.#wake(machine)
-  }
-
-  #leave(machine: Machine, run: () => void): void {
-    if (machine.held === undefined) this.#later(run)
-    else machine.held.out.push(() => this.#later(run))
-  }
-
-  #send(from: Machine, to: string, packet: Uint8Array): void {
-    const machine = this.#byAddress.get(to)
-    if (machine === undefined) return
-    const address = addressOf(from.index)
-    this.#leave(from, () => this.#deliver(machine, () => machine.swim.received(address, packet, this.nowMs)))
-  }
-
-  /**
-   * Sends a request over TCP. It takes longer than a packet, because the connection must be opened first. A crashed
-   * member never answers, so that the request times out.
-   */
-  #exchange(from: Machine, to: string, request: Uint8Array, id: number): void {
-    const machine = this.#byAddress.get(to)
-    const endMs = this.nowMs + TCP_GIVES_UP_MS
-    const answer = (bytes: Uint8Array | undefined) =>
-      this.#deliver(from, () => from.swim.answered(id, bytes, this.nowMs))
-    if (machine === undefined || machine.crashed) {
-      this.scheduler.at(endMs, () => answer(undefined))
-      return
-    }
-    this.#leave(from, () =>
-      this.#later(() =>
-        this.#deliver(machine, () => {
-          const bytes = machine.swim.asked(addressOf(from.index), request, this.nowMs)
-          const inTime = bytes instanceof Uint8Array && this.nowMs < endMs
-          this.#leave(machine, () => answer(inTime ? bytes : undefined))
-        }),
-      ),
+  constructor(network: GossipNetwork, { times, lifeguard, changed }: GossipSettings) {
+    super(network)
+    this.#network = network
+    const draw = new SeededRandom(network.random.uint32())
+    const self = { name: nameOf(this.index), address: this.#address, tags: TAGS, incarnation: 1 }
+    this.swim = new Swim(
+      { ...self, times, lifeguard, random: () => draw.uint32() },
+      {
+        sendPacket: (to, packet) => this.#sendPacket(network.byAddress.get(to), packet),
+        exchange: (to, request, id) => this.#exchange(network.byAddress.get(to), request, id),
+        memberChanged: (member, before) => changed(this.index, member, before),
+        note: () => {},
+      },
     )
   }
 
-  #later(run: () => void): void {
-    this.scheduler.at(this.nowMs + MIN_DELAY_MS + this.#random.next() * JITTER_MS, run)
+  /** Overloads the member as the Lifeguard paper does: all messages to and from it wait, but its timers still run. */
+  hold(): void {
+    this.#held ??= { out: [], in: [] }
+  }
+
+  release(): void {
+    const held = this.#held
+    this.#held = undefined
+    if (held !== undefined) for (const task of [...held.out, ...held.in]) this.accept(task)
+  }
+
+  #pass(way: 'out' | 'in', task: Task): void {
+    if (this.#held === undefined) task(this.nowMs)
+    else this.#held[way].push(task)
+  }
+
+  #sendPacket(to: Member | undefined, packet: Uint8Array): void {
+    if (to === undefined) return
+    const receive = () => to.#pass('in', (nowMs) => to.swim.received(this.#address, packet, nowMs))
+    this.#pass('out', () => this.send(to, 'datagram', receive))
+  }
+
+  #exchange(to: Member | undefined, request: Uint8Array, id: number): void {
+    const endMs = this.nowMs + TCP_GIVES_UP_MS
+    const serve = (reply: (bytes: Uint8Array | undefined) => void) =>
+      to?.accept(() =>
+        to.#pass('in', (nowMs) => {
+          const bytes = to.swim.asked(this.#address, request, nowMs)
+          reply(bytes instanceof Uint8Array && nowMs < endMs ? bytes : undefined)
+        }),
+      )
+    const done = (bytes: Uint8Array | undefined) =>
+      this.accept(() => this.#pass('in', (nowMs) => this.swim.answered(id, bytes, nowMs)))
+    this.#pass('out', () => this.#network.exchange(this.index, to?.index, serve, done))
+  }
+}
+
+export class GossipNetwork extends SimulatedNetwork<Member> {
+  readonly byAddress = new Map<string, Member>()
+
+  constructor(settings: GossipSettings) {
+    super({ seed: settings.seed, weather: { delayMs: 0.2, spreadMs: 0.8 } })
+    const states = Array.from({ length: settings.members }, (_, index) => stateOf(index))
+    for (let index = 0; index < settings.members; index++) {
+      const member = new Member(this, settings)
+      member.swim.remember(states, 0)
+      member.start(member.swim)
+      this.byAddress.set(addressOf(index), member)
+    }
   }
 }
 

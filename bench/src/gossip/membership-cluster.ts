@@ -9,136 +9,82 @@ import {
   LEASE_TIMES,
   MEMBERSHIP_RULES,
   type Membership,
-  type MembershipMessage,
   MembershipProtocol,
 } from '@tickmesh/server/cluster'
-import { Impairment, type ImpairmentOptions, SeededRandom } from '@tickmesh/shared'
-import { VirtualScheduler } from '@tickmesh/shared/internal'
+import { SeededRandom } from '@tickmesh/shared'
+import { SimulatedNetwork, type Weather } from '../../../shared/test/network/simulated-network.ts'
+import { SimulatedProcess } from '../../../shared/test/network/simulated-process.ts'
 import { percentile, round } from '../figures.ts'
 
 const SHARDS = 5
 const NAMES = Array.from({ length: SHARDS }, (_, index) => `shard-${index}`)
-const MESSAGE_BYTES = 100
-const FOUNDED_WITHIN_MS = 30_000
 const PATIENCE_MS = 30_000
 
-const LAN: ImpairmentOptions = { delayMs: 0.3, jitterMs: 0.3 }
+const LAN: Weather = { delayMs: 0.3, jitterMs: 0.3 }
 /** 20 % loss, in bursts of 3 packets on average. */
-const LOSSY: ImpairmentOptions = { delayMs: 1, jitterMs: 2, loss: 0.2, lossBurst: 3 }
+const LOSSY: Weather = { delayMs: 1, jitterMs: 2, loss: 0.2, lossBurst: 3 }
 
-interface Shard {
-  readonly index: number
+class Shard extends SimulatedProcess {
   readonly life: string
-  views: MembershipProtocol
-  silent: boolean
-  removed: boolean
-  wakeMs: number
-}
+  readonly membership: MembershipProtocol
 
-class MembershipCluster {
-  readonly scheduler = new VirtualScheduler({ maxEventsPerRun: Number.POSITIVE_INFINITY })
-  readonly shards: Shard[] = []
-  installed: (shard: number, membership: Membership) => unknown = () => {}
-  removals = 0
-  readonly #random: SeededRandom
-  readonly #links: Impairment[] = []
-  readonly #byShardId = new Map<string, Shard>()
-
-  constructor(network: ImpairmentOptions, seed: number) {
-    this.#random = new SeededRandom(seed)
-    for (let link = 0; link < SHARDS * SHARDS; link++)
-      this.#links.push(new Impairment({ ...network, seed: this.#random.uint32() }))
-    for (let index = 0; index < SHARDS; index++) this.#add(index)
-    const known = this.shards.map(({ index, life: shardId }) => ({ life: shardId, ...placeOf(index) }))
-    for (const { views: membership } of this.shards) membership.knowShards(known, 0)
-    for (const shard of this.shards) this.#wake(shard)
-  }
-
-  get nowMs(): number {
-    return this.scheduler.now()
-  }
-
-  /** Runs the simulation until all five shards are members of one cluster. Throws if that takes over 30 s. */
-  found(): void {
-    const whole = () => this.shards.every(({ views: membership }) => membership.view?.members.length === SHARDS)
-    while (!whole()) {
-      if (this.nowMs > FOUNDED_WITHIN_MS)
-        throw new Error(
-          'the five shards did not form a cluster within 30 s of simulated time. Run the tests of the membership protocol.',
-        )
-      this.run(100)
-    }
-  }
-
-  run(ms: number): void {
-    this.scheduler.runUntil(this.nowMs + ms)
-  }
-
-  #add(index: number): void {
-    const shardId = drawShardId(() => this.#random.uint32())
-    const membership = new MembershipProtocol(
+  constructor(cluster: MembershipCluster) {
+    super(cluster)
+    const random = () => cluster.random.uint32()
+    this.life = drawShardId(random)
+    this.membership = new MembershipProtocol(
       {
         cluster: 'bench',
-        life: shardId,
-        self: { ...placeOf(index), url: `wss://shard-${index}.example`, zone: '', weight: 10, draining: false },
+        life: this.life,
+        self: {
+          ...placeOf(this.index),
+          url: `wss://shard-${this.index}.example`,
+          zone: '',
+          weight: 10,
+          draining: false,
+        },
         founding: { kind: 'list', names: NAMES },
         memory: undefined,
         rules: MEMBERSHIP_RULES,
         times: LEASE_TIMES,
         askEveryMs: ASK_EVERY_MS,
         evidenceMs: EVIDENCE_MS,
-        random: () => this.#random.uint32(),
+        random,
         wallMs: () => 1_000_000 + this.nowMs,
       },
-      { send: (to, message, lane) => this.#send(shard, to, message, lane === 'stream') },
       {
-        viewInstalled: (membership) => this.installed(index, membership),
+        send: (life, message, lane) => {
+          const to = cluster.endpoints.find((shard) => shard.life === life)
+          this.send(to, lane, (nowMs) => to?.membership.receive(this.life, message, nowMs))
+        },
+      },
+      {
+        viewInstalled: (membership) => cluster.installed(this.index, membership),
         removed: () => {
-          shard.removed = true
-          this.removals++
+          this.silence()
+          cluster.removals++
         },
         remember: () => {},
         note: () => {},
       },
     )
-    const shard: Shard = {
-      index,
-      life: shardId,
-      views: membership,
-      silent: false,
-      removed: false,
-      wakeMs: Number.POSITIVE_INFINITY,
+  }
+}
+
+class MembershipCluster extends SimulatedNetwork<Shard> {
+  installed: (shard: number, membership: Membership) => unknown = () => {}
+  removals = 0
+
+  /** Returns when all five shards are members of one cluster. */
+  constructor(weather: Weather, seed: number) {
+    super({ seed, weather })
+    const shards = NAMES.map(() => new Shard(this))
+    const known = shards.map(({ index, life }) => ({ life, ...placeOf(index) }))
+    for (const shard of shards) {
+      shard.membership.knowShards(known, 0)
+      shard.start(shard.membership)
     }
-    this.shards.push(shard)
-    this.#byShardId.set(shardId, shard)
-  }
-
-  #wake(shard: Shard): void {
-    const atMs = Math.max(this.nowMs, shard.views.nextMs)
-    if (atMs >= shard.wakeMs || shard.removed) return
-    shard.wakeMs = atMs
-    this.scheduler.at(atMs, () => {
-      if (shard.wakeMs !== atMs) return
-      shard.wakeMs = Number.POSITIVE_INFINITY
-      if (shard.silent) return
-      shard.views.tick(this.nowMs)
-      this.#wake(shard)
-    })
-  }
-
-  #send(from: Shard, toShardId: string, message: MembershipMessage, stream: boolean): void {
-    const to = this.#byShardId.get(toShardId)
-    const link = to && this.#links[from.index * SHARDS + to.index]
-    if (to === undefined || link === undefined || from.silent) return
-    const arriveMs = stream
-      ? link.orderedArrival(this.nowMs, MESSAGE_BYTES)
-      : link.datagramArrival(this.nowMs, MESSAGE_BYTES)
-    if (arriveMs === Number.POSITIVE_INFINITY) return
-    this.scheduler.at(arriveMs, () => {
-      if (to.silent || to.removed) return
-      to.views.receive(from.life, message, this.nowMs)
-      this.#wake(to)
-    })
+    this.until(() => shards.every(({ membership }) => membership.view?.members.length === SHARDS))
   }
 }
 
@@ -161,11 +107,9 @@ export function measureSilentMachine(trials: number, seed: number, onTrial: () =
   for (let trial = 0; trial < trials; trial++) {
     const random = new SeededRandom(seed + trial * 7_919)
     const cluster = new MembershipCluster(LAN, random.uint32())
-    cluster.found()
     cluster.run(500 + random.next() * 500)
-    const victim = cluster.shards[random.int(0, SHARDS - 1)]
-    if (victim === undefined) continue
-    victim.silent = true
+    const victim = cluster.at(random.int(0, SHARDS - 1))
+    victim.silence()
     const silentMs = cluster.nowMs
     const without = new Map<number, number>()
     cluster.installed = (shard, membership) => {
@@ -193,7 +137,6 @@ export interface LossyHours {
 
 export function measureFalseRemovals(hours: number, seed: number, onMinute: () => void): LossyHours {
   const cluster = new MembershipCluster(LOSSY, seed)
-  cluster.found()
   const changes = new Set<number>()
   cluster.installed = (_shard, membership) => changes.add(membership.number)
   for (let minute = 0; minute < hours * 60; minute++) {

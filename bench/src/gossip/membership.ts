@@ -73,8 +73,7 @@ export function measureMembership(settings: MembershipSettings, onStep: () => vo
   for (let update = 0; update < updates; update++) {
     const index = update % members
     updated.set(nameOf(index), network.nowMs)
-    network.swim(index).setTags({ role: 'tickmesh', status: `update ${update}` }, network.nowMs)
-    network.touched(index)
+    network.at(index).swim.setTags({ role: 'tickmesh', status: `update ${update}` }, network.nowMs)
     network.run(UPDATE_EVERY_MS * Math.ceil(Math.log10(members)))
     updated.clear()
   }
@@ -83,7 +82,7 @@ export function measureMembership(settings: MembershipSettings, onStep: () => vo
   for (let crash = 0; crash < crashes; crash++) {
     const receivedMs: (number | undefined)[] = []
     crashed.set(nameOf(crash), { atMs: network.nowMs, heardMs: receivedMs })
-    network.crash(crash)
+    network.at(crash).silence()
     const endMs = network.nowMs + CRASH_PATIENCE_MS
     while (network.nowMs < endMs && heardOf(receivedMs, crashes).length < members - crashes) network.run(1_000)
   }
@@ -110,7 +109,7 @@ function heardOf(receivedMs: readonly (number | undefined)[], crashes: number): 
 
 function countQuiet(network: GossipNetwork, members: number, seconds: number) {
   const total = () => {
-    const counts = Array.from({ length: members }, (_, index) => network.swim(index).counts)
+    const counts = Array.from({ length: members }, (_, index) => network.at(index).swim.counts)
     return {
       packets: sum(counts.map(({ packetsSent }) => packetsSent)),
       bytes: sum(counts.map(({ bytesSent }) => bytesSent)),

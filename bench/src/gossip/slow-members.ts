@@ -52,14 +52,13 @@ export function runSlowMembers(settings: SlowSettings, lifeguard: Lifeguard, onS
   const random = new SeededRandom(seed ^ 0x5eed)
   const pick = (from: readonly number[]) => from[random.int(0, from.length - 1)] ?? 0
   const slowDown = (index: number): void => {
-    network.hold(index)
-    network.scheduler.at(network.nowMs + pick(heldMs), () => {
-      network.release(index)
-      network.scheduler.at(network.nowMs + pick(wellMs), () => slowDown(index))
+    network.at(index).hold()
+    network.after(pick(heldMs), () => {
+      network.at(index).release()
+      network.after(pick(wellMs), () => slowDown(index))
     })
   }
-  for (let index = 0; index < slow; index++)
-    network.scheduler.at(network.nowMs + random.next() * 1_000, () => slowDown(index))
+  for (let index = 0; index < slow; index++) network.after(random.next() * 1_000, () => slowDown(index))
   for (let second = 0; second < seconds; second++) {
     network.run(1_000)
     onSecond()

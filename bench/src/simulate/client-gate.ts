@@ -1,19 +1,19 @@
 /** Brings the requests of the simulated clients to the shards, and the answers back, each after a network delay. */
 import type { LocateAnswer } from '@tickmesh/server/cluster'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
+import type { SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
 import type { ClientRequest, Gate, LobbyNews, SimClient } from './client.ts'
 import type { Machine } from './machine.ts'
-import type { Network } from './network.ts'
 import type { Process } from './process.ts'
 
 const MAX_WAIT_MS = 3_000
 
 export class ClientGate implements Gate {
   readonly #time: VirtualScheduler
-  readonly #network: Network
+  readonly #network: SimulatedNetwork
   readonly #machines: readonly Machine[]
 
-  constructor(time: VirtualScheduler, network: Network, machines: readonly Machine[]) {
+  constructor(time: VirtualScheduler, network: SimulatedNetwork, machines: readonly Machine[]) {
     this.#time = time
     this.#network = network
     this.#machines = machines

@@ -6,16 +6,16 @@
 import { type Membership, majorityOf } from '@tickmesh/server/cluster'
 import type { SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
+import { LAN, type SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
 import type { FaultName } from './fault-names.ts'
 import type { Machine } from './machine.ts'
-import type { Network } from './network.ts'
 import type { Play } from './play/play.ts'
 import { STEPS, StepFaults, type StepGround, type StepWhat, stepName, UPGRADE_STEPS } from './step-faults.ts'
 import type { Trace } from './trace.ts'
 
 export interface FaultField {
   readonly time: VirtualScheduler
-  readonly network: Network
+  readonly network: SimulatedNetwork
   readonly trace: Trace
   readonly machines: readonly Machine[]
   /** This many machines form the cluster at the start. The others join and leave during the run. */
@@ -113,7 +113,8 @@ export class Faults {
     this.upgradeSteps.stop()
     const { network, machines, shards, time, trace, hasAuthority, hasVersions } = this.#field
     trace.add(time.now(), 'all faults end', -1)
-    network.healAll()
+    network.heal()
+    network.weather = { ...LAN }
     for (const machine of machines) {
       // With an authority even the last shard may be leaving, and a release may need this one for its majority. So each
       // one that still leaves is started again.
@@ -309,7 +310,7 @@ export class Faults {
 
   #delay(): void {
     const { weather } = this.#field.network
-    const { delayMs, jitterMs } = weather
+    const { delayMs, jitterMs = 0 } = weather
     weather.delayMs = this.#drawMs(1, 120)
     weather.jitterMs = this.#drawMs(1, 60)
     this.#after(this.#drawMs(500, 6_000), () => {

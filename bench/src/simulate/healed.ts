@@ -3,8 +3,8 @@
  * rooms, the list has exactly the rooms that run, and few messages are still on the way. Returns a list of problems.
  */
 import { compareEpochs } from '@tickmesh/server/cluster'
+import type { SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
 import type { Machine } from './machine.ts'
-import type { Network } from './network.ts'
 import type { Process } from './process.ts'
 
 const MOST = { tombstones: 300, waiting: 0, counters: 200, operations: 2_048, entries: 2_000 } as const
@@ -12,7 +12,7 @@ const MAX_CLOCK_DIFFERENCE_MS = 600
 
 export interface HealedOptions {
   readonly machines: readonly Machine[]
-  readonly network: Network
+  readonly network: SimulatedNetwork
   /**
    * True if the machines' clocks run several percent too fast or too slow. The shards may then disagree on the time.
    */

@@ -51,6 +51,10 @@ export class Machine implements ProcessHome {
     this.#random = new SeededRandom(seed)
   }
 
+  get listens(): boolean {
+    return this.process !== undefined
+  }
+
   get hung(): boolean {
     return this.#hungUntilMs > this.#around.time.now()
   }

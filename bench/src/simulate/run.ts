@@ -4,7 +4,8 @@
  */
 import { compareMemberships, type Membership } from '@tickmesh/server/cluster'
 import { hash32, SeededRandom } from '@tickmesh/shared'
-import { VirtualScheduler } from '@tickmesh/shared/internal'
+import type { VirtualScheduler } from '@tickmesh/shared/internal'
+import { SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
 import { sum } from '../figures.ts'
 import { SimStore } from './authority/sim-store.ts'
 import { StoreFaults } from './authority/store-faults.ts'
@@ -17,7 +18,6 @@ import { whatIsWrong } from './healed.ts'
 import { Invariants, type Violation } from './invariants.ts'
 import { Machine } from './machine.ts'
 import { MachineClock } from './machine-clock.ts'
-import { Network } from './network.ts'
 import { FIRST_BUILD } from './play/builds.ts'
 import { Play, type PlayCounts } from './play/play.ts'
 import { GRACE_MS } from './play/played-rooms.ts'
@@ -127,10 +127,10 @@ const PROMISE_TURNS = 8
 
 class Run {
   readonly settings: RunSettings
-  readonly time = new VirtualScheduler({ maxPending: 500_000 })
+  readonly time: VirtualScheduler
   readonly trace = new Trace()
   readonly invariants: Invariants
-  readonly network: Network
+  readonly network: SimulatedNetwork
   readonly machines: Machine[] = []
   readonly clients: SimClient[] = []
   readonly faults: Faults
@@ -149,7 +149,8 @@ class Run {
     const hasFaults = faults.length > 0
     this.#random = new SeededRandom(hash32(seed, shards, 0x5eed, 0))
     this.invariants = new Invariants(this.trace, () => this.time.now())
-    this.network = new Network(this.time, new SeededRandom(this.#random.uint32()))
+    this.network = new SimulatedNetwork({ seed: this.#random.uint32(), maxPending: 500_000 })
+    this.time = this.network.time
     this.faults = new Faults(
       {
         time: this.time,
@@ -337,7 +338,7 @@ export async function runSimulation(settings: RunSettings): Promise<RunResult> {
     views: invariants.viewCount,
     roomsOpened: invariants.opens,
     roomTicks: invariants.acts,
-    packets: network.sent,
+    packets: network.packets,
     frames: sum(run.clients.map(({ frames }) => frames)),
     framesRefused: sum(run.clients.map(({ refused }) => refused)),
     answers,

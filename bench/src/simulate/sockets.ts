@@ -9,7 +9,6 @@ import type { ProcessHome, Surroundings } from './surroundings.ts'
  */
 const PACK_EVERY = 16
 const MAX_DATAGRAM_BYTES = 1_200
-const EXCHANGE_TIMEOUT_MS = 10_000
 
 const packer = new Packr({ useRecords: false, moreTypes: false })
 
@@ -20,7 +19,7 @@ export function openSockets(machine: ProcessHome, around: Surroundings): Sockets
   const { boot, index } = machine
   const { address: from } = machine.self
   const { byAddress, invariants, network, steps, time, trace } = around
-  const isClosed = () => machine.process === undefined || machine.boot !== boot
+  const isClosed = () => !machine.listens || machine.boot !== boot
   let sent = 0
 
   const packed = (envelope: PeerEnvelope, lane: PeerLane): PeerEnvelope => {
@@ -66,25 +65,17 @@ export function openSockets(machine: ProcessHome, around: Surroundings): Sockets
     },
     exchangeGossip: (to, request, id) => {
       const target = byAddress.get(to)
-      let done = false
-      const answer = (bytes: Uint8Array | undefined) => {
-        if (done || machine.boot !== boot) return
-        done = true
-        machine.accept(({ node }, nowMs) => node.network.answer(id, bytes, nowMs))
-      }
-      const fail = () => answer(undefined)
-      time.at(time.now() + EXCHANGE_TIMEOUT_MS, fail)
-      if (target === undefined) return
-      const ask = () =>
-        target.accept(({ node }, nowMs) => {
+      const serve = (reply: (bytes: Uint8Array | undefined) => void) =>
+        target?.accept(({ node }, nowMs) => {
           trace.add(time.now(), 'gossip asked', target.index, request.length)
           const said = node.network.request(from, request, nowMs)
           if (said === 'more')
             invariants.accuse('gossip request cut short', `shard ${target.index} asked for more of a complete request`)
-          if (said === 'more' || said === 'close') network.stream(target.index, index, fail, fail)
-          else network.stream(target.index, index, () => answer(said), fail)
+          reply(typeof said === 'string' ? undefined : said)
         })
-      network.stream(index, target.index, ask, fail)
+      network.exchange(index, target?.index, serve, (bytes) => {
+        if (machine.boot === boot) machine.accept(({ node }, nowMs) => node.network.answer(id, bytes, nowMs))
+      })
     },
   }
 }

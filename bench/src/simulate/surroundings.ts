@@ -6,9 +6,9 @@ import type {
   SavedMembership,
 } from '@tickmesh/server/cluster'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
+import type { Endpoint, SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
 import type { Invariants } from './invariants.ts'
 import type { MachineClock } from './machine-clock.ts'
-import type { Network, Port } from './network.ts'
 import type { BuildName } from './play/builds.ts'
 import type { PlayGround } from './play/play-ground.ts'
 import type { SimRules } from './sim-rules.ts'
@@ -17,7 +17,7 @@ import type { Trace } from './trace.ts'
 
 export interface Surroundings {
   readonly time: VirtualScheduler
-  readonly network: Network
+  readonly network: SimulatedNetwork
   readonly invariants: Invariants
   readonly trace: Trace
   readonly rules: SimRules
@@ -39,7 +39,7 @@ export interface Surroundings {
 }
 
 /** What a simulated machine offers to its own process and to other machines. */
-export interface ProcessHome extends Port {
+export interface ProcessHome extends Endpoint {
   readonly index: number
   /** What the shard tells the cluster about itself. */
   readonly self: ClusterNodeOptions['self']

@@ -6,7 +6,7 @@
 import type { DialOptions } from '@tickmesh/client'
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import type { Lane, Link, LinkReceiver, Scheduler } from '@tickmesh/shared/internal'
-import type { Network } from '../network.ts'
+import type { SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
 
 /** The part of a shard's process that accepts players. */
 export interface ListeningProcess {
@@ -20,7 +20,7 @@ export interface DialledMachine {
 }
 
 export interface ConnectionGround {
-  readonly network: Network
+  readonly network: SimulatedNetwork
   readonly time: Scheduler
   machineAt(url: string): DialledMachine | undefined
 }
@@ -41,7 +41,7 @@ class ConnectionEnd implements Link {
   peer: ConnectionEnd | undefined
   #receiver: LinkReceiver | undefined
   #ended = false
-  readonly #network: Network
+  readonly #network: SimulatedNetwork
   readonly #time: Scheduler
   readonly #from: number
   readonly #to: number
@@ -143,7 +143,7 @@ export class ClientConnections {
 
   /** Adds a player to the network and returns its address there. */
   attach(): number {
-    return this.#ground.network.attach({ process: this, boot: 1 })
+    return this.#ground.network.attach({ listens: true, boot: 1 })
   }
 
   dial(client: number, url: string, { scheduler, timeoutMs = DEFAULT_TIMEOUT_MS, signal }: DialOptions): Promise<Link> {

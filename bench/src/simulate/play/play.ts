@@ -7,9 +7,9 @@ import type { MoveOutcome } from '@tickmesh/server/cluster'
 import type { CloseReason, Game } from '@tickmesh/shared'
 import { SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
+import type { SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
 import type { Invariants } from '../invariants.ts'
 import type { Machine } from '../machine.ts'
-import type { Network } from '../network.ts'
 import type { Trace } from '../trace.ts'
 import { BUILDS, type BuildName } from './builds.ts'
 import { ClientConnections } from './client-connections.ts'
@@ -23,7 +23,7 @@ import { makeTally, type Tally, type TallyEffect, tallyText, tallyWorld } from '
 export interface PlayOptions {
   readonly time: VirtualScheduler
   readonly trace: Trace
-  readonly network: Network
+  readonly network: SimulatedNetwork
   readonly invariants: Invariants
   readonly machines: readonly Machine[]
   readonly shards: number

@@ -13,19 +13,21 @@ function play(seed: number): void {
   const store = new RigStore(rig)
   rig.authority = (machine) => store.linkOf(machine)
   const size = [2, 2, 2, 3, 4][seed % 5] ?? 2
-  const machines = Array.from({ length: size }, (_, n) => rig.add(`m${n}`, JOIN, { rate: 0.97 + rig.random() * 0.06 }))
+  const machines = Array.from({ length: size }, (_, n) =>
+    rig.add(`m${n}`, JOIN, { rate: 0.97 + rig.random.next() * 0.06 }),
+  )
   const isWhole = () => machines.every((one) => one.membership.view?.members.length === size && rig.holds(one))
   const revive = () => {
     for (const [at, one] of machines.entries())
       if (!one.alive || one.removed !== undefined) machines[at] = rig.restart(one)
   }
-  const any = () => machines[Math.floor(rig.random() * size)] as Machine
+  const any = () => machines[Math.floor(rig.random.next() * size)] as Machine
   rig.until(isWhole, 30_000)
   const restore = store.backUp()
   rig.run(BACKUP_AGE_MS)
   const faults = [
     () => rig.crash(any()),
-    () => rig.stall(any(), rig.random() * 6_000),
+    () => any().stall(rig.random.next() * 6_000),
     () => rig.split([[any()]]),
     () => rig.split([[any(), any()]]),
     () => {
@@ -34,11 +36,11 @@ function play(seed: number): void {
     },
     () => store.cutOff.add(any().name),
     () => (store.isAway = !store.isAway),
-    () => (store.lostAnswerShare = rig.random() * 0.4),
-    () => (store.staleShare = rig.random() * 0.5),
-    () => (store.maxMs = rig.random() * 400),
+    () => (store.lostAnswerShare = rig.random.next() * 0.4),
+    () => (store.staleShare = rig.random.next() * 0.5),
+    () => (store.maxMs = rig.random.next() * 400),
     () => (rig.refuses = !rig.refuses),
-    () => (rig.link.lossShare = rig.random() * 0.5),
+    () => (rig.weather.loss = rig.random.next() * 0.5),
     restore,
     revive,
     revive,
@@ -46,13 +48,13 @@ function play(seed: number): void {
     () => store.cutOff.clear(),
   ]
   for (let step = 0; step < 25; step++) {
-    faults[Math.floor(rig.random() * faults.length)]?.()
-    rig.run(rig.random() * 4_000)
+    faults[Math.floor(rig.random.next() * faults.length)]?.()
+    rig.run(rig.random.next() * 4_000)
   }
   rig.heal()
   store.cutOff.clear()
   Object.assign(store, { isAway: false, lostAnswerShare: 0, staleShare: 0, maxMs: 10 })
-  rig.link.lossShare = 0
+  rig.weather.loss = 0
   rig.until(() => {
     revive()
     return isWhole()

@@ -25,11 +25,11 @@ export class RigStore {
       name: 'the store',
       ask: (request, done) => {
         this.requests++
-        rig.after(rig.random() * this.maxMs, () => {
+        rig.after(rig.random.next() * this.maxMs, () => {
           if (this.isAway || this.cutOff.has(machine.name)) return
           const answer = this.#answer(request)
-          if (rig.random() >= this.lostAnswerShare)
-            rig.deliver(machine, rig.random() * this.maxMs, (nowMs) => done(answer, nowMs))
+          if (rig.random.next() >= this.lostAnswerShare)
+            rig.after(rig.random.next() * this.maxMs, () => machine.accept((nowMs) => done(answer, nowMs)))
         })
       },
     }
@@ -48,7 +48,7 @@ export class RigStore {
   #answer(request: AuthorityRequest): AuthorityAnswer {
     const stored = { value: this.value, revision: String(this.revision) }
     if (request.kind === 'read')
-      return { kind: 'stored', stored: this.#rig.random() < this.staleShare ? this.#earlier : stored }
+      return { kind: 'stored', stored: this.#rig.random.next() < this.staleShare ? this.#earlier : stored }
     if (request.before.revision !== stored.revision) return { kind: 'conflict' }
     this.#earlier = stored
     this.value = request.value

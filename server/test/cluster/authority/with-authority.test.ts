@@ -48,14 +48,14 @@ describe('a cluster of two with an authority', () => {
     expect(statusOf(rig, a).survives).toBe(1)
     rig.refuses = true
     rig.crash(b)
-    rig.deliver(a, 1, (nowMs) => a.membership.connectionRefused(b.shardId, nowMs))
+    a.at(a.nowMs + 1, (nowMs) => a.membership.connectionRefused(b.shardId, nowMs))
     expect(holdAllAlong(rig, [a], 1_000)).toBe(true)
     expect(namesOf(a)).toBe('a')
   })
 
   it('removes a silent shard within three seconds, but keeps one that stalls for a second', () => {
     const { rig, a, b } = cluster('ab')
-    rig.stall(b, 1_000)
+    b.stall(1_000)
     rig.run(5_000)
     expect(isOne(rig, 'ab')).toBe(true)
     rig.crash(b)
@@ -86,7 +86,7 @@ describe('a cluster of two with an authority', () => {
     expect(holdAllAlong(rig, [a, b], 180_000)).toBe(true)
     expect(statusOf(rig, a)).toMatchObject({ survives: 0, authority: { awayMs: expect.closeTo(180_000, -4) } })
     expect(a.notes.filter((note) => note.includes('cannot be used'))).toHaveLength(1)
-    b.alive = false
+    rig.crash(b)
     rig.run(20_000)
     expect(rig.holds(a)).toBe(false)
     store.isAway = false
@@ -245,7 +245,7 @@ describe('starting a cluster with an authority', () => {
 
   it('gives a frozen shard that was replaced no lease when it wakes', () => {
     const { rig, a } = cluster('a')
-    rig.stall(a, 25_000)
+    a.stall(25_000)
     const fresh = rig.add('f', JOIN)
     rig.split([[a], [fresh]])
     rig.run(30_000)
@@ -255,7 +255,7 @@ describe('starting a cluster with an authority', () => {
   it('lets a frozen single shard go on although the authority is away', () => {
     const { rig, store, a } = cluster('a')
     store.isAway = true
-    rig.stall(a, 25_000)
+    a.stall(25_000)
     rig.run(27_500)
     expect(rig.holds(a)).toBe(true)
   })

@@ -143,7 +143,6 @@ describe('what a member believes', () => {
     const diesAfter = (accusers: readonly string[], voices = true) => {
       const { network, swim, hear } = lone()
       for (const from of accusers) hear(accuse('suspect', 'shard-1', 5, from))
-      network.passes = () => false
       for (let ms = 0; ms < 100_000; ms += 100) {
         if (stateOf(swim, 'shard-1') === 'dead') return ms
         network.run(100)

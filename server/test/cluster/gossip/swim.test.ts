@@ -18,7 +18,6 @@ describe('a gossip cluster', () => {
     const network = new SwimNetwork()
     const swims = Array.from({ length: 30 }, (_, index) => network.add(index))
     for (const swim of swims) swim.setSeeds([addressOf(0)], 0)
-    network.wakeAll()
     network.run(3_000)
     for (const swim of swims)
       expect([...swim.members.values()].filter(({ state }) => state === 'alive').length).toBe(30)
@@ -54,7 +53,6 @@ describe('a gossip cluster', () => {
     const network = new SwimNetwork()
     const swims = network.cluster(20)
     swims[3]?.setTags({ role: 'tickmesh', cluster: 'other', status: 'draining' }, network.nowMs)
-    network.wakeAll()
     network.run(1_000)
     for (const swim of swims) {
       const tags = swim.members.get('shard-3')?.tags
@@ -63,11 +61,11 @@ describe('a gossip cluster', () => {
     }
   })
 
-  it('declares no member dead in ten minutes of 20 % packet loss', () => {
+  it('declares no member dead in ten minutes in which 20 % of all datagrams are lost', () => {
     const network = new SwimNetwork(5)
     network.cluster(8)
     network.changes.length = 0
-    network.loss = 0.2
+    network.loss = (_from, _to, lane) => (lane === 'datagram' ? 0.2 : 0)
     network.run(600_000)
     expect(network.changes.filter(({ state }) => state === 'dead')).toEqual([])
   })
@@ -78,7 +76,6 @@ describe('a gossip cluster', () => {
     network.changes.length = 0
     network.sent.length = 0
     swims[4]?.leave(network.nowMs)
-    network.wakeAll()
     network.run(2_000)
     const others = swims.filter((_, index) => index !== 4)
     expect(statesOf(others, 'shard-4')).toEqual(['left'])
@@ -106,7 +103,6 @@ describe('a gossip cluster', () => {
     expect(statesOf(swims.slice(0, 5), 'shard-5')).toEqual(['dead'])
     const again = network.add(5, { incarnation: 1 })
     again.setSeeds([addressOf(0)], network.nowMs)
-    network.wakeAll()
     network.run(1_500)
     expect(statesOf(swims.slice(0, 5), 'shard-5')).toEqual(['alive'])
     expect(selfOf(again, 'shard-5')?.incarnation).toBeGreaterThan(40)
@@ -120,7 +116,6 @@ describe('a gossip cluster', () => {
     network.run(15_000)
     const moved = network.add(50, { name: 'shard-4', tags: { ...tags, life: 'b' }, incarnation: 20 })
     moved.setSeeds([addressOf(0)], network.nowMs)
-    network.wakeAll()
     network.run(5_000)
     for (const swim of swims.slice(0, 4)) {
       expect(stateOf(swim, 'shard-4')).toBe('alive')
@@ -132,18 +127,11 @@ describe('a gossip cluster', () => {
     const network = new SwimNetwork()
     const lonely = network.add(0)
     lonely.setSeeds([addressOf(1)], 0)
-    network.wakeAll()
-    let attempts = 0
-    network.passes = (_from, _to, way) => {
-      if (way === 'tcp') attempts++
-      return false
-    }
     network.run(60_000)
-    const inFirstMinute = attempts
+    const inFirstMinute = network.exchanges
     network.run(540_000)
     expect(inFirstMinute).toBeGreaterThan(5)
-    expect(attempts - inFirstMinute).toBeLessThan(inFirstMinute * 6)
-    network.passes = () => true
+    expect(network.exchanges - inFirstMinute).toBeLessThan(inFirstMinute * 6)
     network.add(1)
     network.run(31_000 * 1.25)
     expect(stateOf(lonely, 'shard-1')).toBe('alive')
@@ -152,13 +140,12 @@ describe('a gossip cluster', () => {
   it('reunites after a partition of two minutes', () => {
     const network = new SwimNetwork()
     const swims = network.cluster(6, { times: GAME_TIMES })
-    const half = (address: string) => Number(address.split('.')[3]?.split(':')[0]) < 3
-    network.passes = (from, to) => half(from) === half(to)
+    network.split([network.endpoints.slice(0, 3)])
     network.run(120_000)
     expect(
       swims.every((swim) => [...swim.members.values()].filter(({ state }) => state === 'alive').length === 3),
     ).toBe(true)
-    network.passes = () => true
+    network.heal()
     network.run(30_000)
     expect(
       swims.every((swim) => [...swim.members.values()].filter(({ state }) => state === 'alive').length === 6),
@@ -169,7 +156,7 @@ describe('a gossip cluster', () => {
     const trace = (seed: number) => {
       const network = new SwimNetwork(seed)
       network.cluster(8)
-      network.loss = 0.1
+      network.weather.loss = 0.1
       network.run(20_000)
       return network.sent.map(({ atMs, from, to, packet }) => `${atMs} ${from} ${to} ${packet.join()}`).join('\n')
     }
@@ -183,8 +170,7 @@ describe('gossip probes', () => {
     const network = new SwimNetwork()
     network.cluster(6)
     network.changes.length = 0
-    const cut = new Set([`${addressOf(1)} ${addressOf(2)}`, `${addressOf(2)} ${addressOf(1)}`])
-    network.passes = (from, to) => !cut.has(`${from} ${to}`)
+    network.separate(1, 2)
     network.sent.length = 0
     network.run(30_000)
     expect(network.changes).toEqual([])
@@ -195,7 +181,7 @@ describe('gossip probes', () => {
     const network = new SwimNetwork()
     const swims = network.cluster(4)
     network.changes.length = 0
-    network.passes = (_from, to, way) => way === 'tcp' || to !== addressOf(3)
+    network.loss = (_from, to, lane) => (lane === 'datagram' && to.address === addressOf(3) ? 1 : 0)
     network.run(20_000)
     expect(statesOf(swims.slice(0, 3), 'shard-3')).toEqual(['alive'])
     expect(network.notes.some((note) => note.includes('shard-3 answers over TCP'))).toBe(true)
@@ -209,10 +195,10 @@ describe('gossip probes', () => {
       network.run(100)
       expect(Math.max(...swims.slice(0, 7).map(({ awareness }) => awareness))).toBe(0)
     }
-    network.passes = (from, to) => from !== addressOf(0) && to !== addressOf(0)
+    network.split([[network.at(0)]])
     network.run(20_000)
     expect(swims[0]?.awareness).toBe(7)
-    network.passes = () => true
+    network.heal()
     network.run(60_000)
     expect(swims[0]?.awareness).toBe(0)
   })
@@ -263,7 +249,6 @@ describe('gossip probes', () => {
     network.run(10_000)
     network.sent.length = 0
     swims[0]?.setTags({ role: 'x' }, network.nowMs)
-    network.wakeAll()
     network.run(10_000)
     const alive = (from: string) =>
       network.sent

@@ -50,15 +50,12 @@ function playing(next: Version, first = OLD) {
   const rig = new RestartRig(0, [first, next, next])
   const [old, ...others] = rig.shards as [RestartedShard, ...RestartedShard[]]
   rig.run(5_000)
-  old.do(() => {
-    const { node, nowMs } = old
-    node.call(nowMs, () => node.rooms.create({ id: 'main', version: node.versions.own }, nowMs, () => {}))
-  })
+  old.call((node, nowMs) => node.rooms.create({ id: 'main', version: node.versions.own }, nowMs, () => {}))
   rig.run(500)
   const players = [old.server.join(), old.server.join()] as const
   old.server.play(players, 30)
   const owners = () => rig.shards.filter(({ rooms }) => rooms.epochOf('main') !== undefined)
-  const drain = () => old.do(() => old.node.drain(old.nowMs))
+  const drain = () => old.accept((nowMs) => old.node.drain(nowMs))
   return { rig, old, others, players, owners, drain }
 }
 

@@ -59,7 +59,7 @@ describe('lobbies on unreliable networks', () => {
       for (const index of members) net.add(index)
       let number = 1
       net.install(membershipOf(number, members.map(lifeOf)))
-      net.badness = { loss: 0.2, duplication: 0.1, maxDelayMs: 40 }
+      net.weather = { delayMs: 1, spreadMs: 40, loss: 0.2, duplicate: 0.1 }
       let next = 10
       for (let phase = 0; phase < 6; phase++) {
         net.run(300 + net.below(500), () => {
@@ -101,7 +101,7 @@ describe('lobbies on unreliable networks', () => {
         const net = new LobbyNet(seed)
         for (const index of [1, 2, 3]) net.add(index)
         net.install(membershipOf(1, [1, 2, 3].map(lifeOf)))
-        net.badness = { loss: 0.2, duplication: 0.1, maxDelayMs: 40 }
+        net.weather = { delayMs: 1, spreadMs: 40, loss: 0.2, duplicate: 0.1 }
         const listed = new Map<string, string>()
         for (const { shard, person, where } of steps) {
           const [lobby, id] = [net.lobby(shard + 1), `person-${person}`]

@@ -84,7 +84,7 @@ describe('a lobby', () => {
   it('never shows an answer before its question, in whatever order messages arrive', () => {
     for (let seed = 1; seed <= 3; seed++) {
       const net = started(4, seed)
-      net.badness = { loss: 0.3, duplication: 0.2, maxDelayMs: 80 }
+      net.weather = { delayMs: 1, spreadMs: 80, loss: 0.3, duplicate: 0.2 }
       let asked = 0
       net.run(2_000, () => {
         for (const index of [1, 2, 3, 4]) {

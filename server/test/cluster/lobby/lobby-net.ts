@@ -1,9 +1,11 @@
 /**
- * Lobbies in virtual time, on a network that can lose, double, delay and block messages. A seed determines all random
- * events, so that a run can be repeated. Messages are sent as JSON and parsed again. Shards can install a membership at
- * different moments.
+ * Lobbies on the simulated network. Each message is sent as a datagram of JSON, and parsed again. Shards can install a
+ * membership at different moments.
  */
+import { SeededRandom } from '@tickmesh/shared'
 import { expect } from 'vitest'
+import { SimulatedNetwork, type Weather } from '../../../../shared/test/network/simulated-network.ts'
+import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
 import { Lobby } from '../../../src/cluster/lobby/lobby.ts'
 import type { OwnRoom } from '../../../src/cluster/lobby/lobby-api.ts'
 import { parseLobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
@@ -18,16 +20,6 @@ export function testHash(text: string): number {
   hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d)
   hash = Math.imul(hash ^ (hash >>> 12), 0x297a2d39)
   return (hash ^ (hash >>> 15)) >>> 0
-}
-
-function randomFrom(seed: number): () => number {
-  let state = seed >>> 0
-  return () => {
-    state = (state + 0x9e3779b9) >>> 0
-    let word = Math.imul(state ^ (state >>> 16), 0x21f0aaad)
-    word = Math.imul(word ^ (word >>> 15), 0x735a2d97)
-    return (word ^ (word >>> 15)) >>> 0
-  }
 }
 
 export function lifeOf(index: number): ShardId {
@@ -58,65 +50,43 @@ export function roomOf(id: string, k = 0, attributes: OwnRoom['attributes'] = {}
   return { id, epoch: { generation: 1, view: 1, k }, state: 'open', players: k % 8, maxPlayers: 8, attributes }
 }
 
-export interface Badness {
-  readonly loss: number
-  readonly duplication: number
-  /** Each message takes a random time from 1 ms to this, so messages can overtake each other. */
-  readonly maxDelayMs: number
-}
+const GOOD: Weather = { delayMs: 1 }
 
-const GOOD: Badness = { loss: 0, duplication: 0, maxDelayMs: 1 }
-
-interface Flight {
-  readonly atMs: number
-  readonly order: number
-  readonly from: ShardId
-  readonly to: ShardId
-  readonly text: string
-}
-
-export class LobbyNet {
+/** Methods name a shard by the number that `add` got. */
+export class LobbyNet extends SimulatedNetwork {
   readonly lobbies = new Map<ShardId, Lobby>()
-  readonly random: () => number
+  bytes = 0
+  largest = 0
+  readonly #processes = new Map<ShardId, SimulatedProcess>()
   readonly #limits: LobbyLimits
   readonly #rules: LobbyRules
-  readonly #cut = new Set<string>()
-  #flights: Flight[] = []
-  #installs: { readonly atMs: number; readonly life: ShardId; readonly view: Membership }[] = []
-  #order = 0
-  nowMs = 0
-  badness = GOOD
-  bytes = 0
-  messages = 0
-  largest = 0
 
   constructor(seed: number, limits: Partial<LobbyLimits> = {}, rules: Partial<LobbyRules> = {}) {
-    this.random = randomFrom(seed)
+    super({ seed, weather: GOOD })
     this.#limits = { ...LOBBY_LIMITS, ...limits }
     this.#rules = { ...LOBBY_RULES, ...rules }
   }
 
   chance(share: number): boolean {
-    return this.random() / 2 ** 32 < share
+    return this.random.next() < share
   }
 
   below(count: number): number {
-    return this.random() % count
+    return this.random.int(0, count - 1)
   }
 
   lobby(index: number): Lobby {
-    const found = this.lobbies.get(lifeOf(index))
-    if (found === undefined) throw new Error(`there is no lobby ${index}. Call add(${index}) first.`)
-    return found
+    return found(this.lobbies, index)
   }
 
   add(index: number): Lobby {
     const shardId = lifeOf(index)
+    const random = new SeededRandom(this.random.uint32())
     const lobby = new Lobby(
       {
         life: shardId,
         hash: testHash,
-        random: randomFrom(index * 7919 + this.random()),
+        random: () => random.uint32(),
         // The cluster clocks of the shards differ by a few ms, as in reality.
         clusterNowMs: () => 1_000_000 + this.nowMs + (index % 5),
         limits: this.#limits,
@@ -124,69 +94,61 @@ export class LobbyNet {
       },
       { send: (to, message) => this.#send(shardId, to, JSON.stringify(message)) },
     )
+    const process = new SimulatedProcess(this)
+    process.start(lobby)
+    this.#processes.set(shardId, process)
     this.lobbies.set(shardId, lobby)
     return lobby
   }
 
   /** Installs the membership on each of its members, at a random moment within `spreadMs`. */
   install(membership: Membership, spreadMs = 0): void {
-    for (const shardId of this.lobbies.keys())
-      if (membership.members.some((member) => member.life === shardId))
-        this.#installs.push({
-          atMs: this.nowMs + (spreadMs === 0 ? 0 : this.below(spreadMs)),
-          life: shardId,
-          view: membership,
-        })
+    for (const { life } of membership.members)
+      this.#processes
+        .get(life)
+        ?.at(this.nowMs + spreadMs * this.random.next(), (nowMs) =>
+          this.lobbies.get(life)?.viewInstalled(membership, undefined, nowMs),
+        )
   }
 
   remove(index: number): void {
+    found(this.#processes, index).kill()
     this.lobbies.delete(lifeOf(index))
   }
 
-  cut(a: number, b: number): void {
-    this.#cut.add(`${lifeOf(a)} ${lifeOf(b)}`)
+  override cut(from: number, to: number): void {
+    super.cut(found(this.#processes, from).index, found(this.#processes, to).index)
   }
 
-  heal(): void {
-    this.#cut.clear()
-    this.badness = GOOD
+  override heal(): void {
+    super.heal()
+    this.weather = GOOD
   }
 
-  run(ms: number, each?: () => void): void {
-    const end = this.nowMs + ms
-    while (this.nowMs < end) {
-      this.nowMs++
-      each?.()
-      this.#step()
+  /** Calls `each` every millisecond. */
+  override run(ms: number, each?: () => void): void {
+    if (each === undefined) return super.run(ms)
+    for (let passed = 0; passed < ms; passed++) {
+      each()
+      super.run(1)
     }
-  }
-
-  #step(): void {
-    const installs = this.#installs.filter(({ atMs }) => atMs <= this.nowMs)
-    this.#installs = this.#installs.filter(({ atMs }) => atMs > this.nowMs)
-    for (const { life: shardId, view: membership } of installs)
-      this.lobbies.get(shardId)?.viewInstalled(membership, undefined, this.nowMs)
-    const due = this.#flights.filter(({ atMs }) => atMs <= this.nowMs)
-    if (due.length > 0) this.#flights = this.#flights.filter(({ atMs }) => atMs > this.nowMs)
-    for (const { from, to, text } of due.sort((a, b) => a.atMs - b.atMs || a.order - b.order)) {
-      const message = parseLobbyMessage(JSON.parse(text))
-      expect(message, text).toBeDefined()
-      if (message !== undefined) this.lobbies.get(to)?.receive(from, message, this.nowMs)
-    }
-    for (const lobby of this.lobbies.values()) if (lobby.nextMs <= this.nowMs) lobby.tick(this.nowMs)
   }
 
   #send(from: ShardId, to: ShardId, text: string): void {
     this.bytes += text.length
-    this.messages++
     this.largest = Math.max(this.largest, text.length)
-    if (this.#cut.has(`${from} ${to}`)) return
-    const copies = this.chance(this.badness.loss) ? 0 : this.chance(this.badness.duplication) ? 2 : 1
-    for (let i = 0; i < copies; i++) {
-      const atMs = this.nowMs + 1 + this.below(this.badness.maxDelayMs)
-      this.#flights.push({ atMs, order: this.#order++, from, to, text })
-    }
+    this.#processes.get(from)?.send(this.#processes.get(to), 'datagram', (nowMs) => {
+      const message = parseLobbyMessage(JSON.parse(text))
+      if (message === undefined) throw new Error(`the parser refuses a message that the lobby sent: ${text}`)
+      this.lobbies.get(to)?.receive(from, message, nowMs)
+    })
   }
+}
+
+function found<Part>(parts: ReadonlyMap<ShardId, Part>, index: number): Part {
+  const part = parts.get(lifeOf(index))
+  if (part === undefined) throw new Error(`there is no lobby ${index}. Call add(${index}) first.`)
+  return part
 }
 
 /** Checks that all lobbies have the same data. */

@@ -9,31 +9,31 @@ function torment(seed: number, rules: MembershipRules = MEMBERSHIP_RULES, minute
   const names = Array.from({ length: size }, (_, i) => `m${i}`)
   const current = new Map<string, Machine>()
   for (const name of names) {
-    const offsetMs = rig.random() * 1e6
-    const rate = 0.97 + rig.random() * 0.06
+    const offsetMs = rig.random.next() * 1e6
+    const rate = 0.97 + rig.random.next() * 0.06
     current.set(name, rig.add(name, { kind: 'list', names }, { offsetMs, rate }))
   }
-  const some = () => current.get(names[Math.floor(rig.random() * size)] ?? '') as Machine
+  const some = () => current.get(names[Math.floor(rig.random.next() * size)] ?? '') as Machine
   rig.run(4_000)
   const endMs = rig.nowMs + minutes * 60_000
   while (rig.nowMs < endMs) {
-    const dice = rig.random()
+    const dice = rig.random.next()
     const machine = some()
-    if (dice < 0.15) rig.stall(machine, rig.random() * 5_000)
+    if (dice < 0.15) machine.stall(rig.random.next() * 5_000)
     else if (dice < 0.3) current.set(machine.name, rig.restart(machine))
-    else if (dice < 0.4) rig.link.lossShare = rig.random() * 0.3
-    else if (dice < 0.5) Object.assign(rig.link, { maxMs: 5 + rig.random() * 300, copyShare: rig.random() * 0.2 })
+    else if (dice < 0.4) rig.weather.loss = rig.random.next() * 0.3
+    else if (dice < 0.5)
+      Object.assign(rig.weather, { spreadMs: 4 + rig.random.next() * 300, duplicate: rig.random.next() * 0.2 })
     else if (dice < 0.6) rig.split([[machine, some()]])
     else if (dice < 0.75) {
       const cuts = Array.from({ length: 3 }, () => [some(), some()])
       rig.loss = (from, to) => (cuts.some(([a, b]) => a === from && b === to) ? 1 : undefined)
     } else rig.heal()
-    rig.run(200 + rig.random() * 3_000)
+    rig.run(200 + rig.random.next() * 3_000)
     for (const one of current.values()) if (one.removed !== undefined) current.set(one.name, rig.restart(one))
   }
   rig.heal()
-  rig.link.lossShare = 0
-  Object.assign(rig.link, { maxMs: 5, copyShare: 0 })
+  Object.assign(rig.weather, { spreadMs: 4, loss: 0, duplicate: 0 })
   const restartRemoved = () => {
     for (const one of current.values()) if (one.removed !== undefined) current.set(one.name, rig.restart(one))
   }

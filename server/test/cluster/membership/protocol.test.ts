@@ -94,7 +94,7 @@ describe('the removal of members', () => {
     const rig = new Rig({ seed: 6 })
     const machines = rig.grow(5)
     const membership = machines[0]?.membership.view
-    rig.link.lossShare = 0.3
+    rig.weather.loss = 0.3
     rig.run(600_000)
     for (const one of machines) expect(one.membership.view).toEqual(membership)
   })
@@ -115,12 +115,12 @@ describe('the removal of members', () => {
 
   it('keeps a shard that stalls for a second, and removes one that stalls for five', () => {
     const [rig, a, b, c] = three()
-    rig.stall(c, 1_000)
+    c.stall(1_000)
     rig.run(990)
     expect(rig.holds(c)).toBe(false)
     rig.run(500)
     expect(rig.holds(c)).toBe(true)
-    rig.stall(c, 5_000)
+    c.stall(5_000)
     rig.run(7_000)
     expect(namesOf(a)).toBe('m0 m1')
     expect(c.removed).toBeDefined()

@@ -1,11 +1,11 @@
 /**
- * The experiments of the Rapid paper (Suresh et al., 2018): exactly the faulty members are removed. To keep the run
- * short, the membership protocol is five times slower than by default.
+ * The experiments of the Rapid paper (Suresh et al., 2018): exactly the faulty members are removed. In most of
+ * them, the membership protocol is five times slower than by default.
  */
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../../scripts/rounds.ts'
 import { chooseVoters } from '../../../src/cluster/membership/next-membership.ts'
-import { type Machine, Rig } from './rig.ts'
+import { Machine, Rig } from './rig.ts'
 
 const SIZE = rounds(100, 1_000)
 const SLOWER = 5
@@ -15,15 +15,16 @@ function members(
   size: number,
   seed: number,
   faultyOthers: number,
+  slower = SLOWER,
 ): { rig: Rig; machines: readonly Machine[]; faulty: readonly Machine[] } {
   const rig = new Rig({
     seed,
     parse: false,
-    askEveryMs: 100 * SLOWER,
-    evidenceMs: 2_000 * SLOWER,
-    times: { leaseMs: 750 * SLOWER, clockBound: 1.25 },
+    askEveryMs: 100 * slower,
+    evidenceMs: 2_000 * slower,
+    times: { leaseMs: 750 * slower, clockBound: 1.25 },
   })
-  const machines = Array.from({ length: size }, (_, i) => rig.create(`m${i}`))
+  const machines = Array.from({ length: size }, (_, i) => new Machine(rig, `m${i}`, { kind: 'join' }))
   const listed = machines
     .map(({ shardId, name }) => ({
       life: shardId,
@@ -37,10 +38,15 @@ function members(
     }))
     .sort((a, b) => (a.life < b.life ? -1 : 1))
   const view = { cluster: 'test', generation: 1_000, number: 1, members: listed, voters: chooseVoters(listed, []) }
-  for (const machine of machines)
-    machine.membership.receive('0000000000000000', { kind: 'whole', view, removed: [] }, 0)
-  rig.start()
-  rig.run(3_000)
+  for (const machine of machines) {
+    rig.after(rig.random.next() * 100 * slower, () => {
+      machine.start(machine.membership)
+      machine.accept((nowMs) =>
+        machine.membership.receive('0000000000000000', { kind: 'whole', view, removed: [] }, nowMs),
+      )
+    })
+  }
+  rig.run(600 * slower)
   // Two of the faulty members are voters.
   const voters = machines.filter(({ shardId }) => view.voters.includes(shardId))
   const others = machines.filter(({ shardId }) => !view.voters.includes(shardId))
@@ -57,9 +63,10 @@ function expectOnlyTheseGone(machines: readonly Machine[], faulty: readonly Mach
 
 describe(`${SIZE} members and 7 voters`, () => {
   it('remove ten crashed members in one change', () => {
-    const { rig, machines, faulty } = members(SIZE, 1, 8)
+    // Voters wait 600 ms to remove members together, however slow the rest is. So this needs the default times.
+    const { rig, machines, faulty } = members(SIZE, 1, 8, 1)
     for (const machine of faulty) rig.crash(machine)
-    rig.run(15_000)
+    rig.run(3_000)
     expectOnlyTheseGone(machines, faulty)
     expect(machines.find(({ alive }) => alive)?.membership.view?.number).toBe(2)
   })

@@ -3,105 +3,48 @@
  * shards together.
  */
 import { describe, expect, it } from 'vitest'
-import { MEMBERSHIP_RULES } from '../../../src/cluster/membership/rules.ts'
-import { LEASE_TIMES } from '../../../src/cluster/membership/times.ts'
-import { ClusterNode } from '../../../src/cluster/node/cluster-node.ts'
-import type { ClusterNodeHost, PeerEnvelope } from '../../../src/cluster/node/cluster-node-api.ts'
 import { parseMessage } from '../../../src/cluster/node/network.ts'
 import { ShardAddresses } from '../../../src/cluster/node/shard-addresses.ts'
 import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
-import { NO_MOVES } from './no-moves.ts'
+import { NodesRig } from './nodes-rig.ts'
 
 const LIFE = '00000000000000aa'
 const OTHER = '00000000000000bb'
 
-class Lone {
-  nowMs = 5_000
-  readonly happened: string[] = []
-  readonly sent: PeerEnvelope[] = []
-  readonly rooms = new Set<string>()
-  readonly node: ClusterNode
-
-  constructor() {
-    const { happened, rooms, sent } = this
-    const host: ClusterNodeHost = {
-      open: (id) => {
-        rooms.add(id)
-        return true
-      },
-      takeOver: () => false,
-      holds: () => [],
+/** One shard after three seconds. `happened` lists what it has told its host. */
+function lone() {
+  const rig = new NodesRig()
+  const shard = rig.add('a')
+  const happened: string[] = []
+  shard.begin(
+    { cluster: 'c', life: LIFE, seeds: [] },
+    {
       lost: (id) => happened.push(`lost ${id}`),
       close: (id, why) => {
-        rooms.delete(id)
+        shard.running.delete(id)
         happened.push(`closed ${id}, ${why}`)
       },
-      load: () => 0,
-      loadOf: () => 0,
-      heldTo: () => {},
-      holdersChanged: () => {},
-      openReplica: () => undefined,
-      diverged: () => {},
-      ...NO_MOVES,
-      sendGossip: () => {},
-      exchangeGossip: () => {},
-      sendPeer: (_address, envelope) => sent.push(envelope),
-      remember: () => {},
       leaseChanged: (held) => happened.push(held ? 'lease' : 'no lease'),
       viewInstalled: (membership) => happened.push(`view ${membership.number}`),
       lifeEnded: (reason) => happened.push(`over: ${reason}`),
-      note: () => {},
-    }
-    const self = { name: 'a', address: '10.0.0.1:7946', url: 'ws://a', zone: '', weight: 1, draining: false }
-    this.node = new ClusterNode(
-      {
-        cluster: 'c',
-        life: LIFE,
-        self,
-        founding: { kind: 'alone' },
-        seeds: [],
-        schema: 's',
-        memory: undefined,
-        rules: MEMBERSHIP_RULES,
-        times: LEASE_TIMES,
-        random: () => 12_345,
-        wallMs: () => 1.7e12 + this.nowMs,
-        hash: (text) => [...text].reduce((sum, letter) => (Math.imul(sum, 31) + letter.charCodeAt(0)) >>> 0, 7),
-      },
-      host,
-      this.nowMs,
-    )
+    },
+  )
+  rig.run(3_000)
+  const create = (id: string): LocateAnswer | undefined => {
+    const answers: LocateAnswer[] = []
+    shard.call((node, nowMs) => node.rooms.create({ id }, nowMs, (answer) => answers.push(answer)))
+    rig.run(500)
+    return answers[0]
   }
-
-  run(ms: number): void {
-    const endMs = this.nowMs + ms
-    while (Math.max(this.nowMs, this.node.nextMs) <= endMs) {
-      this.nowMs = Math.max(this.nowMs + 0.1, this.node.nextMs)
-      this.node.tick(this.nowMs)
-    }
-    this.nowMs = endMs
-  }
-
-  create(id: string): LocateAnswer | undefined {
-    let answer: LocateAnswer | undefined
-    const { node, nowMs } = this
-    node.call(nowMs, () =>
-      node.rooms.create({ id }, nowMs, (given) => {
-        answer = given
-      }),
-    )
-    this.run(500)
-    return answer
-  }
+  return { rig, shard, happened, create }
 }
 
 describe('a cluster node', () => {
   it('starts a cluster alone, keeps its lease, and runs and lists the rooms that are asked for', () => {
-    const shard = new Lone()
-    shard.run(3_000)
-    expect(shard.happened.slice(0, 2).sort()).toEqual(['lease', 'view 1'])
-    expect(shard.create('hall')?.kind).toBe('here')
-    expect([...shard.rooms]).toEqual(['hall'])
+    const { shard, happened, create } = lone()
+    expect(happened.slice(0, 2).sort()).toEqual(['lease', 'view 1'])
+    expect(create('hall')?.kind).toBe('here')
+    expect([...shard.running.keys()]).toEqual(['hall'])
     expect([...shard.node.lobby.rooms()].map(({ id, owner }) => [id, owner])).toEqual([['hall', LIFE]])
     expect(shard.node.status(shard.nowMs)).toMatchObject({
       rooms: { owned: 1 },
@@ -111,22 +54,22 @@ describe('a cluster node', () => {
   })
 
   it('after a stall, reports that its lease is lost before it does anything else', () => {
-    const shard = new Lone()
-    shard.run(3_000)
-    shard.happened.length = 0
-    shard.nowMs += 4_000
+    const { rig, shard, happened } = lone()
+    happened.length = 0
+    shard.stall()
+    rig.run(4_000)
     expect(shard.node.mayAct(shard.nowMs)).toBe(false)
     // The node has not noticed yet that its lease has ended. It must report this before it handles the next packet.
     shard.node.network.packet('10.0.0.9:7946', new Uint8Array([99]), shard.nowMs)
-    expect(shard.happened).toEqual(['no lease'])
-    shard.run(500)
-    expect(shard.happened).toEqual(['no lease', 'lease'])
+    expect(happened).toEqual(['no lease'])
+    shard.resume()
+    rig.run(500)
+    expect(happened).toEqual(['no lease', 'lease'])
     expect(shard.node.mayAct(shard.nowMs)).toBe(true)
   })
 
   it('refuses messages that are malformed, from another cluster or from itself, or for another shard', () => {
-    const shard = new Lone()
-    shard.run(3_000)
+    const { shard } = lone()
     const ask = { cluster: 'c', from: OTHER, to: LIFE, part: 'clock', body: { kind: 'ask', id: 1 } } as const
     const refused = () => shard.node.status(shard.nowMs).gossip.refused.peer ?? 0
     for (const wrong of [
@@ -146,16 +89,15 @@ describe('a cluster node', () => {
   })
 
   it('closes its rooms when it leaves, and then does nothing more', () => {
-    const shard = new Lone()
-    shard.run(3_000)
-    shard.create('hall')
-    shard.happened.length = 0
+    const { rig, shard, happened, create } = lone()
+    create('hall')
+    happened.length = 0
     shard.node.leave(shard.nowMs)
     expect(shard.node.mayAct(shard.nowMs)).toBe(false)
-    shard.run(8_000)
-    expect(shard.happened[0]).toBe('no lease')
-    expect(shard.happened.at(-1)).toBe('over: left')
-    expect(shard.rooms.size).toBe(0)
+    rig.run(8_000)
+    expect(happened[0]).toBe('no lease')
+    expect(happened.at(-1)).toBe('over: left')
+    expect(shard.running.size).toBe(0)
     expect(shard.node.nextMs).toBe(Number.POSITIVE_INFINITY)
   })
 })

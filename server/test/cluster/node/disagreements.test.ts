@@ -4,13 +4,14 @@ import { NodesRig } from './nodes-rig.ts'
 
 it('a shard whose clock is wrong by more than a few seconds says so, and others do not', () => {
   const rig = new NodesRig(['a'])
-  rig.aheadMs.set('b', -63_000)
-  rig.aheadMs.set('c', 1_000)
-  rig.add('b')
-  rig.add('c')
+  for (const [name, aheadMs] of Object.entries({ b: -63_000, c: 1_000 })) {
+    const shard = rig.add(name)
+    shard.aheadMs = aheadMs
+    shard.begin()
+  }
   rig.run(30_000)
-  const said = new Set(rig.notes.filter((note) => note.includes('clock-differs')))
-  expect([...said]).toEqual([expect.stringMatching(/^b: .* 63 s behind the time of the cluster\. Run NTP/)])
+  const said = rig.nodes.map(({ notes }) => [...new Set(notes.filter((note) => note.includes('clock-differs')))])
+  expect(said).toEqual([[], [expect.stringMatching(/ 63 s behind the time of the cluster\. Run NTP/)], []])
 })
 
 it('a shard names the other one whose messages it does not understand', () => {
@@ -24,7 +25,7 @@ it('a shard names the other one whose messages it does not understand', () => {
     part: 'rooms',
     body: { t: 'from later' },
   } as const
-  expect(rig.notes.join()).not.toContain('other-version')
+  expect([...a.notes, ...b.notes].join()).not.toContain('other-version')
   a.node.network.message(message, rig.nowMs)
-  expect(rig.notes.at(-1)).toMatch(/^a: other-version .* \(rooms\) of b\. Probably they run different versions/)
+  expect(a.notes.at(-1)).toMatch(/^other-version: .* \(rooms\) of b\. Probably they run different versions/)
 })

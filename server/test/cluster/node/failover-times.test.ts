@@ -4,33 +4,41 @@
  */
 import { describe, expect, it } from 'vitest'
 import { LEASE_TIMES } from '../../../src/cluster/membership/times.ts'
-import { type Death, FailoverRig } from './failover-rig.ts'
+import { type Death, dies, runnersOf, runningRoom } from './owner-dies.ts'
 
 const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8]
 /** How long a dead shard's rooms must wait for a new owner, counted from the shard's last lease grant. */
 const REST_MS = LEASE_TIMES.clockBound * LEASE_TIMES.leaseMs
 
-function dies(shards: number, seed: number, death: Death) {
-  const rig = new FailoverRig(shards, seed)
-  const owner = rig.start()
-  const tookMs = rig.kill(owner, death)
-  const runners = rig.shards.filter(({ isUp, running }) => isUp && running.has('match'))
-  expect(runners).toHaveLength(1)
-  return { tookMs, afterGrantMs: rig.nowMs - rig.grantMs(owner.node.life) }
+function failover(shards: number, seed: number, death: Death) {
+  const { rig, owner } = runningRoom(shards, seed)
+  let grantMs = Number.NaN
+  rig.onSend = (sent, to) => {
+    if (to === owner && owner.isUp && 'body' in sent && (sent.body as { granted?: boolean }).granted === true)
+      grantMs = rig.nowMs
+  }
+  rig.run(500)
+  const diedMs = rig.nowMs
+  dies(rig, owner, death)
+  rig.until(() => runnersOf(rig).length > 0)
+  expect(runnersOf(rig)).toHaveLength(1)
+  const tookOverMs = runnersOf(rig)[0]?.tookOverMs ?? Number.NaN
+  return { tookMs: tookOverMs - diedMs, afterGrantMs: tookOverMs - grantMs }
 }
 
 describe('continuing a room after its owner has died', () => {
   it('takes less than 60 ms if a supervisor saw the process end, with three and with five shards', () => {
-    for (const shards of [3, 5]) for (const seed of SEEDS) expect(dies(shards, seed, 'proven').tookMs).toBeLessThan(60)
+    for (const shards of [3, 5])
+      for (const seed of SEEDS) expect(failover(shards, seed, 'proven').tookMs).toBeLessThan(60)
   })
 
   it('takes less than 60 ms if the supervisor tells only one shard', () => {
-    for (const seed of SEEDS) expect(dies(3, seed, 'proven to one').tookMs).toBeLessThan(60)
+    for (const seed of SEEDS) expect(failover(3, seed, 'proven to one').tookMs).toBeLessThan(60)
   })
 
   it('takes until leases have ended, and less than 80 ms more, if connections are refused', () => {
     for (const seed of SEEDS) {
-      const { afterGrantMs } = dies(3, seed, 'refused')
+      const { afterGrantMs } = failover(3, seed, 'refused')
       expect(afterGrantMs).toBeGreaterThanOrEqual(REST_MS)
       expect(afterGrantMs).toBeLessThan(REST_MS + 80)
     }
@@ -38,7 +46,7 @@ describe('continuing a room after its owner has died', () => {
 
   it('takes less than 2.4 s if the owner stalls and no connection is refused', () => {
     for (const seed of SEEDS) {
-      const { tookMs, afterGrantMs } = dies(3, seed, 'frozen')
+      const { tookMs, afterGrantMs } = failover(3, seed, 'frozen')
       expect(tookMs).toBeLessThan(2_400)
       expect(afterGrantMs).toBeGreaterThanOrEqual(REST_MS)
     }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type NodesRig, NodesRig as Rig, type RigNode } from './nodes-rig.ts'
+import { NodesRig, type RigNode } from './nodes-rig.ts'
 
 function membersOf({ node }: RigNode): string {
   return (node.view?.members ?? [])
@@ -9,14 +9,14 @@ function membersOf({ node }: RigNode): string {
 }
 
 function grown(names: readonly string[]): NodesRig {
-  const rig = new Rig(names)
+  const rig = new NodesRig(names)
   rig.run(3_000)
   for (const one of rig.nodes) expect(membersOf(one)).toBe(names.join())
   return rig
 }
 
 test('a shard that may start a cluster alone does so within half a second', () => {
-  const rig = new Rig(['a'])
+  const rig = new NodesRig(['a'])
   rig.run(500)
   expect(rig.at(0).node.mayAct(rig.nowMs)).toBe(true)
 })
@@ -43,9 +43,12 @@ test('a shard that returns after its removal starts a cluster alone, finds the o
   rig.stop(rig.at(0))
   rig.run(5_000)
   expect(membersOf(rig.at(1))).toBe('b,c')
+  // Gossip may reach the shard before it has started a cluster. It would then join at once.
+  rig.split([[rig.at(0)]])
   rig.restart(rig.at(0), true)
   rig.run(1_000)
   expect(membersOf(rig.at(0))).toBe('a')
+  rig.heal()
   for (let waited = 0; waited < 60 && rig.at(0).ended.length === 0; waited++) rig.run(1_000)
   expect(rig.at(0).remembered?.voterNames).toEqual(expect.arrayContaining(['b']))
   rig.restart(rig.at(0), true)
@@ -55,7 +58,7 @@ test('a shard that returns after its removal starts a cluster alone, finds the o
 })
 
 test('a second shard that may start a cluster alone joins the first one if its seed addresses lead there', () => {
-  const rig = new Rig(['a'])
+  const rig = new NodesRig(['a'])
   rig.run(3_000)
   rig.restart(rig.add('b'), true)
   rig.run(5_000)

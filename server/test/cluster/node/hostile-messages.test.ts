@@ -4,6 +4,7 @@
  */
 import { hash32, SeededRandom } from '@tickmesh/shared'
 import { expect, test } from 'vitest'
+import type { PeerEnvelope } from '../../../src/cluster/node/cluster-node-api.ts'
 import { parseMessage } from '../../../src/cluster/node/network.ts'
 import { isShardId } from '../../../src/cluster/shard-id.ts'
 import { ToyReplica } from '../standby/standby-rig.ts'
@@ -68,11 +69,33 @@ function recordOf(tick: number): { journal: Uint8Array; session: Uint8Array } {
 /** Sends a message to a node in the name of another member. */
 function say(rig: NodesRig, to: RigNode, from: string, { part, body }: PartBody, heard = true): void {
   to.node.network.message({ cluster: 'rig', from, to: to.node.life, part, body }, rig.nowMs)
-  if (heard) rig.deliver()
+  if (heard) rig.run(0)
 }
 
-function three(seed = 1): NodesRig {
-  const rig = new NodesRig(['a', 'b', 'c'], seed)
+/** Three shards whose messages arrive at once. They are recorded, so that tests can change them and send them again. */
+class RecordedRig extends NodesRig {
+  /** At most 24 of each protocol and kind. */
+  readonly envelopes: PeerEnvelope[] = []
+  readonly gossip: Uint8Array[] = []
+  readonly #counts = new Map<string, number>()
+
+  constructor(seed: number) {
+    super([], { seed, weather: { delayMs: 0 } })
+    this.onSend = (sent) => {
+      if (sent instanceof Uint8Array) return void this.gossip.push(sent)
+      const { kind, t, k, type } = sent.body as Record<string, unknown>
+      const name = `${sent.part} ${String(kind ?? t ?? k ?? type)}`
+      const count = this.#counts.get(name) ?? 0
+      this.#counts.set(name, count + 1)
+      if (count < 24) this.envelopes.push(structuredClone(sent))
+    }
+    for (const name of ['a', 'b', 'c'])
+      this.add(name).begin({}, { openReplica: (_room, epoch, keyframe) => new ToyReplica(epoch, keyframe) })
+  }
+}
+
+function three(seed = 1): RecordedRig {
+  const rig = new RecordedRig(seed)
   rig.run(2_500)
   expect(rig.nodes.map(({ node }) => node.view?.members.length)).toEqual([3, 3, 3])
   return rig
@@ -107,7 +130,6 @@ test('owners and standbys never throw, whatever members send about records, keyf
   const bytes = new Uint8Array(8)
   for (let seed = 1; seed <= 6; seed++) {
     const rig = three(seed)
-    rig.openReplica = (epoch, keyframe) => new ToyReplica(epoch, keyframe)
     const [a, b] = [rig.at(0), rig.at(1)]
     const { generation, number } = a.node.view ?? { generation: 0, number: 0 }
     let tick = 0
@@ -147,7 +169,6 @@ test('owners and standbys never throw, whatever members send about records, keyf
 
 test('a member that sends too many copies of rooms is refused', () => {
   const rig = three()
-  rig.openReplica = (epoch, keyframe) => new ToyReplica(epoch, keyframe)
   const [a, b] = [rig.at(0), rig.at(1)]
   const { generation, number } = a.node.view ?? { generation: 0, number: 0 }
   const epoch = { generation, view: number, k: 1 }
@@ -169,7 +190,7 @@ test('a member that sends too many copies of rooms is refused', () => {
 test('damaged gossip packets and streams never make a node throw, and add no member', () => {
   const rig = three()
   const random = new SeededRandom(3)
-  const recorded = [...rig.packets, ...rig.streams]
+  const recorded = rig.gossip
   const names = rig
     .at(0)
     .node.status(rig.nowMs)
@@ -227,7 +248,7 @@ test('a ballot with an absurd round does not prevent the next membership', () =>
   for (const victim of [rig.at(0), rig.at(2)]) {
     say(rig, victim, ballot.life, { part: 'view', body: { kind: 'prepare', view: { generation, number }, ballot } })
   }
-  rig.add('d')
+  rig.add('d').begin()
   rig.run(6_000)
   expect(rig.nodes.map(({ node }) => node.view?.members.length)).toEqual([4, 4, 4, 4])
 })
@@ -238,9 +259,9 @@ test('a shard never waits longer than a lease can last, even if another one tell
   const { generation, number } = a.node.view ?? { generation: 0, number: 0 }
   const voters = a.node.view?.voters ?? []
   const changes = [{ removals: [], joins: [], changes: [], voters }]
-  for (const { node } of rig.nodes) {
-    const [other] = rig.nodes.filter((one) => one.node !== node)
-    say(rig, { ...a, node }, other?.node.life ?? '', {
+  for (const shard of rig.nodes) {
+    const other = rig.nodes.find((one) => one !== shard)
+    say(rig, shard, other?.node.life ?? '', {
       part: 'view',
       body: { kind: 'chain', base: { generation, number }, changes, restMs: 1e12 },
     })

@@ -1,183 +1,186 @@
-/**
- * Several nodes in virtual time. The rig records their messages, so that tests can change them or send others in the
- * name of a member. Messages and gossip streams arrive at once and in order.
- */
-import { hash32, SeededRandom } from '@tickmesh/shared'
+/** Shards with a real `ClusterNode` each, on the simulated network. Their rooms are only names, unless a test brings real ones. */
+import { type NetworkOptions, SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
+import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
 import type { SavedMembership } from '../../../src/cluster/membership/api.ts'
 import type { RoomEpoch } from '../../../src/cluster/membership/membership.ts'
 import { MEMBERSHIP_RULES } from '../../../src/cluster/membership/rules.ts'
 import { LEASE_TIMES } from '../../../src/cluster/membership/times.ts'
 import { ClusterNode } from '../../../src/cluster/node/cluster-node.ts'
-import type { ClusterNodeHost, PeerEnvelope } from '../../../src/cluster/node/cluster-node-api.ts'
+import type { ClusterNodeHost, ClusterNodeOptions, PeerEnvelope } from '../../../src/cluster/node/cluster-node-api.ts'
+import type { CopyClaim } from '../../../src/cluster/ownership/api.ts'
 import { drawShardId } from '../../../src/cluster/shard-id.ts'
-import type { Keyframe, StandbyReplica } from '../../../src/room/backup/standby-stream.ts'
+import { hash } from '../ownership/test-membership.ts'
 import { NO_MOVES } from './no-moves.ts'
 
-export interface RigNode {
+const addressOf = (index: number) => `10.0.0.${index + 1}:7946`
+
+/** Names for three shards, and the options with which they start a cluster together. */
+export const THREE = ['shard-0', 'shard-1', 'shard-2']
+export const FOUNDED_BY_THREE = { founding: { kind: 'list', names: THREE }, seeds: [0, 1, 2].map(addressOf) } as const
+
+export class RigNode extends SimulatedProcess {
   readonly name: string
-  readonly address: string
-  node: ClusterNode
-  readonly ended: string[]
-  readonly rooms: Set<string>
-  stopped: boolean
-  remembered: SavedMembership | undefined
-}
-
-/** At most this many messages of each protocol and kind are recorded. */
-const KEPT_OF_KIND = 24
-
-export class NodesRig {
-  nowMs = 1_000
-  readonly random: SeededRandom
-  readonly nodes: RigNode[] = []
-  readonly envelopes: PeerEnvelope[] = []
-  readonly packets: Uint8Array[] = []
-  readonly streams: Uint8Array[] = []
+  readonly address = addressOf(this.index)
+  readonly url: string
+  /** Why each of its nodes has ended. */
+  readonly ended: string[] = []
   readonly notes: string[] = []
-  /** How far the wall clocks of shards are ahead, by name. */
-  readonly aheadMs = new Map<string, number>()
-  /** Creates a standby's copy of a room. Without this function, no shard can be a standby. */
-  openReplica: ((epoch: RoomEpoch, keyframe: Keyframe) => StandbyReplica) | undefined
-  readonly #kinds = new Map<string, number>()
-  readonly #queue: (() => void)[] = []
+  /** The rooms that run here, and those of which this shard has a copy. */
+  readonly running = new Map<string, RoomEpoch>()
+  readonly held = new Map<string, CopyClaim>()
+  tookOverMs: number | undefined
+  remembered: SavedMembership | undefined
+  /** How far the wall clock is ahead. */
+  aheadMs = 0
+  readonly #rig: NodesRig
+  #node: ClusterNode | undefined
 
-  constructor(names: readonly string[], seed = 1) {
-    this.random = new SeededRandom(seed)
-    for (const name of names) this.add(name)
+  constructor(rig: NodesRig, name: string) {
+    super(rig)
+    this.#rig = rig
+    this.name = name
+    this.url = `ws://${name}`
   }
 
-  add(name: string): RigNode {
-    const at = this.nodes.length
-    const address = `10.0.0.${at + 1}:7946`
-    const kept = {
-      name,
-      address,
-      ended: [] as string[],
-      rooms: new Set<string>(),
-      stopped: false,
-      remembered: undefined,
-    }
-    const rigged: RigNode = { ...kept, node: this.#begin(kept, at === 0) }
-    this.nodes.push(rigged)
-    return rigged
+  get node(): ClusterNode {
+    if (this.#node === undefined) throw new Error(`${this.name} has no node yet. Call begin() first.`)
+    return this.#node
   }
 
-  /** Starts the shard again with a new shard id. */
-  restart(rigged: RigNode, founds = false): void {
-    rigged.rooms.clear()
-    rigged.stopped = false
-    if (rigged.ended.length === 0) rigged.remembered = undefined
-    rigged.node = this.#begin(rigged, founds)
-  }
-
-  /** Ends the process. Connections to it are refused. */
-  stop(rigged: RigNode): void {
-    rigged.stopped = true
-    for (const { node } of this.nodes) node.network.refused(rigged.address, this.nowMs)
-  }
-
-  run(ms: number): void {
-    const endMs = this.nowMs + ms
-    while (this.nowMs < endMs) {
-      this.nowMs += 10
-      for (const { node, stopped } of this.nodes) if (!stopped && node.nextMs <= this.nowMs) node.tick(this.nowMs)
-      this.deliver()
-    }
-  }
-
-  deliver(): void {
-    for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) next()
-  }
-
-  at(index: number): RigNode {
-    const rigged = this.nodes[index]
-    if (rigged === undefined) throw new Error(`no node ${index}`)
-    return rigged
-  }
-
-  #begin(to: Pick<RigNode, 'name' | 'address' | 'ended' | 'rooms'>, founds: boolean): ClusterNode {
-    const { name, address } = to
-    const node = new ClusterNode(
+  /** Starts a node with a new shard id. The arguments replace the rig's own options and callbacks. */
+  begin(options: Partial<ClusterNodeOptions> = {}, host: Partial<ClusterNodeHost> = {}): this {
+    const { name, address, url } = this
+    const random = () => this.#rig.random.uint32()
+    this.running.clear()
+    this.#node = new ClusterNode(
       {
         cluster: 'rig',
-        life: drawShardId(() => this.random.uint32()),
-        self: { name, address, url: `ws://${name}`, zone: '', weight: 10, draining: false },
-        founding: founds ? { kind: 'alone' } : { kind: 'join' },
-        seeds: ['10.0.0.1:7946'],
+        life: drawShardId(random),
+        self: { name, address, url, zone: '', weight: 10, draining: false },
+        founding: { kind: this.index === 0 ? 'alone' : 'join' },
+        seeds: [addressOf(0)],
         schema: 'rig',
-        memory: this.nodes.find((one) => one.name === name)?.remembered,
+        memory: this.remembered,
         rules: MEMBERSHIP_RULES,
         times: LEASE_TIMES,
-        random: () => this.random.uint32(),
-        wallMs: () => 1_700_000_000_000 + this.nowMs + (this.aheadMs.get(name) ?? 0),
-        hash: hashText,
+        random,
+        wallMs: () => 1_700_000_000_000 + this.nowMs + this.aheadMs,
+        hash,
+        ...options,
       },
-      this.#host(to),
+      {
+        ...this.#rooms(),
+        ...this.#sockets(),
+        remember: (memory) => {
+          this.remembered = memory
+        },
+        leaseChanged: () => {},
+        viewInstalled: () => {},
+        lifeEnded: (reason) => this.ended.push(reason),
+        note: (event, message) => this.note(event, message),
+        ...host,
+      },
       this.nowMs,
     )
-    return node
+    this.start(this.#node)
+    return this
   }
 
-  #host({ name, address, ended, rooms }: Pick<RigNode, 'name' | 'address' | 'ended' | 'rooms'>): ClusterNodeHost {
-    const at = (to: string) => this.nodes.find((one) => one.address === to && !one.stopped)
+  /** Calls a protocol of the node, as the rest of a shard does. */
+  call(task: (node: ClusterNode, nowMs: number) => void): void {
+    this.accept((nowMs) => this.node.call(nowMs, () => task(this.node, nowMs)))
+  }
+
+  note(event: string, message: string): void {
+    this.notes.push(`${event}: ${message}`)
+  }
+
+  #rooms() {
+    const { running, held } = this
     return {
-      open: (id) => rooms.add(id).has(id),
-      takeOver: () => false,
-      holds: () => [],
+      ...NO_MOVES,
+      open: (id, epoch) => running.set(id, epoch).has(id),
+      takeOver: (id, epoch) => {
+        if (!held.delete(id)) return false
+        this.tookOverMs = this.nowMs
+        return running.set(id, epoch).has(id)
+      },
+      holds: () => held.values(),
       lost: () => {},
-      close: (id) => rooms.delete(id),
-      load: () => Math.min(1, rooms.size / 1_000),
+      close: (id) => running.delete(id),
+      load: () => Math.min(1, running.size / 1_000),
       loadOf: () => 0,
       heldTo: () => {},
       holdersChanged: () => {},
-      openReplica: (_, epoch, keyframe) => this.openReplica?.(epoch, keyframe),
+      openReplica: () => undefined,
       diverged: () => {},
-      ...NO_MOVES,
-      sendGossip: (to, packet) => {
-        if (this.packets.length < 400) this.packets.push(packet.slice())
-        this.#queue.push(() => at(to)?.node.network.packet(address, packet, this.nowMs))
+    } satisfies Partial<ClusterNodeHost>
+  }
+
+  #sockets(): Pick<ClusterNodeHost, 'sendGossip' | 'exchangeGossip' | 'sendPeer'> {
+    const from = this.address
+    const reach = (address: string, sent: PeerEnvelope | Uint8Array) => {
+      const to = this.#rig.nodes.find((one) => one.address === address)
+      this.#rig.onSend?.(sent, to)
+      return to
+    }
+    return {
+      sendGossip: (address, packet) => {
+        const to = reach(address, packet)
+        this.send(to, 'datagram', (nowMs) => to?.node.network.packet(from, packet, nowMs))
       },
-      exchangeGossip: (to, request, id) => {
-        if (this.streams.length < 60) this.streams.push(request.slice())
-        this.#queue.push(() => {
-          const answer = at(to)?.node.network.request(address, request, this.nowMs)
-          const asker = this.nodes.find((one) => one.name === name)
-          asker?.node.network.answer(id, typeof answer === 'string' ? undefined : answer, this.nowMs)
-        })
+      exchangeGossip: (address, request, id) => {
+        const to = reach(address, request)
+        this.exchange(
+          to,
+          (nowMs) => to?.node.network.request(from, request, nowMs),
+          (bytes, nowMs) => this.node.network.answer(id, bytes, nowMs),
+        )
       },
-      sendPeer: (to, envelope) => {
-        this.#record(envelope)
-        this.#queue.push(() => at(to)?.node.network.message(structuredClone(envelope), this.nowMs, address))
-      },
-      remember: (memory) => {
-        const rigged = this.nodes.find((one) => one.name === name)
-        if (rigged !== undefined) rigged.remembered = memory
-      },
-      leaseChanged: () => {},
-      viewInstalled: () => {},
-      lifeEnded: (reason) => ended.push(reason),
-      note: (event, message) => {
-        if (this.notes.length < 1_000) this.notes.push(`${name}: ${event} ${message}`)
+      sendPeer: (address, envelope, lane) => {
+        const to = reach(address, envelope)
+        this.send(
+          to,
+          lane,
+          (nowMs) => to?.node.network.message(envelope, nowMs, lane === 'datagram' ? from : undefined),
+          (nowMs) => this.node.network.refused(address, nowMs),
+        )
       },
     }
   }
-
-  #record(envelope: PeerEnvelope): void {
-    const { kind, t, k, type } = (envelope.body ?? {}) as Record<string, unknown>
-    const name = `${envelope.part} ${String(kind ?? t ?? k ?? type)}`
-    const count = this.#kinds.get(name) ?? 0
-    this.#kinds.set(name, count + 1)
-    if (count < KEPT_OF_KIND) this.envelopes.push(structuredClone(envelope))
-  }
-
-  /** All kinds of messages that were sent so far. */
-  get kinds(): readonly string[] {
-    return [...this.#kinds.keys()].sort()
-  }
 }
 
-function hashText(text: string): number {
-  let low = 0x811c9dc5
-  for (let at = 0; at < text.length; at++) low = Math.imul(low ^ text.charCodeAt(at), 0x01000193)
-  return hash32(low, text.length, 7, 0) >>> 0
+export class NodesRig extends SimulatedNetwork<RigNode> {
+  readonly nodes = this.endpoints
+  /** Sees each message between protocols, and the bytes of gossip, when they are sent. */
+  onSend: ((sent: PeerEnvelope | Uint8Array, to: RigNode | undefined) => void) | undefined
+
+  /** The first of the named shards starts a cluster, and the others join it. */
+  constructor(names: readonly string[] = [], options: NetworkOptions = {}) {
+    super({ startMs: 1_000, weather: { delayMs: 0.3 }, ...options })
+    for (const name of names) this.add(name).begin()
+  }
+
+  /** Adds a machine. Its shard starts with `begin`. */
+  add(name: string): RigNode {
+    return new RigNode(this, name)
+  }
+
+  /** Ends a process. The others dial it again at once, as their connections break, and are refused. */
+  stop(dead: RigNode): void {
+    dead.kill()
+    const nothing = () => {}
+    for (const other of this.nodes)
+      other.send(dead, 'stream', nothing, (nowMs) => other.node.network.refused(dead.address, nowMs))
+  }
+
+  /** Starts a shard again. It has lost its saved membership, unless it had ended by itself. */
+  restart(shard: RigNode, founds = false): void {
+    if (shard.ended.length === 0) shard.remembered = undefined
+    shard.begin({ founding: { kind: founds ? 'alone' : 'join' } })
+  }
+
+  override describe(): string {
+    return this.nodes.flatMap(({ name, notes }) => notes.slice(-5).map((note) => `${name}: ${note}`)).join('\n')
+  }
 }

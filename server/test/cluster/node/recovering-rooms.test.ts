@@ -4,24 +4,24 @@ import type { Lobby } from '../../../src/cluster/lobby/lobby.ts'
 import type { ListedRoom } from '../../../src/cluster/lobby/lobby-api.ts'
 import { RecoveringRooms } from '../../../src/cluster/node/recovering-rooms.ts'
 import { lifeOf, memberOf, membershipOf } from '../ownership/test-membership.ts'
-import { FailoverRig } from './failover-rig.ts'
+import type { NodesRig } from './nodes-rig.ts'
+import { dies, runnersOf, runningRoom } from './owner-dies.ts'
 
-function shown(rig: FailoverRig): (string | undefined)[] {
-  return rig.shards.filter(({ isUp }) => isUp).map(({ node }) => node.lobby.room('match')?.state)
+function shown(rig: NodesRig): (string | undefined)[] {
+  return rig.nodes.filter(({ isUp }) => isUp).map(({ node }) => node.lobby.room('match')?.state)
 }
 
 describe('a listed room whose owner has died', () => {
   it('is shown as recovering until another shard continues it, and then as a room of that shard', () => {
-    const rig = new FailoverRig(3, 3)
-    const owner = rig.start()
+    const { rig, owner } = runningRoom(3, 3)
     expect(shown(rig)).toEqual(['open', 'open', 'open'])
-    rig.dies(owner, 'refused')
+    dies(rig, owner, 'refused')
     rig.run(400)
     expect(shown(rig)).toEqual(['recovering', 'recovering'])
     rig.run(1_600)
-    const nextOwner = rig.shards.find(({ isUp, running }) => isUp && running.has('match'))
+    const [nextOwner] = runnersOf(rig)
     expect(nextOwner).toBeDefined()
-    const entries = rig.shards.filter(({ isUp }) => isUp).map(({ node }) => node.lobby.room('match'))
+    const entries = rig.nodes.filter(({ isUp }) => isUp).map(({ node }) => node.lobby.room('match'))
     for (const entry of entries)
       expect(entry).toMatchObject({ owner: nextOwner?.node.life, epoch: nextOwner?.running.get('match') })
     nextOwner?.node.lobby.put({ ...(entries[0] as ListedRoom), state: 'open' })
@@ -30,9 +30,8 @@ describe('a listed room whose owner has died', () => {
   })
 
   it('is shown as lost for a minute if there was no copy of it', () => {
-    const rig = new FailoverRig(3, 4)
-    const owner = rig.start({ isHeld: false })
-    rig.dies(owner, 'proven')
+    const { rig, owner } = runningRoom(3, 4, { isHeld: false })
+    dies(rig, owner, 'proven')
     rig.run(2_000)
     expect(shown(rig)).toEqual(['lost', 'lost'])
     rig.run(57_000)

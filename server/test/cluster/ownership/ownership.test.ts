@@ -107,7 +107,7 @@ describe('creating and finding rooms', () => {
     rig.shards.forEach((shard, i) => {
       shard.load = i === 3 ? 0 : 0.5
     })
-    rig.shard(3).isUp = false
+    rig.shard(3).kill()
     const created = numbers(20).map(() => rig.create(0))
     rig.run(5_000)
     for (const answers of created) expect(answers).toHaveLength(1)
@@ -116,7 +116,7 @@ describe('creating and finding rooms', () => {
 
   it('each question gets exactly one answer within seconds, even if all messages are lost', () => {
     const rig = started()
-    rig.weather = { minMs: 1, maxMs: 5, loss: 1, duplication: 0 }
+    rig.weather = { delayMs: 1, loss: 1 }
     const asked = [...numbers(20).map(() => rig.create(0, { id: idWith({ members: ALL, home: 3 }) })), rig.create(0)]
     asked.push(...numbers(20).map((i) => rig.locate(0, idsWith(20, { members: ALL, home: 3 })[i] ?? '')))
     rig.run(5_100)
@@ -206,10 +206,10 @@ describe('one owner for each room', () => {
     const rig = started()
     const id = idWith({ members: ALL, home: 3 }, { members: [0, 1, 2], home: 0 })
     for (const shard of [0, 3, 4]) rig.shard(shard).load = 1
-    rig.weather = { minMs: 3_000, maxMs: 3_000, loss: 0, duplication: 0 }
+    rig.weather = { delayMs: 3_000 }
     rig.create(3, { id })
     rig.run(100)
-    rig.weather = { minMs: 1, maxMs: 1, loss: 0, duplication: 0 }
+    rig.weather = { delayMs: 1 }
     rig.shard(0).load = 0
     rig.install([0, 1, 2])
     rig.create(1, { id })
@@ -222,7 +222,7 @@ describe('one owner for each room', () => {
     for (const seed of numbers(10)) {
       const rig = started(5, { seed })
       const [id = '', ...others] = idsWith(5, { members: ALL, home: 3 })
-      rig.weather = { minMs: 1, maxMs: 2_000, loss: 0, duplication: 1 }
+      rig.weather = { delayMs: 1, spreadMs: 2_000, duplicate: 1 }
       for (const shard of [3, 0, 1, 4]) rig.shard(shard).load = 1
       const created = rig.create(0, { id })
       for (let i = 0; i < 200 && created.length === 0; i++) rig.run(20)

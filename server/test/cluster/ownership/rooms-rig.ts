@@ -4,6 +4,8 @@
  * if two shards run the same room.
  */
 import { SeededRandom } from '@tickmesh/shared'
+import { SimulatedNetwork, type Weather } from '../../../../shared/test/network/simulated-network.ts'
+import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
 import { compareEpochs, type Membership, type RoomEpoch } from '../../../src/cluster/membership/membership.ts'
 import type { CopyClaim, CreateRequest, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
 import { parseRoomMessage, type RoomMessage } from '../../../src/cluster/ownership/messages.ts'
@@ -12,24 +14,10 @@ import { ROOM_RULES, type RoomRules } from '../../../src/cluster/ownership/rules
 import type { ShardId } from '../../../src/cluster/shard-id.ts'
 import { hash, lifeOf, memberOf, membershipOf, numbers } from './test-membership.ts'
 
-export interface Weather {
-  readonly minMs: number
-  readonly maxMs: number
-  readonly loss: number
-  readonly duplication: number
-}
+export const FAIR: Weather = { delayMs: 1, spreadMs: 4 }
+export const BAD: Weather = { delayMs: 1, spreadMs: 399, loss: 0.3, duplicate: 0.3 }
 
-export const FAIR: Weather = { minMs: 1, maxMs: 5, loss: 0, duplication: 0 }
-export const BAD: Weather = { minMs: 1, maxMs: 400, loss: 0.3, duplication: 0.3 }
-
-interface Letter {
-  readonly atMs: number
-  readonly from: ShardId
-  readonly to: ShardId
-  readonly message: RoomMessage
-}
-
-export class Shard {
+export class Shard extends SimulatedProcess {
   readonly shardId: ShardId
   readonly rooms: Ownership
   readonly running = new Map<string, RoomEpoch>()
@@ -40,12 +28,12 @@ export class Shard {
   readonly lost: string[] = []
   refusesTakeover = false
   load = 0
-  isUp = true
   leaseEndMs = Number.POSITIVE_INFINITY
 
-  constructor(rig: Rig, number: number, rules: RoomRules) {
-    this.shardId = lifeOf(number)
-    const random = new SeededRandom(number + 1)
+  constructor(rig: Rig, rules: RoomRules) {
+    super(rig)
+    this.shardId = lifeOf(this.index)
+    const random = new SeededRandom(this.index + 1)
     this.rooms = new Ownership(
       {
         life: this.shardId,
@@ -90,15 +78,14 @@ export class Shard {
         load: () => this.load,
         loadOf: (shardId) => rig.shardOf(shardId)?.load ?? 1,
       },
-      { send: (to, message) => rig.send(this.shardId, to, message) },
+      { send: (to, message) => rig.carry(this, to, message) },
     )
+    this.start(this.rooms)
   }
 }
 
-export class Rig {
-  nowMs = 0
-  weather: Weather
-  readonly shards: Shard[] = []
+export class Rig extends SimulatedNetwork<Shard> {
+  readonly shards = this.endpoints
   /** The schema of the game that each shard runs. By default they are unknown. */
   readonly schemas = new Map<ShardId, string>()
   /** Descriptions of the guarantees that were broken. A test expects none. */
@@ -109,9 +96,7 @@ export class Rig {
   watches = true
   /** Returns true for messages that the network must lose. */
   drops: (from: ShardId, to: ShardId, message: RoomMessage) => boolean = () => false
-  readonly #random: SeededRandom
   readonly #rules: RoomRules
-  readonly #letters: Letter[] = []
   readonly #newest = new Map<string, RoomEpoch>()
   /** The last epoch of each room that has ended or was reported as lost. */
   readonly #ended = new Map<string, RoomEpoch>()
@@ -119,24 +104,19 @@ export class Rig {
   view: Membership
 
   constructor(count: number, { seed = 1, weather = FAIR, rules = {} as Partial<RoomRules> } = {}) {
-    this.#random = new SeededRandom(seed)
-    this.weather = weather
+    super({ seed, weather })
     this.#rules = { ...ROOM_RULES, ...rules }
-    for (const number of numbers(count)) this.shards.push(new Shard(this, number, this.#rules))
+    while (this.shards.length < count) this.add()
     this.view = membershipOf(numbers(count).map((number) => memberOf(number)))
   }
 
   /** Adds a shard that is not a member yet. */
   add(): Shard {
-    const shard = new Shard(this, this.shards.length, this.#rules)
-    this.shards.push(shard)
-    return shard
+    return new Shard(this, this.#rules)
   }
 
   shard(number: number): Shard {
-    const shard = this.shards[number]
-    if (shard === undefined) throw new Error(`there is no shard ${number}`)
-    return shard
+    return this.at(number)
   }
 
   shardOf(shardId: ShardId): Shard | undefined {
@@ -159,7 +139,7 @@ export class Rig {
 
   kill(number: number): void {
     const shard = this.shard(number)
-    shard.isUp = false
+    shard.kill()
     shard.running.clear()
   }
 
@@ -224,42 +204,14 @@ export class Rig {
     return epochs
   }
 
-  send(from: ShardId, to: ShardId, message: RoomMessage): void {
+  /** Sends each message as a datagram, whatever its lane: the protocol must bear connections that break. */
+  carry(from: Shard, to: ShardId, message: RoomMessage): void {
     this.sent++
-    const { minMs, maxMs, loss, duplication } = this.weather
-    if (this.#random.next() < loss || this.drops(from, to, message)) return
-    // Check that the message has a form that the receiver can read.
-    const parsed = this.watches ? parseRoomMessage(structuredClone(message)) : message
-    if (parsed === undefined) {
-      this.violations.push(`unreadable: ${JSON.stringify(message)}`)
-      return
-    }
-    for (const copy of [0, 1])
-      if (copy === 0 || this.#random.next() < duplication)
-        this.#letters.push({
-          atMs: Math.ceil(this.nowMs + minMs + this.#random.next() * (maxMs - minMs)),
-          from,
-          to,
-          message: parsed,
-        })
-  }
-
-  run(forMs: number): void {
-    const endMs = this.nowMs + forMs
-    for (;;) {
-      const atMs = this.#nextMs()
-      if (atMs > endMs) break
-      this.nowMs = Math.max(this.nowMs, atMs)
-      const due = this.#letters.filter((letter) => letter.atMs <= this.nowMs).sort((a, b) => a.atMs - b.atMs)
-      const later = this.#letters.filter((letter) => letter.atMs > this.nowMs)
-      this.#letters.splice(0, this.#letters.length, ...later)
-      for (const { from, to, message } of due) {
-        const shard = this.shardOf(to)
-        if (shard?.isUp) shard.rooms.receive(from, message, this.nowMs)
-      }
-      for (const shard of this.shards) if (shard.isUp && shard.rooms.nextMs <= this.nowMs) shard.rooms.tick(this.nowMs)
-    }
-    this.nowMs = endMs
+    if (this.drops(from.shardId, to, message)) return
+    const parsed = this.watches ? parseRoomMessage(message) : message
+    if (parsed === undefined) return void this.violations.push(`unreadable: ${JSON.stringify(message)}`)
+    const shard = this.shardOf(to)
+    from.send(shard, 'datagram', (nowMs) => shard?.rooms.receive(from.shardId, parsed, nowMs))
   }
 
   /** Creates a room. Returns a list to which each answer is added. There should be exactly one. */
@@ -285,12 +237,5 @@ export class Rig {
     if (epoch !== undefined && stays && this.watches) this.#ended.set(id, epoch)
     this.shard(at).running.delete(id)
     this.shard(at).rooms.ended(id, this.nowMs)
-  }
-
-  #nextMs(): number {
-    let next = Number.POSITIVE_INFINITY
-    for (const { atMs } of this.#letters) next = Math.min(next, atMs)
-    for (const shard of this.shards) if (shard.isUp) next = Math.min(next, shard.rooms.nextMs)
-    return next
   }
 }

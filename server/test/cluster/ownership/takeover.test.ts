@@ -174,7 +174,7 @@ describe('a room whose owner was removed', () => {
       rig.hold(0, ID, 93)
       rig.kill(4)
       rig.drops = (_from, _to, { t }) => (opensFirst ? t === 'opened' : false)
-      if (!opensFirst) rig.weather = { ...FAIR, minMs: 5, maxMs: 5 }
+      if (!opensFirst) rig.weather = { delayMs: 5 }
       rig.install(REST)
       rig.run(opensFirst ? 50 : 7)
       expect(rig.takeovers).toBe(opensFirst ? 1 : 0)
@@ -200,7 +200,7 @@ describe('a room whose owner was removed', () => {
       rig.hold(standbys[0] ?? 0, ID, 5)
       rig.hold(standbys[1] ?? 0, ID, 7)
       rig.kill(owner)
-      rig.weather = { minMs: 1, maxMs: 1_500, loss: 0.2, duplication: 0.8 }
+      rig.weather = { delayMs: 1, spreadMs: 1_500, loss: 0.2, duplicate: 0.8 }
       rig.install(ALL.filter((at) => at !== owner))
       rig.run(12_000)
       expect(rig.runners(ID)).toEqual([lifeOf(standbys[1] ?? 0)])

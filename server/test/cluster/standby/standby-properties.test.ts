@@ -36,23 +36,18 @@ class Story {
     return this.rig.random.uint32() % count
   }
 
-  /** Returns the name of the connection between the owner (shard 0) and another shard, which is chosen at random. */
-  #pair(): string {
-    return [lifeOf(0), lifeOf(1 + this.#below(SHARDS - 1))].sort().join(' ')
-  }
-
   #happen(): void {
     const { rig } = this
     const { standby } = rig.shard(0)
     const other = 1 + this.#below(SHARDS - 1)
     const act = this.#below(10)
-    if (act < 2) rig.slow.set(this.#pair(), 400 + this.#below(600))
-    else if (act === 2) rig.slow.clear()
-    else if (act === 3) rig.cut.add(this.#pair())
-    else if (act === 4) rig.cut.clear()
+    if (act < 2) rig.slowDown(0, other, 400 + this.#below(600))
+    else if (act === 2) rig.speedUp()
+    else if (act === 3) rig.separate(0, other)
+    else if (act === 4) rig.heal()
     else if (act === 5) standby.addHolder('r', lifeOf(other), rig.nowMs)
     else if (act === 6) standby.releaseHolder('r', lifeOf(other), rig.nowMs)
-    else if (act === 7) rig.shard(other).isFrozen = !rig.shard(other).isFrozen
+    else if (act === 7) rig.shard(other).isStalled ? rig.shard(other).resume() : rig.shard(other).stall()
     else if (act === 8) for (const replica of rig.shard(other).replicas) replica.breaksAt = this.room.tick + 1
     else this.#endAndReopen()
   }
@@ -70,7 +65,7 @@ class Story {
   #without0(): void {
     const { rig } = this
     const others = [1, 2, 3, 4]
-    for (const number of others) rig.shard(number).isFrozen = false
+    for (const number of others) rig.shard(number).resume()
     rig.install(others, [])
     for (const number of others) {
       rig.installAt(number)
@@ -88,21 +83,21 @@ class Story {
 
   #freezes(): void {
     const { rig, room } = this
-    rig.shard(0).isFrozen = true
+    rig.shard(0).stall()
     rig.run(this.#below(300))
     this.#without0()
     const tick = this.#succeed(room)
-    rig.shard(0).isFrozen = false
-    rig.slow.clear()
-    rig.cut.clear()
+    rig.shard(0).resume()
+    rig.speedUp()
+    rig.heal()
     this.#getsNoWord(room, tick)
   }
 
   /** Another shard takes over the room, but the old owner wrongly continues to run it. */
   #moves(): void {
     const { rig, room } = this
-    rig.slow.clear()
-    rig.cut.clear()
+    rig.speedUp()
+    rig.heal()
     const before = room.heldTo
     const [target] = room.holders
     const taken = rig.takeOver('r', this.#k + 1, target)
@@ -180,7 +175,7 @@ const RARE: readonly (readonly [string, Partial<StandbyRules>, (rig: Rig) => voi
     (rig) => {
       const { epoch } = rig.open(0, 'r')
       rig.run(300)
-      rig.cut.add([lifeOf(0), lifeOf(1)].sort().join(' '))
+      rig.separate(0, 1)
       rig.run(100)
       const { tick } = rig.shard(0).standby.status(rig.nowMs).rooms[0] ?? { tick: 0 }
       rig.shard(0).standby.receive(lifeOf(1), { t: 'held', room: 'r', epoch, line: 0, tick, counts: true }, rig.nowMs)
@@ -190,7 +185,7 @@ const RARE: readonly (readonly [string, Partial<StandbyRules>, (rig: Rig) => voi
     'a standby is released before another one is complete',
     { mayLeave: () => true },
     (rig) => {
-      rig.cut.add([lifeOf(0), lifeOf(1)].sort().join(' '))
+      rig.separate(0, 1)
       rig.open(0, 'r')
       rig.shard(0).standby.addHolder('r', lifeOf(2), rig.nowMs)
       rig.run(300)

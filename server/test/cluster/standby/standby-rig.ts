@@ -2,7 +2,8 @@
  * Several shards in virtual time that keep copies of each other's rooms, with the real standby protocol and a bad
  * network. When the protocol says that all standbys have a tick, the rig checks that this is true.
  */
-import { SeededRandom } from '@tickmesh/shared'
+import { SimulatedNetwork, type Weather } from '../../../../shared/test/network/simulated-network.ts'
+import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
 import { compareEpochs, type Membership, type RoomEpoch } from '../../../src/cluster/membership/membership.ts'
 import type { PeerLane } from '../../../src/cluster/protocol.ts'
 import type { ShardId } from '../../../src/cluster/shard-id.ts'
@@ -12,20 +13,16 @@ import { STANDBY_RULES, type StandbyRules } from '../../../src/cluster/standby/s
 import type { Keyframe, StandbyMode, StandbyReplica, TickRecord } from '../../../src/room/backup/standby-stream.ts'
 import { lifeOf, memberOf, membershipOf, numbers } from '../ownership/test-membership.ts'
 
-export interface Weather {
-  readonly minMs: number
-  readonly maxMs: number
-  /** Share of datagrams that are lost. */
-  readonly loss: number
-  readonly duplication: number
-  /** Share of datagrams that arrive up to 1.5 s late. */
-  readonly late: number
-  /** The probability that a connection breaks when a message is sent. Messages on their way are then lost. */
-  readonly breaks: number
+const FAIR: Weather = { delayMs: 1, spreadMs: 3 }
+export const BAD: Weather = {
+  delayMs: 1,
+  spreadMs: 59,
+  loss: 0.2,
+  duplicate: 0.2,
+  reorder: 0.05,
+  lateMs: 1_500,
+  breaks: 0.02,
 }
-
-const FAIR: Weather = { minMs: 1, maxMs: 4, loss: 0, late: 0, duplication: 0, breaks: 0 }
-export const BAD: Weather = { minMs: 1, maxMs: 60, loss: 0.2, late: 0.05, duplication: 0.2, breaks: 0.02 }
 
 export const TICK_MS = 16
 
@@ -86,7 +83,6 @@ export class ToyReplica implements StandbyReplica {
 export interface ToyRoom {
   readonly epoch: RoomEpoch
   tick: number
-  isTicking: boolean
   mode: StandbyMode
   holders: readonly ShardId[]
   /** The newest tick that all standbys have, as the protocol last reported it. */
@@ -94,27 +90,23 @@ export interface ToyRoom {
   heldIn: number
 }
 
-export class Shard {
-  readonly shardId: ShardId
-  standby: Standby
-  isUp = true
-  /** True while the process is stalled: it does nothing and reads no messages. */
-  isFrozen = false
+export class Shard extends SimulatedProcess {
+  readonly shardId = lifeOf(this.index)
+  readonly standby: Standby
   view: Membership | undefined
   readonly rooms = new Map<string, ToyRoom>()
   readonly diverged: string[] = []
   keyframeBytes = 40
   recordBytes = 4
   isFull = false
-  diverges = false
   replicas: ToyReplica[] = []
 
-  constructor(rig: Rig, number: number, { holders: standbys, rules, build }: RigOptions) {
-    this.shardId = lifeOf(number)
+  constructor(rig: Rig, { holders: standbys, rules, build }: RigOptions) {
+    super(rig)
     this.standby = new Standby(
       {
         life: this.shardId,
-        build: build(number),
+        build: build(this.index),
         holders: standbys,
         mode: 'inputs',
         candidates: () =>
@@ -139,9 +131,24 @@ export class Shard {
         },
         diverged: (room, tick, what) => this.diverged.push(`${room} ${tick} ${what}`),
       },
-      { send: (to, message, lane) => rig.send(this.shardId, to, message, lane) },
+      { send: (to, message, lane) => rig.carry(this, to, message, lane) },
       rules,
     )
+    this.start(this.standby)
+    this.#planTick()
+  }
+
+  /** Rooms do not make up for the ticks that they miss during a stall. */
+  #planTick(): void {
+    this.at((Math.floor(this.nowMs / TICK_MS) + 1) * TICK_MS, (nowMs) => {
+      for (const [id, room] of this.rooms) {
+        room.tick++
+        const journal = new Uint8Array(Math.max(4, this.recordBytes))
+        new DataView(journal.buffer).setUint32(0, room.tick)
+        this.standby.append(id, { tick: room.tick, journal, session: new Uint8Array(0) }, nowMs)
+      }
+      this.#planTick()
+    })
   }
 }
 
@@ -155,45 +162,24 @@ export interface RigOptions {
 
 const TRUE: RigOptions = { seed: 1, weather: FAIR, holders: 1, rules: STANDBY_RULES, build: () => 'b' }
 
-interface Letter {
-  readonly atMs: number
-  readonly order: number
-  readonly from: ShardId
-  readonly to: ShardId
-  readonly lane: PeerLane
-  readonly message: StandbyMessage
-}
-
-export class Rig {
-  nowMs = 0
-  weather: Weather
-  /** For a pair of shards: how many ms later than usual their messages arrive, in both directions. */
-  readonly slow = new Map<string, number>()
-  readonly cut = new Set<string>()
-  readonly shards: Shard[] = []
+export class Rig extends SimulatedNetwork<Shard> {
+  readonly shards = this.endpoints
   readonly violations: string[] = []
-  readonly random: SeededRandom
   view: Membership
   sent: StandbyMessage[] = []
-  #letters: Letter[] = []
-  #order = 0
-  readonly #streams = new Map<string, number>()
   readonly #called = new Map<string, Set<ShardId>>()
   readonly #taken = new Map<string, ToyReplica>()
 
   constructor(count: number, options: Partial<RigOptions> = {}) {
     const all = { ...TRUE, ...options }
-    this.random = new SeededRandom(all.seed)
-    this.weather = all.weather
-    for (const number of numbers(count)) this.shards.push(new Shard(this, number, all))
+    super({ seed: all.seed, weather: all.weather })
+    while (this.shards.length < count) new Shard(this, all)
     this.view = membershipOf([])
     this.install(numbers(count))
   }
 
   shard(number: number): Shard {
-    const shard = this.shards[number]
-    if (shard === undefined) throw new Error(`there is no shard ${number}`)
-    return shard
+    return this.at(number)
   }
 
   of(shardId: ShardId): Shard | undefined {
@@ -220,7 +206,6 @@ export class Rig {
     const room: ToyRoom = {
       epoch,
       tick,
-      isTicking: true,
       mode: 'inputs',
       holders: [],
       heldTo: Number.POSITIVE_INFINITY,
@@ -241,7 +226,7 @@ export class Rig {
   }
 
   kill(number: number): void {
-    this.shard(number).isUp = false
+    this.shard(number).kill()
   }
 
   /** Acts as the coordinator: the shard with the best copy becomes the owner. Returns undefined if there is no copy. */
@@ -298,71 +283,14 @@ export class Rig {
     this.#called.set(key, called)
   }
 
-  send(from: ShardId, to: ShardId, message: StandbyMessage, lane: PeerLane): void {
-    const parsed = parseStandbyMessage(structuredClone(message))
-    if (parsed === undefined) {
-      this.violations.push(`unreadable: ${JSON.stringify(message)}`)
-      return
-    }
+  carry(from: Shard, to: ShardId, message: StandbyMessage, lane: PeerLane): void {
+    const parsed = parseStandbyMessage(message)
+    if (parsed === undefined) return void this.violations.push(`unreadable: ${JSON.stringify(message)}`)
     this.sent.push(parsed)
-    if (parsed.t === 'dropped' && this.of(from)?.standby.replicaOf(parsed.room) === undefined)
-      this.#called.get(keyOf(parsed.room, parsed.epoch))?.delete(from)
-    const pair = [from, to].sort().join(' ')
-    if (this.cut.has(pair)) return
-    const { minMs, maxMs, loss, late, duplication, breaks } = this.weather
-    const delay = () => minMs + this.random.next() * (maxMs - minMs) + (this.slow.get(pair) ?? 0)
-    const post = (atMs: number) => this.#letters.push({ atMs, order: this.#order++, from, to, lane, message: parsed })
-    if (lane === 'datagram') {
-      if (this.random.next() < loss) return
-      post(this.nowMs + delay() + (this.random.next() < late ? 1_500 * this.random.next() : 0))
-      if (this.random.next() < duplication) post(this.nowMs + delay())
-      return
-    }
-    const stream = `${from} ${to}`
-    if (this.random.next() < breaks) {
-      this.#letters = this.#letters.filter((one) => one.lane === 'datagram' || one.from !== from || one.to !== to)
-      return
-    }
-    const atMs = Math.max(this.nowMs + delay(), this.#streams.get(stream) ?? 0)
-    this.#streams.set(stream, atMs)
-    post(atMs)
-  }
-
-  run(forMs: number): void {
-    const endMs = this.nowMs + forMs
-    while (this.nowMs < endMs) {
-      this.nowMs += 1
-      if (this.nowMs % TICK_MS === 0) this.#tickRooms()
-      const due = this.#letters.filter(({ atMs }) => atMs <= this.nowMs)
-      if (due.length > 0) {
-        this.#letters = this.#letters.filter(({ atMs }) => atMs > this.nowMs)
-        due.sort((a, b) => a.atMs - b.atMs || a.order - b.order)
-        for (const letter of due) this.#deliver(letter)
-      }
-      for (const { isUp, isFrozen, standby } of this.shards)
-        if (isUp && !isFrozen && standby.nextMs <= this.nowMs) standby.tick(this.nowMs)
-    }
-  }
-
-  #deliver(letter: Letter): void {
-    const shard = this.of(letter.to)
-    if (!shard?.isUp) return
-    // A stalled shard reads nothing. Deliver the message again 1 ms later, until the shard wakes up.
-    if (shard.isFrozen) this.#letters.push({ ...letter, atMs: this.nowMs + 1 })
-    else shard.standby.receive(letter.from, letter.message, this.nowMs)
-  }
-
-  #tickRooms(): void {
-    for (const shard of this.shards) {
-      if (!shard.isUp || shard.isFrozen) continue
-      for (const [id, room] of shard.rooms) {
-        if (!room.isTicking) continue
-        room.tick++
-        const journal = new Uint8Array(Math.max(4, shard.recordBytes))
-        new DataView(journal.buffer).setUint32(0, room.tick)
-        shard.standby.append(id, { tick: room.tick, journal, session: new Uint8Array(0) }, this.nowMs)
-      }
-    }
+    if (parsed.t === 'dropped' && from.standby.replicaOf(parsed.room) === undefined)
+      this.#called.get(keyOf(parsed.room, parsed.epoch))?.delete(from.shardId)
+    const shard = this.of(to)
+    from.send(shard, lane, (nowMs) => shard?.standby.receive(from.shardId, parsed, nowMs))
   }
 }
 

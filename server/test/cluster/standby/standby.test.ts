@@ -63,7 +63,7 @@ describe('standby', () => {
     const rig = new Rig(4)
     const room = rig.open(0, 'r')
     rig.run(500)
-    rig.slow.set([lifeOf(0), lifeOf(1)].sort().join(' '), 700)
+    rig.slowDown(0, 1, 700)
     rig.run(4_000)
     expect(room.holders).toEqual([lifeOf(2)])
     expect(held(rig)).toEqual([lifeOf(2)])
@@ -105,11 +105,11 @@ describe('standby', () => {
     rig.open(0, 'r')
     rig.run(500)
     rig.shard(0).rooms.clear()
-    rig.cut.add([lifeOf(0), lifeOf(1)].sort().join(' '))
+    rig.separate(0, 1)
     rig.shard(0).standby.unprotect('r', 'ended', rig.nowMs)
     rig.run(5_000)
     expect(held(rig)).toEqual([lifeOf(1)])
-    rig.cut.clear()
+    rig.heal()
     rig.run(2_500)
     expect(held(rig)).toEqual([])
     rig.run(70_000)
@@ -198,7 +198,7 @@ describe('standby', () => {
     rig.shard(0).recordBytes = 50_000
     const room = rig.open(0, 'r')
     rig.run(300)
-    rig.cut.add([lifeOf(0), lifeOf(1)].sort().join(' '))
+    rig.separate(0, 1)
     rig.sent = []
     rig.run(20_000)
     const bytes = rig.sent.reduce(
@@ -206,7 +206,7 @@ describe('standby', () => {
       0,
     )
     expect(bytes).toBeLessThan(16e6)
-    rig.cut.clear()
+    rig.heal()
     rig.run(3_000)
     expect(room.tick - room.heldTo).toBeLessThanOrEqual(3)
   })
