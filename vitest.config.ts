@@ -1,121 +1,119 @@
 /**
- * Three kinds of tests, by file name, one kind after another: pure ones, `*.sockets.test.ts` over real sockets, and `*.browser.test.ts`, each of which
- * drives a Chromium. `*.prove.test.ts` are the long ones: only `npm run prove` (which is `vitest run --mode prove`) runs them.
- * The mode `prove-rest` is for CI, which has run `npm test` before: it leaves out the files that would do the same again.
+ * Which tests run, and how. CONTRIBUTING.md, "Tests", explains the names of the files and the tag `long`.
+ *
+ * | mode | npm script | runs |
+ * |---|---|---|
+ * | `test` | `test` | the quick tests |
+ * | `long` | `test:long` | the tests with the tag `long` |
+ * | `prove` | `prove` | all tests, with all their rounds |
+ * | `prove-rest` | `prove:rest` | the same, without the files that `npm test` has run in the same way |
  */
 import { availableParallelism } from 'node:os'
 import { defaultServerConditions } from 'vite'
-import { configDefaults, defineConfig } from 'vitest/config'
+import { defineConfig, type TestUserConfig } from 'vitest/config'
 import { readSources, sameInBothModes } from './scripts/same-in-both-modes.ts'
+import { SOURCE_FLAGS } from './scripts/source-flags.ts'
+import { type TestFile, testFilesIn } from './scripts/test-files.ts'
 
-const sockets = '**/test/**/*.sockets{,.prove}.test.ts'
-const browser = '**/test/**/*.browser{,.prove}.test.ts'
 /**
- * Tests that mostly wait for leases, drains and restarts, so that `npm run prove` runs one on each core. Of these, only
- * `outlive` starts clusters of processes. A second such file would fill the machine, and shards would lose their leases.
+ * Long tests that mostly wait for leases, drains and restarts, so that one runs on each core. Of these, only `outlive`
+ * starts clusters of processes. A second such file would fill the machine, and shards would lose their leases.
  */
-const waitingInProve = [
-  'test/cluster/{draining-match,outlive,rolling-restart}.sockets.prove.test.ts',
-  'test/proxies/{doctor,proxies}.sockets.prove.test.ts',
-  'test/cluster/moved-match.sockets.test.ts',
-  'test/stores/{etcd,postgres}.sockets.prove.test.ts',
-  'server/test/cluster/net/serf.sockets.prove.test.ts',
-  'server/test/operations/{drain,prometheus}.sockets.prove.test.ts',
-  'server/test/transport/rtc-link.sockets.test.ts',
-]
-/** Long tests that only compute or build, and have no cluster in real time. They run beside the pure ones. */
-const computing = [
-  'test/simulation/simulate.sockets.prove.test.ts',
-  'tickmesh/test/cli/missing-rapier.sockets.prove.test.ts',
-  'tickmesh/test/physics/same-bits/same-bits.browser.prove.test.ts',
-]
+const WAITING = /\/(doctor|drain|draining-match|etcd|outlive|postgres|prometheus|proxies|rolling-restart|serf)\.sockets/
+/** Long tests that only compute or build, and have no cluster in real time. They run beside those in virtual time. */
+const COMPUTING = /\/(missing-rapier\.sockets|same-bits\.browser|simulate\.sockets)\./
+
+const cores = availableParallelism()
 const CORES_PER_CLUSTER = 2
-// Packages run from their sources. Vitest reads the conditions for Node code here, not under `resolve`.
-const ssr = { resolve: { conditions: ['source', ...defaultServerConditions] } }
+
+function projectOf({ path, tier, needs, mocksModules }: TestFile): string {
+  if (needs === 'nothing') return mocksModules ? 'mocking' : 'unit'
+  if (COMPUTING.test(path)) return 'computing'
+  if (needs === 'browser') return 'browser'
+  if ((tier === 'quick' || tier === 'mixed') && !mocksModules) return 'sockets'
+  return WAITING.test(path) ? 'waiting' : 'long-sockets'
+}
+
+function filesOf(mode: string): TestFile[] {
+  const sources = readSources(import.meta.dirname)
+  const files = testFilesIn(sources)
+  if (mode === 'prove') return files
+  if (mode === 'long') return files.filter(({ tier }) => tier === 'mixed' || tier === 'long')
+  if (mode !== 'prove-rest') return files.filter(({ tier }) => tier === 'quick' || tier === 'mixed')
+  const same = new Set(sameInBothModes(sources))
+  return files.filter(({ path, tier }) => tier !== 'quick' || !same.has(path))
+}
+
+/**
+ * Files share a process and its modules, because to load them anew would take longer than most tests do. Node loads the
+ * packages' sources itself: under Vitest's loader, each use of an import calls a getter, and ticks take a third longer.
+ * A watching Vitest must load them, or it would not notice changes.
+ */
+const sharingAProcess: TestUserConfig = {
+  isolate: false,
+  execArgv: [...SOURCE_FLAGS, '--enable-source-maps', '--min-semi-space-size=32'],
+  server: {
+    deps: {
+      external: process.argv.includes('run') ? [/\/(shared|server|client-sdk|tickmesh|bench)\/src\/.*\.ts$/] : [],
+    },
+  },
+}
+
+const inVirtualTime: TestUserConfig = { retry: 0, testTimeout: 240_000, hookTimeout: 120_000 }
+const inRealTime: TestUserConfig = {
+  // On a busy machine, such a test can run into a time limit. CI tries it once more, and the summary names it.
+  retry: process.env.CI === undefined ? 0 : 1,
+  // By default `expect.poll` gives up after a second, which a busy machine can lose at any time.
+  expect: { poll: { timeout: 10_000 } },
+  testTimeout: 30_000,
+  hookTimeout: 30_000,
+}
+
+/** The projects of one step run at the same time. */
+function stepsOf(mode: string): Record<string, TestUserConfig>[] {
+  const isQuick = mode === 'test'
+  const typecheck = {
+    enabled: mode !== 'long',
+    include: ['*/test/**/*.test-d.ts'],
+    tsconfig: 'shared/tsconfig.test.json',
+  }
+  const setupFiles = mode.startsWith('prove') ? [] : ['./scripts/fixed-seed.ts']
+  const slowly = { testTimeout: 120_000, hookTimeout: 120_000 }
+  return [
+    {
+      unit: { ...inVirtualTime, ...sharingAProcess, setupFiles, typecheck },
+      mocking: { ...inVirtualTime, setupFiles },
+      computing: { ...inVirtualTime, retry: inRealTime.retry ?? 0 },
+    },
+    // The quick tests over sockets mostly wait.
+    { sockets: { ...inRealTime, ...sharingAProcess, maxWorkers: isQuick ? 3 * cores : cores } },
+    // A long one may run a whole cluster, whose shards lose their leases if they get no core.
+    { 'long-sockets': { ...inRealTime, maxWorkers: Math.ceil(cores / CORES_PER_CLUSTER) } },
+    { waiting: inRealTime },
+    { browser: { ...inRealTime, ...slowly, maxWorkers: isQuick ? cores : 1 } },
+  ]
+}
 
 export default defineConfig(({ mode }) => {
-  const proves = mode === 'prove' || mode === 'prove-rest'
-  const done = mode === 'prove-rest' ? sameInBothModes(readSources(import.meta.dirname)) : []
-  const exclude = [...configDefaults.exclude, ...done, ...(proves ? [] : ['**/*.prove.test.ts'])]
-  const waiting = proves ? waitingInProve : []
-  // Read by scripts/rounds.ts.
-  const env = { TICKMESH_PROVE: proves ? 'yes' : 'no' }
-  // On a busy machine, a test can run into a time limit. CI tries it once more, and the summary names it.
-  const retry = process.env.CI === undefined ? 0 : 1
-  // By default `expect.poll` gives up after a second, which a busy machine can lose at any time.
-  const expect = { poll: { timeout: 10_000 } }
-  const inOwnProcess = { env, retry, expect, pool: 'forks' }
-  const overSockets = { ...inOwnProcess, testTimeout: 30_000, hookTimeout: 30_000 }
-  return {
-    test: {
-      reporters: ['default', './scripts/tally-reporter.ts'],
-      // By default Vitest leaves one core idle, which is half of a machine with two.
-      maxWorkers: availableParallelism(),
-      projects: [
-        {
-          ssr,
-          test: {
-            name: 'unit',
-            env,
-            retry,
-            // Files share a process and its modules: to load them anew for each file would take longer than the tests do.
-            isolate: false,
-            include: ['**/test/**/*.test.ts'],
-            exclude: [...exclude, sockets, browser],
-            typecheck: { enabled: true, include: ['*/test/**/*.test-d.ts'], tsconfig: 'shared/tsconfig.test.json' },
-            testTimeout: proves ? 240_000 : 60_000,
-            hookTimeout: 60_000,
-            sequence: { groupOrder: 0 },
-          },
-        },
-        {
-          ssr,
-          test: {
-            ...inOwnProcess,
-            name: 'computing',
-            include: computing,
-            exclude,
-            testTimeout: 240_000,
-            hookTimeout: 120_000,
-            sequence: { groupOrder: 0 },
-          },
-        },
-        {
-          ssr,
-          test: {
-            ...overSockets,
-            name: 'sockets',
-            include: [sockets],
-            exclude: [...exclude, ...waiting, ...computing],
-            // The quick ones mostly wait. A long one may run a whole cluster, whose shards lose their leases if they get no core.
-            maxWorkers: proves ? Math.ceil(availableParallelism() / CORES_PER_CLUSTER) : 2 * availableParallelism(),
-            sequence: { groupOrder: 1 },
-          },
-        },
-        {
-          ssr,
-          test: {
-            ...overSockets,
-            name: 'waiting',
-            include: waiting,
-            exclude,
-            sequence: { groupOrder: 2 },
-          },
-        },
-        {
-          ssr,
-          test: {
-            ...inOwnProcess,
-            name: 'browser',
-            include: [browser],
-            exclude: [...exclude, ...computing],
-            fileParallelism: false,
-            testTimeout: 120_000,
-            hookTimeout: 120_000,
-            sequence: { groupOrder: 3 },
-          },
-        },
-      ],
-    },
+  const files = filesOf(mode)
+  const proves = mode.startsWith('prove')
+  const common = {
+    pool: 'forks',
+    // Read by scripts/rounds.ts.
+    env: { TICKMESH_PROVE: proves ? 'yes' : 'no' },
+    tags: [{ name: 'long', description: 'Runs in CI and in `npm run prove`, but not in `npm test`.' }],
+    ...(proves ? {} : { tagsFilter: [mode === 'long' ? 'long' : '!long'] }),
   }
+  const projects = stepsOf(mode).flatMap((step, groupOrder) =>
+    Object.entries(step).map(([name, options]) => {
+      const include = files.filter((file) => projectOf(file) === name).map(({ path }) => path)
+      return {
+        // Packages run from their sources. Vitest reads the conditions for Node code here, not under `resolve`.
+        ssr: { resolve: { conditions: ['source', ...defaultServerConditions] } },
+        test: { ...common, ...options, name, include, sequence: { groupOrder } },
+      }
+    }),
+  )
+  // By default Vitest leaves one core idle, which is half of a machine with two.
+  return { test: { reporters: ['default', './scripts/tally-reporter.ts'], maxWorkers: cores, projects } }
 })

@@ -1,4 +1,4 @@
-/** Finds the tests that do exactly the same in `npm test` and in `npm run prove`, so that CI need not run them twice. */
+/** Finds the tests that do exactly the same in `npm test` and in `npm run prove`, so that `prove:rest` can leave them out. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 

@@ -1,6 +1,7 @@
 /**
- * Prints a summary at the end of a test run: why tests were skipped, one line for each test that failed or that passed
- * only when it was tried again, and as the very last line `tests: N passed, N failed, N skipped`, which `.ci/run` reads.
+ * Prints a summary at the end of a test run: the five slowest files, why tests were skipped, and one line for each test
+ * that failed or that passed only at its second try. The very last line is `tests: N passed, N failed, N skipped`,
+ * which `.ci/run` reads.
  * Vitest has printed the complete errors above. A file that cannot be loaded and an error outside of tests count as
  * failed. A run in which no test ran fails.
  */
@@ -12,6 +13,7 @@ import type { Reporter, TestCase, TestModule } from 'vitest/node'
 /** How much of an expected or received value is shown, in characters. */
 const MAX_VALUE = 90
 const MAX_MESSAGE = 200
+const SLOWEST_FILES = 5
 const DIFF_HEADING = /^. (Expected|Received):?\s*$/
 
 /** Test errors also have a `diff`, in which lines with `-` were expected and lines with `+` received. */
@@ -50,6 +52,21 @@ function sentenceOf(test: TestCase): string {
   return sentence
 }
 
+/** Vitest calls a test skipped if it belongs to another command: a long one in `npm test`, or a quick one in `test:long`. */
+function belongsToAnotherRun({ project, tags }: TestCase): boolean {
+  return project.serializedConfig.tagsFilter?.includes(tags.includes('long') ? '!long' : 'long') === true
+}
+
+/** The time of a file includes its imports. */
+function slowestOf(modules: readonly TestModule[]): string[] {
+  const slowest = modules
+    .map((module) => ({ module, ms: module.diagnostic().collectDuration + module.diagnostic().duration }))
+    .sort((a, b) => b.ms - a.ms)
+    .slice(0, SLOWEST_FILES)
+    .map(({ module, ms }) => `${(ms / 1000).toFixed(1).padStart(7)} s  ${relative(process.cwd(), module.moduleId)}`)
+  return modules.length > 1 ? ['The slowest files:', ...slowest] : []
+}
+
 class Summary {
   readonly counts = { passed: 0, failed: 0, skipped: 0 }
   readonly failures: string[] = []
@@ -66,6 +83,7 @@ class Summary {
   addModule(module: TestModule): void {
     const failedBefore = this.counts.failed
     for (const test of module.children.allTests()) {
+      if (belongsToAnotherRun(test)) continue
       const result = test.result()
       if (result.state === 'failed') {
         this.addFailure(
@@ -111,6 +129,6 @@ export default class TallyReporter implements Reporter {
     for (const module of modules) summary.addModule(module)
     for (const error of unhandledErrors) summary.addFailure(undefined, error)
     if (summary.counts.passed + summary.counts.failed === 0) process.exitCode = 1
-    process.once('exit', () => process.stdout.write(summary.text))
+    process.once('exit', () => process.stdout.write([...slowestOf(modules), summary.text].join('\n')))
   }
 }

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Tests how two bench results are compared, and which old result files are refused. */
 import { stripVTControlCharacters } from 'node:util'
 import { NetError } from '@tickmesh/shared'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** A short round of `npm run bench -- quality --game football`, with the three goals of `predict: 'near'`. */
 import { beforeAll, describe, expect, it } from 'vitest'
 import { countMatch } from '../src/quality/football/figures.ts'

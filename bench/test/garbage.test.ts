@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, test } from 'vitest'
 import { BYTES_GOAL, measureAllocation } from '../src/rollback/measure-allocation.ts'
 

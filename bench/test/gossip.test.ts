@@ -21,7 +21,7 @@ describe('the gossip bench', () => {
     expect(result.packetsPerMemberSecond).toBeCloseTo(2, 1)
   })
 
-  it('counts many false deaths of healthy members without Lifeguard, and few with it', () => {
+  it('counts many false deaths of healthy members without Lifeguard, and few with it', { tags: ['long'] }, () => {
     const settings: SlowSettings = { members: 40, slow: 6, heldMs: [16_384], wellMs: [64], seconds: 40, seed: 2 }
     const control = runSlowMembers(settings, NO_LIFEGUARD, () => {})
     const all = runSlowMembers(settings, ALL_OF_LIFEGUARD, () => {})

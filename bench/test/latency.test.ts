@@ -1,3 +1,4 @@
+// @module-tag long
 /** Tests the latency bench on virtual time, where the true delays are known. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

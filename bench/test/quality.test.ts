@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Tests the quality bench: the same seed gives the same figures, a clean network gives good ones, and faults make them
  * worse.

@@ -1,3 +1,4 @@
+// @module-tag long
 /** The size of the minimal page, and how the bench sorts its chunks. */
 import { describe, expect, it } from 'vitest'
 import { type Chunk, loadOrder } from '../src/size/load-order.ts'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Tests how the attack bench plans its calm and attack phases, and how it compares them. */
 import { expect, it } from 'vitest'
 import { latenessRatio, type Stretch, stretchPlan } from '../src/hostile/stretches.ts'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Tests `npm run synctest` with the games of the benches. */
 import { spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'

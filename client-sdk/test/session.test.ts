@@ -295,7 +295,9 @@ describe('a client that is replaced', () => {
 })
 
 describe('a room that prefers WebRTC', () => {
-  it('falls back to a WebSocket if WebRTC fails, tries WebRTC again later, and switches back without a pause', async () => {
+  it('falls back to a WebSocket if WebRTC fails, tries WebRTC again later, and switches back without a pause', {
+    tags: ['long'],
+  }, async () => {
     let rtc: DialFate = 'fails'
     const { lab, room, states, dials, breakLink, client } = await resumable(
       ({ better }) => (better ? rtc : 'ordered'),

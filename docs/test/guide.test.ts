@@ -1,3 +1,4 @@
+// @module-tag long
 /** The code blocks of the docs and of the README are projects: their types are checked, their own tests run, and each of them plays. */
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'

@@ -1,4 +1,4 @@
-/** Tests which files CI leaves out of its second pass. */
+/** Tests which files `npm run prove:rest` leaves out. */
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
 import { readSources, sameInBothModes } from '../same-in-both-modes.ts'

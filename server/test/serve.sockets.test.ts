@@ -181,7 +181,7 @@ describe('a served game', () => {
   it.each(['ws', 'uWebSockets.js'] as const)(
     'leaves nothing open that keeps the process alive, over %s',
     // Other tests may have the processor for a moment.
-    { retry: 2 },
+    { retry: 2, tags: ['long'] },
     async (name) => {
       skipWithout(name)
       const script = fileURLToPath(new URL('serve-and-close.ts', import.meta.url))

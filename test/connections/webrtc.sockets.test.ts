@@ -37,7 +37,7 @@ it('players play by WebSocket if another program has the UDP port, and the log s
   other.close()
 })
 
-it('neither server nor client keeps its process alive after closing', async () => {
+it('neither server nor client keeps its process alive after closing', { tags: ['long'] }, async () => {
   const script = `
     import { join } from '@tickmesh/client'
     import { serve } from '@tickmesh/server'

@@ -85,7 +85,7 @@ describe('server and clients in edge cases', () => {
     expect(heard).toEqual(['Ada'])
   })
 
-  it('a late press does not play other events of its tick twice', async () => {
+  it('a late press does not play other events of its tick twice', { tags: ['long'] }, async () => {
     const lab = new Lab<Beater>({ game: beater, rules: beaterRules, seed: 4 })
     let calls = 0
     const sample = () => ({ hit: ++calls % 4 === 0 })

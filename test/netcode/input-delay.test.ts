@@ -104,7 +104,7 @@ describe('a fixed input delay', () => {
     })
   }
 
-  it('reduces corrections when players collide, and all worlds end equal', async () => {
+  it('reduces corrections when players collide, and all worlds end equal', { tags: ['long'] }, async () => {
     const totals: number[] = []
     for (const delay of [0, 5, 10]) {
       const lab = new Lab<Bumper>({ game: makeBumper('own', { inputDelayTicks: delay }), rules: bumperRules, seed: 6 })

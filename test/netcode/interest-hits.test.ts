@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Tests that the server judges shots against exactly what the shooter's screen showed. Each client gets only a part of
  * the world, with a low limit of bytes per second, and over a network that loses messages.

@@ -6,6 +6,7 @@ import { conditionOf, directionOf } from '../../bench/src/lab/conditions.ts'
 import { type Duel, duelRules, makeDuel } from '../../bench/src/lab/duel.ts'
 import { Lab } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
+import { rounds } from '../../scripts/rounds.ts'
 
 /** The largest shares of suspicious actions that docs/manual/cheating.md allows for honest players. */
 const DOCUMENTED: Readonly<Record<string, number>> = { 'stamp-clamped': 0.3 }
@@ -34,7 +35,9 @@ async function worstShares(network: string): Promise<Record<string, number>> {
   return worst
 }
 
-for (const network of ['datagram 200 0 5', 'datagram 200 50 5', 'ordered 200 0 5', 'ordered 200 50 5']) {
+const NETWORKS = ['datagram 200 50 5', 'ordered 200 50 5', 'datagram 200 0 5', 'ordered 200 0 5']
+
+for (const network of NETWORKS.slice(0, rounds(1, NETWORKS.length))) {
   it(`honest players over ${network} (ms, jitter, % loss) stay below the documented shares`, async () => {
     for (const [kind, share] of Object.entries(await worstShares(network)))
       expect(share, kind).toBeLessThanOrEqual(DOCUMENTED[kind] ?? 0)

@@ -6,6 +6,7 @@ import type { Room } from '@tickmesh/client'
 import { describe, expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
+import { rounds } from '../../scripts/rounds.ts'
 import { type Bumper, bumperRules, makeBumper, nearby, type PredictNearby } from '../games/bumper-game.ts'
 import { clientOf } from './client-of.ts'
 
@@ -33,11 +34,12 @@ async function play(predict: 'own' | 'all' | PredictNearby, skips: boolean) {
 }
 
 describe('a client that recomputes nothing after a correct prediction', () => {
-  for (const [name, predict] of [
+  const choices = [
+    ['a function', nearby],
     ['own', 'own'],
     ['all', 'all'],
-    ['a function', nearby],
-  ] as const) {
+  ] as const
+  for (const [name, predict] of choices.slice(0, rounds(1, choices.length))) {
     it(`sees and hears the same as one that always recomputes (predict ${name})`, async () => {
       const skipping = await play(predict, true)
       const always = await play(predict, false)

@@ -157,7 +157,7 @@ function checkEffects(
 }
 
 describe('effects, spawned entities and presses', () => {
-  for (const [index, condition] of [...CONDITIONS.entries()].slice(-rounds(3, CONDITIONS.length))) {
+  for (const [index, condition] of [...CONDITIONS.entries()].slice(-rounds(1, CONDITIONS.length))) {
     it(`${condition.name}: happen once or are counted as lost, and none stays`, async () => {
       let compared = 0
       for (const seed of [1, 2].slice(0, condition.ordered ? 1 : rounds(1, 2))) {

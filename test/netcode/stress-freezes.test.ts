@@ -94,7 +94,7 @@ describe('a link that stops for a while', () => {
   for (const [name, ordered, loses] of LINKS.slice(-rounds(1, LINKS.length))) {
     for (const direction of ['down', 'up', 'both'] as const) {
       it(`${name}, ${direction}: is bridged by prediction, then reported, and play recovers`, async () => {
-        for (const ms of [600, 3_000, 300, 1_000, 10_000].slice(0, rounds(2, 5))) {
+        for (const ms of [600, 3_000, 300, 1_000, 10_000].slice(0, rounds(1, 5))) {
           const match = await play(ordered, loses)
           let code = ''
           match.room.onClose((reason) => {
@@ -131,7 +131,7 @@ describe('a link that stops for a while', () => {
   }
 
   it('plays no effect twice while the server gets all presses late, however they lie', async () => {
-    for (const seed of [19, 36, 53, 60].slice(0, rounds(3, 4))) {
+    for (const seed of [19, 36, 53, 60].slice(0, rounds(1, 4))) {
       const { lab, up, effects } = await play(false, false, undefined, seed)
       up.freeze()
       await lab.run(1_000)

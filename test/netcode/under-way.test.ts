@@ -1,3 +1,4 @@
+// @module-tag long
 /** What is under way when a link breaks, or when a better one takes over, arrives all the same, and once. */
 import { type CloseReason, defineGame, fixed, type Game, press, SeededRandom } from '@tickmesh/shared'
 import type { Lane, Link, LinkReceiver, ShapeOf } from '@tickmesh/shared/internal'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Tests `predict: 'near'` in 3D, with many bodies. */
 import { expect, it } from 'vitest'
 import { joinPile } from './near-pile.ts'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Tests shards that players reach only at one public address, that of a load balancer. */
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

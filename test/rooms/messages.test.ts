@@ -124,7 +124,7 @@ describe('a message that is too large', () => {
 })
 
 describe('messages in both directions', () => {
-  it('arrive once and in order while links break and better ones take over', async () => {
+  it('arrive once and in order while links break and better ones take over', { tags: ['long'] }, async () => {
     for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
       const random = new SeededRandom(seed)
       const { lab, room, built, links, ends } = await build(seed, ORDERED, (n) => (n % 2 === 0 ? DATAGRAMS : ORDERED))

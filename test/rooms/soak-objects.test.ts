@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Checks with weak references that no objects of players who left stay in memory, neither on the server nor in the
  * client. `npm run bench -- soak` counts bytes instead.

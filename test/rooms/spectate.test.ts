@@ -7,6 +7,7 @@ import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 import { TapLink } from '../../bench/src/lab/tap-link.ts'
+import { rounds } from '../../scripts/rounds.ts'
 
 const PATH: Path = { rttMs: 60, jitterMs: 10 }
 const TICK_MS = 1000 / 60
@@ -109,22 +110,25 @@ function checkAgainst(match: Match, spectator: Room<Duel>, delayMs: number): num
 }
 
 describe('a spectator', () => {
-  it.each([0, 3_000, 10_000])('sees exactly the match of %i ms ago, tick by tick', async (delayMs) => {
-    const match = new Match(31)
-    await match.start()
-    await match.run(delayMs + 1_000)
-    const spectator = await match.watch(delayMs)
-    const seen = new Set<number>()
-    let most = 0
-    await match.run(10_000, () => {
-      if (seen.has(spectator.stats.serverTick)) return
-      seen.add(spectator.stats.serverTick)
-      most = Math.max(most, checkAgainst(match, spectator, delayMs))
-    })
-    expect(seen.size).toBeGreaterThanOrEqual(199)
-    expect(most).toBeLessThanOrEqual(Math.round(delayMs / TICK_MS) + 3 + 3)
-    expect(spectator.stats.checkFailures).toBe(0)
-  })
+  it.each([3_000, 0, 10_000].slice(0, rounds(1, 3)))(
+    'sees exactly the match of %i ms ago, tick by tick',
+    async (delayMs) => {
+      const match = new Match(31)
+      await match.start()
+      await match.run(delayMs + 1_000)
+      const spectator = await match.watch(delayMs)
+      const seen = new Set<number>()
+      let most = 0
+      await match.run(10_000, () => {
+        if (seen.has(spectator.stats.serverTick)) return
+        seen.add(spectator.stats.serverTick)
+        most = Math.max(most, checkAgainst(match, spectator, delayMs))
+      })
+      expect(seen.size).toBeGreaterThanOrEqual(199)
+      expect(most).toBeLessThanOrEqual(Math.round(delayMs / TICK_MS) + 3 + 3)
+      expect(spectator.stats.checkFailures).toBe(0)
+    },
+  )
 
   it('draws the players where they were when its delay began', async () => {
     const match = new Match(32)

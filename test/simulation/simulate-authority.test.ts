@@ -7,13 +7,17 @@ import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
 const anything = { shards: undefined, minutes: undefined, faults: FAULTS, hasAuthority: true }
 
 describe('a simulated cluster with an authority', () => {
-  it.each([1, 2, 6])('keeps all invariants while shards, network and store fail: seed %i', async (seed) => {
-    const result = await runSimulation(settingsOf(seed, anything))
-    expect(result.violations, result.lastEvents.join('\n')).toEqual([])
-    expect(result.faults).toBeGreaterThan(10)
-    expect(result.authority?.faults).toBeGreaterThan(1)
-    expect(result.authority?.requests).toBeGreaterThan(50)
-  })
+  it.each([1, 2, 6])(
+    'keeps all invariants while shards, network and store fail: seed %i',
+    { tags: ['long'] },
+    async (seed) => {
+      const result = await runSimulation(settingsOf(seed, anything))
+      expect(result.violations, result.lastEvents.join('\n')).toEqual([])
+      expect(result.faults).toBeGreaterThan(10)
+      expect(result.authority?.faults).toBeGreaterThan(1)
+      expect(result.authority?.requests).toBeGreaterThan(50)
+    },
+  )
 
   it('continues a match when one of two shards dies', async () => {
     const result = await runSimulation(settingsOf(1, { ...anything, shards: 2, minutes: 0.3, faults: [] }))

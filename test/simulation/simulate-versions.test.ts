@@ -1,3 +1,4 @@
+// @module-tag long
 /** Simulates releases. `npm run simulate -- --versions --runs 1000` plays a thousand seeds. */
 import { expect, it } from 'vitest'
 import { FAULTS } from '../../bench/src/simulate/fault-names.ts'

@@ -24,7 +24,7 @@ describe('a simulated cluster', () => {
     },
   )
 
-  it('keeps its membership and runs every room when nothing fails', async () => {
+  it('keeps its membership and runs every room when nothing fails', { tags: ['long'] }, async () => {
     const result = await runSimulation(settingsOf(7, { ...anything, minutes: 0.5, faults: [] }))
     expect(result.violations).toEqual([])
     expect(result.views).toBeLessThan(4)
@@ -32,7 +32,7 @@ describe('a simulated cluster', () => {
     expect(result.answers.lost ?? 0).toBe(0)
   })
 
-  it('lets a player in when the seats of joins that a crash cut short are free again', async () => {
+  it('lets a player in when the seats of joins that a crash cut short are free again', { tags: ['long'] }, async () => {
     // With this seed, the owner crashes at 2.5 s, between two joins and their welcomes. The faults end soon after.
     const result = await runSimulation(settingsOf(341, { ...anything, shards: 4, minutes: 0.22 }))
     expect(result.violations).toEqual([])
@@ -40,7 +40,7 @@ describe('a simulated cluster', () => {
     expect(result.joins).toBe(2 * result.playedRooms)
   })
 
-  it('has the same trace for the same seed, and another for another seed', async () => {
+  it('has the same trace for the same seed, and another for another seed', { tags: ['long'] }, async () => {
     const short = { ...anything, shards: 3, minutes: 0.4 }
     const first = await runSimulation(settingsOf(11, short))
     const again = await runSimulation(settingsOf(11, short))
@@ -48,15 +48,14 @@ describe('a simulated cluster', () => {
     expect((await runSimulation(settingsOf(12, short))).traceHash).not.toBe(first.traceHash)
   })
 
-  // A short test run looks for only one bug: the one that is found fastest.
-  it.each(PLANTED.slice(rounds(5, 0), rounds(6, PLANTED.length)))(
-    'finds the seeded bug that $name',
-    async (mistake) => {
+  const FOUND_FASTEST = 5
+  for (const [index, mistake] of PLANTED.entries()) {
+    it(`finds the seeded bug that ${mistake.name}`, index === FOUND_FASTEST ? {} : { tags: ['long'] }, async () => {
       const found = await findMistake(mistake)
       expect(found, `not found in ${mistake.withinSeeds} seeds`).toBeDefined()
       if (found !== undefined) expect(await violationsWithout(mistake, found.seed)).toEqual([])
-    },
-  )
+    })
+  }
 
   it('has at least ten seeded bugs to find', () => {
     expect(new Set(PLANTED.map(({ name }) => name)).size).toBeGreaterThanOrEqual(10)

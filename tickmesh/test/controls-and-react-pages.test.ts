@@ -1,3 +1,4 @@
+// @module-tag long
 /** The TypeScript examples of the reference pages have right types. */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

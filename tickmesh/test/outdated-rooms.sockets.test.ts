@@ -1,3 +1,4 @@
+// @module-tag long
 /** Quick matches with real servers and clients, while the last shard of a version lets its match end. */
 import { expect, it, onTestFinished } from 'vitest'
 import { join, lobby } from '../src/client.ts'

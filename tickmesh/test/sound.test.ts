@@ -10,6 +10,7 @@ vi.stubGlobal('AudioContext', function AudioContext() {
   return audio
 })
 vi.stubGlobal('addEventListener', (event: string) => listeners.push(event))
+vi.resetModules()
 const { ZZFX } = await import('zzfx')
 const { playSound } = await import('../src/sound/index.ts')
 afterAll(() => void vi.unstubAllGlobals())

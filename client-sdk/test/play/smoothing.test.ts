@@ -48,7 +48,7 @@ function drawn(smoothing: Smoothing, after: World): World {
 }
 
 describe('smoothing', () => {
-  it('keeps few offsets, even if nothing is drawn for hours', () => {
+  it('keeps few offsets, even if nothing is drawn for hours', { tags: ['long'] }, () => {
     const smoothing = new Smoothing(game)
     for (let id = 1; id <= 10_000; id++)
       smoothing.onCorrection(worldOf([{ id, x: 10 }]).ints, worldOf([{ id, x: 14 }]).ints, all)

@@ -103,7 +103,7 @@ it('players come back while the server has not noticed yet that their old connec
   expect(players.map((player) => school.return(player).welcome?.resumed)).toEqual([true, true])
 })
 
-it('a school of 100 players comes back at once, five times in a minute', () => {
+it('a school of 100 players comes back at once, five times in a minute', { tags: ['long'] }, () => {
   const server = new TestServer(walkers, walkerRules, { graceMs: 15_000 })
   const school = new School(server, {})
   const roomOf = (n: number): string => `room-${n >> 2}`

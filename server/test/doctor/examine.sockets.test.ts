@@ -190,7 +190,7 @@ test('refuses TICKMESH_PUBLIC_URL without a cluster, as the server does', async 
   expect(text).toContain('The variable TICKMESH_PUBLIC_URL has no effect without --cluster.')
 })
 
-test('a shard with the wrong key, cluster or name hears it', async () => {
+test('a shard with the wrong key, cluster or name hears it', { tags: ['long'] }, async () => {
   const seed = await seedAddress()
   const hear = async (options: ServeOptions) => aboutNetwork(await examineServer({ options }))
   expect(await hear(shard('b', [OTHER_KEY], [seed]))).toContain('problem KEY_REFUSED')

@@ -1,6 +1,7 @@
 import { createLinkPair, INPUT, type Link } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../../scripts/rounds.ts'
 import type { HostOptions } from '../../src/advanced.ts'
 import { ConnectionGuard } from '../../src/connections/connection-guard.ts'
 import type { Found } from '../../src/connections/room-directory.ts'
@@ -547,7 +548,7 @@ describe('any sequence of joins, losses, resumes and leaves', () => {
         expect(server.scheduler.pending).toBe(0)
         expect(server.lines.filter(({ level }) => level === 'error')).toEqual([])
       }),
-      { numRuns: 150 },
+      { numRuns: rounds(50, 150) },
     )
   }, 60_000)
 })

@@ -51,7 +51,10 @@ it('a shard without a lease is healthy, but not ready', async () => {
   expect(sidecar.states).toEqual([])
 }, 30_000)
 
-it('a sidecar that hangs keeps nobody from playing, nor the server from stopping', async () => {
+it('a sidecar that hangs keeps nobody from playing, nor the server from stopping', {
+  tags: ['long'],
+  timeout: 30_000,
+}, async () => {
   const sidecar = await new StandInSidecar().listen()
   sidecar.fault = 'hangs'
   const { server, events } = await start(`--agones-port ${sidecar.port}`)
@@ -62,7 +65,7 @@ it('a sidecar that hangs keeps nobody from playing, nor the server from stopping
   await server.close()
   expect(events).toEqual(['agones-away'])
   expect(sidecar.paths.at(-1)).toBe('/shutdown')
-}, 30_000)
+})
 
 it.each<Fault>(['refuses', 'hangs up', 'talks nonsense'])('a sidecar that %s is logged once', async (fault) => {
   const sidecar = await new StandInSidecar().listen()

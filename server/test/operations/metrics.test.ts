@@ -67,7 +67,7 @@ describe('the metrics', () => {
     expect(figureOf(after, 'tickmesh_ticks_total')).toBeGreaterThan(30)
   })
 
-  it('have the same number of series with 300 rooms and faulty clients as with one', async () => {
+  it('have the same number of series with 300 rooms and faulty clients as with one', { tags: ['long'] }, async () => {
     const series = async (rooms: number): Promise<{ count: number; text: string }> => {
       const { server, metrics } = operated()
       for (let n = 0; n < rooms; n++) {

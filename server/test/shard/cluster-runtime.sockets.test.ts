@@ -50,7 +50,9 @@ test('three shards with a key form one membership, get leases, find each otherâ€
   for (const shard of [a, b]) expect(shard.counts).toMatchObject({ undecryptable: 0, malformed: 0, dropped: 0 })
 })
 
-test('a process that is stopped for half a second stays a member, and a killed one is removed within two seconds', async () => {
+test('a process that is stopped for half a second stays a member, and a killed one is removed within two seconds', {
+  tags: ['long'],
+}, async () => {
   const a = await startShard(ends, { name: 'a', keys: [KEY] })
   const join = { keys: [KEY], join: [a.address], found: 'join' as const }
   const b = await startShard(ends, { ...join, name: 'b' })
@@ -116,7 +118,9 @@ test('clusters with different names or different keys stay separate, and both si
   expect(a.status()?.gossip.members.map(({ name }) => name)).toEqual(['a'])
 })
 
-test('a shard with another key that may not start a cluster says that, and names no missing shards', async () => {
+test('a shard with another key that may not start a cluster says that, and names no missing shards', {
+  tags: ['long'],
+}, async () => {
   const said: string[] = []
   const a = await startShard(ends, { name: 'a', keys: [KEY] })
   const b = await startShard(
@@ -164,7 +168,9 @@ test('a restarted shard uses its saved membership to start with a higher generat
   expect(readdirSync(dataDir)).toEqual(['serf-test.view.json'])
 })
 
-test('after a restart of all shards, a named room is not created anew before the shard that may have its match is back', async () => {
+test('after a restart of all shards, a named room is not created anew before the shard that may have its match is back', {
+  tags: ['long'],
+}, async () => {
   const dataDir = folder()
   new MembershipFile(dataDir, 'serf-test').write({ generation: 3, number: 4, voterNames: ['a', 'b', 'c'] })
   const found = ['a', 'b', 'c']

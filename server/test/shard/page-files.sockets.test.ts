@@ -1,3 +1,4 @@
+// @module-tag long
 /** Tests shards with different builds of the game's page, as while a cluster gets a new version. */
 import { afterEach, expect, it } from 'vitest'
 import { type ServeOptions, type Server, serve } from '../../src/index.ts'

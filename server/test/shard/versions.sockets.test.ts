@@ -78,7 +78,10 @@ it('rooms, standbys and moves stay within their version, and a current page is n
   expect(peers.flatMap(({ peer }) => stopping(peer))).toEqual([])
 }, 120_000)
 
-it('while two versions take players, a reload gets the page of the later one from any shard', async () => {
+it('while two versions take players, a reload gets the page of the later one from any shard', {
+  tags: ['long'],
+  timeout: 120_000,
+}, async () => {
   const [a, b] = [await start('a', 'one'), await start('b', 'two')]
   const pageAt = async (shard: Server<Walkers>, headers = {}) => (await fetch(httpOf(shard), { headers })).text()
   const reload = { 'Cache-Control': 'max-age=0' }
@@ -87,9 +90,12 @@ it('while two versions take players, a reload gets the page of the later one fro
     'page two',
     'page two',
   ])
-}, 120_000)
+})
 
-it('a match plays on on the last shard of its version, which ends when its players have left', async () => {
+it('a match plays on on the last shard of its version, which ends when its players have left', {
+  tags: ['long'],
+  timeout: 120_000,
+}, async () => {
   const old = await start('a', 'one')
   const next = await start('b', 'two')
   const first = await come(next.url, { room: 'den', build: 'one' })
@@ -121,4 +127,4 @@ it('a match plays on on the last shard of its version, which ends when its playe
   expect(stopping(first.peer)).toHaveLength(1)
   for (const { peer } of [first, second]) peer.say({ t: 'leave' })
   await drained
-}, 120_000)
+})

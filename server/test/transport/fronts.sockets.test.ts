@@ -246,7 +246,7 @@ describe.each(['ws', 'uWebSockets.js'] as const)('the port with %s', (name) => {
     expect(recorders[0]?.closes[0]?.code).toBe('LEFT')
   })
 
-  it('cuts off a client that does not answer a close', async () => {
+  it('cuts off a client that does not answer a close', { tags: ['long'] }, async () => {
     const links: Link[] = []
     front.onLink = (link) => {
       links.push(link)

@@ -11,6 +11,7 @@ import {
 } from '@tickmesh/shared'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../../scripts/rounds.ts'
 import { crc32 } from '../../src/journal/crc32.ts'
 import { makeGame, recordSim, sparks } from './recorded-sim.ts'
 
@@ -260,7 +261,7 @@ describe('a replay', () => {
     }
     const edit = fc.tuple(fc.nat(400), fc.integer({ min: 0, max: 255 }))
     fc.assert(fc.property(fc.nat(parts.length - 1), fc.array(edit, { minLength: 1, maxLength: 6 }), run), {
-      numRuns: 1000,
+      numRuns: rounds(250, 1000),
     })
   })
 
@@ -272,7 +273,7 @@ describe('a replay', () => {
         expect(outcome(bytes, allow)).toSatisfy((it) => it === 'sound' || it instanceof JournalError)
     }
     const starts = fc.constantFrom(new Uint8Array(0), short.subarray(0, 10), opening)
-    fc.assert(fc.property(starts, fc.uint8Array({ maxLength: 200 }), check), { numRuns: 1000 })
+    fc.assert(fc.property(starts, fc.uint8Array({ maxLength: 200 }), check), { numRuns: rounds(250, 1000) })
     check(opening, Uint8Array.of(3, 0xff, 0xff, 0xff, 0xff, 0x0f))
     check(opening, Uint8Array.of(3, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff))
   })

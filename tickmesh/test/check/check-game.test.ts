@@ -57,7 +57,7 @@ describe('checkGame', () => {
     expect(await checkGame(tag, { seconds: 6 })).toEqual([])
   })
 
-  it('notes what its players never reached, if asked', async () => {
+  it('notes what its players never reached, if asked', { tags: ['long'] }, async () => {
     const rules = defineRules(tag.game, { ...tag.rules, timers: { whistle: () => {} } })
     expect(await checkGame({ ...tag, rules }, { seconds: 6, notes: true })).toEqual([
       {
@@ -152,7 +152,7 @@ describe('checkGame', () => {
     ])
   })
 
-  it('lists a line once that fails for many reasons', async () => {
+  it('lists a line once that fails for many reasons', { tags: ['long'] }, async () => {
     const game = defineGame({
       id: 'words',
       input: {},
@@ -240,7 +240,7 @@ describe('checkGame', () => {
 })
 
 describe('checkGame, for a game with bodies', () => {
-  it('reads onContact, too, and advises to push bodies in steps', async () => {
+  it('reads onContact, too, and advises to push bodies in steps', { tags: ['long'] }, async () => {
     const physics = physics2d()
     const game = defineGame({
       id: 'pucks',

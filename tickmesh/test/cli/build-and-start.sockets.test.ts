@@ -2,22 +2,28 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { join } from 'tickmesh/client'
 import { afterAll, describe, expect, it } from 'vitest'
 import { game } from './sample-game/src/game.ts'
-import { SampleProject } from './sample-project.ts'
+import { type Running, SampleProject } from './sample-project.ts'
 
 const project = new SampleProject()
 afterAll(() => project.remove())
 
+let building: Running | undefined
+/** Builds the game once for all tests. */
+async function built(): Promise<void> {
+  building ??= project.run('build')
+  const outcome = [await building.exited, building.text()]
+  expect(outcome).toEqual([0, expect.stringContaining('Built dist/page and dist/server')])
+}
+
 describe('tickmesh build and start', () => {
-  it('start says that the game must be built first', async () => {
+  it('start says that the game must be built first', { tags: ['long'] }, async () => {
     const start = project.run('start')
     expect(await start.exited).toBe(1)
     expect(start.text()).toContain('dist/server/game.mjs is missing. Run "npx tickmesh build" first.')
   })
 
   it('serve the page and a match with bots on one port, and stop gently', async () => {
-    const build = project.run('build')
-    expect([await build.exited, build.text()]).toEqual([0, expect.stringContaining('Built dist/page and dist/server')])
-
+    await built()
     const start = project.run('start', '--port', '0')
     const [, port = ''] = await start.prints(/http:\/\/localhost:(\d+)/)
     const page = await fetch(`http://localhost:${port}`)
@@ -33,7 +39,10 @@ describe('tickmesh build and start', () => {
     expect(await start.exited).toBe(0)
   })
 
-  it('start makes the game a shard of a cluster, and stops gently when npx gets SIGTERM', async () => {
+  it('start makes the game a shard of a cluster, and stops gently when npx gets SIGTERM', {
+    tags: ['long'],
+  }, async () => {
+    await built()
     const flags = [
       '--cluster',
       'boats',
@@ -58,14 +67,16 @@ describe('tickmesh build and start', () => {
     expect(npx.text()).toContain('"event":"draining"')
   })
 
-  it('start ends when npx is killed', async () => {
+  it('start ends when npx is killed', { tags: ['long'] }, async () => {
+    await built()
     const npx = project.runWithNpx('start', '--port', '0')
     await npx.prints(/http:\/\/localhost:\d+/)
     npx.process.kill('SIGKILL')
     await npx.exited
   })
 
-  it('start goes on if a script of npm has started it in the background', async () => {
+  it('start goes on if a script of npm has started it in the background', { tags: ['long'] }, async () => {
+    await built()
     const script = project.runScript('tickmesh start --port 0 & echo "started $!"; read -r line')
     const [, id = ''] = await script.prints(/started (\d+)/)
     const [url] = await script.prints(/http:\/\/localhost:\d+/)
@@ -77,7 +88,7 @@ describe('tickmesh build and start', () => {
     await script.exited
   })
 
-  it('build names the file and line of a mistake', async () => {
+  it('build names the file and line of a mistake', { tags: ['long'] }, async () => {
     project.change('src/page.ts', 'import { join }', 'import { join ')
     const build = project.run('build')
     expect(await build.exited).toBe(1)

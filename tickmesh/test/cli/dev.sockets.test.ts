@@ -50,7 +50,7 @@ describe('tickmesh dev', () => {
     expect(await dev.exited).toBe(0)
   })
 
-  it('names the right line of an error after many edits', async () => {
+  it('names the right line of an error after many edits', { tags: ['long'] }, async () => {
     const project = newProject()
     const game = 'src/game.ts'
     project.change(game, 'defineRules(game, {', "defineRules(game, {\n  onLeave() { throw new Error('no goal') },")

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Builds pages with the Vite plugin, and lets them play the same match as the client's sources. */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

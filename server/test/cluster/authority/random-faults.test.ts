@@ -63,7 +63,7 @@ function play(seed: number): void {
 
 it('no two leases conflict under random faults, and the cluster is whole again afterwards', () => {
   const failures: string[] = []
-  for (let seed = 1; seed <= rounds(30, 1_000); seed++) {
+  for (let seed = 1; seed <= rounds(10, 1_000); seed++) {
     try {
       play(seed)
     } catch (error) {

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../../../scripts/rounds.ts'
 import { AWAY } from '../../../src/cluster/lobby/listing.ts'
 import type { ShardId } from '../../../src/cluster/shard-id.ts'
 import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf } from './lobby-net.ts'
@@ -121,7 +122,7 @@ describe('lobbies on unreliable networks', () => {
         for (const lobby of net.lobbies.values())
           expect(new Map([...lobby.present()].map(({ id, where }) => [id, where]))).toEqual(expected)
       }),
-      { numRuns: 40 },
+      { numRuns: rounds(10, 40) },
     )
   })
 })

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../../../scripts/rounds.ts'
 import { MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/rules.ts'
 import { type Machine, Rig } from './rig.ts'
 
@@ -52,7 +53,7 @@ function torment(seed: number, rules: MembershipRules = MEMBERSHIP_RULES, minute
 
 describe('the membership protocol under random faults', () => {
   it('never allows a takeover while a removed shard has a lease, and recovers when the faults end', () => {
-    for (let seed = 1; seed <= 8; seed++) {
+    for (let seed = 1; seed <= rounds(4, 8); seed++) {
       try {
         torment(seed)
       } catch (error) {
@@ -67,9 +68,9 @@ describe('the membership protocol under random faults', () => {
     'one grant is enough for a lease': { leaseEndMs: (ends) => Math.max(...ends) },
   }
   for (const [mistake, rules] of Object.entries(mistakes)) {
-    it(`finds the seeded bug: ${mistake}`, () => {
+    it(`finds the seeded bug: ${mistake}`, { tags: ['long'] }, () => {
       const planted = () => {
-        for (let seed = 1; seed <= 8; seed++) torment(seed, { ...MEMBERSHIP_RULES, ...rules })
+        for (let seed = 1; seed <= rounds(4, 8); seed++) torment(seed, { ...MEMBERSHIP_RULES, ...rules })
       }
       expect(planted).toThrow(/may take over/)
     })

@@ -82,7 +82,9 @@ describe('moves', { timeout: 60_000 }, () => {
     },
   )
 
-  it('can succeed, be refused, or be interrupted by a change of membership, and the model reaches all of this', () => {
+  it('can succeed, be refused, or be interrupted by a change of membership, and the model reaches all of this', {
+    tags: ['long'],
+  }, () => {
     const reached = new Set<string>()
     const model = new MoveModel(same)
     const watch = (state: MoveState) => {

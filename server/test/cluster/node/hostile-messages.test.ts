@@ -101,7 +101,9 @@ function three(seed = 1): RecordedRig {
   return rig
 }
 
-test('changed, mixed up and absurd messages never make a node throw, and its status can still be read', () => {
+test('changed, mixed up and absurd messages never make a node throw, and its status can still be read', {
+  tags: ['long'],
+}, () => {
   const parsed = new Map<string, number>()
   for (let seed = 1; seed <= 12; seed++) {
     const rig = three(seed)

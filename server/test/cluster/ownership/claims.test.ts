@@ -154,7 +154,7 @@ describe('lost rooms', () => {
 })
 
 describe('memory', () => {
-  it('does not grow with rooms that were created and ended', () => {
+  it('does not grow with rooms that were created and ended', { tags: ['long'] }, () => {
     setFlagsFromString('--expose-gc')
     const collect = runInNewContext('gc') as () => void
     const heap = () => {

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../../../scripts/rounds.ts'
 import type { Member } from '../../../src/cluster/membership/membership.ts'
 import { makeRing } from '../../../src/cluster/ownership/hash-ring.ts'
 import { hash, memberOf, membershipOf, numbers } from './test-membership.ts'
@@ -35,7 +36,7 @@ describe('the hash ring', () => {
         expect(new Set(moved)).toEqual(new Set([gone?.life]))
         expect(Math.max(...countsOf(before).values()) / ROOMS.length).toBeLessThanOrEqual(1.3 / members.length)
       }),
-      { numRuns: 30, seed: 5 },
+      { numRuns: rounds(8, 30), seed: 5 },
     )
   })
 
@@ -51,7 +52,7 @@ describe('the hash ring', () => {
           expect(share / (weight / sum)).toBeLessThan(1.25)
         })
       }),
-      { numRuns: 30 },
+      { numRuns: rounds(8, 30) },
     )
   })
 
@@ -82,7 +83,7 @@ describe('the hash ring', () => {
         const named = (list: readonly Member[]) => homesIn(list).map((coordinator) => nameOf(list).get(coordinator))
         expect(named(restarted)).toEqual(named(members))
       }),
-      { numRuns: 10 },
+      { numRuns: rounds(3, 10) },
     )
   })
 
@@ -120,10 +121,20 @@ describe('the hash ring', () => {
     }
   })
 
-  it('finds the coordinator of a room within microseconds', () => {
-    const ring = makeRing(membershipOf(numbers(50).map((i) => memberOf(i))), hash)
-    const startMs = performance.now()
-    for (let round = 0; round < 5; round++) for (const id of ROOMS) ring.coordinatorOf(id)
-    expect((performance.now() - startMs) / (5 * ROOMS.length)).toBeLessThan(0.02)
+  it('finds the coordinators of 500 rooms in less time than it takes to build the ring', () => {
+    const membership = membershipOf(numbers(50).map((i) => memberOf(i)))
+    const ring = makeRing(membership, hash)
+    const ids = ROOMS.slice(0, 500)
+    // The fastest of ten tries, because a busy machine can stop the process at any moment.
+    const fastestMs = (work: () => unknown): number =>
+      Math.min(
+        ...numbers(10).map(() => {
+          const startMs = performance.now()
+          work()
+          return performance.now() - startMs
+        }),
+      )
+    const findingMs = fastestMs(() => ids.map((id) => ring.coordinatorOf(id)))
+    expect(findingMs / fastestMs(() => makeRing(membership, hash))).toBeLessThan(1)
   })
 })

@@ -311,6 +311,7 @@ describe('one owner for each room', () => {
     ['epochs do not grow', { nextEpoch: () => ({ generation: 1, view: 1, k: 1 }) }],
   ] satisfies [string, NonNullable<ConstructorParameters<typeof Rig>[1]>['rules']][])(
     'finds the seeded bug: %s',
+    { tags: ['long'] },
     (_mistake, rules) => {
       expect(numbers(6).flatMap((seed) => churn(seed, rules).violations)).not.toEqual([])
     },

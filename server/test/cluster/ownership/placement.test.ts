@@ -45,7 +45,9 @@ function worstImbalance({ seed, lifeMs, place }: Trial): number {
 describe('placing new rooms', () => {
   const ring = makeRing(membershipOf(numbers(10).map((i) => memberOf(i))), hash)
 
-  it('gives no shard more than 1.25 times the average, with ten shards, 100 new rooms a second and load figures a second old', () => {
+  it('gives no shard more than 1.25 times the average, with ten shards, 100 new rooms a second and load figures a second old', {
+    tags: ['long'],
+  }, () => {
     for (const seed of [1, 2, 3, 4])
       for (const lifeMs of [15_000, 60_000]) {
         const worst = worstImbalance({

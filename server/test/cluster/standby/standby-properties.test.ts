@@ -3,6 +3,7 @@
  * any one shard. The test also puts bugs into the rules on purpose, and checks that they are found.
  */
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../../../scripts/rounds.ts'
 import { STANDBY_RULES, type StandbyRules } from '../../../src/cluster/standby/standby-rules.ts'
 import { lifeOf } from '../ownership/test-membership.ts'
 import { BAD, Rig, type ToyRoom } from './standby-rig.ts'
@@ -200,7 +201,7 @@ const RARE: readonly (readonly [string, Partial<StandbyRules>, (rig: Rig) => voi
 
 describe('the standby protocol in random runs', () => {
   it('loses no committed tick when shards die, stall, are slow, are cut off, or have damaged copies', () => {
-    expect(firstFound(STANDBY_RULES, 40)).toBeUndefined()
+    expect(firstFound(STANDBY_RULES, rounds(10, 40))).toBeUndefined()
   })
 
   it.each(MISTAKES)('finds the seeded bug: %s', (_, mistake) => {

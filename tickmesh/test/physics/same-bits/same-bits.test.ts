@@ -1,3 +1,4 @@
+// @module-tag long
 /** A short round of same-bits.browser.prove.test.ts, without the browser. */
 import { expect, it } from 'vitest'
 import { expectAtLeast, expectSameBits } from './compare.ts'

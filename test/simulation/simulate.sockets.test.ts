@@ -1,3 +1,4 @@
+// @module-tag long
 /** Runs simulations in processes of their own, as `npm run simulate -- --runs` does. */
 import { expect, it } from 'vitest'
 import { FAULTS } from '../../bench/src/simulate/fault-names.ts'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** A release of a starter in a cluster, with a page in Chromium: two builds that differ only in a step. */
 import { once } from 'node:events'
 import { createServer, request } from 'node:http'

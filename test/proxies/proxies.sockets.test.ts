@@ -1,3 +1,4 @@
+// @module-tag long
 /** Plays through real proxies, started by the configurations in docs/operations/proxies.md, on both WebSocket libraries. */
 import { request } from 'node:https'
 import { join, type Room } from '@tickmesh/client'
@@ -5,6 +6,7 @@ import { type ServeOptions, type Server, serve } from '@tickmesh/server'
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { eventually } from '../../scripts/eventually.ts'
 import { freePorts } from '../../scripts/free-ports.ts'
+import { rounds } from '../../scripts/rounds.ts'
 import { findServer } from '../../scripts/servers.mjs'
 import { shareUntilFailure } from '../../scripts/shared-set-up.ts'
 import { type Crowd, crowd, crowdRules } from './crowd.ts'
@@ -144,7 +146,7 @@ const programs = ['nginx', 'haproxy', 'caddy'] as const
 const libraries = ['ws', 'uWebSockets.js'] as const
 const setups = programs.flatMap((program) => libraries.map((library) => ({ program, library })))
 
-describe.each(setups)('behind $program, with $library', ({ program, library }) => {
+describe.each(setups.slice(0, rounds(1, setups.length)))('behind $program, with $library', ({ program, library }) => {
   beforeEach(({ skip }) => skip(findServer(program) === undefined, `there is no ${program}`))
   shareUntilFailure(
     async () => {

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Pages and shards of the last release of Tickmesh play together with today's, in both roles. */
 import { expect, it } from 'vitest'
 import { hasLastRelease, startPeer, unpackLastRelease } from './last-release/peers.ts'

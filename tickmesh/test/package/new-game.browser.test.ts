@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * What a new user does: installs the packed package outside of this repository, creates a game from each starter, tests
  * it, and plays it on two pages.
@@ -13,6 +14,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { keepScreenshot } from '../../../examples/arena/test/browser.ts'
 import { freePort } from '../../../scripts/free-ports.ts'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { rounds } from '../../../scripts/rounds.ts'
 
 const repository = fileURLToPath(new URL('../../..', import.meta.url))
 const STARTERS = ['dots', 'crates', 'football', 'party', 'racers']
@@ -130,7 +132,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true })
 }, SLOW)
 
-describe.each(STARTERS)('a new game from the starter %s', (starter) => {
+describe.each(STARTERS.slice(0, rounds(1, STARTERS.length)))('a new game from the starter %s', (starter) => {
   /** The party has many rooms. The address names one, as in an invitation. */
   const room = starter === 'party' ? '/#kitten' : ''
   let game: string

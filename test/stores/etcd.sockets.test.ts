@@ -1,3 +1,4 @@
+// @module-tag long
 /** Tests the authority in etcd against a real server. */
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
