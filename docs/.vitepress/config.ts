@@ -11,6 +11,14 @@ const reference = (existsSync(`${site}/reference`) ? readdirSync(`${site}/refere
   .sort()
 const icon = `data:image/svg+xml,${encodeURIComponent('<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circle cx="4" cy="4" r="4" fill="#f5b301"/></svg>')}`
 
+/** Makes the anchor of a heading as GitHub does, so that the same link works there and on the site. */
+const slugify = (heading: string) =>
+  heading
+    .trim()
+    .toLowerCase()
+    .replaceAll(/[^\p{L}\p{N}_ -]/gu, '')
+    .replaceAll(' ', '-')
+
 const style = `
 .play { width: 100%; height: 360px; margin: 16px 0 4px; border: 0 }
 .vp-doc [class*='code-group'] { margin-top: 12px }
@@ -25,6 +33,7 @@ export default defineConfig({
   outDir: '.vitepress/dist',
   cleanUrls: true,
   ignoreDeadLinks: 'localhostLinks',
+  markdown: { anchor: { slugify } },
   head: [
     ['style', {}, style],
     ['link', { rel: 'icon', href: icon }],
