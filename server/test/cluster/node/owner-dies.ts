@@ -1,7 +1,7 @@
 /** The steps of a failover, for a rig of nodes: one shard runs a room, another has a copy of it, and the owner dies. */
 import { NodesRig, type RigNode } from './nodes-rig.ts'
 
-export const ROOM = 'match'
+const ROOM = 'match'
 
 /**
  * How the owner dies. `proven`: a supervisor tells all shards that the process has ended. `proven to one`: it tells
