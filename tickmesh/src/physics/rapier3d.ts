@@ -3,19 +3,9 @@
  * bindings differ between versions, and so do the results. That is why Tickmesh asks for one exact version.
  */
 import type * as Types from '@dimforge/rapier3d-deterministic-compat'
-import { lengthAt, newState, POSITION, ROTATION, SPIN, VELOCITY } from './body-state.ts'
+import { newState, POSITION, ROTATION, SPIN, VELOCITY } from './body-state.ts'
 import type { AnyShape, AnyVector, Joint2, Joint3 } from './declarations.ts'
-import {
-  DISTANCE,
-  DYNAMIC,
-  type Engine,
-  NORMAL,
-  POINT,
-  SCENERY,
-  type Scene,
-  type Settings,
-  type Solid,
-} from './engine.ts'
+import { DYNAMIC, type Engine, SCENERY, type Scene, type Settings, type Solid } from './engine.ts'
 import { startRapier } from './rapier-package.ts'
 import {
   BY_MASS,
@@ -25,25 +15,18 @@ import {
   flat,
   HIGHER_COUNTS,
   LOWER_COUNTS,
-  Members,
-  readContact,
-  readRayHit,
   WITH_DYNAMIC,
 } from './rapier-parts.ts'
+import { shapeQueries } from './rapier-queries.ts'
+import { type Joint, RapierScene } from './rapier-scene.ts'
 
 const Rapier = await startRapier(3, import('@dimforge/rapier3d-deterministic-compat'))
 
 type Shape = ReturnType<Types.Shape['intoRaw']>
 type Vector = ReturnType<typeof Rapier.VectorOps.intoRaw>
-interface Joint {
-  readonly raw: ReturnType<Types.JointData['intoRaw']>
-  readonly declared: Joint2 | Joint3
-}
 
 const ORIGIN = { x: 0, y: 0, z: 0 }
 const NO_TURN = { ...ORIGIN, w: 1 }
-const HINGE_AXIS = 3
-const SLIDER_AXIS = 0
 
 const newVector = () => Rapier.VectorOps.intoRaw(ORIGIN)
 const [zero, first, second, third] = [newVector(), newVector(), newVector(), newVector()]
@@ -81,7 +64,7 @@ function shapeOf(shape: AnyShape): Types.Shape {
 }
 
 function jointOf(joint: Joint2 | Joint3): Types.JointData {
-  // The other body is the first one of the joint, so angles and distances are those of this body.
+  // The other body comes first, as in `RapierScene.join`.
   const [a, b] = [full(joint.atOther), full(joint.at)]
   const axis = full('axis' in joint ? joint.axis : undefined)
   if (joint.kind === 'hinge') return Rapier.JointData.revolute(a, b, axis)
@@ -106,18 +89,15 @@ function newParts() {
   }
 }
 
-class Scene3 implements Scene<Shape, Joint> {
-  parts = newParts()
-  readonly members = new Members<Types.RigidBodySet['raw']>(3)
+class Scene3 extends RapierScene<ReturnType<typeof newParts>> implements Scene<Shape, Joint> {
   readonly #pipeline = new Rapier.PhysicsPipeline().raw
   readonly #parameters = new Rapier.IntegrationParameters().raw
   readonly #gravity: Vector
-  readonly #dt: number
 
   constructor(settings: Settings) {
+    super(3, settings.dt, newParts)
     configure(this.#parameters, settings)
     this.#gravity = Rapier.VectorOps.intoRaw(full(settings.gravity))
-    this.#dt = settings.dt
   }
 
   add(solid: Solid<Shape>, groups: number, mode: number, state: Float64Array): void {
@@ -155,13 +135,11 @@ class Scene3 implements Scene<Shape, Joint> {
       bodies,
     )
     if (!isBody) rotation.free()
-    this.members.add(body, collider ?? 0)
+    this.addHandles(body, collider ?? 0)
   }
 
   #addBody({ gravity, turns, drag, spinDrag }: Solid<Shape>, mode: number, state: Float64Array): number {
     const { bodies } = this.parts
-    // Rapier looks this far ahead for contacts, so that the body stops at a surface instead of entering it.
-    const ahead = mode === DYNAMIC ? lengthAt(state, VELOCITY) * this.#dt : 0
     const body = bodies.createRigidBody(
       true,
       set(first, state, POSITION),
@@ -185,7 +163,7 @@ class Scene3 implements Scene<Shape, Joint> {
       mode,
       false,
       false,
-      ahead,
+      this.lookAhead(mode, state),
       false,
       0,
       0,
@@ -200,15 +178,6 @@ class Scene3 implements Scene<Shape, Joint> {
       false,
     )
     return body
-  }
-
-  join({ raw, declared }: Joint, body: number, other: number): void {
-    const { joints } = this.parts
-    const joint = joints.createJoint(raw, this.members.bodies[other] ?? 0, this.members.bodies[body] ?? 0, false)
-    joints.jointSetContactsEnabled(joint, 'length' in declared)
-    const limits = 'limits' in declared ? declared.limits : undefined
-    if (limits !== undefined)
-      joints.jointSetLimits(joint, declared.kind === 'hinge' ? HINGE_AXIS : SLIDER_AXIS, limits[0], limits[1])
   }
 
   step(): void {
@@ -230,7 +199,7 @@ class Scene3 implements Scene<Shape, Joint> {
 
   read(body: number, state: Float64Array): void {
     const { bodies } = this.parts
-    const handle = this.members.bodies[body] ?? 0
+    const handle = this.handles[body] ?? 0
     bodies.rbTranslation(handle, buffer)
     copyVector(3, 0, state, POSITION)
     bodies.rbLinvel(handle, buffer)
@@ -239,21 +208,6 @@ class Scene3 implements Scene<Shape, Joint> {
     copyVector(3, 0, state, SPIN)
     bodies.rbRotation(handle, buffer)
     for (let part = 0; part < 4; part++) state[ROTATION + part] = buffer[part] ?? 0
-  }
-
-  findNeighbours(body: number): number {
-    return this.members.findNeighbours(this.parts.narrowPhase, body)
-  }
-
-  pushOf(body: number, neighbour: number, touch: Float64Array): number {
-    return this.members.pushOf(this.parts.narrowPhase, this.parts.bodies, body, neighbour, touch)
-  }
-
-  clear(): void {
-    const { parts } = this
-    this.parts = newParts()
-    this.members.count = 0
-    for (const part of Object.values(parts)) part.free()
   }
 }
 
@@ -265,38 +219,16 @@ export const engine: Engine<Shape, Joint> = {
     new Rapier.Compound(shapes.map(shapeOf), states.map(positionOf), states.map(quaternionOf)).intoRaw(),
   joint: (declared) => ({ raw: jointOf(declared).intoRaw(), declared }),
   scene: (settings) => new Scene3(settings),
+  ...shapeQueries(3, newVector, set, rotationOf),
 
   inertia(solid) {
     const scene = new Scene3({ gravity: ORIGIN, unitsPerMetre: 1, substeps: 1, dt: 1 })
     scene.add({ ...solid, turns: true }, 0, DYNAMIC, newState())
     scene.step()
-    const [body = 0] = scene.members.bodies
+    const [body = 0] = scene.handles
     scene.parts.bodies.rbLocalCom(body, buffer)
     const centre = Float64Array.from(buffer.subarray(0, 3))
     scene.parts.bodies.rbEffectiveWorldInvInertia(body, buffer)
     return { centre, inverse: Float64Array.from(buffer.subarray(0, 6)) }
-  },
-
-  touches(a, stateA, b, stateB, margin, touch) {
-    const turnA = rotationOf(stateA)
-    const turnB = rotationOf(stateB)
-    const contact = a.contactShape(set(first, stateA, POSITION), turnA, b, set(second, stateB, POSITION), turnB, margin)
-    turnA.free()
-    turnB.free()
-    return readContact(3, contact, touch)
-  },
-
-  casts(shape, state, ray, hit) {
-    const turn = rotationOf(state)
-    const found = shape.castRayAndGetNormal(
-      set(first, state, POSITION),
-      turn,
-      set(second, ray, POINT),
-      set(third, ray, NORMAL),
-      ray[DISTANCE] ?? 0,
-      true,
-    )
-    turn.free()
-    return readRayHit(3, found, ray, hit)
   },
 }
