@@ -358,7 +358,10 @@ export type EpochTriple = internal.EpochTriple
 /** @deprecated Import it from `@tickmesh/shared/internal`. */
 export type BodyInput = internal.BodyInput
 /** @deprecated Import it from `@tickmesh/shared/internal`. */
-export type BodyPart = internal.BodyPart
+export type BodyPart = internal.BodyPart & {
+  /** @deprecated The encoder takes no selection. Give it worlds that contain only what the client may see. */
+  readonly selection?: undefined
+}
 /** @deprecated Import it from `@tickmesh/shared/internal`. */
 export type FrameHead = internal.FrameHead
 /** @deprecated Import it from `@tickmesh/shared/internal`. */

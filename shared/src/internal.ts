@@ -198,13 +198,6 @@ export {
 } from './wire/snapshots/frame-head.ts'
 export { nextPriorNumber, PRIOR_ENTRY_BYTES } from './wire/snapshots/learned-prior.ts'
 export { blankPrior, parsePrior } from './wire/snapshots/prior.ts'
-export {
-  type SelectedPlayers,
-  SelectedRows,
-  type Selection,
-  SHOWN_AFTER,
-  SHOWN_BEFORE,
-} from './wire/snapshots/selection.ts'
 export { type DecodeStatus, SnapshotDecoder } from './wire/snapshots/snapshot-decoder.ts'
 export { SnapshotEncoder } from './wire/snapshots/snapshot-encoder.ts'
 export type { EventSource } from './wire/snapshots/snapshot-events.ts'

@@ -17,22 +17,9 @@ const CHANGED = 2
 const FIELD_EIGHTHS = 18
 /** Estimated size of an updated entity, in eighths of a bit, without its fields. */
 const ROW_EIGHTHS = 16
-/** Estimated bits for a new entity's id, owner and flags, and for each of its fields without the bits of its value. */
-const FRESH_ROW_BITS = 12
-const FRESH_FIELD_BITS = 2
-
-/** Estimates the size of an entity that the client does not have yet, in eighths of a bit. */
-export function freshEighths({ plan, columns }: InterestTable, row: number, current: Int32Array): number {
-  let bits = FRESH_ROW_BITS
-  for (let c = 0; c < columns.length; c++) {
-    const difference = (current[(columns[c] ?? 0) + row] ?? 0) - (plan.fields[c]?.initial ?? 0)
-    bits += FRESH_FIELD_BITS + 32 - Math.clz32(difference < 0 ? -difference : difference)
-  }
-  return 8 * bits
-}
 
 /** What clients show now of the snapshot of tick `asOf`. Entities have the same indices as in that snapshot. */
-export class Expected {
+class Expected {
   asOf = -1
   /** The current index of each entity, as of tick `mappedAt`. -1: it no longer exists. */
   readonly map: Int32Array
@@ -43,15 +30,12 @@ export class Expected {
   /** CLEAN, DIFFERS or CHANGED for each entity, and the estimated size of an update, as of tick `movedTo`. */
   readonly state: Uint8Array
   readonly bits: Uint16Array
-  /** Like `map`, but only for entities that are CLEAN and have no owner. -1 for all others. */
-  readonly quiet: Int32Array
 
   constructor({ game, total }: InterestGame) {
     this.map = new Int32Array(total)
     this.ints = new Int32Array(game.worldInts)
     this.state = new Uint8Array(total)
     this.bits = new Uint16Array(total)
-    this.quiet = new Int32Array(total)
   }
 }
 
@@ -163,7 +147,7 @@ export class Expectations {
     }
   }
 
-  private compare({ first, index, plan, columns }: InterestTable, { ints, map, state, bits, quiet }: Expected): void {
+  private compare({ first, index, plan, columns }: InterestTable, { ints, map, state, bits }: Expected): void {
     const { current } = this
     const { owners, flags } = plan
     const count = ints[HEADER_COUNTS + index] ?? 0
@@ -173,7 +157,6 @@ export class Expectations {
         now < 0 || (ints[owners + row] === current[owners + now] && ints[flags + row] === current[flags + now])
       state[first + row] = isSame ? CLEAN : CHANGED
       bits[first + row] = ROW_EIGHTHS
-      quiet[first + row] = now >= 0 && isSame && ints[owners + row] === 0 ? first + now : -1
     }
     for (let c = 0; c < columns.length; c++) {
       const offset = columns[c] ?? 0
@@ -185,7 +168,6 @@ export class Expectations {
         const residual = (((current[offset + now] ?? 0) - (ints[offset + row] ?? 0)) << shift) >> shift
         if (residual === 0) continue
         if (state[at] === CLEAN) state[at] = DIFFERS
-        quiet[at] = -1
         bits[at] = (bits[at] ?? 0) + FIELD_EIGHTHS + 8 * (32 - Math.clz32(residual < 0 ? -residual : residual))
       }
     }

@@ -1,7 +1,6 @@
 /**
- * Gives each client the part of the world that it may see, within its byte budget. For this, the server encodes a
- * smaller world for each client, which the client decodes like any other. `DirectView` only lists what is in this world.
- * Where that is not enough, `Projection` builds it.
+ * Gives each client the part of the world that it may see, within its byte budget. For this, the server builds a
+ * smaller world for each client, and encodes that. The client decodes it like any other world.
  *
  * An entity that is left out of a snapshot message stays visible, and the client may keep moving it by itself.
  * docs/decisions/016-interest-by-projection.md explains why.
@@ -16,14 +15,12 @@ import {
   type SnapshotSource,
   type World,
 } from '@tickmesh/shared/internal'
-import { DirectView } from './direct-view.ts'
 import { EventFilter } from './event-filter.ts'
 import { Expectations } from './expectations.ts'
 import type { UntypedInterest } from './interest-api.ts'
 import { type InterestGame, makeInterestGame } from './interest-game.ts'
 import { PastViews } from './past-views.ts'
 import { Projection } from './projection.ts'
-import { SeatChanges } from './seat-changes.ts'
 import { SeatPast } from './seat-past.ts'
 import { WAITING } from './sent-views.ts'
 import { SharedBodies } from './shared-bodies.ts'
@@ -45,16 +42,14 @@ export class Interest implements SeatViews {
   /** For each entity type: 1 if clients must not predict the movement of its entities between updates. */
   readonly plainTypes: Uint8Array
   /** What the codec needs for the client of the last `fill`: its part of the world, and the two worlds to read it from. */
-  part: BodyPart
-  baseline: Int32Array
-  visible: Int32Array
+  readonly part: BodyPart
+  readonly baseline: Int32Array
+  readonly visible: Int32Array
   /**
    * The main parts of the snapshot messages that were encoded in this tick. Clients that see the same can share one.
    */
   readonly bodies: SharedBodies
   private readonly projection: Projection
-  private readonly direct: DirectView
-  private readonly changes: SeatChanges
   private readonly history: SnapshotSource
   private readonly expectations: Expectations
   private readonly finder: ViewFinder
@@ -82,9 +77,7 @@ export class Interest implements SeatViews {
     this.filter = new EventFilter(setup, events, history, this.finder)
     this.events = this.filter
     const past = new PastViews(setup, history, this.expectations, extrapolator)
-    this.changes = new SeatChanges(layout, history)
-    this.projection = new Projection(setup, this.list, history, this.expectations, past, this.changes)
-    this.direct = new DirectView(setup, this.finder, this.expectations, this.changes)
+    this.projection = new Projection(setup, this.list, history, this.expectations, past)
     this.part = this.projection
     this.baseline = this.projection.baseline
     this.visible = this.projection.current
@@ -112,9 +105,7 @@ export class Interest implements SeatViews {
     this.current = current
     this.expectations.begin(tick, current)
     this.finder.begin()
-    this.changes.begin(tick, current)
-    this.projection.begin(current)
-    this.direct.begin(current)
+    this.projection.begin(tick, current)
     this.bodies.begin()
   }
 
@@ -131,43 +122,28 @@ export class Interest implements SeatViews {
    * predicts the movement of some entities wrongly: the message then updates every visible entity.
    */
   fill(viewer: Viewer, baselineTick: number, nowMs: number, exact: boolean): void {
-    const { finder, direct, now, current } = this
+    const { finder, list, projection, filter, now, current } = this
     const { newest } = viewer.sent
     const memory = baselineTick < 0 ? undefined : this.history.find(baselineTick)
     this.baselineTick = memory === undefined ? -1 : baselineTick
     viewer.allow(nowMs)
     finder.find(viewer, newest < 0 ? undefined : this.expectations.mapFrom(newest))
-    if (memory === undefined || exact || !direct.fill(viewer, baselineTick, memory, now))
-      return this.project(viewer, memory, exact)
-    this.part = direct
-    this.baseline = memory
-    this.visible = current
-    this.filter.show(viewer, baselineTick, now, current, finder.seen)
-    this.bodies.describe(viewer, undefined, direct.players, baselineTick, now)
-  }
-
-  private project(viewer: Viewer, memory: Int32Array | undefined, exact: boolean): void {
-    const { list, projection, filter, baselineTick, now, current } = this
-    list.fill(viewer, baselineTick, now, current, exact)
-    projection.fill(viewer, baselineTick, memory, now)
-    this.part = projection
-    this.baseline = projection.baseline
-    this.visible = projection.current
+    list.fill(viewer, this.baselineTick, now, current, exact)
+    projection.fill(viewer, this.baselineTick, memory, now)
     if (memory === undefined) filter.startAt(viewer, now)
     else filter.show(viewer, baselineTick, now, current, list.has)
     if (list.exact) this.bodies.skip()
-    else this.bodies.describe(viewer, list.told, projection.players, baselineTick, now)
+    else this.bodies.describe(viewer, list.told, projection.players, this.baselineTick, now)
   }
 
   /** Call this after a client's snapshot message was sent. `bytes` is its size. */
   sent(viewer: Viewer, bytes: number): void {
-    const { list, direct, now, baselineTick } = this
+    const { list, now, baselineTick } = this
     const { count, place } = this.finder
     const { sent } = viewer
     const start = sent.push(now, count)
     const { rows } = sent
     for (let i = 0; i < count; i++) rows[start + i] = place[i] ?? 0
-    if (this.part === direct) return viewer.spent(bytes, direct)
     for (let i = 0; i < count && list.isPartial; i++) {
       if (list.told[i] === 1) continue
       const k = list.base[i] ?? -1

@@ -12,15 +12,13 @@ import {
   linearTick,
   SEAT_LEVELS,
   SEAT_PRESENT,
-  SHOWN_AFTER,
-  SHOWN_BEFORE,
   type SnapshotSource,
 } from '@tickmesh/shared/internal'
 import type { Expectations } from './expectations.ts'
 import type { InterestGame, InterestTable } from './interest-game.ts'
 import type { PastViews } from './past-views.ts'
-import type { SeatChanges } from './seat-changes.ts'
-import { ShownPlayers } from './shown-players.ts'
+import { SeatChanges } from './seat-changes.ts'
+import { SHOWN_AFTER, SHOWN_BEFORE, ShownPlayers } from './shown-players.ts'
 import { Stage } from './stage.ts'
 import type { ViewList } from './view-list.ts'
 import type { Viewer } from './viewer.ts'
@@ -67,7 +65,6 @@ export class Projection implements BodyPart {
     history: SnapshotSource,
     expectations: Expectations,
     past: PastViews,
-    changes: SeatChanges,
   ) {
     const { worldInts, seatRows } = setup.game
     this.setup = setup
@@ -81,11 +78,11 @@ export class Projection implements BodyPart {
     this.asExpected = new Uint8Array(worldInts)
     this.rows = new Int32Array(setup.total)
     this.listed = new Int32Array(setup.total)
-    this.staged = new Stage(seatRows, changes)
+    this.changes = new SeatChanges(setup.layout, history)
+    this.staged = new Stage(seatRows, this.changes)
     this.stage = this.staged.has
     this.seats = this.staged.seats
     this.since = new Int32Array(seatRows)
-    this.changes = changes
     this.takenBelow = this.changes.takenBelow
     this.players = new ShownPlayers(setup.layout)
     this.players.resetLevels(this.baseline)
@@ -93,7 +90,8 @@ export class Projection implements BodyPart {
   }
 
   /** Prepares a new snapshot. Call this once, before `fill` is called for each client. */
-  begin(truth: Int32Array): void {
+  begin(tick: number, truth: Int32Array): void {
+    this.changes.begin(tick, truth)
     this.truth = truth
     this.fillFrame(truth, this.current)
     this.presentAt = -1

@@ -3,9 +3,8 @@
  * clients that have the same baseline and see the same entities, such as teammates. When this store is full, further
  * bodies are not shared.
  */
-import { SHOWN_AFTER, SHOWN_BEFORE } from '@tickmesh/shared/internal'
 import type { EventFilter } from './event-filter.ts'
-import type { ShownPlayers } from './shown-players.ts'
+import { SHOWN_AFTER, SHOWN_BEFORE, type ShownPlayers } from './shown-players.ts'
 import type { ViewFinder } from './view-finder.ts'
 import type { Viewer } from './viewer.ts'
 
@@ -57,14 +56,8 @@ export class SharedBodies {
     this.length = 0
   }
 
-  /** `told` is 1 for each of the finder's entities that the message updates. Undefined: it updates all. */
-  describe(
-    viewer: Viewer,
-    told: Uint8Array | undefined,
-    players: ShownPlayers,
-    baselineTick: number,
-    now: number,
-  ): void {
+  /** `told` is 1 for each of the finder's entities that the message updates. */
+  describe(viewer: Viewer, told: Uint8Array, players: ShownPlayers, baselineTick: number, now: number): void {
     this.length = 0
     if (!this.looks) return
     const { ints, filter } = this
@@ -88,7 +81,7 @@ export class SharedBodies {
       ints[at++] = (sent.rows[n] ?? 0) | (lag << 16)
       ints[at++] = lag === 0 ? 0 : (sent.origins[n] ?? 0)
     }
-    for (let i = 0; i < count; i++) ints[at++] = (place[i] ?? 0) | ((told?.[i] ?? 1) << 16)
+    for (let i = 0; i < count; i++) ints[at++] = (place[i] ?? 0) | ((told[i] ?? 0) << 16)
     for (let n = 0; n < events; n++) ints[at++] = filter.startOf(n)
     let hash = 0
     for (let n = start; n < at; n++) hash = Math.imul(hash ^ (ints[n] ?? 0), 0x01000193)

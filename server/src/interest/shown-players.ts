@@ -2,11 +2,18 @@
  * The players that one client sees: itself, and the owners of its visible entities. It may know what these hold. To the
  * client, all other players hold nothing.
  */
-import { type SelectedPlayers, SHOWN_AFTER, type SnapshotLayout } from '@tickmesh/shared/internal'
+import type { SnapshotLayout } from '@tickmesh/shared/internal'
 import type { Viewer } from './viewer.ts'
 
-export class ShownPlayers implements SelectedPlayers {
+/** The client saw the player in its baseline. */
+export const SHOWN_BEFORE = 1
+/** The client sees the player after this message. */
+export const SHOWN_AFTER = 2
+
+export class ShownPlayers {
+  /** For each seat: SHOWN_BEFORE, SHOWN_AFTER, both added, or 0. */
   readonly when: Uint8Array
+  /** The seats for which `when` is not 0. Only the first `count` entries are valid. */
   readonly seats: Int32Array
   count = 0
   private readonly levels: SnapshotLayout['levels']

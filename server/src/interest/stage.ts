@@ -1,8 +1,7 @@
 /** Lists the players whose inputs the encoder has to look at for one client. */
-import { SHOWN_AFTER, SHOWN_BEFORE } from '@tickmesh/shared/internal'
 import { addBit, listBits } from './bit-set.ts'
 import type { SeatChanges } from './seat-changes.ts'
-import type { ShownPlayers } from './shown-players.ts'
+import { SHOWN_AFTER, SHOWN_BEFORE, type ShownPlayers } from './shown-players.ts'
 
 export class Stage {
   /** 1 for each seat that is in `seats`. */

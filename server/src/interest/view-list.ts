@@ -7,7 +7,7 @@
  */
 import { SEAT_PRESENT, type SnapshotSource } from '@tickmesh/shared/internal'
 import { removeBit } from './bit-set.ts'
-import { CLEAN, DIFFERS, type Expectations, freshEighths } from './expectations.ts'
+import { CLEAN, DIFFERS, type Expectations } from './expectations.ts'
 import type { InterestGame, InterestTable } from './interest-game.ts'
 import { RowQueue } from './row-queue.ts'
 import { WAITING } from './sent-views.ts'
@@ -16,6 +16,9 @@ import type { Viewer } from './viewer.ts'
 
 /** Sending an entity to a client for the first time is this many times as important as an update. */
 const ENTER_WEIGHT = 4
+/** Estimated bits for a new entity's id, owner and flags, and for each of its fields without the bits of its value. */
+const FRESH_ROW_BITS = 12
+const FRESH_FIELD_BITS = 2
 
 export class ViewList {
   /**
@@ -281,4 +284,14 @@ export class ViewList {
     }
     this.scores[i] = ((this.base[i] ?? -1) < 0 ? weight * ENTER_WEIGHT : weight) * ((this.ages[i] ?? 0) + 1)
   }
+}
+
+/** Estimates the size of an entity that the client does not have yet, in eighths of a bit. */
+function freshEighths({ plan, columns }: InterestTable, row: number, current: Int32Array): number {
+  let bits = FRESH_ROW_BITS
+  for (let c = 0; c < columns.length; c++) {
+    const difference = (current[(columns[c] ?? 0) + row] ?? 0) - (plan.fields[c]?.initial ?? 0)
+    bits += FRESH_FIELD_BITS + 32 - Math.clz32(difference < 0 ? -difference : difference)
+  }
+  return 8 * bits
 }

@@ -70,8 +70,8 @@ describe('interest', () => {
     const stage = new Uint8Array(lab.game.seatRows).fill(1)
     let shortened = 0
     lab.onBody = (input) => {
-      const { expected, asExpected, since, seatCount, selection } = lab.interest.part
-      const part = { expected, asExpected, since, selection, stage, seats: everySeat, seatCount: everySeat.length }
+      const { expected, asExpected, since, seatCount } = lab.interest.part
+      const part = { expected, asExpected, since, stage, seats: everySeat, seatCount: everySeat.length }
       const plain = lab.encoder.encodeBody({ ...input, part }).join()
       expect(lab.encoder.encodeBody(input).join()).toBe(plain)
       if (seatCount < since.filter((tick) => tick >= 0).length) shortened++

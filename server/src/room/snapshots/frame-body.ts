@@ -19,12 +19,13 @@ export class FrameBody implements BodyInput {
   tick = 0
   plainTypes: Uint8Array
   readonly events: EventSource
-  part: BodyPart | undefined
+  readonly part: BodyPart | undefined
   private readonly held: SnapshotSource
 
   constructor({ held, events, interest }: ReplicationSources, plainTypes: Uint8Array) {
     this.held = held
     this.events = interest?.events ?? events
+    this.part = interest?.part
     this.plainTypes = plainTypes
   }
 

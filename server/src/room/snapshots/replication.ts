@@ -193,7 +193,6 @@ export class Replication {
     body.baseline = baselineTick === FULL ? undefined : interest.baseline
     body.baselineTick = baselineTick === FULL ? body.tick : baselineTick
     body.current = interest.visible
-    body.part = interest.part
     body.plainTypes = own ?? this.plainTypes
     // A client that computes some movement wrongly needs its own encoding.
     let end = own === undefined ? interest.bodies.copy(this.memory.bytes, BODY_AT) : -1

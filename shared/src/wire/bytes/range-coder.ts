@@ -103,42 +103,6 @@ export class RangeEncoder implements BitSink {
     }
   }
 
-  /**
-   * Encodes the steps of a `BitScript` from `start` to `end`. It computes the same as `encodeBit`, but chooses between a 0
-   * and a 1 with a mask instead of an `if`, which the processor would often guess wrongly.
-   */
-  play(models: ModelTable, steps: Int32Array, start: number, end: number): void {
-    const rates = LEARNING_RATES
-    let range = this.#range | 0
-    let added = 0
-    for (let at = start; at < end; at++) {
-      const step = steps[at] ?? 0
-      if (step < 0) {
-        range = (range >>> (~step >> 8)) | 0
-        added = (added + Math.imul(range, ~step & 255)) | 0
-      } else {
-        const word = (models[step >> 1] ?? 0) | 0
-        const isOne = -(step & 1) | 0
-        const share = Math.imul(range >>> 15, (word >>> 17) | 1)
-        const rest = (range - share) | 0
-        added = (added + (rest & isOne)) | 0
-        range = rest ^ ((rest ^ share) & isOne)
-        const seen = word & 1023
-        // For a 1 this is (65535 - p) * rate, and for a 0 it is -p * rate. Both are then rounded down.
-        const learned = Math.imul((isOne & 65535) - (word >>> 16), rates[seen] ?? 0) >> 9
-        models[step >> 1] = word + (learned << 10) + ((seen - MAX_SEEN) >>> 31)
-      }
-      if (range >= TOP_BYTE) continue
-      this.#add(added)
-      added = 0
-      this.#range = range
-      this.#normalise()
-      range = this.#range | 0
-    }
-    this.#add(added)
-    this.#range = range
-  }
-
   /** Ends the stream, and returns the offset after its last byte. Call it only once. */
   finish(): number {
     if (this.#low > 0) {

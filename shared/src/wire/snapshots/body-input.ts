@@ -1,5 +1,4 @@
 /** The input for encoding the public part (the body) of a snapshot message. */
-import type { Selection } from './selection.ts'
 import type { EventSource } from './snapshot-events.ts'
 
 /**
@@ -30,7 +29,7 @@ export interface BodyInput {
   readonly events: EventSource | undefined
   /**
    * Set for a client that may see only a part of the world. `baseline` and `current` must then contain only that part,
-   * unless `part.selection` names it. The encoded snapshot reveals nothing else.
+   * and the encoded snapshot reveals nothing else.
    */
   readonly part?: BodyPart | undefined
   /** 1 for each entity type that is encoded without predicting its movement. */
@@ -68,9 +67,4 @@ export interface BodyPart {
   readonly takenBelow?: Int32Array | undefined
   /** True if it is known that the same seats are taken in `baseline` and `current`. */
   readonly hasSamePlayers?: boolean | undefined
-  /**
-   * Set if `baseline`, `current` and `expected` contain the whole world: says which part of it the client sees. It needs
-   * `baseline` and `expected`, and allows no `earlier`.
-   */
-  readonly selection?: Selection | undefined
 }

@@ -77,9 +77,7 @@ export class SnapshotEncoder {
    */
   writeBody(input: BodyInput, into: Uint8Array, offset: number, prior?: Uint8Array): number {
     this.range.start(into, offset)
-    const selection = input.part?.selection
-    if (selection === undefined) this.writer.writeBody(this.range, input, prior)
-    else this.writer.writeSelection(this.range, input, selection, prior)
+    this.writer.writeBody(this.range, input, prior)
     const end = this.range.finish()
     return this.range.overflowed ? -1 : end
   }

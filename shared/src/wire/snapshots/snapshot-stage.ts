@@ -4,7 +4,6 @@
  */
 import { SEAT_PRESENT } from '../../game/compiled.ts'
 import type { BodyPart } from './body-input.ts'
-import { SHOWN_BEFORE } from './selection.ts'
 import type { SnapshotLayout } from './snapshot-layout.ts'
 import type { HeldTimeline } from './snapshot-timeline.ts'
 
@@ -15,7 +14,7 @@ import type { HeldTimeline } from './snapshot-timeline.ts'
 export function beginStage(
   timeline: HeldTimeline,
   layout: SnapshotLayout,
-  { seats, seatCount, selection }: BodyPart,
+  { seats, seatCount }: BodyPart,
   baseline: Int32Array | undefined,
   current: Int32Array,
   steps: number,
@@ -26,8 +25,7 @@ export function beginStage(
   timeline.stirred.fill(0)
   for (let n = 0; n < seatCount; n++) {
     const seat = seats[n] ?? 0
-    const wasShown = selection === undefined || ((selection.players.when[seat] ?? 0) & SHOWN_BEFORE) !== 0
-    const known = wasShown && baseline !== undefined && current[present + seat] !== 0 && baseline[present + seat] !== 0
+    const known = baseline !== undefined && current[present + seat] !== 0 && baseline[present + seat] !== 0
     for (let l = 0; l < levels.length; l++) {
       const level = levels[l]
       if (level !== undefined) timeline.set(-1, l, seat, known ? (baseline[level.offset + seat] ?? 0) : level.initial)

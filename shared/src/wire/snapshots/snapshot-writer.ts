@@ -8,11 +8,8 @@ import { HEADER_COUNTS, HEADER_SEED, HEADER_TICK } from '../../game/compiled.ts'
 import { FIRST_KEYED_ID } from '../../world/world.ts'
 import type { BitSink, ModelTable } from '../bytes/bit-model.ts'
 import { hashStep } from '../bytes/hash.ts'
-import type { RangeEncoder } from '../bytes/range-coder.ts'
 import { encodeResidual, encodeSymbol } from '../bytes/residual-coder.ts'
 import type { BodyInput, BodyPart } from './body-input.ts'
-import type { Selection } from './selection.ts'
-import { SelectionWriter } from './selection-writer.ts'
 import { publicHash } from './snapshot-check.ts'
 import { encodeEvents } from './snapshot-events.ts'
 import { Expectation } from './snapshot-expectation.ts'
@@ -55,8 +52,6 @@ export class SnapshotWriter {
   /** The rows of the entities that are in the baseline, and may differ from their prediction. */
   private readonly compared: Int32Array
   private comparedCount = 0
-  /** Made when it is first needed. */
-  private selected: SelectionWriter | undefined
   /** The hash of the tick and the events of the body that is being written. */
   private startHash = 0
 
@@ -89,13 +84,6 @@ export class SnapshotWriter {
     if (baseline !== undefined && known === undefined) this.expectation.advance(baseline, this.timeline)
     for (let index = 0; index < layout.types.length; index++) this.writeTable(sink, age, index, input)
     sink.encodeDirect(publicHash(layout, current, this.startHash), 32)
-  }
-
-  /** Like `writeBody`, for an input with a selection. */
-  writeSelection(range: RangeEncoder, input: BodyInput, selection: Selection, prior?: Uint8Array): void {
-    const age = this.writeStart(range, input, prior)
-    this.selected ??= new SelectionWriter(this.layout, this.table, this.scopes, this.timeline.stirred)
-    this.selected.write(range, age, input, selection, this.startHash)
   }
 
   /** Writes all that comes before the entities. Returns what must be added to indexes of bit models that have an age. */

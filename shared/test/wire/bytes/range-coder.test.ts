@@ -8,7 +8,6 @@ import {
   type ModelTable,
   modelWord,
 } from '../../../src/wire/bytes/bit-model.ts'
-import { BitScript } from '../../../src/wire/bytes/bit-script.ts'
 import { hashFinish, hashStep } from '../../../src/wire/bytes/hash.ts'
 import { RangeDecoder, RangeEncoder } from '../../../src/wire/bytes/range-coder.ts'
 import {
@@ -141,26 +140,6 @@ describe('the range coder', () => {
         expect(inRuns).toEqual(singly)
       }),
       { numRuns: 300, seed: 22 },
-    )
-  })
-
-  it('writes the same bytes and learns the same from a recorded script as from the calls themselves', () => {
-    const words = fc.array(fc.nat(2 ** 32 - 1), { maxLength: MODELS, size: 'max' })
-    fc.assert(
-      fc.property(fc.array(anyOp, { maxLength: 200, size: 'max' }), words, (ops, start) => {
-        const script = new BitScript(10_000)
-        const [called, played] = [encoder, script].map((sink) => {
-          const models = freshModels(MODELS)
-          models.set(start)
-          const bytes = new Uint8Array(8192)
-          encoder.start(bytes)
-          for (const op of ops) encodeOp(sink, models, op)
-          encoder.play(models, script.steps, 0, script.length)
-          return { bytes: bytes.subarray(0, encoder.finish()).join(), models: models.join() }
-        })
-        expect(played).toEqual(called)
-      }),
-      { numRuns: rounds(100, 5_000), seed: 23 },
     )
   })
 
