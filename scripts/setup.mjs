@@ -3,7 +3,8 @@
  * Prepares a clone: installs the npm packages if they are missing, or if they were installed for another lock file,
  * platform or version of Node. npm scripts that need packages run this first. It may import only Node's own modules.
  * `--browser` also installs a Chromium for the browser tests. `--servers` unpacks the proxies, `promtool`, etcd,
- * PostgreSQL and Serf, which the long tests run. `--serf` unpacks only Serf.
+ * PostgreSQL and Serf, which the long tests run. `--serf` unpacks only Serf. `--other-browsers` installs Firefox
+ * and WebKitGTK.
  */
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -11,6 +12,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ensureChromium } from './chromium.mjs'
+import { ensureOtherBrowsers } from './other-browsers.mjs'
 import { ensureServers } from './servers.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -68,6 +70,8 @@ try {
   if (process.argv.includes('--browser')) console.log(`[setup] browser: ${ensureChromium()}`)
   if (process.argv.includes('--serf')) console.log(`[setup] serf: ${ensureServers(['serf'])[0] ?? 'none'}`)
   if (process.argv.includes('--servers')) console.log(`[setup] servers: ${ensureServers().join(', ')}`)
+  if (process.argv.includes('--other-browsers'))
+    console.log(`[setup] other browsers: ${ensureOtherBrowsers().join(', ') || 'none'}`)
 } catch (error) {
   console.error(`[setup] ${error instanceof Error ? error.message : error}`)
   process.exitCode = 1

@@ -1,4 +1,4 @@
-/** What Chromium runs. The test passes the tape as JSON, with its bytes in base64. */
+/** What a browser runs. The test passes the tape as JSON, with its bytes in base64. */
 import { recompute } from './recompute.ts'
 
 const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0))

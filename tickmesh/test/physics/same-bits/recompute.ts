@@ -1,4 +1,4 @@
-/** Computes a recorded match again without any interruption. The same code runs in Node and in Chromium. */
+/** Computes a recorded match again without any interruption. The same code runs in Node and in browsers. */
 import { hashStep, Replica, SEAT_LEVELS, Simulation } from '@tickmesh/shared/internal'
 import { makePlayground } from './playground.ts'
 

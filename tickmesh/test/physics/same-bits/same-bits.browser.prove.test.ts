@@ -2,13 +2,11 @@
  * Ten minutes of play on a cluster in virtual time, with five moves and five killed shards. The hash of each tick is
  * compared between the owners, the standbys, the clients, the replays, Chromium, and a run without any interruption.
  */
-import { fileURLToPath } from 'node:url'
-import { build, defaultClientConditions } from 'vite'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { launchChromium } from '../../../../scripts/launch-chromium.ts'
 import { expectAtLeast, expectSameBits, firstDifference } from './compare.ts'
+import { jsonOf, pageScript } from './page-script.ts'
 import { playMatch } from './played-match.ts'
-import type { Tape } from './recompute.ts'
 
 const TICKS = 36_000
 const ROUNDS = 5
@@ -30,30 +28,12 @@ const memories = vi.hoisted(() => {
 })
 
 async function openPage() {
-  const entry = fileURLToPath(new URL('./page.ts', import.meta.url))
-  const [{ output }] = await build({
-    configFile: false,
-    logLevel: 'error',
-    resolve: { conditions: ['source', ...defaultClientConditions] },
-    build: {
-      write: false,
-      target: 'esnext',
-      minify: false,
-      lib: { entry, formats: ['es'] },
-      rolldownOptions: { output: { codeSplitting: false } },
-    },
-  })
   const browser = await launchChromium()
   onTestFinished(() => browser.close())
   const page = await browser.newPage()
-  await page.addScriptTag({ type: 'module', content: output[0].code })
+  await page.addScriptTag({ type: 'module', content: await pageScript() })
   await page.waitForFunction('globalThis.recomputeTape !== undefined')
   return page
-}
-
-function jsonOf({ head, keyframe, records }: Tape): string {
-  const base64 = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64')
-  return JSON.stringify({ head, keyframe: base64(keyframe), records: records.map(base64) })
 }
 
 it.each([2, 3] as const)(

@@ -1,0 +1,12 @@
+/** Checks that the deterministic math functions give the same bits in Firefox and WebKit as in Node. */
+import { expect, it } from 'vitest'
+import { evaluateIn, inOtherBrowsers } from '../../../scripts/launch-other-browser.ts'
+import { fingerprintScript } from './fingerprint-script.ts'
+import { GOLDEN_MATH_FINGERPRINT } from './golden.ts'
+
+inOtherBrowsers((browser) => {
+  it('the math functions give the same bits as in Node', async () => {
+    const fingerprint = await evaluateIn(browser, await fingerprintScript(), 'probe.mathFingerprint()')
+    expect(fingerprint).toBe(GOLDEN_MATH_FINGERPRINT)
+  })
+})
