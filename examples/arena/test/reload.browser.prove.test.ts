@@ -105,7 +105,8 @@ describe('a player of the arena', () => {
 
   shareUntilFailure(
     async () => {
-      example = await Example.start('arena/src/main.ts', [], { PORT: '0' })
+      // A bot could shoot the fighter during the reload, and the next fighter has another id.
+      example = await Example.start('arena/src/main.ts', ['--bots', '0'], { PORT: '0' })
       wire = new Wire(Number(new URL(example.url).port))
       await wire.listen()
       browser = await launchChromium()
