@@ -1,3 +1,4 @@
+// @module-tag long
 /** The game's code runs in Vite and the server in Node. Both must use the same copy of the physics. */
 import { expect, it } from 'vitest'
 import { SampleProject } from './sample-project.ts'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** `worldCanvas` in Chromium, on a page with a strict security policy, on large and small screens. */
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Tests that neither server nor client aborts the process if WebRTC can open no socket. */
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Runs `tickmesh diff` in a project, as authors do. */
 import { execFileSync } from 'node:child_process'
 import { readdirSync, writeFileSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** What players read above the game, in Chromium, when their server is full, stops, and comes back in another version. */
 import type { RequestListener } from 'node:http'
 import { fileURLToPath } from 'node:url'

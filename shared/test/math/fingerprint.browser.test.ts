@@ -1,3 +1,4 @@
+// @module-tag long
 /** Checks that the deterministic math functions give the same bits in Chromium as in Node. */
 import { expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Connects misbehaving peers over real sockets. The server must disconnect each of them within a certain time, tell it
  * the reason, and count it. Meanwhile five honest players in the same room play on.

@@ -1,3 +1,4 @@
+// @module-tag long
 /** The net graph in Chromium, on a page with a strict security policy and styles that affect every element. */
 import { mkdirSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Opens a page of `tickmesh dev` in Chromium, as a phone in the same network does. */
 import type { Browser, ConsoleMessage } from 'playwright-core'
 import { expect, it } from 'vitest'

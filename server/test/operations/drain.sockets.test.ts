@@ -1,3 +1,4 @@
+// @module-tag long
 /** Tests what real server processes do when they get a stop signal while clients play. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'

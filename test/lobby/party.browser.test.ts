@@ -1,3 +1,4 @@
+// @module-tag long
 /** Friends in two pages of Chromium form a party on a cluster of real shards. One page sleeps, is reloaded, and loses its shard. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { fileURLToPath } from 'node:url'

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Tests what real shards do when clients without the cluster's key send data to their port. The shards must keep their
  * leases, use little memory, and not answer.

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Two players in the arena, on two pages in Chromium and over real sockets. */
 import type { Browser, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'

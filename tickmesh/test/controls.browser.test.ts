@@ -1,3 +1,4 @@
+// @module-tag long
 /** The controls in Chromium, on a page with a strict security policy, on a phone and with keyboard and mouse. */
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Plays a game over WebRTC in Chromium with a bundled client, and tests what happens where WebRTC does not work. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { fileURLToPath } from 'node:url'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Opens the dashboard in Chromium with made-up data for five shards. Saves a screenshot in test-output/. */
 import { mkdirSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'

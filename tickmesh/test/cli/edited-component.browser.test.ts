@@ -1,3 +1,4 @@
+// @module-tag long
 /** Edits the React starter while its page is open in Chromium. */
 import type { Browser } from 'playwright-core'
 import { expect, it } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Has Prometheus's own tool check the metrics of servers, and the alerts in deploy/. */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
