@@ -68,8 +68,8 @@ class PointRing implements Ring {
       for (let i = 0; i < POINTS; i++) sorted[rank * POINTS + i] = (hash(`${name}#${i}`) >>> 0) * MAX_RANKS + rank
     })
     sorted.sort()
-    this.#points = Uint32Array.from(sorted, (point) => Math.floor(point / MAX_RANKS))
-    this.#ranks = Uint16Array.from(sorted, (point) => point % MAX_RANKS)
+    this.#points = new Uint32Array(sorted.map((point) => Math.floor(point / MAX_RANKS)))
+    this.#ranks = new Uint16Array(sorted.map((point) => point % MAX_RANKS))
   }
 
   coordinatorOf(roomId: string): ShardId {
