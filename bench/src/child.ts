@@ -35,12 +35,21 @@ export class Child<Order extends object | string, Reports extends Report> {
 
   /**
    * `setup` is passed to the child as JSON. `quiet` keeps the child's stderr off the terminal, because a server under
-   * attack logs a lot. `flags` are extra flags for Node.
+   * attack logs a lot. `flags` are extra flags for Node. `command` is a program that starts Node, such as `nsenter`.
    */
-  constructor(name: string, script: URL, setup: object, quiet = false, flags: readonly string[] = []) {
+  constructor(
+    name: string,
+    script: URL,
+    setup: object,
+    quiet = false,
+    flags: readonly string[] = [],
+    command: readonly string[] = [],
+  ) {
     this.name = name
+    const [execPath = '', ...before] = [...command, process.execPath]
     this.process = fork(script, [JSON.stringify(setup)], {
-      execArgv: [...(script.pathname.endsWith('.js') ? BUILT_FLAGS : FLAGS), ...flags],
+      execPath,
+      execArgv: [...before, ...(script.pathname.endsWith('.js') ? BUILT_FLAGS : FLAGS), ...flags],
       env: { ...process.env, NODE_ENV: 'production' },
       stdio: ['ignore', 'inherit', quiet ? 'pipe' : 'inherit', 'ipc'],
       // Some reports contain megabytes of integers, for which JSON would be slow.

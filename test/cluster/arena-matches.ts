@@ -1,22 +1,31 @@
-/** Starts two arena matches on three real shards, with SDK bots as players. */
-import { MatchPlayers } from '../../bench/src/shards/match-players.ts'
-import type { Shards } from '../../bench/src/shards/shards.ts'
+/** Two arena matches on three real shards, with SDK bots as players. */
+import { expect } from 'vitest'
+import { ArenaShards } from '../../bench/src/shards/arena-shards.ts'
+import type { Account, MatchPlayers } from '../../bench/src/shards/match-players.ts'
+import { shareUntilFailure } from '../../scripts/shared-set-up.ts'
 
-export const NAMES = ['a', 'b', 'c']
 export const MATCHES = ['den', 'pit']
 export const BOTS = 3
+export const SLOW = 90_000
 
-/** Starts the shards, and returns the bots once all of them play. */
-export async function startMatches(shards: Shards): Promise<MatchPlayers> {
-  await shards.start(NAMES)
-  const urls = shards.all.flatMap(({ status }) => status?.url ?? [])
-  const players = new MatchPlayers({ urls, rooms: MATCHES, bots: BOTS, processes: 1, seed: 1 })
-  try {
-    await players.ready()
+export let shards: ArenaShards
+export let players: MatchPlayers
+
+/** Sets `shards` and `players` for all tests of the calling file. After a failed test, both start anew. */
+export function shareMatches(): void {
+  const start = async () => {
+    shards = new ArenaShards()
+    players = await shards.play(['a', 'b', 'c'], { rooms: MATCHES, bots: BOTS, processes: 1, seed: 1 })
     await shards.settled(MATCHES)
-    return players
-  } catch (error) {
-    await players.end()
-    throw error
   }
+  shareUntilFailure(start, () => shards.end(), SLOW)
+}
+
+/** Checks that every bot has its seat, and that each of its presses and messages was counted exactly once. */
+export async function expectEachInputOnce(): Promise<Account> {
+  await shards.settled(MATCHES)
+  const account = await players.account(shards)
+  expect(account).toMatchObject({ inputsLost: 0, inputsTwice: 0, unseated: 0 })
+  expect(account.presses).toBeGreaterThan(BOTS)
+  return account
 }

@@ -2,9 +2,9 @@
 import { join, type Room, type Stall } from '@tickmesh/client'
 import { type ServeOptions, type Server, serve } from '@tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
-import { Child, type Report } from '../../bench/src/child.ts'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { startTcpRelay } from '../../bench/src/relay/tcp-relay.ts'
+import { Shards } from '../../bench/src/shards/shards.ts'
 
 const host = '127.0.0.1'
 const key = Buffer.alloc(32, 7).toString('base64')
@@ -15,12 +15,6 @@ afterEach(async () => {
   await Promise.all(ends.splice(0).map((end) => end()))
   await Promise.all(shards.splice(0).map((shard) => shard.close()))
 })
-
-interface Up extends Report {
-  readonly report: 'up'
-  readonly address: string
-  readonly pid: number
-}
 
 /** Starts the shards one after the other. The first one creates the cluster, and the others join it. */
 async function start(names: readonly string[], options: ServeOptions = {}, ingress?: 'proxy'): Promise<void> {
@@ -141,11 +135,11 @@ it('clients of a proxying shard play, reconnect and are kicked as usual, and kee
 
 it('a shard that loses its lease pauses the room and tells the players; the same match continues when the lease is back', async () => {
   await start(['a'])
-  const seed = shards[0]?.cluster?.address
-  const setup = { cluster: 'test', name: 'b', port: 0, keys: [key], join: [seed] }
-  const child = new Child<string, Up>('shard', new URL('./shard-process.ts', import.meta.url), setup)
-  ends.push(() => child.stop('stop'))
-  const { pid } = await child.ask('up')
+  const processes = new Shards(new URL('./duel-process.ts', import.meta.url))
+  ends.push(() => processes.end())
+  const other = await processes.add('b', {
+    cluster: { cluster: 'test', keys: [key], join: [shards[0]?.cluster?.address ?? ''] },
+  })
   await expect.poll(() => memberCounts(), { timeout: 20_000 }).toEqual([2])
   const [shard] = shards
   let id = ''
@@ -158,14 +152,14 @@ it('a shard that loses its lease pauses the room and tells the players; the same
   const { seat } = room
   // In a cluster of two shards, a shard may run rooms only while both agree. So the running shard must pause its room
   // when the other one freezes.
-  process.kill(pid, 'SIGSTOP')
+  other.freeze()
   try {
     await expect.poll(() => stalls, { timeout: 5_000 }).toEqual(['waiting'])
     const tick = shard?.rooms.get(id)?.tick
     await new Promise((resolve) => setTimeout(resolve, 300))
     expect(shard?.rooms.get(id)?.tick).toBe(tick)
   } finally {
-    process.kill(pid, 'SIGCONT')
+    other.wake()
   }
   await expect.poll(() => stalls, { timeout: 10_000 }).toEqual(['waiting', 'resynced'])
   await plays(room)

@@ -2,25 +2,19 @@
 import { join, type Lobby, lobby } from '@tickmesh/client'
 import { type ServeOptions, type Server, serve } from '@tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
-import { Child, type Report } from '../../bench/src/child.ts'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
+import { Shards } from '../../bench/src/shards/shards.ts'
 
 const host = '127.0.0.1'
 const key = Buffer.alloc(32, 7).toString('base64')
 const SEATS = duel.maxPlayers
 const shards: Server<Duel>[] = []
 const lobbies: Lobby[] = []
-const children: Child<string, Up>[] = []
-
-interface Up extends Report {
-  readonly report: 'up'
-  readonly url: string
-  readonly pid: number
-}
+const processes = new Shards(new URL('../cluster/duel-process.ts', import.meta.url))
 
 afterEach(async () => {
   for (const one of lobbies.splice(0)) one.close()
-  await Promise.all(children.splice(0).map((child) => child.exit ?? child.stop('stop')))
+  await processes.end()
   await Promise.all(shards.splice(0).map((shard) => shard.close()))
 })
 
@@ -129,13 +123,12 @@ it('quick match fills a room with players of all shards before it uses another, 
 
 it('rooms of a killed shard continue on others and stay listed, and its lobby visitors reconnect to another shard', async () => {
   await start(['a', 'b'])
-  const setup = { cluster: 'test', name: 'c', port: 0, keys: [key], join: [shards[0]?.cluster?.address] }
-  const child = new Child<string, Up>('shard', new URL('../cluster/shard-process.ts', import.meta.url), setup)
-  children.push(child)
-  const { pid, url } = await child.ask('up')
+  const third = await processes.add('c', {
+    cluster: { cluster: 'test', keys: [key], join: [shards[0]?.cluster?.address ?? ''] },
+  })
   await expect.poll(() => shards[0]?.cluster?.status()?.views.view?.members.length, { timeout: 20_000 }).toBe(3)
   const [one, two] = [await visit(0), await visit(1)]
-  const three = await lobby(duel, [url, shards[0]?.url ?? ''], { name: 'three' })
+  const three = await lobby(duel, [third.status.url, shards[0]?.url ?? ''], { name: 'three' })
   lobbies.push(three)
   // The visitors take turns, because the server limits how many requests each of them may make.
   const visitFor = (n: number): Lobby => [one, two, three][n % 3] ?? one
@@ -149,7 +142,7 @@ it('rooms of a killed shard continue on others and stay listed, and its lobby vi
   const standbys = () => shards.flatMap(({ cluster }) => cluster?.status()?.standby.held ?? [])
   const held = () => new Set(standbys().flatMap(({ id, isHolder }) => (isHolder ? [id] : [])))
   await expect.poll(() => ids.filter((id) => !left.includes(id) && !held().has(id)), { timeout: 5_000 }).toEqual([])
-  process.kill(pid, 'SIGKILL')
+  await third.kill()
   await expect.poll(() => [...owned(0), ...owned(1)].sort(), { timeout: 15_000 }).toEqual(ids)
   const open = (visitor: Lobby) => visitor.rooms.filter(({ state }) => state === 'open').map(({ id }) => id)
   await expect

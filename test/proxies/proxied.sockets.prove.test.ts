@@ -3,11 +3,14 @@
  * move rooms and die.
  */
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
-import { afterEach, expect, it, vi } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import type { Shard } from '../../bench/src/shards/shard.ts'
 import { eventually } from '../../scripts/eventually.ts'
-import { Cluster, isPlaying, type Shard, shoots } from '../cluster/outlive/rig.ts'
+import { RelayShards } from '../cluster/outlive/relay-shards.ts'
+import { isPlaying, shoots } from '../cluster/outlive/shots.ts'
 
 const SLOW = 60_000
+const REPORTED = { isReported: true }
 const SOON_MS = 5_000
 const MOVE_MS = 2_000
 
@@ -29,12 +32,6 @@ vi.mock('ws', async (original) => {
   return { ...ws, WebSocket, default: WebSocket }
 })
 
-const ends: (() => Promise<unknown> | unknown)[] = []
-
-afterEach(async () => {
-  for (const end of ends.splice(0)) await end()
-})
-
 async function listening(take: (socket: Socket) => void): Promise<number> {
   const sockets = new Set<Socket>()
   const server: Server = createServer((socket) => {
@@ -44,7 +41,7 @@ async function listening(take: (socket: Socket) => void): Promise<number> {
     take(socket)
   })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  ends.push(() => {
+  onTestFinished(() => {
     for (const socket of sockets) socket.destroy()
     server.close()
   })
@@ -57,8 +54,8 @@ class Balancer {
 
   take(socket: Socket): void {
     const { target } = this
-    if (target === undefined || target.child.exit !== undefined) return void socket.destroy()
-    const inner = connect(Number(new URL(target.url).port), '127.0.0.1')
+    if (target === undefined || target.isGone) return void socket.destroy()
+    const inner = connect(Number(new URL(target.status.url).port), '127.0.0.1')
     inner.on('error', () => socket.destroy())
     inner.on('close', () => socket.destroy())
     socket.on('close', () => inner.destroy())
@@ -75,25 +72,23 @@ it.each([{ ingress: 'proxy' as const }, {}])(
     ways.wall = await listening(() => {})
     // Shards cannot tell each other apart by this URL, and would reach any of them there.
     const url = `ws://127.0.0.1:${ways.open}`
-    const cluster = new Cluster(['a', 'b', 'c'], { ...ingress, url })
-    ends.push(() => cluster.end())
-    await cluster.start()
-    await cluster.create('den')
+    const cluster = await RelayShards.start({ cluster: { ...ingress, url } })
+    await cluster.named('a').create('den')
     await cluster.settled(['den'])
     // Players connect through the shard that neither runs the room nor has a copy of it.
-    const others = [cluster.owner('den'), ...cluster.holders('den')]
+    const others = [cluster.owner('den'), ...cluster.standbys('den')]
     const entry = cluster.living.find((shard) => !others.includes(shard))
     balancer.target = entry
-    const player = await cluster.joinAt('den', url)
+    const player = await cluster.join('den', url)
     const why: string[] = []
     player.onClose(({ code, message }) => why.push(`${code} ${message}`))
     await shoots(player, 1)
     const frozen = cluster.owner('den')
     const frozenMs = performance.now()
-    frozen.child.signal('SIGSTOP')
+    frozen.freeze()
     await shoots(player, 2)
     expect(performance.now() - frozenMs).toBeLessThan(SOON_MS)
-    await cluster.kill([frozen])
+    await cluster.kill([frozen], REPORTED)
     cluster.spawn(frozen.name)
     await cluster.settled(['den'])
     const moveMs = performance.now()
@@ -104,7 +99,7 @@ it.each([{ ingress: 'proxy' as const }, {}])(
     const carrier = balancer.target
     if (carrier === undefined) throw new Error('no shard proxies the player. Set `balancer.target` first.')
     balancer.target = cluster.living.find((shard) => shard !== carrier)
-    await cluster.kill([carrier])
+    await cluster.kill([carrier], REPORTED)
     await shoots(player, 4)
     await eventually('it to play on', () => isPlaying(player))
     expect(why).toEqual([])

@@ -27,8 +27,8 @@ import { SeededRandom } from '@tickmesh/shared'
 import { numberOption, option, percentile, round } from '../figures.ts'
 import { ProgressMeter } from '../progress-meter.ts'
 import { finish, heading, judged, table } from '../report.ts'
-import { type Account, MatchPlayers } from '../shards/match-players.ts'
-import { type Shard, type ShardOptions, Shards } from '../shards/shards.ts'
+import { ArenaShards } from '../shards/arena-shards.ts'
+import type { Account, MatchPlayers } from '../shards/match-players.ts'
 import { startEtcd } from './etcd-process.ts'
 import { type AuthorityLoss, loseAuthority } from './kill-authority.ts'
 import { type Fault, gapFigures, type KillResult, phasesOf, targetsOf } from './kill-result.ts'
@@ -84,15 +84,10 @@ async function measure(plan: Plan, meter: ProgressMeter) {
   const names = Array.from({ length: plan.shards }, (_, at) => `shard-${at + 1}`)
   const rooms = Array.from({ length: plan.matches }, (_, at) => `match-${at + 1}`)
   const etcd = plan.authority === 'etcd' ? await startEtcd() : undefined
-  const options = { standby: { holders: plan.standby }, ...(etcd && { authority: etcd.url }) }
-  const shards = new Shards()
-  let players: MatchPlayers | undefined
+  const shards = new ArenaShards({ standby: { holders: plan.standby as 1 | 2 }, ...(etcd && { authority: etcd.url }) })
   try {
     meter.begin('starting the cluster and its players')
-    await shards.start(names, options)
-    const urls = shards.all.flatMap(({ status }) => status?.url ?? [])
-    players = new MatchPlayers({ urls, rooms, bots: plan.bots, processes: BOT_PROCESSES, seed: plan.seed })
-    await players.ready()
+    const players = await shards.play(names, { rooms, bots: plan.bots, processes: BOT_PROCESSES, seed: plan.seed })
     await wait(LEAST_CALM_MS + MORE_CALM_MS)
     const kills: KillResult[] = []
     const accounts: Account[] = []
@@ -109,7 +104,7 @@ async function measure(plan: Plan, meter: ProgressMeter) {
       await wait(LEAST_CALM_MS + random.next() * MORE_CALM_MS)
       await shards.settled(rooms)
       if (etcd !== undefined) await shards.authorityReady()
-      const owners = shards.living.filter(({ rooms }) => rooms.length > 0)
+      const owners = shards.living.filter(({ status }) => status.rooms.length > 0)
       const victim = owners[random.int(0, owners.length - 1)]
       if (victim === undefined)
         throw new Error('no shard runs a match any more. Look for errors in the output of the shards.')
@@ -117,7 +112,7 @@ async function measure(plan: Plan, meter: ProgressMeter) {
       meter.begin(`${plan.fault} ${at + 1} of ${plan.kills}`)
       kills.push(await loseShard(shards, players, victim, { fault: plan.fault, withWord }))
       // If the cluster does not recover, the bench stops here and reports the results so far.
-      await comeBack(shards, victim, plan, options)
+      await (plan.fault === 'freeze' ? Promise.resolve() : shards.add(victim.name))
         .then(() => shards.settled(rooms))
         .catch((error: unknown) => problems.push(String(error)))
       accounts.push(await players.account(shards))
@@ -127,16 +122,9 @@ async function measure(plan: Plan, meter: ProgressMeter) {
     return { ...result, ...(authorityLoss && { authorityLoss }) }
   } finally {
     meter.end()
-    await players?.end()
     await shards.end()
     await etcd?.end()
   }
-}
-
-async function comeBack(shards: Shards, victim: Shard, { fault }: Plan, options: ShardOptions): Promise<void> {
-  if (fault === 'freeze') return
-  await victim.gone()
-  await shards.add(victim.name, options)
 }
 
 interface Found {
@@ -145,9 +133,9 @@ interface Found {
   readonly problems: readonly string[]
 }
 
-async function resultOf(plan: Plan, shards: Shards, players: MatchPlayers, { kills, accounts, problems }: Found) {
+async function resultOf(plan: Plan, shards: ArenaShards, players: MatchPlayers, { kills, accounts, problems }: Found) {
   const bots = await players.tallies()
-  const events = shards.allEvents
+  const { events } = shards
   const made = events.filter(({ event }) => event === 'rules-created').map(({ room }) => room)
   const ended = bots.filter(({ open }) => !open)
   // Each match must be created only once. If a match was created a second time, its first state was lost.

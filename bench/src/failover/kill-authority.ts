@@ -2,9 +2,9 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { eventually } from '../../../scripts/eventually.ts'
 import { round } from '../figures.ts'
+import type { ArenaShards } from '../shards/arena-shards.ts'
 import { machineMs } from '../shards/machine-ms.ts'
 import type { MatchPlayers } from '../shards/match-players.ts'
-import type { Shards } from '../shards/shards.ts'
 import type { EtcdProcess } from './etcd-process.ts'
 
 export interface AuthorityLoss {
@@ -23,7 +23,7 @@ export interface AuthorityLoss {
 
 /** The authority stays away for `leastMs`, and at least until all shards have noticed it. */
 export async function loseAuthority(
-  shards: Shards,
+  shards: ArenaShards,
   players: MatchPlayers,
   authority: Pick<EtcdProcess, 'kill' | 'start'>,
   leastMs: number,

@@ -5,8 +5,9 @@ import { median } from '../figures.ts'
 import { machineMs } from '../shards/machine-ms.ts'
 import type { Gap } from '../shards/match-bot.ts'
 import type { MatchPlayers } from '../shards/match-players.ts'
-import type { ShardEvent } from '../shards/messages.ts'
-import type { Shard, Shards } from '../shards/shards.ts'
+import type { Shard } from '../shards/shard.ts'
+import type { ShardEvent } from '../shards/shard-messages.ts'
+import type { Shards } from '../shards/shards.ts'
 import type { Fault, KillResult } from './kill-result.ts'
 
 /** How long to wait until all matches continue. Clients whose match needs longer count as `missing`. */
@@ -26,20 +27,21 @@ export async function loseShard(
   victim: Shard,
   plan: FaultPlan,
 ): Promise<KillResult> {
-  const rooms = new Set(victim.rooms)
+  const rooms = new Set(victim.status.rooms.map(({ id }) => id))
   const bots = (await players.tallies()).filter(({ room }) => rooms.has(room))
   await players.gaps()
   const survivors = shards.living.filter((shard) => shard !== victim)
   const seen = new Map(survivors.map((shard) => [shard, shard.events.length]))
-  const shardId = victim.status?.life ?? ''
   const load = loadavg()[0] ?? 0
   let wordMs = Number.NaN
-  const gone = victim.gone().then(() => {
+  const kill = async () => {
+    await victim.kill()
     wordMs = machineMs() - atMs
-    if (plan.withWord && plan.fault === 'kill') shards.reportEnded(shardId)
-  })
+    if (plan.withWord && plan.fault === 'kill') shards.reportEnded(victim)
+  }
   const atMs = machineMs()
-  victim.child.signal(plan.fault === 'kill' ? 'SIGKILL' : 'SIGSTOP')
+  if (plan.fault === 'kill') await kill()
+  else victim.freeze()
   const gaps: Gap[] = []
   while (gaps.length < bots.length && machineMs() < atMs + PATIENCE_MS) {
     await wait(LOOK_MS)
@@ -47,9 +49,8 @@ export async function loseShard(
     for (const gap of heard.gaps)
       if (rooms.has(gap.room) && !gaps.some(({ bot, room }) => bot === gap.bot && room === gap.room)) gaps.push(gap)
   }
-  if (plan.fault === 'freeze') victim.child.signal('SIGCONT')
-  else if (plan.fault === 'vanish') victim.child.signal('SIGKILL')
-  if (plan.fault !== 'freeze') await gone
+  if (plan.fault === 'freeze') victim.wake()
+  else if (plan.fault === 'vanish') await kill()
   await wait(AFTER_MS)
   const events = survivors.flatMap((shard) => shard.events.slice(seen.get(shard)))
   return {
@@ -60,7 +61,7 @@ export async function loseShard(
     missing: bots.length - gaps.length,
     load,
     ...whatSurvivorsDid(events, rooms, gaps, atMs),
-    replaysMs: survivors.flatMap(({ status }) => (status === undefined ? [] : [status.replayMs])),
+    replaysMs: survivors.map(({ status }) => status.replayMs),
   }
 }
 
@@ -78,9 +79,9 @@ function whatSurvivorsDid(
   const takenOver = events.filter(({ event }) => event === 'cluster-room-taken-over').map((event) => event.atMs - atMs)
   const view = events.find(({ event }) => event === 'cluster-view')
   let rolledBack = 0
-  // The new shard continues at the event's `tick`. So the ticks from there to `finalTick` were lost.
+  // The new shard continues at the tick in the event's `value`. So the ticks from there to `finalTick` were lost.
   for (const { room, finalTick } of gaps)
-    rolledBack += Math.max(0, finalTick - ((restored.get(room)?.tick ?? finalTick + 1) - 1))
+    rolledBack += Math.max(0, finalTick - ((restored.get(room)?.value ?? finalTick + 1) - 1))
   return {
     viewMs: (view?.atMs ?? Number.NaN) - atMs,
     takenOverMs: Math.min(...takenOver),

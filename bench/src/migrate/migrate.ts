@@ -22,9 +22,9 @@ import { SeededRandom } from '@tickmesh/shared'
 import { numberOption, percentile, round, sum } from '../figures.ts'
 import { ProgressMeter } from '../progress-meter.ts'
 import { finish, heading, judged, table } from '../report.ts'
+import { ArenaShards } from '../shards/arena-shards.ts'
 import type { ClientTally, Gap } from '../shards/match-bot.ts'
-import { type Account, MatchPlayers } from '../shards/match-players.ts'
-import { Shards } from '../shards/shards.ts'
+import type { Account, MatchPlayers } from '../shards/match-players.ts'
 
 const TICK_MS = 1000 / 60
 /** The arena example runs 60 ticks and sends 20 snapshots a second, so it sends one every 3 ticks. */
@@ -100,15 +100,15 @@ async function watch<T>(players: MatchPlayers, room: string, happen: () => Promi
   return [{ ms, missedInputs: grown('missedInputs'), ...corrections }, result]
 }
 
-async function moveOne(shards: Shards, players: MatchPlayers, room: string, random: SeededRandom): Promise<Move> {
-  const owner = shards.ownerOf(room)
+async function moveOne(shards: ArenaShards, players: MatchPlayers, room: string, random: SeededRandom): Promise<Move> {
+  const owner = shards.owner(room)
   const others = shards.living.filter((shard) => shard !== owner)
   const target = others[random.int(0, others.length - 1)]
-  if (owner === undefined || target === undefined)
-    throw new Error(`no shard runs the match ${room} any more. Look for errors in the output of the shards.`)
+  if (target === undefined)
+    throw new Error(`no shard is left to which ${room} could move. Look for errors in the output of the shards.`)
   const [calm] = await watch(players, room, () => wait(WATCHED_MS))
   await players.gaps()
-  const seen = shards.living.map((shard) => ({ shard, events: shard.events.length }))
+  const seen = shards.events.length
   const load = loadavg()[0] ?? 0
   const [during, { outcome, ms }] = await watch(players, room, async () => {
     const [moved] = await Promise.all([owner.move(room, target), wait(WATCHED_MS - AFTER_MOVE_MS)])
@@ -118,10 +118,10 @@ async function moveOne(shards: Shards, players: MatchPlayers, room: string, rand
   const seats = (await players.tallies()).filter((tally) => tally.room === room).length
   const gaps = (await players.gaps()).gaps.filter((gap) => gap.room === room)
   // A match may be restored several times. For each client, the last restore before its first new snapshot counts.
-  const restored = seen
-    .flatMap(({ shard, events }) => shard.events.slice(events))
+  const restored = shards.events
+    .slice(seen)
     .filter((event) => event.event === 'rules-restored' && event.room === room)
-    .map(({ tick }) => tick)
+    .map(({ value: tick }) => tick)
   const rolledBack = ({ finalTick, firstTick }: Gap): number => {
     const from = Math.max(...restored.filter((tick) => tick <= firstTick))
     return Number.isFinite(from) ? Math.max(0, finalTick - (from - 1)) : 0
@@ -142,14 +142,10 @@ async function moveOne(shards: Shards, players: MatchPlayers, room: string, rand
 async function measure(plan: Plan, meter: ProgressMeter) {
   const names = Array.from({ length: plan.shards }, (_, at) => `shard-${at + 1}`)
   const rooms = Array.from({ length: plan.matches }, (_, at) => `match-${at + 1}`)
-  const shards = new Shards()
-  let players: MatchPlayers | undefined
+  const shards = new ArenaShards({ rebalance: false })
   try {
     meter.begin('starting the cluster and its players')
-    await shards.start(names, { rebalance: false })
-    const urls = shards.all.flatMap(({ status }) => status?.url ?? [])
-    players = new MatchPlayers({ urls, rooms, bots: plan.bots, processes: BOT_PROCESSES, seed: plan.seed })
-    await players.ready()
+    const players = await shards.play(names, { rooms, bots: plan.bots, processes: BOT_PROCESSES, seed: plan.seed })
     await wait(WARM_UP_MS)
     await shards.settled(rooms)
     const random = new SeededRandom(plan.seed)
@@ -169,7 +165,6 @@ async function measure(plan: Plan, meter: ProgressMeter) {
     return resultOf(plan, { moves, accounts, problems }, await players.tallies())
   } finally {
     meter.end()
-    await players?.end()
     await shards.end()
   }
 }

@@ -1,6 +1,6 @@
 /** Computes the figures of the release bench from what players and shards have recorded. */
 import { percentile, round, sum } from '../figures.ts'
-import type { ShardReport } from './messages.ts'
+import type { ShardEvent } from '../shards/shard-messages.ts'
 import type { TurnRecord } from './turn.ts'
 import type { PartyRecord } from './visits.ts'
 
@@ -15,12 +15,12 @@ export class Observations {
   readonly overloadedMs: number[] = []
   readonly errors: string[] = []
 
-  add(report: ShardReport, nowMs: number): void {
-    if (report.report === 'left') this.taps.set(`${report.room} ${report.player}`, report.taps)
-    else if (report.report === 'match-over' && report.isOutdated) this.endedOnOldMs.push(nowMs)
-    else if (report.report === 'logged' && report.event === 'cluster-room-upgraded') this.movedOnMs.push(nowMs)
-    else if (report.report === 'logged' && report.event === 'overload') this.overloadedMs.push(nowMs)
-    else if (report.report === 'logged' && report.level === 'error') this.errors.push(`log: ${report.event}`)
+  add({ event, level, room, player, value }: ShardEvent, nowMs: number): void {
+    if (event === 'rules-left') this.taps.set(`${room} ${player}`, value)
+    else if (event === 'rules-ended-on-old') this.endedOnOldMs.push(nowMs)
+    else if (event === 'cluster-room-upgraded') this.movedOnMs.push(nowMs)
+    else if (event === 'overload') this.overloadedMs.push(nowMs)
+    else if (level === 'error') this.errors.push(`log: ${event}`)
   }
 }
 

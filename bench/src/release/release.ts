@@ -12,6 +12,7 @@
 import { cpus, loadavg } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
 import { numberOption, round } from '../figures.ts'
+import { buildReleasedShard } from '../load/build-servers.ts'
 import { ProgressMeter } from '../progress-meter.ts'
 import { finish, heading, judged, table } from '../report.ts'
 import { type Figures, figuresOf, Observations, problemsOf } from './release-figures.ts'
@@ -52,13 +53,14 @@ export async function run(args: readonly string[]): Promise<void> {
 }
 
 export async function measureReleases({ players, matchMs, releases, slowness = REAL_TIME }: Plan) {
+  const cluster = new ReleasedCluster(await buildReleasedShard(), { version: 'first', matchMs, slowness })
   const meter = new ProgressMeter(releases.length, 0, () => performance.now() * slowness.factor)
   const seen = new Observations()
-  const cluster = new ReleasedCluster(matchMs, (report) => seen.add(report, performance.now()), slowness)
+  cluster.onEvent = (event) => seen.add(event, performance.now())
   let visits: Visits | undefined
   try {
     meter.begin('starting the cluster and its players')
-    await cluster.start('first')
+    await cluster.start()
     visits = new Visits(cluster, players, matchMs)
     await wait(matchMs * 1.5)
     const startsMs: number[] = []

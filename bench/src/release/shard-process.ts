@@ -1,11 +1,16 @@
-/** A child process with one shard that runs one version of the release bench's game. SIGTERM drains it. */
+/** A shard process that runs one version of the release bench's game. */
 import type { RequestListener } from 'node:http'
-import { type Rules, type ServeClusterOptions, serve, stopOnSignals } from '@tickmesh/server'
-import type { ShardReport, ShardSetup } from './messages.ts'
-import { slowDown } from './slow-clock.ts'
-import { gameOf, MATCH_OVER, type ReleaseShape, VERSIONS } from './versions.ts'
+import type { Rules } from '@tickmesh/server'
+import { serveShard, tell, variantOfGame } from '../shards/serve-shard.ts'
+import { type Slowness, slowDown } from './slow-clock.ts'
+import { gameOf, MATCH_OVER, type ReleaseShape, VERSIONS, type VersionName } from './versions.ts'
 
-const STATUS_MS = 100
+export interface ReleaseVariant {
+  readonly version: VersionName
+  readonly matchMs: number
+  readonly slowness: Slowness
+}
+
 /** Quick match sends no more players into a match that has only this share of its time left. */
 const CLOSED_SHARE = 0.4
 /** The players see the result for this long. */
@@ -13,14 +18,9 @@ const RESULT_MS = 1_000
 /** All players connect from one IP address. */
 const LIMITS = { connectionsPerAddress: 5_000, handshakesPerSecond: 5_000, roomsPerMinute: 5_000 }
 
-const { version, port, matchMs, drainMs, slowness, cluster } = JSON.parse(process.argv[2] ?? '{}') as ShardSetup
+const { version, matchMs, slowness } = variantOfGame<ReleaseVariant>()
 slowDown(slowness)
 let isOutdated = false
-
-function report(report: ShardReport): void {
-  // The callback takes the error if the bench has just ended.
-  if (process.connected) process.send?.(report, () => {})
-}
 
 const rules: Rules<ReleaseShape> = {
   upgrade: VERSIONS[version].upgrade,
@@ -32,7 +32,7 @@ const rules: Rules<ReleaseShape> = {
     room.spawn('runner', { owner: seat, x: 500, y: 500 })
   },
   onLeave(room, { id, seat }) {
-    report({ report: 'left', room: room.id, player: id, taps: room.world.runner.ownedBy(seat)?.taps ?? 0 })
+    tell('rules-left', { room: room.id, player: id, value: room.world.runner.ownedBy(seat)?.taps ?? 0 })
   },
   onDrain(_room, _ms, { newVersion }) {
     isOutdated = newVersion
@@ -42,7 +42,7 @@ const rules: Rules<ReleaseShape> = {
     over(room) {
       room.setAttributes({ isOver: true })
       room.schedule('end', RESULT_MS)
-      if (room.players.size > 0) report({ report: 'match-over', isOutdated })
+      if (room.players.size > 0 && isOutdated) tell('rules-ended-on-old')
     },
     end: (room) => room.close(MATCH_OVER),
   },
@@ -51,28 +51,8 @@ const rules: Rules<ReleaseShape> = {
 /** Stands for `servePage`. The page is only the name of its version. */
 const page: RequestListener = (_request, response) => void response.writeHead(200).end(version)
 
-const server = await serve(gameOf(version), rules, {
-  host: '127.0.0.1',
-  port,
-  development: false,
+await serveShard(gameOf(version), rules, {
   limits: LIMITS,
   handleRequest: Object.assign(page, { hasFile: () => true }),
-  log: ({ event, level, message }) => report({ report: 'logged', event, level, message }),
-  cluster: cluster as ServeClusterOptions,
+  statusMs: 100,
 })
-
-// `stopOnSignals` kills a late shard from another thread, whose clock is not slowed. So it needs a longer limit.
-stopOnSignals({ drain: () => server.drain({ timeoutMs: drainMs }) }, { timeoutMs: drainMs * slowness.factor })
-process.on('disconnect', () => process.exit(0))
-// The bench may have ended while this shard was starting.
-if (!process.connected) process.exit(0)
-setInterval(() => {
-  const { views } = server.cluster?.status() ?? {}
-  report({
-    report: 'status',
-    url: server.url,
-    address: server.cluster?.address ?? '',
-    hasLease: (views?.leaseLeftMs ?? 0) > 0,
-    members: views?.view?.members.filter(({ draining }) => !draining).length ?? 0,
-  })
-}, STATUS_MS)

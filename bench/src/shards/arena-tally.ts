@@ -6,13 +6,22 @@
 import type { Room, Rules } from '@tickmesh/server'
 import type { Shape } from '@tickmesh/shared'
 import { type CompiledGame, SEAT_LEVELS } from '@tickmesh/shared/internal'
-import type { SeatTally } from './messages.ts'
 
 /**
  * Each message adds this to the attribute `color`. It is greater than every real colour, so both the colour and the
  * number of messages can be read from the sum.
  */
 const ONE_MESSAGE = 1_000
+
+export interface SeatTally {
+  readonly room: string
+  readonly seat: number
+  /** The number of presses that were applied or refused. */
+  readonly presses: number
+  /** The number of presses that were refused. It may be too low if the match has moved from another shard. */
+  readonly refused: number
+  readonly messages: number
+}
 
 interface Speaker {
   readonly attributes: { readonly color: number }

@@ -1,7 +1,7 @@
 /** A child process with bots that play arena matches. */
 import { loadGame } from '../synctest/games.ts'
+import type { BotsOrder, BotsReport, BotsSetup } from './bot-messages.ts'
 import { MatchBot } from './match-bot.ts'
-import type { BotsOrder, BotsReport, BotsSetup } from './messages.ts'
 
 const JOIN_EVERY_MS = 15
 

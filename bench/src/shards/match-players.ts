@@ -3,8 +3,9 @@
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import { Child } from '../child.ts'
+import type { SeatTally } from './arena-tally.ts'
+import type { BotsOrder, BotsReport } from './bot-messages.ts'
 import type { ClientTally, Gap } from './match-bot.ts'
-import type { BotsOrder, BotsReport, SeatTally } from './messages.ts'
 
 /** The bots pause for this long before their inputs are counted, so that those on the way can still arrive. */
 const QUIET_MS = 700

@@ -1,168 +1,152 @@
 /**
- * Runs a cluster of arena shards on this machine, each in its own process, so that benches and tests can kill, freeze
- * and drain them.
+ * A cluster of real shards on this machine, each in its own process, for tests and benches.
+ *
+ * A new test needs a program that calls `await serveShard(game, rules)`, such as test/cluster/duel-process.ts. Name the
+ * test `*.sockets.prove.test.ts`, and write:
+ *
+ *     const shards = new Shards(new URL('./duel-process.ts', import.meta.url))
+ *     onTestFinished(() => shards.end())
+ *     await shards.start(['a', 'b', 'c'])
+ *     const player = await join(duel, shards.named('a').status.url, { room: 'den' })
+ *     await shards.settled(['den'])
+ *     const owner = shards.owner('den')
+ *     await owner.kill()              // or freeze(), drain(), move(room, to)
+ *     await shards.add(owner.name)    // starts it again
+ *
+ * A shard's `status` and `events` arrive a moment late, so wait for them with `eventually` or `settled`.
  */
 import { randomBytes } from 'node:crypto'
 import { eventually } from '../../../scripts/eventually.ts'
-import { Child } from '../child.ts'
-import type { SeatTally, ShardEvent, ShardOrder, ShardReport, ShardStatus } from './messages.ts'
+import { Shard } from './shard.ts'
+import type { ShardEvent, ShardOptions } from './shard-messages.ts'
 
+/** This includes the start of the processes, which can take 20 s on a busy machine. */
 const PATIENCE_MS = 40_000
 
-export interface ShardOptions {
-  readonly standby?: object
-  readonly rebalance?: boolean
-  /** The URL of an authority. The shards then find each other through it. */
-  readonly authority?: string
-}
-
-export class Shard {
-  readonly name: string
-  readonly child: Child<ShardOrder, ShardReport>
-  readonly events: ShardEvent[] = []
-  status: ShardStatus | undefined
-
-  constructor(name: string, cluster: object) {
-    this.name = name
-    this.child = new Child(`shard ${name}`, new URL('./shard-process.ts', import.meta.url), { cluster })
-    this.child.onReport = (report) => {
-      if (report.report === 'status') this.status = report
-      else if (report.report === 'event') this.events.push(report)
-    }
-  }
-
-  get isGone(): boolean {
-    return this.child.exit !== undefined
-  }
-
-  get rooms(): readonly string[] {
-    return (this.status?.rooms ?? []).map(({ id }) => id)
-  }
-
-  move(room: string, to: Shard): Promise<{ readonly outcome: string; readonly ms: number }> {
-    return this.child.ask('moved', { order: 'move', room, to: to.status?.life ?? '' })
-  }
-
-  gone(): Promise<void> {
-    return new Promise((resolve) => this.child.onceGone(resolve))
-  }
-}
-
 export class Shards {
-  readonly all: Shard[] = []
-  /** When a shard is restarted, its earlier events are kept here. */
+  /** The events of all processes, also of those that have ended. */
   readonly events: ShardEvent[] = []
+  onEvent: (event: ShardEvent) => void = () => {}
+  readonly #byName = new Map<string, Shard>()
+  readonly #program: URL
+  readonly #options: ShardOptions
   readonly #key = randomBytes(32).toString('base64')
 
-  async start(names: readonly string[], options: ShardOptions = {}): Promise<void> {
-    const [first = '', ...others] = names
-    await this.add(first, options)
-    await Promise.all(others.map((name) => this.add(name, options)))
-    await this.settled()
+  /** All shards get `options`. */
+  constructor(program: URL, options: ShardOptions = {}) {
+    this.#program = program
+    this.#options = options
   }
 
-  /**
-   * Starts a shard, or restarts the one with this name. The first shard starts a new cluster, and the others join it.
-   */
-  async add(name: string, options: ShardOptions = {}): Promise<Shard> {
-    const join = this.living.flatMap(({ status }) => status?.address ?? [])
-    const bootstrap = join.length === 0 ? { found: 'alone' } : { found: 'join', join }
-    const given = options.authority === undefined ? { ...bootstrap, ...options } : options
-    const cluster = { cluster: 'bench', name, port: 0, keys: [this.#key], dashboard: false, ...given }
-    const shard = new Shard(name, cluster)
-    const at = this.all.findIndex((other) => other.name === name)
-    if (at < 0) this.all.push(shard)
-    else {
-      this.events.push(...(this.all[at]?.events ?? []))
-      this.all[at] = shard
-    }
-    await eventually(`${name} to have a lease`, () => shard.status?.hasLease === true, PATIENCE_MS)
-    return shard
+  /** The newest process of each name, even if it has ended. */
+  get all(): Shard[] {
+    return [...this.#byName.values()]
   }
 
+  /** The processes that have not ended. They may be frozen. */
   get living(): Shard[] {
     return this.all.filter(({ isGone }) => !isGone)
   }
 
-  get allEvents(): ShardEvent[] {
-    return [...this.events, ...this.all.flatMap(({ events }) => events)]
+  named(name: string): Shard {
+    const shard = this.#byName.get(name)
+    if (shard === undefined) throw new Error(`no shard is named "${name}". Start it first.`)
+    return shard
+  }
+
+  /** The first shard starts a new cluster, and the others join it. */
+  async start([first = '', ...others]: readonly string[]): Promise<void> {
+    await this.add(first)
+    await Promise.all(others.map((name) => this.add(name)))
+    await this.settled()
+  }
+
+  /** Starts a shard, for the first time or after its end, and waits until it has a lease. */
+  async add(name: string, options: ShardOptions = {}): Promise<Shard> {
+    const shard = this.spawn(name, options)
+    await this.until(`${name} to have a lease`, () => shard.status.hasLease)
+    return shard
+  }
+
+  /** Like `add`, but does not wait. The shard joins the living ones, unless it has an authority to find them. */
+  spawn(name: string, own: ShardOptions = {}): Shard {
+    const given = { ...this.#options.cluster, ...own.cluster }
+    const join = given.authority === undefined ? this.living.flatMap(({ status }) => status.address || []) : []
+    const cluster = { cluster: 'processes', name, port: 0, keys: [this.#key], dashboard: false, join, ...given }
+    const shard = new Shard(name, this.#program, { ...this.#options, ...own, cluster }, (event) => {
+      this.events.push(event)
+      this.onEvent(event)
+    })
+    this.#byName.set(name, shard)
+    return shard
+  }
+
+  owner(room: string): Shard {
+    const [owner, other] = this.living.filter((shard) => shard.room(room) !== undefined)
+    if (owner === undefined || other !== undefined)
+      throw new Error(`${room} must run on exactly one shard, but does not. Call settled() first.\n${this.#state()}`)
+    return owner
+  }
+
+  standbys(room: string): Shard[] {
+    const shardIds = this.owner(room).room(room)?.standbys ?? []
+    return this.living.filter(({ status }) => shardIds.includes(status.shardId))
+  }
+
+  /** Returns the events with one of these names. */
+  logged(...names: readonly string[]): ShardEvent[] {
+    return this.events.filter(({ event }) => names.includes(event))
   }
 
   /**
-   * Waits until all running shards agree on who is a member of the cluster, and each room in `rooms` runs on exactly
-   * one shard and has a copy on another. Throws after 40 s.
+   * Waits until the living shards are the members of the cluster, all have a lease, and no room moves. Each room in
+   * `rooms` then runs on one shard, and has all its standbys.
    */
-  async settled(rooms: readonly string[] = []): Promise<void> {
-    await eventually('the cluster to settle', () => this.#isSettled(rooms), PATIENCE_MS).catch((error: unknown) => {
-      throw new Error(`${String(error)} State of the cluster: ${this.#story(rooms)}`)
+  settled(rooms: readonly string[] = []): Promise<void> {
+    return this.until(`the cluster to settle with the rooms [${rooms.join()}]`, () => {
+      const { living } = this
+      const names = living.map(({ name }) => name).sort()
+      const standbys = Math.min(this.#options.cluster?.standby?.holders ?? 1, living.length - 1)
+      const isSafe = (id: string) => {
+        const running = living.flatMap((shard) => shard.room(id) ?? [])
+        return running.length === 1 && running[0]?.standbys.length === standbys
+      }
+      return (
+        new Set(living.map(({ status }) => status.view)).size === 1 &&
+        living.every(({ status }) => status.hasLease && status.moving === 0 && status.members === names.join()) &&
+        rooms.every(isSafe)
+      )
     })
   }
 
-  /** Waits until each running shard could use the authority's vote. */
-  async authorityReady(): Promise<void> {
-    const isReady = ({ status }: Shard) => status?.authority !== undefined && status.authority.problem === undefined
-    await eventually('the authority to be ready to vote', () => this.living.every(isReady), PATIENCE_MS)
-  }
-
-  #story(rooms: readonly string[]): string {
-    const run = this.living.flatMap(({ name, status }) => (status?.rooms ?? []).map((room) => ({ ...room, name })))
-    const shards = this.living.map(({ name, status }) => {
-      const { members = [], view, moving, hasLease } = status ?? {}
-      return `${name}: membership ${view} of ${members.join()}${hasLease ? '' : ', no lease'}, ${moving} moves`
+  /** Like `eventually`, but waits 40 s, and the error shows the state of each shard. */
+  async until(what: string, isSo: () => boolean): Promise<void> {
+    await eventually(what, isSo, PATIENCE_MS).catch((error: Error) => {
+      throw new Error(`${error.message}\n${this.#state()}`)
     })
-    const odd = rooms.flatMap((room) => {
-      const at = run.filter(({ id }) => id === room)
-      return at.length === 1 && at[0]?.isHeld
-        ? []
-        : `${room} runs on ${at.map((one) => `${one.name}${one.isHeld ? '' : ' without a standby'}`).join(' and ') || 'no shard'}`
+  }
+
+  /** Tells the living shards that a process has ended, as a supervisor does. They then need not wait for its lease. */
+  reportEnded({ status }: Shard): void {
+    for (const shard of this.living) shard.order('endProven', status.shardId)
+  }
+
+  /** Kills shards at the same moment. If `isReported` is true, it calls `reportEnded` for each. */
+  async kill(victims: readonly Shard[], { isReported = false } = {}): Promise<void> {
+    await Promise.all(victims.map((victim) => victim.kill()))
+    if (isReported) for (const victim of victims) this.reportEnded(victim)
+  }
+
+  end(): Promise<void> {
+    return this.kill(this.living)
+  }
+
+  #state(): string {
+    const lines = this.living.map(({ name, status: { view, members, hasLease, moving, rooms }, events }) => {
+      const running = rooms.map(({ id, standbys }) => `${id} (${standbys.length} standbys)`)
+      const log = events.slice(-8).map(({ event, message }) => `\n    ${event} ${message}`)
+      return `${name}: ${JSON.stringify({ view, members, hasLease, moving, running })}${log.join('')}`
     })
-    return [...shards, ...odd].join('; ')
-  }
-
-  #isSettled(rooms: readonly string[]): boolean {
-    const { living } = this
-    const names = living.map(({ name }) => name).sort()
-    const views = new Set(living.map(({ status }) => status?.view))
-    const run = living.flatMap(({ status }) => status?.rooms ?? [])
-    return (
-      views.size === 1 &&
-      living.every(({ status }) => status?.hasLease && status.moving === 0 && status.members.join() === names.join()) &&
-      rooms.every((room) => run.filter(({ id, isHeld }) => id === room && isHeld).length === 1)
-    )
-  }
-
-  /**
-   * Moves rooms from the shard with the most rooms to the one with the fewest, until their numbers differ by at most
-   * one.
-   */
-  async even(rooms: readonly string[]): Promise<void> {
-    for (let tries = 0; tries < rooms.length; tries++) {
-      await this.settled(rooms)
-      const [least, ...others] = [...this.living].sort((a, b) => a.rooms.length - b.rooms.length)
-      const most = others.at(-1)
-      const [room] = most?.rooms ?? []
-      if (least === undefined || most === undefined || room === undefined) return
-      if (most.rooms.length - least.rooms.length < 2) return
-      await most.move(room, least)
-    }
-  }
-
-  ownerOf(room: string): Shard | undefined {
-    return this.living.find(({ rooms }) => rooms.includes(room))
-  }
-
-  /** Tells all running shards that this shard's process has ended. In production, a supervisor does that. */
-  reportEnded(shardId: string): void {
-    for (const { child } of this.living) child.order({ order: 'ended', life: shardId })
-  }
-
-  async tallies(): Promise<SeatTally[]> {
-    const answers = await Promise.all(this.living.map(({ child }) => child.ask('tallies', { order: 'tallies' })))
-    return answers.flatMap(({ seats }) => seats)
-  }
-
-  async end(): Promise<void> {
-    for (const { child } of this.living) child.signal('SIGKILL')
-    await Promise.all(this.all.map((shard) => shard.gone()))
+    return lines.join('\n')
   }
 }

@@ -3,31 +3,15 @@
  * test-output/.
  */
 import { mkdirSync } from 'node:fs'
-import type { Browser, Page } from 'playwright-core'
-import { expect, it } from 'vitest'
-import { launchChromium } from '../../../../scripts/launch-chromium.ts'
-import { shareUntilFailure } from '../../../../scripts/shared-set-up.ts'
-import { walkers } from '../../test-game.ts'
-import { Player } from './player.ts'
-import { Shards } from './shards.ts'
+import type { Page } from 'playwright-core'
+import { expect, it, onTestFinished } from 'vitest'
+import { launchChromium } from '../../scripts/launch-chromium.ts'
+import { walkers } from '../../server/test/test-game.ts'
+import { Player } from './processes/player.ts'
+import { roomOn, walkersShards } from './processes/walkers-shards.ts'
 
-const output = new URL('../../../../test-output/', import.meta.url)
+const output = new URL('../../test-output/', import.meta.url)
 const PATIENCE = { timeout: 20_000 }
-
-let browser: Browser
-let shards: Shards
-
-shareUntilFailure(
-  async () => {
-    mkdirSync(output, { recursive: true })
-    shards = new Shards()
-    browser = await launchChromium()
-  },
-  async () => {
-    await browser?.close()
-    await shards.end()
-  },
-)
 
 function rows(page: Page, table: string): Promise<string[]> {
   return page.locator(`#${table} tr`).allTextContents()
@@ -38,17 +22,20 @@ function keep(page: Page, name: string): Promise<unknown> {
 }
 
 it('shows live that a shard is killed, that its room continues elsewhere, that it comes back, and that there is no lease without a majority', async () => {
-  await shards.start('a', 'b', 'c')
-  const [a, b, c] = shards.all
-  if (a === undefined || b === undefined || c === undefined) throw new Error('expected three shards')
-  const room = await shards.room(c, 'den')
+  mkdirSync(output, { recursive: true })
+  const browser = await launchChromium()
+  onTestFinished(() => browser.close())
+  const shards = walkersShards({ cluster: { dashboard: true } })
+  await shards.start(['a', 'b', 'c'])
+  const [a, b, c] = [shards.named('a'), shards.named('b'), shards.named('c')]
+  const room = await roomOn(shards, c, 'den')
   // Rooms in which nobody has played end soon, so this one needs a player.
-  const player = await Player.join(walkers, c.status?.url ?? '', { room })
+  const player = await Player.join(walkers, c.status.url, { room })
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 } })
   const problems: string[] = []
   page.on('pageerror', (error) => problems.push(error.message))
   page.on('console', (message) => message.type() === 'error' && problems.push(message.text()))
-  await page.goto(`${a.status?.url.replace(/^ws/, 'http').replace('/tickmesh', '')}/dashboard`)
+  await page.goto(`${a.status.url.replace(/^ws/, 'http').replace('/tickmesh', '')}/dashboard`)
   const members = async (): Promise<string> =>
     (await rows(page, 'members'))
       .filter((row) => row.includes('alive') && !row.includes('not a member'))
@@ -78,10 +65,10 @@ it('shows live that a shard is killed, that its room continues elsewhere, that i
   await expect.poll(async () => (await rows(page, 'views'))[1] ?? '', PATIENCE).toContain('+ c (')
 
   const badges = page.locator('#badges')
-  for (const shard of [b, shards.all[2]]) shard?.child.kill('SIGSTOP')
+  for (const shard of [b, shards.named('c')]) shard.freeze()
   await expect.poll(() => badges.textContent(), PATIENCE).toContain('no lease')
   await keep(page, 'frozen')
-  for (const shard of [b, shards.all[2]]) shard?.child.kill('SIGCONT')
+  for (const shard of [b, shards.named('c')]) shard.wake()
   await expect.poll(() => badges.textContent(), PATIENCE).not.toContain('no lease')
   expect([problems, player.problem]).toEqual([[], undefined])
 })

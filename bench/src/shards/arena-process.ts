@@ -1,0 +1,21 @@
+/** A shard process that runs arena matches. */
+import { loadGame } from '../synctest/games.ts'
+import { seatTallies, tallied } from './arena-tally.ts'
+import { serveShard, tell } from './serve-shard.ts'
+
+const arena = await loadGame('arena')
+if (arena === undefined) throw new Error('the arena example could not be loaded. Check examples/arena.')
+const { game } = arena
+
+const rules = tallied(arena.rules, {
+  created: (room) => tell('rules-created', { room }),
+  restored: (room, tick) => tell('rules-restored', { room, value: tick }),
+})
+await serveShard(game, rules, {
+  roomIdleMs: 600_000,
+  graceMs: 15_000,
+  ops: { drainMs: 10_000 },
+  // All players connect from one IP address.
+  limits: { connectionsPerAddress: 2_000, handshakesPerSecond: 5_000, roomsPerMinute: 5_000 },
+  questions: { tallies: ({ rooms }) => [...rooms.values()].flatMap((room) => seatTallies(game, room)) },
+})
