@@ -1,3 +1,4 @@
+// @module-tag long
 /** Moves arena matches between real shards while SDK bots play. No player may lose its connection or an input. */
 import { expect, it } from 'vitest'
 import type { Shard } from '../../bench/src/shards/shard.ts'

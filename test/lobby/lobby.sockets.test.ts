@@ -1,3 +1,4 @@
+// @module-tag long
 /** Tests the lobby of a cluster of real shards, with real clients over loopback. */
 import { join, type Lobby, lobby } from '@tickmesh/client'
 import { type ServeOptions, type Server, serve } from '@tickmesh/server'

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Kills and freezes real shards while SDK bots play arena matches on them. */
 import { expect, it } from 'vitest'
 import type { Fault } from '../../bench/src/failover/kill-result.ts'
