@@ -1,3 +1,4 @@
+// @module-tag long
 /** Runs the page that the size bench weighs in Chromium, to check that the bench counts the right files. */
 import { serve } from '@tickmesh/server'
 import { expect, it, onTestFinished } from 'vitest'

@@ -111,7 +111,7 @@ describe('a page whose server was started again', () => {
     expect(lab.dials.length).toBeLessThan(50)
   })
 
-  it('does not count the time in which it slept', async () => {
+  it('does not count the time in which it slept', { tags: ['long'] }, async () => {
     const lab = new Restarts()
     const room = await lab.play()
     lab.stop()

@@ -28,7 +28,7 @@ async function party(count: number) {
 }
 
 describe.each([1, 2])('on %i shards, a party', (count) => {
-  it('keeps members whose page is hidden for an hour', async () => {
+  it('keeps members whose page is hidden for an hour', { tags: ['long'] }, async () => {
     const { net, bos, ada, bo } = await party(count)
     bos.hidden = true
     const you = bo.you

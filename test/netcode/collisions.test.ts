@@ -94,7 +94,9 @@ const everything = (world: Room<Bumper>['debug']['server']) => ({
 for (const [linkName, path] of LINKS.slice(0, rounds(1, LINKS.length))) {
   describe(`players that collide, over ${linkName}`, () => {
     for (const [mode, predict] of MODES.slice(0, rounds(1, MODES.length))) {
-      it(`match the server and move smoothly although contacts disturb the prediction (predict: ${mode})`, async () => {
+      it(`match the server and move smoothly although contacts disturb the prediction (predict: ${mode})`, {
+        tags: ['long'],
+      }, async () => {
         const { lab, rooms, pilots } = await match(41, path, makeBumper(predict))
         await lab.run(5_000)
         const jumps = rooms.map((room) => watchJumps(room, predict))

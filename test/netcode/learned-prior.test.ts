@@ -112,7 +112,7 @@ describe('a prior that the server learns', () => {
     client.expectHealthy()
   })
 
-  it('is replaced when the play changes, over a link that loses and reorders frames', async () => {
+  it('is replaced when the play changes, over a link that loses and reorders frames', { tags: ['long'] }, async () => {
     const match = new Match()
     const client = await match.join({ path: LOSSY })
     await match.lab.run(LEARNING_MS)

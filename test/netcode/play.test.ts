@@ -44,7 +44,7 @@ describe('three players at 100 ms with 20 ms of jitter', () => {
     expect(rooms.some((room, n) => room.stats.lateInputs === (before[n]?.lateInputs ?? -1))).toBe(true)
   })
 
-  it("end with worlds that equal the server's once inputs stop", async () => {
+  it("end with worlds that equal the server's once inputs stop", { tags: ['long'] }, async () => {
     const { lab, rooms, pilots } = await match(8, { fire: 0.02, rocket: 0.02 })
     await lab.run(20_000)
     for (const { stop } of pilots) stop()
@@ -73,7 +73,7 @@ describe('three players at 100 ms with 20 ms of jitter', () => {
     }
   })
 
-  it('see no jump when a predicted rocket arrives from the server', async () => {
+  it('see no jump when a predicted rocket arrives from the server', { tags: ['long'] }, async () => {
     const { lab, rooms } = await match(9, { rocket: 0.03 })
     await lab.run(5_000)
     let steps = 0

@@ -23,17 +23,21 @@ describe("with predict: 'near', a screen shows", () => {
   it.each([
     ['with a display', 60],
     ['without a display', 0],
-  ])('a ball beside the player in the present, and a distant one in the past, %s', async (_, displayHz) => {
-    const match = new YardMatch()
-    const screen = await match.join(HOME, { displayHz })
-    const near = await roll(match, -30, 34, 0.5)
-    const far = await roll(match, -30, 2_000, 0.5)
-    await match.lab.run(1_000)
-    const frame = last(screen)
-    expect(frame.tick - frame.viewTick).toBeGreaterThan(12)
-    expect(near(frame)).toBeCloseTo(frame.tick, 0)
-    expect(far(frame)).toBeCloseTo(frame.viewTick, 0)
-  })
+  ])(
+    'a ball beside the player in the present, and a distant one in the past, %s',
+    { tags: ['long'] },
+    async (_, displayHz) => {
+      const match = new YardMatch()
+      const screen = await match.join(HOME, { displayHz })
+      const near = await roll(match, -30, 34, 0.5)
+      const far = await roll(match, -30, 2_000, 0.5)
+      await match.lab.run(1_000)
+      const frame = last(screen)
+      expect(frame.tick - frame.viewTick).toBeGreaterThan(12)
+      expect(near(frame)).toBeCloseTo(frame.tick, 0)
+      expect(far(frame)).toBeCloseTo(frame.viewTick, 0)
+    },
+  )
 
   it('a passing ball first in the past, then in the present, then in the past, and never with a jump', async () => {
     const match = new YardMatch()
@@ -144,7 +148,7 @@ describe("with predict: 'near', a screen shows", () => {
     expect(steps.slice(0, 3)).toEqual([expect.closeTo(4, 0), expect.closeTo(8, 0), expect.closeTo(12, -0.7)])
   })
 
-  it('a ball that enters and leaves the area of interest once', async () => {
+  it('a ball that enters and leaves the area of interest once', { tags: ['long'] }, async () => {
     const match = new YardMatch(undefined, { interest: { grid: { x: 'x', y: 'y', radius: 300 } } })
     const screen = await match.join(HOME)
     const tickOf = await roll(match, -1_000, 34, 5)

@@ -76,7 +76,9 @@ describe('a recorded match', () => {
     expect(journal.keyframes.map(({ tick }) => tick)).toEqual([0, 600, 1200])
   })
 
-  it('without its end is refused, or replays as far as it goes if truncated files are allowed', async () => {
+  it('without its end is refused, or replays as far as it goes if truncated files are allowed', {
+    tags: ['long'],
+  }, async () => {
     const cut = await recordMatch(11, false)
     expect(() => openJournal(cut.bytes, recorded)).toThrow(/has no end/)
     const replay = new Replay(openJournal(cut.bytes, recorded, { allowTruncated: true }))
@@ -85,7 +87,7 @@ describe('a recorded match', () => {
     expect(replay.journal.endReason).toBeUndefined()
   })
 
-  it('has the same bytes if it is recorded again with the same seed', async () => {
+  it('has the same bytes if it is recorded again with the same seed', { tags: ['long'] }, async () => {
     expect(Buffer.compare((await recordMatch(7)).bytes, match.bytes)).toBe(0)
   })
 

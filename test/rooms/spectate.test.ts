@@ -130,7 +130,7 @@ describe('a spectator', () => {
     },
   )
 
-  it('draws the players where they were when its delay began', async () => {
+  it('draws the players where they were when its delay began', { tags: ['long'] }, async () => {
     const match = new Match(32)
     await match.start()
     await match.run(5_000)
@@ -151,31 +151,35 @@ describe('a spectator', () => {
     expect(spectator.stats.starvedFrames - before.starvedFrames).toBeLessThan(behindMs.length / 50)
   })
 
-  it.each([0, 3_000])('plays each effect once, and none as its own, %i ms behind', async (delayMs) => {
-    const match = new Match(33)
-    await match.start()
-    await match.run(1_000)
-    const spectator = await match.watch(delayMs)
-    const before = new Set(match.rockets)
-    const exploded: number[] = []
-    let launched = 0
-    spectator.onEvent('exploded', ({ rocket }, info) => {
-      exploded.push(rocket)
-      expect(info).toMatchObject({ own: false, predicted: false })
-    })
-    spectator.onEvent('launched', () => launched++)
-    await match.run(15_000)
-    for (const { stop } of match.pilots) stop()
-    await match.run(delayMs + 3_000)
-    expect(new Set(exploded).size).toBe(exploded.length)
-    const seen = [...match.rockets].filter((id) => !before.has(id))
-    expect(seen.length).toBeGreaterThan(20)
-    for (const rocket of seen) expect(exploded).toContain(rocket)
-    expect(launched).toBeGreaterThanOrEqual(seen.length)
-    expect(spectator.stats.eventsWithdrawn + spectator.stats.eventsPredicted).toBe(0)
-  })
+  it.each([0, 3_000])(
+    'plays each effect once, and none as its own, %i ms behind',
+    { tags: ['long'] },
+    async (delayMs) => {
+      const match = new Match(33)
+      await match.start()
+      await match.run(1_000)
+      const spectator = await match.watch(delayMs)
+      const before = new Set(match.rockets)
+      const exploded: number[] = []
+      let launched = 0
+      spectator.onEvent('exploded', ({ rocket }, info) => {
+        exploded.push(rocket)
+        expect(info).toMatchObject({ own: false, predicted: false })
+      })
+      spectator.onEvent('launched', () => launched++)
+      await match.run(15_000)
+      for (const { stop } of match.pilots) stop()
+      await match.run(delayMs + 3_000)
+      expect(new Set(exploded).size).toBe(exploded.length)
+      const seen = [...match.rockets].filter((id) => !before.has(id))
+      expect(seen.length).toBeGreaterThan(20)
+      for (const rocket of seen) expect(exploded).toContain(rocket)
+      expect(launched).toBeGreaterThanOrEqual(seen.length)
+      expect(spectator.stats.eventsWithdrawn + spectator.stats.eventsPredicted).toBe(0)
+    },
+  )
 
-  it('follows the match over a network with losses and delays', async () => {
+  it('follows the match over a network with losses and delays', { tags: ['long'] }, async () => {
     const match = new Match(34)
     await match.start()
     await match.run(3_500)
@@ -227,7 +231,7 @@ describe('a spectator', () => {
     expect(Math.max(...marks.slice(10))).toBe(0)
   })
 
-  it('receives bytes that do not depend on anything newer than its delay', async () => {
+  it('receives bytes that do not depend on anything newer than its delay', { tags: ['long'] }, async () => {
     const FROM = 300
     const DELAY_TICKS = 180
     /** Records the bytes that a spectator gets. With `differs`, the match takes another course from tick 300 on. */

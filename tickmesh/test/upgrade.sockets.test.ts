@@ -1,3 +1,4 @@
+// @module-tag long
 /** A release with real servers and a real client: the match moves on, and both recordings of it can be replayed. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

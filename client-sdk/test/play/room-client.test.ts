@@ -189,7 +189,7 @@ describe('a client after a pause', () => {
     expect(client.room.stats.corrections).toBe(corrected)
   })
 
-  it('of an hour without frames is in time again', async () => {
+  it('of an hour without frames is in time again', { tags: ['long'] }, async () => {
     const lab = new PondLab()
     const client = await lab.join()
     await lab.run(2000)

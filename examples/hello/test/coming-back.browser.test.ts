@@ -1,3 +1,4 @@
+// @module-tag long
 /** A player in Chromium whose server is started again, and who comes back by the Back button. */
 import { type Browser, chromium, type Page } from 'playwright-core'
 import { expect, it } from 'vitest'

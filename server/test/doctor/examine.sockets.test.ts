@@ -201,6 +201,7 @@ test('a shard with the wrong key, cluster or name hears it', { tags: ['long'] },
 
 test.runIf(process.platform === 'linux')(
   'looks at shards that have the same port at other addresses of the machine',
+  { tags: ['long'] },
   async () => {
     const seed = await seedAddress()
     const at = { host: '127.0.0.2', port: Number(seed.split(':')[1]) }
@@ -213,7 +214,7 @@ test.runIf(process.platform === 'linux')(
   },
 )
 
-test('a shard that others answer only by TCP hears that UDP is closed', async () => {
+test('a shard that others answer only by TCP hears that UDP is closed', { tags: ['long'] }, async () => {
   const to = Number((await seedAddress()).split(':')[1])
   const tcp = createTcpServer((near) => {
     const far = connect(to, '127.0.0.1')

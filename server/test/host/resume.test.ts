@@ -376,7 +376,7 @@ describe('a player who loses the connection', () => {
 })
 
 describe('a resume token', () => {
-  it('that is wrong changes nothing, however often it is tried', () => {
+  it('that is wrong changes nothing, however often it is tried', { tags: ['long'] }, () => {
     const { server, calls } = start({ graceMs: 60_000 })
     const [one, two] = [server.join(), server.join()]
     drop(server, two)

@@ -64,7 +64,9 @@ describe('interest', () => {
     )
   })
 
-  it('writes the same bytes if the encoder looks at every seat, instead of only those whose inputs have changed', () => {
+  it('writes the same bytes if the encoder looks at every seat, instead of only those whose inputs have changed', {
+    tags: ['long'],
+  }, () => {
     const lab = new InterestLab({ rule: { grid, budgetBytesPerSecond: 1_500 }, seed: 4, clients: 4, loss: 0.1 })
     const everySeat = Int32Array.from({ length: lab.game.seatRows - 1 }, (_, n) => n + 1)
     const stage = new Uint8Array(lab.game.seatRows).fill(1)
@@ -174,7 +176,7 @@ describe('interest', () => {
     expect(counts.far).toBeGreaterThan(20)
   })
 
-  it('stays within the budget on average, and delays nothing longer than allowed', () => {
+  it('stays within the budget on average, and delays nothing longer than allowed', { tags: ['long'] }, () => {
     const rule = { grid: { ...grid, radius: 400 }, budgetBytesPerSecond: 1_300, maxStalenessMs: 300 }
     const lab = new InterestLab({ rule, seed: 9, clients: 4, loss: 0, unrest: 0.4, settled: true })
     const ofAll = new InterestLab({

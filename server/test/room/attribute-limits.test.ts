@@ -106,7 +106,9 @@ it('a newcomer to a full room of 32 gets all attributes, each as large as it may
   expect(welcome?.attributes.chat).toEqual(FULL)
 })
 
-it('large boards of 39 players, with 110,000 values together, reach everybody, also when all change at once', () => {
+it('large boards of 39 players, with 110,000 values together, reach everybody, also when all change at once', {
+  tags: ['long'],
+}, () => {
   const { server, clients, room } = serve({})
   const others = Array.from({ length: 37 }, () => server.join())
   for (let n = 1; n <= 2; n++) {

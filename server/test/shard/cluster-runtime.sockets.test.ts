@@ -95,7 +95,9 @@ test('a shard whose cluster code fails loses its lease at once, and starts again
   await eventually('a lease of the next life', () => shard.mayAct())
 })
 
-test('clusters with different names or different keys stay separate, and both sides say why', async () => {
+test('clusters with different names or different keys stay separate, and both sides say why', {
+  tags: ['long'],
+}, async () => {
   const said = { a: '', b: '', c: '' }
   const heard = (name: keyof typeof said) => ({
     note: (event: string, message: string) => {
@@ -135,7 +137,9 @@ test('a shard with another key that may not start a cluster says that, and names
   expect(said.join()).not.toMatch(/Missing|alone/)
 })
 
-test('a shard whose data folder is gone stays in its cluster, and says that it cannot save the membership', async () => {
+test('a shard whose data folder is gone stays in its cluster, and says that it cannot save the membership', {
+  tags: ['long'],
+}, async () => {
   const dataDir = folder()
   const said: string[] = []
   const ended: string[] = []

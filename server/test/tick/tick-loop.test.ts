@@ -65,7 +65,7 @@ function lcg(seed: number): () => number {
 }
 
 describe('the tick loop', () => {
-  it('does not drift in ten hours with timers that fire up to 1 ms early or 3 ms late', () => {
+  it('does not drift in ten hours with timers that fire up to 1 ms early or 3 ms late', { tags: ['long'] }, () => {
     const random = lcg(1)
     const machine = new Machine(() => random() * 4 - 1)
     const loop = new TickLoop(machine, { onFailure: fail })
@@ -154,7 +154,7 @@ describe('the tick loop', () => {
     for (const count of ran) expect(Math.abs(count - (ran[0] ?? 0))).toBeLessThanOrEqual(6)
   })
 
-  it('numbers ticks without a gap, starts none early, and limits how late they are', () => {
+  it('numbers ticks without a gap, starts none early, and limits how late they are', { tags: ['long'] }, () => {
     fc.assert(
       fc.property(
         fc.integer(),

@@ -92,7 +92,7 @@ function framesOf({ payload, cuts, ping }: { payload: Uint8Array; cuts: readonly
 }
 
 describe('the WebSocket link', () => {
-  it('reads the same messages wherever the network cuts the stream', async () => {
+  it('reads the same messages wherever the network cuts the stream', { tags: ['long'] }, async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(messages, { maxLength: 12 }),
@@ -123,7 +123,7 @@ describe('the WebSocket link', () => {
     )
   })
 
-  it('either waits for more or closes with a known code, whatever bytes arrive', async () => {
+  it('either waits for more or closes with a known code, whatever bytes arrive', { tags: ['long'] }, async () => {
     const frames = fc.oneof(
       fc.uint8Array({ maxLength: 60 }),
       messages.map(framesOf),

@@ -130,7 +130,9 @@ describe('a journal', () => {
     )
   })
 
-  it('that was cut anywhere is refused, or replays its whole ticks if truncated files are allowed', () => {
+  it('that was cut anywhere is refused, or replays its whole ticks if truncated files are allowed', {
+    tags: ['long'],
+  }, () => {
     const parts = partsOf(short)
     const lastTickEnd = (cut: number) => parts.filter(({ kind, end }) => kind === 3 && end + 4 <= cut).length
     for (let cut = 1; cut < short.length; cut += 1 + (cut % 7)) {

@@ -42,7 +42,7 @@ const sent = fc.array(
 )
 
 describe('splitting datagrams', () => {
-  it('delivers only whole and unchanged messages, whatever the path does', () => {
+  it('delivers only whole and unchanged messages, whatever the path does', { tags: ['long'] }, () => {
     const path = fc.array(fc.record({ at: fc.nat(10_000), late: fc.nat(8), copies: fc.integer({ min: 0, max: 2 }) }), {
       minLength: 200,
       maxLength: 200,

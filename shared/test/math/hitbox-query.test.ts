@@ -50,7 +50,7 @@ describe.each(flat)('queries against a %s', (_, hitboxes) => {
     expect(answers.inside).toBeGreaterThan(10)
   })
 
-  test('agree with sampling for rays along the axes', () => {
+  test('agree with sampling for rays along the axes', { tags: ['long'] }, () => {
     const axis = fc.constantFrom([1, 0], [0, 1], [-1, 0], [0, -1]) as fc.Arbitrary<[number, number]>
     fc.assert(
       fc.property(hitboxes, angle, aim, aim, axis, (hitbox, turn, ox, oy, [dx, dy]) => {
@@ -117,7 +117,7 @@ describe.each(solid)('queries against a %s', (_, hitboxes) => {
     expect(answers.inside).toBeGreaterThan(10)
   })
 
-  test('agree with sampling for rays along the axes', () => {
+  test('agree with sampling for rays along the axes', { tags: ['long'] }, () => {
     const axis = fc.constantFrom([1, 0, 0], [0, 1, 0], [0, 0, 1], [-1, 0, 0], [0, -1, 0], [0, 0, -1]) as fc.Arbitrary<
       [number, number, number]
     >

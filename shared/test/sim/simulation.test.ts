@@ -270,7 +270,7 @@ describe('a stick', () => {
   const rates = { tickRate: 60, snapshotRate: 20 }
   const sticky = defineGame({ id: 'sticky', ...rates, input: { zoom: int(0, 9), move: stick() }, entities })
 
-  it('is at most 1 long, and keeps its direction', () => {
+  it('is at most 1 long, and keeps its direction', { tags: ['long'] }, () => {
     const { sim } = new Match(sticky)
     const { move } = sim.world.inputView(1) as unknown as { move: { x: number; y: number } }
     for (let x = -127; x <= 127; x++) {

@@ -138,7 +138,7 @@ describe('a client written only from PROTOCOL.md', () => {
     )
   })
 
-  it('refuses what the real decoder refuses, and suspects the same motions', () => {
+  it('refuses what the real decoder refuses, and suspects the same motions', { tags: ['long'] }, () => {
     const seen = new Map<string, number>()
     for (let seed = 0; seed < 500; seed++) {
       const random = new SeededRandom(seed)
@@ -276,7 +276,7 @@ describe('a client written only from PROTOCOL.md', () => {
     }
   })
 
-  it('writes the same bytes for inputs as the SDK, and the server can read them', () => {
+  it('writes the same bytes for inputs as the SDK, and the server can read them', { tags: ['long'] }, () => {
     for (const game of [arenaGame, richGame]) {
       const random = new SeededRandom(game.schemaHash)
       const unit = seeded(3)

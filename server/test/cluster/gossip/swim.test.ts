@@ -61,7 +61,7 @@ describe('a gossip cluster', () => {
     }
   })
 
-  it('declares no member dead in ten minutes in which 20 % of all datagrams are lost', () => {
+  it('declares no member dead in ten minutes in which 20 % of all datagrams are lost', { tags: ['long'] }, () => {
     const network = new SwimNetwork(5)
     network.cluster(8)
     network.changes.length = 0

@@ -9,7 +9,7 @@ import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf } from './lobby-net
 const ROOMS = rounds(20_000, 200_000)
 
 describe('the limits of a lobby', () => {
-  it('no shard keeps a trace of rooms that were created and closed', () => {
+  it('no shard keeps a trace of rooms that were created and closed', { tags: ['long'] }, () => {
     const net = new LobbyNet(1)
     for (const index of [1, 2, 3]) net.add(index)
     net.install(membershipOf(1, [1, 2, 3].map(lifeOf)))
@@ -53,7 +53,9 @@ describe('the limits of a lobby', () => {
     expect(replica.version).toBe(2 * ROOMS)
   })
 
-  it('no message exceeds 48 kB, and a new shard receives a large lobby with a full chat in parts', () => {
+  it('no message exceeds 48 kB, and a new shard receives a large lobby with a full chat in parts', {
+    tags: ['long'],
+  }, () => {
     const net = new LobbyNet(2)
     for (const index of [1, 2]) net.add(index)
     net.install(membershipOf(1, [1, 2].map(lifeOf)))
@@ -130,7 +132,7 @@ describe('the list of rooms', () => {
     expect(lobby.changedSince(lobby.version + 1)).toBeUndefined()
   })
 
-  it('takes little traffic for 1,000 changes a second among 10,000 rooms', () => {
+  it('takes little traffic for 1,000 changes a second among 10,000 rooms', { tags: ['long'] }, () => {
     const net = new LobbyNet(4)
     const indices = Array.from({ length: 5 }, (_, index) => index + 1)
     for (const index of indices) net.add(index)

@@ -49,7 +49,9 @@ function partyAct(net: LobbyNet, index: number): void {
 }
 
 describe('lobbies on unreliable networks', () => {
-  it('are identical once the network has healed, and match a model that saw every operation', () => {
+  it('are identical once the network has healed, and match a model that saw every operation', {
+    tags: ['long'],
+  }, () => {
     for (let seed = 1; seed <= 16; seed++) {
       const net = new LobbyNet(seed, {
         maxMessageBytes: seed % 2 === 0 ? 4096 : 48 * 1024,

@@ -90,7 +90,7 @@ describe('the removal of members', () => {
     }
   })
 
-  it('removes no member in ten minutes of 30 % packet loss in each direction', () => {
+  it('removes no member in ten minutes of 30 % packet loss in each direction', { tags: ['long'] }, () => {
     const rig = new Rig({ seed: 6 })
     const machines = rig.grow(5)
     const membership = machines[0]?.membership.view

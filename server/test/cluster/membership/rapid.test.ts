@@ -96,7 +96,7 @@ describe('50 members and 7 voters', () => {
     ['is sent to them', false],
     ['they send', true],
   ] as const) {
-    it(`remove exactly the two voters and the other member that lose 80 % of what ${what}`, () => {
+    it(`remove exactly the two voters and the other member that lose 80 % of what ${what}`, { tags: ['long'] }, () => {
       const { rig, machines, faulty } = members(50, 4, 1)
       const bad = new Set(faulty)
       rig.loss = (from, to) => (bad.has(ofSender ? from : to) ? 0.8 : undefined)

@@ -27,7 +27,9 @@ function failover(shards: number, seed: number, death: Death) {
 }
 
 describe('continuing a room after its owner has died', () => {
-  it('takes less than 60 ms if a supervisor saw the process end, with three and with five shards', () => {
+  it('takes less than 60 ms if a supervisor saw the process end, with three and with five shards', {
+    tags: ['long'],
+  }, () => {
     for (const shards of [3, 5])
       for (const seed of SEEDS) expect(failover(shards, seed, 'proven').tookMs).toBeLessThan(60)
   })

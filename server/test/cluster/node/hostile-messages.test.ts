@@ -127,7 +127,9 @@ test('changed, mixed up and absurd messages never make a node throw, and its sta
     expect(parsed.get(part), part).toBeGreaterThan(50)
 })
 
-test('owners and standbys never throw, whatever members send about records, keyframes and moves', () => {
+test('owners and standbys never throw, whatever members send about records, keyframes and moves', {
+  tags: ['long'],
+}, () => {
   const parsed = new Map<string, number>()
   const bytes = new Uint8Array(8)
   for (let seed = 1; seed <= 6; seed++) {
@@ -275,7 +277,7 @@ test('a shard never waits longer than a lease can last, even if another one tell
   expect(made.every((kind) => kind === 'here' || kind === 'there') && made.length === 1).toBe(true)
 })
 
-test('what one member can make a node remember about shards and rooms is limited', () => {
+test('what one member can make a node remember about shards and rooms is limited', { tags: ['long'] }, () => {
   const rig = three()
   const [a, b] = [rig.at(0), rig.at(1)]
   const { generation, number } = a.node.view ?? { generation: 0, number: 0 }

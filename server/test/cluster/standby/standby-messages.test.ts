@@ -63,7 +63,7 @@ describe('standby messages', () => {
     expect(packed?.length).toBeLessThan(300)
   })
 
-  it('refuses malformed and oversized messages', () => {
+  it('refuses malformed and oversized messages', { tags: ['long'] }, () => {
     const [hold, , , records] = MESSAGES
     for (const wrong of [
       null,

@@ -343,7 +343,7 @@ describe('the log of broadcasts', () => {
     },
   )
 
-  it('drops a spectator that missed something, and tells it to choose a shorter delay', () => {
+  it('drops a spectator that missed something, and tells it to choose a shorter delay', { tags: ['long'] }, () => {
     const server = served(
       {},
       {

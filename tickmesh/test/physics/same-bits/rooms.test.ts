@@ -20,6 +20,7 @@ function labOf(playground, seed: number, moreRules = {}) {
 
 it.each([2, 3] as const)(
   'in %iD, two rooms of one game in one process do not disturb each other',
+  { tags: ['long'] },
   async (dimensions) => {
     const hashesOf = async (seeds: number[]) => {
       const playground = makePlayground(dimensions)
