@@ -154,8 +154,8 @@ export interface GameDefinition<
   step?(world: WorldView<S>, ctx: StepContext<S>): void
   /**
    * Statistics about your game that make its snapshots smaller. Most games need none: without them, the server
-   * learns its own while it runs, unless the rules have `interest`. `npm run bench -- train` computes them. Client and
-   * server must have the same ones.
+   * learns its own while it runs, unless the rules have `interest`. In Tickmesh's repository, `npm run bench -- train`
+   * computes them. Client and server must have the same ones.
    */
   readonly prior?: string
   /**
