@@ -345,6 +345,8 @@ function describeEnds(start: () => Promise<LinkRig>): void {
     const atA = new Recorder(a)
     const atB = new Recorder(b)
     a.send('reliable', canary(7, 0, rig.maxMessageBytes))
+    // A link that closes itself drops the messages that it has not delivered yet.
+    await rig.until(() => atB.messages.length > 0)
     a.send('reliable', canary(7, 1, rig.maxMessageBytes + 1))
     await rig.until(() => atA.closes.length > 0 && atB.closes.length > 0)
     expect(atB.messages.length).toBe(1)
