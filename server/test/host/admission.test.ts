@@ -302,73 +302,70 @@ describe('a reserved seat', () => {
     expect(server.scheduler.pending).toBe(0)
   })
 
-  it(
-    'is never given to two players, each player with a valid ticket gets in, and all seats are free in the end',
-    { tags: ['long'] },
-    async () => {
-      const deed = fc.constantFrom('join', 'auth', 'reserve', 'reserve', 'use', 'use', 'leave', 'wait')
-      await fc.assert(
-        fc.asyncProperty(fc.array(fc.array(deed, { maxLength: 8 }), { maxLength: 6 }), async (rounds) => {
-          let most = 0
-          const server = start(
-            { tickets: TICKETS, authenticate: ({ auth }) => (auth === undefined ? 'guest' : turn().then(() => auth)) },
-            {
-              onTick(room) {
-                most = Math.max(most, room.players.size)
-              },
+  it('is never given to two players, each player with a valid ticket gets in, and all seats are free in the end', {
+    tags: ['long'],
+  }, async () => {
+    const deed = fc.constantFrom('join', 'auth', 'reserve', 'reserve', 'use', 'use', 'leave', 'wait')
+    await fc.assert(
+      fc.asyncProperty(fc.array(fc.array(deed, { maxLength: 8 }), { maxLength: 6 }), async (rounds) => {
+        let most = 0
+        const server = start(
+          { tickets: TICKETS, authenticate: ({ auth }) => (auth === undefined ? 'guest' : turn().then(() => auth)) },
+          {
+            onTick(room) {
+              most = Math.max(most, room.players.size)
             },
-          )
-          const kept: { readonly ticket: string; readonly untilMs: number }[] = []
-          const clients: RawClient[] = []
-          const entitled: RawClient[] = []
-          const come = (hello: object): RawClient => {
-            const client = server.connect()
-            client.hello({ room: 'main', ...hello })
-            clients.push(client)
-            return client
+          },
+        )
+        const kept: { readonly ticket: string; readonly untilMs: number }[] = []
+        const clients: RawClient[] = []
+        const entitled: RawClient[] = []
+        const come = (hello: object): RawClient => {
+          const client = server.connect()
+          client.hello({ room: 'main', ...hello })
+          clients.push(client)
+          return client
+        }
+        const reserve = async (): Promise<void> => {
+          const untilMs = server.scheduler.now() + 5_000
+          try {
+            kept.push({ ticket: await server.host.reserve({ room: 'main', ms: 5_000 }), untilMs })
+          } catch (error) {
+            expect(error).toMatchObject({ code: 'ROOM_FULL' })
           }
-          const reserve = async (): Promise<void> => {
-            const untilMs = server.scheduler.now() + 5_000
-            try {
-              kept.push({ ticket: await server.host.reserve({ room: 'main', ms: 5_000 }), untilMs })
-            } catch (error) {
-              expect(error).toMatchObject({ code: 'ROOM_FULL' })
-            }
+        }
+        const use = (): void => {
+          const { ticket, untilMs } = kept.pop() ?? { ticket: undefined, untilMs: 0 }
+          const client = come(ticket === undefined ? {} : { ticket })
+          if (untilMs - server.scheduler.now() > 1_000) entitled.push(client)
+        }
+        for (const round of rounds) {
+          const reserving: Promise<void>[] = []
+          for (const what of round) {
+            if (what === 'wait') await settle(server, 2_000)
+            else if (what === 'leave')
+              clients
+                .find(({ closed, welcome }) => closed === undefined && welcome !== undefined)
+                ?.control({ t: 'leave' })
+            else if (what === 'reserve') reserving.push(reserve())
+            else if (what === 'use') use()
+            else come(what === 'auth' ? { auth: 'a' } : {})
           }
-          const use = (): void => {
-            const { ticket, untilMs } = kept.pop() ?? { ticket: undefined, untilMs: 0 }
-            const client = come(ticket === undefined ? {} : { ticket })
-            if (untilMs - server.scheduler.now() > 1_000) entitled.push(client)
-          }
-          for (const round of rounds) {
-            const reserving: Promise<void>[] = []
-            for (const what of round) {
-              if (what === 'wait') await settle(server, 2_000)
-              else if (what === 'leave')
-                clients
-                  .find(({ closed, welcome }) => closed === undefined && welcome !== undefined)
-                  ?.control({ t: 'leave' })
-              else if (what === 'reserve') reserving.push(reserve())
-              else if (what === 'use') use()
-              else come(what === 'auth' ? { auth: 'a' } : {})
-            }
-            await Promise.all(reserving)
-            await settle(server)
-            expect(clients.every(isSettled)).toBe(true)
-            const nowMs = server.scheduler.now()
-            const taken = server.host.stats.players + kept.filter(({ untilMs }) => untilMs > nowMs).length
-            expect(taken).toBeLessThanOrEqual(4)
-          }
-          expect(most).toBeLessThanOrEqual(4)
-          for (const client of entitled) expect(client.welcome).toBeDefined()
-          for (const client of clients) client.link.close({ code: 'LEFT', message: '' })
-          server.run(25_000)
-          const late = await Promise.all(Array.from({ length: 4 }, () => join(server, {})))
-          expect(late.map(({ welcome }) => welcome?.seat).sort()).toEqual([1, 2, 3, 4])
-        }),
-        { numRuns: 25 },
-      )
-    },
-    60_000,
-  )
+          await Promise.all(reserving)
+          await settle(server)
+          expect(clients.every(isSettled)).toBe(true)
+          const nowMs = server.scheduler.now()
+          const taken = server.host.stats.players + kept.filter(({ untilMs }) => untilMs > nowMs).length
+          expect(taken).toBeLessThanOrEqual(4)
+        }
+        expect(most).toBeLessThanOrEqual(4)
+        for (const client of entitled) expect(client.welcome).toBeDefined()
+        for (const client of clients) client.link.close({ code: 'LEFT', message: '' })
+        server.run(25_000)
+        const late = await Promise.all(Array.from({ length: 4 }, () => join(server, {})))
+        expect(late.map(({ welcome }) => welcome?.seat).sort()).toEqual([1, 2, 3, 4])
+      }),
+      { numRuns: 25 },
+    )
+  })
 })
