@@ -63,7 +63,7 @@ function show(state) {
 }
 
 /** @param {DashboardState} state */
-function badges({ cluster, stats }) {
+function badges({ cluster, stats, hidesSecrets }) {
   const { view, leaseLeftMs, survives, phase, authority } = cluster.views
   const members = view?.members.length ?? 0
   /** @type {[string, string][]} */
@@ -83,6 +83,7 @@ function badges({ cluster, stats }) {
     cluster.gossip.awareness > 0 ? [`gossip slow: level ${cluster.gossip.awareness}`, 'warn'] : ['gossip healthy', ''],
     [`lobby hash ${cluster.lobby.root.slice(0, 8)}`, cluster.lobby.alarms > 0 ? 'bad' : 'dim'],
   ]
+  if (hidesSecrets) all.push(['ids of private rooms and texts of events need --dashboard-token', 'dim'])
   find('badges').replaceChildren(
     ...all.map(([text, style]) => {
       const span = document.createElement('span')

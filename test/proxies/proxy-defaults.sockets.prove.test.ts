@@ -1,4 +1,6 @@
 /** Puts a server behind HAProxy and nginx as operators do who set only what these programs demand. */
+import { once } from 'node:events'
+import { get } from 'node:http'
 import { connect } from 'node:net'
 import { join as pathOf } from 'node:path'
 import { join, type Room } from '@tickmesh/client'
@@ -48,6 +50,30 @@ function healthOf(): Promise<string> {
     })
   })
 }
+
+const UPGRADES =
+  'proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection "upgrade";'
+
+it.skipIf(findServer('nginx') === undefined).each([
+  ['no options', ''],
+  ['the options for WebSockets', UPGRADES],
+  ['those, and the name of the host', `${UPGRADES} proxy_set_header Host $host;`],
+  ['those, and the host as the client wrote it', `${UPGRADES} proxy_set_header Host $http_host;`],
+  ['HTTP/1.1, and the name of the host', 'proxy_http_version 1.1; proxy_set_header Host $host;'],
+])('nginx does not get the metrics without X-Forwarded-For, with %s', async (_, options) => {
+  const proxy = await behind(
+    'nginx',
+    `server { listen 443; location / { proxy_pass http://10.0.0.4:8080; ${options} } }`,
+  )
+  await proxy.ready(async () => (await fetch(`http://127.0.0.1:${proxy.port}/`)).ok)
+  for (const host of ['game.example', `localhost:${server.port}`]) {
+    const [answer] = await once(
+      get({ host: '127.0.0.1', port: proxy.port, path: '/metrics', headers: { host } }),
+      'response',
+    )
+    expect(answer.resume().statusCode, host).toBe(403)
+  }
+})
 
 it.skipIf(findServer('nginx') === undefined)(
   'nginx shows the page without any option for its version of HTTP',

@@ -3,10 +3,11 @@
  * the time of the checks.
  */
 import { NetError } from '@tickmesh/shared'
+import { isThisMachine } from '../connections/own-machine.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
 import type { ClockReading } from './clock.ts'
 import { type Findings, ok, problem, problemOf, warning } from './finding.ts'
-import { askByHttp, ownAddresses } from './network.ts'
+import { type Answer, askByHttp, ownAddresses } from './network.ts'
 import { checkMetrics, checkProxyTrust, checkTrustedRanges } from './proxies.ts'
 import { checkPublicUrl } from './public-url.ts'
 import { checkReadiness, findRunningServer } from './running-server.ts'
@@ -78,13 +79,22 @@ async function* checkWay(
     const { pathname } = new URL(url)
     const page = pageOf(new URL(url))
     const hasTlsProxy = page.startsWith('https:') && tls === undefined
-    hasProxy = visit.forwardedFor !== undefined || hasTlsProxy
-    yield checkProxyTrust(visit, hasTlsProxy, ownAddresses(true))
+    // A request that was sent to another port, and arrives from loopback, was passed on by a program on this machine.
+    const publicPort = Number(new URL(page).port || (page.startsWith('https:') ? 443 : 80))
+    const isPassedOn = hasTlsProxy || (isThisMachine(visit.peer) && publicPort !== server.port)
+    hasProxy = visit.forwardedFor !== undefined || isPassedOn
+    yield checkProxyTrust(visit, isPassedOn, ownAddresses(true))
     const prefix = pathname.endsWith(server.path) ? pathname.slice(0, -server.path.length) : ''
     if (hasProxy) metrics = atPath(new URL(page), `${prefix}/metrics`)
   }
   const trust = checkTrustedRanges(trustedProxies, hasProxy === undefined ? undefined : !hasProxy)
   if (trust !== undefined) yield trust
-  const access = checkMetrics(ops?.metrics, metrics && (await askByHttp(metrics)))
+  const access = checkMetrics(ops?.metrics, metrics && (await askForMetrics(metrics, server.port)))
   if (access !== undefined) yield access
+}
+
+/** Many proxies pass on the `Host` that the client names. So the second request names the server as its own machine does. */
+async function askForMetrics(url: URL, port: number): Promise<Answer> {
+  const answer = await askByHttp(url)
+  return answer.status === 200 ? answer : askByHttp(url, { headers: { Host: `localhost:${port}` } })
 }

@@ -21,19 +21,19 @@ const TOGETHER =
   'All players count as one address, so the server refuses the 129th, and all of them if one sends too much.'
 
 /**
- * `visit` is a request that came by the public URL. `hasTlsProxy` is true if players speak TLS, and the server does not.
+ * `visit` is a request that came by the public URL. `isPassedOn` is true if TLS or the port shows that there is a proxy.
  * `ownAddresses` are those of this machine: some load balancers keep the address from which a request came.
  */
 export function checkProxyTrust(
   visit: ArrivedVisit,
-  hasTlsProxy: boolean,
+  isPassedOn: boolean,
   ownAddresses: readonly string[] = [],
 ): Finding {
   const { peer, forwardedFor = '', countedAs } = visit
   const proxy = bare(peer)
   const groups = parseAddress(peer) ?? []
   const isPlayer = !PRIVATE_ADDRESSES.has(groups) || (!LOOPBACK.has(groups) && ownAddresses.includes(proxy))
-  if (visit.forwardedFor === undefined && (!hasTlsProxy || isPlayer))
+  if (visit.forwardedFor === undefined && (!isPassedOn || isPlayer))
     return ok('PROXY', `No proxy hides where players come from: the server counts this machine as ${countedAs}.`)
   if (forwardedFor === '')
     return problem(

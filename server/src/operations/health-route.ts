@@ -2,7 +2,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { AuthorityStatus } from '../cluster/authority/authority.ts'
 import type { HttpRoute } from '../connections/http-route.ts'
-import { answerPlainly, isOfThisMachine } from './private-route.ts'
+import { isDirectRequest } from './direct-request.ts'
+import { answerPlainly } from './private-route.ts'
 
 export interface ReadinessSource {
   readonly phase: 'starting' | 'serving' | 'draining' | 'closed'
@@ -61,7 +62,7 @@ export class HealthRoute implements HttpRoute {
     else if (path === '/readyz' || isDefaultCheck(request, path)) {
       const { waitsFor, ...source } = this.source()
       // `waitsFor` names other shards, often by their addresses inside the cluster.
-      const isOperator = isOfThisMachine(request)
+      const isOperator = isDirectRequest(request)
       const reason = notReady(isOperator ? { ...source, waitsFor } : source)
       const text = reason ?? readyText(source.authority, isOperator)
       answerPlainly(request, response, reason === undefined ? 200 : 503, text)

@@ -10,7 +10,8 @@ export interface MetricsText {
 
 const REFUSALS = {
   token: 'The metrics token is missing or wrong. Send it as "Authorization: Bearer <token>".',
-  machine: 'Metrics are only available from this machine. To open them, set a token in ops.metrics.token.',
+  machine:
+    'Without a token, metrics are only available on this machine, at localhost with the port of the server, and not through a proxy or tunnel. To open them, set a token: --metrics-token, or ops.metrics.token.',
 }
 
 export class MetricsRoute implements HttpRoute {

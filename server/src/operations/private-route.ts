@@ -1,11 +1,11 @@
 /**
- * Restricts pages for operators. Without a token only programs on this machine may read them, and no requests that came
- * through a proxy, which all seem to come from here. With a token, every request must show it.
+ * Restricts pages for operators. With a token, every request must show it. Without one, only programs on this machine
+ * may read them. That check can miss a proxy, so a page must then leave its secrets out.
  */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { NetError } from '@tickmesh/shared'
-import { isThisMachine, PROXY_HEADERS } from '../connections/own-machine.ts'
+import { isDirectRequest } from './direct-request.ts'
 
 const LEAST_TOKEN_LENGTH = 16
 /** HAProxy uses OPTIONS for health checks, unless its configuration names another method. */
@@ -26,9 +26,14 @@ export class PrivateRoute {
     this.token = token === undefined ? undefined : digest(token)
   }
 
+  /** If false, a request that is not refused has proved nothing about its sender. */
+  get needsToken(): boolean {
+    return this.token !== undefined
+  }
+
   refusal(request: IncomingMessage): Refusal | undefined {
     if (this.token !== undefined) return hasToken(request, this.token) ? undefined : 'token'
-    return isOfThisMachine(request) ? undefined : 'machine'
+    return isDirectRequest(request) ? undefined : 'machine'
   }
 
   /** Answers a request that is refused, with the text for its reason. Returns false if the request may read the page. */
@@ -48,12 +53,6 @@ function digest(text: string): Buffer {
 function hasToken(request: IncomingMessage, token: Buffer): boolean {
   const [, scheme = '', shown = ''] = /^(\S+) +(.*)$/.exec(request.headers.authorization ?? '') ?? []
   return timingSafeEqual(digest(shown), token) && scheme.toLowerCase() === 'bearer'
-}
-
-/** Returns false if the request came through a proxy. */
-export function isOfThisMachine(request: IncomingMessage): boolean {
-  if (PROXY_HEADERS.some((name) => request.headers[name] !== undefined)) return false
-  return isThisMachine(request.socket.remoteAddress ?? '')
 }
 
 /** Answers requests that change nothing with one line of text, and others with 405. */

@@ -40,10 +40,11 @@ export async function listenUws(uws: UwsModule, options: FrontOptions): Promise<
     refuse(response, { status: 400, text: 'This is not a valid WebSocket handshake. Use a WebSocket client.' })
   })
   const token = listen(app, options)
+  http.port = uws.us_socket_local_port(token)
   let isListening = true
   return {
     name: 'uWebSockets.js',
-    port: uws.us_socket_local_port(token),
+    port: http.port,
     close: () => {
       // Closing it twice would end the process.
       if (isListening) uws.us_listen_socket_close(token)

@@ -51,6 +51,8 @@ const HEADER_SIZE = { maxHeaderSize: 2 * MAX_HEADER_BYTES }
 type UwsHttpOptions = Pick<FrontOptions, 'handleRequest' | 'ask' | 'whenTime' | 'tls'>
 
 export class UwsHttp {
+  /** The port at which the requests arrive. It is known only when the server listens. */
+  port = 0
   readonly #server
   readonly #options: UwsHttpOptions
   readonly #answers = new Set<UwsAnswer>()
@@ -129,7 +131,7 @@ export class UwsHttp {
   }
 
   #ask({ peer, method, path, headers }: Asked, body: Body, ours: Duplex, servers: Duplex, answer: UwsAnswer): void {
-    dressAsSocket(servers, peer, this.#options.tls !== undefined)
+    dressAsSocket(servers, peer, this.port, this.#options.tls !== undefined)
     ours.on('error', () => answer.fail())
     servers.on('error', () => {})
     this.#server.emit('connection', servers)
@@ -194,15 +196,20 @@ function read(request: UwsRequest, peer: string): Asked {
     peer,
     method: request.getCaseSensitiveMethod().toUpperCase(),
     path: query === undefined || query === '' ? request.getUrl() : `${request.getUrl()}?${query}`,
-    headers: { ...headers, connection: 'close' },
+    // Private pages know some proxies only by `Connection: upgrade`. Without the header `Upgrade`, Node ignores it.
+    headers: {
+      ...headers,
+      connection: /\bupgrade\b/i.test(request.getHeader('connection')) ? 'close, upgrade' : 'close',
+    },
   }
 }
 
 /** Adds to a stream the properties of a socket that request handlers use. */
-function dressAsSocket(stream: Duplex, remoteAddress: string, encrypted: boolean): void {
+function dressAsSocket(stream: Duplex, remoteAddress: string, localPort: number, encrypted: boolean): void {
   const same = (): Duplex => stream
   const ofSocket = {
     remoteAddress,
+    localPort,
     encrypted,
     setTimeout: same,
     setNoDelay: same,

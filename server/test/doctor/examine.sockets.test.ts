@@ -82,6 +82,25 @@ test('finds the mistakes of a proxy and its server', async () => {
   expect(findings.find(({ code }) => code === 'PROXY_NOT_TRUSTED')?.remedy).toContain('--trusted-proxies 127.0.0.1.')
 })
 
+test.each([
+  ['passes on the host', true],
+  ['names the address of the server as the host', false],
+])('finds a proxy that leaves no trace, and %s', async (_, passesHost) => {
+  const server = await start()
+  const proxy = await proxyTo({ to: server.port, namesPlayers: false, passesHost })
+  const options = { ...LOOPBACK, port: server.port }
+  const findings = await examineServer({ options, publicUrl: `ws://127.0.0.1:${proxy.port}` })
+  expect(aboutNetwork(findings)).toEqual(
+    expect.arrayContaining(['problem PROXY_HIDES_PLAYERS', 'warning METRICS_OPEN']),
+  )
+})
+
+test('takes a server that players reach directly for one without a proxy', async () => {
+  const server = await start()
+  const findings = await examineServer({ options: { ...LOOPBACK, port: server.port }, publicUrl: server.url })
+  expect(aboutNetwork(findings)).toEqual(['ok READY', 'ok PUBLIC_URL', 'ok PROXY', 'ok METRICS'])
+})
+
 test('shows how requests arrive if the server does not run, and asks players to come back', async () => {
   const standIn = await startStandIn({ ...LOOPBACK, trustedProxies: ['loopback'] }, undefined)
   open.push(standIn)

@@ -142,6 +142,7 @@ export function exampleState(): DashboardState {
     ring: Array.from({ length: 200 }, (_, at) => [(at + 1) / 200, lives[(at * 7) % 5] ?? ''] as const),
     rooms: Array.from({ length: 12 }, (_, at) => ({
       id: `match-${at + 1}`,
+      isPrivate: at === 5,
       owner: lives[at % 5] ?? '',
       state: at === 3 ? 'full' : 'open',
       players: at === 3 ? 16 : 8,

@@ -56,7 +56,9 @@ describe('the dashboard', () => {
   })
 
   it('shows members, rooms, clocks and events, and shows markup in their texts as plain text', async () => {
-    const page = await pageAt(addressOf(open))
+    const page = await pageAt(addressOf(closed))
+    await page.locator('#token').fill(TOKEN)
+    await page.locator('#ask button').click()
     await page.locator('#members tr').nth(5).waitFor()
     await page.screenshot({ path: new URL('dashboard.png', output).pathname, fullPage: true })
     const members = await page.locator('#members').textContent()
@@ -84,6 +86,14 @@ describe('the dashboard', () => {
     expect(await page.locator('#plots canvas').count()).toBe(7)
     expect(await inkOf(page)).toBeGreaterThan(1000)
     expect(problems).toEqual([])
+    await page.close()
+  })
+
+  it('says what it hides if the shard has no token', async () => {
+    const page = await pageAt(addressOf(open))
+    await page.locator('#badges').getByText('need --dashboard-token').waitFor()
+    expect(await page.locator('#rooms').textContent()).toMatch(/match-5.*hidden \w{8}.*match-7/)
+    await page.screenshot({ path: new URL('dashboard-without-token.png', output).pathname, fullPage: true })
     await page.close()
   })
 

@@ -1,6 +1,7 @@
 /**
  * Serves `/dashboard`, which everybody may load, and the JSON that the page requests, which only operators may read.
  */
+import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { createRequire } from 'node:module'
@@ -9,6 +10,7 @@ import { fileURLToPath } from 'node:url'
 import type { HttpRoute } from '../../connections/http-route.ts'
 import { answerPlainly, PrivateRoute } from '../private-route.ts'
 import type { DashboardState } from './dashboard-state.ts'
+import { withoutSecrets } from './without-secrets.ts'
 
 const STATE_PATH = '/dashboard/state.json'
 /** This relative path is right both for this file in `src` and for the compiled file in `dist`. */
@@ -32,7 +34,7 @@ const TYPES: Readonly<Record<string, string>> = {
 const REFUSALS = {
   token: 'The dashboard token is missing or wrong. Enter the one that the shard got by --dashboard-token.',
   machine:
-    'The dashboard shows the cluster only on the machine of its shard, and not through a proxy. To open it for others, give the shard a token: --dashboard-token, or cluster.dashboard.token in its code.',
+    'The dashboard shows the cluster only on the machine of its shard, at localhost with the port of the shard, and not through a proxy or tunnel. To open it for others, give the shard a token: --dashboard-token, or cluster.dashboard.token in its code.',
 }
 
 interface PageFile {
@@ -43,6 +45,7 @@ interface PageFile {
 export class DashboardRoute implements HttpRoute {
   private readonly state: () => DashboardState | undefined
   private readonly access: PrivateRoute
+  private readonly labelKey = randomBytes(32)
   private files: ReadonlyMap<string, PageFile> | undefined
 
   /** Throws BAD_ARGUMENT if the token is too short. */
@@ -66,7 +69,7 @@ export class DashboardRoute implements HttpRoute {
       const text = 'This shard is not in the cluster at the moment. Try again in a few seconds.'
       return answerPlainly(request, response, 503, text)
     }
-    const bytes = Buffer.from(JSON.stringify(state))
+    const bytes = Buffer.from(JSON.stringify(this.access.needsToken ? state : withoutSecrets(state, this.labelKey)))
     const headers = { 'Content-Type': 'application/json', 'Content-Length': bytes.length, 'Cache-Control': 'no-store' }
     response.writeHead(200, { ...headers, 'X-Content-Type-Options': 'nosniff' })
     response.end(bytes)

@@ -39,6 +39,8 @@ export interface EventEntry {
 
 export interface RoomEntry {
   readonly id: string
+  /** The lobby does not list the room, so its id is a secret. */
+  readonly isPrivate: boolean
   readonly owner: string
   readonly state: string
   readonly players: number
@@ -75,4 +77,6 @@ export interface DashboardState {
   readonly journeys: readonly JourneyEntry[]
   readonly hosting: HostingCounts
   readonly events: readonly EventEntry[]
+  /** True if the shard has no token. Ids of private rooms and texts of events are then left out. */
+  readonly hidesSecrets?: boolean
 }

@@ -1,5 +1,6 @@
 /** The dashboard of one shard: collects figures over time, and serves the page that shows them. */
 
+import { isPrivate } from '../../cluster/lobby/filters.ts'
 import type { HttpRoute } from '../../connections/http-route.ts'
 import type { ServerStats } from '../../host/server-stats.ts'
 import type { Log } from '../../log/log-line.ts'
@@ -79,7 +80,8 @@ export class Dashboard {
 }
 
 function roomsOf(cluster: ServerCluster): RoomEntry[] {
-  return Array.from(cluster.lobby?.rooms() ?? [], ({ id, owner, state, players, maxPlayers, holders = [] }) => {
-    return { id, owner, state, players, maxPlayers, holders }
+  return Array.from(cluster.lobby?.rooms() ?? [], (room) => {
+    const { id, owner, state, players, maxPlayers, holders = [] } = room
+    return { id, isPrivate: isPrivate(room), owner, state, players, maxPlayers, holders }
   }).sort((a, b) => b.players - a.players || (a.id < b.id ? -1 : 1))
 }
