@@ -37,10 +37,10 @@ export function tickmesh({ shrink = true }: PluginOptions = {}): Plugin {
   let reloader: GameReloader<GameModule, RunningGame> | undefined
   /** False if the project's configuration has this plugin already, and a command has added it once more. */
   let isFirst = true
+  /** The hooks of a build. Vite warns if a plugin from `applyToEnvironment` has others, such as `config`. */
+  const building: Plugin = { name: NAME, ...shrinkPage(() => shrink && isFirst), ...requireRapier }
   const plugin: Plugin = {
-    name: NAME,
-    ...shrinkPage(() => shrink && isFirst),
-    ...requireRapier,
+    ...building,
     config(config, { command }) {
       const plugins: readonly unknown[] = config.plugins ?? []
       isFirst = plugins.flat(Number.POSITIVE_INFINITY).find(isTickmesh) === plugin
@@ -53,7 +53,7 @@ export function tickmesh({ shrink = true }: PluginOptions = {}): Plugin {
         environments: environments(command === 'build' ? findGameFile(config.root ?? process.cwd()) : undefined),
       }
     },
-    applyToEnvironment: ({ config }) => !isFirst || config.command !== 'build' || [plugin, buildName(config)],
+    applyToEnvironment: ({ config }) => !isFirst || config.command !== 'build' || [building, buildName(config)],
     configureServer(vite) {
       // Without an HTTP server, as in Vitest, there are no players.
       if (!isFirst || vite.httpServer === null) return
