@@ -12,6 +12,7 @@ import { directUrl } from './connections/direct-url.ts'
 import type { HttpRoute } from './connections/http-route.ts'
 import { DEFAULT_LIMITS, type Limits, limitsAddresses } from './connections/limits.ts'
 import { OriginRoute } from './connections/origin-route.ts'
+import { uselessOrigins } from './connections/origins.ts'
 import { VisitRoute } from './doctor/visit-route.ts'
 import type { Reserve } from './host/admission.ts'
 import type { BotDoor } from './host/bot-seats.ts'
@@ -188,6 +189,8 @@ function guardOf(
   log: Log,
   others: Partial<ConnectionGuardOptions>,
 ): ConnectionGuard {
+  for (const message of uselessOrigins(options.origins ?? []))
+    log({ level: 'warn', event: 'origin-never-matches', message })
   return new ConnectionGuard(limits, {
     origins: options.origins ?? [],
     trustedProxies: options.trustedProxies ?? [],

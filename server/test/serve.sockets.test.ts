@@ -129,6 +129,29 @@ describe.each(['ws', 'uWebSockets.js'] as const)('a served game over %s', (name)
     await expect(connect(server.url, { origin: 'null' })).rejects.toThrow('403')
   })
 
+  it('accepts subdomains by a wildcard, also for CORS, and warns of an entry that matches no page', async () => {
+    const lines: LogLine[] = []
+    const origins = ['https://*.game.example', 'https://game-*.example', 'capacitor://app']
+    const server = await start({ origins, log: (line) => lines.push(line) })
+    expect(lines.filter(({ event }) => event === 'origin-never-matches')).toMatchObject([
+      { level: 'warn', message: expect.stringContaining('"https://game-*.example"') },
+    ])
+    const readerOf = async (origin: string) => {
+      const answer = await fetch(`http://127.0.0.1:${server.port}/tickmesh/rtc?tickmesh`, {
+        method: 'OPTIONS',
+        headers: { origin },
+      })
+      return answer.headers.get('access-control-allow-origin')
+    }
+    for (const origin of ['https://eu.game.example', 'capacitor://app']) {
+      const peer = await connect(server.url, { origin })
+      peer.ws.terminate()
+      expect(await readerOf(origin)).toBe(origin)
+    }
+    await expect(connect(server.url, { origin: 'https://evil-game.example' })).rejects.toThrow('403 ORIGIN_REFUSED')
+    expect(await readerOf('https://evil-game.example')).toBeNull()
+  })
+
   it('accepts pages from another port of its host in development, and names the origin and the option otherwise', async () => {
     // A phone gets such a page from a dev server that runs beside this server.
     const origin = 'http://127.0.0.2:5173'

@@ -6,12 +6,16 @@
 import { NetError } from '@tickmesh/shared'
 
 /**
- * The web pages that may connect: `'*'` for all, or a list of origins such as `https://game.example`. Pages from the
- * server's own host and from localhost are always accepted; in development also from other ports of its host.
+ * The web pages that may connect: `'*'` for all, or a list of origins such as `https://game.example`.
+ * `https://*.game.example` stands for all subdomains. Pages from the server's own host and from localhost are always
+ * accepted; in development also from other ports of its host.
  */
 export type AllowedOrigins = '*' | readonly string[]
 
 const LOCAL = new Set(['localhost', '127.0.0.1', '[::1]'])
+/** An entry for all subdomains: its scheme, and what follows the star. */
+const WILDCARD = /^([^/]+:\/\/)\*(\.[^*.:][^*]*)$/
+const SUBDOMAINS = /^[\w-]+(\.[\w-]+)*$/
 
 /** Returns true for hosts (with port) whose pages are accepted like those of the server itself; undefined if unknown. */
 export type IsOurs = (host: string) => boolean | undefined
@@ -28,7 +32,7 @@ export function isOriginAllowed(
   anyPort = false,
 ): boolean | undefined {
   if (origin === undefined || allowed === '*') return true
-  if (allowed.includes(origin)) return true
+  if (allowed.some((entry) => matches(entry, origin))) return true
   let page: URL
   try {
     page = new URL(origin)
@@ -39,17 +43,58 @@ export function isOriginAllowed(
   return page.host === host || LOCAL.has(page.hostname) || isOurs(page.host)
 }
 
+function matches(entry: string, origin: string): boolean {
+  const [, scheme, domain] = WILDCARD.exec(entry) ?? []
+  if (scheme === undefined || domain === undefined) return entry === origin
+  // `domain` starts with a dot and ends with the port, if there is one.
+  return (
+    origin.startsWith(scheme) && origin.endsWith(domain) && SUBDOMAINS.test(origin.slice(scheme.length, -domain.length))
+  )
+}
+
 /** Returns the origins as browsers send them. Throws BAD_ARGUMENT for an entry with a path or without a scheme. */
 export function readOrigins(allowed: AllowedOrigins): AllowedOrigins {
   if (allowed === '*') return allowed
   const remedy =
-    'Use a list with only scheme, host and port, as in ["https://game.example"], or "*" instead of a list for all pages.'
+    'Use a list with only scheme, host and port, as in ["https://game.example"], or "*" instead of a list for all pages. In an entry, a * may stand only for subdomains, as in "https://*.game.example".'
   if (typeof allowed === 'string') throw new NetError('BAD_ARGUMENT', `\`origins\` is "${allowed}".`, remedy)
   return allowed.map((given) => {
     const origin = given === 'null' ? given : originOf(given)
     if (origin !== undefined) return origin
     throw new NetError('BAD_ARGUMENT', `"${given}" is not an origin.`, remedy)
   })
+}
+
+/** Reads the text of `--origins`. Returns undefined if it is not `*` or a list of pages. */
+export function readOriginsFlag(text: string): AllowedOrigins | undefined {
+  if (text === '*') return text
+  const items = text
+    .split(',')
+    .map((item) => item.trim())
+    .filter((item) => item !== '')
+  // A user name is no part of an origin.
+  const pages = items.flatMap((item) => originOf(item.replace(/^(https?:\/\/)[^/?#]*@/, '$1')) ?? [])
+  const isList = pages.length > 0 && pages.length === items.length
+  // Entries with http: or https: that never match only get a warning, so that a server that has one still starts.
+  return isList && pages.every((page) => /^https?:/.test(page) || whyNeverMatches(page) === undefined)
+    ? pages
+    : undefined
+}
+
+/** Returns a warning for each entry that is the origin of no page. */
+export function uselessOrigins(allowed: AllowedOrigins): string[] {
+  const entries = readOrigins(allowed)
+  return (entries === '*' ? [] : entries).flatMap((entry) => {
+    const cause = whyNeverMatches(entry)
+    return cause === undefined ? [] : [`"${entry}" in the option "origins" matches no page. ${cause}`]
+  })
+}
+
+function whyNeverMatches(entry: string): string | undefined {
+  if (/^wss?:/.test(entry)) return 'Name the address of the page, with https: or http:, and not that of a WebSocket.'
+  if (entry.includes('://.')) return 'For all subdomains, write a * before the dot, as in https://*.game.example.'
+  if (!entry.includes('*') || WILDCARD.test(entry)) return undefined
+  return 'A * may stand only for all subdomains of a domain, as in https://*.game.example.'
 }
 
 function originOf(text: string): string | undefined {
