@@ -2,6 +2,7 @@
 import { NetError } from '@tickmesh/shared'
 import { ChannelLink, type IceServers, type IceServersOption } from '@tickmesh/shared/internal'
 import { openPeer } from '#webrtc'
+import { messageOf, remedyFor } from './connect-problems.ts'
 import { usualUrl } from './usual-url.ts'
 import type { PeerEvents, PeerLike } from './webrtc-like.ts'
 import type { ConnectOptions } from './websocket-link.ts'
@@ -42,7 +43,8 @@ export function connectWebRtc(url: string, options: ConnectWebRtcOptions): Promi
       else link.onGone()
       reject(error)
     }
-    const failed = (problem: string): void => fail(new NetError('CONNECT_FAILED', `${signalUrl} ${problem}.`, REMEDY))
+    const failed = (problem: string): void =>
+      fail(new NetError('CONNECT_FAILED', `${signalUrl} ${problem}.`, remedyFor(url, REMEDY)))
     const onAbort = (): void =>
       fail(new NetError('LEFT', 'connecting was cancelled by `signal`. Connect again with a new one.', ''))
     const cancel = scheduler.at(scheduler.now() + timeoutMs, () =>
@@ -71,7 +73,7 @@ export function connectWebRtc(url: string, options: ConnectWebRtcOptions): Promi
         const answer = await exchange(signalUrl, await opened.offer(), stop.signal)
         if (!settled) await opened.accept(answer)
       })
-      .catch((error: unknown) => failed(error instanceof Error ? error.message : String(error)))
+      .catch((error: unknown) => failed(messageOf(error)))
   })
 }
 
@@ -80,8 +82,7 @@ async function serversOf({ iceServers = [] }: ConnectWebRtcOptions): Promise<Ice
   try {
     return await iceServers()
   } catch (error) {
-    const problem = error instanceof Error ? error.message : String(error)
-    throw new Error(`was not asked, because the function iceServers failed: ${problem}`)
+    throw new Error(`was not asked, because the function iceServers failed: ${messageOf(error)}`)
   }
 }
 
@@ -118,8 +119,10 @@ async function exchange(url: string, sdp: string, signal: AbortSignal): Promise<
     body: JSON.stringify({ sdp }),
     signal,
     credentials: 'omit',
-  }).catch(() => undefined)
-  if (response === undefined) throw new Error('could not be reached')
+  }).catch((error: Error) => {
+    // Node's own message is only "fetch failed".
+    throw new Error(`could not be reached (${messageOf(error.cause ?? error)})`)
+  })
   const body = (await response.json().catch(() => ({}))) as {
     sdp?: unknown
     webrtc?: unknown

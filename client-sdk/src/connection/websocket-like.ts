@@ -25,7 +25,8 @@ export interface WebSocketLike {
   onmessage: Handler<WebSocketMessage>
   /** Called once at the end, also after an error. */
   onclose: Handler<WebSocketClosed>
-  onerror: Handler<unknown>
+  /** Only Node's event has a message. */
+  onerror: Handler<{ readonly type: string; readonly message?: string }>
   /** `bytes` may be reused after the call. Throws while connecting; does nothing while closing. */
   send(bytes: Uint8Array): void
   /** `code` must be 1000 or 3000 to 4999, and `reason` at most 123 bytes of UTF-8. */

@@ -6,8 +6,9 @@
 import type { CloseReason } from '@tickmesh/shared'
 import { NetError } from '@tickmesh/shared'
 import type { Lane, Link, LinkReceiver, Scheduler } from '@tickmesh/shared/internal'
-import { fromWebSocketClose, POISON, toWebSocketClose } from '@tickmesh/shared/internal'
+import { FULL_TEXTS, fromWebSocketClose, POISON, toWebSocketClose } from '@tickmesh/shared/internal'
 import { openWebSocket } from '#websocket'
+import { messageOf, remedyFor } from './connect-problems.ts'
 import { usualUrl } from './usual-url.ts'
 import type { WebSocketLike } from './websocket-like.ts'
 
@@ -38,6 +39,7 @@ export function connectWebSocket(url: string, options: ConnectOptions): Promise<
     if (options.signal?.aborted === true) return reject(cancelled())
     let tried = url
     let socket = open(url)
+    let cause = ''
     const fail = (problem: string): void => {
       socket.onopen = null
       socket.onclose = null
@@ -46,7 +48,8 @@ export function connectWebSocket(url: string, options: ConnectOptions): Promise<
         new NetError(
           'CONNECT_FAILED',
           `${url} ${problem}${tried === url ? '' : `, nor could ${tried}`}.`,
-          'Check that the server runs and that the URL is right. Its path is usually /tickmesh.',
+          remedyFor(url, 'Check that the server runs and that the URL is right. Its path is usually /tickmesh.') +
+            cause,
         ),
       )
     }
@@ -64,6 +67,11 @@ export function connectWebSocket(url: string, options: ConnectOptions): Promise<
     }
     options.signal?.addEventListener('abort', abort, { once: true })
     const listen = (): void => {
+      // Node says why, such as a certificate that it does not trust. Browsers do not, so built pages leave this out.
+      if (FULL_TEXTS)
+        socket.onerror = ({ message }) => {
+          if (message) cause = ` The cause: ${message}`
+        }
       socket.onopen = () => {
         cancel()
         options.signal?.removeEventListener('abort', abort)
@@ -91,11 +99,11 @@ function cancelled(): NetError {
 function open(url: string): WebSocketLike {
   try {
     return openWebSocket(url)
-  } catch {
+  } catch (error) {
     throw new NetError(
       'BAD_ARGUMENT',
-      `${url} is not a WebSocket URL.`,
-      'Pass one like ws://localhost:8080 or wss://play.example.com.',
+      `cannot open ${url} (${messageOf(error)}).`,
+      remedyFor(url, FULL_TEXTS ? 'A WebSocket URL looks like ws://localhost:8080 or wss://play.example.com.' : ''),
     )
   }
 }
