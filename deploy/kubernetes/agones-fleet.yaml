@@ -15,11 +15,12 @@ spec:
     spec:
       ports:
         # Agones gives each server a port of its node, by default from 7000 to 8000. Without `protocol`, that would be UDP.
-        - { name: game, portPolicy: Dynamic, containerPort: 8080, protocol: TCP }
+        - { name: game, portPolicy: Dynamic, containerPort: 7654, protocol: TCP }
       # The server reports once a second. Agones deletes it with its matches after 30 s of silence.
       health: { initialDelaySeconds: 15, periodSeconds: 5, failureThreshold: 6 }
       template:
         spec:
+          # No serviceAccountName: Agones then sets the one that its sidecar needs, and hides the token from the game.
           # Up to 30 s for players to finish, and 15 s more to end.
           terminationGracePeriodSeconds: 45
           # Otherwise Kubernetes sets TICKMESH_PORT if a Service is called tickmesh.
@@ -31,7 +32,8 @@ spec:
                 { runAsNonRoot: true, runAsUser: 1000, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
               env:
                 - { name: TICKMESH_AGONES, value: "true" }
-                - { name: TICKMESH_PORT, value: "8080" }
+                # Not 8080, 9357 or 9358: Agones' sidecar listens on those in the same pod.
+                - { name: TICKMESH_PORT, value: "7654" }
                 # The site of your page, if the servers do not serve it themselves.
                 - { name: TICKMESH_ORIGINS, value: "https://game.example" }
               # No CPU limit: throttling delays ticks.
