@@ -1,9 +1,9 @@
 /** The doctor's interface. Its checks are loaded only when it is asked, because most servers never need them. */
 import { takeFlags } from '../settings/own-flags.ts'
-import type { Variables } from '../settings/read-settings.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
+import { ignoredVariables, type Variables } from '../settings/variables.ts'
 import type { Examined } from './examine.ts'
-import { type Finding, problemOf, reportOf } from './finding.ts'
+import { type Finding, problemOf, reportOf, warning } from './finding.ts'
 
 /**
  * Says what will not work for players of a server with these options: addresses, ports, proxies, certificates, disks,
@@ -39,7 +39,12 @@ export async function askDoctor(
   let findings: readonly Finding[]
   try {
     const options = await readOptions(rest, variables)
-    findings = await examineServer({ options, publicUrl, secretFiles: secretFiles(rest, variables) })
+    const found = await examineServer({ options, publicUrl, secretFiles: secretFiles(rest, variables) })
+    const ignored = ignoredVariables(variables).map(({ problem, remedy }) =>
+      warning('VARIABLE_IGNORED', problem, 'The server runs as if the variable were not set.', remedy),
+    )
+    const problems = found.filter(({ level }) => level === 'problem').length
+    findings = found.toSpliced(problems, 0, ...ignored)
   } catch (error) {
     findings = [problemOf('CANNOT_START', error, 'The server does not start.')]
   }

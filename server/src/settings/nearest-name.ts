@@ -14,6 +14,13 @@ export function nearestName(wrong: string, names: Iterable<string>): string | un
   return nearest
 }
 
+/** Finds the name that has all words of `wrong`, or no others: `tls-cert-file` for `tls-cert`, `origins` for `allowed-origins`. */
+export function nameWithSameWords(wrong: string, names: readonly string[]): string | undefined {
+  const hasAll = (whole: string, part: string) => part.split('-').every((word) => whole.split('-').includes(word))
+  const longestFirst = names.toSorted((one, other) => other.length - one.length)
+  return longestFirst.findLast((name) => hasAll(name, wrong)) ?? longestFirst.find((name) => hasAll(wrong, name))
+}
+
 /** How many letters must be added, removed or replaced to make one text of the other (Levenshtein distance). */
 function editsBetween(one: string, other: string): number {
   let above = Array.from({ length: other.length + 1 }, (_, at) => at)

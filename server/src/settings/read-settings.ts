@@ -3,13 +3,15 @@ import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { parseArgs } from 'node:util'
 import { NetError } from '@tickmesh/shared'
+import { serverLog } from '../operations/server-log.ts'
 import { mergedOptions, type Options } from './merged-options.ts'
 import { nearestName } from './nearest-name.ts'
 import type { ServeOptions } from './serve-options.ts'
 import { SETTINGS, type Setting } from './settings-table.ts'
 import { onOrOff } from './value-kinds.ts'
+import { ignoredVariables, isOfKubernetes, type Variables, variableFor } from './variables.ts'
 
-export type Variables = Readonly<Record<string, string | undefined>>
+export type { Variables }
 
 /** Where a value was found, for error messages: `--port`, or `the variable TICKMESH_PORT`. */
 interface Given {
@@ -20,6 +22,7 @@ interface Given {
 /**
  * Returns the options of `serve` that the flags and variables set, on top of `options`, which are the program's own.
  * Flags win over variables, and both over `options`. Throws BAD_ARGUMENT, which names the flag or variable.
+ * Logs a warning about variables that look like settings, but have no effect.
  *
  *     const options = readSettings(process.argv.slice(2), process.env, { port: 8080, maxRooms: 50 })
  *     const server = await serve(game, rules, options)
@@ -33,7 +36,7 @@ export function readSettings(
   options: ServeOptions = {},
 ): ServeOptions {
   const flags = readFlags(args)
-  checkNames(variables)
+  warnOfIgnored(variables, options)
   const given: Options = {}
   const sources = new Map<string, string>()
   for (const [path, setting] of SETTINGS) {
@@ -47,9 +50,12 @@ export function readSettings(
   return options.cluster === undefined ? withClusterHost(merged) : merged
 }
 
-/** The name of the variable for a flag: `TICKMESH_PUBLIC_URL` for `public-url`. */
-export function variableFor(flag: string): string {
-  return `TICKMESH_${flag.toUpperCase().replaceAll('-', '_')}`
+/** The warning is written at every log level: an ignored variable may be the one that was to protect the server. */
+function warnOfIgnored(variables: Variables, options: ServeOptions): void {
+  const ignored = ignoredVariables(variables)
+  if (ignored.length === 0) return
+  const message = ignored.map(({ problem, remedy }) => `${problem} ${remedy}`).join(' ')
+  serverLog({ ...options, logLevel: 'warn' }).log({ level: 'warn', event: 'variable-ignored', message })
 }
 
 function refuse(problem: string, remedy: string): never {
@@ -114,14 +120,6 @@ function variableText({ flag, file, variable }: Setting, variables: Variables): 
   return path === undefined || path === '' ? undefined : fileText(`the variable ${variableFor(file)}`, path)
 }
 
-/**
- * Kubernetes gives every pod variables about the services beside it. For a service `tickmesh`, TICKMESH_PORT is
- * `tcp://10.0.0.1:80`.
- */
-function isOfKubernetes(text: string): boolean {
-  return /^(?:tcp|udp|sctp):\/\//.test(text)
-}
-
 function fileText(from: string, path: string): Given {
   try {
     const text = readFileSync(path, 'utf8').trim()
@@ -155,21 +153,6 @@ function put(options: Options, [name = '', ...rest]: readonly string[], value: u
   const next: Options = typeof inner === 'object' && inner !== null ? (inner as Options) : {}
   options[name] = next
   put(next, rest, value)
-}
-
-function checkNames(variables: Variables): void {
-  const names = [...SETTINGS.values()].flatMap(({ flag, file }) => (file === undefined ? [flag] : [flag, file]))
-  const known = new Set(names.map(variableFor))
-  for (const [name, text = ''] of Object.entries(variables)) {
-    if (!name.startsWith('TICKMESH_') || known.has(name) || isOfKubernetes(text)) continue
-    const nearest = nearestName(flagFor(name), names)
-    // Other variables may begin with this name, too, such as those of Kubernetes.
-    if (nearest !== undefined) refuse(`the variable ${name} has no meaning.`, `Did you mean ${variableFor(nearest)}?`)
-  }
-}
-
-function flagFor(variable: string): string {
-  return variable.slice('TICKMESH_'.length).toLowerCase().replaceAll('_', '-')
 }
 
 function checkNeeds(path: string, from: string, options: ServeOptions): void {

@@ -1,0 +1,36 @@
+/** Tests that settings are read as people mean them, or refused with the cause. */
+import { describe, expect, it } from 'vitest'
+import { readSettings, type Variables } from '../../src/index.ts'
+
+function warningsOf(variables: Variables): string {
+  const lines: string[] = []
+  readSettings([], variables, { log: ({ level, message }) => void lines.push(`${level}: ${message}`) })
+  return lines.join('\n')
+}
+
+describe('a variable that is no setting', () => {
+  it.each([
+    ['TICKMESH_TLS_CERT', 'Did you mean TICKMESH_TLS_CERT_FILE?'],
+    ['TICKMESH_TLS_KEY', 'Did you mean TICKMESH_TLS_KEY_FILE?'],
+    ['TICKMESH_ALLOWED_ORIGINS', 'Did you mean TICKMESH_ORIGINS?'],
+    ['TICKMESH_NO_METRICS', 'Did you mean TICKMESH_METRICS?'],
+    ['tickmesh_host', 'Did you mean TICKMESH_HOST?'],
+    ['TICKMESH_FAVOURITE_COLOUR', '--help lists all settings.'],
+  ])('%s causes a warning without its value', (name, remedy) => {
+    expect(warningsOf({ [name]: 'hush' })).toBe(
+      `warn: The variable ${name} is no setting, so the server ignores it. ${remedy}`,
+    )
+  })
+
+  it('causes no warning if Kubernetes has set it', () => {
+    const variables = {
+      TICKMESH_SERVICE_HOST: '10.0.0.1',
+      TICKMESH_SERVICE_PORT_GAME: '80',
+      TICKMESH_CLUSTER_SERVICE_PORT: '7946',
+      TICKMESH_0_PORT: 'tcp://10.0.0.2:80',
+      TICKMESH_0_PORT_80_TCP_ADDR: '10.0.0.2',
+      TICKMESH_PORT_7946_UDP_PROTO: 'udp',
+    }
+    expect(warningsOf(variables)).toBe('')
+  })
+})
