@@ -8,7 +8,7 @@ import { mergedOptions, type Options } from './merged-options.ts'
 import { nearestName } from './nearest-name.ts'
 import type { ServeOptions } from './serve-options.ts'
 import { SETTINGS, type Setting } from './settings-table.ts'
-import { onOrOff } from './value-kinds.ts'
+import { isList, onOrOff, type ValueKind } from './value-kinds.ts'
 import { ignoredVariables, isOfKubernetes, type Variables, variableFor } from './variables.ts'
 
 export type { Variables }
@@ -67,8 +67,8 @@ function shown(text: string): string {
   return /:\/\/.*[@?]/s.test(text) ? `${text.slice(0, text.indexOf('://'))}://…` : text
 }
 
-/** Returns the text of each given flag, by its name. A flag that is given twice has its last value. */
-function readFlags(args: readonly string[]): Map<string, string> {
+/** Returns the texts of each given flag, by its name. A flag may be given several times. */
+function readFlags(args: readonly string[]): Map<string, string[]> {
   /** What the value of each flag looks like. Empty for flags without a value. */
   const shapes = new Map<string, string>()
   for (const { flag, kind, file } of SETTINGS.values()) {
@@ -78,7 +78,8 @@ function readFlags(args: readonly string[]): Map<string, string> {
   }
   const types = [...shapes].map(([name, shape]) => [name, { type: shape === '' ? 'boolean' : 'string' }] as const)
   const { tokens } = parseArgs({ args: [...args], options: Object.fromEntries(types), strict: false, tokens: true })
-  const flags = new Map<string, string>()
+  const flags = new Map<string, string[]>()
+  const add = (name: string, text: string) => flags.set(name, [...(flags.get(name) ?? []), text])
   for (const token of tokens) {
     if (token.kind === 'positional')
       refuse(`"${shown(token.value)}" belongs to no flag.`, 'Write a flag before it, or leave it out.')
@@ -93,21 +94,28 @@ function readFlags(args: readonly string[]): Map<string, string> {
     if (shape !== '') {
       if (value === undefined || (token.inlineValue === false && value.startsWith('--')))
         refuse(`${rawName} has no value.`, `Write it behind the flag: ${rawName} ${shape}`)
-      flags.set(name, value)
+      add(name, value)
     } else if (name.startsWith('no-')) {
       if (value !== undefined) refuse(`${rawName} takes no value.`, `Write only ${rawName}.`)
-      flags.set(name.slice('no-'.length), 'false')
-    } else flags.set(name, value ?? 'true')
+      add(name.slice('no-'.length), 'false')
+    } else add(name, value ?? 'true')
   }
   return flags
 }
 
 /** An empty value counts as none, because scripts write `--zone "$ZONE"`. */
-function flagText({ flag, file }: Setting, flags: ReadonlyMap<string, string>): Given | undefined {
-  const text = flags.get(flag)
-  if (text !== undefined && text !== '') return { from: `--${flag}`, text }
-  const path = file === undefined ? undefined : flags.get(file)
-  return path === undefined || path === '' ? undefined : fileText(`--${file}`, path)
+function flagText({ flag, file, kind }: Setting, flags: ReadonlyMap<string, readonly string[]>): Given | undefined {
+  const valuesOf = (name: string) => (flags.get(name) ?? []).slice(isList(kind) ? 0 : -1).filter((text) => text !== '')
+  const texts = valuesOf(flag)
+  if (texts.length > 0) return { from: `--${flag}`, text: joined(kind, texts) }
+  const files = file === undefined ? [] : valuesOf(file).map((path) => fileText(`--${file}`, path))
+  return files[0] && { from: files[0].from, text: files.map(({ text }) => text).join(',') }
+}
+
+/** Lists add up. A word that stands for a whole list, such as `*` or `alone`, cannot be added to: the later flag wins. */
+function joined(kind: ValueKind, texts: readonly string[]): string {
+  const isWord = (text: string) => typeof kind.read(text) === 'string'
+  return texts.reduce((before, text) => (isWord(before) || isWord(text) ? text : `${before},${text}`))
 }
 
 function variableText({ flag, file, variable }: Setting, variables: Variables): Given | undefined {

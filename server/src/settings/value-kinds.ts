@@ -11,6 +11,10 @@ export interface ValueKind {
   read(text: string): unknown
 }
 
+export function isList({ shape }: ValueKind): boolean {
+  return shape.endsWith(',...')
+}
+
 export function text(shape: string): ValueKind {
   return { shape, allowed: 'a text', read: (given) => given }
 }
@@ -58,7 +62,7 @@ export function list(shape: string, ...words: readonly string[]): ValueKind {
     allowed: 'a list with commas between its items',
     read(given) {
       if (words.includes(given)) return given
-      const items = split(given, /,/)
+      const items = [...new Set(split(given, /,/))]
       return items.length === 0 ? undefined : items
     },
   }

@@ -1,6 +1,20 @@
 /** Tests that settings are read as people mean them, or refused with the cause. */
-import { describe, expect, it } from 'vitest'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, expect, it } from 'vitest'
 import { readSettings, type Variables } from '../../src/index.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'tickmesh-as-typed-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+function fileWith(content: string | Uint8Array): string {
+  const path = join(mkdtempSync(join(folder, 'secret-')), 'secret.txt')
+  writeFileSync(path, content)
+  return path
+}
+
+const flags = (line: string) => readSettings(line.split(' '))
 
 function warningsOf(variables: Variables): string {
   const lines: string[] = []
@@ -32,5 +46,25 @@ describe('a variable that is no setting', () => {
       TICKMESH_PORT_7946_UDP_PROTO: 'udp',
     }
     expect(warningsOf(variables)).toBe('')
+  })
+})
+
+describe('a repeated flag', () => {
+  it.each([
+    ['--origins https://a --origins https://b,https://c', { origins: ['https://a', 'https://b', 'https://c'] }],
+    ['--trusted-proxies loopback --trusted-proxies=private', { trustedProxies: ['loopback', 'private'] }],
+    ['--cluster c --join a --join= --join b', { cluster: { join: ['a', 'b'] } }],
+    ['--cluster c --found a,b --found b,c', { cluster: { found: ['a', 'b', 'c'] } }],
+    ['--webrtc-ice-servers stun:a --webrtc-ice-servers stun:b', { webrtc: { iceServers: ['stun:a', 'stun:b'] } }],
+    ['--origins https://a --origins *', { origins: '*' }],
+    ['--cluster c --found alone --found join', { cluster: { found: 'join' } }],
+    ['--port 80 --port 81 --lobby --no-lobby', { port: 81, lobby: false }],
+  ])('%s', (line, options) => {
+    expect(flags(line)).toMatchObject(options)
+  })
+
+  it('reads the keys of all files', () => {
+    const { cluster } = flags(`--cluster c --key-file ${fileWith('new')} --key-file ${fileWith('old')}`)
+    expect(cluster?.keys).toEqual(['new', 'old'])
   })
 })
