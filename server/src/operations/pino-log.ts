@@ -21,11 +21,23 @@ export interface PinoLogOptions {
 const LEVELS: readonly LogLevel[] = ['silent', 'error', 'warn', 'info']
 const COLOURS = { info: 'cyan', warn: 'yellow', error: 'red' } as const
 
-/** Finer levels of pino, such as `debug`, count as `info`. */
+/** What other loggers call the levels. Finer levels, such as `debug`, count as `info`. */
+const OTHER_NAMES: Readonly<Record<LogLevel, readonly string[]>> = {
+  silent: ['off', 'none'],
+  error: ['err', 'fatal', 'critical', 'crit'],
+  warn: ['warning'],
+  info: ['information', 'notice', 'verbose', 'debug', 'trace'],
+}
+
+/** Returns undefined if no level has this name. */
+export function levelNamed(name: string): LogLevel | undefined {
+  const lower = name.toLowerCase()
+  return LEVELS.find((level) => level === lower || OTHER_NAMES[level].includes(lower))
+}
+
+/** Other programs read LOG_LEVEL, too, so an unknown name is no error. `readSettings` warns of it. */
 export function levelOf(name: string | undefined): LogLevel {
-  const lower = name?.toLowerCase() ?? 'info'
-  if (lower === 'fatal') return 'error'
-  return LEVELS.find((level) => level === lower) ?? 'info'
+  return levelNamed(name ?? '') ?? 'info'
 }
 
 export function pinoLog(options: PinoLogOptions = {}): Log {

@@ -147,7 +147,7 @@ function readValue({ kind, file }: Setting, { from, text }: Given): unknown {
   if (value !== undefined) return value
   // A secret must not appear in logs, not even a wrong one.
   const problem = file === undefined ? `${from} is "${shown(text)}", but` : `${from}:`
-  return refuse(`${problem} it must be ${kind.allowed}.`, 'Correct it.')
+  return refuse(`${problem} it must be ${kind.allowed}.`, kind.remedy?.(text.trim()) ?? 'Correct it.')
 }
 
 /** Sets `options.webrtc.maxPeers` for `webrtc.maxPeers`. An option that was turned off stays off. */

@@ -13,6 +13,7 @@ import {
   decimal,
   keys,
   list,
+  logLevel,
   namedKeys,
   onOrOff,
   origins,
@@ -196,7 +197,7 @@ const tickets = {
 const operations = {
   logLevel: setting(
     'log-level',
-    choice('silent', 'error', 'warn', 'info'),
+    logLevel,
     'the lowest level that is logged; by default that of the variable LOG_LEVEL, or else info',
   ),
   'ops.health': setting('health', onOrOff, '/healthz and /readyz; on by default'),

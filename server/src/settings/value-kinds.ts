@@ -1,6 +1,7 @@
 /** What the value of a flag or variable may be, and how its text is read. */
 import { isIP } from 'node:net'
 import { AddressSet } from '../connections/address.ts'
+import { levelNamed } from '../operations/pino-log.ts'
 
 export interface ValueKind {
   /** Stands for the value in help texts, such as `PORT`. Empty for flags without a value. */
@@ -9,6 +10,8 @@ export interface ValueKind {
   readonly allowed: string
   /** Returns undefined if the text is not allowed. */
   read(text: string): unknown
+  /** What to write instead of a text that is not allowed, if `allowed` does not make that clear. */
+  remedy?(text: string): string | undefined
 }
 
 export function isList({ shape }: ValueKind): boolean {
@@ -27,16 +30,22 @@ export function textLike(shape: string, form: RegExp, allowed: string): ValueKin
 export function wholeNumber(least: number, most: number, shape = 'N'): ValueKind {
   const number = decimal(least, most)
   const read = (given: string) => (Number.isInteger(number.read(given)) ? Number(given) : undefined)
-  return { shape, allowed: `a whole number from ${least} to ${most}`, read }
+  return { ...number, shape, allowed: `a whole number from ${least} to ${most}`, read }
 }
 
 /** A number that may have decimal places, such as a rate or a share. */
 export function decimal(least: number, most: number, shape = 'N'): ValueKind {
+  /** In many countries, 30.000 is thirty thousand. */
+  const isAmbiguous = (given: string) => /^[1-9]\d{0,2}\.\d{3}$/.test(given) && most >= 1_000
   return {
     shape,
+    remedy: (given) =>
+      isAmbiguous(given)
+        ? `The dot may separate thousands or decimal places. Write ${given.replace('.', '')} for thousands, or else ${given.endsWith('0') ? Number(given) : `${given}0`}.`
+        : undefined,
     allowed: `a number from ${least} to ${most}`,
     read(given) {
-      const value = /^\d+(\.\d+)?$/.test(given) ? Number(given) : Number.NaN
+      const value = /^\d+(\.\d+)?$/.test(given) && !isAmbiguous(given) ? Number(given) : Number.NaN
       return value >= least && value <= most ? value : undefined
     },
   }
@@ -45,14 +54,23 @@ export function decimal(least: number, most: number, shape = 'N'): ValueKind {
 /** One of some words. */
 export function choice(...words: readonly string[]): ValueKind {
   const allowed = `${words.slice(0, -1).join(', ')} or ${words.at(-1)}`
-  return { shape: words.join('|'), allowed, read: (given) => (words.includes(given) ? given : undefined) }
+  return { shape: words.join('|'), allowed, read: (given) => wordOf(words, given) }
 }
+
+function wordOf(words: readonly string[], given: string): string | undefined {
+  return words.find((word) => word.toLowerCase() === given.toLowerCase())
+}
+
+export const logLevel: ValueKind = { ...choice('silent', 'error', 'warn', 'info'), read: levelNamed }
 
 /** On with `--flag`, off with `--no-flag`. */
 export const onOrOff: ValueKind = {
   shape: '',
   allowed: 'true or false',
-  read: (given) => ({ true: true, yes: true, on: true, 1: true, false: false, no: false, off: false, 0: false })[given],
+  read(given) {
+    if (/^(?:true|yes|on|1)$/i.test(given)) return true
+    return /^(?:false|no|off|0)$/i.test(given) ? false : undefined
+  },
 }
 
 /** Texts between commas. If the whole value is one of `words`, it stays as it is. */
@@ -61,7 +79,8 @@ export function list(shape: string, ...words: readonly string[]): ValueKind {
     shape,
     allowed: 'a list with commas between its items',
     read(given) {
-      if (words.includes(given)) return given
+      const word = wordOf(words, given)
+      if (word !== undefined) return word
       const items = [...new Set(split(given, /,/))]
       return items.length === 0 ? undefined : items
     },

@@ -1,5 +1,6 @@
 /** The names of environment variables: which are settings, and which only look like settings. */
 import { NetError } from '@tickmesh/shared'
+import { levelNamed } from '../operations/pino-log.ts'
 import { nameWithSameWords, nearestName } from './nearest-name.ts'
 import { SETTINGS } from './settings-table.ts'
 
@@ -47,5 +48,11 @@ export function ignoredVariables(variables: Variables): readonly Ignored[] {
       throw new NetError('BAD_ARGUMENT', `the variable ${name} has no meaning.`, remedy)
     if (text !== '') ignored.push({ problem: `The variable ${name} is no setting, so the server ignores it.`, remedy })
   }
+  const level = variables.LOG_LEVEL ?? ''
+  if (level !== '' && levelNamed(level) === undefined)
+    ignored.push({
+      problem: `The variable LOG_LEVEL is "${level}", which is no level, so the server ignores it.`,
+      remedy: 'Write silent, error, warn or info.',
+    })
   return ignored
 }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { readSettings, type Variables } from '../../src/index.ts'
+import { levelOf } from '../../src/operations/pino-log.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'tickmesh-as-typed-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -66,5 +67,35 @@ describe('a repeated flag', () => {
   it('reads the keys of all files', () => {
     const { cluster } = flags(`--cluster c --key-file ${fileWith('new')} --key-file ${fileWith('old')}`)
     expect(cluster?.keys).toEqual(['new', 'old'])
+  })
+})
+
+describe('numbers and words', () => {
+  it.each([
+    ['--drain-ms 30.000', 'Write 30000 for thousands, or else 30.'],
+    ['--bytes-per-second 65.536', 'Write 65536 for thousands, or else 65.5360.'],
+    ['--drain-ms 30,000', 'a whole number'],
+    ['--drain-ms 30s', 'a whole number'],
+    ['--address-share 0,5', 'a number from 0 to 1'],
+    ['--lobby=constructor', 'true or false'],
+    ['--log-level loud', 'silent, error, warn or info'],
+  ])('%s is refused', (line, cause) => {
+    expect(() => flags(line)).toThrow(cause)
+  })
+
+  it.each([
+    ['--drain-ms 30000.0', { ops: { drainMs: 30_000 } }],
+    ['--address-share 1.000 --rooms-per-minute 0.125', { limits: { addressShare: 1, roomsPerMinute: 0.125 } }],
+    ['--lobby=TRUE --development=Off', { lobby: true, development: false }],
+    ['--transport uwebsockets.js --log-level WARNING', { transport: 'uWebSockets.js', logLevel: 'warn' }],
+    ['--cluster c --found Alone --ingress PROXY', { cluster: { found: 'alone', ingress: 'proxy' } }],
+  ])('%s is read as meant', (line, options) => {
+    expect(flags(line)).toMatchObject(options)
+  })
+
+  it('LOG_LEVEL takes the names of other loggers, and an unknown one causes a warning', () => {
+    expect(['warning', 'OFF', 'critical', 'trace'].map(levelOf)).toEqual(['warn', 'silent', 'error', 'info'])
+    expect(warningsOf({ LOG_LEVEL: 'warning' })).toBe('')
+    expect(warningsOf({ LOG_LEVEL: 'loud' })).toContain('LOG_LEVEL is "loud", which is no level')
   })
 })
