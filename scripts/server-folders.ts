@@ -7,6 +7,7 @@ import type { SourceFile } from './source-file.ts'
 
 const source = 'server/src/'
 const order = [
+  'typed',
   'log',
   'tick',
   'interest',

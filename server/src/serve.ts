@@ -38,6 +38,7 @@ import { setUpRtc } from './transport/choose-rtc.ts'
 import { answerPlainly, type Front, type FrontName } from './transport/front.ts'
 import { guardedHandler } from './transport/guarded-handler.ts'
 import type { RtcRoute } from './transport/rtc-route.ts'
+import { processVariable } from './typed/as-typed.ts'
 import { watchStalls } from './watch-stalls.ts'
 
 export type { ServeOptions } from './settings/serve-options.ts'
@@ -93,7 +94,7 @@ export async function serve<S extends Shape>(
   const { path = '/tickmesh', tls, handleRequest = notFound } = rest
   const { log, lines, onRefused, flush, dashboard } = watchedLog(options)
   const agones = agonesOf(options, log)
-  const development = options.development ?? process.env.NODE_ENV !== 'production'
+  const development = options.development ?? processVariable('NODE_ENV') !== 'production'
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
   const cluster = clusterOptions && (await shardOf(clusterOptions, limits, log))
   const ownLobby = lobby === true && cluster === undefined ? await lobbyOf(game, log) : undefined

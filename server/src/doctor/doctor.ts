@@ -1,7 +1,9 @@
 /** The doctor's interface. Its checks are loaded only when it is asked, because most servers never need them. */
+
 import { takeFlags } from '../settings/own-flags.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
-import { ignoredVariables, type Variables } from '../settings/variables.ts'
+import { ignoredVariables } from '../settings/variables.ts'
+import type { Variables } from '../typed/as-typed.ts'
 import type { Examined } from './examine.ts'
 import { type Finding, problemOf, reportOf, warning } from './finding.ts'
 

@@ -5,7 +5,8 @@ import { dirname, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { ServeOptions } from '../settings/serve-options.ts'
 import { SETTINGS } from '../settings/settings-table.ts'
-import { type Variables, variableFor } from '../settings/variables.ts'
+import { variableFor } from '../settings/variables.ts'
+import { bare, type Variables, withHome, withMeantNames } from '../typed/as-typed.ts'
 import { checkCertificate } from './certificate.ts'
 import { type Finding, type Findings, ok, problem, textOf, warning } from './finding.ts'
 
@@ -18,11 +19,12 @@ export interface SecretFile {
 /** Finds the files with keys and tokens that a command line or variables name. */
 export function secretFiles(args: readonly string[], variables: Variables): readonly SecretFile[] {
   const names = [...SETTINGS.values()].flatMap(({ file }) => file ?? [])
-  const options = Object.fromEntries(names.map((name) => [name, { type: 'string' as const }]))
+  const options = Object.fromEntries(names.map((name) => [name, { type: 'string' as const, multiple: true }]))
   const { values } = parseArgs({ args: [...args], options, strict: false, allowPositionals: true })
   return names.flatMap((name) => {
-    const path = values[name] ?? variables[variableFor(name)]
-    return typeof path === 'string' && path !== '' ? [{ flag: `--${name}`, path }] : []
+    const given = [values[name] ?? withMeantNames(variables)[variableFor(name)]].flat()
+    const paths = given.map((path) => (typeof path === 'string' ? withHome(bare(path)) : ''))
+    return paths.filter((path) => path !== '').map((path) => ({ flag: `--${name}`, path }))
   })
 }
 

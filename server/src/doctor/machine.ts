@@ -4,6 +4,7 @@ import { freemem, totalmem } from 'node:os'
 import { DEFAULT_LIMITS } from '../connections/limits.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
 import { findUws } from '../transport/uws-module.ts'
+import { processVariable } from '../typed/as-typed.ts'
 import { type Finding, type Findings, ok, problem, warning } from './finding.ts'
 
 /** Returns the text of a file, or undefined if it cannot be read. */
@@ -27,7 +28,7 @@ const NODE_REMEDY = 'Install a Node with long-term support, from https://nodejs.
 
 export async function* checkMachine(options: ServeOptions, isRunning: boolean): Findings {
   const { transport, limits, development } = options
-  const { NODE_ENV } = process.env
+  const NODE_ENV = processVariable('NODE_ENV') || undefined
   const readText: ReadText = (path) => readFile(path, 'utf8').catch(() => undefined)
   yield checkNode(process.version, Date.now())
   yield checkDevelopment(development ?? NODE_ENV !== 'production', NODE_ENV)

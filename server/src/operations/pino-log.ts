@@ -5,6 +5,7 @@
 import { styleText } from 'node:util'
 import { type DestinationStream, destination, pino, stdTimeFunctions } from 'pino'
 import type { Log, LogLine } from '../log/log-line.ts'
+import { processVariable } from '../typed/as-typed.ts'
 import { printable, REDACTED, SECRET_NAMES } from './log-scrub.ts'
 
 export type LogLevel = 'silent' | 'error' | 'warn' | 'info'
@@ -41,7 +42,7 @@ export function levelOf(name: string | undefined): LogLevel {
 }
 
 export function pinoLog(options: PinoLogOptions = {}): Log {
-  const level = options.level ?? levelOf(process.env.LOG_LEVEL)
+  const level = options.level ?? levelOf(processVariable('LOG_LEVEL'))
   const stream = options.stream ?? destination({ dest: 2, sync: true })
   const pretty = options.pretty ?? (options.stream === undefined && process.stderr.isTTY === true)
   return pretty ? prettyLog(level, stream) : jsonLog(level, stream)

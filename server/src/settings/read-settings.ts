@@ -4,12 +4,13 @@ import { isIP } from 'node:net'
 import { parseArgs } from 'node:util'
 import { NetError } from '@tickmesh/shared'
 import { serverLog } from '../operations/server-log.ts'
+import { bare, decodedText, type Variables, withHome, withMeantNames } from '../typed/as-typed.ts'
 import { mergedOptions, type Options } from './merged-options.ts'
 import { nearestName } from './nearest-name.ts'
 import type { ServeOptions } from './serve-options.ts'
 import { SETTINGS, type Setting } from './settings-table.ts'
 import { isList, onOrOff, type ValueKind } from './value-kinds.ts'
-import { ignoredVariables, isOfKubernetes, type Variables, variableFor } from './variables.ts'
+import { ignoredVariables, isOfKubernetes, variableFor } from './variables.ts'
 
 export type { Variables }
 
@@ -37,10 +38,11 @@ export function readSettings(
 ): ServeOptions {
   const flags = readFlags(args)
   warnOfIgnored(variables, options)
+  const named = withMeantNames(variables)
   const given: Options = {}
   const sources = new Map<string, string>()
   for (const [path, setting] of SETTINGS) {
-    const found = flagText(setting, flags) ?? variableText(setting, variables)
+    const found = flagText(setting, flags) ?? variableText(setting, named)
     if (found === undefined) continue
     sources.set(path, found.from)
     put(given, path.split('.'), readValue(setting, found))
@@ -79,7 +81,7 @@ function readFlags(args: readonly string[]): Map<string, string[]> {
   const types = [...shapes].map(([name, shape]) => [name, { type: shape === '' ? 'boolean' : 'string' }] as const)
   const { tokens } = parseArgs({ args: [...args], options: Object.fromEntries(types), strict: false, tokens: true })
   const flags = new Map<string, string[]>()
-  const add = (name: string, text: string) => flags.set(name, [...(flags.get(name) ?? []), text])
+  const add = (name: string, text: string) => flags.set(name, [...(flags.get(name) ?? []), bare(text)])
   for (const token of tokens) {
     if (token.kind === 'positional')
       refuse(`"${shown(token.value)}" belongs to no flag.`, 'Write a flag before it, or leave it out.')
@@ -120,17 +122,26 @@ function joined(kind: ValueKind, texts: readonly string[]): string {
 
 function variableText({ flag, file, variable }: Setting, variables: Variables): Given | undefined {
   for (const name of [variableFor(flag), variable]) {
-    const text = name === undefined ? undefined : variables[name]
-    if (text !== undefined && text !== '' && !isOfKubernetes(text)) return { from: `the variable ${name}`, text }
+    const text = name === undefined ? '' : variableValue(name, variables)
+    if (text !== '' && !isOfKubernetes(text)) return { from: `the variable ${name}`, text }
   }
   if (file === undefined) return undefined
-  const path = variables[variableFor(file)]
-  return path === undefined || path === '' ? undefined : fileText(`the variable ${variableFor(file)}`, path)
+  const path = variableValue(variableFor(file), variables)
+  return path === '' ? undefined : fileText(`the variable ${variableFor(file)}`, path)
+}
+
+function variableValue(name: string, variables: Variables): string {
+  const typed = variables[name]?.trim() ?? ''
+  const text = bare(typed)
+  // Docker and systemd keep a comment at the end of a line as part of the value.
+  if (text === typed && /\s#\s/.test(text))
+    refuse(`the variable ${name} ends in a comment.`, 'Give the comment a line of its own, or put the value in quotes.')
+  return text
 }
 
 function fileText(from: string, path: string): Given {
   try {
-    const text = readFileSync(path, 'utf8').trim()
+    const text = bare(decodedText(readFileSync(withHome(path))))
     if (text !== '') return { from: `the file of ${from}`, text }
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error)
@@ -143,11 +154,11 @@ function fileText(from: string, path: string): Given {
 }
 
 function readValue({ kind, file }: Setting, { from, text }: Given): unknown {
-  const value = kind.read(text.trim())
+  const value = kind.read(text)
   if (value !== undefined) return value
   // A secret must not appear in logs, not even a wrong one.
   const problem = file === undefined ? `${from} is "${shown(text)}", but` : `${from}:`
-  return refuse(`${problem} it must be ${kind.allowed}.`, kind.remedy?.(text.trim()) ?? 'Correct it.')
+  return refuse(`${problem} it must be ${kind.allowed}.`, kind.remedy?.(text) ?? 'Correct it.')
 }
 
 /** Sets `options.webrtc.maxPeers` for `webrtc.maxPeers`. An option that was turned off stays off. */

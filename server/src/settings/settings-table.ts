@@ -17,6 +17,7 @@ import {
   namedKeys,
   onOrOff,
   origins,
+  path,
   portRange,
   proxies,
   seeds,
@@ -76,8 +77,9 @@ function setting(flag: string, kind: ValueKind, about: string, more: More = {}):
 
 const port = wholeNumber(0, 65_535, 'PORT')
 const ms = (most: number, least = 0): ValueKind => wholeNumber(least, most, 'MS')
-const file = text('FILE')
-const folder = text('DIR')
+const file = path('FILE')
+const folder = path('DIR')
+const token = textLike('TOKEN', /^[^\0\r\n]+$/, 'one line of text')
 
 const listening = {
   port: setting('port', port, 'the port for players: pages, WebSockets, health, metrics; 0 takes any free port', {
@@ -204,7 +206,7 @@ const operations = {
   'ops.metrics': setting('metrics', onOrOff, '/metrics for Prometheus; on by default, for this machine'),
   'ops.metrics.token': setting(
     'metrics-token',
-    text('TOKEN'),
+    token,
     'lets other machines read /metrics with this token of at least 16 characters',
     { file: 'metrics-token-file' },
   ),
@@ -329,7 +331,7 @@ const cluster = {
   'cluster.dashboard': shard('dashboard', onOrOff, 'the page /dashboard; on by default, for this machine'),
   'cluster.dashboard.token': shard(
     'dashboard-token',
-    text('TOKEN'),
+    token,
     'lets other machines open the dashboard with this token of at least 16 characters',
     { file: 'dashboard-token-file' },
   ),

@@ -2,6 +2,7 @@
 import { isIP } from 'node:net'
 import { AddressSet } from '../connections/address.ts'
 import { levelNamed } from '../operations/pino-log.ts'
+import { bare, withHome } from '../typed/as-typed.ts'
 
 export interface ValueKind {
   /** Stands for the value in help texts, such as `PORT`. Empty for flags without a value. */
@@ -20,6 +21,16 @@ export function isList({ shape }: ValueKind): boolean {
 
 export function text(shape: string): ValueKind {
   return { shape, allowed: 'a text', read: (given) => given }
+}
+
+/** A file or folder. Only a shell knows what `$HOME/data` or `~anna/data` means. */
+export function path(shape: string): ValueKind {
+  return {
+    shape,
+    allowed: 'a path that does not begin with a shell variable or with ~name',
+    read: (given) => (/^(?:\$[{A-Za-z_]|%\w+%|~[^/\\])/.test(given) ? undefined : withHome(given)),
+    remedy: () => 'Write the whole path, or begin it with ~/ or ./ instead.',
+  }
 }
 
 /** A text of a certain form. `allowed` describes it. */
@@ -73,7 +84,7 @@ export const onOrOff: ValueKind = {
   },
 }
 
-/** Texts between commas. If the whole value is one of `words`, it stays as it is. */
+/** Texts between commas, or on lines of their own. If the whole value is one of `words`, it stays as it is. */
 export function list(shape: string, ...words: readonly string[]): ValueKind {
   return {
     shape,
@@ -81,7 +92,7 @@ export function list(shape: string, ...words: readonly string[]): ValueKind {
     read(given) {
       const word = wordOf(words, given)
       if (word !== undefined) return word
-      const items = [...new Set(split(given, /,/))]
+      const items = [...new Set(split(given, /[,\r\n]/))]
       return items.length === 0 ? undefined : items
     },
   }
@@ -117,11 +128,11 @@ export const portRange: ValueKind = {
   },
 }
 
-/** Returns the texts between the separators, without white space around them and without empty ones. */
+/** Returns the texts between the separators, without white space or quotes around them, and without empty ones. */
 function split(given: string, between: RegExp): string[] {
   return given
     .split(between)
-    .map((item) => item.trim())
+    .map(bare)
     .filter((item) => item !== '')
 }
 

@@ -1,10 +1,9 @@
 /** The names of environment variables: which are settings, and which only look like settings. */
 import { NetError } from '@tickmesh/shared'
 import { levelNamed } from '../operations/pino-log.ts'
+import { bare, type Variables, withMeantNames } from '../typed/as-typed.ts'
 import { nameWithSameWords, nearestName } from './nearest-name.ts'
 import { SETTINGS } from './settings-table.ts'
-
-export type Variables = Readonly<Record<string, string | undefined>>
 
 interface Ignored {
   readonly problem: string
@@ -34,7 +33,8 @@ export function isOfKubernetes(text: string): boolean {
  * Finds the variables that look like settings, but have no effect. They may belong to the game or to a script, so they
  * do not end the start. Throws BAD_ARGUMENT only for a clear typing mistake.
  */
-export function ignoredVariables(variables: Variables): readonly Ignored[] {
+export function ignoredVariables(typed: Variables): readonly Ignored[] {
+  const variables = withMeantNames(typed)
   const flags = [...SETTINGS.values()].flatMap(({ flag, file }) => (file === undefined ? [flag] : [flag, file]))
   const known = new Set([...flags.map(variableFor), OF_THE_TESTS])
   const ignored: Ignored[] = []
@@ -48,7 +48,7 @@ export function ignoredVariables(variables: Variables): readonly Ignored[] {
       throw new NetError('BAD_ARGUMENT', `the variable ${name} has no meaning.`, remedy)
     if (text !== '') ignored.push({ problem: `The variable ${name} is no setting, so the server ignores it.`, remedy })
   }
-  const level = variables.LOG_LEVEL ?? ''
+  const level = bare(variables.LOG_LEVEL ?? '')
   if (level !== '' && levelNamed(level) === undefined)
     ignored.push({
       problem: `The variable LOG_LEVEL is "${level}", which is no level, so the server ignores it.`,

@@ -1,10 +1,11 @@
 /** Tests that settings are read as people mean them, or refused with the cause. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { readSettings, type Variables } from '../../src/index.ts'
 import { levelOf } from '../../src/operations/pino-log.ts'
+import { processVariable } from '../../src/typed/as-typed.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'tickmesh-as-typed-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -97,5 +98,67 @@ describe('numbers and words', () => {
     expect(['warning', 'OFF', 'critical', 'trace'].map(levelOf)).toEqual(['warn', 'silent', 'error', 'info'])
     expect(warningsOf({ LOG_LEVEL: 'warning' })).toBe('')
     expect(warningsOf({ LOG_LEVEL: 'loud' })).toContain('LOG_LEVEL is "loud", which is no level')
+  })
+})
+
+describe('what env files leave in a variable', () => {
+  it.each([
+    ['\uFEFFTICKMESH_HOST', '127.0.0.1'],
+    ['\uFEFFexport TICKMESH_HOST', '127.0.0.1'],
+    ['\uFEFF# The server\r\n\r\nTICKMESH_HOST', '127.0.0.1'],
+    ['TICKMESH_HOST ', ' 127.0.0.1'],
+    ['TICKMESH_HOST', '"127.0.0.1"\r'],
+    ['TICKMESH_HOST', "'127.0.0.1'"],
+  ])('%j=%j names the host', (name, text) => {
+    expect(readSettings([], { [name]: text })).toEqual({ host: '127.0.0.1' })
+  })
+
+  it.each([
+    [{ '\uFEFFPORT': '80', PORT: '81' }, { port: 81 }],
+    [{ TICKMESH_PORT: '\r', TICKMESH_RECORD: '""', TICKMESH_KEY_FILE: '\r' }, {}],
+    [{ TICKMESH_ORIGINS: '"https://a", "https://b"' }, { origins: ['https://a', 'https://b'] }],
+    [{ TICKMESH_RECORD: '"~/take # 1"' }, { record: { dir: join(homedir(), 'take # 1') } }],
+    [{ TICKMESH_METRICS_TOKEN: 'a"b#c"' }, { ops: { metrics: { token: 'a"b#c"' } } }],
+  ])('%j is read as meant', (variables, options) => {
+    expect(readSettings([], variables)).toEqual(options)
+  })
+
+  it.each([
+    ['$HOME/matches', 'does not begin with a shell variable'],
+    ['~anna/matches', 'Write the whole path'],
+    ['matches # for replays', 'TICKMESH_RECORD ends in a comment'],
+  ])('the folder %s is refused', (text, cause) => {
+    expect(() => readSettings([], { TICKMESH_RECORD: text })).toThrow(cause)
+  })
+
+  it('is removed from NODE_ENV and LOG_LEVEL, too', () => {
+    onTestFinished(() => void vi.unstubAllEnvs())
+    vi.stubEnv('NODE_ENV', '"production"\r')
+    vi.stubEnv('LOG_LEVEL', undefined)
+    vi.stubEnv('\uFEFFLOG_LEVEL', 'warn')
+    expect(['NODE_ENV', 'LOG_LEVEL'].map(processVariable)).toEqual(['production', 'warn'])
+  })
+})
+
+describe('a file with a secret', () => {
+  const utf16 = () => Buffer.from('\uFEFFhush\r\n', 'utf16le')
+
+  it.each([
+    ['a BOM', '\uFEFFhush\r\n'],
+    ['quotes', '"hush" \r\n'],
+    ['UTF-16', utf16()],
+    ['big-endian UTF-16', utf16().swap16()],
+  ])('may have %s, and so may its path', (_, content) => {
+    const { ops } = readSettings([], { TICKMESH_METRICS_TOKEN_FILE: `"${fileWith(content)}"\r` })
+    expect(ops).toEqual({ metrics: { token: 'hush' } })
+  })
+
+  it('may have one item of a list on each line', () => {
+    const { webrtc } = flags(`--webrtc-ice-servers-file ${fileWith('stun:a\r\nstun:b\r\n')}`)
+    expect(webrtc).toEqual({ iceServers: ['stun:a', 'stun:b'] })
+  })
+
+  it('is refused if its token has several lines', () => {
+    expect(() => flags(`--metrics-token-file ${fileWith('# For Prometheus\nhush')}`)).toThrow('one line of text')
   })
 })

@@ -1,6 +1,7 @@
 /** The TLS parameters that the URLs of all stores share: `tls`, `ca=FILE`, `cert=FILE` and `key=FILE`. */
 import { readFile } from 'node:fs/promises'
 import { NetError } from '@tickmesh/shared'
+import { withHome } from '../../../typed/as-typed.ts'
 
 export const TLS_PARAMETERS = ['tls', 'ca', 'cert', 'key'] as const
 
@@ -30,7 +31,7 @@ export async function readStoreTls(tls: StoreTls): Promise<{ ca?: string; cert?:
   for (const name of ['ca', 'cert', 'key'] as const) {
     const path = tls[name]
     if (path === undefined) continue
-    texts[name] = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
+    texts[name] = await readFile(withHome(path), 'utf8').catch((error: NodeJS.ErrnoException) => {
       // The path stays out of the message: it may be the key itself, pasted by mistake.
       const problem = `Cannot read the authority's \`${name}\` file (${error.code}).`
       throw new NetError('BAD_ARGUMENT', problem, 'Give the path of a PEM file that this user may read.')
