@@ -14,6 +14,7 @@ const OWNER = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefine
 
 const ACCESS_RULES = `host all admin 127.0.0.1/32 trust
 hostssl all certified 127.0.0.1/32 cert
+hostssl all plain 127.0.0.1/32 password
 host all all 127.0.0.1/32 scram-sha-256
 `
 

@@ -89,6 +89,20 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', { tim
         expect(await refusalAt(url(`postgres?${query}`))).toContain('?ca=FILE')
     })
 
+    it('logs in with channel binding, and in no other way if the URL requires it', async () => {
+      const query = `name=bound&sslmode=require&channel_binding=require&sslrootcert=${postgres.ca}`
+      const bound = await open(url(`postgres?${query}&application_name=bound&options=-c%20work_mem%3D8MB`))
+      expect((await write(bound, 'text')).value).toBe('text')
+      expect(await postgres.sql("SELECT pid FROM pg_stat_activity WHERE application_name = 'bound'")).toHaveLength(1)
+      await postgres.sql('CREATE USER certified IN ROLE game')
+      onTestFinished(async () => void (await postgres.sql('DROP USER certified')))
+      const { cert, key } = postgres.client
+      const unbound = `postgres://certified@127.0.0.1:${postgres.port}/postgres?${query}&sslcert=${cert}&sslkey=${key}`
+      expect(await refusalAt(unbound)).toContain('offers a login without it')
+      await postgres.sql(`CREATE USER plain PASSWORD '${PASSWORD}' IN ROLE game`)
+      expect(await refusalAt(url(`postgres?${query}`, 'plain'))).toContain('offers a login without it')
+    })
+
     it('logs in by a client certificate', async () => {
       await postgres.sql('CREATE USER certified IN ROLE game')
       const { cert, key } = postgres.client

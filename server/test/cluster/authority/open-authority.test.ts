@@ -9,6 +9,14 @@ it.each([
   ['ETCD://me:s3cret@127.0.0.1:1,[::1]/a/b/?tls', 'etcd://127.0.0.1:1,[::1]:2379/a/b'],
   ['postgres://me:s3cret@localhost/db', 'postgres://localhost:5432/db?name=default'],
   ['postgresql://me@localhost:1/db?sslmode=require&name=game', 'postgresql://localhost:1/db?name=game'],
+  [
+    'postgresql://me:s3cret@localhost/db?sslmode=require&channel_binding=require',
+    'postgresql://localhost:5432/db?name=default',
+  ],
+  [
+    'postgres://localhost/db?sslrootcert=system&connect_timeout=10&pgbouncer=true',
+    'postgres://localhost:5432/db?name=default',
+  ],
 ])('names %s without its password', async (url, name) => {
   expect((await openAuthority(url)).name).toBe(name)
 })
@@ -31,6 +39,9 @@ it.each([
   ['postgres://me:s3cret@localhost:1,localhost:2/db', 'several hosts'],
   ['postgres://me:s3cret@localhost/db?sslmode=prefer', 'sslmode'],
   ['postgres://me:s3cret@localhost/db?sslmode=disable&tls', 'sslmode'],
+  ['postgres://me:s3cret@localhost/db?sslmode=disable&channel_binding=require', 'sslmode'],
+  ['postgres://me:s3cret@localhost/db?channel_binding=yes', 'require, prefer or disable'],
+  ['postgres://me:s3cret@localhost/db?sslrootcert=no-such.pem', '`ca` file (ENOENT)'],
 ])('refuses %s, and does not repeat the password', async (url, words) => {
   const message = await openAuthority(url).then(() => 'It was not refused.', String)
   expect(message).toContain('BAD_ARGUMENT')

@@ -8,10 +8,24 @@ import { connectionProblem } from './store-problem.ts'
 import { type StoreTls, storeTlsOf, TLS_PARAMETERS } from './store-tls.ts'
 import { badStoreUrl, formatHost, parseStoreUrl, type StoreHost } from './store-url.ts'
 
+/** libpq's names for the files of `TLS_PARAMETERS`. */
+const LIBPQ_FILES = { sslrootcert: 'ca', sslcert: 'cert', sslkey: 'key' }
+/** Hosting services add these. Each request has its own time limit, and nothing here needs a session of its own. */
+const WITHOUT_EFFECT = ['connect_timeout', 'pgbouncer']
+
 const FORM = {
   example: 'postgres://user:password@host:5432/database?name=my-game',
   defaultPort: 5432,
-  parameters: ['name', 'sslmode', ...TLS_PARAMETERS],
+  parameters: [
+    'name',
+    'sslmode',
+    'channel_binding',
+    'application_name',
+    'options',
+    ...TLS_PARAMETERS,
+    ...Object.keys(LIBPQ_FILES),
+    ...WITHOUT_EFFECT,
+  ],
 }
 
 const NOTHING: Stored = { value: undefined, revision: '' }
@@ -46,12 +60,24 @@ export async function openPostgres(text: string): Promise<Authority> {
   if (hosts.length > 1) throw badStoreUrl('has several hosts, but only the primary server can vote', FORM)
   if (database === '') throw badStoreUrl('names no database', FORM)
   const row = parameters.get('name') ?? 'default'
+  const binding = parameters.get('channel_binding') ?? 'disable'
+  if (!['require', 'prefer', 'disable'].includes(binding))
+    throw badStoreUrl('needs a channel_binding of require, prefer or disable', FORM)
   const tls = await tlsOf(parameters)
   const pg = await loadPg()
   // pg takes what is missing here from variables such as PGPASSWORD.
-  const config = { ...hosts[0], user, password, database, fallback_application_name: 'tickmesh' }
+  const config = {
+    ...hosts[0],
+    user,
+    password,
+    database,
+    fallback_application_name: 'tickmesh',
+    application_name: parameters.get('application_name') ?? undefined,
+    options: parameters.get('options') ?? undefined,
+    enableChannelBinding: tls !== undefined && binding !== 'disable',
+  }
   const plain = parameters.get('sslmode') === 'disable' ? { ssl: false } : {}
-  const connections = new PostgresConnections(pg, { ...config, ...plain }, tls)
+  const connections = new PostgresConnections(pg, { ...config, ...plain }, tls, binding === 'require')
   const quote = pg.escapeLiteral
   const run = (statement: string, signal: AbortSignal) => connections.run([...SETTINGS, statement], signal)
 
@@ -100,7 +126,16 @@ export async function openPostgres(text: string): Promise<Authority> {
 }
 
 /** Hosting services hand out URLs with `sslmode`. Unlike libpq, every mode with TLS checks the certificate. */
-async function tlsOf(parameters: URLSearchParams): Promise<StoreTls | undefined> {
+async function tlsOf(given: URLSearchParams): Promise<StoreTls | undefined> {
+  const parameters = new URLSearchParams(given)
+  for (const [theirs, ours] of Object.entries(LIBPQ_FILES)) {
+    const path = given.get(theirs)
+    if (path === null) continue
+    if (given.has(ours)) throw badStoreUrl(`has both ${theirs} and ${ours}, which mean the same`, FORM)
+    if (theirs === 'sslrootcert' && path === 'system') parameters.append('tls', '')
+    else parameters.set(ours, path)
+  }
+  if (given.get('channel_binding') === 'require') parameters.append('tls', '')
   const tls = await storeTlsOf(parameters)
   const mode = parameters.get('sslmode')
   if (mode === null || (mode === 'disable' && tls === undefined)) return tls
@@ -114,6 +149,7 @@ function sqlStateOf(error: unknown): string | undefined {
 }
 
 function problemOf(at: StoreHost, error: unknown, signal: AbortSignal): NetError {
+  if (error instanceof NetError) return error
   const state = sqlStateOf(error)
   if (state === undefined || !(error instanceof Error)) return connectionProblem(at, error, signal)
   const problem = `PostgreSQL at ${formatHost(at)} refused: ${error.message} (${state}).`

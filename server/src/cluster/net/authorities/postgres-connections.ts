@@ -30,10 +30,12 @@ export class PostgresConnections {
   readonly #pg: Pg
   readonly #config: ClientConfig
   readonly #tls: StoreTls | undefined
+  readonly #needsBinding: boolean
   readonly #open = new Set<Connection>()
   #idle: Connection | undefined
 
-  constructor(pg: Pg, config: ClientConfig, tls: StoreTls | undefined) {
+  constructor(pg: Pg, config: ClientConfig, tls: StoreTls | undefined, needsBinding: boolean) {
+    this.#needsBinding = needsBinding
     this.#pg = pg
     this.#config = config
     this.#tls = tls
@@ -54,7 +56,7 @@ export class PostgresConnections {
     signal.addEventListener('abort', abort)
     try {
       connection.socket.ref()
-      if (kept === undefined) await connection.client.connect()
+      if (kept === undefined) await (this.#needsBinding ? connectBound(connection.client) : connection.client.connect())
       const results = await connection.client.query(statements.join('; '))
       this.#keep(connection)
       // For several statements, pg returns an array.
@@ -94,4 +96,31 @@ export class PostgresConnections {
     this.#open.delete(connection)
     connection.socket.destroy()
   }
+}
+
+/**
+ * Connects as `channel_binding=require` demands. pg only prefers channel binding, so this ends every other kind of login
+ * before pg sends the password.
+ */
+async function connectBound(client: Client): Promise<void> {
+  if (!('enableChannelBinding' in client))
+    throw new NetError('BAD_STATE', 'This version of pg knows no channel binding.', 'Run `npm install pg@latest`.')
+  const { connection } = client
+  let isBound = false
+  const refuse = (): void => {
+    connection.stream.destroy()
+    const problem = "The authority's URL has channel_binding=require, but PostgreSQL offers a login without it."
+    const remedy = 'Set scram-sha-256 for this user in pg_hba.conf, or write channel_binding=prefer.'
+    connection.emit('error', new NetError('CONNECT_FAILED', problem, remedy))
+  }
+  connection.on('authenticationCleartextPassword', refuse).on('authenticationMD5Password', refuse)
+  connection.on('authenticationSASL', ({ mechanisms }: { mechanisms: readonly string[] }) => {
+    if (!mechanisms.includes('SCRAM-SHA-256-PLUS')) refuse()
+  })
+  // pg checks the server's proof in this message, and fails if the proof is wrong.
+  connection.on('authenticationSASLFinal', () => {
+    isBound = true
+  })
+  connection.once('readyForQuery', () => isBound || refuse())
+  await client.connect()
 }
