@@ -9,6 +9,8 @@ export interface ClusterPlan {
   readonly joins: boolean
   /** An authority decides who starts the cluster, so `found` does not matter. */
   readonly hasAuthority?: boolean
+  /** The authority did not answer, so it gives no vote. */
+  readonly isAuthorityAway?: boolean
 }
 
 /** `running` are the other shards that gossip knows, without this one. */
@@ -23,7 +25,7 @@ export function* checkClusterPlan(plan: ClusterPlan, running: readonly SeenShard
       'Give each shard a --name of its own, which stays the same after restarts.',
     )
   if (plan.hasAuthority) {
-    yield ok('SHARDS', 'With --authority, two shards survive the loss of one. /readyz says whether the store answers.')
+    if (!plan.isAuthorityAway) yield ok('SHARDS', 'With --authority, two shards that run survive the loss of one.')
     return
   }
   const names = [name, ...running.map((shard) => shard.name)]

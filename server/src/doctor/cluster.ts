@@ -12,6 +12,7 @@ import { Keyring } from '../cluster/net/keyring.ts'
 import type { ClusterAddress } from '../cluster/shard-id.ts'
 import { AddressSet, parseAddress } from '../connections/address.ts'
 import type { ServeClusterOptions } from '../shard/options.ts'
+import { checkAuthority } from './authority.ts'
 import { type ClockReading, clockIn } from './clock.ts'
 import { checkClusterPlan } from './cluster-plan.ts'
 import { type Finding, type Findings, problem, problemOf, textOf, warning } from './finding.ts'
@@ -77,21 +78,30 @@ function* checkOwnUrl({ url, ingress }: ServeClusterOptions, checked: CheckedClu
   yield warning('NO_PUBLIC_URL', message, effect, 'Set --public-url, or --ingress proxy on all shards.')
 }
 
-function checkPlan(
+async function* checkPlan(
   own: ClusterAddress,
   { cluster, name = own, founding, join, authority }: CheckedClusterOptions,
   isRunning: boolean,
   answers: readonly SeedAnswer[],
-): Iterable<Finding> {
+): Findings {
   const others = new Map<string, SeenShard>()
   for (const shard of answers.flatMap((answer) => (answer.kind === 'shards' ? answer.shards : []))) {
     const isThis = shard.address === own || (isRunning && shard.name === name)
     if (shard.cluster === cluster && !isThis) others.set(shard.name, shard)
   }
   const found = founding.kind === 'list' ? founding.names : founding.kind
-  return checkClusterPlan({ name, found, joins: join.length > 0, hasAuthority: authority !== undefined }, [
-    ...others.values(),
-  ])
+  const store = authority === undefined ? undefined : await checkAuthority(authority)
+  if (store !== undefined) yield store
+  yield* checkClusterPlan(
+    {
+      name,
+      found,
+      joins: join.length > 0,
+      hasAuthority: store !== undefined,
+      isAuthorityAway: store?.level === 'problem',
+    },
+    [...others.values()],
+  )
 }
 
 /** Returns the addresses in `--join`, without that of the shard itself. */

@@ -1,6 +1,6 @@
 /**
  * Examines a server as it is configured, and says what will not work for players. Requests go only to the server itself,
- * to its public URL and to the shards that `--join` names.
+ * to its public URL, to the shards that `--join` names, and to the store of `--authority`.
  */
 import type { ServeOptions } from '../settings/serve-options.ts'
 import { type ClockReading, checkClock } from './clock.ts'
