@@ -89,27 +89,33 @@ export function openJournal(bytes: Uint8Array, game: CompiledGame, options: Open
 
 /**
  * Finds the records of a file, for any game. Checks their checksums and their order. Ends at the last complete record.
- * Throws JournalError at a damaged one.
+ * Throws JournalError at a damaged one. After a power cut, a file can have its new length but not its last bytes, which
+ * then read as zeros. Such a file counts as cut where the zeros begin.
  */
 export function* recordsOf(bytes: Uint8Array): Generator<RecordPlace> {
-  checkMagic(bytes)
+  let written = bytes.length
+  while (written > 0 && bytes[written - 1] === 0) written--
+  checkMagic(bytes, written)
   const reader = new ByteReader()
   let last: RecordPlace | undefined
   /** The tick of the newest keyframe. */
   let keyframeTick = -1
-  for (let at = HEADER_BYTES; at < bytes.length; ) {
+  for (let at = HEADER_BYTES; at < written; ) {
     const kind = reader.start(bytes, at).u8()
     if (last?.kind === RECORD_END) throw corrupt(at, 'there are bytes after the end')
     if (kind < RECORD_HEAD || kind > RECORD_SESSION) throw corrupt(at, `a record has the unknown kind ${kind}`)
     const length = reader.varint()
     if (!reader.ok) {
-      if (reader.left === 0) return
+      if (reader.left === 0 || reader.position > written) return
       throw corrupt(at, 'a record has an invalid length')
     }
     const offset = reader.position
     const end = offset + length
     if (end + 4 > bytes.length) return
-    if (reader.start(bytes, end).u32() !== crc32(bytes, at, end)) throw corrupt(at, 'the checksum of a record is wrong')
+    if (reader.start(bytes, end).u32() !== crc32(bytes, at, end)) {
+      if (end + 4 > written) return
+      throw corrupt(at, 'the checksum of a record is wrong')
+    }
     if ((last === undefined) !== (kind === RECORD_HEAD))
       throw corrupt(at, last === undefined ? 'the first record is not the head' : 'there is a second head')
     let tick = last?.tick ?? 0
@@ -152,10 +158,11 @@ function versionOf(bytes: Uint8Array): number {
   return (bytes[JOURNAL_MAGIC.length] ?? 0) | ((bytes[JOURNAL_MAGIC.length + 1] ?? 0) << 8)
 }
 
-function checkMagic(bytes: Uint8Array): void {
+/** `written` is the length without the zeros at the end. */
+function checkMagic(bytes: Uint8Array, written: number): void {
   if (bytes.length === 0)
     throw new JournalError('foreign', 'the file is empty, so it contains no recording.', { offset: 0 })
-  const there = Math.min(bytes.length, JOURNAL_MAGIC.length)
+  const there = Math.min(written, JOURNAL_MAGIC.length)
   for (let at = 0; at < there; at++) {
     if (bytes[at] === JOURNAL_MAGIC[at]) continue
     const asText = at >= 4 ? ' It was probably copied in text mode.' : ''
@@ -163,9 +170,9 @@ function checkMagic(bytes: Uint8Array): void {
       offset: at,
     })
   }
-  if (bytes.length < HEADER_BYTES)
-    throw new JournalError('truncated', `the journal has only ${bytes.length} bytes, so it contains no match.`, {
-      offset: bytes.length,
+  if (bytes.length < HEADER_BYTES || (written <= JOURNAL_MAGIC.length && bytes.length > HEADER_BYTES))
+    throw new JournalError('truncated', `the journal has only ${written} bytes of data, so it contains no match.`, {
+      offset: written,
       remedy: 'Copy the file again, or use another recording.',
     })
   const version = versionOf(bytes)

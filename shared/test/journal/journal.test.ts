@@ -149,6 +149,27 @@ describe('a journal', () => {
     }
   })
 
+  it('that ends in zeros, as after a power cut, counts as cut where they begin', () => {
+    const parts = partsOf(short)
+    for (let cut = 0; cut < short.length - 4; cut++) {
+      const bytes = new Uint8Array(short.length + (cut % 2) * 4096)
+      bytes.set(short.subarray(0, cut))
+      const whole = parts.filter(({ end }) => short.subarray(cut, end + 4).every((byte) => byte === 0))
+      expect(problemOf(bytes), `byte ${cut}`).toBe('truncated')
+      if (whole.length < 2) expect(problemOf(bytes, true)).toBe('truncated')
+      else
+        expect(openJournal(bytes, sparks, { allowTruncated: true }).lastTick).toBe(
+          whole.filter(({ kind }) => kind === 3).length,
+        )
+    }
+  })
+
+  it('may have zeros after its end, but not between its records', () => {
+    expect(problemOf(Buffer.concat([short, new Uint8Array(512)]))).toBe('sound')
+    const { start = 0, end = 0 } = partsOf(short)[5] ?? {}
+    expect(problemOf(short.slice().fill(0, start, end + 4), true)).toBe('corrupt')
+  })
+
   it('never hides a flipped bit, even if truncated files are allowed', () => {
     for (let at = 0; at < short.length; at++) {
       const bytes = short.slice()
