@@ -4,7 +4,6 @@
  */
 import type { Authority } from '../cluster/net/authorities/store-api.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
-import { readOriginsFlag } from '../connections/origins.ts'
 import { AGONES_IDLE_MS } from '../operations/agones/agones.ts'
 import { DEFAULT_SPECTATORS } from '../room/snapshots/spectator-limits.ts'
 import type { ServeOptions } from './serve-options.ts'
@@ -107,11 +106,7 @@ const listening = {
     proxies,
     'proxies whose X-Forwarded-For counts: addresses, ranges, loopback, linklocal, private',
   ),
-  origins: setting(
-    'origins',
-    { ...origins, read: readOriginsFlag },
-    "web pages that may connect, besides those of the server's own host; * for all",
-  ),
+  origins: setting('origins', origins, "web pages that may connect, besides those of the server's own host; * for all"),
 } satisfies Settings
 
 const rooms = {

@@ -1,6 +1,7 @@
 /** What the value of a flag or variable may be, and how its text is read. */
 import { isIP } from 'node:net'
 import { AddressSet } from '../connections/address.ts'
+import { readOriginsFlag } from '../connections/origins.ts'
 import { levelNamed } from '../operations/pino-log.ts'
 import { bare, withHome } from '../typed/as-typed.ts'
 
@@ -140,13 +141,7 @@ function split(given: string, between: RegExp): string[] {
 export const origins: ValueKind = {
   shape: 'URL,...',
   allowed: '* or a list of pages such as https://game.example',
-  read(given) {
-    if (given === '*') return given
-    const pages = split(given, /,/).map(
-      (item) => /^https?:\/\/[^/?#]+\/?$/.test(item) && URL.canParse(item) && new URL(item).origin,
-    )
-    return pages.length === 0 || pages.includes(false) ? undefined : pages
-  },
+  read: readOriginsFlag,
 }
 
 /** The shards of `--join`: names or IP addresses, with a port or without. */
