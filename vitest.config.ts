@@ -100,7 +100,7 @@ export default defineConfig(({ mode }) => {
   const common = {
     pool: 'forks',
     // Read by scripts/rounds.ts.
-    env: { TICKMESH_PROVE: proves ? 'yes' : 'no' },
+    env: { FULL_ROUNDS: proves ? 'yes' : 'no' },
     tags: [{ name: 'long', description: 'Runs in CI and in `npm run prove`, but not in `npm test`.' }],
     ...(proves ? {} : { tagsFilter: [mode === 'long' ? 'long' : '!long'] }),
   }

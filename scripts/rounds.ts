@@ -3,5 +3,5 @@
  * and 1,000,000 in `npm run prove`.
  */
 export function rounds(quick: number, full: number): number {
-  return process.env.TICKMESH_PROVE === 'yes' ? full : quick
+  return process.env.FULL_ROUNDS === 'yes' ? full : quick
 }

@@ -5,7 +5,7 @@ import { join, posix } from 'node:path'
 const NO_SOURCES = /^(\..*|node_modules|dist)$/
 const COMMENT_LINE = /^ *(\/\/|\/?\*).*$/gm
 const FILE_IN_STRING = /(?<![\w./-])[\w./-]+\.(tsx?|mjs|js)(?=['"`?])/g
-const VARIABLE = 'TICKMESH_PROVE'
+const VARIABLE = 'FULL_ROUNDS'
 
 /** Returns the text of each source file, by its path from `root`. */
 export function readSources(root: string, folder = '', sources = new Map<string, string>()): Map<string, string> {

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { readSources, sameInBothModes } from '../same-in-both-modes.ts'
 
 const leftOut = (files: Record<string, string>) =>
-  sameInBothModes(new Map(Object.entries({ 'scripts/rounds.ts': 'process.env.TICKMESH_PROVE', ...files })))
+  sameInBothModes(new Map(Object.entries({ 'scripts/rounds.ts': 'process.env.FULL_ROUNDS', ...files })))
 
 it('a quick test is left out, and a long one never', () => {
   expect(leftOut({ 'a/test/quick.test.ts': '', 'a/test/long.sockets.prove.test.ts': '' })).toEqual([
@@ -14,7 +14,7 @@ it('a quick test is left out, and a long one never', () => {
 
 it('a test runs again if it depends on the mode: itself, through imports, or through a program that it starts', () => {
   const files = {
-    'a/test/itself.test.ts': 'process.env.TICKMESH_PROVE',
+    'a/test/itself.test.ts': 'process.env.FULL_ROUNDS',
     'a/test/imports.test.ts': "import './rig.ts'",
     'a/test/rig.ts': "import './cases.ts'",
     'a/test/cases.ts': "import { rounds } from '../../scripts/rounds.ts'",

@@ -141,7 +141,7 @@ function split(given: string, between: RegExp): string[] {
 export const origins: ValueKind = {
   shape: 'URL,...',
   allowed: '* or a list of pages such as https://game.example',
-  read: readOriginsFlag,
+  read: (given) => readOriginsFlag(split(given, /,/).join(',')),
 }
 
 /** The shards of `--join`: names or IP addresses, with a port or without. */

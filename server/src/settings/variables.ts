@@ -13,8 +13,6 @@ interface Ignored {
 const PREFIX = 'TICKMESH_'
 /** What Kubernetes, and Docker with links, set for a service whose name begins with `tickmesh`. */
 const OF_A_SERVICE = /_SERVICE_(?:HOST|PORT(?:_\w+)?)$|_PORT_\d+_(?:TCP|UDP|SCTP)(?:_\w+)?$/
-/** The tests of Tickmesh read this one, and the servers that they start inherit it. */
-const OF_THE_TESTS = 'TICKMESH_PROVE'
 
 /** The name of the variable for a flag: `TICKMESH_PUBLIC_URL` for `public-url`. */
 export function variableFor(flag: string): string {
@@ -36,7 +34,7 @@ export function isOfKubernetes(text: string): boolean {
 export function ignoredVariables(typed: Variables): readonly Ignored[] {
   const variables = withMeantNames(typed)
   const flags = [...SETTINGS.values()].flatMap(({ flag, file }) => (file === undefined ? [flag] : [flag, file]))
-  const known = new Set([...flags.map(variableFor), OF_THE_TESTS])
+  const known = new Set(flags.map(variableFor))
   const ignored: Ignored[] = []
   for (const [name, text = ''] of Object.entries(variables)) {
     if (!/^tickmesh[_.-]/i.test(name) || known.has(name) || isOfKubernetes(text) || OF_A_SERVICE.test(name)) continue
