@@ -6,7 +6,7 @@ type Sources = ReadonlyMap<string, string>
 const LONG_FILE = /(\/\/|\*) *@module-tag long\b/
 const LONG_TEST = /\btags: \['long'\]/
 const MOCKS_MODULES = /\bvi\.(mock|doMock|resetModules)\(/
-/** The tests of a starter are copied into new games under their names. So the slow ones are listed here. */
+/** New games get a copy of their starter's tests, so those files have no tag and no `.prove`. These starters are slow. */
 const SLOW_STARTERS = /^examples\/starters\/(crates|racers)\//
 
 export interface TestFile {

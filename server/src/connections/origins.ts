@@ -65,13 +65,8 @@ export function readOrigins(allowed: AllowedOrigins): AllowedOrigins {
   })
 }
 
-/** Reads the text of `--origins`. Returns undefined if it is not `*` or a list of pages. */
-export function readOriginsFlag(text: string): AllowedOrigins | undefined {
-  if (text === '*') return text
-  const items = text
-    .split(',')
-    .map((item) => item.trim())
-    .filter((item) => item !== '')
+/** Reads the entries of `--origins`. Returns undefined if there are none, or if one is not the address of a page. */
+export function readOriginsFlag(items: readonly string[]): string[] | undefined {
   // A user name is no part of an origin.
   const pages = items.flatMap((item) => originOf(item.replace(/^(https?:\/\/)[^/?#]*@/, '$1')) ?? [])
   const isList = pages.length > 0 && pages.length === items.length

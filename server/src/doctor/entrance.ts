@@ -93,7 +93,7 @@ async function* checkWay(
   if (access !== undefined) yield access
 }
 
-/** Many proxies pass on the `Host` that the client names. So the second request names the server as its own machine does. */
+/** Many proxies pass on the `Host` that the client names. So a second request says `localhost`, as a stranger could. */
 async function askForMetrics(url: URL, port: number): Promise<Answer> {
   const answer = await askByHttp(url)
   return answer.status === 200 ? answer : askByHttp(url, { headers: { Host: `localhost:${port}` } })

@@ -1,6 +1,6 @@
 /**
- * Tells the requests of programs on this machine from those that a proxy or a tunnel on this machine passes on. Both come
- * from loopback. A proxy that leaves no trace cannot be told apart, so no answer may reveal a secret for this reason alone.
+ * Looks for signs that a request from loopback came through a proxy or a tunnel. Some proxies leave no sign, so a request
+ * that passes this check must still get no secret.
  */
 import type { IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
@@ -17,12 +17,12 @@ export function isDirectRequest(request: IncomingMessage): boolean {
   if (!isThisMachine(socket.remoteAddress ?? '')) return false
   if (PROXY_HEADERS.some((name) => name in headers)) return false
   if (Object.keys(headers).some((name) => OTHER_PROXY_HEADER.test(name))) return false
-  // nginx has long spoken HTTP/1.0 by default. For WebSockets, many let it send `Connection: upgrade` with every request.
+  // Both are signs of nginx: its default is HTTP/1.0, and many WebSocket set-ups send `Connection: upgrade` with every request.
   if (request.httpVersion === '1.0' || /\bupgrade\b/i.test(headers.connection ?? '')) return false
   return namesThisServer(request)
 }
 
-/** A tunnel has another port. A proxy, and a page that has pointed its own name at 127.0.0.1 (DNS rebinding), have another name. */
+/** Whether `Host` has this server's name and port. A tunnel usually changes the port. A proxy or DNS rebinding changes the name. */
 function namesThisServer({ socket, headers }: IncomingMessage): boolean {
   const [, name = '', port] = /^(\[[\da-f:.]+\]|[\w.-]+)(?::(\d+))?$/.exec(headers.host?.toLowerCase() ?? '') ?? []
   const usualPort = 'encrypted' in socket && socket.encrypted === true ? 443 : 80

@@ -26,7 +26,7 @@ export class PrivateRoute {
     this.token = token === undefined ? undefined : digest(token)
   }
 
-  /** If false, a request that is not refused has proved nothing about its sender. */
+  /** If false, a stranger behind a proxy may get an answer, so the answer must contain no secret. */
   get needsToken(): boolean {
     return this.token !== undefined
   }

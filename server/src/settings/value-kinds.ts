@@ -141,7 +141,10 @@ function split(given: string, between: RegExp): string[] {
 export const origins: ValueKind = {
   shape: 'URL,...',
   allowed: '* or a list of pages such as https://game.example',
-  read: (given) => readOriginsFlag(split(given, /,/).join(',')),
+  read(given) {
+    const items = split(given, /,/)
+    return items.length === 1 && items[0] === '*' ? '*' : readOriginsFlag(items)
+  },
 }
 
 /** The shards of `--join`: names or IP addresses, with a port or without. */
