@@ -4,6 +4,12 @@
  */
 import type { AnyField, EntityId } from './field.ts'
 
+/**
+ * The revision of the physics that new rooms use. A fix that changes what a step computes applies only from a revision
+ * on, so that older recordings still replay. What names no revision has revision 1.
+ */
+export const PHYSICS_REVISION = 2
+
 /** What `physics.body({ … })` returns. `Needs` has the names of the fields that its entity must have. */
 export interface Body<Needs extends string = string> {
   /** Never set at run time. */

@@ -20,6 +20,7 @@ import {
   HEADER_SEED,
   HEADER_TICK,
 } from '../game/compiled.ts'
+import { PHYSICS_REVISION } from '../game/physics.ts'
 import { mistake } from '../mistake.ts'
 import { hashInts } from '../wire/bytes/hash.ts'
 import { checkedSeat, makeViewClass, type View, type ViewClass } from './entity-view.ts'
@@ -88,6 +89,8 @@ export class World implements TableHost {
   clamping = false
   /** The level of the room, for the game's code that runs on this world. */
   level: object | undefined
+  /** The revision of the physics that moves this world's bodies. */
+  physicsRevision = PHYSICS_REVISION
   /** Set only in development on the server. Called before and after entities get other rows, and so other objects. */
   rowWatcher: RowWatcher | undefined
   /** Number of spawns that failed because the table was full. */

@@ -1,18 +1,22 @@
 /**
  * A job is all that Rapier needs to move some islands by one tick, as integers. Its result depends on nothing else.
  *
- *     job       bodies, joints, then for each body [type, mode, groups, raw values…], for each joint [body, other, number]
+ *     job       bodies, joints, revision, then for each body [type, mode, groups, raw values…],
+ *               for each joint [body, other, number]
  *     result    for each body [raw values…], then for each contact [body, other, point, normal, speed]
  *
  * In a contact, `other` is the number of a body, or -1 minus the number of a piece of scenery. The rest are floats.
  */
+import type { World } from '@tickmesh/shared/internal'
 import { type BodyList, NO_JOINT, PAIR_LENGTH } from './body-list.ts'
 import { DYNAMIC } from './engine.ts'
 import { IntList } from './int-list.ts'
 import type { Islands } from './islands.ts'
 import type { BodyType, Model } from './model.ts'
 
-export const JOB_HEAD = 2
+/** Where a job has the revision of the physics. */
+export const JOB_REVISION = 2
+export const JOB_HEAD = 3
 export const BODY_HEAD = 3
 export const JOINT_LENGTH = 3
 export const CONTACT_HEAD = 2
@@ -63,7 +67,7 @@ export class Jobs {
   }
 
   /** Returns false if the job has no bodies. */
-  write(number: number, ints: Int32Array): boolean {
+  write(number: number, { ints, physicsRevision }: World): boolean {
     const { count, pairs } = this.#list
     const { job } = this
     job.length = JOB_HEAD
@@ -81,6 +85,7 @@ export class Jobs {
     }
     job.ints[0] = this.bodies.length
     job.ints[1] = 0
+    job.ints[JOB_REVISION] = physicsRevision
     for (let at = 0; at < pairs.length; at += PAIR_LENGTH) {
       if (pairs.ints[at + 2] === NO_JOINT || !this.#concerns(at, number)) continue
       job.push(this.#numbers[pairs.ints[at] ?? 0] ?? 0)

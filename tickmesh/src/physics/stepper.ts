@@ -53,7 +53,7 @@ export class Stepper {
     this.#islands.find(ints, tick)
     jobs.assign()
     for (let number = 0; number < jobs.count; number++) {
-      if (!jobs.write(number, ints)) continue
+      if (!jobs.write(number, this.#world)) continue
       this.#solver.solve(jobs.job, this.#result)
       this.#takeResult()
     }
