@@ -113,6 +113,7 @@ export { createLinkPair, type LinkPairOptions } from './link/memory-link.ts'
 export { type NativeChannelEvents, type NativeChannelPeer, NativeChannels } from './link/native-channels.ts'
 export { useNative } from './link/native-use.ts'
 export { mistake } from './mistake.ts'
+export { nameWithSameWords, nearestName } from './nearest-name.ts'
 export {
   ANSWER_INDEX,
   ANSWERED,

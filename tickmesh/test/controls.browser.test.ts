@@ -180,6 +180,15 @@ describe('keyboard and mouse', () => {
     await expect.poll(async () => (await read(page)).pointer).toMatchObject(at)
   })
 
+  it('are released when the menu of the browser opens, but not by a right click that is meant for the game', async () => {
+    const page = await open()
+    await page.keyboard.down('w')
+    await page.mouse.click(300, 200, { button: 'right' })
+    expect((await read(page)).move.y).toBe(-1)
+    await page.evaluate(() => dispatchEvent(new MouseEvent('contextmenu', { button: 2 })))
+    expect((await read(page)).move.y).toBe(0)
+  })
+
   it('are released when the page loses the focus', async () => {
     const page = await open()
     await page.keyboard.down('w')

@@ -1,10 +1,10 @@
 /** The names of environment variables: which are settings, and which only look like settings. */
 
 import { NetError } from '@tickmesh/shared'
+import { nameWithSameWords, nearestName } from '@tickmesh/shared/internal'
 import { levelNamed } from '../operations/pino-log.ts'
 import { bare, type Variables, withMeantNames } from '../typed/as-typed.ts'
 import { bySource } from '../typed/env-files.ts'
-import { nameWithSameWords, nearestName } from './nearest-name.ts'
 import { SETTINGS } from './settings-table.ts'
 
 export interface Ignored {

@@ -4,6 +4,7 @@ import { checkDefinition, checkWorldSize } from '#check-definition'
 import { CHECKS_DEFINITIONS } from '#texts'
 import { USES_BLOCKS, USES_LEVEL, USES_MOTION, USES_PHYSICS, USES_PRESS_VALUES, USES_TEAMS } from '../features.ts'
 import { hashText } from '../wire/bytes/hash.ts'
+import { adviseOn } from './advice.ts'
 import { checkFeatures, leftOut } from './check-features.ts'
 import { compileBlocks, compileEntity } from './compile-entity.ts'
 import { compileInputs, markShared } from './compile-input.ts'
@@ -18,7 +19,6 @@ import {
 } from './compiled.ts'
 import type { AnyField } from './field.ts'
 import type { MessageField } from './message-field.ts'
-import { adviseOnRates } from './rate-advice.ts'
 import type { TeamField, Teams } from './teams.ts'
 import type { UntypedDefinition, UntypedEntity, UntypedRecords } from './untyped-definition.ts'
 
@@ -75,8 +75,7 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
     blocks: USES_BLOCKS ? compileBlocks(entities) : undefined,
     worldInts,
   }
-  if (CHECKS_DEFINITIONS && given.snapshotRate === undefined)
-    Object.assign(unhashed, { rateAdvice: adviseOnRates(tickRate, snapshotRate) })
+  if (CHECKS_DEFINITIONS) Object.assign(unhashed, { advice: adviseOn(given, tickRate, snapshotRate) })
   const schema = schemaText(unhashed)
   checkFeatures(unhashed, schema)
   return Object.freeze({ ...unhashed, schemaHash: hashText(schema) })

@@ -129,6 +129,13 @@ export type PredictRule =
   | 'all'
   | ((entity: object, seat: number, world: object, level: unknown) => boolean)
 
+export interface Advice {
+  readonly code: 'SNAPSHOT_RATE' | 'UNKNOWN_OPTION'
+  readonly where: string
+  readonly problem: string
+  readonly remedy: string
+}
+
 export interface CompiledGame {
   readonly id: string
   /** The name of this build, if it has one. Together with `schemaHash`, it is the game's version. */
@@ -136,8 +143,8 @@ export interface CompiledGame {
   readonly tickRate: number
   readonly snapshotRate: number
   readonly ticksPerSnapshot: number
-  /** Set if the definition leaves out `snapshotRate`, and the default is a bad one. Never set in production pages. */
-  readonly rateAdvice?: { readonly problem: string; readonly remedy: string } | undefined
+  /** What development and `tickmesh check` warn of. Never set in production pages. */
+  readonly advice?: readonly Advice[]
   readonly maxPlayers: number
   /** Number of rows in the table of the players: maxPlayers + 1. Row 0 stands for "no player". */
   readonly seatRows: number

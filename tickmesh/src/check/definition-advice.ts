@@ -11,7 +11,7 @@ const TURNS = [Math.PI, 2 * Math.PI, 180, 360]
 const ANGLE_NAME = /angle|aim|heading|rotation|yaw|facing|bearing/i
 
 export function adviseOnDefinition(game: Game, rules: Rules, problems: Problems): void {
-  if (game.rateAdvice) problems.warn('SNAPSHOT_RATE', 'snapshotRate', game.rateAdvice.problem, game.rateAdvice.remedy)
+  for (const { code, where, problem, remedy } of game.advice ?? []) problems.warn(code, where, problem, remedy)
   for (const entity of game.entities) {
     for (const { name, field } of entity.fields) {
       if (ANGLE_NAME.test(name) && isPlainAngle(field))

@@ -141,6 +141,9 @@ class AllControls<Name extends string> implements Controls<Name> {
     this.#gamepads = new Gamepads(byPad, changed, signal)
     window.addEventListener('pointerdown', () => takeFocus(), { signal, capture: true })
     window.addEventListener('blur', () => this.#releaseAll(), { signal })
+    // The browser's menu takes the events of keys that are released while it is open.
+    const menu = (event: MouseEvent) => !event.defaultPrevented && event.button === 2 && this.#releaseAll()
+    window.addEventListener('contextmenu', menu, { signal })
     document.addEventListener('visibilitychange', () => this.#releaseAll(), { signal })
   }
 

@@ -31,8 +31,9 @@ export class GameChecks {
     if (!development) return
     this.overlaps = new OverlappingCalls(id, log)
     for (const message of misspeltHooks(rules)) this.warn(message, 'rule-misspelt', message)
-    if (FULL_TEXTS && game.rateAdvice)
-      this.warn('snapshotRate', 'snapshot-rate', `${game.rateAdvice.problem} ${game.rateAdvice.remedy}`)
+    if (FULL_TEXTS)
+      for (const { where, problem, remedy } of game.advice ?? [])
+        this.warn(where, 'game-advice', `${problem} ${remedy}`)
   }
 
   endTick({ sim, attributes }: Match, players: readonly ServerPlayer[]): void {

@@ -28,7 +28,7 @@ it.each([
 
 it('each pair that the warning names is allowed, and the usual tick rates get no warning', () => {
   for (let tickRate = 1; tickRate <= 240; tickRate++) {
-    const advice = gameWith({ tickRate }).game.rateAdvice
+    const advice = gameWith({ tickRate }).game.advice?.[0]
     if (tickRate <= 20 || tickRate % 10 === 0 || tickRate % 16 === 0) expect(advice).toBeUndefined()
     if ([23, 25, 29, 35, 239].includes(tickRate)) expect(advice).toBeDefined()
     if (advice === undefined) continue
@@ -45,4 +45,14 @@ it('a room in development warns once', async () => {
   const match = testMatch(game, rules)
   await match.join()
   expect(warn.mock.calls).toEqual([[expect.stringContaining('tickRate: 25, snapshotRate: 25')]])
+})
+
+it('names an option that is misspelt, and leaves the own names of an author alone', () => {
+  const dot = { fields: { x: int(0, 9) }, Max: 4, colour: 'red' }
+  const definition = { id: 'typos', tickRat: 30, gravity: 9, input: {}, entities: { dot }, messages: { toserver: {} } }
+  expect(defineGame(definition as never).advice?.map(({ where, remedy }) => `${where}: ${remedy}`)).toEqual([
+    'tickRat: Did you mean tickRate?',
+    'messages.toserver: Did you mean toServer?',
+    'entities.dot.Max: Did you mean max?',
+  ])
 })
