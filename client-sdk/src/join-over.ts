@@ -3,12 +3,14 @@
  * own file because it always loads the determinism check (`syncTestTicks`), which pages should not download.
  */
 import type { Game, Shape } from '@tickmesh/shared'
-import type { Link } from '@tickmesh/shared/internal'
+import { FULL_TEXTS, IN_DEVELOPMENT, type Link } from '@tickmesh/shared/internal'
 import { connectAndJoin, type Dial } from './join.ts'
 import type { JoinOptions } from './join-options.ts'
 import { joinWith } from './joining.ts'
 import type { ClientHost } from './play/client-host.ts'
+import type { Report } from './play/finding.ts'
 import { RepeatTest } from './play/repeat-test.ts'
+import { reportToConsole, watchedPrediction } from './play/watched-prediction.ts'
 import type { Room } from './room.ts'
 import type { Redial } from './session/attempt.ts'
 import { joinPatiently } from './session/join-again.ts'
@@ -16,6 +18,8 @@ import { joinPatiently } from './session/join-again.ts'
 /** `redial` opens another link when the first one is lost. Without it, a lost link ends the room. */
 export interface JoinOverOptions<S extends Shape> extends JoinOptions<S> {
   readonly redial?: Redial
+  /** Gets the mistakes that the client finds in the game, such as a prediction that stays wrong. Built pages find none. */
+  readonly report?: Report | undefined
 }
 
 /** Like `join`, over a link that is already open. Attaches to the link at once, so that no message gets lost. */
@@ -25,7 +29,10 @@ export function joinOver<S extends Shape>(
   host: ClientHost,
   options: JoinOverOptions<S> = {},
 ): Promise<Room<S>> {
-  return joinWith(game, link, host, { ...options, repeatTest: RepeatTest })
+  const checked = { ...options, repeatTest: RepeatTest }
+  if (!FULL_TEXTS) return joinWith(game, link, host, checked)
+  const { report = IN_DEVELOPMENT && options.development === true ? reportToConsole(host) : undefined } = options
+  return joinWith(game, link, host, { ...checked, prediction: report && watchedPrediction(report) })
 }
 
 /**

@@ -89,7 +89,10 @@ export async function withSyncTest<S extends Shape>(options: JoinOptions<S>): Pr
   const { RepeatTest: repeatTest } = await import('./play/repeat-test.ts')
   // Pages often sample values slightly out of range, such as a mouse beside the window. By default they are clamped, as
   // in a build.
-  return { ...options, development, strictInputs: options.development === true, repeatTest }
+  const checked = { ...options, development, strictInputs: options.development === true, repeatTest }
+  if (!IN_DEVELOPMENT || !development) return checked
+  const { reportToConsole, watchedPrediction } = await import('./play/watched-prediction.ts')
+  return { ...checked, prediction: watchedPrediction(reportToConsole(realHost())) }
 }
 
 /** Opens a link. Real clients use `dial`, tests their own function. */

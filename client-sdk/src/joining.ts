@@ -6,6 +6,7 @@ import { LiveRoom } from './live-room.ts'
 import type { ClientHost } from './play/client-host.ts'
 import { ClockSync } from './play/clock-sync.ts'
 import { kindOf } from './play/current-link.ts'
+import type { PlayChoices } from './play/play-options.ts'
 import type { Prediction } from './play/prediction.ts'
 import type { RepeatTest } from './play/repeat-test.ts'
 import type { Room } from './room.ts'
@@ -38,6 +39,8 @@ export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
   readonly redial?: Redial
   /** The check behind `syncTestTicks`. It is passed in, so that pages load its code only if they use it. */
   readonly repeatTest?: typeof RepeatTest
+  /** In development, a prediction that reports what stays wrong. */
+  readonly prediction?: PlayChoices['prediction']
   readonly strictInputs?: boolean
   readonly hello?: object
   /** The file name of the page's script, by which the server recognizes pages of an earlier version. */
@@ -240,7 +243,7 @@ class Joining implements HandshakeOwner {
         silenceMs: options.silenceMs,
         prefersWebRtc: options.link === 'auto',
       },
-      prediction: options.spectate?.prediction,
+      prediction: options.spectate?.prediction ?? options.prediction,
       again: (asked) => {
         const { shortRooms = 0 } = options
         const isShort = host.now() - joinedMs < SHORT_MS

@@ -174,8 +174,9 @@ class RandomMatch {
   ): Promise<Room<Shape> | undefined> {
     const wire = new CuttablePath(path)
     const { tapClient, redials } = wire
+    const { report } = this.#problems
     try {
-      const room = await this.#lab.join({ path, tapClient, redials, ...play, ...(options && { options }) })
+      const room = await this.#lab.join({ path, tapClient, redials, report, ...play, ...(options && { options }) })
       this.#players.push({ room, path: wire })
       this.#reach.watch(room)
       return room

@@ -44,6 +44,12 @@ export class Problems {
     if (this.#found.size < MOST && !this.#found.has(key)) this.#found.set(key, problem)
   }
 
+  /** Adds what a player's client has found. Each client finds the same, with other values. */
+  readonly report = (finding: Omit<Problem, 'level'>): void => {
+    const isKnown = this.list.some(({ code, where }) => code === finding.code && where === finding.where)
+    if (!isKnown) this.add({ level: 'warning', ...finding })
+  }
+
   warn(code: string, where: string, message: string, remedy: string): void {
     this.add({ level: 'warning', code, where, message, remedy })
   }

@@ -5,6 +5,7 @@
 import {
   type ClientHost,
   type JoinOptions,
+  type JoinOverOptions,
   joinOver,
   type Redial,
   type RedialOptions,
@@ -41,7 +42,7 @@ export interface LabOptions<S extends Shape> extends Omit<HostOptions, 'timer' |
   readonly seed: number
 }
 
-export interface LabPlayerOptions<S extends Shape> extends JoinOptions<S> {
+export interface LabPlayerOptions<S extends Shape> extends JoinOptions<S>, Pick<JoinOverOptions<S>, 'report'> {
   readonly path: Path
   /**
    * Called for each reconnect. Returns the network path of the new connection, or undefined to let the attempt fail.

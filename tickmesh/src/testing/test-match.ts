@@ -143,6 +143,7 @@ export class TestMatch<S extends Shape> implements Play {
         tapClient,
         redials,
         room: ROOM,
+        report: this.#errors.report,
         // A test acts at once on what it sees. A display would show it a tick that its next input still changes.
         displayHz: 0,
         sample: () => ({ ...this.#sampled(sample), ...hands.held }) as InputSample<S['inputs']>,

@@ -1,0 +1,54 @@
+/** The prediction of a page in development. It shows `WrongFields` each snapshot that it should have predicted. */
+import type { CompiledGame, FrameHead, SnapshotSource } from '@tickmesh/shared/internal'
+import type { ClientHost } from './client-host.ts'
+import type { Report } from './finding.ts'
+import { Prediction, type PredictionOptions } from './prediction.ts'
+import { WrongFields } from './wrong-fields.ts'
+
+/** A snapshot is compared at most this many ticks after it arrived. */
+const KEPT_TICKS = 64
+
+export function reportToConsole(host: Pick<ClientHost, 'warn'>): Report {
+  return ({ message, remedy }) => host.warn?.(`${message} ${remedy}`)
+}
+
+export function watchedPrediction(report: Report): typeof Prediction {
+  return class WatchedPrediction extends Prediction {
+    readonly #snapshots: SnapshotSource & { readonly head?: FrameHead }
+    readonly #fields: WrongFields
+    /** For each snapshot, the tick of the one before. -1 if the server lacked an input between the two. */
+    readonly #earlierTicks = new Int32Array(KEPT_TICKS).fill(-1)
+    #comparedTick = -1
+
+    constructor(game: CompiledGame, seat: number, snapshots: SnapshotSource, options: PredictionOptions) {
+      super(game, seat, snapshots, options)
+      this.#snapshots = snapshots
+      this.#fields = new WrongFields(game, seat, options.blocks, report)
+    }
+
+    override useLevel(level: object): void {
+      super.useLevel(level)
+      this.#fields.world.level = level
+    }
+
+    override onSnapshot(tick: number, snapshot: Int32Array): void {
+      const { head } = this.#snapshots
+      this.#earlierTicks[tick % KEPT_TICKS] = head !== undefined && hadAllInputs(head) ? tick - head.usedCount : -1
+      super.onSnapshot(tick, snapshot)
+    }
+
+    override isAsPredicted(tick: number, predicted: Int32Array, snapshot: Int32Array): boolean {
+      const earlierTick = this.#earlierTicks[tick % KEPT_TICKS] ?? -1
+      // After a lost snapshot or a reconnect, the page does not know which inputs the server has used.
+      const earlier = earlierTick === this.#comparedTick ? this.#snapshots.find(earlierTick) : undefined
+      this.#comparedTick = tick
+      if (earlier !== undefined && earlierTick >= this.firstInputTick && !this.isLate)
+        this.#fields.compare({ earlier, predicted, snapshot, ticks: tick - earlierTick })
+      return super.isAsPredicted(tick, predicted, snapshot)
+    }
+  }
+}
+
+function hadAllInputs({ usedMask, usedCount, refusedPresses }: FrameHead): boolean {
+  return usedCount > 0 && refusedPresses === 0 && ~usedMask << (32 - usedCount) === 0
+}
