@@ -13,6 +13,7 @@ import {
   type ServerMessage,
   USES_LEVEL,
   USES_MESSAGES,
+  USES_PHYSICS,
   USES_REQUESTS,
   USES_TEAMS,
   useLevel,
@@ -143,6 +144,7 @@ export class LiveRoom implements SessionRoom {
       },
     })
     this.#protect()
+    if (USES_PHYSICS) this.client.prediction.usePhysics(welcome.physicsRevision)
     this.#serverWorld = new World(game, { hidesServerFields: true, blocks: this.client.snapshots.blocks })
     if (USES_LEVEL)
       this.download = game.level?.download({
@@ -353,6 +355,7 @@ export class LiveRoom implements SessionRoom {
     if (owner === 'same') this.#clock.onSample(sentMs, welcome.serverNowMs, welcome.serverNowMs, nowMs)
     client.continueWith(welcome.tick, welcome.epochMs, owner, nowMs)
     this.#protect()
+    if (USES_PHYSICS) client.prediction.usePhysics(welcome.physicsRevision)
     this.#exchange.burst()
     this.#messages.resume(welcome.said)
     this.#toServer?.resume(welcome.heard ?? 0, welcome.ahead)

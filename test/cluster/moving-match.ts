@@ -100,6 +100,11 @@ export class MovingMatch<S extends Shape> {
     this.#second.runner.restoreRoom(ROOM, { epoch: SECOND_EPOCH, created: {}, standby: standbyStream() }, this.#replica)
   }
 
+  /** The second shard's copy of the room. */
+  get copy() {
+    return this.#replica
+  }
+
   /** The room on the second shard, once it runs there. */
   get room() {
     return this.#second.rooms.get(ROOM)

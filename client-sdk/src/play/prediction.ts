@@ -150,6 +150,11 @@ export class Prediction {
     if (USES_LEVEL) for (const { world } of [this.#sim, this.#tentativeSim]) world.level = level
   }
 
+  /** Bodies are predicted with the room's revision of the physics. It can change when another server takes the room over. */
+  usePhysics(revision = 1): void {
+    if (USES_PHYSICS) for (const { world } of [this.#sim, this.#tentativeSim]) world.physicsRevision = revision
+  }
+
   /** True if a press was to be applied by now, but waits, because the server has applied earlier ones late. */
   get isLate(): boolean {
     return (this.#pressOrder?.slotFor(this.tick, this.present) ?? -1) >= 0

@@ -4,7 +4,7 @@
  * and no room runs.
  */
 import { NetError } from '@tickmesh/shared'
-import { codeFingerprint, versionText } from '@tickmesh/shared/internal'
+import { versionText } from '@tickmesh/shared/internal'
 import { CLUSTER_EVENTS } from '../cluster/cluster-events.ts'
 import { NO_HOSTING } from '../cluster/hosting/api.ts'
 import { HostedRooms } from '../cluster/hosting/hosted-rooms.ts'
@@ -42,6 +42,7 @@ import { ClusterOperator } from './operator.ts'
 import type { ClusterFigures, ServeClusterOptions, ServerCluster } from './options.ts'
 import { publicUrl } from './public-url.ts'
 import { RoomFinder } from './room-finder.ts'
+import { standbyBuild } from './standby-build.ts'
 
 export interface ClusterServerParts {
   readonly log: Log
@@ -264,7 +265,7 @@ export class ClusterServer {
         version: versionText(game.schemaHash, game.build),
         buildName: game.build ?? '',
         upgrades: host.upgrader.isAllowed,
-        build: standby.build ?? `${codeFingerprint(game)} ${game.build ?? ''}`.trim(),
+        build: standbyBuild(game, standby.build),
         holders: standby.holders ?? 1,
         standbyMode: standby.mode ?? 'inputs',
         rebalance,

@@ -10,6 +10,14 @@ import type { AnyField, EntityId } from './field.ts'
  */
 export const PHYSICS_REVISION = 2
 
+/** What the head of a journal and a welcome say of a world's physics: nothing in a game without bodies. */
+export function revisionNote(world: {
+  readonly game: { readonly physics?: unknown }
+  readonly physicsRevision: number
+}) {
+  return world.game.physics === undefined ? {} : { physicsRevision: world.physicsRevision }
+}
+
 /** What `physics.body({ … })` returns. `Needs` has the names of the fields that its entity must have. */
 export interface Body<Needs extends string = string> {
   /** Never set at run time. */

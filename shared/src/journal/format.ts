@@ -47,6 +47,8 @@ export interface JournalHead {
   readonly room: string
   /** When the recording began, as a text for people. '' if it is not known. */
   readonly startedAt: string
+  /** Only in a game with bodies: the revision of the physics that moved them. */
+  readonly physicsRevision?: number
 }
 
 /** `head` must have at least the fields of `JournalHead`. */

@@ -51,6 +51,7 @@ export function continueFrom(sim: Simulation, other: Simulation): void {
   if (other.world.blocks !== undefined) sim.world.blocks?.copyFrom(other.world.blocks)
   sim.world.load(other.world.ints)
   sim.world.level = other.world.level
+  sim.world.physicsRevision = other.world.physicsRevision
   inputs.pressed.set(other.inputs.pressed)
   inputs.pressTotals.set(other.inputs.pressTotals)
   inputs.stamps.set(other.inputs.stamps)

@@ -2,6 +2,7 @@
  * Records a match in a journal file: the records that standbys get, too. For each tick, call `beforeStep`, `afterStep`
  * and `endTick`, in this order.
  */
+import { revisionNote } from '../game/physics.ts'
 import { packedLevelOf } from '../level/use-level.ts'
 import type { Simulation } from '../sim/simulation.ts'
 import { encodeControl } from '../wire/messages/control-codec.ts'
@@ -65,7 +66,8 @@ export class JournalWriter {
     this.tick = sim.world.tick
     this.stream = new JournalStream(sim, history)
     const historyTicks = history.capacity
-    this.records = [headRecord({ game, schema, tickRate, worldInts, historyTicks, secretSeed, room, startedAt })]
+    const head = { game, schema, tickRate, worldInts, historyTicks, secretSeed, room, startedAt }
+    this.records = [headRecord({ ...head, ...revisionNote(sim.world) })]
     this.addLevel()
     this.keyframe()
   }

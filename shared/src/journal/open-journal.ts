@@ -3,6 +3,7 @@
  * belongs to another game.
  */
 import type { CompiledGame } from '../game/compiled.ts'
+import { PHYSICS_REVISION } from '../game/physics.ts'
 import { ByteReader } from '../wire/bytes/byte-reader.ts'
 import { decodeControl } from '../wire/messages/control-codec.ts'
 import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-scan.ts'
@@ -207,10 +208,17 @@ function readHead(bytes: Uint8Array, { offset, length }: RecordPlace, game: Comp
   if (head.game !== game.id)
     throw new JournalError('game', `the journal is from the game "${head.game}", not from "${game.id}".`, { offset })
   if (head.schema === game.schemaHash && head.worldInts === game.worldInts && head.tickRate === game.tickRate)
-    return head
+    return game.physics === undefined ? head : withRevision(head, offset)
   const [theirs, ours] = [head.schema, game.schemaHash].map((hash) => hash.toString(16).padStart(8, '0'))
   const problem = `the journal is from another build of ${head.game}: it has schema ${theirs} and ${head.tickRate} ticks per second, but this build has schema ${ours} and ${game.tickRate}.`
   throw new JournalError('schema', problem, { offset })
+}
+
+function withRevision(head: JournalHead, offset: number): JournalHead {
+  const { physicsRevision = 1 } = head
+  if (physicsRevision <= PHYSICS_REVISION) return { ...head, physicsRevision }
+  const problem = `the journal has revision ${physicsRevision} of the physics, but this program computes revisions 1 to ${PHYSICS_REVISION}.`
+  throw new JournalError('version', problem, { offset })
 }
 
 function corrupt(offset: number, problem: string): JournalError {
@@ -219,8 +227,8 @@ function corrupt(offset: number, problem: string): JournalError {
 
 function isHead(value: unknown): value is JournalHead {
   if (!isObject(value)) return false
-  const { game, schema, tickRate, worldInts, historyTicks, secretSeed, room, startedAt } = value
-  const numbers = [schema, tickRate, worldInts, historyTicks, secretSeed]
+  const { game, schema, tickRate, worldInts, historyTicks, secretSeed, room, startedAt, physicsRevision = 1 } = value
+  const numbers = [schema, tickRate, worldInts, historyTicks, secretSeed, physicsRevision]
   return (
     [game, room, startedAt].every((text) => typeof text === 'string') &&
     numbers.every((number) => Number.isInteger(number)) &&

@@ -5,6 +5,7 @@
  * instead of inputs.
  */
 import type { CompiledGame } from '../game/compiled.ts'
+import { PHYSICS_REVISION } from '../game/physics.ts'
 import { Simulation } from '../sim/simulation.ts'
 import { describeDifference } from '../sim/sync-test.ts'
 import { ByteReader } from '../wire/bytes/byte-reader.ts'
@@ -20,6 +21,8 @@ import { DifferenceReader, hashTick, settleAll } from './world-difference.ts'
 export interface ReplicaHead {
   readonly historyTicks: number
   readonly secretSeed: number
+  /** By default the newest one. */
+  readonly physicsRevision?: number
 }
 
 const EVENT_TICKS = 128
@@ -59,6 +62,7 @@ export class Replica {
       secretSeed: head.secretSeed,
       eventTicks: EVENT_TICKS,
     })
+    this.sim.world.physicsRevision = head.physicsRevision ?? PHYSICS_REVISION
     this.differences = new DifferenceReader(game, this.sim.world.blocks)
     this.sim.world.blocks?.keepFor(head.historyTicks)
     this.scratch = new Int32Array(game.worldInts)

@@ -50,6 +50,7 @@ export class PastWorld {
     const isBuilt = stamp[0] === older && stamp[1] === newer && stamp[2] === fraction
     if (older >= 0 && isBuilt && this.#seat === seat) return this.#shown(this.#past)
     if (USES_LEVEL) this.#past.level = this.#live.level
+    if (USES_PHYSICS) this.#past.physicsRevision = this.#live.physicsRevision
     const source = views?.of(seat) ?? this.#snapshots
     if (older < 0 || !worldAtStamp(source, older, newer, fraction, this.#past)) return this.#shown(this.#live)
     this.#seat = seat

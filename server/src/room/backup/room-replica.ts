@@ -6,7 +6,7 @@
  * MB, can wait.
  */
 import { NetError } from '@tickmesh/shared'
-import { type CompiledGame, maxSnapshots, Replica, useLevel } from '@tickmesh/shared/internal'
+import { type CompiledGame, maxSnapshots, PHYSICS_REVISION, Replica, useLevel } from '@tickmesh/shared/internal'
 import { SessionLedger } from './session-ledger.ts'
 import { type SessionNote, type StandbyHead, unpackHead, unpackNotes } from './session-notes.ts'
 import type { Keyframe, StandbyReplica, TickRecord } from './standby-stream.ts'
@@ -48,7 +48,9 @@ export class RoomReplica implements StandbyReplica {
     this.game = game
     this.clock = clock
     this.maxWaiting = Math.ceil((game.tickRate * MAX_WAITING_MS) / 1000)
-    this.match = new Replica(game, head)
+    // A shard with a later revision sends results instead of inputs, and the room continues here with what this one has.
+    const physicsRevision = Math.min(head.physicsRevision ?? 1, PHYSICS_REVISION)
+    this.match = new Replica(game, { ...head, physicsRevision })
     this.match.load(keyframe.journal)
     const level = keyframe.level && game.level?.unpack(keyframe.level)
     if (level !== undefined) useLevel(this.match.sim.world, level.data)

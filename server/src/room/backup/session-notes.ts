@@ -116,6 +116,8 @@ export interface StandbyHead {
   readonly definition?: GameDescription
   /** The build for which the rules have `upgrade.back`. It must not take the match without the values of those functions. */
   readonly backTo?: string
+  /** Only in a game with bodies: the revision of the physics that the room uses; 1 if left out. */
+  readonly physicsRevision?: number
 }
 
 /** Size limits of one note. They are large because a `said` note contains a whole message. */
@@ -198,6 +200,7 @@ const readHead = readerOf(
     // The game's own version needs no description, so an unreadable one only counts as missing.
     definition: readerOf(GAME_DESCRIPTION),
     backTo: optional(is(isText)),
+    physicsRevision: optional(is(isCount)),
   }),
 )
 

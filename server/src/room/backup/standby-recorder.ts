@@ -1,6 +1,6 @@
 /** Sends each tick to the room's standbys. Some changes may be sent twice, which does no harm. */
 import type { CloseReason, RandomState } from '@tickmesh/shared'
-import { describeGame, JournalStream, packedLevelOf } from '@tickmesh/shared/internal'
+import { describeGame, JournalStream, packedLevelOf, revisionNote } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
 import type { RoomListing } from '../attributes/room-listing.ts'
 import type { Effects } from '../effects/effects.ts'
@@ -118,6 +118,7 @@ export class StandbyRecorder implements Stepper {
       worldInts: game.worldInts,
       historyTicks,
       ...seeds,
+      ...revisionNote(match.sim.world),
       created: (options.created ?? {}) as Parameters<typeof packHead>[0]['created'],
       ...(use === 'for-standby' ? {} : { definition: describeGame(game), ...(back && { backTo: back.to }) }),
     })

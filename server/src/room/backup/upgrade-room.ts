@@ -7,8 +7,10 @@ import {
   describedGame,
   describeGame,
   type GameDescription,
+  PHYSICS_REVISION,
   packValuesBack,
   refuseSeat,
+  revisionNote,
   UpgradeRefusal,
   unpackValuesBack,
   upgradeLevel,
@@ -123,8 +125,16 @@ export function upgradeReplica(
     functions: back === undefined ? own : unpackValuesBack(back, game),
     checkAttributes: (attributes, owner) => new AttributeSet({}, owner).merge(attributes),
   })
-  const { definition: _definition, buildName: _buildName, backTo: _backTo, ...head } = old.head
-  const about = packHead({ ...head, schema: game.schemaHash, worldInts: game.worldInts, historyTicks: 1 })
+  const {
+    definition: _definition,
+    buildName: _buildName,
+    backTo: _backTo,
+    physicsRevision: _revision,
+    ...head
+  } = old.head
+  // All pages reload after an upgrade, so the room can change to the newest physics.
+  const physics = revisionNote({ game, physicsRevision: PHYSICS_REVISION })
+  const about = packHead({ ...head, ...physics, schema: game.schemaHash, worldInts: game.worldInts, historyTicks: 1 })
   const session = packNotes(notesOf(old.ledger, readsOldMessages(from, describeGame(game))))
   const replica = new RoomReplica(
     game,

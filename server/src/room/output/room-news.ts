@@ -58,7 +58,7 @@ export class RoomNews {
     if (keeps) who.pass?.keepSecret()
     const resume = graceMs > 0 && !keeps ? (who.pass?.nextSecret() ?? '') : ''
     const welcome: WelcomeMessage = {
-      ...welcomeOf(this.options, match.game, player, {
+      ...welcomeOf(this.options, match.sim.world, player, {
         attributes: match.attributes.known,
         tick,
         tickZeroMs: time.tickZeroMs,

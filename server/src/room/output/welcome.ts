@@ -1,5 +1,5 @@
 /** Builds the welcome, the first message that a client gets from its room. */
-import type { CompiledGame, PlainObject, WelcomeMessage } from '@tickmesh/shared/internal'
+import { type PlainObject, revisionNote, type WelcomeMessage, type World } from '@tickmesh/shared/internal'
 import { madeWith } from '../attributes/made-with.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { RoomOptions } from '../room-options.ts'
@@ -17,10 +17,11 @@ export interface FirstView {
 /** Returns what all clients get: players and spectators, new ones and those who come back. */
 export function welcomeOf(
   options: RoomOptions,
-  { tickRate, maxPlayers }: CompiledGame,
+  world: World,
   { seat, id }: ServerPlayer,
   { attributes, tick, tickZeroMs, nowMs }: FirstView,
 ): Omit<WelcomeMessage, 'players'> {
+  const { tickRate, maxPlayers } = world.game
   const { messagesAhead: ahead, epoch, publicSeed: seed, maxRewindMs } = options
   const created = seat === 0 ? undefined : madeWith(options.created)
   return {
@@ -40,5 +41,6 @@ export function welcomeOf(
     ...(epoch === undefined ? {} : { epoch }),
     ...(seat === 0 || ahead === undefined ? {} : { ahead }),
     ...(created === undefined ? {} : { created }),
+    ...revisionNote(world),
   }
 }

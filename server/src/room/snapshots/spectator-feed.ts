@@ -97,6 +97,7 @@ export class SpectatorFeed {
   private readonly game: CompiledGame
   private readonly tools: WireTools
   private readonly options: RoomOptions
+  private readonly world: Simulation['world']
   private readonly limits: SpectatorLimits
   private readonly past: DelayedPast
   private readonly log: BroadcastLog
@@ -117,6 +118,7 @@ export class SpectatorFeed {
     onPlainType: SuspectListener,
   ) {
     this.game = game
+    this.world = sim.world
     this.tools = tools
     this.options = options
     this.limits = limits
@@ -284,7 +286,7 @@ export class SpectatorFeed {
     const { state, next } = this.log.stateAt(seen)
     const roster = rosterOf(Math.max(0, seen), [...state.players])
     const before = Math.max(0, seen - 1)
-    const welcome = welcomeOf(this.options, this.game, player, {
+    const welcome = welcomeOf(this.options, this.world, player, {
       attributes: state.room,
       tick: before + 1,
       tickZeroMs: this.shifted(tickZeroMs, delayTicks),

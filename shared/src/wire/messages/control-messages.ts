@@ -194,6 +194,8 @@ export interface WelcomeMessage {
   readonly ahead?: number
   /** The attributes with which the lobby made the room. Left out if there are none, and for spectators. */
   readonly created?: PlainObject
+  /** Only in a game with bodies: the revision of the physics that the room uses; 1 if left out. */
+  readonly physicsRevision?: number
 }
 
 /** Tells the client that its first `heard` messages were applied for good, so it never has to send them again. */
@@ -510,6 +512,7 @@ const WELCOME: Checks<WelcomeMessage> = {
   standby: optional(isUrls),
   ahead: optional(isCount),
   created: optional(isPlainObject),
+  physicsRevision: optional(isCount),
 }
 const GOT: Checks<GotMessage> = { heard: isCount }
 const PRIOR: Checks<PriorMessage> = {

@@ -1,0 +1,124 @@
+import { readFileSync } from 'node:fs'
+import { codeFingerprint, headRecord, packRecords, recordAt, recordsOf, Simulation } from '@tickmesh/shared/internal'
+import { openJournal, Replay } from 'tickmesh'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { packHead, unpackHead } from '../../../../server/src/room/backup/session-notes.ts'
+import { upgraderOf } from '../../../../server/src/room/backup/upgrade-room.ts'
+import { standbyBuild } from '../../../../server/src/shard/standby-build.ts'
+import { line } from '../../../../server/test/host/two-shards.ts'
+import { TestServer } from '../../../../server/test/raw-client.ts'
+import { makeWalkers, walkerRules } from '../../../../server/test/test-game.ts'
+import { MovingMatch } from '../../../../test/cluster/moving-match.ts'
+import { makeWorkshop, recordWorkshop } from './workshop.ts'
+
+const released = (dimensions: number) =>
+  new Uint8Array(readFileSync(new URL(`a45cb8e-${dimensions}d.tickmesh`, import.meta.url)))
+
+function replayToEnd(bytes: Uint8Array, game): Replay {
+  const replay = new Replay(openJournal(bytes, game))
+  replay.seek(replay.lastTick)
+  return replay
+}
+
+function withRevision(bytes: Uint8Array, game, physicsRevision: unknown): Uint8Array {
+  const [, ...rest] = [...recordsOf(bytes)].map((place) => ({ kind: place.kind, content: recordAt({ bytes }, place) }))
+  return packRecords([headRecord({ ...openJournal(bytes, game).head, physicsRevision }), ...rest])
+}
+
+describe.each([2, 3] as const)('a recording in %dD', (dimensions) => {
+  const { game } = makeWorkshop(dimensions)
+
+  it('of the release a45cb8e replays as it was recorded', () => {
+    const { world, tick } = replayToEnd(released(dimensions), game)
+    expect(tick).toBeGreaterThan(120)
+    expect(world.physicsRevision).toBe(1)
+    expect(world.byName.barge.at(0).x).toBe(0)
+  })
+
+  it('of a new room replays with revision 2', async () => {
+    expect(replayToEnd(await recordWorkshop(dimensions), game).world.physicsRevision).toBe(2)
+  })
+})
+
+it('a recording of a later revision, or of a damaged one, is refused', () => {
+  const { game } = makeWorkshop(2)
+  expect(() => openJournal(withRevision(released(2), game, 3), game)).toThrow(/revision 3 of the physics/)
+  expect(() => openJournal(withRevision(released(2), game, 'two'), game)).toThrow(/damaged/)
+})
+
+/** A room on a shard that has only `revision`, and names it as such a shard does. */
+function roomOf(revision: number) {
+  const { game, rules } = makeWorkshop(2)
+  const server = new TestServer(game, rules)
+  const records = []
+  const standby = line((record) => records.push(record))
+  const room = server.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby })
+  room.match.sim.world.physicsRevision = revision
+  server.run(100)
+  const copy = room.backup.keyframe('for-restart')
+  const { physicsRevision: _named, ...unnamed } = unpackHead(copy.about)
+  records.length = 0
+  server.run(1000)
+  return { game, rules, records, keyframe: revision === 1 ? { ...copy, about: packHead(unnamed) } : copy }
+}
+
+describe('a room that another shard continues', () => {
+  it.each([
+    [1, 1],
+    [2, 2],
+    [3, 2],
+  ])('has revision %d before, and %d afterwards', (before, after) => {
+    const { game, rules, keyframe, records } = roomOf(before)
+    const next = new TestServer(game, rules)
+    const replica = next.host.runner.openReplica(keyframe)
+    for (const record of records) replica.append(record)
+    const room = next.host.runner.restoreRoom('main', { epoch: [1, 2, 1], created: {}, standby: line() }, replica)
+    expect([replica.replayed > 60, replica.diverged]).toEqual([true, undefined])
+    expect(unpackHead(room.backup.keyframe().about).physicsRevision).toBe(after)
+    expect(next.join().welcome.physicsRevision).toBe(after)
+  })
+
+  it('gets the newest revision with an upgrade', () => {
+    const { game, keyframe, records } = roomOf(1)
+    const replica = upgraderOf({ game, rules: { upgrade: true } }).upgrade(keyframe, records)
+    expect(replica.match.sim.world.physicsRevision).toBe(2)
+  })
+})
+
+it('pages predict with the revision of the shard that runs their room', { tags: ['long'] }, async () => {
+  const used = new Set<number>()
+  const { step } = Simulation.prototype
+  const spy = vi.spyOn(Simulation.prototype, 'step').mockImplementation(function (tick) {
+    if (this.context.predicting) used.add(this.world.physicsRevision)
+    step.call(this, tick)
+  })
+  onTestFinished(() => spy.mockRestore())
+  const match = new MovingMatch({ ...makeWorkshop(2), hands: () => () => ({}) }, { seed: 1, rttMs: 20 })
+  await match.join()
+  await match.run(200)
+  expect([...used]).toEqual([2])
+  // The standby stands for a shard that has only revision 1.
+  match.copy.match.sim.world.physicsRevision = 1
+  await match.fail()
+  await match.run(1000)
+  used.clear()
+  await match.run(200)
+  expect([...used]).toEqual([1])
+  expect(match.players.map(({ open }) => open)).toEqual([true, true, true, true])
+})
+
+it('a standby of a release without revisions does not compute the ticks of a game with bodies', () => {
+  const { game } = makeWorkshop(2)
+  expect(standbyBuild(game, undefined)).not.toBe(codeFingerprint(game))
+  expect(standbyBuild(game, 'v7')).not.toBe('v7')
+  expect(standbyBuild(game, 'v'.repeat(128)).length).toBeLessThanOrEqual(128)
+})
+
+it('a game without bodies names no revision', () => {
+  const game = makeWalkers()
+  const server = new TestServer(game, walkerRules)
+  const room = server.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby: line() })
+  expect(unpackHead(room.backup.keyframe().about)).not.toHaveProperty('physicsRevision')
+  expect(server.join().welcome).not.toHaveProperty('physicsRevision')
+  expect([standbyBuild(game, undefined), standbyBuild(game, 'v7')]).toEqual([codeFingerprint(game), 'v7'])
+})
