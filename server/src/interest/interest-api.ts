@@ -48,7 +48,8 @@ export interface InterestOf<S extends Shape, Room, Player> {
   readonly grid?: {
     /**
      * The name of the numeric field that is an entity's x coordinate. Entities without the `x` and `y` fields are seen
-     * only by their owners, unless `always` or `extents` lists their type.
+     * only by their owners, unless `always` or `extents` lists their type. If such a type has `max: 1` and its entity
+     * has no owner, a player also gets it once a step on its page would predict wrongly without it.
      */
     readonly x: string
     /** The name of the numeric field that is an entity's y coordinate. */

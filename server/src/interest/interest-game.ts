@@ -42,6 +42,8 @@ export interface InterestTable {
   /** Undefined if the entities are points. */
   readonly extent: Extent | undefined
   readonly always: boolean
+  /** True if the rule has a `grid`, the type has `max: 1`, and nothing says that it has a place, not even in other fields. */
+  readonly isRoomState: boolean
   /**
    * True if clients keep moving entities of this type by themselves while they get no updates. If false, the entities
    * stand still on clients until the next update.
@@ -111,6 +113,12 @@ function extentOf(plan: TypePlan, { extents = {}, grid }: UntypedInterest): Exte
   return { width: sideOf(plan, 'width', given?.width), height: sideOf(plan, 'height', given?.height) }
 }
 
+function isRoomState(plan: TypePlan, rule: UntypedInterest): boolean {
+  const { max, grid, hitbox, placeIndex } = plan.type
+  const signsOfPlace = [fieldOf(plan, rule.grid?.x), fieldOf(plan, rule.grid?.y), extentOf(plan, rule)]
+  return rule.grid !== undefined && max === 1 && [...signsOfPlace, grid, hitbox, placeIndex].every((sign) => !sign)
+}
+
 function tableOf(plan: TypePlan, first: number, rule: UntypedInterest): InterestTable {
   const blocks = plan.type.fields.flatMap(({ field: { block: type, visibility }, offset }) =>
     type !== undefined && visibility === 'public' ? [{ offset, type }] : [],
@@ -135,6 +143,7 @@ function tableOf(plan: TypePlan, first: number, rule: UntypedInterest): Interest
     y: fieldOf(plan, rule.grid?.y),
     extent: extentOf(plan, rule),
     always: rule.always?.includes(plan.type.name) ?? false,
+    isRoomState: isRoomState(plan, rule),
     goesOn: goesOnByItself(plan),
   }
 }

@@ -22,6 +22,7 @@ import { type InterestGame, makeInterestGame } from './interest-game.ts'
 import { Onlookers } from './onlookers.ts'
 import { PastViews } from './past-views.ts'
 import { Projection } from './projection.ts'
+import { RoomState } from './reads/room-state.ts'
 import { SeatPast } from './seat-past.ts'
 import { WAITING } from './sent-views.ts'
 import { SharedBodies } from './shared-bodies.ts'
@@ -53,6 +54,8 @@ export class Interest implements SeatViews {
    */
   readonly bodies: SharedBodies
   readonly onlookers: Onlookers
+  /** Undefined if the game has no entity type that this is about. */
+  readonly roomState: RoomState | undefined
   private readonly projection: Projection
   private readonly history: SnapshotSource
   private readonly expectations: Expectations
@@ -76,7 +79,9 @@ export class Interest implements SeatViews {
     this.plainTypes = Uint8Array.from(setup.tables, ({ plan, goesOn }) => (plan.moves && !goesOn ? 1 : 0))
     this.history = history
     this.expectations = new Expectations(setup, history, capacity, extrapolator)
-    this.finder = new ViewFinder(setup, world, () => sources.room(), warn)
+    const roomState = new RoomState(setup)
+    if (roomState.types.length > 0) this.roomState = roomState
+    this.finder = new ViewFinder(setup, world, () => sources.room(), warn, this.roomState)
     this.list = new ViewList(setup, this.finder, this.expectations, history)
     this.filter = new EventFilter(setup, events, history, this.finder)
     this.events = this.filter
@@ -88,7 +93,7 @@ export class Interest implements SeatViews {
     this.seatPast = new SeatPast(past, setup.game.worldInts)
     this.bodies = new SharedBodies(setup.game.seatRows, this.finder, this.filter)
     this.viewers = Array.from({ length: setup.game.seatRows }, () => undefined)
-    this.onlookers = new Onlookers(setup, { ...sources, warn }, this.viewers)
+    this.onlookers = new Onlookers(setup, { ...sources, warn, roomState }, this.viewers)
   }
 
   /**

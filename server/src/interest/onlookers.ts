@@ -6,11 +6,13 @@ import { findRow, HEADER_COUNTS, type SnapshotSource, type View, type World } fr
 import { Centres, MOST_CENTRES } from './centres.ts'
 import { BoxReader, readNumber } from './extents.ts'
 import type { InterestGame, InterestTable } from './interest-game.ts'
+import type { RoomState } from './reads/room-state.ts'
 import type { Viewer } from './viewer.ts'
 
 interface OnlookerSources {
   readonly history: SnapshotSource
   readonly world: World
+  readonly roomState: RoomState
   room(): object
   warn(problem: string): void
 }
@@ -54,7 +56,8 @@ export class Onlookers {
     }
     return players.filter(({ seat, forRules }) => {
       if (entity.owner === seat || teams?.together(this.sources.world.ints, seat, entity.owner)) return true
-      if (rule.grid !== undefined && !this.isNear(seat, forRules, table, entity.id)) return false
+      const isNeeded = entity.owner === 0 && this.sources.roomState.isNeeded({ seat, forRules }, table)
+      if (rule.grid !== undefined && !isNeeded && !this.isNear(seat, forRules, table, entity.id)) return false
       return rule.visible === undefined || rule.visible(room, forRules, entity) === true
     })
   }

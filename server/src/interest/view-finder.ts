@@ -11,6 +11,7 @@ import { ChunkFinder } from './chunk-finder.ts'
 import { EntityGroups } from './entity-groups.ts'
 import { BOX_WIDTH } from './extents.ts'
 import type { InterestGame } from './interest-game.ts'
+import type { RoomState } from './reads/room-state.ts'
 import { SpatialGrid } from './spatial-grid.ts'
 import type { Viewer } from './viewer.ts'
 
@@ -27,15 +28,23 @@ export class ViewFinder {
   private readonly chunks: ChunkFinder | undefined
   private readonly setup: InterestGame
   private readonly world: World
+  private readonly roomState: RoomState | undefined
   private readonly room: () => object
   /** Around which points the current client sees. */
   readonly centres: Centres
 
-  constructor(setup: InterestGame, world: World, room: () => object, warn: (problem: string) => void) {
+  constructor(
+    setup: InterestGame,
+    world: World,
+    room: () => object,
+    warn: (problem: string) => void,
+    roomState?: RoomState,
+  ) {
     const words = (setup.total + 31) >> 5
     this.setup = setup
     this.world = world
     this.room = room
+    this.roomState = roomState
     this.centres = new Centres(setup, warn)
     this.seen = new Int32Array(words)
     this.place = new Int32Array(setup.total)
@@ -76,6 +85,7 @@ export class ViewFinder {
       if (map !== undefined) this.keep(viewer, map)
       for (let n = 0; n < this.centres.count; n++) this.chunks?.mark(this.centres, n, viewer, seen)
     }
+    this.roomState?.mark(viewer, this.world.ints, seen)
     if (visible !== undefined) this.ask(viewer)
     const end = owned.starts[viewer.seat + 1] ?? 0
     for (let n = owned.starts[viewer.seat] ?? 0; n < end; n++) addBit(seen, owned.items[n] ?? 0)

@@ -192,7 +192,7 @@ export class ViewList {
     const { count, place, base, baseLag, baseOrigin, basePlace, clean, current, baselineTick } = this
     const end = table.first + table.max
     const owners = table.plan.owners - table.first
-    // A new chunk never waits, because the client's steps read its cells.
+    // A new chunk never waits, because the client's steps read its cells. Nor does the state of the room, such as a phase.
     const isGrid = table.plan.type.grid !== undefined
     let expectedLag = -1
     let expected: ReturnType<Expectations['from']>
@@ -202,14 +202,14 @@ export class ViewList {
       if (at >= end) break
       const k = base[i] ?? -1
       const owner = current[owners + at] ?? 0
-      const isOwn = owner === viewer.seat
+      const isUrgent = owner === viewer.seat || table.isRoomState
       clean[i] = 0
       if (k < 0) {
         this.add(
           i,
           freshEighths(table, at - table.first, current, this.setup.store),
           this.waited[at] ?? 0,
-          isOwn || isGrid,
+          isUrgent || isGrid,
         )
         continue
       }
@@ -222,7 +222,12 @@ export class ViewList {
       if (isUneven) this.exact = true
       if (state === CLEAN) clean[i] = 1
       else
-        this.add(i, expected?.bits[origin] ?? 0, this.now - baselineTick + lag, isOwn || isUneven || state !== DIFFERS)
+        this.add(
+          i,
+          expected?.bits[origin] ?? 0,
+          this.now - baselineTick + lag,
+          isUrgent || isUneven || state !== DIFFERS,
+        )
     }
     return i
   }

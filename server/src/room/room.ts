@@ -7,6 +7,7 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import { makeInterest, staleTicksOf } from '../interest/make-interest.ts'
+import { type StepWatch, watchSteps } from '../interest/reads/step-watch.ts'
 import { plainTypeLine } from '../log/failure-line.ts'
 import type { TickedRoom, TickHandle } from '../tick/tick-loop.ts'
 import { AttributeBroadcast } from './attributes/attribute-broadcast.ts'
@@ -75,6 +76,7 @@ export class ServerRoom implements TickedRoom {
   private readonly events: RuleEvents
   private readonly replication: Replication
   private readonly output: RoomOutput
+  private readonly stepWatch: StepWatch | undefined
 
   /** `schedule` adds the room to the tick loop. */
   constructor(
@@ -103,6 +105,7 @@ export class ServerRoom implements TickedRoom {
       log(plainTypeLine(type, wholeRoom, connection.client.hasOtherPage, { room: id, player }))
     const { history, sim } = match
     const interest = rules.interest && makeInterest(tools, rules.interest, history, sim, () => hooks.room, options)
+    this.stepWatch = watchSteps(sim, interest, () => hooks.room, options)
     const sources = { history, held: history, events: sim.events, world: sim.world, interest }
     this.replication = new Replication(game, tools, sources, options, onPlainType)
     if (spectators !== undefined) this.feed = new SpectatorFeed(game, tools, sim, options, spectators, onPlainType)
@@ -169,7 +172,9 @@ export class ServerRoom implements TickedRoom {
 
     // The game itself. Browsers run the same steps ahead of this.
     resolveInputs(seats.players, match, hooks)
+    this.stepWatch?.beforeSteps(seats.players)
     match.stepper.step(tick)
+    this.stepWatch?.afterSteps(seats.players)
     this.events.run()
     match.store()
 

@@ -188,7 +188,7 @@ export class Simulation {
     if (USES_PHYSICS) this.#bodies?.step()
     if (this.game.step !== undefined && (!this.#predicting || predictsAll(this.game))) {
       this.context.actFor(0, 0)
-      this.game.step(this.world.byName, this.context)
+      this.game.step(this.context.world, this.context)
     }
   }
 

@@ -44,7 +44,8 @@ export interface ContextOptions {
 
 export class Context {
   readonly dt: number
-  readonly world: Readonly<Record<string, unknown>>
+  /** A server may replace it, to watch what steps read. */
+  world: Readonly<Record<string, unknown>>
   readonly predicting: boolean
   opaque: unknown
   /** The snapshots that each player's client received, for `seenBy`. Undefined if all players receive the same ones. */
@@ -59,6 +60,8 @@ export class Context {
   secretDraws = 0
   readonly spawned: Uint8Array
   readonly emitted: Uint8Array
+  /** The entity whose step runs. */
+  entityId = 0
   readonly #live: World
   readonly #inputs: TickInputs
   readonly #events: EventLog
@@ -66,7 +69,6 @@ export class Context {
   readonly #past: PastWorld | undefined
   readonly #eventIndex: ReadonlyMap<string, CompiledRecord>
   readonly #commandIndex: ReadonlyMap<string, CompiledRecord>
-  #entityId = 0
 
   constructor(live: World, inputs: TickInputs, events: EventLog, options: ContextOptions) {
     this.game = live.game
@@ -101,7 +103,7 @@ export class Context {
   /** Call this before each step, with the entity and the seat of its owner. Both are 0 for the game's own `step`. */
   actFor(seat: number, entityId: number): void {
     this.seat = seat
-    this.#entityId = entityId
+    this.entityId = entityId
     this.draws = 0
     this.secretDraws = 0
   }
@@ -189,7 +191,7 @@ export class Context {
   }
 
   random(): number {
-    return hashRandom(this.#live.seed, this.tick, this.#entityId, this.draws++)
+    return hashRandom(this.#live.seed, this.tick, this.entityId, this.draws++)
   }
 
   secretRandom(): number {
@@ -202,7 +204,7 @@ export class Context {
           'Call it in a command, or only if ctx.predicting is false.',
         ],
       )
-    return hashRandom(this.#options.secretSeed, this.tick, this.#entityId, this.secretDraws++)
+    return hashRandom(this.#options.secretSeed, this.tick, this.entityId, this.secretDraws++)
   }
 }
 

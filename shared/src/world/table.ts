@@ -64,7 +64,7 @@ export class Table implements Iterable<View> {
         place,
         FULL_TEXTS && [
           `${place} does not exist: there are ${this.count}.`,
-          'Use a whole number from 0 to `count` - 1.',
+          `Use a whole number from 0 to \`count\` - 1.${this.#world.hidesServerFields ? ' If the rules have `interest`, a page has only the entities that it sees.' : ''}`,
         ],
       )
     }

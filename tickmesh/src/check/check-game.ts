@@ -11,6 +11,7 @@ import { Lab, type LabPlayerOptions, type Path } from '../testing/lab.ts'
 import { randomPlayer } from '../testing/random-player.ts'
 import { Reach } from '../testing/reach.ts'
 import { adviseOnDefinition } from './definition-advice.ts'
+import { hiddenReadProblem } from './hidden-read.ts'
 import { MatchRecord } from './match-record.ts'
 import { type Problem, Problems, type Verdict } from './problem.ts'
 import { sendRandomMessages } from './random-messages.ts'
@@ -214,6 +215,7 @@ class RandomMatch {
 
   /** Reads what the server logs: errors that it catches itself, and differences that it finds. */
   #readLog({ event, message, stack }: LogLine): void {
+    if (event === 'hidden-read') return this.#problems.add(hiddenReadProblem(message))
     if (event === 'entity-not-spawned') return this.#noteFullType(message)
     const type = event === 'motion-disagrees' ? typeIn(message) : undefined
     if (stack === undefined && type === undefined) return

@@ -1,0 +1,48 @@
+/** Compares some entities in two results of the same tick. */
+import {
+  COLUMN_OWNER,
+  type CompiledEntity,
+  type CompiledField,
+  type CompiledGame,
+  HEADER_COUNTS,
+} from '@tickmesh/shared/internal'
+
+/** Distant bodies can change the order in which the solver adds numbers. So bodies may differ by this many steps. */
+const BODY_STEPS = 4
+
+/** Chooses the entities to compare. */
+type Counts = (type: CompiledEntity, owner: number) => boolean
+
+export interface Difference {
+  readonly type: CompiledEntity
+  /** Undefined if the number of these entities differs. */
+  readonly field: string | undefined
+}
+
+export function firstDifference(
+  game: CompiledGame,
+  counts: Counts,
+  a: Int32Array,
+  b: Int32Array,
+): Difference | undefined {
+  for (const type of game.entities) {
+    const [rowsA, rowsB] = [rowsOf(type, counts, a), rowsOf(type, counts, b)]
+    if (rowsA.length !== rowsB.length) return { type, field: undefined }
+    const isBody = game.physics?.bodies[type.index] !== undefined
+    const differs = ({ field, offset }: CompiledField): boolean => {
+      const allowed = isBody && field.smooth ? BODY_STEPS : 0
+      return rowsA.some((row, n) => Math.abs((a[offset + row] ?? 0) - (b[offset + (rowsB[n] ?? 0)] ?? 0)) > allowed)
+    }
+    const found = type.fields.find(differs)
+    if (found !== undefined) return { type, field: found.name }
+  }
+  return undefined
+}
+
+function rowsOf(type: CompiledEntity, counts: Counts, ints: Int32Array): number[] {
+  const { base, rows, index } = type
+  const found: number[] = []
+  for (let row = 0; row < (ints[HEADER_COUNTS + index] ?? 0); row++)
+    if (counts(type, ints[base + COLUMN_OWNER * rows + row] ?? 0)) found.push(row)
+  return found
+}

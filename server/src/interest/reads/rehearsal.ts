@@ -1,0 +1,109 @@
+/** Computes a tick of the server again, as one player's page would predict it. The room's world does not change. */
+import { type CompiledEntity, SEAT_LEVELS, Simulation } from '@tickmesh/shared/internal'
+import { type Read, tracedWorld } from './traced-world.ts'
+
+export interface StepRead extends Read {
+  /** The type of the entity whose step has read. Undefined for the game's own `step`. */
+  readonly by: CompiledEntity | undefined
+  /** The owner of that entity. */
+  readonly seat: number
+}
+
+/** `held`: as if the player also held all buttons and directions that it does not touch. */
+export type RehearsedInputs = 'real' | 'held'
+
+export class Rehearsal {
+  /** The server's world before the steps of this tick. */
+  readonly before: Int32Array
+  /** What `ctx.seenBy` shows. It is the same in all runs, because the server, too, uses what the page had. */
+  private shown: Int32Array
+  private readonly server: Simulation
+  private page: Simulation | undefined
+  private seat = 0
+  private inputs: RehearsedInputs = 'real'
+
+  constructor(server: Simulation) {
+    this.server = server
+    this.before = new Int32Array(server.game.worldInts)
+    this.shown = this.before
+  }
+
+  /** Call this before the server's steps. The other methods are for the time after them. */
+  keepWorld(): void {
+    this.server.world.save(this.before)
+  }
+
+  /** Chooses the page of the next runs, and the world that its screen shows. */
+  playAs(seat: number, shown: Int32Array, inputs: RehearsedInputs): void {
+    this.inputs = inputs
+    this.seat = seat
+    this.shown = shown
+  }
+
+  /** Returns the world after the tick, or undefined if a step throws. The next run overwrites it. */
+  run(from: Int32Array): Int32Array | undefined {
+    const page = this.load(from)
+    page.context.world = page.world.byName
+    return this.step(page)
+  }
+
+  /** Returns what the steps read of `ctx.world`. */
+  trace(from: Int32Array): readonly StepRead[] {
+    const page = this.load(from)
+    const { context, world } = page
+    const reads: StepRead[] = []
+    context.world = tracedWorld(world, (read) => {
+      const by = world.tables.find((table) => table.rowOf(context.entityId) >= 0)?.type
+      reads.push({ ...read, by, seat: context.seat })
+    })
+    this.step(page)
+    return reads
+  }
+
+  private load(from: Int32Array): Simulation {
+    const { server, seat } = this
+    const { game, world, inputs } = server
+    const snapshots = { find: () => this.shown }
+    this.page ??= new Simulation(game, {
+      side: 'client',
+      development: false,
+      snapshots,
+      eventTicks: 1,
+      blocks: world.blocks,
+    })
+    const { page } = this
+    page.seat = seat
+    page.world.level = world.level
+    page.world.load(from)
+    if (this.inputs === 'held') holdAll(page)
+    // A page knows only the presses of its own player.
+    const presses = game.presses.length
+    page.inputs.pressed.set(inputs.pressed)
+    page.inputs.pressed.fill(0, 0, seat * presses).fill(0, (seat + 1) * presses, game.seatRows * presses)
+    page.inputs.pressTotals.set(inputs.pressTotals)
+    page.inputs.stamps.fill(-1)
+    page.inputs.setStamp(seat, world.tick - 1, world.tick - 1, 0)
+    return page
+  }
+
+  private step(page: Simulation): Int32Array | undefined {
+    try {
+      page.step(this.server.world.tick)
+      return page.world.ints
+    } catch {
+      // The real page reports its own errors.
+      return undefined
+    } finally {
+      page.settle()
+    }
+  }
+}
+
+function holdAll(page: Simulation): void {
+  const { game, world, seat } = page
+  const levels = Int32Array.from(game.levels, ({ field, index }) => {
+    const value = world.ints[game.seatBase + (SEAT_LEVELS + index) * game.seatRows + seat] ?? 0
+    return value === field.initial ? field.rawMax : value
+  })
+  page.setLevels(seat, levels, 0)
+}

@@ -1,0 +1,120 @@
+/**
+ * Finds out which pages need an entity that holds the state of the whole room, such as the phase of a round. It has no
+ * place, so it is near no player. Games also keep secrets in such entities. So a player gets one only if a step on its
+ * page reads a public field of it, and would predict wrongly without it.
+ */
+import { type CompiledEntity, type CompiledGame, HEADER_COUNTS } from '@tickmesh/shared/internal'
+import { addBit } from '../bit-set.ts'
+import type { InterestGame, InterestTable } from '../interest-game.ts'
+import { firstDifference } from './first-difference.ts'
+import type { Rehearsal, RehearsedInputs } from './rehearsal.ts'
+import type { WorldReads } from './world-reads.ts'
+
+export interface Reader {
+  readonly seat: number
+  readonly forRules: object
+}
+
+const UNTRIED = 0
+/** The page has not needed the entity so far. */
+const NOT_NEEDED = 1
+const NEEDED = 2
+
+export class RoomState {
+  readonly types: readonly CompiledEntity[]
+  private readonly game: CompiledGame
+  private readonly tables: readonly InterestTable[]
+  /** UNTRIED, NOT_NEEDED or NEEDED, at `seat * tables.length + n`. Valid only for the player in `players`. */
+  private readonly states: Uint8Array
+  private readonly players: (object | undefined)[]
+  private worlds: { readonly whole: Int32Array; readonly without: Int32Array } | undefined
+
+  constructor({ game, tables }: InterestGame) {
+    this.game = game
+    this.tables = tables.filter(({ isRoomState, always }) => isRoomState && !always)
+    this.types = this.tables.map(({ plan }) => plan.type)
+    this.states = new Uint8Array(game.seatRows * this.tables.length)
+    this.players = Array.from({ length: game.seatRows }, () => undefined)
+  }
+
+  /** Adds the entities of the world `ints` that the player's page needs to the set `seen`. */
+  mark(reader: Reader, ints: Int32Array, seen: Int32Array): void {
+    for (let n = 0; n < this.tables.length; n++) {
+      const table = this.tables[n] as InterestTable
+      if (this.stateOf(reader, n) === NEEDED && isOfRoom(table, ints)) addBit(seen, table.first)
+    }
+  }
+
+  isNeeded(reader: Reader, table: InterestTable): boolean {
+    const n = this.tables.indexOf(table)
+    return n >= 0 && this.stateOf(reader, n) === NEEDED
+  }
+
+  /** True if the world `ints` has such an entity that the player does not get. */
+  isLacking(reader: Reader, ints: Int32Array): boolean {
+    for (let n = 0; n < this.tables.length; n++)
+      if (this.stateOf(reader, n) !== NEEDED && isOfRoom(this.tables[n] as InterestTable, ints)) return true
+    return false
+  }
+
+  /**
+   * Call this after the steps of a tick. Returns true if the player gets one more entity from now on. A rehearsal takes
+   * time, so an entity that the page did not need before is tried only with `again`.
+   */
+  learn(reader: Reader, reads: WorldReads, rehearsal: Rehearsal, again: boolean): boolean {
+    let hasLearnt = false
+    for (let n = 0; n < this.tables.length; n++) {
+      const table = this.tables[n] as InterestTable
+      const state = this.stateOf(reader, n)
+      if (state === NEEDED || (state === NOT_NEEDED && !again)) continue
+      if (reads.has(reader.seat, table.index) && isOfRoom(table, rehearsal.before))
+        hasLearnt = this.decide(reader, n, rehearsal) || hasLearnt
+    }
+    return hasLearnt
+  }
+
+  private decide({ seat, forRules }: Reader, n: number, rehearsal: Rehearsal): boolean {
+    const { states } = this
+    const { length } = this.tables
+    if (this.players[seat] !== forRules) states.fill(UNTRIED, seat * length, (seat + 1) * length)
+    this.players[seat] = forRules
+    const type = this.types[n] as CompiledEntity
+    // The second try finds the need before the player begins to move, so that even its first move is predicted.
+    const isNeeded = this.matters(type, seat, rehearsal, 'real') || this.matters(type, seat, rehearsal, 'held')
+    const isNews = isNeeded && states[seat * length + n] === NOT_NEEDED
+    // What has begun to matter to one player, such as the start of a round, probably matters to the others, too.
+    for (let at = n; isNews && at < states.length; at += length) if (states[at] === NOT_NEEDED) states[at] = UNTRIED
+    states[seat * length + n] = isNeeded ? NEEDED : NOT_NEEDED
+    return isNeeded
+  }
+
+  private matters(type: CompiledEntity, seat: number, rehearsal: Rehearsal, inputs: RehearsedInputs): boolean {
+    const { game } = this
+    const { before } = rehearsal
+    rehearsal.playAs(seat, before, inputs)
+    const result = rehearsal.run(before)
+    if (result === undefined) return false
+    this.worlds ??= { whole: before.slice(), without: before.slice() }
+    const { whole, without } = this.worlds
+    whole.set(result)
+    without.set(before)
+    without[HEADER_COUNTS + type.index] = 0
+    const other = rehearsal.run(without)
+    const isPredicted = (owner: number) => owner === seat || (owner === 0 && game.predict !== 'own')
+    const counts = (of: CompiledEntity, owner: number) => of !== type && isPredicted(owner)
+    if (other !== undefined && firstDifference(game, counts, whole, other) === undefined) return false
+    const shown = type.fields.filter(({ field }) => field.visibility === 'public').map(({ name }) => name)
+    return rehearsal
+      .trace(before)
+      .some((read) => read.type === type && isPredicted(read.seat) && shown.includes(read.field ?? ''))
+  }
+
+  private stateOf({ seat, forRules }: Reader, n: number): number {
+    return this.players[seat] === forRules ? (this.states[seat * this.tables.length + n] ?? UNTRIED) : UNTRIED
+  }
+}
+
+/** True if the entity exists, and belongs to no player. */
+function isOfRoom({ index, plan }: InterestTable, ints: Int32Array): boolean {
+  return ints[HEADER_COUNTS + index] === 1 && ints[plan.owners] === 0
+}

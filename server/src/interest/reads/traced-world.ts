@@ -1,0 +1,55 @@
+/** A `ctx.world` that reports how steps read it. It is slow, so only rehearsals use it. */
+import type { CompiledEntity, View, World } from '@tickmesh/shared/internal'
+
+export interface Read {
+  readonly type: CompiledEntity
+  /** The read as the author wrote it, such as `ctx.world.tile.at(15)`. */
+  readonly code: string
+  /** Set if the step has read this property of an entity that it got by `code`. */
+  readonly field?: string
+}
+
+type Report = (read: Read) => void
+
+const PARAMETERS: Readonly<Record<string, string>> = { get: 'id', ownedBy: 'seat' }
+
+export function tracedWorld({ tables, byName }: World, report: Report): Readonly<Record<string, unknown>> {
+  return Object.fromEntries(tables.map(({ type }) => [type.name, tracedTable(byName[type.name] ?? {}, type, report)]))
+}
+
+function tracedTable(table: object, type: CompiledEntity, report: Report): object {
+  const path = `ctx.world.${type.name}`
+  function* loop(): Generator<unknown> {
+    const read = { type, code: `a loop over ${path}` }
+    report(read)
+    for (const entity of table as Iterable<View>) yield tracedEntity(entity, read, report)
+  }
+  return new Proxy(table, {
+    get(_, name) {
+      if (name === Symbol.iterator && type.grid === undefined) return loop
+      const value: unknown = Reflect.get(table, name)
+      if (name === 'count') report({ type, code: `${path}.count` })
+      if (typeof value !== 'function' || typeof name !== 'string') return value
+      return (...args: unknown[]) => {
+        const shown = name === 'at' ? String(args[0]) : (type.grid === undefined && PARAMETERS[name]) || '…'
+        const read = { type, code: `${path}.${name}(${shown})` }
+        report(read)
+        const traced = (entity: unknown) => tracedEntity(entity, read, report)
+        const given = args.map((arg) => (typeof arg === 'function' ? (entity: View) => arg(traced(entity)) : arg))
+        return traced(value.apply(table, given))
+      }
+    },
+  })
+}
+
+function tracedEntity(entity: unknown, read: Read, report: Report): unknown {
+  if (typeof entity !== 'object' || entity === null) return entity
+  return new Proxy(entity, {
+    get(_, name) {
+      if (typeof name === 'string') report({ ...read, field: name })
+      const value: unknown = Reflect.get(entity, name)
+      return typeof value === 'function' ? value.bind(entity) : value
+    },
+    set: (_, name, value) => Reflect.set(entity, name, value),
+  })
+}

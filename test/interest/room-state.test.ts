@@ -1,0 +1,135 @@
+/** Which pages get an entity without a place, such as the `stage` of a game with rounds. */
+import { testMatch } from 'tickmesh/testing'
+import { Lab } from 'tickmesh/testing/advanced'
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import { dungeon, NEAR, type Speed } from './dungeon.ts'
+
+const byStage: Speed = (_, { world }) => world.stage.at(0).speed
+const byAnyStage: Speed = (_, { world }) => [...world.stage][0]?.speed
+
+afterEach(() => void vi.restoreAllMocks())
+
+function play(...args: Parameters<typeof dungeon>) {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+  const { game, rules } = dungeon(...args)
+  return { match: testMatch(game, rules), warn }
+}
+
+describe('an entity with max: 1, and without a place or an owner', () => {
+  it.each([true, false])(
+    'is in the first snapshot of a page whose step reads it (development: %s)',
+    async (development) => {
+      const lines: string[] = []
+      const lab = new Lab({ ...dungeon(byStage), seed: 1, development, log: ({ event }) => void lines.push(event) })
+      for (let n = 0; n < 3; n++) {
+        const room = await lab.join({ path: { rttMs: 60 }, sample: () => ({}) })
+        const speeds = new Set<number | undefined>()
+        room.onFrame((view) => void speeds.add([...view.stage][0]?.speed))
+        await lab.run(600)
+        expect([...speeds]).toEqual([70])
+        expect(room.stats.ownCorrections).toBe(0)
+      }
+      expect(lines).not.toContain('hidden-read')
+    },
+  )
+
+  it.each([true, false])(
+    'comes when a round begins, before any player moves (development: %s)',
+    async (development) => {
+      const { game, rules } = dungeon((_, { world }, _use, run) =>
+        [...world.stage][0]?.speed === 100 && run ? 100 : 0,
+      )
+      const lab = new Lab({ game, rules, seed: 1, development })
+      const held = { run: false }
+      const rooms = []
+      for (let n = 0; n < 4; n++) rooms.push(await lab.join({ path: { rttMs: 60 }, sample: () => held }))
+      await lab.run(500)
+      const world = lab.host.rooms.get('main')?.world
+      for (const stage of world?.stage ?? []) stage.speed = 100
+      await lab.run(250)
+      held.run = true
+      await lab.run(500)
+      expect(world?.hero.at(3).y).toBeGreaterThan(20)
+      expect(rooms.map(({ stats }) => stats.ownCorrections)).toEqual([0, 0, 0, 0])
+    },
+  )
+
+  it('does not wait for the byte budget', async () => {
+    const { match } = play(byStage, { ...NEAR, budgetBytesPerSecond: 100, maxStalenessMs: 2000, always: ['tile'] })
+    const ann = await match.join()
+    for (let speed = 1; speed < 6; speed++) {
+      for (const tile of match.room.world.tile) tile.speed = 90 * speed
+      match.room.world.stage.at(0).speed = speed
+      await match.run(300)
+      expect(ann.state('stage')).toMatchObject([{ speed }])
+    }
+  })
+
+  it('is still there after a reconnect', async () => {
+    const { match, warn } = play(byStage)
+    const ann = await match.join()
+    ann.disconnect()
+    await match.run(300)
+    await ann.reconnect()
+    await match.run(300)
+    expect(ann.state('stage')).toMatchObject([{ speed: 70 }])
+    expect(warn).not.toHaveBeenCalled()
+  })
+
+  it('comes once a step reads it for the first time', async () => {
+    const { match } = play((hero, ctx, use) => (use ? byAnyStage(hero, ctx, use) : 0))
+    const [ann, bob] = [await match.join(), await match.join()]
+    ann.press('use')
+    await match.run(400)
+    expect([ann.state('stage').length, bob.state('stage').length]).toEqual([1, 0])
+  })
+
+  it('does not go to the next player in the same seat, unless its step reads it, too', async () => {
+    const { match } = play((hero, ctx, use) => (use ? byAnyStage(hero, ctx, use) : 0))
+    const [ann] = [await match.join(), await match.join()]
+    const { seat } = ann
+    ann.press('use')
+    await match.run(400)
+    await ann.leave()
+    const next = await match.join()
+    await match.run(200)
+    expect([next.seat, next.state('stage')]).toEqual([seat, []])
+  })
+
+  it.each<[string, Speed]>([
+    ['no step reads it', () => 0],
+    ['a step reads it only on the server', (hero, ctx, use) => (ctx.predicting ? 0 : byStage(hero, ctx, use))],
+    ['a step only asks whether it exists', (_, { world }) => world.stage.count * 50],
+    [
+      'a step reads it, but predicts the same without it',
+      (hero, ctx, use) => (byAnyStage(hero, ctx, use) === 1 ? 50 : 0),
+    ],
+  ])('stays hidden if %s', async (_, speedOf) => {
+    const { match } = play(speedOf)
+    const ann = await match.join()
+    await match.run(300)
+    expect(ann.state('stage')).toEqual([])
+  })
+
+  it('stays hidden if `visible` refuses it', async () => {
+    const { match } = play(byAnyStage, { ...NEAR, visible: (_room, _viewer, { type }) => type !== 'stage' })
+    const ann = await match.join()
+    await match.run(300)
+    expect(ann.state('stage')).toEqual([])
+  })
+
+  it('is seen only by its owner once it has one', async () => {
+    const { match } = play(byAnyStage)
+    const [ann, bob] = [await match.join(), await match.join()]
+    match.room.world.stage.at(0).owner = bob.seat
+    await match.run(400)
+    expect([ann.state('stage').length, bob.state('stage').length]).toEqual([0, 1])
+  })
+})
+
+it('a deck of entities without a place stays hidden, even if a step loops over it', async () => {
+  const { match } = play((_, { world }) => [...world.card][0]?.speed)
+  const ann = await match.join()
+  await match.run(300)
+  expect(ann.state('card')).toEqual([])
+})
