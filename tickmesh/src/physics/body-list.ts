@@ -1,11 +1,12 @@
 /** The bodies of a world at the start of a step, numbered from 0, with the pairs that may touch or are joined. */
 import { COLUMN_ID, COLUMN_OWNER, FLAG_ASLEEP, hashStep, type World } from '@tickmesh/shared/internal'
 import { lengthAt, newState, SPIN, VELOCITY } from './body-state.ts'
-import { BOX_LENGTH, boxesMeet, putBox } from './bounds.ts'
+import { BOX_LENGTH, boxesMeet, putBox, widenBox } from './bounds.ts'
 import { DYNAMIC, FIXED, KINEMATIC } from './engine.ts'
 import { groupsMeet } from './groups.ts'
 import { IntList } from './int-list.ts'
 import { type BodyType, flagsOf, groupsOf, isDespawned, type Model } from './model.ts'
+import { Slices } from './slices.ts'
 
 /** Bodies are neighbours if the boxes around them meet. Each box is wider by this much, or by one tick's way. */
 const MARGIN_METRES = 0.02
@@ -26,11 +27,13 @@ export class BodyList {
   readonly speeds: Float64Array
   /** A hash of all that the body's neighbours feel of it, except its speed. */
   readonly hashes: Int32Array
+  /** Around all that the body can reach in this tick. */
+  readonly boxes: Float64Array
   readonly pairs = new IntList()
+  readonly slices: Slices
   readonly #model: Model
   readonly #world: World
   readonly #ids: Int32Array
-  readonly #boxes: Float64Array
   /** The bodies, sorted by the left side of their boxes. */
   readonly #order: Int32Array
   #ordered = 0
@@ -48,14 +51,15 @@ export class BodyList {
     this.owned = new Uint8Array(most)
     this.speeds = new Float64Array(most)
     this.hashes = new Int32Array(most)
+    this.slices = new Slices(model)
     this.#ids = new Int32Array(most)
-    this.#boxes = new Float64Array(most * BOX_LENGTH)
+    this.boxes = new Float64Array(most * BOX_LENGTH)
     this.#order = new Int32Array(most)
     this.#firsts = new Int32Array(model.types.length + 1)
   }
 
-  /** Entities that were spawned in this tick first move in the next one. */
-  read(): void {
+  /** Entities that were spawned in this tick first move in the next one. Without `maySlice`, no hit is foreseen. */
+  read(maySlice: boolean): void {
     const { types } = this.#model
     this.count = 0
     this.pairs.length = 0
@@ -67,6 +71,7 @@ export class BodyList {
     }
     this.#sort()
     this.#findNeighbours()
+    if (maySlice) this.#foreseeHits()
     this.#findJoints()
   }
 
@@ -91,11 +96,12 @@ export class BodyList {
     codec.read(ints, offsets, row, state)
     const speed = mode === FIXED ? 0 : lengthAt(state, VELOCITY) + lengthAt(state, SPIN) * type.radius
     this.speeds[body] = speed
+    this.slices.add(body, type, mode, state)
     putBox(
       type.extent,
       state,
       Math.max(MARGIN_METRES * settings.unitsPerMetre, speed * settings.dt),
-      this.#boxes,
+      this.boxes,
       body * BOX_LENGTH,
     )
   }
@@ -110,7 +116,7 @@ export class BodyList {
   /** Shell sort, which is quick for the nearly right order of the last tick. No two bodies count as equal. */
   #sort(): void {
     const order = this.#order
-    const boxes = this.#boxes
+    const { boxes } = this
     if (this.#ordered !== this.count) for (let body = 0; body < this.count; body++) order[body] = body
     this.#ordered = this.count
     for (let round = 0; round < SORT_GAPS.length; round++) {
@@ -133,7 +139,7 @@ export class BodyList {
   #findNeighbours(): void {
     const { count, modes, groups } = this
     const order = this.#order
-    const boxes = this.#boxes
+    const { boxes } = this
     for (let at = 0; at < count; at++) {
       const a = order[at] ?? 0
       const right = boxes[a * BOX_LENGTH + 3] ?? 0
@@ -145,6 +151,19 @@ export class BodyList {
           this.#pair(a, b, NO_JOINT)
       }
     }
+  }
+
+  /** A body that is hit flies on in the same tick, so all that it can reach then become its neighbours. */
+  #foreseeHits(): void {
+    const { pairs, slices } = this
+    let mayHit = false
+    for (let at = 0; at < pairs.length; at += PAIR_LENGTH)
+      if (slices.meet(pairs.ints[at] ?? 0, pairs.ints[at + 1] ?? 0)) mayHit = true
+    if (!mayHit) return
+    for (let body = 0; body < this.count; body++) widenBox(this.boxes, body * BOX_LENGTH, slices.flights[body] ?? 0)
+    pairs.length = 0
+    this.#sort()
+    this.#findNeighbours()
   }
 
   #findJoints(): void {

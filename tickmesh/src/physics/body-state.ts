@@ -152,6 +152,26 @@ export function rotate(state: Float64Array, v: Float64Array, sign: number): void
   v[2] = z + qw * tz + qx * ty - qy * tx
 }
 
+/** Turns the state as its spin does in this time. */
+export function turnBySpin(state: Float64Array, seconds: number): void {
+  const speed = lengthAt(state, SPIN)
+  if (speed === 0) return
+  state[ANGLE] = (state[ANGLE] ?? 0) + (state[SPIN + 2] ?? 0) * seconds
+  const scale = sin((speed * seconds) / 2) / speed
+  const x = (state[SPIN] ?? 0) * scale
+  const y = (state[SPIN + 1] ?? 0) * scale
+  const z = (state[SPIN + 2] ?? 0) * scale
+  const w = cos((speed * seconds) / 2)
+  const qx = state[ROTATION] ?? 0
+  const qy = state[ROTATION + 1] ?? 0
+  const qz = state[ROTATION + 2] ?? 0
+  const qw = state[ROTATION + 3] ?? 0
+  state[ROTATION] = w * qx + x * qw + y * qz - z * qy
+  state[ROTATION + 1] = w * qy + y * qw + z * qx - x * qz
+  state[ROTATION + 2] = w * qz + z * qw + x * qy - y * qx
+  state[ROTATION + 3] = w * qw - x * qx - y * qy - z * qz
+}
+
 /** The length of the vector at `values[at]`. */
 export function lengthAt(values: Float64Array, at: number): number {
   const x = values[at] ?? 0

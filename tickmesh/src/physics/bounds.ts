@@ -9,6 +9,8 @@ export const BOX_LENGTH = 6
 export interface Extent {
   readonly half: Float64Array
   readonly radius: number
+  /** Half of its thickness where it is thinnest. It is an estimate for a hull, and 0 for a line or a mesh. */
+  readonly core: number
 }
 
 /** The position and rotation that a shape declares. */
@@ -34,18 +36,29 @@ export function extentOf(shape: AnyShape): Extent {
     const half = Float64Array.from([0, 1, 2], (axis) =>
       points.reduce((most, point) => Math.max(most, Math.abs(point[axis] ?? 0)), 0),
     )
-    return { half, radius: points.reduce((most, point) => Math.max(most, lengthAt(point, 0)), 0) }
+    const radius = points.reduce((most, point) => Math.max(most, lengthAt(point, 0)), 0)
+    return { half, radius, core: shape.kind === 'hull' ? coreOfHull(points) : 0 }
   }
   if (shape.kind === 'box') {
     const half = Float64Array.of(shape.width / 2, shape.height / 2, 'depth' in shape ? shape.depth / 2 : 0)
-    return { half, radius: lengthAt(half, 0) }
+    return { half, radius: lengthAt(half, 0), core: Math.min(...half.filter((side) => side > 0)) }
   }
   const { radius } = shape
   const height = 'height' in shape ? shape.height / 2 : radius
   return {
     half: Float64Array.of(radius, height, radius),
     radius: shape.kind === 'cylinder' ? Math.sqrt(radius * radius + height * height) : height,
+    core: Math.min(radius, height),
   }
+}
+
+/** A third of the least width along an axis, because a hull does not fill the box around it. */
+function coreOfHull(points: readonly Float64Array[]): number {
+  const widths = [0, 1, 2].map((axis) => {
+    const values = points.map((point) => point[axis] ?? 0)
+    return values.reduce((a, b) => Math.max(a, b)) - values.reduce((a, b) => Math.min(a, b))
+  })
+  return Math.min(...widths.filter((width) => width > 0)) / 3
 }
 
 /** The extent of several shapes, each in its place. */
@@ -53,13 +66,15 @@ export function extentOfAll(dimensions: number, shapes: readonly AnyShape[]): Ex
   const half = new Float64Array(3)
   const box = new Float64Array(BOX_LENGTH)
   let radius = 0
+  let core = Number.POSITIVE_INFINITY
   for (const shape of shapes) {
     const [extent, placement] = [extentOf(shape), placementOf(dimensions, shape)]
     putBox(extent, placement, 0, box, 0)
     for (const [side, value] of box.entries()) half[side % 3] = Math.max(half[side % 3] ?? 0, Math.abs(value))
     radius = Math.max(radius, lengthAt(placement, POSITION) + extent.radius)
+    core = Math.min(core, extent.core)
   }
-  return { half, radius }
+  return { half, radius, core }
 }
 
 const edge = new Float64Array(3)
@@ -83,6 +98,13 @@ export function putBox(
     const reach = Math.min(radius, sum[axis] ?? 0) + margin
     boxes[at + axis] = (state[POSITION + axis] ?? 0) - reach
     boxes[at + 3 + axis] = (state[POSITION + axis] ?? 0) + reach
+  }
+}
+
+export function widenBox(boxes: Float64Array, at: number, margin: number): void {
+  for (let axis = 0; axis < 3; axis++) {
+    boxes[at + axis] = (boxes[at + axis] ?? 0) - margin
+    boxes[at + 3 + axis] = (boxes[at + 3 + axis] ?? 0) + margin
   }
 }
 

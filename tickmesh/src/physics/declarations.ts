@@ -124,7 +124,7 @@ export interface BodyOptions<S, J, Turns, While extends string = string> extends
   readonly shape: S | readonly S[]
   /**
    * - `'dynamic'` (default): falls, and is pushed.
-   * - `'kinematic'`: moves by its velocity fields, and nothing stops it: a lift, a paddle.
+   * - `'kinematic'`: moves by its velocity fields, turns about its position, and nothing stops it: a lift, a paddle.
    * - `'fixed'`: stays where its fields say: a door, a wall that players build.
    */
   readonly kind?: 'dynamic' | 'kinematic' | 'fixed'

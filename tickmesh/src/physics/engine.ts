@@ -23,6 +23,8 @@ export interface Solid<Shape> {
   readonly spinDrag: number
   readonly gravity: number
   readonly turns: boolean | 'y'
+  /** True if it turns about its position, and not about its centre of mass. */
+  readonly isPivoted?: boolean
 }
 
 export interface Inertia {
@@ -36,6 +38,8 @@ export interface Settings {
   readonly gravity: AnyVector
   readonly unitsPerMetre: number
   readonly substeps: number
+  /** How often a substep goes through all contacts; 1 by default. */
+  readonly passes?: number
   readonly dt: number
 }
 
@@ -46,7 +50,13 @@ export interface Settings {
 export interface Scene<Shape, Joint> {
   add(solid: Solid<Shape>, groups: number, mode: number, state: Float64Array): void
   join(joint: Joint, body: number, other: number): void
+  /** Lets Rapier look for this body's contacts along all of its way, whatever speed it gets. */
+  lookFarAhead(body: number): void
+  /** Sets the length of the next steps, and their substeps. */
+  configure(settings: Settings): void
   step(): void
+  /** Puts the body at the position of the state, without a velocity. */
+  stopAt(body: number, state: Float64Array): void
   read(body: number, state: Float64Array): void
   /** Returns the number of things that were close to the body in the step. `pushOf` tells about each. */
   findNeighbours(body: number): number

@@ -1,7 +1,7 @@
 /**
  * A job is all that Rapier needs to move some islands by one tick, as integers. Its result depends on nothing else.
  *
- *     job       bodies, joints, revision, then for each body [type, mode, groups, raw values…],
+ *     job       bodies, joints, revision, slices, then for each body [type, mode, groups, raw values…],
  *               for each joint [body, other, number]
  *     result    for each body [raw values…], then for each contact [body, other, point, normal, speed]
  *
@@ -16,13 +16,14 @@ import type { BodyType, Model } from './model.ts'
 
 /** Where a job has the revision of the physics. */
 export const JOB_REVISION = 2
-export const JOB_HEAD = 3
+export const JOB_SLICES = 3
+export const JOB_HEAD = 4
 export const BODY_HEAD = 3
 export const JOINT_LENGTH = 3
 export const CONTACT_HEAD = 2
 export const CONTACT_LENGTH = CONTACT_HEAD + 7
 
-/** An island with this many bodies is a job of its own. Smaller ones share a job, because each job has a fixed cost. */
+/** An island with this many bodies, or with slices, is a job of its own. The others share, because each job has a fixed cost. */
 const LARGE = 12
 const NO_JOB = -1
 /** The small islands that players steer, and the other small ones. Clients can reuse the results of the second more often. */
@@ -41,6 +42,8 @@ export class Jobs {
   readonly #list: BodyList
   readonly #islands: Islands
   readonly #jobOf: Int32Array
+  /** For the first body of an island, the most slices that one of its bodies needs. */
+  readonly #slices: Int32Array
   /** For each body of the list, its number in the written job, or -1. */
   readonly #numbers: Int32Array
 
@@ -49,18 +52,28 @@ export class Jobs {
     this.#list = list
     this.#islands = islands
     this.#jobOf = new Int32Array(model.most)
+    this.#slices = new Int32Array(model.most)
     this.#numbers = new Int32Array(model.most)
   }
 
-  assign(): void {
+  /** Without `maySlice`, Rapier computes each tick in one step. */
+  assign(maySlice: boolean): void {
     const { count, owned } = this.#list
+    const { counts } = this.#list.slices
     const { roots, sizes } = this.#islands
     const jobOf = this.#jobOf
+    const slices = this.#slices
     this.count = UNSTEERED + 1
+    slices.fill(1, 0, count)
+    for (let body = 0; maySlice && body < count; body++) {
+      const root = roots[body] ?? 0
+      slices[root] = Math.max(slices[root] ?? 0, counts[body] ?? 0)
+    }
     for (let body = 0; body < count; body++) {
       const root = roots[body] ?? 0
       const size = sizes[root] ?? 0
-      if (root === body) jobOf[root] = size === 0 ? NO_JOB : size < LARGE ? UNSTEERED : this.count++
+      if (root === body)
+        jobOf[root] = size === 0 ? NO_JOB : size < LARGE && slices[root] === 1 ? UNSTEERED : this.count++
       if (owned[body] === 1 && jobOf[root] === UNSTEERED) jobOf[root] = STEERED
     }
     for (let body = 0; body < count; body++) jobOf[body] = jobOf[roots[body] ?? 0] ?? NO_JOB
@@ -86,6 +99,7 @@ export class Jobs {
     job.ints[0] = this.bodies.length
     job.ints[1] = 0
     job.ints[JOB_REVISION] = physicsRevision
+    job.ints[JOB_SLICES] = this.#slices[this.#islands.roots[this.bodies.ints[0] ?? 0] ?? 0] ?? 1
     for (let at = 0; at < pairs.length; at += PAIR_LENGTH) {
       if (pairs.ints[at + 2] === NO_JOINT || !this.#concerns(at, number)) continue
       job.push(this.#numbers[pairs.ints[at] ?? 0] ?? 0)

@@ -31,6 +31,10 @@ export interface BodyType extends Thing, CompiledBody {
   /** DYNAMIC, KINEMATIC or FIXED. */
   readonly mode: number
   readonly sleeps: boolean
+  /** True if its position is the middle of its one shape. */
+  readonly isCentred: boolean
+  /** Takes the place of `solid` for a kinematic body. */
+  readonly pivoted: Solid<unknown>
   readonly inertia: Inertia
   /** Where the columns of the state start in a world's memory, in the order of the codec. */
   readonly offsets: Int32Array

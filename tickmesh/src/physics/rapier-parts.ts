@@ -6,6 +6,8 @@ import type { AnyVector } from './declarations.ts'
 import type { Settings } from './engine.ts'
 
 export const BY_MASS = 1
+/** The collider's centre of mass is given, and does not follow from its shape. */
+export const BY_CENTRE = 2
 export const LOWER_COUNTS = 1
 export const HIGHER_COUNTS = 3
 /** Dynamic bodies collide with all kinds of bodies, and the other kinds not with each other. */
@@ -18,13 +20,15 @@ interface Parameters {
   dt: number
   lengthUnit: number
   numSolverIterations: number
+  numInternalPgsIterations: number
   contact_natural_frequency: number
 }
 
-export function configure(parameters: Parameters, { dt, unitsPerMetre, substeps }: Settings): void {
+export function configure(parameters: Parameters, { dt, unitsPerMetre, substeps, passes = 1 }: Settings): void {
   parameters.dt = dt
   parameters.lengthUnit = unitsPerMetre
   parameters.numSolverIterations = substeps
+  parameters.numInternalPgsIterations = passes
   // Contacts are springs. They are as stiff as the solver's steps allow, because no step knows the forces of the last one.
   parameters.contact_natural_frequency = substeps / dt / 8
 }

@@ -5,6 +5,8 @@ import { DYNAMIC, NORMAL, POINT } from './engine.ts'
 import { buffer, type Freed } from './rapier-parts.ts'
 
 const SLIDER_AXIS = 0
+/** Rapier looks no further than a body moves in a step, so this is only a limit that is never reached. */
+const FAR = 2 ** 30
 
 export interface Joint {
   readonly raw: Freed
@@ -39,7 +41,7 @@ interface JointSet extends Freed {
 /** The objects that make up one of Rapier's worlds. Only those that this file uses are named. */
 interface WorldParts extends Record<string, Freed> {
   readonly narrowPhase: NarrowPhase
-  readonly bodies: Freed
+  readonly bodies: Freed & { rbSetSoftCcdPrediction(body: number, distance: number): void }
   readonly joints: JointSet
 }
 
@@ -79,6 +81,10 @@ export abstract class RapierScene<Parts extends WorldParts> {
   /** Rapier looks this far ahead for contacts, so that the body stops at a surface instead of entering it. */
   protected lookAhead(mode: number, state: Float64Array): number {
     return mode === DYNAMIC ? lengthAt(state, VELOCITY) * this.#dt : 0
+  }
+
+  lookFarAhead(body: number): void {
+    this.parts.bodies.rbSetSoftCcdPrediction(this.handles[body] ?? 0, FAR)
   }
 
   /** The other body is the first one of the joint, so angles and distances are those of `body`. */

@@ -6,6 +6,7 @@ import { DYNAMIC, type Engine, SCENERY, type Scene, type Settings, type Solid } 
 import { EngineLoader } from './engine-loader.ts'
 import { startRapier } from './rapier-package.ts'
 import {
+  BY_CENTRE,
   BY_MASS,
   buffer,
   configure,
@@ -95,7 +96,7 @@ class Scene2 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
       shape,
       at,
       rotation,
-      BY_MASS,
+      solid.isPivoted === true ? BY_CENTRE : BY_MASS,
       mass,
       zero,
       0,
@@ -150,6 +151,10 @@ class Scene2 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
     return body
   }
 
+  configure(settings: Settings): void {
+    configure(this.#parameters, settings)
+  }
+
   step(): void {
     const { islands, broadPhase, narrowPhase, bodies, colliders, joints, chains, sweeps } = this.parts
     this.#pipeline.step(
@@ -164,6 +169,12 @@ class Scene2 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
       chains,
       sweeps,
     )
+  }
+
+  stopAt(body: number, state: Float64Array): void {
+    const handle = this.handles[body] ?? 0
+    this.parts.bodies.rbSetTranslation(handle, state[POSITION] ?? 0, state[POSITION + 1] ?? 0, false)
+    this.parts.bodies.rbSetLinvel(handle, zero, false)
   }
 
   read(body: number, state: Float64Array): void {

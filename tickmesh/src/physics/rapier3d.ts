@@ -9,6 +9,7 @@ import { DYNAMIC, type Engine, SCENERY, type Scene, type Settings, type Solid } 
 import { EngineLoader } from './engine-loader.ts'
 import { startRapier } from './rapier-package.ts'
 import {
+  BY_CENTRE,
   BY_MASS,
   buffer,
   configure,
@@ -117,7 +118,7 @@ class Scene3 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
       shape,
       at,
       rotation,
-      BY_MASS,
+      solid.isPivoted === true ? BY_CENTRE : BY_MASS,
       mass,
       zero,
       zero,
@@ -185,6 +186,10 @@ class Scene3 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
     return body
   }
 
+  configure(settings: Settings): void {
+    configure(this.#parameters, settings)
+  }
+
   step(): void {
     const { islands, broadPhase, narrowPhase, bodies, colliders, softBodies, joints, chains, sweeps } = this.parts
     this.#pipeline.step(
@@ -200,6 +205,18 @@ class Scene3 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
       chains,
       sweeps,
     )
+  }
+
+  stopAt(body: number, state: Float64Array): void {
+    const handle = this.handles[body] ?? 0
+    this.parts.bodies.rbSetTranslation(
+      handle,
+      state[POSITION] ?? 0,
+      state[POSITION + 1] ?? 0,
+      state[POSITION + 2] ?? 0,
+      false,
+    )
+    this.parts.bodies.rbSetLinvel(handle, zero, false)
   }
 
   read(body: number, state: Float64Array): void {

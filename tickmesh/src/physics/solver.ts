@@ -2,31 +2,18 @@
  * Computes a job in a new world of Rapier. A world that lived on would remember contacts and forces that no snapshot
  * has, and a client could not get the server's result again after a rollback (docs/decisions/028).
  */
-import { lengthAt, newState, VELOCITY } from './body-state.ts'
+import { lengthAt, newState, SPIN, VELOCITY } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet, putBox } from './bounds.ts'
-import { closingSpeed } from './contact-record.ts'
-import { DISTANCE, FIXED, SCENERY, type Scene, TOUCH_LENGTH } from './engine.ts'
+import { FIXED, KINEMATIC, SCENERY, type Scene } from './engine.ts'
 import { IntList } from './int-list.ts'
-import { BODY_HEAD, CONTACT_HEAD, CONTACT_LENGTH, JOB_HEAD, JOINT_LENGTH } from './job.ts'
+import { BODY_HEAD, JOB_HEAD, JOB_SLICES, JOINT_LENGTH } from './job.ts'
 import type { BodyType, Model, Piece } from './model.ts'
+import { isMendedJob } from './revision.ts'
+import { SlicedStep } from './sliced-step.ts'
 
 /** A body can get this much faster in one tick than the fastest one was, in metres per second and as a factor. */
 const GAINED_SPEED = 3
 const GAIN = 2
-
-const READ_CLOCK = performance.now
-
-/** Rapier times its steps for statistics, which change no result. In development, the clock throws inside a step. */
-function stepWithClock(scene: { step(): void }): void {
-  const guarded = performance.now
-  if (guarded === READ_CLOCK) return scene.step()
-  performance.now = READ_CLOCK
-  try {
-    scene.step()
-  } finally {
-    performance.now = guarded
-  }
-}
 
 export interface JobSolver {
   /** Replaces the content of `result`. */
@@ -44,8 +31,7 @@ export class Solver implements JobSolver {
   /** The numbers of the pieces of scenery in the scene. They come after the bodies. */
   readonly #pieces = new IntList()
   readonly #state = newState()
-  readonly #otherState = newState()
-  readonly #touch = new Float64Array(TOUCH_LENGTH)
+  readonly #step: SlicedStep
 
   /** The scene is empty between two jobs, so solvers can share it. */
   constructor(model: Model, scene: Scene<unknown, unknown>) {
@@ -54,6 +40,7 @@ export class Solver implements JobSolver {
     this.#stride = BODY_HEAD + model.codec.width
     this.#offsets = Int32Array.from(model.codec.names, (_name, index) => index)
     this.#boxes = new Float64Array(model.most * BOX_LENGTH)
+    this.#step = new SlicedStep(model, scene, this.#pieces)
   }
 
   solve({ ints: job }: IntList, result: IntList): void {
@@ -64,15 +51,14 @@ export class Solver implements JobSolver {
       this.#addBodies(job)
       this.#addScenery(bodies)
       this.#addJoints(job)
-      stepWithClock(scene)
+      const contacts = this.#step.run(bodies, job[JOB_SLICES] ?? 1)
       result.length = 0
       result.extend(bodies * codec.width)
       for (let body = 0; body < bodies; body++) {
         scene.read(body, this.#state)
         codec.write(this.#state, result.ints, this.#offsets, body * codec.width, false)
       }
-      for (let body = 0; body < bodies; body++)
-        if (this.#typeOf(job, body).onContact !== undefined) this.#addContacts(job, body, result)
+      for (let at = 0; at < contacts.length; at++) result.push(contacts.ints[at] ?? 0)
     } finally {
       scene.clear()
     }
@@ -98,11 +84,16 @@ export class Solver implements JobSolver {
     let fastest = 0
     for (let body = 0; body < bodies; body++) {
       const at = JOB_HEAD + body * this.#stride
-      const { solid, extent } = this.#typeOf(job, body)
+      const type = this.#typeOf(job, body)
+      const { solid, extent } = type
       const state = this.#read(job, body, this.#state)
-      this.#scene.add(solid, job[at + 2] ?? 0, job[at + 1] ?? 0, state)
+      const isDriven = type.mode === KINEMATIC && isMendedJob(job)
+      this.#scene.add(isDriven ? type.pivoted : solid, job[at + 2] ?? 0, job[at + 1] ?? 0, state)
+      if (isDriven) this.#scene.lookFarAhead(body)
+      this.#step.note(body, type, job[at + 1] ?? 0, job[at + 2] ?? 0, state)
       putBox(extent, state, 0, boxes, body * BOX_LENGTH)
-      fastest = Math.max(fastest, lengthAt(state, VELOCITY))
+      const bySpin = job[JOB_SLICES] === 1 ? 0 : lengthAt(state, SPIN) * extent.radius
+      fastest = Math.max(fastest, lengthAt(state, VELOCITY) + bySpin)
     }
     const margin = (GAIN * fastest + GAINED_SPEED * unitsPerMetre) * dt
     all.fill(Number.POSITIVE_INFINITY, 0, 3).fill(Number.NEGATIVE_INFINITY, 3)
@@ -136,26 +127,6 @@ export class Solver implements JobSolver {
     for (let at = first; at < first + (job[1] ?? 0) * JOINT_LENGTH; at += JOINT_LENGTH) {
       const body = job[at] ?? 0
       this.#scene.join(this.#typeOf(job, body).joints[job[at + 2] ?? 0]?.joint, body, job[at + 1] ?? 0)
-    }
-  }
-
-  #addContacts(job: Int32Array, body: number, result: IntList): void {
-    const bodies = job[0] ?? 0
-    const touch = this.#touch
-    const state = this.#read(job, body, this.#state)
-    const neighbours = this.#scene.findNeighbours(body)
-    for (let neighbour = 0; neighbour < neighbours; neighbour++) {
-      const other = this.#scene.pushOf(body, neighbour, touch)
-      if (other < 0) continue
-      touch[DISTANCE] = closingSpeed(
-        touch,
-        state,
-        other < bodies ? this.#read(job, other, this.#otherState) : undefined,
-      )
-      const at = result.extend(CONTACT_LENGTH)
-      result.ints[at] = body
-      result.ints[at + 1] = other < bodies ? other : -1 - (this.#pieces.ints[other - bodies] ?? 0)
-      result.floats.set(touch, at + CONTACT_HEAD)
     }
   }
 }

@@ -2,12 +2,14 @@
 import { type Context, discardPlaces, type View, type World } from '@tickmesh/shared/internal'
 import { BodyList } from './body-list.ts'
 import { ContactRecord } from './contact-record.ts'
+import { Crossings } from './crossings.ts'
 import { TOUCH_LENGTH } from './engine.ts'
 import { IntList } from './int-list.ts'
 import { Islands } from './islands.ts'
 import { CONTACT_HEAD, CONTACT_LENGTH, Jobs } from './job.ts'
 import type { BodyType, Model } from './model.ts'
 import { Touching } from './queries.ts'
+import { isMended } from './revision.ts'
 import type { JobSolver } from './solver.ts'
 
 /** Random numbers in `onContact` are counted from a multiple of this, so that they differ from those of the entity's step. */
@@ -26,6 +28,8 @@ export class Stepper {
   readonly #moves = new IntList()
   /** As in the result of a job, but with the numbers of the list. */
   readonly #contacts = new IntList()
+  /** Undefined if no sensor has an `onContact`. */
+  readonly #crossings: Crossings | undefined
   readonly #record = new ContactRecord()
   readonly #touching: Touching
   readonly #calls: Int32Array
@@ -41,6 +45,8 @@ export class Stepper {
     this.#islands = new Islands(model, this.#list)
     this.#jobs = new Jobs(model, this.#list, this.#islands)
     this.#touching = new Touching(model)
+    const hasSensors = model.types.some((type) => type.isSensor && type.onContact !== undefined)
+    this.#crossings = hasSensors ? new Crossings(model, this.#list, this.#moves) : undefined
     this.#calls = new Int32Array(model.most)
   }
 
@@ -49,18 +55,22 @@ export class Stepper {
     const jobs = this.#jobs
     this.#moves.length = 0
     this.#contacts.length = 0
-    this.#list.read()
+    const mended = isMended(this.#world)
+    this.#list.read(mended)
     this.#islands.find(ints, tick)
-    jobs.assign()
+    jobs.assign(mended)
     for (let number = 0; number < jobs.count; number++) {
       if (!jobs.write(number, this.#world)) continue
       this.#solver.solve(jobs.job, this.#result)
       this.#takeResult()
     }
+    const crossings = mended ? this.#crossings : undefined
+    crossings?.find(ints)
     this.#move()
     discardPlaces(this.#world)
     this.#calls.fill(0, 0, this.#list.count)
-    this.#tellContacts()
+    this.#tellContacts(this.#contacts, false)
+    if (crossings !== undefined) this.#tellContacts(crossings.found, true)
     this.#tellSensors()
   }
 
@@ -98,14 +108,15 @@ export class Stepper {
     return this.#world.table((types[body] as BodyType).entity.index).viewAt(rows[body] ?? 0)
   }
 
-  #tellContacts(): void {
-    const { ints, floats, length } = this.#contacts
+  /** A sensor does not hear of a body that an earlier `onContact` has despawned. */
+  #tellContacts({ ints, floats, length }: IntList, isSensor: boolean): void {
     const record = this.#record
     for (let at = 0; at < length; at += CONTACT_LENGTH) {
       const other = ints[at + 1] ?? 0
+      if (isSensor && other >= 0 && !this.#viewOf(other).alive) continue
       for (let i = 0; i < TOUCH_LENGTH; i++) record.touch[i] = floats[at + CONTACT_HEAD + i] ?? 0
-      if (other < 0) record.with(0, this.#model.scenery[-1 - other]?.name ?? '', false)
-      else record.with(this.#viewOf(other).id, this.#viewOf(other).type, false)
+      if (other < 0) record.with(0, this.#model.scenery[-1 - other]?.name ?? '', isSensor)
+      else record.with(this.#viewOf(other).id, this.#viewOf(other).type, isSensor)
       this.#tell(ints[at] ?? 0, record)
     }
   }

@@ -1,0 +1,129 @@
+/** Steps the scene of a job through its tick, in one slice or in several (slices.ts). */
+import { newState } from './body-state.ts'
+import { DYNAMIC, FIXED, type Scene, type Settings } from './engine.ts'
+import type { IntList } from './int-list.ts'
+import { JobContacts } from './job-contacts.ts'
+import type { BodyType, Model, Piece } from './model.ts'
+import { Walls } from './walls.ts'
+
+const LEAST_SUBSTEPS = 2
+/** With one pass, a box that is hit squarely and hard begins to tumble. */
+const PASSES = 3
+
+const READ_CLOCK = performance.now
+
+/** Rapier times its steps for statistics, which change no result. In development, the clock throws inside a step. */
+function stepWithClock(scene: { step(): void }): void {
+  const guarded = performance.now
+  if (guarded === READ_CLOCK) return scene.step()
+  performance.now = READ_CLOCK
+  try {
+    scene.step()
+  } finally {
+    performance.now = guarded
+  }
+}
+
+export class SlicedStep {
+  readonly #model: Model
+  readonly #scene: Scene<unknown, unknown>
+  readonly #pieces: IntList
+  readonly #contacts: JobContacts
+  readonly #walls: Walls
+  readonly #types: BodyType[] = []
+  readonly #modes: Int8Array
+  readonly #groups: Int32Array
+  /** The state of each body before the current slice. */
+  readonly #states: Float64Array[] = []
+  readonly #next = newState()
+  /** By the number of slices. */
+  readonly #settings = new Map<number, Settings>()
+
+  /** `pieces` has the numbers of the pieces of scenery in the scene. */
+  constructor(model: Model, scene: Scene<unknown, unknown>, pieces: IntList) {
+    this.#model = model
+    this.#scene = scene
+    this.#pieces = pieces
+    this.#contacts = new JobContacts(scene, pieces, model.most)
+    this.#walls = new Walls(model.engine)
+    this.#modes = new Int8Array(model.most)
+    this.#groups = new Int32Array(model.most)
+  }
+
+  /** Call this for each body of the scene. */
+  note(body: number, type: BodyType, mode: number, groups: number, state: Float64Array): void {
+    const kept = this.#states[body] ?? newState()
+    kept.set(state)
+    this.#states[body] = kept
+    this.#types[body] = type
+    this.#modes[body] = mode
+    this.#groups[body] = groups
+  }
+
+  /** Returns the contacts, as in the result of a job. */
+  run(bodies: number, slices: number): IntList {
+    this.#contacts.begin(bodies)
+    if (slices === 1) this.#step(bodies)
+    else this.#runSlices(bodies, slices)
+    return this.#contacts.found
+  }
+
+  #step(bodies: number): void {
+    stepWithClock(this.#scene)
+    for (let body = 0; body < bodies; body++)
+      if (this.#types[body]?.onContact !== undefined) this.#contacts.add(body, this.#states)
+  }
+
+  #runSlices(bodies: number, slices: number): void {
+    const scene = this.#scene
+    this.#findWalls(bodies)
+    // Any of these may be hit, and then be fast.
+    for (let body = 0; body < bodies; body++) if (this.#modes[body] === DYNAMIC) scene.lookFarAhead(body)
+    scene.configure(this.#settingsOf(slices))
+    try {
+      for (let slice = 0; slice < slices; slice++) {
+        this.#step(bodies)
+        for (let body = 0; body < bodies; body++) if (this.#modes[body] !== FIXED) this.#follow(body)
+      }
+    } finally {
+      scene.configure(this.#model.settings)
+    }
+  }
+
+  #findWalls(bodies: number): void {
+    const walls = this.#walls
+    walls.clear()
+    for (let body = 0; body < bodies; body++) {
+      const type = this.#types[body] as BodyType
+      if (type.mode === FIXED && type.joints.length === 0)
+        walls.add(type, this.#groups[body] ?? 0, this.#states[body] as Float64Array)
+    }
+    for (let index = 0; index < this.#pieces.length; index++) {
+      const piece = this.#model.scenery[this.#pieces.ints[index] ?? 0] as Piece
+      walls.add(piece, piece.groups, piece.state)
+    }
+  }
+
+  /** Keeps the body's new state, or takes its move back. A joint may allow a body to be inside of a fixed one. */
+  #follow(body: number): void {
+    const type = this.#types[body] as BodyType
+    const state = this.#states[body] as Float64Array
+    const isFree = this.#modes[body] === DYNAMIC && type.isCentred && type.joints.length === 0
+    this.#scene.read(body, this.#next)
+    if (isFree && this.#walls.block(type, this.#groups[body] ?? 0, state, this.#next)) {
+      this.#scene.stopAt(body, state)
+      this.#scene.read(body, state)
+    } else state.set(this.#next)
+  }
+
+  #settingsOf(slices: number): Settings {
+    const { settings } = this.#model
+    let sliced = this.#settings.get(slices)
+    if (sliced === undefined) {
+      const substeps = Math.max(LEAST_SUBSTEPS, Math.ceil(settings.substeps / slices))
+      sliced = { ...settings, dt: settings.dt / slices, substeps, passes: PASSES }
+      this.#settings.set(slices, sliced)
+    }
+    return sliced
+  }
+}
