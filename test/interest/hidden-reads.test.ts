@@ -63,6 +63,11 @@ describe('a predicted step that needs what interest hides', () => {
     expect(warnings).toEqual([expect.stringContaining('tile.at(3)')])
   })
 
+  it('is named if it only paints cells with what it has read', async () => {
+    const paint: Speed = (hero, ctx, use) => void ctx.world.mud.set(hero.x / 10, 0, third(hero, ctx, use) ?? 0)
+    expect(await warningsOf(dungeon(paint))).toEqual([expect.stringMatching(/tile\.at\(3\).*wrong cells of mud/)])
+  })
+
   it("is named with predict: 'all'", async () => {
     expect(await warningsOf(dungeon(third, NEAR, 'all'))).toEqual([expect.stringContaining('tile.at(3)')])
   })
@@ -129,6 +134,7 @@ describe('no warning comes for a step that', () => {
     ],
     ['searches within the view', sumWithin(250)],
     ['reads the cell under the hero', (hero, { world }) => world.mud.get(hero.x / 10, hero.y / 10)],
+    ['paints near and far cells', (_, { world }) => void world.mud.fill(0, 0, 500, 1, 2)],
     ['reads its own private field', (hero, { world }) => world.hero.ownedBy(hero.owner)?.mana],
     ['reads hidden things only on the server', (hero, ctx, use) => (ctx.predicting ? 0 : third(hero, ctx, use))],
     [

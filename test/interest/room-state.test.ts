@@ -65,6 +65,12 @@ describe('an entity with max: 1, and without a place or an owner', () => {
     }
   })
 
+  it('goes to a page whose step only paints cells with it', async () => {
+    const { match } = play((hero, ctx, use) => void ctx.world.mud.set(hero.x / 10, 0, byAnyStage(hero, ctx, use) ?? 0))
+    const ann = await match.join()
+    expect(ann.state('stage')).toHaveLength(1)
+  })
+
   it('is still there after a reconnect', async () => {
     const { match, warn } = play(byStage)
     const ann = await match.join()

@@ -1,9 +1,11 @@
-/** Compares some entities in two results of the same tick. */
+/** Compares some entities, and the cells that steps have written, in two results of the same tick. */
 import {
+  COLUMN_ID,
   COLUMN_OWNER,
   type CompiledEntity,
   type CompiledField,
   type CompiledGame,
+  findRow,
   HEADER_COUNTS,
 } from '@tickmesh/shared/internal'
 
@@ -26,6 +28,11 @@ export function firstDifference(
   b: Int32Array,
 ): Difference | undefined {
   for (const type of game.entities) {
+    if (type.grid !== undefined) {
+      // If pages predict more than their own entities, hidden players write cells, too.
+      if (game.predict === 'own' && chunksDiffer(type, a, b)) return { type, field: 'cells' }
+      continue
+    }
     const [rowsA, rowsB] = [rowsOf(type, counts, a), rowsOf(type, counts, b)]
     if (rowsA.length !== rowsB.length) return { type, field: undefined }
     const isBody = game.physics?.bodies[type.index] !== undefined
@@ -37,6 +44,16 @@ export function firstDifference(
     if (found !== undefined) return { type, field: found.name }
   }
   return undefined
+}
+
+/** `a` has all chunks, and `b` may lack some. Equal contents have the same handle. */
+function chunksDiffer(type: CompiledEntity, a: Int32Array, b: Int32Array): boolean {
+  const handles = type.fields[0]?.offset ?? 0
+  for (let row = 0; row < (b[HEADER_COUNTS + type.index] ?? 0); row++) {
+    const rowA = findRow(type, a, type.max, b[type.base + COLUMN_ID * type.rows + row] ?? 0)
+    if (a[handles + rowA] !== b[handles + row]) return true
+  }
+  return false
 }
 
 function rowsOf(type: CompiledEntity, counts: Counts, ints: Int32Array): number[] {

@@ -19,10 +19,7 @@ export function hiddenReadText(found: HiddenRead, interest: InterestGame | undef
   const { part, effect } = found
   const { name } = part.type
   const [lack, remedy] = explain(found, interest)
-  const wrong =
-    effect === 'throws'
-      ? 'the step throws on the page'
-      : `the page predicts a wrong ${effect.field === undefined ? `number of ${effect.type.name}` : `${effect.type.name}.${effect.field}`}`
+  const wrong = describe(effect)
   const changed = effect === 'throws' ? undefined : effect.type
   const first = found.reads.find(({ by }) => by === changed) ?? found.reads[0]
   if (first === undefined)
@@ -36,6 +33,13 @@ export function hiddenReadText(found: HiddenRead, interest: InterestGame | undef
     if (!codes.has(kind)) codes.set(kind, code)
   }
   return `${place} uses ${[...codes.values()].slice(0, MOST_READS).join(' and ')}, but ${lack}. So ${wrong}. ${remedy}`
+}
+
+function describe(effect: HiddenRead['effect']): string {
+  if (effect === 'throws') return 'the step throws on the page'
+  const { type, field } = effect
+  if (type.grid !== undefined) return `the page predicts wrong cells of ${type.name}`
+  return `the page predicts a wrong ${field === undefined ? `number of ${type.name}` : `${type.name}.${field}`}`
 }
 
 function explain({ part, reads }: HiddenRead, interest: InterestGame | undefined): [lack: string, remedy: string] {

@@ -1,7 +1,7 @@
 /**
  * In development, finds predicted steps that need what their page lacks. It computes a tick as the page would, once with
- * the whole world and once with the page's part. Only a difference in the player's own entities counts, so a loop in
- * which distant entities have no effect is fine.
+ * the whole world and once with the page's part. Only a difference in the player's own entities or cells counts, so a
+ * loop in which distant entities have no effect is fine.
  */
 import type { CompiledEntity, CompiledGame } from '@tickmesh/shared/internal'
 import type { InterestGame } from '../interest-game.ts'
