@@ -76,7 +76,7 @@ export function push(
   )
     return
   impulses.angular.fill(0)
-  impulses.apply(type, entity as View, point !== undefined)
+  impulses.apply(type, world, entity as View, point !== undefined)
 }
 
 export function torque(entity: object, x: number, y: number, z: number): void {
@@ -86,7 +86,7 @@ export function torque(entity: object, x: number, y: number, z: number): void {
   const { tickRate } = world.game
   if (!fill('torque', world, impulses.angular, 0, x / tickRate, y / tickRate, z / tickRate)) return
   impulses.linear.fill(0)
-  impulses.apply(type, entity as View, false)
+  impulses.apply(type, world, entity as View, false)
 }
 
 export function contacts(entity: object, visit: (contact: Contact) => void): void {

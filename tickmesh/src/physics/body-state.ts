@@ -71,44 +71,50 @@ export class StateCodec {
   readonly names: readonly string[]
   /** The number of raw values. */
   readonly width: number
-  readonly #places: Uint8Array
-  readonly #steps: Float64Array
+  /** For each raw value, its place in the state, and what one step of it is worth. */
+  readonly places: Uint8Array
+  readonly steps: Float64Array
   readonly #limits: Int32Array
   readonly #angleShift: number
 
   constructor(dimensions: 2 | 3, fields: Readonly<Record<string, AnyField>>) {
     this.names = Object.keys(PLACES[dimensions])
     this.width = this.names.length
-    this.#places = Uint8Array.from(Object.values(PLACES[dimensions]))
-    this.#steps = Float64Array.from(this.names, (name) => fields[name]?.step ?? 1)
+    this.places = Uint8Array.from(Object.values(PLACES[dimensions]))
+    this.steps = Float64Array.from(this.names, (name) => fields[name]?.step ?? 1)
     this.#limits = Int32Array.from(this.names, (name) => fields[name]?.rawMax ?? 0)
     this.#angleShift = fields.angle === undefined ? 0 : angleShift(fields.angle)
   }
 
   /** True if the raw value at this index is a velocity or a spin. */
   isSpeed(index: number): boolean {
-    const place = this.#places[index] ?? 0
+    const place = this.places[index] ?? 0
     return place >= VELOCITY && place < ROTATION
   }
 
   /** Reads `ints[offsets[i] + at]`. So it reads a row of a world, or, with the offsets 0, 1, 2, …, a row of a job. */
   read(ints: Int32Array, offsets: Int32Array, at: number, state: Float64Array): void {
     for (let i = 0; i < this.width; i++)
-      state[this.#places[i] ?? 0] = (ints[(offsets[i] ?? 0) + at] ?? 0) * (this.#steps[i] ?? 0)
+      state[this.places[i] ?? 0] = (ints[(offsets[i] ?? 0) + at] ?? 0) * (this.steps[i] ?? 0)
     if (this.#angleShift === 0) normalise(state)
     else turnByAngle(state)
+  }
+
+  /** Writes the state in the order of the raw values, but not rounded. */
+  writeExact(state: Float64Array, floats: Float32Array, at: number): void {
+    for (let i = 0; i < this.width; i++) floats[at + i] = state[this.places[i] ?? 0] ?? 0
   }
 
   /** Writes the state, or only its speeds. Values stop at the ends of their fields. */
   write(state: Float64Array, ints: Int32Array, offsets: Int32Array, at: number, onlySpeeds: boolean): void {
     for (let i = 0; i < this.width; i++) {
-      const place = this.#places[i] ?? 0
+      const place = this.places[i] ?? 0
       const isSpeed = this.isSpeed(i)
       if (onlySpeeds && !isSpeed) continue
-      const exact = (state[place] ?? 0) / (this.#steps[i] ?? 1) || 0
+      const exact = (state[place] ?? 0) / (this.steps[i] ?? 1) || 0
       const limit = this.#limits[i] ?? 0
       let raw = exact + ROUNDING - ROUNDING
-      // After a step, speeds are rounded towards 0. Otherwise a weak drag would never take a step off them.
+      // Revision 1 rounds speeds towards 0, so that a weak drag takes a step off them. Later ones have rounded before.
       if (isSpeed && !onlySpeeds) raw = Math.trunc(exact + Math.sign(exact) / 16)
       if (place === ANGLE) raw = (raw << this.#angleShift) >> this.#angleShift
       else if (raw > limit || raw < -limit) {

@@ -16,7 +16,7 @@ export interface DeclaredBody {
   readonly onContact: UntypedEntity['onContact']
 }
 
-type Base = Pick<Model, 'engine' | 'codec'> & { readonly groups: Groups }
+type Base = Pick<Model, 'engine' | 'codec' | 'settings'> & { readonly groups: Groups }
 
 const MODES = { dynamic: DYNAMIC, kinematic: KINEMATIC, fixed: FIXED }
 
@@ -35,7 +35,7 @@ export function compileModel(
     groups.bitsOf(`${place}.body.ignoresWhile`, Object.values(options.ignoresWhile ?? {}).flat())
   }
   for (const [index, { ignores }] of scenery.entries()) groups.bitsOf(`scenery[${index}].ignores`, ignores)
-  const base = { engine, codec, groups }
+  const base = { engine, codec, settings, groups }
   const types = declared.map((body) => compileBody(base, body))
   const bodies: (BodyType | undefined)[] = []
   for (const type of types) bodies[type.entity.index] = type
@@ -98,7 +98,10 @@ function compilePiece({ engine, groups }: Base, place: string, piece: Scenery<An
   }
 }
 
-function compileBody({ engine, codec, groups }: Base, { place, entity, options, onContact }: DeclaredBody): BodyType {
+function compileBody(
+  { engine, codec, settings, groups }: Base,
+  { place, entity, options, onContact }: DeclaredBody,
+): BodyType {
   const { dimensions } = engine
   const { kind = 'dynamic', joints = [], ignoresWhile = {} } = options
   const parts = [options.shape].flat()
@@ -108,6 +111,7 @@ function compileBody({ engine, codec, groups }: Base, { place, entity, options, 
   const solid = solidOf(isPlain ? only : engine.compound(parts, placements), options)
   const extent = extentOfAll(dimensions, parts)
   const field = (name: string) => entity.fields.find((each) => each.name === name) as CompiledField
+  const { x, y, z = 0 } = settings.gravity
   const axes = ['x', 'y', 'z'].slice(0, dimensions)
   return {
     name: entity.name,
@@ -123,6 +127,7 @@ function compileBody({ engine, codec, groups }: Base, { place, entity, options, 
     isSensor: options.sensor ?? false,
     groups: groups.of(options.group ?? entity.name, groups.bitsOf(place, options.ignores)),
     sleeps: options.sleeps ?? true,
+    gravity: kind === 'dynamic' ? Math.abs(solid.gravity) * Math.sqrt(x * x + y * y + z * z) : 0,
     inertia: engine.inertia(solid),
     position: axes.map(field),
     velocity: axes.map((axis) => field(`v${axis}`)),

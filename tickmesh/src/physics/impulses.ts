@@ -1,8 +1,10 @@
 /** Changes the speeds of a body by an impulse. It writes the fields at once, so nothing waits outside of the world. */
-import { refuse, type View } from '@tickmesh/shared/internal'
+import { refuse, type View, type World } from '@tickmesh/shared/internal'
 import { MOVING, newState, POSITION, rotate, SPIN, VELOCITY } from './body-state.ts'
 import { DYNAMIC } from './engine.ts'
 import type { BodyType, Model } from './model.ts'
+import { isMended } from './revision.ts'
+import { Rounding } from './rounding.ts'
 
 /** Where the three numbers of each row of the inertia are, among the six that are stored. */
 const INERTIA = [0, 1, 2, 1, 3, 4, 2, 4, 5]
@@ -13,15 +15,17 @@ export class Impulses {
   readonly angular = new Float64Array(3)
   readonly point = new Float64Array(3)
   readonly #model: Model
+  readonly #rounding: Rounding
   readonly #state = newState()
   readonly #vector = new Float64Array(3)
 
   constructor(model: Model) {
     this.#model = model
+    this.#rounding = new Rounding(model)
   }
 
   /** As in the real world, an impulse does nothing to a body that is fixed or kinematic. */
-  apply(type: BodyType, entity: View, atPoint: boolean): void {
+  apply(type: BodyType, world: World, entity: View, atPoint: boolean): void {
     const { linear, angular } = this
     const state = this.#state
     if (type.mode !== DYNAMIC || (isZero(linear) && isZero(angular))) return
@@ -31,6 +35,7 @@ export class Impulses {
       state[VELOCITY + axis] = (state[VELOCITY + axis] ?? 0) + (linear[axis] ?? 0) / type.solid.mass
     if (atPoint) this.#addLever(type)
     if (type.solid.turns !== false) this.#turn(type)
+    if (isMended(world)) this.#rounding.afterPush(state, type, world, entity.row)
     this.#model.codec.write(state, entity.ints, type.offsets, entity.row, true)
     entity.ints[type.calm.offset + entity.row] = MOVING
   }

@@ -10,10 +10,7 @@ import { type BodyList, PAIR_LENGTH } from './body-list.ts'
 import { MOVING, REST_HASHES, RESTING, SLOW } from './body-state.ts'
 import { DYNAMIC, KINEMATIC } from './engine.ts'
 import type { BodyType, Model } from './model.ts'
-
-/** An island comes to rest if all its bodies were slower than this, in metres per second, from one check to the next. */
-const SLOW_SPEED = 0.1
-const CHECKS_PER_SECOND = 3
+import { CHECKS_PER_SECOND, type Slowness } from './slowness.ts'
 
 /** What an island does, from the calmest to the most active. It does what its most active body does. */
 const RESTS = 0
@@ -30,8 +27,10 @@ export class Islands {
   readonly #activity: Uint8Array
   readonly #surroundings: Int32Array
   readonly #checkTicks: number
+  readonly #slowness: Slowness
 
-  constructor(model: Model, list: BodyList) {
+  constructor(model: Model, list: BodyList, slowness: Slowness) {
+    this.#slowness = slowness
     this.#model = model
     this.#list = list
     this.roots = new Int32Array(model.most)
@@ -101,7 +100,7 @@ export class Islands {
     const type = types[body] as BodyType
     const calm = ints[type.calm.offset + (rows[body] ?? 0)]
     if (calm === this.#restValue(body) && speeds[body] === 0) return RESTS
-    return isCheck && calm === SLOW && type.sleeps && this.#isSlow(body) ? MAY_REST : MOVES
+    return isCheck && calm === SLOW && type.sleeps && this.#slowness.isSlow(body) ? MAY_REST : MOVES
   }
 
   #note(body: number, ints: Int32Array, comesToRest: boolean, isCheck: boolean): void {
@@ -111,15 +110,13 @@ export class Islands {
     if (comesToRest) {
       ints[calm.offset + row] = this.#restValue(body)
       for (let i = 0; i < codec.width; i++) if (codec.isSpeed(i)) ints[(offsets[i] ?? 0) + row] = 0
-    } else ints[calm.offset + row] = this.#isSlow(body) && (isCheck || ints[calm.offset + row] === SLOW) ? SLOW : MOVING
+    } else
+      ints[calm.offset + row] =
+        this.#slowness.isSlow(body) && (isCheck || ints[calm.offset + row] === SLOW) ? SLOW : MOVING
   }
 
   #restValue(body: number): number {
     const hash = this.#surroundings[body] ?? 0
     return RESTING + ((hash ^ (hash >>> 16)) & (REST_HASHES - 1))
-  }
-
-  #isSlow(body: number): boolean {
-    return (this.#list.speeds[body] ?? 0) < SLOW_SPEED * this.#model.settings.unitsPerMetre
   }
 }

@@ -6,6 +6,7 @@
  *     result    for each body [raw values…], then for each contact [body, other, point, normal, speed]
  *
  * In a contact, `other` is the number of a body, or -1 minus the number of a piece of scenery. The rest are floats.
+ * From revision 2 on, the values of a result are floats, too: how they are rounded depends on the tick.
  */
 import type { World } from '@tickmesh/shared/internal'
 import { type BodyList, NO_JOINT, PAIR_LENGTH } from './body-list.ts'
@@ -13,9 +14,8 @@ import { DYNAMIC } from './engine.ts'
 import { IntList } from './int-list.ts'
 import type { Islands } from './islands.ts'
 import type { BodyType, Model } from './model.ts'
+import { JOB_REVISION } from './revision.ts'
 
-/** Where a job has the revision of the physics. */
-export const JOB_REVISION = 2
 export const JOB_SLICES = 3
 export const JOB_HEAD = 4
 export const BODY_HEAD = 3

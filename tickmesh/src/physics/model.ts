@@ -35,6 +35,8 @@ export interface BodyType extends Thing, CompiledBody {
   readonly isCentred: boolean
   /** Takes the place of `solid` for a kinematic body. */
   readonly pivoted: Solid<unknown>
+  /** How fast gravity speeds the body up, in units per second squared. */
+  readonly gravity: number
   readonly inertia: Inertia
   /** Where the columns of the state start in a world's memory, in the order of the codec. */
   readonly offsets: Int32Array

@@ -3,7 +3,9 @@
  * because recordings and running rooms of that revision depend on it (docs/internals/compatibility.md).
  */
 import type { World } from '@tickmesh/shared/internal'
-import { JOB_REVISION } from './job.ts'
+
+/** Where a job has the revision of the physics. */
+export const JOB_REVISION = 2
 
 export function isMended(world: World): boolean {
   return world.physicsRevision >= 2

@@ -56,7 +56,8 @@ export class Solver implements JobSolver {
       result.extend(bodies * codec.width)
       for (let body = 0; body < bodies; body++) {
         scene.read(body, this.#state)
-        codec.write(this.#state, result.ints, this.#offsets, body * codec.width, false)
+        if (isMendedJob(job)) codec.writeExact(this.#state, result.floats, body * codec.width)
+        else codec.write(this.#state, result.ints, this.#offsets, body * codec.width, false)
       }
       for (let at = 0; at < contacts.length; at++) result.push(contacts.ints[at] ?? 0)
     } finally {

@@ -10,6 +10,8 @@ import { CONTACT_HEAD, CONTACT_LENGTH, Jobs } from './job.ts'
 import type { BodyType, Model } from './model.ts'
 import { Touching } from './queries.ts'
 import { isMended } from './revision.ts'
+import { Rounding } from './rounding.ts'
+import { Slowness } from './slowness.ts'
 import type { JobSolver } from './solver.ts'
 
 /** Random numbers in `onContact` are counted from a multiple of this, so that they differ from those of the entity's step. */
@@ -23,6 +25,7 @@ export class Stepper {
   readonly #list: BodyList
   readonly #islands: Islands
   readonly #jobs: Jobs
+  readonly #rounding: Rounding
   readonly #result = new IntList()
   /** For each body that has moved, its number and its raw values. They are written when all jobs have read the world. */
   readonly #moves = new IntList()
@@ -42,7 +45,8 @@ export class Stepper {
     this.#context = context
     this.#solver = solver
     this.#list = new BodyList(model, world)
-    this.#islands = new Islands(model, this.#list)
+    this.#islands = new Islands(model, this.#list, new Slowness(model, this.#list, world))
+    this.#rounding = new Rounding(model)
     this.#jobs = new Jobs(model, this.#list, this.#islands)
     this.#touching = new Touching(model)
     const hasSensors = model.types.some((type) => type.isSensor && type.onContact !== undefined)
@@ -77,10 +81,14 @@ export class Stepper {
   #takeResult(): void {
     const { width } = this.#model.codec
     const { bodies, moved } = this.#jobs
+    const { types, rows } = this.#list
     const result = this.#result
     const contacts = this.#contacts
     for (let body = 0; body < moved; body++) {
-      this.#moves.push(bodies.ints[body] ?? 0)
+      const number = bodies.ints[body] ?? 0
+      if (isMended(this.#world))
+        this.#rounding.afterStep(result, body * width, types[number] as BodyType, this.#world, rows[number] ?? 0)
+      this.#moves.push(number)
       for (let i = 0; i < width; i++) this.#moves.push(result.ints[body * width + i] ?? 0)
     }
     for (let at = bodies.length * width; at < result.length; at += CONTACT_LENGTH) {

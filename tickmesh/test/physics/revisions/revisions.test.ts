@@ -35,8 +35,14 @@ describe.each([2, 3] as const)('a recording in %dD', (dimensions) => {
     expect(world.byName.barge.at(0).x).toBe(0)
   })
 
-  it('of a new room replays with revision 2', async () => {
-    expect(replayToEnd(await recordWorkshop(dimensions), game).world.physicsRevision).toBe(2)
+  it('of that release would not replay with revision 2', () => {
+    expect(() => replayToEnd(withRevision(released(dimensions), game, 2), game)).toThrow(/gave another result/)
+  })
+
+  it('of a new room replays with revision 2', { tags: dimensions === 3 ? ['long'] : [] }, async () => {
+    const { world } = replayToEnd(await recordWorkshop(dimensions), game)
+    expect(world.physicsRevision).toBe(2)
+    expect(world.byName.barge.at(0).x).toBeGreaterThan(0.04)
   })
 })
 
