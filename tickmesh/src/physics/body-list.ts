@@ -6,7 +6,7 @@ import { DYNAMIC, FIXED, KINEMATIC } from './engine.ts'
 import { groupsMeet } from './groups.ts'
 import { IntList } from './int-list.ts'
 import { type BodyType, flagsOf, groupsOf, isDespawned, type Model } from './model.ts'
-import { Slices } from './slices.ts'
+import { mayNeedSlices, Slices } from './slices.ts'
 
 /** Bodies are neighbours if the boxes around them meet. Each box is wider by this much, or by one tick's way. */
 const MARGIN_METRES = 0.02
@@ -30,6 +30,8 @@ export class BodyList {
   /** Around all that the body can reach in this tick. */
   readonly boxes: Float64Array
   readonly pairs = new IntList()
+  /** If false, no body needs slices, and `slices` is out of date. */
+  hasFastBodies = false
   readonly slices: Slices
   readonly #model: Model
   readonly #world: World
@@ -62,6 +64,7 @@ export class BodyList {
   read(maySlice: boolean): void {
     const { types } = this.#model
     this.count = 0
+    this.hasFastBodies = false
     this.pairs.length = 0
     for (let index = 0; index < types.length; index++) {
       const type = types[index] as BodyType
@@ -71,7 +74,8 @@ export class BodyList {
     }
     this.#sort()
     this.#findNeighbours()
-    if (maySlice) this.#foreseeHits()
+    this.hasFastBodies &&= maySlice
+    if (this.hasFastBodies) this.#foreseeHits()
     this.#findJoints()
   }
 
@@ -96,7 +100,7 @@ export class BodyList {
     codec.read(ints, offsets, row, state)
     const speed = mode === FIXED ? 0 : lengthAt(state, VELOCITY) + lengthAt(state, SPIN) * type.radius
     this.speeds[body] = speed
-    this.slices.add(body, type, mode, state)
+    if (speed > 0 && mayNeedSlices(type, state, settings.dt)) this.hasFastBodies = true
     putBox(
       type.extent,
       state,
@@ -156,6 +160,11 @@ export class BodyList {
   /** A body that is hit flies on in the same tick, so all that it can reach then become its neighbours. */
   #foreseeHits(): void {
     const { pairs, slices } = this
+    for (let body = 0; body < this.count; body++) {
+      const type = this.types[body] as BodyType
+      this.#model.codec.read(this.#world.ints, type.offsets, this.rows[body] ?? 0, this.#state)
+      slices.add(body, type, this.modes[body] ?? 0, this.#state)
+    }
     let mayHit = false
     for (let at = 0; at < pairs.length; at += PAIR_LENGTH)
       if (slices.meet(pairs.ints[at] ?? 0, pairs.ints[at + 1] ?? 0)) mayHit = true

@@ -56,16 +56,15 @@ export class Jobs {
     this.#numbers = new Int32Array(model.most)
   }
 
-  /** Without `maySlice`, Rapier computes each tick in one step. */
-  assign(maySlice: boolean): void {
-    const { count, owned } = this.#list
+  assign(): void {
+    const { count, owned, hasFastBodies } = this.#list
     const { counts } = this.#list.slices
     const { roots, sizes } = this.#islands
     const jobOf = this.#jobOf
     const slices = this.#slices
     this.count = UNSTEERED + 1
     slices.fill(1, 0, count)
-    for (let body = 0; maySlice && body < count; body++) {
+    for (let body = 0; hasFastBodies && body < count; body++) {
       const root = roots[body] ?? 0
       slices[root] = Math.max(slices[root] ?? 0, counts[body] ?? 0)
     }

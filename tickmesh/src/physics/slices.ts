@@ -14,6 +14,13 @@ const MOST_TURN = 0.25
 /** A ball leaves a bat at most this many times as fast as the bat is. */
 const REBOUND = 2
 
+/** A quick test. While it is false for all bodies, none needs slices. */
+export function mayNeedSlices(type: BodyType, state: Float64Array, dt: number): boolean {
+  const spin = lengthAt(state, SPIN)
+  if (type.mode === KINEMATIC) return spin > 0 || lengthAt(state, VELOCITY) > 0
+  return !type.isRound && spin * dt * type.radius > type.extent.core
+}
+
 export class Slices {
   /** For each body, the number of slices that it needs. */
   readonly counts: Int32Array

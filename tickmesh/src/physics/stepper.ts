@@ -62,7 +62,7 @@ export class Stepper {
     const mended = isMended(this.#world)
     this.#list.read(mended)
     this.#islands.find(ints, tick)
-    jobs.assign(mended)
+    jobs.assign()
     for (let number = 0; number < jobs.count; number++) {
       if (!jobs.write(number, this.#world)) continue
       this.#solver.solve(jobs.job, this.#result)

@@ -2,7 +2,10 @@ import { describe, expect, it, vi } from 'vitest'
 import { JOB_SLICES } from '../../src/physics/job.ts'
 import { batRig, PHASES } from './bat-rig.ts'
 
-describe.each([2, 3])('in %dD', (dimensions) => {
+describe('in 2D', () => testFastBodies(2))
+describe('in 3D', { tags: ['long'] }, () => testFastBodies(3))
+
+function testFastBodies(dimensions: number) {
   const { game, round, box, vector, turned, angleOf, spinOf } = batRig(dimensions)
   const kind = 'kinematic'
 
@@ -309,4 +312,4 @@ describe.each([2, 3])('in %dD', (dimensions) => {
     }
     expect(balls[0]().y).not.toBeCloseTo(0.1, 1)
   })
-})
+}
