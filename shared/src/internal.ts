@@ -41,6 +41,7 @@ export {
   SEAT_LEVELS,
   SEAT_PRESENT,
   TELEPORT_MASK,
+  TELEPORT_UNIT,
 } from './game/compiled.ts'
 export type { PressLog, PressQueues } from './game/compiled-press.ts'
 export type { OpaqueState, ShapeOf } from './game/define-game.ts'
@@ -50,7 +51,7 @@ export type { MessageField, RequestField } from './game/message-field.ts'
 export { checkedSizeOf } from './game/message-size.ts'
 export type { HandlerResult, ReceivedValues, RequestName, SentValues } from './game/message-types.ts'
 export { type Near, type NearDrawing, type NearFrame, type NearJudging, nearOf } from './game/near.ts'
-export type { Body, CompiledBody, CompiledPhysics, Contact } from './game/physics.ts'
+export type { Body, BodyStepper, CompiledBody, CompiledPhysics, Contact } from './game/physics.ts'
 export { PHYSICS_REVISION, revisionNote } from './game/physics.ts'
 export { angleShift, fromRaw, ROUNDING, toRaw } from './game/quantize.ts'
 export type {

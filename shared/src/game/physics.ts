@@ -62,6 +62,12 @@ export interface CompiledBody {
   readonly velocity: readonly Column[]
 }
 
+export interface BodyStepper {
+  step(): void
+  /** Has bodies follow the ones that they are joined to, if game code has teleported those since the last call. */
+  closeJoints(): void
+}
+
 export interface CompiledPhysics {
   /** By the index of the entity type. Undefined for types without a body. */
   readonly bodies: readonly (CompiledBody | undefined)[]
@@ -73,6 +79,6 @@ export interface CompiledPhysics {
   loading(): Promise<unknown> | undefined
   /** Builds the scenery of a room's level, unless that was done before. Throws BAD_DEFINITION for a mistake in it. */
   prepare(level: object): void
-  /** Returns what moves the bodies of a `World` by one tick. It keeps no state that changes a result. */
-  stepperFor(world: object, context: object): { step(): void }
+  /** Returns what moves the bodies of a `World` by one tick. */
+  stepperFor(world: object, context: object): BodyStepper
 }

@@ -52,6 +52,8 @@ export function continueFrom(sim: Simulation, other: Simulation): void {
   sim.world.load(other.world.ints)
   sim.world.level = other.world.level
   sim.world.physicsRevision = other.world.physicsRevision
+  // From here on, a teleport counts as one.
+  sim.settle()
   inputs.pressed.set(other.inputs.pressed)
   inputs.pressTotals.set(other.inputs.pressTotals)
   inputs.stamps.set(other.inputs.stamps)

@@ -67,7 +67,7 @@ export class JournalStream {
 
   /** Call this after joins, messages, timers and inputs were applied, just before the steps run. */
   beforeStep(): void {
-    this.sim.world.seal()
+    this.sim.settle()
     this.before.set(this.sim.world.ints)
   }
 

@@ -16,6 +16,7 @@ import {
   predictsAll,
 } from '../game/compiled.ts'
 import type { PressLog } from '../game/compiled-press.ts'
+import type { BodyStepper } from '../game/physics.ts'
 import { moveEntity } from '../world/advance.ts'
 import type { View } from '../world/entity-view.ts'
 import { EventLog } from '../world/event-log.ts'
@@ -67,7 +68,7 @@ export class Simulation {
   readonly #predicting: boolean
   readonly #guard: DeterminismGuard | undefined
   readonly #stepAll: () => void
-  readonly #bodies: { step(): void } | undefined
+  readonly #bodies: BodyStepper | undefined
 
   constructor(game: CompiledGame, options: SimulationOptions) {
     this.game = game
@@ -159,12 +160,13 @@ export class Simulation {
   }
 
   step(tick: number): void {
-    this.world.settle()
+    this.settle()
     this.world.tick = tick
     this.events.begin(tick)
     this.context.begin(tick)
     if (this.#guard !== undefined) this.#guard.run(this.#stepAll)
     else this.#stepEntities()
+    if (USES_PHYSICS) this.#bodies?.closeJoints()
     this.world.seal()
     this.actAsRules()
   }
@@ -177,7 +179,9 @@ export class Simulation {
     this.context.actFor(0, BY_RULES)
   }
 
+  /** Ends the changes that game code has made outside of a step. */
   settle(): void {
+    if (USES_PHYSICS) this.#bodies?.closeJoints()
     this.world.settle()
   }
 

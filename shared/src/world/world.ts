@@ -6,7 +6,7 @@
 
 import { FULL_TEXTS } from '#texts'
 import type { BlockStore } from '../blocks/block-store.ts'
-import { USES_BLOCKS, USES_MOTION, USES_SPAWNS, USES_WITHIN } from '../features.ts'
+import { USES_BLOCKS, USES_MOTION, USES_PHYSICS, USES_SPAWNS, USES_WITHIN } from '../features.ts'
 import { leftOut } from '../game/check-features.ts'
 import {
   COLUMN_FLAGS,
@@ -91,6 +91,8 @@ export class World implements TableHost {
   level: object | undefined
   /** The revision of the physics that moves this world's bodies. */
   physicsRevision = PHYSICS_REVISION
+  /** In a game with bodies: how often `ints` was replaced, as by a snapshot. */
+  loads = 0
   /** Set only in development on the server. Called before and after entities get other rows, and so other objects. */
   rowWatcher: RowWatcher | undefined
   /** Number of spawns that failed because the table was full. */
@@ -317,6 +319,7 @@ export class World implements TableHost {
 
   /** Call this after writing to `ints` directly. Entities must be sorted by id, and none despawned. */
   adopt(): void {
+    if (USES_PHYSICS) this.loads++
     if (USES_WITHIN) discardPlaces(this)
     for (let index = 0; index < this.tables.length; index++) {
       this.#settled[index] = this.ints[HEADER_COUNTS + index] ?? 0

@@ -137,7 +137,7 @@ function compileBody(
       field: field(name),
       bits: groups.bitsOf(place, names),
     })),
-    joints: joints.map((joint) => ({ to: field(joint.to), joint: engine.joint(joint) })),
+    joints: joints.map((joint) => ({ to: field(joint.to), joint: engine.joint(joint), declared: joint })),
     onContact,
   }
 }

@@ -1,11 +1,12 @@
 /** The physics of one game: what the core gets as `game.physics`. All worlds of the game share it. */
-import type { CompiledPhysics, Context, Near, World } from '@tickmesh/shared/internal'
+import type { BodyStepper, CompiledPhysics, Context, Near, World } from '@tickmesh/shared/internal'
 import type { EngineLoader } from './engine-loader.ts'
 import { Impulses } from './impulses.ts'
 import type { Model } from './model.ts'
 import { makeNear } from './near/near.ts'
 import { Stage } from './stage.ts'
 import type { Stepper } from './stepper.ts'
+import { Teleports } from './teleports.ts'
 
 /** What can only be made once Rapier has loaded. */
 function partsOf(model: Model) {
@@ -66,15 +67,17 @@ export class GamePhysics implements CompiledPhysics {
     return stage
   }
 
-  stepperFor(world: World, context: Context): { step(): void } {
-    if (this.#stages === undefined) return this.#parts().stage.stepperFor(world, context)
+  stepperFor(world: World, context: Context): BodyStepper {
+    const { model } = this.#parts().stage
+    const teleports = model.types.some(({ joints }) => joints.length > 0) ? new Teleports(model, world) : undefined
     // A world gets its level after it was made, but before its first step.
     let stepper: Stepper | undefined
     return {
       step: () => {
-        stepper ??= this.stageOf(world.level).stepperFor(world, context)
+        stepper ??= this.stageOf(world.level).stepperFor(world, context, teleports)
         stepper.step()
       },
+      closeJoints: () => teleports?.look(),
     }
   }
 }

@@ -9,6 +9,7 @@ import {
 } from '@tickmesh/shared/internal'
 import type { StateCodec } from './body-state.ts'
 import type { Extent } from './bounds.ts'
+import type { Joint2, Joint3 } from './declarations.ts'
 import type { Engine, Inertia, Settings, Solid } from './engine.ts'
 
 /** What bodies and scenery have in common. */
@@ -42,7 +43,11 @@ export interface BodyType extends Thing, CompiledBody {
   readonly offsets: Int32Array
   readonly calm: CompiledField
   readonly ignoresWhile: readonly { readonly field: CompiledField; readonly bits: number }[]
-  readonly joints: readonly { readonly to: CompiledField; readonly joint: unknown }[]
+  readonly joints: readonly {
+    readonly to: CompiledField
+    readonly joint: unknown
+    readonly declared: Joint2 | Joint3
+  }[]
   readonly onContact: ((entity: object, contact: Contact, ctx: object) => void) | undefined
 }
 

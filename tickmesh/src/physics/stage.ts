@@ -6,6 +6,7 @@ import { Rays, Touching } from './queries.ts'
 import { SolvedJobs } from './solved-jobs.ts'
 import { Solver } from './solver.ts'
 import { Stepper } from './stepper.ts'
+import type { Teleports } from './teleports.ts'
 
 export class Stage {
   readonly model: Model
@@ -22,10 +23,10 @@ export class Stage {
     this.solver = new Solver(model, scene)
   }
 
-  stepperFor(world: World, context: Context): Stepper {
-    if (!context.predicting) return new Stepper(this.model, world, context, this.solver)
+  stepperFor(world: World, context: Context, teleports: Teleports | undefined): Stepper {
+    if (!context.predicting) return new Stepper(this.model, world, context, this.solver, teleports)
     this.#solvedJobs ??= new SolvedJobs(this.model, this.solver)
-    return new Stepper(this.model, world, context, this.#solvedJobs)
+    return new Stepper(this.model, world, context, this.#solvedJobs, teleports)
   }
 
   /** Returns a `Touching` that is not in use. Lower `depth` when it is free again. */

@@ -13,6 +13,7 @@ import { isMended } from './revision.ts'
 import { Rounding } from './rounding.ts'
 import { Slowness } from './slowness.ts'
 import type { JobSolver } from './solver.ts'
+import type { Teleports } from './teleports.ts'
 
 /** Random numbers in `onContact` are counted from a multiple of this, so that they differ from those of the entity's step. */
 const DRAWS_PER_CALL = 1024
@@ -22,6 +23,8 @@ export class Stepper {
   readonly #world: World
   readonly #context: Context
   readonly #solver: JobSolver
+  /** Undefined in a game without joints. */
+  readonly #teleports: Teleports | undefined
   readonly #list: BodyList
   readonly #islands: Islands
   readonly #jobs: Jobs
@@ -39,7 +42,8 @@ export class Stepper {
   #sensor = 0
   readonly #tellSensor = (contact: ContactRecord): void => this.#tell(this.#sensor, contact)
 
-  constructor(model: Model, world: World, context: Context, solver: JobSolver) {
+  constructor(model: Model, world: World, context: Context, solver: JobSolver, teleports: Teleports | undefined) {
+    this.#teleports = teleports
     this.#model = model
     this.#world = world
     this.#context = context
@@ -60,6 +64,7 @@ export class Stepper {
     this.#moves.length = 0
     this.#contacts.length = 0
     const mended = isMended(this.#world)
+    this.#teleports?.look()
     this.#list.read(mended)
     this.#islands.find(ints, tick)
     jobs.assign()
@@ -71,6 +76,7 @@ export class Stepper {
     const crossings = mended ? this.#crossings : undefined
     crossings?.find(ints)
     this.#move()
+    this.#teleports?.remember()
     discardPlaces(this.#world)
     this.#calls.fill(0, 0, this.#list.count)
     this.#tellContacts(this.#contacts, false)
