@@ -127,7 +127,8 @@ export class StateCodec {
   }
 }
 
-function turnByAngle(state: Float64Array): void {
+/** Sets the rotation of a state in 2D from its angle. */
+export function turnByAngle(state: Float64Array): void {
   const half = (state[ANGLE] ?? 0) / 2
   state[ROTATION + 2] = half === 0 ? 0 : sin(half)
   state[ROTATION + 3] = half === 0 ? 1 : cos(half)
@@ -176,6 +177,25 @@ export function turnBySpin(state: Float64Array, seconds: number): void {
   state[ROTATION + 1] = w * qy + y * qw + z * qx - x * qz
   state[ROTATION + 2] = w * qz + z * qw + x * qy - y * qx
   state[ROTATION + 3] = w * qw - x * qx - y * qy - z * qz
+}
+
+/** Changes the position and rotation of `inner`, which count from `outer`, so that they count from the world's origin. */
+export function placeIn(outer: Float64Array, inner: Float64Array): void {
+  rotate(outer, inner, 1)
+  for (let axis = 0; axis < 3; axis++) inner[axis] = (inner[axis] ?? 0) + (outer[axis] ?? 0)
+  inner[ANGLE] = (inner[ANGLE] ?? 0) + (outer[ANGLE] ?? 0)
+  const ax = outer[ROTATION] ?? 0
+  const ay = outer[ROTATION + 1] ?? 0
+  const az = outer[ROTATION + 2] ?? 0
+  const aw = outer[ROTATION + 3] ?? 0
+  const bx = inner[ROTATION] ?? 0
+  const by = inner[ROTATION + 1] ?? 0
+  const bz = inner[ROTATION + 2] ?? 0
+  const bw = inner[ROTATION + 3] ?? 0
+  inner[ROTATION] = aw * bx + ax * bw + ay * bz - az * by
+  inner[ROTATION + 1] = aw * by - ax * bz + ay * bw + az * bx
+  inner[ROTATION + 2] = aw * bz + ax * by - ay * bx + az * bw
+  inner[ROTATION + 3] = aw * bw - ax * bx - ay * by - az * bz
 }
 
 /** The length of the vector at `values[at]`. */

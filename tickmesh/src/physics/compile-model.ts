@@ -7,6 +7,7 @@ import type { AnyBodyOptions, AnyShape, Scenery } from './declarations.ts'
 import { DYNAMIC, type Engine, FIXED, KINEMATIC, type Settings, type Solid } from './engine.ts'
 import { Groups } from './groups.ts'
 import type { BodyType, Model, Piece } from './model.ts'
+import { Parts } from './parts.ts'
 
 export interface DeclaredBody {
   /** The entity type as errors name it. */
@@ -87,9 +88,11 @@ function compilePiece({ engine, groups }: Base, place: string, piece: Scenery<An
   const [extent, state] = [extentOf(piece.shape), placementOf(engine.dimensions, piece.shape)]
   const box = new Float64Array(BOX_LENGTH)
   putBox(extent, state, 0, box, 0)
+  const solid = solidOf(shapeOf(engine, place, piece.shape), piece)
   return {
     name: piece.name ?? 'scenery',
-    solid: solidOf(shapeOf(engine, place, piece.shape), piece),
+    solid,
+    parts: new Parts(engine, [piece.shape], solid),
     extent,
     isSensor: piece.sensor ?? false,
     groups: groups.of(groupOfPiece(piece), groups.bitsOf(place, piece.ignores)),
@@ -120,6 +123,7 @@ function compileBody(
     mode: MODES[kind],
     solid,
     pivoted: { ...solid, isPivoted: true },
+    parts: new Parts(engine, parts, solid),
     extent,
     radius: extent.radius,
     isRound: isPlain && parts.every((part) => part.kind === 'circle' || part.kind === 'sphere'),

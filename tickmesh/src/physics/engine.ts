@@ -1,17 +1,31 @@
 /** What Tickmesh needs of Rapier, the same for 2D and 3D. States are those of body-state.ts, and vectors have three numbers. */
 import type { AnyShape, AnyVector, Joint2, Joint3 } from './declarations.ts'
+import type { IntList } from './int-list.ts'
 
 /** How a body moves in one step. The first three numbers are Rapier's. */
 export const DYNAMIC = 0
 export const FIXED = 1
 export const KINEMATIC = 3
 export const SCENERY = -1
+/** One more shape of a body that is in the scene already. Its state counts from that body. */
+export const ATTACHED = -2
 
 /** A touch is a point, a normal, and one more number: a distance. */
 export const POINT = 0
 export const NORMAL = 3
 export const DISTANCE = 6
 export const TOUCH_LENGTH = 7
+
+/**
+ * A manifold is Rapier's contact of two parts: the other thing, the body's part, the other's part, what the contact did, and
+ * as floats the gap between the two and the normal that points to the body.
+ */
+export const MANIFOLD_LENGTH = 8
+/** What a contact did. In 3D, Rapier does not tell which pushed if two things meet in several parts. */
+export const TOO_FAR = 0
+export const WATCHED = 1
+export const PUSHED = 2
+export const MAY_HAVE_PUSHED = 3
 
 /** What does not change about a body or a piece of scenery. */
 export interface Solid<Shape> {
@@ -48,7 +62,13 @@ export interface Settings {
  * order in which they are added.
  */
 export interface Scene<Shape, Joint> {
-  add(solid: Solid<Shape>, groups: number, mode: number, state: Float64Array): void
+  /** Returns its number. With an `owner`, it is a copy of a part of that: it meets only what `pair` gives it, and pushes in its owner's name. */
+  add(solid: Solid<Shape>, groups: number, mode: number, state: Float64Array, owner?: number): number
+  /** The body passes through the other thing. */
+  separate(body: number, other: number): void
+  areSeparate(body: number, other: number): boolean
+  /** Lets a copy meet a body or another copy. */
+  pair(first: number, copy: number): void
   join(joint: Joint, body: number, other: number): void
   /** Lets Rapier look for this body's contacts along all of its way, whatever speed it gets. */
   lookFarAhead(body: number): void
@@ -62,6 +82,8 @@ export interface Scene<Shape, Joint> {
   findNeighbours(body: number): number
   /** Returns the number of that neighbour and fills `touch`, or returns -1 if the two did not push each other. */
   pushOf(body: number, neighbour: number, touch: Float64Array): number
+  /** Adds to the list the manifolds of the two. */
+  listManifolds(body: number, other: number, manifolds: IntList): void
   /** Replaces the world by an empty one. */
   clear(): void
 }
@@ -73,6 +95,8 @@ export interface Engine<Shape = unknown, Joint = unknown> {
   shape(shape: AnyShape): Shape | undefined
   /** Each shape at the position and rotation of its state. */
   compound(shapes: readonly AnyShape[], states: readonly Float64Array[]): Shape
+  /** The corners of a hull, and in 3D three indexes for each triangle of its surface. */
+  surfaceOf(hull: Shape): { readonly points: Float32Array; readonly triangles?: Uint32Array }
   joint(joint: Joint2 | Joint3): Joint
   inertia(solid: Solid<Shape>): Inertia
   scene(settings: Settings): Scene<Shape, Joint>

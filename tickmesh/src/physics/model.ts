@@ -11,12 +11,14 @@ import type { StateCodec } from './body-state.ts'
 import type { Extent } from './bounds.ts'
 import type { Joint2, Joint3 } from './declarations.ts'
 import type { Engine, Inertia, Settings, Solid } from './engine.ts'
+import type { Parts } from './parts.ts'
 
 /** What bodies and scenery have in common. */
 export interface Thing {
   /** What contacts and rays give as its `type`. */
   readonly name: string
   readonly solid: Solid<unknown>
+  readonly parts: Parts
   readonly extent: Extent
   readonly isSensor: boolean
   readonly groups: number

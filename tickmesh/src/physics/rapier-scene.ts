@@ -1,12 +1,16 @@
 /** The part of a scene that is the same in 2D and 3D: Rapier's handles, joints, and which bodies pushed each other. */
 import { lengthAt, VELOCITY } from './body-state.ts'
 import type { Joint2, Joint3 } from './declarations.ts'
-import { DYNAMIC, NORMAL, POINT } from './engine.ts'
+import { DYNAMIC, MANIFOLD_LENGTH, MAY_HAVE_PUSHED, NORMAL, POINT, PUSHED, TOO_FAR, WATCHED } from './engine.ts'
+import type { IntList } from './int-list.ts'
+import { numberOf, PairFilter } from './pair-filter.ts'
 import { buffer, type Freed } from './rapier-parts.ts'
 
 const SLIDER_AXIS = 0
 /** Rapier looks no further than a body moves in a step, so this is only a limit that is never reached. */
 const FAR = 2 ** 30
+const FILTER_CONTACTS = 1
+const NO_COPY = -1
 
 export interface Joint {
   readonly raw: Freed
@@ -14,7 +18,10 @@ export interface Joint {
 }
 
 interface Manifold extends Freed {
+  subshape1(): number
+  subshape2(): number
   num_contacts(): number
+  contact_dist(index: number): number
   contact_impulse(index: number): number
   normal(into: Float32Array): void
   num_solver_contacts(): number
@@ -42,7 +49,27 @@ interface JointSet extends Freed {
 interface WorldParts extends Record<string, Freed> {
   readonly narrowPhase: NarrowPhase
   readonly bodies: Freed & { rbSetSoftCcdPrediction(body: number, distance: number): void }
+  readonly colliders: Freed & { coSetActiveHooks(collider: number, hooks: number): void }
   readonly joints: JointSet
+}
+
+function impulseOf(manifold: Manifold): number {
+  let impulse = 0
+  for (let point = manifold.num_contacts() - 1; point >= 0; point--) impulse += manifold.contact_impulse(point)
+  return impulse
+}
+
+function gapOf(manifold: Manifold): number {
+  let gap = Number.POSITIVE_INFINITY
+  for (let point = manifold.num_contacts() - 1; point >= 0; point--) gap = Math.min(gap, manifold.contact_dist(point))
+  return gap
+}
+
+/** `isClustered`: Rapier has solved merged copies of the manifolds, which its bindings do not show. */
+function effectOf(manifold: Manifold, isClustered: boolean): number {
+  if (isClustered) return manifold.num_contacts() > 0 ? MAY_HAVE_PUSHED : TOO_FAR
+  if (manifold.num_solver_contacts() === 0) return TOO_FAR
+  return impulseOf(manifold) > 0 ? PUSHED : WATCHED
 }
 
 /** A subclass adds the rest of `Scene`: `add`, `step` and `read`. Rapier's calls for these differ between 2D and 3D. */
@@ -51,18 +78,21 @@ export abstract class RapierScene<Parts extends WorldParts> {
   /** Rapier's handle of each body, by its number in the scene. It is 0 for scenery. */
   readonly handles: number[] = []
   readonly #colliders: number[] = []
+  protected readonly filter = new PairFilter()
+  /** For each copy its owner. All else is its own owner. */
+  readonly #owners: number[] = []
+  /** Leads from an owner through all its copies. */
+  readonly #nextCopies: number[] = []
   #count = 0
   readonly #dimensions: number
   readonly #dt: number
   readonly #newParts: () => Parts
   readonly #neighbours: number[] = []
   #found = 0
-  /** A handle is a float whose lower 32 bits are the number of the collider. */
-  readonly #handle = new Float64Array(1)
-  readonly #number = new Uint32Array(this.#handle.buffer)
   readonly #collect = (handle: number): void => {
-    this.#handle[0] = handle
-    this.#neighbours[this.#found++] = this.#number[0] ?? 0
+    const other = this.#owners[numberOf(handle)] ?? 0
+    if (this.filter.isUsed) for (let at = 0; at < this.#found; at++) if (this.#neighbours[at] === other) return
+    this.#neighbours[this.#found++] = other
   }
 
   constructor(dimensions: number, dt: number, newParts: () => Parts) {
@@ -73,9 +103,34 @@ export abstract class RapierScene<Parts extends WorldParts> {
   }
 
   /** Gives the next number of the scene to these handles. */
-  protected addHandles(body: number, collider: number): void {
-    this.handles[this.#count] = body
-    this.#colliders[this.#count++] = collider
+  protected addHandles(body: number, collider: number, owner = this.#count): number {
+    const number = this.#count++
+    this.handles[number] = body
+    this.#colliders[number] = collider
+    this.#owners[number] = owner
+    this.#nextCopies[number] = NO_COPY
+    if (owner === number) return number
+    this.#nextCopies[number] = this.#nextCopies[owner] ?? NO_COPY
+    this.#nextCopies[owner] = number
+    this.parts.colliders.coSetActiveHooks(collider, FILTER_CONTACTS)
+    return number
+  }
+
+  protected handleOf(owner: number | undefined): number {
+    return owner === undefined ? 0 : (this.handles[owner] ?? 0)
+  }
+
+  separate(body: number, other: number): void {
+    this.parts.colliders.coSetActiveHooks(this.#colliders[body] ?? 0, FILTER_CONTACTS)
+    this.filter.separate(body, other, this.#count)
+  }
+
+  areSeparate(body: number, other: number): boolean {
+    return this.filter.areSeparate(body, other)
+  }
+
+  pair(first: number, copy: number): void {
+    this.filter.pair(first, copy)
   }
 
   /** Rapier looks this far ahead for contacts, so that the body stops at a surface instead of entering it. */
@@ -101,23 +156,32 @@ export abstract class RapierScene<Parts extends WorldParts> {
 
   findNeighbours(body: number): number {
     this.#found = 0
-    this.parts.narrowPhase.contact_pairs_with(this.#colliders[body] ?? 0, this.#collect)
+    for (let own = body; own !== NO_COPY; own = this.#nextCopies[own] ?? NO_COPY)
+      this.parts.narrowPhase.contact_pairs_with(this.#colliders[own] ?? 0, this.#collect)
     return this.#found
   }
 
   pushOf(body: number, neighbour: number, touch: Float64Array): number {
     const other = this.#neighbours[neighbour] ?? 0
+    const next = this.#nextCopies
+    let hardest = 0
+    for (let a = body; a !== NO_COPY; a = next[a] ?? NO_COPY)
+      for (let b = other; b !== NO_COPY; b = next[b] ?? NO_COPY) hardest = this.#readHarderPush(a, b, hardest, touch)
+    return hardest > 0 ? other : -1
+  }
+
+  /** Fills `touch` if the two pushed harder than the impulse `least`. Returns the greater impulse. */
+  #readHarderPush(body: number, other: number, least: number, touch: Float64Array): number {
     const own = this.#colliders[body] ?? 0
     const pair = this.parts.narrowPhase.contact_pair(own, this.#colliders[other] ?? 0)
-    if (pair === undefined) return -1
+    if (pair === undefined) return least
     // Rapier's normal points from the first collider of the pair to the second.
     const sign = pair.collider1() === own ? -1 : 1
-    let hardest = 0
+    let hardest = least
     for (let index = 0; index < pair.numContactManifolds(); index++) {
       const manifold = pair.contactManifold(index)
       if (manifold === undefined) continue
-      let impulse = 0
-      for (let point = manifold.num_contacts() - 1; point >= 0; point--) impulse += manifold.contact_impulse(point)
+      const impulse = impulseOf(manifold)
       if (impulse > hardest) {
         hardest = impulse
         this.#readPush(manifold, sign, touch)
@@ -125,7 +189,35 @@ export abstract class RapierScene<Parts extends WorldParts> {
       manifold.free()
     }
     pair.free()
-    return hardest > 0 ? other : -1
+    return hardest
+  }
+
+  listManifolds(body: number, other: number, manifolds: IntList): void {
+    const own = this.#colliders[body] ?? 0
+    const pair = this.parts.narrowPhase.contact_pair(own, this.#colliders[other] ?? 0)
+    if (pair === undefined) return
+    const isFirst = pair.collider1() === own
+    const count = pair.numContactManifolds()
+    for (let index = 0; index < count; index++) {
+      const manifold = pair.contactManifold(index)
+      if (manifold === undefined) continue
+      const at = manifolds.extend(MANIFOLD_LENGTH)
+      const { ints, floats } = manifolds
+      const effect = effectOf(manifold, this.#dimensions === 3 && count > 1)
+      ints[at] = other
+      ints[at + (isFirst ? 1 : 2)] = manifold.subshape1()
+      ints[at + (isFirst ? 2 : 1)] = manifold.subshape2()
+      ints[at + 3] = effect
+      floats.fill(0, at + 4, at + MANIFOLD_LENGTH)
+      if (effect === MAY_HAVE_PUSHED) floats[at + 4] = gapOf(manifold)
+      if (effect !== TOO_FAR) {
+        manifold.normal(buffer)
+        for (let axis = 0; axis < this.#dimensions; axis++)
+          floats[at + 5 + axis] = (isFirst ? -1 : 1) * (buffer[axis] ?? 0)
+      }
+      manifold.free()
+    }
+    pair.free()
   }
 
   /** The point is the middle of all points of the contact. */
@@ -145,6 +237,7 @@ export abstract class RapierScene<Parts extends WorldParts> {
     const { parts } = this
     this.parts = this.#newParts()
     this.#count = 0
+    this.filter.clear()
     for (const part of Object.values(parts)) part.free()
   }
 }

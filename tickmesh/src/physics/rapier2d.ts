@@ -2,7 +2,7 @@
 import type * as Types from '@dimforge/rapier2d-deterministic-compat'
 import { ANGLE, newState, POSITION, SPIN, VELOCITY } from './body-state.ts'
 import type { AnyShape, Joint2, Joint3 } from './declarations.ts'
-import { DYNAMIC, type Engine, SCENERY, type Scene, type Settings, type Solid } from './engine.ts'
+import { ATTACHED, DYNAMIC, type Engine, SCENERY, type Scene, type Settings, type Solid } from './engine.ts'
 import { EngineLoader } from './engine-loader.ts'
 import { startRapier } from './rapier-package.ts'
 import {
@@ -76,6 +76,7 @@ function newParts() {
 class Scene2 extends RapierScene<ReturnType<typeof newParts>> implements Scene<Shape, Joint> {
   readonly #pipeline = new Rapier.PhysicsPipeline().raw
   readonly #parameters = new Rapier.IntegrationParameters().raw
+  readonly #events = new Rapier.EventQueue(true).raw
   readonly #gravity: Vector
 
   constructor(settings: Settings) {
@@ -84,10 +85,10 @@ class Scene2 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
     this.#gravity = Rapier.VectorOps.intoRaw(settings.gravity)
   }
 
-  add(solid: Solid<Shape>, groups: number, mode: number, state: Float64Array): void {
+  add(solid: Solid<Shape>, groups: number, mode: number, state: Float64Array, owner?: number): number {
     const { bodies, colliders } = this.parts
-    const isBody = mode !== SCENERY
-    const body = isBody ? this.#addBody(solid, mode, state) : 0
+    const isBody = mode !== SCENERY && mode !== ATTACHED
+    const body = isBody ? this.#addBody(solid, mode, state) : this.handleOf(owner)
     const at = isBody ? zero : set(first, state, POSITION)
     const rotation = isBody ? identity : rotationOf(state)
     const { shape, mass, friction, bounce } = solid
@@ -113,12 +114,12 @@ class Scene2 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
       0,
       0,
       0,
-      isBody,
+      mode !== SCENERY,
       body,
       bodies,
     )
     if (!isBody) rotation.free()
-    this.addHandles(body, collider ?? 0)
+    return this.addHandles(body, collider ?? 0, owner)
   }
 
   #addBody({ gravity, turns, drag, spinDrag }: Solid<Shape>, mode: number, state: Float64Array): number {
@@ -157,7 +158,9 @@ class Scene2 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
 
   step(): void {
     const { islands, broadPhase, narrowPhase, bodies, colliders, joints, chains, sweeps } = this.parts
-    this.#pipeline.step(
+    const { filter } = this
+    // `step` takes no filter, and ignores the last four arguments.
+    this.#pipeline[filter.isUsed ? 'stepWithEvents' : 'step'](
       this.#gravity,
       this.#parameters,
       islands,
@@ -168,6 +171,10 @@ class Scene2 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
       joints,
       chains,
       sweeps,
+      this.#events,
+      filter,
+      filter.contacts,
+      filter.contacts,
     )
   }
 
@@ -194,6 +201,7 @@ const newEngine = (): Engine<Shape, Joint> => ({
   shape: (shape) => shapeOf(shape).intoRaw(),
   compound: (shapes, states) =>
     new Rapier.Compound(shapes.map(shapeOf), states.map(positionOf), states.map(angleOf)).intoRaw(),
+  surfaceOf: (hull) => ({ points: hull.vertices() ?? new Float32Array() }),
   joint: (declared) => ({ raw: jointOf(declared).intoRaw(), declared }),
   scene: (settings) => new Scene2(settings),
   ...shapeQueries(2, newVector, set, rotationOf),

@@ -5,7 +5,7 @@
 import type * as Types from '@dimforge/rapier3d-deterministic-compat'
 import { newState, POSITION, ROTATION, SPIN, VELOCITY } from './body-state.ts'
 import type { AnyShape, AnyVector, Joint2, Joint3 } from './declarations.ts'
-import { DYNAMIC, type Engine, SCENERY, type Scene, type Settings, type Solid } from './engine.ts'
+import { ATTACHED, DYNAMIC, type Engine, SCENERY, type Scene, type Settings, type Solid } from './engine.ts'
 import { EngineLoader } from './engine-loader.ts'
 import { startRapier } from './rapier-package.ts'
 import {
@@ -98,6 +98,7 @@ function newParts() {
 class Scene3 extends RapierScene<ReturnType<typeof newParts>> implements Scene<Shape, Joint> {
   readonly #pipeline = new Rapier.PhysicsPipeline().raw
   readonly #parameters = new Rapier.IntegrationParameters().raw
+  readonly #events = new Rapier.EventQueue(true).raw
   readonly #gravity: Vector
 
   constructor(settings: Settings) {
@@ -106,10 +107,10 @@ class Scene3 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
     this.#gravity = Rapier.VectorOps.intoRaw(full(settings.gravity))
   }
 
-  add(solid: Solid<Shape>, groups: number, mode: number, state: Float64Array): void {
+  add(solid: Solid<Shape>, groups: number, mode: number, state: Float64Array, owner?: number): number {
     const { bodies, colliders } = this.parts
-    const isBody = mode !== SCENERY
-    const body = isBody ? this.#addBody(solid, mode, state) : 0
+    const isBody = mode !== SCENERY && mode !== ATTACHED
+    const body = isBody ? this.#addBody(solid, mode, state) : this.handleOf(owner)
     const at = isBody ? zero : set(first, state, POSITION)
     const rotation = isBody ? identity : rotationOf(state)
     const { shape, mass, friction, bounce } = solid
@@ -136,12 +137,12 @@ class Scene3 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
       0,
       0,
       0,
-      isBody,
+      mode !== SCENERY,
       body,
       bodies,
     )
     if (!isBody) rotation.free()
-    this.addHandles(body, collider ?? 0)
+    return this.addHandles(body, collider ?? 0, owner)
   }
 
   #addBody({ gravity, turns, drag, spinDrag }: Solid<Shape>, mode: number, state: Float64Array): number {
@@ -192,7 +193,9 @@ class Scene3 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
 
   step(): void {
     const { islands, broadPhase, narrowPhase, bodies, colliders, softBodies, joints, chains, sweeps } = this.parts
-    this.#pipeline.step(
+    const { filter } = this
+    // `step` takes no filter, and ignores the last four arguments.
+    this.#pipeline[filter.isUsed ? 'stepWithEvents' : 'step'](
       this.#gravity,
       this.#parameters,
       islands,
@@ -204,6 +207,10 @@ class Scene3 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
       joints,
       chains,
       sweeps,
+      this.#events,
+      filter,
+      filter.contacts,
+      filter.contacts,
     )
   }
 
@@ -238,6 +245,12 @@ const newEngine = (): Engine<Shape, Joint> => ({
   shape: (shape) => shapeOf(shape).intoRaw(),
   compound: (shapes, states) =>
     new Rapier.Compound(shapes.map(shapeOf), states.map(positionOf), states.map(quaternionOf)).intoRaw(),
+  surfaceOf(hull) {
+    const mesh = hull.convexMeshData()
+    const surface = { points: mesh?.vertices ?? new Float32Array(), triangles: mesh?.indices ?? new Uint32Array() }
+    mesh?.free()
+    return surface
+  },
   joint: (declared) => ({ raw: jointOf(declared).intoRaw(), declared }),
   scene: (settings) => new Scene3(settings),
   ...shapeQueries(3, newVector, set, rotationOf),

@@ -2,8 +2,11 @@
 import { newState } from './body-state.ts'
 import { DYNAMIC, FIXED, type Scene, type Settings } from './engine.ts'
 import type { IntList } from './int-list.ts'
+import { JOB_SLICES } from './job.ts'
 import { JobContacts } from './job-contacts.ts'
 import type { BodyType, Model, Piece } from './model.ts'
+import { isMendedJob } from './revision.ts'
+import type { Seams } from './seams.ts'
 import { Walls } from './walls.ts'
 
 const LEAST_SUBSTEPS = 2
@@ -24,12 +27,16 @@ function stepWithClock(scene: { step(): void }): void {
   }
 }
 
+type Refill = (job: Int32Array, states: readonly Float64Array[]) => void
+
 export class SlicedStep {
   readonly #model: Model
   readonly #scene: Scene<unknown, unknown>
   readonly #pieces: IntList
   readonly #contacts: JobContacts
   readonly #walls: Walls
+  readonly #seams: Seams
+  readonly #refill: Refill
   readonly #types: BodyType[] = []
   readonly #modes: Int8Array
   readonly #groups: Int32Array
@@ -39,8 +46,10 @@ export class SlicedStep {
   /** By the number of slices. */
   readonly #settings = new Map<number, Settings>()
 
-  /** `pieces` has the numbers of the pieces of scenery in the scene. */
-  constructor(model: Model, scene: Scene<unknown, unknown>, pieces: IntList) {
+  /** `pieces` has the numbers of the pieces of scenery in the scene. `refill` makes the scene anew. */
+  constructor(model: Model, scene: Scene<unknown, unknown>, pieces: IntList, seams: Seams, refill: Refill) {
+    this.#seams = seams
+    this.#refill = refill
     this.#model = model
     this.#scene = scene
     this.#pieces = pieces
@@ -61,29 +70,50 @@ export class SlicedStep {
   }
 
   /** Returns the contacts, as in the result of a job. */
-  run(bodies: number, slices: number): IntList {
-    this.#contacts.begin(bodies)
-    if (slices === 1) this.#step(bodies)
-    else this.#runSlices(bodies, slices)
+  run(job: Int32Array): IntList {
+    const slices = job[JOB_SLICES] ?? 1
+    this.#contacts.begin(job[0] ?? 0)
+    if (slices === 1) this.#step(job, this.#model.settings.dt)
+    else this.#runSlices(job, slices)
     return this.#contacts.found
   }
 
-  #step(bodies: number): void {
+  /** Returns true if a body hit a seam. The scene then has copies of parts, which fit only this step. */
+  #step(job: Int32Array, dt: number): boolean {
     stepWithClock(this.#scene)
-    for (let body = 0; body < bodies; body++)
+    const hitSeam = isMendedJob(job) && this.#seams.wereHit(job, this.#states, dt)
+    if (hitSeam) {
+      this.#startAgain(job)
+      this.#seams.mend()
+      stepWithClock(this.#scene)
+    }
+    for (let body = 0; body < (job[0] ?? 0); body++)
       if (this.#types[body]?.onContact !== undefined) this.#contacts.add(body, this.#states)
+    return hitSeam
   }
 
-  #runSlices(bodies: number, slices: number): void {
+  #startAgain(job: Int32Array): void {
+    this.#refill(job, this.#states)
+    if (job[JOB_SLICES] !== 1) this.#lookFarAhead(job[0] ?? 0)
+  }
+
+  /** Any dynamic body may be hit, and then be fast. */
+  #lookFarAhead(bodies: number): void {
+    for (let body = 0; body < bodies; body++) if (this.#modes[body] === DYNAMIC) this.#scene.lookFarAhead(body)
+  }
+
+  #runSlices(job: Int32Array, slices: number): void {
+    const bodies = job[0] ?? 0
+    const settings = this.#settingsOf(slices)
     const scene = this.#scene
     this.#findWalls(bodies)
-    // Any of these may be hit, and then be fast.
-    for (let body = 0; body < bodies; body++) if (this.#modes[body] === DYNAMIC) scene.lookFarAhead(body)
-    scene.configure(this.#settingsOf(slices))
+    this.#lookFarAhead(bodies)
+    scene.configure(settings)
     try {
       for (let slice = 0; slice < slices; slice++) {
-        this.#step(bodies)
+        const hitSeam = this.#step(job, settings.dt)
         for (let body = 0; body < bodies; body++) if (this.#modes[body] !== FIXED) this.#follow(body)
+        if (hitSeam && slice + 1 < slices) this.#startAgain(job)
       }
     } finally {
       scene.configure(this.#model.settings)

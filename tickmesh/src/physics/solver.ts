@@ -9,6 +9,8 @@ import { IntList } from './int-list.ts'
 import { BODY_HEAD, JOB_HEAD, JOB_SLICES, JOINT_LENGTH } from './job.ts'
 import type { BodyType, Model, Piece } from './model.ts'
 import { isMendedJob } from './revision.ts'
+import { SceneThings } from './scene-things.ts'
+import { Seams } from './seams.ts'
 import { SlicedStep } from './sliced-step.ts'
 
 /** A body can get this much faster in one tick than the fastest one was, in metres per second and as a factor. */
@@ -40,7 +42,8 @@ export class Solver implements JobSolver {
     this.#stride = BODY_HEAD + model.codec.width
     this.#offsets = Int32Array.from(model.codec.names, (_name, index) => index)
     this.#boxes = new Float64Array(model.most * BOX_LENGTH)
-    this.#step = new SlicedStep(model, scene, this.#pieces)
+    const seams = new Seams(model, scene, new SceneThings(model, this.#pieces, this.#boxes))
+    this.#step = new SlicedStep(model, scene, this.#pieces, seams, (job, states) => this.#refill(job, states))
   }
 
   solve({ ints: job }: IntList, result: IntList): void {
@@ -51,7 +54,7 @@ export class Solver implements JobSolver {
       this.#addBodies(job)
       this.#addScenery(bodies)
       this.#addJoints(job)
-      const contacts = this.#step.run(bodies, job[JOB_SLICES] ?? 1)
+      const contacts = this.#step.run(job)
       result.length = 0
       result.extend(bodies * codec.width)
       for (let body = 0; body < bodies; body++) {
@@ -77,6 +80,22 @@ export class Solver implements JobSolver {
     return state
   }
 
+  /** Makes the scene anew, with the bodies in these states. */
+  #refill(job: Int32Array, states: readonly Float64Array[]): void {
+    this.#scene.clear()
+    for (let body = 0; body < (job[0] ?? 0); body++) this.#addBody(job, body, states[body] as Float64Array)
+    this.#addScenery(job[0] ?? 0)
+    this.#addJoints(job)
+  }
+
+  #addBody(job: Int32Array, body: number, state: Float64Array): void {
+    const at = JOB_HEAD + body * this.#stride
+    const type = this.#typeOf(job, body)
+    const isDriven = type.mode === KINEMATIC && isMendedJob(job)
+    this.#scene.add(isDriven ? type.pivoted : type.solid, job[at + 2] ?? 0, job[at + 1] ?? 0, state)
+    if (isDriven) this.#scene.lookFarAhead(body)
+  }
+
   #addBodies(job: Int32Array): void {
     const { dt, unitsPerMetre } = this.#model.settings
     const bodies = job[0] ?? 0
@@ -86,11 +105,9 @@ export class Solver implements JobSolver {
     for (let body = 0; body < bodies; body++) {
       const at = JOB_HEAD + body * this.#stride
       const type = this.#typeOf(job, body)
-      const { solid, extent } = type
+      const { extent } = type
       const state = this.#read(job, body, this.#state)
-      const isDriven = type.mode === KINEMATIC && isMendedJob(job)
-      this.#scene.add(isDriven ? type.pivoted : solid, job[at + 2] ?? 0, job[at + 1] ?? 0, state)
-      if (isDriven) this.#scene.lookFarAhead(body)
+      this.#addBody(job, body, state)
       this.#step.note(body, type, job[at + 1] ?? 0, job[at + 2] ?? 0, state)
       putBox(extent, state, 0, boxes, body * BOX_LENGTH)
       const bySpin = job[JOB_SLICES] === 1 ? 0 : lengthAt(state, SPIN) * extent.radius

@@ -1,0 +1,64 @@
+/** A list of meetings, body by body. It decides the fate of each by comparing those of one body. */
+import { Meeting } from './meeting.ts'
+
+type Test = (meeting: Meeting, other: Meeting) => boolean
+
+const isHidden: Test = (meeting, floor) => meeting.isHiddenBy(floor)
+const isLevel: Test = (meeting, floor) => meeting.isUnder(floor) || (meeting.isFloor && meeting.other.isOneOfSeveral)
+const isSlope: Test = (meeting, floor) => meeting.findSlope(floor)
+const isBridge: Test = (meeting, next) => next.fate === 'kept' && meeting.findBridge(next)
+
+export class Meetings {
+  /** Lower it to remove the last meetings. Their objects are used again. */
+  count = 0
+  readonly #unitsPerMetre: number
+  readonly #meetings: Meeting[] = []
+  #first = 0
+
+  constructor(unitsPerMetre: number) {
+    this.#unitsPerMetre = unitsPerMetre
+  }
+
+  at(index: number): Meeting {
+    return this.#meetings[index] as Meeting
+  }
+
+  /** The caller fills it. */
+  add(): Meeting {
+    this.#meetings[this.count] ??= new Meeting(this.#unitsPerMetre)
+    return this.at(this.count++)
+  }
+
+  /** Judges the meetings from `first` on, which are those of one body. */
+  judge(first: number): void {
+    this.#first = first
+    for (let at = first; at < this.count; at++) this.at(at).findFloor()
+    this.#assign('hidden', isHidden)
+    if (this.#assign('bridge', isBridge)) this.#assign('hidden', isHidden)
+    this.#assign('slope', isSlope)
+    // The side of the next tile looked like a floor, too. The body will not meet it, so it must hide nothing.
+    for (let at = first; at < this.count; at++)
+      if (this.at(at).fate === 'hidden' && !this.#holdsWithAny(at, isHidden)) this.at(at).fate = 'kept'
+    this.#assign('level', isLevel)
+  }
+
+  /** Gives this fate to each kept meeting that passes the test. Returns true if one did. */
+  #assign(fate: Meeting['fate'], test: Test): boolean {
+    let isAssigned = false
+    for (let at = this.#first; at < this.count; at++) {
+      if (this.at(at).fate !== 'kept' || !this.#holdsWithAny(at, test)) continue
+      this.at(at).fate = fate
+      isAssigned = true
+    }
+    for (let at = this.#first; at < this.count; at++) {
+      const meeting = this.at(at)
+      if (meeting.fate === 'hidden' || meeting.fate === 'slope') meeting.isFloor = false
+    }
+    return isAssigned
+  }
+
+  #holdsWithAny(index: number, test: Test): boolean {
+    for (let at = this.#first; at < this.count; at++) if (at !== index && test(this.at(index), this.at(at))) return true
+    return false
+  }
+}

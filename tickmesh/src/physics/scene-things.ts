@@ -1,0 +1,85 @@
+/** Tells about the bodies and the pieces of scenery in the scene of a job, by their numbers in the scene. */
+import { newState, turnByAngle } from './body-state.ts'
+import { BOX_LENGTH, boxesMeet } from './bounds.ts'
+import { DYNAMIC, FIXED } from './engine.ts'
+import { IntList } from './int-list.ts'
+import { BODY_HEAD, JOB_HEAD } from './job.ts'
+import type { BodyType, Model, Piece, Thing } from './model.ts'
+
+const AT_ORIGIN = newState()
+
+export class SceneThings {
+  readonly #model: Model
+  readonly #pieces: IntList
+  readonly #boxes: Float64Array
+  #job: Int32Array = new Int32Array(JOB_HEAD)
+  #states: readonly Float64Array[] = []
+  /** The bodies that are not dynamic. */
+  readonly #unpushed = new IntList()
+  readonly #near = new IntList()
+
+  /** The solver fills `pieces` with the scenery in the scene, and `boxes` with a box around the reach of each body. */
+  constructor(model: Model, pieces: IntList, boxes: Float64Array) {
+    this.#model = model
+    this.#pieces = pieces
+    this.#boxes = boxes
+  }
+
+  /** `states` are those of the bodies before the step. */
+  use(job: Int32Array, states: readonly Float64Array[]): void {
+    this.#states = states
+    this.#job = job
+    this.#unpushed.length = 0
+    for (let body = 0; this.isBody(body); body++) if (this.#modeOf(body) !== DYNAMIC) this.#unpushed.push(body)
+  }
+
+  isBody(number: number): boolean {
+    return number < (this.#job[0] ?? 0)
+  }
+
+  moves(number: number): boolean {
+    return this.isBody(number) && this.#modeOf(number) !== FIXED
+  }
+
+  thingOf(number: number): Thing {
+    if (this.isBody(number)) return this.#model.bodies[this.#job[this.#startOf(number)] ?? 0] as BodyType
+    return this.#pieceAt(number - (this.#job[0] ?? 0))
+  }
+
+  groupsOf(number: number): number {
+    return this.isBody(number) ? (this.#job[this.#startOf(number) + 2] ?? 0) : this.thingOf(number).groups
+  }
+
+  /** Reads the state from before the step. Scenery counts as a body that rests at the origin. */
+  read(number: number, state: Float64Array): void {
+    state.set(this.isBody(number) ? (this.#states[number] as Float64Array) : AT_ORIGIN)
+    if (this.#model.engine.dimensions === 2) turnByAngle(state)
+  }
+
+  /** The things that can push the body, and that it cannot push. The list is valid until the next call. */
+  obstaclesNear(body: number): IntList {
+    const near = this.#near
+    const boxes = this.#boxes
+    near.length = 0
+    if (this.#modeOf(body) !== DYNAMIC) return near
+    for (let at = 0; at < this.#unpushed.length; at++) {
+      const other = this.#unpushed.ints[at] ?? 0
+      if (boxesMeet(boxes, body * BOX_LENGTH, boxes, other * BOX_LENGTH)) near.push(other)
+    }
+    for (let at = 0; at < this.#pieces.length; at++)
+      if (boxesMeet(boxes, body * BOX_LENGTH, this.#pieceAt(at).box, 0)) near.push((this.#job[0] ?? 0) + at)
+    return near
+  }
+
+  #pieceAt(index: number): Piece {
+    return this.#model.scenery[this.#pieces.ints[index] ?? 0] as Piece
+  }
+
+  #startOf(body: number): number {
+    return JOB_HEAD + body * (BODY_HEAD + this.#model.codec.width)
+  }
+
+  #modeOf(body: number): number {
+    return this.#job[this.#startOf(body) + 1] ?? 0
+  }
+}
