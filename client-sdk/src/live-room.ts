@@ -507,6 +507,7 @@ export class LiveRoom implements SessionRoom {
     this.open = false
     this.#cancelTick()
     this.#cancelFrame()
+    this.client.display.screen.world.end()
     for (const resolve of this.#readyWaiters) resolve()
     this.#readyWaiters = []
   }

@@ -68,8 +68,8 @@ export type Notice =
   | { readonly kind: 'paused' | 'resumed'; readonly message: string }
 
 /**
- * Everything to draw: one table per entity type, such as `view.player`. Valid until the next frame; copy what you keep
- * longer.
+ * Everything to draw: one table per entity type, such as `view.player`. You may keep an entity: each frame
+ * updates it, and `alive` is false once it is gone. `toPlain(entity)` copies its values.
  */
 export type FrameView<S extends Shape> = ReadonlyWorldView<S> & {
   /** Finds an entity of any type by its id. */

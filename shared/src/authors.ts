@@ -76,3 +76,4 @@ export type {
   LobbyPlace,
   LobbyRoom,
 } from './wire/messages/lobby-messages.ts'
+export { type PlainOf, toPlain } from './world/to-plain.ts'

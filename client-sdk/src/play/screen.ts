@@ -95,6 +95,7 @@ export class Screen {
       firstRow += type.rows
     }
     this.world.adopt()
+    this.world.follow(this.#drawn)
     smoothing.apply(this.world)
     return true
   }

@@ -5,7 +5,6 @@ import { AttributeSet } from './attributes/attribute-set.ts'
 import { firstListing, type KeptListing, seatsOf } from './attributes/room-listing.ts'
 import type { ViewWindow } from './inputs/view-stamp.ts'
 import type { RoomOptions } from './room-options.ts'
-import { StaleEntities } from './rules/stale-entities.ts'
 
 const MAX_BLOCK_BYTES = 256 * 1024 * 1024
 
@@ -47,7 +46,6 @@ export class Match {
     this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, secretSeed })
     this.sim.publicSeed = publicSeed
     this.sim.world.blocks?.keepFor(this.history.capacity)
-    if (development) this.sim.world.rowWatcher = new StaleEntities(this.sim.world)
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
     this.random = new SeededRandom(secretSeed)
     this.attributes = new AttributeSet(game.roomAttributes, 'room')

@@ -283,6 +283,7 @@ export class ServerRoom implements TickedRoom {
   /** Drops the room without calling the rules, because another shard runs it now, or because it is lost. */
   abandon(reason: CloseReason): void {
     this.match.isOver = true
+    this.match.sim.world.end()
     this.hooks.isElsewhere = true
     this.lifecycle.cancel()
     this.time.handle.remove()

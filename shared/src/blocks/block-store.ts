@@ -7,7 +7,7 @@
  *    copy of one that `age` has seen. So the store need not know who keeps worlds, only for how long.
  */
 import { assert } from '../error.ts'
-import { Block, type BlockColumn, type BlockType, NO_WORDS } from './block.ts'
+import { Block, type BlockColumn, type BlockType, blankBlock, NO_WORDS } from './block.ts'
 import { WordPool } from './word-pool.ts'
 
 /** A handle has the index of its block in the low bits. The others count how often the index was used before. */
@@ -18,6 +18,12 @@ const HANDLE_MASK = 0x3fff_ffff
 const SWEEP_SHIFT = 4
 /** About how many bytes a block takes in addition to its contents. */
 const BLOCK_BYTES = 256
+
+/** The object of an entity. */
+interface Row {
+  readonly ints: Int32Array
+  readonly row: number
+}
 
 export class BlockStore {
   #keptTicks = 0
@@ -34,6 +40,8 @@ export class BlockStore {
   readonly #drafts: Block[] = []
   #draftCount = 0
   readonly #pinned: Int32Array[] = []
+  /** The last contents of entities that are gone, by handle. They stay as long as game code keeps the entity. */
+  readonly #last = new WeakMap<Row, Map<number, Block>>()
 
   constructor(columns: readonly BlockColumn[]) {
     this.#columns = columns
@@ -53,7 +61,23 @@ export class BlockStore {
     this.#pinned.push(ints)
   }
 
-  /** A block that is gone reads as the initial contents. Only an entity that game code kept for too long has one. */
+  /** Copies the blocks of an entity that is gone, because the store will recycle them. */
+  keepLast(view: Row, table: number): void {
+    for (let c = 0; c < this.#columns.length; c++) {
+      const column = this.#columns[c] as BlockColumn
+      const handle = column.table === table ? (view.ints[column.offset + view.row] ?? 0) : 0
+      if (handle === 0 || this.lastOf(view, handle) !== undefined) continue
+      const { words, length } = this.read(handle, column.type)
+      const blocks = this.#last.get(view) ?? new Map<number, Block>()
+      this.#last.set(view, blocks.set(handle, blankBlock(column.type, words.slice(0, length))))
+    }
+  }
+
+  lastOf(view: Row, handle: number): Block | undefined {
+    return this.#last.get(view)?.get(handle)
+  }
+
+  /** A block that is gone reads as the initial contents. */
   read(handle: number, type: BlockType): Block {
     const block = this.#slots[handle & SLOT_MASK]
     return block !== undefined && block.handle === handle && block.type === type ? block : type.blank

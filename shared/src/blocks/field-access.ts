@@ -7,7 +7,10 @@ import type { Block } from './block.ts'
 import type { ListColumn } from './list-type.ts'
 
 export function blockOf(view: RowView, { offset, type }: ListColumn): Block {
-  return view.world.blocks?.read(view.ints[offset + view.row] ?? 0, type) ?? type.blank
+  const { blocks, ints } = view.world
+  const handle = view.ints[offset + view.row] ?? 0
+  const last = view.ints === ints ? undefined : blocks?.lastOf(view, handle)
+  return last ?? blocks?.read(handle, type) ?? type.blank
 }
 
 /** Returns the field's draft with room for `count` items. Undefined if the entity is read-only. */

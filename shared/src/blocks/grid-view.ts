@@ -3,6 +3,7 @@ import { FULL_TEXTS } from '#texts'
 import { type CompiledGrid, HEADER_COUNTS } from '../game/compiled.ts'
 import { fromRaw, toRaw } from '../game/quantize.ts'
 import { mistake } from '../mistake.ts'
+import { addHidden } from '../world/own-properties.ts'
 import { refuse } from '../world/row-view.ts'
 import { findRow } from '../world/rows.ts'
 import type { Table } from '../world/table.ts'
@@ -15,10 +16,10 @@ export class GridView implements Grid<unknown> {
   readonly width: number
   readonly height: number
   readonly cellSize: number
-  readonly chunk: ChunkType
-  readonly definition: CompiledGrid
+  declare readonly chunk: ChunkType
+  declare readonly definition: CompiledGrid
   /** How many chunks the whole grid has. */
-  readonly chunks: number
+  declare readonly chunks: number
   readonly #world: World
   readonly #table: Table
   readonly #firstId: number
@@ -30,11 +31,9 @@ export class GridView implements Grid<unknown> {
     this.width = definition.width
     this.height = definition.height
     this.cellSize = definition.cellSize
-    this.definition = definition
-    this.chunks = table.type.max
+    addHidden(this, { chunk, definition, chunks: table.type.max })
     this.#world = world
     this.#table = table
-    this.chunk = chunk
     this.#firstId = firstId
     this.#handles = table.type.fields[0]?.offset ?? 0
     this.#isHidden = world.hidesServerFields && chunk.cell.visibility === 'server'

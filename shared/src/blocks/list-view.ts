@@ -2,6 +2,7 @@
 import { FULL_TEXTS } from '#texts'
 import { mistake } from '../mistake.ts'
 import type { PartMaker, RowView } from '../world/row-view.ts'
+import { actAsArray, NOT_PLAIN } from '../world/to-plain.ts'
 import type { Block } from './block.ts'
 import type { List } from './block-api.ts'
 import { blockOf, draftOf, tooLong } from './field-access.ts'
@@ -21,6 +22,7 @@ export function defineList(proto: object, name: string, column: ListColumn, make
 }
 
 class ListView implements List<unknown> {
+  readonly notPlain = NOT_PLAIN
   readonly #view: RowView
   readonly #column: ListColumn
 
@@ -163,6 +165,7 @@ class ListView implements List<unknown> {
     )
   }
 }
+if (FULL_TEXTS) actAsArray(ListView.prototype)
 
 /** Records are equal if all their fields are. */
 function isEqual(item: unknown, other: unknown): boolean {

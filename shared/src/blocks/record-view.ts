@@ -1,6 +1,8 @@
 /** The object that game code gets for a field that is a record: one property for each of its parts. */
+import { FULL_TEXTS } from '#texts'
 import { fromRaw, toRaw } from '../game/quantize.ts'
 import type { PartMaker, RowView } from '../world/row-view.ts'
+import { printAsPlain } from '../world/to-plain.ts'
 import { blockOf, draftOf } from './field-access.ts'
 import type { ListColumn } from './list-type.ts'
 
@@ -22,6 +24,7 @@ export function defineRecord(proto: object, name: string, column: ListColumn, ma
 /** The properties are the object's own, so that `{ ...hero.home }` and `JSON.stringify` see them. */
 function recordOf(view: RowView, column: ListColumn): object {
   const record = {}
+  if (FULL_TEXTS) printAsPlain(record)
   for (const [at, { name, field }] of column.type.items.parts.entries()) {
     const place = `${column.place}.${name}`
     Object.defineProperty(record, name, {

@@ -131,7 +131,7 @@ export interface EntityTable<View> extends Iterable<View> {
   readonly count: number
   /**
    * The entity at `index`, 0 to `count - 1`. Any other index throws BAD_ARGUMENT. Check `alive`, because it may have
-   * been despawned in this tick. In later ticks another entity may have this index: keep the `id`, and use `get`.
+   * been despawned in this tick. In later ticks another entity may have this index.
    */
   at(index: number): View
   /** The entity with this id; undefined if it was despawned, or is of another type. */
@@ -243,7 +243,7 @@ export interface StepContext<S extends Shape> {
    * Creates an entity, whose first step is in the next tick. Fields that you leave out get their initial values. The
    * owner is by default that of the entity being stepped, and nobody in the game's own `step`.
    *
-   * Use the returned object only in this tick, and its `id` to find the entity later. If there are `max` entities of
+   * To find the entity in a later step, store its `id` in an `entityRef()` field. If there are `max` entities of
    * this type already, none is created, and writing to the object has no effect. Clients predict the first 16 spawns
    * per player and tick.
    */

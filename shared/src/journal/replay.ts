@@ -71,8 +71,14 @@ export class Replay {
   seek(tick: number): void {
     const wanted = Math.min(this.lastTick, Math.max(this.firstTick, Math.floor(tick)))
     const keyframe = this.keyframeAt(wanted)
-    if (this.failure !== undefined || wanted < this.tick || keyframe.tick > this.tick) this.load(keyframe)
-    while (this.tick < wanted) this.step()
+    const jumps = this.failure !== undefined || wanted < this.tick || keyframe.tick > this.tick
+    const takeBack = jumps ? setObjectsAside(this.world) : undefined
+    try {
+      if (jumps) this.load(keyframe)
+      while (this.tick < wanted) this.step()
+    } finally {
+      takeBack?.()
+    }
   }
 
   /** Computes the next tick. Returns false at the end of the journal. */
@@ -164,5 +170,23 @@ export class Replay {
       if (error instanceof JournalError) this.failure = error
       throw error
     }
+  }
+}
+
+/**
+ * A seek passes through a keyframe that may lack entities which are there before and after it. So their objects wait
+ * until the returned function is called.
+ */
+function setObjectsAside(world: World): () => void {
+  const before = world.ints.slice()
+  const aside = world.tables.map(({ views }) => views.splice(0))
+  for (const [index, views] of aside.entries()) for (const view of views) if (view) world.blocks?.keepLast(view, index)
+  return () => {
+    for (const [index, views] of aside.entries()) {
+      const now = world.table(index).views
+      now.length = 0
+      for (const view of views) now.push(view)
+    }
+    world.follow(before)
   }
 }

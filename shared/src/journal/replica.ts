@@ -4,11 +4,13 @@
  * continue the match from there. Only the game's `opaque` state can be up to a second old, if the records contain states
  * instead of inputs.
  */
+
 import type { CompiledGame } from '../game/compiled.ts'
 import { PHYSICS_REVISION } from '../game/physics.ts'
 import { Simulation } from '../sim/simulation.ts'
 import { describeDifference } from '../sim/sync-test.ts'
 import { ByteReader } from '../wire/bytes/byte-reader.ts'
+import { rememberWorld } from '../world/earlier-world.ts'
 import { EVENT_FIELDS } from '../world/event-log.ts'
 import { SnapshotRing } from '../world/history.ts'
 import { pressOffset } from '../world/input-view.ts'
@@ -90,9 +92,11 @@ export class Replica {
       book.clear()
       history.clear()
       sim.events.clear()
+      const before = rememberWorld(world)
       this.readWorld(world.ints)
       if (world.tick !== this.readTick) throw this.damaged('the keyframe contains the world of another tick')
       world.adopt()
+      world.follow(before)
       // Nothing from before the keyframe is kept, so a replay that only seeks frees its blocks, too.
       world.blocks?.age(world.ints, history.capacity)
       this.readHistory()
@@ -225,8 +229,9 @@ export class Replica {
         tick,
       })
     }
+    const before = rememberWorld(sim.world)
     settleAll(this.game, sim.world.ints)
-    this.applyDifference('the changes by rules cannot be read')
+    this.applyDifference('the changes by rules cannot be read', before)
   }
 
   /** Loads the recorded result of a tick instead of computing the tick. */
@@ -241,10 +246,11 @@ export class Replica {
     if (!this.differences.apply(this.reader, into)) throw this.damaged('the world of the keyframe cannot be read')
   }
 
-  private applyDifference(problem: string): void {
+  private applyDifference(problem: string, before = rememberWorld(this.sim.world)): void {
     const { world } = this.sim
     if (!this.differences.apply(this.reader, world.ints, this.diverged)) throw this.damaged(problem)
     world.adopt()
+    world.follow(before)
   }
 
   private readHistory(): void {

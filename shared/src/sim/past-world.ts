@@ -1,6 +1,8 @@
 /** Rebuilds, for `ctx.seenBy`, the world that a player's screen showed when the player made this tick's input. */
+
 import { USES_LEVEL, USES_PHYSICS } from '../features.ts'
 import { type NearJudging, nearOf } from '../game/near.ts'
+import { rememberWorld } from '../world/earlier-world.ts'
 import type { World } from '../world/world.ts'
 import { makePastWorld, type SeatViews, SeenWorld, type SnapshotSource, worldAtStamp } from './seen-world.ts'
 import { STAMP_WIDTH, type TickInputs } from './tick-inputs.ts'
@@ -52,7 +54,10 @@ export class PastWorld {
     if (USES_LEVEL) this.#past.level = this.#live.level
     if (USES_PHYSICS) this.#past.physicsRevision = this.#live.physicsRevision
     const source = views?.of(seat) ?? this.#snapshots
-    if (older < 0 || !worldAtStamp(source, older, newer, fraction, this.#past)) return this.#shown(this.#live)
+    if (older < 0) return this.#shown(this.#live)
+    const before = rememberWorld(this.#past)
+    if (!worldAtStamp(source, older, newer, fraction, this.#past)) return this.#shown(this.#live)
+    this.#past.follow(before)
     this.#seat = seat
     stamp[0] = older
     stamp[1] = newer

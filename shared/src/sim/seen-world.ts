@@ -43,7 +43,8 @@ export function worldAtStamp(
     interpolate(out.game, a, b, fraction, out)
     return true
   }
-  out.load(a)
+  out.ints.set(a)
+  out.adopt()
   const ticks = Math.min(fraction, MAX_EXTRAPOLATED_TICKS)
   if (USES_MOTION) for (let tick = 0; tick < ticks; tick++) advanceByMotion(out, 1 / out.game.tickRate)
   return true

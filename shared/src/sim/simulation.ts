@@ -215,7 +215,8 @@ export class Simulation {
   }
 
   /** Steps the entities that existed when the tick began, except those that are asleep. */
-  #stepTable({ type, views }: Table, index: number): void {
+  #stepTable(table: Table, index: number): void {
+    const { type, views } = table
     const { world, context } = this
     const predicting = this.#predicting
     const isBody = USES_PHYSICS && this.game.physics?.bodies[index] !== undefined
@@ -227,7 +228,7 @@ export class Simulation {
     const count = world.settledCount(index)
     for (let row = 0; row < count; row++) {
       if (((ints[flags + row] ?? 0) & (FLAG_ASLEEP | FLAG_DEAD)) !== 0) continue
-      const view = views[row] ?? world.table(index).viewAt(row)
+      const view = views[row] ?? table.viewAt(row)
       if (type.step === undefined || (predicting && view.locked !== UNLOCKED)) {
         if (!isBody) moveEntity(world, type, view, context.dt)
       } else {

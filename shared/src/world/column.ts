@@ -20,7 +20,9 @@ import {
 import type { AnyField } from '../game/field.ts'
 import { angleShift, fitsFloat, ROUNDING, rangeError } from '../game/quantize.ts'
 import { mistake } from '../mistake.ts'
-import { type PartMaker, type RowView, refuse } from './row-view.ts'
+import { addHidden, showFields } from './own-properties.ts'
+import { LOCKED_SHOWN, type PartMaker, type RowView, refuse } from './row-view.ts'
+import { printAsPlain } from './to-plain.ts'
 
 interface Column {
   /** The field's name in error messages, such as `player.x`. */
@@ -170,14 +172,16 @@ function defineEnumeration(proto: object, name: string, { place, field, offset }
 
 /** What game code gets for a flags field: an object with one property per flag. */
 class FlagSet {
-  readonly _view: RowView
+  declare readonly _view: RowView
   constructor(view: RowView) {
-    this._view = view
+    addHidden(this, { _view: view })
+    showFields(this)
   }
 }
 
 function flagSetMaker({ place, field, offset }: Column): PartMaker {
   class Flags extends FlagSet {}
+  if (FULL_TEXTS) printAsPlain(Flags.prototype)
   field.names.forEach((flag, bit) => {
     const mask = 1 << bit
     Object.defineProperty(Flags.prototype, flag, {
@@ -219,11 +223,18 @@ function defineFlags(proto: object, name: string, column: Column, part: number):
 
 /**
  * Clients do not know server-only fields. On a client, reading such a field throws an error in development, and writing
- * it does nothing.
+ * it does nothing. Copies such as `{ ...rock }` have the field only on the server.
  */
-function hideOnClients(proto: object, name: string, { place }: Column, shown: PropertyDescriptor | undefined): void {
+function hideOnClients(proto: object, makers: PartMaker[], name: string, { place }: Column, fields: object): void {
+  const shown = Object.getOwnPropertyDescriptor(fields, name)
+  // The chunks of a grid have no property.
+  if (shown === undefined) return
+  makers.push((view) =>
+    view.world.hidesServerFields || view.world.viewsLocked === LOCKED_SHOWN
+      ? view
+      : Object.defineProperty(view, name, shown),
+  )
   Object.defineProperty(proto, name, {
-    enumerable: true,
     get(this: RowView) {
       if (this.world.hidesServerFields && this.world.strict) {
         throw mistake(
@@ -235,10 +246,10 @@ function hideOnClients(proto: object, name: string, { place }: Column, shown: Pr
           ],
         )
       }
-      return shown?.get?.call(this)
+      return shown.get?.call(this)
     },
     set(this: RowView, value: unknown) {
-      if (!this.world.hidesServerFields) shown?.set?.call(this, value)
+      if (!this.world.hidesServerFields) shown.set?.call(this, value)
     },
   })
 }
@@ -267,5 +278,5 @@ export function defineColumn(
   else if (USES_FLAGS && field.kind === 'flags')
     defineFlags(target, name, column, makers.push(flagSetMaker(column)) - 1)
   else defineNumber(target, name, column)
-  if (USES_HIDDEN_FIELDS && isHidden) hideOnClients(proto, name, column, Object.getOwnPropertyDescriptor(target, name))
+  if (USES_HIDDEN_FIELDS && isHidden) hideOnClients(proto, makers, name, column, target)
 }

@@ -39,17 +39,33 @@ export function checkedSeat(world: ViewHost, seat: number, place: string): numbe
   )
 }
 
+/** Writing the value that the property has is allowed, so that `Object.assign(hero, saved)` restores a copy. */
+function unchanging(name: string, get: (this: RowView) => unknown): PropertyDescriptor {
+  return {
+    enumerable: true,
+    get,
+    set(this: RowView, value: unknown) {
+      if (value === get.call(this)) return
+      throw mistake(
+        'READ_ONLY',
+        name,
+        FULL_TEXTS && [
+          `the \`${name}\` of an entity was set to ${String(value)}, but it cannot be changed.`,
+          'To copy the fields of another entity, leave out `id`, `type` and `alive`. To remove an entity, despawn it.',
+        ],
+      )
+    },
+  }
+}
+
 function defineIdentity(proto: object, entity: CompiledEntity): void {
   const idOffset = entity.base + COLUMN_ID * entity.rows
   const ownerOffset = entity.base + COLUMN_OWNER * entity.rows
   Object.defineProperties(proto, {
-    type: { enumerable: true, value: entity.name },
-    id: {
-      enumerable: true,
-      get(this: RowView) {
-        return this.ints[idOffset + this.row]
-      },
-    },
+    id: unchanging('id', function (this: RowView) {
+      return this.ints[idOffset + this.row]
+    }),
+    type: unchanging('type', () => entity.name),
     owner: {
       enumerable: true,
       get(this: RowView) {
@@ -66,11 +82,9 @@ function defineIdentity(proto: object, entity: CompiledEntity): void {
 function defineState(proto: object, entity: CompiledEntity): void {
   const flagsOffset = entity.base + COLUMN_FLAGS * entity.rows
   Object.defineProperties(proto, {
-    alive: {
-      get(this: RowView) {
-        return ((this.ints[flagsOffset + this.row] ?? 0) & FLAG_DEAD) === 0
-      },
-    },
+    alive: unchanging('alive', function (this: RowView) {
+      return ((this.ints[flagsOffset + this.row] ?? 0) & FLAG_DEAD) === 0
+    }),
     asleep: {
       enumerable: true,
       get(this: RowView) {

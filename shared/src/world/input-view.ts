@@ -8,11 +8,17 @@ import { USES_PRESS_VALUES, USES_PRESSES } from '../features.ts'
 import { type CompiledGame, type CompiledLevel, SEAT_LEVELS } from '../game/compiled.ts'
 import { mistake } from '../mistake.ts'
 import { defineColumn } from './column.ts'
+import { addHidden } from './own-properties.ts'
 import { LOCKED_INPUT, type PartMaker, RowView, type ViewHost } from './row-view.ts'
 
 /** All seats share the array `_pressed`. The entries of this seat start at `row * game.presses.length`. */
 export class SeatView extends RowView {
-  _pressed: Int32Array = new Int32Array(0)
+  declare _pressed: Int32Array
+
+  constructor(world: ViewHost, seat: number, makers: readonly PartMaker[]) {
+    super(world, seat, makers, LOCKED_INPUT)
+    addHidden(this, { _pressed: new Int32Array(0) })
+  }
 }
 
 export type SeatViewClass = new (world: ViewHost, seat: number) => SeatView
@@ -47,23 +53,17 @@ function defineLevels(proto: object, makers: PartMaker[], game: CompiledGame, le
 
 function partsMaker(game: CompiledGame, parts: readonly CompiledLevel[]): PartMaker {
   const makers: PartMaker[] = []
-  class Parts extends RowView {
-    override locked: number = LOCKED_INPUT
-    constructor(world: ViewHost, seat: number) {
-      super(world, seat, makers)
-    }
-  }
+  class Parts extends RowView {}
   for (const { name, part, field, index } of parts) {
     defineColumn(Parts.prototype, makers, part, `input.${name}.${part}`, field, levelOffset(game, index))
   }
-  return (view) => new Parts(view.world, view.row)
+  return (view) => new Parts(view.world, view.row, makers, LOCKED_INPUT)
 }
 
 /** Makes the class of the `input` argument of steps. */
 export function makeInputClass(game: CompiledGame): SeatViewClass {
   const makers: PartMaker[] = []
   class Input extends SeatView {
-    override locked: number = LOCKED_INPUT
     constructor(world: ViewHost, seat: number) {
       super(world, seat, makers)
     }
@@ -118,7 +118,6 @@ function defineUnseen(proto: object, name: string): void {
 export function makeHeldClass(game: CompiledGame): SeatViewClass {
   const makers: PartMaker[] = []
   class Held extends SeatView {
-    override locked: number = LOCKED_INPUT
     constructor(world: ViewHost, seat: number) {
       super(world, seat, makers)
     }

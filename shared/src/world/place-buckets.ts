@@ -8,8 +8,8 @@
 
 import { type CompiledEntity, HEADER_COUNTS } from '../game/compiled.ts'
 import type { Candidates, Places } from '../game/places.ts'
+import type { Memory } from './entity-objects.ts'
 import { RowSet } from './row-set.ts'
-import type { Memory } from './table.ts'
 import { type Axis, axisOf, CIRCLE } from './within.ts'
 
 const NONE = -1
@@ -94,7 +94,8 @@ export class PlaceBuckets implements Places, Candidates {
 
   /** Call this after an entity has moved, or was spawned. The next query updates the lists. */
   moved(row: number): void {
-    if (this.#hasMoved[row] === 1) return
+    // The row of an entity that is gone may be outside of the table.
+    if (this.#hasMoved[row] !== 0) return
     this.#hasMoved[row] = 1
     this.#movedRows[this.#movedCount++] = row
   }

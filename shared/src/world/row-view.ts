@@ -1,11 +1,13 @@
 /**
  * The base of all objects through which game code reads and writes a row of a world's memory: an entity, or a player's
- * inputs. There is one object per row and world, made once, so that ticks allocate nothing.
+ * inputs. Its fields are its own enumerable properties, as in plain data, and all else is hidden.
  */
 
 import { FULL_TEXTS } from '#texts'
 import type { BlockStore } from '../blocks/block-store.ts'
 import { NetError } from '../error.ts'
+import { addHidden, showFields } from './own-properties.ts'
+import { printAsPlain } from './to-plain.ts'
 
 /**
  * Reasons why a row (an entity, or a player's inputs) is read-only. UNLOCKED must be 0, because setters test
@@ -16,7 +18,7 @@ export const LOCKED_NOT_PREDICTED = 1
 export const LOCKED_PAST = 2
 export const LOCKED_INPUT = 3
 export const LOCKED_SHOWN = 4
-export const LOCKED_STALE = 5
+export const LOCKED_GONE = 5
 
 /** Production builds leave out the reasons, because only the checks of development need them. */
 const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> = FULL_TEXTS
@@ -34,9 +36,9 @@ const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> 
         'a page cannot change the entities that it shows',
         "Change them in a step, or in the server's rules. To ask the server, use room.send(...).",
       ],
-      [LOCKED_STALE]: [
-        'this object is from an earlier tick, and its entity is gone or has another object now',
-        'Keep the `id` of an entity instead, and call room.find(id) in each tick and after each `await`.',
+      [LOCKED_GONE]: [
+        'this entity is gone: it was despawned, or its room has ended',
+        'Check `alive` before you use an entity that you have kept, also after an `await`. Or keep its `id`, and call room.find(id).',
       ],
     }
   : {}
@@ -50,7 +52,10 @@ export interface ViewHost {
   readonly clamping: boolean
   /** True on clients, which do not know server-only fields. */
   readonly hidesServerFields: boolean
+  /** Why game code cannot write to entities: one of the reasons above, or UNLOCKED. */
+  readonly viewsLocked: number
   readonly lastSeat: number
+  readonly tick: number
   /** The contents of lists, texts and grids. Undefined if the game has none, or if only motions use this world. */
   readonly blocks?: BlockStore | undefined
 }
@@ -62,29 +67,30 @@ export type PartMaker = (view: RowView) => object
  * field names contain none.
  */
 export class RowView {
-  /** The world's memory. If another entity has taken the row of this one, a copy from before that. */
-  ints: Int32Array
-  floats: Float32Array
-  readonly row: number
+  /** The world's memory. Once an entity is gone, other memory with its last values. */
+  declare ints: Int32Array
+  declare floats: Float32Array
+  declare row: number
   /** UNLOCKED, or the reason why the row is read-only. */
-  locked: number = UNLOCKED
-  readonly world: ViewHost
-  readonly _parts: readonly object[]
+  declare locked: number
+  declare readonly world: ViewHost
+  declare readonly _parts: object[]
 
-  constructor(world: ViewHost, row: number, makers: readonly PartMaker[]) {
-    this.ints = world.ints
-    this.floats = world.floats
-    this.row = row
-    this.world = world
-    this._parts = makers.map((make) => make(this))
+  constructor(world: ViewHost, row: number, makers: readonly PartMaker[], locked = UNLOCKED) {
+    addHidden(this, { ints: world.ints, floats: world.floats, row, locked, world, _parts: [] })
+    showFields(this)
+    for (const make of makers) this._parts.push(make(this))
   }
 }
+if (FULL_TEXTS) printAsPlain(RowView.prototype)
 
 /**
  * Handles an attempt to write to a read-only entity or input: throws READ_ONLY in development, and does nothing in
  * production. `what` is a phrase such as `player.x was written`.
  */
 export function refuse(view: RowView, what: string): void {
+  if (FULL_TEXTS && !(view instanceof RowView))
+    throw new NetError('BAD_ARGUMENT', `${what}, but it is only a copy.`, 'Get the entity itself by its `id`.')
   if (!view.world.strict) return
   const [why, remedy] = REASONS[view.locked] ?? ['it is read-only', '']
   throw new NetError('READ_ONLY', `${what}, but ${why}.`, remedy)

@@ -12,42 +12,39 @@ import {
 } from '../game/compiled.ts'
 import type { Places } from '../game/places.ts'
 import { mistake } from '../mistake.ts'
+import { EntityObjects, type Memory } from './entity-objects.ts'
 import type { View, ViewClass } from './entity-view.ts'
+import { addHidden } from './own-properties.ts'
 import type { ViewHost } from './row-view.ts'
-import { copyRow, findRow } from './rows.ts'
+import { findRow } from './rows.ts'
+import { actAsArray, NOT_PLAIN } from './to-plain.ts'
 import { CIRCLE, Within } from './within.ts'
-
-/** The same memory as integers and as floats. */
-export interface Memory {
-  readonly ints: Int32Array
-  readonly floats: Float32Array
-}
 
 export interface TableHost extends ViewHost {
   readonly tables: readonly Table[]
-  /** Why game code cannot write to entities: one of the reasons in row-view.ts, or 0 if it can. */
-  readonly viewsLocked: number
   /** Number of entities of a type that are sorted by id. Those that were spawned in this tick come after them. */
   settledCount(typeIndex: number): number
 }
 
 /** Iterating skips despawned entities, and those that are spawned during the loop. */
 export class Table implements Iterable<View> {
-  readonly type: CompiledEntity
-  readonly views: View[] = []
+  declare readonly type: CompiledEntity
+  declare readonly objects: EntityObjects
+  /** By row. Undefined where no object was asked for yet. */
+  declare readonly views: (View | undefined)[]
   /** Rows of despawned entities that new ones have taken in this tick, in this order. */
-  readonly reusedRows: number[] = []
+  declare readonly reusedRows: number[]
   /** Set if the type has a place index. */
   declare readonly places: Places | undefined
+  readonly notPlain = NOT_PLAIN
   readonly #world: TableHost
-  readonly #viewClass: ViewClass
   #within: Within | undefined
 
   constructor(world: TableHost, type: CompiledEntity, viewClass: ViewClass) {
+    const objects = new EntityObjects(world, type, viewClass)
+    const places = USES_WITHIN ? type.placeIndex?.bucketsFor(type, world) : undefined
+    addHidden(this, { type, objects, views: objects.views, reusedRows: [], places })
     this.#world = world
-    this.type = type
-    this.#viewClass = viewClass
-    if (USES_WITHIN) this.places = type.placeIndex?.bucketsFor(type, world)
   }
 
   /** Number of entities, including those that were spawned or despawned in this tick. */
@@ -73,18 +70,7 @@ export class Table implements Iterable<View> {
 
   /** Returns the object for a row, even if no entity is in that row. */
   viewAt(row: number): View {
-    return this.views[row] ?? this.#makeViews(row)
-  }
-
-  #makeViews(upTo: number): View {
-    for (let row = this.views.length; row <= upTo; row++) this.views.push(this.#makeView(row))
-    return this.views[upTo] as View
-  }
-
-  #makeView(row: number): View {
-    const view = new this.#viewClass(this.#world, row)
-    view.locked = this.#world.viewsLocked
-    return view
+    return this.views[row] ?? this.objects.make(row)
   }
 
   /** Returns a row whose entity was despawned in this tick, or -1. */
@@ -94,23 +80,15 @@ export class Table implements Iterable<View> {
     return row
   }
 
-  /**
-   * Call this before a new entity takes the row of a despawned one. From now on, the object of the despawned entity
-   * reads from `old`, to which its row is copied.
-   */
-  reuseRow(row: number, old: Memory): void {
-    copyRow(this.type, this.#world.ints, row, old.ints, row)
-    this.detachView(row, old)
+  /** Call this before a new entity takes the row of a despawned one. */
+  reuseRow(row: number): void {
+    this.detachView(row, this.#world)
     this.reusedRows.push(row)
   }
 
-  /** Gives a row a new object. The one that it had reads from `old` from now on. */
+  /** Takes the object from a row. From now on, it has the values that the row has in `old`. */
   detachView(row: number, old: Memory): View {
-    const view = this.viewAt(row)
-    view.ints = old.ints
-    view.floats = old.floats
-    this.views[row] = this.#makeView(row)
-    return view
+    return this.objects.release(row, old.ints)
   }
 
   get(id: number): View | undefined {
@@ -162,15 +140,20 @@ export class Table implements Iterable<View> {
     return -1
   }
 
+  toJSON(): View[] {
+    return [...this]
+  }
+
   [Symbol.iterator](): Iterator<View> {
     return new TableIterator(this)
   }
 }
+if (FULL_TEXTS) actAsArray(Table.prototype)
 
 /** The iterator returns itself as the result of each step, so that a loop allocates only one object. */
 class TableIterator implements Iterator<View> {
   done = false
-  value: View
+  value: View | undefined
   #row = 0
   readonly #table: Table
   readonly #count: number
@@ -180,7 +163,6 @@ class TableIterator implements Iterator<View> {
     this.#table = table
     this.#count = table.count
     this.#reused = table.reusedRows.length
-    this.value = table.viewAt(0)
   }
 
   next(): IteratorResult<View> {

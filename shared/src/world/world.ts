@@ -6,13 +6,14 @@
 
 import { FULL_TEXTS } from '#texts'
 import type { BlockStore } from '../blocks/block-store.ts'
-import { USES_BLOCKS, USES_MOTION, USES_PHYSICS, USES_SPAWNS, USES_WITHIN } from '../features.ts'
+import { USES_BLOCKS, USES_HIDDEN_FIELDS, USES_MOTION, USES_PHYSICS, USES_SPAWNS, USES_WITHIN } from '../features.ts'
 import { leftOut } from '../game/check-features.ts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
   COLUMN_OWNER,
   type CompiledEntity,
+  type CompiledField,
   type CompiledGame,
   FLAG_DEAD,
   HEADER_COUNTS,
@@ -23,11 +24,13 @@ import {
 import { PHYSICS_REVISION } from '../game/physics.ts'
 import { mistake } from '../mistake.ts'
 import { hashInts } from '../wire/bytes/hash.ts'
+import { rememberTable } from './earlier-world.ts'
+import { makeMemory } from './entity-objects.ts'
 import { checkedSeat, makeViewClass, type View, type ViewClass } from './entity-view.ts'
 import { levelOffset, makeHeldClass, makeInputClass, type SeatView, type SeatViewClass } from './input-view.ts'
-import { LOCKED_STALE, refuse, UNLOCKED } from './row-view.ts'
+import { UNLOCKED } from './row-view.ts'
 import { settleTable } from './settle.ts'
-import { type Memory, Table, type TableHost } from './table.ts'
+import { Table, type TableHost } from './table.ts'
 
 export type { View } from './entity-view.ts'
 export type { Table } from './table.ts'
@@ -49,11 +52,6 @@ export interface WorldOptions {
   readonly viewsLocked?: number
   /** Holds the contents of this world's lists, texts and grids. */
   readonly blocks?: BlockStore | undefined
-}
-
-export interface RowWatcher {
-  beforeSettle(table: Table): void
-  afterSettle(table: Table): void
 }
 
 interface ViewClasses {
@@ -93,14 +91,12 @@ export class World implements TableHost {
   physicsRevision = PHYSICS_REVISION
   /** In a game with bodies: how often `ints` was replaced, as by a snapshot. */
   loads = 0
-  /** Set only in development on the server. Called before and after entities get other rows, and so other objects. */
-  rowWatcher: RowWatcher | undefined
+  /** @deprecated Objects follow their entities by themselves. Called before and after entities get other rows. */
+  declare rowWatcher: { beforeSettle(table: Table): void; afterSettle(table: Table): void } | undefined
   /** Number of spawns that failed because the table was full. */
   overflows = 0
   /** For each entity type, the number of spawns that failed. */
   readonly overflowsOf: Int32Array
-  /** Copies of the despawned entities whose rows were reused. Made when it is first needed. */
-  #old: Memory | undefined
   readonly #settled: Int32Array
   readonly #dirty: Uint8Array
   readonly #inputViews: SeatView[] = []
@@ -108,7 +104,7 @@ export class World implements TableHost {
 
   constructor(game: CompiledGame, options: WorldOptions = {}) {
     this.game = game
-    const { ints, floats } = makeMemory(game)
+    const { ints, floats } = makeMemory(game.worldInts)
     this.ints = ints
     this.floats = floats
     this.strict = options.strict ?? false
@@ -231,44 +227,38 @@ export class World implements TableHost {
    * the game's server code, whose changes are recorded, and not computed again.
    */
   spawnByRules(typeIndex: number, id: number, owner: number): View {
+    if (!USES_SPAWNS) throw leftOut('spawn')
     const table = this.table(typeIndex)
     const row = table.count < table.type.max ? -1 : table.despawnedRow()
     if (row < 0) return this.spawn(typeIndex, id, owner)
     const seat = checkedSeat(this, owner, `${table.type.name}.owner`)
-    this.#old ??= makeMemory(this.game)
     this.seal()
-    table.reuseRow(row, this.#old)
+    table.reuseRow(row)
     this.#settled[typeIndex] = Math.min(row, this.settledCount(typeIndex))
     return this.#spawnAt(table, row, id, seat)
   }
 
   #spawnAt(table: Table, row: number, id: number, seat: number): View {
+    if (!USES_SPAWNS) throw leftOut('spawn')
     this.#dirty[table.type.index] = 1
-    this.#clearRow(table.type, row, id, seat)
+    clearRow(this.ints, table.type, row, id, seat)
     if (USES_WITHIN) table.places?.moved(row)
     const view = table.viewAt(row)
     view.locked = UNLOCKED
     return view
   }
 
-  #clearRow(type: CompiledEntity, row: number, id: number, owner: number): void {
-    const { ints } = this
-    ints[type.base + COLUMN_ID * type.rows + row] = id
-    ints[type.base + COLUMN_OWNER * type.rows + row] = owner
-    ints[type.base + COLUMN_FLAGS * type.rows + row] = 0
-    for (let i = 0; i < type.fields.length; i++) {
-      const compiled = type.fields[i]
-      if (compiled !== undefined) ints[compiled.offset + row] = compiled.field.initial
-    }
-  }
-
-  /** Sets several fields. Unknown names throw in development, and are ignored in production. */
+  /**
+   * Sets several fields. Unknown names throw in development, and are ignored in production. `values` may be another
+   * entity, or a copy of one.
+   */
   assign(view: View, values: Values): void {
     const { type } = this.byName[view.type] as Table
     const target = view as unknown as Record<string, unknown>
-    if (this.strict) checkNames(type, values)
+    if (FULL_TEXTS && this.strict) checkNames(type, values, this.game)
     for (let i = 0; i < type.fields.length; i++) {
-      const name = type.fields[i]?.name ?? ''
+      const { name, field } = type.fields[i] as CompiledField
+      if (USES_HIDDEN_FIELDS && this.hidesServerFields && field.visibility === 'server') continue
       const value = values[name]
       if (value !== undefined) target[name] = value
     }
@@ -278,7 +268,6 @@ export class World implements TableHost {
   despawn(view: View): void {
     if (!USES_SPAWNS) throw leftOut('despawn')
     const table = this.byName[view.type]
-    if (view.locked === LOCKED_STALE) refuse(view, `a ${view.type} was despawned`)
     if (table === undefined || view.ints !== this.ints) return
     const at = table.type.base + COLUMN_FLAGS * table.type.rows + view.row
     this.ints[at] = (this.ints[at] ?? 0) | FLAG_DEAD
@@ -299,7 +288,9 @@ export class World implements TableHost {
       if (this.#dirty[index] === 0) continue
       const table = this.table(index)
       this.rowWatcher?.beforeSettle(table)
+      const before = rememberTable(this, table)
       settleTable(table.type, this.ints)
+      table.objects.follow(before, this.ints)
       this.rowWatcher?.afterSettle(table)
       table.reusedRows.length = 0
       this.#dirty[index] = 0
@@ -313,8 +304,23 @@ export class World implements TableHost {
   }
 
   load(snapshot: Int32Array): void {
+    for (let index = 0; index < this.tables.length; index++)
+      this.tables[index]?.objects.follow(this.ints, snapshot, this.#settled[index])
     this.ints.set(snapshot)
     this.adopt()
+  }
+
+  /**
+   * Lets each object follow its entity from the world `old` to `now`. Call this after writing to `ints` directly, if game
+   * code can keep entities of this world. Otherwise each object stays with its row.
+   */
+  follow(old: Int32Array, now = this.ints): void {
+    for (let index = 0; index < this.tables.length; index++) this.tables[index]?.objects.follow(old, now)
+  }
+
+  /** Call this when the room has ended. The entities that game code has kept are then no longer `alive`. */
+  end(): void {
+    this.follow(this.ints, new Int32Array(0))
   }
 
   /** Call this after writing to `ints` directly. Entities must be sorted by id, and none despawned. */
@@ -338,14 +344,24 @@ export function discardPlaces({ tables }: World): void {
   for (let index = 0; index < tables.length; index++) tables[index]?.places?.discard()
 }
 
-function makeMemory(game: CompiledGame): Memory {
-  const buffer = new ArrayBuffer(game.worldInts * 4)
-  return { ints: new Int32Array(buffer), floats: new Float32Array(buffer) }
+function clearRow(ints: Int32Array, type: CompiledEntity, row: number, id: number, owner: number): void {
+  ints[type.base + COLUMN_ID * type.rows + row] = id
+  ints[type.base + COLUMN_OWNER * type.rows + row] = owner
+  ints[type.base + COLUMN_FLAGS * type.rows + row] = 0
+  for (let i = 0; i < type.fields.length; i++) {
+    const compiled = type.fields[i]
+    if (compiled !== undefined) ints[compiled.offset + row] = compiled.field.initial
+  }
 }
 
-function checkNames(type: CompiledEntity, values: Values): void {
+/** A copy of an entity may also have what every entity has, and the fields of its own type. */
+function checkNames(type: CompiledEntity, values: Values, game: CompiledGame): void {
+  const source = game.entities.find(({ name }) => name === values.type)
+  const isCopy = source !== undefined || typeof values.alive === 'boolean'
   for (const name of Object.keys(values)) {
-    if (name === 'owner' || type.fields.some((field) => field.name === name)) continue
+    const hasName = (field: CompiledField) => field.name === name
+    if (name === 'owner' || type.fields.some(hasName)) continue
+    if (isCopy && (['id', 'type', 'alive', 'asleep'].includes(name) || source?.fields.some(hasName))) continue
     throw mistake(
       'BAD_ARGUMENT',
       `${type.name}.${name}`,

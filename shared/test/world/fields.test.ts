@@ -47,7 +47,11 @@ describe('the fields of an entity', () => {
           class One extends RowView {}
           defineColumn(One.prototype, [], 'it', 'one.it', field, 0)
           const host = { ints: memory, floats: new Float32Array(memory.buffer), strict: false, clamping: false }
-          const view = new One({ ...host, hidesServerFields: false, lastSeat: 0 }, 0, []) as RowView & { it: number }
+          const view = new One(
+            { ...host, hidesServerFields: false, viewsLocked: 0, tick: 0, lastSeat: 0 },
+            0,
+            [],
+          ) as RowView & { it: number }
           view.it = value
           expect(memory[0]).toBe(toRaw(field, value, false, ''))
           view.it = view.it + 0

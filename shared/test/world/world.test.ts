@@ -173,7 +173,7 @@ describe('a world', () => {
   it('creates the view of a row only once', () => {
     const table = makeZoo().table(PLAYER) as Table
     expect(table.viewAt(3)).toBe(table.viewAt(3))
-    expect(table.views).toHaveLength(4)
+    expect(table.views.filter((view) => view !== undefined)).toHaveLength(1)
   })
 })
 

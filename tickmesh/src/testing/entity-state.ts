@@ -1,6 +1,14 @@
 /** Copies entities into plain objects, which tests can keep and compare. */
 
-import type { EntityId, EntityName, Field, Game, RecordOf, Seat, Shape } from '@tickmesh/shared/authors'
+import {
+  type EntityId,
+  type EntityName,
+  type Game,
+  type RecordOf,
+  type Seat,
+  type Shape,
+  toPlain,
+} from '@tickmesh/shared/authors'
 import type { WithArrays } from '@tickmesh/shared/internal'
 
 /** An entity as a plain object: its id, its owner and its fields. */
@@ -29,10 +37,7 @@ export function entityStates<S extends Shape, Name extends EntityName<S>>(
   for (const row of (world as Tables)[name] ?? []) {
     if (row.alive === false) continue
     const state: Record<string, unknown> = { id: row.id, owner: row.owner }
-    for (const { name, field } of fields) {
-      const value = row[name]
-      state[name] = copyOf(field, value)
-    }
+    for (const { name } of fields) state[name] = toPlain(row[name])
     states.push(state)
   }
   return states as EntityState<S, Name>[]
@@ -47,10 +52,4 @@ export function ownState<State extends { readonly owner: Seat }>(
   const own = states.find(({ owner }) => owner === seat)
   if (own !== undefined) return own
   throw new Error(`the player on seat ${seat} sees no "${name}" of its own.`)
-}
-
-function copyOf({ kind, names }: Field, value: unknown): unknown {
-  if (kind === 'list') return [...(value as Iterable<unknown>)]
-  if (kind === 'record') return { ...(value as Row) }
-  return kind === 'flags' ? Object.fromEntries(names.map((name) => [name, (value as Row)[name]])) : value
 }

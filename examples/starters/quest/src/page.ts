@@ -34,7 +34,7 @@ function play(room: Room): void {
   const scene = new Scene(room)
   const panels = new Panels(room)
   let myId = NO_ENTITY
-  /** What can be clicked. A view is valid for one frame only, so these are copies. */
+  /** What can be clicked, as the last frame showed it. */
   let figures: (Point & { id: number; type: string })[] = []
 
   room.onFrame((view, frame) => {

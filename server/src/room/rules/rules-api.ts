@@ -273,7 +273,7 @@ export interface Room<S extends Shape = Shape> {
   /**
    * Creates an entity. It takes part in all steps that run after this call. If there are already as many entities of
    * this type as its `max` allows, you get an object that no client will ever see, and the log says so once in a room.
-   * An entity object is valid only during this tick: keep its `id`, and `find` it again in later ticks.
+   * You may keep the object: it always stands for this entity, and `alive` is false once it is despawned.
    */
   spawn<Name extends EntityName<S>>(
     type: Name,

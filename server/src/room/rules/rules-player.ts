@@ -1,5 +1,5 @@
 /** The `player` object that the game's server code gets. */
-import type { PlainObject } from '@tickmesh/shared/internal'
+import { type PlainObject, printAsPlain } from '@tickmesh/shared/internal'
 import type { AttributeSet } from '../attributes/attribute-set.ts'
 import {
   ACK_IMPOSSIBLE,
@@ -51,6 +51,7 @@ export class RulesPlayer implements Player {
     this.options = parts.who.options
     this.identity = parts.who.identity
     this.isBot = parts.who.isBot === true
+    Object.defineProperties(this, GETTERS)
   }
 
   /** Call this when the rules do something for a player. `call` is what they have called, such as `room.send`. */
@@ -116,3 +117,11 @@ export class RulesPlayer implements Player {
     }
   }
 }
+
+/** Each player has these as its own properties, so that `{ ...player }` and `JSON.stringify` see them. */
+const GETTERS = Object.fromEntries(
+  Object.entries(Object.getOwnPropertyDescriptors(RulesPlayer.prototype))
+    .filter(([, { get }]) => get !== undefined)
+    .map(([name, descriptor]) => [name, { ...descriptor, enumerable: true }]),
+)
+printAsPlain(RulesPlayer.prototype)

@@ -15,13 +15,13 @@ import { packToClient } from '../players/player-connection.ts'
 import type { Seats } from '../players/seats.ts'
 import type { RoomOptions } from '../room-options.ts'
 import type { SpectatorFeed } from '../snapshots/spectator-feed.ts'
+import { checkOwnEntity, typeOfLive } from './given-entity.ts'
 import type { Hooks } from './hooks.ts'
 import { checkedData, checkedKey } from './named-data.ts'
 import { levelOf, setLevel } from './room-level.ts'
 import type { RuleEvents } from './rule-events.ts'
 import type { Player, RoomStats, Timer } from './rules-api.ts'
 import { RulesPlayer } from './rules-player.ts'
-import { typeOfLive } from './stale-entities.ts'
 import type { TickTimers } from './tick-timers.ts'
 
 type Values = Readonly<Record<string, unknown>>
@@ -126,7 +126,9 @@ export class RulesRoom {
   }
 
   despawn(entity: View): void {
-    this.#parts.match.sim.world.despawn(entity)
+    const { world } = this.#parts.match.sim
+    checkOwnEntity(world, entity, 'room.despawn')
+    world.despawn(entity)
   }
 
   find(id: number): View | undefined {

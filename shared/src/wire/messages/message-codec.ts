@@ -61,7 +61,11 @@ function hasTypeOf(field: AnyField, value: unknown): boolean {
     case 'bool':
       return typeof value === 'boolean'
     case 'flags':
-      return isObject(value) && Object.keys(value).every((name) => field.names.includes(name))
+      // The flags of an entity have a hidden `_view`.
+      return (
+        (isObject(value) || hasOwn(Object(value), '_view')) &&
+        Object.keys(value as object).every((name) => field.names.includes(name))
+      )
     case 'enumeration':
       return typeof value === 'string'
     default:

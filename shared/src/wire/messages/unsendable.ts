@@ -2,6 +2,7 @@
  * Finds what cannot be sent in data of the game's own code, so that an error can name it. Null, booleans, finite numbers,
  * strings, bytes, arrays and objects can be sent. A Map or an object of a class arrives as a plain object.
  */
+import { FULL_TEXTS } from '#texts'
 import { type Budget, fieldsOf, isObject, isPlainKey, MAX_KEY_LENGTH, MAX_PLAIN_VALUES } from './plain-data.ts'
 
 export interface Unsendable {
@@ -16,6 +17,9 @@ export interface Unsendable {
 const MAX_DEPTH = 100
 
 const SIMPLE_PLACE = /^[A-Za-z_$][\w$]*$/
+
+/** The classes of entities, their parts, inputs and players. */
+const OF_TICKMESH = /^(?:EntityRow|Flags|ListView|Table|Input|Parts|RulesPlayer)$/
 
 const REMEDIES: Readonly<Record<string, string>> = {
   Date: 'Use its getTime().',
@@ -81,7 +85,8 @@ export function findUnsendable(
     }
     return undefined
   }
-  const properties = fields(value)
+  // Lists and tables have this property.
+  const properties = typeof value === 'object' && 'notPlain' in value ? undefined : fields(value)
   if (properties === undefined) return { place: '', ...describe(value) }
   for (const [key, inner] of Object.entries(properties)) {
     if (inner === undefined) continue
@@ -102,7 +107,8 @@ function describe(value: unknown): Pick<Unsendable, 'problem' | 'remedy'> {
   const type = typeof value === 'object' ? classOf(value) : typeof value
   const problem = type === 'undefined' ? 'is undefined' : `is a ${type}`
   if (type === 'Map' && fieldsOf(value) !== undefined) return { problem, remedy: 'Use Object.fromEntries(map).' }
-  return { problem, remedy: REMEDIES[type] ?? 'Use a plain object with the properties that you need, such as {x, y}.' }
+  const remedy = REMEDIES[type] ?? 'Use a plain object with the properties that you need, such as {x, y}.'
+  return { problem, remedy: FULL_TEXTS && OF_TICKMESH.test(type) ? 'Copy it with toPlain(value).' : remedy }
 }
 
 function classOf(value: object | null): string {

@@ -12,7 +12,7 @@ function start(rules: Partial<Rules<Walkers>>) {
   return { server, one, two, room }
 }
 
-it('an entity that was kept over an await cannot be mistaken for another one, in development', async () => {
+it('an entity that was kept over an await is still the same, and writing to one that is gone throws', async () => {
   const seen: unknown[] = []
   const { server, one, two, room } = start({
     messages: {
@@ -24,20 +24,19 @@ it('an entity that was kept over an await cannot be mistaken for another one, in
         room.despawn(first)
         await Promise.resolve()
         seen.push(first.alive, mine.owner, room.find(id) === mine)
-        const fresh = room.find(id)
-        if (fresh !== undefined) fresh.owner = 2
         mine.x = 9
+        first.x = 5
       },
     },
   })
   two.say('say', { text: 'hi' })
   server.play([one, two], 1)
   await settled()
-  expect(seen).toEqual([false, 2, false])
+  expect(seen).toEqual([false, 2, true])
   const line = server.lines.find(({ event }) => event === 'message-rule-failed')
-  expect(line?.message).toContain('walker.x was written, but this object is from an earlier tick')
+  expect(line?.message).toContain('walker.x was written, but this entity is gone')
   expect(line?.message).toContain('room.find(id)')
-  expect([...room.world.walker].map(({ x }) => x)).toEqual([0])
+  expect([...room.world.walker].map(({ x }) => x)).toEqual([9])
 })
 
 it('an entity that stays in its place can be kept', () => {
