@@ -11,6 +11,7 @@ interface Shard {
   readonly life: string
   readonly standbys?: readonly unknown[]
   readonly dots?: readonly number[]
+  readonly bargeX?: number
   readonly problems: readonly string[]
 }
 
@@ -87,6 +88,36 @@ it.runIf(hasLastRelease).each([
     first.kill()
     await playOn('outlived')
     for (const shard of [second, third]) expect((await shardOf(shard)).problems).toEqual([])
+  },
+  150_000,
+)
+
+it.runIf(hasLastRelease).each(['the last release', 'this release'])(
+  'a match with bodies that a shard of %s began is continued by its standby of the other release',
+  async (founder) => {
+    const old = unpackLastRelease()
+    const [one, other] = founder === 'the last release' ? [old, undefined] : [undefined, old]
+    const [first, second, third] = [startPeer(one, true), startPeer(other, true), startPeer(other, true)]
+    const pages = [startPeer(one, true), startPeer(other, true)]
+    const { url, address } = await serve(first, 'first', [])
+    for (const page of pages) await page.call('join', url, ROOM)
+    await Promise.all([serve(second, 'second', [address]), serve(third, 'third', [address])])
+    for (const shard of [first, second, third]) await soon(shard, 'shard').toMatchObject({ members: 3, hasLease: true })
+    await soon(first, 'shard', ROOM).toMatchObject({ standbys: [expect.objectContaining({ state: 'holding' })] })
+    const dotOf = async (peer: Peer) => (await shardOf(peer)).dots?.[0] ?? 0
+    await expect.poll(() => dotOf(first), PATIENCE).toBeGreaterThan((await dotOf(first)) + 60)
+    const before = await shardOf(first)
+    expect([before.problems, before.bargeX === 0]).toEqual([[], one === old])
+
+    first.kill()
+    const newest = async () => Math.max(await dotOf(second), await dotOf(third))
+    await expect.poll(newest, PATIENCE).toBeGreaterThan((before.dots?.[0] ?? 0) + 40)
+    for (const [index, page] of pages.entries()) await soon(page, 'page').toMatchObject({ seat: index + 1, open: true })
+    const after = [await shardOf(second), await shardOf(third)]
+    expect(after.flatMap(({ problems }) => problems)).toEqual([])
+    const bargeX = Math.max(...after.map((shard) => shard.bargeX ?? 0))
+    if (one === old) expect(bargeX).toBe(0)
+    else expect(bargeX).toBeGreaterThan(before.bargeX ?? 0)
   },
   150_000,
 )

@@ -6,6 +6,14 @@ import { join, lobby } from '@tickmesh/client'
 import { serve } from '@tickmesh/server'
 import { defineGame, int, stick, text } from '@tickmesh/shared'
 
+const physics = process.argv[3] === 'bodies' && (await import('tickmesh/physics2d')).physics2d({})
+/** Only revision 2 of the physics lets this small force move the barge. */
+const barge = physics && {
+  fields: physics.fields,
+  body: physics.body({ shape: { kind: 'circle', radius: 1 }, mass: 1000 }),
+  step: (body) => physics.force(body, 8, 0),
+}
+
 const game = defineGame({
   id: 'two-releases',
   build: process.argv[2] || undefined,
@@ -15,6 +23,7 @@ const game = defineGame({
   messages: { toServer: { say: { line: text(20) } } },
   attributes: { room: { lines: [] } },
   entities: {
+    ...(barge && { barge }),
     dot: {
       fields: { x: int(0, 1_000_000) },
       step(dot, { move }) {
@@ -26,7 +35,10 @@ const game = defineGame({
 
 const rules = {
   // Rooms that the last release creates have all seats.
-  onCreate: (room) => room.setSeats?.(5),
+  onCreate(room) {
+    room.setSeats?.(5)
+    if (barge) room.spawn('barge', {})
+  },
   onJoin: (room, { seat }) => void room.spawn('dot', { owner: seat }),
   messages: { say: (room, _player, { line }) => room.setAttributes({ lines: [...room.attributes.lines, line] }) },
 }
@@ -42,11 +54,12 @@ const calls = {
   source: () => import.meta.resolve('@tickmesh/server'),
   async serve(name, seeds) {
     const keys = [Buffer.alloc(32, 9).toString('base64')]
+    const standby = barge ? { build: 'the same game' } : {}
     server = await serve(game, rules, {
       host: '127.0.0.1',
       roomIdleMs: 120_000,
       log: ({ event }) => /other-version|not-deterministic|unreadable/.test(event) && problems.push(event),
-      cluster: { cluster: 'mixed', name, port: 0, keys, join: seeds, rebalance: false, dashboard: false },
+      cluster: { cluster: 'mixed', name, port: 0, keys, join: seeds, rebalance: false, dashboard: false, standby },
     })
     return { url: server.url, address: server.cluster.address }
   },
@@ -58,6 +71,7 @@ const calls = {
       hasLease: status?.views.leaseLeftMs > 0,
       standbys: status?.standby.rooms.find((each) => each.id === id)?.holders,
       dots: server.rooms.get(id) && [...server.rooms.get(id).world.dot].map(({ x }) => x),
+      bargeX: server.rooms.get(id)?.world.barge?.at(0).x,
       seats: server.rooms.get(id)?.seats,
       listedSeats: server.cluster.lobby?.room(id)?.maxPlayers,
       problems,

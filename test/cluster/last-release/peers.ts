@@ -25,17 +25,20 @@ export function unpackLastRelease(): string {
   mkdirSync(join(release, 'node_modules/@tickmesh'), { recursive: true })
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
   const archive = join(folder, 'release.tar')
-  execFileSync('git', ['archive', '--output', archive, LAST_RELEASE, ...Object.values(PACKAGES)], { cwd: root })
+  execFileSync('git', ['archive', '--output', archive, LAST_RELEASE, ...Object.values(PACKAGES), 'tickmesh'], {
+    cwd: root,
+  })
   execFileSync('tar', ['-xf', archive, '-C', release])
   for (const [name, path] of Object.entries(PACKAGES))
     symlinkSync(join(release, path), join(release, 'node_modules/@tickmesh', name))
+  symlinkSync(join(release, 'tickmesh'), join(release, 'node_modules/tickmesh'))
   cpSync(today, join(release, 'peer.mjs'))
   return join(release, 'peer.mjs')
 }
 
-/** Without `program`, the peer runs today's packages, and its game has a build name. */
-export function startPeer(program?: string) {
-  const child = fork(program ?? today, [program === undefined ? 'named' : ''], {
+/** Without `program`, the peer runs today's packages, and its game has a build name. A game with bodies has none. */
+export function startPeer(program?: string, hasBodies = false) {
+  const child = fork(program ?? today, hasBodies ? ['', 'bodies'] : [program === undefined ? 'named' : ''], {
     cwd: root,
     execArgv: [...SOURCE_FLAGS],
   })
