@@ -258,6 +258,26 @@ describe('useRoom', () => {
     expect([...seen]).toEqual(['a: undefined', 'a: a', 'b: undefined', 'b: b'])
   })
 
+  it('never returns a room that it has left, if the page goes back to it before the next one is joined', async () => {
+    const seen = new Set<string>()
+    const slowly: JoinTarget<Kites> = (options) => (options.room === 'b' ? new Promise(() => {}) : target(options))
+    const match = await show(
+      ({ id }: { id: string }) => {
+        const { state, room } = useRoom(game, slowly, { room: id })
+        seen.add(`${state} ${room?.open}`)
+        return state
+      },
+      { id: 'a' },
+    )
+    await soon(() => match.now).toBe('open')
+    match.render({ id: 'b' })
+    await soon(() => inside().a ?? []).toEqual([])
+    match.render({ id: 'a' })
+    await soon(() => inside().a).toEqual(['Ada'])
+    await soon(() => match.now).toBe('open')
+    expect([...seen]).toEqual(['joining undefined', 'open true'])
+  })
+
   it('leaves while the component is hidden, and joins again when it is shown', async () => {
     const match = await show(() => useRoom(game, target), {})
     await soon(() => match.now?.state).toBe('open')
@@ -294,6 +314,32 @@ describe('useView', () => {
     await other.leave()
     // StrictMode renders each component twice.
     expect(kites.renders - renders).toBe(2)
+  })
+})
+
+describe('a component that gets another room', () => {
+  it('shows no value and no notice of the room before', async () => {
+    const [a, b] = [await server.join({ room: 'a' }), await server.join({ room: 'b' })]
+    await server.join({ room: 'a' })
+    const seen = new Set<string>()
+    const match = await show(
+      ({ room }: { room: Room<Kites> | undefined }) => {
+        const kites = useView(room, 0, (view) => view.kite.count)
+        const line = `${room?.id}: ${kites} ${useNotice(room)?.message}`
+        seen.add(line)
+        return line
+      },
+      { room: a },
+    )
+    const rulesRoom = server.rooms.get('a')
+    for (const player of rulesRoom?.players.values() ?? []) rulesRoom?.warn(player, 'Slower.')
+    await soon(() => match.now).toBe('a: 2 Slower.')
+    seen.clear()
+    match.render({ room: b })
+    await soon(() => match.now).toBe('b: 1 undefined')
+    match.render({ room: undefined })
+    await soon(() => match.now).toMatch(/^undefined/)
+    expect([...seen]).toEqual(['b: 0 undefined', 'b: 1 undefined', 'undefined: 0 undefined'])
   })
 })
 

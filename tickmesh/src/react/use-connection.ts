@@ -51,9 +51,11 @@ export function useConnection<Opened extends Closable>(
   })
   useEffect(() => {
     // React's `Activity` hides a component, which ends its effects, and shows it again with its old state.
-    if (opening.current?.isOver) setReported(undefined)
-    if (opening.current?.id !== id || opening.current.isOver)
+    if (opening.current?.id !== id || opening.current.isOver) {
+      // The earlier connection is closed. It must not count again if `key` changes back.
+      setReported(undefined)
       opening.current = new Opening(id, latest.current, (now) => setReported({ id, now }))
+    }
     const mine = opening.current
     mine.keep()
     return () => mine.release()

@@ -125,22 +125,22 @@ const readPlayers = <S extends Shape>(room: Room<S> | undefined) => room?.player
  *     return notice && <p role="alert">{notice.message}</p>
  */
 export function useNotice<S extends Shape>(room: Room<S> | undefined): Notice | undefined {
-  const [notice, setNotice] = useState<Notice>()
+  const [shown, setShown] = useState<{ readonly room: Room<S>; readonly notice: Notice }>()
   useEffect(() => {
     if (room === undefined) return
     // The server has stopped: that it will stop is no news any more.
-    const hasStopped = () => setNotice((shown) => (shown?.kind === 'stopping' ? undefined : shown))
+    const hasStopped = () => setShown((last) => (last?.notice.kind === 'stopping' ? undefined : last))
     const listeners = [
-      room.onNotice(setNotice),
+      room.onNotice((notice) => setShown({ room, notice })),
       room.onClose(hasStopped),
       room.onConnection(({ state }) => state === 'reconnecting' && hasStopped()),
     ]
     return () => {
       for (const unsubscribe of listeners) unsubscribe()
-      setNotice(undefined)
+      setShown(undefined)
     }
   }, [room])
-  return notice
+  return shown?.room === room ? shown?.notice : undefined
 }
 
 /**
@@ -161,7 +161,7 @@ export function useFrame<S extends Shape>(
 /**
  * A value that changes during play, such as a clock or the own player's health. The component renders again only when
  * the value is another one, so `read` must return a number, a text or a boolean. It is `first` until the first display
- * frame.
+ * frame of each room, and while there is no room.
  *
  *     const health = useView(room, 100, (view, { own }) => view.player.ownedBy(own)?.health ?? 0)
  */
@@ -170,12 +170,13 @@ export function useView<S extends Shape, Value extends number | string | boolean
   first: Value,
   read: (view: FrameView<S>, frame: FrameInfo) => Value,
 ): Value {
-  const [value, setValue] = useState(first)
-  const shown = useRef(first)
+  const [shown, setShown] = useState<{ readonly room: Room<S> | undefined; readonly value: Value }>()
+  const newest = useRef(shown)
   useFrame(room, (view, frame) => {
-    const now = read(view, frame)
-    if (now !== shown.current) setValue(now)
-    shown.current = now
+    const value = read(view, frame)
+    if (newest.current?.room === room && Object.is(value, newest.current?.value)) return
+    newest.current = { room, value }
+    setShown(newest.current)
   })
-  return value
+  return shown !== undefined && shown.room === room ? shown.value : first
 }
