@@ -34,7 +34,7 @@ export interface EntityObjects<Entity, Drawn> {
 
 /**
  * Keeps one object per entity: a Phaser sprite, a three.js mesh, an element of the page. An object lives as long as its
- * entity. Each type of entity needs an `entityObjects` of its own.
+ * entity. Each type of entity needs an `entityObjects` of its own. In another room, all objects are made anew.
  *
  *     type Ball = EntityOf<typeof game, 'ball'>
  *
@@ -90,6 +90,7 @@ class ShownObjects<Entity, Drawn> implements EntityObjects<Entity, Drawn> {
   readonly #options: EntityObjectsOptions<Entity, Drawn>
   readonly #shown = new Map<number | string, Shown<Drawn>>()
   #table: Table<Entity & Identified> | undefined
+  #seed: number | undefined
   #calls = 0
   #alive = 0
 
@@ -104,8 +105,10 @@ class ShownObjects<Entity, Drawn> implements EntityObjects<Entity, Drawn> {
   show(entities: Iterable<Entity & Identified>, frame: FrameInfo): void {
     this.#calls++
     this.#alive = 0
+    // In another room, the same ids mean other entities. Each room has its own seed and its own tables.
+    if (this.#seed !== frame?.seed) this.clear()
+    this.#seed = frame?.seed
     if (isTable(entities)) {
-      // Another table is that of another room, where the same ids mean other entities.
       if (this.#table !== entities) this.clear()
       this.#table = entities
       for (let index = 0; index < entities.count; index++) this.#showOne(entities.at(index), frame)

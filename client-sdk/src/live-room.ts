@@ -250,6 +250,7 @@ export class LiveRoom implements SessionRoom {
       tick: client.display.drawnTick,
       viewTick: client.display.playback.viewTick,
       own: this.seat,
+      seed: this.#worldSeed,
     })
   }
 

@@ -43,6 +43,8 @@ export interface FrameInfo {
   readonly viewTick: number
   /** The player's own seat; 0 for a spectator. */
   readonly own: Seat
+  /** @internal Tells rooms apart, also those with the same id. */
+  readonly seed?: number
 }
 
 export interface RoomPlayer<A = Attributes> {

@@ -2,6 +2,7 @@
  * Tests what screens show between two snapshots: angles turn the shorter way, and what jumps is never seen on the way,
  * also after a reconnect, and if it comes back into view.
  */
+import { type EntityOf, entityObjects } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server'
 import { angle, axis, defineGame, fixed } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
@@ -80,4 +81,23 @@ describe('screens', () => {
         // After a while without snapshots, the picture of each of the three may jump to the present once.
         expect(turnsBack).toBeLessThanOrEqual(2 * 3)
       })
+})
+
+it('entityObjects makes new objects in another room, also for a list that the page has filtered', async () => {
+  const made: number[] = []
+  const tops = entityObjects({ create: ({ id }: EntityOf<typeof game, 'top'>) => made.push(id) })
+  const lab = new Lab({ game, rules, seed: 3 })
+  for (const room of ['first', 'second']) {
+    const page = await lab.join({ room, path: { rttMs: 80, ordered: true } })
+    await lab.run(300)
+    page.onFrame((view, frame) =>
+      tops.show(
+        [...view.top].filter(({ owner }) => owner === frame.own),
+        frame,
+      ),
+    )
+    await lab.run(100)
+    void page.leave()
+  }
+  expect(made).toEqual([made[0], made[0]])
 })

@@ -86,6 +86,21 @@ describe('lists, records, texts and grids in a match', () => {
     expect([...replay.world.byName.hero].map(({ trail }) => trail.toArray())).toEqual(trails)
   })
 
+  it('watchCells removes what it has drawn of another room, also where interest hides the new one', async () => {
+    const drawn = new Map()
+    const cells = watchCells({ cell: (x, y, value) => drawn.set(`${x},${y}`, value) })
+    const farCells = []
+    for (const rules of [painterRules, { ...painterRules, interest: NEAR }]) {
+      const match = testMatch(painters, rules)
+      const seen = viewOf(await match.join())
+      match.room.world.ground.set(255, 155, 8)
+      await match.run(500)
+      cells.show(seen.view.ground)
+      farCells.push(drawn.get('255,155'))
+    }
+    expect(farCells).toEqual([8, 0])
+  })
+
   it('with interest, a player has the cells and lists near it, within a small budget, and no others', async () => {
     const match = testMatch(painters, { ...painterRules, interest: NEAR }, { network: BAD, record: true })
     const players = [await match.join(), await match.join(), await match.join()]

@@ -21,7 +21,8 @@ export interface CellWatch<Cell> {
 
 /**
  * Lets a page redraw only the cells that have changed, by the server, by prediction or by a rollback. Cells that interest
- * management hides again stay as they were drawn. The grid of another room is reported anew.
+ * management hides again stay as they were drawn. The grid of another room is reported anew: what was drawn
+ * of the old room and is hidden in the new one gets the grid's initial value.
  *
  *     const ground = watchCells<number>({ cell: (x, y, owner) => paint(x, y, COLOURS[owner]) })
  *     room.onFrame((view) => ground.show(view.ground))
@@ -47,14 +48,13 @@ class WatchedCells<Cell> implements CellWatch<Cell> {
   }
 
   clear(): void {
-    this.#grid = undefined
+    this.#drawn = []
   }
 
   show(grid: ReadonlyGrid<Cell>): void {
     if (!(grid instanceof GridView))
       throw new NetError('BAD_ARGUMENT', 'show() got no grid.', 'Pass one such as view.ground.')
-    if (grid !== this.#grid) this.#drawn = Array.from({ length: grid.chunks })
-    this.#grid = grid
+    if (grid !== this.#grid) this.#begin(grid)
     for (let index = 0; index < grid.chunks; index++) {
       const block = grid.chunkAt(index)
       const drawn = this.#drawn[index]
@@ -68,6 +68,15 @@ class WatchedCells<Cell> implements CellWatch<Cell> {
       now.words.set(block.words)
       this.#drawn[index] = now
     }
+  }
+
+  #begin(grid: GridView): void {
+    const { blank } = grid.chunk
+    const old = this.#drawn
+    this.#grid = grid
+    this.#drawn = []
+    for (let index = 0; index < grid.chunks; index++)
+      if (old[index] !== undefined && grid.chunkAt(index) === undefined) this.#report(grid, index, blank, undefined)
   }
 
   #report(
