@@ -37,6 +37,8 @@ export class Tab {
   readonly onHide = new Set<() => void>()
   /** How many pages were open in this tab. The code of earlier ones does not run any more. */
   pages = 1
+  /** True if the player has opened the newest page by the Reload button. */
+  wasReloaded = false
   /** The build name of the next page. */
   build: string | undefined
 }
@@ -125,6 +127,7 @@ export class LobbyShards {
       isAway: () => tab.hidden,
       random: () => 0.5,
       page,
+      wasReloaded: tab.wasReloaded,
     }
     return this.get(
       lobbyOver({ ...walkers, build: tab.build }, urls, options, host, async (url) => this.dial(tab, urlIndex(url))),

@@ -18,6 +18,7 @@ import type { ClientHost } from '../play/client-host.ts'
 import type { Unsubscribe } from '../room.ts'
 import { backoffMs } from '../session/backoff.ts'
 import { ChatLines } from './chat-lines.ts'
+import type { LastMatch } from './last-match.ts'
 import type { CreateOptions, Lobby, MatchOptions } from './lobby-api.ts'
 import { LobbyConnection } from './lobby-connection.ts'
 import { LobbyList } from './lobby-list.ts'
@@ -35,6 +36,8 @@ export interface LiveLobbyOptions {
   readonly resume: string
   /** The newest ticket that the page had before it was reloaded, or empty. */
   readonly lastTicket: string
+  /** Undefined outside of a page. */
+  readonly lastMatch: LastMatch | undefined
   readonly onRetry: ((error: NetError) => void) | undefined
 }
 
@@ -136,7 +139,8 @@ export class LiveLobby implements Lobby {
   }
 
   quickMatch({ attributes, skill, skillRange }: MatchOptions = {}): Promise<LobbyPlace> {
-    return this.#askPlace({ t: 'match', ...given({ attributes, skill, range: skillRange }) })
+    const search = () => this.#askPlace({ t: 'match', ...given({ attributes, skill, range: skillRange }) })
+    return this.#options.lastMatch?.find(attributes, search) ?? search()
   }
 
   createParty(): Promise<LobbyParty> {

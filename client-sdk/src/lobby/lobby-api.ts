@@ -96,7 +96,8 @@ export interface Lobby {
   find(room: string): Promise<LobbyPlace>
   /**
    * Reserves a seat in a room that matches the options, or in a new one if there is none. In a party only its leader
-   * may call this; the members get their seats by `onCalled`.
+   * may call this; the members get their seats by `onCalled`. After a reload, the first call with the same `attributes`
+   * returns the room in which `resumeAfterReload` has kept the player's seat.
    */
   quickMatch(options?: MatchOptions): Promise<LobbyPlace>
   createParty(): Promise<LobbyParty>

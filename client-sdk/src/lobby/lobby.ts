@@ -8,6 +8,7 @@ import type { ClientHost, ClientPage } from '../play/client-host.ts'
 import { realHost } from '../real-host.ts'
 import { isOtherVersion } from '../session/other-version.ts'
 import { SavedSession } from '../session/saved-session.ts'
+import { LastMatch } from './last-match.ts'
 import { LiveLobby } from './live-lobby.ts'
 import type { Lobby, LobbyOptions } from './lobby-api.ts'
 
@@ -34,7 +35,11 @@ export async function lobby<S extends Shape>(
   options: LobbyOptions = {},
 ): Promise<Lobby> {
   const full = (typeof urls === 'string' ? [urls] : urls).map((url) => serverUrl(url))
-  return withReason((open) => lobbyOver(game, full, options, realHost(), open))
+  return withReason((open) => lobbyOver(game, full, options, { ...realHost(), wasReloaded: wasReloaded() }, open))
+}
+
+function wasReloaded(): boolean {
+  return performance.getEntriesByType?.('navigation').some((entry) => 'type' in entry && entry.type === 'reload')
 }
 
 /** Like `lobby`, with a clock and links of your own. For tests. */
@@ -42,7 +47,7 @@ export async function lobbyOver<S extends Shape>(
   game: Game<S>,
   urls: readonly string[],
   options: LobbyOptions,
-  host: ClientHost,
+  host: ClientHost & { readonly wasReloaded?: boolean },
   open: Dial,
 ): Promise<Lobby> {
   const { signal, timeoutMs = DEFAULT_TIMEOUT_MS, filter = {}, name, auth, onRetry } = options
@@ -74,6 +79,7 @@ export async function lobbyOver<S extends Shape>(
     url: () => url,
     resume: before?.secret ?? '',
     lastTicket: before?.room ?? '',
+    lastMatch: page && new LastMatch(page, game, host.wasReloaded === true),
     onRetry,
     dial: () => {
       url = urls[dialled++ % urls.length] ?? ''

@@ -75,3 +75,8 @@ export class SavedSession {
     this.#page.write(this.wasRefused ? this.#refusedKey : this.#key, this.#taken)
   }
 }
+
+/** True if the tab has a session with which `join` would continue as a player in this room. */
+export function isSeatKept(page: ClientPage, url: string, gameId: string, room: string): boolean {
+  return Number(page.read(`tickmesh ${url} ${gameId} ${room}`)?.split(' ')[0]) > page.wallMs()
+}
