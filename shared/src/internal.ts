@@ -276,7 +276,7 @@ export { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from './world/event-lo
 export { maxSnapshots, SnapshotRing } from './world/history.ts'
 export { FRACTION_ONE, interpolate, mixRow } from './world/interpolate.ts'
 export { LOCKED_GONE, LOCKED_SHOWN, refuse } from './world/row-view.ts'
-export { copyRow, findRow } from './world/rows.ts'
+export { copyRow, findRow, teleportsOf } from './world/rows.ts'
 export { seatOfKey } from './world/spawn-key.ts'
 export { printAsPlain } from './world/to-plain.ts'
 export { discardPlaces, type Table, type View, World } from './world/world.ts'

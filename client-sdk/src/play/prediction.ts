@@ -319,6 +319,7 @@ export class Prediction {
   }
 
   #takeIn(tick: number, snapshot: Int32Array): void {
+    const confirmed = this.#frames.find(this.#takenTick)
     this.#takenTick = tick
     const predicted = this.results.find(tick)
     if (predicted !== undefined && tick <= this.tick && this.isAsPredicted(tick, predicted, snapshot)) {
@@ -340,7 +341,7 @@ export class Prediction {
     }
     if (predicted === undefined) return
     const slides = USES_PHYSICS && this.#game.predict === 'near' ? this.#isOwn : this.#isPredicted
-    const moved = this.#smoothing.onCorrection(this.#before, this.#sim.world.ints, slides, this.#isOwn)
+    const moved = this.#smoothing.onCorrection(this.#before, this.#sim.world.ints, slides, this.#isOwn, confirmed)
     if (moved === 0) return
     this.counts.corrections++
     if (this.#smoothing.ownMoved > 0) this.counts.ownCorrections++

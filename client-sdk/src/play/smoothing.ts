@@ -4,13 +4,12 @@
  * an entity has its own offset, in the integer units in which the field is stored.
  */
 import {
-  COLUMN_FLAGS,
   COLUMN_ID,
   type CompiledEntity,
   type CompiledGame,
   findRow,
   HEADER_COUNTS,
-  TELEPORT_MASK,
+  teleportsOf,
   USES_ANGLES,
   USES_BLOCKS,
   type World,
@@ -27,6 +26,8 @@ interface Offsets {
   readonly raw: Float64Array
   /** True if the entity is drawn from the server's snapshots, not from the prediction. */
   past: boolean
+  /** The offsets count only while the entity is drawn with this teleport counter. */
+  readonly teleports: number
 }
 
 export class Smoothing {
@@ -51,12 +52,17 @@ export class Smoothing {
     return this.#offsets.size
   }
 
-  /** Lets entities slide after a correction of the world. Returns how many predicted entities it changed. */
+  /**
+   * Lets entities slide after a correction of the world. Returns how many predicted entities it changed. `confirmed` is the
+   * snapshot from which `before` was predicted. An entity that was teleported since then jumps, because the server may
+   * have sent it to quite another place.
+   */
   onCorrection(
     before: Int32Array,
     after: Int32Array,
     predicted: (type: CompiledEntity, row: number) => boolean,
     own: (type: CompiledEntity, row: number) => boolean = predicted,
+    confirmed = before,
   ): number {
     let moved = 0
     this.ownMoved = 0
@@ -73,6 +79,9 @@ export class Smoothing {
         const old = findRow(type, before, before[HEADER_COUNTS + type.index] ?? 0, id)
         const greatest = this.#greatest
         if (old < 0 || this.#offsets.get(id)?.past === true || !this.#add(type, id, before, old, after, row)) continue
+        const known = findRow(type, confirmed, confirmed[HEADER_COUNTS + type.index] ?? 0, id)
+        if (known >= 0 && teleportsOf(type, confirmed, known) !== teleportsOf(type, after, row))
+          this.#offsets.delete(id)
         if (!counts) {
           this.#greatest = greatest
           continue
@@ -86,8 +95,8 @@ export class Smoothing {
   }
 
   #add(type: CompiledEntity, id: number, before: Int32Array, old: number, after: Int32Array, row: number): boolean {
-    const flags = type.base + COLUMN_FLAGS * type.rows
-    const teleported = (((before[flags + old] ?? 0) ^ (after[flags + row] ?? 0)) & TELEPORT_MASK) !== 0
+    const teleports = teleportsOf(type, after, row)
+    const teleported = teleportsOf(type, before, old) !== teleports
     let changed = false
     let known = this.#offsets.get(id)
     for (let i = 0; i < type.fields.length; i++) {
@@ -99,7 +108,7 @@ export class Smoothing {
       if (!field.field.smooth || field.field.kind === 'float32' || teleported) continue
       if (USES_ANGLES && field.field.kind === 'angle') gap = wrap(gap, field.field.rawMax + 1)
       if (known === undefined) {
-        known = { typeIndex: type.index, raw: new Float64Array(type.fields.length), past: false }
+        known = { typeIndex: type.index, raw: new Float64Array(type.fields.length), past: false, teleports }
         this.#offsets.set(id, known)
       }
       known.raw[i] = (known.raw[i] ?? 0) + gap
@@ -155,10 +164,13 @@ export class Smoothing {
   }
 
   apply(world: World): void {
-    for (const [id, { typeIndex, raw }] of this.#offsets) {
+    for (const [id, { typeIndex, raw, teleports }] of this.#offsets) {
       const table = world.table(typeIndex)
       const row = table.rowOf(id)
-      if (row < 0) continue
+      if (row < 0 || teleportsOf(table.type, world.ints, row) !== teleports) {
+        this.#offsets.delete(id)
+        continue
+      }
       for (let i = 0; i < raw.length; i++) {
         const field = table.type.fields[i]
         const offset = raw[i] ?? 0

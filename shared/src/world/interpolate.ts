@@ -4,16 +4,14 @@
  */
 import { USES_ANGLES, USES_FLOATS } from '../features.ts'
 import {
-  COLUMN_FLAGS,
   COLUMN_ID,
   type CompiledEntity,
   type CompiledField,
   type CompiledGame,
   HEADER_COUNTS,
-  TELEPORT_MASK,
 } from '../game/compiled.ts'
 import { floatBits, floatOfBits } from '../game/quantize.ts'
-import { copyRow } from './rows.ts'
+import { copyRow, teleportsOf } from './rows.ts'
 import type { World } from './world.ts'
 
 /** The time between two snapshots is divided into this many steps. */
@@ -57,8 +55,7 @@ export function mixRow(
   to: number,
 ): void {
   copyRow(type, a, rowA, out, to)
-  const flags = type.base + COLUMN_FLAGS * type.rows
-  if ((((a[flags + rowA] ?? 0) ^ (b[flags + rowB] ?? 0)) & TELEPORT_MASK) !== 0) return
+  if (teleportsOf(type, a, rowA) !== teleportsOf(type, b, rowB)) return
   for (let i = 0; i < type.fields.length; i++) {
     const compiled = type.fields[i]
     if (compiled === undefined || !compiled.field.smooth) continue

@@ -1,5 +1,5 @@
 /** Finds and copies entities in `World.ints` or in a snapshot. */
-import { COLUMN_ID, type CompiledEntity } from '../game/compiled.ts'
+import { COLUMN_FLAGS, COLUMN_ID, type CompiledEntity, TELEPORT_MASK } from '../game/compiled.ts'
 
 /** Returns the row of entity `id`, or -1. The first `count` rows must be sorted by id. */
 export function findRow(type: CompiledEntity, ints: Int32Array, count: number, id: number): number {
@@ -14,6 +14,11 @@ export function findRow(type: CompiledEntity, ints: Int32Array, count: number, i
     else high = middle - 1
   }
   return -1
+}
+
+/** A counter that changes whenever the entity is teleported. */
+export function teleportsOf(type: CompiledEntity, ints: Int32Array, row: number): number {
+  return (ints[type.base + COLUMN_FLAGS * type.rows + row] ?? 0) & TELEPORT_MASK
 }
 
 export function copyRow(type: CompiledEntity, from: Int32Array, row: number, out: Int32Array, to: number): void {

@@ -5,8 +5,8 @@
  * A new input also changes the tick that the last frame had begun to show. A kicked ball would jump by that part of a tick.
  * So the offsets take up this change of its place, but not that of its speed: it starts at once, from where it was drawn.
  */
-import { type CompiledField, FRACTION_ONE } from '@tickmesh/shared/internal'
-import { type Body, type NearType, teleportsOf } from './bodies.ts'
+import { type CompiledField, FRACTION_ONE, teleportsOf } from '@tickmesh/shared/internal'
+import type { Body, NearType } from './bodies.ts'
 import type { FrameTimes } from './frame-times.ts'
 import { type Offsets, wrapped } from './offsets.ts'
 import type { Timeline } from './timeline.ts'
@@ -17,6 +17,8 @@ export class Anchor {
   /** How much later the body was shown, in moments. */
   #later = 0
   #teleports = 0
+  /** True if the body is shown after a teleport that the server has not confirmed yet. */
+  #isTeleportPredicted = false
   /** The body's fields at the anchor, and a tick earlier. */
   readonly #values: Int32Array
   readonly #earlier: Int32Array
@@ -50,28 +52,61 @@ export class Anchor {
       return this.drop()
     for (let axis = 0; axis < position.length; axis++)
       this.#shown[axis] = scratch[(position[axis] as CompiledField).offset] ?? 0
+    const isKnown = timeline.sample(type, body.id, times.known, scratch, 0)
+    this.#isTeleportPredicted = isKnown && teleportsOf(type, scratch, 0) !== this.#teleports
   }
 
   /**
    * Adds what has changed since `set` to the offsets, so that the body goes on as it was drawn. The player's own bodies
-   * show new inputs in full.
+   * show new inputs in full. Returns false if the body must jump instead, because a teleport has led to another place.
    */
-  correct(body: Body, timeline: Timeline, times: FrameTimes, offsets: Offsets, isOwn: boolean): void {
+  correct(body: Body, timeline: Timeline, times: FrameTimes, offsets: Offsets, isOwn: boolean): boolean {
     const { scratch } = timeline
     const { type, position } = body.of
-    if (this.#tick < 0 || !this.#sample(body, timeline) || teleportsOf(type, scratch, 0) !== this.#teleports) return
+    if (this.#tick < 0 || !this.#sample(body, timeline) || teleportsOf(type, scratch, 0) !== this.#teleports)
+      return true
+    if (this.#isTeleportPredicted && this.#isElsewhere(body.of, scratch)) return false
     for (let n = 0; n < type.fields.length; n++) {
       const compiled = type.fields[n] as CompiledField
       const gap = (this.#values[n] ?? 0) - (scratch[compiled.offset] ?? 0)
       const earlierGap = (this.#earlier[n] ?? 0) - (scratch[compiled.offset + 1] ?? 0)
       if ((gap === 0 && earlierGap === 0) || !compiled.field.smooth || compiled.field.kind === 'float32') continue
-      const step = position.includes(compiled) ? gap - earlierGap : 0
-      if (isOwn || !position.includes(compiled))
+      const axis = position.indexOf(compiled)
+      const step = axis >= 0 && this.#movesBySpeed(body.of, axis, scratch, times) ? gap - earlierGap : 0
+      if (isOwn || axis < 0)
         offsets.values[n] = (offsets.values[n] ?? 0) + wrapped(compiled, gap) + (step * this.#later) / FRACTION_ONE
       offsets.speeds[n] = (offsets.speeds[n] ?? 0) + step * times.tickRate
       offsets.isEmpty = false
     }
     if (!isOwn) this.#correctPlace(body, timeline, offsets)
+    return true
+  }
+
+  /** True if row 0 of `scratch` has the body further than its radius from its place at the anchor, along any axis. */
+  #isElsewhere({ type, position, radius }: NearType, scratch: Int32Array): boolean {
+    for (let axis = 0; axis < position.length; axis++) {
+      const compiled = position[axis] as CompiledField
+      const gap = (this.#values[type.fields.indexOf(compiled)] ?? 0) - (scratch[compiled.offset] ?? 0)
+      if (Math.abs(gap) * compiled.field.step > radius) return true
+    }
+    return false
+  }
+
+  /** False if the game has written the body's place in the anchor's tick, as it was predicted then or as it is now. */
+  #movesBySpeed(of: NearType, axis: number, scratch: Int32Array, { tickRate }: FrameTimes): boolean {
+    const place = of.position[axis] as CompiledField
+    const speed = of.velocity[axis] as CompiledField
+    const n = of.type.fields.indexOf(place)
+    const v = of.type.fields.indexOf(speed)
+    const way = Math.max(
+      Math.abs((this.#values[n] ?? 0) - (this.#earlier[n] ?? 0)),
+      Math.abs((scratch[place.offset] ?? 0) - (scratch[place.offset + 1] ?? 0)),
+    )
+    const fastest = Math.max(
+      Math.max(Math.abs(this.#values[v] ?? 0), Math.abs(this.#earlier[v] ?? 0)),
+      Math.max(Math.abs(scratch[speed.offset] ?? 0), Math.abs(scratch[speed.offset + 1] ?? 0)),
+    )
+    return way * place.field.step <= (fastest * speed.field.step) / tickRate + of.radius
   }
 
   #correctPlace({ of: { type, position }, id }: Body, timeline: Timeline, offsets: Offsets): void {

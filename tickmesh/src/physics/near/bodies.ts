@@ -1,12 +1,11 @@
 /** The bodies that exist at some moment of a timeline, and the way that each of them goes in that time. */
 import {
-  COLUMN_FLAGS,
   COLUMN_ID,
   COLUMN_OWNER,
   type CompiledEntity,
   type CompiledField,
   HEADER_COUNTS,
-  TELEPORT_MASK,
+  teleportsOf,
 } from '@tickmesh/shared/internal'
 import type { BodyType } from '../model.ts'
 import type { Timeline } from './timeline.ts'
@@ -21,13 +20,10 @@ export interface NearType {
   readonly pushes: boolean
   /** The fields x and y, and z in 3D. */
   readonly position: readonly CompiledField[]
+  /** The fields vx and vy, and vz in 3D. */
+  readonly velocity: readonly CompiledField[]
   /** In 3D, the four fields of the quaternion. */
   readonly rotation: readonly CompiledField[]
-}
-
-/** A counter that changes whenever the entity is teleported. */
-export function teleportsOf({ base, rows }: CompiledEntity, ints: Int32Array, row: number): number {
-  return (ints[base + COLUMN_FLAGS * rows + row] ?? 0) & TELEPORT_MASK
 }
 
 export class Point {
@@ -35,11 +31,19 @@ export class Point {
   y = 0
   z = 0
 
+  get length(): number {
+    return Math.sqrt(this.x * this.x + this.y * this.y + this.z * this.z)
+  }
+
   /** Reads the position in row `row` of a world. */
   read({ position }: NearType, ints: Int32Array, row: number): void {
-    const x = position[0]
-    const y = position[1]
-    const z = position[2]
+    this.readFields(position, ints, row)
+  }
+
+  readFields(axes: readonly CompiledField[], ints: Int32Array, row: number): void {
+    const x = axes[0]
+    const y = axes[1]
+    const z = axes[2]
     if (x === undefined || y === undefined) return
     this.x = (ints[x.offset + row] ?? 0) * x.field.step
     this.y = (ints[y.offset + row] ?? 0) * y.field.step

@@ -13,6 +13,7 @@ import {
 import { Bodies, type BodyTable, type NearType } from './bodies.ts'
 import { FrameTimes } from './frame-times.ts'
 import { GiveWay } from './give-way.ts'
+import { Leaps } from './leaps.ts'
 import { Reach } from './reach.ts'
 import { ShownBody } from './shown-body.ts'
 import { Timeline } from './timeline.ts'
@@ -42,7 +43,7 @@ export class NearScreen implements NearDrawing {
     this.#times.tickRate = game.tickRate
     this.#bodies = new Bodies(types, (of) => new ShownBody(of))
     this.#reach = new Reach(game.tickRate)
-    this.#timeline = new Timeline(game.worldInts)
+    this.#timeline = new Timeline(game.worldInts, new Leaps(types))
     this.#giveWay = new GiveWay(this.#timeline, this.#times)
   }
 

@@ -9,10 +9,12 @@ const QUATERNION = ['qx', 'qy', 'qz', 'qw']
 
 export function makeNear(model: Model): Near {
   const types = model.types.map((body): NearType => {
-    const { entity: type, radius, position, kind, isSensor } = body
+    const { entity: type, radius, kind, isSensor } = body
+    const fieldsOf = (columns: readonly { readonly offset: number }[]) =>
+      columns.flatMap(({ offset }) => type.fields.filter((field) => field.offset === offset))
+    const [position, velocity] = [fieldsOf(body.position), fieldsOf(body.velocity)]
     const rotation = position.length === 3 ? type.fields.filter(({ name }) => QUATERNION.includes(name)) : []
-    const places = position.flatMap(({ offset }) => type.fields.filter((field) => field.offset === offset))
-    return { body, type, radius, position: places, rotation, pushes: kind !== 'fixed' && !isSensor }
+    return { body, type, radius, position, velocity, rotation, pushes: kind !== 'fixed' && !isSensor }
   })
   return {
     screenFor: (game, seat) => new NearScreen(game, types, seat),

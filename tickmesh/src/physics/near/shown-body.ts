@@ -1,8 +1,9 @@
 /** What a screen remembers about a body from frame to frame: its moment, its offsets, and how it was moving. */
-import { FRACTION_ONE } from '@tickmesh/shared/internal'
+import { FRACTION_ONE, teleportsOf } from '@tickmesh/shared/internal'
 import { Anchor } from './anchor.ts'
-import { Body, type NearType, Point, STILL, teleportsOf } from './bodies.ts'
+import { Body, type NearType, Point, STILL } from './bodies.ts'
 import type { FrameTimes } from './frame-times.ts'
+import { Course, LEAP_RADII } from './leaps.ts'
 import { Offsets, SPRING } from './offsets.ts'
 import type { Timeline } from './timeline.ts'
 
@@ -14,8 +15,12 @@ const MOST_CHANGE = 9
 const CATCH_UP = 20
 /** A change of speed that may be wrong is spread over frames: at most this many radii a second, in a second. */
 export const SOFT = 1200
+/** A body's place was written if it is drawn faster than its velocity and offsets explain, by this many radii a second. */
+const UNEXPLAINED = 60
 
 const way = new Point()
+const speed = new Point()
+const course = new Course()
 
 export class ShownBody extends Body {
   /** The moment at which the body is shown, and the same in ticks since the match began. */
@@ -42,7 +47,9 @@ export class ShownBody extends Body {
   #away = 0
   /** How fast it moved in the last frame. */
   readonly #lastSpeed = new Point()
-  /** In how many frames in a row it was drawn, up to 2. */
+  /** Its place and velocity on the timeline, without offsets. */
+  readonly #course = new Course()
+  /** 0 if the body has just appeared or was teleported, 1 if `lastPlace` is known, 2 if `#lastSpeed` is known too. */
   #frames = 0
 
   constructor(of: NearType) {
@@ -55,7 +62,7 @@ export class ShownBody extends Body {
     return this.#away > this.of.radius
   }
 
-  /** True if it was drawn in the last two frames, so that `lastPlace` and its speed are known. */
+  /** True if `lastPlace` and the speed in the last frame are known. */
   get hasSpeed(): boolean {
     return this.#frames === 2
   }
@@ -63,9 +70,9 @@ export class ShownBody extends Body {
   /** Chooses the body's moment for a new frame. */
   advance(timeline: Timeline, times: FrameTimes, seat: number): void {
     if (this.isNew) this.#start()
-    if (this.row < 0) this.#frames = 0
+    const goesOn = this.#anchor.correct(this, timeline, times, this.offsets, this.owner === seat)
+    if (this.row < 0 || !goesOn) this.#frames = 0
     this.row = -1
-    this.#anchor.correct(this, timeline, times, this.offsets, this.owner === seat)
     this.#follow(timeline, times)
     this.#anchor.set(this, this.moment, timeline, times)
   }
@@ -105,16 +112,13 @@ export class ShownBody extends Body {
   draw(timeline: Timeline, times: FrameTimes, ints: Int32Array, row: number): boolean {
     const { of, place } = this
     if (!timeline.sample(of.type, this.id, this.moment, ints, row)) return false
+    if (this.#frames > 0 && this.#jumpsTo(ints, row) && !this.#staysAhead(timeline, times, ints, row)) this.#frames = 0
+    if (this.#frames === 0) this.offsets.drop()
     this.row = row
     this.drawnTick = this.tick
-    const teleports = teleportsOf(of.type, ints, row)
-    if (teleports !== this.#teleports || this.#frames === 0) {
-      this.#frames = 0
-      this.offsets.drop()
-    }
-    this.#teleports = teleports
-    place.read(of, ints, row)
-    const { x, y, z } = place
+    this.#teleports = teleportsOf(of.type, ints, row)
+    this.#course.read(of, ints, row)
+    const { x, y, z } = this.#course.place
     this.offsets.apply(times, ints, row)
     place.read(of, ints, row)
     this.#away = Math.sqrt(
@@ -123,13 +127,34 @@ export class ShownBody extends Body {
     return true
   }
 
+  /** True if a teleport or a leap lies between the last frame and this row. */
+  #jumpsTo(ints: Int32Array, row: number): boolean {
+    course.read(this.of, ints, row)
+    return teleportsOf(this.of.type, ints, row) !== this.#teleports || this.#course.leapsTo(course, this.of)
+  }
+
+  /**
+   * A prediction shows a jump in its own tick, but snapshots show it only with the next snapshot. A body that has jumped
+   * already would go back until then. So this draws it at the next snapshot, and returns true if it has done that.
+   */
+  #staysAhead(timeline: Timeline, times: FrameTimes, ints: Int32Array, row: number): boolean {
+    if (this.moment >= times.known) return false
+    const { type } = this.of
+    const next = timeline.momentAfter(this.moment)
+    if (!timeline.sample(type, this.id, next, timeline.scratch, 0) || this.#jumpsTo(timeline.scratch, 0)) return false
+    this.moment = next
+    this.tick = timeline.zeroTick + next / FRACTION_ONE
+    return timeline.sample(type, this.id, next, ints, row)
+  }
+
   /**
    * Spreads a sudden change of speed over a few frames, if it may not be real: a predicted touch of a
    * player, or any change while the body is drawn away from its place. A real bounce shows at once, but not harder
    * because the body's time runs faster.
    */
   soften(times: FrameTimes, ints: Int32Array): void {
-    if (!this.hasSpeed || !times.runs) return
+    // A body that comes from very far could not stop at its place in time.
+    if (!this.hasSpeed || !times.runs || this.#away > LEAP_RADII * this.of.radius) return
     const { place, of } = this
     const { seconds } = times
     const x = (place.x - this.lastPlace.x) / seconds - this.#lastSpeed.x
@@ -160,12 +185,18 @@ export class ShownBody extends Body {
   remember({ seconds, runs }: FrameTimes): void {
     const { place } = this
     const last = this.lastPlace
-    if (runs) {
-      this.#lastSpeed.x = (place.x - last.x) / seconds
-      this.#lastSpeed.y = (place.y - last.y) / seconds
-      this.#lastSpeed.z = (place.z - last.z) / seconds
+    if (this.#frames === 0) {
+      this.#frames = 1
+      this.#lastSpeed.copy(STILL)
+    } else if (runs) {
+      speed.x = (place.x - last.x) / seconds
+      speed.y = (place.y - last.y) / seconds
+      speed.z = (place.z - last.z) / seconds
+      // A game may write a body's place. If that step counted as a speed, `soften` would let the body fly on.
+      const explained = this.#lastSpeed.length + (1 + MOST_FASTER) * this.#course.velocity.length + SPRING * this.#away
+      this.#frames = speed.length > explained + UNEXPLAINED * this.of.radius ? 1 : 2
+      if (this.#frames === 2) this.#lastSpeed.copy(speed)
     }
     last.copy(place)
-    this.#frames = Math.min(2, this.#frames + 1)
   }
 }

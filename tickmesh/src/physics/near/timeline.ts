@@ -10,6 +10,11 @@ import { type CompiledEntity, copyRow, FRACTION_ONE, findRow, HEADER_COUNTS, mix
 const MOST_WORLDS = 320
 const NOTHING = new Int32Array(0)
 
+export interface LeapFinder {
+  /** True if the game has moved a body far between its rows in two worlds, without `teleported()`. */
+  isBetween(typeIndex: number, a: Int32Array, rowA: number, b: Int32Array, rowB: number): boolean
+}
+
 export class Timeline {
   zeroTick = 0
   /** Memory of the size of a world, for samples that are needed only for a moment. */
@@ -19,8 +24,11 @@ export class Timeline {
   readonly #moments = new Int32Array(MOST_WORLDS)
   /** Worlds after this moment are predicted. */
   #lastKnown = 0
+  readonly #leaps: LeapFinder | undefined
 
-  constructor(worldInts: number) {
+  /** With `leaps`, no body is sampled on the way of a leap. */
+  constructor(worldInts: number, leaps?: LeapFinder) {
+    this.#leaps = leaps
     this.scratch = new Int32Array(worldInts)
   }
 
@@ -56,6 +64,11 @@ export class Timeline {
     return index
   }
 
+  /** The moment of the first world after `moment`, or of the last world. */
+  momentAfter(moment: number): number {
+    return this.#moments[Math.min(this.indexAt(moment) + 1, this.#count - 1)] ?? 0
+  }
+
   /** Returns the last world if `index` is beyond it. */
   worldAt(index: number): Int32Array {
     return this.#worlds[Math.min(index, this.#count - 1)] ?? NOTHING
@@ -63,7 +76,7 @@ export class Timeline {
 
   /**
    * Writes entity `id`, as it is at `moment`, to row `to` of `out`. Returns false if it does not exist then. Between two
-   * snapshots, the result is exactly that of `interpolate`.
+   * snapshots, the result is exactly that of `interpolate`, but for leaps.
    */
   sample(type: CompiledEntity, id: number, moment: number, out: Int32Array, to: number): boolean {
     const index = this.indexAt(moment)
@@ -80,8 +93,9 @@ export class Timeline {
       const until = this.#moments[index + 1] ?? 0
       const fraction = Math.floor(((moment - from) * FRACTION_ONE) / (until - from))
       // Counters and flags come from the world that is passed first. A prediction shows the newer ones at once.
-      if (until <= this.#lastKnown) mixRow(type, older, olderRow, newer, newerRow, fraction, out, to)
-      else mixRow(type, newer, newerRow, older, olderRow, FRACTION_ONE - fraction, out, to)
+      const leaps = this.#leaps?.isBetween(type.index, older, olderRow, newer, newerRow) === true
+      if (until <= this.#lastKnown) mixRow(type, older, olderRow, newer, newerRow, leaps ? 0 : fraction, out, to)
+      else mixRow(type, newer, newerRow, older, olderRow, leaps ? 0 : FRACTION_ONE - fraction, out, to)
     }
     return true
   }
