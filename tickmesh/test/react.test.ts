@@ -329,7 +329,7 @@ describe('a component that gets another room', () => {
         seen.add(line)
         return line
       },
-      { room: a },
+      { room: a as Room<Kites> | undefined },
     )
     const rulesRoom = server.rooms.get('a')
     for (const player of rulesRoom?.players.values() ?? []) rulesRoom?.warn(player, 'Slower.')
