@@ -65,7 +65,11 @@ export function describeDifference(
 
 export function notDeterministic(side: 'server' | 'client', tick: number, difference: string): NetError {
   const problem = `the ${side} computed tick ${tick} twice, and the results differ in ${difference}.`
-  return new NetError('NON_DETERMINISTIC', problem, 'Keep all state in fields, and take time and randomness from ctx.')
+  return new NetError(
+    'NON_DETERMINISTIC',
+    problem,
+    'Keep all state in fields or grids, and take time and randomness from ctx.',
+  )
 }
 
 /** Turns the events and commands of a tick into a text, for comparing them. */

@@ -13,8 +13,12 @@ import { Reach } from '../testing/reach.ts'
 import { adviseOnDefinition } from './definition-advice.ts'
 import { hiddenReadProblem } from './hidden-read.ts'
 import { MatchRecord } from './match-record.ts'
+import { Moment } from './moment.ts'
+import { findServerVariable, findUnsentState } from './outside-state.ts'
 import { type Problem, Problems, type Verdict } from './problem.ts'
 import { sendRandomMessages } from './random-messages.ts'
+import type { RoomOptions } from './side-room.ts'
+import { type Copies, TwoRooms, type TwoRoomsOptions } from './two-rooms.ts'
 import { WatchedGame } from './watched-game.ts'
 
 export interface CheckedGame<S extends Shape> {
@@ -34,6 +38,10 @@ export interface CheckOptions {
    * says nothing about these. On by default if there is a `source`.
    */
   readonly notes?: boolean
+  /** What the rules get as `room.options`. With a list, the match has the first options, and rooms beside it the others. */
+  readonly roomOptions?: RoomOptions | readonly RoomOptions[] | undefined
+  /** @internal Loads the game's modules anew. Without it, all rooms and players share them. */
+  readonly copies?: Copies
 }
 
 /** The first player has a good network, so its own entities should need no corrections. */
@@ -42,6 +50,7 @@ const PATHS: readonly Path[] = [
   { rttMs: 120, jitterMs: 40, loss: 0.03, ordered: false },
   { rttMs: 40, jitterMs: 20, loss: 0.01 },
 ]
+const LATE_PATH: Path = { rttMs: 40 }
 const REFUSALS: ReadonlySet<string> = new Set(['JOIN_REFUSED', 'ROOM_FULL', 'ROOM_CLOSED', 'INTERNAL'])
 /** Where the cause of the server's log lines is. */
 const PLACES: Readonly<Record<string, string>> = { 'effect-failed': 'rules.effects', 'room-failed': 'step' }
@@ -67,13 +76,29 @@ export async function checkGame<S extends Shape>(
   adviseOnDefinition(game, rules, problems)
   let where = 'rules'
   try {
-    const match = new RandomMatch(game, rules, problems, options.seed ?? 1)
+    const { seed = 1, source } = options
+    const roomOptions = [options.roomOptions ?? []].flat()
+    const match = new RandomMatch(game, rules, problems, seed, roomOptions[0])
     where = 'match'
     await match.play(bots, options)
+    // A motion that disagrees is often a sign of state outside the world. Other errors would only mislead the search.
+    const isBroken = problems.list.some(({ level, where }) => level === 'error' && !where.endsWith('.motion'))
+    const { moments } = match
+    const { copies = { forServer: async () => ({ game, rules }), forPage: async () => game } } = options
+    if (!isBroken && moments.length > 0)
+      await findOutsideState(game, { copies, seed, roomOptions, source, moments }, problems)
   } catch (error) {
     problems.threw(where, error, { level: 'error', remedy: 'Mend the code that the stack names.' })
   }
   return problems.list
+}
+
+/** Stops at the first finding, because the later tests would find the same mistake again. */
+async function findOutsideState(game: Game, options: TwoRoomsOptions, problems: Problems): Promise<void> {
+  const { copies, moments } = options
+  const problem = findUnsentState(game, moments) ?? findServerVariable(game, await copies.forPage(), moments)
+  if (problem === undefined) await new TwoRooms(options, problems).check()
+  else problems.add(problem)
 }
 
 interface RandomPlayer {
@@ -83,6 +108,8 @@ interface RandomPlayer {
 
 /** A match that does everything which can happen to a game: bad networks, lost players, late ones, and an end. */
 class RandomMatch {
+  /** The world after each third of the match. */
+  readonly moments: Moment[] = []
   readonly #game: Game
   readonly #problems: Problems
   readonly #reach: Reach<Shape>
@@ -91,14 +118,21 @@ class RandomMatch {
   readonly #random: SeededRandom
   readonly #players: RandomPlayer[] = []
 
-  constructor(game: Game, rules: Rules, problems: Problems, seed: number) {
+  constructor(game: Game, rules: Rules, problems: Problems, seed: number, roomOptions: RoomOptions | undefined) {
     this.#game = game
     this.#problems = problems
     this.#reach = new Reach(game, rules)
     this.#watched = new WatchedGame(game, this.#reach.rules, problems)
     this.#random = new SeededRandom(seed)
     const log = (line: LogLine) => this.#readLog(line)
-    this.#lab = new Lab({ game: this.#watched.game, rules: this.#watched.rules, seed, syncTest: true, log })
+    this.#lab = new Lab({
+      game: this.#watched.game,
+      rules: this.#watched.rules,
+      seed,
+      syncTest: true,
+      log,
+      roomOptions,
+    })
   }
 
   async play(bots: Bots<Shape> | undefined, options: CheckOptions): Promise<void> {
@@ -116,12 +150,16 @@ class RandomMatch {
     if (first === undefined) return
     if (bots !== undefined) this.#letBotsPlay(bots)
     await this.#run(part, record)
+    this.#keepMoment()
     second?.path.cut()
     await this.#run(this.#game.tickRate, record)
     second?.path.mend()
     await this.#run(part, record)
+    this.#keepMoment()
     await third?.room.leave()
+    await this.#join(LATE_PATH, { name: 'Player' })
     await this.#run(part, record)
+    this.#keepMoment()
     const end = { player: first.room.stats, source }
     if (!this.#problems.hasErrors) {
       record.advise(end, this.#problems)
@@ -131,6 +169,11 @@ class RandomMatch {
     await this.#join({ rttMs: 0 })
     for (const { room } of this.#players) await room.leave()
     await this.#lab.run(IDLE_MS)
+  }
+
+  #keepMoment(): void {
+    const room = this.#lab.host.runner.rooms.get('main')
+    if (room !== undefined && room.match.tick > 0) this.moments.push(new Moment(room.match.sim))
   }
 
   #noteUnreached(): void {

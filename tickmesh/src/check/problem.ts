@@ -50,6 +50,10 @@ export class Problems {
     if (!isKnown) this.add({ level: 'warning', ...finding })
   }
 
+  has(code: string): boolean {
+    return this.list.some((problem) => problem.code === code)
+  }
+
   warn(code: string, where: string, message: string, remedy: string): void {
     this.add({ level: 'warning', code, where, message, remedy })
   }

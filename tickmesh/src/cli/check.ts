@@ -4,6 +4,8 @@ import { join } from 'node:path'
 import { styleText } from 'node:util'
 import { checkGame } from '../check/check-game.ts'
 import { type Problem, Problems } from '../check/problem.ts'
+import type { RoomOptions } from '../check/side-room.ts'
+import { ProjectError } from '../project/project-error.ts'
 import { explainError } from '../vite/explain-error.ts'
 import { loadGame } from '../vite/load-game.ts'
 import { readArguments, readCount } from './command-line.ts'
@@ -15,10 +17,16 @@ interface Finding extends Omit<Problem, 'stack'> {
 }
 
 export async function run(args: readonly string[]): Promise<number> {
-  const { values } = readArguments(args, { json: { type: 'boolean' }, seconds: { type: 'string' } })
+  const { values } = readArguments(args, {
+    json: { type: 'boolean' },
+    seconds: { type: 'string' },
+    'room-options': { type: 'string' },
+  })
   const root = process.cwd()
   const seconds = readCount(values.seconds, '--seconds', 15, 3_600)
-  const findings = (await check(root, seconds)).map((problem) => findingOf(problem, root))
+  const findings = (await check(root, seconds, readRoomOptions(values['room-options']))).map((problem) =>
+    findingOf(problem, root),
+  )
   const ok = findings.every(({ level }) => level !== 'error')
   if (values.json === true) console.log(JSON.stringify({ ok, problems: findings }))
   else {
@@ -29,7 +37,25 @@ export async function run(args: readonly string[]): Promise<number> {
   return ok ? 0 : 1
 }
 
-async function check(root: string, seconds: number): Promise<readonly Problem[]> {
+function readRoomOptions(given: string | boolean | undefined): readonly RoomOptions[] {
+  if (typeof given !== 'string') return []
+  const list = [parseJson(given)].flat()
+  if (list.every((one): one is RoomOptions => typeof one === 'object' && one !== null && !Array.isArray(one)))
+    return list
+  throw new ProjectError(
+    `--room-options is ${given}, but must be a JSON object, or a list of them: '{"map":"desert"}'.`,
+  )
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
+
+async function check(root: string, seconds: number, roomOptions: readonly RoomOptions[]): Promise<readonly Problem[]> {
   let game: Awaited<ReturnType<typeof loadGame>>
   try {
     game = await loadGame(root)
@@ -37,7 +63,7 @@ async function check(root: string, seconds: number): Promise<readonly Problem[]>
     return [problemOfLoading(error, root)]
   }
   try {
-    return await checkGame(game, { seconds, source: sourceOf(root) })
+    return await checkGame(game, { seconds, source: sourceOf(root), roomOptions, copies: game })
   } finally {
     await game.close()
   }

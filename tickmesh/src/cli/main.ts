@@ -26,6 +26,7 @@ const HELP = `Tickmesh makes multiplayer browser games.
   tickmesh new [name] [--starter name]      creates a game that you can play and change
   tickmesh dev [--port 5173] [--host ip]    plays the game of this folder, and reloads it on changes
   tickmesh check [--json] [--seconds 15]    finds mistakes in the game's definition and rules
+      [--room-options '{"map":"desert"}']   what its rooms get as room.options
   tickmesh synctest                         tests that the game computes the same in pages and on the server
   tickmesh diff OLD [--recordings folder]   says what a release means for players; OLD is a folder or a git revision
   tickmesh build [--base ./]                builds the page and the server into dist

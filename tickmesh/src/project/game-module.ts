@@ -52,7 +52,7 @@ function isObject(value: unknown): value is object {
 }
 
 /** True for what `defineGame` returned, but not for a bare definition. */
-function isGame(value: unknown): value is Game {
+export function isGame(value: unknown): value is Game {
   return isObject(value) && 'schemaHash' in value
 }
 

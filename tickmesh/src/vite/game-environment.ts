@@ -88,13 +88,22 @@ function keep(environment: DevEnvironment, runner: ModuleRunner): void {
  * Loads the game's current code. Each call runs all its modules anew, so the code of a server that still runs does not
  * change.
  */
-export async function importGame(environment: DevEnvironment): Promise<GameModule> {
+export function importGame(environment: DevEnvironment): Promise<GameModule> {
   const file = findGameFile(environment.config.root)
+  return importAnew(environment, file, (exported) => gameModule(exported, file))
+}
+
+/** Runs a file of the project anew, with all its modules. Returns what `read` makes of its exports. */
+export async function importAnew<T>(
+  environment: DevEnvironment,
+  file: string,
+  read: (exported: Readonly<Record<string, unknown>>) => T,
+): Promise<T> {
   // Otherwise the first runner turns source maps on, and off for all others when it closes.
   process.setSourceMapsEnabled(true)
   const runner = createServerModuleRunner(environment, { hmr: false })
   try {
-    const module = gameModule(await runner.import<Record<string, unknown>>(`/${file}`), file)
+    const module = read(await runner.import<Record<string, unknown>>(`/${file}`))
     keep(environment, runner)
     return module
   } catch (error) {

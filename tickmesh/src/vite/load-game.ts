@@ -1,9 +1,16 @@
-import { createServer } from 'vite'
-import type { GameModule } from '../project/game-module.ts'
-import { gameEnvironmentOf, importGame } from './game-environment.ts'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Game } from '@tickmesh/shared/authors'
+import { createServer, type DevEnvironment } from 'vite'
+import { type GameModule, isGame } from '../project/game-module.ts'
+import { gameEnvironmentOf, importAnew, importGame } from './game-environment.ts'
 import { tickmesh } from './plugin.ts'
 
 export interface LoadedGame extends GameModule {
+  /** Runs the game's modules anew, as another server would. */
+  forServer(): Promise<GameModule>
+  /** Runs the game's modules anew, as a page would: without `src/server.ts`, if `src/game.ts` has the game. */
+  forPage(): Promise<Game>
   /** Call this when the game's code is not needed any more. */
   close(): Promise<void>
 }
@@ -22,9 +29,22 @@ export async function loadGame(root: string): Promise<LoadedGame> {
     logLevel: 'silent',
   })
   try {
-    return { ...(await importGame(gameEnvironmentOf(vite))), close: () => vite.close() }
+    const environment = gameEnvironmentOf(vite)
+    const loaded = await importGame(environment)
+    // A module may do something that works only once in a process, such as to lock a file.
+    const forServer = () => importGame(environment).catch(() => loaded)
+    const forPage = async () => (await importSharedGame(environment, loaded.game)) ?? (await forServer()).game
+    return { ...loaded, forServer, forPage, close: () => vite.close() }
   } catch (error) {
     await vite.close()
     throw error
   }
+}
+
+/** Undefined unless `src/game.ts` exports the same game as the server has. */
+async function importSharedGame(environment: DevEnvironment, { id, schemaHash }: Game): Promise<Game | undefined> {
+  const file = ['src/game.ts', 'src/game.js'].find((name) => existsSync(join(environment.config.root, name)))
+  if (file === undefined) return undefined
+  const game = await importAnew(environment, file, (exported) => exported.game).catch(() => undefined)
+  return isGame(game) && game.id === id && game.schemaHash === schemaHash ? game : undefined
 }

@@ -5,16 +5,17 @@ import { expect, it } from 'vitest'
 
 const PROGRAM = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url))
 const FAULTY = fileURLToPath(new URL('./faulty-game', import.meta.url))
+const SHARING = fileURLToPath(new URL('./sharing-game', import.meta.url))
 
-function tickmesh(...args: string[]): Promise<{ code: unknown; output: string }> {
+function tickmesh(cwd: string, ...args: string[]): Promise<{ code: unknown; output: string }> {
   const node = ['--conditions=source', '--import', import.meta.resolve('tsx'), PROGRAM, ...args]
   return new Promise((resolve) => {
-    execFile(process.execPath, node, { cwd: FAULTY }, (error, output) => resolve({ code: error?.code ?? 0, output }))
+    execFile(process.execPath, node, { cwd }, (error, output) => resolve({ code: error?.code ?? 0, output }))
   })
 }
 
 it('tickmesh check names the author’s line, and fails if there is an error', async () => {
-  const { code, output } = await tickmesh('check', '--json')
+  const { code, output } = await tickmesh(FAULTY, 'check', '--json')
   expect(code).toBe(1)
   expect(JSON.parse(output)).toMatchObject({
     ok: false,
@@ -26,7 +27,19 @@ it('tickmesh check names the author’s line, and fails if there is an error', a
 })
 
 it('tickmesh synctest fails if the game is not deterministic', async () => {
-  const { code, output } = await tickmesh('synctest', '--seconds', '1')
+  const { code, output } = await tickmesh(FAULTY, 'synctest', '--seconds', '1')
   expect(code).toBe(1)
   expect(output).toMatch(/not deterministic: Math\.sin/)
+})
+
+it('tickmesh check gives rooms options, and gives pages their own variables', async () => {
+  const { code, output } = await tickmesh(SHARING, 'check', '--json', '--seconds', '1', '--room-options', '{"speed":5}')
+  expect(code).toBe(1)
+  expect(JSON.parse(output).problems).toEqual([
+    expect.objectContaining({
+      code: 'MODULE_STATE',
+      where: 'entities.dot.x',
+      message: expect.stringContaining('another value on the server than in a page'),
+    }),
+  ])
 })
