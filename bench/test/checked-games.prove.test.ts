@@ -1,8 +1,9 @@
 /** `tickmesh check` must not warn of anything in games that are good. */
 import { existsSync, readdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { checkGame } from 'tickmesh/testing'
-import { expect, it } from 'vitest'
+import { checkGame, testMatch } from 'tickmesh/testing'
+import { randomPlayer } from 'tickmesh/testing/advanced'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { gameNames, loadGame } from '../src/synctest/games.ts'
 
 const STARTERS = fileURLToPath(new URL('../../examples/starters', import.meta.url))
@@ -16,4 +17,18 @@ it.each([...gameNames, ...starters])('finds no problem in %s', async (name) => {
   const played = await loadGame(name)
   if (played === undefined) throw new Error(`there is no game ${name}.`)
   expect(await checkGame(played)).toEqual([])
+})
+
+it.each([...gameNames, ...starters])('reports no prediction of %s on a bad network', async (name) => {
+  const played = await loadGame(name)
+  if (played === undefined) throw new Error(`there is no game ${name}.`)
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  const network = { rttMs: 200, jitterMs: 80, loss: 0.1, link: 'webrtc' } as const
+  const match = testMatch(played.game, played.rules, { network })
+  for (const seed of [1, 2]) {
+    await match.join({ options: { name: 'Player' }, sample: randomPlayer(played.game, seed) })
+    await match.run(6_000)
+  }
+  expect(warn.mock.calls.flat().filter((text) => String(text).includes('stays wrong'))).toEqual([])
 })

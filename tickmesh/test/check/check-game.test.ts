@@ -261,8 +261,8 @@ describe('checkGame, for a game with bodies', () => {
     })
     expect(await checkGame({ game, rules }, { seconds: 3 })).toMatchObject([
       { code: 'NON_DETERMINISTIC', where: 'entities.puck.onContact' },
-      { code: 'STAYS_MISPREDICTED', where: 'entities.puck.x' },
       { code: 'MISPREDICTED', remedy: expect.stringContaining('Push bodies in a step') },
+      { code: 'STAYS_MISPREDICTED', where: 'entities.puck.x' },
     ])
   })
 })
