@@ -78,10 +78,12 @@ export interface Scene<Shape, Joint> {
   /** Puts the body at the position of the state, without a velocity. */
   stopAt(body: number, state: Float64Array): void
   read(body: number, state: Float64Array): void
-  /** Returns the number of things that were close to the body in the step. `pushOf` tells about each. */
+  /** Returns the number of things that were close to the body in the step. */
   findNeighbours(body: number): number
-  /** Returns the number of that neighbour and fills `touch`, or returns -1 if the two did not push each other. */
-  pushOf(body: number, neighbour: number, touch: Float64Array): number
+  /** Returns the number of that neighbour in the scene. */
+  neighbourAt(index: number): number
+  /** Returns true and fills `touch` if the two pushed each other. */
+  pushOf(body: number, other: number, touch: Float64Array): boolean
   /** Adds to the list the manifolds of the two. */
   listManifolds(body: number, other: number, manifolds: IntList): void
   /** Replaces the world by an empty one. */

@@ -1,4 +1,5 @@
 /** Adds to the result of a job which bodies pushed each other: each pair once, however many slices the tick has. */
+import type { ClusteredPushes } from './clustered-pushes.ts'
 import { closingSpeed } from './contact-record.ts'
 import { DISTANCE, type Scene, TOUCH_LENGTH } from './engine.ts'
 import { IntList } from './int-list.ts'
@@ -11,6 +12,7 @@ export class JobContacts {
   readonly found = new IntList()
   readonly #scene: Scene<unknown, unknown>
   readonly #pieces: IntList
+  readonly #clustered: ClusteredPushes
   /** For each body, the number of its last contact. */
   readonly #last: Int32Array
   /** For each contact, the number of the one before it of the same body. */
@@ -19,7 +21,8 @@ export class JobContacts {
   #bodies = 0
 
   /** `pieces` has the numbers of the pieces of scenery in the scene. */
-  constructor(scene: Scene<unknown, unknown>, pieces: IntList, most: number) {
+  constructor(scene: Scene<unknown, unknown>, pieces: IntList, most: number, clustered: ClusteredPushes) {
+    this.#clustered = clustered
     this.#scene = scene
     this.#pieces = pieces
     this.#last = new Int32Array(most)
@@ -32,15 +35,16 @@ export class JobContacts {
     this.#last.fill(NONE, 0, bodies)
   }
 
-  /** Call this after a step. `states` are those of all bodies before that step. */
-  add(body: number, states: readonly Float64Array[]): void {
+  /** Call this after a step of `dt` seconds. `states` are those of all bodies before that step. */
+  add(body: number, states: readonly Float64Array[], dt: number, isMended: boolean): void {
     const { found } = this
     const bodies = this.#bodies
     const touch = this.#touch
     const neighbours = this.#scene.findNeighbours(body)
     for (let neighbour = 0; neighbour < neighbours; neighbour++) {
-      const pushed = this.#scene.pushOf(body, neighbour, touch)
-      if (pushed < 0) continue
+      const pushed = this.#scene.neighbourAt(neighbour)
+      if (!this.#scene.pushOf(body, pushed, touch) && !(isMended && this.#clustered.find(body, pushed, dt, touch)))
+        continue
       const other = pushed < bodies ? pushed : -1 - (this.#pieces.ints[pushed - bodies] ?? 0)
       touch[DISTANCE] = closingSpeed(touch, states[body] as Float64Array, other < 0 ? undefined : states[other])
       let at = this.#placeOf(body, other)

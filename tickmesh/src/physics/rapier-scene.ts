@@ -161,13 +161,16 @@ export abstract class RapierScene<Parts extends WorldParts> {
     return this.#found
   }
 
-  pushOf(body: number, neighbour: number, touch: Float64Array): number {
-    const other = this.#neighbours[neighbour] ?? 0
+  neighbourAt(index: number): number {
+    return this.#neighbours[index] ?? 0
+  }
+
+  pushOf(body: number, other: number, touch: Float64Array): boolean {
     const next = this.#nextCopies
     let hardest = 0
     for (let a = body; a !== NO_COPY; a = next[a] ?? NO_COPY)
       for (let b = other; b !== NO_COPY; b = next[b] ?? NO_COPY) hardest = this.#readHarderPush(a, b, hardest, touch)
-    return hardest > 0 ? other : -1
+    return hardest > 0
   }
 
   /** Fills `touch` if the two pushed harder than the impulse `least`. Returns the greater impulse. */

@@ -42,10 +42,9 @@ export class Seams {
     this.#gravity = lengthAt(Float64Array.of(x, y, z), 0)
   }
 
-  /** Call this after a step of `dt` seconds, with the states from before it. Returns true if a body has hit a seam. */
-  wereHit(job: Int32Array, states: readonly Float64Array[], dt: number): boolean {
+  /** Call this after a step of `dt` seconds. Returns true if a body has hit a seam. */
+  wereHit(dt: number): boolean {
     const things = this.#things
-    things.use(job, states)
     this.#dt = dt
     this.#meetings.count = 0
     for (let body = 0; things.isBody(body); body++) this.#inspect(body, things.obstaclesNear(body))

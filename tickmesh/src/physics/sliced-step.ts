@@ -1,12 +1,14 @@
 /** Steps the scene of a job through its tick, in one slice or in several (slices.ts). */
 import { newState } from './body-state.ts'
+import { ClusteredPushes } from './clustered-pushes.ts'
 import { DYNAMIC, FIXED, type Scene, type Settings } from './engine.ts'
 import type { IntList } from './int-list.ts'
 import { JOB_SLICES } from './job.ts'
 import { JobContacts } from './job-contacts.ts'
 import type { BodyType, Model, Piece } from './model.ts'
 import { isMendedJob } from './revision.ts'
-import type { Seams } from './seams.ts'
+import type { SceneThings } from './scene-things.ts'
+import { Seams } from './seams.ts'
 import { Walls } from './walls.ts'
 
 const LEAST_SUBSTEPS = 2
@@ -35,6 +37,7 @@ export class SlicedStep {
   readonly #pieces: IntList
   readonly #contacts: JobContacts
   readonly #walls: Walls
+  readonly #things: SceneThings
   readonly #seams: Seams
   readonly #refill: Refill
   readonly #types: BodyType[] = []
@@ -47,13 +50,14 @@ export class SlicedStep {
   readonly #settings = new Map<number, Settings>()
 
   /** `pieces` has the numbers of the pieces of scenery in the scene. `refill` makes the scene anew. */
-  constructor(model: Model, scene: Scene<unknown, unknown>, pieces: IntList, seams: Seams, refill: Refill) {
-    this.#seams = seams
+  constructor(model: Model, scene: Scene<unknown, unknown>, pieces: IntList, things: SceneThings, refill: Refill) {
+    this.#things = things
+    this.#seams = new Seams(model, scene, things)
     this.#refill = refill
     this.#model = model
     this.#scene = scene
     this.#pieces = pieces
-    this.#contacts = new JobContacts(scene, pieces, model.most)
+    this.#contacts = new JobContacts(scene, pieces, model.most, new ClusteredPushes(model, scene, things))
     this.#walls = new Walls(model.engine)
     this.#modes = new Int8Array(model.most)
     this.#groups = new Int32Array(model.most)
@@ -72,6 +76,7 @@ export class SlicedStep {
   /** Returns the contacts, as in the result of a job. */
   run(job: Int32Array): IntList {
     const slices = job[JOB_SLICES] ?? 1
+    this.#things.use(job, this.#states)
     this.#contacts.begin(job[0] ?? 0)
     if (slices === 1) this.#step(job, this.#model.settings.dt)
     else this.#runSlices(job, slices)
@@ -81,14 +86,14 @@ export class SlicedStep {
   /** Returns true if a body hit a seam. The scene then has copies of parts, which fit only this step. */
   #step(job: Int32Array, dt: number): boolean {
     stepWithClock(this.#scene)
-    const hitSeam = isMendedJob(job) && this.#seams.wereHit(job, this.#states, dt)
+    const hitSeam = isMendedJob(job) && this.#seams.wereHit(dt)
     if (hitSeam) {
       this.#startAgain(job)
       this.#seams.mend()
       stepWithClock(this.#scene)
     }
     for (let body = 0; body < (job[0] ?? 0); body++)
-      if (this.#types[body]?.onContact !== undefined) this.#contacts.add(body, this.#states)
+      if (this.#types[body]?.onContact !== undefined) this.#contacts.add(body, this.#states, dt, isMendedJob(job))
     return hitSeam
   }
 

@@ -10,7 +10,6 @@ import { BODY_HEAD, JOB_HEAD, JOB_SLICES, JOINT_LENGTH } from './job.ts'
 import type { BodyType, Model, Piece } from './model.ts'
 import { isMendedJob } from './revision.ts'
 import { SceneThings } from './scene-things.ts'
-import { Seams } from './seams.ts'
 import { SlicedStep } from './sliced-step.ts'
 
 /** A body can get this much faster in one tick than the fastest one was, in metres per second and as a factor. */
@@ -42,8 +41,8 @@ export class Solver implements JobSolver {
     this.#stride = BODY_HEAD + model.codec.width
     this.#offsets = Int32Array.from(model.codec.names, (_name, index) => index)
     this.#boxes = new Float64Array(model.most * BOX_LENGTH)
-    const seams = new Seams(model, scene, new SceneThings(model, this.#pieces, this.#boxes))
-    this.#step = new SlicedStep(model, scene, this.#pieces, seams, (job, states) => this.#refill(job, states))
+    const things = new SceneThings(model, this.#pieces, this.#boxes)
+    this.#step = new SlicedStep(model, scene, this.#pieces, things, (job, states) => this.#refill(job, states))
   }
 
   solve({ ints: job }: IntList, result: IntList): void {

@@ -1,4 +1,6 @@
+import { readTiled, sceneryOf } from 'tickmesh/tiled'
 import { describe, expect, it } from 'vitest'
+import { drawn, mapOf, tiles as tileLayer } from '../../tiled/small-maps.ts'
 import { COLUMNS, course, shapesOf } from './course.ts'
 
 const SMOOTH = { stops: 0, hop: expect.closeTo(0, 2) }
@@ -198,4 +200,37 @@ it('a box walks smoothly across the corners of tiles in 3D', () => {
   const body = add('walker', { y: 0.4, vx: 4, vz: 3, spinY: 1 })
   run(90, () => expect(body().y).toBeCloseTo(0.4, 2))
   expect([body().x, body().z]).toEqual([expect.closeTo(6, 1), expect.closeTo(4.5, 1)])
+})
+
+describe('onContact in 3D, where a body meets several triangles of a mesh,', () => {
+  function contactsIn(revision: number) {
+    const { at, box, line } = shapesOf(3)
+    const room = line([...COLUMNS.slice(0, 6).map((x) => [x, 0] as const), [3, 2]])
+    const contacts: Record<string, number>[] = []
+    const more = { crate: { onContact: (_crate, { x, normalX, speed }) => void contacts.push({ x, normalX, speed }) } }
+    const { add, run, world } = course(3, [room], { crate: { shape: box(0.8, 0.8), friction: 0 } }, { more })
+    world.physicsRevision = revision
+    add('crate', { ...at(0, 0.4), vx: 4 })
+    run(50)
+    return contacts
+  }
+
+  it('tells of the floor in each tick, and of the hit on the wall', () => {
+    const contacts = contactsIn(2)
+    expect(contacts.length).toBeGreaterThan(45)
+    expect(contacts).toContainEqual({ x: expect.closeTo(3), normalX: expect.closeTo(-1), speed: expect.closeTo(4, 1) })
+  })
+
+  it('is not called in revision 1, as old recordings expect', () => {
+    expect(contactsIn(1)).toEqual([])
+  })
+})
+
+it('a box walks smoothly along a Tiled map whose wall is cut into several boxes', () => {
+  const pieces = sceneryOf(readTiled(mapOf([tileLayer(drawn('##', '#.', '##', '#.', '##', '#.', '##'))])), 'walls')
+  const { at, box } = shapesOf(2, 16)
+  const walker = { shape: box(0.8, 0.8), turns: false, friction: 0 }
+  const { add, walk } = course(2, pieces, { walker }, { metre: 16, gravity: [10, 0] })
+  expect(pieces.length).toBeGreaterThan(3)
+  expect(walk(add('walker', at(-0.4, 0.5)), 4, 80, 'y', 'x')).toEqual(SMOOTH)
 })
