@@ -174,12 +174,13 @@ export class Meeting {
     for (let at = 0; at < other.part.normals.length; at += 3) {
       other.putNormal(at, face)
       const cosine = dot(face, up)
+      const isMet = dot(face, this.normal) > SAME
+      if (!isMet && (cosine < STEEPEST || cosine > SAME)) continue
       const gap = own.end(face, -1) - other.end(face, 1)
       if (gap < widestGap || other.endOfSide(face, 1, level, up, 1) <= floor.#height + level) continue
       // The body meets a face that stands out of the floor, which is as it should be.
-      if (dot(face, this.normal) > SAME) return false
-      if (cosine < STEEPEST || cosine > SAME || other.endOfSide(face, 1, level, up, -1) > floor.#height + level)
-        continue
+      if (isMet) return false
+      if (other.endOfSide(face, 1, level, up, -1) > floor.#height + level) continue
       putAlongFace(up, -1)
       widestGap = gap
       isFound = this.#slideUnderFoot()

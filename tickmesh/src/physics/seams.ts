@@ -5,7 +5,7 @@
  * covered: a ghost collision. This file finds such hits after a step. The solver then computes the step again, without them
  * (docs/decisions/028).
  */
-import { lengthAt, newState, POSITION, placeIn, rotate, VELOCITY } from './body-state.ts'
+import { lengthAt, newState, POSITION, placeIn, rotate, SPIN, VELOCITY } from './body-state.ts'
 import { ATTACHED, KINEMATIC, MANIFOLD_LENGTH, MAY_HAVE_PUSHED, PUSHED, SCENERY, type Scene } from './engine.ts'
 import { IntList } from './int-list.ts'
 import { dot, type Meeting } from './meeting.ts'
@@ -25,6 +25,8 @@ export class Seams {
   /** Those of the bodies that have hit a seam. */
   readonly #meetings: Meetings
   readonly #manifolds = new IntList()
+  /** Two numbers for each: a body, and a thing that it grazed. */
+  readonly #grazes = new IntList()
   readonly #before = newState()
   readonly #after = newState()
   readonly #placement = newState()
@@ -47,8 +49,9 @@ export class Seams {
     const things = this.#things
     this.#dt = dt
     this.#meetings.count = 0
+    this.#grazes.length = 0
     for (let body = 0; things.isBody(body); body++) this.#inspect(body, things.obstaclesNear(body))
-    return this.#meetings.count > 0
+    return this.#meetings.count > 0 || this.#grazes.length > 0
   }
 
   #inspect(body: number, near: IntList): void {
@@ -56,14 +59,19 @@ export class Seams {
     if (near.length === 1 && !this.#things.thingOf(near.ints[0] ?? 0).parts.hasSeveral) return
     const manifolds = this.#manifolds
     manifolds.length = 0
-    for (let at = 0; at < near.length; at++) this.#scene.listManifolds(body, near.ints[at] ?? 0, manifolds)
+    this.#things.read(body, this.#before)
+    this.#scene.read(body, this.#after)
+    if (this.#wasKicked(body)) return
+    const wasCutShort = this.#wasCutShort()
+    for (let at = 0; at < near.length; at++) {
+      const listed = manifolds.length
+      this.#scene.listManifolds(body, near.ints[at] ?? 0, manifolds)
+      if (wasCutShort && manifolds.length === listed) this.#noteGraze(body, near.ints[at] ?? 0)
+    }
     if (manifolds.length <= MANIFOLD_LENGTH) return
     let hasPush = false
     for (let at = 0; at < manifolds.length; at += MANIFOLD_LENGTH) hasPush ||= (manifolds.ints[at + 3] ?? 0) >= PUSHED
-    this.#things.read(body, this.#before)
-    this.#scene.read(body, this.#after)
-    const wasCutShort = this.#wasCutShort()
-    if (!(hasPush || wasCutShort) || this.#wasKicked(body)) return
+    if (!hasPush && !wasCutShort) return
     const meetings = this.#meetings
     const first = meetings.count
     for (let at = 0; at < manifolds.length; at += MANIFOLD_LENGTH) this.#addMeeting(body, at)
@@ -73,6 +81,19 @@ export class Seams {
       if (fate !== 'kept' && (wasCutShort || (hasPushed && fate !== 'level'))) return
     }
     meetings.count = first
+  }
+
+  /**
+   * Rapier makes no contact with a floor that a fast body flies along, however close it is. Gravity then dips the body into
+   * the floor, and the sweep hits a seam. If the body kept its course, it can only have grazed the thing.
+   */
+  #noteGraze(body: number, other: number): void {
+    for (let axis = 0; axis < 3; axis++)
+      this.#way[axis] = (this.#after[VELOCITY + axis] ?? 0) - (this.#before[VELOCITY + axis] ?? 0)
+    const bySpin = lengthAt(this.#after, SPIN) * this.#things.thingOf(body).extent.radius
+    if ((lengthAt(this.#way, 0) + bySpin) * this.#dt > FORESIGHT_METRES * this.#settings.unitsPerMetre) return
+    this.#grazes.push(body)
+    this.#grazes.push(other)
   }
 
   /** Rapier sweeps a fast body against all that is fixed, and ends its way at the first hit. Its speed stays. */
@@ -123,6 +144,8 @@ export class Seams {
    */
   mend(): void {
     const meetings = this.#meetings
+    const { ints, length } = this.#grazes
+    for (let at = 0; at < length; at += 2) this.#scene.separate(ints[at] ?? 0, ints[at + 1] ?? 0)
     for (let at = 0; at < meetings.count; at++) {
       const { own, other, fate } = meetings.at(at)
       if (fate !== 'kept') this.#scene.separate(own.owner, other.owner)
