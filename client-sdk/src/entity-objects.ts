@@ -1,7 +1,7 @@
 /** Keeps one object for drawing, such as a sprite or a mesh, for each entity of a display frame. */
 import type { EntityName, Game, ReadonlyViewOf } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
-import type { FrameInfo, Room } from './room.ts'
+import type { FrameInfo, Room, RoomFrame } from './room.ts'
 
 /** The type of a game's entity, for code that draws it: `type Ball = EntityOf<typeof game, 'ball'>`. */
 export type EntityOf<G extends Game, Name extends EntityName<ShapeOf<G>>> = ReadonlyViewOf<ShapeOf<G>, Name>
@@ -102,7 +102,7 @@ class ShownObjects<Entity, Drawn> implements EntityObjects<Entity, Drawn> {
     return this.#shown.size
   }
 
-  show(entities: Iterable<Entity & Identified>, frame: FrameInfo): void {
+  show(entities: Iterable<Entity & Identified>, frame: RoomFrame): void {
     this.#calls++
     this.#alive = 0
     // In another room, the same ids mean other entities. Each room has its own seed and its own tables.

@@ -27,7 +27,7 @@ import type { EventInfo } from './play/event-tracker.ts'
 import type { PlayChoices } from './play/play-options.ts'
 import { RoomClient } from './play/room-client.ts'
 import type { Stall } from './play/stall.ts'
-import type { FrameInfo, Notice, RoomPlayer, Unsubscribe } from './room.ts'
+import type { FrameInfo, Notice, RoomFrame, RoomPlayer, Unsubscribe } from './room.ts'
 import { ClockExchange } from './session/clock-exchange.ts'
 import { checkDeclared, GameMessages, undeclared } from './session/game-messages.ts'
 import { type Handshake, isSnapshot, type Welcome } from './session/handshake.ts'
@@ -87,7 +87,7 @@ export class LiveRoom implements SessionRoom {
   readonly #worldSeed: number
   readonly #serverWorld: World
   #loadedTick = -1
-  readonly #frameListeners = new Listeners<[view: object, frame: FrameInfo]>()
+  readonly #frameListeners = new Listeners<[view: object, frame: RoomFrame]>()
   readonly #stallListeners = new Listeners<[stall: Stall]>()
   readonly #connectionListeners = new Listeners<[state: ConnectionState]>()
   readonly #closeListeners = new EndListeners<[reason: CloseReason]>()

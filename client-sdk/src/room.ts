@@ -43,7 +43,10 @@ export interface FrameInfo {
   readonly viewTick: number
   /** The player's own seat; 0 for a spectator. */
   readonly own: Seat
-  /** @internal Tells rooms apart, also those with the same id. */
+}
+
+/** What a room really gives its listeners. The `seed` tells rooms apart, also those with the same id. */
+export interface RoomFrame extends FrameInfo {
   readonly seed?: number
 }
 
