@@ -8,6 +8,7 @@ import type { JoinOptions, PlaceOptions } from './join-options.ts'
 import { changed, DEFAULT_TIMEOUT_MS, type HandshakeOptions, helloOf, joinWith, takenBack } from './joining.ts'
 import { takeSeat } from './lobby/take-seat.ts'
 import type { ClientHost } from './play/client-host.ts'
+import { reportToConsole, watchedPrediction } from './play/watched-prediction.ts'
 import { realHost } from './real-host.ts'
 import type { Room } from './room.ts'
 import type { Redial } from './session/attempt.ts'
@@ -90,9 +91,9 @@ export async function withSyncTest<S extends Shape>(options: JoinOptions<S>): Pr
   // Pages often sample values slightly out of range, such as a mouse beside the window. By default they are clamped, as
   // in a build.
   const checked = { ...options, development, strictInputs: options.development === true, repeatTest }
-  if (!IN_DEVELOPMENT || !development) return checked
-  const { reportToConsole, watchedPrediction } = await import('./play/watched-prediction.ts')
-  return { ...checked, prediction: watchedPrediction(reportToConsole(realHost())) }
+  // A build drops this code. If it were imported on demand, the build would still write its chunk.
+  if (IN_DEVELOPMENT && development) return { ...checked, prediction: watchedPrediction(reportToConsole(realHost())) }
+  return checked
 }
 
 /** Opens a link. Real clients use `dial`, tests their own function. */

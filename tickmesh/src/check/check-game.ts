@@ -40,8 +40,6 @@ export interface CheckOptions {
   readonly notes?: boolean
   /** What the rules get as `room.options`. With a list, the match has the first options, and rooms beside it the others. */
   readonly roomOptions?: RoomOptions | readonly RoomOptions[] | undefined
-  /** @internal Loads the game's modules anew. Without it, all rooms and players share them. */
-  readonly copies?: Copies
 }
 
 /** The first player has a good network, so its own entities should need no corrections. */
@@ -67,12 +65,21 @@ const NO_OPTIONS: Verdict = {
  *
  *     expect(await checkGame({ game, rules })).toEqual([])
  */
-export async function checkGame<S extends Shape>(
+export function checkGame<S extends Shape>(
   checked: CheckedGame<S>,
   options: CheckOptions = {},
 ): Promise<readonly Problem[]> {
+  const only = checked as unknown as CheckedGame<Shape>
+  return checkWithCopies(only, { forServer: async () => only, forPage: async () => only.game }, options)
+}
+
+/** Like `checkGame`. It finds more if `copies` runs the game's modules anew. */
+export async function checkWithCopies(
+  { game, rules, bots }: CheckedGame<Shape>,
+  copies: Copies,
+  options: CheckOptions,
+): Promise<readonly Problem[]> {
   const problems = new Problems()
-  const { game, rules, bots } = checked as unknown as CheckedGame<Shape>
   adviseOnDefinition(game, rules, problems)
   let where = 'rules'
   try {
@@ -84,7 +91,6 @@ export async function checkGame<S extends Shape>(
     // A motion that disagrees is often a sign of state outside the world. Other errors would only mislead the search.
     const isBroken = problems.list.some(({ level, where }) => level === 'error' && !where.endsWith('.motion'))
     const { moments } = match
-    const { copies = { forServer: async () => ({ game, rules }), forPage: async () => game } } = options
     if (!isBroken && moments.length > 0)
       await findOutsideState(game, { copies, seed, roomOptions, source, moments }, problems)
   } catch (error) {

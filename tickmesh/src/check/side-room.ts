@@ -56,9 +56,9 @@ export class SideRoom {
   async join(name: string): Promise<void> {
     const { page, id, report } = this.#options
     const sample = randomPlayer(page, this.#random.int(0, 1_000_000)) as () => InputSample<Shape['inputs']>
-    const player = { game: page, room: id, options: { name }, path: { rttMs: 20 }, displayHz: 0, sample, report }
+    const player = { room: id, options: { name }, path: { rttMs: 20 }, displayHz: 0, sample, report }
     try {
-      this.#players.push(await this.#lab.join(player))
+      this.#players.push(await this.#lab.join(player, page))
     } catch (error) {
       if (!(error instanceof NetError)) throw error
     }

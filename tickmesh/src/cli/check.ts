@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { styleText } from 'node:util'
-import { checkGame } from '../check/check-game.ts'
+import { checkWithCopies } from '../check/check-game.ts'
 import { type Problem, Problems } from '../check/problem.ts'
 import type { RoomOptions } from '../check/side-room.ts'
 import { ProjectError } from '../project/project-error.ts'
@@ -63,7 +63,7 @@ async function check(root: string, seconds: number, roomOptions: readonly RoomOp
     return [problemOfLoading(error, root)]
   }
   try {
-    return await checkGame(game, { seconds, source: sourceOf(root), roomOptions, copies: game })
+    return await checkWithCopies(game, game, { seconds, source: sourceOf(root), roomOptions })
   } finally {
     await game.close()
   }

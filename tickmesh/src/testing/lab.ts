@@ -44,8 +44,6 @@ export interface LabOptions<S extends Shape> extends Omit<HostOptions, 'timer' |
 
 export interface LabPlayerOptions<S extends Shape> extends JoinOptions<S>, Pick<JoinOverOptions<S>, 'report'> {
   readonly path: Path
-  /** Another copy of the game for this client. Then it shares no variables of modules with the server. */
-  readonly game?: Game<S>
   /**
    * Called for each reconnect. Returns the network path of the new connection, or undefined to let the attempt fail.
    * Without this option, a player that loses its connection leaves the room.
@@ -102,10 +100,12 @@ export class Lab<S extends Shape> {
     }
   }
 
-  /** Joins as a player or spectator, and advances virtual time until the join has finished. */
-  async join(options: LabPlayerOptions<S>): Promise<Room<S>> {
-    const { path, redials, displayHz = 60, clockOffsetMs = 0, tapClient, tapServer, spectateMs, ...more } = options
-    const { game = this.game, ...rest } = more
+  /**
+   * Joins as a player or spectator, and advances virtual time until the join has finished. With another copy of the
+   * `game`, the client shares no variables of modules with the server.
+   */
+  async join(options: LabPlayerOptions<S>, game: Game<S> = this.game): Promise<Room<S>> {
+    const { path, redials, displayHz = 60, clockOffsetMs = 0, tapClient, tapServer, spectateMs, ...rest } = options
     const connect = (path: Path): Link => this.connect(path, tapClient, tapServer)
     let room: Room<S> | undefined
     let failure: unknown

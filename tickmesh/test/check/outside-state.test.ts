@@ -1,7 +1,7 @@
 // @module-tag long
 import { axis2, defineGame, defineRules, fixed, int, level, type Rules, type Shape, type ShapeOf } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { type CheckedGame, type CheckOptions, checkGame } from '../../src/check/check-game.ts'
+import { type CheckedGame, type CheckOptions, checkGame, checkWithCopies } from '../../src/check/check-game.ts'
 
 /** Stands for the variables of a game's module. */
 interface Module {
@@ -47,7 +47,7 @@ function walkWith(rulesIn: (module: Module) => Partial<WalkRules>) {
 
 function checkCopies(load: () => CheckedGame<Shape>, options: CheckOptions = {}) {
   const copies = { forServer: async () => load(), forPage: async () => load().game }
-  return checkGame(load(), { seconds: 3, copies, ...options })
+  return checkWithCopies(load(), copies, { seconds: 3, ...options })
 }
 
 const SETTERS: Record<string, (module: Module) => Partial<WalkRules>> = {

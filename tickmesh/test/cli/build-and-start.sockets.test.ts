@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import { join } from 'tickmesh/client'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
@@ -21,6 +21,14 @@ describe('tickmesh build and start', () => {
     const start = project.run('start')
     expect(await start.exited).toBe(1)
     expect(start.text()).toContain('dist/server/game.mjs is missing. Run "npx tickmesh build" first.')
+  })
+
+  it('build leaves out the report of predictions that stay wrong', async () => {
+    await built()
+    const folder = `${project.folder}/dist/page/assets`
+    const code = readdirSync(folder).map((name) => `${name} ${readFileSync(`${folder}/${name}`, 'utf8')}`)
+    expect(code.join()).toContain('WebSocket')
+    expect(code.filter((text) => /STAYS_MISPREDICTED|watched-prediction/.test(text))).toHaveLength(0)
   })
 
   it('serve the page and a match with bots on one port, and stop gently', async () => {
