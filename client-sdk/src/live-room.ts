@@ -144,7 +144,7 @@ export class LiveRoom implements SessionRoom {
       },
     })
     this.#protect()
-    if (USES_PHYSICS) this.client.prediction.usePhysics(welcome.physicsRevision)
+    if (USES_PHYSICS) usePhysics(this.client, welcome)
     this.#serverWorld = new World(game, { hidesServerFields: true, blocks: this.client.snapshots.blocks })
     if (USES_LEVEL)
       this.download = game.level?.download({
@@ -356,7 +356,7 @@ export class LiveRoom implements SessionRoom {
     if (owner === 'same') this.#clock.onSample(sentMs, welcome.serverNowMs, welcome.serverNowMs, nowMs)
     client.continueWith(welcome.tick, welcome.epochMs, owner, nowMs)
     this.#protect()
-    if (USES_PHYSICS) client.prediction.usePhysics(welcome.physicsRevision)
+    if (USES_PHYSICS) usePhysics(client, welcome)
     this.#exchange.burst()
     this.#messages.resume(welcome.said)
     this.#toServer?.resume(welcome.heard ?? 0, welcome.ahead)
@@ -534,4 +534,9 @@ function sampled(sample: () => Values | undefined): Values {
     report(error)
     return NOTHING
   }
+}
+
+/** Bodies are predicted with the room's revision of the physics. It can change when another server takes the room over. */
+function usePhysics(client: RoomClient, { physicsRevision = 1 }: Welcome): void {
+  for (const world of client.prediction.worlds) world.physicsRevision = physicsRevision
 }

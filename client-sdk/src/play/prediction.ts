@@ -22,7 +22,6 @@ import {
   type SnapshotSource,
   TICK_STAMP,
   USES_BLOCKS,
-  USES_LEVEL,
   USES_PHYSICS,
   USES_PRESS_VALUES,
   USES_PRESSES,
@@ -146,13 +145,9 @@ export class Prediction {
     if (Test !== undefined && repeatTicks > 0) this.#repeatTest = new Test(this.#sim, this.results, repeatTicks)
   }
 
-  useLevel(level: object): void {
-    if (USES_LEVEL) for (const { world } of [this.#sim, this.#tentativeSim]) world.level = level
-  }
-
-  /** Bodies are predicted with the room's revision of the physics. It can change when another server takes the room over. */
-  usePhysics(revision = 1): void {
-    if (USES_PHYSICS) for (const { world } of [this.#sim, this.#tentativeSim]) world.physicsRevision = revision
+  /** The worlds in which steps run. They need the room's level, and its revision of the physics. */
+  get worlds(): readonly World[] {
+    return [this.#sim.world, this.#tentativeSim.world]
   }
 
   /** True if a press was to be applied by now, but waits, because the server has applied earlier ones late. */

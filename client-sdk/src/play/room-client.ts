@@ -138,7 +138,8 @@ export class RoomClient {
   /** Call this before the first snapshot, if the game has a level. */
   useLevel(level: object): void {
     if (!USES_LEVEL) return
-    for (const part of [this.snapshots, this.prediction, this.display.screen]) part.useLevel(level)
+    for (const part of [this.snapshots, this.display.screen]) part.useLevel(level)
+    for (const world of this.prediction.worlds) world.level = level
   }
 
   get ready(): boolean {

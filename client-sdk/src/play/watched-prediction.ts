@@ -1,5 +1,5 @@
 /** The prediction of a page in development. It shows `WrongFields` each snapshot that it should have predicted. */
-import type { CompiledGame, FrameHead, SnapshotSource } from '@tickmesh/shared/internal'
+import type { CompiledGame, FrameHead, SnapshotSource, World } from '@tickmesh/shared/internal'
 import type { ClientHost } from './client-host.ts'
 import type { Report } from './finding.ts'
 import { Prediction, type PredictionOptions } from './prediction.ts'
@@ -26,9 +26,8 @@ export function watchedPrediction(report: Report): typeof Prediction {
       this.#fields = new WrongFields(game, seat, options.blocks, report)
     }
 
-    override useLevel(level: object): void {
-      super.useLevel(level)
-      this.#fields.world.level = level
+    override get worlds(): readonly World[] {
+      return [...super.worlds, this.#fields.world]
     }
 
     override onSnapshot(tick: number, snapshot: Int32Array): void {

@@ -114,7 +114,7 @@ export class StateCodec {
       const exact = (state[place] ?? 0) / (this.steps[i] ?? 1) || 0
       const limit = this.#limits[i] ?? 0
       let raw = exact + ROUNDING - ROUNDING
-      // Revision 1 rounds speeds towards 0, so that a weak drag takes a step off them. Later ones have rounded before.
+      // A speed that `Rounding` has not put on a step goes towards 0, so that a weak drag still takes steps off it.
       if (isSpeed && !onlySpeeds) raw = Math.trunc(exact + Math.sign(exact) / 16)
       if (place === ANGLE) raw = (raw << this.#angleShift) >> this.#angleShift
       else if (raw > limit || raw < -limit) {

@@ -109,6 +109,13 @@ export class Jobs {
     return true
   }
 
+  /** True if the written job is one large island of loose bodies, which touches nothing but scenery. */
+  get isPile(): boolean {
+    const { roots, sizes } = this.#islands
+    const size = sizes[roots[this.bodies.ints[0] ?? 0] ?? 0] ?? 0
+    return size >= LARGE && size === this.bodies.length && this.job.ints[1] === 0
+  }
+
   /** A pair belongs to the job of its dynamic body. */
   #concerns(at: number, number: number): boolean {
     const { pairs, modes } = this.#list

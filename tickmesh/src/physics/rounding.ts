@@ -17,10 +17,14 @@ const SPEED_STRIDE = 0x9e37_79b9
 const PLACE_STRIDE = 0x6a09_e667
 /** A speed below this part of what gravity adds in a tick counts as none, unless it is half a step or more. */
 const NOISE = 1 / 512
+/** In metres per second squared. */
+const PILE_GRAVITY = 4
 /** Rapier has 32-bit floats. Each of its substeps can miss a position by this part of it. */
 const FLOAT_ERROR = 2 ** -24
 
 export class Rounding {
+  /** Set this before `afterStep`: the body lies among many others. */
+  isPile = false
   readonly #model: Model
   /** 0, 1, 2, … */
   readonly #offsets: Int32Array
@@ -53,6 +57,11 @@ export class Rounding {
     const after = this.#after
     codec.read(world.ints, type.offsets, row, this.#before)
     for (let i = 0; i < codec.width; i++) after[codec.places[i] ?? 0] = values.floats[at + i] ?? 0
+    // Gravity shakes a pile by more than any rounding. Dithering would only keep it moving for longer, and cost bytes.
+    if (this.isPile && type.gravity > PILE_GRAVITY * this.#model.settings.unitsPerMetre) {
+      codec.write(after, values.ints, this.#offsets, at, false)
+      return
+    }
     this.#dropNoise(type)
     this.#sharpenPosition()
     const spins = lengthAt(this.#before, SPIN) !== 0

@@ -86,7 +86,8 @@ export class Stepper {
 
   #takeResult(): void {
     const { width } = this.#model.codec
-    const { bodies, moved } = this.#jobs
+    const { bodies, moved, isPile } = this.#jobs
+    this.#rounding.isPile = isPile
     const { types, rows } = this.#list
     const result = this.#result
     const contacts = this.#contacts

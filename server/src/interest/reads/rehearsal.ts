@@ -74,6 +74,7 @@ export class Rehearsal {
     const { page } = this
     page.seat = seat
     page.world.level = world.level
+    page.world.physicsRevision = world.physicsRevision
     page.world.load(from)
     if (this.inputs === 'held') holdAll(page)
     // A page knows only the presses of its own player.
