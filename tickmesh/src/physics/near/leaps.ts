@@ -6,7 +6,7 @@ import { type NearType, Point } from './bodies.ts'
 import type { LeapFinder } from './timeline.ts'
 
 /** A leap is longer than this many radii, plus the way that the body goes in a second. */
-export const LEAP_RADII = 20
+const LEAP_RADII = 20
 
 /** Where a body is, and its velocity there. */
 export class Course {

@@ -3,7 +3,7 @@ import { FRACTION_ONE, teleportsOf } from '@tickmesh/shared/internal'
 import { Anchor } from './anchor.ts'
 import { Body, type NearType, Point, STILL } from './bodies.ts'
 import type { FrameTimes } from './frame-times.ts'
-import { Course, LEAP_RADII } from './leaps.ts'
+import { Course } from './leaps.ts'
 import { Offsets, SPRING } from './offsets.ts'
 import type { Timeline } from './timeline.ts'
 
@@ -153,8 +153,7 @@ export class ShownBody extends Body {
    * because the body's time runs faster.
    */
   soften(times: FrameTimes, ints: Int32Array): void {
-    // A body that comes from very far could not stop at its place in time.
-    if (!this.hasSpeed || !times.runs || this.#away > LEAP_RADII * this.of.radius) return
+    if (!this.hasSpeed || !times.runs) return
     const { place, of } = this
     const { seconds } = times
     const x = (place.x - this.lastPlace.x) / seconds - this.#lastSpeed.x
