@@ -27,7 +27,7 @@ it.each([...gameNames, ...starters])('reports no prediction of %s on a bad netwo
   const network = { rttMs: 200, jitterMs: 80, loss: 0.1, link: 'webrtc' } as const
   const match = testMatch(played.game, played.rules, { network })
   for (const seed of [1, 2]) {
-    await match.join({ options: { name: 'Player' }, sample: randomPlayer(played.game, seed) })
+    await match.join({ options: { name: 'Player' }, sample: randomPlayer(played.game, seed) as never })
     await match.run(6_000)
   }
   expect(warn.mock.calls.flat().filter((text) => String(text).includes('stays wrong'))).toEqual([])
