@@ -1,37 +1,28 @@
 /**
- * Runs the ticks of all rooms of a process, each room at its own rate.
+ * Runs the ticks of all rooms of a process, each room by its own `Schedule`.
  *
- * Tick n of a room is due at `tickZeroMs + n * 1000 / rate`. No tick runs before it is due, and none is left out. If a
- * room is too far behind to catch up, all its later ticks are postponed.
+ * Played rooms, which have a connected player or spectator, come first. Empty rooms get the time that is left, in short
+ * slices, and a least share if none is left. Resting rooms only wait in a queue. No step looks at all rooms, except for
+ * `pause` and `release`.
  */
 import { NetError } from '@tickmesh/shared'
 import { LogHistogram } from './log-histogram.ts'
+import { LostTicks } from './lost-ticks.ts'
 import { mainRoom } from './main-room.ts'
+import {
+  EMPTY_PATIENCE_MS,
+  Schedule,
+  type ScheduleKeeper,
+  type TickedRoom,
+  type TickHandle,
+  type Timeline,
+} from './schedule.ts'
 import type { TickTimer } from './tick-timer.ts'
+import { WakeQueue } from './wake-queue.ts'
 import { phaseInWidestGap } from './widest-gap.ts'
 
-export interface TickedRoom {
-  /** Runs one tick, which starts `lateMs` after it was due. */
-  tick(tick: number, lateMs: number): void
-  /**
-   * Called when the room was too far behind to catch up, so that its schedule was postponed. The next tick and all
-   * later ones are due `skippedTicks` intervals later than planned.
-   */
-  timelineShifted(skippedTicks: number): void
-  /** Called when the loop has stopped the ticks of all rooms. The loop calls `released` when they continue. */
-  ticksPaused?(): void
-  /**
-   * Called when the ticks of all rooms continue after a pause of `heldMs`. No tick is skipped: all later ones are
-   * postponed.
-   */
-  released?(heldMs: number): void
-}
+export type { TickedRoom, TickHandle }
 
-/**
- * A room may catch up with this much lost time, by running its overdue ticks in a row. If more are overdue, its schedule
- * is postponed.
- */
-const CATCH_UP_MS = 60
 /**
  * After running ticks for this long, the loop pauses, so that the process can handle network messages, even if more
  * ticks are due.
@@ -41,10 +32,12 @@ const MAX_RUN_MS = 8
 const LONG_TICK_MS = 100
 /** Of a longer pause, no more skipped ticks than this are counted as late. */
 const MAX_SKIPPED_COUNTED = 1_000
-/** Rooms with a low tick rate may run this many overdue ticks in a row, even if that is more than `CATCH_UP_MS`. */
-const CATCH_UP_TICKS = 4
-/** A dozing room is due this long after a room that is awake. Both then run in one wake-up, the awake room first. */
-const BEHIND_MS = 0.001
+/** Empty rooms run for this long in one piece. Then the process handles network messages. */
+const SLICE_MS = 1
+/** Empty rooms get this share of the time even if played rooms need all of it, so that their timers run and they end. */
+const LEAST_SHARE = 0.05
+/** A slice that took very long, perhaps because the process stood still, uses up the share of at most this time. */
+const MAX_SHARE_PAUSE_MS = 1_000
 
 /** A wake-up this shortly before the main room's tick is urgent too, because if it is late, it delays that tick. */
 const NEAR_MAIN_MS = 1.5
@@ -67,174 +60,39 @@ export interface TickLoopOptions {
   readonly onPaused?: (() => void) | undefined
 }
 
-/** The schedule of a room that has already run, perhaps on another shard. */
-export interface Timeline {
-  /** When tick 0 was due, in ms on the timer's clock. */
-  readonly tickZeroMs: number
-  readonly nextTick: number
-}
-
-/** The schedule of one room. */
-class Entry {
-  readonly room: TickedRoom
-  readonly rate: number
-  nextTick: number
-  nextDueMs = 0
-  /** When the loop has to wake up for this room next, on the timer's clock. */
-  wakeMs = 0
-  /** Ticks do not count as late before this time, because a dozing room delays them on purpose. */
-  excusedMs = Number.NEGATIVE_INFINITY
-  /** When tick 0 was due, in ms on the timer's clock. If the schedule is postponed, this time moves with it. */
-  tickZeroMs = 0
-  /** By how many ticks the schedule was postponed in total. */
-  skippedTicks = 0
-  removed = false
-  paused = false
-  #dozingTicks = 1
-  readonly #intervalMs: number
-  readonly #timer: TickTimer
-  readonly #place: (entry: Entry) => boolean
-
-  /**
-   * `place` is called when `wakeMs`, `paused` or `removed` has changed. It returns false if the ticks of all rooms are
-   * stopped.
-   */
-  constructor(
-    room: TickedRoom,
-    rate: number,
-    { tickZeroMs, nextTick }: Timeline,
-    timer: TickTimer,
-    place: (entry: Entry) => boolean,
-  ) {
-    this.room = room
-    this.rate = rate
-    this.#intervalMs = 1000 / rate
-    this.tickZeroMs = tickZeroMs
-    this.nextTick = nextTick
-    this.#timer = timer
-    this.#place = place
-    this.plan(nextTick, timer.nowMs())
-  }
-
-  dueMs(tick: number): number {
-    return this.tickZeroMs + (tick * 1000) / this.rate
-  }
-
-  /** Sets which tick runs next, and when the loop has to wake up for it. */
-  plan(nextTick: number, nowMs: number): void {
-    this.nextTick = nextTick
-    this.nextDueMs = this.dueMs(nextTick)
-    this.wakeMs = this.nextDueMs
-    if (this.#dozingTicks > 1 && this.nextDueMs > nowMs) {
-      this.wakeMs = this.dueMs(nextTick + this.#dozingTicks - 1)
-      this.excusedMs = this.wakeMs
-    }
-  }
-
-  postpone(ticks: number): void {
-    this.skippedTicks += ticks
-    this.tickZeroMs += ticks * this.#intervalMs
-  }
-
-  /**
-   * Postpones the schedule by whole ticks, so that the next tick is due within one interval from now. Returns the
-   * number of ticks.
-   */
-  shiftTo(nowMs: number): number {
-    const skipped = Math.max(0, Math.floor((nowMs - this.nextDueMs) / this.#intervalMs) + 1)
-    this.postpone(skipped)
-    this.excusedMs = Number.NEGATIVE_INFINITY
-    this.plan(this.nextTick, nowMs)
-    return skipped
-  }
-
-  /**
-   * Saves wake-ups for a room that nobody watches. The room runs its ticks in groups of `ticks`, at the time when the
-   * last tick of the group is due. The earlier ticks do not count as late.
-   */
-  doze(ticks: number): void {
-    if (this.removed || this.#dozingTicks === ticks) return
-    this.#dozingTicks = ticks
-    if (this.paused) return
-    const nowMs = this.#timer.nowMs()
-    this.excusedMs = Math.min(this.excusedMs, nowMs)
-    this.plan(this.nextTick, nowMs)
-    this.#place(this)
-  }
-
-  /** Ends `doze`: each tick runs when it is due again. Overdue ticks run at once. */
-  rouse(): void {
-    this.doze(1)
-  }
-
-  /** Stops this room's ticks until `open` is called. This may be called from inside `tick`. */
-  pause(): void {
-    if (this.removed || this.paused) return
-    this.paused = true
-    this.#place(this)
-  }
-
-  /**
-   * Postpones the schedule of a paused room, so that its next tick is due within one interval from now. The room stays
-   * paused.
-   */
-  shift(): void {
-    if (this.paused) this.shiftTo(this.#timer.nowMs())
-  }
-
-  /**
-   * Continues the ticks of a paused room. If `shift` is true, the next tick is due within one interval from now.
-   * Otherwise it is due at its planned time. Returns by how many ticks the schedule was postponed.
-   */
-  open(shift: boolean): number {
-    if (this.removed || !this.paused) return 0
-    this.paused = false
-    const nowMs = this.#timer.nowMs()
-    const skipped = shift ? this.shiftTo(nowMs) : 0
-    this.plan(this.nextTick, nowMs)
-    if (!this.#place(this)) this.room.ticksPaused?.()
-    return skipped
-  }
-
-  /** Removes the room from the loop. This may be called from inside `tick`, and more than once. */
-  remove(): void {
-    if (this.removed) return
-    this.removed = true
-    if (!this.paused) this.#place(this)
-  }
-}
-
-/** What a room uses of its schedule. */
-export type TickHandle = Readonly<
-  Pick<
-    Entry,
-    'rate' | 'tickZeroMs' | 'skippedTicks' | 'dueMs' | 'doze' | 'rouse' | 'pause' | 'shift' | 'open' | 'remove'
-  >
->
-
 export class TickLoop {
   /** Number of ticks that ran since the start or the last `resetLateness`. */
   ticks = 0
-  /** How late ticks started, in all rooms. Also counts the ticks that were skipped. */
+  /** How late the ticks of played rooms started. Also counts the ticks that were skipped. */
   readonly lateness = new LogHistogram()
   /** How long ticks took, in all rooms. */
   readonly durations = new LogHistogram()
+  readonly lostPlayed = new LostTicks()
+  readonly lostEmpty = new LostTicks()
   readonly #timer: TickTimer
   readonly #options: TickLoopOptions
-  /** A binary heap, ordered by when the loop has to wake up for each room. The room that comes next is at index 0. */
-  readonly #heap: Entry[] = []
+  readonly #played = new WakeQueue<Schedule>()
+  readonly #empty = new WakeQueue<Schedule>()
+  /** Played rooms that rest. They have a queue of their own, because the loop looks through the other played rooms. */
+  readonly #resting = new WakeQueue<Schedule>()
   #cancelWake: (() => void) | undefined
   #wakeMs = Number.POSITIVE_INFINITY
   #running = false
-  /** The room that ran last, of those that do not doze. */
-  #awake: Entry | undefined
+  /** From this time on, empty rooms may take their least share. */
+  #shareDueMs = Number.NEGATIVE_INFINITY
+  /** True if the last run left empty rooms that were due. */
+  #hasBacklog = false
   /** The room whose ticks matter most. See `mainRoom`. */
-  #main: Entry | undefined
+  #main: Schedule | undefined
   #chooseMainMs = Number.NEGATIVE_INFINITY
   /** Since when the ticks of all rooms are stopped; undefined if they run. */
   #pausedMs: number | undefined
   readonly #onWake = (): void => this.#run()
-  readonly #onChange = (entry: Entry): boolean => this.#place(entry)
+  readonly #keeper: ScheduleKeeper = {
+    nowMs: () => this.#timer.nowMs(),
+    place: (schedule) => this.#place(schedule),
+    skippedWhileEmpty: (ticks) => this.lostEmpty.lose(ticks),
+  }
 
   constructor(timer: TickTimer, options: TickLoopOptions) {
     this.#timer = timer
@@ -248,8 +106,11 @@ export class TickLoop {
   pause(): void {
     if (this.#pausedMs !== undefined) return
     this.#pausedMs = this.#timer.nowMs()
+    const all = this.#all()
+    // The time of the pause must not count as ticks that a room has rested through.
+    for (const schedule of all) this.#endRest(schedule, this.#pausedMs)
     this.#arm()
-    for (const { room } of [...this.#heap]) room.ticksPaused?.()
+    for (const { room } of all) room.ticksPaused?.()
     this.#options.onPaused?.()
   }
 
@@ -262,12 +123,17 @@ export class TickLoop {
     if (pausedMs === undefined) return
     this.#pausedMs = undefined
     const nowMs = this.#timer.nowMs()
-    const heap = this.#heap
-    for (const entry of heap) entry.shiftTo(nowMs)
-    // A sorted array is a valid heap.
-    heap.sort((a, b) => a.wakeMs - b.wakeMs)
-    for (const { room } of [...heap]) room.released?.(nowMs - pausedMs)
+    const all = this.#all()
+    for (const schedule of all) {
+      schedule.shiftTo(nowMs)
+      this.#queueOf(schedule).put(schedule)
+    }
+    for (const { room } of all) room.released?.(nowMs - pausedMs)
     this.#arm()
+  }
+
+  #all(): Schedule[] {
+    return [...this.#played.entries, ...this.#resting.entries, ...this.#empty.entries]
   }
 
   resetLateness(): void {
@@ -275,14 +141,21 @@ export class TickLoop {
     this.lateness.reset()
   }
 
-  /** When the next tick will run, on the timer's clock. Infinite if there are no rooms, or if ticks are stopped. */
+  /** The played rooms whose ticks run. */
+  get played(): readonly { readonly room: TickedRoom }[] {
+    return this.#played.entries
+  }
+
+  /** When the next tick of a played room will run, on the timer's clock. Infinite if there is none, or ticks are stopped. */
   get nextTickMs(): number {
-    return this.#pausedMs === undefined ? (this.#heap[0]?.wakeMs ?? Number.POSITIVE_INFINITY) : Number.POSITIVE_INFINITY
+    if (this.#pausedMs !== undefined) return Number.POSITIVE_INFINITY
+    const never = Number.POSITIVE_INFINITY
+    return Math.min(this.#played.first?.wakeMs ?? never, this.#resting.first?.wakeMs ?? never)
   }
 
   /**
    * Runs `room` at `rate` ticks per second. The first tick comes within one interval, in the middle of the widest gap
-   * between the ticks of other rooms. If all gaps are too narrow for another wake-up, the room ticks at the same moment
+   * between the ticks of played rooms. If all gaps are too narrow for another wake-up, the room ticks at the same moment
    * as some other rooms.
    */
   add(room: TickedRoom, rate: number, firstTick = 1): TickHandle {
@@ -294,80 +167,119 @@ export class TickLoop {
       )
     }
     const nowMs = this.#timer.nowMs()
-    const awake = this.#heap.filter((entry) => !isAsleep(entry))
-    const firstDueMs = nowMs + phaseInWidestGap(awake, nowMs, 1000 / rate, this.#main)
+    const firstDueMs = nowMs + phaseInWidestGap(this.#played.entries, nowMs, 1000 / rate, this.#main)
     const timeline = { tickZeroMs: firstDueMs - (firstTick * 1000) / rate, nextTick: firstTick }
-    const entry = new Entry(room, rate, timeline, this.#timer, this.#onChange)
-    this.#place(entry)
-    return entry
+    const schedule = new Schedule(room, rate, timeline, this.#keeper)
+    this.#place(schedule)
+    return schedule
   }
 
   /** Adds a room that already has a schedule. The room is paused until `open` is called. */
   addPaused(room: TickedRoom, rate: number, timeline: Timeline): TickHandle {
-    const entry = new Entry(room, rate, timeline, this.#timer, this.#onChange)
-    entry.paused = true
-    return entry
+    const schedule = new Schedule(room, rate, timeline, this.#keeper)
+    schedule.paused = true
+    return schedule
   }
 
   #run(): void {
-    const { mayRun, onLongTick } = this.#options
     this.#wakeMs = Number.POSITIVE_INFINITY
     this.#cancelWake = undefined
     this.#running = true
-    let nowMs = this.#timer.nowMs()
-    const untilMs = nowMs + MAX_RUN_MS
-    if (nowMs >= this.#chooseMainMs) this.#chooseMain(nowMs)
-    for (;;) {
-      const entry = this.#heap[0]
-      if (entry === undefined || entry.wakeMs > nowMs || nowMs > untilMs || this.#pausedMs !== undefined) break
-      if (mayRun?.() === false) {
-        this.pause()
-        break
-      }
-      this.#runTick(entry, nowMs)
-      const endMs = this.#timer.nowMs()
-      this.durations.record(endMs - nowMs)
-      if (endMs - nowMs >= LONG_TICK_MS) onLongTick?.(entry.room, endMs - nowMs)
-      nowMs = endMs
-    }
+    const startMs = this.#timer.nowMs()
+    const second = Math.floor(startMs / 1000)
+    this.lostPlayed.advance(second)
+    this.lostEmpty.advance(second)
+    if (startMs >= this.#chooseMainMs) this.#chooseMain(startMs)
+    const hasPlayed = this.#runPlayed()
+    this.#runEmpty(hasPlayed)
     this.#running = false
     this.#arm()
+  }
+
+  /** Returns whether a tick ran. */
+  #runPlayed(): boolean {
+    let nowMs = this.#timer.nowMs()
+    const untilMs = nowMs + MAX_RUN_MS
+    for (let hasRun = false; ; hasRun = true) {
+      const rested = this.#resting.first
+      if (rested !== undefined && rested.wakeMs <= nowMs) this.#endRest(rested, nowMs)
+      const schedule = this.#played.first
+      if (schedule === undefined || schedule.wakeMs > nowMs || nowMs > untilMs || !this.#mayRun()) return hasRun
+      nowMs = this.#runTick(schedule, nowMs)
+    }
+  }
+
+  /**
+   * Runs one slice. A tick starts only if it will be over before a played room is due. There are two exceptions: the
+   * least share, and the first tick after a played room, because no later moment would give a long tick more time.
+   */
+  #runEmpty(followsPlayed: boolean): void {
+    const startMs = this.#timer.nowMs()
+    const isShare = startMs >= this.#shareDueMs
+    let nowMs = startMs
+    for (let isFirst = true; ; isFirst = false) {
+      const schedule = this.#empty.first
+      this.#hasBacklog = schedule !== undefined && schedule.wakeMs <= nowMs
+      if (schedule === undefined || !this.#hasBacklog || nowMs - startMs >= SLICE_MS) break
+      const leftMs = this.nextTickMs - nowMs
+      const isOwed = isShare && nowMs - schedule.wakeMs > EMPTY_PATIENCE_MS
+      const hasTime = leftMs > schedule.tickMs || (isFirst && followsPlayed && leftMs > 0)
+      if (!(hasTime || isOwed) || !this.#mayRun()) break
+      nowMs = this.#runTick(schedule, nowMs)
+    }
+    const pauseMs = Math.min(MAX_SHARE_PAUSE_MS, (nowMs - startMs) / LEAST_SHARE)
+    this.#shareDueMs = Math.max(this.#shareDueMs, startMs + pauseMs)
+  }
+
+  #mayRun(): boolean {
+    if (this.#pausedMs === undefined && this.#options.mayRun?.() === false) this.pause()
+    return this.#pausedMs === undefined
   }
 
   #chooseMain(nowMs: number): void {
     const { playersOf } = this.#options
     this.#chooseMainMs = nowMs + CHOOSE_MAIN_MS
-    if (playersOf !== undefined) this.#main = mainRoom(this.#heap, playersOf)
+    if (playersOf !== undefined) this.#main = mainRoom(this.#played.entries, playersOf)
   }
 
-  #runTick(entry: Entry, nowMs: number): void {
-    const { rate, nextTick: tick } = entry
-    const intervalMs = 1000 / rate
-    const due = Math.floor((nowMs - Math.max(entry.nextDueMs, entry.excusedMs)) / intervalMs) + 1
-    const most = Math.max(CATCH_UP_TICKS, Math.ceil((rate * CATCH_UP_MS) / 1000))
-    const skipped = Math.max(0, due - most)
-    if (skipped > 0) entry.postpone(skipped)
-    const lateMs = Math.max(0, nowMs - Math.max(entry.dueMs(tick), entry.excusedMs))
+  /** Returns the time at which the tick ended. */
+  #runTick(schedule: Schedule, nowMs: number): number {
+    const { room, isEmpty, nextTick: tick } = schedule
+    const skipped = schedule.skipOverdue(nowMs)
+    schedule.isResting = false
+    // Lateness would raise an empty room's overload level, and its next player would get fewer snapshots.
+    const lateMs = isEmpty ? 0 : schedule.lateMs(nowMs)
     this.ticks++
-    this.lateness.record(lateMs)
-    // The skipped ticks never ran, but players missed them. So they count with the time by which they were late.
-    for (let n = 1; n <= skipped && n <= MAX_SKIPPED_COUNTED; n++) this.lateness.record(lateMs + n * intervalMs)
-    entry.plan(tick + 1, nowMs)
-    if (isAsleep(entry)) waitBehind(entry, this.#awake)
-    else if (entry.nextDueMs > nowMs) this.#awake = entry
-    siftDown(this.#heap, 0)
-    try {
-      if (skipped > 0) entry.room.timelineShifted(skipped)
-      if (!entry.removed) entry.room.tick(tick, lateMs)
-    } catch (error) {
-      entry.remove()
-      this.#options.onFailure(entry.room, error)
+    if (isEmpty) this.lostEmpty.count(skipped)
+    else {
+      this.lostPlayed.count(skipped)
+      this.lateness.record(lateMs)
+      // The skipped ticks never ran, but players missed them. So they count with the time by which they were late.
+      for (let n = 1; n <= skipped && n <= MAX_SKIPPED_COUNTED; n++)
+        this.lateness.record(lateMs + (n * 1000) / schedule.rate)
     }
+    schedule.plan(tick + 1)
+    this.#queueOf(schedule).put(schedule)
+    try {
+      if (skipped > 0 && !isEmpty) room.timelineShifted(skipped)
+      if (!schedule.removed) room.tick(tick, lateMs)
+    } catch (error) {
+      schedule.remove()
+      this.#options.onFailure(room, error)
+    }
+    const endMs = this.#timer.nowMs()
+    schedule.tickMs = endMs - nowMs
+    this.durations.record(endMs - nowMs)
+    if (endMs - nowMs >= LONG_TICK_MS) this.#options.onLongTick?.(room, endMs - nowMs)
+    return endMs
   }
 
   #arm(): void {
-    const dueMs = this.nextTickMs
-    if (this.#running || dueMs === this.#wakeMs) return
+    if (this.#running) return
+    let dueMs = this.nextTickMs
+    const empty = this.#empty.first
+    if (empty !== undefined && this.#pausedMs === undefined && this.#needsOwnWake(empty)) dueMs = empty.wakeMs
+    if (dueMs === this.#wakeMs) return
     this.#cancelWake?.()
     this.#wakeMs = dueMs
     const isUrgent = this.#main !== undefined && this.#main.wakeMs - dueMs < NEAR_MAIN_MS
@@ -375,77 +287,29 @@ export class TickLoop {
       dueMs === Number.POSITIVE_INFINITY ? undefined : this.#timer.wakeAt(dueMs, this.#onWake, isUrgent)
   }
 
-  /**
-   * Moves an entry to its place in the heap, or takes it out if the room is paused or removed. Returns false if the
-   * ticks of all rooms are stopped.
-   */
-  #place(entry: Entry): boolean {
-    const heap = this.#heap
-    if (isAsleep(entry)) waitBehind(entry, this.#awake)
-    let at = heap.indexOf(entry)
-    if (at < 0) at = heap.push(entry) - 1
-    if (entry.paused || entry.removed) {
-      if (entry === this.#awake) this.#awake = undefined
-      if (entry === this.#main) this.#main = undefined
-      const last = heap.pop()
-      if (last !== undefined && last !== entry) heap[at] = last
-    }
-    siftUp(heap, at)
-    siftDown(heap, at)
+  /** False if an empty room is better run right after the next played one, which saves a wake-up of the process. */
+  #needsOwnWake(empty: Schedule): boolean {
+    const leftMs = this.nextTickMs - Math.max(empty.wakeMs, this.#timer.nowMs())
+    return leftMs > empty.tickMs && (this.#hasBacklog || leftMs > EMPTY_PATIENCE_MS)
+  }
+
+  #endRest(schedule: Schedule, nowMs: number): void {
+    if (!schedule.isResting) return
+    schedule.endRest(nowMs)
+    this.#place(schedule)
+  }
+
+  #queueOf({ isEmpty, isResting }: Schedule): WakeQueue<Schedule> {
+    if (isEmpty) return this.#empty
+    return isResting ? this.#resting : this.#played
+  }
+
+  #place(schedule: Schedule): boolean {
+    this.#played.delete(schedule)
+    this.#resting.delete(schedule)
+    this.#empty.delete(schedule)
+    if (!schedule.paused && !schedule.removed) this.#queueOf(schedule).put(schedule)
     this.#arm()
     return this.#pausedMs === undefined
   }
-}
-
-/** True while a dozing room waits for its next group of ticks. */
-function isAsleep({ wakeMs, nextDueMs }: Entry): boolean {
-  return wakeMs > nextDueMs
-}
-
-/**
- * Lets a dozing room wait for the next tick of a room that is awake, and run right after it. So its group of ticks
- * needs no wake-up of its own, and does not run just before that tick. Its sleep becomes twice as long at most.
- */
-function waitBehind(dozing: Entry, awake: Entry | undefined): void {
-  if (awake === undefined || isAsleep(awake)) return
-  const { wakeMs, nextDueMs } = dozing
-  const tick = Math.ceil(((wakeMs - BEHIND_MS - awake.tickZeroMs) * awake.rate) / 1000)
-  const behindMs = awake.dueMs(tick) + BEHIND_MS
-  if (behindMs - wakeMs > wakeMs - nextDueMs) return
-  dozing.wakeMs = behindMs
-  dozing.excusedMs = behindMs
-}
-
-function siftUp(heap: Entry[], start: number): void {
-  const moving = heap[start]
-  if (moving === undefined) return
-  let at = start
-  while (at > 0) {
-    const parentAt = (at - 1) >> 1
-    const parent = heap[parentAt]
-    if (parent === undefined || parent.wakeMs <= moving.wakeMs) break
-    heap[at] = parent
-    at = parentAt
-  }
-  heap[at] = moving
-}
-
-function siftDown(heap: Entry[], start: number): void {
-  const moving = heap[start]
-  if (moving === undefined) return
-  let at = start
-  for (;;) {
-    let childAt = 2 * at + 1
-    let child = heap[childAt]
-    if (child === undefined) break
-    const right = heap[childAt + 1]
-    if (right !== undefined && right.wakeMs < child.wakeMs) {
-      child = right
-      childAt++
-    }
-    if (moving.wakeMs <= child.wakeMs) break
-    heap[at] = child
-    at = childAt
-  }
-  heap[at] = moving
 }

@@ -12,6 +12,8 @@ interface PlannedTicks {
 const LEAST_SPACING_MS = 2
 /** Ticks that are this close together count as the same moment. */
 const SAME_MOMENT_MS = 0.01
+/** Of more rooms than this, only a sample is looked at, so that a new room costs the same on any server. */
+const MOST_LOOKED_AT = 256
 
 /**
  * Returns in how many ms a new room should run its first tick. That is the middle of the widest gap between the ticks
@@ -26,7 +28,10 @@ export function phaseInWidestGap(
 ): number {
   const phases: number[] = []
   const shared: number[] = []
-  for (const entry of entries) {
+  const stride = Math.ceil(entries.length / MOST_LOOKED_AT)
+  for (let index = 0; index < entries.length; index += stride) {
+    const entry = entries[index]
+    if (entry === undefined) break
     const { nextDueMs, rate } = entry
     const times = Math.max(1, Math.round((intervalMs * rate) / 1000))
     for (let n = 0; n < times; n++) {

@@ -50,6 +50,7 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
     skippedTicks: 0,
     dueMs: (tick) => tick * TICK_MS,
     doze: (ticks) => void calls.push(`doze ${ticks}`),
+    rest: (untilTick) => void calls.push(`rest ${untilTick}`),
     rouse: () => void calls.push('rouse'),
     pause: () => void calls.push('pause'),
     shift: () => void calls.push('shift'),

@@ -137,7 +137,8 @@ describe('the tick loop', () => {
     }
     const loop = new TickLoop(timer, { onFailure: fail })
     const rooms = Array.from({ length: 13 }, () => new Counting())
-    for (const room of rooms) room.onTick = () => machine.work(0.1)
+    // What is due after one played tick fits into one slice.
+    for (const room of rooms) room.onTick = () => machine.work(0.01)
     const [awake = new Counting(), ...dozing] = rooms
     loop.add(awake, 60)
     for (const room of dozing) {
@@ -150,7 +151,7 @@ describe('the tick loop', () => {
     machine.scheduler.runUntil(2_500)
     const ran = rooms.map(({ ticks }, n) => ticks.length - (from[n] ?? 0))
     expect(wakes).toBe(ran[0])
-    expect(Math.max(...awake.lateMs.slice(from[0]))).toBeLessThan(0.05)
+    expect(Math.max(...awake.lateMs.slice(from[0]))).toBeLessThan(0.005)
     for (const count of ran) expect(Math.abs(count - (ran[0] ?? 0))).toBeLessThanOrEqual(6)
   })
 

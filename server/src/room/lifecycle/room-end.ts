@@ -75,8 +75,8 @@ export class RoomEnd {
     this.emptyTicks = players.length > absences.count ? 0 : this.emptyTicks + 1
     this.isAwaited = this.remainsAwaited(players)
     const emptyMs = (this.emptyTicks * 1000) / handle.rate
-    if (this.emptyTicks > 0 && emptyMs >= (hasPlayed ? DOZE_AFTER_MS : 0) && !isWatched)
-      handle.doze(Math.max(1, Math.floor((DOZE_MS * handle.rate) / 1000)))
+    const dozeMs = hasPlayed && emptyMs < DOZE_AFTER_MS ? 0 : DOZE_MS
+    if (this.emptyTicks > 0 && !isWatched) handle.doze(Math.max(1, Math.floor((dozeMs * handle.rate) / 1000)))
     const maxMs = this.isAwaited ? AWAITED_MS : hasPlayed ? idleMs : Math.min(idleMs, UNPLAYED_MS)
     if (emptyMs > (this.isOutdated && hasPlayed && !this.isAwaited ? 0 : maxMs) && free.taken === 0)
       this.reason = NOBODY_LEFT
