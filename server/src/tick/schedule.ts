@@ -1,7 +1,7 @@
 /**
  * The schedule of one room: when its ticks are due, and when the tick loop has to wake up for it.
  *
- * Tick n is due at `tickZeroMs + n * 1000 / rate`. No tick runs before it is due, and none is left out. If the room is
+ * Tick n is due at `tickZeroMs + n * 1000 / rate`. No tick runs before it is due, and only rests leave any out. If the room is
  * too far behind to catch up, all its later ticks are postponed.
  */
 
@@ -13,6 +13,8 @@ export interface TickedRoom {
    * later ones are due `skippedTicks` intervals later than planned. An empty room is not told.
    */
   timelineShifted(skippedTicks: number): void
+  /** Called when the room's rest ends before its time. The ticks up to `tick` are left out. */
+  woken?(tick: number): void
   /** Called when the loop has stopped the ticks of all rooms. The loop calls `released` when they continue. */
   ticksPaused?(): void
   /**
@@ -63,16 +65,14 @@ export class Schedule {
   paused = false
   /** True from `doze` until `rouse`. */
   isEmpty = false
-  /** True from `rest` until `rouse`, or until the tick that ends the rest. */
-  isResting = false
+  /** The last tick before the room's rest; -1: it does not rest. */
+  restTick = -1
   /** How long the last tick took. */
   tickMs = 0
   queueIndex = 0
   /** Ticks do not count as late before this time, because the room was empty until then. */
   #excusedMs = Number.NEGATIVE_INFINITY
   #dozingTicks = 1
-  /** The first tick that a resting room has not run. */
-  #restsFromTick = 0
   /** An empty room keeps its place in the queue until it has run this tick. */
   #turnEndTick = NO_TURN
   readonly #intervalMs: number
@@ -102,7 +102,7 @@ export class Schedule {
   plan(nextTick: number): void {
     this.nextTick = nextTick
     this.nextDueMs = this.dueMs(nextTick)
-    if (!this.isEmpty || this.isResting) this.wakeMs = this.nextDueMs
+    if (!this.isEmpty || this.restTick >= 0) this.wakeMs = this.nextDueMs
     else if (nextTick > this.#turnEndTick) this.wakeMs = this.dueMs(nextTick + this.#dozingTicks - 1)
   }
 
@@ -159,32 +159,38 @@ export class Schedule {
     this.#loop.place(this)
   }
 
-  /**
-   * Leaves out the ticks before `untilTick`, because they would change nothing. The schedule stays as it is, and the room
-   * costs the loop nothing meanwhile. This may be called from inside `tick`.
-   */
-  rest(untilTick: number): void {
-    if (this.removed || this.paused) return
-    if (!this.isResting) this.#restsFromTick = this.nextTick
-    this.isResting = true
-    this.nextTick = Math.max(untilTick, this.#restsFromTick)
+  /** Leaves out the ticks between `tick`, which runs now, and `untilTick`. Returns false if that is not possible. */
+  rest(tick: number, untilTick: number): boolean {
+    if (this.removed || this.paused || this.nextTick !== tick + 1 || untilTick <= this.nextTick) return false
+    this.restTick = tick
+    this.nextTick = untilTick
     this.#planAnew()
     this.#loop.place(this)
+    return true
   }
 
-  /** Ends a rest. The next tick is the first that is not due yet, unless the rest was to end before it. */
-  endRest(nowMs: number): void {
-    if (!this.isResting) return
-    this.isResting = false
-    this.nextTick = Math.min(this.nextTick, Math.max(this.#restsFromTick, this.#newestDueTick(nowMs) + 1))
+  /** While the room rests, the newest tick that was left out, or else the last one that ran. Otherwise -1. */
+  get restedTick(): number {
+    if (this.restTick < 0) return -1
+    return Math.max(this.restTick, Math.min(this.#newestDueTick(this.#loop.nowMs()), this.nextTick - 1))
+  }
+
+  /** Ends `rest`: the room goes on with the next tick that is due. */
+  wake(): void {
+    const tick = this.restedTick
+    if (tick < 0 || this.removed) return
+    this.restTick = -1
+    this.nextTick = tick + 1
     this.#planAnew()
+    this.#loop.place(this)
+    this.room.woken?.(tick)
   }
 
-  /** Ends `doze` and `rest`: the room counts as played, and its overdue ticks run at once. */
+  /** Ends `rest` and `doze`: the room counts as played, and its overdue ticks run at once. */
   rouse(): void {
-    if (this.removed || !(this.isEmpty || this.isResting)) return
-    this.endRest(this.#loop.nowMs())
-    if (this.isEmpty && !this.paused) {
+    this.wake()
+    if (this.removed || !this.isEmpty) return
+    if (!this.paused) {
       const nowMs = this.#loop.nowMs()
       // A room that got too little time loses those ticks now, before a welcome tells a client the schedule.
       this.#planAnew()
@@ -199,7 +205,7 @@ export class Schedule {
   /** Stops this room's ticks until `open` is called. This may be called from inside `tick`. */
   pause(): void {
     if (this.removed || this.paused) return
-    this.endRest(this.#loop.nowMs())
+    this.wake()
     this.paused = true
     this.#loop.place(this)
   }
@@ -237,6 +243,18 @@ export class Schedule {
 export type TickHandle = Readonly<
   Pick<
     Schedule,
-    'rate' | 'tickZeroMs' | 'skippedTicks' | 'dueMs' | 'doze' | 'rest' | 'rouse' | 'pause' | 'shift' | 'open' | 'remove'
+    | 'rate'
+    | 'tickZeroMs'
+    | 'skippedTicks'
+    | 'dueMs'
+    | 'doze'
+    | 'rest'
+    | 'restedTick'
+    | 'wake'
+    | 'rouse'
+    | 'pause'
+    | 'shift'
+    | 'open'
+    | 'remove'
   >
 >

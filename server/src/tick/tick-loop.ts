@@ -106,11 +106,8 @@ export class TickLoop {
   pause(): void {
     if (this.#pausedMs !== undefined) return
     this.#pausedMs = this.#timer.nowMs()
-    const all = this.#all()
-    // The time of the pause must not count as ticks that a room has rested through.
-    for (const schedule of all) this.#endRest(schedule, this.#pausedMs)
     this.#arm()
-    for (const { room } of all) room.ticksPaused?.()
+    for (const { room } of this.#all()) room.ticksPaused?.()
     this.#options.onPaused?.()
   }
 
@@ -149,8 +146,13 @@ export class TickLoop {
   /** When the next tick of a played room will run, on the timer's clock. Infinite if there is none, or ticks are stopped. */
   get nextTickMs(): number {
     if (this.#pausedMs !== undefined) return Number.POSITIVE_INFINITY
-    const never = Number.POSITIVE_INFINITY
-    return Math.min(this.#played.first?.wakeMs ?? never, this.#resting.first?.wakeMs ?? never)
+    return this.#nextPlayed()?.wakeMs ?? Number.POSITIVE_INFINITY
+  }
+
+  #nextPlayed(): Schedule | undefined {
+    const awake = this.#played.first
+    const resting = this.#resting.first
+    return resting !== undefined && (awake === undefined || resting.wakeMs < awake.wakeMs) ? resting : awake
   }
 
   /**
@@ -201,9 +203,7 @@ export class TickLoop {
     let nowMs = this.#timer.nowMs()
     const untilMs = nowMs + MAX_RUN_MS
     for (let hasRun = false; ; hasRun = true) {
-      const rested = this.#resting.first
-      if (rested !== undefined && rested.wakeMs <= nowMs) this.#endRest(rested, nowMs)
-      const schedule = this.#played.first
+      const schedule = this.#nextPlayed()
       if (schedule === undefined || schedule.wakeMs > nowMs || nowMs > untilMs || !this.#mayRun()) return hasRun
       nowMs = this.#runTick(schedule, nowMs)
     }
@@ -246,7 +246,6 @@ export class TickLoop {
   #runTick(schedule: Schedule, nowMs: number): number {
     const { room, isEmpty, nextTick: tick } = schedule
     const skipped = schedule.skipOverdue(nowMs)
-    schedule.isResting = false
     // Lateness would raise an empty room's overload level, and its next player would get fewer snapshots.
     const lateMs = isEmpty ? 0 : schedule.lateMs(nowMs)
     this.ticks++
@@ -258,6 +257,8 @@ export class TickLoop {
       for (let n = 1; n <= skipped && n <= MAX_SKIPPED_COUNTED; n++)
         this.lateness.record(lateMs + (n * 1000) / schedule.rate)
     }
+    this.#resting.delete(schedule)
+    schedule.restTick = -1
     schedule.plan(tick + 1)
     this.#queueOf(schedule).put(schedule)
     try {
@@ -293,15 +294,9 @@ export class TickLoop {
     return leftMs > empty.tickMs && (this.#hasBacklog || leftMs > EMPTY_PATIENCE_MS)
   }
 
-  #endRest(schedule: Schedule, nowMs: number): void {
-    if (!schedule.isResting) return
-    schedule.endRest(nowMs)
-    this.#place(schedule)
-  }
-
-  #queueOf({ isEmpty, isResting }: Schedule): WakeQueue<Schedule> {
+  #queueOf({ isEmpty, restTick }: Schedule): WakeQueue<Schedule> {
     if (isEmpty) return this.#empty
-    return isResting ? this.#resting : this.#played
+    return restTick >= 0 ? this.#resting : this.#played
   }
 
   #place(schedule: Schedule): boolean {
