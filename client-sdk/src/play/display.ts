@@ -38,7 +38,10 @@ export class Display {
     this.smoothing = smoothing
     this.playback = new Playback(game.tickRate, game.snapshotRate)
     this.screen = new Screen(game, (view, world) => prediction.predicts(view, world), strict, snapshots.blocks)
-    if (USES_PHYSICS && prediction.seat !== 0) this.near = nearOf(game)?.screenFor(game, prediction.seat)
+    if (USES_PHYSICS && prediction.seat !== 0) {
+      this.near = nearOf(game)?.screenFor(game, prediction.seat)
+      this.screen.drawBodies = (next) => this.near?.draw(this.screen.world, this, next)
+    }
   }
 
   /** Moves on to local time `nowMs` without drawing. Returns false until there is something to draw. */
@@ -68,8 +71,6 @@ export class Display {
 
   #compose(fraction: number, present: Int32Array, next: Int32Array): boolean {
     this.drawnTick = this.prediction.tick + fraction
-    const isDrawn = this.screen.compose(this.snapshots, this.playback.stamp, present, next, fraction, this.smoothing)
-    if (USES_PHYSICS && isDrawn) this.near?.draw(this.screen.world, this, next)
-    return isDrawn
+    return this.screen.compose(this.snapshots, this.playback.stamp, present, next, fraction, this.smoothing)
   }
 }

@@ -12,6 +12,7 @@ import {
   COLUMN_OWNER,
   type CompiledEntity,
   type CompiledGame,
+  firstDifference,
   HEADER_COUNTS,
   HEADER_TICK,
   InputRing,
@@ -79,7 +80,7 @@ const MAX_INPUT_DELAY_TICKS = 30
 
 export class Prediction {
   readonly inputs: InputRing
-  /** The world after each simulated tick. */
+  /** The world after each simulated tick, from a little before the newest snapshot on. */
   readonly results: SnapshotRing
   readonly counts: PredictionCounts = {
     rollbacks: 0,
@@ -135,7 +136,7 @@ export class Prediction {
     this.#sim.seat = seat
     this.#tentativeSim.seat = seat
     this.inputs = new InputRing(game, Math.max(KEPT_TICKS, 2 ** Math.ceil(Math.log2(game.tickRate * KEPT_INPUTS_S))))
-    this.results = new SnapshotRing(KEPT_TICKS, game.worldInts)
+    this.results = new SnapshotRing(KEPT_TICKS, game)
     this.#before = new Int32Array(game.worldInts)
     this.#nextRow = new Int32Array(game.inputWidth)
     if (USES_PRESSES) this.#pressOrder = new PressOrder(game, this.inputs, seat)
@@ -315,14 +316,17 @@ export class Prediction {
 
   #takeIn(tick: number, snapshot: Int32Array): void {
     const confirmed = this.#frames.find(this.#takenTick)
+    // After a failover, snapshots may go back to a tick whose result was dropped. That correction slides, too.
+    const goesBack = tick < this.#takenTick && tick > this.tick - KEPT_TICKS
     this.#takenTick = tick
+    this.results.neededFrom = tick - SPARE_TICKS
     const predicted = this.results.find(tick)
     if (predicted !== undefined && tick <= this.tick && this.isAsPredicted(tick, predicted, snapshot)) {
       this.#events?.keepPass(tick)
       this.counts.skippedTicks += this.tick - tick
       return
     }
-    this.#before.set(this.#sim.world.ints)
+    this.#sim.world.save(this.#before)
     this.#sim.world.load(snapshot)
     if (predicted !== undefined && tick <= this.tick && this.#differs(predicted)) this.counts.rollbacks++
     this.results.put(tick, snapshot)
@@ -334,7 +338,7 @@ export class Prediction {
       this.#events?.onSimulated(this.#sim.events, tick + 1, this.tick)
       this.counts.resimulatedTicks += this.tick - tick
     }
-    if (predicted === undefined) return
+    if (predicted === undefined && !goesBack) return
     const slides = USES_PHYSICS && this.#game.predict === 'near' ? this.#isOwn : this.#isPredicted
     const moved = this.#smoothing.onCorrection(this.#before, this.#sim.world.ints, slides, this.#isOwn, confirmed)
     if (moved === 0) return
@@ -351,16 +355,17 @@ export class Prediction {
 
   /** True if nothing must be simulated again. The player's held inputs may differ if the next tick sets them anyway. */
   isAsPredicted(tick: number, predicted: Int32Array, snapshot: Int32Array): boolean {
-    const { seatBase, seatRows, levels } = this.#game
+    const game = this.#game
+    const { seatBase, seatRows, levels } = game
     const firstLevel = seatBase + SEAT_LEVELS * seatRows
     const endOfLevels = firstLevel + levels.length * seatRows
     const levelsAreSet = this.inputs.find(tick + 1) >= 0
-    for (let at = 0; at < snapshot.length; at++) {
-      if (predicted[at] === snapshot[at] || at === HEADER_TICK) continue
+    for (let at = HEADER_TICK; ; ) {
+      at = firstDifference(game, predicted, snapshot, at + 1)
+      if (at < 0) return true
       const ownLevel = at >= firstLevel && at < endOfLevels && (at - firstLevel) % seatRows === this.seat
       if (!ownLevel || !levelsAreSet) return false
     }
-    return true
   }
 
   #predictsRow(type: CompiledEntity, row: number): boolean {

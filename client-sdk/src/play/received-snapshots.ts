@@ -51,7 +51,7 @@ export class ReceivedSnapshots extends SnapshotRing {
   #lastPriorNumber = 0
 
   constructor(game: CompiledGame, seat: number) {
-    super(KEPT_TICKS, game.worldInts)
+    super(KEPT_TICKS, game)
     this.#game = game
     this.#seat = seat
     this.newest = new Int32Array(game.worldInts)

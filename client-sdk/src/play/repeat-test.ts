@@ -41,7 +41,7 @@ export class RepeatTest {
     const from = Math.max(firstTick, tick - this.#depth)
     const start = results.find(from)
     if (start === undefined || from >= tick || from < 0 || sim.game.opaque !== undefined) return
-    present.set(sim.world.ints)
+    sim.world.save(present)
     for (let next = from + 1; next <= tick; next++) effects[next - from] = describeEffects(sim, next)
     sim.world.load(start)
     let difference: string | undefined

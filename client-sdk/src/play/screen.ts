@@ -9,6 +9,7 @@ import {
   type CompiledEntity,
   type CompiledGame,
   copyRow,
+  copyWorld,
   FRACTION_ONE,
   HEADER_COUNTS,
   interpolate,
@@ -17,6 +18,7 @@ import {
   type SnapshotSource,
   USES_BLOCKS,
   USES_LEVEL,
+  USES_PHYSICS,
   type View,
   World,
   worldAtStamp,
@@ -26,6 +28,8 @@ import type { Smoothing } from './smoothing.ts'
 
 export class Screen {
   readonly world: World
+  /** With `predict: 'near'`, replaces the bodies of a composed frame. `next` is the newer predicted world. */
+  declare drawBodies: ((next: Int32Array) => void) | undefined
   readonly #game: CompiledGame
   readonly #past: World
   readonly #present: World
@@ -79,11 +83,11 @@ export class Screen {
     // `interpolate` copies fields that cannot change gradually, such as counters, from the first world that it gets. So
     // pass the newer one first.
     interpolate(this.#game, after, before, FRACTION_ONE - part, this.#present)
-    this.#drawn.set(this.world.ints)
+    this.world.save(this.#drawn)
     const drawnSides = this.#drawnSides
     this.#drawnSides = this.#sides
     this.#sides = drawnSides
-    this.world.ints.set(this.#past.ints)
+    copyWorld(this.#game, this.#past.ints, this.world.ints)
     let firstRow = 0
     for (let index = 0; index < this.#game.entities.length; index++) {
       const type = this.#game.entities[index] as CompiledEntity
@@ -95,8 +99,9 @@ export class Screen {
       firstRow += type.rows
     }
     this.world.adopt()
-    this.world.follow(this.#drawn)
     smoothing.apply(this.world)
+    if (USES_PHYSICS) this.drawBodies?.(after)
+    this.world.follow(this.#drawn)
     return true
   }
 

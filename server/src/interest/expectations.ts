@@ -3,7 +3,13 @@
  * clients then move by themselves. The server computes the same movement here, to find out which entities look different
  * on the clients than they are, and about how many bits an update would take.
  */
-import { bytesBetween, type Extrapolator, HEADER_COUNTS, type SnapshotSource } from '@tickmesh/shared/internal'
+import {
+  bytesBetween,
+  copyWorld,
+  type Extrapolator,
+  HEADER_COUNTS,
+  type SnapshotSource,
+} from '@tickmesh/shared/internal'
 import type { InterestGame, InterestTable } from './interest-game.ts'
 
 /** The entity's real state is the same as on the clients. */
@@ -103,7 +109,7 @@ export class Expectations {
     if (expected.movedTo < 0 || expected.movedTo > this.now) {
       const truth = this.history.find(asOf)
       if (truth === undefined) return undefined
-      expected.ints.set(truth)
+      copyWorld(this.setup.game, truth, expected.ints)
       expected.movedTo = asOf
     }
     this.extrapolator.advance(expected.ints, expected.movedTo, this.now, this.history, this.movesFrom(asOf))

@@ -10,6 +10,7 @@ import {
   type Extrapolator,
   HEADER_COUNTS,
   type SnapshotSource,
+  tablesBase,
 } from '@tickmesh/shared/internal'
 import type { Expectations } from './expectations.ts'
 import type { InterestGame } from './interest-game.ts'
@@ -39,7 +40,7 @@ export class PastViews {
     const truth = record < 0 ? undefined : this.history.find(tick)
     if (truth === undefined) return false
     const { game } = this.setup
-    const tables = game.entities[0]?.base ?? game.worldInts
+    const tables = tablesBase(game)
     for (let at = 0; at < HEADER_COUNTS; at++) out[at] = truth[at] ?? 0
     for (let at = game.seatBase; at < tables; at++) out[at] = truth[at] ?? 0
     const start = sent.start(record)

@@ -41,7 +41,7 @@ export class Match {
     this.seeds = { secretSeed, publicSeed }
     this.maxRewindTicks = Math.floor((maxRewindMs * game.tickRate) / 1000)
     this.keptTicks = Math.max(this.maxRewindTicks, 64) + 2 * game.ticksPerSnapshot + 2
-    this.history = new SnapshotRing(this.keptTicks + staleTicks, game.worldInts)
+    this.history = new SnapshotRing(this.keptTicks + staleTicks, game)
     const guard = development ? new DeterminismGuard() : undefined
     this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, secretSeed })
     this.sim.publicSeed = publicSeed

@@ -26,9 +26,7 @@ export function writeBlocks(
     const { countAt, offset } = column
     const entity = entities[column.table] as CompiledEntity
     const count = Math.max(from[countAt] ?? 0, to[countAt] ?? 0)
-    // After the entities comes the spare row, to which game code writes if a spawn has failed.
-    for (let n = 0, last = -1; n <= count; n++) {
-      const row = n < count ? n : entity.max
+    for (let row = 0, last = -1; row < count; row++) {
       if (from[offset + row] === to[offset + row]) continue
       writer.varint(row - last)
       writeBlock(writer, entity, column, store, from, to, row)

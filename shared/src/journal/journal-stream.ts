@@ -57,7 +57,8 @@ export class JournalStream {
     this.history = history
     this.nothing = new Int32Array(game.worldInts)
     world.seal()
-    this.ended = Int32Array.from(world.ints)
+    this.ended = new Int32Array(game.worldInts)
+    world.save(this.ended)
     this.before = new Int32Array(game.worldInts)
     this.after = new Int32Array(game.worldInts)
     this.endedTick = world.tick
@@ -68,13 +69,13 @@ export class JournalStream {
   /** Call this after joins, messages, timers and inputs were applied, just before the steps run. */
   beforeStep(): void {
     this.sim.settle()
-    this.before.set(this.sim.world.ints)
+    this.sim.world.save(this.before)
   }
 
   /** Call this right after the steps, before the game's server code changes the world again. */
   afterStep(): void {
     const { world, events } = this.sim
-    this.after.set(world.ints)
+    world.save(this.after)
     this.stepEvents = events.count(world.tick)
   }
 
@@ -107,7 +108,7 @@ export class JournalStream {
       if (!hasInputs) writeBlobs(writer, opaque === undefined ? [] : [opaque])
       this.writeProgress(writer)
     })
-    ended.set(ints)
+    sim.world.save(ended)
     return record
   }
 

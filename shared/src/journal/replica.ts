@@ -30,6 +30,17 @@ export interface ReplicaHead {
 const EVENT_TICKS = 128
 const MAX_NOTES = 65_536
 
+/**
+ * Makes all of `to` equal to `from`, or else zero. Unlike `copyWorld`, this trusts no counts, because a damaged record
+ * can write to any row. Equal integers are not written, so unused rows get no memory.
+ */
+function overwrite(to: Int32Array, from: Int32Array | undefined): void {
+  for (let at = 0; at < to.length; at++) {
+    const int = from?.[at] ?? 0
+    if (to[at] !== int) to[at] = int
+  }
+}
+
 export class Replica {
   readonly sim: Simulation
   readonly history: SnapshotRing
@@ -56,7 +67,7 @@ export class Replica {
   constructor(game: CompiledGame, head: ReplicaHead, source = 'a record of the standby stream') {
     this.game = game
     this.source = source
-    this.history = new SnapshotRing(head.historyTicks, game.worldInts)
+    this.history = new SnapshotRing(head.historyTicks, game)
     this.sim = new Simulation(game, {
       side: 'server',
       development: false,
@@ -242,7 +253,7 @@ export class Replica {
   }
 
   private readWorld(into: Int32Array): void {
-    into.fill(0)
+    overwrite(into, undefined)
     if (!this.differences.apply(this.reader, into)) throw this.damaged('the world of the keyframe cannot be read')
   }
 
@@ -255,7 +266,7 @@ export class Replica {
 
   private readHistory(): void {
     const { history, reader, scratch, readTick } = this
-    scratch.set(this.sim.world.ints)
+    overwrite(scratch, this.sim.world.ints)
     for (let last = 0; ; ) {
       const code = reader.varint()
       if (code === 0 && reader.ok) return

@@ -3,15 +3,17 @@
  * the distance from the previous changed integer, and by how much the value changed. A 0 marks the end. The contents of
  * lists, texts and grids follow.
  */
+
 import type { BlockStore } from '../blocks/block-store.ts'
 import {
   BUILT_IN_COLUMNS,
+  COLUMN_FLAGS,
+  COLUMN_ID,
+  COLUMN_OWNER,
   type CompiledEntity,
   type CompiledGame,
   HEADER_COUNTS,
-  HEADER_NEXT_ID,
   HEADER_SEED,
-  HEADER_TICK,
   SEAT_LEVELS,
   SEAT_PRESENT,
 } from '../game/compiled.ts'
@@ -20,12 +22,9 @@ import type { Simulation } from '../sim/simulation.ts'
 import type { ByteReader } from '../wire/bytes/byte-reader.ts'
 import type { ByteWriter } from '../wire/bytes/byte-writer.ts'
 import { hashFinish, hashInts, hashStep, hashSteps } from '../wire/bytes/hash.ts'
+import { tablesBase } from '../world/live-rows.ts'
 import { settleTable } from '../world/settle.ts'
 import { BlockReader, writeBlocks } from './block-difference.ts'
-
-function tablesBase(game: CompiledGame): number {
-  return game.entities[0]?.base ?? game.worldInts
-}
 
 export function writeDifference(
   writer: ByteWriter,
@@ -43,7 +42,6 @@ export function writeDifference(
       if (blocks !== undefined && blockAt(type, column) !== undefined) continue
       const at = type.base + column * type.rows
       last = writeSpan(writer, from, to, at, at + count, last)
-      last = writeSpan(writer, from, to, at + type.max, at + type.rows, last)
     }
   }
   writer.u8(0)
@@ -74,53 +72,51 @@ function writeSpan(
   return previous
 }
 
+/** Integers of a world that allow the same values. A span begins where the one before it ends. */
+interface Span {
+  readonly end: number
+  readonly low: number
+  readonly high: number
+}
+
+const LEAST = -0x8000_0000
+const MOST = 0x7fff_ffff
+
+/** Divides a world into spans. Each allows 0, which unused rows have. */
+function spansOf(game: CompiledGame): Span[] {
+  const spans: Span[] = []
+  const add = (end: number, low: number, high: number) =>
+    spans.push({ end, low: Math.min(0, low) | 0, high: Math.max(0, high) | 0 })
+  const addField = (end: number, { kind, rawMin, rawMax }: AnyField) =>
+    kind === 'float32' ? add(end, LEAST, MOST) : add(end, rawMin, rawMax)
+  const { seatBase, seatRows } = game
+  add(HEADER_SEED, 0, MOST)
+  add(HEADER_SEED + 1, LEAST, MOST)
+  add(HEADER_COUNTS, 0, MOST)
+  for (const { index, max } of game.entities) add(HEADER_COUNTS + index + 1, 0, max)
+  add(seatBase + (SEAT_PRESENT + 1) * seatRows, 0, 1)
+  for (const { index, field } of game.levels) addField(seatBase + (SEAT_LEVELS + index + 1) * seatRows, field)
+  add(tablesBase(game), 0, MOST)
+  for (const { base, rows, fields } of game.entities) {
+    add(base + (COLUMN_ID + 1) * rows, 0, MOST)
+    add(base + (COLUMN_OWNER + 1) * rows, 0, game.maxPlayers)
+    add(base + (COLUMN_FLAGS + 1) * rows, 0, 15)
+    for (const { offset, field } of fields) addField(offset + rows, field)
+  }
+  return spans
+}
+
 /**
  * Reads the difference between two worlds, and checks that each value is in the range that the game allows. So a forged
  * file with impossible values is refused even if its checksums are correct.
  */
 export class DifferenceReader {
-  private readonly game: CompiledGame
-  private readonly low: Int32Array
-  private readonly high: Int32Array
+  private readonly spans: readonly Span[]
   private readonly blocks: BlockReader | undefined
 
   constructor(game: CompiledGame, store?: BlockStore) {
-    this.game = game
+    this.spans = spansOf(game)
     this.blocks = game.blocks && store && new BlockReader(game.blocks, store)
-    this.low = new Int32Array(game.worldInts)
-    this.high = new Int32Array(game.worldInts).fill(0x7fff_ffff)
-    this.limitHead()
-    this.limitTables()
-  }
-
-  private limit(from: number, count: number, low: number, high: number): void {
-    this.low.fill(Math.min(0, low), from, from + count)
-    this.high.fill(Math.max(0, high), from, from + count)
-  }
-
-  private limitField(from: number, count: number, field: AnyField): void {
-    if (field.kind === 'float32') this.limit(from, count, -0x8000_0000, 0x7fff_ffff)
-    else this.limit(from, count, field.rawMin, field.rawMax)
-  }
-
-  private limitHead(): void {
-    const { game } = this
-    this.limit(HEADER_TICK, 1, 0, 0x7fff_ffff)
-    this.limit(HEADER_NEXT_ID, 1, 0, 0x7fff_ffff)
-    this.limit(HEADER_SEED, 1, -0x8000_0000, 0x7fff_ffff)
-    for (let index = 0; index < game.entities.length; index++)
-      this.limit(HEADER_COUNTS + index, 1, 0, game.entities[index]?.max ?? 0)
-    this.limit(game.seatBase + SEAT_PRESENT * game.seatRows, game.seatRows, 0, 1)
-    for (const { index, field } of game.levels)
-      this.limitField(game.seatBase + (SEAT_LEVELS + index) * game.seatRows, game.seatRows, field)
-  }
-
-  private limitTables(): void {
-    for (const type of this.game.entities) {
-      this.limit(type.base + type.rows, type.rows, 0, this.game.maxPlayers)
-      this.limit(type.base + 2 * type.rows, type.rows, 0, 15)
-      for (const { offset, field } of type.fields) this.limitField(offset, type.rows, field)
-    }
   }
 
   /**
@@ -130,6 +126,7 @@ export class DifferenceReader {
    */
   apply(reader: ByteReader, ints: Int32Array, clamps = false): boolean {
     let at = -1
+    let span = 0
     for (;;) {
       const gap = reader.varint()
       if (!reader.ok) return false
@@ -137,8 +134,8 @@ export class DifferenceReader {
       at += gap
       if (at >= ints.length) return false
       const value = ((ints[at] ?? 0) + reader.signedVarint()) | 0
-      const low = this.low[at] ?? 0
-      const high = this.high[at] ?? 0
+      while (at >= (this.spans[span] as Span).end) span++
+      const { low, high } = this.spans[span] as Span
       if (!reader.ok || (!clamps && (value < low || value > high))) return false
       ints[at] = value < low ? low : value > high ? high : value
     }

@@ -57,7 +57,6 @@ export class PastWorld {
     if (older < 0) return this.#shown(this.#live)
     const before = rememberWorld(this.#past)
     if (!worldAtStamp(source, older, newer, fraction, this.#past)) return this.#shown(this.#live)
-    this.#past.follow(before)
     this.#seat = seat
     stamp[0] = older
     stamp[1] = newer
@@ -66,6 +65,7 @@ export class PastWorld {
       this.#near ??= nearOf(game)?.hitsFor(game)
       this.#near?.show(this.#past, seat, stamp, this.#snapshots, this.#live.tick)
     }
+    this.#past.follow(before)
     return this.#shown(this.#past)
   }
 

@@ -1,4 +1,5 @@
 /** Lag compensation: the world as a player's screen showed it, and what a ray or a circle hits in it. */
+
 import type { BlockStore } from '../blocks/block-store.ts'
 import { USES_MOTION } from '../features.ts'
 import { COLUMN_ID, type CompiledGame } from '../game/compiled.ts'
@@ -6,6 +7,7 @@ import type { Hit, HitFinder, RayQuery, Target } from '../math/hit-finder.ts'
 import { advanceByMotion } from '../world/advance.ts'
 import type { View } from '../world/entity-view.ts'
 import { interpolate } from '../world/interpolate.ts'
+import { copyWorld } from '../world/live-rows.ts'
 import { LOCKED_PAST } from '../world/row-view.ts'
 import { World } from '../world/world.ts'
 
@@ -43,7 +45,7 @@ export function worldAtStamp(
     interpolate(out.game, a, b, fraction, out)
     return true
   }
-  out.ints.set(a)
+  copyWorld(out.game, a, out.ints)
   out.adopt()
   const ticks = Math.min(fraction, MAX_EXTRAPOLATED_TICKS)
   if (USES_MOTION) for (let tick = 0; tick < ticks; tick++) advanceByMotion(out, 1 / out.game.tickRate)

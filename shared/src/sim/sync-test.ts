@@ -2,6 +2,7 @@
  * The sync test finds game code that is not deterministic: it computes a tick twice from the same state, and names what
  * differs.
  */
+
 import type { BlockStore } from '../blocks/block-store.ts'
 import { describeCell } from '../blocks/describe-cell.ts'
 import { NetError } from '../error.ts'
@@ -15,6 +16,7 @@ import {
   SEAT_LEVELS,
   SEAT_PRESENT,
 } from '../game/compiled.ts'
+import { firstDifference } from '../world/live-rows.ts'
 import type { Simulation } from './simulation.ts'
 
 const BUILT_IN = ['id', 'owner', 'flags']
@@ -54,13 +56,11 @@ export function describeDifference(
   b: Int32Array,
   store?: BlockStore,
 ): string | undefined {
-  for (let at = 0; at < game.worldInts; at++) {
-    if (a[at] === b[at]) continue
-    const column = USES_BLOCKS && game.blocks?.columns.find(({ rows, offset }) => at >= offset && at < offset + rows)
-    if (!(USES_BLOCKS && column)) return `${placeOf(game, a, at)}: ${a[at]} and ${b[at]} (raw)`
-    return (store && describeCell(game, store, column, at, a, b)) ?? placeOf(game, a, at)
-  }
-  return undefined
+  const at = firstDifference(game, a, b)
+  if (at < 0) return undefined
+  const column = USES_BLOCKS && game.blocks?.columns.find(({ rows, offset }) => at >= offset && at < offset + rows)
+  if (!(USES_BLOCKS && column)) return `${placeOf(game, a, at)}: ${a[at]} and ${b[at]} (raw)`
+  return (store && describeCell(game, store, column, at, a, b)) ?? placeOf(game, a, at)
 }
 
 export function notDeterministic(side: 'server' | 'client', tick: number, difference: string): NetError {

@@ -34,7 +34,7 @@ export function upgradeMatch(old: Pick<Replica, 'sim' | 'book' | 'tick'>, upgrad
   if (from.id !== to.id) throw new UpgradeRefusal(`it is a match of the game "${from.id}", not of "${to.id}"`)
   if (from.tickRate !== to.tickRate)
     throw new UpgradeRefusal(`its tick rate is ${from.tickRate}, but now it is ${to.tickRate}`)
-  const history = new SnapshotRing(1, to.worldInts)
+  const history = new SnapshotRing(1, to)
   const sim = new Simulation(to, { side: 'server', development: false, snapshots: history })
   upgradeWorld(old.sim.world, sim.world, functions, from.build)
   history.put(old.tick, sim.world.ints)

@@ -1,5 +1,7 @@
 /** Holds a world as it was, until its objects have followed their entities to their new rows. */
-import { COLUMN_ID, type CompiledGame } from '../game/compiled.ts'
+
+import { COLUMN_ID, type CompiledGame, HEADER_COUNTS } from '../game/compiled.ts'
+import { copyWorld } from './live-rows.ts'
 import { copyRow } from './rows.ts'
 import type { Table } from './table.ts'
 
@@ -20,7 +22,7 @@ function sharedMemory(game: CompiledGame): Int32Array {
 /** Returns a copy of a world, for `World.follow`. The next call in this file overwrites it. */
 export function rememberWorld({ game, ints }: Source): Int32Array {
   const before = sharedMemory(game)
-  before.set(ints)
+  copyWorld(game, ints, before)
   return before
 }
 
@@ -29,6 +31,8 @@ export function rememberTable({ game, ints }: Source, table: Table): Int32Array 
   const before = sharedMemory(game)
   const { type, count } = table
   const ids = type.base + COLUMN_ID * type.rows
+  // The next `copyWorld` learns from the count which rows it must clear.
+  before[HEADER_COUNTS + type.index] = Math.max(count, before[HEADER_COUNTS + type.index] ?? 0)
   for (let row = 0; row < count; row++) {
     if (table.livesAt(row)) before[ids + row] = ints[ids + row] ?? 0
     else copyRow(type, ints, row, before, row)

@@ -3,6 +3,7 @@
  * so opening many rooms that are soon closed again cannot exhaust a server's memory.
  */
 import { HEADER_TICK } from '../game/compiled.ts'
+import { copyWorld, type WorldLayout } from './live-rows.ts'
 
 const MIN_SNAPSHOTS = 2_048
 const MAX_BYTES = 2 ** 30
@@ -17,15 +18,17 @@ export function maxSnapshots(ints: number): number {
 
 export class SnapshotRing {
   readonly capacity: number
-  readonly #ints: number
+  /** Snapshots before this tick are no longer needed, so newer ones may take their memory. */
+  neededFrom = 0
+  readonly #layout: WorldLayout
   readonly #slots: (Int32Array | undefined)[]
   readonly #ticks: Int32Array
   #newest = -1
 
-  /** Keeps the snapshots of `capacity` ticks. Each consists of `ints` integers. */
-  constructor(capacity: number, ints: number) {
+  /** Keeps the snapshots of `capacity` ticks. Pass the game, or else the number of integers, which are then all copied. */
+  constructor(capacity: number, layout: WorldLayout | number) {
     this.capacity = capacity
-    this.#ints = ints
+    this.#layout = typeof layout === 'number' ? { entities: [], worldInts: layout } : layout
     this.#slots = Array.from({ length: capacity }, () => undefined)
     this.#ticks = new Int32Array(capacity).fill(-1)
   }
@@ -40,20 +43,42 @@ export class SnapshotRing {
    */
   slotFor(tick: number): Int32Array {
     const index = tick % this.capacity
+    const slot = this.#slots[index] ?? this.#takeOldest(tick) ?? new Int32Array(this.#layout.worldInts)
+    this.#slots[index] = slot
     this.#ticks[index] = tick
     if (tick > this.#newest) this.#newest = tick
-    return this.#slots[index] ?? this.#takeSlot(index)
+    return slot
   }
 
-  #takeSlot(index: number): Int32Array {
-    const slot = new Int32Array(this.#ints)
-    this.#slots[index] = slot
+  /**
+   * Removes the oldest snapshot and returns its memory, if it is no longer needed when `tick` is added. However old they
+   * are, a third of the capacity stays: after a gap, a screen still shows the snapshots before it.
+   */
+  #takeOldest(tick: number): Int32Array | undefined {
+    const { capacity } = this
+    const slots = this.#slots
+    const ticks = this.#ticks
+    let oldest = 0
+    let oldestTick = tick
+    let count = 0
+    for (let index = 0; index < capacity; index++) {
+      if (slots[index] === undefined) continue
+      count++
+      if ((ticks[index] as number) >= oldestTick) continue
+      oldest = index
+      oldestTick = ticks[index] as number
+    }
+    const hasExpired = oldestTick <= tick - capacity && 3 * count >= capacity
+    if (oldestTick === tick || !(hasExpired || oldestTick < Math.max(0, this.neededFrom))) return undefined
+    const slot = slots[oldest]
+    slots[oldest] = undefined
+    ticks[oldest] = -1
     return slot
   }
 
   put(tick: number, ints: Int32Array): void {
     const slot = this.slotFor(tick)
-    slot.set(ints)
+    copyWorld(this.#layout, ints, slot)
     slot[HEADER_TICK] = tick
   }
 

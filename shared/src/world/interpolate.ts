@@ -2,6 +2,7 @@
  * Computes the world between two snapshots. Clients draw with this function and the server judges shots with it, so
  * both see exactly the same integers.
  */
+
 import { USES_ANGLES, USES_FLOATS } from '../features.ts'
 import {
   COLUMN_ID,
@@ -11,6 +12,7 @@ import {
   HEADER_COUNTS,
 } from '../game/compiled.ts'
 import { floatBits, floatOfBits } from '../game/quantize.ts'
+import { tablesBase } from './live-rows.ts'
 import { copyRow, teleportsOf } from './rows.ts'
 import type { World } from './world.ts'
 
@@ -97,7 +99,7 @@ function clearRows(type: CompiledEntity, out: Int32Array, from: number, to: numb
 export function interpolate(game: CompiledGame, a: Int32Array, b: Int32Array, fraction: number, out: World): void {
   const { ints } = out
   for (let at = 0; at < HEADER_COUNTS; at++) ints[at] = a[at] ?? 0
-  const tables = game.entities[0]?.base ?? game.worldInts
+  const tables = tablesBase(game)
   for (let at = game.seatBase; at < tables; at++) ints[at] = a[at] ?? 0
   for (let index = 0; index < game.entities.length; index++) {
     const type = game.entities[index]

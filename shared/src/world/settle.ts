@@ -37,7 +37,8 @@ function dropDead(type: CompiledEntity, ints: Int32Array, count: number): number
   for (let column = 0; column < type.columns; column++) {
     const at = type.base + column * type.rows
     for (let row = kept; row < count; row++) ints[at + row] = 0
-    ints[at + type.max] = 0
+    // A write would make the operating system give memory to this page.
+    if (ints[at + type.max] !== 0) ints[at + type.max] = 0
   }
   return kept
 }

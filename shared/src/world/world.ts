@@ -1,5 +1,5 @@
 /**
- * The entities and inputs of a room at one tick, in one ArrayBuffer, so that saving and restoring are a single copy.
+ * The entities and inputs of a room at one tick, in one ArrayBuffer, so that saving and restoring are plain copies.
  * Entities are sorted by id, and every machine steps them in this order. During a tick, new entities are added at the
  * end. When the tick ends, `settle` sorts them in.
  */
@@ -28,6 +28,7 @@ import { rememberTable } from './earlier-world.ts'
 import { makeMemory } from './entity-objects.ts'
 import { checkedSeat, makeViewClass, type View, type ViewClass } from './entity-view.ts'
 import { levelOffset, makeHeldClass, makeInputClass, type SeatView, type SeatViewClass } from './input-view.ts'
+import { copyWorld } from './live-rows.ts'
 import { UNLOCKED } from './row-view.ts'
 import { settleTable } from './settle.ts'
 import { Table, type TableHost } from './table.ts'
@@ -298,15 +299,15 @@ export class World implements TableHost {
     }
   }
 
-  /** Copies the whole world into a snapshot of `game.worldInts` integers. Call `settle` first. */
+  /** Copies the world into `game.worldInts` integers, which are new or hold another snapshot. Call `settle` first. */
   save(into: Int32Array): void {
-    into.set(this.ints)
+    copyWorld(this.game, this.ints, into)
   }
 
   load(snapshot: Int32Array): void {
     for (let index = 0; index < this.tables.length; index++)
       this.tables[index]?.objects.follow(this.ints, snapshot, this.#settled[index])
-    this.ints.set(snapshot)
+    copyWorld(this.game, snapshot, this.ints)
     this.adopt()
   }
 

@@ -43,6 +43,50 @@ describe('the ring of snapshots', () => {
     expect(ring.slotFor(4)).toBe(ring.slotFor(8))
   })
 
+  const memoriesOf = (ring: SnapshotRing, ticks: readonly number[]) => new Set(ticks.map((tick) => ring.slotFor(tick)))
+  const everyThird = (from: number, count: number) => Array.from({ length: count }, (_, n) => from + 3 * n)
+
+  it('has memory only for the snapshots within its ticks, if most ticks have none', () => {
+    const ring = new SnapshotRing(128, 6)
+    expect(memoriesOf(ring, everyThird(0, 500)).size).toBe(43)
+    expect(everyThird(1_497 - 126, 43).every((tick) => ring.find(tick) !== undefined)).toBe(true)
+  })
+
+  it('still has the last snapshots before a long gap', () => {
+    const ring = new SnapshotRing(128, 6)
+    memoriesOf(ring, [3, 6, ...everyThird(1_290, 20)])
+    expect([3, 6].map((tick) => ring.find(tick) !== undefined)).toEqual([true, true])
+  })
+
+  it('reuses the memory of snapshots that are no longer needed, and of no others', () => {
+    const ring = new SnapshotRing(128, 6)
+    const memories = new Set<Int32Array>()
+    for (let tick = 0; tick < 300; tick++) {
+      ring.neededFrom = tick - 9
+      memories.add(ring.slotFor(tick))
+      if (tick >= 9) expect(ring.find(tick - 9)).toBeDefined()
+    }
+    expect(memories.size).toBe(10)
+  })
+
+  it('finds what was put, after any gaps and steps back', () => {
+    fc.assert(
+      fc.property(fc.array(fc.integer({ min: -6, max: 20 }), { maxLength: 80 }), (steps) => {
+        const ring = new SnapshotRing(16, 6)
+        let kept: number[] = []
+        let tick = 500
+        for (const step of steps) {
+          tick += step
+          if (step <= 0) ring.clear(tick - 1)
+          ring.put(tick, new Int32Array(6).fill(tick))
+          kept = [...kept.filter((earlier) => earlier < tick && earlier > tick - 16), tick]
+          expect(kept.map((each) => ring.find(each)?.[5])).toEqual(kept)
+          expect(ring.newestTick).toBe(tick)
+        }
+      }),
+    )
+  })
+
   it('forgets the ticks after a given one, and knows the newest that is left', () => {
     const ring = filled(10, 14)
     ring.clear(12)

@@ -3,7 +3,7 @@
  * the whole world and once with the page's part. Only a difference in the player's own entities or cells counts, so a
  * loop in which distant entities have no effect is fine.
  */
-import type { CompiledEntity, CompiledGame } from '@tickmesh/shared/internal'
+import { type CompiledEntity, type CompiledGame, copyWorld } from '@tickmesh/shared/internal'
 import type { InterestGame } from '../interest-game.ts'
 import { firstDifference } from './first-difference.ts'
 import { type HiddenPart, hiddenPartsOf, hide, type Sight } from './hidden-parts.ts'
@@ -37,15 +37,16 @@ export class HiddenReads {
     const { before } = rehearsal
     const suspects = this.parts.filter((part) => reads.has(seat, part.type.index) || (withBodies && this.isBody(part)))
     if (suspects.length === 0) return
-    this.worlds ??= { whole: before.slice(), page: before.slice(), part: before.slice() }
+    const { length } = before
+    this.worlds ??= { whole: new Int32Array(length), page: new Int32Array(length), part: new Int32Array(length) }
     const { whole, page, part: partial } = this.worlds
-    page.set(before)
+    copyWorld(game, before, page)
     const lacking = suspects.filter((part) => hide(game, part, sight, page))
     if (lacking.length === 0) return
     rehearsal.playAs(seat, page, 'real')
     const result = rehearsal.run(before)
     if (result === undefined) return
-    whole.set(result)
+    copyWorld(game, result, whole)
     const effectOf = (from: Int32Array): HiddenRead['effect'] | undefined => {
       const other = rehearsal.run(from)
       return other === undefined ? 'throws' : firstDifference(game, (_, owner) => owner === seat, whole, other)
@@ -54,7 +55,7 @@ export class HiddenReads {
     if (effectOf(page) === undefined || effectOf(before) !== undefined) return
     const traced = rehearsal.trace(before)
     for (const part of lacking) {
-      partial.set(before)
+      copyWorld(game, before, partial)
       hide(game, part, sight, partial)
       const effect = effectOf(partial)
       const ofPart = traced.filter(

@@ -3,7 +3,7 @@
  * place, so it is near no player. Games also keep secrets in such entities. So a player gets one only if a step on its
  * page reads a public field of it, and would predict wrongly without it.
  */
-import { type CompiledEntity, type CompiledGame, HEADER_COUNTS } from '@tickmesh/shared/internal'
+import { type CompiledEntity, type CompiledGame, copyWorld, HEADER_COUNTS } from '@tickmesh/shared/internal'
 import { addBit } from '../bit-set.ts'
 import type { InterestGame, InterestTable } from '../interest-game.ts'
 import { firstDifference } from './first-difference.ts'
@@ -94,10 +94,10 @@ export class RoomState {
     rehearsal.playAs(seat, before, inputs)
     const result = rehearsal.run(before)
     if (result === undefined) return false
-    this.worlds ??= { whole: before.slice(), without: before.slice() }
+    this.worlds ??= { whole: new Int32Array(game.worldInts), without: new Int32Array(game.worldInts) }
     const { whole, without } = this.worlds
-    whole.set(result)
-    without.set(before)
+    copyWorld(game, result, whole)
+    copyWorld(game, before, without)
     without[HEADER_COUNTS + type.index] = 0
     const other = rehearsal.run(without)
     const isPredicted = (owner: number) => owner === seat || (owner === 0 && game.predict !== 'own')

@@ -9,6 +9,7 @@ import {
   EventLog,
   type Simulation,
   SnapshotRing,
+  tablesBase,
 } from '@tickmesh/shared/internal'
 
 export class DelayedPast {
@@ -26,7 +27,7 @@ export class DelayedPast {
     this.game = game
     this.sim = sim
     sim.world.blocks?.keepFor(ticks + game.ticksPerSnapshot)
-    const seatInts = game.entities.reduce((least, { base }) => Math.min(least, base), game.worldInts)
+    const seatInts = tablesBase(game)
     this.seats = sim.world.ints.subarray(0, seatInts)
     this.held = new SnapshotRing(ticks, seatInts)
     this.events = new EventLog(game, ticks, sim.events.maxPerTick)
@@ -47,7 +48,7 @@ export class DelayedPast {
       world = new Int32Array(game.worldInts)
       this.worlds[slot] = world
     }
-    world.set(sim.world.ints)
+    sim.world.save(world)
     this.ticks[slot] = tick
   }
 

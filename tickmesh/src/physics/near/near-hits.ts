@@ -39,7 +39,7 @@ export class NearHits implements NearJudging {
     if (present <= past) return
     // With interest management, playback may differ from the stored ticks. So it stands in for them at its moment. If
     // it had no snapshot, the screen showed the prediction instead, which the stored ticks are nearer to.
-    this.#played.set(world.ints)
+    world.save(this.#played)
     if (older !== newer) timeline.addAt(past, this.#played, true)
     for (let at = older === newer ? older : older + (past >> 8) + 1; at < tick; at++)
       timeline.add(at, ticks.find(at), true)
