@@ -97,6 +97,7 @@ export function helloOf<S extends Shape>(
     protocol: PROTOCOL_VERSION,
     game: id,
     schema: schemaHash >>> 0,
+    holdsInputs: true,
     countsWarnings: true,
     takesPriors: true,
     takesPieces: true,

@@ -144,6 +144,7 @@ export class LiveRoom implements SessionRoom {
       },
     })
     this.#protect()
+    this.client.holdInputs(welcome.holdsInputs)
     if (USES_PHYSICS) usePhysics(this.client, welcome)
     this.#serverWorld = new World(game, { hidesServerFields: true, blocks: this.client.snapshots.blocks })
     if (USES_LEVEL)
@@ -356,6 +357,7 @@ export class LiveRoom implements SessionRoom {
     if (owner === 'same') this.#clock.onSample(sentMs, welcome.serverNowMs, welcome.serverNowMs, nowMs)
     client.continueWith(welcome.tick, welcome.epochMs, owner, nowMs)
     this.#protect()
+    client.holdInputs(welcome.holdsInputs)
     if (USES_PHYSICS) usePhysics(client, welcome)
     this.#exchange.burst()
     this.#messages.resume(welcome.said)

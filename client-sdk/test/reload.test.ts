@@ -205,6 +205,7 @@ describe('the hello of a client', () => {
         'create',
         'game',
         'heard',
+        'holdsInputs',
         'protocol',
         'resume',
         'room',

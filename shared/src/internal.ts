@@ -20,6 +20,7 @@ export {
   USES_PRESS_VALUES,
   USES_PRESSES,
   USES_REQUESTS,
+  USES_SEEN_BY,
   USES_TEAMS,
 } from './features.ts'
 export {
@@ -179,6 +180,7 @@ export { type ModelTable, modelProbability } from './wire/bytes/bit-model.ts'
 export { ByteReader } from './wire/bytes/byte-reader.ts'
 export { ByteWriter } from './wire/bytes/byte-writer.ts'
 export { hashStep } from './wire/bytes/hash.ts'
+export { holdTicks, isSameInput } from './wire/inputs/held-input.ts'
 export { InputCodec } from './wire/inputs/input-codec.ts'
 export { InputEncoder } from './wire/inputs/input-encoder.ts'
 export { createInputHead, type InputMessageHead, readInputHead } from './wire/inputs/input-head.ts'

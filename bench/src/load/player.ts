@@ -1,6 +1,7 @@
 /**
  * The simulated players of the load bench. One class speaks the protocol of Tickmesh, the other that of the
- * hand-written server. Each player sends one input message per tick.
+ * hand-written server. Each player sends one input message per tick: its aim changes in each, so the real client would
+ * leave out none either.
  */
 import { SeededRandom } from '@tickmesh/shared'
 import {
@@ -111,6 +112,7 @@ export class TickmeshPlayer implements LoadPlayer {
       schema: game.schemaHash >>> 0,
       room,
       create: true,
+      holdsInputs: true,
       takesPriors: true,
     })
     const bytes = new Uint8Array(body.length + 1)

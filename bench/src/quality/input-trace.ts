@@ -9,7 +9,10 @@ const RING = 256
 export class InputTrace {
   /** When the client sent its input for each tick. The index is the tick. Undefined if it sent none. */
   readonly madeMs: number[] = []
+  /** An input that was left out arrives with the earlier one that holds. */
   readonly arrivedMs: number[] = []
+  /** The tick of the newest input that has arrived, if it holds. */
+  private heldTick = Number.POSITIVE_INFINITY
   private readonly sent: Reading
   private readonly received: Reading
 
@@ -26,7 +29,10 @@ export class InputTrace {
 
   onArrive(bytes: Uint8Array, nowMs: number, nearTick: number): void {
     this.received.each(bytes, nearTick, (tick) => {
+      for (let leftOut = this.heldTick + 1; leftOut < tick; leftOut++)
+        this.arrivedMs[leftOut] ??= this.arrivedMs[this.heldTick] ?? nowMs
       this.arrivedMs[tick] ??= nowMs
+      this.heldTick = this.received.head.holds ? tick : Number.POSITIVE_INFINITY
     })
   }
 }
@@ -38,7 +44,7 @@ export class InputTrace {
 class Reading {
   private readonly codec: InputCodec
   private readonly ring: InputRing
-  private readonly head
+  readonly head
   private readonly reader = new ByteReader()
 
   constructor(game: CompiledGame) {

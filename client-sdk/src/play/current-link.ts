@@ -4,7 +4,10 @@
  */
 import type { Lane, Link } from '@tickmesh/shared/internal'
 
-export type Outlet = Pick<Link, 'ordered' | 'send'> & { readonly movingMs?: number | undefined }
+export type Outlet = Pick<Link, 'ordered' | 'send'> & {
+  readonly movingMs?: number | undefined
+  readonly also?: Link | undefined
+}
 
 /** What carries a room's messages. `other`: a link of your own, as for `joinOver`. */
 export type CarrierKind = 'websocket' | 'webrtc' | 'other'

@@ -10,8 +10,10 @@ import {
   InputEncoder,
   type InputMessageHead,
   type InputRing,
+  type SnapshotRing,
   USES_PRESS_VALUES,
 } from '@tickmesh/shared/internal'
+import { ChangedInputs } from './changed-inputs.ts'
 import type { Outlet } from './current-link.ts'
 import type { PlayCounts } from './play-counts.ts'
 import { SentInputs } from './sent-inputs.ts'
@@ -24,6 +26,7 @@ const LEAST_REPEATED_TICK_MS = 8
 
 export interface InputSources {
   readonly prediction: { readonly inputs: InputRing; readonly firstInputTick: number }
+  readonly snapshots: Pick<SnapshotRing, 'find' | 'newestTick'>
   readonly playback: { readonly delayMs: number }
 }
 
@@ -31,6 +34,7 @@ export class InputSender {
   /** True if the client needs a full snapshot. Its messages then ask for one. */
   needsFull = false
   readonly sent = new SentInputs()
+  readonly changes: ChangedInputs
   /** Local time at which the last message is sent again. */
   repeatMs = Number.POSITIVE_INFINITY
   readonly #link: Outlet
@@ -56,6 +60,7 @@ export class InputSender {
     this.#counts = counts
     this.#tickRate = game.tickRate
     this.#watches = seat === 0
+    this.changes = new ChangedInputs(game, sources.prediction.inputs, sources.snapshots)
     this.#head = createInputHead(game)
     this.#encoder = new InputEncoder(game)
   }
@@ -101,6 +106,9 @@ export class InputSender {
     this.sent.forget()
     this.repeatMs = Number.POSITIVE_INFINITY
     this.#replacedTick = newestTick
+    this.changes.restart(newestTick)
+    // The server's next report is about inputs that are sent again, so it must not count for the lead.
+    this.sent.add(newestTick, Number.NaN, Number.NaN)
     if (USES_PRESS_VALUES) this.#head.confirmedTick = -1
     if (newestTick < 0 || this.#watches) return
     let from = Math.max(known + 1, oldest, this.#sources.prediction.firstInputTick)
@@ -112,11 +120,19 @@ export class InputSender {
 
   /** Sends one input, without measuring by it how long inputs take. */
   sendOne(tick: number, nowMs: number): void {
+    this.changes.mustSend(tick)
     this.#send(tick, nowMs, 1)
   }
 
-  /** Sends the input of `tick`, which was just made. `leadMs` is how far ahead of the server's clock it was made. */
+  /** Call this when the input of `tick` is made, before the tick is simulated. */
+  made(tick: number): void {
+    // The server to which the room will move gets the same messages, and may not know inputs that hold.
+    this.changes.decide(tick, this.needsFull || this.#link.also !== undefined)
+  }
+
+  /** Sends the input of `tick`, unless it is left out. `leadMs` is how far ahead of the server's clock it was made. */
   sendTick(tick: number, nowMs: number, leadMs: number): void {
+    if (this.changes.holds && this.changes.sentTick < tick) return this.sent.leaveOut()
     this.#send(tick, nowMs)
     this.sent.add(tick, nowMs, leadMs)
     const tickMs = 1000 / this.#tickRate
@@ -137,9 +153,10 @@ export class InputSender {
   }
 
   #sendAgain(nowMs: number): void {
-    // The newest ticks may have no input, if the client skipped them. So send the newest input that exists.
-    const { newestTick } = this.#sources.prediction.inputs
-    if (newestTick >= 0) this.#send(newestTick, nowMs)
+    // The newest ticks may have no input, if the client skipped them. So send the newest input that was sent.
+    const { holds, sentTick } = this.changes
+    const tick = holds ? sentTick : this.#sources.prediction.inputs.newestTick
+    if (tick >= 0) this.#send(tick, nowMs)
   }
 
   /** Sends the last `count` inputs up to `tick`. 0 means one over a WebSocket, else all that the server may lack. */
@@ -161,6 +178,7 @@ export class InputSender {
     head.ackHoldMs = nowMs - this.#receivedMs
     head.interpolationDelayMs = playback.delayMs
     head.needsFull = this.needsFull
+    head.holds = this.changes.holds && link.also === undefined
     // Press counters are sent with 8 bits, or with 16 if the server may have missed many presses.
     const isNew = this.#knownTick < this.#replacedTick
     head.wideCounters = isNew || (!link.ordered && tick - this.#knownTick > this.#tickRate)

@@ -52,6 +52,8 @@ export class LeadController {
   readonly #tickMs: number
   /** How many inputs one report of the server covers, on average. */
   #inputsEach = 1
+  /** The same in ticks. It is higher if the client leaves out unchanged inputs. */
+  #ticksEach = 1
 
   /** `initialMs` is a first guess, such as half the round trip plus a tick. */
   constructor(initialMs: number, tickMs: number, options: LeadOptions = DEFAULT_LEAD) {
@@ -76,12 +78,13 @@ export class LeadController {
 
   /**
    * Call this for each report of the server: the last `inputs` inputs arrived at least `marginMs` before their tick.
-   * The client had made them `leadThenMs` ahead of the server's clock.
+   * The client had made them `leadThenMs` ahead of the server's clock. They stand for `ticks` ticks.
    */
-  onMargin(nowMs: number, marginMs: number, leadThenMs: number, inputs: number): void {
+  onMargin(nowMs: number, marginMs: number, leadThenMs: number, inputs: number, ticks = inputs): void {
     if (Number.isNaN(leadThenMs - marginMs)) return
     this.#lateness.add(nowMs, leadThenMs - marginMs)
     this.#inputsEach += (inputs - this.#inputsEach) / 16
+    this.#ticksEach += (ticks - this.#ticksEach) / 16
     const { lateShare, safetyMs, limitCost } = this.#options
     const usualMs = this.#lateness.quantile(USUAL_QUANTILE)
     const wishedMs = Math.max(usualMs, this.#leastLead(lateShare)) + safetyMs
@@ -100,11 +103,19 @@ export class LeadController {
     this.#wanted = this.#bounded(this.#wanted)
   }
 
+  /** The time between two inputs that are sent, on average. */
+  get #apartMs(): number {
+    return this.#tickMs * (this.#ticksEach / this.#inputsEach)
+  }
+
   #leastLead(share: number): number {
     const lateness = this.#lateness
-    const inputs = Math.max(this.#inputsEach * lateness.count, FIRST_WINDOW_MS / this.#tickMs)
+    const inputs = Math.max(this.#inputsEach * lateness.count, FIRST_WINDOW_MS / this.#apartMs)
     const allowed = share * inputs
     let high = lateness.max()
+    // With so few inputs, none may be late. But one that came far later than all others must not decide alone.
+    if (allowed < 1 && lateness.count > 1 && this.#apartMs > this.#tickMs)
+      return Math.min(high, lateness.fromTop(1) + this.#tickMs)
     let low = lateness.min()
     while (high - low > PRECISION_MS) {
       const middle = (low + high) / 2
@@ -120,7 +131,7 @@ export class LeadController {
     for (let rank = 0; late <= enough; rank++) {
       const excess = this.#lateness.fromTop(rank) - leadMs
       if (!(excess > 0)) break
-      late += Math.min(MAX_LATE_AT_ONCE, Math.max(1, excess / this.#tickMs))
+      late += Math.min(MAX_LATE_AT_ONCE, Math.max(1, excess / this.#apartMs))
     }
     return late
   }

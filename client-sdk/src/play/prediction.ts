@@ -174,10 +174,14 @@ export class Prediction {
     return USES_PHYSICS && this.#game.predict === 'near' ? view.owner === this.seat : this.#sim.predicts(view, world)
   }
 
-  /** Records the next tick's input, and simulates what is due. `shown` is the moment that the screen shows. */
-  advance(latch: InputLatch, shown: ViewStamp): void {
+  /**
+   * Records the next tick's input, and simulates what is due. `shown` is the moment that the screen shows. `sender` sees
+   * the input first, and may change its view stamp.
+   */
+  advance(latch: InputLatch, shown: ViewStamp, sender?: { made(tick: number): void }): void {
     this.inputTick++
     this.#record(this.inputTick, latch, shown)
+    sender?.made(this.inputTick)
     this.#computeTo(this.inputTick - this.inputDelayTicks)
   }
 

@@ -89,8 +89,14 @@ export class RoomClient {
     this.latch = new InputLatch(game, options.strictInputs ?? options.development)
     const firstLeadMs = options.seat === 0 ? 0 : clock.delayMs / 2 + this.#tickMs
     this.lead = new LeadController(firstLeadMs, this.#tickMs, leadOptions(link))
-    const { prediction, counts } = this
-    this.#sender = new InputSender(game, link, options.seat, { prediction, playback: this.display.playback }, counts)
+    const { prediction, snapshots, counts } = this
+    const sources = { prediction, snapshots, playback: this.display.playback }
+    this.#sender = new InputSender(game, link, options.seat, sources, counts)
+  }
+
+  /** Call this for each welcome, with whether it lets the client leave out unchanged inputs. */
+  holdInputs(isAllowed = false): void {
+    this.#sender.changes.isAllowed = isAllowed
   }
 
   /**
@@ -206,7 +212,7 @@ export class RoomClient {
       counts.marginMs = head.marginMs
       const leadMs = sender.sent.leadUpTo(head.newestInputTick, this.#clock)
       if (this.#lateTick < 0 || head.newestInputTick < this.#lateTick)
-        this.lead.onMargin(nowMs, head.marginMs, leadMs, sender.sent.sentInputs)
+        this.lead.onMargin(nowMs, head.marginMs, leadMs, sender.sent.sentInputs, sender.sent.coveredTicks)
       else this.#lateTick = -1
     }
   }
@@ -306,7 +312,7 @@ export class RoomClient {
     this.#sample(nowMs)
     this.latch.dropOld(nowMs)
     this.#giveUpOldPresses(nowMs)
-    prediction.advance(this.latch, this.display.playback.stamp)
+    prediction.advance(this.latch, this.display.playback.stamp, this.#sender)
     this.#sender.sendTick(prediction.inputTick, nowMs, this.#leadOf(prediction.inputTick, nowMs))
   }
 

@@ -29,7 +29,11 @@ class Bench {
     this.taken = new InputRing(game)
     this.codec = new InputCodec(game)
     const link = { ordered, bufferedBytes: 0, send: (_lane: string, bytes: Uint8Array) => this.read(game, bytes) }
-    const sources = { prediction: this, playback: { delayMs: 100 } }
+    const sources = {
+      prediction: this,
+      snapshots: { find: () => undefined, newestTick: -1 },
+      playback: { delayMs: 100 },
+    }
     this.sender = new InputSender(game, link as unknown as Link, seat, sources, this.counts)
   }
 

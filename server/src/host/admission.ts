@@ -252,9 +252,10 @@ export class Admission {
     return room.connect(player)
   }
 
-  private clientOf({ script, countsWarnings, takesPriors, takesPieces }: HelloMessage) {
+  private clientOf({ holdsInputs, script, countsWarnings, takesPriors, takesPieces }: HelloMessage) {
     const hasOtherPage = script !== undefined && this.options.handleRequest?.hasFile?.(script) === false
     return {
+      holdsInputs: holdsInputs === true,
       countsWarnings: countsWarnings === true,
       hasOtherPage,
       takesPriors: takesPriors === true,

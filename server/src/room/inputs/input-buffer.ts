@@ -1,15 +1,17 @@
 /**
  * Stores the inputs of one player, and decides which of them each tick uses. Every input belongs to one tick. If a tick
  * has no input, the last held buttons and directions are repeated for a short time. So inputs never queue up, and no
- * client can play faster than the others.
+ * client can play faster than the others. While an input holds (held-input.ts), a tick without one lacks nothing.
  *
  * Each input says how often each button was pressed so far. So a press that arrives late is still applied once, in a
  * later tick, or refused if it is too old.
  */
 import {
   type CompiledGame,
+  holdTicks,
   type InputMessageHead,
   InputRing,
+  isSameInput,
   type Simulation,
   STAMP_INTS,
   TICK_STAMP,
@@ -69,6 +71,9 @@ export class InputBuffer {
   refusedPresses = 0
   /** Which of the latest 32 ticks had their input in time. Bit 0 is the newest tick. */
   usedMask = 0
+  /** Up to this tick, the client leaves out unchanged inputs. */
+  heldTick = -1
+  private readonly game: CompiledGame
   private readonly plausibility: Plausibility
   private readonly tickMs: number
   private readonly maxRewindTicks: number
@@ -92,6 +97,7 @@ export class InputBuffer {
   readonly counters: Int32Array
 
   constructor(game: CompiledGame, computedTick: number, options: InputBufferOptions, plausibility: Plausibility) {
+    this.game = game
     this.plausibility = plausibility
     this.tickMs = 1000 / game.tickRate
     this.maxRewindTicks = Math.floor((options.maxRewindMs * game.tickRate) / 1000)
@@ -107,6 +113,7 @@ export class InputBuffer {
   /** Drops inputs for future ticks: a reloaded page does not know them, and other clients send them again. */
   newLink(): void {
     this.ring.baseCounters.set(this.counters)
+    this.heldTick = Math.min(this.heldTick, this.computed)
     forgetInputs(this.ring, this.computed + 1)
     if (this.ring.newestTick < 0) this.allowEarlier()
   }
@@ -134,7 +141,10 @@ export class InputBuffer {
   }
 
   get standing(): InputStanding {
-    const { levelsTick, lateLevelTick, neutral, pressTick, hasLatePresses, samples, usualMarginMs } = this
+    const { lateLevelTick, neutral, pressTick, hasLatePresses, samples, usualMarginMs } = this
+    // The next shard does not learn that an input holds, so it counts the time of a missing input from now.
+    const heldTick = lateLevelTick > this.levelsTick ? -1 : Math.min(this.heldTick, this.computed)
+    const levelsTick = Math.max(this.levelsTick, heldTick)
     return { levelsTick, lateLevelTick, neutral, pressTick, hasLatePresses, samples, usualMarginMs }
   }
 
@@ -145,28 +155,43 @@ export class InputBuffer {
   /** Measures how early inputs come, and counts late ones. Call this once they are in `ring`, and `marginMs` is set. */
   arrived(head: InputMessageHead, newestBefore: number): void {
     const { newestTick, newMask } = head
-    if (newestBefore >= 0 && newestTick - newestBefore > this.newPaceTicks) this.samples = 0
+    const coveredTick = Math.max(newestBefore, this.heldTick)
+    if (newestBefore >= 0 && newestTick - coveredTick > this.newPaceTicks) this.samples = 0
     for (let age = head.count - 1; age >= 0; age--) {
       if (((newMask >>> age) & 1) === 0) continue
       const tick = newestTick - age
       const isLate = tick <= this.computed
+      if (isLate && !head.holds && this.wasHeld(tick)) continue
       const earlyMs = this.marginMs - age * this.tickMs
       // If the server is behind schedule, an input can come after its tick was due, but still in time.
       const marginMs = isLate ? earlyMs : Math.max(0, earlyMs)
       if (!(marginMs >= this.leastMarginMs)) this.leastMarginMs = marginMs
       if (isLate) this.noteLate(tick)
-      if (age === 0) this.followMargin()
+      if (age === 0) this.followMargin(Math.max(1, Math.min(newestTick, coveredTick + 1) - newestBefore))
     }
+    if (newestTick <= newestBefore) return
+    const ticks = head.holds ? holdTicks(this.game, this.ring, this.ring.find(newestTick)) : 0
+    this.heldTick = ticks > 0 ? newestTick + ticks - 1 : Math.min(this.heldTick, newestTick)
+  }
+
+  /** True if `tick` has run with the same input. On a new link, a client also sends the inputs that it had left out. */
+  private wasHeld(tick: number): boolean {
+    const age = this.computed - tick
+    return age < 32 && ((this.usedMask >>> age) & 1) === 1 && isSameInput(this.ring, tick, this.levelsTick)
   }
 
   private noteLate(tick: number): void {
+    // The ticks since then have run with an earlier input that seemed to hold.
+    const wrongTicks = Math.min(32, this.computed - tick + 1)
+    if (tick > this.levelsTick) this.usedMask = wrongTicks === 32 ? 0 : (this.usedMask >>> wrongTicks) << wrongTicks
     this.lateInputs++
     this.lateSinceFrame++
     if (tick > this.lateLevelTick) this.lateLevelTick = tick
     if (tick > this.pressTick) this.hasLatePresses = true
   }
 
-  private followMargin(): void {
+  /** `ticks`: for how many ticks this measurement stands. */
+  private followMargin(ticks: number): void {
     const { marginMs } = this
     const off = marginMs - this.usualMarginMs
     if (this.samples === 0) this.usualMarginMs = marginMs
@@ -175,15 +200,14 @@ export class InputBuffer {
       this.usualMarginMs = Math.min(marginMs, 0)
       return
     } else if (this.samples < FIRST_SAMPLES) this.usualMarginMs += off * FIRST_WEIGHT
-    else if (off > 0) this.usualMarginMs += Math.min(off, this.tickMs * MARGIN_UP)
-    else this.usualMarginMs += Math.max(off, -this.tickMs * MARGIN_DOWN)
+    else if (off > 0) this.usualMarginMs += Math.min(off, ticks * this.tickMs * MARGIN_UP)
+    else this.usualMarginMs += Math.max(off, -ticks * this.tickMs * MARGIN_DOWN)
     this.samples++
   }
 
   resolve(tick: number, seat: number, sim: Simulation, stamps: ViewStamps, timing: ViewTiming): void {
     this.computed = tick
     const slot = this.ring.find(tick)
-    this.usedMask = (this.usedMask << 1) | (slot >= 0 ? 1 : 0)
     let possible = true
     if (slot >= 0) {
       sim.setLevels(seat, this.ring.rows, this.ring.rowOffset(slot))
@@ -191,10 +215,11 @@ export class InputBuffer {
       this.neutral = false
       possible = this.resolveStamp(slot, TICK_STAMP, tick, false, stamps, timing)
     } else {
-      this.useLevels(tick, seat, sim)
+      this.useLevels(tick, seat, sim, stamps, timing)
       if (this.neutral) stamps.showPresent()
       else stamps.continueFrom(tick)
     }
+    this.usedMask = (this.usedMask << 1) | (slot >= 0 || (tick <= this.heldTick && !this.neutral) ? 1 : 0)
     this.setStamp(seat, sim, stamps)
     if (this.counters.length > 0) this.resolvePresses(tick, slot, seat, sim, stamps, timing, possible)
   }
@@ -205,16 +230,18 @@ export class InputBuffer {
     else sim.inputs.setStamp(seat, older, newer, fraction)
   }
 
-  private useLevels(tick: number, seat: number, sim: Simulation): void {
+  private useLevels(tick: number, seat: number, sim: Simulation, stamps: ViewStamps, timing: ViewTiming): void {
     if (this.lateLevelTick > this.levelsTick) {
       const slot = this.ring.find(this.lateLevelTick)
       if (slot >= 0) {
         sim.setLevels(seat, this.ring.rows, this.ring.rowOffset(slot))
         this.levelsTick = this.lateLevelTick
         this.neutral = false
+        // The client computes the view stamps of the ticks that it leaves out from this one.
+        if (tick <= this.heldTick) this.resolveStamp(slot, TICK_STAMP, this.levelsTick, false, stamps, timing)
       }
     }
-    if (!this.neutral && tick - this.levelsTick > this.repeatTicks) {
+    if (!this.neutral && tick - Math.max(this.levelsTick, this.heldTick) > this.repeatTicks) {
       sim.setNeutral(seat)
       this.neutral = true
     }

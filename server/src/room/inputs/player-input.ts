@@ -71,7 +71,10 @@ export class PlayerInput {
     if (!ordered)
       this.snapshots.path.onInputMessage(this.receivedAtMs, newestBefore < 0 ? 1 : head.newestTick - newestBefore)
     buffer.marginMs = schedule.dueMs(head.newestTick) - this.receivedAtMs
+    // A datagram with a change can get lost, so no input holds there.
+    if (!ordered) head.holds = false
     buffer.arrived(head, newestBefore)
+    this.snapshots.quietTicks = Math.max(0, buffer.heldTick - ring.newestTick)
     return true
   }
 

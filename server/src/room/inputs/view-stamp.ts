@@ -175,7 +175,10 @@ export class ViewStamps {
     this.keep(-1, -1, 0)
   }
 
-  /** Estimates what the player sees in a tick without an input, as if the match had gone on on its screen. */
+  /**
+   * Estimates what the player sees in a tick without an input, as if the match had gone on on its screen. A client that
+   * leaves the input out predicts with the same numbers (changed-inputs.ts).
+   */
   continueFrom(tick: number): void {
     if (this.lastTick < 0) return this.keep(-1, -1, 0)
     this.view = Math.max(this.lastView + (tick - this.lastTick), this.window.oldestView)

@@ -20,6 +20,8 @@ export interface ConnectionOptions {
 }
 
 interface Client {
+  /** It would like to send only the inputs that change. */
+  holdsInputs?: boolean
   countsWarnings: boolean
   hasOtherPage: boolean
   takesPriors: boolean

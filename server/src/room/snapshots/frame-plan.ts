@@ -26,6 +26,7 @@ const WAITING_TICKS = MAX_WINDOW_TICKS / 2
 export class FramePlan {
   private readonly history: SnapshotSource
   private readonly options: FramePlanOptions
+  private readonly tickMs: number
   private readonly snapshotMs: number
   private readonly probeMs: number
   /** If a client gets no snapshot for longer than this, the next one has to be a full frame. */
@@ -37,6 +38,7 @@ export class FramePlan {
   constructor(game: CompiledGame, history: SnapshotSource, options: FramePlanOptions) {
     this.history = history
     this.options = options
+    this.tickMs = 1000 / game.tickRate
     this.snapshotMs = 1000 / game.snapshotRate
     this.spanMs = ((MAX_WINDOW_TICKS - game.ticksPerSnapshot) * 1000) / game.tickRate
     this.probeMs = Math.min(PROBE_MS, this.spanMs)
@@ -59,7 +61,8 @@ export class FramePlan {
     const sinceFrameMs = nowMs - snapshots.lastFrameAtMs
     if (ackTick < sent.newest) {
       const outstandingMs = nowMs - sent.firstSentAfter(ackTick)
-      if (outstandingMs > snapshots.trip.p95Ms + (ordered ? 2 * this.snapshotMs : DATAGRAM_SILENCE_MS)) {
+      const expectedMs = snapshots.trip.p95Ms + snapshots.quietTicks * this.tickMs
+      if (outstandingMs > expectedMs + (ordered ? 2 * this.snapshotMs : DATAGRAM_SILENCE_MS)) {
         if (outstandingMs > this.options.stuckMs) {
           connection.end({
             code: 'TOO_SLOW',

@@ -22,6 +22,11 @@ export class BitReader {
     return (low | (this.pull(width - 16) << 16)) >>> 0
   }
 
+  /** Reads a last bit that writers leave out if it is 0. */
+  readOptional(): boolean {
+    return (this.count > 0 || this.reader.left > 0) && this.pull(1) === 1
+  }
+
   /** Returns whether the unused bits of the last byte are 0, as they must be. */
   finish(): boolean {
     return this.bits === 0

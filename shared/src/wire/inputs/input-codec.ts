@@ -56,7 +56,9 @@ export class InputCodec extends InputEncoder {
     const { pressLog } = ring
     const counters = (count - 1) * this.width + this.levels
     if (pressLog !== undefined && !this.pressValues.read(bits, this.rows, counters)) return 'malformed'
-    if (!reader.ok || reader.left > 0 || !bits.finish()) return 'malformed'
+    const { left } = reader
+    read.holds = bits.readOptional()
+    if (!reader.ok || (read.holds ? reader.left : left) > 0 || !bits.finish()) return 'malformed'
     const distance = newestTick - expectedNearTick
     const far = distance > ring.capacity || distance < -ring.capacity
     if (!far && !this.countersFit(ring, newestTick - count + 1, count)) return 'malformed'

@@ -72,6 +72,7 @@ export class InputEncoder {
       before = slot
     }
     if (USES_PRESS_VALUES) ring.pressLog?.write(bits, ring, head)
+    if (head.holds) bits.write(1, 1)
     bits.finish()
   }
 

@@ -26,6 +26,8 @@ export interface InputMessageHead {
    * frame failed its check. Not sent if all are 0.
    */
   readonly suspectTypes: Uint8Array
+  /** True if the newest input holds (held-input.ts). Sent as the last bit of the message. */
+  holds?: boolean
   /** Not sent. The server has the values of all presses up to this tick, so the encoder leaves them out. */
   confirmedTick?: number
   /** Set by the decoder. Bit i is 1 if the input of tick `newestTick - i` was new. */
@@ -59,6 +61,7 @@ export function createInputHead(game: CompiledGame): InputMessageHead {
     needsFull: false,
     wideCounters: false,
     suspectTypes,
+    holds: false,
     newMask: 0,
     contradicts: false,
   }
@@ -93,7 +96,7 @@ export function writeInputHead(writer: ByteWriter, head: InputMessageHead): void
 }
 
 /**
- * Reads a head, except for `newMask` and `contradicts`. Returns false if it is malformed; `head` is then not valid.
+ * Reads a head, except for `holds`, `newMask` and `contradicts`. Returns false if it is malformed; `head` is then not valid.
  * Also check the reader's `ok`, which is false if bytes were missing.
  */
 export function readInputHead(reader: ByteReader, head: InputMessageHead, expectedNearTick: number): boolean {
@@ -131,6 +134,7 @@ export function copyInputHead(from: InputMessageHead, to: InputMessageHead): voi
   to.interpolationDelayMs = from.interpolationDelayMs
   to.needsFull = from.needsFull
   to.wideCounters = from.wideCounters
+  to.holds = from.holds === true
   to.newMask = from.newMask
   to.contradicts = from.contradicts
   for (let i = 0; i < to.suspectTypes.length; i++) to.suspectTypes[i] = from.suspectTypes[i] ?? 0

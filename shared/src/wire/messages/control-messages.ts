@@ -80,6 +80,8 @@ export interface HelloMessage {
   readonly created?: PlainObject
   /** True if the client can join frames that come in pieces. */
   readonly takesPieces?: boolean
+  /** True if the client would like to send only the inputs that change. */
+  readonly holdsInputs?: boolean
   /** Which level the client has from an earlier connection to this room, and how many of its bytes. */
   readonly level?: readonly [hash: number, have: number]
 }
@@ -194,6 +196,8 @@ export interface WelcomeMessage {
   readonly ahead?: number
   /** The attributes with which the lobby made the room. Left out if there are none, and for spectators. */
   readonly created?: PlainObject
+  /** True if the client's inputs may hold on this link, so that it can leave out unchanged ones. */
+  readonly holdsInputs?: boolean
   /** Only in a game with bodies: the revision of the physics that the room uses; 1 if left out. */
   readonly physicsRevision?: number
 }
@@ -448,9 +452,11 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
     return refuse(`hello.build must be a text of up to ${MAX_BUILD_NAME} characters`)
   if (!isOptional(created, isPlainObject)) return refuse('hello.created must be a plain object')
   if (!isOptional(takesPieces, isBoolean)) return refuse('hello.takesPieces must be a boolean')
+  const { holdsInputs } = value
+  if (!isOptional(holdsInputs, isBoolean)) return refuse('hello.holdsInputs must be a boolean')
   if (!isOptional(level, isHeldLevel)) return refuse('hello.level must be two whole numbers from 0 up')
   const optional = given({ room, create, resume, ticket, auth, options, spectate, epoch, heard, prepare })
-  const page = given({ countsWarnings, takesPriors, takesPieces, script, build, created, level })
+  const page = given({ holdsInputs, countsWarnings, takesPriors, takesPieces, script, build, created, level })
   return accept({ t: 'hello', protocol, game, schema, ...optional, ...page })
 }
 
@@ -512,6 +518,7 @@ const WELCOME: Checks<WelcomeMessage> = {
   standby: optional(isUrls),
   ahead: optional(isCount),
   created: optional(isPlainObject),
+  holdsInputs: optional(isBoolean),
   physicsRevision: optional(isCount),
 }
 const GOT: Checks<GotMessage> = { heard: isCount }
