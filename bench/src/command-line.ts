@@ -46,7 +46,11 @@ export const commandOptions = {
     words: 0,
   },
   migrate: { values: ['moves', 'matches', 'bots', 'shards', 'seed'], flags: ['json'], words: 0 },
-  peers: { values: ['hz', 'rooms', 'seconds', 'rounds', 'only'], flags: ['json', 'quick', 'per-core'], words: 0 },
+  peers: {
+    values: ['workload', 'hz', 'rooms', 'seconds', 'warm-up', 'roll-seconds', 'rounds', 'only'],
+    flags: ['json', 'quick', 'per-core'],
+    words: 0,
+  },
   physics: { values: [], flags: ['json', 'quick'], words: 0 },
   quality: {
     values: [...measured, 'game', 'predict', 'players', 'processes', ...delivered],

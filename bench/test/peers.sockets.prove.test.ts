@@ -5,21 +5,28 @@ import { promisify } from 'node:util'
 import { beforeAll, expect, it } from 'vitest'
 import { whyNot } from '../../server/test/transport/native-uws.ts'
 import { CONTENDER_IDS } from '../src/peers/contenders.ts'
+import { WAITING } from '../src/peers/dice/waiting-workload.ts'
+import { DEFAULTS, KEYBOARD } from '../src/peers/driving/driving-workloads.ts'
 import { installPeers } from '../src/peers/peers-folder.ts'
 import type { Standing } from '../src/peers/standings.ts'
+import type { CostRow } from '../src/peers/workloads/cost-table.ts'
 
 const TIMEOUT_MS = 240_000
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const node = (args: string) => promisify(execFile)(process.execPath, args.split(' '), { cwd: root })
 
+const canRun = (id: string) => !id.endsWith('-uws') || whyNot('uWebSockets.js') === undefined
+
+async function bench<Row>(options: string): Promise<Row[]> {
+  const { stdout } = await node(`--conditions=source --import tsx bench/src/main.ts peers ${options} --json`)
+  return JSON.parse(stdout.trim().split('\n').at(-1) ?? '{}').servers
+}
+
 beforeAll(installPeers, TIMEOUT_MS)
 
 it('on every server, real clients see all moves of the other players', { timeout: TIMEOUT_MS }, async () => {
-  const ids = CONTENDER_IDS.filter((id) => !id.endsWith('-uws') || whyNot('uWebSockets.js') === undefined)
-  const { stdout } = await node(
-    `--conditions=source --import tsx bench/src/main.ts peers --quick --rooms 3 --seconds 1 --only ${ids} --json`,
-  )
-  const { servers }: { servers: Standing[] } = JSON.parse(stdout.trim().split('\n').at(-1) ?? '{}')
+  const ids = CONTENDER_IDS.filter(canRun)
+  const servers = await bench<Standing>(`--quick --rooms 3 --seconds 1 --only ${ids}`)
   expect(servers.map(({ id }) => id)).toEqual(ids)
   for (const server of servers) {
     const about = JSON.stringify(server)
@@ -28,6 +35,25 @@ it('on every server, real clients see all moves of the other players', { timeout
     expect(server.problems, about).not.toContain('no motion seen')
     expect(server.bytesPerClientPerSecond, about).toBeGreaterThan(0)
     expect(server.vsHandWritten, about).toBeGreaterThan(0)
+  }
+})
+
+it.for([
+  { ...WAITING, options: '--rooms 3 --roll-seconds 0.5' },
+  { ...DEFAULTS, options: '--rooms 1' },
+  { ...KEYBOARD, options: '--rooms 1' },
+])('in the workload $id, real clients see all $acts on every server', { timeout: TIMEOUT_MS }, async (workload) => {
+  const ids = workload.entries.map(({ id }) => id).filter(canRun)
+  const options = `--workload ${workload.id} ${workload.options} --warm-up 0.5 --seconds 2 --only ${ids}`
+  const servers = await bench<CostRow>(options)
+  expect(servers.map(({ id }) => id)).toEqual(ids)
+  for (const server of servers) {
+    const about = JSON.stringify(server)
+    expect(server.actsSeen, about).toBeGreaterThan(0)
+    expect(server.actsUnseen, about).toBe(0)
+    for (const figure of [server.serverRatio, server.clientRatio, server.bytesDown, server.bytesUp])
+      expect(figure, about).toBeGreaterThan(0)
+    expect(server.idleMicros !== null, about).toBe(server.id === 'tickmesh-standbys')
   }
 })
 

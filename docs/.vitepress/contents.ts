@@ -176,6 +176,7 @@ export const parts: readonly Part[] = [
     pages: [
       page('benchmarks/index.md', 'Overview', 'the machine, and where each figure stands'),
       page('benchmarks/servers.md', 'Servers', 'bytes, CPU, memory, client size, other frameworks'),
+      page('benchmarks/workloads.md', 'Workloads', 'waiting players and default rates, beside other frameworks'),
       page('benchmarks/networks.md', 'Networks', 'late inputs, fair shots and the clock on bad networks'),
       page('benchmarks/physics.md', 'Physics', 'what bodies cost, and how a ball looks'),
       page('benchmarks/world.md', 'Grids and lists', 'what grids, lists and neighbour queries cost'),

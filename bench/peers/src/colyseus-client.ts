@@ -15,7 +15,7 @@ export const connect: Connect = async ({ port, room: name }, user) => {
   }
   room.onStateChange(({ players }) => {
     user.onState()
-    if (user.watches) for (const [id, { aim, x, y }] of players) user.onPlayer(id, aim, x, y)
+    if (user.watches) for (const [id, { aim, x, y, dashes }] of players) user.onPlayer(id, aim, x, y, dashes)
   })
   const input = room.input({ type: MoveInput })
   return {

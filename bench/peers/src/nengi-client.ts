@@ -13,8 +13,8 @@ const PING_AT = 5
 /** All bots must share this, because nengi stores the protocols in the classes of the entities and commands. */
 let protocols: object | undefined
 
-export const connect: Connect = async ({ port, room, hz }, user) => {
-  const config = configOf(hz)
+export const connect: Connect = async ({ port, room, hz, statesHz = hz }, user) => {
+  const config = configOf(statesHz)
   protocols ??= new nengi.ProtocolMap(config, nengi.metaConfig)
   const bot = new nengi.Bot<Player>(config, protocols)
   const decode = bot.handleMessage.bind(bot)
@@ -27,8 +27,8 @@ export const connect: Connect = async ({ port, room, hz }, user) => {
     decode(message)
     // The bot keeps all changes until they are read.
     bot.readNetwork()
-    bot.latestWorldState?.entities.forEach(({ nid, aim, x, y }) => {
-      user.onPlayer(nid, aim, x, y)
+    bot.latestWorldState?.entities.forEach(({ nid, aim, x, y, dashes }) => {
+      user.onPlayer(nid, aim, x, y, dashes)
     })
   }
   bot.onConnect(() => {})

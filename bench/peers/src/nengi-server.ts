@@ -17,9 +17,9 @@ interface GameRoom {
   players: number
 }
 
-export async function start(hz: number, meter: TickMeter): Promise<StartedServer> {
+export async function start(hz: number, meter: TickMeter, statesHz: number): Promise<StartedServer> {
   const http = createServer()
-  const instance = new nengi.Instance<Input>(configOf(hz), { httpServer: http })
+  const instance = new nengi.Instance<Input>(configOf(statesHz), { httpServer: http })
   const rooms = new Map<string, GameRoom>()
   const seats = new Map<object, { readonly room: GameRoom; readonly player: Player }>()
 
@@ -49,7 +49,7 @@ export async function start(hz: number, meter: TickMeter): Promise<StartedServer
       const seat = seats.get(next.client)
       if (seat !== undefined) for (const input of next.commands) step(seat.player, input, 1 / hz)
     }
-    instance.update()
+    if (tick % (hz / statesHz) === 0) instance.update()
   })
   await new Promise<void>((resolve) => http.listen(0, '127.0.0.1', resolve))
   return { port: (http.address() as AddressInfo).port, counts: () => ({ rooms: rooms.size, players: seats.size }) }

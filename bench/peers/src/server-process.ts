@@ -9,7 +9,7 @@ const servers = {
   'socket-io': () => import('./socket-io-server.ts'),
 }
 
-const { kind, hz } = JSON.parse(process.argv[2] ?? '{}') as PeerSetup
+const { kind, hz, statesHz = hz } = JSON.parse(process.argv[2] ?? '{}') as PeerSetup
 const meter = new TickMeter(1000 / hz)
 const { start } = await servers[kind]()
-answerOrders(await start(hz, meter), meter)
+answerOrders(await start(hz, meter, statesHz), meter)

@@ -36,7 +36,7 @@ declare module 'nengi/index-es6.js' {
     handleMessage(message: ArrayBuffer): void
     readNetwork(): unknown
     addCommand(command: object): void
-    onConnect(listener: () => void): void
+    onConnect(listener: (answer: { text: string }) => void): void
     onClose(listener: () => void): void
   }
 

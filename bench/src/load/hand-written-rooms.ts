@@ -1,7 +1,7 @@
 /**
  * The rooms of the hand-written servers: what a good engineer would write by hand for this one game. A room reads binary
- * inputs and sends every player the full state as floats each tick. It has no deltas, history, lag compensation or
- * limits.
+ * inputs and sends every player the full state as floats each tick. It has no history, lag compensation or limits. If
+ * not each tick has a state, a state contains only the players who have changed.
  */
 import { drive, FIELD_SIZE } from './drive.ts'
 import { RoomPhase, type TickMeter } from './tick-meter.ts'
@@ -55,6 +55,8 @@ class HandRoom {
   tick = 0
   dueMs: number
   nextId = 1
+  /** Each player's part of the last state. Emptied when a player joins or leaves, so that all are sent again. */
+  sent = new Float32Array(0)
 
   constructor(dueMs: number) {
     this.dueMs = dueMs
@@ -88,6 +90,25 @@ class HandRoom {
     }
     return Buffer.from(state.buffer)
   }
+
+  /** The state without the players who are as in the last one. */
+  changes(): Buffer {
+    const { buffer } = this.state()
+    const state = new Float32Array(buffer)
+    if (this.sent.length === 0) this.sent = new Float32Array(state.length)
+    const { sent } = this
+    let end = 2
+    for (let row = 2; row < state.length; row += FLOATS_PER_PLAYER) {
+      let hasChanged = false
+      for (let at = 0; at < FLOATS_PER_PLAYER; at++) {
+        const value = state[row + at] ?? 0
+        hasChanged ||= value !== sent[row + at]
+        sent[row + at] = state[end + at] = value
+      }
+      if (hasChanged) end += FLOATS_PER_PLAYER
+    }
+    return Buffer.from(buffer, 0, 4 * end)
+  }
 }
 
 type Broadcast = (state: Buffer, players: readonly HandPlayer[], room: string) => void
@@ -100,13 +121,15 @@ function sendToEach(state: Buffer, players: readonly HandPlayer[]): void {
 export class HandRooms {
   private readonly rooms = new Map<string, HandRoom>()
   private readonly hz: number
+  private readonly ticksPerState: number
   private readonly meter: TickMeter
   private readonly broadcast: Broadcast
 
   /** Pass `broadcast` for a library that sends to a whole room in one call. */
-  constructor(hz: number, meter: TickMeter, broadcast: Broadcast = sendToEach) {
+  constructor(hz: number, meter: TickMeter, statesHz: number, broadcast: Broadcast = sendToEach) {
     this.broadcast = broadcast
     this.hz = hz
+    this.ticksPerState = hz / statesHz
     this.meter = meter
   }
 
@@ -114,12 +137,15 @@ export class HandRooms {
     const room = this.rooms.get(name) ?? this.create(name)
     const player = new HandPlayer(room.nextId++, socket)
     room.players.push(player)
+    room.sent = new Float32Array(0)
     return player
   }
 
   leave(name: string, player: HandPlayer): void {
-    const players = this.rooms.get(name)?.players
-    players?.splice(players.indexOf(player), 1)
+    const room = this.rooms.get(name)
+    if (room === undefined) return
+    room.players.splice(room.players.indexOf(player), 1)
+    room.sent = new Float32Array(0)
   }
 
   counts(): { rooms: number; players: number } {
@@ -148,7 +174,8 @@ export class HandRooms {
     if (nowMs - room.dueMs > 4 * tickMs) room.dueMs = nowMs
     this.meter.tick(room.phase, room.tick, room.players.length, nowMs)
     room.step(1 / this.hz)
-    this.broadcast(room.state(), room.players, name)
+    if (this.ticksPerState === 1) this.broadcast(room.state(), room.players, name)
+    else if (room.tick % this.ticksPerState === 0) this.broadcast(room.changes(), room.players, name)
     room.dueMs += tickMs
     setTimeout(() => this.run(name, room), Math.max(0, room.dueMs - performance.now()))
   }

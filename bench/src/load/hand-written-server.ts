@@ -7,8 +7,8 @@ import type { StartedServer } from './messages.ts'
 import type { TickMeter } from './tick-meter.ts'
 
 /** Starts the server. It runs until the process ends. The URL path of a connection names its room. */
-export async function startHandWritten(hz: number, meter: TickMeter): Promise<StartedServer> {
-  const rooms = new HandRooms(hz, meter)
+export async function startHandWritten(hz: number, meter: TickMeter, statesHz = hz): Promise<StartedServer> {
+  const rooms = new HandRooms(hz, meter, statesHz)
   const http = createServer()
   const sockets = new WebSocketServer({
     server: http,

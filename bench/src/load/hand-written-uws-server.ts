@@ -1,7 +1,7 @@
 /** The server to compare Tickmesh on uWebSockets.js with: the hand-written rooms over the same library. */
 import { HAND_INPUT_BYTES, type HandPlayer, HandRooms } from './hand-written-rooms.ts'
 import type { StartedServer } from './messages.ts'
-import { loadNativeUws } from './native-uws.ts'
+import { listenOnLoopback, loadNativeUws } from './native-uws.ts'
 import type { TickMeter } from './tick-meter.ts'
 
 interface Connection {
@@ -10,9 +10,9 @@ interface Connection {
 }
 
 /** Starts the server. It runs until the process ends. The URL path of a connection names its room. */
-export async function startHandWrittenUws(hz: number, meter: TickMeter): Promise<StartedServer> {
+export async function startHandWrittenUws(hz: number, meter: TickMeter, statesHz = hz): Promise<StartedServer> {
   const uws = await loadNativeUws()
-  const rooms = new HandRooms(hz, meter)
+  const rooms = new HandRooms(hz, meter, statesHz)
   const app = uws.App().ws<Connection>('/*', {
     compression: uws.DISABLED,
     maxPayloadLength: 16_384,
@@ -33,11 +33,6 @@ export async function startHandWrittenUws(hz: number, meter: TickMeter): Promise
       if (player !== undefined) rooms.leave(room, player)
     },
   })
-  const port = await new Promise<number>((resolve, reject) => {
-    app.listen('127.0.0.1', 0, (listening) => {
-      if (listening) resolve(uws.us_socket_local_port(listening))
-      else reject(new Error('uWebSockets.js cannot listen on 127.0.0.1. Check that this machine allows it.'))
-    })
-  })
+  const port = await listenOnLoopback(uws, app)
   return { port, counts: () => rooms.counts() }
 }

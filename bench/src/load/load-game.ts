@@ -4,11 +4,11 @@ import { drive, FIELD_SIZE } from './drive.ts'
 
 export const PLAYERS_PER_ROOM = 16
 
-export function makeLoadGame(hz: number, players: number) {
+export function makeLoadGame(hz: number, players: number, snapshotRate = hz) {
   return defineGame({
     id: 'bench-load',
     tickRate: hz,
-    snapshotRate: hz,
+    snapshotRate,
     maxPlayers: players,
     input: { move: axis2(), aim: angle(10), fire: button(), dash: press() },
     entities: {

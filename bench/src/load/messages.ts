@@ -9,6 +9,8 @@ export type Transport = 'ws' | 'uWebSockets.js'
 export interface ServerSetup {
   readonly kind: ServerKind
   readonly hz: number
+  /** The states in a second, if not each tick has one. */
+  readonly statesHz?: number
   readonly transport: Transport
 }
 

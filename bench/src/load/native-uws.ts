@@ -14,3 +14,13 @@ export async function loadNativeUws(): Promise<Omit<typeof Uws, 'default'>> {
   if (!String(uws.App).includes('[native code]')) throw new Error(refusal)
   return uws
 }
+
+/** Resolves with the free port that the app has got. */
+export function listenOnLoopback(uws: Omit<typeof Uws, 'default'>, app: Uws.TemplatedApp): Promise<number> {
+  return new Promise((resolve, reject) => {
+    app.listen('127.0.0.1', 0, (listening) => {
+      if (listening) resolve(uws.us_socket_local_port(listening))
+      else reject(new Error('uWebSockets.js cannot listen on 127.0.0.1. Check that this machine allows it.'))
+    })
+  })
+}

@@ -8,7 +8,12 @@ import { RoomPhase, type TickMeter } from './tick-meter.ts'
 
 type LoadShape = ReturnType<typeof makeLoadGame> extends Game<infer S extends Shape> ? S : never
 
-export async function startOurs(hz: number, meter: TickMeter, transport: Transport): Promise<StartedServer> {
+export async function startOurs(
+  hz: number,
+  meter: TickMeter,
+  transport: Transport,
+  statesHz = hz,
+): Promise<StartedServer> {
   const phases = new Map<string, RoomPhase>()
   const rules: Rules<LoadShape> = {
     onCreate(room: Room<LoadShape>) {
@@ -26,7 +31,7 @@ export async function startOurs(hz: number, meter: TickMeter, transport: Transpo
       if (phase !== undefined) meter.tick(phase, room.tick, room.players.size, performance.now())
     },
   }
-  const server = await serve(makeLoadGame(hz, PLAYERS_PER_ROOM), rules, {
+  const server = await serve(makeLoadGame(hz, PLAYERS_PER_ROOM, statesHz), rules, {
     port: 0,
     host: '127.0.0.1',
     transport,

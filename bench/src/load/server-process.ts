@@ -3,13 +3,13 @@ import { answerOrders } from './measured-process.ts'
 import type { ServerSetup, StartedServer } from './messages.ts'
 import { TickMeter } from './tick-meter.ts'
 
-const { kind, hz, transport } = JSON.parse(process.argv[2] ?? '{}') as ServerSetup
+const { kind, hz, statesHz = hz, transport } = JSON.parse(process.argv[2] ?? '{}') as ServerSetup
 const meter = new TickMeter(1000 / hz)
 
 async function start(): Promise<StartedServer> {
-  if (kind === 'tickmesh') return (await import('./our-server.ts')).startOurs(hz, meter, transport)
-  if (transport === 'ws') return (await import('./hand-written-server.ts')).startHandWritten(hz, meter)
-  return (await import('./hand-written-uws-server.ts')).startHandWrittenUws(hz, meter)
+  if (kind === 'tickmesh') return (await import('./our-server.ts')).startOurs(hz, meter, transport, statesHz)
+  if (transport === 'ws') return (await import('./hand-written-server.ts')).startHandWritten(hz, meter, statesHz)
+  return (await import('./hand-written-uws-server.ts')).startHandWrittenUws(hz, meter, statesHz)
 }
 
 answerOrders(await start(), meter)

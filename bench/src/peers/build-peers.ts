@@ -1,10 +1,11 @@
 import { buildInto } from '../load/build-servers.ts'
 import { installPeers, PEERS_FOLDER } from './peers-folder.ts'
 
-/** Installs and builds the other frameworks. Returns the folder with `server-process.js` and their clients. */
+/** Installs and builds the other frameworks. Returns the folder with their servers and clients. */
 export function buildPeers(): Promise<URL> {
   installPeers()
-  const entries = ['server-process', 'colyseus-client', 'nengi-client', 'socket-io-client']
+  const clients = ['colyseus', 'nengi', 'socket-io'].flatMap((peer) => [`${peer}-client`, `dice/${peer}-dice-client`])
+  const entries = ['server-process', 'dice/dice-server-process', ...clients]
   // Node cannot load the sources of nengi without a compiler.
   const compiled = ['nengi', 'eventemitter3', 'utf8']
   return buildInto(

@@ -24,13 +24,15 @@ export interface ClientUser {
   /** Call this for each state that arrives. */
   onState(): void
   /** Call this for each player in a decoded state. `id` must stay the same for that player. `aim` is in radians. */
-  onPlayer(id: string | number, aim: number, x: number, y: number): void
+  onPlayer(id: string | number, aim: number, x: number, y: number, dashes: number): void
   onEnd(why: string): void
 }
 
 export interface Client {
   /** Sends the user's input. The bench calls it once a tick. Undefined if the client has a timer of its own for this. */
   sendInput?(): void
+  /** True if the server keeps using the last input, so that a client may send only those that differ. */
+  readonly serverHoldsInput?: boolean
   leave(): void
 }
 
@@ -38,6 +40,8 @@ export interface Place {
   readonly port: number
   readonly room: string
   readonly hz: number
+  /** The states in a second, if not each tick has one. */
+  readonly statesHz?: number
 }
 
 export type Connect = (place: Place, user: ClientUser) => Promise<Client>

@@ -7,10 +7,10 @@ import { loadNativeUws } from '../load/native-uws.ts'
 import { type LoadPlayer, TickmeshPlayer, TickmeshWire } from '../load/player.ts'
 import { buildPeers } from './build-peers.ts'
 import type { Connect, Place } from './client.ts'
-import { connectHandWritten } from './hand-written-client.ts'
+import { connect as connectHandWritten } from './hand-written-client.ts'
 import { PeerPlayer } from './peer-player.ts'
 import { peerVersion } from './peers-folder.ts'
-import { connectTickmesh } from './tickmesh-client.ts'
+import { connect as connectTickmesh } from './tickmesh-client.ts'
 
 /** In the order of their turns. CPU times are compared with the first. */
 export const CONTENDER_IDS = [
@@ -24,12 +24,14 @@ export const CONTENDER_IDS = [
 ] as const
 
 export type ContenderId = (typeof CONTENDER_IDS)[number]
-type PeerId = Extract<ContenderId, 'colyseus' | 'socket-io' | 'nengi'>
+export type PeerId = Extract<ContenderId, 'colyseus' | 'socket-io' | 'nengi'>
 
 /** Passed as JSON to the process of another framework's server. */
 export interface PeerSetup {
   readonly kind: PeerId
   readonly hz: number
+  /** The states in a second, if not each tick has one. */
+  readonly statesHz?: number
 }
 
 export interface Contender {

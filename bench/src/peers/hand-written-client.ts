@@ -4,7 +4,7 @@ import { RawSocket } from '../load/raw-socket.ts'
 import type { Connect } from './client.ts'
 import { readState, writeInput } from './hand-written-format.ts'
 
-export const connectHandWritten: Connect = async ({ port, room }, user) => {
+export const connect: Connect = async ({ port, room }, user) => {
   const host: ScannerHost = {
     onMessage(bytes, from, to) {
       user.onBytes(to - from)
@@ -15,6 +15,7 @@ export const connectHandWritten: Connect = async ({ port, room }, user) => {
   const socket = new RawSocket(port, `/${room}`, host, () => {})
   let sequence = 0
   return {
+    serverHoldsInput: true,
     sendInput() {
       socket.send(writeInput(++sequence, user.input))
       user.onInputSent()

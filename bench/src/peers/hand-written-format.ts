@@ -22,6 +22,6 @@ export function readState(bytes: Uint8Array, user: ClientUser): void {
   const state = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   for (let at = HEAD_BYTES; at < bytes.length; at += 4 * FLOATS_PER_PLAYER) {
     const float = (index: number) => state.getFloat32(at + 4 * index, true)
-    user.onPlayer(float(0), float(6), float(2), float(3))
+    user.onPlayer(float(0), float(6), float(2), float(3), float(8))
   }
 }

@@ -2,17 +2,23 @@
  * `npm run bench -- peers` runs the game of the load bench on Tickmesh, on hand-written servers and on other frameworks.
  * The servers take turns, with equal players and inputs. This process simulates the players.
  *   --hz 20   --rooms N   --seconds N (per measurement)   --rounds N   --quick   --only a,b   --per-core   --json
+ * With `--workload`, it runs another game instead, in which all players have real clients: see `workloads/`.
  */
-import { cpus } from 'node:os'
 import { problemText } from '../command-line.ts'
 import { numberOption, option } from '../figures.ts'
 import { PLAYERS_PER_ROOM } from '../load/load-game.ts'
 import { finish, heading, progress } from '../report.ts'
 import { CONTENDER_IDS, type ContenderId, Contenders, titleOf } from './contenders.ts'
+import { WAITING } from './dice/waiting-workload.ts'
+import { DEFAULTS, KEYBOARD } from './driving/driving-workloads.ts'
 import { playersPerCore } from './per-core.ts'
+import { chosen, machineText } from './run-options.ts'
 import { type Load, RunningServer, WATCHED_ROOMS } from './running-server.ts'
 import { markdownTable, type Outcome, standingOf } from './standings.ts'
 import { IN_TIME_MS, problemOf, type Turn } from './turn.ts'
+import { runWorkload } from './workloads/run-workload.ts'
+
+const WORKLOADS = [WAITING, DEFAULTS, KEYBOARD]
 
 interface Plan {
   readonly hz: number
@@ -38,20 +44,11 @@ function planOf(args: readonly string[]): Plan {
   const measureMs = 1000 * numberOption(args, 'seconds', 3, 1, 60)
   return {
     hz,
-    ids: idsOf(option(args, 'only')),
+    ids: chosen(CONTENDER_IDS, args),
     load: { rooms: Math.floor(rooms), settleMs: Math.min(MAX_SETTLE_MS, measureMs), measureMs },
     rounds: numberOption(args, 'rounds', args.includes('--quick') ? 1 : 3, 1, 20),
     perCore: args.includes('--per-core'),
   }
-}
-
-function idsOf(only: string | undefined): readonly ContenderId[] {
-  if (only === undefined) return CONTENDER_IDS
-  const names = only.split(',')
-  const unknown = names.find((name) => !CONTENDER_IDS.some((id) => id === name))
-  if (unknown !== undefined)
-    throw new Error(`--only names "${unknown}", but the servers are: ${CONTENDER_IDS.join(', ')}.`)
-  return CONTENDER_IDS.filter((id) => names.includes(id))
 }
 
 /** A server that cannot start stays in the result, so that the table shows it as failing. */
@@ -102,7 +99,19 @@ async function measureAll(entrants: readonly Entrant[], { load, rounds, perCore 
     )
 }
 
-export async function run(args: readonly string[]): Promise<void> {
+export function run(args: readonly string[]): Promise<void> {
+  const name = option(args, 'workload') ?? 'busy'
+  const workload = WORKLOADS.find(({ id }) => id === name)
+  if (workload === undefined && name !== 'busy')
+    throw new Error(`--workload is "${name}", but must be one of: busy, ${WORKLOADS.map(({ id }) => id).join(', ')}.`)
+  const foreign = name === 'busy' ? ['warm-up'] : ['hz', 'per-core']
+  if (name !== 'waiting') foreign.push('roll-seconds')
+  const wrong = foreign.find((own) => args.some((arg) => arg.split('=')[0] === `--${own}`))
+  if (wrong !== undefined) throw new Error(`--${wrong} does not apply to the workload "${name}". Leave it out.`)
+  return workload === undefined ? runBusy(args) : runWorkload(workload, args)
+}
+
+async function runBusy(args: readonly string[]): Promise<void> {
   const plan = planOf(args)
   const players = plan.load.rooms * PLAYERS_PER_ROOM
   heading(`Peers: ${players} players in rooms of ${PLAYERS_PER_ROOM} at ${plan.hz} Hz`)
@@ -116,7 +125,7 @@ export async function run(args: readonly string[]): Promise<void> {
   }
   const baseline = entrants.find(({ id }) => id === 'hand-written-ws')
   const servers = entrants.map((entrant) => standingOf(entrant, baseline))
-  const machine = `${cpus().length} cores of ${cpus()[0]?.model}, Node ${process.versions.node}`
+  const machine = machineText()
   console.log(`\n${markdownTable(servers)}\n`)
   console.log(
     `${players} players at ${plan.hz} Hz, medians of ${plan.rounds} × ${plan.load.measureMs / 1000} s, on ${machine}.`,

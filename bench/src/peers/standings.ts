@@ -1,5 +1,6 @@
 /** Turns the measurements of all servers into the bench's result, and into a table in Markdown. */
-import { median, round, sum } from '../figures.ts'
+import { sum } from '../figures.ts'
+import { type Column, checkText, figure, middle, tableOf } from './markdown-table.ts'
 import type { PerCore } from './per-core.ts'
 import { problemOf, type Turn } from './turn.ts'
 
@@ -62,14 +63,7 @@ function microsOf(turn: Turn | string | undefined): number {
   return typeof turn === 'object' ? turn.microsPerClientTick : Number.NaN
 }
 
-function middle(values: readonly number[], digits: number): number | null {
-  const known = values.filter(Number.isFinite)
-  return known.length === 0 ? null : round(median(known), digits)
-}
-
-type Column = readonly [heading: string, cell: (standing: Standing) => string]
-
-const COLUMNS: readonly Column[] = [
+const COLUMNS: readonly Column<Standing>[] = [
   ['server', ({ title }) => title],
   ['CPU per client and tick, µs', (row) => figure(row.microsPerClientTick, 1)],
   ['against hand-written on ws', (row) => figure(row.vsHandWritten, 2)],
@@ -81,28 +75,12 @@ const COLUMNS: readonly Column[] = [
   ['check', checkText],
 ]
 
-const PER_CORE: Column = [
+const PER_CORE: Column<Standing> = [
   'players per core (limit)',
   ({ perCore }) => (perCore === null ? '-' : `${figure(perCore.players, 0)} (${perCore.limit})`),
 ]
 
-/** The columns are padded, so the table can be read in a terminal and pasted into a page. */
 export function markdownTable(standings: readonly Standing[]): string {
   const shown = standings.some(({ perCore }) => perCore !== null) ? [...COLUMNS, PER_CORE] : COLUMNS
-  const columns = shown.map(([heading, cell]) => {
-    const cells = standings.map(cell)
-    const width = Math.max(heading.length, ...cells.map(({ length }) => length))
-    return [heading, '-'.repeat(width), ...cells].map((text) => text.padEnd(width))
-  })
-  const line = (row: number) => `| ${columns.map((column) => column[row]).join(' | ')} |`
-  return Array.from({ length: standings.length + 2 }, (_, row) => line(row)).join('\n')
-}
-
-function figure(value: number | null, digits: number): string {
-  return value?.toLocaleString('en-US', { minimumFractionDigits: digits }) ?? '-'
-}
-
-function checkText({ problems, rounds }: Standing): string {
-  if (problems.length === 0) return 'passes'
-  return `fails in ${problems.length} of ${rounds}: ${[...new Set(problems)].join('; ')}`
+  return tableOf(shown, standings)
 }

@@ -10,10 +10,14 @@ interface Tap {
   sent(): void
 }
 
-export const connectTickmesh: Connect = async ({ port, room: id, hz }, user) => {
+/** The clients of this process share one definition, as those of Colyseus share one schema. */
+let game: ReturnType<typeof makeLoadGame> | undefined
+
+export const connect: Connect = async ({ port, room: id, hz, statesHz }, user) => {
+  game ??= makeLoadGame(hz, PLAYERS_PER_ROOM, statesHz)
   const tap: Tap = { received() {}, sent() {} }
   let dashed = user.input
-  const room = await join(makeLoadGame(hz, PLAYERS_PER_ROOM), `ws://127.0.0.1:${port}/tickmesh`, {
+  const room = await join(game, `ws://127.0.0.1:${port}/tickmesh`, {
     room: id,
     wrapLink: (link) => tapped(link, tap),
     sample: () => {
@@ -31,7 +35,8 @@ export const connectTickmesh: Connect = async ({ port, room: id, hz }, user) => 
     frames = room.stats.frames
     user.onState()
     // As with the other frameworks, this is the newest state that arrived, and not the smoothed one on the screen.
-    for (const player of room.debug.server.player) user.onPlayer(player.owner, player.aim, player.x, player.y)
+    for (const player of room.debug.server.player)
+      user.onPlayer(player.owner, player.aim, player.x, player.y, player.dashes)
   }
   let { tick } = room
   tap.sent = () => {

@@ -6,7 +6,7 @@ import type { SeenMoves } from './move-watch.ts'
 /** A move is in time if the other players have it this long after it was sent. */
 export const IN_TIME_MS = 250
 /** This leaves room for a server whose timer is `setInterval`, which drifts by about a millisecond a tick. */
-const LEAST_SHARE = 0.95
+export const LEAST_SHARE = 0.95
 
 export interface Turn {
   readonly players: number

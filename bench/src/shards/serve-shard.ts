@@ -55,6 +55,7 @@ export async function serveShard<S extends Shape>(
     ...parents,
     cluster: { ...parents.cluster, onRoomLost: (room) => tell('hook-lost', { room }) },
   })
+  let reporting: NodeJS.Timeout | undefined
   const answers: ProgramOptions<S>['questions'] = {
     create: async ({ cluster }, id) => (await cluster?.create({ id }))?.kind,
     close: ({ rooms }, id) => rooms.get(id)?.close(),
@@ -63,6 +64,9 @@ export async function serveShard<S extends Shape>(
       const fromMs = machineMs()
       return { outcome: await cluster?.move(room, to), ms: machineMs() - fromMs }
     },
+    // A bench that measures CPU time stops the reports, and then asks for the status when it needs one.
+    stopReporting: () => clearInterval(reporting),
+    report: () => send(statusOf(server)),
     ...questions,
   }
   process.on('message', async ({ question, args, reply }: Question) => {
@@ -74,7 +78,7 @@ export async function serveShard<S extends Shape>(
   process.on('disconnect', () => process.exit(0))
   // The parent may have ended while this shard was starting.
   if (!process.connected) process.exit(0)
-  setInterval(() => send(statusOf(server)), statusMs)
+  reporting = setInterval(() => send(statusOf(server)), statusMs)
   return server
 }
 

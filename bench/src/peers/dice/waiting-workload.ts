@@ -1,0 +1,65 @@
+/** The workload of the waiting players, and the servers that run it. */
+import type { Transport } from '../../load/messages.ts'
+import { loadNativeUws } from '../../load/native-uws.ts'
+import { type PeerId, titleOf } from '../contenders.ts'
+import { startCluster, startServer } from '../workloads/servers.ts'
+import type { Entry, Workload } from '../workloads/workload.ts'
+import { PLAYERS_PER_TABLE } from './dice-table.ts'
+
+const against = 'colyseus'
+const GOALS = { serverGoal: 1, clientGoal: 3 }
+
+function ours(kind: 'tickmesh' | 'hand-written', hz: number, transport: Transport, hasOnTick = false) {
+  const start: Entry['start'] = async (builds) => {
+    if (transport !== 'ws') await loadNativeUws()
+    const built = await builds.ours()
+    const setup = { kind, hz, transport, hasOnTick }
+    const servers = await startServer(new URL('dice-server-process.js', built), setup)
+    return { servers, client: new URL(`${kind}-dice-client.js`, built) }
+  }
+  return { hz, against, start }
+}
+
+function peer(id: PeerId): Entry {
+  const start: Entry['start'] = async (builds) => {
+    const built = await builds.peers()
+    const servers = await startServer(new URL('dice-server-process.js', built), { kind: id })
+    return { servers, client: new URL(`${id}-dice-client.js`, built) }
+  }
+  return { id, title: titleOf(id), hz: 20, against, start }
+}
+
+const withStandbys: Entry['start'] = async (builds) => {
+  const built = await builds.ours()
+  const servers = await startCluster(new URL('dice-shard-process.js', built), 20)
+  return { servers, client: new URL('tickmesh-dice-client.js', built) }
+}
+
+export const WAITING: Workload = {
+  id: 'waiting',
+  title: 'players who take turns in a dice game',
+  playersPerRoom: PLAYERS_PER_TABLE,
+  acts: 'rolls',
+  rooms: 75,
+  warmUpSeconds: 15,
+  seconds: 15,
+  entries: [
+    peer('colyseus'),
+    { id: 'tickmesh-20', title: 'Tickmesh, 20 ticks', ...GOALS, ...ours('tickmesh', 20, 'ws') },
+    { id: 'tickmesh-60', title: 'Tickmesh, 60 ticks', ...GOALS, ...ours('tickmesh', 60, 'ws') },
+    {
+      id: 'tickmesh-standbys',
+      title: 'Tickmesh, 20 ticks, three shards with standbys',
+      ...GOALS,
+      serverGoal: 3,
+      hz: 20,
+      against,
+      start: withStandbys,
+    },
+    { id: 'tickmesh-on-tick', title: 'Tickmesh, 20 ticks, with onTick', ...ours('tickmesh', 20, 'ws', true) },
+    { id: 'hand-written-ws', title: titleOf('hand-written-ws'), ...ours('hand-written', 20, 'ws') },
+    { id: 'hand-written-uws', title: titleOf('hand-written-uws'), ...ours('hand-written', 20, 'uWebSockets.js') },
+    peer('socket-io'),
+    peer('nengi'),
+  ],
+}

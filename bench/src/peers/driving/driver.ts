@@ -1,0 +1,43 @@
+/** A player of the load game whose hands follow the clock, so they do the same however often a client reads them. */
+import { Hand } from '../../load/player.ts'
+import type { Input } from '../client.ts'
+import { AIM_STEPS } from '../move-watch.ts'
+
+/** As fast as in the load bench. The aim then differs in any two inputs that are 4 ms or more apart. */
+const AIM_STEPS_PER_TICK = 4.5
+
+export class Driver {
+  private readonly hand: Hand
+  private readonly hz: number
+  private readonly hasMouse: boolean
+  private readonly startMs: number
+  private ticks = 0
+  private dashes = 0
+  private hasJustDashed = false
+
+  /** With a mouse, the aim turns all the time. Without one, the player aims where it drives. */
+  constructor(seed: number, hz: number, hasMouse: boolean, nowMs: number) {
+    this.hand = new Hand(seed, hz)
+    this.hz = hz
+    this.hasMouse = hasMouse
+    this.startMs = nowMs
+  }
+
+  /** Each dash is in exactly one result, and never in two results in a row. */
+  read(nowMs: number): Input {
+    const { hand } = this
+    const ticks = ((nowMs - this.startMs) * this.hz) / 1000
+    for (; this.ticks < ticks; this.ticks++) hand.move()
+    const dash = hand.dashes > this.dashes && !this.hasJustDashed
+    if (dash) this.dashes++
+    this.hasJustDashed = dash
+    const turns = ((ticks * AIM_STEPS_PER_TICK) / AIM_STEPS) % 1
+    const aim = this.hasMouse ? (turns - 0.5) * 2 * Math.PI : Math.atan2(hand.y, hand.x)
+    return { x: hand.x, y: hand.y, aim, fire: hand.fire, dash }
+  }
+}
+
+/** True if a server that holds the last input must get `next`. */
+export function isNews(next: Input, last: Input): boolean {
+  return next.dash || next.x !== last.x || next.y !== last.y || next.aim !== last.aim || next.fire !== last.fire
+}

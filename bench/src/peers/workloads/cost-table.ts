@@ -1,0 +1,71 @@
+/** Turns the measurements of a workload into its result, and into a table in Markdown with Tickmesh's goals. */
+import { sum } from '../../figures.ts'
+import { type Column, checkText, figure, middle, tableOf } from '../markdown-table.ts'
+import type { Cost } from './cost.ts'
+import type { Entry } from './workload.ts'
+
+/** Each round has a measurement, or the reason why there is none. */
+export interface Measured {
+  readonly entry: Omit<Entry, 'start' | 'hz'>
+  readonly rounds: (Cost | string)[]
+}
+
+type Figure = Exclude<keyof Cost, 'problem'>
+
+/** The figures are medians of the rounds, or null if there is none. Ratios are taken within each round. */
+export function costRowOf({ entry, rounds }: Measured, all: readonly Measured[]) {
+  const baseline = all.find((other) => other.entry.id === entry.against)
+  const read = (round: Cost | string | undefined, name: Figure) =>
+    typeof round === 'object' ? round[name] : Number.NaN
+  const values = (name: Figure) => rounds.map((round) => read(round, name))
+  const ratios = (name: Figure) => values(name).map((value, round) => value / read(baseline?.rounds[round], name))
+  return {
+    id: entry.id,
+    title: entry.title,
+    against: entry.against,
+    serverMicros: middle(values('serverMicros'), 0),
+    idleMicros: middle(values('idleMicros'), 0),
+    serverRatio: middle(ratios('serverMicros'), 2),
+    serverGoal: entry.serverGoal ?? null,
+    clientMicros: middle(values('clientMicros'), 0),
+    clientRatio: middle(ratios('clientMicros'), 2),
+    clientGoal: entry.clientGoal ?? null,
+    bytesDown: middle(values('bytesDown'), 1),
+    bytesUp: middle(values('bytesUp'), 1),
+    ageP50Ms: middle(values('ageP50Ms'), 0),
+    ageP99Ms: middle(values('ageP99Ms'), 0),
+    actsSeen: sum(values('actsSeen').filter(Number.isFinite)),
+    actsUnseen: sum(values('actsUnseen').filter(Number.isFinite)),
+    problems: rounds.flatMap((round) => (typeof round === 'string' ? round : (round.problem ?? []))),
+    rounds: rounds.length,
+  }
+}
+
+export type CostRow = ReturnType<typeof costRowOf>
+
+/** `acts` is what the players do: 'rolls' or 'dashes'. */
+export function costTable(rows: readonly CostRow[], acts: string): string {
+  const columns: Column<CostRow>[] = [
+    ['server', ({ title }) => title],
+    ['server CPU, µs', (row) => figure(row.serverMicros, 0) + idleText(row)],
+    ['against', (row) => row.against],
+    ['times', (row) => ratioText(row.serverRatio, row.serverGoal)],
+    ['client CPU, µs', (row) => figure(row.clientMicros, 0)],
+    ['times', (row) => ratioText(row.clientRatio, row.clientGoal)],
+    ['bytes down', (row) => figure(row.bytesDown, 1)],
+    ['up', (row) => figure(row.bytesUp, 1)],
+    [`age of ${acts} p50, ms`, (row) => figure(row.ageP50Ms, 0)],
+    ['p99, ms', (row) => figure(row.ageP99Ms, 0)],
+    ['check', checkText],
+  ]
+  return tableOf(columns, rows)
+}
+
+function idleText({ idleMicros }: CostRow): string {
+  return idleMicros === null ? '' : ` (${figure(idleMicros, 0)} without rooms)`
+}
+
+function ratioText(ratio: number | null, goal: number | null): string {
+  if (ratio === null || goal === null) return figure(ratio, 2)
+  return `${figure(ratio, 2)} (goal ${goal}${ratio > goal ? ', missed' : ''})`
+}

@@ -1,0 +1,63 @@
+/** The figures of one measurement under a workload, and the check that is the same for all servers. */
+import { percentile } from '../../figures.ts'
+import { IN_TIME_MS, LEAST_SHARE } from '../turn.ts'
+import type { PlayersFigures } from './players.ts'
+import type { Workload } from './workload.ts'
+
+/** What all processes of a server did during a measurement. */
+export interface Served {
+  readonly wallMs: number
+  readonly cpuMicros: number
+  readonly clientTicks: number
+}
+
+/** CPU times and bytes are for one player and one second. */
+export interface Cost {
+  readonly serverMicros: number
+  /** The part of `serverMicros` that a cluster also takes without any room. NaN for a single server. */
+  readonly idleMicros: number
+  readonly clientMicros: number
+  readonly bytesDown: number
+  readonly bytesUp: number
+  readonly ageP50Ms: number
+  readonly ageP99Ms: number
+  readonly actsSeen: number
+  readonly actsUnseen: number
+  /** Why the measurement fails the check. */
+  readonly problem: string | undefined
+}
+
+type Rules = Pick<Workload, 'playersPerRoom' | 'acts' | 'rates'>
+type Load = { readonly rooms: number; readonly rollMs: number }
+
+export function costOf(workload: Rules, load: Load, served: Served, played: PlayersFigures, idle?: Served): Cost {
+  const players = load.rooms * workload.playersPerRoom
+  const each = (total: number, { wallMs }: { wallMs: number }) => total / players / (wallMs / 1000)
+  const ageP99Ms = percentile(played.agesMs, 0.99)
+
+  function problem(): string | undefined {
+    const { acts, rates } = workload
+    if (played.failure !== undefined) return `a connection ended: ${played.failure}`
+    if (played.unseen > 0 || played.acts === 0) return `${acts} not seen`
+    if (ageP99Ms > IN_TIME_MS) return `${acts} late`
+    if (rates === undefined) {
+      const due = Math.floor((load.rooms * played.wallMs) / load.rollMs)
+      return played.acts < LEAST_SHARE * due ? `${acts} missing` : undefined
+    }
+    if (each(served.clientTicks, served) < LEAST_SHARE * rates.ticks) return 'ticks missing'
+    return each(played.states, played) < LEAST_SHARE * rates.states ? 'states missing' : undefined
+  }
+
+  return {
+    serverMicros: each(served.cpuMicros, served),
+    idleMicros: idle === undefined ? Number.NaN : each(idle.cpuMicros, idle),
+    clientMicros: each(played.cpuMicros, played),
+    bytesDown: each(played.bytesDown, played),
+    bytesUp: each(played.bytesUp, played),
+    ageP50Ms: percentile(played.agesMs, 0.5),
+    ageP99Ms,
+    actsSeen: played.agesMs.length,
+    actsUnseen: played.unseen,
+    problem: problem(),
+  }
+}

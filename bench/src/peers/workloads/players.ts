@@ -1,0 +1,57 @@
+/** The process with the real clients of a workload: what it is told, and what it reports. */
+import type { ActWatch, SeenActs } from './act-watch.ts'
+
+export type WorkloadId = 'waiting' | 'defaults' | 'keyboard'
+
+/** Passed to the process as JSON. */
+export interface PlayersSetup {
+  readonly workload: WorkloadId
+  /** The URL of the compiled module with the framework's client. */
+  readonly client: string
+  /** A cluster has one port for each shard. */
+  readonly ports: readonly number[]
+  readonly rooms: number
+  readonly hz: number
+  /** The time between two rolls in a room of the waiting players. */
+  readonly rollMs: number
+}
+
+/** Players who have joined, and play. */
+export interface Players {
+  readonly watches: readonly ActWatch[]
+  /** Ends the hurry of the warm-up, if the workload has one. */
+  calmDown?(): void
+}
+
+export type PlayersOrder = { readonly order: 'calm down' | 'start' | 'tell' | 'stop' }
+
+/** What all players did since the order 'start'. Bytes are those of TCP's payload. */
+export interface PlayersFigures extends SeenActs {
+  readonly wallMs: number
+  readonly cpuMicros: number
+  readonly bytesDown: number
+  readonly bytesUp: number
+  readonly states: number
+  /** Why the first connection that ended did so. */
+  readonly failure: string | undefined
+}
+
+export type PlayersReport =
+  | { readonly report: 'joined' }
+  | { readonly report: 'figures'; readonly figures: PlayersFigures }
+
+const ROOMS_AT_ONCE = 4
+
+export function roomId(number: number): string {
+  return `room-${number}`
+}
+
+/** Fills a few rooms at a time, so that no server refuses the players as too many at once. */
+export async function inBatches<Room>(rooms: number, fill: (number: number) => Promise<Room>): Promise<Room[]> {
+  const filled: Room[] = []
+  while (filled.length < rooms) {
+    const length = Math.min(ROOMS_AT_ONCE, rooms - filled.length)
+    filled.push(...(await Promise.all(Array.from({ length }, (_, index) => fill(filled.length + index)))))
+  }
+  return filled
+}

@@ -1,0 +1,76 @@
+/** Runs one workload on the chosen servers, one after the other, and prints its table. */
+import { problemText } from '../../command-line.ts'
+import { numberOption } from '../../figures.ts'
+import { buildInto } from '../../load/build-servers.ts'
+import { finish, heading, progress } from '../../report.ts'
+import { buildPeers } from '../build-peers.ts'
+import { chosen, machineText } from '../run-options.ts'
+import { costRowOf, costTable, type Measured } from './cost-table.ts'
+import { measureEntry, type Pace } from './measure-entry.ts'
+import type { Builds, Workload } from './workload.ts'
+
+const OUR_PROGRAMS = [
+  'workloads/players-process',
+  '../load/server-process',
+  'tickmesh-client',
+  'hand-written-client',
+  'dice/dice-server-process',
+  'dice/dice-shard-process',
+  'dice/tickmesh-dice-client',
+  'dice/hand-written-dice-client',
+]
+
+function buildsOnFirstUse(): Builds {
+  let ours: Promise<URL> | undefined
+  let peers: Promise<URL> | undefined
+  const entries = OUR_PROGRAMS.map((name) => `src/peers/${name}.ts`)
+  return {
+    ours: () => (ours ??= buildInto(new URL('../../../', import.meta.url), entries, [/^@tickmesh\//], 'dist/peers')),
+    peers: () => (peers ??= buildPeers()),
+  }
+}
+
+function paceOf(workload: Workload, args: readonly string[]): Pace {
+  const share = args.includes('--quick') ? 0.4 : 1
+  return {
+    rooms: Math.floor(numberOption(args, 'rooms', workload.rooms, 1, 1000)),
+    rollMs: 1000 * numberOption(args, 'roll-seconds', 3, 0.5, 14),
+    warmUpMs: 1000 * numberOption(args, 'warm-up', share * workload.warmUpSeconds, 0, 600),
+    measureMs: 1000 * numberOption(args, 'seconds', share * workload.seconds, 1, 600),
+  }
+}
+
+export async function runWorkload(workload: Workload, args: readonly string[]): Promise<void> {
+  const pace = paceOf(workload, args)
+  const rounds = numberOption(args, 'rounds', 1, 1, 20)
+  const ids = chosen(
+    workload.entries.map(({ id }) => id),
+    args,
+  )
+  const measured = workload.entries
+    .filter(({ id }) => ids.includes(id))
+    .map((entry) => ({ entry, rounds: [] as Measured['rounds'] }))
+  const players = pace.rooms * workload.playersPerRoom
+  heading(`Peers: ${players} ${workload.title}, in rooms of ${workload.playersPerRoom}`)
+  const builds = buildsOnFirstUse()
+  for (let round = 0; round < rounds; round++) {
+    progress(`round ${round + 1} of ${rounds}`)
+    for (const { entry, rounds: costs } of measured) {
+      const cost = await measureEntry(workload, entry, pace, builds).catch(problemText)
+      costs.push(cost)
+      const line =
+        typeof cost === 'string'
+          ? cost
+          : `server ${cost.serverMicros.toFixed(0)} µs  client ${cost.clientMicros.toFixed(0)} µs  ${cost.problem ?? ''}`
+      progress(`${entry.id.padEnd(18)} ${line}`)
+    }
+  }
+  const servers = measured.map((one) => costRowOf(one, measured))
+  const machine = machineText()
+  console.log(`\n${costTable(servers, workload.acts)}\n`)
+  const rolls = workload.rates === undefined ? ` Each room rolls every ${pace.rollMs / 1000} s.` : ''
+  console.log(
+    `CPU and bytes for each player and second.${rolls} Medians of ${rounds} × ${pace.measureMs / 1000} s, on ${machine}.`,
+  )
+  finish(args, { workload: workload.id, players, ...pace, machine, servers })
+}

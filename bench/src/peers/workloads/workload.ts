@@ -1,0 +1,37 @@
+/** What describes a workload in which every player has its framework's real client. */
+import type { WorkloadId } from './players.ts'
+import type { Servers } from './servers.ts'
+
+/** The folders with the compiled code. Each is built on first use. */
+export interface Builds {
+  ours(): Promise<URL>
+  peers(): Promise<URL>
+}
+
+export interface Entry {
+  readonly id: string
+  readonly title: string
+  readonly hz: number
+  /** The id of the entry whose CPU time this one's is divided by. */
+  readonly against: string
+  /** The largest ratios that meet Tickmesh's goals. */
+  readonly serverGoal?: number
+  readonly clientGoal?: number
+  /** Returns the running servers, and the compiled module with their client. */
+  start(builds: Builds): Promise<{ servers: Servers; client: URL }>
+}
+
+export interface Workload {
+  readonly id: WorkloadId
+  readonly title: string
+  readonly playersPerRoom: number
+  /** What the players do that the others must see: 'rolls' or 'dashes'. */
+  readonly acts: string
+  /** The defaults of the options. */
+  readonly rooms: number
+  readonly warmUpSeconds: number
+  readonly seconds: number
+  /** The ticks that a server must run, and the states that a client must get, in a second. Absent if players wait. */
+  readonly rates?: { readonly ticks: number; readonly states: number }
+  readonly entries: readonly Entry[]
+}
