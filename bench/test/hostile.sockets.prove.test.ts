@@ -36,6 +36,13 @@ it('the server drops each attacker with a reason, while honest players play on',
   }
 }, 60_000)
 
+it('a server that stands still shows in the starved frames', async () => {
+  const result = await runAttack({ ...plan, attacks: ['strangersPages'], fault: 'stall' })
+  // The fault comes in the first phase, which is a calm one.
+  expect(result.calm.framesStarvedShare).toBeGreaterThan(0.05)
+  expect(result.starvedFramesRise).toBeLessThan(-0.5)
+}, 60_000)
+
 it('a server that exits counts as a crash and as lost players', async () => {
   const result = await runAttack({ ...plan, fault: 'exit' })
   expect(result.crashes).toBe(1)

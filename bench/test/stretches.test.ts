@@ -1,7 +1,7 @@
 // @module-tag long
 /** Tests how the attack bench plans its calm and attack phases, and how it compares them. */
 import { expect, it } from 'vitest'
-import { latenessRatio, type Stretch, stretchPlan } from '../src/hostile/stretches.ts'
+import { latenessRatio, risesOf, type Stretch, stretchPlan } from '../src/hostile/stretches.ts'
 
 function stretch(lateMs: number, count = 300): Stretch {
   const lateness = Array.from({ length: count }, (_, n) => (n % 20 === 0 ? lateMs : 0.1))
@@ -24,6 +24,17 @@ it('an attack that makes ticks late is found, with an interval that shows how su
     'honestLatenessMs',
   )
   expect(ratio).toEqual({ value: 3, low: 3, high: 3 })
+})
+
+it('late inputs and starved frames are compared in percentage points, over all phases together', () => {
+  const played = (inputs: number, lateInputs: number, starvedFrames: number): Stretch => {
+    const { server, honest } = stretch(1)
+    return { server, honest: { ...honest, inputs, lateInputs, drawnFrames: 1_000, starvedFrames } }
+  }
+  const calm = [played(1_000, 2, 5), played(3_000, 2, 5)]
+  const attack = [played(500, 10, 2), played(1_500, 4, 4)]
+  expect(risesOf(calm, attack)).toEqual({ lateInputsRise: 0.6, starvedFramesRise: -0.2 })
+  expect(risesOf(calm, [played(0, 0, 0)]).lateInputsRise).toBeNaN()
 })
 
 it('noise on both sides does not count as harm, and widens the interval', () => {

@@ -20,7 +20,8 @@ import { type AttackRunPlan, type AttackRunResult, runAttack } from './run-attac
 import { type Ratio, stretchPlan } from './stretches.ts'
 import { transportOption } from './transport-option.ts'
 
-const TARGETS = { crashes: 0, honestTickLatenessRatio: 1.1, honestDisconnects: 0, rssGrowthMb: 50 } as const
+/** `risePoints`: by how many percentage points the shares of late inputs and of starved frames may rise. */
+const TARGETS = { crashes: 0, risePoints: 0.5, honestDisconnects: 0, rssGrowthMb: 50 } as const
 /** The phases of a quick run are still long enough for the server to drop connections that send no hello. */
 const QUICK = { seconds: 18, phaseSeconds: 6, warmUpMs: 3_000 } as const
 const FULL = { seconds: 60, phaseSeconds: 5, warmUpMs: 5_000 } as const
@@ -61,7 +62,7 @@ export async function run(args: readonly string[]): Promise<void> {
   )
   const siege = await runAttack(plan)
   print(siege)
-  // A crash or a lost connection is a bug, no matter on which machine. High lateness and memory use may also come from
+  // A crash or a lost connection is a bug, no matter on which machine. Late inputs and memory use may also come from
   // a busy machine, so they do not fail the command.
   if (siege.crashes > 0 || siege.honestDisconnects > 0) process.exitCode = 1
   const { intensity } = plan
@@ -88,12 +89,15 @@ function print(siege: AttackRunResult): void {
     ['  p99 without waiting for a core', `${calm.ownLatenessP99Ms} ms`, `${attack.ownLatenessP99Ms} ms`],
     ['  p99 of all rooms', `${calm.allRoomsLatenessP99Ms} ms`, `${attack.allRoomsLatenessP99Ms} ms`],
     ['tick lateness max', `${calm.tickLatenessMaxMs} ms`, `${attack.tickLatenessMaxMs} ms`],
-    ['late inputs', percent(calm.inputsLateShare), percent(attack.inputsLateShare)],
-    ['starved frames', percent(calm.framesStarvedShare), percent(attack.framesStarvedShare)],
+    ['late inputs', percent(calm.inputsLateShare, 2), percent(attack.inputsLateShare, 2)],
+    ['starved frames', percent(calm.framesStarvedShare, 2), percent(attack.framesStarvedShare, 2)],
     ['CPU of the server', percent(calm.serverCpu), percent(attack.serverCpu)],
     ['CPU of the honest players', percent(calm.honestCpu), percent(attack.honestCpu)],
     ['CPU of the attackers', '', percent(siege.attackerCpu)],
   ])
+  const { honestTickLatenessSpread: ratio, ownLatenessRatio: own } = siege
+  progress(`tick lateness p99, attack / calm: ${ratio.value} (90 % interval: ${spread(ratio)})`)
+  progress(`the same without waiting for a core: ${own.value} (${spread(own)})`)
   heading('How the attacks ended')
   table([
     ['', 'attempts', 'opened', 'refused', 'dropped', 'left', 'got a reason', 'kB', 'ms until dropped'],
@@ -107,9 +111,8 @@ function print(siege: AttackRunResult): void {
   table([
     ['', ''],
     ['crashes', judged(siege.crashes, TARGETS.crashes)],
-    ['tick lateness, attack / calm', judged(siege.honestTickLatenessRatio, TARGETS.honestTickLatenessRatio)],
-    ['  90 % interval', spread(siege.honestTickLatenessSpread)],
-    ['  without waiting for a core', `${siege.ownLatenessRatio.value} (${spread(siege.ownLatenessRatio)})`],
+    ['late inputs, attack - calm', judged(siege.lateInputsRise, TARGETS.risePoints, ' points')],
+    ['starved frames, attack - calm', judged(siege.starvedFramesRise, TARGETS.risePoints, ' points')],
     ['honest disconnects', judged(siege.honestDisconnects, TARGETS.honestDisconnects)],
     ['memory growth', judged(siege.rssGrowthMb, TARGETS.rssGrowthMb, ' MB')],
   ])
@@ -131,6 +134,6 @@ function spread({ low, high }: Ratio): string {
   return `${low} to ${high}`
 }
 
-function percent(share: number): string {
-  return `${(share * 100).toFixed(1)} %`
+function percent(share: number, digits = 1): string {
+  return `${(share * 100).toFixed(digits)} %`
 }

@@ -65,7 +65,10 @@ export interface HonestFigures {
   readonly connected: number
   readonly disconnects: number
   readonly reasons: readonly string[]
-  /** The number of inputs that the players sent since the order 'start'. */
+  /**
+   * The ticks that the players have played since the order 'start'. Each has an input that can be late, also if several
+   * share a message. Clients leave out unchanged inputs, but these players turn their aim all the time.
+   */
   readonly inputs: number
   readonly lateInputs: number
   readonly drawnFrames: number

@@ -18,7 +18,16 @@ import type {
   Transport,
 } from './messages.ts'
 import { spareCoreFor } from './spare-core.ts'
-import { cpuShare, latenessRatio, type Ratio, type Side, type Stretch, type StretchPlan, sideOf } from './stretches.ts'
+import {
+  cpuShare,
+  latenessRatio,
+  type Ratio,
+  risesOf,
+  type Side,
+  type Stretch,
+  type StretchPlan,
+  sideOf,
+} from './stretches.ts'
 
 export interface AttackRunPlan {
   readonly transport: Transport
@@ -51,9 +60,13 @@ export interface AttackRunResult {
   /** How often the server process ended or had an uncaught error. The target is 0. */
   readonly crashes: number
   readonly problems: readonly string[]
+  /** By how many percentage points the honest players' share of late inputs rises under attack. The target is 0.5. */
+  readonly lateInputsRise: number
+  /** The same for their display frames that lacked a snapshot. */
+  readonly starvedFramesRise: number
   /**
    * How late the ticks of the honest players' room start under attack, divided by how late they start in calm phases.
-   * Both are 99th percentiles. The target is at most 1.1.
+   * Both are 99th percentiles.
    */
   readonly honestTickLatenessRatio: number
   /** `honestTickLatenessRatio` with its 90 % confidence interval. */
@@ -231,6 +244,7 @@ class AttackRun {
       hasOwnCore: this.hasOwnCore,
       crashes: problems.length,
       problems: [...problems, ...(after?.firstErrors ?? [])],
+      ...risesOf(calm, attack),
       honestTickLatenessRatio: ratio.value,
       honestTickLatenessSpread: ratio,
       ownLatenessRatio: latenessRatio(calm, attack, 'honestOwnLatenessMs'),

@@ -120,6 +120,15 @@ export function sideOf(stretches: readonly Stretch[]): Side {
   }
 }
 
+/** Returns by how many percentage points two shares rise under attack. NaN if one side has counted nothing. */
+export function risesOf(calm: readonly Stretch[], attack: readonly Stretch[]) {
+  const [before, during] = [sideOf(calm), sideOf(attack)]
+  return {
+    lateInputsRise: round(100 * (during.inputsLateShare - before.inputsLateShare), 2),
+    starvedFramesRise: round(100 * (during.framesStarvedShare - before.framesStarvedShare), 2),
+  }
+}
+
 export function cpuShare(spent: readonly { readonly cpuMicros: number; readonly wallMs: number }[]): number {
   return round(sum(spent.map(({ cpuMicros }) => cpuMicros)) / 1000 / sum(spent.map(({ wallMs }) => wallMs)), 3)
 }
