@@ -60,6 +60,7 @@ export const commandOptions = {
   release: { values: ['players', 'slow'], flags: ['json', 'quick'], words: 0 },
   report: { values: ['html', 'compare', 'date', 'picture'], flags: ['json'], words: 2 },
   rollback: { values: [], flags: ['json'], words: 0 },
+  rooms: { values: ['rooms', 'played', 'seconds', 'only'], flags: ['json'], words: 0 },
   size: { values: [], flags: ['json', 'all'], words: 0 },
   soak: {
     values: ['minutes', 'transport', 'cycle-seconds', 'seed', 'plant'],

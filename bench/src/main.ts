@@ -22,6 +22,7 @@ const commands: Readonly<Record<CommandName, () => Promise<{ run(args: readonly 
   release: () => import('./release/release.ts'),
   report: () => import('./report-page/command.ts'),
   rollback: () => import('./rollback/rollback.ts'),
+  rooms: () => import('./rooms/rooms.ts'),
   size: () => import('./size/size.ts'),
   soak: () => import('./soak/soak.ts'),
   train: () => import('./codec/train.ts'),

@@ -22,6 +22,11 @@ export function buildAttackedServer(): Promise<URL> {
   return buildInto(BENCH_FOLDER, ['src/hostile/server-process.ts'], [/^@tickmesh\//], 'dist/hostile')
 }
 
+/** Builds the server of the rooms bench. Returns the folder that contains `server-process.js`. */
+export function buildRoomsServer(): Promise<URL> {
+  return buildInto(BENCH_FOLDER, ['src/rooms/server-process.ts'], [/^@tickmesh\//], 'dist/rooms')
+}
+
 /** Builds the shard of the release bench. Returns the folder that contains `shard-process.js`. */
 export function buildReleasedShard(): Promise<URL> {
   return buildInto(BENCH_FOLDER, ['src/release/shard-process.ts'], [/^@tickmesh\//], 'dist/release')

@@ -1,0 +1,65 @@
+/** The child process with the server of the rooms bench. A reserved seat keeps each empty room open. */
+import { randomBytes } from 'node:crypto'
+import { serve } from '@tickmesh/server'
+import { round, sum } from '../figures.ts'
+import { emptyRoomId, type Order, type ServerFigures, type ServerReport, type ServerSetup } from './messages.ts'
+import { roomsGame, roomsRules } from './rooms-game.ts'
+
+/** The longest reservation that a server allows. */
+const RESERVED_MS = 300_000
+
+const setup = JSON.parse(process.argv[2] ?? '{}') as ServerSetup
+const server = await serve(roomsGame, roomsRules(setup.rocksMove), {
+  port: 0,
+  host: '127.0.0.1',
+  development: false,
+  maxRooms: 1_000_000,
+  tickets: { audience: 'bench', keys: [{ id: 'bench', secret: randomBytes(32) }], required: false },
+  log: ({ level, message }) => void (level === 'error' && console.error(message)),
+})
+let before = totals()
+
+function report(report: ServerReport): void {
+  process.send?.(report)
+}
+
+function totals() {
+  const played = [...server.rooms.values()].filter(({ players }) => players.size > 0).map(({ stats }) => stats)
+  const { user, system } = process.cpuUsage()
+  return {
+    wallMs: performance.now(),
+    cpuMicros: user + system,
+    playedTicks: sum(played.map(({ tick }) => tick)),
+    playedTicksLost: sum(played.map(({ skippedTicks }) => skippedTicks)),
+  }
+}
+
+function figures(): ServerFigures {
+  const now = totals()
+  const { rooms, ticks, tickLatenessP99Ms, tickLatenessMaxMs } = server.stats
+  return {
+    wallMs: now.wallMs - before.wallMs,
+    cpuMicros: now.cpuMicros - before.cpuMicros,
+    playedTicks: now.playedTicks - before.playedTicks,
+    playedTicksLost: now.playedTicksLost - before.playedTicksLost,
+    rooms,
+    ticks,
+    rssMb: round(process.memoryUsage.rss() / 1e6),
+    latenessP99Ms: round(tickLatenessP99Ms, 2),
+    latenessMaxMs: round(tickLatenessMaxMs, 2),
+  }
+}
+
+process.on('message', ({ order }: Order) => {
+  if (order === 'start') {
+    before = totals()
+    server.resetLateness()
+    report({ report: 'started' })
+  } else if (order === 'tell') report({ report: 'figures', figures: figures() })
+  else process.exit(0)
+})
+process.on('disconnect', () => process.exit(0))
+
+const ids = Array.from({ length: setup.emptyRooms }, (_, n) => emptyRoomId(n))
+await Promise.all(ids.map((room) => server.reserve({ room, identity: 'expected', ms: RESERVED_MS })))
+report({ report: 'listening', url: server.url })
