@@ -54,8 +54,17 @@ groups:
         expr: increase(tickmesh_ticks_skipped_total[5m]) > 0
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $labels.instance }} stood still, and its rooms fell behind by {{ $value | humanize }} ticks."
+          summary: "{{ $labels.instance }} stood still, and its played rooms fell behind by {{ $value | humanize }} ticks."
           action: Look for a CPU limit, swapping, a live migration of the virtual machine, or a function of the rules that takes too long.
+
+      - alert: TickmeshEmptyRoomsSlow
+        # Rooms with players run first, so they may still be well. But the process has no time to spare.
+        expr: rate(tickmesh_empty_ticks_skipped_total[2m]) > 1
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Empty rooms of {{ $labels.instance }} lose ticks, so their timers run late, and they end later."
+          action: Let empty rooms end sooner, let nothing move in them, or add servers.
 
       - alert: TickmeshStalls
         # Also without rooms. One pause, such as a live migration, is no reason to look.

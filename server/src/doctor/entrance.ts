@@ -59,7 +59,7 @@ async function* checkRunning(
     yield problem('PORT_IN_USE', message, NO_START, 'Stop that program, or set another --port.')
     return false
   }
-  if (server.notReady !== undefined) yield checkReadiness(server.notReady)
+  if (server.notReady !== undefined) yield checkReadiness(server.notReady, server.trouble)
   yield* checkWay(server, options, url, clocks)
   return true
 }

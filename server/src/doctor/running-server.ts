@@ -1,6 +1,6 @@
 /** Talks to the server on its own machine, if it runs already. */
 import type { ServeOptions } from '../settings/serve-options.ts'
-import { type Finding, ok, problem } from './finding.ts'
+import { type Finding, ok, problem, warning } from './finding.ts'
 import { readVisit, sendVisit, visitUrl } from './marked-visits.ts'
 import { type Ask, localHost } from './network.ts'
 import { atPath, type PublicServer } from './url-answers.ts'
@@ -21,6 +21,7 @@ export async function findRunningServer(options: ServeOptions, ask: Ask): Promis
     ingress: cluster && (cluster.ingress ?? 'redirect'),
     isRunning: true,
     notReady,
+    trouble: ready.status === 200 ? tickTroubleIn(ready.body) : undefined,
     async arrived(mark) {
       const answer = await ask(visitUrl(base, mark), { headers })
       if (answer.failure !== undefined) throw new Error(answer.failure)
@@ -29,6 +30,11 @@ export async function findRunningServer(options: ServeOptions, ask: Ask): Promis
       throw new Error(`the server at ${base.origin} does not say what arrived (status ${answer.status})`)
     },
   }
+}
+
+/** Returns what an answer of `/readyz` says about lost ticks. The authority has a check of its own. */
+export function tickTroubleIn(answer: string): string | undefined {
+  return /^ready, but ((?:overloaded|empty rooms)[^;\n]*)/.exec(answer)?.[1]
 }
 
 /** What to do about the reasons that `/readyz` gives, by their first words. */
@@ -41,16 +47,23 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
     /^overloaded/,
     'Its ticks take too long. Add a server, or a machine with faster cores, or let fewer players into a room.',
   ],
+  [/^empty rooms/, 'Let empty rooms end sooner (--room-idle-ms), let nothing move in them, or add a server.'],
   [/^unsteady/, 'Look for CPU limits, swapping, and other programs that keep the machine busy.'],
 ]
 
 /** `notReady` is the reason, or '' if the server takes new players. */
-export function checkReadiness(notReady: string): Finding {
-  if (notReady === '') return ok('READY', 'The server runs, and takes new players.')
-  return problem(
-    'NOT_READY',
-    `The server runs, but takes no new players: ${notReady}.`,
-    'Load balancers send players elsewhere.',
-    REMEDIES.find(([reason]) => reason.test(notReady))?.[1] ?? 'Look at the log of the server.',
-  )
+export function checkReadiness(notReady: string, trouble?: string): Finding {
+  if (notReady !== '') {
+    const message = `The server runs, but takes no new players: ${notReady}.`
+    return problem('NOT_READY', message, 'Load balancers send players elsewhere.', remedyFor(notReady))
+  }
+  if (trouble === undefined) return ok('READY', 'The server runs, and takes new players.')
+  const effect = trouble.startsWith('empty')
+    ? 'Timers of empty rooms run late, and these rooms end later. Players are not affected.'
+    : 'Players see jerks.'
+  return warning('BUSY', `The server takes new players, but is too busy: ${trouble}.`, effect, remedyFor(trouble))
+}
+
+function remedyFor(reason: string): string {
+  return REMEDIES.find(([start]) => start.test(reason))?.[1] ?? 'Look at the log of the server.'
 }

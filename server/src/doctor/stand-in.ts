@@ -40,7 +40,8 @@ export async function startStandIn(options: ServeOptions, ownPage: string | unde
   const visits = new VisitRoute(path, options)
   const metrics = new MetricsRoute({ contentType: 'text/plain', render: async () => 'tickmesh_doctor 1\n' }, token)
   // Proxies send nothing to a server that is not ready.
-  const ready = { phase: 'serving', connections: 0, maxConnections: 1, rooms: 0, overloadedRooms: 0 } as const
+  const calm = { playedRooms: 0, overloadedRooms: 0, lostShare: 0, emptyLostShare: 0, stalls: 0 }
+  const ready = { ...calm, phase: 'serving', connections: 0, maxConnections: 1 } as const
   const front = await listenWs({
     ...limits,
     port,

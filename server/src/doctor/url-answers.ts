@@ -14,6 +14,8 @@ export interface PublicServer {
   readonly isRunning: boolean
   /** Why it takes no new players, as it says itself. Empty if it takes some; undefined if it does not say. */
   readonly notReady?: string | undefined
+  /** What is wrong although it takes new players, as it says itself. */
+  readonly trouble?: string | undefined
   /** How a marked request arrived. Undefined if it did not. Rejects if the server does not say. */
   arrived(mark: string): Promise<ArrivedVisit | undefined>
 }

@@ -136,18 +136,20 @@ export interface ClusterRoom {
 /** Figures that only the metrics need. All other figures of the server are in `stats`. */
 export interface HostCounts {
   readonly play: PlayCounts
+  /** Ticks that empty rooms lost. `play.skippedTicks` does not include them. */
+  readonly emptyTicksSkipped: number
   /** Number of rooms at each overload level, 0 to 3. */
   readonly overload: readonly number[]
   /** Number of open connections by transport, such as `ws`. */
   readonly transports: ReadonlyMap<string, number>
   /** Number of refused or dropped clients by error code. */
   readonly dropped: ReadonlyMap<NetErrorCode, number>
-  /** How late ticks began, in ms. This is the live histogram, not a copy. */
+  /** How late the ticks of played rooms began, in ms. This is the live histogram, not a copy. */
   readonly lateness: LogHistogram
   /** How long ticks took, in ms. This is the live histogram, not a copy. */
   readonly durations: LogHistogram
-  /** How often the process stood still: since the start, and in the last minute if that happens again and again. */
-  readonly stalls: { readonly total: number; readonly repeated: number }
+  /** How often the process stood still since the start. */
+  readonly stalls: number
 }
 
 const MAX_REWIND_MS = 1000

@@ -1,7 +1,6 @@
 /** Computes the figures of a room host for `stats` and metrics. */
 import type { NetErrorCode } from '@tickmesh/shared'
-import { addPlayCounts } from '../log/play-counts.ts'
-import { countsOf } from '../room/room-counts.ts'
+import { addRoom } from '../room/room-counts.ts'
 import type { Admission } from './admission.ts'
 import type { HostCounts } from './host-options.ts'
 import type { RoomRunner } from './room-runner.ts'
@@ -11,20 +10,24 @@ import type { Sessions } from './sessions.ts'
 type Dropped = ReadonlyMap<NetErrorCode, number>
 
 export function statsOf(
-  { rooms: all, loop, totals }: RoomRunner,
+  { rooms, loop, totals }: RoomRunner,
   sessions: Sessions,
   { pending, resumeTokens }: Admission,
   dropped: Dropped,
 ): ServerStats {
   const { lateness } = loop
-  const rooms = [...all.values()].map((room) => room.stats)
+  const sums = { players: 0, seats: 0, away: 0, spectators: 0 }
+  // `room.stats` would cost many times as much, which players feel if there are thousands of rooms.
+  for (const { match, seats, feed } of rooms.values()) {
+    sums.players += seats.players.length
+    sums.seats += match.seats
+    sums.away += seats.absences.count
+    sums.spectators += feed?.count ?? 0
+  }
   return {
-    rooms: rooms.length,
+    rooms: rooms.size,
     connections: sessions.clients,
-    players: rooms.reduce((sum, { players }) => sum + players, 0),
-    seats: [...all.values()].reduce((sum, { match }) => sum + match.seats, 0),
-    away: rooms.reduce((sum, { away }) => sum + away, 0),
-    spectators: rooms.reduce((sum, { spectators }) => sum + spectators, 0),
+    ...sums,
     roomsMade: totals.rooms,
     authenticating: pending,
     resumes: resumeTokens.resumes,
@@ -41,14 +44,14 @@ export function countsOfHost(
   { rooms, loop, totals, stalls }: RoomRunner,
   sessions: Sessions,
   dropped: Dropped,
-  nowMs: number,
 ): HostCounts {
   const play = { ...totals.play }
   const overload = [0, 0, 0, 0]
   for (const { seats, stats } of rooms.values()) {
-    addPlayCounts(play, countsOf(seats, stats))
+    addRoom(play, seats, stats)
     overload[stats.overload] = (overload[stats.overload] ?? 0) + 1
   }
+  play.skippedTicks -= loop.lostEmpty.total
   const transports = new Map<string, number>()
   for (const { info } of sessions) {
     const transport = info.transport ?? 'other'
@@ -57,11 +60,12 @@ export function countsOfHost(
   const { lateness, durations } = loop
   return {
     play,
+    emptyTicksSkipped: loop.lostEmpty.total,
     overload,
     transports,
     dropped,
     lateness,
     durations,
-    stalls: { total: stalls.count, repeated: stalls.repeated(nowMs) },
+    stalls: stalls.count,
   }
 }

@@ -124,7 +124,7 @@ export class RoomHost<S extends Shape = Shape> {
 
   /** Figures for the metrics, in addition to those in `stats`. Totals never decrease, not even when rooms end. */
   get counts(): HostCounts {
-    return countsOfHost(this.runner, this.sessions, this.dropped, this.options.timer.nowMs())
+    return countsOfHost(this.runner, this.sessions, this.dropped)
   }
 
   /** Clears the statistics of how late ticks began, to start a new measurement. */

@@ -6,7 +6,7 @@ import { type CloseReason, hash32, NetError } from '@tickmesh/shared'
 import type { CompiledGame, EpochTriple } from '@tickmesh/shared/internal'
 import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
-import { addPlayCounts, noPlayCounts } from '../log/play-counts.ts'
+import { noPlayCounts } from '../log/play-counts.ts'
 import type { TokenMaker } from '../room/backup/restore-room.ts'
 import { roomOffsetMs } from '../room/backup/restored-time.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
@@ -15,17 +15,19 @@ import { EffectKeys } from '../room/effects/effect-keys.ts'
 import { packToClient } from '../room/players/player-connection.ts'
 import { RELOAD_WAIT_MS } from '../room/players/returning-players.ts'
 import { ServerRoom } from '../room/room.ts'
-import { countsOf } from '../room/room-counts.ts'
+import { addRoom } from '../room/room-counts.ts'
 import type { RoomOptions } from '../room/room-options.ts'
 import type { UntypedRules } from '../room/rules/rules.ts'
 import type { Room } from '../room/rules/rules-api.ts'
 import type { WireTools } from '../room/snapshots/wire-tools.ts'
+import { lossText } from '../tick/lost-ticks.ts'
 import { StallWatch } from '../tick/stall-watch.ts'
 import { STRAINED_LOAD } from '../tick/strained-load.ts'
 import { type TickedRoom, type TickHandle, TickLoop } from '../tick/tick-loop.ts'
 import { EarlyConnections } from './early-connections.ts'
 import { type ClusterRoom, DEFAULT_MAX_ROOMS, type HostOptions, roomSettings } from './host-options.ts'
 import { LeaseWatch } from './lease-watch.ts'
+import { isOverloaded, tickHealthOf } from './tick-health.ts'
 import { UnfinishedRooms } from './unfinished-rooms.ts'
 
 export interface RunnerParts {
@@ -81,6 +83,10 @@ export class RoomRunner {
       onLongTick: (room, ms) => {
         if (room instanceof ServerRoom) this.stalls.tickRan(room.id, ms)
       },
+      onEmptyLosing: (share) => {
+        const message = `empty rooms lost ${lossText(share)}, because the process has too little time. Their timers run late, and they end later. Rooms with players run first. If this lasts, let empty rooms end sooner, or let nothing move in them.`
+        parts.log({ level: 'warn', event: 'empty-rooms-slow', message })
+      },
       playersOf: (room) => (room instanceof ServerRoom ? connectedPlayers(room) : 0),
       mayRun: mayAct,
       onPaused: () => this.lease.freeze(),
@@ -95,12 +101,9 @@ export class RoomRunner {
   /** How full the server is with rooms or connections, 0 to 1. At least `STRAINED_LOAD` if it is overloaded. */
   get load(): number {
     let used = 0
-    let overloaded = 0
-    for (const { end, seats, time } of this.rooms.values()) {
-      if (!end.isOnlyAwaited(seats)) used++
-      if (time.pace.governor.overloaded) overloaded++
-    }
-    const isStrained = overloaded > this.rooms.size / 2 || this.stalls.repeated(this.options.timer.nowMs()) > 0
+    for (const { end, seats } of this.rooms.values()) if (!end.isOnlyAwaited(seats)) used++
+    const health = tickHealthOf(this)
+    const isStrained = isOverloaded(health) || health.stalls > 0
     const full = Math.max(used / this.maxRooms, this.parts.connectionLoad())
     return Math.min(1, Math.max(full, isStrained ? STRAINED_LOAD : 0))
   }
@@ -136,6 +139,8 @@ export class RoomRunner {
     const begins = { secretSeed, publicSeed: hash32(secretSeed, entropy(), 0, 0) | 0 }
     const room = this.makeRoom(id, begins, cluster, (made) => loop.add(made, game.tickRate))
     this.keep(room)
+    // It counts as played once somebody joins. So a burst of new rooms does not delay the matches.
+    room.time.handle.doze(1)
     try {
       room.lifecycle.create()
     } catch (error) {
@@ -265,7 +270,7 @@ export class RoomRunner {
   }
 
   private takeOut(room: ServerRoom): void {
-    addPlayCounts(this.totals.play, countsOf(room.seats, room.stats))
+    addRoom(this.totals.play, room.seats, room.stats)
     this.rooms.delete(room.id)
     this.parts.forRules.delete(room.id)
   }

@@ -27,10 +27,10 @@ export interface ServerStats {
   readonly peersDropped: number
   /** Ticks run in all rooms since the start or the last `resetLateness`. */
   readonly ticks: number
-  /** How late ticks began, in ms: the median since the start or the last `resetLateness`. */
+  /** How late ticks of played rooms began, in ms: the median since the start or the last `resetLateness`. */
   readonly tickLatenessP50Ms: number
-  /** How late ticks began, in ms: the 99th percentile since the start or the last `resetLateness`. */
+  /** How late ticks of played rooms began, in ms: the 99th percentile since the start or the last `resetLateness`. */
   readonly tickLatenessP99Ms: number
-  /** How late ticks began, in ms: the greatest value since the start or the last `resetLateness`. */
+  /** How late ticks of played rooms began, in ms: the greatest value since the start or the last `resetLateness`. */
   readonly tickLatenessMaxMs: number
 }

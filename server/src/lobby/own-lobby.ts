@@ -37,6 +37,7 @@ const LIST_EVERY_MS = 250
 const SEAT_MS = 30_000
 /** A cluster needs epochs to tell apart the owners of a room. Here there is only one. */
 const EPOCH = { generation: 1, view: 1, k: 1 }
+const ABOUT = { draining: false, holders: [] }
 
 export class OwnLobby implements LobbyRuntime {
   readonly node: NonNullable<LobbyRuntime['node']>
@@ -123,7 +124,7 @@ export class OwnLobby implements LobbyRuntime {
   #list(): void {
     const { timer } = this.#options
     const { runner } = this.#needHost()
-    for (const [id, room] of runner.rooms) this.#lister.list(id, EPOCH, room, { draining: false, holders: [] })
+    for (const [id, room] of runner.rooms) this.#lister.list(id, EPOCH, room, ABOUT)
     this.lobby.tick(timer.nowMs())
     this.#cancelListing ??= timer.wakeAt(timer.nowMs() + LIST_EVERY_MS, () => {
       this.#cancelListing = undefined

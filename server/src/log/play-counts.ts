@@ -31,9 +31,3 @@ export function noPlayCounts(): PlayCounts {
     overflows: 0,
   }
 }
-
-export function addPlayCounts(sum: PlayCounts, more: Readonly<Partial<PlayCounts>>): void {
-  for (const [name, count] of Object.entries(more)) {
-    if (Object.hasOwn(sum, name)) sum[name as keyof PlayCounts] += count ?? 0
-  }
-}

@@ -2,18 +2,15 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { AuthorityStatus } from '../cluster/authority/authority.ts'
 import type { HttpRoute } from '../connections/http-route.ts'
+import { isOverloaded, type TickHealth } from '../host/tick-health.ts'
+import { lossText } from '../tick/lost-ticks.ts'
 import { isDirectRequest } from './direct-request.ts'
 import { answerPlainly } from './private-route.ts'
 
-export interface ReadinessSource {
+export interface ReadinessSource extends TickHealth {
   readonly phase: 'starting' | 'serving' | 'draining' | 'closed'
   readonly connections: number
   readonly maxConnections: number
-  readonly rooms: number
-  /** Rooms at overload level 3: they are overloaded even though they send fewer snapshots. */
-  readonly overloadedRooms: number
-  /** How often the process stood still in the last minute, if that happens again and again. */
-  readonly stalls?: number
   /** On a shard of a cluster: whether another shard has time for new players. */
   readonly hasCalmOthers?: boolean | undefined
   /** On a shard of a cluster: time until its lease expires, in ms. */
@@ -24,30 +21,42 @@ export interface ReadinessSource {
   readonly authority?: AuthorityStatus | undefined
 }
 
-/** If more than this share of the rooms is overloaded, new players should go to another server. */
-const OVERLOADED_SHARE = 0.5
-
 /** Returns why no new players should be sent here, or undefined if the server is ready. */
 export function notReady(source: ReadinessSource): string | undefined {
-  const { phase, connections, maxConnections, rooms, overloadedRooms, leaseLeftMs = 1, waitsFor } = source
-  const { stalls = 0, hasCalmOthers } = source
+  const { phase, connections, maxConnections, leaseLeftMs = 1, waitsFor, stalls, hasCalmOthers } = source
   if (phase !== 'serving') return phase
   if (leaseLeftMs <= 0) return `not in the cluster: no lease${waitsFor === undefined ? '' : ` (${waitsFor})`}`
   if (connections >= maxConnections) return `full: ${connections} connections`
   // If all shards are busy, a load balancer must still have one to send players to.
   if (hasCalmOthers === false) return undefined
-  if (overloadedRooms > rooms * OVERLOADED_SHARE) return `overloaded: ${overloadedRooms} of ${rooms} rooms`
+  if (isOverloaded(source)) return overloadText(source)
   if (stalls > 0 && hasCalmOthers) return `unsteady: the process stood still ${stalls} times in the last minute`
   return undefined
 }
 
+function overloadText({ lostShare, overloadedRooms, playedRooms }: TickHealth): string {
+  if (lostShare > 0) return `overloaded: played rooms lost ${lossText(lostShare)}`
+  return `overloaded: ${overloadedRooms} of ${playedRooms} rooms`
+}
+
 /** The answer of a server that is ready. Only operators get the details, which name addresses inside the cluster. */
-function readyText(authority: AuthorityStatus | undefined, withDetails: boolean): string {
-  if (authority === undefined || (authority.awayMs === 0 && authority.problem === undefined)) return 'ready'
+export function readyText(source: ReadinessSource, withDetails: boolean): string {
+  const troubles = [tickTrouble(source), authorityTrouble(source.authority, withDetails)].filter((text) => text !== '')
+  return troubles.length === 0 ? 'ready' : `ready, but ${troubles.join('; ')}`
+}
+
+function tickTrouble(health: TickHealth): string {
+  if (isOverloaded(health)) return `${overloadText(health)}, and no other shard has time`
+  // Players run first, so new ones are still served well.
+  return health.emptyLostShare > 0 ? `empty rooms lost ${lossText(health.emptyLostShare)}` : ''
+}
+
+function authorityTrouble(authority: AuthorityStatus | undefined, withDetails: boolean): string {
+  if (authority === undefined || (authority.awayMs === 0 && authority.problem === undefined)) return ''
   const { name, awayMs, problem } = authority
   const state = awayMs > 0 ? `has been away for ${Math.ceil(awayMs / 1_000)} s` : 'cannot vote'
-  if (!withDetails) return `ready, but the authority ${state}`
-  return `ready, but the authority ${state} (${problem === undefined ? name : `${name}: ${problem}`})`
+  if (!withDetails) return `the authority ${state}`
+  return `the authority ${state} (${problem === undefined ? name : `${name}: ${problem}`})`
 }
 
 export class HealthRoute implements HttpRoute {
@@ -64,7 +73,7 @@ export class HealthRoute implements HttpRoute {
       // `waitsFor` names other shards, often by their addresses inside the cluster.
       const isOperator = isDirectRequest(request)
       const reason = notReady(isOperator ? { ...source, waitsFor } : source)
-      const text = reason ?? readyText(source.authority, isOperator)
+      const text = reason ?? readyText(source, isOperator)
       answerPlainly(request, response, reason === undefined ? 200 : 503, text)
     } else return false
     return true

@@ -2,6 +2,7 @@
 
 import type { HttpRoute } from '../connections/http-route.ts'
 import type { RoomHost } from '../host/room-host.ts'
+import { tickHealthOf } from '../host/tick-health.ts'
 import type { LineCounts } from '../log/line-counts.ts'
 import type { Log } from '../log/log-line.ts'
 import type { ClusterServer } from '../shard/cluster-server.ts'
@@ -31,7 +32,7 @@ export interface OpsOptions {
 type OperatedShard = Pick<ClusterServer, 'figures' | 'moveAway' | 'drain' | 'isLastOfVersion' | 'keepsRooms'>
 
 export interface OperatedServer {
-  readonly host: Pick<RoomHost, 'stats' | 'counts' | 'bots' | 'drain' | 'playOn'>
+  readonly host: Pick<RoomHost, 'stats' | 'counts' | 'runner' | 'bots' | 'drain' | 'playOn'>
   /** Counts refused connections and requests since the start, by reason. */
   readonly guard: { readonly counts: { readonly refused: Readonly<Record<string, number>> } }
   readonly maxConnections: number
@@ -178,29 +179,22 @@ export class Operations {
   }
 
   private get readiness(): ReadinessSource {
-    const { host, maxConnections, cluster } = this.server
-    const { connections, rooms } = host.stats
-    const { overload, stalls } = host.counts
-    const { leaseLeftMs, waitsFor, hasCalmOthers, authority } = cluster?.figures ?? {}
-    return {
-      phase: this.phase,
-      connections,
-      maxConnections,
-      rooms,
-      overloadedRooms: overload[3] ?? 0,
-      stalls: stalls.repeated,
-      hasCalmOthers,
-      leaseLeftMs,
-      waitsFor,
-      authority,
-    }
+    return this.readinessWith(this.server.cluster?.figures)
+  }
+
+  private readinessWith(figures: OperatedShard['figures'] | undefined): ReadinessSource {
+    const { host, maxConnections } = this.server
+    const { leaseLeftMs, waitsFor, hasCalmOthers, authority } = figures ?? {}
+    const own = { ...tickHealthOf(host.runner), phase: this.phase, connections: host.stats.connections, maxConnections }
+    return { ...own, hasCalmOthers, leaseLeftMs, waitsFor, authority }
   }
 
   private get measured(): MetricsSource {
     const { host, guard, lines, cluster } = this.server
-    const isReady = notReady(this.readiness) === undefined
+    const figures = cluster?.figures
+    const isReady = notReady(this.readinessWith(figures)) === undefined
     const { refused } = guard.counts
-    return { stats: host.stats, counts: host.counts, refused, lines, cluster: cluster?.figures, isReady }
+    return { stats: host.stats, counts: host.counts, refused, lines, cluster: figures, isReady }
   }
 }
 

@@ -67,9 +67,14 @@ const METRICS: readonly (readonly [...Described, read: (source: MetricsSource) =
   ['tickmesh_rooms_created_total', 'Rooms created.', ({ stats }) => stats.roomsMade],
   ['tickmesh_ticks_total', 'Ticks run in all rooms.', ({ counts }) => counts.durations.count],
   [
+    'tickmesh_empty_ticks_skipped_total',
+    'Ticks by which empty rooms were delayed because too little time was left for them.',
+    ({ counts }) => counts.emptyTicksSkipped,
+  ],
+  [
     'tickmesh_stalls_total',
     'How often the process stood still for half a second or longer.',
-    ({ counts }) => counts.stalls.total,
+    ({ counts }) => counts.stalls,
   ],
   ['tickmesh_resumes_total', 'Players who came back to their seat.', ({ stats }) => stats.resumes],
   ['tickmesh_resumes_refused_total', 'Attempts to come back that were refused.', ({ stats }) => stats.resumesRefused],
@@ -78,7 +83,7 @@ const METRICS: readonly (readonly [...Described, read: (source: MetricsSource) =
 const PLAY_METRICS: Readonly<Record<keyof PlayCounts, Described>> = {
   skippedTicks: [
     'tickmesh_ticks_skipped_total',
-    'Ticks by which rooms were delayed because the process could not keep up.',
+    'Ticks by which played rooms were delayed because the process could not keep up.',
   ],
   framesSent: ['tickmesh_frames_sent_total', 'Snapshot frames sent to players.'],
   framesSkipped: [
@@ -199,7 +204,7 @@ export class ServerMetrics {
     for (const [name, help, read] of PROCESS_METRICS) this.add(name, help, () => read(this.process))
     for (const [name, help, label, read] of LABELLED_METRICS) this.add(name, help, () => read(this.now), label)
     const { lateness, durations } = this.now.counts
-    const lateHelp = 'How late ticks began.'
+    const lateHelp = 'How late the ticks of played rooms began.'
     new HistogramMetric(this.registry, 'tickmesh_tick_lateness_seconds', lateHelp, () => lateness)
     new HistogramMetric(this.registry, 'tickmesh_tick_duration_seconds', 'How long ticks took.', () => durations)
   }

@@ -4,12 +4,17 @@
  */
 
 /** The verdict is about this many whole seconds. */
-export const LOSS_WINDOW_S = 10
+const LOSS_WINDOW_S = 10
 /** Rooms begin to count as losing if they lost this share of their ticks, in at least `LEAST_SECONDS` different seconds. */
 const LOSING_SHARE = 0.05
 const LEAST_SECONDS = 3
 /** They count as losing until the share is below this. */
 const WELL_SHARE = 0.01
+
+/** A share of lost ticks in words, such as `12 % of their ticks in the last 10 s`. */
+export function lossText(share: number): string {
+  return `${Math.round(100 * share)} % of their ticks in the last ${LOSS_WINDOW_S} s`
+}
 
 export class LostTicks {
   /** How many ticks were lost since the start. */
@@ -20,6 +25,12 @@ export class LostTicks {
   #second = Number.NEGATIVE_INFINITY
   #slot = 0
   #share = 0
+  readonly #onLosing: ((share: number) => void) | undefined
+
+  /** `onLosing` is called when the rooms begin to count as losing. */
+  constructor(onLosing?: (share: number) => void) {
+    this.#onLosing = onLosing
+  }
 
   /** Counts a tick that runs in the second of the last `advance`, and the ticks that were lost before it. */
   count(lost: number): void {
@@ -62,7 +73,9 @@ export class LostTicks {
       if (lostThen > 0) seconds++
     }
     const share = lost / Math.max(1, ran + lost)
-    const isLosing = this.#share > 0 ? share >= WELL_SHARE : share >= LOSING_SHARE && seconds >= LEAST_SECONDS
+    const wasLosing = this.#share > 0
+    const isLosing = wasLosing ? share >= WELL_SHARE : share >= LOSING_SHARE && seconds >= LEAST_SECONDS
     this.#share = isLosing ? share : 0
+    if (isLosing && !wasLosing) this.#onLosing?.(share)
   }
 }

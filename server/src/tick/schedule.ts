@@ -69,6 +69,7 @@ export class Schedule {
   restTick = -1
   /** How long the last tick took. */
   tickMs = 0
+  hasRun = false
   queueIndex = 0
   /** Ticks do not count as late before this time, because the room was empty until then. */
   #excusedMs = Number.NEGATIVE_INFINITY

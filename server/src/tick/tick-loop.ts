@@ -51,6 +51,8 @@ export interface TickLoopOptions {
   readonly onFailure: (room: TickedRoom, error: unknown) => void
   /** Called after a tick that took so long that the whole process stood still. */
   readonly onLongTick?: ((room: TickedRoom, durationMs: number) => void) | undefined
+  /** Called when empty rooms begin to lose ticks, because too little time is left for them. */
+  readonly onEmptyLosing?: ((share: number) => void) | undefined
   /**
    * Asked before each tick whether ticks may run. If it returns false, the ticks of all rooms stop until `release` is
    * called. Without this function, ticks may always run.
@@ -68,7 +70,7 @@ export class TickLoop {
   /** How long ticks took, in all rooms. */
   readonly durations = new LogHistogram()
   readonly lostPlayed = new LostTicks()
-  readonly lostEmpty = new LostTicks()
+  readonly lostEmpty = new LostTicks((share) => this.#options.onEmptyLosing?.(share))
   readonly #timer: TickTimer
   readonly #options: TickLoopOptions
   readonly #played = new WakeQueue<Schedule>()
@@ -131,6 +133,10 @@ export class TickLoop {
 
   #all(): Schedule[] {
     return [...this.#played.entries, ...this.#resting.entries, ...this.#empty.entries]
+  }
+
+  nowMs(): number {
+    return this.#timer.nowMs()
   }
 
   resetLateness(): void {
@@ -251,7 +257,8 @@ export class TickLoop {
     this.ticks++
     if (isEmpty) this.lostEmpty.count(skipped)
     else {
-      this.lostPlayed.count(skipped)
+      // What a room has lost on its way from another shard says nothing about this process.
+      this.lostPlayed.count(schedule.hasRun ? skipped : 0)
       this.lateness.record(lateMs)
       // The skipped ticks never ran, but players missed them. So they count with the time by which they were late.
       for (let n = 1; n <= skipped && n <= MAX_SKIPPED_COUNTED; n++)
@@ -259,6 +266,7 @@ export class TickLoop {
     }
     this.#resting.delete(schedule)
     schedule.restTick = -1
+    schedule.hasRun = true
     schedule.plan(tick + 1)
     this.#queueOf(schedule).put(schedule)
     try {

@@ -112,7 +112,8 @@ describe('health and metrics', () => {
   })
 
   it('report not ready while starting, when full, and when more than half of the rooms are overloaded', () => {
-    const well = { phase: 'serving', connections: 10, maxConnections: 20, rooms: 4, overloadedRooms: 2 } as const
+    const ticks = { playedRooms: 4, overloadedRooms: 2, lostShare: 0, emptyLostShare: 0, stalls: 0 }
+    const well = { ...ticks, phase: 'serving', connections: 10, maxConnections: 20 } as const
     expect(notReady(well)).toBeUndefined()
     expect(notReady({ ...well, overloadedRooms: 3 })).toBe('overloaded: 3 of 4 rooms')
     // A shard whose neighbours are busy, too, must stay in the load balancer.
@@ -125,7 +126,7 @@ describe('health and metrics', () => {
     const waitsFor = 'No answer from b, c'
     expect(notReady({ ...well, leaseLeftMs: -5, waitsFor })).toBe(`not in the cluster: no lease (${waitsFor})`)
     expect(notReady({ ...well, phase: 'closed' })).toBe('closed')
-    expect(notReady({ ...well, rooms: 0, overloadedRooms: 0 })).toBeUndefined()
+    expect(notReady({ ...well, playedRooms: 0, overloadedRooms: 0 })).toBeUndefined()
   })
 })
 

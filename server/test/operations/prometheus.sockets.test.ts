@@ -37,6 +37,7 @@ const HEALTHY = {
   'tickmesh_tick_lateness_seconds_bucket{le="+Inf"}': '0+3000x30',
   tickmesh_ticks_skipped_total: '0x30',
   tickmesh_stalls_total: '0x20 1x9',
+  tickmesh_empty_ticks_skipped_total: '0x28 4000x1',
   tickmesh_frames_sent_total: '0+60000x30',
   tickmesh_frames_skipped_total: '0+100x30',
   'tickmesh_handshakes_refused_total{reason="perAddress"}': '0x30',
@@ -65,6 +66,7 @@ const CAUSES: Readonly<Record<string, Partial<Record<keyof typeof HEALTHY, strin
   TickmeshOverloaded: { 'tickmesh_rooms_overload{level="3"}': '0x10 2x19' },
   TickmeshTicksLate: { 'tickmesh_tick_lateness_seconds_bucket{le="0.008192"}': '0+2900x30' },
   TickmeshTicksSkipped: { tickmesh_ticks_skipped_total: '0x28 40x1' },
+  TickmeshEmptyRoomsSlow: { tickmesh_empty_ticks_skipped_total: '0+9000x30' },
   TickmeshStalls: { tickmesh_stalls_total: '0+9x30' },
   TickmeshFramesSkipped: { tickmesh_frames_skipped_total: '0+20000x30' },
   TickmeshConnectionsRefused: {

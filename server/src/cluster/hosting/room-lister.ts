@@ -2,7 +2,7 @@
 import type { RoomListing } from '../../room/attributes/room-listing.ts'
 import type { NoteEvent } from '../cluster-events.ts'
 import type { LobbyApi, OwnRoom } from '../lobby/lobby-api.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
+import { isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 
 export interface ListableRoom {
@@ -16,11 +16,13 @@ export interface ListedAbout {
   readonly holders: readonly ShardId[]
 }
 
+const NO_ATTRIBUTES = {}
+
 export class RoomLister {
   readonly #lobby: () => LobbyApi | undefined
   readonly #note: NoteEvent
-  /** What the lobby was last told about each room, as text. A room is sent again only if its text has changed. */
-  readonly #listed = new Map<string, string>()
+  /** What the lobby was last told about each room. A room is sent again only if that has changed. */
+  readonly #listed = new Map<string, OwnRoom>()
 
   constructor(lobby: () => LobbyApi | undefined, note: NoteEvent) {
     this.#lobby = lobby
@@ -31,9 +33,9 @@ export class RoomLister {
     const lobby = this.#lobby()
     if (lobby === undefined || room === undefined) return
     const entry = entryOf(id, epoch, room, about)
-    const text = JSON.stringify(entry)
-    if (this.#listed.get(id) === text) return
-    this.#listed.set(id, text)
+    const before = this.#listed.get(id)
+    if (before !== undefined && isSameEntry(before, entry)) return
+    this.#listed.set(id, entry)
     try {
       lobby.put(entry)
     } catch (error) {
@@ -61,5 +63,16 @@ function entryOf(id: string, epoch: RoomEpoch, { match, seats }: ListableRoom, a
   const players = seats.free.takenByPeople
   const isFull = players >= maxPlayers
   const state = draining || listing?.state === 'closed' ? 'closed' : isFull ? 'full' : 'open'
-  return { id, epoch, state, players, maxPlayers, attributes: listing?.attributes ?? {}, holders: standbys }
+  return { id, epoch, state, players, maxPlayers, attributes: listing?.attributes ?? NO_ATTRIBUTES, holders: standbys }
+}
+
+/** Runs for every room, several times a second. */
+function isSameEntry(a: OwnRoom, b: OwnRoom): boolean {
+  if (a.state !== b.state || a.players !== b.players || a.maxPlayers !== b.maxPlayers) return false
+  return isSameEpoch(a.epoch, b.epoch) && isSameValue(a.attributes, b.attributes) && isSameValue(a.holders, b.holders)
+}
+
+/** Listings and lists of standbys are replaced, never changed. So an unchanged one is usually the same object. */
+function isSameValue(a: unknown, b: unknown): boolean {
+  return a === b || JSON.stringify(a) === JSON.stringify(b)
 }

@@ -1,0 +1,36 @@
+/** Says whether a process keeps up with its ticks. Empty and resting rooms are not looked at, so asking often is cheap. */
+import { ServerRoom } from '../room/room.ts'
+import type { StallWatch } from '../tick/stall-watch.ts'
+import type { TickLoop } from '../tick/tick-loop.ts'
+
+export interface TickHealth {
+  /** Rooms with a connected player or spectator, whose ticks run. */
+  readonly playedRooms: number
+  /** Those of them at overload level 3: they are overloaded even though they send fewer snapshots. */
+  readonly overloadedRooms: number
+  /** The share of their ticks that played rooms lost lately, if they keep losing ticks. Else 0. */
+  readonly lostShare: number
+  /** The same for empty rooms. */
+  readonly emptyLostShare: number
+  /** How often the process stood still in the last minute, if that happens again and again. */
+  readonly stalls: number
+}
+
+export function tickHealthOf({ loop, stalls }: { readonly loop: TickLoop; readonly stalls: StallWatch }): TickHealth {
+  const nowMs = loop.nowMs()
+  let overloadedRooms = 0
+  for (const { room } of loop.played)
+    if (room instanceof ServerRoom && room.time.pace.governor.overloaded) overloadedRooms++
+  return {
+    playedRooms: loop.played.length,
+    overloadedRooms,
+    lostShare: loop.lostPlayed.share(nowMs),
+    emptyLostShare: loop.lostEmpty.share(nowMs),
+    stalls: stalls.repeated(nowMs),
+  }
+}
+
+/** True if players feel that the process is too busy. New players should then go elsewhere. */
+export function isOverloaded({ lostShare, overloadedRooms, playedRooms }: TickHealth): boolean {
+  return lostShare > 0 || overloadedRooms > playedRooms / 2
+}
