@@ -68,6 +68,7 @@ export const commandOptions = {
     words: 0,
   },
   train: { values: [], flags: ['json'], words: 3 },
+  upload: { values: ['only', 'jitter-shape', 'seconds', 'display-hz', 'seed'], flags: ['json'], words: 0 },
   world: { values: [], flags: ['json'], words: 0 },
 } as const satisfies Readonly<Record<string, CommandOptions>>
 

@@ -26,6 +26,7 @@ const commands: Readonly<Record<CommandName, () => Promise<{ run(args: readonly 
   size: () => import('./size/size.ts'),
   soak: () => import('./soak/soak.ts'),
   train: () => import('./codec/train.ts'),
+  upload: () => import('./upload/upload.ts'),
   world: () => import('./world/world.ts'),
 }
 

@@ -18,12 +18,12 @@ interface Course {
  * Plays a match of two bots. The downlink of the first one carries `bandwidth` bytes a second, and its queue could hold
  * minutes of data.
  */
-async function play(ordered: boolean, bandwidth: number | undefined): Promise<Course> {
+async function play(ordered: boolean, bandwidth: number | undefined, isStill = false): Promise<Course> {
   const lab = new Lab({ game: duel, rules: duelRules, seed: 31 })
   const direction = { delayMs: 30, jitterMs: 5, queueBytes: 1_000_000 }
   const toClient = bandwidth === undefined ? direction : { ...direction, bandwidth }
   const path = { rttMs: 60, ordered, direction }
-  const narrow = await lab.join({ path: { ...path, toClient }, sample: pilot(311).sample })
+  const narrow = await lab.join({ path: { ...path, toClient }, sample: isStill ? () => ({}) : pilot(311).sample })
   await lab.join({ path, sample: pilot(312).sample })
   await lab.run(20_000)
   const lateness: number[] = []
@@ -47,13 +47,14 @@ async function play(ordered: boolean, bandwidth: number | undefined): Promise<Co
 
 describe('a client whose downlink cannot carry all snapshots', () => {
   it.each([
-    ['an ordered link', true],
-    ['datagrams', false],
-  ] as const)('gets fewer but fresh snapshots over %s', async (_name, ordered) => {
-    const wide = await play(ordered, undefined)
+    ['an ordered link', true, false],
+    ['an ordered link on which it leaves out its inputs', true, true],
+    ['datagrams', false, false],
+  ] as const)('gets fewer but fresh snapshots over %s', async (_name, ordered, isStill) => {
+    const wide = await play(ordered, undefined, isStill)
     expect(wide.framesPerSecond).toBeCloseTo(20, 0)
     // All snapshots would need about 1,400 bytes a second. This link carries only 900.
-    const { lateness, framesPerSecond, skipped } = await play(ordered, 900)
+    const { lateness, framesPerSecond, skipped } = await play(ordered, 900, isStill)
     expect(skipped).toBeGreaterThan(50)
     expect(framesPerSecond).toBeGreaterThan(3)
     expect(framesPerSecond).toBeLessThan(15)
