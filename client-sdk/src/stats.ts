@@ -44,7 +44,7 @@ export interface RoomStats {
    * in the server's last report.
    */
   readonly marginMs: number
-  /** Inputs that reached the server after it had computed their tick. */
+  /** Inputs that reached the server after it had computed their tick. Unchanged ones that were not sent never count. */
   readonly lateInputs: number
   /** Presses that reached the server too late to be applied. */
   readonly refusedPresses: number

@@ -20,6 +20,15 @@ const shardOf = (peer: Peer) => peer.call<Shard>('shard', ROOM)
 const serve = (peer: Peer, name: string, seeds: string[]) =>
   peer.call<{ url: string; address: string }>('serve', name, seeds)
 
+/** The bytes of inputs that a page sends in a tick, over a second. Its input never changes. */
+async function bytesPerTick(page: Peer): Promise<number> {
+  const sent = () => page.call<{ tick: number; bytes: number }>('sent')
+  const before = await sent()
+  await expect.poll(async () => (await sent()).tick, PATIENCE).toBeGreaterThan(before.tick + 20)
+  const after = await sent()
+  return (after.bytes - before.bytes) / (after.tick - before.tick)
+}
+
 async function useLobby(leader: Peer, friend: Peer, urls: readonly string[]): Promise<void> {
   await Promise.all([leader.call('enter', urls[0], 'Ada'), friend.call('enter', urls[1], 'Bo')])
   await Promise.all([leader.call('create', 'adas'), friend.call('create', 'bos')])
@@ -71,12 +80,21 @@ it.runIf(hasLastRelease).each([
       await soon(to, 'shard', ROOM).toMatchObject({ dots: [expect.any(Number), expect.any(Number)] })
     }
 
+    /** Only a new page on a new shard leaves out unchanged inputs. A message has about 11 bytes. */
+    async function expectUploads(isNewShard: boolean): Promise<void> {
+      const [oldPage, newPage] = one === old ? [bo, ada] : [ada, bo]
+      const leavesOut = (page: Peer) => expect.poll(async () => (await bytesPerTick(page)) < 8, PATIENCE)
+      await Promise.all([leavesOut(oldPage).toBe(false), leavesOut(newPage).toBe(isNewShard)])
+    }
+
     await playOn('first')
+    await expectUploads(one !== old)
     await useLobby(ada, bo, [url, otherUrl])
     const seats = one === old ? 16 : 5
     await soon(second, 'shard', ROOM).toMatchObject({ listedSeats: seats })
     await move(first, second)
     await playOn('moved')
+    await expectUploads(other !== old)
     await move(second, first)
     await playOn('back')
     // A shard of the last release does not apply the seats, but passes them on.

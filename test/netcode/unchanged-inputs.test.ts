@@ -46,13 +46,17 @@ describe('a player on an ordered link', () => {
     [60, 0],
     [20, 60],
     [120, 60],
-  ])('sees what the server assumes with %i ticks and %i pictures a second', { tags: ['long'] }, async (tickRate, displayHz) => {
-    const { lab, walker } = await start({ style: 'keys', displayHz }, new WalkMatch(2, { tickRate }))
-    const { tick } = walker.room
-    expect((await perSecond({ lab }, walker, 6)).bytes).toBeLessThanOrEqual(200)
-    expect(walker.views(tick).compared).toBeGreaterThan(5 * tickRate)
-    expect(walker.views(tick).different).toBe(0)
-  })
+  ])(
+    'sees what the server assumes with %i ticks and %i pictures a second',
+    { tags: ['long'] },
+    async (tickRate, displayHz) => {
+      const { lab, walker } = await start({ style: 'keys', displayHz }, new WalkMatch(2, { tickRate }))
+      const { tick } = walker.room
+      expect((await perSecond({ lab }, walker, 6)).bytes).toBeLessThanOrEqual(200)
+      expect(walker.views(tick).compared).toBeGreaterThan(5 * tickRate)
+      expect(walker.views(tick).different).toBe(0)
+    },
+  )
 
   it('has its keys released within 250 ms when its link dies, and within 150 ms if it was aiming', async () => {
     const heldForMs = async (style: 'nothing' | 'aims') => {

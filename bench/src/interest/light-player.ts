@@ -69,7 +69,13 @@ export class LightPlayer {
     this.hand = new Hand(seed, game.tickRate)
     this.ring = new InputRing(game, 16)
     // Its aim changes in each tick, so the real client would leave out no input either.
-    const hello = { t: 'hello', protocol: PROTOCOL_VERSION, game: game.id, schema: game.schemaHash >>> 0, holdsInputs: true }
+    const hello = {
+      t: 'hello',
+      protocol: PROTOCOL_VERSION,
+      game: game.id,
+      schema: game.schemaHash >>> 0,
+      holdsInputs: true,
+    }
     this.socket = new RawSocket(port, '/tickmesh', this, () => this.socket.send(packControl(hello)))
   }
 

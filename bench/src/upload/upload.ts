@@ -66,7 +66,11 @@ export async function run(args: readonly string[]): Promise<void> {
   const networks = []
   for (const condition of (option(args, 'only') ?? 'ordered 100 20 0').split(',').map(conditionOf)) {
     heading(`Upload: ${nameOf(condition)}, ${seconds} s, 60 ticks a second`)
-    const path = { rttMs: condition.rttMs, ordered: condition.link === 'ordered', direction: directionOf(condition, shape) }
+    const path = {
+      rttMs: condition.rttMs,
+      ordered: condition.link === 'ordered',
+      direction: directionOf(condition, shape),
+    }
     const rows = [
       ...(await measure({ path, displayHz }, seconds, seed)),
       ...(await measure({ path, displayHz, sendsAll: true }, seconds, seed)),
@@ -77,7 +81,9 @@ export async function run(args: readonly string[]): Promise<void> {
         row.style,
         row.sendsAll ? 'each tick' : 'changes',
         row.sendsAll || row.style === 'aims' ? `${row.bytesPerSecond}` : judged(row.bytesPerSecond, GOAL_BYTES),
-        ...[row.messagesPerSecond, row.lateInputsPct, row.leadMs, row.correctionsPerMinute, row.sameViewPct].map(String),
+        ...[row.messagesPerSecond, row.lateInputsPct, row.leadMs, row.correctionsPerMinute, row.sameViewPct].map(
+          String,
+        ),
       ]),
     ])
     networks.push({ ...condition, rows })

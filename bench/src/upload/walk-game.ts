@@ -16,7 +16,13 @@ export function makeWalk(onView: ViewWitness, tickRate = 60) {
     tickRate,
     snapshotRate: 20,
     maxPlayers: 16,
-    input: { move: stick(), aim: angle(12), run: button(), jump: press(), go: press({ x: int(0, SIZE), y: int(0, SIZE) }) },
+    input: {
+      move: stick(),
+      aim: angle(12),
+      run: button(),
+      jump: press(),
+      go: press({ x: int(0, SIZE), y: int(0, SIZE) }),
+    },
     entities: {
       walker: {
         max: 16,

@@ -128,3 +128,20 @@ describe('the lead', () => {
     expect(lead.leadMs).toBe(200)
   })
 })
+
+describe('a client that sends an input only in every 15th tick', () => {
+  /** Returns the lead that it wants after 30 s, in which its inputs took the given times. */
+  function wantedAfter(tookMs: (report: number) => number): number {
+    const lead = new LeadController(50, TICK_MS)
+    for (let report = 0; report < 120; report++) lead.onMargin(report * 250, 50 - tookMs(report), 50, 1, 15)
+    return lead.targetMs
+  }
+
+  it('wants a lead with which none of its few inputs is late', () => {
+    expect(wantedAfter((report) => (report % 40 === 39 ? 55 : 40))).toBeGreaterThanOrEqual(55)
+  })
+
+  it('does not follow a single input that a stall has held up', () => {
+    expect(wantedAfter((report) => (report === 100 ? 300 : 40))).toBeLessThan(65)
+  })
+})

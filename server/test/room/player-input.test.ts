@@ -1,3 +1,4 @@
+import { ByteWriter, createInputHead, INPUT, InputRing } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { ACK_IMPOSSIBLE } from '../../src/room/inputs/plausibility.ts'
 import { PlayerInput } from '../../src/room/inputs/player-input.ts'
@@ -32,7 +33,18 @@ function playerInput() {
     readSeatRow(walkers, sim.world.ints, 1, row)
     return { move: row[0] ?? 0, fire: sim.inputs.pressed[walkers.presses.length] ?? 0 }
   }
-  return { input, snapshots, receive, used }
+  /** An input that holds arrives when `computed` is the newest tick that has run. */
+  const hold = (tick: number, move: number, computed: number, ordered = true): boolean => {
+    const ring = new InputRing(walkers)
+    ring.rows[ring.rowOffset(ring.slotFor(tick))] = move
+    const bytes = new Uint8Array(64)
+    const writer = new ByteWriter().start(bytes)
+    writer.u8(INPUT)
+    tools.inputCodec.encode(writer, ring, { ...createInputHead(walkers), newestTick: tick, holds: true })
+    input.receivedAtMs = computed * TICK_MS
+    return input.receive(bytes.subarray(0, writer.position), tools, computed, time, ordered)
+  }
+  return { input, snapshots, receive, hold, used }
 }
 
 it('each input is used in its own tick, and its presses once', () => {
@@ -44,6 +56,37 @@ it('each input is used in its own tick, and its presses once', () => {
     { move: 9, fire: 0 },
   ])
   expect([input.hasPlayed, input.buffer.lateInputs]).toEqual([true, 0])
+})
+
+it.each([
+  ['an ordered link', true, 0b1111_1100, 15],
+  ['datagrams, where no input holds', false, 0b1000_0000, 10],
+])(
+  'an input that holds counts for its next ticks, and is repeated after them, on %s',
+  (_name, ordered, mask, moves) => {
+    const { input, hold, used } = playerInput()
+    expect(hold(1, 5, 0, ordered)).toBe(true)
+    const ticks = Array.from({ length: 8 }, (_, n) => used(n + 1))
+    expect(input.buffer.usedMask).toBe(mask)
+    for (let tick = 9; tick <= 20; tick++) ticks.push(used(tick))
+    expect(ticks.filter(({ move }) => move === 5)).toHaveLength(moves)
+  },
+)
+
+it('a change that comes late marks the ticks since its own as missed, and applies in the next one', () => {
+  const { input, hold, used } = playerInput()
+  hold(1, 5, 0)
+  for (let tick = 1; tick <= 4; tick++) used(tick)
+  hold(3, 9, 4)
+  expect([used(5).move, input.buffer.usedMask, input.buffer.lateInputs]).toEqual([9, 0b11001, 1])
+})
+
+it('an input that was left out is not late if the client sends it after all', () => {
+  const { input, hold, receive, used } = playerInput()
+  hold(1, 5, 0)
+  for (let tick = 1; tick <= 4; tick++) used(tick)
+  receive(3, 5, 0, -20, 4)
+  expect([input.buffer.usedMask, input.buffer.lateInputs]).toEqual([0b1111, 0])
 })
 
 it('without new inputs, the player goes on for 150 ms and then stands still', () => {

@@ -84,7 +84,7 @@ export function axis2(): Level<Axis2, false> {
 /**
  * A button that a player holds down. Reads as true while it is down. For single actions such as a shot use `press()`.
  *
- * If a player's inputs come too late, the server goes on with what was held before. After 150 ms without any, it reads
+ * If a player's inputs come too late, the server goes on with what was held before. After 150 to 250 ms, it reads
  * every button as released and every direction as 0, until the next one arrives. So do not take a release for an action
  * that cannot be undone, such as ending a turn: use a `press()` for that.
  */

@@ -85,6 +85,7 @@ const calls = {
       drawnX = [...view.dot].find(({ owner }) => owner !== room.seat)?.x ?? 0
     })
   },
+  sent: () => ({ tick: room.tick, bytes: room.stats.bytesOut }),
   say: (line) => room.send('say', { line }),
   page: () => ({ seat: room.seat, open: room.open, lines: room.attributes.lines, drawnX }),
 

@@ -395,3 +395,21 @@ for (const game of [arenaGame, richGame]) {
     expect(accepted).toBeGreaterThan(total / 250)
   })
 }
+
+test('whether an input holds is restored, wherever its last bit falls, and a further byte of zeros is malformed', () => {
+  const codec = new InputCodec(richGame)
+  const growths = new Set<number>()
+  for (let seed = 1; seed <= 60; seed++) {
+    const ring = new InputRing(richGame)
+    fillTick(richGame, ring, 100, new Int32Array(richGame.presses.length), units(seed))
+    const [plain, holding] = [false, true].map((holds) => {
+      const bytes = encoded(codec, ring, { ...createInputHead(richGame), newestTick: 100, holds })
+      const head = createInputHead(richGame)
+      expect([decoded(codec, bytes, head, new InputRing(richGame), 100), head.holds]).toEqual(['ok', holds])
+      expect(decoded(codec, Uint8Array.of(...bytes, 0), head, new InputRing(richGame), 100)).toBe('malformed')
+      return bytes.length
+    })
+    growths.add((holding ?? 0) - (plain ?? 0))
+  }
+  expect([...growths].sort()).toEqual([0, 1])
+})
