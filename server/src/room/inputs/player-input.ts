@@ -46,6 +46,12 @@ export class PlayerInput {
     this.stamps = new ViewStamps(snapshots.sent, options.window, 1000 / game.tickRate, 1000 / game.snapshotRate)
   }
 
+  /** For how many ticks the client may send nothing, because its input holds. Its acknowledgements wait as long. */
+  get quietTicks(): number {
+    const { heldTick, ring } = this.buffer
+    return ring.newestTick < 0 ? 0 : Math.max(0, heldTick - ring.newestTick)
+  }
+
   /** Call this when the player has a new connection. With `goesOn`, its client still has its inputs for later ticks. */
   newLink(nowMs: number, goesOn: boolean): void {
     if (!goesOn) this.buffer.newLink()
@@ -74,7 +80,6 @@ export class PlayerInput {
     // A datagram with a change can get lost, so no input holds there.
     if (!ordered) head.holds = false
     buffer.arrived(head, newestBefore)
-    this.snapshots.quietTicks = Math.max(0, buffer.heldTick - ring.newestTick)
     return true
   }
 

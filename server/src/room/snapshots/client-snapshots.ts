@@ -20,8 +20,6 @@ export class ClientSnapshots {
   prior = new ClientPrior()
   /** The newest snapshot that the client has acknowledged; -1: none. */
   ackTick = -1
-  /** For how many ticks the client may send nothing, because its input holds. Its acknowledgements wait as long. */
-  quietTicks = 0
   /** Earlier snapshots have the private fields of the seat's previous player, so this client must never get one. */
   firstTick = 0
   lastFrameTick: number
@@ -54,7 +52,6 @@ export class ClientSnapshots {
     if (!keepsTrip) this.trip = new RoundTrip()
     this.pieces = undefined
     this.ackTick = -1
-    this.quietTicks = 0
     this.wantsFull = true
     this.lastFullTick = -1
     this.lastFrameTick = tick

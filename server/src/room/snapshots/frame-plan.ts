@@ -61,7 +61,7 @@ export class FramePlan {
     const sinceFrameMs = nowMs - snapshots.lastFrameAtMs
     if (ackTick < sent.newest) {
       const outstandingMs = nowMs - sent.firstSentAfter(ackTick)
-      const expectedMs = snapshots.trip.p95Ms + snapshots.quietTicks * this.tickMs
+      const expectedMs = snapshots.trip.p95Ms + player.input.quietTicks * this.tickMs
       if (outstandingMs > expectedMs + (ordered ? 2 * this.snapshotMs : DATAGRAM_SILENCE_MS)) {
         if (outstandingMs > this.options.stuckMs) {
           connection.end({
