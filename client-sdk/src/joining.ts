@@ -101,6 +101,7 @@ export function helloOf<S extends Shape>(
     countsWarnings: true,
     takesPriors: true,
     takesPieces: true,
+    takesRests: true,
     ...(build && { build }),
     ...(USES_LEVEL && options.heldLevel && { level: options.heldLevel }),
     ...(script === undefined ? {} : { script }),
@@ -220,13 +221,12 @@ class Joining implements HandshakeOwner {
       )
     }
     this.#clock.onSample(handshake.sentMs, welcome.serverNowMs, welcome.serverNowMs, host.now())
-    const sample = options.sample ?? (() => ({}))
     const onRetry = options.onRetry === undefined ? {} : { onRetry: options.onRetry }
     const joinedMs = host.now()
     const room: LiveRoom = new LiveRoom(game, handshake, host, this.#clock, welcome, {
       ...options,
       development: options.development ?? false,
-      sample: sample as () => Readonly<Record<string, unknown>>,
+      sample: options.sample as (() => Readonly<Record<string, unknown>>) | undefined,
       session: {
         redial: options.redial ?? noRedial,
         shown: shownBy(options.hello),

@@ -2,6 +2,7 @@
 
 import { type CloseReason, NetError, type RequestOptions, type Seat } from '@tickmesh/shared'
 import {
+  BEAT,
   type CompiledGame,
   FRAME_PIECE,
   FULL_TEXTS,
@@ -43,6 +44,8 @@ type Values = Readonly<Record<string, unknown>>
 
 /** While the client sends no inputs, it sends a ping this often, to keep measuring the server's clock. */
 const LOST_PING_MS = 500
+/** A sleeping client reads its clock at least once a second. Hidden pages may do so a second late. */
+const SLEEPING_GAP_MS = 2_500
 const NOTHING: Values = {}
 /** How long a client that left tries to send its last messages. */
 const FAREWELL_MS = 5_000
@@ -51,7 +54,8 @@ const LEFT: CloseReason = { code: 'LEFT', message: 'the player left' }
 /** How far the server rewinds to judge shots, if it does not say so itself. */
 const DEFAULT_MAX_REWIND_MS = 500
 
-export interface LiveRoomOptions extends PlayChoices {
+export interface LiveRoomOptions extends Omit<PlayChoices, 'sample'> {
+  readonly sample: PlayChoices['sample'] | undefined
   readonly session: SessionOptions
   readonly again: (options: JoinAgainOptions) => Promise<object>
 }
@@ -94,6 +98,9 @@ export class LiveRoom implements SessionRoom {
   readonly #eventListeners = new Map<string, Listeners<[values: Values, info: EventInfo]>>()
   readonly #withdrawnListeners = new Map<string, Listeners<[values: Values]>>()
   readonly #view: object
+  readonly #hasSample: boolean
+  /** True while the client rests and runs no ticks, because it has no input to read and nothing to draw. */
+  #sleeps = false
   #cancelTick: () => void = () => {}
   #cancelFrame: () => void = () => {}
   #readyWaiters: (() => void)[] = []
@@ -115,6 +122,8 @@ export class LiveRoom implements SessionRoom {
     welcome: Welcome,
     options: LiveRoomOptions,
   ) {
+    const { sample } = options
+    this.#hasSample = sample !== undefined
     this.#game = game
     this.#host = host
     this.#clock = clock
@@ -137,7 +146,7 @@ export class LiveRoom implements SessionRoom {
       epochMs: welcome.epochMs,
       maxRewindMs: welcome.maxRewindMs ?? DEFAULT_MAX_REWIND_MS,
       onStall: (stall) => this.#stallListeners.call(stall),
-      sample: () => sampled(options.sample),
+      sample: () => (sample ? sampled(sample) : NOTHING),
       events: {
         onEvent: (name, values, info) => this.#eventListeners.get(name)?.call(values, info),
         onWithdrawn: (name, values) => this.#withdrawnListeners.get(name)?.call(values),
@@ -177,6 +186,7 @@ export class LiveRoom implements SessionRoom {
     return this.#known.players
   }
   get tick(): number {
+    if (this.#sleeps) this.client.runTicks(this.#host.now())
     return this.client.prediction.tick
   }
   get team(): number {
@@ -213,13 +223,33 @@ export class LiveRoom implements SessionRoom {
     // If the game's code throws, the error reaches the page, and the next tick is scheduled all the same.
     let next = now + LOST_PING_MS
     try {
-      next = this.client.runTicks(now)
-      if (!this.client.inStep(now) && now - this.#exchange.lastMs > LOST_PING_MS) this.ping()
-      this.session.watch(now)
+      const { rest, display, latch, prediction } = this.client
+      this.#clock.observe(now)
+      if (!this.session.isLinked) rest.end(prediction.inputTick)
+      const isUsed = this.#hasSample || this.#frameListeners.size > 0 || latch.pressStamp() !== undefined
+      // Events wait until the screen has reached their tick.
+      this.#sleeps = rest.isOn && !isUsed && display.playback.viewTick >= rest.tick
+      this.#clock.gapMs = this.#sleeps ? SLEEPING_GAP_MS : undefined
+      if (!this.#sleeps) {
+        next = this.client.runTicks(now)
+        if (!this.client.inStep(now) && now - this.#exchange.lastMs > LOST_PING_MS) this.ping()
+      }
+      const watchMs = this.session.watch(now, rest.isOn)
+      if (this.#sleeps && this.session.isLinked) next = watchMs
       this.#flush()
     } finally {
       if (this.open) this.#cancelTick = this.#host.at(next, () => this.#onTickTimer())
     }
+  }
+
+  /** Call this before anything that needs ticks. Brings a sleeping client to the present. */
+  #stir(): void {
+    if (!this.#sleeps || !this.open) return
+    this.#sleeps = false
+    const now = this.#host.now()
+    this.#cancelTick()
+    this.#cancelTick = this.#host.at(now, () => this.#onTickTimer())
+    this.client.look(now)
   }
 
   #onTickTimer(): void {
@@ -237,7 +267,7 @@ export class LiveRoom implements SessionRoom {
 
   /** Draws a display frame for the listeners. Without any, it only moves playback forward, which is cheaper. */
   #drawFrame(): void {
-    if (!this.open) return
+    if (!this.open || this.#sleeps) return
     const nowMs = this.#host.now()
     const { client } = this
     if (this.#frameListeners.size === 0) {
@@ -266,7 +296,9 @@ export class LiveRoom implements SessionRoom {
   receive(bytes: Uint8Array): void {
     if (!this.open) return this.#receiveLast(bytes)
     const nowMs = this.#host.now()
+    if (bytes[0] === BEAT) return void (bytes[1] && this.ping())
     if (isSnapshot(bytes[0])) {
+      this.#stir()
       if (USES_LEVEL && this.download && !this.level) return this.#endMalformed('the server sent no level')
       // If a step throws, the error reaches the page, which still gets the room.
       try {
@@ -314,6 +346,8 @@ export class LiveRoom implements SessionRoom {
         return this.session.answered(this.#exchange.onPong(message.id, message.serverMs, nowMs))
       case 'notice':
         return this.#onNotice(message, nowMs)
+      case 'rest':
+        return this.client.onRest(message.tick, nowMs)
       case 'prior':
         return this.client.snapshots.addPrior(message.entries)
       case 'got':
@@ -329,6 +363,7 @@ export class LiveRoom implements SessionRoom {
   #onNotice(notice: Extract<ServerMessage, { t: 'notice' }>, nowMs: number): void {
     const { kind, epochMs: tickZeroMs } = notice
     const { timeline } = this.client
+    this.#stir()
     if (notice.newVersion) this.outdated = true
     if (kind === 'paused') this.client.pause(nowMs)
     if (notice.confirm) this.#sendControl({ t: 'stopped' })
@@ -346,6 +381,7 @@ export class LiveRoom implements SessionRoom {
   /** Continues over a new link. Returns false if it leads to another room or seat. */
   continueWith(welcome: Welcome, sentMs: number, owner: OwnerChange): boolean {
     const { client } = this
+    this.#stir()
     // Spectators have no seat to resume: they join again. If the seed has changed, this is a new room with the same id.
     const isSame = welcome.seed === this.#worldSeed && welcome.tick > client.snapshots.newestTick - this.#game.tickRate
     if (welcome.seat !== this.seat || (welcome.resumed !== true && (this.seat > 0 || !isSame))) return false
@@ -369,6 +405,7 @@ export class LiveRoom implements SessionRoom {
 
   connectionChanged(state: ConnectionState): void {
     if (!this.open) return
+    this.#stir()
     this.connection = state
     this.#connectionListeners.call(state)
   }
@@ -389,6 +426,7 @@ export class LiveRoom implements SessionRoom {
 
   press = (name: string, given: unknown = 1): void => {
     this.#mustPlay()
+    this.#stir()
     if (this.open) this.client.latch.press(name, given, this.client.display.playback.stamp, this.#host.now())
   }
 
@@ -419,8 +457,10 @@ export class LiveRoom implements SessionRoom {
     this.session.link.send('reliable', bytes)
   }
 
-  onFrame = (listener: (view: never, frame: FrameInfo) => void): Unsubscribe =>
-    this.#frameListeners.add(listener as (view: object, frame: FrameInfo) => void)
+  onFrame = (listener: (view: never, frame: FrameInfo) => void): Unsubscribe => {
+    this.#stir()
+    return this.#frameListeners.add(listener as (view: object, frame: FrameInfo) => void)
+  }
   onAttributes = (listener: () => void): Unsubscribe => this.#known.listeners.add(listener)
   onPlayers = (listener: () => void): Unsubscribe => this.#known.playerListeners.add(listener)
   onNotice = (listener: (notice: Notice) => void): Unsubscribe => this.#notices.on(listener)
@@ -457,7 +497,7 @@ export class LiveRoom implements SessionRoom {
     const isOwing = this.#toServer?.isOwing(this.session.isLinked)
     if (isOwing && nowMs < untilMs) {
       this.#cancelTick = this.#host.at(nowMs + LAST_MESSAGES_MS, () => this.#sayLast(untilMs))
-      return this.session.watch(nowMs)
+      return void this.session.watch(nowMs)
     }
     this.sendRest()
     this.#sendPacked(packControl({ t: 'leave' }))
@@ -479,6 +519,7 @@ export class LiveRoom implements SessionRoom {
   }
 
   end(cause: CloseReason): void {
+    this.#stir()
     if (this.open && this.#saidBye && this.#over === undefined) {
       this.#over = cause
       this.session.close(cause)
@@ -507,6 +548,7 @@ export class LiveRoom implements SessionRoom {
   }
 
   #stop(): void {
+    this.#sleeps = false
     this.open = false
     this.#cancelTick()
     this.#cancelFrame()

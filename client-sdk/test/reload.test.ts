@@ -213,6 +213,7 @@ describe('the hello of a client', () => {
         't',
         'takesPieces',
         'takesPriors',
+        'takesRests',
       ].sort(),
     )
     expect(asked).toBe(1)

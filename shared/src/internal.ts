@@ -230,6 +230,7 @@ export {
   where,
 } from './wire/messages/message-form.ts'
 export {
+  BEAT,
   CONTROL,
   FRAME_PIECE,
   INPUT,
@@ -278,7 +279,7 @@ export { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from './world/event-lo
 export { maxSnapshots, SnapshotRing } from './world/history.ts'
 export { FRACTION_ONE, interpolate, mixRow } from './world/interpolate.ts'
 export { copyWorld, firstDifference, isSameWorld, tablesBase } from './world/live-rows.ts'
-export { LOCKED_GONE, LOCKED_SHOWN, refuse } from './world/row-view.ts'
+export { LOCKED_GONE, LOCKED_RESTING, LOCKED_SHOWN, refuse, UNLOCKED } from './world/row-view.ts'
 export { copyRow, findRow, teleportsOf } from './world/rows.ts'
 export { seatOfKey } from './world/spawn-key.ts'
 export { printAsPlain } from './world/to-plain.ts'

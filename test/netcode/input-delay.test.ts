@@ -24,7 +24,7 @@ function crowded(move: { x: number; y: number }, room: Room<Bumper> | undefined)
 describe('a fixed input delay', () => {
   for (const delay of [3, 0, 6].slice(0, rounds(1, 3))) {
     it(`of ${delay} ticks shows own actions that much later, and at most a tick and a frame more`, async () => {
-      const lab = new Lab<Battery>({ game: makeBattery(), rules: batteryRules, seed: 3 })
+      const lab = new Lab<Battery>({ game: makeBattery(), rules: { ...batteryRules, rests: false }, seed: 3 })
       let move = 0
       const sample = () => ({ move: { x: move, y: 0 } })
       const room = await lab.join({ path: PATH, sample, inputDelayTicks: delay })

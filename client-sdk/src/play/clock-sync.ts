@@ -12,6 +12,8 @@ const BELIEVED = 3
 const SETTLING_MS = 100
 
 export class ClockSync {
+  /** Set while the client reads its clock seldom on purpose. Only a longer gap then means that the page was suspended. */
+  gapMs: number | undefined
   readonly #filter = new ClockFilter()
   #discipline = new ClockDiscipline()
   /** True if the clock was corrected only roughly. The next answer of the server sets it precisely. */
@@ -65,7 +67,7 @@ export class ClockSync {
 
   /** Call this whenever local time is read. Returns true, and forgets all measurements, if the page was suspended. */
   observe(nowMs: number): boolean {
-    const gap = this.#filter.observeLocalTime(nowMs)
+    const gap = this.#filter.observeLocalTime(nowMs, this.gapMs)
     if (nowMs < this.#lastMs) this.#discipline.onLocalStep(this.#lastMs, nowMs)
     this.#lastMs = nowMs
     if (gap) this.#endGap(nowMs)

@@ -82,8 +82,7 @@ export class Playback {
     if (this.#ticks.length === 0 && latenessMs > 0) this.#delay = latenessMs + this.#intervalMs + SAFETY_MS
     if (tick <= this.newestTick) return
     const gapMs = this.#ticks.length === 0 ? this.#intervalMs : (tick - this.newestTick) * this.#tickMs
-    this.#ticks.push(tick)
-    if (this.#ticks.length > KNOWN) this.#ticks.shift()
+    this.assume(tick)
     if (Number.isNaN(this.#firstMs)) this.#firstMs = nowMs
     // A snapshot cannot arrive before its tick has ended. If one seems to, the clock is wrong, and the lateness counts
     // as 0.
@@ -94,6 +93,12 @@ export class Playback {
     const wishedMs = Math.max(this.#needs.quantile(USUAL_QUANTILE), this.#leastDelay(budgetMs))
     const isLimited = wishedMs > this.#limit && this.#leastDelay(LIMIT_COST * budgetMs) <= this.#limit
     this.#wanted = (isLimited ? this.#limit : wishedMs) + SAFETY_MS
+  }
+
+  /** Adds a snapshot without measuring the network by it. */
+  assume(tick: number): void {
+    this.#ticks.push(tick)
+    if (this.#ticks.length > KNOWN) this.#ticks.shift()
   }
 
   forgetAfter(tick: number): void {

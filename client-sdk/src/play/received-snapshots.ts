@@ -136,6 +136,12 @@ export class ReceivedSnapshots extends SnapshotRing {
     return 'ok'
   }
 
+  /** Makes the newest snapshot that of `tick`, too, because the world is still. */
+  assume(tick: number): void {
+    this.#baselineOf[tick % KEPT_TICKS] = -1
+    this.put(tick, this.newest)
+  }
+
   override clear(afterTick?: number): void {
     super.clear(afterTick)
     this.#knownHeads.fill(-1)

@@ -23,6 +23,7 @@ import { countHead, createCounts, type PlayCounts } from './play-counts.ts'
 import type { PlayOptions } from './play-options.ts'
 import { Prediction } from './prediction.ts'
 import { ReceivedSnapshots } from './received-snapshots.ts'
+import { Rest } from './rest.ts'
 import { Smoothing } from './smoothing.ts'
 import { StallWatch } from './stall.ts'
 import { Timeline } from './timeline.ts'
@@ -47,6 +48,7 @@ export class RoomClient {
   readonly latch: InputLatch
   readonly lead: LeadController
   readonly timeline: Timeline
+  readonly rest: Rest
   readonly counts: PlayCounts = createCounts()
   readonly #game: CompiledGame
   readonly #tickMs: number
@@ -91,6 +93,7 @@ export class RoomClient {
     this.lead = new LeadController(firstLeadMs, this.#tickMs, leadOptions(link))
     const { prediction, snapshots, counts } = this
     const sources = { prediction, snapshots, playback: this.display.playback }
+    this.rest = new Rest(game, link, snapshots, sources.playback, prediction.inputs)
     this.#sender = new InputSender(game, link, options.seat, sources, counts)
   }
 
@@ -105,6 +108,8 @@ export class RoomClient {
    */
   continueWith(tick: number, tickZeroMs: number, owner: OwnerChange, nowMs: number): void {
     const { timeline, snapshots, events, counts } = this
+    if (this.rest.isOn) this.runTicks(nowMs)
+    this.rest.forget()
     timeline.look(nowMs)
     timeline.shift(tickZeroMs, nowMs)
     timeline.linkReplaced(nowMs)
@@ -132,6 +137,7 @@ export class RoomClient {
   finish(nowMs: number): number {
     if (!this.ready) return 0
     this.#isOver = true
+    this.rest.forget()
     this.timeline.goOn()
     this.#dropOldEvents(nowMs)
     const { newestTick } = this.snapshots
@@ -154,10 +160,16 @@ export class RoomClient {
 
   /** Handles a snapshot message. Returns false if it is malformed. */
   onFrame(bytes: Uint8Array, nowMs: number): boolean {
-    const { snapshots, counts } = this
+    const { snapshots, counts, rest } = this
     const { head } = snapshots
     counts.bytesIn += bytes.length
+    if (rest.isOn) this.runTicks(nowMs)
     if (!snapshots.readHead(bytes)) return false
+    if (rest.tick >= 0) {
+      if (head.tick <= rest.tick) return true
+      rest.endWith(head)
+      counts.newestHead = Math.max(counts.newestHead, head.baselineTick)
+    }
     this.timeline.received(nowMs)
     this.#dropOldEvents(nowMs)
     if (snapshots.behind < UNKNOWN_BEHIND) this.events?.committed(head.tick - snapshots.behind)
@@ -179,6 +191,24 @@ export class RoomClient {
     if (result !== 'no-baseline') counts.checkFailures++
     this.#askForFull(nowMs)
     return true
+  }
+
+  /** The server sends no snapshot after that of `tick`, because the world is still. */
+  onRest(tick: number, nowMs: number): void {
+    const { rest } = this
+    if (!rest.begin(tick, nowMs) || this.#sender.needsFull) rest.end(tick)
+    this.events?.committed(tick)
+    this.#sender.repeatMs = Number.POSITIVE_INFINITY
+  }
+
+  #followRest(nowMs: number): void {
+    const { rest, snapshots, timeline } = this
+    const isNew = rest.follow(timeline.tickAt(nowMs) - this.display.playback.delayMs / this.#tickMs, nowMs)
+    if (!rest.isOn) return
+    // If the player wakes now, the first snapshot needs a round trip. The server is not silent until then.
+    timeline.linkReplaced(nowMs + this.#clock.delayMs)
+    if (isNew)
+      this.prediction.onSnapshot(snapshots.newestTick, snapshots.find(snapshots.newestTick) ?? snapshots.newest)
   }
 
   #dropOldEvents(nowMs: number): void {
@@ -212,7 +242,13 @@ export class RoomClient {
       counts.marginMs = head.marginMs
       const leadMs = sender.sent.leadUpTo(head.newestInputTick, this.#clock)
       if (this.#lateTick < 0 || head.newestInputTick < this.#lateTick)
-        this.lead.onMargin(nowMs, head.marginMs, leadMs, sender.sent.sentInputs, sender.sent.coveredTicks)
+        this.lead.onMargin(
+          nowMs - this.rest.totalMs,
+          head.marginMs,
+          leadMs,
+          sender.sent.sentInputs,
+          sender.sent.coveredTicks,
+        )
       else this.#lateTick = -1
     }
   }
@@ -233,7 +269,7 @@ export class RoomClient {
     // Do not simulate further ahead than the client can predict from the newest snapshot.
     const aheadMs = (prediction.maxAheadTicks + prediction.inputDelayTicks) * this.#tickMs
     lead.boundTo(Math.max(aheadMs / 2, aheadMs - clock.delayMs / 2 - 2000 / this.#game.snapshotRate))
-    playback.onSnapshot(tick, latenessMs, nowMs)
+    playback.onSnapshot(tick, latenessMs, nowMs - this.rest.totalMs)
     events?.onServer(snapshots.events, tick, events.committedTick)
     if (this.inStep(nowMs)) prediction.onSnapshot(tick, snapshots.newest)
     events?.withdraw(tick, prediction.isLate)
@@ -253,6 +289,7 @@ export class RoomClient {
     if (this.#isOver) return nowMs + this.#tickMs
     this.#clock.observe(nowMs)
     this.timeline.look(nowMs)
+    if (this.rest.tick >= 0) this.#followRest(nowMs)
     this.lead.advance(nowMs, this.#link.movingMs)
     if (!this.ready) return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
     const { prediction } = this
@@ -263,6 +300,8 @@ export class RoomClient {
       return nowMs + this.#tickMs
     }
     const due = Math.floor(this.#playerTickAt(nowMs))
+    // A resting client may leave out any number of ticks. That is no stall.
+    if (this.rest.isOn && due - prediction.inputTick > CATCH_UP_MS / this.#tickMs) prediction.skipTo(due - 1)
     const behind = due - prediction.inputTick
     const jumps = (first || behind > CATCH_UP_MS / this.#tickMs) && !prediction.blocked
     if (jumps) this.#jumpTo(due, first)
@@ -282,6 +321,7 @@ export class RoomClient {
     // Each press with values needs a tick of its own.
     for (let left = MAX_PRESSES_A_TICK; left > 0; left--)
       if (this.latch.pressStamp() && this.inStep(nowMs) && !this.prediction.blocked) this.#runTick(nowMs)
+    this.rest.end(this.prediction.inputTick)
     this.timeline.pause(nowMs)
   }
 
@@ -308,8 +348,14 @@ export class RoomClient {
   }
 
   #runTick(nowMs: number): void {
-    const { prediction } = this
+    const { prediction, rest } = this
     this.#sample(nowMs)
+    if (rest.isOn && !rest.isEndedBy(this.latch)) {
+      prediction.advance(this.latch, this.display.playback.stamp)
+      rest.inputTick = prediction.inputTick
+      return this.#sender.keepBack(rest.inputTick)
+    }
+    rest.end(prediction.inputTick)
     this.latch.dropOld(nowMs)
     this.#giveUpOldPresses(nowMs)
     prediction.advance(this.latch, this.display.playback.stamp, this.#sender)
@@ -322,7 +368,7 @@ export class RoomClient {
     const { newestTick } = prediction.inputs
     // Fill in only a skipped tick. The server drops a client that sends new presses for a tick before its newest one.
     const tooLate = Math.min(this.#oldestUseful(nowMs) - 1, prediction.inputTick)
-    if (newestTick < 0 || newestTick >= tooLate) return
+    if (newestTick <= this.rest.inputTick || newestTick >= tooLate) return
     prediction.fillIn(tooLate, this.latch.levels)
     this.#sender.sendOne(tooLate, nowMs)
     this.#lateTick = tooLate

@@ -13,7 +13,7 @@ import { type OwnerChange, Reconnects } from './reconnects.ts'
 import { Redials } from './redials.ts'
 import { retryResumeOf } from './retry-resume.ts'
 import type { RoomAddresses } from './room-addresses.ts'
-import { DEFAULT_SILENCE_MS, SilenceWatch } from './silence-watch.ts'
+import { DEFAULT_SILENCE_MS, LOOK_MS, SilenceWatch } from './silence-watch.ts'
 import { WebRtcRetries } from './webrtc-retries.ts'
 
 /** Whether a room is connected: `room.connection`, and what `room.onConnection` reports. */
@@ -340,16 +340,17 @@ export class Session {
     else this.#webRtc.stop()
   }
 
-  /** Checks whether the link is silent. Must be called several times a second. */
-  watch(nowMs: number): void {
-    if (this.#handshake === undefined || !this.#canRetry) return
-    const verdict = this.#silence.look(nowMs)
+  /** Checks whether the link is silent. Returns when to call this again at the latest. */
+  watch(nowMs: number, rests = false): number {
+    if (this.#handshake === undefined || !this.#canRetry) return nowMs + LOOK_MS
+    const verdict = this.#silence.look(nowMs, rests)
     if (verdict === 'ask') this.#room.ping()
     else if (verdict === 'lost' && !this.#reconnecting)
       this.#begin({
         code: 'TIMED_OUT',
         message: `the server sent nothing for ${this.#silence.limitMs} ms.`,
       })
+    return this.#silence.nextMs
   }
 
   /** The machine has a network again, perhaps another one. Dials at once, unless the link still works. */

@@ -2,6 +2,7 @@
 export const DEFAULT_SILENCE_MS = 4_000
 /** If more time than this passes between two checks, the page was suspended. Hidden tabs still check once a second. */
 const SLEPT_MS = 1_500
+export const LOOK_MS = 1_000
 /** After the page was suspended, the server has this long to answer. */
 const WAKE_MS = 1_000
 /** When the network may have changed, a link that has been silent for longer than this counts as lost. */
@@ -9,6 +10,8 @@ const DOUBT_MS = 500
 
 export class SilenceWatch {
   limitMs: number
+  /** When to call `look` again at the latest. */
+  nextMs = 0
   #receivedMs: number
   #lookedMs: number
   #askedMs = Number.NEGATIVE_INFINITY
@@ -30,14 +33,16 @@ export class SilenceWatch {
     return 'ask'
   }
 
-  /** Call this several times a second. If it returns `ask`, send a ping and keep checking. */
-  look(nowMs: number): 'fine' | 'ask' | 'lost' {
+  /** If this returns `ask`, send a ping and keep checking. A client that `rests` gets a beat after half of the limit. */
+  look(nowMs: number, rests = false): 'fine' | 'ask' | 'lost' {
     const slept = nowMs - this.#lookedMs > SLEPT_MS
     this.#lookedMs = nowMs
     if (slept) this.#receivedMs = Math.max(this.#receivedMs, nowMs - this.limitMs + WAKE_MS)
     const silentMs = nowMs - this.#receivedMs
+    const askMs = this.limitMs * (rests ? 0.75 : 0.5)
+    this.nextMs = Math.min(nowMs + LOOK_MS, this.#receivedMs + (silentMs > askMs ? this.limitMs : askMs) + 1)
     if (silentMs > this.limitMs) return 'lost'
-    const asks = slept || (silentMs > this.limitMs / 2 && nowMs - this.#askedMs > this.limitMs / 2)
+    const asks = slept || (silentMs > askMs && nowMs - this.#askedMs > this.limitMs / 2)
     if (asks) this.#askedMs = nowMs
     return asks ? 'ask' : 'fine'
   }

@@ -252,7 +252,7 @@ export class Admission {
     return room.connect(player)
   }
 
-  private clientOf({ holdsInputs, script, countsWarnings, takesPriors, takesPieces }: HelloMessage) {
+  private clientOf({ holdsInputs, script, countsWarnings, takesPriors, takesPieces, takesRests }: HelloMessage) {
     const hasOtherPage = script !== undefined && this.options.handleRequest?.hasFile?.(script) === false
     return {
       holdsInputs: holdsInputs === true,
@@ -260,6 +260,7 @@ export class Admission {
       hasOtherPage,
       takesPriors: takesPriors === true,
       takesPieces: takesPieces === true,
+      takesRests: takesRests === true,
     }
   }
 

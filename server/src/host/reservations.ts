@@ -84,6 +84,7 @@ export class Reservations {
       )
       return { tickets: await Promise.all(issuing), ...known }
     } catch (error) {
+      room.time.handle.wake()
       for (const ticketId of ticketIds) room.seats.free.release(ticketId)
       throw error
     }
@@ -109,7 +110,7 @@ export class Reservations {
   }
 
   /** Returns the number of a seat for each ticket. */
-  private take({ id, seats, match }: ServerRoom, ticketIds: readonly string[], ms: number): number[] {
+  private take({ id, seats, match, time }: ServerRoom, ticketIds: readonly string[], ms: number): number[] {
     const free = seats.free.freeForPeople
     if (free > 0 && free < ticketIds.length) {
       const problem = `${ticketIds.length} players want to stay together, but the room "${id}" has ${free} free seats.`
@@ -118,6 +119,7 @@ export class Reservations {
     const untilMs = this.options.timer.nowMs() + ms
     return ticketIds.map((ticketId) => {
       if (!takeSeatOfBot(seats)) throw noSeat(id, match.seats)
+      time.handle.wake()
       return seats.free.reserve(ticketId, untilMs)
     })
   }

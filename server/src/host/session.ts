@@ -33,6 +33,7 @@ import type { Log } from '../log/log-line.ts'
 import type { ArrivedInputs, InputReader } from '../room/inputs/arrived-inputs.ts'
 import type { Participant } from '../room/players/participant.ts'
 import { packToClient } from '../room/players/player-connection.ts'
+import { beat } from '../room/rest/resting-player.ts'
 import { confirmPiece } from '../room/snapshots/client-snapshots.ts'
 import type { Admission } from './admission.ts'
 import { DEFAULT_ROOM } from './default-room.ts'
@@ -213,9 +214,22 @@ export class Session implements LinkReceiver, InputReader {
         return this.drop('HANDSHAKE_TIMEOUT', `the server received no hello within ${handshakeMs} ms. Connect again.`)
       phase.abort.abort(new CheckTimeout(handshakeMs))
       this.drop('HANDSHAKE_TIMEOUT', `the server could not let you in within ${handshakeMs} ms. Try again.`)
+    } else if (phase.name === 'playing' && phase.participant.player.snapshots.restTick >= 0) {
+      this.checkResting(phase.participant, nowMs)
     } else if (nowMs - this.lastReceivedMs > idleMs) {
       this.drop('TIMED_OUT', `the server received nothing for ${idleMs} ms. Connect again.`)
     } else if (phase.name === 'proxied') this.pingIfSilent(nowMs)
+  }
+
+  /** A resting client gets no frames to acknowledge. So its answers to beats must come within the limit for those. */
+  private checkResting({ player }: Participant, nowMs: number): void {
+    const { idleMs, stuckMs } = this.host.limits
+    const limitMs = Math.min(idleMs, stuckMs)
+    const silentMs = nowMs - this.lastReceivedMs
+    if (silentMs > limitMs)
+      return this.drop('TIMED_OUT', `the server received nothing for ${limitMs} ms. Connect again.`)
+    beat(player, this.pingedMs, nowMs, silentMs, limitMs)
+    this.pingedMs = nowMs
   }
 
   /** Browsers run timers of hidden pages once a minute. So without a ping, a lobby client could seem silent. */
@@ -549,6 +563,8 @@ export class Session implements LinkReceiver, InputReader {
       case 'level':
         participant.welcomeReceived()
         return participant.player.connection.client.level?.acknowledge(message.have)
+      case 'wake':
+        return participant.wake?.()
       case 'stopped':
         participant.player.input.hasStopped = true
         return

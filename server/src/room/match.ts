@@ -80,6 +80,15 @@ export class Match {
     }
   }
 
+  /** Makes the newest snapshot that of all ticks up to `tick`, which were left out because they change nothing. */
+  skipTo(tick: number): void {
+    const { history } = this
+    const { world } = this.sim
+    for (let at = Math.max(this.tick, tick - history.capacity) + 1; at <= tick; at++) history.put(at, world.ints)
+    world.tick = tick
+    this.tick = tick
+  }
+
   /** The tick to which a new effect belongs: the running one, or else the next. After the end, the last one. */
   get openTick(): number {
     return this.inTick || this.isOver ? this.tick : this.tick + 1

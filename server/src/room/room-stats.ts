@@ -14,7 +14,8 @@ export function statsOf(
 ): RoomStats {
   const { world, events, context } = sim
   return {
-    tick,
+    tick: Math.max(tick, handle.restedTick),
+    isResting: handle.restedTick >= 0,
     players: seats.players.length,
     away: seats.absences.count,
     ...(feed ?? NOBODY_WATCHES).stats,

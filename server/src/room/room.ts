@@ -30,6 +30,7 @@ import type { Participant } from './players/participant.ts'
 import type { ServerPlayer } from './players/player.ts'
 import { PlayerParticipant, type SeatParts } from './players/player-participant.ts'
 import { Seats } from './players/seats.ts'
+import { RoomRest } from './rest/room-rest.ts'
 import type { RoomOptions } from './room-options.ts'
 import { statsOf } from './room-stats.ts'
 import { GameChecks } from './rules/game-checks.ts'
@@ -62,6 +63,7 @@ export class ServerRoom implements TickedRoom {
   readonly backup: Backup
   readonly lifecycle: Lifecycle
   readonly end: RoomEnd
+  readonly rest: RoomRest
   /** The `room` object that the game's server code gets. */
   readonly forRules: Room
   /** Sends the delayed match to spectators. Undefined if the server allows none. */
@@ -99,7 +101,7 @@ export class ServerRoom implements TickedRoom {
     this.hooks = hooks
     this.end = end
     this.events = new RuleEvents(match, hooks)
-    this.timers = new TickTimers(game.tickRate, hooks)
+    this.timers = new TickTimers(game.tickRate, hooks, time.handle)
     this.effects = new Effects(rules.effects, options)
     const onPlainType: SuspectListener = (type, { id: player, connection }, wholeRoom) =>
       log(plainTypeLine(type, wholeRoom, connection.client.hasOtherPage, { room: id, player }))
@@ -128,7 +130,9 @@ export class ServerRoom implements TickedRoom {
     this.arrived = arrived
     this.seat = { match, time, seats, arrived, inbox, replication, tools }
     this.backup = new Backup({ match, time, seats, timers, effects, hooks, end, options })
-    this.lifecycle = new Lifecycle({ match, time, hooks, seats, arrived, output, news }, options)
+    const { backup } = this
+    this.rest = new RoomRest({ match, time, rules, seats, timers, effects, news, output, backup, feed, end })
+    this.lifecycle = new Lifecycle({ match, time, hooks, seats, arrived, output, news, rest: this.rest }, options)
     const stats = () => this.stats
     const { handle } = time
     const reached = { match, hooks, seats, events, timers, effects, output, changes, feed, end, handle, stats }
@@ -139,6 +143,7 @@ export class ServerRoom implements TickedRoom {
   /** Called by the tick loop when a tick is due. `lateMs` is how long ago that was. */
   tick(tick: number, lateMs: number): void {
     if (this.match.isOver) return this.showEnd(tick)
+    this.rest.end(tick - 1)
     if (this.end.isDue) return this.end.endOnceCommitted(tick, this.match.game.tickRate)
     const first = this.lifecycle.firstTick(tick) ?? tick + 1
     // This throws if `onCreate` is over, and has set no level.
@@ -181,13 +186,20 @@ export class ServerRoom implements TickedRoom {
     // What the tick has changed goes to standbys, players and spectators.
     hooks.checks.endTick(match, seats.players)
     this.end.endTick(tick, seats, time.handle, (this.feed?.count ?? 0) > 0)
+    this.rest.endTick(tick)
     this.backup.endTick(tick)
     match.inTick = false
     output.endTick(tick)
     this.runEffects()
-    this.arrived.open()
+    this.rest.beginIfStill()
+    if (!this.rest.isOn) this.arrived.open()
     time.pace.measure(time.nowMs() - startMs, lateMs)
     this.end.endOnceCommitted()
+  }
+
+  /** Called by the tick loop when something has touched the resting room. */
+  woken(tick: number): void {
+    this.rest.end(tick)
   }
 
   /** Call this between two ticks when all standbys have another tick. Sends what has waited for this. */
@@ -212,6 +224,7 @@ export class ServerRoom implements TickedRoom {
 
   /** Called by the tick loop when it stops all ticks, because this shard has lost its lease. */
   ticksPaused(): void {
+    this.rest.wakeAll()
     this.time.state = 'paused'
     this.arrived.close()
     this.news.notify({ t: 'notice', kind: 'paused', message: PAUSED })
@@ -260,6 +273,7 @@ export class ServerRoom implements TickedRoom {
   close(reason: CloseReason): Remains {
     const { id, match, time, options, hooks, inbox, effects } = this
     const remains = { id, hooks: hooks.calls, effects }
+    time.handle.wake()
     this.lifecycle.cancel()
     const watched = this.feed?.roomEnds(reason, match.history.find(match.tick)) === true
     if (!watched) time.handle.remove()
@@ -282,6 +296,7 @@ export class ServerRoom implements TickedRoom {
 
   /** Drops the room without calling the rules, because another shard runs it now, or because it is lost. */
   abandon(reason: CloseReason): void {
+    this.rest.end(this.match.tick)
     this.match.isOver = true
     this.match.sim.world.end()
     this.hooks.isElsewhere = true

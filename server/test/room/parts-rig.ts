@@ -79,7 +79,7 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   const arrived = new ArrivedInputs(4, options.clock)
   const seats = new Seats(players, { match, time, hooks, arrived, inbox, news, commit: undefined }, options)
   const effects = new Effects({}, options)
-  const timers = new TickTimers(60, hooks)
+  const timers = new TickTimers(60, hooks, handle)
   const end = new RoomEnd(options)
   const copied = { match, time, seats, timers, effects, hooks, end, options }
   return { ...copied, inbox, news, scheduler, timer, calls, copied }

@@ -30,6 +30,7 @@ export interface QueuedCommand {
   readonly values: Values
 }
 
+const DRAWS = 'a step draws a random number'
 const NO_VALUES: Values = Object.freeze({})
 
 /** Maximum number of commands in one tick. Further ones are dropped. */
@@ -47,10 +48,10 @@ export class Context {
   /** A server may replace it, to watch what steps read. */
   world: Readonly<Record<string, unknown>>
   readonly predicting: boolean
-  opaque: unknown
+  /** What a step has read in this tick that can differ in the next one, although the world is the same; or ''. */
+  unsteady = ''
   /** The snapshots that each player's client received, for `seenBy`. Undefined if all players receive the same ones. */
   views: SeatViews | undefined
-  tick = 0
   readonly commands: QueuedCommand[] = []
   droppedCommands = 0
   readonly game: CompiledGame
@@ -62,6 +63,8 @@ export class Context {
   readonly emitted: Uint8Array
   /** The entity whose step runs. */
   entityId = 0
+  #tick = 0
+  #opaque: unknown
   readonly #live: World
   readonly #inputs: TickInputs
   readonly #events: EventLog
@@ -84,7 +87,21 @@ export class Context {
     this.#commandIndex = new Map(this.game.commands.map((command) => [command.name, command]))
     this.spawned = new Uint8Array(this.game.seatRows)
     this.emitted = new Uint8Array(this.game.seatRows * this.game.events.length)
-    this.opaque = this.game.opaque?.create()
+    this.#opaque = this.game.opaque?.create()
+  }
+
+  get tick(): number {
+    this.unsteady = 'a step reads ctx.tick'
+    return this.#tick
+  }
+
+  get opaque(): unknown {
+    this.unsteady = 'a step reads ctx.opaque'
+    return this.#opaque
+  }
+
+  set opaque(state: unknown) {
+    this.#opaque = state
   }
 
   get level(): unknown {
@@ -92,7 +109,8 @@ export class Context {
   }
 
   begin(tick: number): void {
-    this.tick = tick
+    this.#tick = tick
+    this.unsteady = ''
     this.commands.length = 0
     this.spawned.fill(0)
     this.emitted.fill(0)
@@ -134,13 +152,13 @@ export class Context {
     const ordinal = ordinals[at] ?? 0
     if (ordinal < 255) ordinals[at] = ordinal + 1
     const byPress = inputs.hasPress(seat)
-    return makeKey(seat, byPress, byPress ? (inputs.pressTotals[seat] ?? 0) : this.tick, ordinal)
+    return makeKey(seat, byPress, byPress ? (inputs.pressTotals[seat] ?? 0) : this.#tick, ordinal)
   }
 
   emit(name: string, values: Values = NO_VALUES): void {
     const event = this.#eventIndex.get(name)
     if (!USES_EVENTS || event === undefined) throw unknown('event', name, this.#eventIndex.keys())
-    const at = this.#events.add(this.tick, event.index, this.#nextKey(this.emitted, event.index))
+    const at = this.#events.add(this.#tick, event.index, this.#nextKey(this.emitted, event.index))
     if (at < 0) return
     for (let i = 0; i < event.fields.length; i++) {
       const declared = event.fields[i]
@@ -187,11 +205,13 @@ export class Context {
 
   seenBy(entity: View): SeenWorld {
     if (this.#past === undefined) throw leftOut('ctx.seenBy')
+    this.unsteady = 'a step calls ctx.seenBy'
     return this.#past.seenBy(entity.owner, this.views)
   }
 
   random(): number {
-    return hashRandom(this.#live.seed, this.tick, this.entityId, this.draws++)
+    this.unsteady = DRAWS
+    return hashRandom(this.#live.seed, this.#tick, this.entityId, this.draws++)
   }
 
   secretRandom(): number {
@@ -204,7 +224,8 @@ export class Context {
           'Call it in a command, or only if ctx.predicting is false.',
         ],
       )
-    return hashRandom(this.#options.secretSeed, this.tick, this.entityId, this.secretDraws++)
+    this.unsteady = DRAWS
+    return hashRandom(this.#options.secretSeed, this.#tick, this.entityId, this.secretDraws++)
   }
 }
 

@@ -94,8 +94,8 @@ export class ClockFilter {
    * Call this with the local time several times a second. If there was a gap, for example because the machine slept, it
    * resets the filter and returns true.
    */
-  observeLocalTime(localMs: number): boolean {
-    const gap = localMs - this.#lastLocalMs > GAP_MS || localMs < this.#lastLocalMs
+  observeLocalTime(localMs: number, gapMs = GAP_MS): boolean {
+    const gap = localMs - this.#lastLocalMs > gapMs || localMs < this.#lastLocalMs
     this.#lastLocalMs = localMs
     if (gap) this.reset()
     return gap

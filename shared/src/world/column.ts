@@ -53,7 +53,11 @@ function numberColumn({ place, field, offset }: Column, shift: number): NumberCo
 
 /** Handles the rare cases of a write: the entity is read-only, or the value is out of range or not a number. */
 function writeRarely(view: RowView, { place, field, offset }: Column, raw: number): void {
-  if (view.locked) return refuse(view, `${place} was written`)
+  if (view.locked && refuse(view, `${place} was written`)) return
+  if (raw >= field.rawMin && raw <= field.rawMax) {
+    view.ints[offset + view.row] = raw
+    return
+  }
   const { strict, clamping } = view.world
   if (strict && !(clamping && !Number.isNaN(raw))) throw rangeError(field, place, 'was set to', raw * field.step)
   if (raw < field.rawMin) view.ints[offset + view.row] = field.rawMin
@@ -102,9 +106,13 @@ function accessors(
   }
 }
 
-function writeAngleRarely(view: RowView, { place, field }: Column, value: number): void {
-  if (view.locked) return refuse(view, `${place} was written`)
-  if (view.world.strict) throw rangeError(field, place, 'was set to', value)
+function writeAngleRarely(view: RowView, column: NumberColumn, value: number): void {
+  const { place, field } = column
+  if (view.locked) {
+    if (refuse(view, `${place} was written`)) return
+    column.written[0] = value
+    writeAngle(view, column)
+  } else if (view.world.strict) throw rangeError(field, place, 'was set to', value)
 }
 
 function writeAngle(view: RowView, column: NumberColumn): void {
@@ -126,7 +134,7 @@ function defineBool(proto: object, name: string, { place, offset }: Column): voi
       return this.ints[offset + this.row] === 1
     },
     set(this: RowView, value: boolean) {
-      if (this.locked) return refuse(this, `${place} was written`)
+      if (this.locked && refuse(this, `${place} was written`)) return
       this.ints[offset + this.row] = value ? 1 : 0
     },
   })
@@ -139,7 +147,7 @@ function defineFloat(proto: object, name: string, { place, field, offset, onWrit
       return this.floats[offset + this.row]
     },
     set(this: RowView, value: number) {
-      if (this.locked) return refuse(this, `${place} was written`)
+      if (this.locked && refuse(this, `${place} was written`)) return
       if (fitsFloat(value)) this.floats[offset + this.row] = value
       else if (this.world.strict) throw rangeError(field, place, 'was set to', value)
       if (USES_WITHIN) onWrite?.(this)
@@ -156,7 +164,7 @@ function defineEnumeration(proto: object, name: string, { place, field, offset }
       return names[this.ints[offset + this.row] ?? 0]
     },
     set(this: RowView, value: string) {
-      if (this.locked) return refuse(this, `${place} was written`)
+      if (this.locked && refuse(this, `${place} was written`)) return
       const raw = rawOf.get(value)
       if (raw !== undefined) this.ints[offset + this.row] = raw
       else if (this.world.strict) {
@@ -192,7 +200,7 @@ function flagSetMaker({ place, field, offset }: Column): PartMaker {
       },
       set(this: FlagSet, value: boolean) {
         const { ints, row, locked } = this._view
-        if (locked) return refuse(this._view, `${place}.${flag} was written`)
+        if (locked && refuse(this._view, `${place}.${flag} was written`)) return
         const bits = ints[offset + row] ?? 0
         ints[offset + row] = value ? bits | mask : bits & ~mask
       },
@@ -210,7 +218,7 @@ function defineFlags(proto: object, name: string, column: Column, part: number):
       return this._parts[part]
     },
     set(this: RowView, value: Readonly<Record<string, boolean | undefined>>) {
-      if (this.locked) return refuse(this, `${place} was written`)
+      if (this.locked && refuse(this, `${place} was written`)) return
       let bits = this.ints[offset + this.row] ?? 0
       for (let bit = 0; bit < field.names.length; bit++) {
         const wanted = value[field.names[bit] ?? '']

@@ -19,6 +19,8 @@ export const LOCKED_PAST = 2
 export const LOCKED_INPUT = 3
 export const LOCKED_SHOWN = 4
 export const LOCKED_GONE = 5
+/** The room rests. A write wakes it, and is then carried out. */
+export const LOCKED_RESTING = 6
 
 /** Production builds leave out the reasons, because only the checks of development need them. */
 const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> = FULL_TEXTS
@@ -54,6 +56,8 @@ export interface ViewHost {
   readonly hidesServerFields: boolean
   /** Why game code cannot write to entities: one of the reasons above, or UNLOCKED. */
   readonly viewsLocked: number
+  /** Ends the rest of the room, which unlocks its entities. */
+  readonly wake?: (() => void) | undefined
   readonly lastSeat: number
   readonly tick: number
   /** The contents of lists, texts and grids. Undefined if the game has none, or if only motions use this world. */
@@ -86,12 +90,13 @@ if (FULL_TEXTS) printAsPlain(RowView.prototype)
 
 /**
  * Handles an attempt to write to a read-only entity or input: throws READ_ONLY in development, and does nothing in
- * production. `what` is a phrase such as `player.x was written`.
+ * production. `what` is a phrase such as `player.x was written`. Returns false if the write may happen after all.
  */
-export function refuse(view: RowView, what: string): void {
+export function refuse(view: RowView, what: string): boolean {
   if (FULL_TEXTS && !(view instanceof RowView))
     throw new NetError('BAD_ARGUMENT', `${what}, but it is only a copy.`, 'Get the entity itself by its `id`.')
-  if (!view.world.strict) return
+  if (view.locked === LOCKED_RESTING) view.world.wake?.()
+  if (!(view.locked && view.world.strict)) return view.locked !== UNLOCKED
   const [why, remedy] = REASONS[view.locked] ?? ['it is read-only', '']
   throw new NetError('READ_ONLY', `${what}, but ${why}.`, remedy)
 }

@@ -82,7 +82,8 @@ export class World implements TableHost {
   readonly byName: Readonly<Record<string, Table>>
   readonly strict: boolean
   readonly hidesServerFields: boolean
-  readonly viewsLocked: number
+  viewsLocked: number
+  declare wake: (() => void) | undefined
   readonly lastSeat: number
   readonly blocks: BlockStore | undefined
   clamping = false

@@ -70,6 +70,8 @@ export class Stepper {
     jobs.assign()
     for (let number = 0; number < jobs.count; number++) {
       if (!jobs.write(number, this.#world)) continue
+      // Rounding and coming to rest depend on the tick's number.
+      this.#context.unsteady = 'a body is not at rest'
       this.#solver.solve(jobs.job, this.#result)
       this.#takeResult()
     }

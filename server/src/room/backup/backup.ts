@@ -32,6 +32,17 @@ export class Backup {
     this.standby?.endTick(tick)
   }
 
+  /** False if a copy needs a record of each tick. */
+  get mayRest(): boolean {
+    return this.recorder === undefined && this.standby === undefined
+  }
+
+  /** Call this before `endTick` if the room is going to rest. `untilTick` is the next tick that is sure to run. */
+  rest(_untilTick: number): void {}
+
+  /** Call this between two ticks, when a rest has left out the ticks up to `tick`. */
+  skipTo(_tick: number): void {}
+
   end(reason: string): void {
     this.recorder?.end(reason)
   }

@@ -18,6 +18,10 @@ export class IdleTime {
     return (this.ticks * 1000) / this.tickRate
   }
 
+  skip(ticks: number): void {
+    this.ticks += ticks
+  }
+
   /**
    * Call this once a tick, after the simulation got the player's inputs. `isReleased`: inputs are missing, so the server
    * has released what the player held. That is no change by the player.

@@ -87,6 +87,8 @@ export class InputBuffer {
   private lateLevelTick = -1
   /** True while held buttons and directions are neutral because inputs are missing. */
   neutral = true
+  /** Up to this tick, no inputs are expected, because the player rests. What it holds stays held. */
+  restEndTick = -1
   /** All presses up to this tick were applied or refused; -1: none yet. */
   private pressTick = -1
   private hasLatePresses = false
@@ -112,6 +114,7 @@ export class InputBuffer {
 
   /** Drops inputs for future ticks: a reloaded page does not know them, and other clients send them again. */
   newLink(): void {
+    this.restEndTick = -1
     this.ring.baseCounters.set(this.counters)
     this.heldTick = Math.min(this.heldTick, this.computed)
     forgetInputs(this.ring, this.computed + 1)
@@ -140,6 +143,16 @@ export class InputBuffer {
     return Math.max(0, Math.min(computed - REPEATED_TICKS, late, hasLatePresses ? pressTick + 1 : computed))
   }
 
+  /** True if the ticks after `tick` would change nothing for this player, unless more inputs come. */
+  isUsedUp(tick: number): boolean {
+    return this.ring.newestTick <= tick && !this.hasLatePresses && (this.neutral || tick < this.restEndTick)
+  }
+
+  /** Call this with the number of ticks that a rest has left out. */
+  skip(ticks: number): void {
+    this.computed += ticks
+  }
+
   get standing(): InputStanding {
     const { lateLevelTick, neutral, pressTick, hasLatePresses, samples, usualMarginMs } = this
     // The next shard does not learn that an input holds, so it counts the time of a missing input from now.
@@ -156,7 +169,8 @@ export class InputBuffer {
   arrived(head: InputMessageHead, newestBefore: number): void {
     const { newestTick, newMask } = head
     const coveredTick = Math.max(newestBefore, this.heldTick)
-    if (newestBefore >= 0 && newestTick - coveredTick > this.newPaceTicks) this.samples = 0
+    const hasGap = newestTick - coveredTick > this.newPaceTicks && newestBefore > this.restEndTick
+    if (newestBefore >= 0 && hasGap) this.samples = 0
     for (let age = head.count - 1; age >= 0; age--) {
       if (((newMask >>> age) & 1) === 0) continue
       const tick = newestTick - age
@@ -219,7 +233,8 @@ export class InputBuffer {
       if (this.neutral) stamps.showPresent()
       else stamps.continueFrom(tick)
     }
-    this.usedMask = (this.usedMask << 1) | (slot >= 0 || (tick <= this.heldTick && !this.neutral) ? 1 : 0)
+    const isHeld = (tick <= this.heldTick || tick <= this.restEndTick) && !this.neutral
+    this.usedMask = (this.usedMask << 1) | (slot >= 0 || isHeld ? 1 : 0)
     this.setStamp(seat, sim, stamps)
     if (this.counters.length > 0) this.resolvePresses(tick, slot, seat, sim, stamps, timing, possible)
   }
@@ -241,7 +256,11 @@ export class InputBuffer {
         if (tick <= this.heldTick) this.resolveStamp(slot, TICK_STAMP, this.levelsTick, false, stamps, timing)
       }
     }
-    if (!this.neutral && tick - Math.max(this.levelsTick, this.heldTick) > this.repeatTicks) {
+    if (
+      !this.neutral &&
+      tick > this.restEndTick &&
+      tick - Math.max(this.levelsTick, this.heldTick) > this.repeatTicks
+    ) {
       sim.setNeutral(seat)
       this.neutral = true
     }

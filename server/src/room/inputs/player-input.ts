@@ -74,13 +74,21 @@ export class PlayerInput {
       return true
     }
     this.hasPlayed = true
-    if (!ordered)
-      this.snapshots.path.onInputMessage(this.receivedAtMs, newestBefore < 0 ? 1 : head.newestTick - newestBefore)
+    if (!ordered) {
+      const advance = head.newestTick - newestBefore
+      // The gap of a rest is neither a loss nor an outage.
+      const isFirst = newestBefore < 0 || (advance > 1 && this.isAfterRest(newestBefore))
+      this.snapshots.path.onInputMessage(this.receivedAtMs, isFirst ? 1 : advance)
+    }
     buffer.marginMs = schedule.dueMs(head.newestTick) - this.receivedAtMs
     // A datagram with a change can get lost, so no input holds there.
     if (!ordered) head.holds = false
     buffer.arrived(head, newestBefore)
     return true
+  }
+
+  private isAfterRest(inputTick: number): boolean {
+    return this.snapshots.restTick >= 0 || inputTick <= this.snapshots.wokenTick
   }
 
   /** Learns about the connection and the client's screen from the first fields of an input message. */
@@ -111,6 +119,12 @@ export class PlayerInput {
     this.plausibility.startTick(tick)
     this.buffer.resolve(tick, seat, sim, this.stamps, this.timing)
     this.idle.update(sim, seat, this.buffer.neutral)
+  }
+
+  /** Call this with the number of ticks that a rest has left out. */
+  skip(ticks: number): void {
+    this.buffer.skip(ticks)
+    this.idle.skip(ticks)
   }
 
   /** Tells the client in the head of a frame what has become of its inputs since the last frame. */

@@ -40,6 +40,7 @@ export interface LifecycleParts {
   readonly arrived: ArrivedInputs
   readonly output: RoomOutput
   readonly news: RoomNews
+  readonly rest: { wakeAll(): void }
 }
 
 /** An `async` `onCreate` or `onRestore` that has not been dealt with yet. */
@@ -168,6 +169,7 @@ export class Lifecycle {
    * until the next one. While ticks are late, it is not known: call this again at the returned time.
    */
   bestStopMs(nowMs: number): number {
+    this.parts.rest.wakeAll()
     const { match, time } = this.parts
     const { ticksPerSnapshot } = match.game
     const ticksSince = match.tick % ticksPerSnapshot
@@ -182,6 +184,7 @@ export class Lifecycle {
    */
   closeInputs(nowMs: number): number {
     const { match, time, seats, arrived, news } = this.parts
+    this.parts.rest.wakeAll()
     if (this.lastInputs === undefined) {
       this.lastInputs = new LastInputs(seats.players, nowMs)
       news.pausePages(UPGRADING)
@@ -204,6 +207,7 @@ export class Lifecycle {
   /** Stops the room for a planned move. Call this between two ticks. If the move fails, call `stay`. */
   stop(): StoppedRoom {
     const { match, time, seats, output } = this.parts
+    this.parts.rest.wakeAll()
     seats.returning.cancel()
     this.parts.arrived.close()
     time.handle.pause()

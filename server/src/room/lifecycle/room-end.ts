@@ -23,6 +23,7 @@ const DOZE_AFTER_MS = 2_000
 /** A slowed-down room wakes up about once in this time, and runs all ticks that have become due. */
 const DOZE_MS = 100
 const AWAITED_MS = 300_000
+const NEVER = 2 ** 29
 /** The end waits for the standbys at most this long. */
 const MAX_COMMIT_MS = 1_000
 const NOBODY_LEFT: CloseReason = {
@@ -39,6 +40,8 @@ export class RoomEnd {
   /** The last tick of the match. -1: the room does not end. */
   private lastTick = -1
   private emptyTicks = 0
+  /** If nobody comes, the room ends in this many ticks at the earliest. */
+  ticksLeft = NEVER
   private isAwaited: boolean
 
   constructor(options: RoomOptions) {
@@ -78,8 +81,14 @@ export class RoomEnd {
     const dozeMs = hasPlayed && emptyMs < DOZE_AFTER_MS ? 0 : DOZE_MS
     if (this.emptyTicks > 0 && !isWatched) handle.doze(Math.max(1, Math.floor((dozeMs * handle.rate) / 1000)))
     const maxMs = this.isAwaited ? AWAITED_MS : hasPlayed ? idleMs : Math.min(idleMs, UNPLAYED_MS)
-    if (emptyMs > (this.isOutdated && hasPlayed && !this.isAwaited ? 0 : maxMs) && free.taken === 0)
-      this.reason = NOBODY_LEFT
+    const leftMs = (this.isOutdated && hasPlayed && !this.isAwaited ? 0 : maxMs) - emptyMs
+    if (leftMs < 0 && free.taken === 0) this.reason = NOBODY_LEFT
+    this.ticksLeft = this.emptyTicks === 0 || leftMs < 0 ? NEVER : Math.floor((leftMs * handle.rate) / 1000)
+  }
+
+  /** Call this with the number of ticks that a rest has left out. */
+  skip(ticks: number): void {
+    if (this.emptyTicks > 0) this.emptyTicks += ticks
   }
 
   private remainsAwaited(players: Seats['players']): boolean {

@@ -15,6 +15,7 @@ import { isThenable } from '../../log/call-guarded.ts'
 import type { Match } from '../match.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { packToClient } from '../players/player-connection.ts'
+import { endRest } from '../rest/resting-player.ts'
 import type { Hooks } from '../rules/hooks.ts'
 import { LimitError } from '../rules/limit-error.ts'
 
@@ -109,6 +110,9 @@ export class Answers {
 
   private send({ player, number }: Asked, outcome: number, content: unknown = null): void {
     if (number === 0 || !this.canReach(player)) return
+    // The client waits for the snapshot of the answer's tick.
+    player.wakeRoom()
+    endRest(player, this.match)
     const bytes = packToClient({ t: 'msg', i: ANSWER_INDEX, v: [number, this.match.openTick, outcome, content] })
     this.changes.tell(player)
     player.connection.sendMessage(bytes)

@@ -47,6 +47,11 @@ export class RoomNews {
     this.options = options
   }
 
+  /** True from the announcement of a move or an upgrade on. */
+  get isMoving(): boolean {
+    return this.movesTo !== '' || this.pause !== undefined
+  }
+
   /** Sends the welcome. `tick` is the next tick. `back` is given if the player has come back to its seat. */
   greet(player: ServerPlayer, tick: number, back?: Return): void {
     const { match, time } = this.parts
@@ -92,6 +97,7 @@ export class RoomNews {
 
   /** Tells players to connect to the room's next shard. An empty `url`: the room stays here after all. */
   announceMove(url: string): void {
+    this.parts.time.handle.wake()
     this.movesTo = url
     this.tellPlayers({ t: 'moving', url })
   }
@@ -119,6 +125,7 @@ export class RoomNews {
 
   /** Tells players and spectators that the server stops within `ms`. Those who are away learn it when they are back. */
   serverStops(ms: number): void {
+    this.parts.time.handle.wake()
     this.stopsInMs = ms
     const bytes = packToClient({ t: 'notice', kind: 'stopping', ms })
     for (const { connection } of this.parts.players)
@@ -128,6 +135,7 @@ export class RoomNews {
 
   /** Like `serverStops`, for a match that plays on while there is a new version. Players who come later learn it, too. */
   versionEnds(stopsAtMs: number): void {
+    this.parts.time.handle.wake()
     this.newVersion = { stopsAtMs, told: new WeakSet() }
     const notice = this.stopping(stopsAtMs)
     this.stopsInMs = notice.ms

@@ -52,6 +52,7 @@ export class RoomOutput {
   /** The newest tick that was passed on to spectators. */
   private shownTick = 0
   private isOver = false
+  private mustConfirm = false
   /** Players who were removed in this tick, and why. */
   private readonly dismissed: { readonly player: ServerPlayer; readonly reason: CloseReason }[] = []
 
@@ -61,7 +62,7 @@ export class RoomOutput {
     this.gotTicks = Math.max(1, Math.round((GOT_MS * parts.match.game.tickRate) / 1000))
   }
 
-  /** Call this for a restored room that continues after `tick`. */
+  /** Call this for a restored or rested room that continues after `tick`. */
   startAfter(tick: number): void {
     this.tick = tick
     this.shownTick = tick
@@ -136,7 +137,7 @@ export class RoomOutput {
     const speaks = this.mayAct()
     if (speaks) {
       news.changes.tellAll()
-      if (inbox.shouldConfirm() || tick % this.gotTicks === 0) this.sendApplied()
+      if (inbox.shouldConfirm() || tick % this.gotTicks === 0 || this.mustConfirm) this.sendApplied()
       if (this.dismissed.length > 0) this.sendAway()
     }
     feed?.keep(tick)
@@ -154,7 +155,7 @@ export class RoomOutput {
   }
 
   /** The newest tick that all standbys have. Without standbys, nothing has to wait. */
-  private get committedTick(): number {
+  get committedTick(): number {
     return this.parts.commit?.committedTick ?? Number.POSITIVE_INFINITY
   }
 
@@ -195,9 +196,15 @@ export class RoomOutput {
     replication.send(players, tick, time.nowMs(), time.dueMs(tick), level, everyTicks)
   }
 
+  /** Lets the running tick confirm all handled messages, because no tick may follow soon. */
+  confirmMessages(): void {
+    this.mustConfirm = true
+  }
+
   /** Tells clients how many of their messages were handled, so that they need not keep these messages any longer. */
   private sendApplied(): void {
     const { players } = this.parts
+    this.mustConfirm = false
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
       if (player === undefined || !player.connection.isOpen) continue

@@ -36,6 +36,11 @@ export class Absences {
     return this.absences.size
   }
 
+  /** True if the game's server code has yet to hear of a lost or new connection. */
+  get hasNews(): boolean {
+    return this.changes.size > 0
+  }
+
   of(player: ServerPlayer): Absence | undefined {
     return this.absences.get(player)
   }

@@ -27,6 +27,8 @@ export interface Participant {
   ): boolean
   /** The time by which clients set their clock, in ms. In a cluster it is the same on all shards. */
   serverMs(): number
+  /** Ends the player's rest. Undefined for spectators, who never rest. */
+  wake?(): void
   requestFull(nowMs: number): void
   end(reason: CloseReason): void
   /** Call this when the connection ends. `isByServer`: a server has ended it, not the player or its network. */

@@ -26,6 +26,7 @@ interface Client {
   hasOtherPage: boolean
   takesPriors: boolean
   takesPieces: boolean
+  takesRests: boolean
   level?: LevelUpload | undefined
 }
 
@@ -58,9 +59,15 @@ export class PlayerConnection {
    * `countsWarnings`: it counts warnings among the game's messages. `hasOtherPage`: its page is not the one that this
    * server serves, but most often an earlier version. `takesPriors`: it can use the priors that the server learns.
    * `level`: sends it the room's level, if the game has one.
-   * `takesPieces`: it can join frames that come in pieces.
+   * `takesPieces`: it can join frames that come in pieces. `takesRests`: it can rest.
    */
-  client: Client = { countsWarnings: false, hasOtherPage: false, takesPriors: false, takesPieces: false }
+  client: Client = {
+    countsWarnings: false,
+    hasOtherPage: false,
+    takesPriors: false,
+    takesPieces: false,
+    takesRests: false,
+  }
   bytesSent = 0
   readonly outbox: Outbox | undefined
   /** The game's messages to this player: how many there were, and the newest ones. */

@@ -7,6 +7,7 @@ import type { ArrivedInputs } from '../inputs/arrived-inputs.ts'
 import type { RoomTime } from '../lifecycle/room-time.ts'
 import type { Match } from '../match.ts'
 import type { MessageAllowance, MessageInbox } from '../messages/message-inbox.ts'
+import { endRest } from '../rest/resting-player.ts'
 import type { Replication } from '../snapshots/replication.ts'
 import type { WireTools } from '../snapshots/wire-tools.ts'
 import type { Participant } from './participant.ts'
@@ -63,6 +64,7 @@ export class PlayerParticipant implements Participant {
     const { player } = this
     const { match, time, seats, replication, tools } = this.parts
     if (!player.seated || match.isOver || time.areInputsClosed) return true
+    time.handle.wake()
     if (!player.input.receive(bytes, tools, match.tick, time, this.link.ordered)) return false
     replication.readHead(player, tools.inputHead)
     if (player.input.hasPlayed) seats.hasPlayed = true
@@ -76,6 +78,7 @@ export class PlayerParticipant implements Participant {
     byteLength: number,
     allowance: MessageAllowance,
   ): boolean {
+    this.player.wakeRoom()
     return this.parts.inbox.receive(this.player, index, values, byteLength, allowance)
   }
 
@@ -84,7 +87,13 @@ export class PlayerParticipant implements Participant {
     return time.shared(time.nowMs())
   }
 
+  wake(): void {
+    this.player.wakeRoom()
+    endRest(this.player, this.parts.match)
+  }
+
   requestFull(nowMs: number): void {
+    this.wake()
     this.parts.replication.requestFull(this.player, nowMs)
   }
 

@@ -21,6 +21,8 @@ export interface PlayerOptions extends PlayerInputOptions, ConnectionOptions {
   readonly lateCalls?: LateCalls
   /** Undefined for spectators. */
   readonly teams?: PlayerTeams
+  /** Undefined for spectators. */
+  readonly wakeRoom?: () => void
 }
 
 export class ServerPlayer {
@@ -40,6 +42,7 @@ export class ServerPlayer {
   readonly known = { isListed: false, isAway: false, changes: 0 }
   readonly forRules: Player
   readonly stay: Stay
+  readonly wakeRoom: () => void
   reservation: Reservation | undefined
   /** True from the moment that `onJoin` runs until the player leaves. */
   seated = false
@@ -60,6 +63,7 @@ export class ServerPlayer {
     this.id = who.id
     this.seat = seat
     this.who = who
+    this.wakeRoom = options.wakeRoom ?? (() => {})
     this.stay = { seat, lateCalls: options.lateCalls, state: 'here', isJoining: false, runningHooks: 0 }
     this.attributes = new AttributeSet(game.playerAttributes)
     this.connection = new PlayerConnection(link, options)

@@ -96,7 +96,8 @@ export class Seats {
   private add(seat: number, who: Newcomer, link: Link): ServerPlayer {
     const { match, hooks, commit } = this.parts
     const { game, window, tick } = match
-    const options = { ...this.options, tick, window, commit, lateCalls: hooks.lateCalls, teams: this.teams }
+    const wakeRoom = () => this.parts.time.handle.wake()
+    const options = { ...this.options, tick, window, commit, lateCalls: hooks.lateCalls, teams: this.teams, wakeRoom }
     const player = new ServerPlayer(game, seat, who, link, options)
     this.players.push(player)
     this.players.sort((a, b) => a.seat - b.seat)
@@ -111,6 +112,9 @@ export class Seats {
   leave(player: ServerPlayer, reason: CloseReason, isByServer = false): void {
     const { connection, who } = player
     const why = connection.endReason ?? reason
+    player.wakeRoom()
+    player.snapshots.restTick = -1
+    player.input.buffer.restEndTick = -1
     connection.detach()
     if (player.leaveReason !== undefined || player.away || this.parts.match.isOver) return
     // The player's client connects to the room's new shard. A client that was still joining has to join again.

@@ -52,6 +52,8 @@ type KeepsRequired<A, P> = {
 /** Statistics of a room. Each read gives a new copy. */
 export interface RoomStats {
   readonly tick: number
+  /** True while the room runs no ticks, because they would change nothing. */
+  readonly isResting?: boolean
   /** Players with a seat, including those whose connection is lost. */
   readonly players: number
   /** Players whose connection is lost, and whose seat is still kept for them. */
@@ -442,8 +444,13 @@ export type Rules<S extends Shape = Shape> = {
    * can then still join. Close the room between two rounds, and its players get the new version.
    */
   onDrain?(room: Room<S>, ms: number, why: { readonly newVersion: boolean }): unknown
-  /** Runs in each tick, before the steps. */
+  /** Runs in each tick, before the steps. It keeps the room from resting, unless `rests` is true. */
   onTick?(room: Room<S>): unknown
+  /**
+   * A room rests while its ticks would change nothing. `true`: also with `onTick`, which is then not called until a player,
+   * a timer or your code wakes the room. `false`: it never rests, nor do its players.
+   */
+  readonly rests?: boolean
   /**
    * Functions that handle messages from players, by name. They run at the beginning of the next tick, in the order in
    * which the messages arrived.

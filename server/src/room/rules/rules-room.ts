@@ -66,8 +66,15 @@ export class RulesRoom {
     return players.flatMap(({ stay, forRules }) => (stay.state === 'here' ? [forRules] : []))
   }
 
+  /** The parts, for a call that changes the room. It may come at any time, so the room may be resting. */
+  get #awake(): RulesParts {
+    this.#parts.handle.wake()
+    return this.#parts
+  }
+
   get tick(): number {
-    return this.#parts.match.tick
+    const { match, handle } = this.#parts
+    return Math.max(match.tick, handle.restedTick)
   }
 
   get attributes(): Readonly<PlainObject> {
@@ -83,15 +90,15 @@ export class RulesRoom {
   }
 
   setLevel(data: unknown): void {
-    setLevel(this.#parts.match, data)
+    setLevel(this.#awake.match, data)
   }
 
   setAttributes(patch: Values): void {
-    this.#parts.match.attributes.merge(patch)
+    this.#awake.match.attributes.merge(patch)
   }
 
   list(listing: RoomListing): void {
-    const { match } = this.#parts
+    const { match } = this.#awake
     match.listing = checkedListing(match.listing, listing)
   }
 
@@ -100,14 +107,14 @@ export class RulesRoom {
   }
 
   setSeats(count: number): void {
-    const { match, seats } = this.#parts
+    const { match, seats } = this.#awake
     match.listing = withSeats(match.listing, count, match.game.maxPlayers)
     // These seats were reserved while a slow `onCreate` ran. The room has never had them.
     if (match.tick === 0) seats.free.releaseAbove(count)
   }
 
   spawn(type: string, fields: Values = {}): View {
-    const { match, seats } = this.#parts
+    const { match, seats } = this.#awake
     const { world } = match.sim
     const table = world.byName[type]
     if (table?.type === undefined) {
@@ -126,7 +133,7 @@ export class RulesRoom {
   }
 
   despawn(entity: View): void {
-    const { world } = this.#parts.match.sim
+    const { world } = this.#awake.match.sim
     checkOwnEntity(world, entity, 'room.despawn')
     world.despawn(entity)
   }
@@ -136,7 +143,7 @@ export class RulesRoom {
   }
 
   emit(event: string, fields?: Values): void {
-    this.#parts.events.emit(event, fields)
+    this.#awake.events.emit(event, fields)
   }
 
   send(player: Player, message: string, values?: Values): void {
@@ -146,7 +153,7 @@ export class RulesRoom {
 
   broadcast(message: string, values?: Values): void {
     const bytes = this.#pack(message, values)
-    const { changes, seats, feed } = this.#parts
+    const { changes, seats, feed } = this.#awake
     changes.tellAll()
     for (const { seated, connection } of seats.players) if (seated) connection.sendMessage(bytes)
     feed?.send(bytes)
@@ -154,7 +161,7 @@ export class RulesRoom {
 
   sendToViewers(entity: View, message: string, values?: Values): void {
     const bytes = this.#pack(message, values)
-    const { match, changes, seats, feed, onlookers } = this.#parts
+    const { match, changes, seats, feed, onlookers } = this.#awake
     const { index, max } = typeOfLive(match.sim.world, entity, 'room.sendToViewers')
     // `spawn` returns this row if the table is full. No client ever gets it.
     if (entity.row === max) return
@@ -166,12 +173,12 @@ export class RulesRoom {
 
   after(ms: number, run: () => void): Timer {
     this.#warnOfClosure()
-    return this.#parts.timers.after(this.tick, ms, run)
+    return this.#awake.timers.after(this.tick, ms, run)
   }
 
   every(ms: number, run: () => void): Timer {
     this.#warnOfClosure()
-    return this.#parts.timers.every(this.tick, ms, run)
+    return this.#awake.timers.every(this.tick, ms, run)
   }
 
   schedule(name: string, ms: number, data?: unknown): Timer {
@@ -183,7 +190,7 @@ export class RulesRoom {
   }
 
   effect(name: string, data?: unknown, { key }: { readonly key?: string | undefined } = {}): void {
-    const { effects, hooks, match } = this.#parts
+    const { effects, hooks, match } = this.#awake
     const checked = checkedData('effects', hooks.rules.effects, name, data)
     effects.add(match.openTick, name, checked, key === undefined ? undefined : checkedKey(key))
   }
@@ -193,7 +200,7 @@ export class RulesRoom {
   }
 
   random(): number {
-    return this.#parts.match.random.next()
+    return this.#awake.match.random.next()
   }
 
   warn(player: Player, message: string): void {
@@ -202,7 +209,7 @@ export class RulesRoom {
 
   kick(player: Player, message: string): void {
     const kicked = this.#addressed(player, 'room.kick')
-    const { match, output, handle } = this.#parts
+    const { match, output, handle } = this.#awake
     // Between two ticks, what the player has sent arrived before the kick, so it still counts.
     if (kicked !== undefined && match.inTick) kicked.messages.areIgnored = true
     if (kicked !== undefined) output.dismiss(kicked, { code: 'KICKED', message })
@@ -210,12 +217,12 @@ export class RulesRoom {
   }
 
   close(message = 'The game closed the room.'): void {
-    this.#parts.end.reason = { code: 'ROOM_CLOSED', message }
-    this.#parts.handle.rouse()
+    this.#awake.end.reason = { code: 'ROOM_CLOSED', message }
+    this.#awake.handle.rouse()
   }
 
   #schedule(name: string, ms: number, data: unknown, again: boolean): Timer {
-    const { timers, hooks } = this.#parts
+    const { timers, hooks } = this.#awake
     const { data: plain } = checkedData('timers', hooks.rules.timers, name, data)
     return timers.schedule(this.tick, ms, again, name, plain)
   }
@@ -233,7 +240,7 @@ export class RulesRoom {
   /** Finds the player for a message, and first sends it everything that has changed before this message. */
   #addressed(player: Player, call: string): ServerPlayer | undefined {
     RulesPlayer.checkPresence(player, call)
-    const { seats, changes } = this.#parts
+    const { seats, changes } = this.#awake
     const found = seats.players.find(({ forRules }) => forRules === player)
     if (found !== undefined) changes.tell(found)
     return found

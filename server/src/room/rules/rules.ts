@@ -29,6 +29,7 @@ export interface UntypedRules {
   onRestore?(room: object): unknown
   readonly timers?: Readonly<Record<string, ((room: object, data: unknown) => unknown) | undefined>>
   readonly effects?: EffectRules
+  readonly rests?: boolean
   readonly keepEntities?: boolean
   readonly interest?: UntypedInterest
   readonly upgrade?: boolean | UntypedUpgrade

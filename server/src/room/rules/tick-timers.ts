@@ -31,12 +31,19 @@ export class TickTimers {
   changes: SessionNote[] | undefined
   private readonly tickRate: number
   private readonly hooks: Hooks
+  private readonly room: { wake(): void }
   private nextId = 1
   private isOver = false
 
-  constructor(tickRate: number, hooks: Hooks) {
+  constructor(tickRate: number, hooks: Hooks, room: { wake(): void }) {
+    this.room = room
     this.tickRate = tickRate
     this.hooks = hooks
+  }
+
+  /** The tick in which the next timer is due. */
+  get nextTick(): number {
+    return this.waiting.at(-1)?.dueTick ?? Number.POSITIVE_INFINITY
   }
 
   after(nowTick: number, ms: number, run: () => void): Timer {
@@ -135,6 +142,8 @@ export class TickTimers {
         timer.cancelled = true
         const at = this.waiting.indexOf(timer)
         if (at < 0) return
+        // Standbys learn of it with a tick.
+        this.room.wake()
         this.waiting.splice(at, 1)
         this.noteEnd(timer)
       },

@@ -35,11 +35,17 @@ export class ClientSnapshots {
   nextEarlier = -1
   /** Undefined until this connection gets a large frame. */
   pieces: FramePieces | undefined
+  /** The last frame before the player's rest; -1: it does not rest. */
+  restTick = -1
+  /** When its last rest ended, and when its connection began. */
+  wokenTick = 0
+  linkTick: number
   framesSent = 0
   framesSkipped = 0
   private pathDueMs = 0
 
   constructor(tick: number, nowMs: number) {
+    this.linkTick = tick
     this.lastFrameTick = tick
     this.lastFrameAtMs = nowMs
   }
@@ -51,6 +57,8 @@ export class ClientSnapshots {
     this.sent.newLink()
     if (!keepsTrip) this.trip = new RoundTrip()
     this.pieces = undefined
+    this.restTick = -1
+    this.linkTick = tick
     this.ackTick = -1
     this.wantsFull = true
     this.lastFullTick = -1

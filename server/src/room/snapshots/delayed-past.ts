@@ -7,6 +7,7 @@ import {
   EVENT_INDEX,
   EVENT_KEY,
   EventLog,
+  HEADER_TICK,
   type Simulation,
   SnapshotRing,
   tablesBase,
@@ -49,6 +50,7 @@ export class DelayedPast {
       this.worlds[slot] = world
     }
     sim.world.save(world)
+    world[HEADER_TICK] = tick
     this.ticks[slot] = tick
   }
 

@@ -214,6 +214,11 @@ export class SpectatorFeed {
     this.past.keep(tick)
   }
 
+  /** Adds the ticks after `from` up to `to`, which a rest has left out. */
+  skip(from: number, to: number): void {
+    for (let tick = from + 1; tick <= to; tick++) this.keep(tick)
+  }
+
   /** Sends each spectator what it may see now. Call `keep` for this tick first. */
   tick(tick: number, dueMs: number, tickZeroMs: number, overload: number): void {
     this.show(tick, dueMs, tickZeroMs, overload)

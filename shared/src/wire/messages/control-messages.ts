@@ -82,6 +82,8 @@ export interface HelloMessage {
   readonly takesPieces?: boolean
   /** True if the client would like to send only the inputs that change. */
   readonly holdsInputs?: boolean
+  /** True if the client can rest while the world is still. */
+  readonly takesRests?: boolean
   /** Which level the client has from an earlier connection to this room, and how many of its bytes. */
   readonly level?: readonly [hash: number, have: number]
 }
@@ -301,7 +303,18 @@ export interface NoticeMessage {
   readonly counted?: boolean
 }
 
+/** The server sends no frame after that of `tick`, until the world changes or the client sends `wake`. */
+export interface RestMessage {
+  readonly t: 'rest'
+  readonly tick: number
+}
+
+export interface WakeMessage {
+  readonly t: 'wake'
+}
+
 export type ClientMessage =
+  | WakeMessage
   | HelloMessage
   | LeaveMessage
   | TypedMessage
@@ -324,6 +337,7 @@ export type ServerMessage =
   | MovingMessage
   | ReadyMessage
   | PriorMessage
+  | RestMessage
 
 export const MAX_SPECTATOR_DELAY_MS = 120_000
 
@@ -366,6 +380,8 @@ export function parseClientMessage(value: unknown): Parsed<ClientMessage> {
       return parseTyped(value)
     case 'ping':
       return parsePing(value)
+    case 'wake':
+      return accept({ t: 'wake' })
     case 'took':
       return accept({ t: 'took' })
     case 'level':
@@ -401,6 +417,8 @@ export function parseServerMessage(value: unknown): Parsed<ServerMessage> {
       return take<MovingMessage>('moving', value, MOVING)
     case 'prior':
       return take<PriorMessage>('prior', value, PRIOR)
+    case 'rest':
+      return take<RestMessage>('rest', value, { tick: whole(0, MAX_TICK) })
     case 'ready':
       return accept({ t: 'ready' })
     default:
@@ -426,7 +444,7 @@ const isGameId = (value: unknown): value is string => typeof value === 'string' 
 
 function parseHello(value: Fields): Parsed<HelloMessage> {
   const { protocol, game, schema, room, create, resume, ticket, auth, options, spectate, epoch } = value
-  const { heard, prepare, countsWarnings, takesPriors, takesPieces, script, build, created, level } = value
+  const { heard, prepare, countsWarnings, takesPriors, takesPieces, takesRests, script, build, created, level } = value
   if (!isWhole(protocol, 0, 0xffff)) return refuse('hello.protocol must be a whole number from 0 to 65535')
   if (!isGameId(game)) return refuse('hello.game must be 1 to 40 of a-z, 0-9 and "-", and not begin with "-"')
   if (!isWhole(schema, 0, 0xffff_ffff)) return refuse('hello.schema must be a whole number from 0 to 4294967295')
@@ -454,9 +472,20 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
   if (!isOptional(takesPieces, isBoolean)) return refuse('hello.takesPieces must be a boolean')
   const { holdsInputs } = value
   if (!isOptional(holdsInputs, isBoolean)) return refuse('hello.holdsInputs must be a boolean')
+  if (!isOptional(takesRests, isBoolean)) return refuse('hello.takesRests must be a boolean')
   if (!isOptional(level, isHeldLevel)) return refuse('hello.level must be two whole numbers from 0 up')
   const optional = given({ room, create, resume, ticket, auth, options, spectate, epoch, heard, prepare })
-  const page = given({ holdsInputs, countsWarnings, takesPriors, takesPieces, script, build, created, level })
+  const page = given({
+    holdsInputs,
+    countsWarnings,
+    takesPriors,
+    takesPieces,
+    takesRests,
+    script,
+    build,
+    created,
+    level,
+  })
   return accept({ t: 'hello', protocol, game, schema, ...optional, ...page })
 }
 

@@ -17,6 +17,8 @@ export const PROVISIONAL_SNAPSHOT = 5
 export const LEVEL_PIECE = 7
 /** From server to client, only if its hello said `takesPieces`: a piece of a large frame. */
 export const FRAME_PIECE = 8
+/** From server to client, only while the client rests: the link works. A second byte asks for a ping. */
+export const BEAT = 9
 
 /** Raise this with every change that an older client or server would misread. The handshake compares it. */
 export const PROTOCOL_VERSION = 4
