@@ -38,6 +38,11 @@ export class LostTicks {
     if (lost > 0) this.lose(lost)
   }
 
+  /** Counts lost ticks only in `total`, because they say nothing about how busy the process is. */
+  excuse(ticks: number): void {
+    this.total += ticks
+  }
+
   lose(ticks: number): void {
     this.total += ticks
     this.#lost[this.#slot] = (this.#lost[this.#slot] ?? 0) + ticks

@@ -255,10 +255,11 @@ export class TickLoop {
     // Lateness would raise an empty room's overload level, and its next player would get fewer snapshots.
     const lateMs = isEmpty ? 0 : schedule.lateMs(nowMs)
     this.ticks++
-    if (isEmpty) this.lostEmpty.count(skipped)
-    else {
-      // What a room has lost on its way from another shard says nothing about this process.
-      this.lostPlayed.count(schedule.hasRun ? skipped : 0)
+    const lost = isEmpty ? this.lostEmpty : this.lostPlayed
+    // A first tick can be late from its way here. After a rest, a short delay would weigh as much as many ticks.
+    if (schedule.hasRun && schedule.restTick < 0) lost.count(skipped)
+    else lost.excuse(skipped)
+    if (!isEmpty) {
       this.lateness.record(lateMs)
       // The skipped ticks never ran, but players missed them. So they count with the time by which they were late.
       for (let n = 1; n <= skipped && n <= MAX_SKIPPED_COUNTED; n++)

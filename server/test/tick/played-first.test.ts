@@ -150,6 +150,14 @@ it('2,000 resting rooms cause no wake-up and no look, and a roused one counts as
   expect(loop.lostPlayed.total + loop.lostEmpty.total).toBe(0)
 })
 
+it('resting rooms that wake late, because they all wake at once, do not count as losing ticks', () => {
+  const { machine, loop, played, empty } = serverProcess()
+  for (const room of [...played(100, 5), ...empty(100, 5)]) room.after = (tick) => room.handle.rest(tick, tick + 60)
+  machine.pass(8_000)
+  expect(Math.min(loop.lostPlayed.total, loop.lostEmpty.total)).toBeGreaterThan(100)
+  expect([loop.lostPlayed.share(machine.nowMs()), loop.lostEmpty.share(machine.nowMs())]).toEqual([0, 0])
+})
+
 it('the queue always has the earliest entry first', () => {
   const step = fc.tuple(fc.nat(19), fc.option(fc.nat(50), { freq: 3 }))
   const property = fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
