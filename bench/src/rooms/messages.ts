@@ -23,6 +23,8 @@ export interface ServerFigures {
   /** How late the ticks of played rooms started. */
   readonly latenessP99Ms: number
   readonly latenessMaxMs: number
+  /** Of the first played room, without the time that the server waited for a core that other programs used. */
+  readonly ownLatenessP99Ms: number
 }
 
 export type ServerReport =
@@ -30,4 +32,5 @@ export type ServerReport =
   | { readonly report: 'started' }
   | { readonly report: 'figures'; readonly figures: ServerFigures }
 
+export const playedRoomId = (n: number): string => `played-${n}`
 export const emptyRoomId = (n: number): string => `empty-${n}`

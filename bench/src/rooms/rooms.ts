@@ -55,6 +55,7 @@ function print(results: readonly RoomsResult[]): void {
     ofPlayed('played room: ticks a second', (result) => result.playedTicksPerSecond),
     ofPlayed('  ticks lost', (result) => judged(result.playedTicksLost, TARGETS.ticksLost)),
     ofPlayed('  lateness p99', (result) => judged(result.latenessP99Ms, TARGETS.latenessP99Ms, ' ms')),
+    ofPlayed('  p99 without waiting for a core', (result) => `${result.ownLatenessP99Ms} ms`),
     ofPlayed('  lateness max', (result) => `${result.latenessMaxMs} ms`),
     row('joining an empty room', ({ joinMs }) => `${joinMs} ms`),
     row('answer of /readyz', ({ readyzMs }) => `${readyzMs} ms`),

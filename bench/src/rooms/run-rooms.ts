@@ -8,7 +8,7 @@ import { Child } from '../child.ts'
 import { median, round } from '../figures.ts'
 import { pilot } from '../lab/pilot.ts'
 import { buildRoomsServer } from '../load/build-servers.ts'
-import { emptyRoomId, type Order, type ServerReport, type ServerSetup } from './messages.ts'
+import { emptyRoomId, type Order, playedRoomId, type ServerReport, type ServerSetup } from './messages.ts'
 import { type RoomsGame, roomsGame } from './rooms-game.ts'
 
 export interface RoomsPlan extends ServerSetup {
@@ -29,6 +29,7 @@ export interface RoomsResult extends RoomsPlan {
   readonly playedTicksLost: number
   readonly latenessP99Ms: number
   readonly latenessMaxMs: number
+  readonly ownLatenessP99Ms: number
   /** The last answer of `/readyz`, with its status. */
   readonly readiness: string
   /** Medians of how long an answer or a join of an empty room took. */
@@ -51,7 +52,7 @@ export async function runRooms(plan: RoomsPlan): Promise<RoomsResult> {
       const { sample } = pilot(players.length + 1)
       players.push(await join(roomsGame, url, { room, sample: () => ({ move: sample().move }) }))
     }
-    for (let n = 0; n < plan.playedRooms; n++) await enter(`played-${n}`)
+    for (let n = 0; n < plan.playedRooms; n++) await enter(playedRoomId(n))
     await wait(plan.warmUpMs)
     await server.ask('started', { order: 'start' })
     const watched = await watch(url, plan.seconds)
@@ -72,6 +73,7 @@ export async function runRooms(plan: RoomsPlan): Promise<RoomsResult> {
       playedTicksLost,
       latenessP99Ms,
       latenessMaxMs,
+      ownLatenessP99Ms: figures.ownLatenessP99Ms,
       joinMs: round(median(joinsMs)),
     }
   } finally {

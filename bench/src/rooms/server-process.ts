@@ -1,15 +1,35 @@
 /** The child process with the server of the rooms bench. A reserved seat keeps each empty room open. */
 import { randomBytes } from 'node:crypto'
-import { serve } from '@tickmesh/server'
-import { round, sum } from '../figures.ts'
-import { emptyRoomId, type Order, type ServerFigures, type ServerReport, type ServerSetup } from './messages.ts'
-import { roomsGame, roomsRules } from './rooms-game.ts'
+import { type Room, serve } from '@tickmesh/server'
+import { percentile, round, sum } from '../figures.ts'
+import { CoreWait } from '../hostile/core-wait.ts'
+import {
+  emptyRoomId,
+  type Order,
+  playedRoomId,
+  type ServerFigures,
+  type ServerReport,
+  type ServerSetup,
+} from './messages.ts'
+import { type RoomsGame, roomsGame, roomsRules } from './rooms-game.ts'
 
 /** The longest reservation that a server allows. */
 const RESERVED_MS = 300_000
 
 const setup = JSON.parse(process.argv[2] ?? '{}') as ServerSetup
-const server = await serve(roomsGame, roomsRules(setup.rocksMove), {
+const coreWait = new CoreWait()
+const watchedId = playedRoomId(0)
+let ownLatenessMs: number[] = []
+
+function noteLateness(room: Room<RoomsGame>): void {
+  if (room.id !== watchedId) return
+  const lateMs = room.stats.tickLatenessMs
+  ownLatenessMs.push(Math.max(0, lateMs - coreWait.lastMs(lateMs)))
+}
+
+// With `onTick`, still rooms would not rest.
+const rules = { ...roomsRules(setup.rocksMove), ...(setup.rocksMove && { onTick: noteLateness }) }
+const server = await serve(roomsGame, rules, {
   port: 0,
   host: '127.0.0.1',
   development: false,
@@ -47,6 +67,7 @@ function figures(): ServerFigures {
     rssMb: round(process.memoryUsage.rss() / 1e6),
     latenessP99Ms: round(tickLatenessP99Ms, 2),
     latenessMaxMs: round(tickLatenessMaxMs, 2),
+    ownLatenessP99Ms: round(percentile(ownLatenessMs, 0.99), 2),
   }
 }
 
@@ -54,6 +75,7 @@ process.on('message', ({ order }: Order) => {
   if (order === 'start') {
     before = totals()
     server.resetLateness()
+    ownLatenessMs = []
     report({ report: 'started' })
   } else if (order === 'tell') report({ report: 'figures', figures: figures() })
   else process.exit(0)
