@@ -36,7 +36,16 @@ function madeUp(): { traces: CellTraces; player: PlayerTrace } {
   player.drawnFrames = 600
   player.clockErrorsMs.push(0)
   player.pressFrames.push(1)
-  const traces = { epochMs: 0, tickMs, fromMs: 1000, fromTick: 60, untilTick: 660, untilMs: 11_000, players: [player] }
+  const traces = {
+    epochMs: 0,
+    tickMs,
+    ranMs: [],
+    fromMs: 1000,
+    fromTick: 60,
+    untilTick: 660,
+    untilMs: 11_000,
+    players: [player],
+  }
   return { traces, player }
 }
 

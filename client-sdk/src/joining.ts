@@ -102,6 +102,7 @@ export function helloOf<S extends Shape>(
     takesPriors: true,
     takesPieces: true,
     takesRests: true,
+    takesGroups: true,
     ...(build && { build }),
     ...(USES_LEVEL && options.heldLevel && { level: options.heldLevel }),
     ...(script === undefined ? {} : { script }),

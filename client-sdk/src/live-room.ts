@@ -153,7 +153,7 @@ export class LiveRoom implements SessionRoom {
       },
     })
     this.#protect()
-    this.client.holdInputs(welcome.holdsInputs)
+    this.client.sender.changes.isAllowed = welcome.holdsInputs === true
     if (USES_PHYSICS) usePhysics(this.client, welcome)
     this.#serverWorld = new World(game, { hidesServerFields: true, blocks: this.client.snapshots.blocks })
     if (USES_LEVEL)
@@ -348,6 +348,9 @@ export class LiveRoom implements SessionRoom {
         return this.#onNotice(message, nowMs)
       case 'rest':
         return this.client.onRest(message.tick, nowMs)
+      case 'group':
+        this.client.sender.groupTicks = message.ticks
+        return
       case 'prior':
         return this.client.snapshots.addPrior(message.entries)
       case 'got':
@@ -393,7 +396,7 @@ export class LiveRoom implements SessionRoom {
     if (owner === 'same') this.#clock.onSample(sentMs, welcome.serverNowMs, welcome.serverNowMs, nowMs)
     client.continueWith(welcome.tick, welcome.epochMs, owner, nowMs)
     this.#protect()
-    client.holdInputs(welcome.holdsInputs)
+    client.sender.changes.isAllowed = welcome.holdsInputs === true
     if (USES_PHYSICS) usePhysics(client, welcome)
     this.#exchange.burst()
     this.#messages.resume(welcome.said)
@@ -485,6 +488,7 @@ export class LiveRoom implements SessionRoom {
       this.#resolveLeft = resolve
     })
     this.#stop()
+    this.client.sender.flush(this.#host.now())
     this.#sayLast(this.#host.now() + FAREWELL_MS)
     this.#closeListeners.call(LEFT)
     return this.#left

@@ -211,6 +211,7 @@ describe('the hello of a client', () => {
         'room',
         'schema',
         't',
+        'takesGroups',
         'takesPieces',
         'takesPriors',
         'takesRests',

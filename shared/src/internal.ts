@@ -193,6 +193,7 @@ export {
   type ClientMessage,
   type HelloMessage,
   isRoomId,
+  MAX_GROUP_TICKS,
   MAX_SPECTATOR_DELAY_MS,
   type MovedMessage,
   parseClientMessage,

@@ -3,7 +3,15 @@ import { type Room, type Rules, serve } from '@tickmesh/server'
 import { type Game, hashRandom, type Shape } from '@tickmesh/shared'
 import { round } from '../figures.ts'
 import { RoomPhase, TickMeter } from '../load/tick-meter.ts'
-import { counts, fieldSize, type InterestGame, makeInterestGame, TICK_RATE, VIEW_RADIUS } from './interest-game.ts'
+import {
+  counts,
+  fieldSize,
+  type InterestGame,
+  makeInterestGame,
+  SNAPSHOT_RATE,
+  TICK_RATE,
+  VIEW_RADIUS,
+} from './interest-game.ts'
 import type { ServerFigures, ServerPlan } from './messages.ts'
 import { TruthLog } from './truth-log.ts'
 
@@ -60,7 +68,7 @@ function intsOf(view: object): Int32Array {
 
 export async function startServer(plan: ServerPlan): Promise<ServerUnderTest> {
   const game = makeInterestGame(plan)
-  const meter = new TickMeter(1000 / TICK_RATE)
+  const meter = new TickMeter(1000 / TICK_RATE, TICK_RATE / SNAPSHOT_RATE)
   const truth = new TruthLog(game, plan.truthSeconds)
   const server = await serve(game, rulesOf(plan, meter, truth), {
     port: 0,

@@ -8,7 +8,7 @@
  * - `bytesPerClientPerSecond`: mean payload of all messages to a client. `bytesPerClientPerSecondP99`: for the clients
  * that get the most.
  * - `cpu`: cores that the whole server process used.
- * - `tickLatenessP99Ms`: how late ticks started, relative to the most punctual tick.
+ * - `tickLatenessP99Ms`: how late the ticks of snapshots started, relative to the most punctual tick.
  * - `worstStalenessMs`: the greatest age of any entity in view on a sampled client's screen. At 20 snapshots a second
  * it is at least 50.
  * - `unmatched`: values on a sampled client's screen that the server never had. Anything but 0 is a bug.

@@ -1,7 +1,7 @@
 /**
- * A cheap simulated player: it acknowledges each snapshot after reading only the message's header, and sends one input
- * per tick. A few players also decode whole snapshots, to check them. Keep this code fast, because 200 players share
- * one core.
+ * A cheap simulated player: it acknowledges each snapshot after reading only the message's header, and makes one input
+ * per tick. Like the real client, it sends the inputs of a group together if the server asks for that. A few players
+ * also decode whole snapshots, to check them. Keep this code fast, because 200 players share one core.
  */
 import {
   ByteReader,
@@ -15,6 +15,7 @@ import {
   INPUT,
   InputCodec,
   InputRing,
+  MAX_GROUP_TICKS,
   PROTOCOL_VERSION,
   packControl,
   SNAPSHOT,
@@ -60,7 +61,9 @@ export class LightPlayer {
   private readonly sample: FrameSample | undefined
   private ackTick = -1
   private ackAtMs = 0
+  private madeTick = -1
   private sentTick = -1
+  private groupTicks = 1
 
   constructor(wire: LightWire, port: number, seed: number, sample?: FrameSample) {
     const { game } = wire
@@ -75,6 +78,7 @@ export class LightPlayer {
       game: game.id,
       schema: game.schemaHash >>> 0,
       holdsInputs: true,
+      takesGroups: true,
     }
     this.socket = new RawSocket(port, '/tickmesh', this, () => this.socket.send(packControl(hello)))
   }
@@ -103,8 +107,9 @@ export class LightPlayer {
   private takeControl(bytes: Uint8Array): void {
     const decoded = decodeControl(bytes)
     if (!decoded.ok) return
-    const { t, seat, message } = decoded.value as { t?: unknown; seat?: unknown; message?: unknown }
+    const { t, seat, ticks, message } = decoded.value as Readonly<Record<string, unknown>>
     if (t === 'welcome') this.seat = Number(seat)
+    else if (t === 'group') this.groupTicks = Number(ticks)
     else if (t === 'refused' || t === 'bye') this.onEnd(`${t}: ${String(message)}`)
   }
 
@@ -115,7 +120,7 @@ export class LightPlayer {
   }
 
   /**
-   * Sends the next input, if it is due. The player sends one input per tick, at a constant rate even if few snapshots
+   * Makes the next input, if it is due. The player makes one input per tick, at a constant rate even if few snapshots
    * arrive.
    */
   sendInput(nowMs: number): void {
@@ -123,11 +128,11 @@ export class LightPlayer {
     const { wire, ring, hand } = this
     const { inputHead: head, writer } = wire
     const due = this.ackTick + LEAD_TICKS + Math.floor(((nowMs - this.ackAtMs) * wire.game.tickRate) / 1000)
-    const tick = due > this.sentTick ? due : this.sentTick + 1
+    const tick = due > this.madeTick ? due : this.madeTick + 1
     if (tick > due + SLACK_TICKS) return
     const slot = ring.slotFor(tick)
     if (slot < 0) return
-    this.sentTick = tick
+    this.madeTick = tick
     hand.move()
     const row = ring.rowOffset(slot)
     ring.rows[row] = hand.x * 127
@@ -135,13 +140,17 @@ export class LightPlayer {
     ring.rows[row + 2] = hand.aim - 512
     ring.rows[row + 3] = hand.fire ? 1 : 0
     ring.rows[row + 4] = hand.dashes
+    this.inputs++
+    // A player who has skipped the last tick of a group sends at once.
+    if (Math.floor(tick / this.groupTicks) === Math.floor(this.sentTick / this.groupTicks)) return
+    head.count = this.groupTicks === 1 ? 1 : Math.min(MAX_GROUP_TICKS, tick - this.sentTick)
+    this.sentTick = tick
     head.newestTick = tick
     head.ackTick = this.ackTick
     head.ackHoldMs = nowMs - this.ackAtMs
     writer.start(wire.bytes).u8(INPUT)
     wire.inputs.encode(writer, ring, head)
     this.socket.sendShort(wire.bytes, writer.position)
-    this.inputs++
   }
 
   leave(): void {

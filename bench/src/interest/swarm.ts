@@ -1,5 +1,5 @@
 /**
- * All simulated players of the interest bench. They join a few at a time. Each sends one input per tick. They take
+ * All simulated players of the interest bench. They join a few at a time. Each makes one input per tick. They take
  * turns, so that their inputs are spread evenly over the tick.
  */
 import { setTimeout as wait } from 'node:timers/promises'

@@ -17,20 +17,28 @@ export class TickMeter {
   clientTicks = 0
   private readonly tickMs: number
   private readonly samples = new Float64Array(MAX_SAMPLES)
+  private readonly ticksPerState: number
+  private sampled = 0
   private epoch = 0
 
-  constructor(tickMs: number) {
+  /** Lateness is measured only for ticks whose state is sent. A server may run the others later on purpose. */
+  constructor(tickMs: number, ticksPerState = 1) {
+    this.ticksPerState = ticksPerState
     this.tickMs = tickMs
   }
 
   start(): void {
     this.roomTicks = 0
     this.clientTicks = 0
+    this.sampled = 0
     this.epoch++
   }
 
   /** Call this at the start of each tick. */
   tick(room: RoomPhase, tick: number, players: number, nowMs: number): void {
+    this.roomTicks++
+    this.clientTicks += players
+    if (tick % this.ticksPerState !== 0) return
     const phase = nowMs - tick * this.tickMs
     if (room.epoch !== this.epoch) {
       room.epoch = this.epoch
@@ -38,9 +46,7 @@ export class TickMeter {
     } else if (phase < room.earliestMs) {
       room.earliestMs = phase
     }
-    this.samples[this.roomTicks % MAX_SAMPLES] = phase - room.earliestMs
-    this.roomTicks++
-    this.clientTicks += players
+    this.samples[this.sampled++ % MAX_SAMPLES] = phase - room.earliestMs
   }
 
   /**
@@ -48,7 +54,7 @@ export class TickMeter {
    * were no ticks.
    */
   lateness(share: number): number {
-    const kept = Math.min(this.roomTicks, MAX_SAMPLES)
+    const kept = Math.min(this.sampled, MAX_SAMPLES)
     return kept === 0 ? 0 : percentile(this.samples.subarray(0, kept), share)
   }
 }

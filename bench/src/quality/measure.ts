@@ -92,6 +92,11 @@ interface InputFigures {
   readonly marginsMs: readonly number[]
 }
 
+/** When the server needs the inputs of a tick. */
+function deadlineOf(tick: number, { ranMs, epochMs, tickMs }: CellTraces): number {
+  return ranMs[tick] ?? epochMs + tick * tickMs
+}
+
 /** Compares when each of a player's inputs was due with when it arrived. An input that never arrived counts as late. */
 function inputFigures({ inputs }: PlayerTrace, traces: CellTraces): InputFigures {
   const late = new Set<number>()
@@ -103,7 +108,7 @@ function inputFigures({ inputs }: PlayerTrace, traces: CellTraces): InputFigures
   // Also looks at inputs from shortly before the measurement. If they were late, they can cause corrections during it.
   for (let tick = traces.fromTick - TAIL_TICKS; tick <= traces.untilTick; tick++) {
     const measured = tick >= traces.fromTick && tick < traces.untilTick - TAIL_TICKS
-    const dueMs = traces.epochMs + tick * traces.tickMs
+    const dueMs = deadlineOf(tick, traces)
     const made = inputs.madeMs[tick]
     const arrived = inputs.arrivedMs[tick] ?? Number.POSITIVE_INFINITY
     if (arrived > dueMs + 1e-6) {
@@ -209,7 +214,7 @@ export function seriesOf(condition: Condition, traces: CellTraces): QualitySerie
   const margins = times.map((at) => {
     const tick = Math.round((at - traces.epochMs) / traces.tickMs)
     const arrived = player.inputs.arrivedMs[tick]
-    return arrived === undefined ? Number.NaN : traces.epochMs + tick * traces.tickMs - arrived
+    return arrived === undefined ? Number.NaN : deadlineOf(tick, traces) - arrived
   })
   const snapshotTimes = player.snapshots.map(({ atMs }) => atMs)
   const lateness = latenessOf(player, traces)

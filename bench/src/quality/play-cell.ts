@@ -26,6 +26,8 @@ export interface CellTraces {
   /** The server's time at which tick 0 was due. */
   readonly epochMs: number
   readonly tickMs: number
+  /** When each tick ran. The ticks of a group run when the last one is due. */
+  readonly ranMs: readonly number[]
   /** When the warm-up ended and the measurement began. */
   readonly fromMs: number
   readonly fromTick: number
@@ -53,6 +55,7 @@ export async function playCell(settings: CellSettings): Promise<CellTraces> {
     players: cell.traces,
     epochMs: cell.epochMs,
     tickMs: cell.tickMs,
+    ranMs: cell.ranMs,
     fromMs,
     fromTick,
     untilTick: cell.tick,
@@ -65,6 +68,7 @@ class Cell {
   readonly rooms: Room<Brawl>[] = []
   readonly traces: PlayerTrace[] = []
   readonly tickMs: number
+  readonly ranMs: number[] = []
   epochMs = Number.NaN
   tick = 0
   measuring = false
@@ -88,7 +92,7 @@ class Cell {
         if (this.measuring) this.trace(seat)?.clampedTicks.push(tick)
       },
     })
-    this.lab = new Lab<Brawl>({ game: this.game, rules, seed: settings.seed, development: false })
+    this.lab = new Lab<Brawl>({ game: this.game, rules, seed: settings.seed, development: false, groupsTicks: true })
   }
 
   private trace(seat: number): PlayerTrace | undefined {
@@ -97,7 +101,9 @@ class Cell {
 
   private onTick(tick: number): void {
     this.tick = tick
-    this.epochMs = this.lab.scheduler.now() - tick * this.tickMs
+    const nowMs = this.lab.scheduler.now()
+    this.ranMs[tick] = nowMs
+    if (tick % this.game.ticksPerSnapshot === 0) this.epochMs = nowMs - tick * this.tickMs
   }
 
   async join(): Promise<void> {
@@ -113,7 +119,7 @@ class Cell {
         },
         displayHz: settings.displayHz,
         clockOffsetMs: (n - 3) * CLOCK_OFFSET_MS,
-        sample: () => player.fighter.sample(),
+        sample: () => player.sample(),
         tapClient: (link) => new TapLink(link, player.clientTap),
         tapServer: (link) => new TapLink(link, player.serverTap),
       })
@@ -156,6 +162,7 @@ class CellPlayer {
   private readonly random: SeededRandom
   private before = { tick: -1, corrections: 0 }
   private starved = false
+  private notedTick = -1
   private shownShots = 0
   /** The number of display frames since the player pressed fire. -1 if its screen already shows the shot. */
   private framesSincePress = -1
@@ -168,11 +175,9 @@ class CellPlayer {
   }
 
   readonly clientTap = {
-    onSend: (bytes: Uint8Array) => {
-      this.trace.inputs.onSend(bytes, this.nowMs, this.cell.tick)
-      this.noteShot()
-    },
+    onSend: (bytes: Uint8Array) => this.trace.inputs.onSend(bytes, this.nowMs, this.cell.tick),
     onArrive: () => {
+      this.noteShot()
       const stats = this.room?.stats
       if (stats !== undefined) this.before = { tick: stats.serverTick, corrections: stats.corrections }
     },
@@ -185,6 +190,11 @@ class CellPlayer {
 
   private get nowMs(): number {
     return this.cell.lab.scheduler.now()
+  }
+
+  sample() {
+    this.noteShot()
+    return this.fighter.sample()
   }
 
   play(room: Room<Brawl>): void {
@@ -241,9 +251,11 @@ class CellPlayer {
   }
   private lastStarved = 0
 
+  /** Call this before the client computes anything again: before each tick, display frame and snapshot. */
   private noteShot(): void {
     const { room, cell } = this
-    if (room === undefined || !cell.measuring) return
+    if (room === undefined || !cell.measuring || room.tick === this.notedTick) return
+    this.notedTick = room.tick
     const hit = cell.takeShot(room.seat, room.tick)
     if (hit === undefined) return
     const knownTick = room.stats.serverTick

@@ -33,6 +33,8 @@ export interface InputSources {
 export class InputSender {
   /** True if the client needs a full snapshot. Its messages then ask for one. */
   needsFull = false
+  /** The server runs this many ticks at once. So their inputs wait for the last one, and travel in one message. */
+  groupTicks = 1
   readonly sent = new SentInputs()
   readonly changes: ChangedInputs
   /** Local time at which the last message is sent again. */
@@ -48,6 +50,8 @@ export class InputSender {
   /** Links read the bytes only during `send`, so all messages can use the same buffer, and one view for each length. */
   readonly #bytes = new Uint8Array(2048)
   readonly #views: Uint8Array[] = []
+  /** The oldest input that waits for the end of its group; -1: none. */
+  #keptTick = -1
   #knownTick = -1
   #receivedTick = -1
   #receivedMs = 0
@@ -105,6 +109,8 @@ export class InputSender {
     this.#head.ackTick = -1
     this.sent.forget()
     this.repeatMs = Number.POSITIVE_INFINITY
+    this.groupTicks = 1
+    this.#keptTick = -1
     this.#replacedTick = newestTick
     this.changes.restart(newestTick)
     // The server's next report is about inputs that are sent again, so it must not count for the lead.
@@ -133,17 +139,30 @@ export class InputSender {
   /** Call this when the input of `tick` is made, before the tick is simulated. */
   made(tick: number): void {
     // The server to which the room will move gets the same messages, and may not know inputs that hold.
-    this.changes.decide(tick, this.needsFull || this.#link.also !== undefined)
+    this.changes.decide(tick, this.needsFull || this.#link.also !== undefined, this.#keptTick >= 0)
   }
 
-  /** Sends the input of `tick`, unless it is left out. `leadMs` is how far ahead of the server's clock it was made. */
+  /** Sends the input of `tick`, unless it is left out or waits. It was made `leadMs` ahead of the server's clock. */
   sendTick(tick: number, nowMs: number, leadMs: number): void {
     if (this.changes.holds && this.changes.sentTick < tick) return this.sent.leaveOut()
+    if (tick % this.groupTicks !== 0) {
+      if (this.#keptTick < 0) this.#keptTick = tick
+      return this.sent.leaveOut()
+    }
     this.#send(tick, nowMs)
     this.sent.add(tick, nowMs, leadMs)
     const tickMs = 1000 / this.#tickRate
     const repeats = !this.#link.ordered && tickMs >= LEAST_REPEATED_TICK_MS && this.#counts.lostShare > LOSSY_SHARE
     if (repeats) this.repeatMs = nowMs + tickMs / 2
+  }
+
+  /** Sends the inputs that wait for the end of their group. Call this if the next tick may not come in time. */
+  flush(nowMs: number): void {
+    if (this.#keptTick < 0) return
+    const { sentTick } = this.changes
+    this.#send(sentTick, nowMs)
+    // This message has waited, so it says nothing about the lead.
+    this.sent.add(sentTick, nowMs, Number.NaN)
   }
 
   /** On a lossy path, each message is sent twice, half a tick apart: bursts of losses then do less harm. */
@@ -155,6 +174,7 @@ export class InputSender {
 
   /** Sends the newest input again to acknowledge the newest snapshot, unless a message already did. */
   acknowledge(nowMs: number): void {
+    this.flush(nowMs)
     if (this.#head.ackTick !== this.#receivedTick) this.#sendAgain(nowMs)
   }
 
@@ -165,7 +185,7 @@ export class InputSender {
     if (tick >= 0) this.#send(tick, nowMs)
   }
 
-  /** Sends the last `count` inputs up to `tick`. 0 means one over a WebSocket, else all that the server may lack. */
+  /** Sends the last `count` inputs up to `tick`. 0 means all that the server may lack. */
   #send(tick: number, nowMs: number, count = 0): void {
     const head = this.#head
     const writer = this.#writer
@@ -174,12 +194,10 @@ export class InputSender {
     const { prediction, playback } = this.#sources
     if (watches && head.ackTick === this.#receivedTick && !this.needsFull) return
     head.newestTick = tick
-    head.count =
-      count > 0
-        ? count
-        : link.ordered || watches
-          ? 1
-          : Math.max(1, Math.min(MAX_INPUTS_A_MESSAGE, tick - this.#knownTick, tick - prediction.firstInputTick + 1))
+    const keptTick = this.#keptTick < 0 ? tick : this.#keptTick
+    const fromTick = link.ordered || watches ? keptTick : Math.max(this.#knownTick + 1, prediction.firstInputTick)
+    head.count = count > 0 ? count : Math.max(1, Math.min(MAX_INPUTS_A_MESSAGE, tick - fromTick + 1))
+    this.#keptTick = -1
     head.ackTick = this.#receivedTick
     head.ackHoldMs = nowMs - this.#receivedMs
     head.interpolationDelayMs = playback.delayMs

@@ -97,9 +97,9 @@ export class RoomClient {
     this.#sender = new InputSender(game, link, options.seat, sources, counts)
   }
 
-  /** Call this for each welcome, with whether it lets the client leave out unchanged inputs. */
-  holdInputs(isAllowed = false): void {
-    this.#sender.changes.isAllowed = isAllowed
+  /** The welcome and later messages of the server say which inputs may be left out, and which may wait. */
+  get sender(): Pick<InputSender, 'changes' | 'groupTicks' | 'flush'> {
+    return this.#sender
   }
 
   /**
@@ -296,6 +296,7 @@ export class RoomClient {
     const sender = this.#sender
     const first = prediction.inputs.newestTick < 0
     if (!this.inStep(nowMs)) {
+      sender.flush(nowMs)
       if (!first) this.#stall.waits(nowMs)
       return nowMs + this.#tickMs
     }
@@ -304,8 +305,9 @@ export class RoomClient {
     if (this.rest.isOn && due - prediction.inputTick > CATCH_UP_MS / this.#tickMs) prediction.skipTo(due - 1)
     const behind = due - prediction.inputTick
     const jumps = (first || behind > CATCH_UP_MS / this.#tickMs) && !prediction.blocked
-    if (jumps) this.#jumpTo(due, first)
+    if (jumps) this.#jumpTo(due, first, nowMs)
     while (prediction.inputTick < due && !prediction.blocked) this.#runTick(nowMs)
+    if (prediction.blocked) sender.flush(nowMs)
     if (prediction.blocked && prediction.inputTick < due) this.#stall.waits(nowMs)
     else if (!first && !this.timeline.isAhead(nowMs) && this.#stall.goesOn(nowMs, jumps ? behind - 1 : 0))
       this.counts.resyncs++
@@ -321,6 +323,7 @@ export class RoomClient {
     // Each press with values needs a tick of its own.
     for (let left = MAX_PRESSES_A_TICK; left > 0; left--)
       if (this.latch.pressStamp() && this.inStep(nowMs) && !this.prediction.blocked) this.#runTick(nowMs)
+    this.#sender.flush(nowMs)
     this.rest.end(this.prediction.inputTick)
     this.timeline.pause(nowMs)
   }
@@ -337,8 +340,9 @@ export class RoomClient {
   }
 
   /** Continues play at tick `due`. The ticks before it get no inputs, because these would arrive too late. */
-  #jumpTo(due: number, first: boolean): void {
+  #jumpTo(due: number, first: boolean, nowMs: number): void {
     const { prediction } = this
+    this.#sender.flush(nowMs)
     if (!first) {
       this.counts.stalls++
       this.lead.jump()

@@ -252,7 +252,8 @@ export class Admission {
     return room.connect(player)
   }
 
-  private clientOf({ holdsInputs, script, countsWarnings, takesPriors, takesPieces, takesRests }: HelloMessage) {
+  private clientOf(hello: HelloMessage) {
+    const { holdsInputs, script, countsWarnings, takesPriors, takesPieces, takesRests, takesGroups } = hello
     const hasOtherPage = script !== undefined && this.options.handleRequest?.hasFile?.(script) === false
     return {
       holdsInputs: holdsInputs === true,
@@ -261,6 +262,8 @@ export class Admission {
       takesPriors: takesPriors === true,
       takesPieces: takesPieces === true,
       takesRests: takesRests === true,
+      takesGroups: takesGroups === true,
+      groupTicks: 1,
     }
   }
 

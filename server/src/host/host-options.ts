@@ -58,6 +58,8 @@ export interface HostOptions {
   readonly limits?: Partial<Limits>
   /** The `room.options` of rooms that no lobby has made. For tests, and for a server in a page. */
   readonly roomOptions?: Readonly<Record<string, unknown>> | undefined
+  /** The default of `rules.groupsTicks`. False for tests, and for a server in a page, which have no CPU time to save. */
+  readonly groupsTicks?: boolean
   /** The most rooms at a time; 1,000 by default. */
   readonly maxRooms?: number
   /**
@@ -188,6 +190,7 @@ export function roomSettings(options: HostOptions) {
     syncTest: options.syncTest ?? false,
     maxRewindMs: options.maxRewindMs ?? 500,
     idleMs: options.roomIdleMs ?? 5000,
+    groupsTicks: options.groupsTicks ?? true,
     build: options.build,
     mayAct: options.mayAct,
     caller: options.caller,

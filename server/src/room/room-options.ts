@@ -26,6 +26,8 @@ export interface RoomOptions {
   readonly maxSilenceMs?: number
   /** How many game messages a client may send before the server confirms them. */
   readonly messagesAhead: number
+  /** Whether a busy room may run its ticks in groups, unless its rules say otherwise. */
+  readonly groupsTicks?: boolean
   readonly log: Log
   /** Tells late calls of `async` functions from others. Undefined where that is not possible, as in browsers. */
   readonly caller?: Caller | undefined

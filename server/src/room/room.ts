@@ -22,6 +22,7 @@ import { resolveInputs } from './inputs/resolve-inputs.ts'
 import { Lifecycle } from './lifecycle/lifecycle.ts'
 import { RoomEnd } from './lifecycle/room-end.ts'
 import { RoomTime } from './lifecycle/room-time.ts'
+import { groupTicksOf, TickGroups } from './lifecycle/tick-groups.ts'
 import { Match } from './match.ts'
 import { MessageInbox } from './messages/message-inbox.ts'
 import { RoomNews } from './output/room-news.ts'
@@ -78,6 +79,7 @@ export class ServerRoom implements TickedRoom {
   private readonly events: RuleEvents
   private readonly replication: Replication
   private readonly output: RoomOutput
+  private readonly groups: TickGroups
   private readonly stepWatch: StepWatch | undefined
 
   /** `schedule` adds the room to the tick loop. */
@@ -119,7 +121,9 @@ export class ServerRoom implements TickedRoom {
     this.inbox = new MessageInbox(match, hooks, time, changes, options)
     const { feed, inbox, replication, timers, effects, events } = this
     const commit = standby && new OutputCommit(standby, all)
-    const news = new RoomNews({ match, time, players: all, changes, feed }, options)
+    const groupTicks = (rules.groupsTicks ?? options.groupsTicks) === true ? groupTicksOf(game) : 1
+    this.groups = new TickGroups(groupTicks, time, all, rules.groupsTicks === true ? undefined : inbox)
+    const news = new RoomNews({ match, time, players: all, changes, feed, groups: this.groups }, options)
     const arrived = new ArrivedInputs(2 * game.maxPlayers, options.clock)
     const seats = new Seats(all, { match, time, hooks, arrived, inbox, news, commit }, options)
     const sending = { match, time, players: all, inbox, news, replication, feed, commit, end }
@@ -168,7 +172,7 @@ export class ServerRoom implements TickedRoom {
 
     // What has happened since the last tick, and what the game's server code does about it.
     seats.reportConnections()
-    this.inbox.run()
+    this.inbox.run(tick)
     seats.enterAndLeave()
     this.timers.run(tick)
     this.reportDrain()
@@ -191,6 +195,7 @@ export class ServerRoom implements TickedRoom {
     match.inTick = false
     output.endTick(tick)
     this.runEffects()
+    this.groups.endTick(tick)
     this.rest.beginIfStill()
     if (!this.rest.isOn) this.arrived.open()
     time.pace.measure(time.nowMs() - startMs, lateMs)

@@ -4,6 +4,7 @@
  * Tick n is due at `tickZeroMs + n * 1000 / rate`. No tick runs before it is due, and only rests leave any out. If the room is
  * too far behind to catch up, all its later ticks are postponed.
  */
+import { groupEndOf } from './group-end.ts'
 
 export interface TickedRoom {
   /** Runs one tick, which starts `lateMs` after it was due. */
@@ -54,6 +55,7 @@ export class Schedule {
   readonly room: TickedRoom
   readonly rate: number
   nextTick: number
+  /** When the next tick should run: when it is due, or the last tick of its group. */
   nextDueMs = 0
   /** When the loop has to wake up for this room next, on the timer's clock. */
   wakeMs = 0
@@ -67,6 +69,8 @@ export class Schedule {
   isEmpty = false
   /** The last tick before the room's rest; -1: it does not rest. */
   restTick = -1
+  /** See `group`. */
+  groupTicks = 1
   /** How long the last tick took. */
   tickMs = 0
   hasRun = false
@@ -102,9 +106,20 @@ export class Schedule {
   /** Sets which tick runs next, and when the loop has to wake up for it. */
   plan(nextTick: number): void {
     this.nextTick = nextTick
-    this.nextDueMs = this.dueMs(nextTick)
+    this.nextDueMs = this.dueMs(groupEndOf(this.nextTick, this.groupTicks))
     if (!this.isEmpty || this.restTick >= 0) this.wakeMs = this.nextDueMs
     else if (nextTick > this.#turnEndTick) this.wakeMs = this.dueMs(nextTick + this.#dozingTicks - 1)
+  }
+
+  /**
+   * Lets ticks wait for the next multiple of `ticks`, and run together when that one is due. They do not count as late
+   * until then. With 1, each tick runs when it is due.
+   */
+  group(ticks: number): void {
+    if (this.removed || ticks === this.groupTicks) return
+    this.groupTicks = ticks
+    this.#planAnew()
+    this.#loop.place(this)
   }
 
   /** How late the next tick is if it starts now. */
@@ -128,7 +143,7 @@ export class Schedule {
   #postpone(ticks: number): void {
     this.skippedTicks += ticks
     this.tickZeroMs += ticks * this.#intervalMs
-    this.nextDueMs = this.dueMs(this.nextTick)
+    this.nextDueMs = this.dueMs(groupEndOf(this.nextTick, this.groupTicks))
   }
 
   /**
@@ -248,6 +263,8 @@ export type TickHandle = Readonly<
     | 'tickZeroMs'
     | 'skippedTicks'
     | 'dueMs'
+    | 'groupTicks'
+    | 'group'
     | 'doze'
     | 'rest'
     | 'restedTick'

@@ -62,6 +62,7 @@ export function localServer<S extends Shape>(
     limits: PATIENT,
     mayAct: () => !isHidden(),
     spectators: {},
+    groupsTicks: false,
     development: checks,
     syncTest: checks,
     log: showLine,

@@ -82,7 +82,7 @@ export class Lab<S extends Shape> {
       nowMs: () => scheduler.now(),
       wakeAt: (timeMs: number, run: () => void) => scheduler.at(timeMs, run),
     }
-    this.host = new RoomHost(game, rules, { ...host, timer, seed, development })
+    this.host = new RoomHost(game, rules, { groupsTicks: false, ...host, timer, seed, development })
     this.realTime = new RealTime(this.host)
   }
 

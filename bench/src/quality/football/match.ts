@@ -77,6 +77,7 @@ export async function playMatch(settings: MatchSettings): Promise<MatchTrace> {
     game.step?.(world, ctx)
   }
   const lab = new Lab<Football>({
+    groupsTicks: true,
     game: { ...game, predict, step },
     rules: {
       ...rules,

@@ -3,6 +3,8 @@ import type { CompiledGame, Simulation } from '@tickmesh/shared/internal'
 import { seatInput } from '../players/seat-columns.ts'
 
 export class IdleTime {
+  /** True if the player has changed or pressed something in the newest tick. */
+  hasChanged = false
   /** Counts ticks, not clock time, so it does not grow while the room is paused. */
   private ticks = 0
   private readonly tickRate: number
@@ -35,5 +37,6 @@ export class IdleTime {
       known[column] = value
       this.ticks = 0
     }
+    this.hasChanged = this.ticks === 0
   }
 }

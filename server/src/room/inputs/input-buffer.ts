@@ -6,6 +6,7 @@
  * Each input says how often each button was pressed so far. So a press that arrives late is still applied once, in a
  * later tick, or refused if it is too old.
  */
+
 import {
   type CompiledGame,
   holdTicks,
@@ -16,6 +17,7 @@ import {
   STAMP_INTS,
   TICK_STAMP,
 } from '@tickmesh/shared/internal'
+import { groupEndOf } from '../../tick/group-end.ts'
 import { seatInput } from '../players/seat-columns.ts'
 import { forgetInputs } from './forget-inputs.ts'
 import { type Plausibility, PRESS_REFUSED, PRESS_TOO_FAST, STAMP_CLAMPED } from './plausibility.ts'
@@ -165,8 +167,11 @@ export class InputBuffer {
     Object.assign(this, standing)
   }
 
-  /** Measures how early inputs come, and counts late ones. Call this once they are in `ring`, and `marginMs` is set. */
-  arrived(head: InputMessageHead, newestBefore: number): void {
+  /**
+   * Measures how early inputs come, and counts late ones. Call this once they are in `ring`, and `marginMs` is set. The
+   * room runs `groupTicks` ticks at once.
+   */
+  arrived(head: InputMessageHead, newestBefore: number, groupTicks = 1): void {
     const { newestTick, newMask } = head
     const coveredTick = Math.max(newestBefore, this.heldTick)
     const hasGap = newestTick - coveredTick > this.newPaceTicks && newestBefore > this.restEndTick
@@ -176,12 +181,14 @@ export class InputBuffer {
       const tick = newestTick - age
       const isLate = tick <= this.computed
       if (isLate && !head.holds && this.wasHeld(tick)) continue
-      const earlyMs = this.marginMs - age * this.tickMs
+      // The inputs of a group that come in one message are needed only when the last of them is.
+      const waitedTicks = Math.min(age, groupEndOf(tick, groupTicks) - tick)
+      const earlyMs = this.marginMs - (age - waitedTicks) * this.tickMs
       // If the server is behind schedule, an input can come after its tick was due, but still in time.
       const marginMs = isLate ? earlyMs : Math.max(0, earlyMs)
       if (!(marginMs >= this.leastMarginMs)) this.leastMarginMs = marginMs
       if (isLate) this.noteLate(tick)
-      if (age === 0) this.followMargin(Math.max(1, Math.min(newestTick, coveredTick + 1) - newestBefore))
+      if (age === 0) this.followMargin(Math.max(1, Math.min(newestTick, coveredTick + groupTicks) - newestBefore))
     }
     if (newestTick <= newestBefore) return
     const ticks = head.holds ? holdTicks(this.game, this.ring, this.ring.find(newestTick)) : 0

@@ -14,6 +14,7 @@ export interface PlayerInputOptions extends InputBufferOptions {
 }
 
 interface Schedule {
+  readonly groupTicks: number
   dueMs(tick: number): number
 }
 
@@ -83,7 +84,7 @@ export class PlayerInput {
     buffer.marginMs = schedule.dueMs(head.newestTick) - this.receivedAtMs
     // A datagram with a change can get lost, so no input holds there.
     if (!ordered) head.holds = false
-    buffer.arrived(head, newestBefore)
+    buffer.arrived(head, newestBefore, schedule.groupTicks)
     return true
   }
 

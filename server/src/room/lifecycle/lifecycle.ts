@@ -226,7 +226,7 @@ export class Lifecycle {
     const { match, time, seats, output, news } = this.parts
     if (time.state !== 'stopped' || match.isOver) return
     this.options.epoch = epoch
-    news.movesTo = ''
+    news.staysHere()
     this.openInputs()
     output.renew(epoch, RENEWED)
     seats.redial(RENEWED)

@@ -1,4 +1,5 @@
 /** When a room's ticks are due, and whether they run. */
+import { groupEndOf } from '../../tick/group-end.ts'
 import type { TickHandle } from '../../tick/tick-loop.ts'
 import type { RoomOptions } from '../room-options.ts'
 import { RoomPace } from './room-pace.ts'
@@ -40,5 +41,28 @@ export class RoomTime {
 
   dueMs(tick: number): number {
     return this.handle.dueMs(tick)
+  }
+
+  /** How many ticks the room runs at once, when the last of them is due. Usually 1: see `TickGroups`. */
+  get groupTicks(): number {
+    return this.handle.groupTicks
+  }
+
+  /** How long `tick` waits for the last tick of its group. */
+  groupWaitMs(tick: number): number {
+    return this.dueMs(groupEndOf(tick, this.groupTicks)) - this.dueMs(tick)
+  }
+
+  /**
+   * Returns the first tick that may apply what arrives now; 0: any. `tick` is the newest that has run. The ticks of a
+   * group run late, so this skips those that were due already. Otherwise a message would overtake earlier inputs.
+   */
+  tickOfArrival(tick: number): number {
+    const { handle } = this
+    if (handle.groupTicks === 1) return 0
+    const lastTick = groupEndOf(tick + 1, handle.groupTicks)
+    let next = tick + 1
+    while (next < lastTick && handle.dueMs(next) < this.nowMs()) next++
+    return next
   }
 }

@@ -33,6 +33,8 @@ interface WaitingMessage {
   readonly values: Readonly<Record<string, unknown>>
   readonly byteLength: number
   readonly allowance: MessageAllowance
+  /** No earlier tick applies it. */
+  readonly tick: number
 }
 
 /** A player has at most about this many messages applied per second, so that they never take much of a tick. */
@@ -49,6 +51,8 @@ const CONFIRMED_COST = 4_096
 const MESSAGE_COST = 64
 
 export class MessageInbox {
+  /** How many messages of all players were applied. */
+  applied = 0
   /** How much was applied since clients last got a confirmation: bytes, and something for each message. */
   private unconfirmed = 0
   private readonly match: Match
@@ -97,7 +101,7 @@ export class MessageInbox {
     }
     messages.waiting++
     messages.waitingBytes += byteLength
-    const message = { player, index, values, byteLength, allowance }
+    const message = { player, index, values, byteLength, allowance, tick: this.time.tickOfArrival(this.match.tick) }
     const backlog = this.backlogs.get(player)
     if (backlog !== undefined) backlog.push(message)
     else if (messages.due < this.mostPerTick && allowance.apply(byteLength, this.time.nowMs())) this.plan(message)
@@ -105,12 +109,13 @@ export class MessageInbox {
     return true
   }
 
-  run(): void {
+  run(tick = Number.POSITIVE_INFINITY): void {
     if (this.dropping.length > 0)
       for (const { messages, connection } of this.dropping.splice(0)) if (messages.areDropped) connection.end(NO_MEMORY)
     if (this.messages.length > 0) {
       const { messages } = this
-      this.messages = []
+      const later = messages.findIndex((message) => message.tick > tick)
+      this.messages = later < 0 ? [] : messages.splice(later)
       for (const message of messages) {
         message.player.messages.due--
         this.apply(message)
@@ -185,6 +190,7 @@ export class MessageInbox {
     const { player, index, values } = message
     this.release(message)
     player.messages.applied++
+    this.applied++
     this.unconfirmed += message.byteLength + MESSAGE_COST
     if (player.seated && !player.messages.areIgnored) this.call(player, index, values)
   }

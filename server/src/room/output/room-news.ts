@@ -2,9 +2,11 @@
  * Tells clients about the room: the welcome, who is there, changed attributes, where the match continues, and notices
  * about the server.
  */
+
 import type { WelcomeMessage } from '@tickmesh/shared/internal'
 import type { AttributeBroadcast } from '../attributes/attribute-broadcast.ts'
 import type { RoomTime } from '../lifecycle/room-time.ts'
+import type { TickGroups } from '../lifecycle/tick-groups.ts'
 import type { Match } from '../match.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { packToClient } from '../players/player-connection.ts'
@@ -25,6 +27,7 @@ export interface NewsParts {
   readonly players: readonly ServerPlayer[]
   readonly changes: AttributeBroadcast
   readonly feed: SpectatorFeed | undefined
+  readonly groups?: TickGroups
 }
 
 export class RoomNews {
@@ -67,7 +70,8 @@ export class RoomNews {
         attributes: match.attributes.known,
         tick,
         tickZeroMs: time.tickZeroMs,
-        nowMs: time.shared(time.nowMs()),
+        // A client assumes that this time lies midway between its hello and the welcome. A group must not shift that.
+        nowMs: time.shared(time.nowMs() - (match.inTick ? time.groupWaitMs(tick) / 2 : 0)),
       }),
       ...roster.first,
       resume,
@@ -99,7 +103,14 @@ export class RoomNews {
   announceMove(url: string): void {
     this.parts.time.handle.wake()
     this.movesTo = url
+    this.parts.groups?.moves(url !== '', this.parts.match.tick)
     this.tellPlayers({ t: 'moving', url })
+  }
+
+  /** Call this when a move has failed. Players are not told, because they have to connect again. */
+  staysHere(): void {
+    this.movesTo = ''
+    this.parts.groups?.moves(false, this.parts.match.tick)
   }
 
   /**

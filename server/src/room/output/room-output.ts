@@ -2,7 +2,7 @@
  * Sends a room's output at the end of each tick: changed attributes, frames, and the feed for spectators. In a room
  * with standbys, the output waits until they have the tick.
  *
- * Frames wait at most until the next tick begins. If they are sent before the standbys have the tick, they are marked
+ * Frames wait at most until the next tick is due. If they are sent before the standbys have the tick, they are marked
  * as provisional.
  */
 import type { CloseReason } from '@tickmesh/shared'
@@ -44,6 +44,13 @@ const MAX_SHOWN_TICKS = 64
 export class RoomOutput {
   private readonly parts: OutputParts
   private readonly mayAct: () => boolean
+  private readonly timer: RoomOptions['timer']
+  /** Set while frames wait for the standbys, and the next tick will run later than it is due. */
+  private cancelFlush: (() => void) | undefined
+  private readonly flushLate = (): void => {
+    this.cancelFlush = undefined
+    if (!this.parts.match.isOver) this.flush()
+  }
   private readonly gotTicks: number
   /** The tick whose frames were not sent yet; NO_TICK: there is none. */
   private frameTick = NO_TICK
@@ -56,7 +63,8 @@ export class RoomOutput {
   /** Players who were removed in this tick, and why. */
   private readonly dismissed: { readonly player: ServerPlayer; readonly reason: CloseReason }[] = []
 
-  constructor(parts: OutputParts, { mayAct = () => true }: RoomOptions) {
+  constructor(parts: OutputParts, { mayAct = () => true, timer }: RoomOptions) {
+    this.timer = timer
     this.parts = parts
     this.mayAct = mayAct
     this.gotTicks = Math.max(1, Math.round((GOT_MS * parts.match.game.tickRate) / 1000))
@@ -87,7 +95,13 @@ export class RoomOutput {
       this.release()
       if (this.frameTick !== NO_TICK) this.sendFrames(this.frameTick, this.frameTick - this.committedTick)
     }
+    this.forgetFrames()
+  }
+
+  private forgetFrames(): void {
     this.frameTick = NO_TICK
+    this.cancelFlush?.()
+    this.cancelFlush = undefined
   }
 
   /**
@@ -124,14 +138,14 @@ export class RoomOutput {
     const speaks = this.mayAct()
     this.isOver = true
     this.parts.commit?.close(speaks)
-    this.frameTick = NO_TICK
+    this.forgetFrames()
     this.sendAway()
     if (speaks) this.sendLast(this.parts.players)
   }
 
   /** Call this after each tick, once the tick is in the history and was sent to the standbys. */
   endTick(tick: number): void {
-    const { news, inbox, feed, commit } = this.parts
+    const { news, inbox, feed, commit, time } = this.parts
     this.tick = tick
     // If this shard has lost its lease during this tick, it sends nothing now.
     const speaks = this.mayAct()
@@ -146,7 +160,10 @@ export class RoomOutput {
     if (commit !== undefined || !speaks) this.parts.replication.prepare(tick)
     if (!speaks) return
     this.release()
-    if (this.frameTick !== NO_TICK && tick - this.committedTick > SOON_HELD_TICKS) this.flush()
+    if (this.frameTick === NO_TICK) return
+    if (tick - this.committedTick > SOON_HELD_TICKS) this.flush()
+    else if (time.groupTicks > 1 && tick % time.groupTicks === 0)
+      this.cancelFlush = this.timer?.wakeAt(time.dueMs(tick + 1), this.flushLate)
   }
 
   /** Sends the waiting output of all ticks that the standbys have received by now. Call this between two ticks. */
@@ -164,7 +181,7 @@ export class RoomOutput {
     const { committedTick } = this
     if (this.frameTick !== NO_TICK && this.frameTick <= committedTick) {
       this.sendFrames(this.frameTick, 0)
-      this.frameTick = NO_TICK
+      this.forgetFrames()
     }
     this.show(committedTick < this.tick ? committedTick : this.tick)
   }
@@ -191,6 +208,7 @@ export class RoomOutput {
     const divisor = Math.min(governor.snapshotDivisor, Math.floor(MAX_WINDOW_TICKS / ticksPerSnapshot))
     const everyTicks = ticksPerSnapshot * divisor
     const { level } = governor
+    replication.groupTicks = time.groupTicks
     if (!replication.isDue(tick, everyTicks, level)) return
     replication.behind = behind
     replication.send(players, tick, time.nowMs(), time.dueMs(tick), level, everyTicks)

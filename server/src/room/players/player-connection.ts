@@ -27,6 +27,9 @@ interface Client {
   takesPriors: boolean
   takesPieces: boolean
   takesRests: boolean
+  /** It can send the inputs of several ticks at once. `groupTicks` is how many it was told to. */
+  takesGroups?: boolean
+  groupTicks?: number
   level?: LevelUpload | undefined
 }
 

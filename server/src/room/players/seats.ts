@@ -89,6 +89,7 @@ export class Seats {
     if (seat === 0) return undefined
     const player = this.add(seat, newcomer, link)
     player.reservation = reserved
+    player.changeTick = this.parts.time.tickOfArrival(this.parts.match.tick)
     this.joining.push(player)
     return player
   }
@@ -130,7 +131,9 @@ export class Seats {
   }
 
   private leaveNextTick(player: ServerPlayer, reason: CloseReason): void {
+    const { time, match } = this.parts
     player.leaveReason = reason
+    player.changeTick = reason.code === 'LEFT' && !match.inTick ? time.tickOfArrival(match.tick) : 0
     player.stay.state = player.seated ? 'leaving' : 'gone'
     this.leaving.push(player)
     // A failed join does not use up the reservation. Restore it before another player can get the seat.
@@ -225,9 +228,13 @@ export class Seats {
 
   /** Removes the players who leave, and then lets new ones in. So `onLeave` runs before `onJoin` in a tick. */
   enterAndLeave(): void {
-    while (this.leaving.length > 0) this.remove(this.leaving.shift())
+    while (this.isDue(this.leaving)) this.remove(this.leaving.shift())
     if (this.awaitedJoins.size > 0) this.awaitedJoins.settle(this.parts.time.nowMs())
-    while (this.joining.length > 0) this.callOnJoin(this.joining.shift())
+    while (this.isDue(this.joining)) this.callOnJoin(this.joining.shift())
+  }
+
+  private isDue(queue: readonly ServerPlayer[]): boolean {
+    return queue.length > 0 && (queue[0]?.changeTick ?? 0) <= this.parts.match.tick
   }
 
   private callOnJoin(player: ServerPlayer | undefined): void {

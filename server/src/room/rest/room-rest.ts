@@ -130,7 +130,7 @@ export class RoomRest {
     if (rules.onTick !== undefined && rules.rests !== true) return 'the rules have onTick'
     for (let i = 0; i < seats.players.length; i++)
       if (!isIdle(seats.players[i] as ServerPlayer, match.tick)) return 'a player is awake'
-    if (seats.absences.hasNews) return 'a player is awake'
+    if (seats.absences.hasNews || time.groupTicks > 1) return 'a player is awake'
     if (effects.size > 0) return 'an effect is not done'
     if ((feed?.count ?? 0) > 0) return 'a spectator watches'
     if (end.reason !== undefined) return 'the room ends'

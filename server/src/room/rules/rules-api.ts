@@ -482,6 +482,13 @@ export type Rules<S extends Shape = Shape> = {
    */
   readonly keepEntities?: boolean
   /**
+   * To save CPU time, a busy room runs the ticks between two snapshots at once. What the rules send, and their answers
+   * to requests, then leave up to 35 ms later. By default a room does so while its players change their inputs all the
+   * time and send few messages, but not in `testMatch` and `playLocally`. `true`: also there, and with many messages.
+   * `false`: each tick runs when it is due.
+   */
+  readonly groupsTicks?: boolean
+  /**
    * Which part of the world each player gets. Without it, players get everything, which is cheapest in small worlds.
    */
   readonly interest?: Interest<S>

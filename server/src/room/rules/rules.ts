@@ -31,6 +31,7 @@ export interface UntypedRules {
   readonly effects?: EffectRules
   readonly rests?: boolean
   readonly keepEntities?: boolean
+  readonly groupsTicks?: boolean
   readonly interest?: UntypedInterest
   readonly upgrade?: boolean | UntypedUpgrade
 }

@@ -63,7 +63,8 @@ export class FramePlan {
     const sinceFrameMs = nowMs - snapshots.lastFrameAtMs
     if (ackTick < sent.newest) {
       const outstandingMs = nowMs - sent.firstSentAfter(ackTick)
-      const expectedMs = snapshots.trip.p95Ms + player.input.quietTicks * this.tickMs
+      const quietTicks = Math.max(player.input.quietTicks, (connection.client.groupTicks ?? 1) - 1)
+      const expectedMs = snapshots.trip.p95Ms + quietTicks * this.tickMs
       if (outstandingMs > expectedMs + (ordered ? 2 * this.snapshotMs : DATAGRAM_SILENCE_MS)) {
         if (outstandingMs > this.options.stuckMs) {
           connection.end({

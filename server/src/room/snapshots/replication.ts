@@ -78,6 +78,8 @@ export class Replication {
   private readonly suspects: Uint16Array
   /** How many ticks the standbys are behind. If this shard died now, the room would continue without these ticks. */
   behind = 0
+  /** How many ticks the room runs at once. Only the last of them has frames for players. */
+  groupTicks = 1
   /** How far the clients of the next `send` are behind the match. Only spectators are. */
   delayMs = 0
   /** A copy of the body that was encoded last, for all clients that get it in pieces. */
@@ -120,7 +122,8 @@ export class Replication {
 
   /** Returns whether any client gets a snapshot of this tick. Usually there is one every `everyTicks` ticks. */
   isDue(tick: number, everyTicks: number, overload: number): boolean {
-    // With interest management, each client needs its own encoding. So they are spread over all ticks.
+    if (tick % this.groupTicks !== 0) return false
+    // With interest management, each client needs its own encoding. So they are spread over all ticks, or groups.
     if (this.interest !== undefined || tick % everyTicks === 0) return true
     // Clients whose connection loses packets get extra snapshots between the usual ones, if the server has time.
     return overload === 0 && this.someLosePackets && tick % this.extraTicks === 0
@@ -149,7 +152,7 @@ export class Replication {
     const current = this.history.find(tick)
     if (current === undefined) return
     const extra = overload === 0 && tick % this.extraTicks === 0
-    const spread = this.interest === undefined ? 0 : 1
+    const spread = this.interest === undefined ? 0 : this.groupTicks
     const prior = this.learner?.priorAt(dueMs, this.delayMs)
     this.plan.begin()
     this.someLosePackets = false

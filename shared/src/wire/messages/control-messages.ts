@@ -84,6 +84,8 @@ export interface HelloMessage {
   readonly holdsInputs?: boolean
   /** True if the client can rest while the world is still. */
   readonly takesRests?: boolean
+  /** True if the client understands `group` messages. */
+  readonly takesGroups?: boolean
   /** Which level the client has from an earlier connection to this room, and how many of its bytes. */
   readonly level?: readonly [hash: number, have: number]
 }
@@ -250,6 +252,15 @@ export interface PriorMessage {
   readonly entries: Uint8Array
 }
 
+/**
+ * The room runs this many ticks at once, when a tick that is a multiple of `ticks` is due. So the client may keep its
+ * inputs until it has made the one for such a tick. With 1, and on each new connection, it sends them at once.
+ */
+export interface GroupMessage {
+  readonly t: 'group'
+  readonly ticks: number
+}
+
 /** The hello was refused. The server then closes the connection. */
 export interface RefusedMessage {
   readonly t: 'refused'
@@ -338,8 +349,11 @@ export type ServerMessage =
   | ReadyMessage
   | PriorMessage
   | RestMessage
+  | GroupMessage
 
 export const MAX_SPECTATOR_DELAY_MS = 120_000
+/** The inputs of a group fit into one message. */
+export const MAX_GROUP_TICKS = 12
 
 const MAX_SEAT = 1000
 const MAX_PLAYER_ID_LENGTH = 64
@@ -419,6 +433,8 @@ export function parseServerMessage(value: unknown): Parsed<ServerMessage> {
       return take<PriorMessage>('prior', value, PRIOR)
     case 'rest':
       return take<RestMessage>('rest', value, { tick: whole(0, MAX_TICK) })
+    case 'group':
+      return take<GroupMessage>('group', value, { ticks: whole(1, MAX_GROUP_TICKS) })
     case 'ready':
       return accept({ t: 'ready' })
     default:
@@ -470,7 +486,8 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
     return refuse(`hello.build must be a text of up to ${MAX_BUILD_NAME} characters`)
   if (!isOptional(created, isPlainObject)) return refuse('hello.created must be a plain object')
   if (!isOptional(takesPieces, isBoolean)) return refuse('hello.takesPieces must be a boolean')
-  const { holdsInputs } = value
+  const { holdsInputs, takesGroups } = value
+  if (!isOptional(takesGroups, isBoolean)) return refuse('hello.takesGroups must be a boolean')
   if (!isOptional(holdsInputs, isBoolean)) return refuse('hello.holdsInputs must be a boolean')
   if (!isOptional(takesRests, isBoolean)) return refuse('hello.takesRests must be a boolean')
   if (!isOptional(level, isHeldLevel)) return refuse('hello.level must be two whole numbers from 0 up')
@@ -481,6 +498,7 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
     takesPriors,
     takesPieces,
     takesRests,
+    takesGroups,
     script,
     build,
     created,
