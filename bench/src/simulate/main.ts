@@ -85,6 +85,10 @@ async function playOne(settings: RunSettings, json: boolean): Promise<void> {
       counts.reconnects,
     ].map(String),
   ])
+  table([
+    ['rests', 'skipped ticks', 'taken over in a rest'],
+    [counts.rests, counts.ticksSkipped, counts.restsTakenOver].map(String),
+  ])
   showVersions(counts.versions)
   console.log(
     `  ${round(counts.virtualSeconds)} virtual seconds in ${round(seconds, 2)} s, ${round(counts.events / seconds)} events/s, trace ${counts.traceHash}`,
@@ -202,6 +206,9 @@ function playedCounts(played: readonly Played[]): Record<keyof PlayCounts, numbe
     movesNotDone: total(({ movesNotDone }) => movesNotDone),
     effects: total(({ effects }) => effects),
     effectsRepeated: total(({ effectsRepeated }) => effectsRepeated),
+    rests: total(({ rests }) => rests),
+    ticksSkipped: total(({ ticksSkipped }) => ticksSkipped),
+    restsTakenOver: total(({ restsTakenOver }) => restsTakenOver),
     joins: total(({ joins }) => joins),
     reconnects: total(({ reconnects }) => reconnects),
   }

@@ -66,7 +66,8 @@ export class MatchVersions {
 
   /**
    * Computes the match again up to `lastTick`, each tick with the steps of its version, and checks that each upgrade has
-   * kept the state. `apply` computes one tick, and returns false to stop. Returns the number of ticks.
+   * kept the state. `apply` computes the next tick or skips a rest, and returns false to stop. Returns the number of
+   * ticks.
    */
   replay(lastTick: number, apply: (replica: Replica, tick: number) => boolean): number {
     let ticks = 0
@@ -76,7 +77,8 @@ export class MatchVersions {
       const replica = new Replica(game, head)
       replica.load(base.journal)
       const untilTick = next?.base.tick ?? lastTick
-      for (let tick = base.tick + 1; tick <= untilTick && apply(replica, tick); tick++) ticks++
+      while (replica.tick < untilTick && apply(replica, replica.tick + 1));
+      ticks += replica.tick - base.tick
       const before = tallyText(tallyWorld(replica.sim.world))
       if (next !== undefined && next.converted !== before) {
         const what = `${this.#room} after tick ${untilTick}: ${before} became ${next.converted}`

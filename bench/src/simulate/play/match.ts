@@ -14,7 +14,13 @@ import { type Beginning, MatchVersions, type TickOutcome } from './match-version
  */
 export type Continued = 'failover' | 'move' | 'return' | 'upgrade'
 
-interface Kept extends TickOutcome {
+/** One tick, or all ticks that a resting room has skipped. `tick` is then the last of them. */
+interface Recorded extends Partial<TickOutcome> {
+  readonly tick: number
+  readonly stillTicks?: number | undefined
+}
+
+interface Kept extends Recorded {
   readonly epoch: RoomEpoch
 }
 
@@ -28,11 +34,14 @@ export class Match {
   readonly continued: Record<Continued, number> = { failover: 0, move: 0, return: 0, upgrade: 0 }
   /** How often the match lost ticks because its shard died and no other shard had a complete copy. */
   setBacks = 0
+  /** How often the room has skipped ticks because it rested, how many, and how often a new owner has done that. */
+  readonly rests = { count: 0, ticks: 0, takenOver: 0 }
   /** Why the match has ended, or undefined while it is played. */
   over: string | undefined
   readonly effects: MatchEffects
   readonly #invariants: Invariants
   readonly #onSetBack: () => void
+  /** By their first tick. */
   readonly #records = new Map<number, Kept>()
   readonly #refused = new Map<string, number>()
   #newestTick: number
@@ -81,8 +90,15 @@ export class Match {
     this.#newestTick = tick
   }
 
-  record(epoch: RoomEpoch, { tick, journal }: TickOutcome): void {
+  /** A rest that a new owner has skipped has no `journal`. */
+  record(epoch: RoomEpoch, { tick: last, journal, stillTicks }: Recorded): void {
     if (compareEpochs(epoch, this.epoch) < 0) return
+    const tick = last - (stillTicks ?? 1) + 1
+    if (stillTicks !== undefined) {
+      this.rests.count++
+      this.rests.ticks += stillTicks
+      if (journal === undefined) this.rests.takenOver++
+    }
     if (tick <= this.committedTick) {
       const what = `tick ${tick} runs in ${epochText(epoch)}, but tick ${this.committedTick} was committed`
       this.#invariants.accuse('committed tick runs again', `${this.room}: ${what}`)
@@ -90,9 +106,9 @@ export class Match {
       this.#invariants.accuse('tick left out', `${this.room}: ${tick} after ${this.#newestTick} in ${epochText(epoch)}`)
     }
     if (tick > this.#closingTick) this.#invariants.accuse('continues after its end', `${this.room}: ${this.over}`)
-    this.#newestTick = tick
-    if (!this.#isProtected) this.#finalTick = tick
-    this.#records.set(tick, { tick, epoch, journal: journal.slice() })
+    this.#newestTick = last
+    if (!this.#isProtected && stillTicks === undefined) this.#finalTick = tick
+    this.#records.set(tick, { tick: last, epoch, ...(journal && { journal: journal.slice() }) })
   }
 
   /**
@@ -145,7 +161,8 @@ export class Match {
         )
         return false
       }
-      if (replica.apply(record.journal)) return true
+      if (record.journal === undefined) replica.skipTo(record.tick)
+      if (record.journal === undefined || replica.apply(record.journal)) return true
       mismatches++
       if (mismatches > 1) return true
       const what = `tick ${tick} of ${epochText(record.epoch)} gives another state when it is replayed`

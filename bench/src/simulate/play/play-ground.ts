@@ -7,6 +7,8 @@ import type { Tally, TallyEffect } from './tally-game.ts'
 
 export interface PlayGround {
   gameOf(build: BuildName | undefined): Game<Tally>
+  /** The interval of the rooms' timer. */
+  readonly beatMs: number
   readonly matches: Matches
   readonly lines: { processDied(machine: number): void }
   /** True if real clients play a match in this room. The other rooms of the simulation only count ticks. */

@@ -18,7 +18,7 @@ import { Matches } from './matches.ts'
 import { Outside } from './outside.ts'
 import type { PlayGround } from './play-ground.ts'
 import { SimPlayer } from './player.ts'
-import { makeTally, miscounted, type Tally, type TallyEffect, tallyText, tallyWorld } from './tally-game.ts'
+import { makeTally, miscounted, type Tally, type TallyEffect, TICK_RATE, tallyText, tallyWorld } from './tally-game.ts'
 
 export interface PlayOptions {
   readonly time: VirtualScheduler
@@ -50,12 +50,21 @@ export interface PlayCounts {
   readonly movesReturned: number
   /** How often an operator asked for a move that then did not happen. */
   readonly movesNotDone: number
+  /** How often a room has skipped ticks because it rested, and how many. */
+  readonly rests: number
+  readonly ticksSkipped: number
+  /** How often another shard has continued a resting room. */
+  readonly restsTakenOver: number
   readonly joins: number
   readonly reconnects: number
 }
 
 const PLAYERS = 2
 const FIRST_JOIN_MS = 1_500
+/** In this share of the runs, players mostly wait, and the rooms' timer is slow. So the rooms rest. */
+const CALM_SHARE = 0.4
+const BEAT_MS = 450
+const CALM_BEAT_MS = 5_450
 
 export class Play implements PlayGround {
   readonly game: Game<Tally>
@@ -64,6 +73,7 @@ export class Play implements PlayGround {
   readonly players: SimPlayer[] = []
   readonly rooms: readonly string[]
   readonly moves: Record<MoveOutcome, number> = { moved: 0, refused: 0, aborted: 0, unknown: 0 }
+  readonly beatMs: number
   readonly #options: PlayOptions
   readonly #games: ReadonlyMap<BuildName | undefined, Game<Tally>>
   readonly #outside: Outside
@@ -98,6 +108,7 @@ export class Play implements PlayGround {
       shards,
       note: (event: string, what: string) => options.trace.add(time.now(), event, -1, what),
       hasFaults: options.hasFaults,
+      isCalm: () => this.beatMs === CALM_BEAT_MS,
       matchOf: (room: string) => this.matches.of(room),
       pageOf: (shard: number) => this.gameOf(machines[shard]?.build),
       lines: this.lines,
@@ -108,6 +119,7 @@ export class Play implements PlayGround {
       for (let n = 1; n <= PLAYERS; n++) this.players.push(new SimPlayer(`player ${n}`, room, random.uint32(), ground))
     }
     for (const player of this.players) player.start(FIRST_JOIN_MS * (0.5 + random.next()))
+    this.beatMs = random.next() < CALM_SHARE ? CALM_BEAT_MS : BEAT_MS
   }
 
   gameOf(build: BuildName | undefined): Game<Tally> {
@@ -219,6 +231,9 @@ export class Play implements PlayGround {
         if (own.said > sent || own.said < surelySent || own.outOfTurn > 0)
           wrong.push(`${who}: ${own.said} of ${sent} messages were applied in order, ${own.outOfTurn} out of order`)
         if (own.told !== told) wrong.push(`${who} received ${told} of ${own.told} messages`)
+        const waves = room.players.get(room.seat)?.attributes.waves ?? 0
+        if (waves > counts.waves || (waves < counts.waves && !counts.isReloaded))
+          wrong.push(`${who}: ${waves} of ${counts.waves} waves were applied`)
         if (counts.isReloaded) continue
         // Each `fired` event carries the number of its press. After a reconnect, or a late or refused press, the client
         // may have counted wrongly. So the events of such players are not checked.
@@ -255,7 +270,7 @@ export class Play implements PlayGround {
       if (problem !== undefined) wrong.push(`${room}: ${problem}`)
       if (table.offBeat > 0)
         wrong.push(`${room}: ${table.offBeat} of ${table.beats} beats of its timer came at the wrong tick`)
-      if (tick - table.beatTick > 20)
+      if (core.forRules.tick - table.beatTick > 11 + (this.beatMs * TICK_RATE) / 1_000)
         wrong.push(`${room}: its timer stopped at tick ${table.beatTick}, but the room is at ${tick}`)
     }
     const { members } = owner.node.view ?? { members: [] }
@@ -309,6 +324,9 @@ export class Play implements PlayGround {
       moves: sum(({ continued }) => continued.move),
       movesReturned: sum(({ continued }) => continued.return),
       movesNotDone: this.moves.refused + this.moves.aborted + this.moves.unknown,
+      rests: sum(({ rests }) => rests.count),
+      ticksSkipped: sum(({ rests }) => rests.ticks),
+      restsTakenOver: sum(({ rests }) => rests.takenOver),
       joins: this.players.reduce((total, { joins }) => total + joins, 0),
       reconnects: this.players.reduce((total, { reconnects }) => total + reconnects, 0),
     }

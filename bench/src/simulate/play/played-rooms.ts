@@ -74,6 +74,7 @@ export class PlayedRooms {
     })
     const tally = tallyRules(
       {
+        beatMs: ground.beatMs,
         ticks: (room) => this.#ticks(room),
         effect: (effect) => ground.effect(effect, this.#timer),
       },
@@ -307,6 +308,9 @@ export class PlayedRooms {
           get urls() {
             return standby.urls
           },
+          get mayRest() {
+            return standby.mayRest === true
+          },
           append: (record) => {
             this.#record(id, record)
             standby.append(record)
@@ -330,6 +334,8 @@ export class PlayedRooms {
         const epoch = epochOf(room.epoch)
         this.#runs(id, epoch)
         matches.restored(id, epoch, host.game, tick, isUpgraded ? 'upgrade' : late === undefined ? 'failover' : 'move')
+        const stillTicks = core.match.tick - tick
+        if (stillTicks > 0) matches.of(id)?.record(epoch, { tick: core.match.tick, stillTicks })
         if (converted !== undefined) matches.of(id)?.versions.upgraded(beginningOf(core), converted)
         return core
       },

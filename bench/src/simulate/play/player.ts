@@ -23,6 +23,8 @@ export interface PlayerGround {
   matchOf(room: string): Match | undefined
   /** False in a run without faults. A reload for an upgrade must then lose no press. */
   readonly hasFaults: boolean
+  /** True if players mostly wait, so that their room rests. */
+  isCalm(): boolean
   /** Adds a line to the run's trace. */
   note(event: string, what: string): void
   urlOf(shard: number): string
@@ -35,6 +37,8 @@ const FRAME_MS = 50
 /** A player checks the lists and the grid only once in this many frames, because a wrong item stays for seconds. */
 const FRAMES_PER_COUNT = 8
 const TALK_MS = 700
+/** In a calm match, a player acts for a moment, and then waits for up to this long. */
+const CALM = { actsMs: 500, waitsMs: 9_000, talkMs: 6_000 }
 const AGAIN_MS = 400
 const JOIN_MS = 8_000
 const SILENCE_MS = 2_000
@@ -74,6 +78,8 @@ export class SimPlayer {
   #kept: { readonly id: string | undefined; readonly match: Match | undefined } | undefined
   #isPaused = false
   #resting = false
+  /** In a calm match: when the player acts next. */
+  #actsMs = 0
   #steps = 0
   #frames = 0
   #move = { x: 0, y: 0 }
@@ -291,26 +297,36 @@ export class SimPlayer {
 
   #sample(): { move: { x: number; y: number }; fire: number } {
     // The room does not count presses from before the join has finished, so the player makes none.
-    if (this.#resting || this.room === undefined) return { move: { x: 0, y: 0 }, fire: 0 }
+    if (this.#resting || this.room === undefined || this.#waits()) return { move: { x: 0, y: 0 }, fire: 0 }
     if (this.#steps-- <= 0) {
       this.#steps = this.#random.int(4, 30)
       this.#move = { x: this.#random.int(-1, 1), y: this.#random.int(-1, 1) }
     }
     // A paused page takes no inputs. Without faults, the player waits meanwhile, so that every press must count.
     const waits = this.#isPaused && !this.#ground.hasFaults
-    const fire = this.#random.next() < 0.07 && !waits ? 1 : 0
+    const fire = this.#random.next() < (this.#ground.isCalm() ? 0.2 : 0.07) && !waits ? 1 : 0
     this.counts.presses += fire
     return { move: this.#move, fire }
   }
 
+  #waits(): boolean {
+    if (!this.#ground.isCalm()) return false
+    const nowMs = this.#ground.time.now()
+    if (nowMs > this.#actsMs + CALM.actsMs) this.#actsMs = nowMs + CALM.waitsMs * (0.3 + 0.7 * this.#random.next())
+    return nowMs < this.#actsMs
+  }
+
   #talk(): void {
     const { time } = this.#ground
-    time.at(time.now() + TALK_MS * (0.5 + this.#random.next()), () => this.#talk())
+    const isCalm = this.#ground.isCalm()
+    time.at(time.now() + (isCalm ? CALM.talkMs : TALK_MS) * (0.5 + this.#random.next()), () => this.#talk())
     const { room } = this
     if (this.#resting || room === undefined || !room.open) return
     this.#waiting = room.connection.state === 'connected' ? 0 : this.#waiting + 1
     if (this.#waiting > MAX_WAITING) return
-    room.send('say', this.counts.say())
+    if (!isCalm || this.#random.next() < 0.3) return room.send('say', this.counts.say())
+    this.counts.waves++
+    room.send('wave', {})
   }
 
   /** How often the player has tried to send a message since it lost its connection. */

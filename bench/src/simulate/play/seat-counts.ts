@@ -20,6 +20,8 @@ export class SeatCounts {
   told = 0
   /** How many of the player's messages the room had applied when it sent the last of these. */
   toldSaid = 0
+  /** Messages that change only an attribute. */
+  waves = 0
   isReloaded = false
 
   /** Returns the next message of the player. */

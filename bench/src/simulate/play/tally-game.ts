@@ -9,9 +9,7 @@ import { type ShapeOf, World } from '@tickmesh/shared/internal'
 import { sum } from '../../figures.ts'
 import { type BuildName, buildOf, markOf } from './builds.ts'
 
-const TICK_RATE = 20
-/** The room's timer fires at this interval. */
-const BEAT_MS = 450
+export const TICK_RATE = 20
 /**
  * Every third press of a player scores. The room then saves the score in an external service. Something that a room
  * does outside of itself, like this, is called an effect.
@@ -46,10 +44,10 @@ export function makeTally(usualRate: 10 | 20, build?: BuildName) {
     commands: { pressed: { by: int(0, 3), number: count() } },
     messages: {
       /** `after`: the message that the room must have applied before. After a reload, those in between may be lost. */
-      toServer: { say: { number: count(), after: count() } },
+      toServer: { say: { number: count(), after: count() }, wave: {} },
       toClient: { told: { number: count(), said: count() } },
     },
-    attributes: { room: { scores: 0 }, player: { fires: 0 } },
+    attributes: { room: { scores: 0 }, player: { fires: 0, waves: 0 } },
     grids: { marks: hasMoreRoom ? grid(2 * CELLS, 40, int(-9, 65_000)) : grid(CELLS, 2, int(0, 60_000)) },
     entities: {
       player: {
@@ -132,17 +130,21 @@ export interface TallyEffect {
 
 /** Callbacks with which the simulation observes the game. They are called on the shard that runs the room. */
 export interface TallyWitness {
-  /** Called once in each tick. */
+  /** The interval of the room's timer. */
+  readonly beatMs: number
+  /** Called once in each tick that runs. */
   ticks(room: Room<Tally>): void
   effect(effect: TallyEffect): Promise<void>
 }
 
 export function tallyRules(witness: TallyWitness, build: BuildName | undefined): Rules<Tally> {
+  const { beatMs } = witness
+  const beatTicks = (beatMs * TICK_RATE) / 1_000
   return {
     upgrade: upgradeTo(build),
     onCreate(room) {
       room.spawn('table', { beatTick: room.tick, mark: markOf(build) })
-      room.schedule('beat', BEAT_MS)
+      room.schedule('beat', beatMs)
     },
     onJoin(room, player) {
       room.spawn('player', { owner: player.seat, x: 100 * player.seat, joined: room.tick })
@@ -170,6 +172,8 @@ export function tallyRules(witness: TallyWitness, build: BuildName | undefined):
       },
     },
     messages: {
+      // The world stays as it is, so this wakes a resting room, but none of its players.
+      wave: (_room, player) => player.setAttributes({ waves: player.attributes.waves + 1 }),
       say(room, player, { number, after }) {
         for (const own of room.world.player) {
           if (own.owner !== player.seat) continue
@@ -181,7 +185,7 @@ export function tallyRules(witness: TallyWitness, build: BuildName | undefined):
     timers: {
       beat(room) {
         for (const table of room.world.table) {
-          if (table.beats > 0 && room.tick - table.beatTick !== BEAT_TICKS) table.offBeat += 1
+          if (table.beats > 0 && room.tick - table.beatTick !== beatTicks) table.offBeat += 1
           table.beats += 1
           table.beatTick = room.tick
           if (table.log.length === KEPT) table.log.shift()
@@ -189,7 +193,7 @@ export function tallyRules(witness: TallyWitness, build: BuildName | undefined):
           const x = (7 * table.beats) % CELLS
           room.world.marks.set(x, 1, room.world.marks.get(x, 1) + 1)
         }
-        room.schedule('beat', BEAT_MS)
+        room.schedule('beat', beatMs)
       },
     },
     effects: {
@@ -210,8 +214,6 @@ function upgradeTo(build: BuildName | undefined): NonNullable<Rules<Tally>['upgr
     },
   }
 }
-
-const BEAT_TICKS = (BEAT_MS * TICK_RATE) / 1_000
 
 /** `ints` is the present state of `live`, or one of its snapshots. */
 export function tallyWorld(live: World, ints = live.ints): ReadonlyWorldView<Tally> {
