@@ -222,6 +222,7 @@ export class RoomRunner {
     const { timer, clusterMs } = this.options
     const nowMs = timer.nowMs()
     const time = { clusterMs: clusterMs?.() ?? nowMs, nowMs, isPlanned: late !== undefined }
+    if (!time.isPlanned) replica.skipRest(time.clusterMs)
     const clusterOffsetMs = roomOffsetMs(replica, time)
     const { secretSeed, publicSeed } = replica.head
     const { tick, book } = replica.match

@@ -16,7 +16,10 @@ import { crc32 } from './crc32.ts'
  * the damage is noticed.
  */
 export const JOURNAL_MAGIC: readonly number[] = [0x89, 0x54, 0x4d, 0x4a, 0x0d, 0x0a, 0x1a, 0x0a]
-export const JOURNAL_VERSION = 2
+/** There is no format 3: the version has no checksum, and one wrong bit would turn 3 into 1 or 2. */
+export const JOURNAL_VERSION = 4
+/** The format of files without records of still ticks. Earlier releases read it, too. */
+export const VERSION_WITHOUT_RESTS = 2
 
 export const RECORD_HEAD = 1
 export const RECORD_KEYFRAME = 2
@@ -57,7 +60,7 @@ export function headRecord(head: object): JournalRecord {
 }
 
 /** Returns the next bytes of a file. The head is the first record of a file, so the magic is written before it. */
-export function packRecords(records: readonly JournalRecord[]): Uint8Array {
+export function packRecords(records: readonly JournalRecord[], version = VERSION_WITHOUT_RESTS): Uint8Array {
   let most = JOURNAL_MAGIC.length + 2
   for (const { content } of records) most += content.length + MAX_FRAME_BYTES
   const bytes = new Uint8Array(most)
@@ -66,7 +69,7 @@ export function packRecords(records: readonly JournalRecord[]): Uint8Array {
     if (kind === RECORD_HEAD) {
       bytes.set(JOURNAL_MAGIC)
       writer.position = JOURNAL_MAGIC.length
-      writer.u16(JOURNAL_VERSION)
+      writer.u16(version)
     }
     const start = writer.position
     writer.u8(kind)

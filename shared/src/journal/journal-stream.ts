@@ -6,7 +6,7 @@
  * docs/internals/journal.md describes the format.
  */
 import { NetError } from '../error.ts'
-import type { CompiledGame } from '../game/compiled.ts'
+import { type CompiledGame, HEADER_TICK } from '../game/compiled.ts'
 import type { Simulation } from '../sim/simulation.ts'
 import { STAMP_WIDTH } from '../sim/tick-inputs.ts'
 import { ByteWriter } from '../wire/bytes/byte-writer.ts'
@@ -25,6 +25,8 @@ export type StreamMode = 'inputs' | 'states'
 /** The first byte of a tick's record. */
 export const STREAM_INPUTS = 1
 export const STREAM_STATES = 2
+/** The record stands for all ticks of a rest, in which nothing changed. */
+export const STREAM_STILL = 3
 
 const FIRST_BYTES = 16_384
 const MAX_BYTES = 2 ** 30
@@ -110,6 +112,22 @@ export class JournalStream {
     })
     sim.world.save(ended)
     return record
+  }
+
+  /**
+   * Returns one record for all ticks after the newest, up to `tick`. The room has skipped them, because they would have
+   * changed nothing. Call this between two ticks.
+   */
+  still(tick: number): Uint8Array {
+    const count = tick - this.endedTick
+    this.endedTick = tick
+    this.ended[HEADER_TICK] = tick
+    this.progress.fill(0)
+    return this.pack((writer) => {
+      writer.u8(STREAM_STILL)
+      writer.varint(tick)
+      writer.varint(count)
+    })
   }
 
   /**

@@ -9,6 +9,7 @@ import { encodeControl } from '../wire/messages/control-codec.ts'
 import type { SnapshotRing } from '../world/history.ts'
 import {
   headRecord,
+  JOURNAL_VERSION,
   type JournalRecord,
   packRecords,
   RECORD_END,
@@ -45,6 +46,8 @@ export interface JournalWriterOptions {
 const KEYFRAME_EVERY_MS = 10_000
 /** How often records are passed to the sink, so that a crash loses little. */
 const FLUSH_EVERY_MS = 250
+/** Seeking over a rest takes about as long as computing this many ticks, so it counts as that much of a keyframe's time. */
+const REST_AS_TICKS = 10
 const MAX_REASON_LENGTH = 500
 
 export class JournalWriter {
@@ -54,7 +57,8 @@ export class JournalWriter {
   private records: JournalRecord[]
   /** The newest recorded tick. */
   private tick: number
-  private keyframeTick = 0
+  /** How many ticks a replay has to compute after the newest keyframe. */
+  private sinceKeyframe = 0
   private hasLevel = false
   private closed = false
 
@@ -92,8 +96,23 @@ export class JournalWriter {
     this.addLevel()
     this.records.push({ kind: RECORD_TICK, content: this.stream.tick(notes, mode) })
     this.tick = world.tick
-    if ((this.tick - this.keyframeTick) * 1000 >= KEYFRAME_EVERY_MS * game.tickRate) this.keyframe()
+    if (++this.sinceKeyframe * 1000 >= KEYFRAME_EVERY_MS * game.tickRate) this.keyframe()
     if (this.tick % Math.ceil((FLUSH_EVERY_MS / 1000) * game.tickRate) === 0) this.flush()
+  }
+
+  /** Records that the room has skipped all ticks up to `tick`, which changed nothing. Call this between two ticks. */
+  skipTo(tick: number): void {
+    if (this.closed || tick <= this.tick) return
+    this.records.push({ kind: RECORD_TICK, content: this.stream.still(tick) })
+    this.sinceKeyframe += Math.min(tick - this.tick, REST_AS_TICKS)
+    this.tick = tick
+  }
+
+  /** Passes all records to the sink now. Call this before a rest, so that a crash during the rest loses no tick. */
+  flush(): void {
+    if (this.records.length === 0) return
+    this.options.sink.write(packRecords(this.records, JOURNAL_VERSION))
+    this.records = []
   }
 
   /** Ends the journal. Calling this again does nothing. */
@@ -115,12 +134,7 @@ export class JournalWriter {
   }
 
   private keyframe(): void {
-    this.keyframeTick = this.tick
+    this.sinceKeyframe = 0
     this.records.push({ kind: RECORD_KEYFRAME, content: this.stream.keyframe(this.options.state()) })
-  }
-
-  private flush(): void {
-    this.options.sink.write(packRecords(this.records))
-    this.records = []
   }
 }

@@ -19,15 +19,18 @@ import {
   RECORD_KEYFRAME,
   RECORD_LEVEL,
   RECORD_TICK,
+  VERSION_WITHOUT_RESTS,
 } from './format.ts'
 import { JournalError } from './journal-error.ts'
-import { STREAM_INPUTS } from './journal-stream.ts'
+import { STREAM_INPUTS, STREAM_STILL } from './journal-stream.ts'
 
 /** Where the content of a record is in its file. */
 export interface RecordPlace {
   readonly kind: number
   /** For keyframes and ticks. For others, the tick before them. */
   readonly tick: number
+  /** Only for the record of a rest: how many ticks it stands for. `tick` is the last of them. */
+  readonly stillTicks?: number
   readonly offset: number
   readonly length: number
 }
@@ -44,7 +47,7 @@ export interface Journal {
   readonly level: object | undefined
   /** Where the keyframes (complete worlds) are in the file, sorted by tick. There is at least one. */
   readonly keyframes: readonly RecordPlace[]
-  /** Where the records of single ticks are in the file. There is one for each tick after the first keyframe. */
+  /** Where the records of the ticks after the first keyframe are in the file. All ticks of a rest share one record. */
   readonly ticks: readonly RecordPlace[]
   /** The tick of the first keyframe. `lastTick` is the newest tick. */
   readonly firstTick: number
@@ -84,7 +87,7 @@ export function openJournal(bytes: Uint8Array, game: CompiledGame, options: Open
     const remedy = 'It contains nothing to replay. Use another recording.'
     throw new JournalError('truncated', problem, { offset, remedy })
   }
-  const lastTick = first.tick + ticks.length
+  const lastTick = ticks.at(-1)?.tick ?? first.tick
   if (endReason === undefined && options.allowTruncated !== true) {
     const problem = `the journal has no end: the last complete record is tick ${lastTick}, up to byte ${offset}. The server crashed or is still recording, or the file was cut.`
     throw new JournalError('truncated', problem, { offset })
@@ -126,22 +129,26 @@ export function* recordsOf(bytes: Uint8Array): Generator<RecordPlace> {
     if ((last === undefined) !== (kind === RECORD_HEAD))
       throw corrupt(at, last === undefined ? 'the first record is not the head' : 'there is a second head')
     let tick = last?.tick ?? 0
+    let stillTicks: number | undefined
     if (kind === RECORD_KEYFRAME || kind === RECORD_TICK) {
       reader.start(bytes, offset, length)
-      if (kind === RECORD_TICK && versionOf(bytes) > 1) reader.u8()
+      const isStill = kind === RECORD_TICK && versionOf(bytes) > 1 && reader.u8() === STREAM_STILL
       const next = reader.varint()
-      if (!reader.ok || next > 0x7fff_ffff) throw corrupt(at, 'a record has no valid tick')
+      if (isStill) stillTicks = reader.varint()
+      if (!reader.ok || next > 0x7fff_ffff || stillTicks === 0) throw corrupt(at, 'a record has no valid tick')
       if (kind === RECORD_KEYFRAME) {
         if (keyframeTick >= 0 && (next !== tick || next === keyframeTick))
           throw corrupt(at, `the keyframe of tick ${next} is out of order`)
         keyframeTick = next
       } else {
         if (keyframeTick < 0) throw corrupt(at, 'a tick comes before the first keyframe')
-        if (next !== tick + 1) throw corrupt(at, `tick ${next} follows tick ${tick}, but tick ${tick + 1} must follow`)
+        const first = next - (stillTicks ?? 1) + 1
+        if (first !== tick + 1)
+          throw corrupt(at, `tick ${first} follows tick ${tick}, but tick ${tick + 1} must follow`)
       }
       tick = next
     }
-    last = { kind, tick, offset, length }
+    last = { kind, tick, offset, length, ...(stillTicks !== undefined && { stillTicks }) }
     yield last
     at = end + 4
   }
@@ -183,8 +190,8 @@ function checkMagic(bytes: Uint8Array, written: number): void {
       remedy: 'Copy the file again, or use another recording.',
     })
   const version = versionOf(bytes)
-  if (version >= 1 && version <= JOURNAL_VERSION) return
-  const problem = `the journal has format ${version}, but this program reads formats 1 to ${JOURNAL_VERSION}.`
+  if (version === 1 || version === VERSION_WITHOUT_RESTS || version === JOURNAL_VERSION) return
+  const problem = `the journal has format ${version}, but this program reads formats 1, 2 and ${JOURNAL_VERSION}.`
   throw new JournalError('version', problem, { offset: JOURNAL_MAGIC.length })
 }
 

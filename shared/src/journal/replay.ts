@@ -75,7 +75,7 @@ export class Replay {
     const takeBack = jumps ? setObjectsAside(this.world) : undefined
     try {
       if (jumps) this.load(keyframe)
-      while (this.tick < wanted) this.step()
+      while (this.tick < wanted) this.advance(wanted)
     } finally {
       takeBack?.()
     }
@@ -85,8 +85,14 @@ export class Replay {
   step(): boolean {
     if (this.failure !== undefined) throw this.failure
     if (this.tick === this.lastTick) return false
+    this.advance(this.tick + 1)
+    return true
+  }
+
+  /** Computes the next tick. In a rest, skips ticks up to `mostTick`. */
+  private advance(mostTick: number): void {
     this.guarded(() => {
-      const isSame = this.applyNext()
+      const isSame = this.applyNext(mostTick)
       const { tick } = this
       if (!isSame) throw this.explain(tick)
       const keyframe = this.keyframeAt(tick)
@@ -94,7 +100,6 @@ export class Replay {
       if (difference !== undefined)
         throw new JournalError('diverged', `tick ${tick} differs from its keyframe in ${difference}.`, { tick })
     })
-    return true
   }
 
   /** The events of a tick, in order. Only those of recent ticks are kept. */
@@ -116,14 +121,7 @@ export class Replay {
 
   private keyframeAt(tick: number): RecordPlace {
     const { keyframes } = this.journal
-    let low = 0
-    let high = keyframes.length - 1
-    while (low < high) {
-      const middle = (low + high + 1) >> 1
-      if ((keyframes[middle]?.tick ?? 0) <= tick) low = middle
-      else high = middle - 1
-    }
-    return keyframes[low] as RecordPlace
+    return keyframes[Math.max(0, countUpTo(keyframes, tick) - 1)] as RecordPlace
   }
 
   private load(keyframe: RecordPlace): void {
@@ -132,9 +130,12 @@ export class Replay {
   }
 
   /** Returns false if the result differs from the recording. */
-  private applyNext(): boolean {
-    const place = this.journal.ticks[this.tick - this.firstTick] as RecordPlace
-    return this.replica.apply(recordAt(this.journal, place), place.offset)
+  private applyNext(mostTick: number): boolean {
+    const { ticks } = this.journal
+    const place = ticks[countUpTo(ticks, this.tick)] as RecordPlace
+    if (place.stillTicks === undefined) return this.replica.apply(recordAt(this.journal, place), place.offset)
+    this.replica.skipTo(Math.min(place.tick, mostTick))
+    return true
   }
 
   private differenceTo(keyframe: RecordPlace): string | undefined {
@@ -151,7 +152,7 @@ export class Replay {
     if (next === undefined)
       return new JournalError('diverged', `${problem}. No keyframe follows that could show the difference.`, { tick })
     try {
-      while (this.tick < next.tick) this.applyNext()
+      while (this.tick < next.tick) this.applyNext(next.tick)
       const difference = this.differenceTo(next) ?? 'none any more'
       return new JournalError(
         'diverged',
@@ -171,6 +172,18 @@ export class Replay {
       throw error
     }
   }
+}
+
+/** Returns how many of these records are of `tick` or of an earlier one. They must be sorted by tick. */
+function countUpTo(places: readonly RecordPlace[], tick: number): number {
+  let low = 0
+  let high = places.length
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if ((places[middle]?.tick ?? 0) <= tick) low = middle + 1
+    else high = middle
+  }
+  return low
 }
 
 /**

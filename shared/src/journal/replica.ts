@@ -17,7 +17,7 @@ import { pressOffset } from '../world/input-view.ts'
 import { progressWidth, resumeAfter } from './go-on.ts'
 import { JournalError } from './journal-error.ts'
 import { NoteBook, unpackNote } from './journal-note.ts'
-import { STREAM_INPUTS, STREAM_STATES } from './journal-stream.ts'
+import { STREAM_INPUTS, STREAM_STATES, STREAM_STILL } from './journal-stream.ts'
 import { DifferenceReader, hashTick, settleAll } from './world-difference.ts'
 
 export interface ReplicaHead {
@@ -123,7 +123,7 @@ export class Replica {
   }
 
   /**
-   * Computes the next tick from its record. Returns false if the result differs from the original. Throws JournalError
+   * Computes the next tick from its record, or skips all ticks of a rest. Returns false if the result differs from the original. Throws JournalError
    * `corrupt` for a damaged record, and `diverged` if the game's code threw an error. In all these cases, load a new
    * keyframe.
    */
@@ -131,13 +131,15 @@ export class Replica {
     if (this.failure !== undefined) throw this.failure
     const { sim, reader } = this
     const kind = reader.start(record).u8()
-    if (kind !== STREAM_INPUTS && kind !== STREAM_STATES) throw this.misplaced(offset)
+    if (kind !== STREAM_INPUTS && kind !== STREAM_STATES && kind !== STREAM_STILL) throw this.misplaced(offset)
     const tick = this.readPlace(offset)
-    if (tick !== this.tick + 1) {
-      const problem = `${this.source} is of tick ${tick}, but tick ${this.tick + 1} is next.`
+    const first = kind === STREAM_STILL ? tick - reader.varint() + 1 : tick
+    if (first !== this.tick + 1 || first > tick) {
+      const problem = `${this.source} is of tick ${first}, but tick ${this.tick + 1} is next.`
       throw new JournalError('corrupt', problem, { tick, remedy: 'Apply that one, or load a new keyframe.' })
     }
     this.guarded(() => {
+      if (kind === STREAM_STILL) return this.skipTo(tick)
       if (kind === STREAM_INPUTS) this.compute(tick)
       else this.takeResult(tick)
       this.readEvents(tick)
@@ -154,6 +156,17 @@ export class Replica {
       if (expected !== this.hash()) this.diverged = true
     })
     return !this.diverged
+  }
+
+  /** Goes on to `tick`, over ticks that change nothing. The present world becomes the snapshot of each of them. */
+  skipTo(tick: number): void {
+    const { sim, history } = this
+    for (let at = Math.max(this.tick, tick - history.capacity) + 1; at <= tick; at++) history.put(at, sim.world.ints)
+    sim.world.tick = tick
+    sim.inputs.clear()
+    sim.events.begin(tick)
+    this.computedTick = tick
+    resumeAfter(sim, tick, this.progress.fill(0))
   }
 
   /** A hash of the world and the events of the current tick. */

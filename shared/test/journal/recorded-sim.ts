@@ -60,8 +60,14 @@ export function makeGame(id = 'sparks', hp = 100) {
 
 export const sparks = makeGame()
 
+interface RecordOptions {
+  readonly end?: boolean
+  /** For some ticks: how many ticks the room skips after them. */
+  readonly rests?: Readonly<Record<number, number>>
+}
+
 /** Records this many ticks of three players who shoot around. */
-export function recordSim(seed: number, ticks: number, options: { readonly end?: boolean } = {}): Uint8Array {
+export function recordSim(seed: number, ticks: number, options: RecordOptions = {}): Uint8Array {
   const random = new SeededRandom(seed)
   const history = new SnapshotRing(64, sparks.worldInts)
   const sim = new Simulation(sparks, { side: 'server', development: true, snapshots: history, secretSeed: seed })
@@ -113,6 +119,13 @@ export function recordSim(seed: number, ticks: number, options: { readonly end?:
     history.put(tick, world.ints)
     if (tick % 50 === 0) notes.push(['attr', 0, { set: { round: tick / 50 } }])
     writer.endTick(notes)
+    const skipped = options.rests?.[tick] ?? 0
+    if (skipped === 0) continue
+    writer.flush()
+    tick += skipped
+    for (let at = Math.max(world.tick, tick - history.capacity) + 1; at <= tick; at++) history.put(at, world.ints)
+    world.tick = tick
+    writer.skipTo(tick)
   }
   if (options.end !== false) writer.end('the test is over')
   return new Uint8Array(Buffer.concat(chunks))

@@ -167,6 +167,7 @@ export class HostedRooms {
       const urls = isTold ? standbys.flatMap((shardId) => this.#memberOf(shardId)?.url ?? []) : []
       this.#rooms.get(id)?.stream.holdersChanged(standbys, urls, mode)
     },
+    mayRestChanged: (id, mayRest) => this.#rooms.get(id)?.stream.mayRestChanged(mayRest),
     openReplica: (id, _epoch, keyframe) => {
       try {
         return this.#host.openReplica(keyframe)

@@ -17,6 +17,7 @@ export class RoomStandbyStream implements StandbyStream, JournalSource {
   mode: StandbyMode
   /** The last tick that all standbys have. Infinity if the room needs no standbys. */
   heldTick = NOT_YET
+  mayRest = false
   urls: readonly string[] = []
   standbys: readonly ShardId[] = []
   room: StreamedRoom | undefined
@@ -48,6 +49,10 @@ export class RoomStandbyStream implements StandbyStream, JournalSource {
     if (tick === this.heldTick) return
     this.heldTick = tick
     this.room?.committed()
+  }
+
+  mayRestChanged(mayRest: boolean): void {
+    this.mayRest = mayRest
   }
 
   holdersChanged(standbys: readonly ShardId[], urls: readonly string[], mode: StandbyMode): void {

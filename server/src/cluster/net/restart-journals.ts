@@ -4,6 +4,9 @@
  * has the players' sessions. From time to time, it is replaced by a new one. A room's level is written only once,
  * to `<room>.level`.
  *
+ * When a room begins to rest or wakes up, its file is replaced, too. So it never has records that earlier releases cannot
+ * read, and they can continue the room after a rollback. The file of a resting room is not touched.
+ *
  * If part of a file is damaged, the rest of the file is ignored and this is logged. If a file cannot be written, the
  * match continues, and the room is saved as soon as the disk works again.
  */
@@ -58,8 +61,9 @@ interface Writing {
   /** The hash of the room's level, once it has one. */
   levelHash?: number
   isLevelSaved?: boolean
-  /** True if the file's keyframe lacks the room's level. No tick can follow it. */
+  /** True if the file's keyframe lacks the room's level, or if a rest has begun or ended. No tick can follow it. */
   isOutdated?: boolean
+  isResting?: boolean
   /** Not written yet. */
   records: JournalRecord[]
   bytes: number
@@ -170,10 +174,12 @@ export class RestartJournals implements JournalStore {
 
   record(room: string, record: TickRecord): void {
     const writing = this.#rooms.get(room)
+    const wasResting = writing?.isResting === true
+    if (writing !== undefined) writing.isResting = record.restsUntil !== undefined
     // When the server stops, all players are disconnected. That must not get into the journal, or the players would be
     // missing after the restart.
     if (writing === undefined || writing.state === 'unsaved' || this.#isKept) return
-    writing.isOutdated ||= record.hasNewLevel === true
+    writing.isOutdated ||= record.hasNewLevel === true || wasResting || writing.isResting === true
     if (writing.isOutdated) return
     writing.records.push(...withSession(RECORD_TICK, record))
     writing.bytes += record.journal.length + record.session.length
@@ -243,7 +249,8 @@ export class RestartJournals implements JournalStore {
   flush(nowMs: number): void {
     for (const writing of this.#rooms.values()) {
       const ageMs = nowMs - writing.beganMs
-      const isOld = ageMs > ANEW_MS || writing.bytes > ANEW_BYTES || writing.isOutdated === true
+      const isOld =
+        (ageMs > ANEW_MS && writing.isResting !== true) || writing.bytes > ANEW_BYTES || writing.isOutdated === true
       const isDue = writing.state === 'unsaved' ? ageMs > RETRY_MS : isOld
       if (isDue && !this.#isKept) this.#beginAnew(writing, nowMs)
       else this.#append(writing)

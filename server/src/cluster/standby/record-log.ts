@@ -1,4 +1,4 @@
-/** Stores the newest ticks of a room until all its standbys have them. No tick in between is missing. */
+/** Stores the newest ticks of a room until all its standbys have them. No tick in between is missing, but one record stands for all ticks of a rest. */
 import type { TickRecord } from '../../room/backup/standby-stream.ts'
 
 /**
@@ -8,7 +8,7 @@ import type { TickRecord } from '../../room/backup/standby-stream.ts'
 const COMPACT = 256
 
 export class RecordLog {
-  /** The newest tick in the log. The next record must be that of tick `newest + 1`, even if the log is empty. */
+  /** The newest tick in the log. The next record must begin with tick `newest + 1`, even if the log is empty. */
   newest: number
   readonly #records: TickRecord[] = []
   readonly #atMs: number[] = []
@@ -23,7 +23,8 @@ export class RecordLog {
 
   /** The oldest tick in the log. If the log is empty, the tick after the newest. */
   get first(): number {
-    return this.newest - (this.#records.length - this.#head) + 1
+    const oldest = this.#records[this.#head]
+    return oldest === undefined ? this.newest + 1 : firstTickOf(oldest)
   }
 
   get bytes(): number {
@@ -40,7 +41,7 @@ export class RecordLog {
   }
 
   at(tick: number): TickRecord | undefined {
-    return this.#records[this.#indexOf(tick)]
+    return tick < this.first ? undefined : this.#records[this.#indexOf(tick)]
   }
 
   /** When the record of this tick was added. Undefined if it is not in the log. */
@@ -50,15 +51,13 @@ export class RecordLog {
 
   /** Size in bytes of the records after tick `after`, up to and including tick `upTo`, as far as they are stored. */
   bytesBetween(after: number, upTo: number): number {
-    const oldest = this.first - 1
-    const from = this.#offsets[this.#indexOf(Math.max(after, oldest)) + 1] ?? 0
-    return (this.#offsets[this.#indexOf(Math.max(upTo, oldest)) + 1] ?? 0) - from
+    return (this.#offsets[this.#indexOf(upTo + 1)] ?? 0) - (this.#offsets[this.#indexOf(after + 1)] ?? 0)
   }
 
   deleteUpTo(tick: number): void {
-    const count = Math.min(tick, this.newest) - this.first + 1
-    if (count <= 0) return
-    this.#head += count
+    const head = this.#indexOf(tick + 1)
+    if (head === this.#head) return
+    this.#head = head
     if (this.#head < COMPACT && this.#head < this.#records.length) return
     this.#records.splice(0, this.#head)
     this.#atMs.splice(0, this.#head)
@@ -72,7 +71,19 @@ export class RecordLog {
     this.newest = newest
   }
 
+  /** Returns the index of the oldest record that has this tick or a later one, or else the number of records. */
   #indexOf(tick: number): number {
-    return this.#records.length - 1 - (this.newest - tick)
+    let low = this.#head
+    let high = this.#records.length
+    while (low < high) {
+      const middle = (low + high) >> 1
+      if ((this.#records[middle]?.tick ?? 0) < tick) low = middle + 1
+      else high = middle
+    }
+    return low
   }
+}
+
+export function firstTickOf({ tick, stillTicks = 1 }: TickRecord): number {
+  return tick - stillTicks + 1
 }

@@ -20,6 +20,8 @@ const MAX_HELD = 10_000
 const MAX_KNOWN = 20_000
 /** After this time without a message from the owner, the standby asks whether its copy is still needed. */
 const SILENT_MS = 10_000
+/** The same for a room that rests. It runs a tick at least every 10 s. */
+const RESTING_SILENT_MS = 20_000
 const ASK_AGAIN_MS = 2_000
 /** How long a copy is kept after its room got a newer owner, unless that owner has it deleted earlier. */
 const FENCED_MS = 10_000
@@ -144,7 +146,8 @@ export class RoomCopies {
    * Stores ticks that the owner has sent, and acknowledges them immediately. They are computed later, so that the owner
    * does not have to wait for that.
    */
-  records(from: ShardId, { room, epoch, line, from: first, records, counts }: RecordsMessage, nowMs: number): void {
+  records(from: ShardId, message: RecordsMessage, nowMs: number): void {
+    const { room, epoch, line, from: first, records, counts } = message
     if (this.#refuses(room, epoch)) return
     const copy = this.#copies.get(room)
     if (copy === undefined) {
@@ -158,12 +161,16 @@ export class RoomCopies {
     copy.heardMs = nowMs
     copy.isHolder ||= counts
     let isWhole = true
+    let tick = first - 1
     for (let i = 0; i + 1 < records.length && isWhole && !copy.isFull; i += 2) {
-      const fit = rules.fits(copy, { ...offered, tick: first + (i >> 1) })
+      const fit = rules.fits(copy, { ...offered, tick: tick + 1 })
+      const stillTicks = i === 0 ? message.stillTicks : undefined
+      const restsUntil = i + 2 === records.length ? message.restsUntil : undefined
+      tick += stillTicks ?? 1
       const [journal, session] = [records[i], records[i + 1]]
       if (fit === 'gap' || journal === undefined || session === undefined) isWhole = false
       else if (fit === 'take') {
-        if (!copy.take(first + (i >> 1), journal, session))
+        if (!copy.take({ tick, journal, session, stillTicks, restsUntil }))
           return this.#send(from, { t: 'need', room, epoch, line: 0, tick: 0 })
         this.#context.counts.bytesReceived += journal.length + session.length
       }
@@ -202,10 +209,11 @@ export class RoomCopies {
   look(nowMs: number): void {
     this.#incoming.deleteSilent(nowMs)
     for (const copy of this.#copies.values()) {
+      const silentMs = copy.isResting ? RESTING_SILENT_MS : SILENT_MS
       const isAbandoned = !this.#context.members.has(copy.owner) && nowMs - copy.heardMs > ABANDONED_MS
       if (isAbandoned || (nowMs - copy.fencedMs > FENCED_MS && this.#incoming.get(copy.id) === undefined)) {
         this.forget(copy.id)
-      } else if (nowMs - copy.heardMs > SILENT_MS && nowMs - copy.askedMs > ASK_AGAIN_MS) {
+      } else if (nowMs - copy.heardMs > silentMs && nowMs - copy.askedMs > ASK_AGAIN_MS) {
         copy.askedMs = nowMs
         if (this.#context.members.has(copy.owner))
           this.#send(copy.owner, { t: 'need', ...streamOf(copy), tick: copy.tick })
@@ -283,7 +291,7 @@ export class RoomCopies {
 }
 
 function acknowledgementOf(copy: RoomCopy): StandbyMessage {
-  return { t: 'held', ...streamOf(copy), tick: copy.tick, counts: copy.isHolder }
+  return { t: 'held', ...streamOf(copy), tick: copy.tick, counts: copy.isHolder, takesRests: true }
 }
 
 function streamOf({ id, epoch, line }: RoomCopy): OfStream {

@@ -32,6 +32,8 @@ export class RoomCopy implements CopiedRoom, Having {
    * the room must not be continued from it.
    */
   isHolder = false
+  /** Whether the room rests, so that its owner sends nothing for a while. */
+  isResting = false
 
   constructor(
     of: { readonly id: string; readonly owner: ShardId; readonly epoch: RoomEpoch; readonly line: number },
@@ -57,8 +59,8 @@ export class RoomCopy implements CopiedRoom, Having {
   }
 
   /** Adds a tick that the owner has sent. Returns false if its data are damaged. */
-  take(tick: number, journal: Uint8Array, session: Uint8Array): boolean {
-    const record: TickRecord = { tick, journal, session }
+  take(record: TickRecord): boolean {
+    this.isResting = record.restsUntil !== undefined
     try {
       this.replica.append(record)
       return true

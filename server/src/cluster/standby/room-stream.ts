@@ -9,7 +9,7 @@ import type { StandbyMode, TickRecord } from '../../room/backup/standby-stream.t
 import type { RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { AckedMessages } from './acked-messages.ts'
-import { RecordLog } from './record-log.ts'
+import { firstTickOf, RecordLog } from './record-log.ts'
 import type { JournalSource, ProtectedStatus } from './standby-api.ts'
 import type { StandbyContext } from './standby-context.ts'
 import { MAX_RECORD_BYTES, MAX_STATE_BYTES, type StandbyMessage } from './standby-messages.ts'
@@ -45,6 +45,8 @@ export class RoomStream {
   /** Whether the choice of standbys must be checked, for example because one became slow. */
   #mustChoose = true
   #mustReport = false
+  #isResting = false
+  #mayRest: boolean | undefined
   /** The standbys that must have a tick before it is committed. */
   #required: readonly StandbyShard[] = []
   /**
@@ -77,7 +79,8 @@ export class RoomStream {
   append(record: TickRecord, nowMs: number): void {
     const log = this.#log
     const size = record.journal.length + record.session.length
-    const fits = record.tick === log.newest + 1 && size <= MAX_RECORD_BYTES && record.hasNewLevel !== true
+    this.#isResting = record.restsUntil !== undefined
+    const fits = firstTickOf(record) === log.newest + 1 && size <= MAX_RECORD_BYTES && record.hasNewLevel !== true
     if (this.standbys.size === 0 || !fits) {
       // If a tick is too large, needs a level, or one is missing, all standbys get a full snapshot of the room instead.
       log.clear(record.tick)
@@ -85,8 +88,20 @@ export class RoomStream {
       return
     }
     log.append(record, nowMs)
-    for (const standby of this.standbys.values()) standby.stream(nowMs)
+    for (const standby of this.standbys.values()) {
+      // An older shard cannot read the record of a rest, so it gets a keyframe of the tick after it.
+      if (record.stillTicks !== undefined && standby.takesRests !== true) standby.restart(nowMs)
+      else standby.stream(nowMs)
+    }
     if (log.bytes > MAX_LOG_BYTES) this.#trimLog(nowMs)
+  }
+
+  /** Whether the room rests, and `look` has nothing to do until the room or a standby changes. */
+  get isQuiet(): boolean {
+    if (!this.#isResting || this.#mustChoose || this.#avoided.size > 0 || this.#fence === 'out') return false
+    if (this.#diverged !== undefined && this.#diverged.explainByMs !== Number.POSITIVE_INFINITY) return false
+    for (const standby of this.standbys.values()) if (!standby.isUpToDate) return false
+    return true
   }
 
   receive(standby: StandbyShard, message: StandbyMessage, nowMs: number): void {
@@ -191,7 +206,16 @@ export class RoomStream {
     }
     if (this.#mustReport) this.#report(nowMs)
     this.#commit(nowMs)
-    for (const standby of this.standbys.values()) if (standby.wantsKeyframe) this.#sendKeyframe(standby, nowMs)
+    let mayRest = true
+    for (const standby of this.standbys.values()) {
+      if (standby.wantsKeyframe) this.#sendKeyframe(standby, nowMs)
+      if (this.#isResting) standby.confirm(nowMs)
+      if (standby.state !== 'leaving' && (standby.takesRests === false || standby.isPinned)) mayRest = false
+    }
+    if (mayRest === this.#mayRest) return
+    this.#mayRest = mayRest
+    // This comes last, because a room that wakes up calls `append`.
+    this.#context.callbacks.mayRestChanged?.(this.id, mayRest)
   }
 
   /**

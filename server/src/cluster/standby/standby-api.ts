@@ -31,6 +31,11 @@ export interface StandbyCallbacks {
    */
   holdersChanged(room: string, standbys: readonly ShardId[], mode: StandbyMode): void
   /**
+   * Called on the owner when the room has to stay awake from now on, or may rest again. It has to stay awake for a standby
+   * of an older release, and for a planned move. This function may call `append`.
+   */
+  mayRestChanged?(room: string, mayRest: boolean): void
+  /**
    * Called on a standby: creates a copy of the room from this keyframe. Returns undefined if this shard cannot read it,
    * for example because it runs another game or schema.
    */

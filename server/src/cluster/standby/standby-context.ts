@@ -25,5 +25,5 @@ export interface StandbyContext {
 
 /** Delay before an unanswered message is repeated for the first time, in ms. */
 export const RETRY_MS = 250
-/** How often timeouts are checked while this shard has rooms or copies. */
+/** How often timeouts are checked while this shard has rooms that are awake. */
 export const LOOK_MS = 50

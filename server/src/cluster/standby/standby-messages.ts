@@ -2,7 +2,7 @@
  * The messages between a room's owner and its standbys, and their parser. Each message names the room and the owner's
  * epoch. Keyframes have sequence numbers, so that an owner can ignore answers about an older keyframe.
  */
-import { type Form, is, isWhole, kindsOf, listOf, oneOf, readerOf, where } from '@tickmesh/shared/internal'
+import { type Form, is, isWhole, kindsOf, listOf, oneOf, optional, readerOf, where } from '@tickmesh/shared/internal'
 import type { RoomEpoch } from '../membership/membership.ts'
 import { bytes, EPOCH, ROOM_ID, text } from '../message-fields.ts'
 
@@ -34,12 +34,16 @@ export interface ReplicateMessage extends OfStream {
  * - `records`: two items for each tick, the `journal` and the `session` of its `TickRecord`. If it is empty, the
  * message only shows that the owner still runs the room.
  * - `counts`: whether the standby's copy is complete, so that the standby may be chosen as the next owner.
+ * - `stillTicks`: the first record stands for so many ticks of a rest. Only for standbys that have said `takesRests`.
+ * - `restsUntil`: the room rests after the last record, and this is the next tick that is sure to run.
  */
 export interface RecordsMessage extends OfStream {
   readonly t: 'records'
   readonly from: number
   readonly records: readonly Uint8Array[]
   readonly counts: boolean
+  readonly stillTicks?: number
+  readonly restsUntil?: number
 }
 
 export type StandbyMessage =
@@ -47,8 +51,11 @@ export type StandbyMessage =
   /** Standby to owner: how many bytes of the keyframe have arrived. */
   | (OfStream & { readonly t: 'got'; readonly bytes: number; readonly build: string })
   | RecordsMessage
-  /** Standby to owner: it has all ticks up to `tick`. `counts`: whether it knows that its copy is complete. */
-  | (OfStream & { readonly t: 'held'; readonly tick: number; readonly counts: boolean })
+  /**
+   * Standby to owner: it has all ticks up to `tick`. `counts`: whether it knows that its copy is complete. `takesRests`:
+   * it can follow a room that rests. Older shards leave that out.
+   */
+  | (OfStream & { readonly t: 'held'; readonly tick: number; readonly counts: boolean; readonly takesRests?: boolean })
   /**
    * Standby to owner: send the ticks after `tick`. If `line` is 0, the standby has no usable copy and needs a new
    * keyframe.
@@ -86,6 +93,7 @@ export const MAX_WHAT = 2_000
 /** The greatest safe integer is refused, because the receiver may add 1 to the value. */
 const isCount = (value: unknown): value is number => isWhole(value, 0, Number.MAX_SAFE_INTEGER - 1)
 const COUNT = is(isCount)
+const TICK = is((value): value is number => isWhole(value, 1, 0x7fff_ffff))
 const BUILD = text(128)
 /** Anything but `true` counts as false. */
 const MARK: Form<boolean> = (value) => value === true
@@ -99,8 +107,15 @@ const OF_STREAM = { ...OF_ROOM, line: COUNT }
 const MESSAGE = kindsOf<StandbyMessage, 't'>('t', {
   hold: { ...OF_STREAM, build: BUILD, tick: COUNT, sizes: SIZES, offset: COUNT, bytes: bytes(CHUNK_BYTES) },
   got: { ...OF_STREAM, bytes: COUNT, build: BUILD },
-  records: { ...OF_STREAM, from: COUNT, records: RECORDS, counts: MARK },
-  held: { ...OF_STREAM, tick: COUNT, counts: MARK },
+  records: {
+    ...OF_STREAM,
+    from: COUNT,
+    records: RECORDS,
+    counts: MARK,
+    stillTicks: optional(TICK),
+    restsUntil: optional(TICK),
+  },
+  held: { ...OF_STREAM, tick: COUNT, counts: MARK, takesRests: optional(MARK) },
   need: { ...OF_STREAM, tick: COUNT },
   refused: { ...OF_STREAM, why: oneOf('full', 'unreadable') },
   drop: OF_STREAM,

@@ -3,7 +3,7 @@
  * then each tick. Data that the standby does not acknowledge is sent again. At most about 1 MB of ticks and two chunks
  * of a keyframe are unacknowledged at a time.
  */
-import type { Keyframe } from '../../room/backup/standby-stream.ts'
+import type { Keyframe, TickRecord } from '../../room/backup/standby-stream.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { RecordLog } from './record-log.ts'
@@ -62,6 +62,8 @@ export class StandbyShard implements StandbyState {
   tick = -1
   /** The version of the standby's game code. Undefined until the standby has sent it. */
   build: string | undefined
+  /** Whether the standby can follow a room that rests. Undefined until it has acknowledged a tick. */
+  takesRests: boolean | undefined
   /** Sequence number of the newest keyframe that was sent to the standby. 0 if none was sent. */
   line = 0
   /**
@@ -76,6 +78,7 @@ export class StandbyShard implements StandbyState {
   #filledMs = Number.NEGATIVE_INFINITY
   #filled = -1
   #repeatedMs = Number.NEGATIVE_INFINITY
+  #confirmedMs = Number.NEGATIVE_INFINITY
   #retryMs = RETRY_MS
   readonly #room: { readonly room: string; readonly epoch: RoomEpoch }
   readonly #log: RecordLog
@@ -123,6 +126,18 @@ export class StandbyShard implements StandbyState {
     return nowMs - Math.min(this.#log.timeOf(this.tick + 1) ?? this.#progressMs, nowMs)
   }
 
+  /** Whether the standby has all ticks, and knows that its copy is complete. */
+  get isUpToDate(): boolean {
+    return this.state === 'holding' && this.isOpen && this.isKnowing && this.tick >= this.#log.newest
+  }
+
+  /** Tells the standby that its copy is complete, if it does not know. The next tick would, but a resting room has none. */
+  confirm(nowMs: number): void {
+    if (this.state !== 'holding' || !this.isOpen || this.isKnowing || nowMs - this.#confirmedMs < RETRY_MS) return
+    this.#confirmedMs = nowMs
+    this.#sendRecords(this.#sentTo + 1, [])
+  }
+
   /** Makes the standby get a new keyframe as soon as possible. It keeps its present copy until then. */
   restart(nowMs: number): void {
     this.endTransfer()
@@ -158,7 +173,10 @@ export class StandbyShard implements StandbyState {
       this.#gotBytes(message.bytes, nowMs)
       return
     }
-    if (message.t === 'held') this.isKnowing = message.counts
+    if (message.t === 'held') {
+      this.isKnowing = message.counts
+      this.takesRests = message.takesRests === true
+    }
     this.#gotTicks(message.tick, nowMs)
     if (message.t === 'need') this.#fill(message.tick, nowMs)
   }
@@ -267,21 +285,26 @@ export class StandbyShard implements StandbyState {
     const from = this.#sentTo + 1
     const records: Uint8Array[] = []
     let bytes = 0
+    let last: TickRecord | undefined
     while (this.#sentTo < log.newest && records.length < 2 * RUN_RECORDS) {
       const record = log.at(this.#sentTo + 1)
-      if (record === undefined) break
+      // A message can name a rest only as its first record.
+      if (record === undefined || (last !== undefined && record.stillTicks !== undefined)) break
       const size = record.journal.length + record.session.length
       if (bytes > 0 && bytes + size > RUN_BYTES) break
       records.push(record.journal, record.session)
       bytes += size
-      this.#sentTo++
+      this.#sentTo = record.tick
+      last = record
     }
     this.#context.counts.bytesSent += bytes
-    this.#sendRecords(from, records)
+    this.#sendRecords(from, records, log.at(from)?.stillTicks, last?.restsUntil)
   }
 
-  #sendRecords(from: number, records: readonly Uint8Array[]): void {
-    this.#send({ t: 'records', ...this.#room, line: this.line, from, records, counts: this.wasRequired })
+  #sendRecords(from: number, records: readonly Uint8Array[], stillTicks?: number, restsUntil?: number): void {
+    const message = { t: 'records', ...this.#room, line: this.line, from, records, counts: this.wasRequired } as const
+    if (stillTicks === undefined && restsUntil === undefined) return this.#send(message)
+    this.#send({ ...message, ...(stillTicks && { stillTicks }), ...(restsUntil && { restsUntil }) })
   }
 
   /** Sends as many chunks as may be unacknowledged. */

@@ -18,6 +18,8 @@ import { STANDBY_RULES, type StandbyRules } from './standby-rules.ts'
 
 const MOVED_MS = 30_000
 const MAX_MOVED = 10_000
+/** How often timeouts are checked while all rooms of this shard rest. Those of its copies take seconds. */
+const QUIET_LOOK_MS = 1_000
 
 /** What a shard calls, besides running the protocol. */
 export type StandbyApi = Omit<Standby, keyof Protocol<StandbyMessage> | 'over'>
@@ -26,6 +28,8 @@ export class Standby implements Protocol<StandbyMessage> {
   readonly #context: StandbyContext
   /** The rooms that run here, with their standbys. */
   readonly #rooms = new Map<string, RoomStream>()
+  /** Those of the rooms whose timeouts must be checked. A resting room is left out once its standbys have all ticks. */
+  readonly #watched = new Set<RoomStream>()
   readonly #copies: RoomCopies
   readonly #ackedMessages: AckedMessages
   /** Rooms that this shard has just taken over, and does not copy to standbys yet. */
@@ -84,7 +88,7 @@ export class Standby implements Protocol<StandbyMessage> {
     this.#membership = membership
     this.#members = new Set(membership.members.map(({ life }) => life))
     this.#ackedMessages.viewInstalled()
-    for (const room of this.#rooms.values()) room.viewInstalled(nowMs)
+    for (const id of this.#rooms.keys()) this.#watch(id, nowMs)?.viewInstalled(nowMs)
     this.#arm(nowMs)
   }
 
@@ -98,11 +102,12 @@ export class Standby implements Protocol<StandbyMessage> {
   protect(room: string, epoch: RoomEpoch, source: JournalSource, nowMs: number): void {
     if (this.#hasLeft) return
     this.#nowMs = nowMs
-    this.#rooms.get(room)?.end()
+    this.#end(room)
     this.#copies.forget(room)
     this.#copies.fence(room, epoch, nowMs)
     const isContinued = this.#taken.delete(room) || this.#moved.has(room)
     this.#rooms.set(room, new RoomStream(this.#context, this.#ackedMessages, { id: room, epoch, isContinued }, source))
+    this.#watch(room, nowMs)
     this.#lookMs = nowMs
   }
 
@@ -111,7 +116,7 @@ export class Standby implements Protocol<StandbyMessage> {
    * be fast.
    */
   append(room: string, record: TickRecord, nowMs: number): void {
-    this.#rooms.get(room)?.append(record, nowMs)
+    this.#watch(room, nowMs)?.append(record, nowMs)
   }
 
   /** Returns the newest tick that all standbys of the room have. Infinity if the room needs no standby. */
@@ -128,9 +133,8 @@ export class Standby implements Protocol<StandbyMessage> {
     const ending = this.#rooms.get(room)
     if (ending === undefined) return
     this.#nowMs = nowMs
-    this.#rooms.delete(room)
     const standbys = [...ending.standbys.keys()]
-    ending.end()
+    this.#end(room)
     const { epoch } = ending
     if (why === 'moved') remember(this.#moved, room, { epoch, untilMs: nowMs + MOVED_MS }, MAX_MOVED)
     else this.#ackedMessages.send({ t: 'drop', room, epoch, line: this.#context.nextLine() }, standbys, nowMs)
@@ -139,7 +143,7 @@ export class Standby implements Protocol<StandbyMessage> {
 
   /** Makes another shard an additional standby of a room, because the room will move there. */
   addHolder(room: string, shardId: ShardId, nowMs: number): void {
-    this.#rooms.get(room)?.pin(shardId, nowMs)
+    this.#watch(room, nowMs)?.pin(shardId, nowMs)
   }
 
   /** Whether the shard has a complete copy of this room, which runs here. */
@@ -149,7 +153,7 @@ export class Standby implements Protocol<StandbyMessage> {
 
   /** Call this when the planned move of a room no longer needs the standby that `addHolder` has added. */
   releaseHolder(room: string, shardId: ShardId, nowMs: number): void {
-    this.#rooms.get(room)?.unpin(shardId, nowMs)
+    this.#watch(room, nowMs)?.unpin(shardId, nowMs)
   }
 
   /** This shard's copy of a room, if there is one. The copy may have received ticks that it has not computed yet. */
@@ -208,6 +212,7 @@ export class Standby implements Protocol<StandbyMessage> {
     if (this.#hasLeft) return
     this.#hasLeft = true
     this.#rooms.clear()
+    this.#watched.clear()
     this.#copies.stop()
   }
 
@@ -225,7 +230,10 @@ export class Standby implements Protocol<StandbyMessage> {
     this.#copies.replay(nowMs)
     if (nowMs < this.#lookMs) return
     this.#lookMs = Number.POSITIVE_INFINITY
-    for (const room of this.#rooms.values()) room.look(nowMs)
+    for (const room of this.#watched) {
+      room.look(nowMs)
+      if (room.isQuiet) this.#watched.delete(room)
+    }
     this.#copies.look(nowMs)
     this.#arm(nowMs)
   }
@@ -259,7 +267,7 @@ export class Standby implements Protocol<StandbyMessage> {
     const standby = ours?.standbys.get(from)
     if (message.t === 'dropped') this.#ackedMessages.answered(from, message)
     if (ours !== undefined && standby !== undefined && isSameEpoch(ours.epoch, epoch))
-      return ours.receive(standby, message, nowMs)
+      return this.#watch(room, nowMs)?.receive(standby, message, nowMs)
     // The room was moved a short time ago, and its new owner may still need the sender's copy. So do not tell the
     // sender to delete it.
     const moved = this.#moved.get(room)
@@ -268,8 +276,25 @@ export class Standby implements Protocol<StandbyMessage> {
     if (message.t === 'need') this.#context.send(from, { t: 'drop', room, epoch, line: message.line }, 'stream')
   }
 
+  /** Returns the room, whose timeouts are checked from now on. */
+  #watch(id: string, nowMs: number): RoomStream | undefined {
+    const room = this.#rooms.get(id)
+    if (room === undefined || this.#watched.has(room)) return room
+    this.#watched.add(room)
+    this.#arm(nowMs)
+    return room
+  }
+
+  #end(id: string): void {
+    const room = this.#rooms.get(id)
+    if (room === undefined) return
+    this.#rooms.delete(id)
+    this.#watched.delete(room)
+    room.end()
+  }
+
   #arm(nowMs: number): void {
     const isIdle = this.#rooms.size === 0 && this.#copies.isEmpty
-    if (!isIdle) this.#lookMs = Math.min(this.#lookMs, nowMs + LOOK_MS)
+    if (!isIdle) this.#lookMs = Math.min(this.#lookMs, nowMs + (this.#watched.size > 0 ? LOOK_MS : QUIET_LOOK_MS))
   }
 }

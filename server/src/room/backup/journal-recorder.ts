@@ -43,15 +43,20 @@ export class JournalRecorder implements Stepper {
   }
 
   /** Call this after each tick, when the tick's snapshot has been stored. */
-  endTick(): void {
+  endTick(restsNow = false): void {
     if (this.writer === undefined) return
     try {
       this.taker.look()
       // With interest management, shots are judged by what each client was sent. Replays do not know that.
       this.writer.endTick(this.taker.notes, this.hasInterest ? 'states' : 'inputs')
+      if (restsNow) this.writer.flush()
     } catch (error) {
       this.fail(error)
     }
+  }
+
+  skipTo(tick: number): void {
+    this.writer?.skipTo(tick)
   }
 
   end(reason: string): void {

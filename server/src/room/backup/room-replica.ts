@@ -12,6 +12,7 @@ import { type SessionNote, type StandbyHead, unpackHead, unpackNotes } from './s
 import type { Keyframe, StandbyReplica, TickRecord } from './standby-stream.ts'
 
 interface Waiting {
+  readonly tick: number
   readonly journal: Uint8Array
   readonly notes: readonly SessionNote[]
   readonly bytes: number
@@ -33,6 +34,8 @@ export class RoomReplica implements StandbyReplica {
   isDamaged = false
   /** True if the copy was converted from another version of the game. The players' pages must reload then. */
   isUpgraded = false
+  /** If the room rests after the newest tick that has arrived: the next tick that is sure to run. */
+  restsUntil: number | undefined
   private readonly clock: { nowMs(): number }
   private readonly maxWaiting: number
   private queue: Waiting[] = []
@@ -60,6 +63,7 @@ export class RoomReplica implements StandbyReplica {
     if (notes === undefined || !this.ledger.apply(notes)) throw malformed('the list of players in a keyframe')
     if (this.match.tick !== keyframe.tick) throw malformed(`the keyframe of tick ${keyframe.tick}`)
     this.newest = keyframe.tick
+    this.restsUntil = head.restsUntil
   }
 
   get tick(): number {
@@ -75,9 +79,10 @@ export class RoomReplica implements StandbyReplica {
   }
 
   /** Adds the next tick, to compute it later. Throws TOO_LARGE if too many wait, and MALFORMED if it does not fit. */
-  append({ tick, journal, session }: TickRecord): void {
+  append({ tick, journal, session, stillTicks = 1, restsUntil }: TickRecord): void {
     if (this.isDamaged) throw malformed('an earlier record of this room')
-    if (tick !== this.newest + 1) throw malformed(`the record of tick ${tick}, after that of tick ${this.newest},`)
+    if (tick !== this.newest + stillTicks)
+      throw malformed(`the record of tick ${tick}, after that of tick ${this.newest},`)
     if (this.game.level !== undefined && this.match.sim.world.level === undefined)
       throw malformed('a tick without a level')
     const bytes = journal.length + session.length
@@ -87,8 +92,22 @@ export class RoomReplica implements StandbyReplica {
     }
     const notes = session.length === 0 ? NO_NOTES : unpackNotes(session)
     if (notes === undefined) throw malformed(`the list of player changes in tick ${tick}`)
-    this.queue.push({ journal, notes, bytes })
+    this.queue.push({ tick, journal, notes, bytes })
     this.bytes += bytes
+    this.newest = tick
+    this.restsUntil = restsUntil
+  }
+
+  /**
+   * If the room rests, skips the ticks that were due before `clusterMs`, as its owner would on waking. Stops before the
+   * next tick that is sure to run. Call this only when no ticks wait, to continue the room.
+   */
+  skipRest(clusterMs: number): void {
+    const { match, restsUntil = 0 } = this
+    const dueTick = Math.floor(((clusterMs - match.book.epochMs) * this.game.tickRate) / 1000)
+    const tick = Math.min(dueTick, restsUntil - 1)
+    if (tick <= match.tick || this.isDamaged) return
+    match.skipTo(tick)
     this.newest = tick
   }
 
@@ -118,7 +137,7 @@ export class RoomReplica implements StandbyReplica {
   private replayNext(): void {
     const record = this.queue[this.next]
     if (record === undefined) return
-    const tick = this.match.tick + 1
+    const { tick } = record
     try {
       if (!this.match.apply(record.journal)) this.diverged ??= tick
       if (this.match.tick !== tick || !this.ledger.apply(record.notes)) throw malformed(`the record of tick ${tick}`)

@@ -97,7 +97,7 @@ export type SessionNote =
   /** The match ends with this tick, and no shard continues it. But its effects still have to run. */
   | readonly ['closing', message: string]
 
-/** The part of a room's complete copy (keyframe) that never changes. */
+/** The part of a room's complete copy (keyframe) that never changes, but for `restsUntil`. */
 export interface StandbyHead {
   readonly game: string
   readonly schema: number
@@ -118,6 +118,8 @@ export interface StandbyHead {
   readonly backTo?: string
   /** Only in a game with bodies: the revision of the physics that the room uses; 1 if left out. */
   readonly physicsRevision?: number
+  /** Only if the room rests: the next tick that is sure to run. This is no note, because older shards refuse unknown notes. */
+  readonly restsUntil?: number
 }
 
 /** Size limits of one note. They are large because a `said` note contains a whole message. */
@@ -201,6 +203,7 @@ const readHead = readerOf(
     definition: readerOf(GAME_DESCRIPTION),
     backTo: optional(is(isText)),
     physicsRevision: optional(is(isCount)),
+    restsUntil: optional(is(isCount)),
   }),
 )
 

@@ -62,6 +62,8 @@ export class StandbyRecorder implements Stepper {
   private readonly timerChanges: SessionNote[] = []
   private readonly effectChanges: SessionNote[] = []
   private level: object | undefined
+  /** While the room rests: the next tick that is sure to run. */
+  private restsUntil: number | undefined
   private random: RandomState
   private listing: RoomListing | undefined
   private readonly reserved = new Map<number, Reservation>()
@@ -88,14 +90,27 @@ export class StandbyRecorder implements Stepper {
   }
 
   /** Sends a tick to the standbys. Call this when the tick's snapshot has been stored. */
-  endTick(tick: number): void {
+  endTick(tick: number, restsUntil?: number): void {
+    this.restsUntil = restsUntil
     this.taker.look()
     this.look()
     const journal = this.stream.tick(this.taker.notes, this.mode)
-    const record = { tick, journal, session: packNotes(this.notes) }
+    const record = { tick, journal, session: packNotes(this.notes), restsUntil }
     const { level } = this.parts.match.sim.world
     this.standbyStream.append(level === this.level ? record : { ...record, hasNewLevel: true })
     this.level = level
+  }
+
+  /** Tells the standbys that the room has skipped `stillTicks` ticks, up to `tick`. */
+  skipTo(tick: number, stillTicks: number): void {
+    const { restsUntil } = this
+    this.standbyStream.append({
+      tick,
+      journal: this.stream.still(tick),
+      session: packNotes([]),
+      stillTicks,
+      restsUntil,
+    })
   }
 
   private get mode(): StandbyMode {
@@ -119,6 +134,7 @@ export class StandbyRecorder implements Stepper {
       historyTicks,
       ...seeds,
       ...revisionNote(match.sim.world),
+      ...(this.restsUntil !== undefined && { restsUntil: this.restsUntil }),
       created: (options.created ?? {}) as Parameters<typeof packHead>[0]['created'],
       ...(use === 'for-standby' ? {} : { definition: describeGame(game), ...(back && { backTo: back.to }) }),
     })

@@ -1,6 +1,6 @@
 /** What a room sends to its standbys, so that they can continue it. Types only. */
 
-/** Everything that went into one tick. The byte arrays are not changed later, so the receiver may keep them. */
+/** Everything that went into one tick, or all ticks that a resting room has skipped. The byte arrays are not changed later, so the receiver may keep them. */
 export interface TickRecord {
   readonly tick: number
   /** What happened in the simulation, as returned by `JournalStream.tick`. */
@@ -9,6 +9,10 @@ export interface TickRecord {
   readonly session: Uint8Array
   /** True if the room got its level just before this tick. Earlier keyframes lack it, so a new one must replace them. */
   readonly hasNewLevel?: boolean
+  /** Only in the record of a rest: how many ticks it stands for. `tick` is the last of them. */
+  readonly stillTicks?: number | undefined
+  /** Only if the room rests after this record: the next tick that is sure to run. */
+  readonly restsUntil?: number | undefined
 }
 
 /** Everything that another shard needs to continue the room after `tick`. */
@@ -42,6 +46,8 @@ export interface StandbyStream {
   readonly heldTick: number
   /** The addresses at which clients can reach the standbys, best first. Each change replaces the whole list. */
   readonly urls: readonly string[]
+  /** True if all standbys can follow a room that rests. */
+  readonly mayRest?: boolean
   append(record: TickRecord): void
 }
 

@@ -111,7 +111,7 @@ export function levelFor({ game, rules }: NextVersion, from: GameDescription, ol
 export function upgradeReplica(
   { game, rules }: NextVersion,
   from: GameDescription,
-  old: Pick<RoomReplica, 'head' | 'match' | 'ledger'>,
+  old: Pick<RoomReplica, 'head' | 'match' | 'ledger'> & { readonly restsUntil?: number | undefined },
   back?: Uint8Array,
   level?: Uint8Array,
 ): RoomReplica {
@@ -130,6 +130,7 @@ export function upgradeReplica(
     buildName: _buildName,
     backTo: _backTo,
     physicsRevision: _revision,
+    restsUntil: _restsUntil,
     ...head
   } = old.head
   // All pages reload after an upgrade, so the room can change to the newest physics.
@@ -142,6 +143,7 @@ export function upgradeReplica(
     NO_CLOCK,
   )
   replica.isUpgraded = true
+  replica.restsUntil = old.restsUntil
   return replica
 }
 

@@ -106,6 +106,21 @@ describe('journals on disk', () => {
     expect(notes).toEqual([])
   })
 
+  it('say that a room rests in a way that earlier releases can read, and are not written during the rest', async () => {
+    const folder = opened()
+    let now = keyframe(10)
+    let keyframes = 0
+    folder.began('den', EPOCH, () => (keyframes++ > 0 ? now : keyframe(10)))
+    folder.record('den', { ...record(11), restsUntil: 600 })
+    folder.record('den', { ...record(599), stillTicks: 588, restsUntil: 600 })
+    folder.record('den', { ...record(600), restsUntil: 1200 })
+    now = { ...keyframe(600), about: packHead({ ...HEAD, restsUntil: 1200 }) }
+    for (const ms of [250, 6_000, 9_000]) folder.flush(performance.now() + ms)
+    await folder.close()
+    expect([keyframes, readFileSync(join(dir, 'den.journal'))[8]]).toEqual([2, 2])
+    expect(loaded(opened())).toEqual({ ...expected(600, []), head: { ...HEAD, restsUntil: 1200 } })
+  })
+
   it('of earlier releases are still read', () => {
     const file = readFileSync(new URL('./first-format.journal', import.meta.url))
     writeFileSync(join(dir, 'den.journal'), file)

@@ -37,6 +37,7 @@ export class ToyReplica implements StandbyReplica {
   tick: number
   replayed: number
   diverged: number | undefined
+  restsUntil: number | undefined
   isClosed = false
   /** The copy treats the record of this tick as damaged. -1: none. */
   breaksAt = -1
@@ -54,10 +55,11 @@ export class ToyReplica implements StandbyReplica {
     return this.tick - this.replayed
   }
 
-  append({ tick, journal }: TickRecord): void {
+  append({ tick, journal, stillTicks = 1, restsUntil }: TickRecord): void {
     if (tick === this.breaksAt) throw new Error('damaged')
     if (journal.length < 4 || numberIn(journal) !== tick) throw new Error(`this is not the record of tick ${tick}`)
-    this.ticks.add(tick)
+    for (let n = 0; n < stillTicks; n++) this.ticks.add(tick - n)
+    this.restsUntil = restsUntil
     this.tick = tick
   }
 
@@ -88,6 +90,12 @@ export interface ToyRoom {
   /** The newest tick that all standbys have, as the protocol last reported it. */
   heldTo: number
   heldIn: number
+  mayRest: boolean
+  /** If set, the room rests after each tick, for this many ticks. */
+  restTicks?: number
+  restsUntil?: number | undefined
+  /** How many ticks have passed since the rest began. */
+  skipped: number
 }
 
 export class Shard extends SimulatedProcess {
@@ -99,6 +107,8 @@ export class Shard extends SimulatedProcess {
   keyframeBytes = 40
   recordBytes = 4
   isFull = false
+  /** Acts like a shard of a release that knows no rests. */
+  isOld = false
   replicas: ToyReplica[] = []
 
   constructor(rig: Rig, { holders: standbys, rules, build }: RigOptions) {
@@ -123,6 +133,10 @@ export class Shard extends SimulatedProcess {
           toy.mode = mode
           rig.holdersChanged(room, toy.epoch, shardIds)
         },
+        mayRestChanged: (room, mayRest) => {
+          const toy = this.rooms.get(room)
+          if (toy !== undefined) toy.mayRest = mayRest
+        },
         openReplica: (_, epoch, keyframe) => {
           if (this.isFull) return undefined
           const replica = new ToyReplica(epoch, keyframe)
@@ -142,13 +156,25 @@ export class Shard extends SimulatedProcess {
   #planTick(): void {
     this.at((Math.floor(this.nowMs / TICK_MS) + 1) * TICK_MS, (nowMs) => {
       for (const [id, room] of this.rooms) {
-        room.tick++
-        const journal = new Uint8Array(Math.max(4, this.recordBytes))
-        new DataView(journal.buffer).setUint32(0, room.tick)
-        this.standby.append(id, { tick: room.tick, journal, session: new Uint8Array(0) }, nowMs)
+        if (room.mayRest && room.tick + room.skipped + 1 < (room.restsUntil ?? 0)) {
+          room.skipped++
+          continue
+        }
+        if (room.skipped > 0) this.#append(id, room, nowMs, room.skipped)
+        room.skipped = 0
+        room.restsUntil = room.mayRest && room.restTicks ? room.tick + 2 + room.restTicks : undefined
+        this.#append(id, room, nowMs)
       }
       this.#planTick()
     })
+  }
+
+  #append(id: string, room: ToyRoom, nowMs: number, stillTicks?: number): void {
+    room.tick += stillTicks ?? 1
+    const { tick, restsUntil } = room
+    const journal = new Uint8Array(Math.max(4, this.recordBytes))
+    new DataView(journal.buffer).setUint32(0, tick)
+    this.standby.append(id, { tick, journal, session: new Uint8Array(0), stillTicks, restsUntil }, nowMs)
   }
 }
 
@@ -210,6 +236,8 @@ export class Rig extends SimulatedNetwork<Shard> {
       holders: [],
       heldTo: Number.POSITIVE_INFINITY,
       heldIn: 0,
+      mayRest: false,
+      skipped: 0,
     }
     shard.rooms.set(id, room)
     const source = {
@@ -284,12 +312,14 @@ export class Rig extends SimulatedNetwork<Shard> {
   }
 
   carry(from: Shard, to: ShardId, message: StandbyMessage, lane: PeerLane): void {
-    const parsed = parseStandbyMessage(message)
+    const parsed = parseStandbyMessage(from.isOld ? { ...message, takesRests: undefined } : message)
     if (parsed === undefined) return void this.violations.push(`unreadable: ${JSON.stringify(message)}`)
     this.sent.push(parsed)
     if (parsed.t === 'dropped' && from.standby.replicaOf(parsed.room) === undefined)
       this.#called.get(keyOf(parsed.room, parsed.epoch))?.delete(from.shardId)
     const shard = this.of(to)
+    if (shard?.isOld === true && parsed.t === 'records' && parsed.stillTicks !== undefined)
+      this.violations.push(`${to} gets the record of a rest, but cannot read it`)
     from.send(shard, lane, (nowMs) => shard?.standby.receive(from.shardId, parsed, nowMs))
   }
 }
