@@ -10,6 +10,9 @@ type Peer = ReturnType<typeof startPeer>
 interface Shard {
   readonly life: string
   readonly standbys?: readonly unknown[]
+  readonly tick?: number
+  /** For how many ticks the room has rested. */
+  readonly skippedTicks?: number
   readonly dots?: readonly number[]
   readonly bargeX?: number
   readonly problems: readonly string[]
@@ -136,6 +139,43 @@ it.runIf(hasLastRelease).each(['the last release', 'this release'])(
     const bargeX = Math.max(...after.map((shard) => shard.bargeX ?? 0))
     if (one === old) expect(bargeX).toBe(0)
     else expect(bargeX).toBeGreaterThan(before.bargeX ?? 0)
+  },
+  150_000,
+)
+
+it.runIf(hasLastRelease).each(['the last release', 'this release'])(
+  'a resting room gets a standby of %s, rests on only if that can follow, and keeps its timer through a takeover',
+  async (release) => {
+    const other = release === 'the last release' ? unpackLastRelease() : undefined
+    const [first, second, third, page] = [startPeer(), startPeer(other), startPeer(other), startPeer()]
+    const { url, address } = await serve(first, 'first', [])
+    await page.call('beCalm')
+    await page.call('join', url, ROOM)
+    const rests = () => expect.poll(async () => (await shardOf(first)).skippedTicks, PATIENCE).toBeGreaterThan(20)
+    await rests()
+    await Promise.all([serve(second, 'second', [address]), serve(third, 'third', [address])])
+    for (const shard of [first, second, third]) await soon(shard, 'shard').toMatchObject({ members: 3, hasLease: true })
+    await soon(first, 'shard', ROOM).toMatchObject({ standbys: [expect.objectContaining({ state: 'holding' })] })
+    await page.call('say', 'ring')
+    await soon(page, 'page').toMatchObject({ lines: ['ring'] })
+    if (other === undefined) await rests()
+    else {
+      const { tick: fromTick = 0 } = await shardOf(first)
+      let mostSkipped = 0
+      const look = async () => {
+        const { tick, skippedTicks = Number.NaN } = await shardOf(first)
+        mostSkipped = Math.max(mostSkipped, skippedTicks)
+        return tick
+      }
+      await expect.poll(look, PATIENCE).toBeGreaterThan(fromTick + 60)
+      expect(mostSkipped).toBe(0)
+    }
+
+    first.kill()
+    await soon(page, 'page').toMatchObject({ seat: 1, open: true, lines: ['ring', 'bell after 160'] })
+    await page.call('say', 'back')
+    await soon(page, 'page').toMatchObject({ lines: ['ring', 'bell after 160', 'back'] })
+    for (const shard of [second, third]) expect((await shardOf(shard)).problems).toEqual([])
   },
   150_000,
 )

@@ -90,19 +90,28 @@ export class MovingMatch<S extends Shape> {
     from.handOver(ROOM, { url: SECOND_URL, epoch: SECOND_EPOCH })
   }
 
-  /** Ends the first shard without a word. 100 ms later, the second one continues from its copy. */
-  async fail(): Promise<void> {
+  /** Ends the first shard without a word. After `afterMs`, the second one continues from its copy. */
+  async fail(afterMs = 100): Promise<void> {
     this.#hasFailed = true
     for (const link of this.#firstLinks) link.close({ code: 'CONNECTION_LOST', message: 'the shard has died.' })
     this.#first.close()
     this.#records.length = 0
-    await this.run(100)
+    await this.run(afterMs)
     this.#second.runner.restoreRoom(ROOM, { epoch: SECOND_EPOCH, created: {}, standby: standbyStream() }, this.#replica)
   }
 
   /** The second shard's copy of the room. */
   get copy() {
     return this.#replica
+  }
+
+  /** The room on the first shard. */
+  get first() {
+    return this.#room
+  }
+
+  get nowMs(): number {
+    return this.#time.now()
   }
 
   /** The room on the second shard, once it runs there. */
@@ -169,5 +178,5 @@ export class MovingMatch<S extends Shape> {
 }
 
 function standbyStream(append: (record: TickRecord) => void = () => {}, urls: readonly string[] = []) {
-  return { mode: 'inputs', heldTick: Number.POSITIVE_INFINITY, urls, append } as const
+  return { mode: 'inputs', heldTick: Number.POSITIVE_INFINITY, urls, append, mayRest: true } as const
 }

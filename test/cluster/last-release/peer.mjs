@@ -14,6 +14,9 @@ const barge = physics && {
   step: (body) => physics.force(body, 8, 0),
 }
 
+/** The players of a calm game never move, so its rooms can rest. */
+let isCalm = false
+
 const game = defineGame({
   id: 'two-releases',
   build: process.argv[2] || undefined,
@@ -40,7 +43,17 @@ const rules = {
     if (barge) room.spawn('barge', {})
   },
   onJoin: (room, { seat }) => void room.spawn('dot', { owner: seat }),
-  messages: { say: (room, _player, { line }) => room.setAttributes({ lines: [...room.attributes.lines, line] }) },
+  messages: {
+    say(room, _player, { line }) {
+      addLine(room, line)
+      if (line === 'ring') room.schedule('bell', 8_000, room.tick)
+    },
+  },
+  timers: { bell: (room, fromTick) => addLine(room, `bell after ${room.tick - fromTick}`) },
+}
+
+function addLine(room, line) {
+  room.setAttributes({ lines: [...room.attributes.lines, line] })
 }
 
 let server
@@ -70,6 +83,8 @@ const calls = {
       members: status?.views.view?.members.length,
       hasLease: status?.views.leaseLeftMs > 0,
       standbys: status?.standby.rooms.find((each) => each.id === id)?.holders,
+      tick: server.rooms.get(id)?.tick,
+      skippedTicks: server.rooms.get(id)?.tick - status?.standby.rooms.find((each) => each.id === id)?.tick,
       dots: server.rooms.get(id) && [...server.rooms.get(id).world.dot].map(({ x }) => x),
       bargeX: server.rooms.get(id)?.world.barge?.at(0).x,
       seats: server.rooms.get(id)?.seats,
@@ -79,8 +94,11 @@ const calls = {
   },
   move: (id, to) => server.cluster.move(id, to),
 
+  beCalm() {
+    isCalm = true
+  },
   async join(url, id) {
-    room = await join(game, url, { room: id, retryMs: 20_000, sample: () => ({ move: { x: 1, y: 0 } }) })
+    room = await join(game, url, { room: id, retryMs: 20_000, sample: () => ({ move: { x: isCalm ? 0 : 1, y: 0 } }) })
     room.onFrame((view) => {
       drawnX = [...view.dot].find(({ owner }) => owner !== room.seat)?.x ?? 0
     })
