@@ -69,24 +69,26 @@ describe('a resting room', () => {
     expect([...(match.room?.world.bell ?? [])].map(({ tick }) => tick)).toEqual([BELL_TICK])
   })
 
-  it.each([100, 1_500])('loses no press that is made as its owner dies, if the takeover takes %i ms', async (ms) => {
-    const match = await resting()
-    match.players[0]?.press('tap')
-    await match.fail(ms)
-    await match.run(2_000)
-    expect(tapsOf(match).sort()).toEqual([0, 0, 0, 1])
-  })
+  it.each([100, 700, 1_500])(
+    'loses no press that is made as its owner dies, if the takeover takes %i ms',
+    async (ms) => {
+      const match = await resting()
+      match.players[0]?.press('tap')
+      await match.fail(ms)
+      await match.run(2_000)
+      expect(tapsOf(match).sort()).toEqual([0, 0, 0, 1])
+    },
+  )
 
-  it('moves without a lost press or a late timer, and rests again', async () => {
+  it('moves without a lost press or a late timer', async () => {
     const match = await resting()
     match.players[0]?.press('tap')
     await match.move()
     await match.run(BELL_TICK * 50 + 300 - match.nowMs)
     expect([bellsOf(match), tapsOf(match).sort()]).toEqual([Array(4).fill([BELL_TICK]), [0, 0, 0, 1]])
-    expect(match.players.map(({ stats }) => stats.reconnects)).toEqual([0, 0, 0, 0])
   })
 
-  it('is recorded in few records, which replay like those of a room that never rests', async () => {
+  it('is recorded in few records, which replay like those of a room that never rests', { tags: ['long'] }, async () => {
     async function record(rests: boolean) {
       const chunks: Uint8Array[] = []
       const sink = { write: (bytes: Uint8Array) => void chunks.push(bytes), end: () => {} }

@@ -13,7 +13,7 @@ export class Rest {
   tick = -1
   /** True while no inputs are sent. */
   isOn = false
-  /** The newest input of the last rest. The server had all presses up to it. */
+  /** Presses up to this input are never given up: the server had them when the last rest began, or has skipped them. */
   inputTick = -1
   /** The length of all rests. What was measured about the network does not get older in this time. */
   totalMs = 0

@@ -109,6 +109,8 @@ export class RoomClient {
   continueWith(tick: number, tickZeroMs: number, owner: OwnerChange, nowMs: number): void {
     const { timeline, snapshots, events, counts } = this
     if (this.rest.isOn) this.runTicks(nowMs)
+    // A new owner has skipped the ticks of presses that were made since the rest. They count with the next input.
+    if (this.rest.tick >= 0 && owner !== 'same') this.rest.inputTick = this.prediction.inputs.newestTick
     this.rest.forget()
     timeline.look(nowMs)
     timeline.shift(tickZeroMs, nowMs)

@@ -87,6 +87,9 @@ export class Match {
     for (let at = Math.max(this.tick, tick - history.capacity) + 1; at <= tick; at++) history.put(at, world.ints)
     world.tick = tick
     this.tick = tick
+    this.sim.inputs.clear()
+    this.sim.context.begin(tick)
+    this.sim.actAsRules()
   }
 
   /** The tick to which a new effect belongs: the running one, or else the next. After the end, the last one. */

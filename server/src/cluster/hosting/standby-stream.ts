@@ -53,6 +53,7 @@ export class RoomStandbyStream implements StandbyStream, JournalSource {
 
   mayRestChanged(mayRest: boolean): void {
     this.mayRest = mayRest
+    this.room?.backup.mayRestChanged()
   }
 
   holdersChanged(standbys: readonly ShardId[], urls: readonly string[], mode: StandbyMode): void {

@@ -8,6 +8,10 @@ export class Backup {
   private readonly parts: CopiedParts
   private recorder: JournalRecorder | undefined
   private standby: StandbyRecorder | undefined
+  /** The newest tick that was copied. */
+  private tick = 0
+  /** Set if the room rests after the running tick. */
+  private restsUntil: number | undefined
 
   constructor(parts: CopiedParts) {
     this.parts = parts
@@ -28,20 +32,35 @@ export class Backup {
 
   /** Call this after each tick, when its snapshot has been stored. */
   endTick(tick: number): void {
-    this.recorder?.endTick()
-    this.standby?.endTick(tick)
+    const { restsUntil } = this
+    this.tick = tick
+    this.restsUntil = undefined
+    this.recorder?.endTick(restsUntil !== undefined)
+    this.standby?.endTick(tick, restsUntil)
   }
 
   /** False if a copy needs a record of each tick. */
   get mayRest(): boolean {
-    return this.recorder === undefined && this.standby === undefined
+    const { standby } = this.parts.options
+    return standby === undefined || standby.mayRest === true
+  }
+
+  /** Call this between two ticks when the standbys' `mayRest` has changed. */
+  mayRestChanged(): void {
+    if (!this.mayRest) this.parts.time.handle.wake()
   }
 
   /** Call this before `endTick` if the room is going to rest. `untilTick` is the next tick that is sure to run. */
-  rest(_untilTick: number): void {}
+  rest(untilTick: number): void {
+    if (untilTick > this.parts.match.tick + 1) this.restsUntil = untilTick
+  }
 
   /** Call this between two ticks, when a rest has left out the ticks up to `tick`. */
-  skipTo(_tick: number): void {}
+  skipTo(tick: number): void {
+    this.recorder?.skipTo(tick)
+    this.standby?.skipTo(tick, tick - this.tick)
+    this.tick = tick
+  }
 
   end(reason: string): void {
     this.recorder?.end(reason)

@@ -43,7 +43,7 @@ export class JournalRecorder implements Stepper {
   }
 
   /** Call this after each tick, when the tick's snapshot has been stored. */
-  endTick(restsNow = false): void {
+  endTick(restsNow: boolean): void {
     if (this.writer === undefined) return
     try {
       this.taker.look()

@@ -41,15 +41,19 @@ export class OutputCommit {
   private readonly stream: StandbyStream
   private readonly receivers: readonly Receiver[]
   private ended = false
+  /** The ticks between these two, and the second one, were skipped in the newest rest. */
+  private restedAfter = 0
+  private skippedTo = 0
 
   constructor(stream: StandbyStream, receivers: readonly Receiver[]) {
     this.stream = stream
     this.receivers = receivers
   }
 
-  /** The newest tick that all standbys have. */
+  /** The newest tick that all standbys have. With the last tick before a rest, they know all skipped ones, too. */
   get committedTick(): number {
-    return this.stream.heldTick
+    const { heldTick } = this.stream
+    return heldTick >= this.restedAfter ? Math.max(heldTick, this.skippedTo) : heldTick
   }
 
   /** True if new output has to wait until all standbys have the current tick. */
@@ -66,6 +70,12 @@ export class OutputCommit {
   end(tick: number): void {
     this.openTick = tick + 1
     this.inTick = false
+  }
+
+  /** Call this between two ticks when a rest has left out the ticks up to `tick`. */
+  skipTo(tick: number): void {
+    this.restedAfter = this.openTick - 1
+    this.skippedTo = tick
   }
 
   /** Sends the waiting output of all ticks that every standby has by now. */

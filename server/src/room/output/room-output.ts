@@ -70,11 +70,17 @@ export class RoomOutput {
     this.gotTicks = Math.max(1, Math.round((GOT_MS * parts.match.game.tickRate) / 1000))
   }
 
-  /** Call this for a restored or rested room that continues after `tick`. */
+  /** Call this for a restored room that continues after `tick`. */
   startAfter(tick: number): void {
     this.tick = tick
     this.shownTick = tick
     this.parts.commit?.end(tick)
+  }
+
+  /** Call this between two ticks when a rest has left out the ticks up to `tick`. */
+  skipTo(tick: number): void {
+    this.parts.commit?.skipTo(tick)
+    this.startAfter(tick)
   }
 
   /** Marks all later frames with this epoch. Spectators have to connect again. */

@@ -96,7 +96,7 @@ export class RoomRest {
     }
     if (seats.absences.count > 0) seats.absences.countUpTo(tick)
     end.skip(skipped)
-    output.startAfter(tick)
+    output.skipTo(tick)
     backup.skipTo(tick)
   }
 
