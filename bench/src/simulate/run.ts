@@ -185,7 +185,7 @@ class Run {
     }
     const { isPlayed = true } = settings
     this.play = new Play(
-      { time, trace, network, invariants, machines, shards, isPlayed, hasFaults },
+      { time, trace, network, invariants, machines, shards, isPlayed, hasFaults, isCalm: settings.seed % 3 === 0 },
       new SeededRandom(this.#random.uint32()),
     )
     const gate = new ClientGate(time, network, machines)

@@ -29,6 +29,8 @@ export interface PlayOptions {
   readonly shards: number
   readonly isPlayed: boolean
   readonly hasFaults: boolean
+  /** If true, players mostly wait, and the rooms' timer is slow. So the rooms rest. */
+  readonly isCalm: boolean
 }
 
 export interface PlayCounts {
@@ -61,8 +63,6 @@ export interface PlayCounts {
 
 const PLAYERS = 2
 const FIRST_JOIN_MS = 1_500
-/** In this share of the runs, players mostly wait, and the rooms' timer is slow. So the rooms rest. */
-const CALM_SHARE = 0.4
 const BEAT_MS = 450
 const CALM_BEAT_MS = 5_450
 
@@ -81,6 +81,7 @@ export class Play implements PlayGround {
 
   constructor(options: PlayOptions, random: SeededRandom) {
     this.#options = options
+    this.beatMs = options.isCalm ? CALM_BEAT_MS : BEAT_MS
     const { time, network, invariants, machines, shards } = options
     const rate = random.next() < 0.5 ? 10 : 20
     this.game = makeTally(rate)
@@ -108,7 +109,7 @@ export class Play implements PlayGround {
       shards,
       note: (event: string, what: string) => options.trace.add(time.now(), event, -1, what),
       hasFaults: options.hasFaults,
-      isCalm: () => this.beatMs === CALM_BEAT_MS,
+      isCalm: options.isCalm,
       matchOf: (room: string) => this.matches.of(room),
       pageOf: (shard: number) => this.gameOf(machines[shard]?.build),
       lines: this.lines,
@@ -119,7 +120,6 @@ export class Play implements PlayGround {
       for (let n = 1; n <= PLAYERS; n++) this.players.push(new SimPlayer(`player ${n}`, room, random.uint32(), ground))
     }
     for (const player of this.players) player.start(FIRST_JOIN_MS * (0.5 + random.next()))
-    this.beatMs = random.next() < CALM_SHARE ? CALM_BEAT_MS : BEAT_MS
   }
 
   gameOf(build: BuildName | undefined): Game<Tally> {

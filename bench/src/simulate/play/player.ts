@@ -24,7 +24,7 @@ export interface PlayerGround {
   /** False in a run without faults. A reload for an upgrade must then lose no press. */
   readonly hasFaults: boolean
   /** True if players mostly wait, so that their room rests. */
-  isCalm(): boolean
+  readonly isCalm: boolean
   /** Adds a line to the run's trace. */
   note(event: string, what: string): void
   urlOf(shard: number): string
@@ -304,21 +304,20 @@ export class SimPlayer {
     }
     // A paused page takes no inputs. Without faults, the player waits meanwhile, so that every press must count.
     const waits = this.#isPaused && !this.#ground.hasFaults
-    const fire = this.#random.next() < (this.#ground.isCalm() ? 0.2 : 0.07) && !waits ? 1 : 0
+    const fire = this.#random.next() < (this.#ground.isCalm ? 0.2 : 0.07) && !waits ? 1 : 0
     this.counts.presses += fire
     return { move: this.#move, fire }
   }
 
   #waits(): boolean {
-    if (!this.#ground.isCalm()) return false
+    if (!this.#ground.isCalm) return false
     const nowMs = this.#ground.time.now()
     if (nowMs > this.#actsMs + CALM.actsMs) this.#actsMs = nowMs + CALM.waitsMs * (0.3 + 0.7 * this.#random.next())
     return nowMs < this.#actsMs
   }
 
   #talk(): void {
-    const { time } = this.#ground
-    const isCalm = this.#ground.isCalm()
+    const { time, isCalm } = this.#ground
     time.at(time.now() + (isCalm ? CALM.talkMs : TALK_MS) * (0.5 + this.#random.next()), () => this.#talk())
     const { room } = this
     if (this.#resting || room === undefined || !room.open) return

@@ -142,6 +142,7 @@ export function tallyRules(witness: TallyWitness, build: BuildName | undefined):
   const beatTicks = (beatMs * TICK_RATE) / 1_000
   return {
     upgrade: upgradeTo(build),
+    rests: true,
     onCreate(room) {
       room.spawn('table', { beatTick: room.tick, mark: markOf(build) })
       room.schedule('beat', beatMs)
