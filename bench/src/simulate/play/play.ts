@@ -214,9 +214,10 @@ export class Play implements PlayGround {
     else {
       const { serverTick, droppedPresses } = room.stats
       const refusedPresses = this.#refused(player)
-      if (core.match.tick - serverTick > 30)
-        wrong.push(`${who} is at tick ${serverTick}, but the room at ${core.match.tick}`)
-      const ints = core.match.history.find(serverTick)
+      const { tick } = core.forRules
+      if (tick - serverTick > 30) wrong.push(`${who} is at tick ${serverTick}, but the room at ${tick}`)
+      // A resting room stores the snapshots of skipped ticks only when it wakes up.
+      const ints = core.match.history.find(serverTick <= tick ? Math.min(serverTick, core.match.tick) : serverTick)
       if (ints === undefined) return void wrong.push(`${who} is at tick ${serverTick}, which ${roomId} does not have`)
       const [truth, seen] = [tallyText(tallyWorld(core.match.sim.world, ints)), tallyText(room.debug.server)]
       if (truth !== seen)
