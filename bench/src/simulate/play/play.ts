@@ -64,7 +64,7 @@ export interface PlayCounts {
 const PLAYERS = 2
 const FIRST_JOIN_MS = 1_500
 const BEAT_MS = 450
-const CALM_BEAT_MS = 5_450
+const CALM_BEAT_MS = 7_450
 
 export class Play implements PlayGround {
   readonly game: Game<Tally>

@@ -38,7 +38,7 @@ const FRAME_MS = 50
 const FRAMES_PER_COUNT = 8
 const TALK_MS = 700
 /** In a calm match, a player acts for a moment, and then waits for up to this long. */
-const CALM = { actsMs: 500, waitsMs: 9_000, talkMs: 6_000 }
+const CALM = { actsMs: 500, waitsMs: 18_000, talkMs: 8_000 }
 const AGAIN_MS = 400
 const JOIN_MS = 8_000
 const SILENCE_MS = 2_000
