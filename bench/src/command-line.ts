@@ -45,6 +45,7 @@ export const commandOptions = {
     flags: ['json', 'quick', 'cpu-prof'],
     words: 0,
   },
+  memory: { values: ['clients', 'seconds', 'only'], flags: ['json', 'no-browser'], words: 0 },
   migrate: { values: ['moves', 'matches', 'bots', 'shards', 'seed'], flags: ['json'], words: 0 },
   peers: {
     values: ['workload', 'hz', 'rooms', 'seconds', 'warm-up', 'roll-seconds', 'rounds', 'only'],

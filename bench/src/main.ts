@@ -15,6 +15,7 @@ const commands: Readonly<Record<CommandName, () => Promise<{ run(args: readonly 
   levels: () => import('./levels/levels.ts'),
   links: () => import('./links/links.ts'),
   load: () => import('./load/load.ts'),
+  memory: () => import('./memory/memory.ts'),
   migrate: () => import('./migrate/migrate.ts'),
   peers: () => import('./peers/peers.ts'),
   physics: () => import('./physics/physics.ts'),

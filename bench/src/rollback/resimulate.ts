@@ -34,7 +34,7 @@ interface Match {
 
 function makeMatch(entities: number): Match {
   const game = makeRollbackGame(entities)
-  const history = new SnapshotRing(KEPT_TICKS, game.worldInts)
+  const history = new SnapshotRing(KEPT_TICKS, game)
   const sim = new Simulation(game, { side: 'server', development: false, snapshots: history })
   const random = new SeededRandom(7)
   for (let n = 0; n < entities; n++) {
@@ -68,7 +68,7 @@ function step(match: Match, tick: number): void {
   }
   sim.step(tick)
   sim.settle()
-  sim.world.save(history.slotFor(tick))
+  history.put(tick, sim.world.ints)
 }
 
 function rollBack(match: Match, tick: number): void {

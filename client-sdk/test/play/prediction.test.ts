@@ -64,6 +64,21 @@ describe('prediction', () => {
     expect(rawField(pond, client.prediction.present, 'boat', 1, 'x') / 256).toBeCloseTo(x + ahead, 0)
   })
 
+  it('drops old results, and still lets a correction slide if snapshots go back to one of their ticks', async () => {
+    const lab = new PondLab()
+    const { client } = await lab.join({ sample: () => ({ move: { x: 0.5, y: 0 } }) })
+    await lab.run(1500)
+    const { prediction, snapshots, display } = client
+    const tick = snapshots.newestTick - 30
+    expect(prediction.results.find(tick)).toBeUndefined()
+    const snapshot = snapshots.find(tick)?.slice() ?? new Int32Array()
+    const x = pond.entities.find(({ name }) => name === 'boat')?.fields.find(({ name }) => name === 'x')?.offset ?? 0
+    snapshot[x] = (snapshot[x] ?? 0) + 30 * 256
+    snapshots.clear(tick - 1)
+    prediction.onSnapshot(tick, snapshot)
+    expect([display.smoothing.size, display.smoothing.lastCorrection]).toEqual([1, 30])
+  })
+
   it("hands its own shots over to the server's by their keys, without a jump", async () => {
     const lab = new PondLab()
     const { room } = await lab.join({ up: { delayMs: 60 }, down: { delayMs: 60 } })

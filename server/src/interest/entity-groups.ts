@@ -17,11 +17,11 @@ export class EntityGroups {
     this.items = new Int32Array(setup.total)
   }
 
-  /** This is a counting sort. `memory` is the current snapshot. */
-  build(memory: Int32Array): void {
+  /** This is a counting sort. `memory` is the current snapshot. Only the first `groups` groups are in use. */
+  build(memory: Int32Array, groups = this.starts.length - 1): void {
     const { groupOf, starts, items } = this
     const { tables } = this.setup
-    starts.fill(0)
+    starts.fill(0, 0, groups + 1)
     for (const { first, index } of tables) {
       const end = first + (memory[HEADER_COUNTS + index] ?? 0)
       for (let at = first; at < end; at++) {
@@ -29,7 +29,7 @@ export class EntityGroups {
         if (group >= 0) starts[group] = (starts[group] ?? 0) + 1
       }
     }
-    for (let group = 1; group < starts.length; group++) starts[group] = (starts[group] ?? 0) + (starts[group - 1] ?? 0)
+    for (let group = 1; group <= groups; group++) starts[group] = (starts[group] ?? 0) + (starts[group - 1] ?? 0)
     for (let n = tables.length - 1; n >= 0; n--) {
       const { first, index } = tables[n] as (typeof tables)[number]
       for (let at = first + (memory[HEADER_COUNTS + index] ?? 0) - 1; at >= first; at--) {

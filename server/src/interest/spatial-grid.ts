@@ -12,6 +12,11 @@ import { EntityGroups } from './entity-groups.ts'
 import { BOX_WIDTH, BoxReader } from './extents.ts'
 import type { InterestGame, InterestTable } from './interest-game.ts'
 
+/** Two to four buckets for each entity, and at least 64. */
+function maskFor(entities: number): number {
+  return -1 >>> Math.clz32(2 * Math.max(32, entities) - 1)
+}
+
 export class SpatialGrid {
   /** The coordinates of each entity, by the entity's index. NaN if it has none: it is then near nothing. */
   readonly x: Float64Array
@@ -22,7 +27,8 @@ export class SpatialGrid {
   /** How far a box may reach from its middle, unless it is in the last bucket. */
   private readonly reach: number
   private readonly setup: InterestGame
-  private readonly mask: number
+  /** The number of buckets for points, minus 1. It follows the number of entities. */
+  private mask: number
   private readonly buckets: EntityGroups
   /** The coordinates again, x and y in turn, in the order of `buckets.items`. */
   private readonly sorted: Float64Array
@@ -32,19 +38,26 @@ export class SpatialGrid {
   constructor(setup: InterestGame) {
     const { total } = setup
     this.setup = setup
-    this.mask = (1 << Math.ceil(Math.log2(total * 2))) - 1
+    this.mask = maskFor(total)
     this.x = new Float64Array(total).fill(Number.NaN)
     this.y = new Float64Array(total).fill(Number.NaN)
     this.sorted = new Float64Array(2 * total)
     const hasBoxes = setup.tables.some(({ extent }) => extent !== undefined)
     this.boxes = new Float64Array(hasBoxes ? BOX_WIDTH * total : 0)
     this.reach = setup.leaveRadius / 2
-    this.buckets = new EntityGroups(setup, hasBoxes ? 2 * (this.mask + 1) + 1 : this.mask + 1)
+    this.buckets = new EntityGroups(setup, this.bucketCount)
+  }
+
+  private get bucketCount(): number {
+    return this.boxes.length > 0 ? 2 * (this.mask + 1) + 1 : this.mask + 1
   }
 
   build(world: World): void {
     const { cell, tables } = this.setup
     const { groupOf } = this.buckets
+    let entities = 0
+    for (const { index } of tables) entities += world.ints[HEADER_COUNTS + index] ?? 0
+    this.mask = maskFor(entities)
     for (const table of tables) {
       const { x, y, first, index, always, extent } = table
       if (extent !== undefined) this.readBoxes(table, world)
@@ -56,7 +69,7 @@ export class SpatialGrid {
       for (let at = first; at < end; at++)
         groupOf[at] = this.bucketOf(Math.floor((this.x[at] ?? 0) / cell), Math.floor((this.y[at] ?? 0) / cell))
     }
-    this.buckets.build(world.ints)
+    this.buckets.build(world.ints, this.bucketCount)
     this.sortCoordinates()
   }
 

@@ -35,6 +35,8 @@ const LOST_SLOTS = 509
 const LOST_TICKS = 128
 /** How many rows `firstDifference` skips at once. */
 const RUN = 32
+/** A table that has shrunk by more than half and this many rows forgets them, so that `follow` no longer visits them. */
+const SPARE_ROWS = 512
 
 export class EntityObjects {
   /** By row. Undefined where no object was asked for yet. */
@@ -101,6 +103,7 @@ export class EntityObjects {
       views[row] = undefined
     }
     while (waiting > 0) this.#put(moved[--waiting] as View)
+    if (views.length > 2 * count + SPARE_ROWS) views.length = count
   }
 
   /** Takes the object from a row whose entity is gone. From now on, it has the values that the row has in `old`. */

@@ -1,12 +1,19 @@
 /**
- * Keeps the snapshots of the newest ticks in a ring. Memory for a snapshot is allocated only when it is first needed,
- * so opening many rooms that are soon closed again cannot exhaust a server's memory.
+ * Keeps the snapshots of the newest ticks in a ring. Memory is allocated only when it is needed, for a few snapshots
+ * at a time, so opening many rooms that are soon closed again cannot exhaust a server's memory.
  */
 import { HEADER_TICK } from '../game/compiled.ts'
-import { copyWorld, type WorldLayout } from './live-rows.ts'
+import { copyWorld, liveInts, SMALL_INTS, type WorldLayout } from './live-rows.ts'
 
 const MIN_SNAPSHOTS = 2_048
 const MAX_BYTES = 2 ** 30
+/**
+ * So many snapshots of a large world share one allocation. The allocator of Linux writes zeros to the first 128 kB of
+ * most allocations, which makes these resident even if they hold no entity.
+ */
+const BATCH = 16
+/** A world has shrunk if it uses a quarter of the integers that it once used, and this many fewer. */
+const SHRUNK_INTS = 2 ** 15
 
 /**
  * Returns how many snapshots of `ints` integers a room may keep at most. Journals and other shards that claim more are
@@ -23,7 +30,12 @@ export class SnapshotRing {
   readonly #layout: WorldLayout
   readonly #slots: (Int32Array | undefined)[]
   readonly #ticks: Int32Array
+  /** Memory that no snapshot has used yet. */
+  #fresh: Int32Array[] = []
   #newest = -1
+  /** The most integers that a snapshot has used in the present memory, and how many far smaller ones have come in a row. */
+  #peakInts = 0
+  #smallPuts = 0
 
   /** Keeps the snapshots of `capacity` ticks. Pass the game, or else the number of integers, which are then all copied. */
   constructor(capacity: number, layout: WorldLayout | number) {
@@ -43,11 +55,21 @@ export class SnapshotRing {
    */
   slotFor(tick: number): Int32Array {
     const index = tick % this.capacity
-    const slot = this.#slots[index] ?? this.#takeOldest(tick) ?? new Int32Array(this.#layout.worldInts)
+    const slot = this.#slots[index] ?? this.#takeOldest(tick) ?? this.#takeFresh()
     this.#slots[index] = slot
     this.#ticks[index] = tick
     if (tick > this.#newest) this.#newest = tick
     return slot
+  }
+
+  #takeFresh(): Int32Array {
+    const { worldInts } = this.#layout
+    if (this.#fresh.length === 0) {
+      const length = worldInts > SMALL_INTS ? Math.min(BATCH, this.capacity) : 1
+      const batch = new Int32Array(length * worldInts)
+      this.#fresh = Array.from({ length }, (_, n) => batch.subarray(n * worldInts, (n + 1) * worldInts))
+    }
+    return this.#fresh.pop() as Int32Array
   }
 
   /**
@@ -80,6 +102,22 @@ export class SnapshotRing {
     const slot = this.slotFor(tick)
     copyWorld(this.#layout, ints, slot)
     slot[HEADER_TICK] = tick
+    this.#watchSize(liveInts(this.#layout, slot))
+  }
+
+  /** Memory that was written once stays resident. So when a world has shrunk for good, its snapshots move to new memory. */
+  #watchSize(ints: number): void {
+    this.#peakInts = Math.max(this.#peakInts, ints)
+    this.#smallPuts = this.#peakInts > 4 * ints + SHRUNK_INTS ? this.#smallPuts + 1 : 0
+    if (this.#smallPuts <= this.capacity) return
+    this.#peakInts = ints
+    this.#fresh = []
+    for (const [index, old] of this.#slots.entries()) {
+      if (old === undefined) continue
+      const slot = this.#takeFresh()
+      copyWorld(this.#layout, old, slot)
+      this.#slots[index] = slot
+    }
   }
 
   /** Returns the snapshot of exactly this tick, if it is still in the ring. */

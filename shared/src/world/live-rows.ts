@@ -6,9 +6,15 @@ import { type CompiledEntity, type CompiledGame, HEADER_COUNTS, HEADER_TICK } fr
 
 export type WorldLayout = Pick<CompiledGame, 'entities' | 'worldInts'>
 
-/** One copy of everything is quicker than a loop if a world is this small, or if one of so many integers is in use. */
-const SMALL_INTS = 2_048
-const DENSE = 6
+/** A world of at most this size is always copied whole. */
+export const SMALL_INTS = 2_048
+/**
+ * Copying everything is quicker than a loop if one of `DENSE` integers is in use. A large world does not stay in the
+ * processor's cache, so there it must be one of `LARGE_DENSE`.
+ */
+const DENSE = 16
+const LARGE_DENSE = 6
+const LARGE_INTS = 2 ** 17
 
 /** How many integers the header and the players take. The tables follow them. */
 export function tablesBase({ entities, worldInts }: WorldLayout): number {
@@ -27,7 +33,8 @@ export function liveInts(layout: WorldLayout, world: Int32Array): number {
 /** Makes `to` equal to `from`. `to` must be new, or hold a world of the same game. */
 export function copyWorld(layout: WorldLayout, from: Int32Array, to: Int32Array): void {
   const { entities, worldInts } = layout
-  if (worldInts <= SMALL_INTS || worldInts <= DENSE * liveInts(layout, from)) {
+  const dense = worldInts > LARGE_INTS ? LARGE_DENSE : DENSE
+  if (worldInts <= SMALL_INTS || worldInts <= dense * liveInts(layout, from)) {
     to.set(from)
     return
   }

@@ -26,6 +26,8 @@ class Lists {
   readonly next: Int32Array
   readonly previous: Int32Array
   readonly bucketOf: Int32Array
+  /** The number of buckets in use, minus 1. */
+  mask = 0
 
   constructor(rows: number) {
     this.first = new Int32Array(2 ** (33 - Math.clz32(rows)))
@@ -34,9 +36,15 @@ class Lists {
     this.bucketOf = new Int32Array(rows)
   }
 
+  /** Empties the lists, and uses as many buckets as `count` rows need. */
+  clear(count: number): void {
+    this.mask = -1 >>> (Math.clz32(count) - 1)
+    this.first.fill(NONE, 0, this.mask + 1)
+  }
+
   /** Cells that are neighbours along x get neighbouring buckets. */
   bucket(cellX: number, cellY: number): number {
-    return ((Math.imul(cellY, 0x9e3779b1) >> 15) + cellX) & (this.first.length - 1)
+    return ((Math.imul(cellY, 0x9e3779b1) >> 15) + cellX) & this.mask
   }
 
   add(row: number, bucket: number): void {
@@ -174,8 +182,11 @@ export class PlaceBuckets implements Places, Candidates {
     this.#lists ??= new Lists(this.#type.rows)
     const lists = this.#lists
     const count = this.#count()
-    if (this.#linked === NONE) lists.first.fill(NONE)
-    for (let row = Math.max(0, this.#linked); row < count; row++) lists.add(row, this.#bucketOf(lists, row))
+    if (this.#linked === NONE || count > lists.mask) {
+      lists.clear(count)
+      this.#linked = 0
+    }
+    for (let row = this.#linked; row < count; row++) lists.add(row, this.#bucketOf(lists, row))
     this.#linked = count
     while (this.#movedCount > 0) {
       const row = this.#movedRows[--this.#movedCount] ?? 0

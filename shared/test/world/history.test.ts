@@ -1,7 +1,10 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { HEADER_TICK } from '../../src/game/compiled.ts'
+import { defineGame } from '../../src/game/define-game.ts'
+import { int } from '../../src/game/field.ts'
 import { SnapshotRing } from '../../src/world/history.ts'
+import { World } from '../../src/world/world.ts'
 
 const filled = (from: number, to: number) => {
   const ring = new SnapshotRing(4, 6)
@@ -85,6 +88,23 @@ describe('the ring of snapshots', () => {
         }
       }),
     )
+  })
+
+  it('moves its snapshots to new memory once, when a large world has stayed small', () => {
+    const game = defineGame({ id: 'ants', input: {}, entities: { ant: { max: 16_384, fields: { load: int(0, 9) } } } })
+    const [full, few] = [16_384, 3].map((count) => {
+      const world = new World(game)
+      for (let id = 1; id <= count; id++) world.spawn(0, id, 0)
+      return world.ints
+    }) as [Int32Array, Int32Array]
+    const ring = new SnapshotRing(4, game)
+    const buffers = Array.from({ length: 20 }, (_, tick) => {
+      ring.put(tick, tick < 4 ? full : few)
+      return ring.find(tick)?.buffer
+    })
+    expect([new Set(buffers.slice(0, 8)).size, new Set(buffers).size]).toEqual([1, 2])
+    for (const tick of [16, 19])
+      expect(ring.find(tick)?.findIndex((int, at) => int !== few[at] && at !== HEADER_TICK)).toBe(-1)
   })
 
   it('forgets the ticks after a given one, and knows the newest that is left', () => {

@@ -12,7 +12,7 @@ const game = defineGame({
   id: 'roomy',
   maxPlayers: 2,
   input: { move: axis2() },
-  entities: { few: { fields, max: 3 }, many: { fields, max: 600 }, last: { fields, max: 2 } },
+  entities: { few: { fields, max: 3 }, many: { fields, max: 1_000 }, last: { fields, max: 2 } },
 })
 
 /** With more spawns than `max`, the table is full, and its spare row is in use until the world is settled. */
@@ -23,7 +23,7 @@ function worldWith(spawns: readonly number[], salt = 0): World {
   return world
 }
 
-const spawns = fc.tuple(fc.nat(5), fc.oneof(fc.nat(20), fc.nat(602), fc.constant(601)), fc.nat(3))
+const spawns = fc.tuple(fc.nat(5), fc.oneof(fc.nat(20), fc.nat(1_002), fc.constant(1_001)), fc.nat(3))
 const differences = (a: Int32Array, b: Int32Array) => [...a.keys()].filter((at) => a[at] !== b[at])
 
 describe('copyWorld', () => {

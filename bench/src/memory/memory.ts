@@ -1,0 +1,115 @@
+/**
+ * `npm run bench -- memory` measures what a great `max` costs: the memory and CPU of one more client, in Node and in
+ * Chromium, and of one more room. Each process first plays a small herd, so that compiled code does not count.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
+import { NetError } from '@tickmesh/shared'
+import { round } from '../figures.ts'
+import { finish, heading, judged, progress, table } from '../report.ts'
+import type { Herd } from './herd-game.ts'
+import { type Builds, buildAll, type Measured, type Players, startPage, startProcess } from './players.ts'
+
+const HERDS: Readonly<Record<string, Herd & { readonly goalMb?: number }>> = {
+  none: { max: 1_600, alive: 0, goalMb: 3 },
+  few: { max: 16_384, alive: 100, goalMb: 20 },
+  full: { max: 1_600, alive: 1_600 },
+  shrunk: { max: 4_096, alive: 100, wasFull: true },
+}
+const WARM_HERD: Herd = { max: 8, alive: 8 }
+const WARM_MS = 3_000
+/** CPU is measured in this last part of the time. */
+const CPU_MS = 2_000
+
+interface Plan {
+  readonly clients: number
+  readonly seconds: number
+}
+
+interface Cost {
+  readonly residentMb: number
+  readonly reservedMb: number
+  readonly cpuMsPerSecond: number
+}
+
+/** Reads the memory now. The returned function, called when the clients have played, gives the cost of each. */
+async function meter(of: Measured, clients: number): Promise<() => Promise<Cost & { readonly drawn: number }>> {
+  const { usage: before } = await of.usage()
+  return async () => {
+    const cpuBefore = await of.cpuMs()
+    await sleep(CPU_MS)
+    const cpuMs = (await of.cpuMs()) - cpuBefore
+    const { usage, drawn } = await of.usage()
+    return {
+      residentMb: round((usage.residentBytes - before.residentBytes) / clients / 1e6, 1),
+      reservedMb: round((usage.reservedBytes - before.reservedBytes) / clients / 1e6, 1),
+      cpuMsPerSecond: round((cpuMs * 1000) / CPU_MS / clients, 1),
+      drawn,
+    }
+  }
+}
+
+async function measure(herd: Herd, { clients, seconds }: Plan, builds: Builds): Promise<{ client: Cost; room: Cost }> {
+  const { script } = builds
+  const server = await startProcess('server', builds)
+  let players: Players | undefined
+  try {
+    const warm = await server.child.ask('serving', { order: 'serve', herd: WARM_HERD })
+    const { port } = await server.child.ask('serving', { order: 'serve', herd })
+    players = script === undefined ? await startProcess('clients', builds) : await startPage(script, port)
+    await players.play({ port: warm.port, max: WARM_HERD.max, clients })
+    await sleep(WARM_MS)
+    await players.leave()
+    const [ofClient, ofRoom] = await Promise.all([meter(players, clients), meter(server, clients)])
+    await players.play({ port, max: herd.max, clients })
+    await sleep(seconds * 1000 - CPU_MS)
+    const [{ drawn, ...client }, { drawn: _, ...room }] = await Promise.all([ofClient(), ofRoom()])
+    if (drawn !== herd.alive)
+      throw new Error(`a client drew ${drawn} units instead of ${herd.alive}. Try more --seconds, or fewer --clients.`)
+    return { client, room }
+  } finally {
+    await Promise.all([players?.stop(), server.stop()])
+  }
+}
+
+function atLeast(least: number, option: string, text: string): number {
+  if (Number.isInteger(Number(text)) && Number(text) >= least) return Number(text)
+  throw new NetError('BAD_ARGUMENT', `--${option} is "${text}".`, `Pass a whole number of at least ${least}.`)
+}
+
+export async function run(args: readonly string[]): Promise<void> {
+  const { values } = parseArgs({
+    args: [...args],
+    options: {
+      clients: { type: 'string', default: '3' },
+      seconds: { type: 'string', default: '9' },
+      only: { type: 'string', default: Object.keys(HERDS).join() },
+      'no-browser': { type: 'boolean', default: false },
+      json: { type: 'boolean' },
+    },
+  })
+  const plan = { clients: atLeast(1, 'clients', values.clients), seconds: atLeast(3, 'seconds', values.seconds) }
+  const herds = values.only.split(',').map((name) => {
+    const herd = Object.hasOwn(HERDS, name) ? HERDS[name] : undefined
+    if (herd !== undefined) return { name, herd }
+    throw new NetError('BAD_ARGUMENT', `--only has "${name}".`, `Pass some of ${Object.keys(HERDS).join()}.`)
+  })
+  heading('Memory: one client and one room of a game with 47 fields, 60 ticks and 20 snapshots a second')
+  const builds = await buildAll(!values['no-browser'] && process.platform === 'linux')
+  const rows = [['alive / max', '', 'resident, MB', 'reserved, MB', 'CPU, ms a second']]
+  const results: Record<string, Record<string, Cost>> = {}
+  for (const { name, herd } of herds) {
+    const title = `${herd.alive} / ${herd.max}${herd.wasFull === true ? ', was full' : ''}`
+    progress(title)
+    const { client: node, room } = await measure(herd, plan, { ...builds, script: undefined })
+    const page = builds.script === undefined ? {} : { chromium: (await measure(herd, plan, builds)).client }
+    const costs: Record<string, Cost> = { node, ...page, room }
+    results[name] = costs
+    for (const [where, { residentMb, reservedMb, cpuMsPerSecond }] of Object.entries(costs)) {
+      const resident = herd.goalMb === undefined || where === 'room' ? `${residentMb}` : judged(residentMb, herd.goalMb)
+      rows.push([title, where, resident, `${reservedMb}`, `${cpuMsPerSecond}`])
+    }
+  }
+  table(rows)
+  finish(args, results)
+}
