@@ -244,6 +244,7 @@ export class InputBuffer {
     this.usedMask = (this.usedMask << 1) | (slot >= 0 || isHeld ? 1 : 0)
     this.setStamp(seat, sim, stamps)
     if (this.counters.length > 0) this.resolvePresses(tick, slot, seat, sim, stamps, timing, possible)
+    else this.hasLatePresses = false
   }
 
   /** With `predict: 'all'`, screens show everything in the present, so shots are judged by the present as well. */
