@@ -7,16 +7,10 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { LogHistogram } from './log-histogram.ts'
+import { type EntryKeeper, LoopEntry, type TickedRoom, type TickHandle } from './loop-entry.ts'
 import { LostTicks } from './lost-ticks.ts'
 import { mainRoom } from './main-room.ts'
-import {
-  EMPTY_PATIENCE_MS,
-  Schedule,
-  type ScheduleKeeper,
-  type TickedRoom,
-  type TickHandle,
-  type Timeline,
-} from './schedule.ts'
+import { EMPTY_PATIENCE_MS, Schedule, type Timeline } from './schedule.ts'
 import type { TickTimer } from './tick-timer.ts'
 import { WakeQueue } from './wake-queue.ts'
 import { phaseInWidestGap } from './widest-gap.ts'
@@ -73,10 +67,10 @@ export class TickLoop {
   readonly lostEmpty = new LostTicks((share) => this.#options.onEmptyLosing?.(share))
   readonly #timer: TickTimer
   readonly #options: TickLoopOptions
-  readonly #played = new WakeQueue<Schedule>()
-  readonly #empty = new WakeQueue<Schedule>()
+  readonly #played = new WakeQueue<LoopEntry>()
+  readonly #empty = new WakeQueue<LoopEntry>()
   /** Played rooms that rest. They have a queue of their own, because the loop looks through the other played rooms. */
-  readonly #resting = new WakeQueue<Schedule>()
+  readonly #resting = new WakeQueue<LoopEntry>()
   #cancelWake: (() => void) | undefined
   #wakeMs = Number.POSITIVE_INFINITY
   #running = false
@@ -85,14 +79,14 @@ export class TickLoop {
   /** True if the last run left empty rooms that were due. */
   #hasBacklog = false
   /** The room whose ticks matter most. See `mainRoom`. */
-  #main: Schedule | undefined
+  #main: LoopEntry | undefined
   #chooseMainMs = Number.NEGATIVE_INFINITY
   /** Since when the ticks of all rooms are stopped; undefined if they run. */
   #pausedMs: number | undefined
   readonly #onWake = (): void => this.#run()
-  readonly #keeper: ScheduleKeeper = {
+  readonly #keeper: EntryKeeper = {
     nowMs: () => this.#timer.nowMs(),
-    place: (schedule) => this.#place(schedule),
+    place: (entry) => this.#place(entry),
     skippedWhileEmpty: (ticks) => this.lostEmpty.lose(ticks),
   }
 
@@ -123,15 +117,15 @@ export class TickLoop {
     this.#pausedMs = undefined
     const nowMs = this.#timer.nowMs()
     const all = this.#all()
-    for (const schedule of all) {
-      schedule.shiftTo(nowMs)
-      this.#queueOf(schedule).put(schedule)
+    for (const entry of all) {
+      entry.schedule.shiftTo(nowMs)
+      this.#put(entry)
     }
     for (const { room } of all) room.released?.(nowMs - pausedMs)
     this.#arm()
   }
 
-  #all(): Schedule[] {
+  #all(): LoopEntry[] {
     return [...this.#played.entries, ...this.#resting.entries, ...this.#empty.entries]
   }
 
@@ -155,7 +149,7 @@ export class TickLoop {
     return this.#nextPlayed()?.wakeMs ?? Number.POSITIVE_INFINITY
   }
 
-  #nextPlayed(): Schedule | undefined {
+  #nextPlayed(): LoopEntry | undefined {
     const awake = this.#played.first
     const resting = this.#resting.first
     return resting !== undefined && (awake === undefined || resting.wakeMs < awake.wakeMs) ? resting : awake
@@ -177,16 +171,16 @@ export class TickLoop {
     const nowMs = this.#timer.nowMs()
     const firstDueMs = nowMs + phaseInWidestGap(this.#played.entries, nowMs, 1000 / rate, this.#main)
     const timeline = { tickZeroMs: firstDueMs - (firstTick * 1000) / rate, nextTick: firstTick }
-    const schedule = new Schedule(room, rate, timeline, this.#keeper)
-    this.#place(schedule)
-    return schedule
+    const entry = new LoopEntry(room, new Schedule(rate, timeline), this.#keeper)
+    this.#place(entry)
+    return entry
   }
 
   /** Adds a room that already has a schedule. The room is paused until `open` is called. */
   addPaused(room: TickedRoom, rate: number, timeline: Timeline): TickHandle {
-    const schedule = new Schedule(room, rate, timeline, this.#keeper)
-    schedule.paused = true
-    return schedule
+    const entry = new LoopEntry(room, new Schedule(rate, timeline), this.#keeper)
+    entry.state = 'paused'
+    return entry
   }
 
   #run(): void {
@@ -209,9 +203,9 @@ export class TickLoop {
     let nowMs = this.#timer.nowMs()
     const untilMs = nowMs + MAX_RUN_MS
     for (let hasRun = false; ; hasRun = true) {
-      const schedule = this.#nextPlayed()
-      if (schedule === undefined || schedule.wakeMs > nowMs || nowMs > untilMs || !this.#mayRun()) return hasRun
-      nowMs = this.#runTick(schedule, nowMs)
+      const entry = this.#nextPlayed()
+      if (entry === undefined || entry.wakeMs > nowMs || nowMs > untilMs || !this.#mayRun()) return hasRun
+      nowMs = this.#runTick(entry, nowMs)
     }
   }
 
@@ -224,14 +218,14 @@ export class TickLoop {
     const isShare = startMs >= this.#shareDueMs
     let nowMs = startMs
     for (let isFirst = true; ; isFirst = false) {
-      const schedule = this.#empty.first
-      this.#hasBacklog = schedule !== undefined && schedule.wakeMs <= nowMs
-      if (schedule === undefined || !this.#hasBacklog || nowMs - startMs >= SLICE_MS) break
+      const entry = this.#empty.first
+      this.#hasBacklog = entry !== undefined && entry.wakeMs <= nowMs
+      if (entry === undefined || !this.#hasBacklog || nowMs - startMs >= SLICE_MS) break
       const leftMs = this.nextTickMs - nowMs
-      const isOwed = isShare && nowMs - schedule.wakeMs > EMPTY_PATIENCE_MS
-      const hasTime = leftMs > schedule.tickMs || (isFirst && followsPlayed && leftMs > 0)
+      const isOwed = isShare && nowMs - entry.wakeMs > EMPTY_PATIENCE_MS
+      const hasTime = leftMs > entry.schedule.tickMs || (isFirst && followsPlayed && leftMs > 0)
       if (!(hasTime || isOwed) || !this.#mayRun()) break
-      nowMs = this.#runTick(schedule, nowMs)
+      nowMs = this.#runTick(entry, nowMs)
     }
     const pauseMs = Math.min(MAX_SHARE_PAUSE_MS, (nowMs - startMs) / LEAST_SHARE)
     this.#shareDueMs = Math.max(this.#shareDueMs, startMs + pauseMs)
@@ -249,8 +243,9 @@ export class TickLoop {
   }
 
   /** Returns the time at which the tick ended. */
-  #runTick(schedule: Schedule, nowMs: number): number {
-    const { room, isEmpty, nextTick: tick } = schedule
+  #runTick(entry: LoopEntry, nowMs: number): number {
+    const { room, schedule } = entry
+    const { isEmpty, nextTick: tick } = schedule
     const skipped = schedule.skipOverdue(nowMs)
     // Lateness would raise an empty room's overload level, and its next player would get fewer snapshots.
     const lateMs = isEmpty ? 0 : schedule.lateMs(nowMs)
@@ -263,18 +258,18 @@ export class TickLoop {
       this.lateness.record(lateMs)
       // The skipped ticks never ran, but players missed them. So they count with the time by which they were late.
       for (let n = 1; n <= skipped && n <= MAX_SKIPPED_COUNTED; n++)
-        this.lateness.record(lateMs + (n * 1000) / schedule.rate)
+        this.lateness.record(lateMs + (n * 1000) / entry.rate)
     }
-    this.#resting.delete(schedule)
+    this.#resting.delete(entry)
     schedule.restTick = -1
     schedule.hasRun = true
     schedule.plan(tick + 1)
-    this.#queueOf(schedule).put(schedule)
+    this.#put(entry)
     try {
       if (skipped > 0 && !isEmpty) room.timelineShifted(skipped)
-      if (!schedule.removed) room.tick(tick, lateMs)
+      if (entry.state !== 'removed') room.tick(tick, lateMs)
     } catch (error) {
-      schedule.remove()
+      entry.remove()
       this.#options.onFailure(room, error)
     }
     const endMs = this.#timer.nowMs()
@@ -298,21 +293,23 @@ export class TickLoop {
   }
 
   /** False if an empty room is better run right after the next played one, which saves a wake-up of the process. */
-  #needsOwnWake(empty: Schedule): boolean {
+  #needsOwnWake(empty: LoopEntry): boolean {
     const leftMs = this.nextTickMs - Math.max(empty.wakeMs, this.#timer.nowMs())
-    return leftMs > empty.tickMs && (this.#hasBacklog || leftMs > EMPTY_PATIENCE_MS)
+    return leftMs > empty.schedule.tickMs && (this.#hasBacklog || leftMs > EMPTY_PATIENCE_MS)
   }
 
-  #queueOf({ isEmpty, restTick }: Schedule): WakeQueue<Schedule> {
-    if (isEmpty) return this.#empty
-    return restTick >= 0 ? this.#resting : this.#played
+  #put(entry: LoopEntry): void {
+    const { isEmpty, restTick, wakeMs } = entry.schedule
+    const queue = isEmpty ? this.#empty : restTick >= 0 ? this.#resting : this.#played
+    entry.wakeMs = wakeMs
+    queue.put(entry)
   }
 
-  #place(schedule: Schedule): boolean {
-    this.#played.delete(schedule)
-    this.#resting.delete(schedule)
-    this.#empty.delete(schedule)
-    if (!schedule.paused && !schedule.removed) this.#queueOf(schedule).put(schedule)
+  #place(entry: LoopEntry): boolean {
+    this.#played.delete(entry)
+    this.#resting.delete(entry)
+    this.#empty.delete(entry)
+    if (entry.state === 'running') this.#put(entry)
     this.#arm()
     return this.#pausedMs === undefined
   }

@@ -1,7 +1,7 @@
 /** Chooses when the ticks of a new room run, so that they disturb those of other rooms least. */
 
 interface PlannedTicks {
-  readonly nextDueMs: number
+  readonly wakeMs: number
   readonly rate: number
 }
 
@@ -32,10 +32,10 @@ export function phaseInWidestGap(
   for (let index = 0; index < entries.length; index += stride) {
     const entry = entries[index]
     if (entry === undefined) break
-    const { nextDueMs, rate } = entry
+    const { wakeMs, rate } = entry
     const times = Math.max(1, Math.round((intervalMs * rate) / 1000))
     for (let n = 0; n < times; n++) {
-      const at = Math.max(0, nextDueMs - nowMs + (n * 1000) / rate) % intervalMs
+      const at = Math.max(0, wakeMs - nowMs + (n * 1000) / rate) % intervalMs
       phases.push(at)
       if (entry !== main) shared.push(at)
     }
