@@ -24,6 +24,13 @@ describe('a simulated cluster', () => {
     },
   )
 
+  it('keeps all invariants with rooms that rest, and takes a resting room over', { tags: ['long'] }, async () => {
+    const result = await runSimulation(settingsOf(51, anything))
+    expect(result.violations, result.lastEvents.join('\n')).toEqual([])
+    expect(result.ticksSkipped).toBeGreaterThan(100)
+    expect(result.restsTakenOver, 'no resting room was taken over: choose another seed').toBeGreaterThan(0)
+  })
+
   it('keeps its membership and runs every room when nothing fails', { tags: ['long'] }, async () => {
     const result = await runSimulation(settingsOf(7, { ...anything, minutes: 0.5, faults: [] }))
     expect(result.violations).toEqual([])

@@ -1,5 +1,6 @@
 /** Tests when a room with standbys sends messages and snapshots to its players. */
 import { describe, expect, it } from 'vitest'
+import { OutputCommit } from '../../../src/room/backup/output-commit.ts'
 import { EPOCH, LOST, protectedRoom } from './standby-rig.ts'
 
 describe('a room with standbys', () => {
@@ -39,6 +40,37 @@ describe('a room with standbys', () => {
     expect(texts(client)).toEqual(['a', 'b'])
     expect(client.messages.slice(from).map(({ t }) => t)).toEqual(['msg', 'attr', 'msg', 'attr'])
     expect(client.of('attr').at(-1)?.room).toEqual({ set: { round: 2 } })
+  })
+
+  it('counts the ticks that a rest has skipped as committed once the tick before them is', () => {
+    const { core, line, hold, tick } = protectedRoom()
+    const commit = new OutputCommit(line, [])
+    line.mayRest = true
+    tick(20)
+    const last = core.match.tick
+    expect(line.records.at(-1)?.restsUntil).toBeGreaterThan(20)
+    commit.end(last)
+    commit.skipTo(20)
+    hold(last - 1)
+    expect(commit.committedTick).toBe(last - 1)
+    hold(last)
+    expect(commit.committedTick).toBe(20)
+    hold(21)
+    expect(commit.committedTick).toBe(21)
+  })
+
+  it('wakes up when a standby needs each tick, and tells the others what it has skipped', () => {
+    const { core, line, room, tick } = protectedRoom()
+    line.mayRest = true
+    tick(20)
+    const [from, last, now] = [line.records.length, core.match.tick, room().tick]
+    line.mayRest = false
+    core.backup.mayRestChanged()
+    tick(30)
+    const [rest, ...later] = line.records.slice(from)
+    expect(rest).toMatchObject({ tick: now, stillTicks: now - last })
+    expect(later.length).toBeGreaterThan(20)
+    expect(later.every((record, n) => record.tick === now + 1 + n && record.restsUntil === undefined)).toBe(true)
   })
 
   it('stops sending over a link that closes during a send, and drops what waits for it', () => {

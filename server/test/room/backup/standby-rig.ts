@@ -14,6 +14,7 @@ export const LOST: CloseReason = { code: 'CONNECTION_LOST', message: '' }
 export class FakeStream implements StandbyStream {
   mode: StandbyMode = 'inputs'
   heldTick = Number.POSITIVE_INFINITY
+  mayRest = false
   urls: readonly string[] = []
   readonly records: TickRecord[] = []
 
