@@ -118,8 +118,8 @@ it.runIf(hasLastRelease).each(['the last release', 'this release'])(
   async (founder) => {
     const old = unpackLastRelease()
     const [one, other] = founder === 'the last release' ? [old, undefined] : [undefined, old]
-    const [first, second, third] = [startPeer(one, true), startPeer(other, true), startPeer(other, true)]
-    const pages = [startPeer(one, true), startPeer(other, true)]
+    const [first, second, third] = [startPeer(one, 'bodies'), startPeer(other, 'bodies'), startPeer(other, 'bodies')]
+    const pages = [startPeer(one, 'bodies'), startPeer(other, 'bodies')]
     const { url, address } = await serve(first, 'first', [])
     for (const page of pages) await page.call('join', url, ROOM)
     await Promise.all([serve(second, 'second', [address]), serve(third, 'third', [address])])
@@ -176,6 +176,32 @@ it.runIf(hasLastRelease).each(['the last release', 'this release'])(
     await page.call('say', 'back')
     await soon(page, 'page').toMatchObject({ lines: ['ring', 'bell after 160', 'back'] })
     for (const shard of [second, third]) expect((await shardOf(shard)).problems).toEqual([])
+  },
+  150_000,
+)
+
+it.runIf(hasLastRelease).each(['the last release', 'this release'])(
+  'in a busy room on a shard of %s, only a new page on a new shard sends its inputs in groups',
+  async (release) => {
+    const old = unpackLastRelease()
+    const shard = startPeer(release === 'this release' ? undefined : old, 'busy')
+    const [oldPage, newPage] = [startPeer(old, 'busy'), startPeer(undefined, 'busy')]
+    const { url } = await serve(shard, 'first', [])
+    for (const page of [oldPage, newPage]) await page.call('join', url, ROOM)
+
+    async function ticksPerMessage(page: Peer): Promise<number> {
+      const sent = () => page.call<{ tick: number; inputMessages: number }>('sent')
+      const before = await sent()
+      await expect.poll(async () => (await sent()).tick, PATIENCE).toBeGreaterThan(before.tick + 150)
+      const after = await sent()
+      return Math.round((after.tick - before.tick) / (after.inputMessages - before.inputMessages))
+    }
+    await expect.poll(() => ticksPerMessage(newPage), PATIENCE).toBe(release === 'this release' ? 3 : 1)
+    const drawnX = async (page: Peer) => (await page.call<{ drawnX: number }>('page')).drawnX
+    const before = [await drawnX(oldPage), await drawnX(newPage)]
+    await expect.poll(() => ticksPerMessage(oldPage), PATIENCE).toBe(1)
+    for (const [n, page] of [oldPage, newPage].entries())
+      expect(await drawnX(page)).toBeGreaterThan((before[n] ?? 0) + 100)
   },
   150_000,
 )

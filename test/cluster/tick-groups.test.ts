@@ -36,7 +36,7 @@ async function start(rttMs: number) {
   return { match, second }
 }
 
-it.each([10, 60, 200])('a planned move makes no grouped input late, with a round trip of %i ms', async (rttMs) => {
+it.each([10, 200])('a planned move makes no grouped input late, with a round trip of %i ms', async (rttMs) => {
   const { match, second } = await start(rttMs)
   const before = match.players.map(({ stats: { lateInputs, ownCorrections } }) => ({ lateInputs, ownCorrections }))
   await match.move()

@@ -153,6 +153,7 @@ describe('a room whose players aim all the time', () => {
 
   it.each([0, 1, 2])(
     'lets a player join in tick %i of a group as fast as ever, and with as good a clock',
+    { tags: ['long'] },
     async (phase) => {
       const join = async (groupsTicks: boolean) => {
         const match = new Match({ groupsTicks })
@@ -184,7 +185,9 @@ describe('a room whose players aim all the time', () => {
     expect((await match.second()).wakes).toBe(20)
   })
 
-  it('goes back to single ticks if players send many messages, or stop aiming, and no input is late', async () => {
+  it('goes back to single ticks if players send many messages, or stop aiming, and no input is late', {
+    tags: ['long'],
+  }, async () => {
     const match = new Match()
     const [ada, bo] = await match.start({ path: { rttMs: 300 } })
     await match.lab.run(2_000)

@@ -24,7 +24,7 @@ export async function playVirtual(condition: Condition, plan: CellPlan): Promise
   const { seed, displayHz } = plan
   let now = () => 0
   const follower = new PressFollower(() => now())
-  const lab = new Lab({ game: follower.game, rules: latencyRules, seed, development: false, groupsTicks: true })
+  const lab = new Lab({ game: follower.game, rules: latencyRules, seed, development: false })
   now = () => lab.scheduler.now()
   const path = {
     rttMs: condition.rttMs,

@@ -4,7 +4,7 @@ import type { ServerSetup, StartedServer } from './messages.ts'
 import { TickMeter } from './tick-meter.ts'
 
 const { kind, hz, statesHz = hz, transport } = JSON.parse(process.argv[2] ?? '{}') as ServerSetup
-const meter = new TickMeter(1000 / hz)
+const meter = new TickMeter(1000 / hz, hz / statesHz)
 
 async function start(): Promise<StartedServer> {
   if (kind === 'tickmesh') return (await import('./our-server.ts')).startOurs(hz, meter, transport, statesHz)

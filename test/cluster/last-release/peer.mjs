@@ -16,12 +16,14 @@ const barge = physics && {
 
 /** The players of a calm game never move, so its rooms can rest. */
 let isCalm = false
+/** Its players change their input in each tick, so that a room of this release runs its ticks in groups. */
+const isBusy = process.argv[3] === 'busy'
 
 const game = defineGame({
   id: 'two-releases',
   build: process.argv[2] || undefined,
-  tickRate: 20,
-  snapshotRate: 10,
+  tickRate: isBusy ? 60 : 20,
+  snapshotRate: isBusy ? 20 : 10,
   input: { move: stick() },
   messages: { toServer: { say: { line: text(20) } } },
   attributes: { room: { lines: [] } },
@@ -63,6 +65,19 @@ let called
 let drawnX = 0
 const problems = []
 
+let inputMessages = 0
+const sample = () => ({ move: { x: isCalm ? 0 : 1, y: isBusy ? ((room?.tick ?? 0) % 2) / 10 : 0 } })
+
+/** Counts the input messages that the page sends. */
+function counted(link) {
+  const send = link.send.bind(link)
+  link.send = (lane, bytes) => {
+    if (lane === 'datagram') inputMessages++
+    send(lane, bytes)
+  }
+  return link
+}
+
 const calls = {
   source: () => import.meta.resolve('@tickmesh/server'),
   async serve(name, seeds) {
@@ -98,12 +113,12 @@ const calls = {
     isCalm = true
   },
   async join(url, id) {
-    room = await join(game, url, { room: id, retryMs: 20_000, sample: () => ({ move: { x: isCalm ? 0 : 1, y: 0 } }) })
+    room = await join(game, url, { room: id, retryMs: 20_000, sample, wrapLink: counted })
     room.onFrame((view) => {
       drawnX = [...view.dot].find(({ owner }) => owner !== room.seat)?.x ?? 0
     })
   },
-  sent: () => ({ tick: room.tick, bytes: room.stats.bytesOut }),
+  sent: () => ({ tick: room.tick, bytes: room.stats.bytesOut, inputMessages }),
   say: (line) => room.send('say', { line }),
   page: () => ({ seat: room.seat, open: room.open, lines: room.attributes.lines, drawnX }),
 

@@ -37,8 +37,9 @@ export function unpackLastRelease(): string {
 }
 
 /** Without `program`, the peer runs today's packages, and its game has a build name. A game with bodies has none. */
-export function startPeer(program?: string, hasBodies = false) {
-  const child = fork(program ?? today, hasBodies ? ['', 'bodies'] : [program === undefined ? 'named' : ''], {
+export function startPeer(program?: string, kind?: 'bodies' | 'busy') {
+  const args = kind === undefined ? [program === undefined ? 'named' : ''] : ['', kind]
+  const child = fork(program ?? today, args, {
     cwd: root,
     execArgv: [...SOURCE_FLAGS],
   })
