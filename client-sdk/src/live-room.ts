@@ -199,6 +199,7 @@ export class LiveRoom implements SessionRoom {
     return this.#messages.heard
   }
   get stats(): RoomStats {
+    if (this.#sleeps) this.client.runTicks(this.#host.now())
     return statsOf(this.client, this.#clock, this.session)
   }
 

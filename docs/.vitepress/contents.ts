@@ -141,6 +141,7 @@ export const parts: readonly Part[] = [
       page('manual/interest.md', 'Large rooms', 'what each player may see'),
       page('manual/joining.md', 'Joining', 'addresses, options of `join`, WebSocket or WebRTC, identity, tickets'),
       page('manual/page.md', 'Serving the page', 'headers, iframes, caching, `base`, links and `build.outDir`'),
+      page('manual/resting.md', 'Resting', 'why waiting rooms cost little, and what keeps them awake'),
       page('manual/reconnecting.md', 'Reconnecting', 'kept seats, reloads, `keepPlaying` and what players read'),
       page('manual/versions.md', 'Versions', 'the build name, and how open pages get a new version'),
       page('manual/lobby.md', 'The lobby', 'the list of rooms, quick match, parties, chat'),

@@ -43,6 +43,15 @@ describe('a still room', () => {
     expect(await awake.work(1_000)).toMatchObject({ ticks: 60, down: 20 })
   })
 
+  it('calls onTick until it has stopped changing the attributes', async () => {
+    const onTick = (room) => room.attributes.said % 10 > 0 && room.setAttributes({ said: room.attributes.said + 1 })
+    const { ann, work } = await tableWith({ onTick, rests: true })
+    await work(4_100)
+    ann.send('say', { number: 1 })
+    await work(500)
+    expect(ann.attributes.said).toBe(10)
+  })
+
   it('runs timers, ends seats and ends itself in the same ticks as a room that never rests', async () => {
     const [rested, awake] = [[], []] as unknown[][]
     for (const [seen, more] of [

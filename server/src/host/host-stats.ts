@@ -16,9 +16,10 @@ export function statsOf(
   dropped: Dropped,
 ): ServerStats {
   const { lateness } = loop
-  const sums = { players: 0, seats: 0, away: 0, spectators: 0 }
+  const sums = { resting: 0, players: 0, seats: 0, away: 0, spectators: 0 }
   // `room.stats` would cost many times as much, which players feel if there are thousands of rooms.
-  for (const { match, seats, feed } of rooms.values()) {
+  for (const { match, seats, feed, rest } of rooms.values()) {
+    if (rest.isOn) sums.resting++
     sums.players += seats.players.length
     sums.seats += match.seats
     sums.away += seats.absences.count

@@ -1,6 +1,8 @@
 /** Figures of a whole server at one moment. */
 export interface ServerStats {
   readonly rooms: number
+  /** Rooms that run no ticks, because these would change nothing. */
+  readonly resting?: number
   /** Connections of clients. The bots of this server have none. */
   readonly connections: number
   /** Players with a seat, including those who are away. */

@@ -60,6 +60,7 @@ type Described = readonly [name: string, help: string]
 const METRICS: readonly (readonly [...Described, read: (source: MetricsSource) => number])[] = [
   ['tickmesh_ready', '1 if the server takes new players.', ({ isReady }) => (isReady ? 1 : 0)],
   ['tickmesh_rooms', 'Rooms.', ({ stats }) => stats.rooms],
+  ['tickmesh_rooms_resting', 'Rooms that run no ticks, because nothing changes.', ({ stats }) => stats.resting ?? 0],
   ['tickmesh_players', 'Players with a seat, including those who are away.', ({ stats }) => stats.players],
   ['tickmesh_seats', 'Seats of all rooms, taken or free.', ({ stats }) => stats.seats],
   ['tickmesh_players_away', 'Players who lost their connection and whose seat is kept.', ({ stats }) => stats.away],

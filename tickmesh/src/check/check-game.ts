@@ -18,6 +18,7 @@ import { findServerVariable, findUnsentState } from './outside-state.ts'
 import { type Problem, Problems, type Verdict } from './problem.ts'
 import { sendRandomMessages } from './random-messages.ts'
 import type { RoomOptions } from './side-room.ts'
+import { findWhatKeepsAwake } from './stays-awake.ts'
 import { type Copies, TwoRooms, type TwoRoomsOptions } from './two-rooms.ts'
 import { WatchedGame } from './watched-game.ts'
 
@@ -34,8 +35,8 @@ export interface CheckOptions {
   /** The text of the game's files. With it, the check also warns of what the game declares and never uses. */
   readonly source?: string
   /**
-   * Adds a problem of the level `note` with what the players of the check never reached, such as a command. The check
-   * says nothing about these. On by default if there is a `source`.
+   * Adds problems of the level `note`: what the players of the check never reached, such as a command, and what keeps
+   * a room from resting. On by default if there is a `source`.
    */
   readonly notes?: boolean
   /** What the rules get as `room.options`. With a list, the match has the first options, and rooms beside it the others. */
@@ -93,6 +94,10 @@ export async function checkWithCopies(
     const { moments } = match
     if (!isBroken && moments.length > 0)
       await findOutsideState(game, { copies, seed, roomOptions, source, moments }, problems)
+    if ((options.notes ?? source !== undefined) && !problems.hasErrors) {
+      const note = await findWhatKeepsAwake({ game, rules, page: game, seed, id: 'idle', roomOptions: roomOptions[0] })
+      if (note !== undefined) problems.add(note)
+    }
   } catch (error) {
     problems.threw(where, error, { level: 'error', remedy: 'Mend the code that the stack names.' })
   }

@@ -53,10 +53,11 @@ export class SideRoom {
     return Object.assign(Object.create(Object.getPrototypeOf(rules)), rules, { effects, onCreate })
   }
 
-  async join(name: string): Promise<void> {
+  /** A player who `plays` makes random inputs, and others make none. */
+  async join(name: string, plays = true): Promise<void> {
     const { page, id, report } = this.#options
     const sample = randomPlayer(page, this.#random.int(0, 1_000_000)) as () => InputSample<Shape['inputs']>
-    const player = { room: id, options: { name }, path: { rttMs: 20 }, displayHz: 0, sample, report }
+    const player = { room: id, options: { name }, path: { rttMs: 20 }, displayHz: 0, ...(plays && { sample }), report }
     try {
       this.#players.push(await this.#lab.join(player, page))
     } catch (error) {
@@ -74,8 +75,12 @@ export class SideRoom {
   }
 
   /** Undefined if the room is not open. */
+  get room() {
+    return this.#lab.host.runner.rooms.get(this.#options.id)
+  }
+
   get state(): RoomState | undefined {
-    const room = this.#lab.host.runner.rooms.get(this.#options.id)
+    const { room } = this
     return room && { world: new Moment(room.match.sim), attributes: JSON.stringify(room.forRules.attributes) }
   }
 

@@ -59,7 +59,8 @@ describe('checkGame', () => {
 
   it('notes what its players never reached, if asked', { tags: ['long'] }, async () => {
     const rules = defineRules(tag.game, { ...tag.rules, timers: { whistle: () => {} } })
-    expect(await checkGame({ ...tag, rules }, { seconds: 6, notes: true })).toEqual([
+    const notes = await checkGame({ ...tag, rules }, { seconds: 6, notes: true })
+    expect(notes.filter(({ code }) => code !== 'STAYS_AWAKE')).toEqual([
       {
         level: 'note',
         code: 'NOT_REACHED',

@@ -45,6 +45,8 @@ export class RoomRest {
   /** The first tick with the present world, after which all ticks were still. */
   private stillTick = 0
   private untilTick = 0
+  /** The room's attributes after the last tick. `onTick` may react to their change in the next one. */
+  private attributes: object | undefined
 
   constructor(parts: RestParts) {
     this.parts = parts
@@ -64,7 +66,10 @@ export class RoomRest {
       else if (player.snapshots.restTick < 0 && isCommitted && mayRest(player, match, this.stillTick)) beginRest(player)
       if (player.snapshots.restTick >= 0) assumeFrames(player, match)
     }
-    this.awakeBecause = movement || this.workAhead()
+    const { now } = match.attributes
+    const mayReact = this.parts.rules.onTick !== undefined && now !== this.attributes
+    this.attributes = now
+    this.awakeBecause = movement || this.workAhead() || (mayReact ? 'the attributes change' : '')
     if (this.awakeBecause !== '') return
     this.untilTick = this.deadline(tick)
     output.confirmMessages()
