@@ -3,7 +3,7 @@ import type { Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server'
 import { CONTROL, decodeControl, INPUT, type Lane, type Link, packControl } from '@tickmesh/shared/internal'
 import { Lab, type LabOptions, type LabPlayerOptions } from 'tickmesh/testing/advanced'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { TapLink } from '../../bench/src/lab/tap-link.ts'
 import { makeTurrets, type Turrets, turretRules } from '../games/turret-game.ts'
 
@@ -203,6 +203,25 @@ describe('a room whose players aim all the time', () => {
     await match.lab.run(1_000)
     expect((await match.second()).wakes).toBe(60)
     expect(match.troubles).toEqual(troubles)
+  })
+
+  it.each([
+    [3, 20],
+    [5, 60],
+  ])('with ticks that take %i ms wakes %i times a second', async (tickMs, wakes) => {
+    let spentMs = 0
+    const match: Match = new Match({
+      onTick() {
+        spentMs += tickMs
+        match.lab.scheduler.at(match.nowMs, () => {
+          spentMs = 0
+        })
+      },
+    })
+    await match.start()
+    vi.spyOn(match.room.time, 'nowMs').mockImplementation(() => match.nowMs + spentMs)
+    await match.lab.run(SETTLE_MS)
+    expect((await match.second()).wakes).toBe(wakes)
   })
 
   it('rests with single ticks, so that the first message after the rest does not wait', async () => {

@@ -186,6 +186,7 @@ export class ServerRoom implements TickedRoom {
     this.stepWatch?.afterSteps(seats.players)
     this.events.run()
     match.store()
+    const wasSlow = time.nowMs() - startMs > this.groups.slowMs
 
     // What the tick has changed goes to standbys, players and spectators.
     hooks.checks.endTick(match, seats.players)
@@ -195,7 +196,7 @@ export class ServerRoom implements TickedRoom {
     match.inTick = false
     output.endTick(tick)
     this.runEffects()
-    this.groups.endTick(tick)
+    this.groups.endTick(tick, wasSlow)
     this.rest.beginIfStill()
     if (!this.rest.isOn) this.arrived.open()
     time.pace.measure(time.nowMs() - startMs, lateMs)

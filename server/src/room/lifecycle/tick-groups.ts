@@ -18,7 +18,9 @@ const CALM_CHANGES = 0.75
 const CALM_MS = 150
 /** With more game messages a second from each player, the game is played by messages. Their answers should not wait. */
 const MOST_MESSAGES = 0.5
-/** After a second with too many game messages, ticks stay single for this many seconds. */
+/** The earlier ticks of a group delay its snapshot. Usually they may take at most this share of a tick's interval. */
+const MOST_DELAY = 0.5
+/** After a second with too many game messages or slow ticks, ticks stay single for this many seconds. */
 const SINGLE_SECONDS = 10
 /** When groups end, the room waits at most about this long for single inputs. */
 const MAX_ENDING_MS = 1_000
@@ -31,6 +33,8 @@ export function groupTicksOf({ tickRate, ticksPerSnapshot }: CompiledGame): numb
 }
 
 export class TickGroups {
+  /** A tick is slow if it takes longer than this, without its output. */
+  readonly slowMs: number
   /** `ending`: the clients were told to send single inputs again, but some may not know that yet. */
   private state: 'single' | 'grouped' | 'ending' = 'single'
   /** The last group while the state is `ending`. */
@@ -40,6 +44,7 @@ export class TickGroups {
   // What has happened in the current second.
   private ticks = 0
   private changes = 0
+  private slowTicks = 0
   private messagesBefore = 0
   /** What the last second has shown. */
   private isBusy = false
@@ -57,15 +62,17 @@ export class TickGroups {
   constructor(size: number, time: RoomTime, players: readonly ServerPlayer[], inbox: TickGroups['inbox']) {
     this.size = size
     this.tickRate = time.handle.rate
+    this.slowMs = (MOST_DELAY * 1000) / this.tickRate / (size - 1)
     this.time = time
     this.players = players
     this.inbox = inbox
   }
 
   /** Call this after each tick. */
-  endTick(tick: number): void {
+  endTick(tick: number, wasSlow: boolean): void {
     const { size } = this
     if (size === 1) return
+    if (wasSlow) this.slowTicks++
     this.count()
     if (tick % size !== 0) return
     if (this.isBusy && !this.isMoving && this.areLinksOrdered()) this.group()
@@ -95,11 +102,12 @@ export class TickGroups {
     }
     if (++this.ticks < this.tickRate) return
     const messages = this.inbox?.applied ?? 0
-    if (messages - this.messagesBefore > Math.max(2, MOST_MESSAGES * players.length))
-      this.singleSeconds = SINGLE_SECONDS
+    const hasManyMessages = messages - this.messagesBefore > Math.max(2, MOST_MESSAGES * players.length)
+    if (hasManyMessages || 2 * this.slowTicks > this.ticks) this.singleSeconds = SINGLE_SECONDS
     else if (this.singleSeconds > 0) this.singleSeconds--
     this.isBusy = this.singleSeconds === 0 && this.changes >= (this.isBusy ? CALM_CHANGES : BUSY_CHANGES) * this.ticks
     this.messagesBefore = messages
+    this.slowTicks = 0
     this.changes = 0
     this.ticks = 0
   }
