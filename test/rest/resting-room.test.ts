@@ -168,6 +168,7 @@ describe('a resting player', () => {
     expect(await timeUntil(() => ann.debug.server.pawn.at(0).hops === 1)).toBeLessThan(150)
     expect(room.players.get(1).stats).toMatchObject({ lateInputs, clampedStamps })
     expect(ann.client.counts.checkFailures).toBe(0)
+    expect(ann.stats.jitterMs).toBeLessThan(1)
   })
 
   it('keeps holding what it held, also while the server wakes it', async () => {

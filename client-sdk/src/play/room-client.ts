@@ -38,6 +38,7 @@ const FULL_REQUEST_MS = 250
 const UNKNOWN_BEHIND = 255
 /** When a player shoots, the picture may already be this old, so the server must rewind this much further. */
 const LOOK_MS = 35
+const MAX_DOUBT_MS = 5
 
 export class RoomClient {
   readonly snapshots: ReceivedSnapshots
@@ -292,7 +293,8 @@ export class RoomClient {
     this.#clock.observe(nowMs)
     this.timeline.look(nowMs)
     if (this.rest.tick >= 0) this.#followRest(nowMs)
-    this.lead.advance(nowMs, this.#link.movingMs)
+    // During a rest, the clock has few measurements.
+    this.lead.advance(nowMs, this.#link.movingMs, this.rest.isOn ? Math.min(MAX_DOUBT_MS, this.#clock.jitterMs) : 0)
     if (!this.ready) return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
     const { prediction } = this
     const sender = this.#sender

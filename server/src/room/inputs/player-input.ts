@@ -13,6 +13,9 @@ export interface PlayerInputOptions extends InputBufferOptions {
   readonly window: ViewWindow
 }
 
+/** A frame cannot say that an input has waited longer, as it can during a rest. */
+const MAX_HOLD_MS = 4_000
+
 interface Schedule {
   readonly groupTicks: number
   dueMs(tick: number): number
@@ -139,6 +142,7 @@ export class PlayerInput {
     // The lowest 8 bits of the newest received tick, from which the client computes its round trip; -1: no news.
     head.echo = this.isReported ? -1 : this.receivedTick & 255
     head.holdMs = nowMs - this.firstReceivedAtMs
+    if (head.holdMs > MAX_HOLD_MS) head.echo = -1
     this.isReported = true
     buffer.frameSent()
   }
