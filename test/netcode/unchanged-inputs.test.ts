@@ -58,6 +58,11 @@ describe('a player on an ordered link', () => {
     },
   )
 
+  it('uploads little with a slow screen, too', async () => {
+    const { lab, walker } = await start({ style: 'clicks', displayHz: 22 })
+    expect((await perSecond({ lab }, walker, 4)).bytes).toBeLessThanOrEqual(200)
+  })
+
   it('has its keys released within 250 ms when its link dies, and within 150 ms if it was aiming', async () => {
     const heldForMs = async (style: 'nothing' | 'aims') => {
       const link = new FrozenLink(false)

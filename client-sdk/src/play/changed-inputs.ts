@@ -17,6 +17,8 @@ import {
 const FIRST_INPUTS = 30
 /** The moment that the server assumes may differ from the screen by this much: a little more than a display frame. */
 const VIEW_TOLERANCE_MS = 18
+/** The same while a slow screen still shows the picture of the tick before. The server would correct so old a stamp. */
+const OLD_PICTURE_MS = 50
 
 export class ChangedInputs {
   /** True if the server on the current link has said that inputs may hold. */
@@ -30,6 +32,9 @@ export class ChangedInputs {
   readonly #snapshots: Pick<SnapshotRing, 'find' | 'newestTick'>
   #firstInputs = FIRST_INPUTS
   #wasChanged = false
+  /** The moment that the screen showed at the last input, in ticks. */
+  #shownView = 0
+  #isOldPicture = false
 
   constructor(game: CompiledGame, inputs: InputRing, snapshots: Pick<SnapshotRing, 'find' | 'newestTick'>) {
     this.#game = game
@@ -62,10 +67,17 @@ export class ChangedInputs {
     // A player who aims changes its input in each tick. If none of them holds, the server notices each missing one.
     const keepsChanging = isChanged && this.#wasChanged
     this.#wasChanged = isChanged
+    if (USES_SEEN_BY) this.#notePicture(tick)
     if (mayHold && isCovered && !isChanged && !joinsGroup && (!USES_SEEN_BY || this.#continuesView(tick))) return
     if (this.#firstInputs > 0) this.#firstInputs--
     this.sentTick = tick
     this.holds = mayHold && !keepsChanging
+  }
+
+  #notePicture(tick: number): void {
+    const view = this.#viewAt(tick)
+    this.#isOldPicture = view === this.#shownView
+    this.#shownView = view
   }
 
   /**
@@ -75,8 +87,9 @@ export class ChangedInputs {
   #continuesView(tick: number): boolean {
     const snapshots = this.#snapshots
     const view = this.#viewAt(this.sentTick) + (tick - this.sentTick)
-    const offMs = (Math.abs(view - this.#viewAt(tick)) * 1000) / this.#game.tickRate
-    if (!(offMs <= VIEW_TOLERANCE_MS && view < snapshots.newestTick)) return false
+    const offMs = (Math.abs(view - this.#shownView) * 1000) / this.#game.tickRate
+    if (!(offMs <= (this.#isOldPicture ? OLD_PICTURE_MS : VIEW_TOLERANCE_MS) && view < snapshots.newestTick))
+      return false
     let older = Math.floor(view)
     let newer = older + 1
     while (older >= 0 && view - older < this.#inputs.capacity && snapshots.find(older) === undefined) older--
