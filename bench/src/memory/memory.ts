@@ -18,6 +18,8 @@ const HERDS: Readonly<Record<string, Herd & { readonly goalMb?: number }>> = {
 }
 const WARM_HERD: Herd = { max: 8, alive: 8 }
 const WARM_MS = 3_000
+/** A new page frees what it needed for its start only after some seconds. */
+const PAGE_WARM_MS = 10_000
 /** CPU is measured in this last part of the time. */
 const CPU_MS = 2_000
 
@@ -58,7 +60,7 @@ async function measure(herd: Herd, { clients, seconds }: Plan, builds: Builds): 
     const { port } = await server.child.ask('serving', { order: 'serve', herd })
     players = script === undefined ? await startProcess('clients', builds) : await startPage(script, port)
     await players.play({ port: warm.port, max: WARM_HERD.max, clients })
-    await sleep(WARM_MS)
+    await sleep(script === undefined ? WARM_MS : PAGE_WARM_MS)
     await players.leave()
     const [ofClient, ofRoom] = await Promise.all([meter(players, clients), meter(server, clients)])
     await players.play({ port, max: herd.max, clients })
@@ -81,8 +83,8 @@ export async function run(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
     args: [...args],
     options: {
-      clients: { type: 'string', default: '3' },
-      seconds: { type: 'string', default: '9' },
+      clients: { type: 'string', default: '6' },
+      seconds: { type: 'string', default: '12' },
       only: { type: 'string', default: Object.keys(HERDS).join() },
       'no-browser': { type: 'boolean', default: false },
       json: { type: 'boolean' },

@@ -11,6 +11,8 @@ import type * as Play from './play.ts'
 
 /** Chromium gives free memory back to the operating system a moment after a collection. */
 const PURGE_MS = 1_000
+/** A young generation of a fixed size does not grow or shrink during the measurement. */
+const FLAGS = ['--min-semi-space-size=1', '--max-semi-space-size=1']
 
 /** In the page, `page.ts` sets this. */
 declare const herd: typeof Play
@@ -31,9 +33,7 @@ export async function startProcess(
   name: string,
   { program }: Builds,
 ): Promise<Players & { readonly child: Child<Order, Reports> }> {
-  // A young generation of a fixed size does not grow during the measurement.
-  const flags = ['--min-semi-space-size=1', '--max-semi-space-size=1']
-  const child = new Child<Order, Reports>(name, program, {}, false, flags)
+  const child = new Child<Order, Reports>(name, program, {}, false, FLAGS)
   await child.ask('ready')
   return {
     child,
@@ -70,7 +70,7 @@ async function buildScript(): Promise<string> {
 
 /** Opens a page of the server at `port`. Needs Linux, because it reads the memory of the page's process in /proc. */
 export async function startPage(script: string, port: number): Promise<Players> {
-  const browser = await launchChromium()
+  const browser = await launchChromium(`--js-flags=${FLAGS.join(' ')}`)
   try {
     const page = await browser.newPage()
     await page.goto(`http://127.0.0.1:${port}/healthz`)

@@ -33,9 +33,12 @@ export class SnapshotRing {
   /** Memory that no snapshot has used yet. */
   #fresh: Int32Array[] = []
   #newest = -1
-  /** The most integers that a snapshot has used in the present memory, and how many far smaller ones have come in a row. */
+  /** The most integers that a snapshot has used in the present memory. */
   #peakInts = 0
-  #smallPuts = 0
+  /** True if the ring has far more snapshots than are needed, as after a stall. */
+  #hasSurplus = false
+  /** How many snapshots in a row were put while the ring had too much memory. */
+  #wastefulPuts = 0
 
   /** Keeps the snapshots of `capacity` ticks. Pass the game, or else the number of integers, which are then all copied. */
   constructor(capacity: number, layout: WorldLayout | number) {
@@ -90,6 +93,7 @@ export class SnapshotRing {
       oldest = index
       oldestTick = ticks[index] as number
     }
+    this.#hasSurplus = this.#layout.worldInts > SMALL_INTS && count > BATCH && oldestTick < this.neededFrom - BATCH / 2
     const hasExpired = oldestTick <= tick - capacity && 3 * count >= capacity
     if (oldestTick === tick || !(hasExpired || oldestTick < Math.max(0, this.neededFrom))) return undefined
     const slot = slots[oldest]
@@ -105,17 +109,18 @@ export class SnapshotRing {
     this.#watchSize(liveInts(this.#layout, slot))
   }
 
-  /** Memory that was written once stays resident. So when a world has shrunk for good, its snapshots move to new memory. */
+  /** Memory that was written once stays resident. So if the ring needs far less for a while, it moves to new memory. */
   #watchSize(ints: number): void {
     this.#peakInts = Math.max(this.#peakInts, ints)
-    this.#smallPuts = this.#peakInts > 4 * ints + SHRUNK_INTS ? this.#smallPuts + 1 : 0
-    if (this.#smallPuts <= this.capacity) return
+    const isWasteful = this.#hasSurplus || this.#peakInts > 4 * ints + SHRUNK_INTS
+    this.#wastefulPuts = isWasteful ? this.#wastefulPuts + 1 : 0
+    if (this.#wastefulPuts <= this.capacity) return
+    this.#wastefulPuts = 0
     this.#peakInts = ints
     this.#fresh = []
     for (const [index, old] of this.#slots.entries()) {
-      if (old === undefined) continue
-      const slot = this.#takeFresh()
-      copyWorld(this.#layout, old, slot)
+      const slot = old && (this.#ticks[index] as number) >= this.neededFrom ? this.#takeFresh() : undefined
+      if (old && slot) copyWorld(this.#layout, old, slot)
       this.#slots[index] = slot
     }
   }

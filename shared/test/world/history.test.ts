@@ -12,6 +12,8 @@ const filled = (from: number, to: number) => {
   return ring
 }
 
+const game = defineGame({ id: 'ants', input: {}, entities: { ant: { max: 16_384, fields: { load: int(0, 9) } } } })
+
 describe('the ring of snapshots', () => {
   it('is empty at first', () => {
     const ring = new SnapshotRing(4, 6)
@@ -91,7 +93,6 @@ describe('the ring of snapshots', () => {
   })
 
   it('moves its snapshots to new memory once, when a large world has stayed small', () => {
-    const game = defineGame({ id: 'ants', input: {}, entities: { ant: { max: 16_384, fields: { load: int(0, 9) } } } })
     const [full, few] = [16_384, 3].map((count) => {
       const world = new World(game)
       for (let id = 1; id <= count; id++) world.spawn(0, id, 0)
@@ -105,6 +106,18 @@ describe('the ring of snapshots', () => {
     expect([new Set(buffers.slice(0, 8)).size, new Set(buffers).size]).toEqual([1, 2])
     for (const tick of [16, 19])
       expect(ring.find(tick)?.findIndex((int, at) => int !== few[at] && at !== HEADER_TICK)).toBe(-1)
+  })
+
+  it('gives up the memory that it needed during a stall', () => {
+    const ring = new SnapshotRing(128, game)
+    const { ints } = new World(game)
+    const buffers = Array.from({ length: 400 }, (_, tick) => {
+      if (tick > 60) ring.neededFrom = tick - 12
+      ring.put(tick, ints)
+      if (tick > 12) expect(ring.find(tick - 12)?.[HEADER_TICK]).toBe(tick - 12)
+      return ring.find(tick)?.buffer
+    })
+    expect([new Set(buffers.slice(0, 61)).size, new Set(buffers.slice(250)).size]).toEqual([4, 1])
   })
 
   it('forgets the ticks after a given one, and knows the newest that is left', () => {
