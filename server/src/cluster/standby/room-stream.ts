@@ -22,6 +22,8 @@ const SLOW_MS = 500
 const REPLACE_EVERY_MS = 2_000
 /** A shard that could not keep a copy, or made no progress with it, is not chosen again for this long. */
 const AVOID_MS = 10_000
+/** The record of a rest is sent alone if no tick follows within this time. */
+const REST_WAITS_MS = 100
 const EXPLAIN_MS = 2_000
 const NOT_KEPT = 'the difference is unknown, because the two states could not be compared'
 
@@ -89,9 +91,9 @@ export class RoomStream {
     }
     log.append(record, nowMs)
     for (const standby of this.standbys.values()) {
-      // An older shard cannot read the record of a rest, so it gets a keyframe of the tick after it.
-      if (record.stillTicks !== undefined && standby.takesRests !== true) standby.restart(nowMs)
-      else standby.stream(nowMs)
+      // The record of a rest waits for the next tick, so that both share a message. An older shard cannot read it.
+      if (record.stillTicks === undefined) standby.stream(nowMs)
+      else if (standby.takesRests !== true) standby.restart(nowMs)
     }
     if (log.bytes > MAX_LOG_BYTES) this.#trimLog(nowMs)
   }
@@ -133,6 +135,7 @@ export class RoomStream {
     for (const [shardId, untilMs] of this.#avoided)
       if (nowMs >= untilMs) this.#mustChoose = this.#avoided.delete(shardId)
     for (const standby of this.standbys.values()) {
+      if (this.#isResting && standby.lagMs(nowMs) > REST_WAITS_MS) standby.stream(nowMs)
       if (!standby.look(nowMs)) this.#avoid(standby, nowMs)
       if (standby.isCore && this.#isSlow(standby, nowMs)) this.#mustChoose = true
     }

@@ -14,14 +14,14 @@ function resting(shards: number, options: Partial<RigOptions> = {}) {
 }
 
 describe('a resting room', () => {
-  it('sends nothing while it rests, and two messages to each standby when it wakes for a tick', () => {
+  it('sends nothing while it rests, and one message to each standby when it wakes for a tick', () => {
     const { rig, room } = resting(3, { holders: 2 })
     expect(room.heldTo).toBe(room.tick)
     rig.sent = []
     rig.run(8_000)
     expect(rig.sent).toEqual([])
     rig.run(2_000)
-    expect(rig.sent.map(({ t }) => t).sort()).toEqual([...Array(4).fill('held'), ...Array(4).fill('records')])
+    expect(rig.sent.map(({ t }) => t).sort()).toEqual(['held', 'held', 'records', 'records'])
     expect([room.tick > 600, room.heldTo, rig.violations]).toEqual([true, room.tick, []])
   })
 
@@ -39,6 +39,16 @@ describe('a resting room', () => {
     const { rig, room } = resting(2)
     rig.run(10_000)
     expect(rig.shard(1).replicas.at(-1)).toMatchObject({ tick: room.tick, restsUntil: room.tick + 601 })
+  })
+
+  it('sends what it has skipped even if no tick follows', () => {
+    const { rig, room } = resting(2)
+    const { standby } = rig.shard(0)
+    const journal = Uint8Array.of(0, 0, 0, room.tick + 9)
+    const record = { tick: room.tick + 9, journal, session: new Uint8Array(0), stillTicks: 9, restsUntil: 600 }
+    rig.shard(0).at(rig.nowMs + 1, (nowMs) => standby.append('r', record, nowMs))
+    rig.run(250)
+    expect([room.heldTo, rig.violations]).toEqual([record.tick, []])
   })
 
   it('gets a new standby without waking, and that one can take it over', () => {

@@ -59,6 +59,16 @@ describe('a room with standbys', () => {
     expect(commit.committedTick).toBe(21)
   })
 
+  it('says in its keyframes that it rests, so that a restored room continues by the clock', () => {
+    const { server, core, line, room, tick } = protectedRoom()
+    line.mayRest = true
+    tick(20)
+    const replica = server.host.runner.openReplica(core.backup.keyframe('for-restart'))
+    expect(replica.tick).toBeLessThan(10)
+    replica.skipRest(server.scheduler.now())
+    expect(replica.tick).toBe(room().tick)
+  })
+
   it('wakes up when a standby needs each tick, and tells the others what it has skipped', () => {
     const { core, line, room, tick } = protectedRoom()
     line.mayRest = true
