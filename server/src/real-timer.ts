@@ -48,13 +48,14 @@ export class RealTickTimer implements TickTimer {
     return performance.now()
   }
 
-  wakeAt(timeMs: number, run: () => void, isUrgent = false): () => void {
-    const wake: Wake = { timer: this, timeMs, run, isUrgent, timeout: undefined, immediate: undefined }
+  wakeAt(timeMs: number, run: () => void, isUrgent = false, isRough = false): () => void {
+    const wake: Wake = { timer: this, timeMs, run, isUrgent, isRough, timeout: undefined, immediate: undefined }
     const nowMs = performance.now()
     const leftMs = timeMs - nowMs
     // Wake up a little early, because short blocking waits (naps) then hit the due time precisely. Without naps, sleep
     // until the due time.
-    const asleepMs = this.#mayNap(nowMs, isUrgent) ? Math.floor(leftMs - this.#precisionMs) : Math.ceil(leftMs)
+    const naps = !isRough && this.#mayNap(nowMs, isUrgent)
+    const asleepMs = naps ? Math.floor(leftMs - this.#precisionMs) : Math.ceil(leftMs)
     if (asleepMs < 1) wake.immediate = setImmediate(approach, wake)
     else wake.timeout = setTimeout(approach, asleepMs, wake)
     return () => {
@@ -92,6 +93,7 @@ interface Wake {
   readonly timeMs: number
   readonly run: () => void
   readonly isUrgent: boolean
+  readonly isRough: boolean
   timeout: NodeJS.Timeout | undefined
   immediate: NodeJS.Immediate | undefined
 }
@@ -102,6 +104,6 @@ function approach(wake: Wake): void {
   // When late, let the event loop read the sockets first: inputs that arrived while the process was busy are then in
   // time for the missed ticks.
   if (leftMs <= 0) wake.immediate = setImmediate(wake.run)
-  else if (wake.timer.nap(leftMs, nowMs, wake.isUrgent)) wake.immediate = setImmediate(approach, wake)
+  else if (!wake.isRough && wake.timer.nap(leftMs, nowMs, wake.isUrgent)) wake.immediate = setImmediate(approach, wake)
   else wake.timeout = setTimeout(approach, Math.ceil(leftMs), wake)
 }

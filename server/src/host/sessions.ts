@@ -50,14 +50,16 @@ export class Sessions {
 
   private planCheck(): void {
     const { timer } = this
-    this.cancelCheck = timer.wakeAt(timer.nowMs() + CHECK_EVERY_MS, () => {
-      this.cancelCheck = undefined
-      const nowMs = timer.nowMs()
-      // Until V8 has optimized it, `for … of` would allocate an object for each session.
-      this.all.forEach((session) => {
-        session.check(nowMs)
-      })
-      if (this.all.size > 0 && this.closed === undefined) this.planCheck()
+    this.cancelCheck = timer.wakeAt(timer.nowMs() + CHECK_EVERY_MS, () => this.check(), false, true)
+  }
+
+  private check(): void {
+    this.cancelCheck = undefined
+    const nowMs = this.timer.nowMs()
+    // Until V8 has optimized it, `for … of` would allocate an object for each session.
+    this.all.forEach((session) => {
+      session.check(nowMs)
     })
+    if (this.all.size > 0 && this.closed === undefined) this.planCheck()
   }
 }

@@ -107,6 +107,7 @@ export class LoopEntry {
     const tick = this.restedTick
     if (tick < 0 || this.state === 'removed') return
     this.schedule.restTick = -1
+    this.schedule.isJustWoken = true
     this.schedule.nextTick = tick + 1
     this.schedule.planAnew()
     this.#loop.place(this)

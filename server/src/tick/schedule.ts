@@ -39,6 +39,8 @@ export class Schedule {
   isEmpty = false
   /** The last tick before the room's rest; -1: it does not rest. */
   restTick = -1
+  /** True from the early end of a rest until the room's next tick. */
+  isJustWoken = false
   /** Ticks wait for the next multiple of this number, and run together. */
   groupTicks = 1
   /** How long the last tick took. */

@@ -38,6 +38,8 @@ const NEAR_MAIN_MS = 1.5
 /** How often the loop looks for its main room. */
 const CHOOSE_MAIN_MS = 500
 
+const isJustWoken = ({ schedule }: LoopEntry): boolean => schedule.isJustWoken
+
 export interface TickLoopOptions {
   /** How many players are connected to a room. Without this function, the loop has no main room. */
   readonly playersOf?: ((room: TickedRoom) => number) | undefined
@@ -262,6 +264,7 @@ export class TickLoop {
     }
     this.#resting.delete(entry)
     schedule.restTick = -1
+    schedule.isJustWoken = false
     schedule.hasRun = true
     schedule.plan(tick + 1)
     this.#put(entry)
@@ -288,8 +291,10 @@ export class TickLoop {
     this.#cancelWake?.()
     this.#wakeMs = dueMs
     const isUrgent = this.#main !== undefined && this.#main.wakeMs - dueMs < NEAR_MAIN_MS
+    // Precision keeps a stream of snapshots even. For one tick after a rest, it would cost more than the tick.
+    const isRough = this.#played.entries.every(isJustWoken)
     this.#cancelWake =
-      dueMs === Number.POSITIVE_INFINITY ? undefined : this.#timer.wakeAt(dueMs, this.#onWake, isUrgent)
+      dueMs === Number.POSITIVE_INFINITY ? undefined : this.#timer.wakeAt(dueMs, this.#onWake, isUrgent, isRough)
   }
 
   /** False if an empty room is better run right after the next played one, which saves a wake-up of the process. */

@@ -4,7 +4,8 @@ export interface TickTimer {
   nowMs(): number
   /**
    * Calls `run` once at about `timeMs`, but always after `wakeAt` has returned. Returns a function that cancels the
-   * call. If the timer can afford to be precise for only some calls, it chooses those with `isUrgent`.
+   * call. If the timer can afford to be precise for only some calls, it chooses those with `isUrgent`. A call with
+   * `isRough` may come a millisecond or two late, which takes less CPU time.
    */
-  wakeAt(timeMs: number, run: () => void, isUrgent?: boolean): () => void
+  wakeAt(timeMs: number, run: () => void, isUrgent?: boolean, isRough?: boolean): () => void
 }
