@@ -1,11 +1,5 @@
 /** The prediction of a page in development. It shows `WrongFields` each snapshot that it should have predicted. */
-import {
-  type CompiledGame,
-  type FrameHead,
-  isSameInput,
-  type SnapshotSource,
-  type World,
-} from '@tickmesh/shared/internal'
+import type { CompiledGame, FrameHead, SnapshotSource, World } from '@tickmesh/shared/internal'
 import type { ClientHost } from './client-host.ts'
 import type { Report } from './finding.ts'
 import { Prediction, type PredictionOptions } from './prediction.ts'
@@ -38,16 +32,8 @@ export function watchedPrediction(report: Report): typeof Prediction {
 
     override onSnapshot(tick: number, snapshot: Int32Array): void {
       const { head } = this.#snapshots
-      const isComplete = head !== undefined && hadAllInputs(head) && !this.#missedChange(head)
-      this.#earlierTicks[tick % KEPT_TICKS] = isComplete ? tick - head.usedCount : -1
+      this.#earlierTicks[tick % KEPT_TICKS] = head !== undefined && hadAllInputs(head) ? tick - head.usedCount : -1
       super.onSnapshot(tick, snapshot)
-    }
-
-    /** While a changed input is on its way, the server takes the one before for still held, and reports no gap. */
-    #missedChange({ newestInputTick, tick }: FrameHead): boolean {
-      for (let at = newestInputTick + 1; at <= tick; at++)
-        if (!isSameInput(this.inputs, at, newestInputTick)) return true
-      return false
     }
 
     override isAsPredicted(tick: number, predicted: Int32Array, snapshot: Int32Array): boolean {
