@@ -348,7 +348,7 @@ export class LiveRoom implements SessionRoom {
       case 'notice':
         return this.#onNotice(message, nowMs)
       case 'rest':
-        return this.client.onRest(message.tick, nowMs)
+        return this.#onRest(message.tick, nowMs)
       case 'group':
         this.client.sender.groupTicks = message.ticks
         return
@@ -376,6 +376,13 @@ export class LiveRoom implements SessionRoom {
     if (tickZeroMs !== undefined) timeline.shift(tickZeroMs, nowMs)
     if (kind === 'resumed') timeline.goOn()
     if (notice.counted !== true || this.#messages.count()) this.#notices.receive(notice)
+  }
+
+  /** The server sends no snapshot after that of `tick`, because the world is still. */
+  #onRest(tick: number, nowMs: number): void {
+    const { rest, sender, events } = this.client
+    if (!rest.begin(tick, nowMs) || sender.needsFull) rest.end(tick)
+    events?.committed(tick)
   }
 
   #protect(): void {

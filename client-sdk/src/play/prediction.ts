@@ -21,6 +21,7 @@ import {
   Simulation,
   SnapshotRing,
   type SnapshotSource,
+  saveWorld,
   TICK_STAMP,
   USES_BLOCKS,
   USES_PHYSICS,
@@ -330,7 +331,7 @@ export class Prediction {
       this.counts.skippedTicks += this.tick - tick
       return
     }
-    this.#sim.world.save(this.#before)
+    saveWorld(this.#sim.world, this.#before)
     this.#sim.world.load(snapshot)
     if (predicted !== undefined && tick <= this.tick && this.#differs(predicted)) this.counts.rollbacks++
     this.results.put(tick, snapshot)

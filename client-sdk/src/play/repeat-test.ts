@@ -10,6 +10,7 @@ import {
   notDeterministic,
   type Simulation,
   type SnapshotRing,
+  saveWorld,
 } from '@tickmesh/shared/internal'
 
 export class RepeatTest {
@@ -41,7 +42,7 @@ export class RepeatTest {
     const from = Math.max(firstTick, tick - this.#depth)
     const start = results.find(from)
     if (start === undefined || from >= tick || from < 0 || sim.game.opaque !== undefined) return
-    sim.world.save(present)
+    saveWorld(sim.world, present)
     for (let next = from + 1; next <= tick; next++) effects[next - from] = describeEffects(sim, next)
     sim.world.load(start)
     let difference: string | undefined

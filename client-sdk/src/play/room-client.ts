@@ -99,7 +99,7 @@ export class RoomClient {
   }
 
   /** The welcome and later messages of the server say which inputs may be left out, and which may wait. */
-  get sender(): Pick<InputSender, 'changes' | 'groupTicks' | 'flush'> {
+  get sender(): Pick<InputSender, 'changes' | 'groupTicks' | 'flush' | 'needsFull'> {
     return this.#sender
   }
 
@@ -194,14 +194,6 @@ export class RoomClient {
     if (result !== 'no-baseline') counts.checkFailures++
     this.#askForFull(nowMs)
     return true
-  }
-
-  /** The server sends no snapshot after that of `tick`, because the world is still. */
-  onRest(tick: number, nowMs: number): void {
-    const { rest } = this
-    if (!rest.begin(tick, nowMs) || this.#sender.needsFull) rest.end(tick)
-    this.events?.committed(tick)
-    this.#sender.repeatMs = Number.POSITIVE_INFINITY
   }
 
   #followRest(nowMs: number): void {

@@ -16,6 +16,7 @@ import {
   LOCKED_SHOWN,
   makePastWorld,
   type SnapshotSource,
+  saveWorld,
   USES_BLOCKS,
   USES_LEVEL,
   USES_PHYSICS,
@@ -83,7 +84,7 @@ export class Screen {
     // `interpolate` copies fields that cannot change gradually, such as counters, from the first world that it gets. So
     // pass the newer one first.
     interpolate(this.#game, after, before, FRACTION_ONE - part, this.#present)
-    this.world.save(this.#drawn)
+    saveWorld(this.world, this.#drawn)
     const drawnSides = this.#drawnSides
     this.#drawnSides = this.#sides
     this.#sides = drawnSides

@@ -18,8 +18,8 @@ export function statsOf(
   const { lateness } = loop
   const sums = { resting: 0, players: 0, seats: 0, away: 0, spectators: 0 }
   // `room.stats` would cost many times as much, which players feel if there are thousands of rooms.
-  for (const { match, seats, feed, rest } of rooms.values()) {
-    if (rest.isOn) sums.resting++
+  for (const { match, seats, feed, lifecycle } of rooms.values()) {
+    if (lifecycle.rest.isOn) sums.resting++
     sums.players += seats.players.length
     sums.seats += match.seats
     sums.away += seats.absences.count

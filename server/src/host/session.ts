@@ -214,7 +214,7 @@ export class Session implements LinkReceiver, InputReader {
         return this.drop('HANDSHAKE_TIMEOUT', `the server received no hello within ${handshakeMs} ms. Connect again.`)
       phase.abort.abort(new CheckTimeout(handshakeMs))
       this.drop('HANDSHAKE_TIMEOUT', `the server could not let you in within ${handshakeMs} ms. Try again.`)
-    } else if (phase.name === 'playing' && phase.participant.player.snapshots.restTick >= 0) {
+    } else if (phase.name === 'playing' && phase.participant.player.snapshots.rest.tick >= 0) {
       this.checkResting(phase.participant, nowMs)
     } else if (nowMs - this.lastReceivedMs > idleMs) {
       this.drop('TIMED_OUT', `the server received nothing for ${idleMs} ms. Connect again.`)

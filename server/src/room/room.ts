@@ -64,11 +64,11 @@ export class ServerRoom implements TickedRoom {
   readonly backup: Backup
   readonly lifecycle: Lifecycle
   readonly end: RoomEnd
-  readonly rest: RoomRest
   /** The `room` object that the game's server code gets. */
   readonly forRules: Room
   /** Sends the delayed match to spectators. Undefined if the server allows none. */
   readonly feed: SpectatorFeed | undefined
+  private readonly rest: RoomRest
   private readonly hooks: Hooks
   private readonly effects: Effects
   private readonly options: RoomOptions
@@ -201,11 +201,6 @@ export class ServerRoom implements TickedRoom {
     if (!this.rest.isOn) this.arrived.open()
     time.pace.measure(time.nowMs() - startMs, lateMs)
     this.end.endOnceCommitted()
-  }
-
-  /** Called by the tick loop when something has touched the resting room. */
-  woken(tick: number): void {
-    this.rest.end(tick)
   }
 
   /** Call this between two ticks when all standbys have another tick. Sends what has waited for this. */

@@ -9,8 +9,6 @@ export interface TickedRoom {
    * later ones are due `skippedTicks` intervals later than planned. An empty room is not told.
    */
   timelineShifted(skippedTicks: number): void
-  /** Called when the room's rest ends before its time. The ticks up to `tick` are left out. */
-  woken?(tick: number): void
   /** Called when the loop has stopped the ticks of all rooms. The loop calls `released` when they continue. */
   ticksPaused?(): void
   /**
@@ -36,6 +34,9 @@ export class LoopEntry {
   wakeMs = 0
   queueIndex = 0
   readonly #loop: EntryKeeper
+  /** How long the last tick took. */
+  tickMs = 0
+  #onWoken: ((tick: number) => void) | undefined
 
   constructor(room: TickedRoom, schedule: Schedule, loop: EntryKeeper) {
     this.room = room
@@ -82,10 +83,14 @@ export class LoopEntry {
     if (this.state !== 'removed' && this.schedule.doze(ticks)) this.#loop.place(this)
   }
 
-  /** Leaves out the ticks between `tick`, which runs now, and `untilTick`. Returns false if that is not possible. */
-  rest(tick: number, untilTick: number): boolean {
+  /**
+   * Leaves out the ticks between `tick`, which runs now, and `untilTick`. Returns false if that is not possible.
+   * If the rest ends before its time, `onWoken` gets the last tick that was left out.
+   */
+  rest(tick: number, untilTick: number, onWoken?: (tick: number) => void): boolean {
     if (this.state !== 'running' || this.schedule.nextTick !== tick + 1 || untilTick <= this.schedule.nextTick)
       return false
+    this.#onWoken = onWoken
     this.schedule.restTick = tick
     this.schedule.nextTick = untilTick
     this.schedule.planAnew()
@@ -111,7 +116,7 @@ export class LoopEntry {
     this.schedule.nextTick = tick + 1
     this.schedule.planAnew()
     this.#loop.place(this)
-    this.room.woken?.(tick)
+    this.#onWoken?.(tick)
   }
 
   /** Ends `rest` and `doze`: the room counts as played, and its overdue ticks run at once. */
@@ -159,4 +164,4 @@ export class LoopEntry {
 }
 
 /** What a room uses of its entry. */
-export type TickHandle = Readonly<Omit<LoopEntry, 'room' | 'schedule' | 'state' | 'wakeMs' | 'queueIndex'>>
+export type TickHandle = Readonly<Omit<LoopEntry, 'room' | 'schedule' | 'state' | 'wakeMs' | 'queueIndex' | 'tickMs'>>

@@ -43,8 +43,6 @@ export class Schedule {
   isJustWoken = false
   /** Ticks wait for the next multiple of this number, and run together. */
   groupTicks = 1
-  /** How long the last tick took. */
-  tickMs = 0
   hasRun = false
   /** Ticks do not count as late before this time, because the room was empty until then. */
   #excusedMs = Number.NEGATIVE_INFINITY

@@ -5,6 +5,7 @@
  * No record needs the game's server code: it contains what this code changed in the world before and after the steps.
  * docs/internals/journal.md describes the format.
  */
+
 import { NetError } from '../error.ts'
 import { type CompiledGame, HEADER_TICK } from '../game/compiled.ts'
 import type { Simulation } from '../sim/simulation.ts'
@@ -12,6 +13,7 @@ import { STAMP_WIDTH } from '../sim/tick-inputs.ts'
 import { ByteWriter } from '../wire/bytes/byte-writer.ts'
 import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY } from '../world/event-log.ts'
 import type { SnapshotRing } from '../world/history.ts'
+import { saveWorld } from '../world/live-rows.ts'
 import { progressWidth, saveProgress } from './go-on.ts'
 import { type JournalNote, packNote } from './journal-note.ts'
 import { hashTick, settleAll, writeDifference } from './world-difference.ts'
@@ -60,7 +62,7 @@ export class JournalStream {
     this.nothing = new Int32Array(game.worldInts)
     world.seal()
     this.ended = new Int32Array(game.worldInts)
-    world.save(this.ended)
+    saveWorld(world, this.ended)
     this.before = new Int32Array(game.worldInts)
     this.after = new Int32Array(game.worldInts)
     this.endedTick = world.tick
@@ -71,13 +73,13 @@ export class JournalStream {
   /** Call this after joins, messages, timers and inputs were applied, just before the steps run. */
   beforeStep(): void {
     this.sim.settle()
-    this.sim.world.save(this.before)
+    saveWorld(this.sim.world, this.before)
   }
 
   /** Call this right after the steps, before the game's server code changes the world again. */
   afterStep(): void {
     const { world, events } = this.sim
-    world.save(this.after)
+    saveWorld(world, this.after)
     this.stepEvents = events.count(world.tick)
   }
 
@@ -110,7 +112,7 @@ export class JournalStream {
       if (!hasInputs) writeBlobs(writer, opaque === undefined ? [] : [opaque])
       this.writeProgress(writer)
     })
-    sim.world.save(ended)
+    saveWorld(sim.world, ended)
     return record
   }
 

@@ -16,7 +16,7 @@ import {
   SEAT_LEVELS,
   SEAT_PRESENT,
 } from '../game/compiled.ts'
-import { firstDifference } from '../world/live-rows.ts'
+import { firstDifference, saveWorld } from '../world/live-rows.ts'
 import type { Simulation } from './simulation.ts'
 
 const BUILT_IN = ['id', 'owner', 'flags']
@@ -98,10 +98,10 @@ export class SyncTest {
     const { sim, before, first } = this
     const { opaque } = sim.game
     sim.settle()
-    sim.world.save(before)
+    saveWorld(sim.world, before)
     const saved = opaque?.save(sim.context.opaque)
     sim.step(tick)
-    sim.world.save(first)
+    saveWorld(sim.world, first)
     const effects = describeEffects(sim, tick)
     sim.world.load(before)
     if (opaque !== undefined && saved !== undefined) opaque.load(sim.context.opaque, saved)

@@ -48,6 +48,11 @@ export function copyWorld(layout: WorldLayout, from: Int32Array, to: Int32Array)
   copySpan(from, to, 0, tablesBase(layout))
 }
 
+/** Like `world.save`, but `into` must be new, or hold a world of the same game. */
+export function saveWorld(world: { readonly game: WorldLayout; readonly ints: Int32Array }, into: Int32Array): void {
+  copyWorld(world.game, world.ints, into)
+}
+
 function copySpan(from: Int32Array, to: Int32Array, start: number, length: number): void {
   for (let at = start, end = start + length; at < end; at++) to[at] = from[at] as number
 }

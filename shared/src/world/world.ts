@@ -300,9 +300,9 @@ export class World implements TableHost {
     }
   }
 
-  /** Copies the world into `game.worldInts` integers, which are new or hold another snapshot. Call `settle` first. */
+  /** Copies the whole world into a snapshot of `game.worldInts` integers. Call `settle` first. */
   save(into: Int32Array): void {
-    copyWorld(this.game, this.ints, into)
+    into.set(this.ints)
   }
 
   load(snapshot: Int32Array): void {

@@ -27,7 +27,7 @@ export async function findWhatKeepsAwake(options: SideRoomOptions): Promise<Prob
     if (room === undefined || options.rules.rests === false || room.seats.players.length === 0) return undefined
     const reader = watchReader(room)
     await side.run(1 / options.game.tickRate, 0)
-    const { awakeBecause: reason } = room.rest
+    const { awakeBecause: reason } = room.lifecycle.rest
     // A timer may just have woken the player.
     if (reason === '' || reason.startsWith('a player')) return undefined
     const change = changeIn(options.game, room)

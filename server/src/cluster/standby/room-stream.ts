@@ -93,7 +93,7 @@ export class RoomStream {
     for (const standby of this.standbys.values()) {
       // The record of a rest waits for the next tick, so that both share a message. An older shard cannot read it.
       if (record.stillTicks === undefined) standby.stream(nowMs)
-      else if (standby.takesRests !== true) standby.restart(nowMs)
+      else if (standby.said.takesRests !== true) standby.restart(nowMs)
     }
     if (log.bytes > MAX_LOG_BYTES) this.#trimLog(nowMs)
   }
@@ -102,7 +102,8 @@ export class RoomStream {
   get isQuiet(): boolean {
     if (!this.#isResting || this.#mustChoose || this.#avoided.size > 0 || this.#fence === 'out') return false
     if (this.#diverged !== undefined && this.#diverged.explainByMs !== Number.POSITIVE_INFINITY) return false
-    for (const standby of this.standbys.values()) if (!standby.isUpToDate) return false
+    for (const { state, isOpen, isKnowing, tick } of this.standbys.values())
+      if (state !== 'holding' || !isOpen || !isKnowing || tick < this.#log.newest) return false
     return true
   }
 
@@ -137,7 +138,7 @@ export class RoomStream {
     for (const standby of this.standbys.values()) {
       if (this.#isResting && standby.lagMs(nowMs) > REST_WAITS_MS) standby.stream(nowMs)
       if (!standby.look(nowMs)) this.#avoid(standby, nowMs)
-      if (standby.isCore && this.#isSlow(standby, nowMs)) this.#mustChoose = true
+      if (standby.role.isCore && this.#isSlow(standby, nowMs)) this.#mustChoose = true
     }
     this.#trimLog(nowMs)
     const diverged = this.#diverged
@@ -149,14 +150,14 @@ export class RoomStream {
   pin(shardId: ShardId, nowMs: number): void {
     const standby = this.standbys.get(shardId)
     if (standby === undefined) this.#add(shardId, false, nowMs)
-    else standby.isPinned = true
+    else standby.role.isPinned = true
     this.#settle(nowMs)
   }
 
   unpin(shardId: ShardId, nowMs: number): void {
     const standby = this.standbys.get(shardId)
     if (standby === undefined) return
-    standby.isPinned = false
+    standby.role.isPinned = false
     this.#mustChoose = true
     this.#settle(nowMs)
   }
@@ -182,7 +183,7 @@ export class RoomStream {
   #answered(standby: StandbyShard, message: StandbyMessage, nowMs: number): void {
     switch (message.t) {
       case 'got':
-        this.#mustReport ||= standby.build !== message.build
+        this.#mustReport ||= standby.said.build !== message.build
         return standby.acknowledged(message, nowMs)
       case 'held':
       case 'need':
@@ -213,7 +214,7 @@ export class RoomStream {
     for (const standby of this.standbys.values()) {
       if (standby.wantsKeyframe) this.#sendKeyframe(standby, nowMs)
       if (this.#isResting) standby.confirm(nowMs)
-      if (standby.state !== 'leaving' && (standby.takesRests === false || standby.isPinned)) mayRest = false
+      if (standby.state !== 'leaving' && (standby.said.takesRests === false || standby.role.isPinned)) mayRest = false
     }
     if (mayRest === this.#mayRest) return
     this.#mayRest = mayRest
@@ -278,7 +279,7 @@ export class RoomStream {
   #dismiss(nowMs: number): void {
     for (;;) {
       const holding = this.#core().filter(({ state }) => state === 'holding')
-      const free = holding.filter(({ isPinned }) => !isPinned)
+      const free = holding.filter(({ role }) => !role.isPinned)
       if (holding.length <= this.#wanted() || free.length === 0) return
       const worst = free.reduce((a, b) => (this.#badness(b, nowMs) >= this.#badness(a, nowMs) ? b : a))
       const isSlow = this.#badness(worst, nowMs) > SLOW_MS
@@ -293,7 +294,7 @@ export class RoomStream {
   }
 
   #isSlow(standby: StandbyShard, nowMs: number): boolean {
-    return standby.state === 'holding' && !standby.isPinned && standby.lagMs(nowMs) > SLOW_MS
+    return standby.state === 'holding' && !standby.role.isPinned && standby.lagMs(nowMs) > SLOW_MS
   }
 
   /** Returns false if the standby must stay. `unfit`: it cannot keep a copy. */
@@ -315,7 +316,7 @@ export class RoomStream {
     const core = this.#core()
     const others = eligible.filter((shardId) => {
       const known = this.standbys.get(shardId)
-      return known === undefined || (!known.isCore && known.state !== 'leaving')
+      return known === undefined || (!known.role.isCore && known.state !== 'leaving')
     })
     let missing = this.#wanted() - core.length
     if (missing <= 0 && others.length > 0 && this.#shouldReplace(core, eligible, nowMs)) {
@@ -329,7 +330,7 @@ export class RoomStream {
     for (const shardId of others.slice(0, Math.max(0, missing))) {
       const known = this.standbys.get(shardId)
       if (known === undefined) this.#add(shardId, true, nowMs)
-      else known.isCore = true
+      else known.role.isCore = true
     }
   }
 
@@ -340,7 +341,7 @@ export class RoomStream {
   #shouldReplace(core: readonly StandbyShard[], eligible: readonly ShardId[], nowMs: number): boolean {
     if (core.some(({ state }) => state === 'joining')) return false
     return core.some(
-      (standby) => this.#isSlow(standby, nowMs) || (!standby.isPinned && !eligible.includes(standby.shardId)),
+      (standby) => this.#isSlow(standby, nowMs) || (!standby.role.isPinned && !eligible.includes(standby.shardId)),
     )
   }
 
@@ -350,8 +351,8 @@ export class RoomStream {
    */
   #releaseUnpinned(nowMs: number): void {
     for (const standby of this.standbys.values()) {
-      if (standby.isCore || standby.isPinned || standby.state === 'leaving') continue
-      if (this.#core().length < this.#wanted()) standby.isCore = true
+      if (standby.role.isCore || standby.role.isPinned || standby.state === 'leaving') continue
+      if (this.#core().length < this.#wanted()) standby.role.isCore = true
       else this.#leave(standby, nowMs)
     }
   }
@@ -362,7 +363,7 @@ export class RoomStream {
   }
 
   #core(): StandbyShard[] {
-    return [...this.standbys.values()].filter(({ isCore, state }) => isCore && state !== 'leaving')
+    return [...this.standbys.values()].filter(({ role, state }) => role.isCore && state !== 'leaving')
   }
 
   #eligible(): readonly ShardId[] {
@@ -438,7 +439,7 @@ export class RoomStream {
 
   #modeNow(): StandbyMode {
     const { options } = this.#context
-    const isOther = ({ build }: StandbyShard) => build !== undefined && build !== options.build
+    const isOther = ({ said: { build } }: StandbyShard) => build !== undefined && build !== options.build
     return this.#diverged !== undefined || [...this.standbys.values()].some(isOther) ? 'states' : options.mode
   }
 

@@ -51,19 +51,19 @@ type Acknowledgement = Extract<StandbyMessage, { readonly t: 'got' | 'held' | 'n
 
 export class StandbyShard implements StandbyState {
   readonly shardId: ShardId
-  /** True for a regular standby of the room, false for one that was only added for a planned move. */
-  isCore: boolean
-  /** True while a planned move needs this standby, so that it is not replaced. */
-  isPinned: boolean
+  readonly role: {
+    /** True for a regular standby of the room, false for one that was only added for a planned move. */
+    isCore: boolean
+    /** True while a planned move needs this standby, so that it is not replaced. */
+    isPinned: boolean
+  }
   state: StandbyState['state'] = 'joining'
   wasRequired = false
   isKnowing = false
   /** The standby has all ticks up to this one. -1: it has none. */
   tick = -1
-  /** The version of the standby's game code. Undefined until the standby has sent it. */
-  build: string | undefined
-  /** Whether the standby can follow a room that rests. Undefined until it has acknowledged a tick. */
-  takesRests: boolean | undefined
+  /** What the standby has said so far: the version of its game code, and whether it can follow a room that rests. */
+  readonly said: { build?: string; takesRests?: boolean } = {}
   /** Sequence number of the newest keyframe that was sent to the standby. 0 if none was sent. */
   line = 0
   /**
@@ -96,8 +96,7 @@ export class StandbyShard implements StandbyState {
     this.#room = room
     this.#log = log
     this.shardId = shardId
-    this.isCore = isCore
-    this.isPinned = !isCore
+    this.role = { isCore, isPinned: !isCore }
     this.#progressMs = nowMs
   }
 
@@ -124,11 +123,6 @@ export class StandbyShard implements StandbyState {
   lagMs(nowMs: number): number {
     if (this.tick >= this.#log.newest) return 0
     return nowMs - Math.min(this.#log.timeOf(this.tick + 1) ?? this.#progressMs, nowMs)
-  }
-
-  /** Whether the standby has all ticks, and knows that its copy is complete. */
-  get isUpToDate(): boolean {
-    return this.state === 'holding' && this.isOpen && this.isKnowing && this.tick >= this.#log.newest
   }
 
   /** Tells the standby that its copy is complete, if it does not know. The next tick would, but a resting room has none. */
@@ -169,13 +163,13 @@ export class StandbyShard implements StandbyState {
   /** Notes what the standby has by now, and sends what it lacks. */
   acknowledged(message: Acknowledgement, nowMs: number): void {
     if (message.t === 'got') {
-      this.build = message.build
+      this.said.build = message.build
       this.#gotBytes(message.bytes, nowMs)
       return
     }
     if (message.t === 'held') {
       this.isKnowing = message.counts
-      this.takesRests = message.takesRests === true
+      this.said.takesRests = message.takesRests === true
     }
     this.#gotTicks(message.tick, nowMs)
     if (message.t === 'need') this.#fill(message.tick, nowMs)
@@ -200,7 +194,7 @@ export class StandbyShard implements StandbyState {
       this.#repeatedMs = nowMs
       this.#retryMs = Math.min(this.#retryMs * 2, MAX_RETRY_MS)
     }
-    return this.state !== 'joining' || this.isPinned || this.#phase === 'waiting' || silentMs <= STUCK_MS
+    return this.state !== 'joining' || this.role.isPinned || this.#phase === 'waiting' || silentMs <= STUCK_MS
   }
 
   /** Tells the standby to delete its copy. */

@@ -1,5 +1,5 @@
 /** Computes a tick of the server again, as one player's page would predict it. The room's world does not change. */
-import { type CompiledEntity, SEAT_LEVELS, Simulation } from '@tickmesh/shared/internal'
+import { type CompiledEntity, SEAT_LEVELS, Simulation, saveWorld } from '@tickmesh/shared/internal'
 import { type Read, tracedWorld } from './traced-world.ts'
 
 export interface StepRead extends Read {
@@ -30,7 +30,7 @@ export class Rehearsal {
 
   /** Call this before the server's steps. The other methods are for the time after them. */
   keepWorld(): void {
-    this.server.world.save(this.before)
+    saveWorld(this.server.world, this.before)
   }
 
   /** Chooses the page of the next runs, and the world that its screen shows. */

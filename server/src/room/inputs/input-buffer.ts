@@ -63,13 +63,11 @@ export class InputBuffer {
   readonly ring: InputRing
   /** How early the newest input of the last message arrived, in ms. Negative: it was late. */
   marginMs = 0
-  /** Like `marginMs`, but the smallest value of all inputs since the last frame was sent. NaN: no input arrived. */
-  leastMarginMs = Number.NaN
+  /** What the next frame reports: the smallest `marginMs`, or NaN if no input has arrived; late inputs; refused presses. */
+  readonly sinceFrame = { leastMarginMs: Number.NaN, late: 0, refused: 0 }
   /** How early the player's inputs usually arrive, in ms. Negative: they are late. */
   usualMarginMs = 0
-  lateSinceFrame = 0
   lateInputs = 0
-  refusedSinceFrame = 0
   refusedPresses = 0
   /** Which of the latest 32 ticks had their input in time. Bit 0 is the newest tick. */
   usedMask = 0
@@ -186,7 +184,7 @@ export class InputBuffer {
       const earlyMs = this.marginMs - (age - waitedTicks) * this.tickMs
       // If the server is behind schedule, an input can come after its tick was due, but still in time.
       const marginMs = isLate ? earlyMs : Math.max(0, earlyMs)
-      if (!(marginMs >= this.leastMarginMs)) this.leastMarginMs = marginMs
+      if (!(marginMs >= this.sinceFrame.leastMarginMs)) this.sinceFrame.leastMarginMs = marginMs
       if (isLate) this.noteLate(tick)
       if (age === 0) this.followMargin(Math.max(1, Math.min(newestTick, coveredTick + groupTicks) - newestBefore))
     }
@@ -206,7 +204,7 @@ export class InputBuffer {
     const wrongTicks = Math.min(32, this.computed - tick + 1)
     if (tick > this.levelsTick) this.usedMask = wrongTicks === 32 ? 0 : (this.usedMask >>> wrongTicks) << wrongTicks
     this.lateInputs++
-    this.lateSinceFrame++
+    this.sinceFrame.late++
     if (tick > this.lateLevelTick) this.lateLevelTick = tick
     if (tick > this.pressTick) this.hasLatePresses = true
   }
@@ -404,7 +402,7 @@ export class InputBuffer {
 
   private countRefused(refused: number, tooMany: boolean): void {
     this.refusedPresses += refused
-    this.refusedSinceFrame += refused
+    this.sinceFrame.refused += refused
     if (refused > 0) this.plausibility.note(PRESS_REFUSED, refused, tooMany ? refused : 0)
   }
 
@@ -454,8 +452,8 @@ export class InputBuffer {
 
   /** Resets the values that each frame reports to the client. Call this after a frame was sent. */
   frameSent(): void {
-    this.leastMarginMs = Number.NaN
-    this.lateSinceFrame = 0
-    this.refusedSinceFrame = 0
+    this.sinceFrame.leastMarginMs = Number.NaN
+    this.sinceFrame.late = 0
+    this.sinceFrame.refused = 0
   }
 }

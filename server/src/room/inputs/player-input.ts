@@ -92,7 +92,7 @@ export class PlayerInput {
   }
 
   private isAfterRest(inputTick: number): boolean {
-    return this.snapshots.restTick >= 0 || inputTick <= this.snapshots.wokenTick
+    return this.snapshots.rest.tick >= 0 || inputTick <= this.snapshots.rest.wokenTick
   }
 
   /** Learns about the connection and the client's screen from the first fields of an input message. */
@@ -136,9 +136,9 @@ export class PlayerInput {
     const { buffer } = this
     head.newestInputTick = buffer.ring.newestTick
     head.usedMask = buffer.usedMask
-    head.marginMs = buffer.leastMarginMs
-    head.lateInputs = buffer.lateSinceFrame
-    head.refusedPresses = buffer.refusedSinceFrame
+    head.marginMs = buffer.sinceFrame.leastMarginMs
+    head.lateInputs = buffer.sinceFrame.late
+    head.refusedPresses = buffer.sinceFrame.refused
     // The lowest 8 bits of the newest received tick, from which the client computes its round trip; -1: no news.
     head.echo = this.isReported ? -1 : this.receivedTick & 255
     head.holdMs = nowMs - this.firstReceivedAtMs

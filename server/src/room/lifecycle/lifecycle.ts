@@ -2,6 +2,7 @@
  * Decides whether a room's ticks run. They wait
  *
  * - while an `async` `onCreate` or `onRestore` runs, but not for long: then the room closes,
+ * - while the room rests, which rest/room-rest.ts decides,
  * - while the room is stopped for a move to another shard,
  * - after a takeover or a failed move, for a short time, until the players have connected again.
  *
@@ -40,7 +41,7 @@ export interface LifecycleParts {
   readonly arrived: ArrivedInputs
   readonly output: RoomOutput
   readonly news: RoomNews
-  readonly rest: { wakeAll(): void }
+  readonly rest: { readonly isOn: boolean; readonly awakeBecause: string; wakeAll(): void }
 }
 
 /** An `async` `onCreate` or `onRestore` that has not been dealt with yet. */
@@ -83,6 +84,10 @@ export class Lifecycle {
   constructor(parts: LifecycleParts, options: RoomOptions) {
     this.parts = parts
     this.options = options
+  }
+
+  get rest(): LifecycleParts['rest'] {
+    return this.parts.rest
   }
 
   /** How many `async` functions of the rules run, and for how many of them players wait. */

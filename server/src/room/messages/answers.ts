@@ -111,7 +111,7 @@ export class Answers {
   private send({ player, number }: Asked, outcome: number, content: unknown = null): void {
     if (number === 0 || !this.canReach(player)) return
     // The client waits for the snapshot of the answer's tick.
-    player.wakeRoom()
+    player.stay.wakeRoom?.()
     endRest(player, this.match)
     const bytes = packToClient({ t: 'msg', i: ANSWER_INDEX, v: [number, this.match.openTick, outcome, content] })
     this.changes.tell(player)

@@ -78,7 +78,7 @@ export class PlayerParticipant implements Participant {
     byteLength: number,
     allowance: MessageAllowance,
   ): boolean {
-    this.player.wakeRoom()
+    this.player.stay.wakeRoom?.()
     return this.parts.inbox.receive(this.player, index, values, byteLength, allowance)
   }
 
@@ -88,7 +88,7 @@ export class PlayerParticipant implements Participant {
   }
 
   wake(): void {
-    this.player.wakeRoom()
+    this.player.stay.wakeRoom?.()
     endRest(this.player, this.parts.match)
   }
 

@@ -42,7 +42,6 @@ export class ServerPlayer {
   readonly known = { isListed: false, isAway: false, changes: 0 }
   readonly forRules: Player
   readonly stay: Stay
-  readonly wakeRoom: () => void
   reservation: Reservation | undefined
   /** True from the moment that `onJoin` runs until the player leaves. */
   seated = false
@@ -65,8 +64,14 @@ export class ServerPlayer {
     this.id = who.id
     this.seat = seat
     this.who = who
-    this.wakeRoom = options.wakeRoom ?? (() => {})
-    this.stay = { seat, lateCalls: options.lateCalls, state: 'here', isJoining: false, runningHooks: 0 }
+    this.stay = {
+      seat,
+      lateCalls: options.lateCalls,
+      wakeRoom: options.wakeRoom,
+      state: 'here',
+      isJoining: false,
+      runningHooks: 0,
+    }
     this.attributes = new AttributeSet(game.playerAttributes)
     this.connection = new PlayerConnection(link, options)
     this.snapshots = new ClientSnapshots(options.tick, nowMs)

@@ -113,8 +113,8 @@ export class Seats {
   leave(player: ServerPlayer, reason: CloseReason, isByServer = false): void {
     const { connection, who } = player
     const why = connection.endReason ?? reason
-    player.wakeRoom()
-    player.snapshots.restTick = -1
+    player.stay.wakeRoom?.()
+    player.snapshots.rest.tick = -1
     player.input.buffer.restEndTick = -1
     connection.detach()
     if (player.leaveReason !== undefined || player.away || this.parts.match.isOver) return

@@ -30,10 +30,10 @@ export function mayRest(
   stillTick: number,
 ): boolean {
   const ticksPerMs = game.tickRate / 1000
-  const { ackTick, linkTick, wokenTick, wantsFull, pieces } = snapshots
+  const { ackTick, rest, wantsFull, pieces } = snapshots
   return (
-    ackTick >= Math.max(stillTick, wokenTick) + STILL_MS * ticksPerMs &&
-    ackTick >= linkTick + MEASURED_MS * ticksPerMs &&
+    ackTick >= Math.max(stillTick, rest.wokenTick) + STILL_MS * ticksPerMs &&
+    ackTick >= rest.linkTick + MEASURED_MS * ticksPerMs &&
     connection.client.takesRests &&
     seated &&
     !connection.isEnding &&
@@ -45,9 +45,9 @@ export function mayRest(
 }
 
 export function beginRest({ connection, snapshots, input }: ServerPlayer): void {
-  snapshots.restTick = snapshots.lastFrameTick
+  snapshots.rest.tick = snapshots.lastFrameTick
   input.buffer.restEndTick = NEVER
-  connection.sendNow(packToClient({ t: 'rest', tick: snapshots.restTick }))
+  connection.sendNow(packToClient({ t: 'rest', tick: snapshots.rest.tick }))
 }
 
 /** Counts the snapshots up to the match's tick as sent and acknowledged. */
@@ -63,9 +63,9 @@ export function assumeFrames({ snapshots }: ServerPlayer, { game, tick }: Match)
 
 /** The player gets frames again. The first one ends the rest of its client. */
 export function endRest({ snapshots, input }: ServerPlayer, { game, tick }: Match): void {
-  if (snapshots.restTick < 0) return
-  snapshots.restTick = -1
-  snapshots.wokenTick = tick
+  if (snapshots.rest.tick < 0) return
+  snapshots.rest.tick = -1
+  snapshots.rest.wokenTick = tick
   const waitMs = snapshots.trip.p95Ms + Math.max(0, input.buffer.usualMarginMs) + WAKING_MS
   input.buffer.restEndTick = tick + game.ticksPerSnapshot + Math.ceil((waitMs * game.tickRate) / 1000)
 }

@@ -45,6 +45,7 @@ export class RoomRest {
   /** The first tick with the present world, after which all ticks were still. */
   private stillTick = 0
   private untilTick = 0
+  private readonly onWoken = (tick: number): void => this.end(tick)
   /** The room's attributes after the last tick. `onTick` may react to their change in the next one. */
   private attributes: object | undefined
 
@@ -63,8 +64,9 @@ export class RoomRest {
     for (let i = 0; i < seats.players.length; i++) {
       const player = seats.players[i] as ServerPlayer
       if (movement !== '') endRest(player, match)
-      else if (player.snapshots.restTick < 0 && isCommitted && mayRest(player, match, this.stillTick)) beginRest(player)
-      if (player.snapshots.restTick >= 0) assumeFrames(player, match)
+      else if (player.snapshots.rest.tick < 0 && isCommitted && mayRest(player, match, this.stillTick))
+        beginRest(player)
+      if (player.snapshots.rest.tick >= 0) assumeFrames(player, match)
     }
     const { now } = match.attributes
     const mayReact = this.parts.rules.onTick !== undefined && now !== this.attributes
@@ -81,7 +83,7 @@ export class RoomRest {
     const { match, time } = this.parts
     // Sending the tick's output can have ended a connection.
     if (this.awakeBecause !== '' || match.isOver || this.workAhead() !== '') return
-    this.isOn = time.handle.rest(match.tick, this.untilTick)
+    this.isOn = time.handle.rest(match.tick, this.untilTick, this.onWoken)
     if (this.isOn) this.lock(LOCKED_RESTING)
   }
 
@@ -97,7 +99,7 @@ export class RoomRest {
     match.skipTo(tick)
     for (const player of seats.players) {
       player.input.skip(skipped)
-      if (player.snapshots.restTick >= 0) assumeFrames(player, match)
+      if (player.snapshots.rest.tick >= 0) assumeFrames(player, match)
     }
     if (seats.absences.count > 0) seats.absences.countUpTo(tick)
     end.skip(skipped)
@@ -157,5 +159,5 @@ export class RoomRest {
 
 function isIdle({ away, leaveReason, connection, snapshots, input, messages }: ServerPlayer, tick: number): boolean {
   if (leaveReason !== undefined || connection.endReason !== undefined || messages.waiting > 0) return false
-  return (away || snapshots.restTick >= 0) && input.buffer.isUsedUp(tick)
+  return (away || snapshots.rest.tick >= 0) && input.buffer.isUsedUp(tick)
 }

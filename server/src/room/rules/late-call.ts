@@ -7,6 +7,8 @@ export interface Stay {
   readonly seat: number
   /** The room's check of calls for players who have left. Undefined for spectators. */
   readonly lateCalls: LateCalls | undefined
+  /** Ends the rest of the player's room. Undefined for spectators. */
+  readonly wakeRoom?: (() => void) | undefined
   /**
    * - here: the player is in the room, is joining, or may still come back.
    * - leaving: the player has left for good, but `onLeave` is not over yet.

@@ -22,8 +22,6 @@ interface PlayerParts {
   readonly who: Newcomer
   readonly stay: Stay
   readonly awayTicks: number
-  /** Ends the rest of the player's room. */
-  readonly wakeRoom: () => void
   readonly attributes: AttributeSet
   readonly connection: PlayerConnection
   readonly input: PlayerInput
@@ -59,8 +57,8 @@ export class RulesPlayer implements Player {
   /** Call this when the rules do something for a player. `call` is what they have called, such as `room.send`. */
   static checkPresence(player: object, call: string): void {
     if (!(#parts in player)) return
-    const { who, stay, wakeRoom } = player.#parts
-    wakeRoom()
+    const { who, stay } = player.#parts
+    stay.wakeRoom?.()
     stay.lateCalls?.check(who.id, stay, call)
   }
 
@@ -82,12 +80,12 @@ export class RulesPlayer implements Player {
   }
 
   get awayMs(): number {
-    this.#parts.wakeRoom()
+    this.#parts.stay.wakeRoom?.()
     return (this.#parts.awayTicks * 1000) / this.#tickRate
   }
 
   get idleMs(): number {
-    this.#parts.wakeRoom()
+    this.#parts.stay.wakeRoom?.()
     return this.#parts.input.idle.ms
   }
 

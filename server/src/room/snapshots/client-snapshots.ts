@@ -35,17 +35,16 @@ export class ClientSnapshots {
   nextEarlier = -1
   /** Undefined until this connection gets a large frame. */
   pieces: FramePieces | undefined
-  /** The last frame before the player's rest; -1: it does not rest. */
-  restTick = -1
-  /** When its last rest ended, and when its connection began. */
-  wokenTick = 0
-  linkTick: number
-  framesSent = 0
+  /**
+   * `tick`: the last frame before the player's rest; -1: it does not rest. `wokenTick`: when its last rest ended.
+   * `linkTick`: when its connection began.
+   */
+  readonly rest = { tick: -1, wokenTick: 0, linkTick: 0 }
   framesSkipped = 0
   private pathDueMs = 0
 
   constructor(tick: number, nowMs: number) {
-    this.linkTick = tick
+    this.rest.linkTick = tick
     this.lastFrameTick = tick
     this.lastFrameAtMs = nowMs
   }
@@ -57,8 +56,8 @@ export class ClientSnapshots {
     this.sent.newLink()
     if (!keepsTrip) this.trip = new RoundTrip()
     this.pieces = undefined
-    this.restTick = -1
-    this.linkTick = tick
+    this.rest.tick = -1
+    this.rest.linkTick = tick
     this.ackTick = -1
     this.wantsFull = true
     this.lastFullTick = -1
@@ -93,7 +92,6 @@ export class ClientSnapshots {
     this.sent.push(tick, nowMs, baselineTick)
     this.lastFrameTick = tick
     this.lastFrameAtMs = nowMs
-    this.framesSent++
     if (baselineTick !== FULL) return
     this.lastFullAtMs = nowMs
     this.lastFullTick = tick

@@ -10,6 +10,7 @@ import {
   HEADER_TICK,
   type Simulation,
   SnapshotRing,
+  saveWorld,
   tablesBase,
 } from '@tickmesh/shared/internal'
 
@@ -49,7 +50,7 @@ export class DelayedPast {
       world = new Int32Array(game.worldInts)
       this.worlds[slot] = world
     }
-    sim.world.save(world)
+    saveWorld(sim.world, world)
     world[HEADER_TICK] = tick
     this.ticks[slot] = tick
   }

@@ -55,7 +55,7 @@ export class FramePlan {
     const { seated, connection, snapshots } = player
     if (!seated || !connection.isWelcomed) return NO_FRAME
     // A resting client counts as having the snapshot of this tick.
-    if (snapshots.restTick >= 0 || snapshots.sent.newest >= tick) return NO_FRAME
+    if (snapshots.rest.tick >= 0 || snapshots.sent.newest >= tick) return NO_FRAME
     if (snapshots.pieces !== undefined && this.usesPieces(player, snapshots.pieces, tick, nowMs))
       return this.baselineInPieces(player, snapshots.pieces, tick, nowMs)
     const { ordered } = connection.link
@@ -123,7 +123,7 @@ export class FramePlan {
   /** Like `baselineOf`, for the last frame of a connection. The client must surely have the baseline. */
   lastBaselineOf({ seated, connection, snapshots }: ServerPlayer, tick: number): number {
     if (!seated || !connection.isWelcomed) return NO_FRAME
-    if (tick < snapshots.firstTick || snapshots.restTick >= 0) return NO_FRAME
+    if (tick < snapshots.firstTick || snapshots.rest.tick >= 0) return NO_FRAME
     if (snapshots.wantsFull) return FULL
     const { ackTick, lastFrameTick, lastFullTick } = snapshots
     const wasReliable = lastFrameTick === lastFullTick || lastFrameTick === snapshots.pieces?.newestTick

@@ -8,6 +8,7 @@ import {
   HEADER_COUNTS,
   type NearJudging,
   type SnapshotSource,
+  saveWorld,
   type World,
 } from '@tickmesh/shared/internal'
 import { Bodies, Body, type BodyTable, type NearType } from './bodies.ts'
@@ -39,7 +40,7 @@ export class NearHits implements NearJudging {
     if (present <= past) return
     // With interest management, playback may differ from the stored ticks. So it stands in for them at its moment. If
     // it had no snapshot, the screen showed the prediction instead, which the stored ticks are nearer to.
-    world.save(this.#played)
+    saveWorld(world, this.#played)
     if (older !== newer) timeline.addAt(past, this.#played, true)
     for (let at = older === newer ? older : older + (past >> 8) + 1; at < tick; at++)
       timeline.add(at, ticks.find(at), true)
