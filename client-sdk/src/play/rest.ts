@@ -8,6 +8,9 @@ import type { InputLatch } from './input-latch.ts'
 import type { Playback } from './playback.ts'
 import type { ReceivedSnapshots } from './received-snapshots.ts'
 
+/** The interpolation delay shrinks only while snapshots come. So a client does not rest with this much more than two intervals. */
+const MAX_EXTRA_DELAY_MS = 500
+
 export class Rest {
   /** The server sends no snapshot after this tick until the rest is over; -1: snapshots come. */
   tick = -1
@@ -18,6 +21,7 @@ export class Rest {
   /** The length of all rests. What was measured about the network does not get older in this time. */
   totalMs = 0
   readonly #every: number
+  readonly #maxDelayMs: number
   readonly #link: Outlet
   readonly #snapshots: ReceivedSnapshots
   readonly #playback: Playback
@@ -28,13 +32,14 @@ export class Rest {
 
   constructor(game: CompiledGame, link: Outlet, snapshots: ReceivedSnapshots, playback: Playback, inputs: InputRing) {
     this.#every = game.ticksPerSnapshot
+    this.#maxDelayMs = MAX_EXTRA_DELAY_MS + 2000 / game.snapshotRate
     this.#link = link
     this.#snapshots = snapshots
     this.#playback = playback
     this.#inputs = inputs
   }
 
-  /** Returns false if the client must go on, because its input has changed since the server decided on the rest. */
+  /** Returns false if the client must go on: its input has changed since the server decided, or its delay is long. */
   begin(tick: number, nowMs: number): boolean {
     const inputs = this.#inputs
     const { newestTick, head } = this.#snapshots
@@ -50,7 +55,7 @@ export class Rest {
       if (slot < 0 ? at === from : this.#differs(inputs.rows, inputs.rowOffset(slot), inputs.width)) return false
     }
     this.inputTick = inputs.newestTick
-    return true
+    return this.#playback.delayMs <= this.#maxDelayMs
   }
 
   /** True if the player has pressed something, or holds something else than in its newest input. */
