@@ -3,9 +3,12 @@ import type { RoomRunner } from './host/room-runner.ts'
 import type { Log } from './log/log-line.ts'
 import { LOOK_EVERY_MS } from './tick/stall-watch.ts'
 
+/** While all rooms rest, each look is a wake-up of its own, and a short stall harms nobody. */
+const CALM_LOOK_MS = 250
+
 /** Returns a function that ends the watch. */
 export function watchStalls(
-  { stalls, rooms }: Pick<RoomRunner, 'stalls' | 'rooms'>,
+  { stalls, rooms, loop }: Pick<RoomRunner, 'stalls' | 'rooms' | 'loop'>,
   log: Log,
   isShard: boolean,
 ): () => void {
@@ -16,7 +19,14 @@ export function watchStalls(
     if (message === undefined || (!isShard && rooms.size === 0)) return
     log({ level: 'warn', event: isShard ? 'cluster-stalled' : 'stalled', message })
   }
-  look()
-  const timer = setInterval(look, LOOK_EVERY_MS).unref()
-  return () => clearInterval(timer)
+  let timer: NodeJS.Timeout | undefined
+  const lookAgain = (): void => {
+    look()
+    // A shard wakes up often anyway, and must know of each stall.
+    const waitMs = isShard || !loop.isCalm ? LOOK_EVERY_MS : CALM_LOOK_MS
+    stalls.excuse(waitMs - LOOK_EVERY_MS)
+    timer = setTimeout(lookAgain, waitMs).unref()
+  }
+  lookAgain()
+  return () => clearTimeout(timer)
 }

@@ -38,8 +38,9 @@ describe('a still room', () => {
     const resting = await tableWith({ onTick() {}, rests: true })
     const awake = await tableWith({ rests: false })
     for (const { work } of [ticking, resting, awake]) await work(4_100)
-    expect(await ticking.work(1_000)).toEqual({ ticks: 60, up: 0, down: 0 })
-    expect(await resting.work(1_000)).toEqual({ ticks: 0, up: 0, down: 0 })
+    // Three beats, and a ping with its answer.
+    expect(await ticking.work(6_000)).toEqual({ ticks: 360, up: 1, down: 4 })
+    expect(await resting.work(6_000)).toEqual({ ticks: 0, up: 1, down: 4 })
     expect(await awake.work(1_000)).toMatchObject({ ticks: 60, down: 20 })
   })
 

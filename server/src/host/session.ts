@@ -33,7 +33,7 @@ import type { Log } from '../log/log-line.ts'
 import type { ArrivedInputs, InputReader } from '../room/inputs/arrived-inputs.ts'
 import type { Participant } from '../room/players/participant.ts'
 import { packToClient } from '../room/players/player-connection.ts'
-import { beat } from '../room/rest/resting-player.ts'
+import { Beats } from '../room/rest/beats.ts'
 import { confirmPiece } from '../room/snapshots/client-snapshots.ts'
 import type { Admission } from './admission.ts'
 import { DEFAULT_ROOM } from './default-room.ts'
@@ -133,6 +133,7 @@ export class Session implements LinkReceiver, InputReader {
   private readonly openedMs: number
   private lastReceivedMs = 0
   private pingedMs = 0
+  private beats: Beats | undefined
   private phase: Phase = { name: 'new' }
   private closing = false
   private counted = false
@@ -228,8 +229,8 @@ export class Session implements LinkReceiver, InputReader {
     const silentMs = nowMs - this.lastReceivedMs
     if (silentMs > limitMs)
       return this.drop('TIMED_OUT', `the server received nothing for ${limitMs} ms. Connect again.`)
-    beat(player, this.pingedMs, nowMs, silentMs, limitMs)
-    this.pingedMs = nowMs
+    this.beats ??= new Beats()
+    this.beats.check(player.connection, nowMs, silentMs, limitMs)
   }
 
   /** Browsers run timers of hidden pages once a minute. So without a ping, a lobby client could seem silent. */

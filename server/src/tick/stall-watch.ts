@@ -50,6 +50,11 @@ export class StallWatch {
     return describe(stoodMs, workedMs, tick)
   }
 
+  /** Call this if the next look comes `ms` later than usual on purpose. */
+  excuse(ms: number): void {
+    if (this.#lookedMs !== undefined) this.#lookedMs += ms
+  }
+
   /** How often the process stood still in the last minute, if that happens again and again. Else 0. */
   repeated(nowMs: number): number {
     this.#forget(nowMs)

@@ -151,6 +151,11 @@ export class TickLoop {
     return this.#nextPlayed()?.wakeMs ?? Number.POSITIVE_INFINITY
   }
 
+  /** True if no room with players runs a stream of ticks. */
+  get isCalm(): boolean {
+    return this.#played.entries.every(isJustWoken)
+  }
+
   #nextPlayed(): LoopEntry | undefined {
     const awake = this.#played.first
     const resting = this.#resting.first
@@ -292,7 +297,9 @@ export class TickLoop {
     this.#wakeMs = dueMs
     const isUrgent = this.#main !== undefined && this.#main.wakeMs - dueMs < NEAR_MAIN_MS
     // Precision keeps a stream of snapshots even. For one tick after a rest, it would cost more than the tick.
-    const isRough = this.#played.entries.every(isJustWoken)
+    // Rooms with groups save wake-ups, so only the main one of them is worth it.
+    const isGrouped = !isUrgent && (this.#played.first?.schedule.groupTicks ?? 1) > 1
+    const isRough = isGrouped || this.isCalm
     this.#cancelWake =
       dueMs === Number.POSITIVE_INFINITY ? undefined : this.#timer.wakeAt(dueMs, this.#onWake, isUrgent, isRough)
   }

@@ -2,7 +2,6 @@
  * A player *rests* while the world is still: it gets no frames, and sends no inputs. Server and client both treat the
  * still world as the snapshot of each later tick that would have had one. So the first frame after a rest is like any other.
  */
-import { BEAT } from '@tickmesh/shared/internal'
 import type { Match } from '../match.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { packToClient } from '../players/player-connection.ts'
@@ -15,13 +14,8 @@ const MEASURED_MS = 2_000
 const WAKING_MS = 250
 /** Clients keep the snapshots of this many ticks. */
 const KEPT_TICKS = 128
-/** Clients give a link up after 4 s of silence, or after 1 s in a room with standbys. */
-const BEAT_MS = 2_000
-const PROTECTED_BEAT_MS = 500
 /** A small integer, so that V8 need not allocate it. */
 const NEVER = 2 ** 30 - 1
-const PLAIN_BEAT = Uint8Array.of(BEAT)
-const ASKING_BEAT = Uint8Array.of(BEAT, 1)
 
 /** `stillTick` is the first tick with the present world. */
 export function mayRest(
@@ -68,15 +62,4 @@ export function endRest({ snapshots, input }: ServerPlayer, { game, tick }: Matc
   snapshots.rest.wokenTick = tick
   const waitMs = snapshots.trip.p95Ms + Math.max(0, input.buffer.usualMarginMs) + WAKING_MS
   input.buffer.restEndTick = tick + game.ticksPerSnapshot + Math.ceil((waitMs * game.tickRate) / 1000)
-}
-
-/**
- * Shows a resting client that its link works. After half of `limitMs`, the beat asks for an answer. All clients get their
- * beats at the same moments. `checkedMs` is the time of the last call.
- */
-export function beat(player: ServerPlayer, checkedMs: number, nowMs: number, silentMs: number, limitMs: number): void {
-  const { connection } = player
-  const everyMs = Math.min(connection.outbox === undefined ? BEAT_MS : PROTECTED_BEAT_MS, limitMs / 5)
-  if (Math.floor(nowMs / everyMs) === Math.floor(checkedMs / everyMs)) return
-  connection.sendNow(silentMs > limitMs / 2 ? ASKING_BEAT : PLAIN_BEAT)
 }
