@@ -137,20 +137,23 @@ describe('a resting player', () => {
   ])('is seen to press as soon as one who never rests, over %s', { tags: ['long'] }, async (_, path) => {
     const meanMs: number[] = []
     for (const more of [{}, { rests: false }]) {
-      const { join, work, timeUntil, room, logged } = await tableWith(more)
+      const { lab, join, work, room, logged } = await tableWith(more)
       const [ben, cy] = [await join({ path }), await join({ path, displayHz: 60 })]
-      let seen = 0
+      const seenMs: number[] = []
       cy.onFrame((view) => {
-        seen = view.pawn.ownedBy(ben.seat).hops
+        seenMs[view.pawn.ownedBy(ben.seat).hops] ??= lab.scheduler.now()
       })
       await work(10_000)
       let sumMs = 0
       for (let hop = 1; hop <= 60; hop++) {
-        await work(2_000 + 37 * hop)
+        // The presses are spread evenly over the time between two snapshots.
+        await work(1_000 + 50 * hop + 50 / 60)
         ben.press('hop')
-        sumMs += await timeUntil(() => seen === hop)
+        sumMs -= lab.scheduler.now()
         // With losses, these two depend on which packets were hit.
-        if (path === LOSSY) sumMs -= ben.client.lead.leadMs + cy.client.display.playback.delayMs
+        if (path === LOSSY) sumMs -= ben.stats.leadMs + cy.stats.interpolationDelayMs
+        await work(1_000)
+        sumMs += seenMs[hop]
       }
       meanMs.push(sumMs / 60)
       expect(room.players.get(ben.seat).stats).toMatchObject({ refusedPresses: 0, inventedAcks: 0, ignoredInputs: 0 })

@@ -58,7 +58,7 @@ export class PressFollower {
   tapClient(index: number): Tap {
     const { log, atClient } = this.player(index)
     return {
-      onSend: (bytes) => log.left(atClient.countIn(bytes, this.serverTick), this.now()),
+      onSend: (bytes) => log.left(atClient.countIn(bytes, this.tickNear(index)), this.now()),
       afterArrive: (bytes) => {
         if (bytes[0] === SNAPSHOT) this.frameTaken(index)
       },
@@ -68,11 +68,16 @@ export class PressFollower {
   tapServer(index: number): Tap {
     const { log, atServer } = this.player(index)
     return {
-      onArrive: (bytes) => log.arrived(atServer.countIn(bytes, this.serverTick), this.now()),
+      onArrive: (bytes) => log.arrived(atServer.countIn(bytes, this.tickNear(index)), this.now()),
       onSend: (bytes) => {
         if (bytes[0] === SNAPSHOT) this.player(1 - index).log.sent(this.tickOf(bytes), this.now())
       },
     }
+  }
+
+  /** No snapshots are sent while the players rest, so their newest one may be old. */
+  private tickNear(index: number): number {
+    return this.player(index).room?.tick ?? this.serverTick
   }
 
   private tickOf(bytes: Uint8Array): number {

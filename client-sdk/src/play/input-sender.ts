@@ -120,7 +120,8 @@ export class InputSender {
     let from = Math.max(known + 1, oldest, this.#sources.prediction.firstInputTick)
     for (; from <= newestTick; from += MAX_INPUTS_A_MESSAGE) {
       const tick = Math.min(newestTick, from + MAX_INPUTS_A_MESSAGE - 1)
-      this.#send(tick, nowMs, tick - from + 1)
+      // A client that has slept through a rest has no inputs for some ticks.
+      if (this.#sources.prediction.inputs.find(tick) >= 0) this.#send(tick, nowMs, tick - from + 1)
     }
   }
 

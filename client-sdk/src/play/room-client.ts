@@ -286,7 +286,7 @@ export class RoomClient {
     this.timeline.look(nowMs)
     if (this.rest.tick >= 0) this.#followRest(nowMs)
     // During a rest, the clock has few measurements.
-    this.lead.advance(nowMs, this.#link.movingMs, this.rest.isOn ? Math.min(MAX_DOUBT_MS, this.#clock.jitterMs) : 0)
+    this.lead.advance(nowMs, this.#link.movingMs, this.rest.isOn ? Math.min(MAX_DOUBT_MS, this.#clock.jitterMs / 2) : 0)
     if (!this.ready) return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
     const { prediction } = this
     const sender = this.#sender
