@@ -75,7 +75,7 @@ export class SideRoom {
   }
 
   /** Undefined if the room is not open. */
-  get room() {
+  get room(): ReturnType<Lab<Shape>['host']['runner']['roomNamed']> {
     return this.#lab.host.runner.rooms.get(this.#options.id)
   }
 
