@@ -15,7 +15,7 @@ import {
 } from 'tickmesh'
 import { Lab, type LabOptions, type LabPlayerOptions } from 'tickmesh/testing/advanced'
 
-export const table = defineGame({
+const table = defineGame({
   id: 'table',
   input: { right: bool(), aim: angle(8), hop: press() },
   entities: {

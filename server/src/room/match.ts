@@ -80,11 +80,15 @@ export class Match {
     }
   }
 
-  /** Makes the newest snapshot that of all ticks up to `tick`, which were left out because they change nothing. */
-  skipTo(tick: number): void {
+  /**
+   * Makes the newest snapshot that of all ticks up to `tick`, which were left out because they change nothing.
+   * Only players who have rested can name earlier ones than the last. Without such players, these are not kept.
+   */
+  skipTo(tick: number, hasViewers: boolean): void {
     const { history } = this
     const { world } = this.sim
-    for (let at = Math.max(this.tick, tick - history.capacity) + 1; at <= tick; at++) history.put(at, world.ints)
+    for (let at = Math.max(this.tick, tick - (hasViewers ? history.capacity : 1)) + 1; at <= tick; at++)
+      history.put(at, world.ints)
     world.tick = tick
     this.tick = tick
     this.sim.inputs.clear()

@@ -56,10 +56,6 @@ export class LoopEntry {
     return this.schedule.skippedTicks
   }
 
-  get groupTicks(): number {
-    return this.schedule.groupTicks
-  }
-
   dueMs(tick: number): number {
     return this.schedule.dueMs(tick)
   }
@@ -69,7 +65,7 @@ export class LoopEntry {
    * until then. With 1, each tick runs when it is due.
    */
   group(ticks: number): void {
-    if (this.state === 'removed' || ticks === this.groupTicks) return
+    if (this.state === 'removed' || ticks === this.schedule.groupTicks) return
     this.schedule.groupTicks = ticks
     this.schedule.planAnew()
     this.#loop.place(this)

@@ -52,7 +52,6 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
     doze: (ticks) => void calls.push(`doze ${ticks}`),
     rest: () => false,
     restedTick: -1,
-    groupTicks: 1,
     group: (ticks) => void calls.push(`group ${ticks}`),
     wake: () => {},
     rouse: () => void calls.push('rouse'),

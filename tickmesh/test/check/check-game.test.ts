@@ -59,8 +59,7 @@ describe('checkGame', () => {
 
   it('notes what its players never reached, if asked', { tags: ['long'] }, async () => {
     const rules = defineRules(tag.game, { ...tag.rules, timers: { whistle: () => {} } })
-    const notes = await checkGame({ ...tag, rules }, { seconds: 6, notes: true })
-    expect(notes.filter(({ code }) => code !== 'STAYS_AWAKE')).toEqual([
+    expect(await checkGame({ ...tag, rules }, { seconds: 6, notes: true })).toEqual([
       {
         level: 'note',
         code: 'NOT_REACHED',

@@ -12,7 +12,7 @@ export interface DiceState {
   readonly points: { [seat: number]: number }
 }
 
-export function newDiceState(): DiceState {
+function newDiceState(): DiceState {
   return { turn: 0, dice: 0, rolls: 0, points: Array.from({ length: PLAYERS_PER_TABLE }, () => 0) }
 }
 

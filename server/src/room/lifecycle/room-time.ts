@@ -17,6 +17,8 @@ export class RoomTime {
   state: 'running' | 'paused' | 'stopped' | 'waiting' = 'running'
   /** True shortly before the room stops for an upgrade. Inputs that arrive are ignored, as if they were lost. */
   areInputsClosed = false
+  /** How many ticks the room runs at once, when the last of them is due. Usually 1: see `TickGroups`. */
+  groupTicks = 1
   private readonly options: RoomOptions
 
   constructor(handle: TickHandle, options: RoomOptions) {
@@ -43,9 +45,9 @@ export class RoomTime {
     return this.handle.dueMs(tick)
   }
 
-  /** How many ticks the room runs at once, when the last of them is due. Usually 1: see `TickGroups`. */
-  get groupTicks(): number {
-    return this.handle.groupTicks
+  group(ticks: number): void {
+    this.groupTicks = ticks
+    this.handle.group(ticks)
   }
 
   /** How long `tick` waits for the last tick of its group. */
@@ -59,8 +61,8 @@ export class RoomTime {
    */
   tickOfArrival(tick: number): number {
     const { handle } = this
-    if (handle.groupTicks === 1) return 0
-    const lastTick = groupEndOf(tick + 1, handle.groupTicks)
+    if (this.groupTicks === 1) return 0
+    const lastTick = groupEndOf(tick + 1, this.groupTicks)
     let next = tick + 1
     while (next < lastTick && handle.dueMs(next) < this.nowMs()) next++
     return next

@@ -79,7 +79,7 @@ export class TickGroups {
     else if (this.state === 'grouped') this.end(tick)
     else if (this.state === 'ending' && tick >= this.lastTick) {
       this.state = 'single'
-      this.time.handle.group(1)
+      this.time.group(1)
     }
   }
 
@@ -122,7 +122,7 @@ export class TickGroups {
   /** Single inputs come early enough for a group. So the room need not wait for its clients here. */
   private group(): void {
     this.state = 'grouped'
-    this.time.handle.group(this.size)
+    this.time.group(this.size)
     this.tell(this.size)
   }
 

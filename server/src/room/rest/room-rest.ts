@@ -96,7 +96,7 @@ export class RoomRest {
     const skipped = tick - match.tick
     if (skipped <= 0) return
     feed?.skip(match.tick, tick)
-    match.skipTo(tick)
+    match.skipTo(tick, seats.players.length > 0)
     for (const player of seats.players) {
       player.input.skip(skipped)
       if (player.snapshots.rest.tick >= 0) assumeFrames(player, match)
