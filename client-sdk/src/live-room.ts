@@ -152,9 +152,7 @@ export class LiveRoom implements SessionRoom {
         onWithdrawn: (name, values) => this.#withdrawnListeners.get(name)?.call(values),
       },
     })
-    this.#protect()
-    this.client.sender.changes.isAllowed = welcome.holdsInputs === true
-    if (USES_PHYSICS) usePhysics(this.client, welcome)
+    this.#adaptTo(welcome)
     this.#serverWorld = new World(game, { hidesServerFields: true, blocks: this.client.snapshots.blocks })
     if (USES_LEVEL)
       this.download = game.level?.download({
@@ -243,8 +241,8 @@ export class LiveRoom implements SessionRoom {
     }
   }
 
-  /** Call this before anything that needs ticks. Brings a sleeping client to the present. */
-  #stir(): void {
+  /** Call this before anything that needs ticks. A sleeping client catches up with the clock, and runs ticks again. */
+  #endSleep(): void {
     if (!this.#sleeps || !this.open) return
     this.#sleeps = false
     const now = this.#host.now()
@@ -297,9 +295,13 @@ export class LiveRoom implements SessionRoom {
   receive(bytes: Uint8Array): void {
     if (!this.open) return this.#receiveLast(bytes)
     const nowMs = this.#host.now()
-    if (bytes[0] === BEAT) return void (bytes[1] && this.ping())
+    if (bytes[0] === BEAT) {
+      // A second byte asks for an answer.
+      if (bytes[1]) this.ping()
+      return
+    }
     if (isSnapshot(bytes[0])) {
-      this.#stir()
+      this.#endSleep()
       if (USES_LEVEL && this.download && !this.level) return this.#endMalformed('the server sent no level')
       // If a step throws, the error reaches the page, which still gets the room.
       try {
@@ -367,7 +369,7 @@ export class LiveRoom implements SessionRoom {
   #onNotice(notice: Extract<ServerMessage, { t: 'notice' }>, nowMs: number): void {
     const { kind, epochMs: tickZeroMs } = notice
     const { timeline } = this.client
-    this.#stir()
+    this.#endSleep()
     if (notice.newVersion) this.outdated = true
     if (kind === 'paused') this.client.pause(nowMs)
     if (notice.confirm) this.#sendControl({ t: 'stopped' })
@@ -385,6 +387,13 @@ export class LiveRoom implements SessionRoom {
     events?.committed(tick)
   }
 
+  /** Takes the settings of the server that has sent `welcome`. They can change when another server takes the room over. */
+  #adaptTo({ holdsInputs, physicsRevision = 1 }: Welcome): void {
+    this.#protect()
+    this.client.sender.changes.isAllowed = holdsInputs === true
+    if (USES_PHYSICS) for (const world of this.client.prediction.worlds) world.physicsRevision = physicsRevision
+  }
+
   #protect(): void {
     this.client.timeline.isProtected = this.session.where.isProtected
   }
@@ -392,7 +401,7 @@ export class LiveRoom implements SessionRoom {
   /** Continues over a new link. Returns false if it leads to another room or seat. */
   continueWith(welcome: Welcome, sentMs: number, owner: OwnerChange): boolean {
     const { client } = this
-    this.#stir()
+    this.#endSleep()
     // Spectators have no seat to resume: they join again. If the seed has changed, this is a new room with the same id.
     const isSame = welcome.seed === this.#worldSeed && welcome.tick > client.snapshots.newestTick - this.#game.tickRate
     if (welcome.seat !== this.seat || (welcome.resumed !== true && (this.seat > 0 || !isSame))) return false
@@ -403,9 +412,7 @@ export class LiveRoom implements SessionRoom {
     // the clock.
     if (owner === 'same') this.#clock.onSample(sentMs, welcome.serverNowMs, welcome.serverNowMs, nowMs)
     client.continueWith(welcome.tick, welcome.epochMs, owner, nowMs)
-    this.#protect()
-    client.sender.changes.isAllowed = welcome.holdsInputs === true
-    if (USES_PHYSICS) usePhysics(client, welcome)
+    this.#adaptTo(welcome)
     this.#exchange.burst()
     this.#messages.resume(welcome.said)
     this.#toServer?.resume(welcome.heard ?? 0, welcome.ahead)
@@ -416,7 +423,7 @@ export class LiveRoom implements SessionRoom {
 
   connectionChanged(state: ConnectionState): void {
     if (!this.open) return
-    this.#stir()
+    this.#endSleep()
     this.connection = state
     this.#connectionListeners.call(state)
   }
@@ -437,7 +444,7 @@ export class LiveRoom implements SessionRoom {
 
   press = (name: string, given: unknown = 1): void => {
     this.#mustPlay()
-    this.#stir()
+    this.#endSleep()
     if (this.open) this.client.latch.press(name, given, this.client.display.playback.stamp, this.#host.now())
   }
 
@@ -469,7 +476,7 @@ export class LiveRoom implements SessionRoom {
   }
 
   onFrame = (listener: (view: never, frame: FrameInfo) => void): Unsubscribe => {
-    this.#stir()
+    this.#endSleep()
     return this.#frameListeners.add(listener as (view: object, frame: FrameInfo) => void)
   }
   onAttributes = (listener: () => void): Unsubscribe => this.#known.listeners.add(listener)
@@ -531,7 +538,7 @@ export class LiveRoom implements SessionRoom {
   }
 
   end(cause: CloseReason): void {
-    this.#stir()
+    this.#endSleep()
     if (this.open && this.#saidBye && this.#over === undefined) {
       this.#over = cause
       this.session.close(cause)
@@ -590,9 +597,4 @@ function sampled(sample: () => Values | undefined): Values {
     report(error)
     return NOTHING
   }
-}
-
-/** Bodies are predicted with the room's revision of the physics. It can change when another server takes the room over. */
-function usePhysics(client: RoomClient, { physicsRevision = 1 }: Welcome): void {
-  for (const world of client.prediction.worlds) world.physicsRevision = physicsRevision
 }

@@ -60,9 +60,9 @@ export interface AttackRunResult {
   /** How often the server process ended or had an uncaught error. The target is 0. */
   readonly crashes: number
   readonly problems: readonly string[]
-  /** By how many percentage points the honest players' share of late inputs rises under attack. The target is 0.5. */
+  /** The honest players' share of late inputs under attack, minus that in calm phases, in percentage points. */
   readonly lateInputsRise: number
-  /** The same for their display frames that lacked a snapshot. */
+  /** The same difference for the share of their display frames that lacked a snapshot. */
   readonly starvedFramesRise: number
   /**
    * How late the ticks of the honest players' room start under attack, divided by how late they start in calm phases.

@@ -4,7 +4,7 @@ import { axis2, defineGame, fixed, type Game, int, type Shape } from '@tickmesh/
 
 const SIZE = 1_024
 const OTHER_FIELDS = 45
-/** A herd that shrinks does so in this tick. By then, each snapshot in the rings has had the whole herd. */
+/** With `wasFull`, the rules despawn the extra units in this tick. By then, all stored snapshots hold the full herd. */
 const SHRINK_TICK = 180
 
 export interface Herd {

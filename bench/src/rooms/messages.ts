@@ -23,7 +23,7 @@ export interface ServerFigures {
   /** How late the ticks of played rooms started. */
   readonly latenessP99Ms: number
   readonly latenessMaxMs: number
-  /** Of the first played room, without the time that the server waited for a core that other programs used. */
+  /** How late the first played room's ticks started, minus the time in which other programs had the server's core. */
   readonly ownLatenessP99Ms: number
 }
 

@@ -35,7 +35,7 @@ export class Walker {
     this.#room = room
   }
 
-  /** Of the ticks since `fromTick` that both have run: how many, and in how many they saw different worlds. */
+  /** Counts the ticks from `fromTick` on that both client and server have run, and those in which their views differed. */
   views(fromTick: number): { compared: number; different: number } {
     const both = [...this.serverViews].filter(([tick]) => tick >= fromTick && this.predictedViews.has(tick))
     const different = both.filter(([tick, seen]) => this.predictedViews.get(tick) !== seen)

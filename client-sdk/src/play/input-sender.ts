@@ -51,7 +51,7 @@ export class InputSender {
   readonly #bytes = new Uint8Array(2048)
   readonly #views: Uint8Array[] = []
   /** The oldest input that waits for the end of its group; -1: none. */
-  #keptTick = -1
+  #waitingTick = -1
   #knownTick = -1
   #receivedTick = -1
   #receivedMs = 0
@@ -110,7 +110,7 @@ export class InputSender {
     this.sent.forget()
     this.repeatMs = Number.POSITIVE_INFINITY
     this.groupTicks = 1
-    this.#keptTick = -1
+    this.#waitingTick = -1
     this.#replacedTick = newestTick
     this.changes.restart(newestTick)
     // The server's next report is about inputs that are sent again, so it must not count for the lead.
@@ -132,7 +132,7 @@ export class InputSender {
   }
 
   /** The input of `tick` is never sent, because the player rests. */
-  keepBack(tick: number): void {
+  skipInRest(tick: number): void {
     this.changes.mustSend(tick)
     this.serverHas(tick)
   }
@@ -140,14 +140,14 @@ export class InputSender {
   /** Call this when the input of `tick` is made, before the tick is simulated. */
   made(tick: number): void {
     // The server to which the room will move gets the same messages, and may not know inputs that hold.
-    this.changes.decide(tick, this.needsFull || this.#link.also !== undefined, this.#keptTick >= 0)
+    this.changes.decide(tick, this.needsFull || this.#link.also !== undefined, this.#waitingTick >= 0)
   }
 
   /** Sends the input of `tick`, unless it is left out or waits. It was made `leadMs` ahead of the server's clock. */
   sendTick(tick: number, nowMs: number, leadMs: number): void {
     if (this.changes.holds && this.changes.sentTick < tick) return this.sent.leaveOut()
     if (tick % this.groupTicks !== 0) {
-      if (this.#keptTick < 0) this.#keptTick = tick
+      if (this.#waitingTick < 0) this.#waitingTick = tick
       return this.sent.leaveOut()
     }
     this.#send(tick, nowMs)
@@ -159,7 +159,7 @@ export class InputSender {
 
   /** Sends the inputs that wait for the end of their group. Call this if the next tick may not come in time. */
   flush(nowMs: number): void {
-    if (this.#keptTick < 0) return
+    if (this.#waitingTick < 0) return
     const { sentTick } = this.changes
     this.#send(sentTick, nowMs)
     // This message has waited, so it says nothing about the lead.
@@ -195,10 +195,10 @@ export class InputSender {
     const { prediction, playback } = this.#sources
     if (watches && head.ackTick === this.#receivedTick && !this.needsFull) return
     head.newestTick = tick
-    const keptTick = this.#keptTick < 0 ? tick : this.#keptTick
-    const fromTick = link.ordered || watches ? keptTick : Math.max(this.#knownTick + 1, prediction.firstInputTick)
+    const waitingTick = this.#waitingTick < 0 ? tick : this.#waitingTick
+    const fromTick = link.ordered || watches ? waitingTick : Math.max(this.#knownTick + 1, prediction.firstInputTick)
     head.count = count > 0 ? count : Math.max(1, Math.min(MAX_INPUTS_A_MESSAGE, tick - fromTick + 1))
-    this.#keptTick = -1
+    this.#waitingTick = -1
     head.ackTick = this.#receivedTick
     head.ackHoldMs = nowMs - this.#receivedMs
     head.interpolationDelayMs = playback.delayMs

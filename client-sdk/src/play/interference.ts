@@ -8,6 +8,7 @@ import {
   type CompiledEntity,
   type CompiledField,
   type CompiledGame,
+  findRow,
   fromRaw,
   HEADER_COUNTS,
   predictsAll,
@@ -37,25 +38,14 @@ export function rowsOf(game: CompiledGame, { earlier, predicted, snapshot }: Com
   const all: Rows[] = []
   for (const type of game.entities) {
     if (type.grid !== undefined) continue
-    const [inEarlier, inPredicted] = [rowFinder(type, earlier), rowFinder(type, predicted)]
+    const rowIn = (world: Int32Array, id: number) => findRow(type, world, world[HEADER_COUNTS + type.index] ?? 0, id)
     for (let row = 0; row < (snapshot[HEADER_COUNTS + type.index] ?? 0); row++) {
       const id = snapshot[type.base + COLUMN_ID * type.rows + row] ?? 0
       const owner = snapshot[type.base + COLUMN_OWNER * type.rows + row] ?? 0
-      all.push({ type, id, owner, earlier: inEarlier(id), predicted: inPredicted(id), snapshot: row })
+      all.push({ type, id, owner, earlier: rowIn(earlier, id), predicted: rowIn(predicted, id), snapshot: row })
     }
   }
   return all
-}
-
-/** Entities are sorted by id, so ask for the ids in rising order. */
-function rowFinder(type: CompiledEntity, world: Int32Array): (id: number) => number {
-  const ids = type.base + COLUMN_ID * type.rows
-  const count = world[HEADER_COUNTS + type.index] ?? 0
-  let row = 0
-  return (id) => {
-    while (row < count && (world[ids + row] ?? 0) < id) row++
-    return row < count && world[ids + row] === id ? row : -1
-  }
 }
 
 export function isPosition({ name }: CompiledField): boolean {

@@ -136,12 +136,12 @@ export class LeadController {
     return late
   }
 
-  /** `movingMs` is when the server last announced a move of the room. `doubtMs` is a reserve at other times. */
-  advance(nowMs: number, movingMs = Number.NEGATIVE_INFINITY, doubtMs = 0): number {
+  /** `movingMs` is when the server last announced a move of the room. While no move is near, the lead grows by `extraMs`. */
+  advance(nowMs: number, movingMs = Number.NEGATIVE_INFINITY, extraMs = 0): number {
     const elapsed = Number.isNaN(this.#updatedMs) ? 0 : Math.max(0, nowMs - this.#updatedMs)
     this.#updatedMs = nowMs
     const isMoving = nowMs < movingMs + MOVE_MS
-    const reserveMs = isMoving ? Math.max(0, Math.min(MOVE_RESERVE_MS, this.#limit - this.#wanted)) : doubtMs
+    const reserveMs = isMoving ? Math.max(0, Math.min(MOVE_RESERVE_MS, this.#limit - this.#wanted)) : extraMs
     const gap = this.#bounded(this.#wanted + reserveMs) - this.#current
     const most = elapsed * (gap > 0 ? RISE_RATE : FALL_RATE)
     this.#current += Math.min(most, Math.max(-most, gap))

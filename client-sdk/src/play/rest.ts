@@ -2,13 +2,16 @@
  * While the world is still, the server sends no snapshots, and the client no inputs. Both treat the still world as the
  * snapshot of each later tick that would have had one (PROTOCOL.md, "Rests").
  */
-import { type CompiledGame, type FrameHead, type InputRing, packControl } from '@tickmesh/shared/internal'
+import { type CompiledGame, type FrameHead, type InputRing, isSameInput, packControl } from '@tickmesh/shared/internal'
 import type { Outlet } from './current-link.ts'
 import type { InputLatch } from './input-latch.ts'
 import type { Playback } from './playback.ts'
 import type { ReceivedSnapshots } from './received-snapshots.ts'
 
-/** The interpolation delay shrinks only while snapshots come. So a client does not rest with this much more than two intervals. */
+/**
+ * A client stays awake if its interpolation delay exceeds two snapshot intervals by more than this. The delay can only
+ * shrink while snapshots come.
+ */
 const MAX_EXTRA_DELAY_MS = 500
 
 export class Rest {
@@ -16,7 +19,7 @@ export class Rest {
   tick = -1
   /** True while no inputs are sent. */
   isOn = false
-  /** Presses up to this input are never given up: the server had them when the last rest began, or has skipped them. */
+  /** The newest input tick that the last rest has covered. The client never gives up presses of this tick or earlier ones. */
   inputTick = -1
   /** The length of all rests. What was measured about the network does not get older in this time. */
   totalMs = 0
@@ -27,7 +30,7 @@ export class Rest {
   readonly #playback: Playback
   readonly #inputs: InputRing
   #followedMs = 0
-  /** No snapshot is assumed after this tick, because the player's input changes the world there. */
+  /** The last tick before the player's input changed. After it, the client must wait for real snapshots. */
   #lastTick = 0
 
   constructor(game: CompiledGame, link: Outlet, snapshots: ReceivedSnapshots, playback: Playback, inputs: InputRing) {
@@ -51,8 +54,7 @@ export class Rest {
     this.#lastTick = Number.POSITIVE_INFINITY
     const from = Math.min(newestTick, head.newestInputTick)
     for (let at = from; at < inputs.newestTick; at++) {
-      const slot = inputs.find(at)
-      if (slot < 0 ? at === from : this.#differs(inputs.rows, inputs.rowOffset(slot), inputs.width)) return false
+      if (inputs.find(at) < 0 ? at === from : !isSameInput(inputs, at, inputs.newestTick)) return false
     }
     this.inputTick = inputs.newestTick
     return this.#playback.delayMs <= this.#maxDelayMs
@@ -60,13 +62,11 @@ export class Rest {
 
   /** True if the player has pressed something, or holds something else than in its newest input. */
   isEndedBy(latch: InputLatch): boolean {
-    return latch.pressStamp() !== undefined || this.#differs(latch.levels, 0, latch.levels.length)
-  }
-
-  #differs(values: Int32Array, from: number, count: number): boolean {
+    if (latch.pressStamp() !== undefined) return true
+    const { levels } = latch
     const inputs = this.#inputs
     const newest = inputs.rowOffset(inputs.find(inputs.newestTick))
-    for (let i = 0; i < count; i++) if (values[from + i] !== inputs.rows[newest + i]) return true
+    for (let i = 0; i < levels.length; i++) if (levels[i] !== inputs.rows[newest + i]) return true
     return false
   }
 

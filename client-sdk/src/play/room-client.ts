@@ -38,7 +38,8 @@ const FULL_REQUEST_MS = 250
 const UNKNOWN_BEHIND = 255
 /** When a player shoots, the picture may already be this old, so the server must rewind this much further. */
 const LOOK_MS = 35
-const MAX_DOUBT_MS = 5
+/** A resting client seldom measures the clock. So it adds half of the clock's jitter to its lead, but at most this. */
+const MAX_REST_RESERVE_MS = 5
 
 export class RoomClient {
   readonly snapshots: ReceivedSnapshots
@@ -285,8 +286,8 @@ export class RoomClient {
     this.#clock.observe(nowMs)
     this.timeline.look(nowMs)
     if (this.rest.tick >= 0) this.#followRest(nowMs)
-    // During a rest, the clock has few measurements.
-    this.lead.advance(nowMs, this.#link.movingMs, this.rest.isOn ? Math.min(MAX_DOUBT_MS, this.#clock.jitterMs / 2) : 0)
+    const reserveMs = this.rest.isOn ? Math.min(MAX_REST_RESERVE_MS, this.#clock.jitterMs / 2) : 0
+    this.lead.advance(nowMs, this.#link.movingMs, reserveMs)
     if (!this.ready) return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
     const { prediction } = this
     const sender = this.#sender
@@ -353,7 +354,7 @@ export class RoomClient {
     if (rest.isOn && !rest.isEndedBy(this.latch)) {
       prediction.advance(this.latch, this.display.playback.stamp)
       rest.inputTick = prediction.inputTick
-      return this.#sender.keepBack(rest.inputTick)
+      return this.#sender.skipInRest(rest.inputTick)
     }
     rest.end(prediction.inputTick)
     this.latch.dropOld(nowMs)

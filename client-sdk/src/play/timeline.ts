@@ -96,7 +96,7 @@ export class Timeline {
     this.#reachedTick = aheadMs < MOST_AHEAD_MS ? reachedTick : Number.NEGATIVE_INFINITY
   }
 
-  /** Call this when a new link is in use. Silence is measured from then on. */
+  /** Call this when a new link is in use, or while the client rests. Silence is measured from `nowMs` on. */
   linkReplaced(nowMs: number): void {
     this.#receivedMs = nowMs
     this.goOn()

@@ -56,7 +56,7 @@ export class WrongFields {
   readonly #computed = new Set<CompiledField>()
   /** Each entity type is reported once. Its other wrong fields mostly follow from the first. */
   readonly #silent = new Set<CompiledEntity>()
-  /** By entity id and column. It has only entities of the newest snapshot. */
+  /** The fields that were wrong lately. The key is `<entity id> <column>`. Entities that are gone drop out. */
   #streaks = new Map<string, Streak>()
 
   constructor(game: CompiledGame, seat: number, blocks: BlockStore | undefined, report: Report) {

@@ -2,6 +2,7 @@
 export const DEFAULT_SILENCE_MS = 4_000
 /** If more time than this passes between two checks, the page was suspended. Hidden tabs still check once a second. */
 const SLEPT_MS = 1_500
+/** The longest time between two checks. */
 export const LOOK_MS = 1_000
 /** After the page was suspended, the server has this long to answer. */
 const WAKE_MS = 1_000
@@ -33,7 +34,7 @@ export class SilenceWatch {
     return 'ask'
   }
 
-  /** If this returns `ask`, send a ping and keep checking. A client that `rests` gets a beat after half of the limit. */
+  /** If this returns `ask`, send a ping and keep checking. A client that `rests` asks later, because the server's beat may take half of the limit. */
   look(nowMs: number, rests = false): 'fine' | 'ask' | 'lost' {
     const slept = nowMs - this.#lookedMs > SLEPT_MS
     this.#lookedMs = nowMs

@@ -54,7 +54,7 @@ export class Interest implements SeatViews {
    */
   readonly bodies: SharedBodies
   readonly onlookers: Onlookers
-  /** Undefined if the game has no entity type that this is about. */
+  /** Undefined if no entity type of the game can hold the state of the room. */
   readonly roomState: RoomState | undefined
   private readonly projection: Projection
   private readonly history: SnapshotSource

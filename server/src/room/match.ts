@@ -82,7 +82,7 @@ export class Match {
 
   /**
    * Makes the newest snapshot that of all ticks up to `tick`, which were left out because they change nothing.
-   * Only players who have rested can name earlier ones than the last. Without such players, these are not kept.
+   * The inputs of a resting player may name any of these ticks. Without players, only the last one is stored.
    */
   skipTo(tick: number, hasViewers: boolean): void {
     const { history } = this

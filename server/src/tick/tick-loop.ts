@@ -258,7 +258,7 @@ export class TickLoop {
     const lateMs = isEmpty ? 0 : schedule.lateMs(nowMs)
     this.ticks++
     const lost = isEmpty ? this.lostEmpty : this.lostPlayed
-    // A first tick can be late from its way here. After a rest, a short delay would weigh as much as many ticks.
+    // Two delays are no sign of load: that of a room's first tick, and that of the first tick after a rest.
     if (schedule.hasRun && schedule.restTick < 0) lost.count(skipped)
     else lost.excuse(skipped)
     if (!isEmpty) {

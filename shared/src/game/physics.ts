@@ -6,7 +6,7 @@ import type { AnyField, EntityId } from './field.ts'
 
 /**
  * The revision of the physics that new rooms use. A fix that changes what a step computes applies only from a revision
- * on, so that older recordings still replay. What names no revision has revision 1.
+ * on, so that older recordings still replay. A recording or a welcome that names no revision has revision 1.
  */
 export const PHYSICS_REVISION = 2
 
@@ -64,7 +64,7 @@ export interface CompiledBody {
 
 export interface BodyStepper {
   step(): void
-  /** Has bodies follow the ones that they are joined to, if game code has teleported those since the last call. */
+  /** If game code has teleported a body since the last call, moves the bodies that are joined to it along. */
   closeJoints(): void
 }
 

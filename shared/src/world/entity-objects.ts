@@ -31,9 +31,9 @@ interface Lost {
 
 /** Lost entities are found by their id, modulo this prime. If two collide, the earlier one gets a new object. */
 const LOST_SLOTS = 509
-/** After so many ticks, the same id may mean another entity. */
+/** After this number of ticks, the same id may mean another entity. */
 const LOST_TICKS = 128
-/** How many rows `firstDifference` skips at once. */
+/** How many rows `firstMoved` skips at once. */
 const RUN = 32
 /** A table that has shrunk by more than half and this many rows forgets them, so that `follow` no longer visits them. */
 const SPARE_ROWS = 512
@@ -77,8 +77,8 @@ export class EntityObjects {
   }
 
   /**
-   * Moves the objects from the rows that their entities have in `old` to those in `now`, which are sorted by id. Of `old`,
-   * the first `sorted` rows are.
+   * Moves the objects from the rows that their entities have in `old` to those in `now`, which are sorted by id. In `old`,
+   * only the first `sorted` rows need to be sorted.
    */
   follow(old: Int32Array, now: Int32Array, sorted = 0): void {
     const { views } = this
@@ -89,7 +89,7 @@ export class EntityObjects {
     // The row `max` is for spawns that failed. It never holds an entity.
     const end = Math.min(views.length, type.max)
     let waiting = 0
-    let to = firstDifference(old, now, ids, ids + Math.min(end, count), ids + sorted) - ids
+    let to = firstMoved(old, now, ids, ids + Math.min(end, count), ids + sorted) - ids
     for (let row = to; row < end; row++) {
       const view = views[row]
       const id = old[ids + row] ?? 0
@@ -153,7 +153,7 @@ function bringBack(
  * Most of the time no entity has moved, and this loop is all that `follow` costs. Entities that were spawned together
  * have ids without gaps. Where both arrays are sorted, the two ends of such a run show that all of it is equal.
  */
-function firstDifference(a: Int32Array, b: Int32Array, from: number, to: number, sortedTo: number): number {
+function firstMoved(a: Int32Array, b: Int32Array, from: number, to: number, sortedTo: number): number {
   for (let last = from + RUN; last < to && last < sortedTo; last += RUN) {
     if (a[from] !== b[from] || a[last] !== b[last] || (a[last] as number) - (a[from] as number) !== RUN) break
     from = last

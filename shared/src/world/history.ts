@@ -8,7 +8,7 @@ import { copyWorld, liveInts, SMALL_INTS, type WorldLayout } from './live-rows.t
 const MIN_SNAPSHOTS = 2_048
 const MAX_BYTES = 2 ** 30
 /**
- * So many snapshots of a large world share one allocation. The allocator of Linux writes zeros to the first 128 kB of
+ * This number of snapshots of a large world share one allocation. The allocator of Linux writes zeros to the first 128 kB of
  * most allocations, which makes these resident even if they hold no entity.
  */
 const BATCH = 16

@@ -74,7 +74,7 @@ export function checkGame<S extends Shape>(
   return checkWithCopies(only, { forServer: async () => only, forPage: async () => only.game }, options, false)
 }
 
-/** Like `checkGame`. It finds more if `copies` runs the game's modules anew. Tests of released games expect no note on resting. */
+/** Like `checkGame`. It finds more if `copies` runs the game's modules anew. `checkGame` passes false for `notesRest`, because users' tests expect an empty list. */
 export async function checkWithCopies(
   { game, rules, bots }: CheckedGame<Shape>,
   copies: Copies,

@@ -74,6 +74,8 @@ export class StateCodec {
   /** For each raw value, its place in the state, and what one step of it is worth. */
   readonly places: Uint8Array
   readonly steps: Float64Array
+  /** The offsets 0, 1, 2, … for `read` and `write`, where the raw values of one body lie side by side. */
+  readonly packed: Int32Array
   readonly #limits: Int32Array
   readonly #angleShift: number
 
@@ -82,6 +84,7 @@ export class StateCodec {
     this.width = this.names.length
     this.places = Uint8Array.from(Object.values(PLACES[dimensions]))
     this.steps = Float64Array.from(this.names, (name) => fields[name]?.step ?? 1)
+    this.packed = Int32Array.from(this.names, (_name, index) => index)
     this.#limits = Int32Array.from(this.names, (name) => fields[name]?.rawMax ?? 0)
     this.#angleShift = fields.angle === undefined ? 0 : angleShift(fields.angle)
   }

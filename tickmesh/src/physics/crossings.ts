@@ -55,7 +55,6 @@ export class Crossings {
   readonly #moves: IntList
   /** For each body, where its raw values are in the moves, or STILL. */
   readonly #moveOf: Int32Array
-  readonly #offsets: Int32Array
   /** For each crossing of the current sensor, the part of the tick that had passed. */
   readonly #times = new IntList()
   readonly #own = new Way()
@@ -68,7 +67,6 @@ export class Crossings {
     this.#list = list
     this.#moves = moves
     this.#moveOf = new Int32Array(model.most)
-    this.#offsets = Int32Array.from(model.codec.names, (_name, index) => index)
   }
 
   /** Call this before the moves are written to `ints`. */
@@ -116,7 +114,7 @@ export class Crossings {
     codec.read(ints, type.offsets, this.#list.rows[body] ?? 0, way.start)
     if (move === STILL) way.stay(way.start)
     else {
-      codec.read(this.#moves.ints, this.#offsets, move, way.end)
+      codec.read(this.#moves.ints, codec.packed, move, way.end)
       way.measure(type, settings.dt)
     }
   }

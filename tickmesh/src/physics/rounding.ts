@@ -26,14 +26,11 @@ export class Rounding {
   /** Set this before `afterStep`: the body lies among many others. */
   isPile = false
   readonly #model: Model
-  /** 0, 1, 2, … */
-  readonly #offsets: Int32Array
   readonly #before = newState()
   readonly #after = newState()
 
   constructor(model: Model) {
     this.#model = model
-    this.#offsets = Int32Array.from(model.codec.names, (_name, index) => index)
   }
 
   /** Puts the speeds of `state` on steps of their fields. The body in the world still has those from before the push. */
@@ -59,7 +56,7 @@ export class Rounding {
     for (let i = 0; i < codec.width; i++) after[codec.places[i] ?? 0] = values.floats[at + i] ?? 0
     // Gravity shakes a pile by more than any rounding. Dithering would only keep it moving for longer, and cost bytes.
     if (this.isPile && type.gravity > PILE_GRAVITY * this.#model.settings.unitsPerMetre) {
-      codec.write(after, values.ints, this.#offsets, at, false)
+      codec.write(after, values.ints, codec.packed, at, false)
       return
     }
     this.#dropNoise(type)
@@ -71,7 +68,7 @@ export class Rounding {
       const addsUp = place < VELOCITY ? this.#before[VELOCITY + place] !== 0 : place < ROTATION || spins
       if (addsUp) this.#round(after, i, type, world, row)
     }
-    codec.write(after, values.ints, this.#offsets, at, false)
+    codec.write(after, values.ints, codec.packed, at, false)
   }
 
   /** The solver never holds a body quite still against gravity. If its noise added up, the body would shiver. */

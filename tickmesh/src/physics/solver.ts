@@ -25,8 +25,6 @@ export class Solver implements JobSolver {
   readonly #model: Model
   readonly #scene: Scene<unknown, unknown>
   readonly #stride: number
-  /** 0, 1, 2, …: in a job, the raw values of a body follow each other. */
-  readonly #offsets: Int32Array
   readonly #boxes: Float64Array
   readonly #allBoxes = new Float64Array(BOX_LENGTH)
   /** The numbers of the pieces of scenery in the scene. They come after the bodies. */
@@ -39,7 +37,6 @@ export class Solver implements JobSolver {
     this.#model = model
     this.#scene = scene
     this.#stride = BODY_HEAD + model.codec.width
-    this.#offsets = Int32Array.from(model.codec.names, (_name, index) => index)
     this.#boxes = new Float64Array(model.most * BOX_LENGTH)
     const things = new SceneThings(model, this.#pieces, this.#boxes)
     this.#step = new SlicedStep(model, scene, this.#pieces, things, (job, states) => this.#refill(job, states))
@@ -59,7 +56,7 @@ export class Solver implements JobSolver {
       for (let body = 0; body < bodies; body++) {
         scene.read(body, this.#state)
         if (isMendedJob(job)) codec.writeExact(this.#state, result.floats, body * codec.width)
-        else codec.write(this.#state, result.ints, this.#offsets, body * codec.width, false)
+        else codec.write(this.#state, result.ints, codec.packed, body * codec.width, false)
       }
       for (let at = 0; at < contacts.length; at++) result.push(contacts.ints[at] ?? 0)
     } finally {
@@ -74,7 +71,7 @@ export class Solver implements JobSolver {
   /** Reads the state from before the step. */
   #read(job: Int32Array, body: number, state: Float64Array): Float64Array {
     const at = JOB_HEAD + body * this.#stride
-    this.#model.codec.read(job, this.#offsets, at + BODY_HEAD, state)
+    this.#model.codec.read(job, this.#model.codec.packed, at + BODY_HEAD, state)
     if (job[at + 1] === FIXED) state.fill(0, VELOCITY, VELOCITY + 6)
     return state
   }

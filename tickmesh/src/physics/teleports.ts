@@ -11,6 +11,7 @@ import {
   HEADER_COUNTS,
   TELEPORT_MASK,
   TELEPORT_UNIT,
+  teleportsOf,
   type World,
 } from '@tickmesh/shared/internal'
 import { ANGLE, newState, POSITION, ROTATION } from './body-state.ts'
@@ -156,7 +157,7 @@ export class Teleports {
         ...{ type, row, oldRow, now, mass: type.solid.mass, radius: type.radius, turns: type.solid.turns === true },
         before: oldRow < 0 ? undefined : stands ? now : this.#poseAt(type, old, oldRow),
         isPinned: type.mode !== DYNAMIC || (flags & FLAG_ASLEEP) !== 0,
-        hasJumped: oldRow >= 0 && ((flags ^ flagsOf(type, old, oldRow)) & TELEPORT_MASK) !== 0,
+        hasJumped: oldRow >= 0 && teleportsOf(type.entity, ints, row) !== teleportsOf(type.entity, old, oldRow),
       }
     }
     return undefined

@@ -8,7 +8,7 @@ export interface DiceUser {
 }
 
 export interface DiceClient {
-  /** By the state that this client has. */
+  /** True if the newest state that this client has received gives it the turn. */
   isMyTurn(): boolean
   roll(): void
 }

@@ -1,4 +1,4 @@
-/** The process with the real clients of a workload: what it is told, and what it reports. */
+/** The messages between the bench and its process of real clients, and helpers that fill the rooms. */
 import type { ActWatch, SeenActs } from './act-watch.ts'
 
 export type WorkloadId = 'waiting' | 'defaults' | 'keyboard'

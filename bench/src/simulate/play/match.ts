@@ -41,7 +41,7 @@ export class Match {
   readonly effects: MatchEffects
   readonly #invariants: Invariants
   readonly #onSetBack: () => void
-  /** By their first tick. */
+  /** The key is the tick of the record. For a rest, it is the first skipped tick. */
   readonly #records = new Map<number, Kept>()
   readonly #refused = new Map<string, number>()
   #newestTick: number

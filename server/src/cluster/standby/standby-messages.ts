@@ -34,7 +34,7 @@ export interface ReplicateMessage extends OfStream {
  * - `records`: two items for each tick, the `journal` and the `session` of its `TickRecord`. If it is empty, the
  * message only shows that the owner still runs the room.
  * - `counts`: whether the standby's copy is complete, so that the standby may be chosen as the next owner.
- * - `stillTicks`: the first record stands for so many ticks of a rest. Only for standbys that have said `takesRests`.
+ * - `stillTicks`: the number of skipped ticks that the first record stands for. Only for standbys that have said `takesRests`.
  * - `restsUntil`: the room rests after the last record, and this is the next tick that is sure to run.
  */
 export interface RecordsMessage extends OfStream {

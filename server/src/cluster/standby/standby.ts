@@ -18,7 +18,7 @@ import { STANDBY_RULES, type StandbyRules } from './standby-rules.ts'
 
 const MOVED_MS = 30_000
 const MAX_MOVED = 10_000
-/** How often timeouts are checked while all rooms of this shard rest. Those of its copies take seconds. */
+/** How often timeouts are checked while all rooms of this shard rest. That is enough for copies, whose timeouts last seconds. */
 const QUIET_LOOK_MS = 1_000
 
 /** What a shard calls, besides running the protocol. */

@@ -41,7 +41,7 @@ export class OutputCommit {
   private readonly stream: StandbyStream
   private readonly receivers: readonly Receiver[]
   private ended = false
-  /** The ticks between these two, and the second one, were skipped in the newest rest. */
+  /** The newest rest skipped the ticks after `restedAfter`, up to and including `skippedTo`. */
   private restedAfter = 0
   private skippedTo = 0
 

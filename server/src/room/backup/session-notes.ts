@@ -97,7 +97,7 @@ export type SessionNote =
   /** The match ends with this tick, and no shard continues it. But its effects still have to run. */
   | readonly ['closing', message: string]
 
-/** The part of a room's complete copy (keyframe) that never changes, but for `restsUntil`. */
+/** The part of a room's complete copy (keyframe) that describes the room. Only `restsUntil` changes over time. */
 export interface StandbyHead {
   readonly game: string
   readonly schema: number

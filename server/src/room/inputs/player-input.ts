@@ -13,7 +13,7 @@ export interface PlayerInputOptions extends InputBufferOptions {
   readonly window: ViewWindow
 }
 
-/** A frame cannot say that an input has waited longer, as it can during a rest. */
+/** The longest wait of an input that a frame can report. A rest can last longer, and then the frame reports none. */
 const MAX_HOLD_MS = 4_000
 
 interface Schedule {

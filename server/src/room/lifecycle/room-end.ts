@@ -40,7 +40,7 @@ export class RoomEnd {
   /** The last tick of the match. -1: the room does not end. */
   private lastTick = -1
   private emptyTicks = 0
-  /** If nobody comes, the room ends in this many ticks at the earliest. */
+  /** The number of ticks for which the room is sure to stay open while it is empty. A rest must end by then. */
   ticksLeft = NEVER
   private isAwaited: boolean
 

@@ -56,8 +56,9 @@ export class RoomTime {
   }
 
   /**
-   * Returns the first tick that may apply what arrives now; 0: any. `tick` is the newest that has run. The ticks of a
-   * group run late, so this skips those that were due already. Otherwise a message would overtake earlier inputs.
+   * Returns the first tick that may apply a message, join or leave that arrives now. `tick` is the newest that has run.
+   * Without groups it returns 0, which means the next tick. The ticks of a group run late, so this skips those that were
+   * due already. Otherwise a message would overtake earlier inputs.
    */
   tickOfArrival(tick: number): number {
     const { handle } = this

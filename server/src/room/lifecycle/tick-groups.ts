@@ -35,7 +35,7 @@ export function groupTicksOf({ tickRate, ticksPerSnapshot }: CompiledGame): numb
 export class TickGroups {
   /** A tick is slow if it takes longer than this, without its output. */
   readonly slowMs: number
-  /** `ending`: the clients were told to send single inputs again, but some may not know that yet. */
+  /** `ending`: the room has asked its clients for single inputs, and keeps grouping until that message has arrived. */
   private state: 'single' | 'grouped' | 'ending' = 'single'
   /** The last group while the state is `ending`. */
   private lastTick = 0

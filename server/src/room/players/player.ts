@@ -54,7 +54,7 @@ export class ServerPlayer {
   away = false
   /** For how many ticks the player has been away. `Absences` sets it. */
   awayTicks = 0
-  /** A player who joins or leaves between two ticks does so in this tick, and in no earlier one. */
+  /** The first tick that may carry out the player's pending join or leave. See `RoomTime.tickOfArrival`. */
   changeTick = 0
   /** Why the player has to give up its seat. Undefined while it may keep the seat. */
   leaveReason: CloseReason | undefined

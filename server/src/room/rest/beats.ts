@@ -7,7 +7,7 @@ const BEAT_MS = 2_000
 const PROTECTED_BEAT_MS = 500
 /** Checks do not come at exact intervals. */
 const EARLY_MS = 20
-/** After this share of its limit, a silent client is asked for an answer. After the second, even if no beat is due. */
+/** Shares of the time limit. After the first, the next beat asks a silent client for an answer. After the second, the server asks at once. */
 const ASKED_SHARE = 0.55
 const URGENT_SHARE = 0.65
 const PLAIN_BEAT = Uint8Array.of(BEAT)

@@ -6,7 +6,7 @@ import type { Match } from '../match.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { packToClient } from '../players/player-connection.ts'
 
-/** A player rests when it has acknowledged a snapshot this long after the last change, and after its last rest. */
+/** A player may rest once it has acknowledged a snapshot that is this much newer than the last change and its last rest. */
 const STILL_MS = 250
 /** A new connection stays awake this long, so that both sides measure it. */
 const MEASURED_MS = 2_000
