@@ -3,6 +3,7 @@
  * process, with so much memory for new objects that the engine rarely collects garbage during a measurement.
  */
 import { round } from '../figures.ts'
+import { newObjectBytes } from '../new-object-bytes.ts'
 import { makeRollbackGame, PLAYERS } from './rollback-game.ts'
 import { ServerRoom, STRETCH_TICKS } from './server-room.ts'
 
@@ -29,14 +30,12 @@ export interface Allocated {
   readonly ticks: number
 }
 
-/** Measures how much memory is in use. The result is kept in a field, so that the compiler cannot optimize it away. */
+/** Measures how much memory is in use. */
 class HeapMeter {
   readonly readings = new Float64Array(4)
-  usage: NodeJS.MemoryUsage | undefined
 
   read(at: number): void {
-    this.usage = process.memoryUsage()
-    this.readings[at] = this.usage.heapUsed + this.usage.external
+    this.readings[at] = newObjectBytes()
   }
 
   /**

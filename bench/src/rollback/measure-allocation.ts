@@ -15,6 +15,8 @@ const FLAGS = [
   `--max-semi-space-size=${YOUNG_MB}`,
   // V8 compiles in the main thread. So a function is optimized at the same tick, however busy the machine is.
   '--no-concurrent-recompilation',
+  // See `newObjectBytes`.
+  '--no-allocation-site-pretenuring',
 ]
 
 /** Runs `warmTicks` ticks, so that V8 has optimized the server's code, and then measures `ticks` more. */

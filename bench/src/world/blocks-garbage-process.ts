@@ -3,6 +3,7 @@
  * argument `interest`, the room has interest management.
  */
 import { angle, axis2, button, defineGame, grid, int, list, ownerOnly, press, record } from '@tickmesh/shared'
+import { newObjectBytes } from '../new-object-bytes.ts'
 import { ServerRoom, STRETCH_TICKS } from '../rollback/server-room.ts'
 
 const SIDE = 256
@@ -49,8 +50,7 @@ room.run(WARM_TICKS)
 
 const used = new Float64Array(3)
 function read(at: number): void {
-  const { heapUsed, external } = process.memoryUsage()
-  used[at] = heapUsed + external
+  used[at] = newObjectBytes()
 }
 
 const framesBefore = room.framesSent

@@ -1,13 +1,14 @@
 /** Prints how many bytes a tick allocates in which 1,000 entities move and ask for their neighbours. */
+import { newObjectBytes } from '../new-object-bytes.ts'
 import { makeFlock } from './neighbours.ts'
 
 const sim = makeFlock(1000, 'table', true)
 const TICKS = 100
 const grown: number[] = []
 for (let round = 0; round < 7; round++) {
-  const before = process.memoryUsage().heapUsed
+  const before = newObjectBytes()
   for (let tick = 1; tick <= TICKS; tick++) sim.step(round * TICKS + tick)
-  grown.push(process.memoryUsage().heapUsed - before)
+  grown.push(newObjectBytes() - before)
 }
 // V8 optimizes the code during the first rounds. A round in which it collects garbage has a negative result.
 process.stdout.write(`${Math.max(...grown.slice(4)) / TICKS}\n`)
