@@ -47,6 +47,14 @@ describe('a simulated cluster', () => {
     expect(result.joins).toBe(2 * result.playedRooms)
   })
 
+  it('counts a match as lost if its shard is cut off while the others found a new cluster', {
+    tags: ['long'],
+  }, async () => {
+    const result = await runSimulation(settingsOf(575, anything))
+    expect(result.violations).toEqual([])
+    expect(result.matchesLost, 'no match was lost: choose another seed').toBeGreaterThan(0)
+  })
+
   it('has the same trace for the same seed, and another for another seed', { tags: ['long'] }, async () => {
     const short = { ...anything, shards: 3, minutes: 0.4 }
     const first = await runSimulation(settingsOf(11, short))

@@ -146,8 +146,16 @@ export class Play implements PlayGround {
     const match = this.matches.of(roomId)
     // If the player belongs to an earlier match in the same room, it is right that it loses its seat.
     if (match === undefined || match.over !== undefined || this.#isNewer(match)) return
-    if (this.#ownerOf(roomId) === undefined) return this.matches.lost(roomId, match.epoch)
+    const owner = this.#ownerOf(roomId)
+    if (owner === undefined || this.#isLeftBehind(owner)) return this.matches.lost(roomId, match.epoch)
     this.#options.invariants.accuse('player lost its seat', `${roomId} ${name}: ${code}: ${message}`)
+  }
+
+  /** Whether a shard has no lease, and others have founded a new cluster. Then its rooms can never run again. */
+  #isLeftBehind({ process }: Machine): boolean {
+    if (process === undefined || process.node.mayAct(process.machine.clock.localMs)) return false
+    const generation = process.node.view?.generation ?? Number.POSITIVE_INFINITY
+    return this.#options.machines.some((other) => (other.process?.node.view?.generation ?? 0) > generation)
   }
 
   #isNewer(match: Match): boolean {
