@@ -3,7 +3,8 @@
  * randomness, log files) and passes it to the code that runs the rooms.
  */
 import { randomInt } from 'node:crypto'
-import type { ServerResponse } from 'node:http'
+import type { Server as HttpServer, IncomingMessage, ServerResponse } from 'node:http'
+import { Server as TlsServer } from 'node:tls'
 import type { Game, Shape } from '@tickmesh/shared'
 import { asyncCaller } from './async-caller.ts'
 import type { LobbyApi } from './cluster/lobby/lobby-api.ts'
@@ -31,12 +32,14 @@ import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
 import { RealTickTimer } from './real-timer.ts'
 import type { Room, Rules } from './room/rules/rules-api.ts'
 import type { ServeOptions } from './settings/serve-options.ts'
-import type { ClusterServer } from './shard/cluster-server.ts'
+import type { ClusterServer, PlayersPort } from './shard/cluster-server.ts'
 import type { ServeClusterOptions, ServerCluster } from './shard/options.ts'
+import { attachFront, checkAttachTo } from './transport/attached-front.ts'
 import { listenOn } from './transport/choose-front.ts'
 import { setUpRtc } from './transport/choose-rtc.ts'
-import { answerPlainly, type Front, type FrontName } from './transport/front.ts'
+import { answerPlainly, type Front, type FrontName, type FrontOptions } from './transport/front.ts'
 import { guardedHandler } from './transport/guarded-handler.ts'
+import { pageInApp } from './transport/page-in-app.ts'
 import type { RtcRoute } from './transport/rtc-route.ts'
 import { processVariable } from './typed/as-typed.ts'
 import { watchStalls } from './watch-stalls.ts'
@@ -44,6 +47,7 @@ import { watchStalls } from './watch-stalls.ts'
 export type { ServeOptions } from './settings/serve-options.ts'
 
 export interface Server<S extends Shape = Shape> {
+  /** With `attachTo`, this is 0 while the app does not listen on a TCP port. */
   readonly port: number
   /** The WebSocket URL at which clients connect. */
   readonly url: string
@@ -61,6 +65,13 @@ export interface Server<S extends Shape = Shape> {
   reserve(seat: Reserve): Promise<string>
   /** Clears the statistics of how late ticks began, to start a new measurement. */
   resetLateness(): void
+  /**
+   * For an app with `attachTo`: answers a request for the game's page with the option `handleRequest`. A shard also gets
+   * files of other builds from other shards. Calls `next`, if given, when the page has no such file.
+   *
+   *     app.use('/play', server.answerPage)
+   */
+  readonly answerPage: (request: IncomingMessage, response: ServerResponse, next?: (error?: unknown) => void) => void
   /** The WebSocket implementation in use. */
   readonly transport: FrontName
   /** The cluster that this server belongs to; undefined if it runs alone. */
@@ -76,22 +87,24 @@ export interface Server<S extends Shape = Shape> {
   /** How long `drain` lets players continue by default, in ms: the option `ops.drainMs`. */
   readonly drainMs: number
   /**
-   * Stops the server now: players are notified, `onLeave` and `onDispose` run, and all connections are closed. Further
-   * calls return the same promise.
+   * Stops the server now: players are notified, `onLeave` and `onDispose` run, and all connections are closed. The app
+   * of `attachTo` keeps running. Further calls return the same promise.
    */
   close(): Promise<void>
 }
 
 /**
  * Starts a server for a game. Resolves when the server accepts connections. Throws PORT_IN_USE if the port is taken.
+ * With `attachTo`, it does not wait until the app listens.
  */
 export async function serve<S extends Shape>(
   game: Game<S>,
   rules: Rules<S>,
   options: ServeOptions = {},
 ): Promise<Server<S>> {
-  const { record, cluster: clusterOptions, lobby, ...rest } = options
+  const { record, cluster: clusterOptions, lobby, attachTo, ...rest } = options
   const { path = '/tickmesh', tls, handleRequest = notFound } = rest
+  const app = attachTo === undefined ? undefined : checkAttachTo(attachTo)
   const { log, lines, onRefused, flush, dashboard } = watchedLog(options)
   const agones = agonesOf(options, log)
   const development = options.development ?? processVariable('NODE_ENV') !== 'production'
@@ -114,6 +127,7 @@ export async function serve<S extends Shape>(
     syncTest: options.syncTest ?? development,
     log,
   })
+  let isClosed = false
   const watched = {
     host,
     guard,
@@ -123,6 +137,7 @@ export async function serve<S extends Shape>(
     agones,
     watch: () => watchStalls(host.runner, log, cluster !== undefined),
     close: (effectsMs?: number) => {
+      isClosed = true
       ownLobby?.close()
       return close({ front, rtc, host, effectsMs }, cluster, files).finally(flush)
     },
@@ -145,7 +160,8 @@ export async function serve<S extends Shape>(
   if (dashboard !== undefined) routes.push(dashboard.route)
   const knock = (visit: Visit) => guard.knock(visit, performance.now())
   let carrier = 'other'
-  const front = await listenOn(options.transport ?? 'auto', log, {
+  const page = cluster?.currentPage(handleRequest) ?? handleRequest
+  const front = await openFront(app, options, log, {
     ...limits,
     port: options.port ?? 0,
     host: options.host,
@@ -155,31 +171,71 @@ export async function serve<S extends Shape>(
     ask: (visit, path) => guard.ask(visit, OPERATIONS_PATHS.has(path), performance.now()),
     whenTime: (address, go) => host.pages.when(address, go),
     accept: (link, entry) => host.accept(link, { transport: carrier, ...entry }),
-    handleRequest: guardedHandler(routes, cluster?.currentPage(handleRequest) ?? handleRequest, log, cluster?.findFile),
+    handleRequest:
+      app === undefined ? guardedHandler(routes, page, log, cluster?.findFile) : guardedHandler(routes, turnedOff, log),
     onDefect,
   }).catch(async (error: unknown) => {
     await rtc.close()
     throw error
   })
   carrier = front.name
-  const about = { transport: front.name, port: front.port, tls: tls !== undefined }
-  await cluster
-    ?.start(host as unknown as RoomHost, { ...about, path, limits, onDefect, knock, handleRequest })
-    .catch(async (error: unknown) => {
-      await operations.close()
-      throw error
+  const players = { path, limits, onDefect, knock, handleRequest, tls: app ? app instanceof TlsServer : Boolean(tls) }
+  const url = (): string => directUrl(nameOf(options.host), { ...players, port: front.port })
+  const parts = { url, front, rtc, host, ownLobby, operations }
+  await startWith(app, { ...parts, players, cluster, dashboard, log, isClosed: () => isClosed })
+  return serverOf({ ...parts, answerPage: pageInApp(page, log, cluster?.findFile), cluster: cluster?.operator })
+}
+
+interface Starting<S extends Shape> extends Pick<Made<S>, 'url' | 'front' | 'host' | 'operations'> {
+  readonly players: Omit<PlayersPort, 'port'>
+  readonly cluster: ClusterServer | undefined
+  readonly dashboard: Dashboard | undefined
+  readonly log: Log
+  isClosed(): boolean
+}
+
+/** A shard tells the others its port, so it waits until the app listens. No caller can get its error by then. */
+async function startWith<S extends Shape>(app: HttpServer | undefined, parts: Starting<S>): Promise<void> {
+  if (app === undefined || app.listening) return start(parts)
+  app.once('listening', () => {
+    if (parts.isClosed()) return
+    start(parts).catch((error: unknown) => {
+      parts.log(failureLine('start-failed', 'the game has stopped, and the app runs without it. The cause', error, {}))
     })
+  })
+}
+
+/** Joins the cluster, if there is one, and reports that the server is ready. */
+async function start<S extends Shape>(parts: Starting<S>): Promise<void> {
+  const { url, front, host, operations, players, cluster, dashboard, log } = parts
+  await cluster?.start(host as unknown as RoomHost, { ...players, port: front.port }).catch(async (error: unknown) => {
+    await operations.close()
+    throw error
+  })
+  if (parts.isClosed()) return cluster?.close()
   operations.started()
-  const url = directUrl(nameOf(options.host), { path, ...about })
-  const build = game.build === undefined ? '' : ` The game's build is ${game.build}.`
-  log({ level: 'info', event: 'listening', message: `players connect at ${url}, by ${front.name}.${build}`, ...about })
-  const server = serverOf({ url, front, rtc, host, cluster: cluster?.operator, ownLobby, operations })
-  if (cluster !== undefined) {
-    // `resetLateness` sets `host.stats.ticks` to 0, but the dashboard needs a number that never decreases.
-    const stats = () => ({ ...host.stats, ticks: host.counts.durations.count })
-    dashboard?.start({ url, cluster: cluster.operator, stats })
-  }
-  return server
+  const build = host.game.build === undefined ? '' : ` The game's build is ${host.game.build}.`
+  const about = { transport: front.name, port: front.port, tls: players.tls }
+  log({
+    level: 'info',
+    event: 'listening',
+    message: `players connect at ${url()}, by ${front.name}.${build}`,
+    ...about,
+  })
+  if (cluster === undefined) return
+  // `resetLateness` sets `host.stats.ticks` to 0, but the dashboard needs a number that never decreases.
+  const stats = () => ({ ...host.stats, ticks: host.counts.durations.count })
+  dashboard?.start({ url: url(), cluster: cluster.operator, stats })
+}
+
+async function openFront(app: HttpServer | undefined, given: ServeOptions, log: Log, options: FrontOptions) {
+  const { transport = 'auto', tls } = given
+  if (app === undefined) return listenOn(transport, log, options)
+  const warn = (message: string): void => log({ level: 'warn', event: 'option-unused', message })
+  if (transport === 'uWebSockets.js')
+    warn('uWebSockets.js cannot use the server of attachTo, so players connect by ws.')
+  if (tls !== undefined) warn("the option tls has no effect with attachTo. Give the certificate to the app's server.")
+  return attachFront(app, options)
 }
 
 /** Decides who may connect. */
@@ -228,7 +284,8 @@ function watchedLog(options: ServeOptions) {
   return { log, lines, onRefused: refusals.take, flush: end, dashboard }
 }
 
-interface Made<S extends Shape> extends Pick<Server<S>, 'url' | 'cluster'> {
+interface Made<S extends Shape> extends Pick<Server<S>, 'answerPage' | 'cluster'> {
+  readonly url: () => string
   readonly front: Front
   readonly rtc: RtcRoute
   readonly host: RoomHost<S>
@@ -236,10 +293,16 @@ interface Made<S extends Shape> extends Pick<Server<S>, 'url' | 'cluster'> {
   readonly operations: Operations
 }
 
-function serverOf<S extends Shape>({ url, front, rtc, host, cluster, ownLobby, operations }: Made<S>): Server<S> {
+function serverOf<S extends Shape>(made: Made<S>): Server<S> {
+  const { url, answerPage, front, rtc, host, cluster, ownLobby, operations } = made
   return {
-    port: front.port,
-    url,
+    get port() {
+      return front.port
+    },
+    get url() {
+      return url()
+    },
+    answerPage,
     transport: front.name,
     cluster,
     rooms: host.rooms,
@@ -292,6 +355,11 @@ async function lobbyOf<S extends Shape>({ maxPlayers }: Game<S>, log: Log): Prom
 function notFound(_request: unknown, response: ServerResponse): void {
   const text = 'This is a Tickmesh game server without web pages. To serve pages, pass handleRequest to serve().'
   answerPlainly(response, { status: 404, text })
+}
+
+/** Answers for the pages below an attached game's path that the options have turned off. */
+function turnedOff(_request: unknown, response: ServerResponse): void {
+  answerPlainly(response, { status: 404, text: 'This game server does not have this page. Its options turn it off.' })
 }
 
 function nameOf(host: string | undefined): string {

@@ -1,6 +1,6 @@
 /** The URL paths at which the server takes players. Authors also write them with a slash at the end, or not at all. */
 
-const USUAL_PATH = '/tickmesh'
+export const USUAL_PATH = '/tickmesh'
 
 /** Returns the paths for WebSockets. `path` is the option `path` of the server. */
 export function webSocketPaths(path: string): readonly string[] {
@@ -36,7 +36,8 @@ export function asksFor(name: string, path: string, { url = '' }: { readonly url
   return (folder === '' || folder === '/' || isBehindFolders(path, folder)) && query.split('&').includes('tickmesh')
 }
 
-function baseOf(path: string): string {
+/** Returns the option `path` with a slash only at its start; for `/`, an empty text. */
+export function baseOf(path: string): string {
   const inner = path.replace(/^\/+|\/+$/g, '')
   return inner === '' ? '' : `/${inner}`
 }

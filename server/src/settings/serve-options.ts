@@ -1,5 +1,6 @@
-/** The options of `serve`. Each one that is no function is also a flag and a variable: see settings-table.ts. */
+/** The options of `serve`. All but functions and `attachTo` are also flags and variables: see settings-table.ts. */
 
+import type { Server as NetServer } from 'node:net'
 import type { Authenticate } from '../connections/authentication.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { AllowedOrigins } from '../connections/origins.ts'
@@ -18,6 +19,13 @@ export interface ServeOptions {
   readonly port?: number
   /** The address to listen on. By default the server listens on all addresses of the machine. */
   readonly host?: string
+  /**
+   * The `http.Server` or `https.Server` of your app, which may listen already or later. The game then opens no port, and
+   * takes only its own `path`: health checks and metrics are below it, such as `/tickmesh/metrics`. The app keeps all
+   * other requests and WebSockets, and passes those for the page to `server.answerPage`. The options `port`, `tls` and
+   * `transport` have no effect.
+   */
+  readonly attachTo?: NetServer
   /** The URL path at which clients connect; `/tickmesh` by default. */
   readonly path?: string
   /**

@@ -46,7 +46,7 @@ type PathsOf<Options> = {
 }[keyof Options & string]
 
 /** Every option of `serve` that is no function, such as `port` or `cluster.standby.holders`. */
-type OptionPath = PathsOf<ServeOptions>
+type OptionPath = PathsOf<Omit<ServeOptions, 'attachTo'>>
 
 export interface Setting {
   /** Without the dashes. The variable has the same name: `--public-url` is `TICKMESH_PUBLIC_URL`. */

@@ -117,6 +117,12 @@ export const TOO_MANY_WAIT: Refusal = {
   text: 'TOO_MANY_CONNECTIONS: too many HTTP requests are waiting for an answer. Try again in a second.',
 }
 
+/** Some proxies ask for `http://game.example/page` instead of `/page`. Returns the path and the query. */
+export function withoutOrigin(url = ''): string {
+  const path = url.replace(/^https?:\/\/[^/?]*/i, '')
+  return path.startsWith('/') || path === url ? path : `/${path}`
+}
+
 export function wrongPath(path: string): Refusal {
   return { status: 404, text: `This path takes no WebSockets. Clients connect at ${path}.` }
 }

@@ -1,6 +1,6 @@
 /** Listens on the players' port with Node's HTTP server and the package `ws`. Refused clients get the reason. */
 import { once } from 'node:events'
-import { createServer, type Server as HttpServer, STATUS_CODES } from 'node:http'
+import { createServer, type Server as HttpServer, type IncomingMessage, STATUS_CODES } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
@@ -16,10 +16,12 @@ import {
   MAX_HEADER_BYTES,
   portInUse,
   type Refusal,
+  type RequestHandler,
   refusalOf,
   refusedBody,
   TOO_MANY_WAIT,
   VOUCHER_HEADER,
+  withoutOrigin,
   wrongPath,
 } from './front.ts'
 import { KEEP_ALIVE_MS, KeptConnections } from './kept-connections.ts'
@@ -31,7 +33,7 @@ const HEADERS_TIMEOUT_MS = 10_000
 
 /** Resolves when the server accepts connections. Throws PORT_IN_USE, or BAD_ARGUMENT for unusable certificates. */
 export async function listenWs(options: FrontOptions): Promise<Front> {
-  const { tls, handleRequest } = options
+  const { tls } = options
   const settings = {
     headersTimeout: HEADERS_TIMEOUT_MS,
     connectionsCheckingInterval: HEADERS_TIMEOUT_MS / 2,
@@ -43,8 +45,20 @@ export async function listenWs(options: FrontOptions): Promise<Front> {
       ? createServer(settings)
       : createTlsServer({ ...settings, handshakeTimeout: HEADERS_TIMEOUT_MS, ...(await readTlsFiles(tls)) })
   const connections = new KeptConnections(http)
+  const onRequest = requestListener(options)
   http.on('request', (request, response) => {
     connections.answering(response)
+    onRequest(request, response)
+  })
+  http.on('upgrade', upgradeListener(options))
+  await listen(http, options)
+  const { port } = http.address() as AddressInfo
+  return { name: 'ws', port, close: () => close(http, connections.sockets) }
+}
+
+/** Applies the limits for HTTP requests, and passes those within them to `options.handleRequest`. */
+export function requestListener(options: FrontOptions): RequestHandler {
+  return (request, response) => {
     request.url = withoutOrigin(request.url)
     const [path = ''] = request.url.split('?')
     const refuse = (refusal: Refusal): void => answerPlainly(response, refusal, { Connection: 'close' })
@@ -59,13 +73,17 @@ export async function listenWs(options: FrontOptions): Promise<Front> {
       })
     }
     const go = (): void => {
-      if (!request.socket.destroyed) handleRequest(request, response)
+      if (!request.socket.destroyed) options.handleRequest(request, response)
     }
     if (asking.address === undefined) go()
     else if (!options.whenTime(asking.address, go)) refuse(TOO_MANY_WAIT)
-  })
+  }
+}
+
+/** Answers WebSocket handshakes. */
+export function upgradeListener(options: FrontOptions) {
   const transport = new WsTransport(options)
-  http.on('upgrade', (request, socket, head) => {
+  return (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
     socket.on('error', () => socket.destroy())
     const [path = ''] = withoutOrigin(request.url).split('?')
     if (!takesWebSockets(options.path, path)) return refuse(socket, wrongPath(options.path))
@@ -74,16 +92,7 @@ export async function listenWs(options: FrontOptions): Promise<Front> {
     if (!knock.ok) return refuse(socket, refusalOf(knock))
     socket.once('close', () => knock.entry.left())
     transport.handleUpgrade(request, socket, head, (link) => options.accept(link, knock.entry))
-  })
-  await listen(http, options)
-  const { port } = http.address() as AddressInfo
-  return { name: 'ws', port, close: () => close(http, connections.sockets) }
-}
-
-/** Some proxies ask for `http://game.example/page` instead of `/page`. Returns the path and the query. */
-function withoutOrigin(url = ''): string {
-  const path = url.replace(/^https?:\/\/[^/?]*/i, '')
-  return path.startsWith('/') || path === url ? path : `/${path}`
+  }
 }
 
 function refuse(socket: Duplex, { status, text }: Refusal): void {
