@@ -88,11 +88,21 @@ function copyStarters() {
   })
 }
 
+/** The compiler leaves the style sheets of the bench's report behind. */
+function copyReportStyles() {
+  const page = join('bench', 'report-page', 'page')
+  cpSync(join(root, 'tickmesh', 'src', page), join(lib, 'tickmesh', 'dist', page), {
+    recursive: true,
+    filter: (path) => !path.endsWith('.ts'),
+  })
+}
+
 function build() {
   rmSync(lib, { recursive: true, force: true })
   for (const folder of Object.values(packages)) compile(folder)
   for (const folder of Object.values(packages)) copyCompiled(folder)
   cpSync(join(root, 'server', 'dashboard'), join(lib, 'server', 'dashboard'), { recursive: true })
+  copyReportStyles()
   copyStarters()
 }
 

@@ -2,12 +2,12 @@
  * Writes a bench's result where the options ask for it: `--out file.json`, `--compare old.json`, `--html report.html`
  * and `--json`, whose line must be the last one printed.
  */
-import { readFile, writeFile } from 'node:fs/promises'
-import { NetError } from '@tickmesh/shared'
-import { type Comparison, compareResults, formatComparison } from './compare.ts'
+import { writeFile } from 'node:fs/promises'
+import { type Comparison, compareResults, formatComparison } from '../../tickmesh/src/bench/compare.ts'
+import type { LatencyResult } from '../../tickmesh/src/bench/latency-result.ts'
+import type { QualityResult } from '../../tickmesh/src/bench/quality-result.ts'
+import { readJson } from '../../tickmesh/src/bench/read-json.ts'
 import { option } from './figures.ts'
-import type { LatencyResult } from './latency/latency-result.ts'
-import type { QualityResult } from './quality/quality-result.ts'
 import { finish, heading, progress } from './report.ts'
 
 /**
@@ -43,26 +43,9 @@ async function writeHtml(
   result: QualityResult | LatencyResult,
   comparison: Comparison | undefined,
 ): Promise<void> {
-  const { renderReport } = await import('./report-page/render-report.ts')
+  const { renderReport } = await import('../../tickmesh/src/bench/report-page/render-report.ts')
   const measured = result.kind === 'quality' ? { quality: result } : { latency: result }
   const page = await renderReport({ ...measured, ...(comparison && { comparison }) })
   await writeFile(file, page)
   progress(`${file}: ${Math.round(page.length / 1000)} kB, works offline`)
-}
-
-/** Parses a JSON file. If the file is the whole output of a bench, parses its last line. */
-export async function readJson(file: string): Promise<unknown> {
-  const text = await readFile(file, 'utf8')
-  for (const candidate of [text, text.trimEnd().split('\n').at(-1) ?? '']) {
-    try {
-      return JSON.parse(candidate)
-    } catch {
-      // The file as a whole is not JSON. The loop tries its last line next.
-    }
-  }
-  throw new NetError(
-    'MALFORMED',
-    `${file} is not JSON, and neither is its last line.`,
-    'Pass a file that a bench wrote with --json or --out.',
-  )
 }

@@ -1,13 +1,7 @@
 /** Terminal output of the bench commands: coloured headings and tables for people, and one JSON line for machines. */
-import { stripVTControlCharacters, styleText } from 'node:util'
+import { styleText } from 'node:util'
 
-export function heading(text: string): void {
-  console.log(`\n${styleText(['bold', 'cyan'], text)}`)
-}
-
-export function progress(text: string): void {
-  console.log(styleText('dim', `  ${text}`))
-}
+export { heading, progress, table } from '../../tickmesh/src/bench/terminal.ts'
 
 /** Formats a figure and its target. The text is green if the value is at most the target, otherwise red. */
 export function judged(value: number, goal: number, unit = ''): string {
@@ -17,32 +11,7 @@ export function judged(value: number, goal: number, unit = ''): string {
     : styleText('red', `${text} (over ${goal}${unit})`)
 }
 
-/** Prints a table with the first row as its header. Each column is as wide as its longest cell. */
-export function table(rows: readonly (readonly string[])[]): void {
-  const widths: number[] = []
-  for (const row of rows)
-    for (const [at, cell] of row.entries()) widths[at] = Math.max(widths[at] ?? 0, visibleLength(cell))
-  rows.forEach((row, index) => {
-    const line = row
-      .map((cell, at) => (at === 0 ? padEnd(cell, widths[at] ?? 0) : padStart(cell, widths[at] ?? 0)))
-      .join('  ')
-    console.log(`  ${index === 0 ? styleText('bold', line) : line}`)
-  })
-}
-
 /** Prints the result as JSON if --json is set. Call it last: scripts read the last line of the output. */
 export function finish(args: readonly string[], result: object): void {
   if (args.includes('--json')) console.log(JSON.stringify(result))
-}
-
-function visibleLength(text: string): number {
-  return stripVTControlCharacters(text).length
-}
-
-function padEnd(text: string, width: number): string {
-  return text + ' '.repeat(Math.max(0, width - visibleLength(text)))
-}
-
-function padStart(text: string, width: number): string {
-  return ' '.repeat(Math.max(0, width - visibleLength(text))) + text
 }

@@ -4,8 +4,8 @@ import { stripVTControlCharacters } from 'node:util'
 import { NetError } from '@tickmesh/shared'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { compareResults, formatComparison, readResult } from '../src/compare.ts'
-import type { QualityCell, QualityResult } from '../src/quality/quality-result.ts'
+import { compareResults, formatComparison, readResult } from '../../tickmesh/src/bench/compare.ts'
+import type { QualityCell, QualityResult } from '../../tickmesh/src/bench/quality-result.ts'
 import { latencyFixture, qualityFixture } from './report-fixture.ts'
 
 const base = qualityFixture()

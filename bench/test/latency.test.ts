@@ -2,12 +2,12 @@
 /** Tests the latency bench on virtual time, where the true delays are known. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import type { Condition } from '../../tickmesh/src/bench/conditions.ts'
+import { ProgressMeter } from '../../tickmesh/src/bench/progress-meter.ts'
 import { percentile } from '../src/figures.ts'
-import type { Condition } from '../src/lab/conditions.ts'
 import { cellOf, distributionOf } from '../src/latency/distribution.ts'
 import { PressLog, type PressRecord, STAGES, stagesOf } from '../src/latency/press-log.ts'
 import { type CellPlan, playVirtual } from '../src/latency/virtual-cell.ts'
-import { ProgressMeter } from '../src/progress-meter.ts'
 
 const PLAN: CellPlan = { seed: 5, warmUpMs: 5_000, measuredMs: 20_000, displayHz: 59.94, jitterShape: 'uniform' }
 const CLEAN: Condition = { rttMs: 100, jitterMs: 0, lossPct: 0, link: 'datagram' }

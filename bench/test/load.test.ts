@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { mostHeld, nextRooms, rampEnd, refusal } from '../../tickmesh/src/bench/ramp.ts'
 import { FrameScanner } from '../src/load/frame-scanner.ts'
 import type { ServerFigures } from '../src/load/messages.ts'
-import { mostHeld, nextRooms, rampEnd, refusal, type Step, stepOf } from '../src/load/ramp.ts'
+import { type Step, stepOf } from '../src/load/step.ts'
 import { RoomPhase, TickMeter } from '../src/load/tick-meter.ts'
 
 const HZ = 20

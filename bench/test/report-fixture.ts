@@ -3,8 +3,14 @@
  * targets. Used to test the report and the comparison.
  */
 import { SeededRandom } from '@tickmesh/shared'
-import type { LatencyCell, LatencyDistribution, LatencyResult } from '../src/latency/latency-result.ts'
-import type { Histogram, LinkKind, QualityCell, QualityResult, QualitySeries } from '../src/quality/quality-result.ts'
+import type { LatencyCell, LatencyDistribution, LatencyResult } from '../../tickmesh/src/bench/latency-result.ts'
+import type {
+  Histogram,
+  LinkKind,
+  QualityCell,
+  QualityResult,
+  QualitySeries,
+} from '../../tickmesh/src/bench/quality-result.ts'
 
 const RTTS = [40, 100, 200, 300]
 const JITTERS = [0, 20, 50]

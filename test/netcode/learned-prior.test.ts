@@ -8,9 +8,9 @@ import { Learning } from '../../bench/src/codec/learning.ts'
 import { measure } from '../../bench/src/codec/measure.ts'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
-import { TapLink } from '../../bench/src/lab/tap-link.ts'
 import { blankPrior } from '../../shared/src/wire/snapshots/prior.ts'
 import { makeLayout } from '../../shared/src/wire/snapshots/snapshot-layout.ts'
+import { TapLink } from '../../tickmesh/src/bench/tap-link.ts'
 
 const ORDERED: Path = { rttMs: 60 }
 const LOSSY: Path = { rttMs: 120, jitterMs: 40, loss: 0.1, ordered: false }

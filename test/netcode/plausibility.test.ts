@@ -2,11 +2,11 @@
  * Checks that honest players on bad networks stay below the shares of suspicious actions that docs/manual/cheating.md states.
  */
 import { expect, it } from 'vitest'
-import { conditionOf, directionOf } from '../../bench/src/lab/conditions.ts'
 import { type Duel, duelRules, makeDuel } from '../../bench/src/lab/duel.ts'
 import { Lab } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 import { rounds } from '../../scripts/rounds.ts'
+import { conditionOf, directionOf } from '../../tickmesh/src/bench/conditions.ts'
 
 /** The largest shares of suspicious actions that docs/manual/cheating.md allows for honest players. */
 const DOCUMENTED: Readonly<Record<string, number>> = { 'stamp-clamped': 0.3 }

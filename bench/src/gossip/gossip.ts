@@ -5,8 +5,8 @@
  *   --quick   fewer and shorter experiments   --hours 100   of packet loss on five shards   --seed 1   --json
  */
 import { ALL_OF_LIFEGUARD, LAN_TIMES, type Lifeguard, NO_LIFEGUARD } from '@tickmesh/server/cluster'
+import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
 import { numberOption, round } from '../figures.ts'
-import { ProgressMeter } from '../progress-meter.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import { MEMBERSHIP_STEPS, type MembershipResult, measureMembership, type Spread } from './membership.ts'
 import { type LossyHours, measureFalseRemovals, measureSilentMachine, type RemovalTimes } from './membership-cluster.ts'

@@ -22,14 +22,21 @@
  * real displays, so the time between a tick and the next frame varies.
  */
 import { styleText } from 'node:util'
+import {
+  type Condition,
+  conditionOf,
+  gridOf,
+  jitterShapeOf,
+  nameOf,
+  networkModelText,
+} from '../../../tickmesh/src/bench/conditions.ts'
+import type { LatencyCell, LatencyResult } from '../../../tickmesh/src/bench/latency-result.ts'
+import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
 import { deliver, readOld } from '../deliver.ts'
 import { numberOption, option, round } from '../figures.ts'
-import { type Condition, conditionOf, gridOf, jitterShapeOf, nameOf, networkModelText } from '../lab/conditions.ts'
-import { ProgressMeter } from '../progress-meter.ts'
 import { heading, progress } from '../report.ts'
 import { cellOf } from './distribution.ts'
 import { SNAPSHOT_RATE, TICK_RATE } from './latency-game.ts'
-import type { LatencyCell, LatencyResult } from './latency-result.ts'
 import { showAgreement, showCells } from './latency-tables.ts'
 import { playAllReal, type RealReport } from './real-processes.ts'
 import { type CellPlan, DRAIN_MS, playVirtual } from './virtual-cell.ts'

@@ -4,8 +4,8 @@
  */
 import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import type { Condition } from '../lab/conditions.ts'
-import type { LatencyCell } from './latency-result.ts'
+import type { Condition } from '../../../tickmesh/src/bench/conditions.ts'
+import type { LatencyCell } from '../../../tickmesh/src/bench/latency-result.ts'
 import type { CellPlan } from './virtual-cell.ts'
 
 export interface RealTask {

@@ -1,12 +1,12 @@
 /** Simulates one network condition: two players, the server and the network in one process, in virtual time. */
 import { SeededRandom } from '@tickmesh/shared'
-import { type Condition, directionOf, type JitterShape } from '../lab/conditions.ts'
+import { type Condition, directionOf, type JitterShape } from '../../../tickmesh/src/bench/conditions.ts'
+import { pressTimes } from '../../../tickmesh/src/bench/press-times.ts'
+import { TapLink } from '../../../tickmesh/src/bench/tap-link.ts'
 import { Lab } from '../lab/lab.ts'
-import { TapLink } from '../lab/tap-link.ts'
 import { latencyRules } from './latency-game.ts'
 import { PLAYERS, PressFollower } from './press-follower.ts'
 import type { PressRecord } from './press-log.ts'
-import { pressTimes } from './press-times.ts'
 
 export interface CellPlan {
   readonly seed: number

@@ -19,9 +19,9 @@
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import { type Server, serve } from '@tickmesh/server'
+import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
 import { numberOption } from '../figures.ts'
 import { type Duel, duel, duelRules } from '../lab/duel.ts'
-import { ProgressMeter } from '../progress-meter.ts'
 import { startTcpRelay } from '../relay/tcp-relay.ts'
 import { finish, heading, table } from '../report.ts'
 import type { LinkFigures } from './link-figures.ts'

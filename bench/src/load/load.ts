@@ -5,6 +5,7 @@
  *   --hz 20 | 60   --rooms auto | N   --seconds N (per measurement, except while searching for the most rooms)   --pairs N   --quick   --only tickmesh | hand-written   --transport ws | uWebSockets.js (for both servers)   --cpu-prof   --json
  */
 import { setTimeout as wait } from 'node:timers/promises'
+import { mostHeld, nextRooms, rampEnd, refusal } from '../../../tickmesh/src/bench/ramp.ts'
 import { median, medianRatio, numberOption, option, round } from '../figures.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import { Crowd } from './crowd.ts'
@@ -12,8 +13,8 @@ import { makeLoadGame, PLAYERS_PER_ROOM } from './load-game.ts'
 import type { ServerKind, Transport } from './messages.ts'
 import { loadNativeUws } from './native-uws.ts'
 import { HandWrittenPlayer, TickmeshPlayer, TickmeshWire } from './player.ts'
-import { mostHeld, nextRooms, rampEnd, refusal, type Step, stepOf } from './ramp.ts'
 import { ServerUnderLoad } from './server-under-load.ts'
+import { type Step, stepOf } from './step.ts'
 
 interface Plan {
   readonly hz: number

@@ -1,9 +1,11 @@
 /** Computes the figures of one network condition from what was recorded while the bots played under it. */
+
+import type { Condition } from '../../../tickmesh/src/bench/conditions.ts'
+import { histograms, tidy } from '../../../tickmesh/src/bench/plot-data.ts'
+import type { QualityCell, QualitySeries } from '../../../tickmesh/src/bench/quality-result.ts'
 import { mean, percentile, round, sum } from '../figures.ts'
-import type { Condition } from '../lab/conditions.ts'
 import type { CellTraces } from './play-cell.ts'
 import type { CorrectionNote, PlayerTrace } from './player-trace.ts'
-import type { Histogram, QualityCell, QualitySeries } from './quality-result.ts'
 
 export const PIXELS_PER_UNIT = 1
 const LATE_SHARE = 0.01
@@ -75,11 +77,7 @@ function histogramsOf(traces: CellTraces, inputs: readonly InputFigures[]): Qual
   const margins = inputs.flatMap((input) => input.marginsMs)
   const lateness = players.flatMap((player) => latenessOf(player, traces))
   const clockErrors = players.flatMap((player) => player.clockErrorsMs)
-  return {
-    inputMargin: histogram(margins, 5, -200, 500),
-    snapshotLateness: histogram(lateness, 5, 0, 600),
-    clockError: histogram(clockErrors, 0.25, -10, 10),
-  }
+  return histograms({ marginsMs: margins, latenessMs: lateness, clockErrorsMs: clockErrors })
 }
 
 interface InputFigures {
@@ -237,11 +235,6 @@ export function seriesOf(condition: Condition, traces: CellTraces): QualitySerie
   }
 }
 
-/** JSON cannot store NaN. So unknown values become 0. */
-function tidy(value: number): number {
-  return Number.isFinite(value) ? round(value, 2) : 0
-}
-
 function firstAtOrAfter(sorted: readonly number[], value: number): number {
   let low = 0
   let high = sorted.length
@@ -251,15 +244,6 @@ function firstAtOrAfter(sorted: readonly number[], value: number): number {
     else high = middle
   }
   return Math.min(low, sorted.length - 1)
-}
-
-function histogram(values: readonly number[], binMs: number, fromMs: number, toMs: number): Histogram {
-  const counts = new Array<number>(Math.ceil((toMs - fromMs) / binMs)).fill(0)
-  for (const value of values) {
-    const bin = Math.max(0, Math.min(counts.length - 1, Math.floor((value - fromMs) / binMs)))
-    counts[bin] = (counts[bin] ?? 0) + 1
-  }
-  return { binMs, fromMs, counts }
 }
 
 function percent(part: number, whole: number, whenNone = 0): number {

@@ -4,9 +4,9 @@
  */
 import type { Room } from '@tickmesh/client'
 import { SeededRandom } from '@tickmesh/shared'
-import { type Condition, directionOf, type JitterShape } from '../lab/conditions.ts'
+import { type Condition, directionOf, type JitterShape } from '../../../tickmesh/src/bench/conditions.ts'
+import { TapLink } from '../../../tickmesh/src/bench/tap-link.ts'
 import { Lab } from '../lab/lab.ts'
-import { TapLink } from '../lab/tap-link.ts'
 import { type Brawl, brawlRules, makeBrawl } from './brawl.ts'
 import { Fighter } from './fighter.ts'
 import { PlayerTrace } from './player-trace.ts'

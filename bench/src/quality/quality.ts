@@ -17,17 +17,24 @@
  *     --compare old.json    compares the result with an older one
  */
 import { availableParallelism } from 'node:os'
+import {
+  type Condition,
+  conditionOf,
+  gridOf,
+  jitterShapeOf,
+  nameOf,
+  networkModelText,
+} from '../../../tickmesh/src/bench/conditions.ts'
+import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
+import type { QualityResult } from '../../../tickmesh/src/bench/quality-result.ts'
 import { deliver, readOld } from '../deliver.ts'
 import { numberOption, option } from '../figures.ts'
-import { type Condition, conditionOf, gridOf, jitterShapeOf, nameOf, networkModelText } from '../lab/conditions.ts'
-import { ProgressMeter } from '../progress-meter.ts'
 import { heading, progress } from '../report.ts'
 import { PIXELS_PER_UNIT } from './measure.ts'
-import type { QualityResult } from './quality-result.ts'
+import { playAll } from './play-all.ts'
 import { showQuality } from './quality-tables.ts'
 import { targetsOf } from './targets.ts'
 import type { CellReport, CellTask } from './worker.ts'
-import { playAll } from './workers.ts'
 
 const WORKER = new URL('./worker.ts', import.meta.url)
 const TICK_RATE = 60

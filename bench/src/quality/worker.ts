@@ -1,7 +1,8 @@
 /** A child process that plays network conditions of the quality bench and sends back their figures. */
+
+import type { QualityCell, QualitySeries } from '../../../tickmesh/src/bench/quality-result.ts'
 import { measureCell, seriesOf } from './measure.ts'
 import { type CellSettings, playCell } from './play-cell.ts'
-import type { QualityCell, QualitySeries } from './quality-result.ts'
 
 export interface CellTask {
   readonly index: number

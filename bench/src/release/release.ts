@@ -11,9 +11,9 @@
  */
 import { cpus, loadavg } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
+import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
 import { numberOption, round } from '../figures.ts'
 import { buildReleasedShard } from '../load/build-servers.ts'
-import { ProgressMeter } from '../progress-meter.ts'
 import { finish, heading, judged, table } from '../report.ts'
 import { type Figures, figuresOf, Observations, problemsOf } from './release-figures.ts'
 import { ReleasedCluster, SHARDS } from './released-cluster.ts'

@@ -12,7 +12,7 @@ import {
   PROVISIONAL_SNAPSHOT,
   TAGGED_SNAPSHOT,
 } from '@tickmesh/shared/internal'
-import { TapLink } from '../lab/tap-link.ts'
+import { TapLink } from '../../../tickmesh/src/bench/tap-link.ts'
 import { CorrectionCauses } from './correction-causes.ts'
 import { machineMs } from './machine-ms.ts'
 

@@ -5,9 +5,9 @@
  *   --plant crumb | heap | timer | listener   adds a leak to each join, to check that the soak finds it
  */
 import { styleText } from 'node:util'
+import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
 import { numberOption, option } from '../figures.ts'
 import { transportOption } from '../hostile/transport-option.ts'
-import { ProgressMeter } from '../progress-meter.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import type { GrownKind } from './heap-kinds.ts'
 import { LEAKS, type Leak } from './messages.ts'

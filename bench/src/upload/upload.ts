@@ -8,8 +8,9 @@
  *     --display-hz 60             pictures per second on the players' screens
  *     --seed 1
  */
+
+import { conditionOf, directionOf, jitterShapeOf, nameOf } from '../../../tickmesh/src/bench/conditions.ts'
 import { mean, numberOption, option, round, sum } from '../figures.ts'
-import { conditionOf, directionOf, jitterShapeOf, nameOf } from '../lab/conditions.ts'
 import { finish, heading, judged, table } from '../report.ts'
 import { STYLES, type Walker, type WalkerOptions, WalkMatch } from './walk-match.ts'
 

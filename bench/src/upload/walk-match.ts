@@ -3,8 +3,8 @@ import type { Room } from '@tickmesh/client'
 import { SeededRandom } from '@tickmesh/shared'
 import { CONTROL, decodeControl, INPUT, type Lane, type Link, packControl } from '@tickmesh/shared/internal'
 import type { LabPlayerOptions } from 'tickmesh/testing/advanced'
+import { TapLink } from '../../../tickmesh/src/bench/tap-link.ts'
 import { Lab } from '../lab/lab.ts'
-import { TapLink } from '../lab/tap-link.ts'
 import { makeWalk, SIZE, type Walk, walkRules } from './walk-game.ts'
 
 export const STYLES = ['keys', 'clicks', 'nothing', 'aims'] as const

@@ -11,11 +11,17 @@
  */
 import { writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
+import {
+  type Condition,
+  conditionOf,
+  jitterShapeOf,
+  nameOf,
+  networkModelText,
+} from '../../../../tickmesh/src/bench/conditions.ts'
+import { ProgressMeter } from '../../../../tickmesh/src/bench/progress-meter.ts'
 import { numberOption, option } from '../../figures.ts'
-import { type Condition, conditionOf, jitterShapeOf, nameOf, networkModelText } from '../../lab/conditions.ts'
-import { ProgressMeter } from '../../progress-meter.ts'
 import { finish, heading, progress, table } from '../../report.ts'
-import { playAll } from '../workers.ts'
+import { playAll } from '../play-all.ts'
 import { CHOICES, type Choice } from './match.ts'
 import { type Figures, type FootballResult, figuresOf } from './result.ts'
 import type { MatchReport, MatchTask } from './worker.ts'

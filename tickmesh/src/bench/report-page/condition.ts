@@ -1,6 +1,6 @@
 /** Labels and sorts network conditions, for the quality bench, the latency bench and the report. */
-import type { Condition } from '../lab/conditions.ts'
-import type { LinkKind } from '../quality/quality-result.ts'
+import type { Condition } from '../conditions.ts'
+import type { LinkKind } from '../quality-result.ts'
 
 export interface CellCondition extends Condition {
   /** Set only in latency results: `virtual` was simulated, `real` was measured over real sockets. */

@@ -1,5 +1,5 @@
 /** Shows the latency of one network condition in detail: percentile curves and tables. */
-import type { LatencyCell } from '../../latency/latency-result.ts'
+import type { LatencyCell } from '../../latency-result.ts'
 import { type CellCondition, conditionLabel } from '../condition.ts'
 import { formatValue } from '../format.ts'
 import { DESTINATIONS, PERCENTILES, STAGES } from '../latency-figures.ts'

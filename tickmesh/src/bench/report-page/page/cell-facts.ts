@@ -1,5 +1,5 @@
 /** Lists all figures of a network condition as text, for its tooltip and its details. */
-import type { QualityCell } from '../../quality/quality-result.ts'
+import type { QualityCell } from '../../quality-result.ts'
 import { formatValue } from '../format.ts'
 import { figureText, keepsLimit, QUALITY_FIGURES } from '../quality-figures.ts'
 

@@ -1,5 +1,5 @@
 /** The section with a heat map for each figure of the quality bench, and details of one network condition. */
-import type { QualityResult } from '../quality/quality-result.ts'
+import type { QualityResult } from '../quality-result.ts'
 import { conditionKey, conditionLabel } from './condition.ts'
 import { heatMap } from './heat-map.ts'
 import { type Html, html } from './html.ts'

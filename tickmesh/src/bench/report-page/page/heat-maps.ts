@@ -1,5 +1,5 @@
 /** Makes the heat maps interactive: tooltips, clicks and arrow keys. */
-import type { QualityCell } from '../../quality/quality-result.ts'
+import type { QualityCell } from '../../quality-result.ts'
 import { conditionLabel } from '../condition.ts'
 import { element } from './dom.ts'
 import { factList } from './quality-detail.ts'

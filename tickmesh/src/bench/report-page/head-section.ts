@@ -1,7 +1,7 @@
 /** The top of the report: what was measured, on which networks, and whether the targets were met. */
 import type { Comparison } from '../compare.ts'
-import type { LatencyResult } from '../latency/latency-result.ts'
-import type { QualityResult, QualityTarget } from '../quality/quality-result.ts'
+import type { LatencyResult } from '../latency-result.ts'
+import type { QualityResult, QualityTarget } from '../quality-result.ts'
 import { formatValue, withUnit } from './format.ts'
 import { type Html, html } from './html.ts'
 

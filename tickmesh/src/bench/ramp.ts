@@ -2,15 +2,12 @@
  * Searches for the largest number of rooms that a server can run without falling behind. It judges each measurement and
  * picks the number of rooms for the next one.
  */
-import { round } from '../figures.ts'
-import type { ServerFigures } from './messages.ts'
 
-export interface Step {
+export interface RampStep {
   readonly rooms: number
   readonly players: number
   /** CPU time of the server, as a share of one core. */
   readonly cpuShare: number
-  readonly microsPerClientTick: number
   readonly tickLatenessP99Ms: number
   /** The number of ticks that ran, divided by the number that should have run. */
   readonly ticksShare: number
@@ -21,10 +18,6 @@ export interface Step {
    * the simulated players is too slow.
    */
   readonly inputsShare: number
-  /** CPU time of the process with the simulated players, as a share of one core. */
-  readonly loadCpuShare: number
-  readonly rssMb: number
-  readonly bytesPerClientPerSecond: number
 }
 
 /** If the server uses more than this share of a core, the core counts as full. */
@@ -34,42 +27,11 @@ const LEAST_SHARE = 0.97
 const AIM = 0.93
 const MAX_GROWTH = 2.5
 
-export interface Measured {
-  readonly rooms: number
-  readonly players: number
-  readonly hz: number
-  readonly figures: ServerFigures
-  readonly states: number
-  readonly bytesIn: number
-  readonly inputs: number
-  readonly loadCpuMicros: number
-  readonly loadWallMs: number
-}
-
-export function stepOf(measured: Measured): Step {
-  const { rooms, players, hz, figures, loadWallMs } = measured
-  const ticksDue = (rooms * hz * figures.wallMs) / 1000
-  const inputsDue = (players * hz * loadWallMs) / 1000
-  return {
-    rooms,
-    players,
-    cpuShare: round(figures.cpuMicros / 1000 / figures.wallMs, 3),
-    microsPerClientTick: round(figures.cpuMicros / figures.clientTicks, 2),
-    tickLatenessP99Ms: figures.tickLatenessP99Ms,
-    ticksShare: round(figures.roomTicks / ticksDue, 3),
-    statesShare: round(measured.states / (figures.clientTicks * (loadWallMs / figures.wallMs)), 3),
-    inputsShare: round(measured.inputs / inputsDue, 3),
-    loadCpuShare: round(measured.loadCpuMicros / 1000 / loadWallMs, 3),
-    rssMb: figures.rssMb,
-    bytesPerClientPerSecond: Math.round(measured.bytesIn / players / (loadWallMs / 1000)),
-  }
-}
-
 /**
  * Returns why the server, or the process with the simulated players, could not keep up with this load. Undefined if
  * both could.
  */
-export function refusal(step: Step, hz: number): string | undefined {
+export function refusal(step: RampStep, hz: number): string | undefined {
   if (step.tickLatenessP99Ms > 500 / hz) return 'ticks late'
   if (step.cpuShare > FULL_CORE) return 'core full'
   if (step.ticksShare < LEAST_SHARE) return 'ticks missing'
@@ -79,8 +41,8 @@ export function refusal(step: Step, hz: number): string | undefined {
 }
 
 /** Returns the number of rooms to try next, or undefined if the largest possible number is known precisely enough. */
-export function nextRooms(steps: readonly Step[], hz: number, first: number): number | undefined {
-  let held: Step | undefined
+export function nextRooms(steps: readonly RampStep[], hz: number, first: number): number | undefined {
+  let held: RampStep | undefined
   let refused = Number.POSITIVE_INFINITY
   for (const step of steps) {
     if (refusal(step, hz) !== undefined) refused = Math.min(refused, step.rooms)
@@ -96,14 +58,14 @@ export function nextRooms(steps: readonly Step[], hz: number, first: number): nu
   return tried <= held.rooms * 1.04 ? undefined : tried
 }
 
-export function mostHeld(steps: readonly Step[], hz: number): Step | undefined {
+export function mostHeld<Step extends RampStep>(steps: readonly Step[], hz: number): Step | undefined {
   let most: Step | undefined
   for (const step of steps) if (refusal(step, hz) === undefined && step.rooms > (most?.rooms ?? 0)) most = step
   return most
 }
 
 /** Says what keeps a server from holding more players: the smallest refused step above the largest one that it held. */
-export function rampEnd(steps: readonly Step[], hz: number): string {
+export function rampEnd(steps: readonly RampStep[], hz: number): string {
   const held = mostHeld(steps, hz)
   const [refused] = steps
     .filter((step) => step.rooms > (held?.rooms ?? 0))

@@ -1,6 +1,6 @@
 /** The script of the report page. It reads the results from the page itself and loads nothing. */
-import type { LatencyResult } from '../../latency/latency-result.ts'
-import type { QualityResult } from '../../quality/quality-result.ts'
+import type { LatencyResult } from '../../latency-result.ts'
+import type { QualityResult } from '../../quality-result.ts'
 import { type CellCondition, conditionKey } from '../condition.ts'
 import { element } from './dom.ts'
 import { connectHeatMaps } from './heat-maps.ts'

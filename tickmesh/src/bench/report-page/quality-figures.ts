@@ -3,7 +3,7 @@
  * that a comparison lists. Report and comparison both use this list.
  */
 
-import type { QualityCell } from '../quality/quality-result.ts'
+import type { QualityCell } from '../quality-result.ts'
 import { formatValue, withUnit } from './format.ts'
 
 /**

@@ -5,10 +5,11 @@
 import { readFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
-import { build, defaultClientConditions, type Rolldown } from 'vite'
+import { build, type Rolldown } from 'vite'
+import { RUNS_FROM_SOURCES } from '../../project/runs-from-sources.ts'
 import type { Comparison } from '../compare.ts'
-import type { LatencyResult } from '../latency/latency-result.ts'
-import type { QualityResult } from '../quality/quality-result.ts'
+import type { LatencyResult } from '../latency-result.ts'
+import type { QualityResult } from '../quality-result.ts'
 import { comparisonSection } from './comparison-section.ts'
 import { headSection, targetsSection } from './head-section.ts'
 import { dataBlock, html, scriptBlock, styleBlock } from './html.ts'
@@ -67,14 +68,13 @@ async function pageScript(): Promise<string> {
     logLevel: 'error',
     mode: 'production',
     publicDir: false,
-    resolve: { conditions: ['source', ...defaultClientConditions] },
     build: {
       write: false,
       target: 'es2022',
       modulePreload: false,
       reportCompressedSize: false,
       rolldownOptions: {
-        input: fileURLToPath(new URL('page/main.ts', import.meta.url)),
+        input: fileURLToPath(new URL(`page/main.${RUNS_FROM_SOURCES ? 'ts' : 'js'}`, import.meta.url)),
         output: { format: 'iife' },
       },
     },

@@ -4,8 +4,8 @@
  * corner, so that the colour alone is never needed.
  */
 
-import { median } from '../figures.ts'
-import type { QualityCell } from '../quality/quality-result.ts'
+import type { QualityCell } from '../quality-result.ts'
+import { median } from '../statistics.ts'
 import { conditionKey, conditionLabel, LINKS, levels } from './condition.ts'
 import { formatShort, formatValue, withUnit } from './format.ts'
 import { type Html, html } from './html.ts'

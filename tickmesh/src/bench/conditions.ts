@@ -7,7 +7,7 @@
  * by at least 200 ms, and delays everything behind it.
  */
 import type { ImpairmentOptions } from '@tickmesh/shared'
-import type { LinkKind } from '../quality/quality-result.ts'
+import type { LinkKind } from './quality-result.ts'
 
 export interface Condition {
   readonly rttMs: number

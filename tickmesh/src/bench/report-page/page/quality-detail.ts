@@ -2,7 +2,7 @@
  * Shows one network condition of the quality bench in detail: all figures, histograms, and one player over time if that
  * was recorded.
  */
-import type { QualityCell, QualitySeries } from '../../quality/quality-result.ts'
+import type { QualityCell, QualitySeries } from '../../quality-result.ts'
 import { conditionLabel } from '../condition.ts'
 import { cellFacts } from './cell-facts.ts'
 import { element } from './dom.ts'

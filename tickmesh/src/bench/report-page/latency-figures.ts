@@ -2,7 +2,7 @@
  * The stages and figures of the latency bench, with their names and units, and the smallest change that a comparison
  * lists.
  */
-import type { LatencyCell, LatencyDistribution, LatencyStageName } from '../latency/latency-result.ts'
+import type { LatencyCell, LatencyDistribution, LatencyStageName } from '../latency-result.ts'
 import type { Figure } from './quality-figures.ts'
 
 export const STAGES: readonly { readonly id: LatencyStageName; readonly name: string; readonly about: string }[] = [

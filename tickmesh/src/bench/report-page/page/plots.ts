@@ -3,7 +3,7 @@
  * window's width and to dark mode.
  */
 import uPlot from 'uplot'
-import type { Histogram } from '../../quality/quality-result.ts'
+import type { Histogram } from '../../quality-result.ts'
 import { formatValue, withUnit } from '../format.ts'
 import { element } from './dom.ts'
 import { percentileCurve, type Step } from './percentile-curve.ts'

@@ -1,0 +1,43 @@
+/** The figures of one measurement of the load bench. */
+import type { RampStep } from '../../../tickmesh/src/bench/ramp.ts'
+import { round } from '../figures.ts'
+import type { ServerFigures } from './messages.ts'
+
+export interface Step extends RampStep {
+  readonly microsPerClientTick: number
+  /** CPU time of the process with the simulated players, as a share of one core. */
+  readonly loadCpuShare: number
+  readonly rssMb: number
+  readonly bytesPerClientPerSecond: number
+}
+
+export interface Measured {
+  readonly rooms: number
+  readonly players: number
+  readonly hz: number
+  readonly figures: ServerFigures
+  readonly states: number
+  readonly bytesIn: number
+  readonly inputs: number
+  readonly loadCpuMicros: number
+  readonly loadWallMs: number
+}
+
+export function stepOf(measured: Measured): Step {
+  const { rooms, players, hz, figures, loadWallMs } = measured
+  const ticksDue = (rooms * hz * figures.wallMs) / 1000
+  const inputsDue = (players * hz * loadWallMs) / 1000
+  return {
+    rooms,
+    players,
+    cpuShare: round(figures.cpuMicros / 1000 / figures.wallMs, 3),
+    microsPerClientTick: round(figures.cpuMicros / figures.clientTicks, 2),
+    tickLatenessP99Ms: figures.tickLatenessP99Ms,
+    ticksShare: round(figures.roomTicks / ticksDue, 3),
+    statesShare: round(measured.states / (figures.clientTicks * (loadWallMs / figures.wallMs)), 3),
+    inputsShare: round(measured.inputs / inputsDue, 3),
+    loadCpuShare: round(measured.loadCpuMicros / 1000 / loadWallMs, 3),
+    rssMb: figures.rssMb,
+    bytesPerClientPerSecond: Math.round(measured.bytesIn / players / (loadWallMs / 1000)),
+  }
+}

@@ -1,0 +1,27 @@
+/** Prepares measured values for the plots of the report. */
+import type { Histogram, QualityCell } from './quality-result.ts'
+import { round } from './statistics.ts'
+
+type Samples = Readonly<Record<'marginsMs' | 'latenessMs' | 'clockErrorsMs', readonly number[]>>
+
+export function histograms({ marginsMs, latenessMs, clockErrorsMs }: Samples): QualityCell['histograms'] {
+  return {
+    inputMargin: histogram(marginsMs, 5, -200, 500),
+    snapshotLateness: histogram(latenessMs, 5, 0, 600),
+    clockError: histogram(clockErrorsMs, 0.25, -10, 10),
+  }
+}
+
+function histogram(values: readonly number[], binMs: number, fromMs: number, toMs: number): Histogram {
+  const counts = new Array<number>(Math.ceil((toMs - fromMs) / binMs)).fill(0)
+  for (const value of values) {
+    const bin = Math.max(0, Math.min(counts.length - 1, Math.floor((value - fromMs) / binMs)))
+    counts[bin] = (counts[bin] ?? 0) + 1
+  }
+  return { binMs, fromMs, counts }
+}
+
+/** JSON cannot store NaN. So unknown values become 0. */
+export function tidy(value: number): number {
+  return Number.isFinite(value) ? round(value, 2) : 0
+}
