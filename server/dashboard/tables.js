@@ -66,12 +66,13 @@ function time(atMs) {
 
 /**
  * The address of a shard's own dashboard, from its WebSocket URL. If that ends in `/tickmesh`, what stands before it is the
- * path of a proxy.
+ * path of a proxy. Shards that are attached to an app have their dashboards below that URL, as this page then is.
  * @param {string} url
  */
 function dashboardOf(url) {
   const [, secure, host, path = ''] = /^ws(s?):\/\/([^/?]+)([^?]*)/.exec(url) ?? []
   if (host === undefined) return undefined
+  if (location.pathname.endsWith('/tickmesh/dashboard')) return `http${secure}://${host}${path}/dashboard`
   return `http${secure}://${host}${path.endsWith('/tickmesh') ? path.slice(0, -'/tickmesh'.length) : ''}/dashboard`
 }
 

@@ -103,7 +103,7 @@ export async function serve<S extends Shape>(
   options: ServeOptions = {},
 ): Promise<Server<S>> {
   const { record, cluster: clusterOptions, lobby, attachTo, ...rest } = options
-  const { path = '/tickmesh', tls, handleRequest = notFound } = rest
+  const { path = '/tickmesh', tls, handleRequest = notFound, wrapLink = (link) => link } = rest
   const app = attachTo === undefined ? undefined : checkAttachTo(attachTo)
   const { log, lines, onRefused, flush, dashboard } = watchedLog(options)
   const agones = agonesOf(options, log)
@@ -152,7 +152,7 @@ export async function serve<S extends Shape>(
     onDefect,
     log,
     whenTime: (address, go) => host.chores.when(address, go),
-    accept: (link, entry) => host.accept(link, { transport: 'webrtc', ...entry }),
+    accept: (link, entry) => host.accept(wrapLink(link), { transport: 'webrtc', ...entry }),
   })
   /** These routes are tried in this order, before the game's own request handler. */
   const routes: HttpRoute[] = [...operations.routes, rtc, new OriginRoute(path, guard)]
@@ -170,7 +170,7 @@ export async function serve<S extends Shape>(
     knock,
     ask: (visit, path) => guard.ask(visit, OPERATIONS_PATHS.has(path), performance.now()),
     whenTime: (address, go) => host.pages.when(address, go),
-    accept: (link, entry) => host.accept(link, { transport: carrier, ...entry }),
+    accept: (link, entry) => host.accept(wrapLink(link), { transport: carrier, ...entry }),
     handleRequest:
       app === undefined ? guardedHandler(routes, page, log, cluster?.findFile) : guardedHandler(routes, turnedOff, log),
     onDefect,

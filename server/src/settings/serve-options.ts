@@ -1,6 +1,7 @@
 /** The options of `serve`. All but functions and `attachTo` are also flags and variables: see settings-table.ts. */
 
 import type { Server as NetServer } from 'node:net'
+import type { Link } from '@tickmesh/shared/internal'
 import type { Authenticate } from '../connections/authentication.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { AllowedOrigins } from '../connections/origins.ts'
@@ -82,6 +83,11 @@ export interface ServeOptions {
    * default the same as `development`.
    */
   readonly syncTest?: boolean
+  /**
+   * For development: gets the link of each client that connects to this server, and returns the link to use instead.
+   * `tickmesh dev --rtt` simulates its bad network with it. Bots have no such link.
+   */
+  readonly wrapLink?: (link: Link) => Link
   /** Limits for clients, such as messages per second. Each has a default that suits a public server. */
   readonly limits?: Partial<Limits>
   /**

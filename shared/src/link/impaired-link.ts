@@ -53,6 +53,7 @@ class ImpairedLink implements Link {
     this.#receiver = receiver
     this.#link.attach({
       onMessage: (lane, bytes) => this.#arrive(lane, bytes),
+      onPong: () => this.#in.after(() => receiver.onPong?.()),
       onClose: (reason) => this.#in.after(() => this.#end(reason)),
     })
   }
@@ -61,6 +62,10 @@ class ImpairedLink implements Link {
     if (this.#ended) return
     this.#out.send(lane, bytes)
     this.#bound(this.#out)
+  }
+
+  ping(): void {
+    if (!this.#ended) this.#out.after(() => this.#link.ping?.())
   }
 
   close(reason: CloseReason): void {

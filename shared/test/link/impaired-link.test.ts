@@ -45,6 +45,20 @@ describe('an impaired link', () => {
     expect(atNear.messages).toEqual([{ atMs: 70, lane: 'reliable', n: 2 }])
   })
 
+  it('delays a ping and its answer, by which a server keeps hidden pages', () => {
+    const scheduler = new VirtualScheduler()
+    const [near] = createLinkPair(scheduler, {}, {})
+    const link = impairLink(near, scheduler, {
+      out: new Impairment({ delayMs: 30 }),
+      in: new Impairment({ delayMs: 70 }),
+    })
+    const pongs: number[] = []
+    link.attach({ onMessage: () => {}, onClose: () => {}, onPong: () => pongs.push(scheduler.now()) })
+    link.ping?.()
+    scheduler.runUntil(1_000)
+    expect(pongs).toEqual([100])
+  })
+
   it('loses, repeats and reorders datagrams, but nothing on the reliable lane', () => {
     const bad = { seed: 2, delayMs: 20, jitterMs: 20, loss: 0.2, duplicate: 0.1, reorder: 0.1, reorderMs: 50 }
     const { scheduler, link, atFar } = wrapped(bad, {}, false)

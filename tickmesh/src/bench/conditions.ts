@@ -51,7 +51,7 @@ function product(
 }
 
 /** Describes what one direction of the network does to packets. The caller adds the random seed. */
-export function directionOf(condition: Condition, shape: JitterShape): ImpairmentOptions {
+export function directionOf(condition: Omit<Condition, 'link'>, shape: JitterShape): ImpairmentOptions {
   const { rttMs, jitterMs, lossPct } = condition
   return {
     delayMs: rttMs / 2,

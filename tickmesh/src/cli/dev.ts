@@ -3,6 +3,7 @@ import { stopOnSignals } from '@tickmesh/server/authors'
 import { renderUnicodeCompact } from 'uqr'
 import { createServer, type Plugin } from 'vite'
 import { ProjectError } from '../project/project-error.ts'
+import { badNetworkPlugin, type DevNetwork } from '../vite/bad-network.ts'
 import { tickmesh } from '../vite/plugin.ts'
 import { readArguments, readPort } from './command-line.ts'
 import { stopWithNpm } from './stop-with-npm.ts'
@@ -16,10 +17,12 @@ const listenOnAllAddresses: Plugin = {
 }
 
 export async function run(args: readonly string[]): Promise<number> {
-  const { values } = readArguments(args, { port: { type: 'string' }, host: { type: 'string' } })
+  const text = { type: 'string' } as const
+  const { values } = readArguments(args, { port: text, host: text, rtt: text, jitter: text, loss: text })
   const { port, host } = values
+  const network = readNetwork(values)
   const vite = await createServer({
-    plugins: [tickmesh(), listenOnAllAddresses],
+    plugins: [tickmesh(), listenOnAllAddresses, network && badNetworkPlugin(network)],
     clearScreen: false,
     server: {
       ...(host === undefined ? {} : { host: String(host) }),
@@ -33,9 +36,34 @@ export async function run(args: readonly string[]): Promise<number> {
   console.log(addresses(vite.resolvedUrls ?? { local: [], network: [] }))
   const [phone] = vite.resolvedUrls?.network ?? []
   if (phone !== undefined && process.stdout.isTTY) console.log(renderUnicodeCompact(phone))
+  if (network !== undefined) console.log(networkText(network))
   stopOnSignals({ drain: () => vite.close() }, { timeoutMs: CLOSE_MS })
   stopWithNpm()
   return await new Promise<never>(() => {})
+}
+
+/** Returns undefined if no option asks for a bad network. */
+export function readNetwork({ rtt, jitter, loss }: Readonly<Record<string, unknown>>): DevNetwork | undefined {
+  const network = {
+    rttMs: readAmount(rtt, '--rtt', 2_000, 'ms'),
+    jitterMs: readAmount(jitter, '--jitter', 1_000, 'ms'),
+    lossPct: readAmount(loss, '--loss', 50, '%'),
+  }
+  return Object.values(network).some((value) => value > 0) ? network : undefined
+}
+
+/** The unit may follow the number, as in `150ms`. */
+function readAmount(given: unknown, option: string, most: number, unit: string): number {
+  if (given === undefined) return 0
+  const value = Number(new RegExp(`^(\\d*\\.?\\d+) ?(?:${unit})?$`).exec(String(given))?.[1])
+  if (value <= most) return value
+  throw new ProjectError(`${option} is "${given}", but must be a number from 0 to ${most}, in ${unit}.`)
+}
+
+function networkText({ rttMs, jitterMs, lossPct }: DevNetwork): string {
+  const lines = [`  Bad network: ${rttMs} ms round trip; each way up to ${jitterMs} ms jitter and ${lossPct} % loss.`]
+  if (lossPct > 0) lines.push('  Over a WebSocket, a lost packet comes 200 ms late. Over WebRTC, it is gone.')
+  return [...lines, '  It slows all players of the game, but not bots or the files of the page.', ''].join('\n')
 }
 
 interface Addresses {

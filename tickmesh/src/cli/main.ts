@@ -25,6 +25,7 @@ const HELP = `Tickmesh makes multiplayer browser games.
 
   tickmesh new [name] [--starter name]      creates a game that you can play and change
   tickmesh dev [--port 5173] [--host ip]    plays the game of this folder, and reloads it on changes
+      [--rtt 150] [--jitter 20] [--loss 2]  on a bad network: round trip and jitter in ms, loss in percent
   tickmesh check [--json] [--seconds 15]    finds mistakes in the game's definition and rules
       [--room-options '{"map":"desert"}']   what its rooms get as room.options
   tickmesh synctest                         tests that the game computes the same in pages and on the server

@@ -52,7 +52,7 @@ function isWithin(vite: ViteDevServer, path: string, url = ''): boolean {
 
 /** Repeats the request on a new connection. From then on, all bytes are passed on in both directions. */
 function passWebSocket(request: IncomingMessage, socket: Duplex, head: Buffer, port: number): void {
-  const inner = connect(port, '127.0.0.1')
+  const inner = connect({ port, host: '127.0.0.1', noDelay: true })
   const lines = [`GET ${request.url} HTTP/1.1`]
   for (let i = 0; i < request.rawHeaders.length; i += 2) {
     lines.push(`${request.rawHeaders[i]}: ${request.rawHeaders[i + 1]}`)

@@ -3,11 +3,12 @@
  * the server's code changes, it starts the server anew and reloads the pages.
  */
 
-import type { Log } from '@tickmesh/server/authors'
+import type { Log, ServeOptions } from '@tickmesh/server/authors'
 import { type DevEnvironment, normalizePath, type Plugin, type UserConfig, type ViteDevServer } from 'vite'
 import { findGameFile, GAME_FILES, type GameModule } from '../project/game-module.ts'
 import { serveGame } from '../project/serve-game.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
+import { networkOptions } from './bad-network.ts'
 import { buildName } from './build-name.ts'
 import { sendPageHeaders, withNonces } from './dev-headers.ts'
 import { answerAsBuilt } from './dev-paths.ts'
@@ -130,11 +131,12 @@ function isTickmesh(plugin: unknown): boolean {
 }
 
 function reloaderOf(vite: ViteDevServer): GameReloader<GameModule, RunningGame> {
-  const { logger, root } = vite.config
+  const { logger, root, plugins } = vite.config
   const pages = vite.environments.client.hot
   return new GameReloader({
     load: () => loadSaved(gameEnvironmentOf(vite)),
-    start: (module) => startBehindVite(module, logToPages(pages, serverLog(logger, root), isProblem)),
+    start: (module) =>
+      startBehindVite(module, logToPages(pages, serverLog(logger, root), isProblem), networkOptions(plugins)),
     onReplace() {
       logger.info('The game has changed: starting its server anew.', { timestamp: true })
       pages.send({ type: 'full-reload' })
@@ -165,11 +167,11 @@ function importAnew(environment: DevEnvironment): Promise<GameModule> {
   return importGame(environment)
 }
 
-async function startBehindVite(module: GameModule, log: Log): Promise<RunningGame> {
+async function startBehindVite(module: GameModule, log: Log, network: ServeOptions): Promise<RunningGame> {
   // If the pages use TLS, they speak it with Vite.
   const { tls: _tls, trustedProxies = [], path = '/tickmesh', ...options } = devOptions(module.options)
   const inner = { port: 0, host: '127.0.0.1', path, trustedProxies: [...trustedProxies, 'loopback'] }
   const page = framedBy(module.page, options.frameAncestors)
-  const server = await serveGame({ ...module, options: { log, ...options } }, inner)
+  const server = await serveGame({ ...module, options: { log, ...options } }, { ...inner, ...network })
   return { path, page, port: server.port, close: () => server.close() }
 }

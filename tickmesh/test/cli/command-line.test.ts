@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { readArguments, readPort } from '../../src/cli/command-line.ts'
-import { addresses } from '../../src/cli/dev.ts'
+import { addresses, readNetwork } from '../../src/cli/dev.ts'
 
 describe('the command line', () => {
   it('gives options and names', () => {
@@ -21,6 +21,14 @@ describe('the command line', () => {
       expect(() => readPort(text, 'The variable PORT')).toThrow(
         `The variable PORT is "${text}", but a port is a number`,
       )
+    }
+  })
+
+  it('reads a bad network, with or without units', () => {
+    expect(readNetwork({ rtt: '150ms', loss: '0.5%' })).toEqual({ rttMs: 150, jitterMs: 0, lossPct: 0.5 })
+    expect([readNetwork({}), readNetwork({ rtt: '0' })]).toEqual([undefined, undefined])
+    for (const loss of ['51', '-1', '', 'much', '2ms', '1e1']) {
+      expect(() => readNetwork({ loss })).toThrow(`--loss is "${loss}", but must be a number from 0 to 50, in %.`)
     }
   })
 

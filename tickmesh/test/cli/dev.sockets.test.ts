@@ -50,6 +50,26 @@ describe('tickmesh dev', () => {
     expect(await dev.exited).toBe(0)
   })
 
+  it('delays WebSockets and WebRTC by --rtt, also after a change, and with the plugin in the configuration', {
+    tags: ['long'],
+  }, async () => {
+    const project = newProject()
+    project.change('src/game.ts', 'export const bots', 'export const options = { webrtc: true }\nexport const bots')
+    const config = "import { tickmesh } from 'tickmesh/vite'\nexport default { plugins: [tickmesh()] }"
+    project.write({ 'vite.config.mjs': config })
+    const dev = project.run('dev', '--port', '0', '--host', '127.0.0.1', '--rtt', '300')
+    const [, address = ''] = await dev.prints(/(http:\S+)/)
+    await dev.prints(/Bad network: 300 ms round trip/)
+    for (const link of ['websocket', 'webrtc'] as const) {
+      const room = await join(game, `${address.replace('http', 'ws')}tickmesh`, { link })
+      // A busy machine only makes this longer.
+      await expect.poll(() => room.stats.rttMs).toBeGreaterThan(290)
+      await room.leave()
+      project.change('src/game.ts', 'import', '// One more line.\nimport')
+      await dev.prints(/starting its server anew/)
+    }
+  })
+
   it('names the right line of an error after many edits', { tags: ['long'] }, async () => {
     const project = newProject()
     const game = 'src/game.ts'

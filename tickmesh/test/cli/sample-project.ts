@@ -71,6 +71,11 @@ export class SampleProject {
     return this.#start(process.execPath, [...NODE_FLAGS, MAIN, ...args])
   }
 
+  /** Runs a program of the author's own with Node. */
+  runProgram(args: readonly string[], variables: Readonly<Record<string, string>>): Running {
+    return this.#start(process.execPath, [...NODE_FLAGS, ...args], variables)
+  }
+
   /** Runs `npx tickmesh`, as authors do. npm then starts a shell, which starts the program. */
   runWithNpx(...args: readonly string[]): Running {
     this.#addCommand()

@@ -1,0 +1,29 @@
+/** Lets a program of the author's own serve the built game, with all that `tickmesh start` gives it. */
+import type { ServeOptions, Server } from '@tickmesh/server/authors'
+import { framedBy } from '../static-page/page-headers.ts'
+import { servePage } from '../static-page/static-files.ts'
+import { builtPage, loadBuiltGame, startOptions } from './built-game.ts'
+import { serveGame } from './serve-game.ts'
+
+export interface ServeBuildOptions extends ServeOptions {
+  /** Flags of `tickmesh start` that set options of `serve`, usually `process.argv.slice(2)`. None by default. */
+  readonly args?: readonly string[]
+}
+
+/**
+ * Serves the game that `tickmesh build` has written to `dist`, as `tickmesh start` does: with its build name, page, bots,
+ * `options` and `.env` files.
+ *
+ *     const server = await serveBuild({ attachTo: app.listen(8080) })
+ *     app.use('/play', server.answerPage)
+ *
+ * The given options replace those of `src/server.ts`. Flags and variables replace both.
+ */
+export async function serveBuild({ args = [], ...given }: ServeBuildOptions = {}): Promise<Server> {
+  const module = await loadBuiltGame()
+  // A built game runs without the checks of development, unless NODE_ENV asks for them.
+  const development = (process.env.NODE_ENV ?? 'production') !== 'production'
+  const options = startOptions({ development, ...module.options, ...given }, args, process.env)
+  const page = framedBy({ cluster: options.cluster !== undefined, ...module.page }, options.frameAncestors)
+  return serveGame({ ...module, options }, { handleRequest: options.handleRequest ?? servePage(builtPage(), page) })
+}
