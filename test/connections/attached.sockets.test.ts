@@ -91,7 +91,7 @@ it('games share a port by their paths, and a path with another name is taken onl
 
 it('refuses what is no HTTP server, and names what to pass', async () => {
   for (const attachTo of [echo, createHttp2Server()])
-    await expect(attach(attachTo as HttpServer)).rejects.toThrow("Express's app.listen()")
+    await expect(attach(attachTo as unknown as HttpServer)).rejects.toThrow("Express's app.listen()")
 })
 
 it('the app answers what the page does not have, without the headers of the page', async () => {
