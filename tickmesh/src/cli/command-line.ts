@@ -25,7 +25,7 @@ export function readArguments(
     return { values: values as Arguments['values'], names: positionals }
   } catch (error) {
     if (error instanceof ProjectError || !(error instanceof Error)) throw error
-    const [problem] = error.message.split('. ')
+    const [problem] = error.message.split(/\.\s/)
     throw new ProjectError(`${problem}. Run "npx tickmesh help" to see all options.`)
   }
 }

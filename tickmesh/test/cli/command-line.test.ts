@@ -12,6 +12,7 @@ describe('the command line', () => {
 
   it('refuses unknown options and needless arguments', () => {
     expect(() => readArguments(['--fast'], {})).toThrow('Unknown option \'--fast\'. Run "npx tickmesh help"')
+    expect(() => readArguments(['--loss', '-2'], { loss: { type: 'string' } })).toThrow(/^[^\n]+--loss[^\n]+$/)
     expect(() => readArguments(['a', 'b'], {}, 1)).toThrow('"b" is one argument too many.')
   })
 
