@@ -18,6 +18,7 @@ import { isOtherVersion } from './session/other-version.ts'
 import { retryResumeOf } from './session/retry-resume.ts'
 import { RoomAddresses } from './session/room-addresses.ts'
 import { SavedSession, type Taken } from './session/saved-session.ts'
+import { standIn } from './stand-in.ts'
 
 /** Wait before another attempt, for example when a cluster cannot say yet which shard runs the room. */
 const AGAIN_MS = 500
@@ -58,6 +59,7 @@ export async function joinFromPage<S extends Shape>(
   where: string,
   options: HandshakeOptions<S>,
 ): Promise<Room<S>> {
+  if (IN_DEVELOPMENT && standIn.join) return standIn.join(game, options)
   const url = serverUrl(where)
   const again: HandshakeOptions<S>['again'] = (changes) => joinFromPage(game, url, changed(options, changes))
   const room = await withReason((open) =>

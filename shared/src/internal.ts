@@ -82,6 +82,7 @@ export {
   RECORD_TICK,
 } from './journal/format.ts'
 export { continueFrom, copySnapshots } from './journal/go-on.ts'
+export { JournalCheck } from './journal/journal-check.ts'
 export type { JournalProblem } from './journal/journal-error.ts'
 export type { JournalNote } from './journal/journal-note.ts'
 export { JournalStream, type StreamMode } from './journal/journal-stream.ts'

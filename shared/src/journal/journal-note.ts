@@ -44,8 +44,11 @@ export class NoteBook {
   readonly players = new Map<Seat, ReplayPlayer & { attributes: Record<string, unknown> }>()
   attributes: Record<string, unknown> = {}
   epochMs = 0
+  /** Grows with each change, so that a reader knows when to look again. */
+  changes = 0
 
   clear(): void {
+    this.changes++
     this.players.clear()
     this.attributes = {}
     this.epochMs = 0
@@ -53,6 +56,7 @@ export class NoteBook {
 
   /** Returns false if the note contradicts earlier ones, for example if a player leaves who never joined. */
   apply(note: JournalNote): boolean {
+    this.changes++
     switch (note[0]) {
       case 'epoch':
         this.epochMs = note[1]

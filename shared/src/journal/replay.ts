@@ -5,7 +5,8 @@
 
 import { fromRaw } from '../game/quantize.ts'
 import type { Seat } from '../game/shape.ts'
-import { EVENT_FIELDS, EVENT_INDEX } from '../world/event-log.ts'
+import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY } from '../world/event-log.ts'
+import { seatOfKey } from '../world/spawn-key.ts'
 import type { World } from '../world/world.ts'
 import { JournalError } from './journal-error.ts'
 import type { ReplayPlayer } from './journal-note.ts'
@@ -57,6 +58,11 @@ export class Replay {
 
   get attributes(): Readonly<Record<string, unknown>> {
     return this.replica.book.attributes
+  }
+
+  /** Grows whenever `players` or `attributes` may have changed. Both change in place. */
+  get attributeChanges(): number {
+    return this.replica.book.changes
   }
 
   /** The time of tick 0 in milliseconds, on the server's clock. In a cluster, on the clock that all shards share. */
@@ -117,6 +123,12 @@ export class Replay {
       list.push({ name: event.name, values })
     }
     return list
+  }
+
+  /** The seat whose entity or input caused the event number `n` of a recent tick; 0 if no player did. */
+  causeOf(tick: number, n: number): Seat {
+    const { events } = this.replica.sim
+    return seatOfKey(events.ints[events.at(tick, n) + EVENT_KEY] ?? 0)
   }
 
   private keyframeAt(tick: number): RecordPlace {

@@ -18,8 +18,10 @@ const listenOnAllAddresses: Plugin = {
 
 export async function run(args: readonly string[]): Promise<number> {
   const text = { type: 'string' } as const
-  const { values } = readArguments(args, { port: text, host: text, rtt: text, jitter: text, loss: text })
+  const { values } = readArguments(args, { port: text, host: text, rtt: text, jitter: text, loss: text, record: text })
   const { port, host } = values
+  // The game's server reads its settings from the variables.
+  if (values.record !== undefined) process.env.TICKMESH_RECORD = String(values.record)
   const network = readNetwork(values)
   const vite = await createServer({
     plugins: [tickmesh(), listenOnAllAddresses, network && badNetworkPlugin(network)],

@@ -16,6 +16,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   check: () => import('./check.ts'),
   synctest: () => import('./synctest.ts'),
   diff: () => import('./diff.ts'),
+  replay: () => import('./replay.ts'),
 }
 
 /** These commands answer `--help` themselves. */
@@ -26,10 +27,13 @@ const HELP = `Tickmesh makes multiplayer browser games.
   tickmesh new [name] [--starter name]      creates a game that you can play and change
   tickmesh dev [--port 5173] [--host ip]    plays the game of this folder, and reloads it on changes
       [--rtt 150] [--jitter 20] [--loss 2]  on a bad network: round trip and jitter in ms, loss in percent
+      [--record folder]                     records each match, for tickmesh replay
   tickmesh check [--json] [--seconds 15]    finds mistakes in the game's definition and rules
       [--room-options '{"map":"desert"}']   what its rooms get as room.options
   tickmesh synctest                         tests that the game computes the same in pages and on the server
   tickmesh diff OLD [--recordings folder]   says what a release means for players; OLD is a folder or a git revision
+  tickmesh replay FILE [--check] [--json]   checks a recording, and shows it in the game's page; a folder means its newest
+      [--allow-truncated] [--seat 1] [--game folder] [--rank kills,-deaths] [--port 5180] [--host ip] [--no-open]
   tickmesh build [--base ./]                builds the page and the server into dist
   tickmesh start [flags]                    serves what was built; "tickmesh start --help" lists all flags
   tickmesh doctor [--json] [flags]          says what will not work for players, with the flags of start

@@ -17,6 +17,7 @@ import { explainError } from './explain-error.ts'
 import { passConnections, type ServedGame } from './game-connections.ts'
 import { environments, GAME_ENVIRONMENT, gameEnvironmentOf, importGame } from './game-environment.ts'
 import { GameReloader } from './game-reloader.ts'
+import { hideRecordings } from './hide-recordings.ts'
 import { copyToDist, pageOutput } from './out-dir.ts'
 import { consoleScript, logToPages } from './page-console.ts'
 import { firstUseInBuild, prepareFirstUse } from './prepare-first-use.ts'
@@ -56,12 +57,13 @@ export function tickmesh({ shrink = true }: PluginOptions = {}): Plugin {
   const building: Plugin = { name: NAME, ...shrinkPage(() => shrink && isFirst), ...requireRapier }
   const plugin: Plugin = {
     ...building,
-    config(config, { command }) {
+    async config(config, { command }) {
       const plugins: readonly unknown[] = config.plugins ?? []
       isFirst = plugins.flat(Number.POSITIVE_INFINITY).find(isTickmesh) === plugin
       if (!isFirst) return undefined
       own = config
       return {
+        ...(command === 'serve' && (await hideRecordings(config))),
         // The polyfill only lets Safari 16 fetch chunks a little earlier.
         ...(shrink && config.build?.modulePreload === undefined
           ? { build: { modulePreload: { polyfill: false } } }

@@ -14,7 +14,7 @@ export interface Score {
 const FEED_LINES = 5
 const FEED_MS = 5500
 
-function ranked(scores: Iterable<Score>): Score[] {
+export function ranked(scores: Iterable<Score>): Score[] {
   return [...scores].sort((a, b) => b.kills - a.kills || a.deaths - b.deaths || a.seat - b.seat)
 }
 

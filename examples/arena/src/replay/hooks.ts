@@ -3,14 +3,12 @@
  *
  *     __replay.state          'choosing' | 'playing' | 'refused'
  *     __replay.problem        why the last file was refused
- *     __replay.tape           position, playing, speed, seek(tick), ...
+ *     __replay.tape           the room of the recording: position, playing, speed, seek(tick), ...
  *     __replay.fighters()     the fighters in the newest frame: [{ seat, id, name, x, y, hp }]
  *     __replay.checkedTick()  all ticks up to this one match the recording
- *     __replay.kills()        how many kills the timeline marks
  *     __replay.following()    the seat that the camera follows; 0 if it moves freely
  */
 import type { Screening } from './screening.ts'
-import type { Tape } from './tape.ts'
 
 export class ReplayHooks {
   state: 'choosing' | 'playing' | 'refused' = 'choosing'
@@ -31,23 +29,22 @@ export class ReplayHooks {
     this.problem = problem
   }
 
-  get tape(): Tape | undefined {
-    return this.screening?.tape
+  get tape(): Screening['room'] | undefined {
+    return this.screening?.room
   }
 
   fighters(): readonly object[] {
-    return this.screening?.shown ?? []
+    const { view, profile } = this.screening?.onlooker ?? {}
+    return [...(view?.player ?? [])].map(({ id, owner, x, y, hp }) => {
+      return { id, seat: owner, name: profile?.(owner).name, x, y, hp }
+    })
   }
 
   checkedTick(): number {
-    return this.screening?.survey.checkedTick ?? -1
-  }
-
-  kills(): number {
-    return this.screening?.survey.marks.length ?? 0
+    return this.screening?.bar.checkedTick ?? -1
   }
 
   following(): number {
-    return this.screening?.following ?? 0
+    return this.screening?.camera.following ?? 0
   }
 }

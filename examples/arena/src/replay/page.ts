@@ -2,12 +2,13 @@
  * The replay page: the viewer chooses a recording and watches it, drawn by the same scene as a match. `?file=name`
  * opens one of the server's recordings. `?quality=low` is for machines without a graphics card.
  */
-import { NetError, openJournal } from '@tickmesh/shared'
+import { playRecording } from '@tickmesh/client/replay'
+import { NetError } from '@tickmesh/shared'
 import { arena } from '../game.ts'
 import { Boards } from '../page/boards.ts'
 import { element } from '../page/dom.ts'
-import { type Stage, startScene } from '../page/scene.ts'
-import { Chooser, type Chosen } from './chooser.ts'
+import { startScene } from '../page/scene.ts'
+import { Chooser } from './chooser.ts'
 import { ReplayHooks } from './hooks.ts'
 import { Screening } from './screening.ts'
 
@@ -19,10 +20,6 @@ const keys: readonly (readonly [string, string])[] = [
   ['W A S D', 'camera'],
   ['Tab', 'scores'],
 ]
-
-function openScreening(stage: Stage, surface: HTMLElement, boards: Boards, { name, bytes }: Chosen): Screening {
-  return new Screening(openJournal(bytes, arena, { allowTruncated: true }), name, { stage, surface, boards })
-}
 
 function problemText(error: unknown): string {
   if (error instanceof NetError) return error.text
@@ -46,12 +43,12 @@ async function start(): Promise<void> {
     try {
       const chosen = await chooser.choose(wanted)
       name = chosen.name
-      const screening = openScreening(stage, surface, boards, chosen)
+      const room = await playRecording(arena, chosen.bytes, { allowTruncated: true, seat: 0 })
+      const screening = new Screening(room, name, { stage, surface, boards })
       chooser.hide()
       panels.append(screening.root)
       document.body.classList.add('playing')
-      hooks.show(screening)
-      return screening.run()
+      return hooks.show(screening)
     } catch (error) {
       const problem = problemText(error)
       hooks.refuse(problem)

@@ -2,22 +2,17 @@
  * Watches a match as a spectator: `?spectate=10` in the page's URL is ten seconds behind the players. The camera moves
  * freely or follows a player. Tab and Shift+Tab switch between players, WASD or the mouse free the camera.
  */
-import { type FrameInfo, type Room, spectate } from '@tickmesh/client'
+import { type Room, spectate } from '@tickmesh/client'
 import type { CloseReason, Seat } from '@tickmesh/shared'
-import type { ArenaView } from '../arena-room.ts'
 import { type ArenaShape, arena } from '../game.ts'
-import type { Score } from '../page/boards.ts'
 import { element, setText } from '../page/dom.ts'
-import type { Profile } from '../page/fighters.ts'
 import { linkAsked } from '../page/link-asked.ts'
 import type { MatchParts } from '../page/match.ts'
-import { FreeCamera } from '../replay/free-camera.ts'
-import { type ArenaEvent, showEvent } from '../replay/show-event.ts'
+import { FreeCamera } from './free-camera.ts'
+import { Onlooker } from './onlooker.ts'
 
-const EVENTS = ['shot', 'launch', 'dash', 'explosion', 'heal', 'hurt', 'kill'] as const
 /** The longest delay that the page's URL can ask for, in seconds. The server may allow less. */
 const MOST_SECONDS = 86_400
-const nobody: Profile = { name: '', color: 0 }
 
 /** The delay in the page's URL, in ms. Undefined if the URL has none: then the player plays instead of watching. */
 export function delayAsked(search: string): number | undefined {
@@ -51,9 +46,6 @@ export class Spectating {
   readonly ended: Promise<CloseReason>
   private readonly parts: MatchParts
   private readonly seats: Seats
-  private view: ArenaView | undefined
-  private lastMs = 0
-  private shownSeat = -1
 
   /**
    * Resolves when there is something to see. If the match is younger than the delay, that takes a while. Rejects with
@@ -78,11 +70,16 @@ export class Spectating {
     this.parts = parts
     this.seats = seats
     this.ended = new Promise((resolve) => room.onClose(resolve))
-    room.onFrame((view, frame) => this.frame(view, frame))
-    room.onAttributes(() => this.showWhom())
+    const { camera } = seats
+    const showScores = () => seats.show(profile(camera.following).name)
+    const { profile } = new Onlooker(room, { stage: parts.stage, boards: parts.boards, camera, showScores })
+    room.onFrame((view, { nowMs }) => {
+      const target = [...view.player].find(({ owner }) => owner === camera.following)
+      parts.minimap.draw(view, camera.following, target?.aim ?? 0, profile, nowMs)
+      parts.net.frame(room.stats, nowMs)
+    })
     room.onStall((stall) => parts.notice.stall(stall, arena.tickRate))
     room.onConnection((state) => parts.notice.connection(state))
-    for (const name of EVENTS) room.onEvent(name, (values) => this.show({ name, values } as ArenaEvent))
     const onKey = (event: KeyboardEvent) => this.keyDown(event)
     window.addEventListener('keydown', onKey)
     parts.netPanel.watch(room)
@@ -97,44 +94,6 @@ export class Spectating {
   /** The seat that the camera follows; 0 if it moves freely. */
   get following(): Seat {
     return this.seats.camera.following
-  }
-
-  private frame(view: ArenaView, frame: FrameInfo): void {
-    const { nowMs } = frame
-    const { stage, minimap, net } = this.parts
-    const { camera } = this.seats
-    const dtMs = this.lastMs === 0 ? 16 : Math.min(100, nowMs - this.lastMs)
-    this.lastMs = nowMs
-    this.view = view
-    const target = [...view.player].find(({ owner }) => owner === camera.following)
-    camera.update(dtMs / 1000, target)
-    const still = { aim: 0, pointerX: 0, pointerY: 0, server: undefined }
-    stage.render({ ...frame, view, dtMs, profile: this.profile, ...still })
-    minimap.draw(view, camera.following, target?.aim ?? 0, this.profile, nowMs)
-    net.frame(this.room.stats, nowMs)
-    if (camera.following === this.shownSeat) return
-    this.shownSeat = camera.following
-    this.showWhom()
-  }
-
-  private showWhom(): void {
-    this.parts.boards.showScores(this.scores(), this.following)
-    this.seats.show(this.profile(this.following).name)
-  }
-
-  private scores(): Score[] {
-    return [...this.room.players.values()].map(({ seat, attributes }) => ({ seat, ...attributes }))
-  }
-
-  private profile = (seat: Seat): Profile => this.room.players.get(seat)?.attributes ?? nobody
-
-  private show(event: ArenaEvent): void {
-    const ownerOf = (id: number) => this.view?.player.get(id)?.owner ?? 0
-    showEvent(this.parts.stage, { profile: this.profile, ownerOf }, event)
-    if (event.name !== 'kill') return
-    const { killer, victim, weapon } = event.values
-    const [by, dead] = [killer, victim].map((seat) => this.scores().find((score) => score.seat === seat))
-    this.parts.boards.killed(by, dead, weapon, this.following !== 0 && [killer, victim].includes(this.following))
   }
 
   private keyDown(event: KeyboardEvent): void {

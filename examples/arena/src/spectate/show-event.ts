@@ -1,5 +1,4 @@
 /** Draws the effects of events, for replays and spectators. */
-import type { ReplayEvent } from '@tickmesh/shared'
 import type { ArenaEvents } from '../arena-room.ts'
 import type { Profile } from '../page/fighters.ts'
 import { palette, playerColor } from '../page/palette.ts'
@@ -10,10 +9,6 @@ import { MUZZLE } from '../tuning.ts'
 export type ArenaEvent = {
   readonly [Name in keyof ArenaEvents]: { readonly name: Name; readonly values: ArenaEvents[Name] }
 }[keyof ArenaEvents]
-
-export function arenaEvent(event: ReplayEvent): ArenaEvent {
-  return event as unknown as ArenaEvent
-}
 
 export interface Cast {
   profile(seat: number): Profile

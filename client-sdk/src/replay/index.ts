@@ -1,0 +1,6 @@
+/** The public interface of `@tickmesh/client/replay`. Pages that do not import it load none of it. */
+export { type PlayRecordingOptions, playRecording, type RecordingSource } from './play-recording.ts'
+export { replayOnJoin } from './replay-on-join.ts'
+export type { ReplayRoom } from './replay-room.ts'
+export { type Scrubber, type ScrubberOptions, scrubber } from './scrubber.ts'
+export type { Mark, Marks } from './survey.ts'

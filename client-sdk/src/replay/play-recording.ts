@@ -1,0 +1,49 @@
+/** `playRecording`: opens a recorded match, and resolves to a room that plays it. */
+import { type Game, NetError, type OpenOptions, openJournal, type Shape } from '@tickmesh/shared'
+import { messageOf } from '@tickmesh/shared/internal'
+import { realHost } from '../real-host.ts'
+import { playingRoom } from './playing-room.ts'
+import type { PlaybackOptions } from './recording-playback.ts'
+import type { ReplayRoom } from './replay-room.ts'
+
+/** The bytes of a recording, a file that the viewer has chosen, or a URL. */
+export type RecordingSource = Uint8Array | ArrayBuffer | Blob | string | URL
+
+export interface PlayRecordingOptions extends OpenOptions, PlaybackOptions {}
+
+/**
+ * Plays a recording. The room has the same `onFrame`, `onEvent`, `players` and `attributes` as one from `join`, so the
+ * drawing code does not change. It can also pause, change its speed, and seek. Rejects with a JournalError if the file is
+ * damaged, or is from another game or another version of it, and with CONNECT_FAILED if a URL cannot be loaded.
+ *
+ *     const room = await playRecording(game, 'goal.tickmesh')
+ *     room.onFrame((view) => draw(view))
+ *     scrubber(room)
+ */
+export async function playRecording<S extends Shape>(
+  game: Game<S>,
+  source: RecordingSource,
+  options: PlayRecordingOptions = {},
+): Promise<ReplayRoom<S>> {
+  const [bytes] = await Promise.all([bytesOf(source), game.physics?.loading()])
+  return playingRoom(openJournal(bytes, game, options), realHost(), options)
+}
+
+async function bytesOf(source: RecordingSource): Promise<Uint8Array> {
+  if (typeof source === 'string' || source instanceof URL) return download(source)
+  if (source instanceof Uint8Array) return source
+  if (source instanceof ArrayBuffer) return new Uint8Array(source)
+  if (source instanceof Blob) return new Uint8Array(await source.arrayBuffer())
+  throw new NetError('BAD_ARGUMENT', `playRecording() got ${source}.`, 'Pass bytes, a file or a URL.')
+}
+
+async function download(url: string | URL): Promise<Uint8Array> {
+  try {
+    const response = await fetch(url)
+    if (!response.ok) throw new Error(`status ${response.status}`)
+    return new Uint8Array(await response.arrayBuffer())
+  } catch (error) {
+    const problem = `the recording "${url}" cannot be loaded (${messageOf(error)}).`
+    throw new NetError('CONNECT_FAILED', problem, 'Check its URL, and that its server runs.')
+  }
+}

@@ -1,0 +1,61 @@
+/** `replayOnJoin`: shows a recording in a page that was written for playing. */
+import { type Game, NetError, type Shape } from '@tickmesh/shared'
+import { IN_DEVELOPMENT } from '@tickmesh/shared/internal'
+import { showInConsole } from '../console-rooms.ts'
+import { type HandshakeOptions, takenBack } from '../joining.ts'
+import { safeStorage } from '../page/safe-storage.ts'
+import { standIn } from '../stand-in.ts'
+import { addBar, element } from './elements.ts'
+import { type PlayRecordingOptions, playRecording, type RecordingSource } from './play-recording.ts'
+import type { ReplayRoom } from './replay-room.ts'
+import { problemText, scrubber } from './scrubber.ts'
+
+/**
+ * Makes each `join` and `spectate` of this page resolve to the recording, with a scrubber. So do `keepPlaying` and
+ * `useRoom`. `tickmesh replay` calls this before the page's own code; call it yourself under another dev server. A page
+ * that reloads, as after a change of its code, continues at the same moment.
+ *
+ * Throws BAD_STATE in a built page, which has only `playRecording`.
+ */
+export function replayOnJoin(source: RecordingSource, options: PlayRecordingOptions = {}): void {
+  if (!IN_DEVELOPMENT)
+    throw new NetError('BAD_STATE', 'replayOnJoin() works only under a dev server.', 'In a build, use playRecording().')
+  let note = addBar(element('div', 'status', 'The recording plays as soon as this page joins a room.'))
+  const join = async <S extends Shape>(game: Game<S>, asked: HandshakeOptions<S>): Promise<ReplayRoom<S>> => {
+    const seat = asked.spectate === undefined ? {} : { seat: 0 }
+    const room = await playRecording(game, source, { ...options, ...seat }).catch((error: unknown) => {
+      note.remove()
+      note = addBar(element('div', 'status failed', problemText(error)))
+      throw error
+    })
+    if (asked.signal?.aborted === true) {
+      await room.leave()
+      throw takenBack()
+    }
+    note.remove()
+    keepMoment(room, asked.spectate === undefined)
+    scrubber(room)
+    showInConsole(room, () => {})
+    room.joinAgain = () => room.leave().then(() => join(game, asked))
+    return room
+  }
+  standIn.join = join
+}
+
+/** Keeps the moment over a reload of the page. */
+function keepMoment<S extends Shape>(room: ReplayRoom<S>, hasSeat: boolean): void {
+  const { head } = room.journal
+  const key = `tickmesh replay ${head.room} ${head.startedAt}`
+  const storage = safeStorage('session')
+  const kept = storage.getItem(key)
+  if (kept !== null) {
+    const [position = 0, speed = 1, seat = 1, playing] = kept.split(' ').map(Number)
+    room.seek(position)
+    room.speed = speed
+    if (hasSeat) room.follow(seat)
+    if (playing === 0) room.pause()
+  }
+  const keep = () => storage.setItem(key, [room.position, room.speed, room.seat, Number(room.playing)].join(' '))
+  addEventListener('pagehide', keep)
+  room.onClose(() => removeEventListener('pagehide', keep))
+}

@@ -1,0 +1,110 @@
+/** `scrubber`: the controls of a replay, in a bar at the bottom of the page. */
+import { JournalError, NetError, type Shape } from '@tickmesh/shared'
+import { messageOf } from '@tickmesh/shared/internal'
+import { addBar, button, element, setText } from './elements.ts'
+import type { ReplayRoom } from './replay-room.ts'
+import { KEYS_TEXT, listenToKeys, SPEEDS, togglePlaying } from './scrubber-keys.ts'
+import { SeatChoice } from './seat-choice.ts'
+import { type Marks, Survey } from './survey.ts'
+import { TimeTrack } from './time-track.ts'
+
+export interface ScrubberOptions<S extends Shape> {
+  /**
+   * Marks events on the bar. To find them, the scrubber computes the whole recording in the background, and says
+   * whether all ticks have the recorded result.
+   *
+   *     marks: { goal: ({ team }) => ({ title: `Goal for ${team}`, color: team }) }
+   */
+  readonly marks?: Marks<S>
+  /** False leaves out the list of players, for a page that has a camera of its own. */
+  readonly seats?: boolean
+}
+
+export interface Scrubber {
+  /** A `<tickmesh-scrubber>`, which the page's CSS can move. */
+  readonly element: HTMLElement
+  /** With `marks`: all ticks up to this one have the recorded result. Otherwise it is the first tick. */
+  readonly checkedTick: number
+  /** Removes the bar and its keys. That also happens when the room is left. */
+  remove(): void
+}
+
+/** How much of each display frame may go into the search for marks. */
+const SURVEY_MS = 5
+
+/**
+ * Adds a bar to the page with which the viewer pauses, seeks, sets the speed and chooses a player. Keys: Space, the left
+ * and right arrows (5 s), comma and period (one tick), `[` and `]` (speed), Home and End.
+ *
+ *     scrubber(await playRecording(game, file))
+ */
+export function scrubber<S extends Shape>(
+  room: ReplayRoom<S>,
+  { marks, seats = true }: ScrubberOptions<S> = {},
+): Scrubber {
+  const survey = marks && new Survey(room.journal, marks)
+  const track = new TimeTrack(room)
+  const choice = new SeatChoice(room)
+  const time = element('span', 'time')
+  const status = element('div', 'status')
+  const play = button('play', '', () => togglePlaying(room))
+  const skip = button('skip', 'Skip the rest', () => room.seek(track.restEnd ?? room.position))
+  const speeds = SPEEDS.map((speed) =>
+    button('', `${speed}×`, () => {
+      room.speed = speed
+    }),
+  )
+  const fold = button('fold', 'Hide', () => setText(fold, bar.classList.toggle('small') ? 'Replay' : 'Hide'))
+  const bar = addBar(play, time, track.root, skip, element('div', 'speeds', ...speeds), choice.root, fold, status)
+  play.title = KEYS_TEXT
+  skip.title = 'The room rested here, so nothing happens.'
+  choice.root.hidden = !seats
+
+  function update(): void {
+    const untilMs = performance.now() + SURVEY_MS
+    survey?.run(
+      () => performance.now() > untilMs,
+      (tick, mark) => track.addMark(tick, mark),
+    )
+    track.update()
+    play.classList.toggle('playing', room.playing)
+    play.setAttribute('aria-label', room.playing ? 'Pause' : 'Play')
+    setText(time, `${track.timeOf(room.position)} / ${track.timeOf(room.lastTick)}`)
+    skip.hidden = track.restEnd === undefined
+    for (const [index, each] of speeds.entries()) each.classList.toggle('chosen', SPEEDS[index] === room.speed)
+    const error = room.error ?? survey?.error
+    if (error instanceof JournalError && error.tick >= 0) track.markFailure(error.tick)
+    status.classList.toggle('failed', error !== undefined)
+    setText(status, error === undefined ? progressText(room, survey) : problemText(error))
+  }
+
+  const keys = new AbortController()
+  listenToKeys(room, keys.signal)
+  const stops = [room.onFrame(update), room.onAttributes(() => choice.update()), room.onClose(remove)]
+  function remove(): void {
+    keys.abort()
+    for (const stop of stops) stop()
+    bar.remove()
+  }
+  choice.update()
+  update()
+  return {
+    element: bar,
+    remove,
+    get checkedTick() {
+      return survey?.checkedTick ?? room.firstTick
+    },
+  }
+}
+
+export function problemText(error: unknown): string {
+  return error instanceof NetError ? error.text : messageOf(error)
+}
+
+function progressText<S extends Shape>({ journal }: ReplayRoom<S>, survey: Survey<S> | undefined): string {
+  const cut = journal.endReason === undefined ? 'The end of the file is missing.' : ''
+  if (survey === undefined) return cut
+  const checked = survey.checkedTick - journal.firstTick
+  const percent = Math.floor((100 * checked) / Math.max(1, journal.lastTick - journal.firstTick))
+  return `${survey.isDone ? `${checked} ticks checked, all equal.` : `Checking: ${percent} % equal so far.`} ${cut}`.trim()
+}

@@ -1,0 +1,10 @@
+/** In pages of a dev server, something else can answer `join` and `spectate`: see `replayOnJoin`. Builds have none of this. */
+import type { Game, Shape } from '@tickmesh/shared'
+import type { HandshakeOptions } from './joining.ts'
+import type { Room } from './room.ts'
+
+interface StandIn {
+  join?: <S extends Shape>(game: Game<S>, options: HandshakeOptions<S>) => Promise<Room<S>>
+}
+
+export const standIn: StandIn = {}
