@@ -8,6 +8,7 @@ import { testMatch } from 'tickmesh/testing'
 import { beforeAll, expect, it } from 'vitest'
 import { playingRoom } from '../../client-sdk/src/replay/playing-room.ts'
 import type { PlaybackOptions } from '../../client-sdk/src/replay/recording-playback.ts'
+import { restsOf } from '../../client-sdk/src/replay/rests.ts'
 
 const gameWith = (pace: number) =>
   defineGame({
@@ -151,6 +152,12 @@ it('checks a rest in one step', () => {
   while (check.step()) steps++
   expect(check.replay.tick).toBe(check.replay.lastTick)
   expect(steps).toBeLessThan(check.replay.lastTick / 2)
+})
+
+it('shows a minute without a move as one rest', () => {
+  const seconds = restsOf(openJournal(bytes, game)).map(({ from, to }) => (to - from) / game.tickRate)
+  expect(seconds).toHaveLength(1)
+  expect(seconds[0]).toBeGreaterThan(50)
 })
 
 it('stops with an error where a changed step gives another result, and can seek away from it', () => {

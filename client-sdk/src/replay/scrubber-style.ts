@@ -24,6 +24,8 @@ export const SCRUBBER_STYLE = `
 button, select { padding: 4px 7px; border: 0; border-radius: 6px; background: none; color: #a9b4cc; font: inherit; cursor: pointer; }
 button:hover { color: #fff; }
 select, .skip { max-width: 14em; background: #27304a; color: #fff; }
+/* Above the bar, so that the track keeps its width while the viewer drags. */
+.skip { position: absolute; right: 0; bottom: calc(100% + 6px); }
 .play { display: grid; place-items: center; width: 34px; height: 34px; border-radius: 50%; background: #5eead4; }
 .play::before { content: ''; width: 12px; height: 14px; background: #06201c; clip-path: polygon(10% 0, 100% 50%, 10% 100%); }
 .play.playing::before { clip-path: none; background: linear-gradient(90deg, #06201c 35%, #0000 0 65%, #06201c 0); }

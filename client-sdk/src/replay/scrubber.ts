@@ -48,7 +48,7 @@ export function scrubber<S extends Shape>(
   const time = element('span', 'time')
   const status = element('div', 'status')
   const play = button('play', '', () => togglePlaying(room))
-  const skip = button('skip', 'Skip the rest', () => room.seek(track.restEnd ?? room.position))
+  const skip = button('skip', 'Skip the wait', () => room.seek(track.restEnd ?? room.position))
   const speeds = SPEEDS.map((speed) =>
     button('', `${speed}×`, () => {
       room.speed = speed

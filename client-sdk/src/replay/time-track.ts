@@ -2,6 +2,7 @@
 import type { Shape } from '@tickmesh/shared'
 import { clockText, element, setText } from './elements.ts'
 import type { ReplayRoom } from './replay-room.ts'
+import { type Rest, restsOf } from './rests.ts'
 import type { Mark } from './survey.ts'
 
 /** What the controls use of a room of any game. */
@@ -10,15 +11,13 @@ export type Controlled = Pick<
   'journal' | 'firstTick' | 'lastTick' | 'position' | 'playing' | 'speed' | 'play' | 'pause' | 'seek'
 >
 
-/** Shorter rests are not shown. */
-const LEAST_REST_SECONDS = 3
 /** More marks, or more rests, than this could not be told apart. Later ones are left out. */
 const MOST_SHOWN = 2_000
 
 export class TimeTrack {
   readonly root = element('div', 'track')
   readonly #room: Controlled
-  readonly #rests: readonly { readonly from: number; readonly to: number }[]
+  readonly #rests: readonly Rest[]
   readonly #past = element('div', 'past')
   readonly #knob = element('div', 'knob')
   readonly #hint = element('div', 'hint')
@@ -29,11 +28,8 @@ export class TimeTrack {
 
   constructor(room: Controlled) {
     const { root } = this
-    const { ticks, game } = room.journal
     this.#room = room
-    this.#rests = ticks.flatMap(({ tick, stillTicks = 0 }) =>
-      stillTicks < LEAST_REST_SECONDS * game.tickRate ? [] : [{ from: tick - stillTicks, to: tick }],
-    )
+    this.#rests = restsOf(room.journal)
     this.#hint.hidden = true
     this.#bad.hidden = true
     root.append(this.#past, this.#bad, this.#knob, this.#hint)
