@@ -6,7 +6,10 @@
 import { styleText } from 'node:util'
 import { NetError } from '@tickmesh/shared'
 import { isRecord } from '@tickmesh/shared/internal'
+import { COST_FIGURES, GAME_FIGURES, networkName } from './grid/game-figures.ts'
+import type { GameResult } from './grid/game-result.ts'
 import type { LatencyResult } from './latency-result.ts'
+import { LOAD_FIGURES, type LoadResult } from './load/load-result.ts'
 import type { QualityResult } from './quality-result.ts'
 import { type CellCondition, conditionKey, conditionLabel } from './report-page/condition.ts'
 import { formatValue, withUnit } from './report-page/format.ts'
@@ -19,6 +22,8 @@ import { type Figure, QUALITY_FIGURES } from './report-page/quality-figures.ts'
  */
 const REAL_NOISE = 3
 const SHOWN_CHANGES = 40
+
+type Result = QualityResult | LatencyResult | GameResult | LoadResult
 
 export interface Change {
   readonly figure: string
@@ -33,7 +38,7 @@ export interface Change {
 }
 
 export interface Comparison {
-  readonly kind: 'quality' | 'latency'
+  readonly kind: Result['kind']
   /** Sorted by `weight`, largest first. */
   readonly changes: readonly Change[]
   /** The number of compared values that changed too little to be listed. */
@@ -49,6 +54,7 @@ export interface Comparison {
   readonly settings: readonly string[]
 }
 
+const OF_GAME = ['game', 'playedBy', 'roomSize', 'tickRate', 'snapshotRate']
 const SETTINGS: Readonly<Record<Comparison['kind'], readonly string[]>> = {
   quality: [
     'seed',
@@ -62,17 +68,59 @@ const SETTINGS: Readonly<Record<Comparison['kind'], readonly string[]>> = {
     'networkModel',
   ],
   latency: ['seed', 'secondsPerCell', 'tickRate', 'snapshotRate', 'displayHz', 'networkModel'],
+  game: [...OF_GAME, 'seed', 'secondsPerCell', 'roomOptions', 'networkModel'],
+  load: [...OF_GAME, 'url', 'secondsPerStep', 'endedBy'],
 }
 
 /** Throws a NetError (`MALFORMED`) if `old` is not a result of the same bench and version. */
-export function compareResults(old: unknown, now: QualityResult | LatencyResult): Comparison {
+export function compareResults(old: unknown, now: Result): Comparison {
   const before = validated(old, now.kind, now.version)
   const settings = SETTINGS[now.kind].flatMap((name) => differingSetting(name, before, now))
-  const compared =
-    now.kind === 'quality'
-      ? compareCells(cellsOf(before), now.cells, QUALITY_FIGURES)
-      : compareCells(cellsOf(before), now.cells, LATENCY_FIGURES)
-  return { kind: now.kind, ...compared, settings }
+  return { kind: now.kind, ...compareFigures(before, now), settings }
+}
+
+function compareFigures(old: Record<string, unknown>, now: Result): Compared {
+  switch (now.kind) {
+    case 'quality':
+      return compareCells(cellsOf(old), now.cells, QUALITY_FIGURES)
+    case 'latency':
+      return compareCells(cellsOf(old), now.cells, LATENCY_FIGURES)
+    case 'game': {
+      const cells = compareCells(cellsOf(old), now.cells, GAME_FIGURES, networkName)
+      return withTotals(cells, old.costs, now.costs, COST_FIGURES, 'all networks')
+    }
+    case 'load':
+      return withTotals(compareCells([], [], []), old, now, LOAD_FIGURES, 'the whole search')
+  }
+}
+
+/** Adds the figures that a result has once, and not for each network. */
+function withTotals<Totals>(
+  compared: Compared,
+  old: unknown,
+  now: Totals,
+  figures: readonly Figure<Totals>[],
+  label: string,
+): Compared {
+  const changes = [...compared.changes]
+  let { unchanged } = compared
+  for (const figure of figures) {
+    const [from, to] = [isRecord(old) ? numberOf(figure, old as Totals) : undefined, numberOf(figure, now)]
+    if (from === undefined || to === undefined) continue
+    const change = changeOf(figure, label, 1, from, to)
+    if (change === undefined) unchanged++
+    else changes.push(change)
+  }
+  return { ...compared, changes: changes.sort((a, b) => b.weight - a.weight), unchanged }
+}
+
+/** Checks that a parsed JSON file is a result of `tickmesh bench`. Otherwise throws a NetError (`MALFORMED`). */
+export function readOwnResult(value: unknown, kind: 'game' | 'load', file: string): GameResult | LoadResult {
+  const result = validated(value, kind, 1, file)
+  const isPlayable = (count: unknown) => Number.isInteger(count) && Number(count) >= 1
+  if (kind === 'game' && ![result.seed, result.secondsPerCell, cellsOf(result).length].every(isPlayable))
+    throw new NetError('MALFORMED', `${file} lacks its seed, seconds or networks.`, remedyFor(kind))
+  return result as unknown as GameResult | LoadResult
 }
 
 /**
@@ -123,6 +171,7 @@ function compareCells<Cell extends CellCondition>(
   old: readonly CellCondition[],
   now: readonly Cell[],
   figures: readonly Figure<Cell>[],
+  labelOf: (cell: CellCondition) => string = conditionLabel,
 ): Compared {
   const oldByKey = new Map(old.map((cell) => [conditionKey(cell), cell]))
   const keysNow = new Set(now.map(conditionKey))
@@ -140,7 +189,7 @@ function compareCells<Cell extends CellCondition>(
         withoutValue.set(figure.name, (withoutValue.get(figure.name) ?? 0) + 1)
         continue
       }
-      const change = changeOf(figure, cell, from, to)
+      const change = changeOf(figure, labelOf(cell), cell.where === 'real' ? REAL_NOISE : 1, from, to)
       if (change === undefined) unchanged++
       else changes.push(change)
     }
@@ -149,26 +198,26 @@ function compareCells<Cell extends CellCondition>(
   return {
     changes,
     unchanged,
-    missing: old.filter((cell) => !keysNow.has(conditionKey(cell))).map(conditionLabel),
-    added: now.filter((cell) => !oldByKey.has(conditionKey(cell))).map(conditionLabel),
+    missing: old.filter((cell) => !keysNow.has(conditionKey(cell))).map(labelOf),
+    added: now.filter((cell) => !oldByKey.has(conditionKey(cell))).map(labelOf),
     notCompared: [...withoutValue].map(([name, count]) => `${name} (${count} ${count === 1 ? 'cell' : 'cells'})`),
   }
 }
 
-function changeOf<Cell extends CellCondition>(
+function changeOf<Cell>(
   figure: Figure<Cell>,
-  cell: Cell,
+  cell: string,
+  noise: number,
   old: number,
   now: number,
 ): Change | undefined {
-  const noise = cell.where === 'real' ? REAL_NOISE : 1
   const least = Math.max(figure.leastChange, figure.leastRatio * Math.abs(old)) * noise
   const weight = Math.abs(now - old) / least
   // Allows for rounding errors. Without this, a change that is exactly large enough might not be listed.
   if (weight < 1 - 1e-9) return undefined
   const { name, unit, digits } = figure
   const better = figure.better === 'lower' ? now < old : now > old
-  return { figure: name, unit, digits, cell: conditionLabel(cell), old, now, better, weight }
+  return { figure: name, unit, digits, cell, old, now, better, weight }
 }
 
 function numberOf<Cell>(figure: Figure<Cell>, cell: Cell): number | undefined {
@@ -182,7 +231,7 @@ function validated(
   version: number,
   what = 'the file of --compare',
 ): Record<string, unknown> {
-  const remedy = `Pass a result that this version's \`npm run bench -- ${kind} --json\` wrote.`
+  const remedy = remedyFor(kind)
   if (!isRecord(value)) throw new NetError('MALFORMED', `${what} is not a bench result.`, remedy)
   if (value.kind !== kind) {
     const found = JSON.stringify(value.kind) ?? 'missing'
@@ -192,9 +241,15 @@ function validated(
     const found = JSON.stringify(value.version) ?? 'missing'
     throw new NetError('MALFORMED', `${what} has version ${found}, but this bench reads version ${version}.`, remedy)
   }
-  if (!Array.isArray(value.cells) || !value.cells.every(isCondition))
+  if (kind !== 'load' && !(Array.isArray(value.cells) && value.cells.every(isCondition)))
     throw new NetError('MALFORMED', `${what} has no \`cells\`, or one of them lacks its network condition.`, remedy)
   return value
+}
+
+function remedyFor(kind: string): string {
+  if (kind === 'game') return 'Pass a file that `npx tickmesh bench --out` wrote, without --players and --url.'
+  if (kind === 'load') return 'Pass a file that `npx tickmesh bench --out` wrote with --players or --url.'
+  return `Pass a result that this version's \`npm run bench -- ${kind} --json\` wrote.`
 }
 
 function cellsOf(result: Record<string, unknown>): readonly CellCondition[] {

@@ -26,6 +26,9 @@ const JITTERS = [0, 20, 50]
 const LOSSES = [0, 2, 5, 10]
 const LINKS: readonly LinkKind[] = ['datagram', 'ordered']
 
+/** The networks of `tickmesh bench`: few enough for a minute, and none that is rare. */
+export const USUAL_GRID: readonly Condition[] = product(['ordered', 'datagram'], [40, 100, 200], [20], [0, 2])
+
 /**
  * Returns a named set of network conditions. `full` has 96. `small` has 12, mostly with datagrams, because only these
  * have targets.

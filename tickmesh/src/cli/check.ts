@@ -5,10 +5,9 @@ import { styleText } from 'node:util'
 import { checkWithCopies } from '../check/check-game.ts'
 import { type Problem, Problems } from '../check/problem.ts'
 import type { RoomOptions } from '../check/side-room.ts'
-import { ProjectError } from '../project/project-error.ts'
 import { explainError } from '../vite/explain-error.ts'
 import { loadGame } from '../vite/load-game.ts'
-import { readArguments, readCount } from './command-line.ts'
+import { readArguments, readCount, readRoomOptions } from './command-line.ts'
 
 /** A problem as the command prints it. */
 interface Finding extends Omit<Problem, 'stack'> {
@@ -35,24 +34,6 @@ export async function run(args: readonly string[]): Promise<number> {
     console.log(texts.join('\n\n'))
   }
   return ok ? 0 : 1
-}
-
-function readRoomOptions(given: string | boolean | undefined): readonly RoomOptions[] {
-  if (typeof given !== 'string') return []
-  const list = [parseJson(given)].flat()
-  if (list.every((one): one is RoomOptions => typeof one === 'object' && one !== null && !Array.isArray(one)))
-    return list
-  throw new ProjectError(
-    `--room-options is ${given}, but must be a JSON object, or a list of them: '{"map":"desert"}'.`,
-  )
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }
 
 async function check(root: string, seconds: number, roomOptions: readonly RoomOptions[]): Promise<readonly Problem[]> {

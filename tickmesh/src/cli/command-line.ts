@@ -1,5 +1,6 @@
 /** Reads the arguments of a command. */
 import { parseArgs } from 'node:util'
+import type { RoomOptions } from '../check/side-room.ts'
 import { ProjectError } from '../project/project-error.ts'
 
 interface Option {
@@ -17,6 +18,7 @@ export function readArguments(
   args: readonly string[],
   options: Readonly<Record<string, Option>>,
   mostNames = 0,
+  help = 'npx tickmesh help',
 ): Arguments {
   try {
     const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true })
@@ -26,7 +28,7 @@ export function readArguments(
   } catch (error) {
     if (error instanceof ProjectError || !(error instanceof Error)) throw error
     const [problem] = error.message.split(/\.\s/)
-    throw new ProjectError(`${problem}. Run "npx tickmesh help" to see all options.`)
+    throw new ProjectError(`${problem}. Run "${help}" to see all options.`)
   }
 }
 
@@ -43,4 +45,23 @@ export function readCount(given: string | boolean | undefined, option: string, u
   const value = Number(given)
   if (Number.isInteger(value) && value >= 1 && value <= most) return value
   throw new ProjectError(`${option} is "${given}", but must be a whole number from 1 to ${most}.`)
+}
+
+/** Reads `--room-options`: a JSON object, or a list of them. */
+export function readRoomOptions(given: string | boolean | undefined): readonly RoomOptions[] {
+  if (typeof given !== 'string') return []
+  const list = [parseJson(given)].flat()
+  if (list.every((one): one is RoomOptions => typeof one === 'object' && one !== null && !Array.isArray(one)))
+    return list
+  throw new ProjectError(
+    `--room-options is ${given}, but must be a JSON object, or a list of them: '{"map":"desert"}'.`,
+  )
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
 }

@@ -15,12 +15,13 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   doctor: () => import('./doctor.ts'),
   check: () => import('./check.ts'),
   synctest: () => import('./synctest.ts'),
+  bench: () => import('./bench.ts'),
   diff: () => import('./diff.ts'),
   replay: () => import('./replay.ts'),
 }
 
 /** These commands answer `--help` themselves. */
-const HAS_OWN_HELP: ReadonlySet<string> = new Set(['start', 'doctor'])
+const HAS_OWN_HELP: ReadonlySet<string> = new Set(['bench', 'start', 'doctor'])
 
 const HELP = `Tickmesh makes multiplayer browser games.
 
@@ -31,6 +32,7 @@ const HELP = `Tickmesh makes multiplayer browser games.
   tickmesh check [--json] [--seconds 15]    finds mistakes in the game's definition and rules
       [--room-options '{"map":"desert"}']   what its rooms get as room.options
   tickmesh synctest                         tests that the game computes the same in pages and on the server
+  tickmesh bench [--players N] [--url URL]  measures the game on bad networks, or under load; see "tickmesh bench --help"
   tickmesh diff OLD [--recordings folder]   says what a release means for players; OLD is a folder or a git revision
   tickmesh replay FILE [--check] [--json]   checks a recording, and shows it in the game's page; a folder means its newest
       [--allow-truncated] [--seat 1] [--game folder] [--rank kills,-deaths] [--port 5180] [--host ip] [--no-open]

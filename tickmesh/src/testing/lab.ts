@@ -36,10 +36,16 @@ export interface Path {
   readonly toClient?: ImpairmentOptions
 }
 
+type TimerTap = (run: () => void) => () => void
+
+const UNTAPPED: TimerTap = (run) => run
+
 export interface LabOptions<S extends Shape> extends Omit<HostOptions, 'timer' | 'choreTimer' | 'entropy'> {
   readonly game: Game<S>
   readonly rules: Rules<S>
   readonly seed: number
+  /** Wraps what each timer of the server runs, for example to measure how long it takes. */
+  readonly tapTimer?: TimerTap
 }
 
 export interface LabPlayerOptions<S extends Shape> extends JoinOptions<S>, Pick<JoinOverOptions<S>, 'report'> {
@@ -59,6 +65,8 @@ export interface LabPlayerOptions<S extends Shape> extends JoinOptions<S>, Pick<
   readonly tapClient?: (link: Link) => Link
   /** Wraps the server's end of the link, for example to record messages. */
   readonly tapServer?: (link: Link) => Link
+  /** Wraps what each timer and display frame of the client runs. */
+  readonly tapTimer?: TimerTap
 }
 
 /** Virtual time advances in steps of 5 ms. Between two steps, the callbacks of resolved promises run. */
@@ -73,14 +81,14 @@ export class Lab<S extends Shape> {
   private links = 0
   private readonly realTime: RealTime
 
-  constructor({ game, rules, seed, development = true, ...host }: LabOptions<S>) {
+  constructor({ game, rules, seed, development = true, tapTimer = UNTAPPED, ...host }: LabOptions<S>) {
     this.game = game
     this.seed = seed
     this.development = development
     const { scheduler } = this
     const timer = {
       nowMs: () => scheduler.now(),
-      wakeAt: (timeMs: number, run: () => void) => scheduler.at(timeMs, run),
+      wakeAt: (timeMs: number, run: () => void) => scheduler.at(timeMs, tapTimer(run)),
     }
     this.host = new RoomHost(game, rules, { groupsTicks: false, ...host, timer, seed, development })
     this.realTime = new RealTime(this.host)
@@ -105,7 +113,17 @@ export class Lab<S extends Shape> {
    * `game`, the client shares no variables of modules with the server.
    */
   async join(options: LabPlayerOptions<S>, game: Game<S> = this.game): Promise<Room<S>> {
-    const { path, redials, displayHz = 60, clockOffsetMs = 0, tapClient, tapServer, spectateMs, ...rest } = options
+    const {
+      path,
+      redials,
+      displayHz = 60,
+      clockOffsetMs = 0,
+      tapClient,
+      tapServer,
+      spectateMs,
+      tapTimer,
+      ...rest
+    } = options
     const connect = (path: Path): Link => this.connect(path, tapClient, tapServer)
     let room: Room<S> | undefined
     let failure: unknown
@@ -121,7 +139,7 @@ export class Lab<S extends Shape> {
       return connect(next)
     }
     const link = connect(path)
-    const host = this.clientHost(displayHz, clockOffsetMs)
+    const host = this.clientHost(displayHz, clockOffsetMs, tapTimer)
     const { development } = this
     // Inputs out of range are clamped, as in a page.
     const strictInputs = rest.development === true
@@ -158,17 +176,17 @@ export class Lab<S extends Shape> {
     return tapClient === undefined ? near : tapClient(near)
   }
 
-  private clientHost(displayHz: number, clockOffsetMs: number): ClientHost {
+  private clientHost(displayHz: number, clockOffsetMs: number, tapTimer = UNTAPPED): ClientHost {
     const { scheduler } = this
     const frameMs = 1000 / displayHz
     const numbers = new SeededRandom(this.seed)
     return {
       now: () => scheduler.now() + clockOffsetMs,
-      at: (timeMs, run) => scheduler.at(timeMs - clockOffsetMs, run),
+      at: (timeMs, run) => scheduler.at(timeMs - clockOffsetMs, tapTimer(run)),
       requestFrame:
         displayHz === 0
           ? undefined
-          : (run) => scheduler.at((Math.floor(scheduler.now() / frameMs + 1e-6) + 1) * frameMs, run),
+          : (run) => scheduler.at((Math.floor(scheduler.now() / frameMs + 1e-6) + 1) * frameMs, tapTimer(run)),
       isAway: () => false,
       random: () => numbers.next(),
     }

@@ -58,7 +58,7 @@ function seconds(played: number, warmUp: number): string {
   return warmUp > 0 ? `${played} s after ${warmUp} s of warm-up` : `${played} s`
 }
 
-function fact(name: string, value: string): Html {
+export function fact(name: string, value: string): Html {
   return html`<div><dt>${name}</dt><dd>${value}</dd></div>`
 }
 

@@ -4,12 +4,12 @@
  * corner, so that the colour alone is never needed.
  */
 
-import type { QualityCell } from '../quality-result.ts'
+import type { Condition } from '../conditions.ts'
 import { median } from '../statistics.ts'
 import { conditionKey, conditionLabel, LINKS, levels } from './condition.ts'
 import { formatShort, formatValue, withUnit } from './format.ts'
 import { type Html, html } from './html.ts'
-import { figureText, keepsLimit, type QualityFigure, type QualityTargetScope } from './quality-figures.ts'
+import { figureText, keepsLimit, type MappedFigure, type TargetScope } from './quality-figures.ts'
 
 type Shade = 'within' | 'miss' | 'beyond'
 
@@ -43,14 +43,14 @@ interface Scale {
   readonly limit: number | undefined
 }
 
-function scaleOf(figure: QualityFigure, cells: readonly QualityCell[]): Scale {
+function scaleOf<Cell extends Condition>(figure: MappedFigure<Cell>, cells: readonly Cell[]): Scale {
   const values = cells.map((cell) => figure.read(cell)).filter((value) => isNumber(value))
   const [least, most] = [Math.min(...values), Math.max(...values)]
   const root = figure.better === 'lower' && (median(values) - least) / (most - least) < ROOT_BELOW
   return { least, most, values: values.length, root, limit: figure.target?.limit }
 }
 
-function shadeOf(figure: QualityFigure, cell: QualityCell, value: number, scale: Scale): Shaded {
+function shadeOf<Cell extends Condition>(figure: MappedFigure<Cell>, cell: Cell, value: number, scale: Scale): Shaded {
   const badness = (of: number) => (figure.better === 'lower' ? of : (figure.best ?? scale.most) - of)
   const [bad, worst] = [badness(value), badness(figure.better === 'lower' ? scale.most : scale.least)]
   if (scale.limit === undefined) {
@@ -67,7 +67,7 @@ function shadeOf(figure: QualityFigure, cell: QualityCell, value: number, scale:
   return { shade: figure.target?.covers(cell) ? 'miss' : 'beyond', depth: depth * 100 }
 }
 
-export function heatMap(figure: QualityFigure, cells: readonly QualityCell[]): Html {
+export function heatMap<Cell extends Condition>(figure: MappedFigure<Cell>, cells: readonly Cell[]): Html {
   const scale = scaleOf(figure, cells)
   const panels = LINKS.flatMap((link) => {
     const ofLink = cells.filter((cell) => cell.link === link)
@@ -84,7 +84,11 @@ function sameEverywhere({ least, most, values }: Scale): boolean {
   return values > 1 && least === most
 }
 
-function everywhere(figure: QualityFigure, cells: readonly QualityCell[], { most, values }: Scale): Html {
+function everywhere<Cell extends Condition>(
+  figure: MappedFigure<Cell>,
+  cells: readonly Cell[],
+  { most, values }: Scale,
+): Html {
   const value = withUnit(formatValue(most, Number.isInteger(most) ? 0 : figure.digits), figure.unit)
   const where =
     values === cells.length
@@ -93,7 +97,7 @@ function everywhere(figure: QualityFigure, cells: readonly QualityCell[], { most
   return html`<p class="everywhere"><b>${value}</b> ${where}.</p>`
 }
 
-function panel(figure: QualityFigure, cells: readonly QualityCell[], scale: Scale): Html {
+function panel<Cell extends Condition>(figure: MappedFigure<Cell>, cells: readonly Cell[], scale: Scale): Html {
   const link = cells[0]?.link ?? ''
   const jitters = levels(cells.map((cell) => cell.jitterMs))
   const losses = levels(cells.map((cell) => cell.lossPct))
@@ -115,7 +119,12 @@ function panel(figure: QualityFigure, cells: readonly QualityCell[], scale: Scal
   )}</tr></thead><tbody>${rows}</tbody></table>`
 }
 
-function heatCell(figure: QualityFigure, cell: QualityCell | undefined, scale: Scale, first: boolean): Html {
+function heatCell<Cell extends Condition>(
+  figure: MappedFigure<Cell>,
+  cell: Cell | undefined,
+  scale: Scale,
+  first: boolean,
+): Html {
   const group = first ? ' group' : ''
   if (cell === undefined) return html`<td class="none${group}"></td>`
   const value = figure.read(cell)
@@ -131,13 +140,17 @@ function heatCell(figure: QualityFigure, cell: QualityCell | undefined, scale: S
 }
 
 /** Rounds down if higher values are better, so that 99.996 % does not look like a perfect 100 %. */
-function cellText(figure: QualityFigure, value: number): string {
+function cellText<Cell extends Condition>(figure: MappedFigure<Cell>, value: number): string {
   if (figure.best === undefined || value >= figure.best) return formatShort(value, figure.digits)
   const digits = value >= 99 ? 2 : 1
   return (Math.floor(value * 10 ** digits) / 10 ** digits).toFixed(digits)
 }
 
-function legend(figure: QualityFigure, cells: readonly QualityCell[], scale: Scale): Html | undefined {
+function legend<Cell extends Condition>(
+  figure: MappedFigure<Cell>,
+  cells: readonly Cell[],
+  scale: Scale,
+): Html | undefined {
   const [least, most] = [scale.least, scale.most].map((value) => withUnit(cellText(figure, value), figure.unit))
   const [good, bad] = figure.better === 'lower' ? [least, most] : [most, least]
   if (figure.target !== undefined) return targetLegend(figure, figure.target, cells, scale, bad ?? '')
@@ -148,15 +161,15 @@ function legend(figure: QualityFigure, cells: readonly QualityCell[], scale: Sca
   return html`<p class="legend"><span>${from}</span><i class="ramp within"></i><span>${bad}</span>${root}</p>`
 }
 
-function targetLegend(
-  figure: QualityFigure,
-  target: QualityTargetScope,
-  cells: readonly QualityCell[],
+function targetLegend<Cell extends Condition>(
+  figure: MappedFigure<Cell>,
+  target: TargetScope<Cell>,
+  cells: readonly Cell[],
   scale: Scale,
   worst: string,
 ): Html {
   const covered = cells.filter((cell) => target.covers(cell))
-  const shadesOf = (some: readonly QualityCell[]) =>
+  const shadesOf = (some: readonly Cell[]) =>
     some.flatMap((cell) => {
       const value = figure.read(cell)
       return isNumber(value) ? [shadeOf(figure, cell, value, scale).shade] : []

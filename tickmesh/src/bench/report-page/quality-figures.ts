@@ -21,20 +21,24 @@ export interface Figure<Cell> {
   read(cell: Cell): number | undefined
 }
 
-export interface QualityTargetScope {
+export interface TargetScope<Cell> {
   readonly limit: number
   readonly where: string
-  covers(cell: QualityCell): boolean
+  covers(cell: Cell): boolean
 }
 
 export type QualityGroup = 'Time' | 'Inputs' | 'Snapshots' | 'Prediction' | 'Hits' | 'Bytes'
 
-export interface QualityFigure extends Figure<QualityCell> {
-  readonly group: QualityGroup
+/** A figure that has a heat map. */
+export interface MappedFigure<Cell> extends Figure<Cell> {
   readonly about: string
-  readonly target?: QualityTargetScope
+  readonly target?: TargetScope<Cell>
   /** The best possible value, such as 100 %. Set only if higher values are better. */
   readonly best?: number
+}
+
+export interface QualityFigure extends MappedFigure<QualityCell> {
+  readonly group: QualityGroup
 }
 
 const onDatagrams = (cell: QualityCell) => cell.link === 'datagram' && cell.jitterMs <= 50 && cell.lossPct <= 5
@@ -258,7 +262,7 @@ export const QUALITY_FIGURES: readonly QualityFigure[] = [
   },
 ]
 
-export function keepsLimit(figure: QualityFigure, value: number, limit: number): boolean {
+export function keepsLimit<Cell>(figure: Figure<Cell>, value: number, limit: number): boolean {
   return figure.better === 'lower' ? value <= limit : value >= limit
 }
 
@@ -266,7 +270,7 @@ export function keepsLimit(figure: QualityFigure, value: number, limit: number):
  * Formats a value with its unit. It rounds down if higher values are better, so that 99.99 % never looks like a perfect
  * 100 %.
  */
-export function figureText(figure: QualityFigure, value: number | undefined): string {
+export function figureText<Cell>(figure: MappedFigure<Cell>, value: number | undefined): string {
   const { best, digits, unit } = figure
   if (typeof value !== 'number' || best === undefined || value >= best)
     return withUnit(formatValue(value, digits), unit)

@@ -1,16 +1,17 @@
 /** The section with a heat map for each figure of the quality bench, and details of one network condition. */
+import type { Condition } from '../conditions.ts'
 import type { QualityResult } from '../quality-result.ts'
 import { conditionKey, conditionLabel } from './condition.ts'
 import { heatMap } from './heat-map.ts'
 import { type Html, html } from './html.ts'
-import { QUALITY_FIGURES, type QualityFigure, type QualityGroup } from './quality-figures.ts'
+import { type Figure, QUALITY_FIGURES, type QualityGroup } from './quality-figures.ts'
 
 const GROUPS: readonly QualityGroup[] = ['Inputs', 'Snapshots', 'Time', 'Prediction', 'Hits', 'Bytes']
 
 export function qualitySection(quality: QualityResult | undefined): Html | undefined {
   if (quality === undefined) return undefined
   const groups = GROUPS.flatMap((group) => {
-    const figures = QUALITY_FIGURES.filter((figure) => figure.group === group && isMeasured(figure, quality))
+    const figures = QUALITY_FIGURES.filter((figure) => figure.group === group && isMeasured(figure, quality.cells))
     if (figures.length === 0) return []
     return [html`<h3>${group}</h3>${figures.map((figure) => heatMap(figure, quality.cells))}`]
   })
@@ -20,11 +21,11 @@ ${groups}</section>${runSection(quality)}`
 }
 
 /** Returns false if no network condition has a value for this figure. */
-function isMeasured(figure: QualityFigure, { cells }: QualityResult): boolean {
+export function isMeasured<Cell>(figure: Figure<Cell>, cells: readonly Cell[]): boolean {
   return cells.some((cell) => Number.isFinite(figure.read(cell) ?? Number.NaN))
 }
 
-function runSection(quality: QualityResult): Html {
+export function runSection(quality: Pick<QualityResult, 'series'> & { readonly cells: readonly Condition[] }): Html {
   const recorded = new Set(quality.series.map(({ cell }) => conditionKey(cell)))
   const options = quality.cells.map((cell) => {
     const key = conditionKey(cell)

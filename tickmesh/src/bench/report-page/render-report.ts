@@ -8,17 +8,24 @@ import { fileURLToPath } from 'node:url'
 import { build, type Rolldown } from 'vite'
 import { RUNS_FROM_SOURCES } from '../../project/runs-from-sources.ts'
 import type { Comparison } from '../compare.ts'
+import type { GameResult } from '../grid/game-result.ts'
 import type { LatencyResult } from '../latency-result.ts'
+import type { LoadResult } from '../load/load-result.ts'
 import type { QualityResult } from '../quality-result.ts'
 import { comparisonSection } from './comparison-section.ts'
+import { gameHead, gameSection } from './game-section.ts'
 import { headSection, targetsSection } from './head-section.ts'
 import { dataBlock, html, scriptBlock, styleBlock } from './html.ts'
 import { latencySection } from './latency-section.ts'
+import { loadSection } from './load-section.ts'
 import { qualitySection } from './quality-section.ts'
 
 export interface ReportInput {
   readonly quality?: QualityResult
   readonly latency?: LatencyResult
+  /** A report has one of these two results of an author's game, or those of Tickmesh's own benches above. */
+  readonly game?: GameResult
+  readonly load?: LoadResult
   readonly comparison?: Comparison
   /** When the results were measured, as free text. Not shown if left out. */
   readonly date?: string
@@ -31,7 +38,7 @@ const STYLES = ['colours', 'page', 'heat-maps', 'details', 'latency', 'media']
 
 export async function renderReport(input: ReportInput): Promise<string> {
   const [script, styles] = await Promise.all([pageScript(), pageStyles()])
-  const { quality, latency, comparison } = input
+  const { quality, latency, game, load, comparison } = input
   const page = html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${POLICY}">
@@ -40,15 +47,15 @@ export async function renderReport(input: ReportInput): Promise<string> {
 <link rel="icon" href="data:,">
 <title>Tickmesh bench report</title>
 ${styleBlock(styles)}</head><body><main>
-${headSection(input)}
+${(game && gameHead(game)) ?? (load && loadSection(load)) ?? headSection(input)}
 ${targetsSection(quality)}
 ${comparisonSection(comparison)}
-${qualitySection(quality)}
+${game && gameSection(game)}${qualitySection(quality)}
 ${latencySection(latency)}
 </main>
 <div id="tooltip" role="status" hidden></div>
 <dialog id="closely" aria-label="One condition in detail"></dialog>
-${dataBlock('data', { quality, latency })}
+${dataBlock('data', { quality: quality ?? game, latency })}
 ${scriptBlock(script)}
 </body></html>`
   return page.text

@@ -1,4 +1,6 @@
 /** Lists all figures of a network condition as text, for its tooltip and its details. */
+import { GAME_FIGURES } from '../../grid/game-figures.ts'
+import type { GameCell } from '../../grid/game-result.ts'
 import type { QualityCell } from '../../quality-result.ts'
 import { formatValue } from '../format.ts'
 import { figureText, keepsLimit, QUALITY_FIGURES } from '../quality-figures.ts'
@@ -9,7 +11,18 @@ export interface CellFact {
   readonly verdict: 'met' | 'missed' | 'none'
 }
 
-export function cellFacts(cell: QualityCell): CellFact[] {
+export type DetailedCell = QualityCell | GameCell
+
+export function cellFacts(cell: DetailedCell): CellFact[] {
+  if ('hitAgreementPct' in cell) return qualityFacts(cell)
+  return GAME_FIGURES.map((figure) => ({
+    name: figure.name,
+    text: figureText(figure, figure.read(cell)),
+    verdict: 'none',
+  }))
+}
+
+function qualityFacts(cell: QualityCell): CellFact[] {
   const judged = QUALITY_FIGURES.map((figure): CellFact => {
     const value = figure.read(cell)
     const text = figureText(figure, value)

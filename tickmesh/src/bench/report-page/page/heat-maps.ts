@@ -1,6 +1,7 @@
 /** Makes the heat maps interactive: tooltips, clicks and arrow keys. */
-import type { QualityCell } from '../../quality-result.ts'
+
 import { conditionLabel } from '../condition.ts'
+import type { DetailedCell } from './cell-facts.ts'
 import { element } from './dom.ts'
 import { factList } from './quality-detail.ts'
 
@@ -14,7 +15,7 @@ const STEPS: Readonly<Record<string, readonly [rows: number, columns: number]>> 
 
 export interface HeatMaps {
   readonly tooltip: HTMLElement
-  cellOf(key: string): QualityCell | undefined
+  cellOf(key: string): DetailedCell | undefined
   hasSeries(key: string): boolean
   open(key: string): void
 }

@@ -1,4 +1,5 @@
 /** The script of the report page. It reads the results from the page itself and loads nothing. */
+import type { GameResult } from '../../grid/game-result.ts'
 import type { LatencyResult } from '../../latency-result.ts'
 import type { QualityResult } from '../../quality-result.ts'
 import { type CellCondition, conditionKey } from '../condition.ts'
@@ -9,7 +10,7 @@ import type { Destroy } from './plots.ts'
 import { showQuality } from './quality-detail.ts'
 
 interface PageData {
-  readonly quality?: QualityResult
+  readonly quality?: QualityResult | GameResult
   readonly latency?: LatencyResult
 }
 

@@ -2,16 +2,16 @@
  * Shows one network condition of the quality bench in detail: all figures, histograms, and one player over time if that
  * was recorded.
  */
-import type { QualityCell, QualitySeries } from '../../quality-result.ts'
+import type { QualitySeries } from '../../quality-result.ts'
 import { conditionLabel } from '../condition.ts'
-import { cellFacts } from './cell-facts.ts'
+import { cellFacts, type DetailedCell } from './cell-facts.ts'
 import { element } from './dom.ts'
 import { type Colour, type Destroy, histogramPlot, timePlot } from './plots.ts'
 
 const HISTOGRAM_HEIGHT = 150
 const TIME_HEIGHT = 130
 
-export function factList(cell: QualityCell): HTMLElement {
+export function factList(cell: DetailedCell): HTMLElement {
   const items = cellFacts(cell).map(({ name, text, verdict }) =>
     element('div', { class: verdict }, element('dt', {}, name), element('dd', {}, text)),
   )
@@ -21,7 +21,7 @@ export function factList(cell: QualityCell): HTMLElement {
 /** Replaces the content of `host`. Charts with the same `key` share their cursor. */
 export function showQuality(
   host: HTMLElement,
-  cell: QualityCell,
+  cell: DetailedCell,
   series: QualitySeries | undefined,
   key: string,
 ): Destroy {
@@ -36,7 +36,7 @@ export function showQuality(
   }
 }
 
-function drawHistograms(host: HTMLElement, { histograms }: QualityCell): Destroy[] {
+function drawHistograms(host: HTMLElement, { histograms }: DetailedCell): Destroy[] {
   return [
     histogramPlot(host, {
       title: 'Input margin',

@@ -1,0 +1,45 @@
+/** Divides the time of one process between the server, the clients and the bench itself. */
+
+export type Side = 'server' | 'client' | 'bench'
+
+export class CpuClock {
+  readonly #spentMs: Record<Side, number> = { server: 0, client: 0, bench: 0 }
+  #side: Side = 'bench'
+  #sinceMs = performance.now()
+  #startCpu = process.cpuUsage()
+
+  /** Counts from now on. */
+  restart(): void {
+    this.#sinceMs = performance.now()
+    this.#startCpu = process.cpuUsage()
+    Object.assign(this.#spentMs, { server: 0, client: 0, bench: 0 })
+  }
+
+  /** Returns the side that ran until now. */
+  switchTo(side: Side): Side {
+    const before = this.#side
+    const nowMs = performance.now()
+    this.#spentMs[before] += nowMs - this.#sinceMs
+    this.#sinceMs = nowMs
+    this.#side = side
+    return before
+  }
+
+  as<Result>(side: Side, run: () => Result): Result {
+    const before = this.switchTo(side)
+    try {
+      return run()
+    } finally {
+      this.switchTo(before)
+    }
+  }
+
+  /** On a busy machine the process also waits for a core. That time is taken out. */
+  read(): { readonly serverMs: number; readonly clientMs: number } {
+    this.switchTo(this.#side)
+    const { server, client, bench } = this.#spentMs
+    const { user, system } = process.cpuUsage(this.#startCpu)
+    const share = Math.min(1, (user + system) / 1000 / (server + client + bench))
+    return { serverMs: server * share, clientMs: client * share }
+  }
+}

@@ -1,0 +1,22 @@
+/** The report on a load test: the verdict, and each step with a bar for the server's CPU time. */
+import { type LoadResult, STEP_COLUMNS, verdictOf } from '../load/load-result.ts'
+import { fact } from './head-section.ts'
+import { type Html, html } from './html.ts'
+
+export function loadSection(result: LoadResult): Html {
+  const { game, url, roomSize, playedBy, secondsPerStep, steps, end } = result
+  const facts = [
+    fact('server', url ?? 'the built one, on this machine'),
+    fact('rooms', `${roomSize} ${playedBy}`),
+    fact('time per step', `${secondsPerStep} s`),
+  ]
+  const rows = steps.map((step) => {
+    const cells = STEP_COLUMNS.map(([, text]) => html`<td class="number">${text(step)}</td>`)
+    const bar = step.serverCpuPct === null ? undefined : html`<meter max="100" value="${step.serverCpuPct}"></meter>`
+    return html`<tr class="${step.problem === null ? 'met' : 'missed'}">${cells}<td>${bar}</td></tr>`
+  })
+  const heads = STEP_COLUMNS.map(([name]) => html`<th scope="col" class="number">${name}</th>`)
+  return html`<header class="head"><p class="brand">Tickmesh bench</p><h1>${game} under load</h1>
+<p class="verdict">${verdictOf(result)}</p><p class="lead">What ended the search: ${end}</p><dl class="facts">${facts}</dl></header>
+<section id="steps"><h2>The steps</h2><div class="wide"><table class="list"><thead><tr>${heads}<th scope="col">share of a core</th></tr></thead><tbody>${rows}</tbody></table></div></section>`
+}

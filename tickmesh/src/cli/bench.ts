@@ -1,0 +1,101 @@
+/** `tickmesh bench`: measures the game of this folder, on bad networks or under load. */
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { compareResults, formatComparison, readOwnResult } from '../bench/compare.ts'
+import { USUAL_GRID } from '../bench/conditions.ts'
+import type { GameResult } from '../bench/grid/game-result.ts'
+import { showGrid } from '../bench/grid/grid-text.ts'
+import { runGrid } from '../bench/grid/run-grid.ts'
+import type { LoadResult } from '../bench/load/load-result.ts'
+import { showLoad } from '../bench/load/load-text.ts'
+import { runLoad } from '../bench/load/run-load.ts'
+import { readJson } from '../bench/read-json.ts'
+import { heading } from '../bench/terminal.ts'
+import { BUILT_GAME, BUILT_SERVER } from '../project/built-files.ts'
+import { findGameFile } from '../project/game-module.ts'
+import { ProjectError } from '../project/project-error.ts'
+import { BENCH_HELP, type BenchOptions, readBenchOptions } from './bench-options.ts'
+import { stopWithNpm } from './stop-with-npm.ts'
+
+type Result = GameResult | LoadResult
+
+/** Since the start of the process. The rest of a minute is for a match that takes longer than expected, and the report. */
+const GRID_UNTIL_MS = 50_000
+
+export async function run(args: readonly string[]): Promise<number> {
+  if (args.includes('--help')) {
+    console.log(BENCH_HELP)
+    return 0
+  }
+  const options = readBenchOptions(args)
+  const old = await readOld(options)
+  process.env.NODE_ENV = 'production'
+  // Listeners for `exit` end the workers and remove the build. A signal would skip them.
+  process.once('SIGINT', () => process.exit(130))
+  process.once('SIGTERM', () => process.exit(143))
+  stopWithNpm()
+  const result = await measure(options, old)
+  await deliver(result, old, options)
+  return result.kind === 'load' && result.playersHeld === 0 ? 1 : 0
+}
+
+async function readOld({ compare, load }: BenchOptions): Promise<Result | undefined> {
+  if (compare === undefined) return undefined
+  const json = await readJson(compare).catch(() => {
+    throw new ProjectError(`--compare is "${compare}", which is no JSON file. Write one first: --out ${compare}`)
+  })
+  return readOwnResult(json, load === undefined ? 'game' : 'load', compare)
+}
+
+async function measure(options: BenchOptions, old: Result | undefined): Promise<Result> {
+  const { load, conditions } = options
+  // A comparison plays the same match as the old result.
+  const before = old?.kind === 'game' ? old : undefined
+  const seed = options.seed ?? before?.seed ?? 1
+  const choices = { ...options.choices, seed, file: await gameFile(options) }
+  if (load !== undefined) return await runLoad({ ...load, choices })
+  const seconds = options.seconds ?? before?.secondsPerCell
+  const networks = conditions ?? before?.cells ?? USUAL_GRID
+  const untilMs = seconds === undefined && conditions === undefined ? GRID_UNTIL_MS : Number.POSITIVE_INFINITY
+  return await runGrid({ choices, conditions: networks, seconds, untilMs })
+}
+
+/** The grid measures the sources as they are now. A load test needs the same build as its server. */
+async function gameFile({ load }: BenchOptions): Promise<string> {
+  const built = join(BUILT_SERVER, BUILT_GAME)
+  if (load !== undefined && existsSync(built)) return resolve(built)
+  if (load !== undefined && load.url === undefined)
+    throw new ProjectError(`${built} is missing. Run "npx tickmesh build" first.`)
+  const root = process.cwd()
+  const source = findGameFile(root)
+  const { buildServer } = await import('../project/load-version.ts')
+  // Inside the project, the build finds the project's packages.
+  const scratch = mkdtempSync(join(root, '.tickmesh-bench-'))
+  process.once('exit', () => rmSync(scratch, { recursive: true, force: true }))
+  writeFileSync(join(scratch, '.gitignore'), '*\n')
+  const server = join(scratch, 'server')
+  mkdirSync(server)
+  await buildServer(root, server, source)
+  return join(server, BUILT_GAME)
+}
+
+async function deliver(result: Result, old: Result | undefined, { json, out, html }: BenchOptions): Promise<void> {
+  const comparison = old && compareResults(old, result)
+  const text = `${JSON.stringify({ ...result, comparison })}\n`
+  // The command ends the process when it returns, and a pipe takes long texts only in parts.
+  if (json) await new Promise((written) => process.stdout.write(text, written))
+  else {
+    if (result.kind === 'game') showGrid(result)
+    else showLoad(result)
+    if (comparison !== undefined) {
+      heading('Compared with the older result')
+      for (const line of formatComparison(comparison)) console.log(`  ${line}`)
+    }
+  }
+  if (out !== undefined) writeFileSync(out, text)
+  if (html === undefined) return
+  const { renderReport } = await import('../bench/report-page/render-report.ts')
+  const measured = result.kind === 'game' ? { game: result } : { load: result }
+  writeFileSync(html, await renderReport({ ...measured, ...(comparison && { comparison }) }))
+  console.error(`\nThe report is in ${html}.`)
+}
