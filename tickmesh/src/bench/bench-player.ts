@@ -32,7 +32,7 @@ export interface GameFacts {
 
 const USUAL_ROOM_SIZE = 8
 /** A person presses "ready" or picks a team first, which bots seldom do. So all send many messages at first. */
-export const OPENING_MS = 3_000
+export const OPENING_MS = 2_000
 const OPENING_EVERY_MS = 4
 /** Random players then send a message about every five seconds. */
 const LATER_EVERY_MS = 100

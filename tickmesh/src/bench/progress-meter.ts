@@ -15,6 +15,8 @@ const CLEAR_LINE = '\r\u001b[K'
 const BAR_WIDTH = 24
 
 export class ProgressMeter {
+  /** When the command ends at the latest, on the clock of `now`. The estimate never goes beyond it. */
+  untilMs = Number.POSITIVE_INFINITY
   private readonly total: number
   private readonly afterMs: number
   private readonly now: () => number
@@ -38,7 +40,7 @@ export class ProgressMeter {
 
   begin(what: string): void {
     const nowMs = this.now()
-    const { leftMs } = this
+    const leftMs = this.leftMs === undefined ? undefined : Math.min(this.leftMs, Math.max(0, this.untilMs - nowMs))
     const share = leftMs === undefined ? 0 : (nowMs - this.startMs) / (nowMs - this.startMs + leftMs)
     const percent = `${String(Math.floor(share * 100)).padStart(3)} %`
     const left = leftMs === undefined ? '' : `, ${duration(leftMs)} left`

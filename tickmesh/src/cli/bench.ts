@@ -20,7 +20,7 @@ import { stopWithNpm } from './stop-with-npm.ts'
 type Result = GameResult | LoadResult
 
 /** Since the start of the process. The rest of a minute is for a match that takes longer than expected, and the report. */
-const GRID_UNTIL_MS = 50_000
+const GRID_UNTIL_MS = 53_000
 
 export async function run(args: readonly string[]): Promise<number> {
   if (args.includes('--help')) {

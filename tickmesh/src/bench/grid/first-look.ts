@@ -17,7 +17,7 @@ export interface FirstLook {
   readonly msPerSecond: number
 }
 
-const PLAY_MS = 2_000
+const PLAY_MS = 1_500
 const GONE: CloseReason = { code: 'LEFT', message: 'the bench has measured enough' }
 
 export async function firstLook(server: GameModule, settings: MatchSettings): Promise<FirstLook> {

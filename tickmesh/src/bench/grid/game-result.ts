@@ -30,7 +30,7 @@ export interface GameCell extends Condition {
   readonly histograms: QualityCell['histograms']
 }
 
-/** CPU and bytes are the medians of all networks. */
+/** Of all networks, bytes are the median, and CPU the lower quartile. */
 export interface GameCosts
   extends Pick<GameCell, 'serverCpuPct' | 'clientCpuPct' | 'bytesPerSecond' | 'bytesUpPerSecond'> {
   readonly roomMemoryMb: number

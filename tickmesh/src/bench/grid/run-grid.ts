@@ -4,7 +4,7 @@ import { GameWorker } from '../answer-tasks.ts'
 import type { PlayChoices } from '../bench-player.ts'
 import { type Condition, networkModelText } from '../conditions.ts'
 import { ProgressMeter } from '../progress-meter.ts'
-import { median } from '../statistics.ts'
+import { median, percentile } from '../statistics.ts'
 import { shareOut } from '../workers.ts'
 import { adviceFrom, byHowUsual, trialsFor } from './advice.ts'
 import type { FirstLook } from './first-look.ts'
@@ -31,6 +31,8 @@ const MOST_WORKERS = 8
 const SECONDS = [20, 10] as const
 const LEAST_SECONDS = 5
 const USUAL_TRIALS = 2
+/** The time that the networks leave to the trials. */
+const MOST_TRIAL_MS = 8_000
 const LOOK_TIMEOUT_MS = 60_000
 const GOOD_NETWORK: Condition = { link: 'ordered', rttMs: 100, jitterMs: 0, lossPct: 0 }
 
@@ -38,6 +40,7 @@ export async function runGrid(plan: GridPlan): Promise<GameResult> {
   const count = Math.min(availableParallelism(), MOST_WORKERS, plan.conditions.length)
   const workers = Array.from({ length: count }, () => new GameWorker<GridTasks>('grid-process', import.meta.url))
   const meter = new ProgressMeter(count + plan.conditions.length + USUAL_TRIALS, 0, () => performance.now())
+  meter.untilMs = plan.untilMs
   try {
     meter.begin('memory')
     const first = { choices: plan.choices, condition: GOOD_NETWORK }
@@ -54,7 +57,7 @@ export async function runGrid(plan: GridPlan): Promise<GameResult> {
 }
 
 /** The longest time per network with which `rounds` matches in a row end within `leftMs`. */
-export function secondsThatFit(rounds: number, msPerSecond: number, leftMs: number): number {
+function secondsThatFit(rounds: number, msPerSecond: number, leftMs: number): number {
   return SECONDS.find((seconds) => rounds * (seconds + WARM_UP_MS / 1000) * msPerSecond <= leftMs) ?? LEAST_SECONDS
 }
 
@@ -68,7 +71,7 @@ async function playGrid(
   const seconds = plan.seconds ?? secondsThatFit(rounds, msPerSecond, untilMs - performance.now())
   const expectedMs = (seconds + WARM_UP_MS / 1000) * msPerSecond
   let matchMs = expectedMs
-  const fits = (matches: number) => performance.now() + matches * matchMs <= untilMs
+  const fits = (keptMs = 0) => performance.now() + matchMs + keptMs <= untilMs
   const play = async (worker: GridWorker, condition: Condition, changes: Changes = {}): Promise<PlayedCell> => {
     const [changed] = Object.keys(changes)
     meter.begin(changed === undefined ? networkName(condition) : `trying ${changed}`)
@@ -82,13 +85,12 @@ async function playGrid(
   }
   const sorted = conditions.toSorted(byHowUsual)
   const attempts = await shareOut(workers, sorted, async (worker, condition) =>
-    // The time of one more match is kept for the trials.
-    sorted.indexOf(condition) < workers.length || fits(2) ? await play(worker, condition) : undefined,
+    sorted.indexOf(condition) < workers.length || fits(Math.min(matchMs, MOST_TRIAL_MS)) ? await play(worker, condition) : undefined,
   )
   const played = conditions.flatMap((condition) => attempts[sorted.indexOf(condition)] ?? [])
   const cells = played.map(({ cell }) => cell)
   const tried = await shareOut(workers, trialsFor(settings, cells), async (worker, { before, changes, judge }) =>
-    fits(1) ? judge((await play(worker, before, changes)).cell) : undefined,
+    fits() ? judge((await play(worker, before, changes)).cell) : undefined,
   )
   const costs = costsOf(cells, memory)
   return {
@@ -108,12 +110,13 @@ async function playGrid(
 }
 
 function costsOf(cells: readonly GameCell[], memory: FirstLook['memory']): GameCosts {
-  const middle = (name: keyof GameCosts & keyof GameCell) => median(cells.map((cell) => cell[name]))
+  const each = (name: keyof GameCosts & keyof GameCell) => cells.map((cell) => cell[name])
   return {
-    serverCpuPct: middle('serverCpuPct'),
-    clientCpuPct: middle('clientCpuPct'),
-    bytesPerSecond: middle('bytesPerSecond'),
-    bytesUpPerSecond: middle('bytesUpPerSecond'),
+    // The first matches of a worker still run code that is not optimised.
+    serverCpuPct: percentile(each('serverCpuPct'), 0.25),
+    clientCpuPct: percentile(each('clientCpuPct'), 0.25),
+    bytesPerSecond: median(each('bytesPerSecond')),
+    bytesUpPerSecond: median(each('bytesUpPerSecond')),
     ...memory,
   }
 }

@@ -82,8 +82,8 @@ async function fill(task: Fill): Promise<Filled> {
 
 async function joinRoom({ choices, url }: Fill, id: string, index: number): Promise<Room<Shape>> {
   const module = await gameCopy(choices.file, 'page')
-  // To predict costs a client more than the match costs the server, and the server does not notice the difference.
-  unpredicted ??= process.env.PRED ? module.game : { ...module.game, predict: () => false }
+  // To predict costs each client as much as the whole match costs the server, so few would fit on this machine.
+  unpredicted ??= { ...module.game, predict: () => false }
   const place = { index, seed: choices.seed * 1000 + seeds++, scheduler: realTime }
   const player = benchPlayer({ ...module, game: unpredicted }, choices, place)
   const room = await join(unpredicted, url, { ...player.joinOptions, room: id, timeoutMs: JOIN_TIMEOUT_MS })

@@ -81,6 +81,7 @@ async function takeSteps(plan: LoadPlan, crowd: Crowd, target: Target, search: S
   const untilMs = performance.now() + mostSeconds * 1000
   const timeUp: End = { endedBy: 'time', end: `The ${mostSeconds} s of --max-seconds were over. Allow more.` }
   const meter = new ProgressMeter(Math.floor((mostSeconds * 1000) / stepMs), 0, () => performance.now())
+  meter.untilMs = untilMs
   try {
     for (let next = search.next(); ; next = search.next()) {
       if (typeof next !== 'number') return next

@@ -23,7 +23,7 @@ export function gameHead(result: GameResult): Html {
 <dl class="facts">${facts}</dl>${notesOn(result).map((note) => html`<p class="notice">${note}</p>`)}</header>
 <section id="advice"><h2>What would help</h2>
 ${rows.length === 0 ? html`<p>${NO_ADVICE}</p>` : html`<table class="list"><tbody>${rows}</tbody></table>`}</section>
-<section id="costs"><h2>What the game costs</h2><p class="lead">On the machine that ran the bench. CPU and bytes are the medians of all networks.</p>
+<section id="costs"><h2>What the game costs</h2><p class="lead">On the machine that ran the bench.</p>
 <dl class="facts">${COST_FIGURES.map(({ name, read, digits, unit }) => fact(name, withUnit(formatValue(read(costs), digits), unit)))}</dl></section>`
 }
 
@@ -33,5 +33,5 @@ export function gameSection(result: GameResult): Html {
   return html`<section id="quality"><h2>What players feel</h2>
 <p class="lead">An <i>ordered</i> link is a WebSocket, and a <i>datagram</i> link is WebRTC. Rows: round trip in ms. Columns: loss, grouped by jitter. <span class="hint">Point at a cell to see all its figures, click it for plots.</span></p>
 ${maps}</section>${runSection(result)}
-<div class="model"><h2>The network</h2><ul>${networkModel.map((line) => html`<li>${line}</li>`)}</ul></div>`
+<section><h2>The network</h2><ul>${networkModel.map((line) => html`<li>${line}</li>`)}</ul></section>`
 }
