@@ -85,7 +85,9 @@ async function playGrid(
   }
   const sorted = conditions.toSorted(byHowUsual)
   const attempts = await shareOut(workers, sorted, async (worker, condition) =>
-    sorted.indexOf(condition) < workers.length || fits(Math.min(matchMs, MOST_TRIAL_MS)) ? await play(worker, condition) : undefined,
+    sorted.indexOf(condition) < workers.length || fits(Math.min(matchMs, MOST_TRIAL_MS))
+      ? await play(worker, condition)
+      : undefined,
   )
   const played = conditions.flatMap((condition) => attempts[sorted.indexOf(condition)] ?? [])
   const cells = played.map(({ cell }) => cell)

@@ -1,0 +1,36 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, it } from 'vitest'
+import type { LoadResult } from '../../src/bench/load/load-result.ts'
+import { SampleProject } from '../cli/sample-project.ts'
+
+let project: SampleProject
+
+beforeEach(async () => {
+  project = new SampleProject()
+  expect(await project.run('build').exited).toBe(0)
+})
+afterEach(() => project.remove())
+
+/** Whether a step is held depends on what else the machine does, so the exit code is not checked. */
+async function bench(...args: string[]): Promise<LoadResult> {
+  await project.run('bench', '--out', 'result.json', '--seconds', '1', ...args).exited
+  return JSON.parse(readFileSync(join(project.folder, 'result.json'), 'utf8'))
+}
+
+it('bench --players loads the built server, and reads its CPU time', async () => {
+  const { steps } = await bench('--players', '5')
+  expect(steps[0]).toMatchObject({ players: 5, rooms: 2, serverCpuPct: expect.any(Number) })
+  expect(Math.max(...steps.map(({ players }) => players))).toBe(5)
+})
+
+it.each([
+  ['--connections-per-address', '2'],
+  ['--connections-per-address', '7'],
+])('bench --url explains the refusal of a server with %s %s', async (...flags) => {
+  const server = project.run('start', '--port', '0', '--host', '127.0.0.1', ...flags)
+  const [, url = ''] = await server.prints(/The game is at (\S+)/)
+  const { endedBy, end } = await bench('--url', url, '--players', '12')
+  expect(endedBy).toBe('refusal')
+  expect(end).toContain('by a limit for one address')
+})
