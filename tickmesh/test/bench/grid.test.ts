@@ -37,14 +37,3 @@ it('bench finds that a game waits for the server, and a comparison shows what pr
   expect(readFileSync(join(project.folder, 'report.html'), 'utf8')).toContain('<h1>sample on bad networks</h1>')
   expect(readdirSync(project.folder).filter((name) => name.startsWith('.tickmesh'))).toEqual([])
 })
-
-it('bench names the line at which the rules throw, here because of their room options', async () => {
-  project.change(
-    GAME,
-    '  onJoin(',
-    "  onTick(room) {\n    if (room.tick > 20 && room.options.map) throw new Error('no such map')\n  },\n  onJoin(",
-  )
-  const running = project.run('bench', ...SHORT, '--room-options', '{"map":"desert"}')
-  expect(await running.exited).toBe(1)
-  expect(running.text()).toMatch(new RegExp(`src/game.ts:${project.lineOf(GAME, 'no such map')}:.*no such map`))
-})

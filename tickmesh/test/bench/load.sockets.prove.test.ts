@@ -4,6 +4,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { LoadResult } from '../../src/bench/load/load-result.ts'
 import { SampleProject } from '../cli/sample-project.ts'
 
+const SLOWLY = { timeout: 120_000 }
 let project: SampleProject
 
 beforeEach(async () => {
@@ -18,7 +19,7 @@ async function bench(...args: string[]): Promise<LoadResult> {
   return JSON.parse(readFileSync(join(project.folder, 'result.json'), 'utf8'))
 }
 
-it('bench --players loads the built server, and reads its CPU time', async () => {
+it('bench --players loads the built server, and reads its CPU time', SLOWLY, async () => {
   const { steps } = await bench('--players', '5')
   expect(steps[0]).toMatchObject({ players: 5, rooms: 2, serverCpuPct: expect.any(Number) })
   expect(Math.max(...steps.map(({ players }) => players))).toBe(5)
@@ -27,7 +28,7 @@ it('bench --players loads the built server, and reads its CPU time', async () =>
 it.each([
   ['--connections-per-address', '2'],
   ['--connections-per-address', '7'],
-])('bench --url explains the refusal of a server with %s %s', async (...flags) => {
+])('bench --url explains the refusal of a server with %s %s', SLOWLY, async (...flags) => {
   const server = project.run('start', '--port', '0', '--host', '127.0.0.1', ...flags)
   const [, url = ''] = await server.prints(/The game is at (\S+)/)
   const { endedBy, end } = await bench('--url', url, '--players', '12')

@@ -3,7 +3,7 @@
  * advice only if the trial shows the gain.
  */
 import type { Condition } from '../conditions.ts'
-import { networkName } from './game-figures.ts'
+import { isWarm, networkName } from './game-figures.ts'
 import type { Advice, GameCell, GameCosts } from './game-result.ts'
 import type { Changes } from './virtual-match.ts'
 
@@ -122,6 +122,7 @@ export function adviceFrom(settings: Settings, cells: readonly GameCell[], costs
     if (settings.hasInterest) add('interest', `${gets} Lower its radius, or give it a budget.`)
     else add('interest', `${gets} With \`interest\` in the rules, a player gets only what is near.`)
   }
+  if (!isWarm(cells)) return advice
   if (costs.clientCpuPct > BUSY_CLIENT_PCT && settings.predict !== 'own')
     add('predict', `A client takes ${Math.round(costs.clientCpuPct)} % of a core here. For phones, predict less.`)
   if (costs.serverCpuPct > BUSY_SERVER_PCT)

@@ -1,4 +1,5 @@
 /** Divides the time of one process between the server, the clients and the bench itself. */
+import { readFileSync } from 'node:fs'
 
 export type Side = 'server' | 'client' | 'bench'
 
@@ -6,12 +7,12 @@ export class CpuClock {
   readonly #spentMs: Record<Side, number> = { server: 0, client: 0, bench: 0 }
   #side: Side = 'bench'
   #sinceMs = performance.now()
-  #startCpu = process.cpuUsage()
+  #startCpuMs = cpuMs()
 
   /** Counts from now on. */
   restart(): void {
     this.#sinceMs = performance.now()
-    this.#startCpu = process.cpuUsage()
+    this.#startCpuMs = cpuMs()
     Object.assign(this.#spentMs, { server: 0, client: 0, bench: 0 })
   }
 
@@ -38,8 +39,19 @@ export class CpuClock {
   read(): { readonly serverMs: number; readonly clientMs: number } {
     this.switchTo(this.#side)
     const { server, client, bench } = this.#spentMs
-    const { user, system } = process.cpuUsage(this.#startCpu)
-    const share = Math.min(1, (user + system) / 1000 / (server + client + bench))
+    const share = Math.min(1, (cpuMs() - this.#startCpuMs) / (server + client + bench))
     return { serverMs: server * share, clientMs: client * share }
   }
+}
+
+/** The CPU time of this thread. Only Linux shows it. Elsewhere it is that of the process, with the compiler's threads. */
+function cpuMs(): number {
+  try {
+    const nanos = Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'utf8'), 10)
+    if (nanos > 0) return nanos / 1e6
+  } catch {
+    // The time of the process follows.
+  }
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1000
 }

@@ -85,11 +85,17 @@ export function networkName({ link, rttMs, jitterMs, lossPct }: Condition): stri
 
 export const NO_ADVICE = 'The bench found no setting that would clearly help.'
 
+/** Node optimises code while it runs, so a short run takes more CPU time than a server will. */
+export function isWarm(cells: readonly GameCell[]): boolean {
+  return cells.reduce((total, { seconds }) => total + seconds, 0) >= 60
+}
+
 /** What a reader must know to trust the figures. */
 export function notesOn({ cells, skipped, secondsPerCell }: GameResult): string[] {
   const notes: string[] = []
   if (skipped > 0)
     notes.push(`${skipped} networks were left out to finish within a minute. To play all: --seconds ${secondsPerCell}`)
+  if (!isWarm(cells)) notes.push('CPU times are too high after so short a run. Pass more --seconds.')
   if (cells.some(({ seconds }) => seconds < secondsPerCell)) notes.push('A match ended early. It counts until its end.')
   if (cells.every(({ pressToScreenMs }) => pressToScreenMs === null))
     notes.push('The game has no inputs, so it has no time from press to screen.')
