@@ -3,7 +3,6 @@ import type { RoomStats } from '@tickmesh/client'
 import { SeededRandom } from '@tickmesh/shared/authors'
 import type { GameModule } from '../../project/game-module.ts'
 import { ProjectError } from '../../project/project-error.ts'
-import { OPENING_MS } from '../bench-player.ts'
 import type { Condition } from '../conditions.ts'
 import { histograms, tidy } from '../plot-data.ts'
 import { pressTimes } from '../press-times.ts'
@@ -21,8 +20,8 @@ export interface PlayedCell {
   readonly series: QualitySeries
 }
 
-/** Clocks, lead and interpolation delay settle in this time, and the players' first messages arrive. */
-export const WARM_UP_MS = OPENING_MS + 1_000
+/** Lead and interpolation delay need about five seconds to settle. Before that, more frames are starved. */
+export const WARM_UP_MS = 6_000
 const SAMPLE_EVERY_MS = 100
 /** No input is followed that is made so shortly before the end, because it might not be shown any more. */
 const TAIL_MS = 1_000
