@@ -71,7 +71,7 @@ function snapshotRateTrial({ tickRate, snapshotRate: now }: Settings, before: Ga
   const savesBytes = before.bytesPerSecond > MANY_BYTES_PER_SECOND
   const rates = Array.from({ length: 32 }, (_, less) => tickRate / (less + 1)).filter(Number.isInteger)
   const snapshotRate = savesBytes ? rates.find((rate) => rate < now) : rates.findLast((rate) => rate > now)
-  if (snapshotRate === undefined) return undefined
+  if (snapshotRate === undefined || !(savesBytes || before.othersAgeMs !== null)) return undefined
   const judge = (after: GameCell): Advice | undefined => {
     const age = `age of others' moves goes ${fromTo(before.othersAgeMs, after.othersAgeMs)} ms`
     const bytes = `download goes ${fromTo(before.bytesPerSecond / 1000, after.bytesPerSecond / 1000, 1)} kB/s`

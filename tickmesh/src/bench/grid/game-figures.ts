@@ -98,6 +98,6 @@ export function notesOn({ cells, skipped, secondsPerCell }: GameResult): string[
   if (!isWarm(cells)) notes.push('CPU times are too high after so short a run. Pass more --seconds.')
   if (cells.some(({ seconds }) => seconds < secondsPerCell)) notes.push('A match ended early. It counts until its end.')
   if (cells.every(({ pressToScreenMs }) => pressToScreenMs === null))
-    notes.push('The game has no inputs, so it has no time from press to screen.')
+    notes.push('The game has no inputs, so the times from an input to a screen are left out.')
   return notes
 }

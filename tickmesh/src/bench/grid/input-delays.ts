@@ -11,6 +11,8 @@ const ENOUGH_SENT = 10
 
 /** `tickAt` has the server's tick for each moment at which a message reached it. */
 export function delaysOf(game: Game, watches: readonly PlayerWatch[], tickAt: ReadonlyMap<number, number>): Delays {
+  if (game.levels.length + game.presses.length === 0)
+    return { pressToScreenMs: null, othersAgeMs: null, othersAgeP99Ms: null }
   const own: number[] = []
   const others: number[] = []
   watches.forEach(({ probes, inputs, frames }, index) => {
@@ -27,9 +29,8 @@ export function delaysOf(game: Game, watches: readonly PlayerWatch[], tickAt: Re
       others.push(...untilShown(probe, other?.frames ?? [], isConfirmed))
     }
   })
-  const hasInputs = game.levels.length + game.presses.length > 0
   return {
-    pressToScreenMs: hasInputs ? at(own, 0.99) : null,
+    pressToScreenMs: at(own, 0.99),
     othersAgeMs: at(others, 0.5),
     othersAgeP99Ms: at(others, 0.99),
   }

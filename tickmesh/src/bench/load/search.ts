@@ -65,8 +65,7 @@ export class Search {
     if (held?.players === mostPlayers)
       return { endedBy: 'players', end: `All ${mostPlayers} players of --players were in. Ask for more.` }
     const wanted = nextRooms(this.#steps, snapshotRate, FIRST_ROOMS)
-    const affordable = held && Math.floor((held.rooms * AIMED_BUSY * 100) / Math.max(1, held.shown.playersBusyPct))
-    const rooms = Math.min(wanted ?? 0, affordable ?? Number.POSITIVE_INFINITY)
+    const rooms = Math.min(wanted ?? 0, held === undefined ? Number.POSITIVE_INFINITY : affordableRooms(held))
     if (rooms > (held?.rooms ?? 0) * 1.04) return Math.min(mostPlayers, rooms * roomSize)
     const [failed] = this.#steps
       .filter((step) => step.rooms > (held?.rooms ?? 0))
@@ -74,7 +73,7 @@ export class Search {
     if (failed !== undefined && failed.shown.problem !== BENCH_FULL && wanted === undefined)
       return { endedBy: 'server', end: `At ${failed.players} players: ${failed.shown.problem}.${contention(failed)}` }
     const end =
-      'This machine has no CPU time for more players. Use one with more cores, or --url from several machines.'
+      'This machine has no CPU time for more players. Use more cores, --url from several machines, or --random if your bots think much.'
     return { endedBy: 'machine', end }
   }
 
@@ -88,6 +87,12 @@ export class Search {
     const estimate = Number(((playersHeld * USABLE_CORE_PCT) / cpuPct).toPrecision(2))
     return { playersHeld, playersPerCore: Math.round(estimate), isEstimate: true }
   }
+}
+
+/** How many rooms the bench's own processes can play. They get cheaper as Node optimises them, so a few more are tried. */
+function affordableRooms({ rooms, shown }: Step): number {
+  const growth = (100 * AIMED_BUSY) / Math.max(1, shown.playersBusyPct)
+  return growth > 1 ? Math.max(Math.floor(rooms * growth), Math.ceil(rooms * 1.1)) : rooms
 }
 
 function contention({ shown: { serverCpuPct } }: Step): string {
