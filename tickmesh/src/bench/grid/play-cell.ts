@@ -20,7 +20,7 @@ export interface PlayedCell {
   readonly series: QualitySeries
 }
 
-/** Lead and interpolation delay need about five seconds to settle. Before that, more frames are starved. */
+/** Lead and interpolation delay need five seconds or more to settle. Before that, more frames are starved. */
 export const WARM_UP_MS = 6_000
 const SAMPLE_EVERY_MS = 100
 /** No input is followed that is made so shortly before the end, because it might not be shown any more. */

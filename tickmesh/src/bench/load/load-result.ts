@@ -65,5 +65,5 @@ export function verdictOf({ playersHeld, playersPerCore, isEstimate }: LoadResul
   if (playersPerCore === null)
     return `${held} Its CPU time is unknown, because /metrics cannot be read. Pass --metrics-token-file.`
   if (!isEstimate) return `A core holds ${playersPerCore} players.`
-  return `${held} By its CPU time, a core holds about ${playersPerCore}. That is an estimate: no core was full.`
+  return `${held} By its CPU time, a core holds about ${playersPerCore}. No core was full, so that is an estimate, and likely low.`
 }
