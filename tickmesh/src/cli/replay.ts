@@ -109,7 +109,9 @@ function refusalText({ text, what }: JournalError): string {
 
 async function show(call: Call, bytes: Uint8Array, { room }: CheckedRecording): Promise<never> {
   if (!(await hasSources(call.folder)))
-    throw new ProjectError("To show a recording, the game's sources and Vite are needed. To only check it, add --check.")
+    throw new ProjectError(
+      "To show a recording, the game's sources and Vite are needed. To only check it, add --check.",
+    )
   const { showRecording } = await import('../recordings/show-recording.ts')
   const vite = await showRecording({ ...call, bytes })
   const { local = [], network = [] } = vite.resolvedUrls ?? {}
