@@ -17,6 +17,9 @@ const places = [
 ] as const
 
 export const rules = defineRules(game, {
+  // Running matches go on in a new version of the game.
+  upgrade: true,
+
   onCreate(room) {
     room.spawn('ball')
     room.schedule('newMatch', 0)

@@ -16,6 +16,9 @@ const map = readTiled(readFileSync(new URL('../map/world.tmj', import.meta.url))
 const NAMING = { length: 12, maxLength: NAME_LENGTH, fallback: 'Hero' }
 
 export const rules = defineRules(game, {
+  // Running matches go on in a new version of the game.
+  upgrade: true,
+
   // A player gets only what is a little more than a screen around its hero, and the heroes of its party.
   interest: { grid: { x: 'x', y: 'y', radius: 19 * TILE } },
 

@@ -9,6 +9,9 @@ export { game }
 type Room = RulesRoomOf<typeof game>
 
 export const rules = defineRules(game, {
+  // Running matches go on in a new version of the game.
+  upgrade: true,
+
   onCreate(room) {
     room.spawn('race')
     for (const _place of cones) room.spawn('cone')
