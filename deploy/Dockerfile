@@ -4,7 +4,7 @@ FROM node:24-trixie-slim AS build
 WORKDIR /build
 COPY . .
 RUN npm ci
-# Writes the package `tickmesh` into lib, and the arena with its page into examples/arena/dist/image.
+# Writes the package `tickmesh` into lib, and the arena with its page into examples/arena/dist.
 RUN node --conditions=source --import tsx examples/arena/src/build.ts
 
 # The packages that `tickmesh` needs to run, in the versions of the lock file.
@@ -17,7 +17,7 @@ FROM node:24-trixie-slim
 WORKDIR /opt/tickmesh
 COPY --from=packages /packages ./
 COPY --from=build /build/lib lib
-COPY --from=build /build/examples/arena/dist/image arena
+COPY --from=build /build/examples/arena/dist examples/arena/dist
 # The newest membership and votes. Give each shard a volume of its own.
 RUN install -d -o node -g node /var/lib/tickmesh
 VOLUME /var/lib/tickmesh
@@ -33,4 +33,4 @@ ENV TICKMESH_PORT=8081 TICKMESH_HOST=0.0.0.0 TICKMESH_CLUSTER_PORT=7946 TICKMESH
 EXPOSE 8081/tcp 7946/tcp 7946/udp
 USER node
 # Starts node itself, without npm or a shell, so that SIGTERM reaches it.
-ENTRYPOINT ["node", "--min-semi-space-size=4", "arena/server/cluster/shard.js"]
+ENTRYPOINT ["node", "--min-semi-space-size=4", "examples/arena/dist/shard.js"]

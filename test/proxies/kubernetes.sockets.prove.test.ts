@@ -74,7 +74,7 @@ class Pod {
     const args = recipeArguments.map((argument) =>
       replaced.reduce((text, [from, to]) => text.replace(from, to), argument),
     )
-    const shard = pathOf(root, 'examples/arena/src/cluster/shard.ts')
+    const shard = pathOf(root, 'examples/arena/src/shard.ts')
     this.#process = spawn(process.execPath, [...SOURCE_FLAGS, shard, ...args], {
       env: { ...process.env, NODE_ENV: 'production' },
       stdio: ['ignore', 'pipe', 'pipe'],

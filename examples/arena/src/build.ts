@@ -1,8 +1,5 @@
 /** Builds the arena for an image, as `deploy/Dockerfile` does. */
+import { fileURLToPath } from 'node:url'
 import { buildImage } from '@tickmesh/example-page-server'
 
-await buildImage({
-  root: new URL('..', import.meta.url),
-  pages: ['index', 'replay'],
-  programs: ['src/cluster/shard.ts', 'src/bots/main.ts'],
-})
+await buildImage(fileURLToPath(new URL('..', import.meta.url)), 'src/shard.ts')

@@ -1,13 +1,17 @@
 /** `npm start`: serves the arena's page and runs its rooms. The bots run in a process of their own. */
+
+import { fileURLToPath } from 'node:url'
 import { preparePage } from '@tickmesh/example-page-server'
 import { readSettings, type ServeOptions, serve, settingsHelp, stopOnSignals } from '@tickmesh/server'
 import { takeFlags } from '@tickmesh/server/advanced'
 import { NetError } from '@tickmesh/shared'
-import { BotProcess } from './bots/process.ts'
-import { pageUrlOf, problemOf, wholeNumber } from './command-line.ts'
+import { wholeNumber } from '../../../tickmesh/src/shards/cluster-settings.ts'
+import { startBots } from './bots/start-bots.ts'
+import { problemOf } from './command-line.ts'
 import { arena } from './game.ts'
 import { serveRecordings } from './replay/recordings.ts'
 import { arenaRules } from './rules.ts'
+import { options as ownOptions } from './server-options.ts'
 import { MAX_PLAYERS } from './tuning.ts'
 
 const DEFAULT_PORT = 8080
@@ -44,7 +48,7 @@ async function readCommandLine(args: readonly string[]): Promise<Settings> {
   const own: ServeOptions = {
     port: DEFAULT_PORT,
     development: values.dev,
-    spectators: { maxDelayMs: 30_000 },
+    ...ownOptions,
     ...(process.env.LOG_LEVEL === undefined ? { logLevel: 'warn' } : {}),
     ...(await rtcIfInstalled()),
   }
@@ -75,8 +79,8 @@ async function start({ options, bots, duel }: Settings): Promise<void> {
   const handleRequest = record === undefined ? page.handleRequest : serveRecordings(record.dir, page.handleRequest)
   const rules = arenaRules({ spawns: duel ? 'duel' : 'spread' })
   const server = await serve(arena, rules, { handleRequest, ...options })
-  const botProcess = bots > 0 ? new BotProcess([server.url], bots, { logLevel: options.logLevel }) : undefined
-  const pageUrl = pageUrlOf(server)
+  const botProcess = startBots(fileURLToPath(new URL('server.ts', import.meta.url)), server.url, bots, options)
+  const pageUrl = new URL(server.url.replace(/^ws/, 'http')).origin
   console.log(`\n  Arena: ${pageUrl}\n`)
   console.log(`  WebSockets (${server.transport})${webrtc === undefined ? '' : ' and WebRTC'}\n`)
   if (record !== undefined) console.log(`  Recording to ${record.dir}. Watch replays at ${pageUrl}/replay.html\n`)

@@ -3,8 +3,8 @@ import type { Browser, Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
+import { ARENA, type ClusterCommand, startCluster } from '../../../tickmesh/test/shards/cluster-command.ts'
 import { keepScreenshot } from './browser.ts'
-import { type ClusterCommand, startCluster } from './cluster-command.ts'
 import { type Moment, teleportsIn } from './teleports.ts'
 
 const PATIENCE = { timeout: 60_000 }
@@ -50,7 +50,7 @@ let browser: Browser
 
 shareUntilFailure(
   async () => {
-    cluster = await startCluster('--shards', '3', '--bots', '4')
+    cluster = await startCluster(ARENA, '--shards', '3', '--bots', '4')
     browser = await launchChromium()
     await cluster.table('three with bots', (_, summary) => /^3 shards, one membership, .*\b4 players/.test(summary))
   },

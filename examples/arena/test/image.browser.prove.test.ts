@@ -13,7 +13,7 @@ import { parse } from 'yaml'
 import { type CarriedOutImage, carryOut } from '../../../scripts/carried-out-dockerfile.ts'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
-import { freeRow } from './cluster-command.ts'
+import { freeRow } from '../../../tickmesh/test/shards/cluster-command.ts'
 
 interface ComposeFile {
   readonly services: Readonly<

@@ -5,9 +5,9 @@ import type { Browser, Page } from 'playwright-core'
 import { expect, it, vi } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
+import { ARENA, type ClusterCommand, startCluster } from '../../../tickmesh/test/shards/cluster-command.ts'
 import { arena } from '../src/game.ts'
 import { keepScreenshot } from './browser.ts'
-import { type ClusterCommand, startCluster } from './cluster-command.ts'
 
 const SHARDS = 3
 const PATIENCE = { timeout: 60_000 }
@@ -17,7 +17,7 @@ let browser: Browser
 
 shareUntilFailure(
   async () => {
-    cluster = await startCluster('--shards', `${SHARDS}`, '--bots', '4')
+    cluster = await startCluster(ARENA, '--shards', `${SHARDS}`, '--bots', '4')
     browser = await launchChromium()
     await vi.waitFor(async () => expect((await listOf(SHARDS - 1)).length).toBeGreaterThan(1), {
       ...PATIENCE,

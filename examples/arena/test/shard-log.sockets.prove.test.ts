@@ -7,7 +7,7 @@ import type { LogLine } from '@tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
 import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
 
-const program = fileURLToPath(new URL('../src/cluster/shard.ts', import.meta.url))
+const program = fileURLToPath(new URL('../src/shard.ts', import.meta.url))
 const shards: ChildProcess[] = []
 afterEach(() => {
   for (const shard of shards.splice(0)) shard.kill('SIGKILL')

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { readShardSettings, SHARD_USAGE } from '../src/cluster/shard-settings.ts'
+import { readShardSettings, SHARD_USAGE } from '../src/shard-settings.ts'
 
 it('a shard without flags forms a cluster of its own on this machine', () => {
   expect(readShardSettings([], {})).toEqual({
@@ -7,6 +7,7 @@ it('a shard without flags forms a cluster of its own on this machine', () => {
       port: 8080,
       host: '127.0.0.1',
       spectators: { maxDelayMs: 30_000 },
+      ops: { drainMs: 5_000 },
       cluster: { cluster: 'arena', host: '127.0.0.1' },
     },
     bots: 0,

@@ -6,9 +6,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 
-const repository = new URL('../../../', import.meta.url)
 /** Sources outside the page's own folder that the build depends on. */
-const ingredients = ['shared/src', 'client-sdk/src', 'package-lock.json', 'examples/page-server/src']
+const ingredients = ['shared/src', 'client-sdk/src', 'tickmesh/src', 'package-lock.json', 'examples/page-server/src']
 const notIngredients = new Set(['node_modules', 'dist', 'test', '.vite'])
 
 function addToHash(hash: Hash, path: string): void {
@@ -20,21 +19,20 @@ function addToHash(hash: Hash, path: string): void {
   }
 }
 
-function hashSources(root: string): string {
+/** `root` is the folder of an example. */
+export function hashSources(root: string): string {
   const hash = createHash('sha256')
   addToHash(hash, root)
   for (const name of ingredients) {
-    const path = fileURLToPath(new URL(name, repository))
+    const path = join(root, '../..', name)
     if (name.includes('.')) hash.update(readFileSync(path))
     else addToHash(hash, path)
   }
   return hash.digest('hex').slice(0, 16)
 }
 
-/** Returns the folder of the built page. In an image, it was built before, and there are no sources. */
+/** Returns the folder of the built page. */
 export async function builtPage(root: string, pages: readonly string[]): Promise<string> {
-  const ready = join(root, 'page')
-  if (existsSync(join(ready, 'index.html'))) return ready
   const dist = join(root, 'dist')
   const built = join(dist, `page-${hashSources(root)}`)
   if (existsSync(built)) return built

@@ -8,8 +8,9 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type PageOptions as HeaderOptions, servePage } from 'tickmesh/server'
-import type { ImageOptions } from './build-image.ts'
 import { builtPage } from './built-page.ts'
+
+export { buildGame } from './build-game.ts'
 
 export interface PageOptions {
   /** Folder with `index.html`, as a `file:` URL such as `new URL('..', import.meta.url)`. */
@@ -66,7 +67,7 @@ export async function preparePage(options: PageOptions): Promise<Page> {
 }
 
 /** Builds an example for an image. See build-image.ts. */
-export async function buildImage(options: ImageOptions): Promise<void> {
+export async function buildImage(root: string, program: string): Promise<void> {
   const image = await import('./build-image.ts')
-  await image.buildImage(options)
+  await image.buildImage(root, program)
 }

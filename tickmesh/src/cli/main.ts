@@ -12,6 +12,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   dev: () => import('./dev.ts'),
   build: () => import('./build.ts'),
   start: () => import('./start.ts'),
+  cluster: () => import('./cluster.ts'),
   doctor: () => import('./doctor.ts'),
   check: () => import('./check.ts'),
   synctest: () => import('./synctest.ts'),
@@ -21,7 +22,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
 }
 
 /** These commands answer `--help` themselves. */
-const HAS_OWN_HELP: ReadonlySet<string> = new Set(['bench', 'start', 'doctor'])
+const HAS_OWN_HELP: ReadonlySet<string> = new Set(['bench', 'start', 'cluster', 'doctor'])
 
 const HELP = `Tickmesh makes multiplayer browser games.
 
@@ -38,6 +39,8 @@ const HELP = `Tickmesh makes multiplayer browser games.
       [--allow-truncated] [--seat 1] [--game folder] [--rank kills,-deaths] [--port 5180] [--host ip] [--no-open]
   tickmesh build [--base ./]                builds the page and the server into dist
   tickmesh start [flags]                    serves what was built; "tickmesh start --help" lists all flags
+      [--shards auto]                       on all cores of this machine, behind one port
+  tickmesh cluster [--shards 3] [--bots 12] runs shards that you can kill, freeze and roll; see "tickmesh cluster --help"
   tickmesh doctor [--json] [flags]          says what will not work for players, with the flags of start
 `
 

@@ -11,9 +11,9 @@ import { promisify } from 'node:util'
 import type { Browser } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { freeRow } from '../../../examples/arena/test/cluster-command.ts'
 import { type CarriedOutImage, carryOut } from '../../../scripts/carried-out-dockerfile.ts'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { freeRow } from '../shards/cluster-command.ts'
 
 const repository = fileURLToPath(new URL('../../..', import.meta.url))
 const SLOW = 900_000

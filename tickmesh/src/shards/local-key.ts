@@ -1,6 +1,6 @@
 /**
- * Stores the key of a cluster that `npm run cluster` runs on this machine, in a file that only the same user can read.
- * This lets `npm run shard -- --join 127.0.0.1:7946` join without a key on the command line.
+ * Stores the key of a cluster that `tickmesh cluster` runs on this machine, in a file that only the same user can read.
+ * A shard that is started by hand can then find the key by the address that it joins.
  */
 import { lstatSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -9,7 +9,7 @@ import { join } from 'node:path'
 const LOOPBACK = /^(?:127\.0\.0\.1|localhost):(\d{1,5})$/
 
 function fileOf(clusterPort: number): string {
-  return join(tmpdir(), `tickmesh-arena-${clusterPort}.key`)
+  return join(tmpdir(), `tickmesh-cluster-${clusterPort}.key`)
 }
 
 export function writeLocalKey(clusterPort: number, key: string): void {

@@ -1,6 +1,8 @@
-/** Reads commands for `npm run cluster`: single keys in a terminal, else lines from the standard input. */
+/** Reads commands for `tickmesh cluster`: single keys in a terminal, else lines from the standard input. */
+
+import { resolve } from 'node:path'
 import { createInterface, emitKeypressEvents } from 'node:readline'
-import { programIn } from './builds.ts'
+import { type Build, dropBuild } from './builds.ts'
 import type { ShardProcess } from './shard-process.ts'
 import type { Supervisor } from './supervisor.ts'
 
@@ -16,7 +18,7 @@ const VERBS: Readonly<Record<string, string>> = {
   q: 'quit',
 }
 const HELP =
-  'kill, freeze, drain, start (each with the number of a shard), add, roll (restarts all shards, one after another; with a folder, on the build in it), show, quit'
+  'kill, freeze, drain, start (each with the number of a shard), add, roll (restarts all shards in turn, with the newest build or that of a folder), show, quit'
 const MOST_DIGITS = 2
 
 export interface Commands {
@@ -59,14 +61,23 @@ export function listen(order: (verb: string, shard: string) => void, exists: (sh
   return commands
 }
 
-export function carryOut(supervisor: Supervisor, verb: string, argument: string): string {
+/** Returns the build of the game in a folder. Rejects if there is none. */
+export type FindBuild = (folder: string) => Promise<Build>
+
+/** Resolves with the answer for the user. */
+export async function carryOut(
+  supervisor: Supervisor,
+  findBuild: FindBuild,
+  verb: string,
+  argument: string,
+): Promise<string> {
   if (verb === 'add') {
     const added = supervisor.add()
     return added === undefined
       ? 'The cluster has the maximum number of shards. Start a stopped one instead.'
       : `shard-${added} starts.`
   }
-  if (verb === 'roll') return roll(supervisor, argument)
+  if (verb === 'roll') return await roll(supervisor, findBuild, argument)
   if (!Object.hasOwn(ORDERS, verb)) return `"${verb}" is no command. Use one of these: ${HELP}.`
   const shard = supervisor.find(argument)
   if (shard === undefined)
@@ -76,12 +87,12 @@ export function carryOut(supervisor: Supervisor, verb: string, argument: string)
   return ORDERS[verb]?.(supervisor, shard) ?? ''
 }
 
-function roll(supervisor: Supervisor, folder: string): string {
-  const program = folder === '' ? undefined : programIn(folder)
-  if (folder !== '' && program === undefined)
-    return `There is no build in "${folder}". Name a checkout of this repository, or a copy of examples/arena/dist/image.`
-  if (!supervisor.roll(program)) return 'The shards are being restarted already. Wait until that is done.'
-  return `Restarting all shards${program === undefined ? '' : ` with ${program}`}, one after another.`
+async function roll(supervisor: Supervisor, findBuild: FindBuild, typed: string): Promise<string> {
+  // npm sets INIT_CWD to the folder in which the user typed the command.
+  const build = await findBuild(typed === '' ? supervisor.build.folder : resolve(process.env.INIT_CWD ?? '', typed))
+  if (supervisor.roll(build)) return `Restarting all shards with the build in ${build.folder}, one after another.`
+  dropBuild(build)
+  return 'The shards are being restarted already. Wait until that is done.'
 }
 
 const ORDERS: Readonly<Record<string, (supervisor: Supervisor, shard: ShardProcess) => string>> = {

@@ -1,11 +1,23 @@
-/** Runs `npm run cluster` as a separate process, sends it commands, and reads the table that it prints. */
+/** Runs `tickmesh cluster` as a separate process, sends it commands, and reads the table that it prints. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
 
-const main = fileURLToPath(new URL('../src/cluster/main.ts', import.meta.url))
+export interface ClusterProgram {
+  readonly command: readonly string[]
+  readonly cwd?: string
+}
+
+const pathOf = (file: string): string => fileURLToPath(new URL(file, import.meta.url))
+/** `npm run cluster` of this repository. */
+export const ARENA: ClusterProgram = { command: [pathOf('../../../examples/arena/src/cluster.ts')] }
+export const clusterIn = (cwd: string): ClusterProgram => ({
+  command: [pathOf('../../src/cli/main.ts'), 'cluster'],
+  cwd,
+})
+
 const MAX_SHARDS = 6
 const LOOK_MS = 100
 const PATIENCE_MS = 60_000
@@ -17,16 +29,17 @@ export class ClusterCommand {
   readonly child: ChildProcess
   readonly exited: Promise<number | null>
 
-  constructor(args: readonly string[], port = 0) {
+  constructor({ command, cwd }: ClusterProgram, args: readonly string[], port = 0) {
     this.port = port
-    this.child = spawn(process.execPath, [...SOURCE_FLAGS, main, ...args], {
+    this.child = spawn(process.execPath, [...SOURCE_FLAGS, ...command, ...args], {
+      cwd,
       stdio: ['pipe', 'pipe', 'pipe'],
     })
     for (const stream of [this.child.stdout, this.child.stderr])
       stream?.on('data', (bytes) => {
         this.output += bytes
       })
-    this.exited = once(this.child, 'exit').then(([code]) => code)
+    this.exited = once(this.child, 'close').then(([code]) => code)
   }
 
   order(line: string): void {
@@ -71,7 +84,11 @@ function isFree(port: number): Promise<boolean> {
   })
 }
 
-export async function startCluster(...flags: string[]): Promise<ClusterCommand> {
+export async function startCluster(program: ClusterProgram, ...flags: string[]): Promise<ClusterCommand> {
   const port = await freeRow()
-  return new ClusterCommand(['--port', String(port), '--cluster-port', String(await freeRow()), ...flags], port)
+  return new ClusterCommand(
+    program,
+    ['--port', String(port), '--cluster-port', String(await freeRow()), ...flags],
+    port,
+  )
 }

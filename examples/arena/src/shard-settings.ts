@@ -10,8 +10,9 @@ import {
   type Variables,
 } from '@tickmesh/server'
 import { takeFlags } from '@tickmesh/server/advanced'
-import { wholeNumber } from '../command-line.ts'
-import { localKeyFor } from './local-key.ts'
+import { wholeNumber } from '../../../tickmesh/src/shards/cluster-settings.ts'
+import { localKeyFor } from '../../../tickmesh/src/shards/local-key.ts'
+import { options as ownOptions } from './server-options.ts'
 
 export const SHARD_USAGE = `
   npm run shard -- [flags]
@@ -34,12 +35,13 @@ export interface ShardSettings {
  * How long a stopping shard waits for its players by default, in ms. It moves its matches to other shards during this
  * time. Players whose match cannot be moved are told that it ends.
  */
-export const DRAIN_MS = 5_000
+const DRAIN_MS = 5_000
 const MAX_BOTS = 64
 const DEFAULTS: ShardSettings['options'] = {
+  ...ownOptions,
   port: 8080,
   host: '127.0.0.1',
-  spectators: { maxDelayMs: 30_000 },
+  ops: { drainMs: DRAIN_MS },
   cluster: { cluster: 'arena' },
 }
 

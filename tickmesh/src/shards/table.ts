@@ -1,19 +1,7 @@
-/** Formats the live table of `npm run cluster`, with one line per shard. */
+/** Formats the live table of `tickmesh cluster`, with one line per shard. */
 import { stripVTControlCharacters, styleText } from 'node:util'
 import type { ShardReport } from './messages.ts'
-
-/**
- * `left`: the shard was told to drain or stop, and did so without an error. `dead`: its process ended in any other way.
- */
-export type ShardState = 'starting' | 'running' | 'frozen' | 'draining' | 'stopping' | 'left' | 'dead'
-
-export interface ShardRow {
-  readonly name: string
-  readonly pid: number | undefined
-  readonly state: ShardState
-  /** The newest report; undefined before the shard listens. */
-  readonly report: ShardReport | undefined
-}
+import type { ShardRow, ShardState } from './shard-process.ts'
 
 export interface TableLook {
   readonly colours: boolean
@@ -81,10 +69,10 @@ function drawn(rows: readonly ShardRow[], columns: readonly Column[], paint: Pai
   const heads = ['shard', 'state', ...(withPid ? ['pid'] : []), ...columns.map(({ head }) => head)]
   const right = [false, false, ...(withPid ? [true] : []), ...columns.map((column) => column.right)]
   const cells = rows.map(({ name, pid, state, report }) => {
-    const shardIds = state !== 'dead' && state !== 'left'
+    const isAlive = state !== 'dead' && state !== 'left'
     const shown = [name, paint(COLOURS[state], state)]
-    if (withPid) shown.push(shardIds ? String(pid ?? '') : '')
-    if (report !== undefined && shardIds) shown.push(...columns.map(({ of }) => of(report, paint, state)))
+    if (withPid) shown.push(isAlive ? String(pid ?? '') : '')
+    if (report !== undefined && isAlive) shown.push(...columns.map(({ of }) => of(report, paint, state)))
     return shown
   })
   const widths = heads.map((head, at) => Math.max(head.length, ...cells.map((line) => widthOf(line[at] ?? ''))))

@@ -1,7 +1,8 @@
-/** The table that `npm run cluster` prints. */
+/** The table that `tickmesh cluster` prints. */
 import { stripVTControlCharacters } from 'node:util'
 import { expect, it } from 'vitest'
-import { type ShardRow, type ShardState, tableOf } from '../src/cluster/table.ts'
+import type { ShardRow, ShardState } from '../../src/shards/shard-process.ts'
+import { tableOf } from '../../src/shards/table.ts'
 
 function row(n: number, state: ShardState, leaseLeftMs = 700): ShardRow {
   const view = { generation: 1_795_380_272, number: 12, members: [1, 2, 3] }

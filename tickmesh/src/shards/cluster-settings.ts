@@ -1,0 +1,138 @@
+/** Reads the command line of `tickmesh cluster`. */
+import { resolve } from 'node:path'
+import { takeFlags } from '@tickmesh/server/advanced'
+import type { Variables } from '@tickmesh/server/authors'
+import { ProjectError } from '../project/project-error.ts'
+
+export const CLUSTER_HELP = `  tickmesh cluster [flags]
+
+  Runs several shards of the built game on this machine, with bots, and shows them in a live table.
+
+    --shards 3                    how many shards to start
+    --port 8080                   the port of the first shard's page; the other shards use the next ports
+    --cluster-port 7946           likewise, the port for other shards
+    --bots 12                     how many players join: the game's bots, or random players if it has none
+    --no-messages                 these players send no random messages
+    --auth TEXT                   what they give to \`authenticate\`
+    --standby 1                   how many other shards keep a live copy of each match
+    --drain-ms 5000               how long matches may play on if their shard is drained, and cannot give them away
+    --journal-dir DIR             stores matches and memberships there, so that a stopped cluster can continue
+    --authority URL               a store that gives one more vote (or TICKMESH_AUTHORITY)
+
+  Each shard gets all other flags: see "tickmesh start --help". Only this machine can reach the shards, unless you pass --host.
+
+  Type a shard's number, then k to kill it, f to freeze it or let it continue, d to drain it, s to start it again.
+  a adds a shard, r rolls all shards to the newest build, n to the build in another folder, q quits.
+  Without a terminal, write lines to the standard input: kill 2, freeze 2, drain 2, start 2, add, roll, roll FOLDER, show, quit.
+`
+
+export interface ClusterSettings {
+  readonly shards: number
+  /** The port of the first shard's page. 0 gives each shard any free one. */
+  readonly port: number
+  readonly clusterPort: number
+  readonly bots: number
+  readonly sendsMessages: boolean
+  readonly auth: string | undefined
+  readonly drainMs: number
+  readonly journalDir: string | undefined
+  readonly authority: string | undefined
+  /** Flags of `tickmesh start` that all shards get. */
+  readonly shardArgs: readonly string[]
+  readonly shardVariables: Variables
+}
+
+/** These settings differ between the shards, or would lead them to another cluster. */
+const SET_BY_THE_CLUSTER = [
+  'name',
+  'found',
+  'join',
+  'data-dir',
+  'cluster-host',
+  'advertise',
+  'public-url',
+  'key-file',
+  'authority-file',
+]
+const FLAG_WITH_PATH = /^--(?:record|[\w-]+-file)$/
+const VARIABLE_WITH_PATH = /^TICKMESH_(?:RECORD|\w+_FILE)$/
+const TEXT = { type: 'string' } as const
+
+/** Throws a `ProjectError` that names the wrong flag. The shards check the flags that they get. */
+export function readClusterSettings(args: readonly string[], variables: Variables): ClusterSettings {
+  const { values, rest } = ownFlags(args)
+  const refused = [...SET_BY_THE_CLUSTER, 'cluster-key'].find((name) =>
+    rest.some((arg) => arg.split('=')[0] === `--${name}`),
+  )
+  if (refused !== undefined)
+    throw new ProjectError(
+      `"tickmesh cluster" does not take --${refused}. Leave it out, or start each shard by "tickmesh start".`,
+    )
+  // The error does not show the value, which may be a URL with a password.
+  if (rest[0]?.startsWith('-') === false)
+    throw new ProjectError('A value belongs to no flag. Write flags behind two dashes: npm run cluster -- --shards 3')
+  const drainMs = wholeNumber('--drain-ms', values['drain-ms'] ?? '5000', 86_400_000)
+  const host = variables.TICKMESH_HOST || '127.0.0.1'
+  return {
+    shards: wholeNumber('--shards', values.shards ?? '3', 50, 1),
+    port: wholeNumber('--port', values.port ?? (variables.PORT || '8080'), 65_000),
+    clusterPort: wholeNumber('--cluster-port', values['cluster-port'] ?? '7946', 65_000, 1),
+    bots: wholeNumber('--bots', values.bots ?? '12', 200),
+    sendsMessages: values['no-messages'] !== true,
+    auth: values.auth,
+    drainMs,
+    journalDir: values['journal-dir'] ? resolve(values['journal-dir']) : undefined,
+    authority: values.authority || variables.TICKMESH_AUTHORITY || undefined,
+    // Of two equal flags, the later one wins.
+    shardArgs: ['--cluster', 'local', '--host', host, '--drain-ms', String(drainMs), ...withWholePaths(rest)],
+    shardVariables: shardVariables(variables),
+  }
+}
+
+export function wholeNumber(name: string, given: string, most: number, least = 0): number {
+  const value = Number(given)
+  if (given.trim() !== '' && Number.isInteger(value) && value >= least && value <= most) return value
+  throw new ProjectError(`${name} is "${given}", but must be a whole number from ${least} to ${most}.`)
+}
+
+function ownFlags(args: readonly string[]) {
+  try {
+    return takeFlags(args, {
+      shards: TEXT,
+      port: TEXT,
+      'cluster-port': TEXT,
+      bots: TEXT,
+      'no-messages': { type: 'boolean' },
+      auth: TEXT,
+      'drain-ms': TEXT,
+      'journal-dir': TEXT,
+      authority: TEXT,
+    })
+  } catch (error) {
+    if (!(error instanceof Error)) throw error
+    throw new ProjectError(`${error.message.split(/\.\s/)[0]}. --help lists all flags.`)
+  }
+}
+
+/** A shard runs in the folder of its build, where a relative path would mean another file. */
+function wholePath(path: string): string {
+  return /^(?:$|~|--|["'])/.test(path) ? path : resolve(path)
+}
+
+function withWholePaths(args: readonly string[]): string[] {
+  return args.map((arg, at) => {
+    if (FLAG_WITH_PATH.test(args[at - 1] ?? '')) return wholePath(arg)
+    const [, flag = '', path = ''] = /^(.*?)=(.*)/s.exec(arg) ?? []
+    return FLAG_WITH_PATH.test(flag) ? `${flag}=${wholePath(path)}` : arg
+  })
+}
+
+/** An empty variable also hides that of a `.env` file, which may name the cluster in production. */
+function shardVariables(variables: Variables): Variables {
+  const paths = Object.entries(variables).filter(([name]) => VARIABLE_WITH_PATH.test(name))
+  const hidden = [...SET_BY_THE_CLUSTER, 'authority', 'journal-dir']
+  return Object.fromEntries([
+    ...paths.map(([name, path = '']) => [name, wholePath(path)]),
+    ...hidden.map((flag) => [`TICKMESH_${flag.toUpperCase().replaceAll('-', '_')}`, '']),
+  ])
+}
