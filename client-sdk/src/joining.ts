@@ -103,6 +103,7 @@ export function helloOf<S extends Shape>(
     takesPieces: true,
     takesRests: true,
     takesGroups: true,
+    followsQueries: true,
     ...(build && { build }),
     ...(USES_LEVEL && options.heldLevel && { level: options.heldLevel }),
     ...(script === undefined ? {} : { script }),

@@ -203,6 +203,7 @@ describe('the hello of a client', () => {
       [
         'countsWarnings',
         'create',
+        'followsQueries',
         'game',
         'heard',
         'holdsInputs',

@@ -165,6 +165,7 @@ export const parts: readonly Part[] = [
       page('operations/transports.md', 'Transports', 'WebRTC, TURN and uWebSockets.js on a server'),
       page('operations/sizing.md', 'Sizing', 'CPU, memory, overload, and a load test of your game'),
       page('operations/doctor.md', 'The doctor', 'says what will not work for players of a server'),
+      page('operations/all-cores.md', 'All cores', 'shards behind one port, with failover and releases'),
       page('operations/cluster.md', 'A cluster', 'running several servers as one'),
       page('operations/cluster-events.md', 'Cluster events', 'what the log lines of a shard mean'),
       page('operations/failover.md', 'Failover', 'what happens to matches when a machine dies'),

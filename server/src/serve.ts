@@ -31,7 +31,7 @@ import { RefusalLog } from './operations/refusal-log.ts'
 import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
 import { RealTickTimer } from './real-timer.ts'
 import type { Room, Rules } from './room/rules/rules-api.ts'
-import type { ServeOptions } from './settings/serve-options.ts'
+import type { InnerOptions, ServeOptions } from './settings/serve-options.ts'
 import type { ClusterServer, PlayersPort } from './shard/cluster-server.ts'
 import type { ServeClusterOptions, ServerCluster } from './shard/options.ts'
 import { attachFront, checkAttachTo } from './transport/attached-front.ts'
@@ -41,6 +41,7 @@ import { answerPlainly, type Front, type FrontName, type FrontOptions } from './
 import { guardedHandler } from './transport/guarded-handler.ts'
 import { pageInApp } from './transport/page-in-app.ts'
 import type { RtcRoute } from './transport/rtc-route.ts'
+import { listenWs } from './transport/ws-front.ts'
 import { processVariable } from './typed/as-typed.ts'
 import { watchStalls } from './watch-stalls.ts'
 
@@ -102,14 +103,14 @@ export async function serve<S extends Shape>(
   rules: Rules<S>,
   options: ServeOptions = {},
 ): Promise<Server<S>> {
-  const { record, cluster: clusterOptions, lobby, attachTo, ...rest } = options
+  const { record, cluster: clusterOptions, lobby, attachTo, sharedPort, onClosed, ...rest }: InnerOptions = options
   const { path = '/tickmesh', tls, handleRequest = notFound, wrapLink = (link) => link } = rest
   const app = attachTo === undefined ? undefined : checkAttachTo(attachTo)
   const { log, lines, onRefused, flush, dashboard } = watchedLog(options)
   const agones = agonesOf(options, log)
   const development = options.development ?? processVariable('NODE_ENV') !== 'production'
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
-  const cluster = clusterOptions && (await shardOf(clusterOptions, limits, log))
+  const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, log))
   const ownLobby = lobby === true && cluster === undefined ? await lobbyOf(game, log) : undefined
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
@@ -135,11 +136,12 @@ export async function serve<S extends Shape>(
     lines,
     cluster,
     agones,
+    sharedPort,
     watch: () => watchStalls(host.runner, log, cluster !== undefined),
     close: (effectsMs?: number) => {
       isClosed = true
       ownLobby?.close()
-      return close({ front, rtc, host, effectsMs }, cluster, files).finally(flush)
+      return close({ front, rtc, host, effectsMs }, cluster, files).finally(onClosed).finally(flush)
     },
   }
   ownLobby?.start(host as unknown as RoomHost)
@@ -228,10 +230,15 @@ async function start<S extends Shape>(parts: Starting<S>): Promise<void> {
   dashboard?.start({ url: url(), cluster: cluster.operator, stats })
 }
 
-async function openFront(app: HttpServer | undefined, given: ServeOptions, log: Log, options: FrontOptions) {
-  const { transport = 'auto', tls } = given
-  if (app === undefined) return listenOn(transport, log, options)
+async function openFront(app: HttpServer | undefined, given: InnerOptions, log: Log, options: FrontOptions) {
+  const { transport = 'auto', tls, sharedPort } = given
   const warn = (message: string): void => log({ level: 'warn', event: 'option-unused', message })
+  if (sharedPort !== undefined) {
+    if (transport === 'uWebSockets.js')
+      warn('uWebSockets.js cannot share the port of --shards, so players connect by ws.')
+    return listenWs(options, sharedPort)
+  }
+  if (app === undefined) return listenOn(transport, log, options)
   if (transport === 'uWebSockets.js')
     warn('uWebSockets.js cannot use the server of attachTo, so players connect by ws.')
   if (tls !== undefined) warn("the option tls has no effect with attachTo. Give the certificate to the app's server.")
@@ -330,11 +337,19 @@ function outsideWorld() {
 }
 
 /** Cluster code is loaded only here, because most servers run alone. */
-async function shardOf(options: ServeClusterOptions, limits: Limits, log: Log): Promise<ClusterServer> {
+async function shardOf(
+  options: ServeClusterOptions,
+  { sharedPort, lobby }: InnerOptions,
+  limits: Limits,
+  log: Log,
+): Promise<ClusterServer> {
   const { ClusterServer: ShardCluster } = await import('./shard/cluster-server.ts')
   return new ShardCluster(options, {
     log,
     handshakeMs: limits.handshakeMs,
+    query: sharedPort?.query,
+    // Shards on one port stand in for a single server, so they open no lobby that it would not have.
+    hasLobby: sharedPort === undefined || lobby === true,
     ...outsideWorld(),
   })
 }

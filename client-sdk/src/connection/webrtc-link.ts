@@ -70,7 +70,7 @@ export function connectWebRtc(url: string, options: ConnectWebRtcOptions): Promi
         if (settled) return opened.free()
         peer = opened
         link = new ChannelLink(opened, limitsOf(options))
-        const answer = await exchange(signalUrl, await opened.offer(), stop.signal)
+        const answer = await exchange(signalUrl + signallingQuery(url), await opened.offer(), stop.signal)
         if (!settled) await opened.accept(answer)
       })
       .catch((error: unknown) => failed(messageOf(error)))
@@ -110,11 +110,16 @@ function signallingUrl(url: string): string {
   )
 }
 
+/** `tickmesh` lets the server recognize the request, even if a proxy removes the path. `shard` is for a shared port. */
+function signallingQuery(url: string): string {
+  const [, shard] = /[?&](shard=\d+)$/.exec(url) ?? []
+  return shard ? `?tickmesh&${shard}` : '?tickmesh'
+}
+
 /** Sends the WebRTC offer, and returns the server's answer. The error messages lack the URL, which the caller adds. */
 async function exchange(url: string, sdp: string, signal: AbortSignal): Promise<string> {
   // The JSON is sent as plain text, because browsers then send no CORS preflight request.
-  // The query lets the server recognize this request, even if a proxy removes the path.
-  const response = await fetch(`${url}?tickmesh`, {
+  const response = await fetch(url, {
     method: 'POST',
     body: JSON.stringify({ sdp }),
     signal,

@@ -51,9 +51,16 @@ export class RoomAddresses {
     return free[this.#tries++ % free.length] ?? this.newest
   }
 
+  /** Shards that share a port name each other by a query, such as `?shard=2`. It goes behind the URL that was joined. */
+  whole(url: string): string {
+    if (url[0] !== '?') return url
+    const joined = this.url.replace(/[?&]shard=\d+$/, '')
+    return joined + (joined.includes('?') ? '&' : '?') + url.slice(1)
+  }
+
   /** True if a server at `from` may send the client to `url`: never from wss: to ws:. */
   leads(from: string, url: string): boolean {
-    return (/^wss:/.test(from) ? /^wss:/ : /^wss?:/).test(url)
+    return (/^wss:/.test(from) ? /^wss:/ : /^wss?:/).test(this.whole(url))
   }
 
   /** The server at `from` sends the client to `url`. Returns false if that is less secure, or one redirect too many. */
@@ -69,7 +76,8 @@ export class RoomAddresses {
     for (const url of [...urls].reverse()) if (this.leads(this.url, url)) this.#found(url)
   }
 
-  #found(url: string): void {
+  #found(given: string): void {
+    const url = this.whole(given)
     this.#known = [url, ...this.#known.filter((known) => known !== url)].slice(0, MAX_KEPT)
     this.#tries = 0
   }
@@ -95,7 +103,10 @@ export class RoomAddresses {
 
   /** Replaces the standbys. The former ones stay known: they can say where the room is when all others fail. */
   stand(urls: readonly string[]): void {
-    this.standbys = urls.filter((url) => this.leads(this.url, url)).slice(0, MAX_STANDBYS)
+    this.standbys = urls
+      .map((url) => this.whole(url))
+      .filter((url) => this.leads(this.url, url))
+      .slice(0, MAX_STANDBYS)
     const [newest = this.url, ...others] = this.#known.filter((url) => !this.standbys.includes(url))
     this.#known = [...new Set([newest, ...this.standbys, ...others])].slice(0, MAX_KEPT)
   }

@@ -201,7 +201,7 @@ export class Session {
     if (message.t === 'standby') {
       this.where.stand(message.urls)
       this.#setSilence()
-    } else if (message.t === 'moving') this.#moving(message.url)
+    } else if (message.t === 'moving') this.#moving(this.where.whole(message.url))
     else if (message.t === 'moved') this.#moved(message)
     else if (message.t === 'bye') {
       if (message.url) this.where.seek([message.url])

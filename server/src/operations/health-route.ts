@@ -19,6 +19,8 @@ export interface ReadinessSource extends TickHealth {
   readonly waitsFor?: string | undefined
   /** On a shard with an authority. Its state never makes the shard unready. */
   readonly authority?: AuthorityStatus | undefined
+  /** On a port that shards share: which of them are not ready, in words. */
+  readonly otherShards?: string | undefined
 }
 
 /** Returns why no new players should be sent here, or undefined if the server is ready. */
@@ -41,7 +43,10 @@ function overloadText({ lostShare, overloadedRooms, playedRooms }: TickHealth): 
 
 /** The answer of a server that is ready. Only operators get the details, which name addresses inside the cluster. */
 export function readyText(source: ReadinessSource, withDetails: boolean): string {
-  const troubles = [tickTrouble(source), authorityTrouble(source.authority, withDetails)].filter((text) => text !== '')
+  const { authority, otherShards = '' } = source
+  const troubles = [tickTrouble(source), authorityTrouble(authority, withDetails), otherShards].filter(
+    (text) => text !== '',
+  )
   return troubles.length === 0 ? 'ready' : `ready, but ${troubles.join('; ')}`
 }
 

@@ -6,6 +6,7 @@ import { tickHealthOf } from '../host/tick-health.ts'
 import type { LineCounts } from '../log/line-counts.ts'
 import type { Log } from '../log/log-line.ts'
 import type { ClusterServer } from '../shard/cluster-server.ts'
+import type { SharedPort } from '../transport/shared-port.ts'
 import type { Agones } from './agones/agones.ts'
 import type { Occupancy } from './agones/allocation.ts'
 import { HealthRoute, notReady, type ReadinessSource } from './health-route.ts'
@@ -42,6 +43,8 @@ export interface OperatedServer {
   readonly cluster?: OperatedShard | undefined
   /** Undefined unless Agones runs this server. */
   readonly agones?: Pick<Agones, 'start' | 'stop'> | undefined
+  /** With it, health and metrics are those of all shards on this port. */
+  readonly sharedPort?: SharedPort | undefined
   /** Logs from now on when the process stands still. Returns a function that ends that. */
   watch?(): () => void
   /** Unfinished effects of the rules, such as saves, get at least `effectsMs` to succeed. */
@@ -80,8 +83,11 @@ export class Operations {
     const routes: HttpRoute[] = []
     if (health) routes.push(new HealthRoute(() => this.readiness))
     if (metrics !== false) {
-      this.metrics = new ServerMetrics(() => this.measured)
-      routes.push(new MetricsRoute(this.metrics, metrics === true ? undefined : metrics.token))
+      const own = new ServerMetrics(() => this.measured)
+      const render = server.sharedPort?.shareMetrics(() => own.render())
+      this.metrics = own
+      const shown = render === undefined ? own : { contentType: own.contentType, render }
+      routes.push(new MetricsRoute(shown, metrics === true ? undefined : metrics.token))
     }
     this.routes = routes
   }
@@ -186,7 +192,7 @@ export class Operations {
     const { host, maxConnections } = this.server
     const { leaseLeftMs, waitsFor, hasCalmOthers, authority } = figures ?? {}
     const own = { ...tickHealthOf(host.runner), phase: this.phase, connections: host.stats.connections, maxConnections }
-    return { ...own, hasCalmOthers, leaseLeftMs, waitsFor, authority }
+    return { ...own, hasCalmOthers, leaseLeftMs, waitsFor, authority, otherShards: this.server.sharedPort?.trouble() }
   }
 
   private get measured(): MetricsSource {

@@ -14,6 +14,14 @@ import type { SpectatorLimits } from '../room/snapshots/spectator-limits.ts'
 import type { ServeClusterOptions } from '../shard/options.ts'
 import type { FrontName, PageHandler, TlsFiles } from '../transport/front.ts'
 import type { WebRtcOptions } from '../transport/rtc-options.ts'
+import type { SharedPort } from '../transport/shared-port.ts'
+
+/** What the commands of `tickmesh` may pass to `serve` besides. */
+export interface InnerOptions extends ServeOptions {
+  readonly sharedPort?: SharedPort
+  /** Runs as the last step of `close` and `drain`. */
+  readonly onClosed?: () => Promise<void>
+}
 
 export interface ServeOptions {
   /** The TCP port to listen on. 0, the default, takes any free port. */

@@ -47,6 +47,10 @@ import { standbyBuild } from './standby-build.ts'
 export interface ClusterServerParts {
   readonly log: Log
   readonly handshakeMs: number
+  /** On a port that shards share: the query that leads to this one. It stands in place of the shard's URL. */
+  readonly query?: string | undefined
+  /** Whether clients may use the lobby; true by default. */
+  readonly hasLobby?: boolean
   /** Schedules the messages that the lobby sends to clients. */
   readonly timer: TickTimer
   /** Returns 32 random bits that cannot be guessed. */
@@ -142,7 +146,8 @@ export class ClusterServer {
       keyring.encrypts,
     )
     const { timer, entropy, log } = parts
-    this.#lobby = new LobbyServer({ timer, entropy, log, backend: this.#lobbyService, hidesUrls: isProxy })
+    const hidesUrls = isProxy || parts.query !== undefined
+    this.#lobby = new LobbyServer({ timer, entropy, log, backend: this.#lobbyService, hidesUrls })
     this.#gate = new RoomGate(() => this.#runtime && finder, {
       owned: (room) => this.#rooms?.epochOf(room),
       standsBy: (room) => this.#rooms?.standsBy(room) === true,
@@ -176,7 +181,7 @@ export class ClusterServer {
     }
     return {
       directory: this.#gate,
-      lobby: this.#lobby,
+      ...(this.#parts.hasLobby !== false && { lobby: this.#lobby }),
       banned: () => this.operator.lobby?.banned(),
       mayAct: () => this.#finder.mayAct(),
       clusterMs: () => this.#runtime?.node?.clusterMs(performance.now()) ?? Date.now(),
@@ -219,7 +224,8 @@ export class ClusterServer {
   async start(host: RoomHost, players: PlayersPort): Promise<void> {
     const { url } = this.#options
     const ingress = this.#ingress
-    ingress.url = url === undefined ? directUrl(advertisedHost(this.#checked), players) : publicUrl(url, players.path)
+    const own = url === undefined ? directUrl(advertisedHost(this.#checked), players) : publicUrl(url, players.path)
+    ingress.url = this.#parts.query ?? own
     const passed = new PassedPlayers({
       limits: players.limits,
       addresses: this.#signedAddresses,

@@ -21,6 +21,11 @@ export interface IngressOptions {
   readonly member: (shard: ShardId) => Member | undefined
 }
 
+/** Shards that share a port have only a query as their URL. */
+function isQuery(url: string): boolean {
+  return url.startsWith('?')
+}
+
 export class Ingress {
   /** The URL at which players reach this shard. Empty until the server listens. */
   url = ''
@@ -53,7 +58,7 @@ export class Ingress {
   otherShard(): OtherShard | undefined {
     const staying = this.others.filter(({ draining }) => !draining)
     if (staying.length === 0) return undefined
-    const apart = this.#options.isProxy ? [] : staying.filter(({ url }) => url !== this.url)
+    const apart = this.#options.isProxy ? [] : staying.filter(({ url }) => url !== this.url && !isQuery(url))
     return { url: apart[this.#sentOn++ % apart.length]?.url }
   }
 
@@ -64,7 +69,8 @@ export class Ingress {
 
   /** Returns undefined if the client should connect to the other shard itself. */
   proxy(hello: HelloMessage, link: Link, place: Elsewhere, address: string): ClientProxy | undefined {
-    if (!this.#mustProxy(place)) return undefined
+    const canFollow = hello.followsQueries === true || !isQuery(place.url)
+    if (canFollow && !this.#mustProxy(place)) return undefined
     const proxy = new ClientProxy(hello, link, place, {
       voucher: () => this.#options.signedAddresses.issue(address),
       reach: (shard) => this.#reach(shard),

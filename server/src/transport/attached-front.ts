@@ -5,9 +5,9 @@ import type { Server as NetServer } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { NetError } from '@tickmesh/shared'
 import { AttachedPaths } from './attached-paths.ts'
-import { CUT_AFTER_MS, type Front, type FrontOptions } from './front.ts'
+import type { Front, FrontOptions } from './front.ts'
 import { attachGame } from './shared-server.ts'
-import { requestListener, upgradeListener } from './ws-front.ts'
+import { closed, requestListener, upgradeListener } from './ws-front.ts'
 
 /** Throws BAD_ARGUMENT for anything but an HTTP or HTTPS server, such as the app itself. */
 export function checkAttachTo(given: NetServer): HttpServer {
@@ -48,13 +48,4 @@ export function attachFront(http: HttpServer, options: FrontOptions): Front {
       return closed([...sockets])
     },
   }
-}
-
-/** Waits for the players' connections, which are closing, and cuts those that take too long. */
-async function closed(sockets: readonly Duplex[]): Promise<void> {
-  const cut = setTimeout(() => {
-    for (const socket of sockets) socket.destroy()
-  }, CUT_AFTER_MS)
-  await Promise.all(sockets.map((socket) => new Promise((resolve) => socket.once('close', resolve))))
-  clearTimeout(cut)
 }

@@ -25,6 +25,7 @@ import {
   wrongPath,
 } from './front.ts'
 import { KEEP_ALIVE_MS, KeptConnections } from './kept-connections.ts'
+import type { SharedPort } from './shared-port.ts'
 import { readTlsFiles } from './tls-files.ts'
 import { WsTransport } from './ws-transport.ts'
 
@@ -32,7 +33,7 @@ import { WsTransport } from './ws-transport.ts'
 const HEADERS_TIMEOUT_MS = 10_000
 
 /** Resolves when the server accepts connections. Throws PORT_IN_USE, or BAD_ARGUMENT for unusable certificates. */
-export async function listenWs(options: FrontOptions): Promise<Front> {
+export async function listenWs(options: FrontOptions, shared?: SharedPort): Promise<Front> {
   const { tls } = options
   const settings = {
     headersTimeout: HEADERS_TIMEOUT_MS,
@@ -48,12 +49,39 @@ export async function listenWs(options: FrontOptions): Promise<Front> {
   const onRequest = requestListener(options)
   http.on('request', (request, response) => {
     connections.answering(response)
+    // The next request may be for another shard, and the supervisor reads only the first one. With TLS it reads none.
+    if (shared !== undefined && tls === undefined) response.shouldKeepAlive = false
     onRequest(request, response)
   })
   http.on('upgrade', upgradeListener(options))
+  if (shared !== undefined) return takeConnections(http, shared, connections.sockets)
   await listen(http, options)
   const { port } = http.address() as AddressInfo
   return { name: 'ws', port, close: () => close(http, connections.sockets) }
+}
+
+function takeConnections(http: HttpServer, shared: SharedPort, sockets: ReadonlySet<Socket>): Front {
+  // This event starts Node's checks of the time limits for requests.
+  http.emit('listening')
+  shared.onConnection((socket) => http.emit('connection', socket))
+  return {
+    name: 'ws',
+    port: shared.port,
+    close() {
+      shared.onConnection((socket) => socket.destroy())
+      http.close()
+      return closed([...sockets])
+    },
+  }
+}
+
+/** Waits for the players' connections, which are closing, and cuts those that take too long. */
+export async function closed(sockets: readonly Duplex[]): Promise<void> {
+  const cut = setTimeout(() => {
+    for (const socket of sockets) socket.destroy()
+  }, CUT_AFTER_MS)
+  await Promise.all(sockets.map((socket) => new Promise((resolve) => socket.once('close', resolve))))
+  clearTimeout(cut)
 }
 
 /** Applies the limits for HTTP requests, and passes those within them to `options.handleRequest`. */

@@ -5,6 +5,7 @@
 import { execFileSync } from 'node:child_process'
 import { fstatSync, readFileSync, statSync } from 'node:fs'
 import { devNull } from 'node:os'
+import { isRunning } from '../project/is-running.ts'
 
 const LOOK_EVERY_MS = 500
 const SIGNALS = ['SIGTERM', 'SIGINT'] as const
@@ -73,14 +74,5 @@ function look(id: number): Ancestor | undefined {
   } catch {
     // There is no such program, as on Windows.
     return undefined
-  }
-}
-
-function isRunning(id: number): boolean {
-  try {
-    process.kill(id, 0)
-    return true
-  } catch (error) {
-    return error instanceof Error && 'code' in error && error.code === 'EPERM'
   }
 }

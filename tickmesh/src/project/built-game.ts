@@ -1,6 +1,6 @@
 /** Loads a game that `tickmesh build` has built, and the options with which `tickmesh start` serves it. */
 import { existsSync, readFileSync } from 'node:fs'
-import { dirname, isAbsolute, join } from 'node:path'
+import { isAbsolute, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { readSettings, type ServeOptions, type Variables } from '@tickmesh/server/authors'
 import { BUILT_GAME, BUILT_PAGE, BUILT_SERVER, COPY_OF } from './built-files.ts'
@@ -10,13 +10,25 @@ import { ProjectError } from './project-error.ts'
 
 const DEFAULT_PORT = 8080
 
-/** Loads the game from the folder `dist` of the current project. */
-export async function loadBuiltGame(): Promise<GameModule> {
-  const file = join(BUILT_SERVER, BUILT_GAME)
-  for (const needed of [file, join(builtPage(), 'index.html')]) {
+/** The two folders that `tickmesh build` writes. */
+export interface BuiltFolders {
+  readonly server: string
+  readonly page: string
+}
+
+/** Finds the build of the project in `root`. Throws if there is none. */
+export function builtFolders(root = ''): BuiltFolders {
+  const folders = { server: join(root, BUILT_SERVER), page: builtPage(root) }
+  for (const needed of [join(folders.server, BUILT_GAME), join(folders.page, 'index.html')]) {
     if (!existsSync(needed)) throw new ProjectError(`${needed} is missing. Run "npx tickmesh build" first.`)
   }
-  loadBuiltEnv(dirname(file))
+  return folders
+}
+
+/** Loads a built game, by default from the folder `dist` of the current project. */
+export async function loadBuiltGame({ server } = builtFolders()): Promise<GameModule> {
+  const file = join(server, BUILT_GAME)
+  loadBuiltEnv(server)
   return gameModule(await import(pathToFileURL(file).href).catch(explainMissingFile), file)
 }
 
@@ -30,10 +42,13 @@ function explainMissingFile(error: NodeJS.ErrnoException): never {
 }
 
 /** The folder of the page: that of `build.outDir`, unless only `dist` was brought to this machine. */
-export function builtPage(): string {
-  const note = join(BUILT_PAGE, COPY_OF)
-  const original = existsSync(note) ? readFileSync(note, 'utf8') : BUILT_PAGE
-  return existsSync(join(original, 'index.html')) ? original : BUILT_PAGE
+export function builtPage(root = ''): string {
+  const copy = join(root, BUILT_PAGE)
+  const note = join(copy, COPY_OF)
+  if (!existsSync(note)) return copy
+  const named = readFileSync(note, 'utf8')
+  const original = isAbsolute(named) ? named : join(root, named)
+  return existsSync(join(original, 'index.html')) ? original : copy
 }
 
 /** The options that `src/server.ts` exports, with what the operator set by flags and variables on top. */

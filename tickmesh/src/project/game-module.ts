@@ -1,7 +1,7 @@
 /** Finds the file of a project that has the game's server side, and checks what it exports. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Rules, ServeOptions } from '@tickmesh/server/authors'
+import type { Rules, ServeOptions, Server } from '@tickmesh/server/authors'
 import type { Game, Shape } from '@tickmesh/shared/authors'
 import type { Bots } from '../bots/define-bots.ts'
 import type { PageOptions } from '../static-page/page-headers.ts'
@@ -15,6 +15,8 @@ export interface GameModule {
   readonly options: ServeOptions
   /** The headers of the page, under `tickmesh dev` and `tickmesh start`. */
   readonly page: PageOptions
+  /** Gets the server once it listens. If it returns a function, that runs when the server has stopped. */
+  readonly onServer?: ((server: Server) => unknown) | undefined
 }
 
 /** These files are tried in this order, from the project's folder. */
@@ -31,7 +33,7 @@ export function findGameFile(root: string): string {
 
 /** Checks the exports of a game's file. `file` is for error messages. */
 export function gameModule(exported: Readonly<Record<string, unknown>>, file: string): GameModule {
-  const { game, rules, bots, options = {}, page = { strict: false } } = exported
+  const { game, rules, bots, onServer, options = {}, page = { strict: false } } = exported
   if (!isGame(game)) throw missing('game', game, file, 'export const game = defineGame({ ... })')
   if (!isRules(rules)) throw missing('rules', rules, file, 'export const rules = defineRules(game, { ... })')
   if (bots !== undefined && !isBots(bots)) {
@@ -39,7 +41,9 @@ export function gameModule(exported: Readonly<Record<string, unknown>>, file: st
   }
   if (!isObject(options)) throw missing('options', options, file, 'export const options = { maxRooms: 100 }')
   if (!isObject(page)) throw missing('page', page, file, "export const page = { frameAncestors: ['https://itch.io'] }")
-  return { game, rules, bots, options, page }
+  if (onServer !== undefined && !isHook(onServer))
+    throw missing('onServer', onServer, file, 'export function onServer(server: Server) { ... }')
+  return { game, rules, bots, options, page, onServer }
 }
 
 function missing(name: string, value: unknown, file: string, example: string): ProjectError {
@@ -58,6 +62,10 @@ export function isGame(value: unknown): value is Game {
 
 function isRules(value: unknown): value is Rules<Shape> {
   return isObject(value)
+}
+
+function isHook(value: unknown): value is (server: Server) => unknown {
+  return typeof value === 'function'
 }
 
 function isBots(value: unknown): value is Bots<Shape> {

@@ -1,9 +1,23 @@
-/** Starts the server of a project's game, with its bots. */
+/** Starts the server of a project's game, with its bots, and gives it to the game's `onServer`. */
 import type { ServeOptions, Server } from '@tickmesh/server/authors'
+import type { InnerOptions } from '@tickmesh/server/internal'
 import { serve } from '../bots/serve.ts'
 import type { GameModule } from './game-module.ts'
 
 /** `options` replace those that the project exports. */
-export function serveGame({ game, rules, bots, options: own }: GameModule, options: ServeOptions): Promise<Server> {
-  return serve(game, rules, { bots, ...own, ...options })
+export async function serveGame(module: GameModule, options: ServeOptions): Promise<Server> {
+  const { game, rules, bots, onServer } = module
+  let cleanUp: unknown
+  const onClosed = async (): Promise<void> => {
+    if (typeof cleanUp === 'function') await cleanUp()
+  }
+  const all: InnerOptions = { ...module.options, ...options, onClosed }
+  const server = await serve(game, rules, { bots, ...all })
+  try {
+    cleanUp = await onServer?.(server)
+  } catch (error) {
+    await server.close()
+    throw error
+  }
+  return server
 }

@@ -86,6 +86,8 @@ export interface HelloMessage {
   readonly takesRests?: boolean
   /** True if the client understands `group` messages. */
   readonly takesGroups?: boolean
+  /** True if the client takes a query, such as `?shard=2`, in place of a shard's URL. */
+  readonly followsQueries?: boolean
   /** Which level the client has from an earlier connection to this room, and how many of its bytes. */
   readonly level?: readonly [hash: number, have: number]
 }
@@ -486,7 +488,8 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
     return refuse(`hello.build must be a text of up to ${MAX_BUILD_NAME} characters`)
   if (!isOptional(created, isPlainObject)) return refuse('hello.created must be a plain object')
   if (!isOptional(takesPieces, isBoolean)) return refuse('hello.takesPieces must be a boolean')
-  const { holdsInputs, takesGroups } = value
+  const { holdsInputs, takesGroups, followsQueries } = value
+  if (!isOptional(followsQueries, isBoolean)) return refuse('hello.followsQueries must be a boolean')
   if (!isOptional(takesGroups, isBoolean)) return refuse('hello.takesGroups must be a boolean')
   if (!isOptional(holdsInputs, isBoolean)) return refuse('hello.holdsInputs must be a boolean')
   if (!isOptional(takesRests, isBoolean)) return refuse('hello.takesRests must be a boolean')
@@ -499,6 +502,7 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
     takesPieces,
     takesRests,
     takesGroups,
+    followsQueries,
     script,
     build,
     created,

@@ -35,7 +35,7 @@ answerTasks<ServerTasks>({
       ...(maxRewindMs !== undefined && { maxRewindMs }),
       ...(authenticate && choices.auth !== undefined && { authenticate }),
     }
-    return (await serveGame({ ...module, bots: undefined, options }, {})).url
+    return (await serveGame({ ...module, bots: undefined, onServer: undefined, options }, {})).url
   },
   check: async () => null,
 })

@@ -1,0 +1,13 @@
+/** A port that several shards share. Their supervisor listens on it, and hands each connection to one of them. */
+import type { Socket } from 'node:net'
+
+export interface SharedPort {
+  readonly port: number
+  /** The query by which clients ask for this shard, such as `?shard=2`. */
+  readonly query: string
+  onConnection(take: (socket: Socket) => void): void
+  /** Offers this shard's metrics to the supervisor. The returned function gets those of all shards. */
+  shareMetrics(own: () => Promise<string>): () => Promise<string>
+  /** Says which shards are not ready; empty if all are. */
+  trouble(): string
+}

@@ -1,0 +1,90 @@
+/** `tickmesh start --shards`: starts the machine's shards, releases a new build on SIGHUP, and stops on other signals. */
+import { existsSync, realpathSync } from 'node:fs'
+import { isatty } from 'node:tty'
+import { messageOf } from '@tickmesh/shared/internal'
+import { ProjectError } from '../project/project-error.ts'
+import { stoppingText } from '../project/start-built.ts'
+import { takeBuild } from './builds.ts'
+import { Machine, type MachineOptions } from './machine.ts'
+import { rollSideBySide } from './rolls.ts'
+
+/** Under npm, one Ctrl-C arrives as two signals within this time. */
+const SAME_SIGNAL_MS = 300
+
+/** Resolves with the exit code, when all shards have ended. */
+export async function serveOnAllCores(
+  shards: number,
+  args: readonly string[],
+  ready: MachineOptions['ready'],
+): Promise<number> {
+  if (process.platform === 'win32')
+    throw new ProjectError(
+      '--shards does not work on Windows, where Node cannot hand sockets over. Use WSL, or leave it out.',
+    )
+  const folder = gameFolder()
+  const hadTerminal = isatty(1)
+  const build = await takeBuild(folder)
+  return new Promise((resolve, reject) => {
+    const machine = new Machine({
+      shards,
+      build,
+      args,
+      ready(page, host) {
+        ready(page, host)
+        const count = shards === 1 ? 'One shard runs' : `${shards} shards run`
+        console.log(`${count}. To release a new build while people play: kill -HUP ${process.pid}`)
+      },
+      failed(problem) {
+        machine.supervisor.killAll()
+        reject(new ProjectError(problem))
+      },
+    })
+    const stop = stopper(machine, resolve)
+    const release = releaser(machine, folder)
+    process.on('SIGTERM', stop).on('SIGINT', stop)
+    // A terminal that closes sends SIGHUP, too.
+    process.on('SIGHUP', () => (hadTerminal && !isatty(1) ? process.exit(1) : release()))
+  })
+}
+
+/** The current folder by the name that the shell used. If that is a link, a release follows it to where it points then. */
+function gameFolder(): string {
+  const { PWD: named = '' } = process.env
+  return existsSync(named) && realpathSync(named) === process.cwd() ? named : process.cwd()
+}
+
+function stopper({ supervisor }: Machine, exit: (code: number) => void): () => void {
+  let firstMs: number | undefined
+  return () => {
+    if (firstMs === undefined) {
+      firstMs = performance.now()
+      const played = supervisor.shards.find(({ pulse }) => pulse?.players)?.pulse
+      if (played !== undefined) console.log(stoppingText(played.drainMs))
+      void supervisor.stop().then(() => exit(0))
+    } else if (performance.now() - firstMs > SAME_SIGNAL_MS) {
+      supervisor.killAll()
+      exit(1)
+    }
+  }
+}
+
+/** Signals that come during a release lead to one more release after it. */
+function releaser(machine: Machine, folder: string): () => void {
+  let last = Promise.resolve()
+  let isWaiting = false
+  const release = async (): Promise<void> => {
+    isWaiting = false
+    try {
+      const build = await takeBuild(folder)
+      if (!machine.supervisor.roll(build, rollSideBySide)) return
+      machine.log({ level: 'info', event: 'roll-started', message: `Shards with the build in ${build.folder} start.` })
+      await machine.supervisor.rolling
+    } catch (error) {
+      machine.log({ level: 'error', event: 'roll-failed', message: `The old build goes on. ${messageOf(error)}` })
+    }
+  }
+  return () => {
+    if (!isWaiting) last = last.then(release)
+    isWaiting = true
+  }
+}

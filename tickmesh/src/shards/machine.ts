@@ -1,0 +1,162 @@
+/** The shards of `tickmesh start --shards` as one server: one port, one log, one state of health, one set of metrics. */
+import { type Log, pinoLog } from '@tickmesh/server/authors'
+import { ProjectError } from '../project/project-error.ts'
+import type { Build } from './builds.ts'
+import { FrontDoor } from './front-door.ts'
+import { gatherJournals } from './journal-folders.ts'
+import { mergedMetrics } from './merged-metrics.ts'
+import type { MachineSettings } from './messages.ts'
+import type { ShardProcess } from './shard-process.ts'
+import { Supervisor } from './supervisor.ts'
+
+export interface MachineOptions {
+  readonly shards: number
+  readonly build: Build
+  /** The flags of `tickmesh start`, without `--shards`. */
+  readonly args: readonly string[]
+  /** Called once, when all shards are ready. */
+  ready(page: string, host: string | undefined): void
+  failed(problem: string): void
+}
+
+const LOOK_MS = 250
+/** A shard whose pulse is missing for this long gets no connections. */
+const SILENT_MS = 1_000
+/** A shard hangs if it is silent at this many looks in a row: for 15 s, or for two minutes while it starts. */
+const HANGING_LOOKS = { running: 60, starting: 480 }
+const METRICS_MS = 2_000
+
+/** What the machine has noted about one process. */
+interface Watched {
+  silentLooks: number
+  /** What the shard knows about the others. */
+  trouble: string | undefined
+}
+
+export class Machine {
+  readonly supervisor: Supervisor
+  log: Log = pinoLog()
+  readonly #options: MachineOptions
+  readonly #door: FrontDoor
+  readonly #watched = new WeakMap<ShardProcess, Watched>()
+  /** By the shard's number. Gossip takes a known name at another address for a conflict, so a number keeps its port. */
+  readonly #clusterPorts = new Map<number, number>()
+  #open: { readonly settings: MachineSettings; readonly port: Promise<number> } | undefined
+  #wasReady = false
+  #turn = 0
+  #crashes = 0
+
+  constructor(options: MachineOptions) {
+    const { shards, build, args, failed } = options
+    this.#options = options
+    this.#door = new FrontDoor((socket, head, wanted) => {
+      const shard = this.#choose(wanted)
+      shard?.tell({ t: 'connection', head }, socket)
+      return shard !== undefined
+    })
+    this.supervisor = new Supervisor({
+      shards,
+      build,
+      failed,
+      calls: { setUp: (settings) => this.#setUp(settings), allMetrics: () => this.#metrics() },
+      launch: (number) => {
+        const clusterPort = this.#clusterPorts.get(number) ?? 0
+        // If another program has taken the port, the next start takes any other.
+        this.#clusterPorts.delete(number)
+        return { args, usesAuthority: true, sharing: { clusterPort } }
+      },
+      say: (message, { level, event }) => {
+        if (event === 'shard-ended' && level === 'error') this.#crashes++
+        this.log({ level, event, message })
+      },
+    })
+    setInterval(() => this.#look(), LOOK_MS)
+  }
+
+  #setUp(settings: MachineSettings): Promise<number> {
+    this.#open ??= { settings, port: this.#begin(settings) }
+    const { port, host, hasTls } = this.#open.settings
+    if (settings.port === port && settings.host === host && settings.hasTls === hasTls) return this.#open.port
+    throw new ProjectError('The port, the host or the use of TLS has changed. Stop the server, and start it again.')
+  }
+
+  async #begin(settings: MachineSettings): Promise<number> {
+    const { logLevel, journalDir } = settings
+    if (logLevel !== undefined) this.log = pinoLog({ level: logLevel })
+    const port = await this.#door.open(settings, ({ message }) =>
+      this.log({ level: 'error', event: 'accept-failed', message: `a connection was not accepted: ${message}` }),
+    )
+    if (journalDir !== undefined) gatherJournals(journalDir, this.#options.shards)
+    return port
+  }
+
+  #choose(wanted: number | undefined): ShardProcess | undefined {
+    // Until all shards are there, a match that one of them has on disk would seem to be over.
+    if (!this.#wasReady) return undefined
+    const awake = this.supervisor.shards.filter(isAwake)
+    const ready = awake.filter(({ isReady }) => isReady)
+    const any = ready.length > 0 ? ready : awake
+    return awake.find(({ number }) => number === wanted) ?? any[this.#turn++ % any.length]
+  }
+
+  #look(): void {
+    const { shards } = this.supervisor
+    const trouble = shards.flatMap((shard) => troubleOf(shard) ?? []).join(', ')
+    for (const shard of shards) if (!shard.isGone) this.#watch(shard, trouble)
+    if (!this.#wasReady && trouble === '') {
+      this.#wasReady = true
+      this.#options.ready(shards[0]?.pulse?.page ?? '', this.#open?.settings.host)
+    }
+    this.#door.retry()
+  }
+
+  #watch(shard: ShardProcess, trouble: string): void {
+    const { name, number, pulse } = shard
+    const watched = this.#watched.get(shard) ?? { silentLooks: 0, trouble: undefined }
+    this.#watched.set(shard, watched)
+    // Looks count, and not the time: after a pause of the whole machine, all shards seem silent for a moment.
+    watched.silentLooks = shard.silentMs > SILENT_MS ? watched.silentLooks + 1 : 0
+    if (watched.silentLooks === HANGING_LOOKS[pulse === undefined ? 'starting' : 'running']) {
+      const message = `${name} does not answer, so it is killed. Look for an endless loop in the game's code.`
+      this.log({ level: 'error', event: 'shard-killed', message })
+      void shard.kill()
+    }
+    if (pulse === undefined || watched.trouble === trouble) return
+    if (watched.trouble === undefined) {
+      this.#clusterPorts.set(number, Number(pulse.address.split(':').at(-1)))
+      this.log({ level: 'info', event: 'shard-started', message: `${name} runs as process ${shard.row.pid}.` })
+    }
+    watched.trouble = trouble
+    shard.tell({ t: 'trouble', text: trouble })
+  }
+
+  async #metrics(): Promise<string> {
+    const { shards } = this.supervisor
+    const { user, system } = process.cpuUsage()
+    const ready = shards.filter((shard) => troubleOf(shard) === undefined)
+    const own = [
+      ['process_cpu_seconds_total', 'counter', 'CPU time of the process.', (user + system) / 1e6],
+      ['process_resident_memory_bytes', 'gauge', 'Memory of the process.', process.memoryUsage.rss()],
+      ['tickmesh_shards_wanted', 'gauge', 'Shards that this machine should run.', this.#options.shards],
+      ['tickmesh_shards_ready', 'gauge', 'Shards of this machine that take players.', ready.length],
+      ['tickmesh_shard_crashes_total', 'counter', 'Shards that ended unasked, or did not start.', this.#crashes],
+    ].map(([name, type, help, value]) => `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${name} ${value}`)
+    const texts = shards
+      .filter(isAwake)
+      .map(
+        async ({ name, calls }) => [name, await calls.ask('metrics', undefined, METRICS_MS).catch(() => '')] as const,
+      )
+    return mergedMetrics([['supervisor', own.join('\n')], ...(await Promise.all(texts))])
+  }
+}
+
+function isAwake({ isGone, pulse, silentMs }: ShardProcess): boolean {
+  return !isGone && pulse !== undefined && silentMs < SILENT_MS
+}
+
+function troubleOf(shard: ShardProcess): string | undefined {
+  const { name, state } = shard
+  if (state !== 'running') return `${name} ${shard.isGone ? 'has ended' : `is ${state}`}`
+  if (!isAwake(shard)) return `${name} does not answer`
+  return shard.isReady ? undefined : `${name} has no lease`
+}

@@ -1,0 +1,85 @@
+/** What a shard's process and the supervisor that started it say to each other. */
+import type { ClusterStatus, LogLevel, Stored } from '@tickmesh/server/authors'
+import type { BuiltFolders } from '../project/built-game.ts'
+
+/**
+ * The variable that gives a shard its `ShardRole`, as JSON. An open channel for messages does not show that there is a
+ * supervisor, because other programs that start Node, such as pm2, open one, too.
+ */
+export const SUPERVISED = 'SUPERVISED_TICKMESH_SHARD'
+
+export interface ShardRole {
+  /** From 1. */
+  readonly number: number
+  readonly build: BuiltFolders
+  /** Whether the supervisor is the cluster's authority. */
+  readonly usesAuthority: boolean
+  /** Set if players come through the supervisor's port. `clusterPort` may be 0. */
+  readonly sharing?: { readonly clusterPort: number } | undefined
+}
+
+/** Sent four times per second, once the shard listens. */
+export interface ShardPulse {
+  readonly t: 'pulse'
+  readonly page: string
+  /** Address and port at which other shards can join this one. */
+  readonly address: string
+  /** The shard id. */
+  readonly life: string | undefined
+  readonly hasLease: boolean
+  /** Of how many members this shard knows the version. */
+  readonly knownMembers: number
+  readonly players: number
+  readonly drainMs: number
+}
+
+/** For the live table. A shard with a port of its own sends it with each pulse. */
+export interface ShardReport extends Pick<ShardPulse, 'page' | 'address' | 'players'> {
+  readonly t: 'report'
+  /** URL at which games connect. */
+  readonly url: string
+  readonly cluster: ClusterStatus
+  readonly rooms: number
+  /** Measured since the previous report. */
+  readonly tickLatenessP99Ms: number
+}
+
+/** After `failed`, the shard's process ends. */
+export type ShardMessage = ShardPulse | ShardReport | { readonly t: 'failed'; readonly problem: string }
+
+export type SupervisorMessage =
+  | { readonly t: 'drain'; readonly timeoutMs: number | undefined }
+  /** The process of the shard with this id has ended, so the others can take over its matches at once. */
+  | { readonly t: 'ended'; readonly life: string }
+  /** Comes with a socket. `head` is what the supervisor has read from it, in Latin-1. */
+  | { readonly t: 'connection'; readonly head: string }
+  /** Which shards are not ready, in words. */
+  | { readonly t: 'trouble'; readonly text: string }
+
+/** The settings that the supervisor needs. Shards read them, because the supervisor runs none of the game's code. */
+export interface MachineSettings {
+  readonly port: number
+  readonly host: string | undefined
+  readonly hasTls: boolean
+  readonly logLevel: LogLevel | undefined
+  readonly journalDir: string | undefined
+}
+
+export interface AuthorityCalls {
+  readAuthority(): Stored
+  replaceAuthority(given: { readonly before: Stored; readonly value: string }): boolean
+}
+
+export interface MachineCalls {
+  /** Opens the shared port, unless it is open, and returns its number. */
+  setUp(settings: MachineSettings): Promise<number>
+  allMetrics(): Promise<string>
+}
+
+/** What a shard can ask its supervisor. */
+export type SupervisorCalls = AuthorityCalls & MachineCalls
+
+/** What a supervisor can ask its shard. */
+export interface ShardCalls {
+  metrics(): Promise<string>
+}

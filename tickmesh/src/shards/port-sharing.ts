@@ -1,0 +1,89 @@
+/** The options of a shard of `tickmesh start --shards`, which gets its players from the supervisor's port. */
+import type { Socket } from 'node:net'
+import { resolve } from 'node:path'
+import type { ServeOptions, Variables } from '@tickmesh/server/authors'
+import type { InnerOptions, SharedPort } from '@tickmesh/server/internal'
+import { startOptions } from '../project/built-game.ts'
+import { ProjectError } from '../project/project-error.ts'
+import type { Calls } from './calls.ts'
+import { journalFolder } from './journal-folders.ts'
+import type { ShardCalls, ShardRole, SupervisorCalls, SupervisorMessage } from './messages.ts'
+
+const CLUSTER = 'machine'
+const ANSWER_MS = 10_000
+/** Options of a cluster that reaches beyond this machine, with their flags. */
+const FOR_MACHINES = {
+  join: 'join',
+  found: 'found',
+  authority: 'authority',
+  advertise: 'advertise',
+  name: 'name',
+  port: 'cluster-port',
+}
+
+/** Reads flags and variables. Throws for those that cannot work with `--shards`. */
+export function sharingOptions(own: ServeOptions, args: readonly string[], variables: Variables): ServeOptions {
+  const options = startOptions({ ...own, cluster: { cluster: CLUSTER, ...own.cluster } }, args, variables)
+  const { cluster = {}, webrtc, agones } = options
+  const [, flag] = Object.entries(FOR_MACHINES).find(([name]) => name in cluster) ?? []
+  if (flag !== undefined || agones)
+    throw new ProjectError(
+      `--${flag ?? 'agones'} does not work with --shards, which makes a cluster of this machine alone. Leave one of them out.`,
+    )
+  const range = typeof webrtc === 'object' ? webrtc.portRange : undefined
+  if (range !== undefined && range.begin === range.end)
+    throw new ProjectError(
+      `Shards cannot share the UDP port ${range.begin}. With --shards, give WebRTC a range with a port for each player.`,
+    )
+  return options
+}
+
+/** Has the supervisor open its port, and returns the options for `serve`. `own` gets this shard's metrics. */
+export async function sharePort(
+  options: ServeOptions,
+  { number, sharing }: ShardRole,
+  supervisor: Calls<SupervisorCalls>,
+  own: ShardCalls,
+): Promise<InnerOptions> {
+  const { port = 0, host, tls, logLevel } = options
+  // The supervisor remembers the members, so shards need no data folder.
+  const { dataDir: _dataDir, standby, ...cluster } = options.cluster ?? { cluster: CLUSTER }
+  const journalDir = standby?.journalDir && resolve(standby.journalDir)
+  const hasTls = tls !== undefined
+  let take = (socket: Socket): void => void socket.destroy()
+  let trouble = ''
+  process.on('message', (message: SupervisorMessage, socket: Socket | undefined) => {
+    if (message.t === 'trouble') trouble = message.text
+    if (message.t !== 'connection' || socket === undefined) return
+    socket.on('error', () => socket.destroy())
+    // As for a connection that an HTTP server accepts: a client may end its side, and still wait for the answer.
+    socket.allowHalfOpen = !hasTls
+    if (message.head !== '') socket.unshift(Buffer.from(message.head, 'latin1'))
+    take(socket)
+  })
+  const sharedPort: SharedPort = {
+    port: await supervisor.ask('setUp', { port, host, hasTls, logLevel, journalDir }, ANSWER_MS),
+    query: `?shard=${number}`,
+    onConnection(next) {
+      take = next
+    },
+    shareMetrics(render) {
+      own.metrics = render
+      return () => supervisor.ask('allMetrics', undefined, ANSWER_MS)
+    },
+    trouble: () => trouble,
+  }
+  return {
+    ...options,
+    sharedPort,
+    cluster: {
+      ...cluster,
+      name: `shard-${number}`,
+      host: '127.0.0.1',
+      port: sharing?.clusterPort ?? 0,
+      // The supervisor cannot read in an encrypted connection which shard it asks for.
+      ...(hasTls && { ingress: 'proxy' }),
+      standby: { ...standby, ...(journalDir && { journalDir: journalFolder(journalDir, number) }) },
+    },
+  }
+}

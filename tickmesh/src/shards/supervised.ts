@@ -1,0 +1,102 @@
+/** Runs `tickmesh start` as a shard that a supervisor has started: reports to it, obeys it, and ends with it. */
+import type { Authority, Log, ServeOptions, Server } from '@tickmesh/server/authors'
+import { NetError } from '@tickmesh/shared/authors'
+import { startOptions } from '../project/built-game.ts'
+import { pageUrl } from '../project/page-url.ts'
+import { ProjectError } from '../project/project-error.ts'
+import { startBuilt } from '../project/start-built.ts'
+import { Calls } from './calls.ts'
+import {
+  type ShardCalls,
+  type ShardMessage,
+  type ShardRole,
+  SUPERVISED,
+  type SupervisorCalls,
+  type SupervisorMessage,
+} from './messages.ts'
+import { sharePort, sharingOptions } from './port-sharing.ts'
+
+const PULSE_MS = 250
+const AUTHORITY_MS = 2_000
+const SAME_WARNING_MS = 10_000
+
+export async function runSupervised(args: readonly string[]): Promise<number> {
+  const role: ShardRole = JSON.parse(process.env[SUPERVISED] ?? '')
+  delete process.env[SUPERVISED]
+  process.once('disconnect', () => process.exit(1))
+  if (!process.connected) return 1
+  // Some tools send the supervisor's signal to all its processes.
+  process.on('SIGHUP', () => {})
+  const own: ShardCalls = { metrics: async () => '' }
+  const supervisor = new Calls<SupervisorCalls>(process, own)
+  const settings = async (given: ServeOptions) => {
+    const options =
+      role.sharing === undefined
+        ? { log: warningsOnly(), ...startOptions(given, args, process.env) }
+        : await sharePort(sharingOptions(given, args, process.env), role, supervisor, own)
+    if (!role.usesAuthority || options.cluster === undefined) return options
+    return { ...options, cluster: { ...options.cluster, authority: authorityOf(supervisor) } }
+  }
+  try {
+    obey(await startBuilt({ args, build: role.build, settings }), role)
+  } catch (error) {
+    await say({ t: 'failed', problem: problemOf(error) })
+    return 1
+  }
+  return await new Promise<never>(() => {})
+}
+
+function obey(server: Server, { build, sharing }: ShardRole): void {
+  const { cluster: shard, url, drainMs } = server
+  if (shard === undefined) throw new Error('A supervised server needs the flag --cluster.')
+  const page = pageUrl(url, build.page)
+  const pulse = (): void => {
+    const cluster = shard.status()
+    const { rooms, players, tickLatenessP99Ms } = server.stats
+    const both = { page, address: shard.address, players }
+    if (sharing === undefined && cluster !== undefined) {
+      void say({ t: 'report', ...both, url, cluster, rooms, tickLatenessP99Ms })
+      server.resetLateness()
+    }
+    const hasLease = (cluster?.views.leaseLeftMs ?? 0) > 0
+    const knownMembers = cluster?.versions?.flatMap(({ shards }) => shards).length ?? 0
+    void say({ t: 'pulse', ...both, life: cluster?.life, hasLease, knownMembers, drainMs })
+  }
+  pulse()
+  setInterval(pulse, PULSE_MS)
+  process.on('message', (message: SupervisorMessage) => {
+    if (message.t === 'ended') shard.endProven(message.life)
+    else if (message.t === 'drain')
+      void server.drain({ timeoutMs: message.timeoutMs ?? drainMs }).then(() => process.exit(0))
+  })
+}
+
+function say(message: ShardMessage): Promise<unknown> {
+  return new Promise((resolve) => process.send?.(message, resolve))
+}
+
+function authorityOf(supervisor: Calls<SupervisorCalls>): Authority {
+  return {
+    name: 'supervisor',
+    read: () => supervisor.ask('readAuthority', undefined, AUTHORITY_MS),
+    replace: (before, value) => supervisor.ask('replaceAuthority', { before, value }, AUTHORITY_MS),
+  }
+}
+
+/** Only errors of the game's own code need their stack. */
+function problemOf(error: unknown): string {
+  if (error instanceof NetError) return error.code === 'BAD_ARGUMENT' ? error.text : error.message
+  if (error instanceof ProjectError) return error.message
+  return (error instanceof Error && error.stack) || String(error)
+}
+
+/** For the few lines beneath the live table. Each kind of warning appears at most every ten seconds. */
+function warningsOnly(): Log {
+  const printedMs = new Map<string, number>()
+  return ({ level, event, message }) => {
+    const sinceMs = performance.now() - (printedMs.get(event) ?? Number.NEGATIVE_INFINITY)
+    if (level === 'info' || (level === 'warn' && sinceMs < SAME_WARNING_MS)) return
+    printedMs.set(event, performance.now())
+    console.error(message)
+  }
+}

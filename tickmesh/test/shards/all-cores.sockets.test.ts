@@ -1,0 +1,36 @@
+// @module-tag long
+import { lobby } from 'tickmesh/client'
+import { expect, it } from 'vitest'
+import { game } from '../cli/sample-game/src/game.ts'
+import { builtProject, PATIENCE, startMachine } from './machine-rig.ts'
+
+it('matches on two shards behind one port survive a kill and a release, and no shard outlives the supervisor', async () => {
+  const project = await builtProject(`export function onServer(server) {
+    console.log('first build on', server.cluster.name)
+    return () => console.log('cleaned up')
+  }`)
+  const { command, url, text, pids, whole, fill } = await startMachine(project)
+  const { players, goOn } = await fill()
+  expect(players.some((player) => /\?shard=\d$/.test(player.url))).toBe(true)
+  expect(await text('/')).toContain('<script')
+  expect((await text('/metrics')).match(/^process_cpu_seconds_total\{shard=/gm)).toHaveLength(3)
+  await expect(lobby(game, url)).rejects.toThrow('lobby')
+
+  project.change('src/server.ts', 'first build', 'second build')
+  expect(await project.run('build').exited).toBe(0)
+  await whole()
+  process.kill(pids()[0] ?? Number.NaN, 'SIGKILL')
+  await expect.poll(() => text('/readyz').catch(String), PATIENCE).toMatch(/^ready, but shard-\d/)
+  await command.prints(/first build on shard-/)
+  await goOn()
+
+  await whole()
+  command.process.kill('SIGHUP')
+  await command.prints(/second build on shard-.*cleaned up.*roll-done/s)
+  await goOn()
+
+  expect(pids()).toHaveLength(2)
+  process.kill(pids()[0] ?? Number.NaN, 'SIGSTOP')
+  command.process.kill('SIGKILL')
+  await expect.poll(pids, PATIENCE).toEqual([])
+}, 180_000)

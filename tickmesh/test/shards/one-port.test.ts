@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest'
+import { RoomAddresses } from '../../../client-sdk/src/session/room-addresses.ts'
+import { MemoryAuthority } from '../../src/shards/memory-authority.ts'
+import { mergedMetrics } from '../../src/shards/merged-metrics.ts'
+import { sharingOptions } from '../../src/shards/port-sharing.ts'
+
+it.each([
+  ['wss://game.example/boats/tickmesh', 'wss://game.example/boats/tickmesh?shard=2'],
+  ['ws://localhost:8080/tickmesh?shard=11', 'ws://localhost:8080/tickmesh?shard=2'],
+  ['wss://game.example/t?key=a&shard=1', 'wss://game.example/t?key=a&shard=2'],
+])('a client at %s finds another shard at the same address', (joined, expected) => {
+  const where = new RoomAddresses(joined)
+  expect(where.follow(joined, { url: '?shard=2' })).toBe(true)
+  expect(where.next()).toBe(expected)
+  where.stand(['?shard=2'])
+  expect(where.standbys).toEqual([expected])
+})
+
+it('the metrics of all shards stand together, each with the name of its shard', () => {
+  const text = (n: number) => `# HELP a A.\n# TYPE a gauge\na ${n}\n\n# TYPE b histogram\nb_bucket{le="1"} ${n}\n`
+  expect(
+    mergedMetrics([
+      ['x', text(1)],
+      ['y', text(2)],
+    ]).split('\n'),
+  ).toEqual([
+    ...['# HELP a A.', '# TYPE a gauge', 'a{shard="x"} 1', 'a{shard="y"} 2'],
+    ...['# TYPE b histogram', 'b_bucket{shard="x",le="1"} 1', 'b_bucket{shard="y",le="1"} 2', ''],
+  ])
+})
+
+it('the supervisor lets only one of two shards replace the same record', () => {
+  const { calls } = new MemoryAuthority()
+  const before = calls.readAuthority()
+  expect(['a', 'b'].map((value) => calls.replaceAuthority({ before, value }))).toEqual([true, false])
+  expect(calls.readAuthority().value).toBe('a')
+})
+
+it('shards of one machine take the flags for standbys, and refuse those for other machines', () => {
+  expect(sharingOptions({}, ['--standby', '2'], {}).cluster?.standby?.holders).toBe(2)
+  expect(() => sharingOptions({}, [], { TICKMESH_JOIN: 'other' })).toThrow('--join does not work with --shards')
+  expect(() => sharingOptions({ webrtc: { portRange: { begin: 9, end: 9 } } }, [], {})).toThrow('UDP port 9')
+})
