@@ -19,11 +19,10 @@ export class ClusterDisplay {
     return this.#screen.watched || performance.now() - this.#shownMs >= PRINT_MS
   }
 
-  readonly say = (line: string): void => {
+  readonly say = (line: string, about?: { readonly event: string }): void => {
     if (!this.#screen.watched) process.stdout.write(`${line}\n`)
-    // The screen would cut a long line, whose end often has the remedy.
-    const most = Math.max(1, this.#screen.width - 1)
-    this.#said.push(...(line.match(new RegExp(`\\S.{0,${most - 1}}(?=\\s|$)|\\S{${most}}`, 'g')) ?? []))
+    // The end of an answer often has the remedy. Warnings of shards are cut, so that they do not push answers out.
+    this.#said.push(...(about?.event === 'shard-output' ? [line] : wrapped(line, this.#screen.width - 1)))
     this.#said.splice(0, this.#said.length - SAID_LINES)
   }
 
@@ -36,4 +35,9 @@ export class ClusterDisplay {
     const dimmed = keys.map((line) => (colours ? styleText('dim', line, { validateStream: false }) : line))
     this.#screen.show(watched ? ['', ...table, '', ...this.#said, '', ...dimmed] : table)
   }
+}
+
+/** Breaks a line at spaces. Only a word that is longer than `width` is cut. */
+function wrapped(line: string, width: number): string[] {
+  return line.match(new RegExp(`\\S.{0,${width - 1}}(?=\\s|$)|\\S{${width}}`, 'g')) ?? []
 }
