@@ -4,6 +4,7 @@
  */
 import { type CloseReason, type Game, Impairment, type ImpairmentOptions, type Shape } from '@tickmesh/shared'
 import {
+  BEAT,
   ByteReader,
   ByteWriter,
   CONTROL,
@@ -258,7 +259,8 @@ export class RawClient {
       const isProvisional = bytes[0] === PROVISIONAL_SNAPSHOT
       this.behinds.push(isProvisional ? (bytes[2] ?? 0) : 0)
       this.takeFrame(bytes, isProvisional ? 3 : isTagged ? 2 : 1)
-    } else throw new Error(`the server sent a message of the unknown kind ${bytes[0]}`)
+    } else if (bytes[0] !== BEAT || this.of('rest').length === 0)
+      throw new Error(`the server sent a message of the unknown kind ${bytes[0]}`)
   }
 
   private takeFrame(bytes: Uint8Array, headAt: number): void {

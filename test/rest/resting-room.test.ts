@@ -53,6 +53,21 @@ describe('a still room', () => {
     expect(ann.attributes.said).toBe(10)
   })
 
+  it('starts an effect at once, tries it again on time, and rests when it is done', async () => {
+    const triesMs: number[] = []
+    const save = async () => {
+      if (triesMs.push(lab.scheduler.now()) < 3) throw new Error('the database is down')
+    }
+    const { lab, work, room } = await tableWith({ effects: { save } })
+    await work(4_000)
+    expect(room.stats.isResting).toBe(true)
+    const startMs = lab.scheduler.now()
+    room.effect('save')
+    await work(4_000)
+    expect(triesMs.map((ms) => Math.floor((ms - startMs) / 200) * 200)).toEqual([0, 1_000, 3_000])
+    expect(room.stats.isResting).toBe(true)
+  })
+
   it('runs timers, ends seats and ends itself in the same ticks as a room that never rests', async () => {
     const [rested, awake] = [[], []] as unknown[][]
     for (const [seen, more] of [
@@ -227,6 +242,12 @@ describe('a resting player', () => {
     ben.press('hop')
     await work(500)
     expect(room.world.pawn.ownedBy(ben.seat).hops).toBe(1)
+  })
+
+  it('keeps its connection under a short limit for silence', async () => {
+    const { ann, work, room } = await tableWith({}, { limits: { idleMs: 2_000 } })
+    await work(20_000)
+    expect([room.stats.isResting, ann.connection.state]).toEqual([true, 'connected'])
   })
 
   it('sees who joins, and a spectator sees the time of the rest', async () => {

@@ -46,13 +46,13 @@ function version(
 const OLD = version('old', { hp: int(0, 100, { initial: 80 }) })
 
 /** A match with two players on the first shard. The two other shards run `next`. */
-function playing(next: Version, first = OLD) {
+function playing(next: Version, first = OLD, hello: object = {}) {
   const rig = new RestartRig(0, [first, next, next])
   const [old, ...others] = rig.shards as [RestartedShard, ...RestartedShard[]]
   rig.run(5_000)
   old.call((node, nowMs) => node.rooms.create({ id: 'main', version: node.versions.own }, nowMs, () => {}))
   rig.run(500)
-  const players = [old.server.join(), old.server.join()] as const
+  const players = [old.server.join('main', {}, hello), old.server.join('main', {}, hello)] as const
   old.server.play(players, 30)
   const owners = () => rig.shards.filter(({ rooms }) => rooms.epochOf('main') !== undefined)
   const drain = () => old.accept((nowMs) => old.node.drain(nowMs))
@@ -105,6 +105,27 @@ it('a match moves on to a version with an added field, and waits for its players
   expect(back[0]?.statuses.at(-1)).toBe('ok')
   expect(calls).toEqual(['onRestore'])
   expect(rig.shards.filter(({ node }) => node.standby.held.has('main')).length).toBe(1)
+})
+
+it('a resting match moves on with its seats and its timer', () => {
+  const { rig, old, players, owners, drain } = playing(version('new', {}, { upgrade: true }), OLD, { takesRests: true })
+  for (let n = 0; n < 180; n++)
+    old.server.play(
+      players.filter((player) => player.of('rest').length === 0),
+      1,
+    )
+  expect(roomOf(old).stats.isResting).toBe(true)
+  drain()
+  rig.run(1_500)
+  const [owner] = owners()
+  expect(owner === old).toBe(false)
+  const back = players.map((player) => reload(owner, player))
+  const pausedTick = roomOf(owner).tick
+  rig.run(2_300)
+  expect(back.map((client) => client?.welcome?.seat)).toEqual([1, 2])
+  const { tick, attributes } = roomOf(owner)
+  expect(tick).toBeGreaterThan(pausedTick + 100)
+  expect(attributes.seconds).toBe(Math.floor(tick / 60))
 })
 
 it('every press that the old version has confirmed counts once, although it was sent for a later tick', () => {
