@@ -3,6 +3,7 @@
  * notice no more than a pause.
  */
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../scripts/rounds.ts'
 import { A, B, PondShards, SECOND } from './pond-shards.ts'
 
 /** How far the boat moves in one display frame at most. */
@@ -59,7 +60,7 @@ describe('a room whose shard dies', () => {
   )
 
   it('plays each effect once, whether or not the old shard had already reported it', async () => {
-    for (let beforeMs = 0; beforeMs <= 300; beforeMs += 20) {
+    for (let beforeMs = 0; beforeMs <= 300; beforeMs += rounds(60, 20)) {
       const lab = new PondShards()
       const room = await lab.play()
       lab.a.behind = 6

@@ -66,13 +66,17 @@ it.each([
     '',
   ],
   ['tickmesh/server/cluster: the type Voter is new, but', 'tickmesh/cluster.ts', '}', '}\nexport type Voter = 1'],
-] as const)('the check fails and the list stays as it is if it must say "%s"', (message, file, from, to) => {
-  const list = read('public-names.txt')
-  change(file, from, to)
-  expect(addPublicNames(root)).toEqual([expect.stringContaining(message)])
-  expect(read('public-names.txt')).toBe(list)
-  expect(publicNameProblems(root)).toEqual([expect.stringContaining(message)])
-})
+] as const)(
+  'the check fails and the list stays as it is if it must say "%s"',
+  { tags: ['long'] },
+  (message, file, from, to) => {
+    const list = read('public-names.txt')
+    change(file, from, to)
+    expect(addPublicNames(root)).toEqual([expect.stringContaining(message)])
+    expect(read('public-names.txt')).toBe(list)
+    expect(publicNameProblems(root)).toEqual([expect.stringContaining(message)])
+  },
+)
 
 it.each([
   ['tickmesh: the value leave is new', 'tickmesh/join.ts', '{}', '{}\nexport function leave() {}'],

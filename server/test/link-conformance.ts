@@ -3,9 +3,11 @@
  * functions that open such links. One case is not tested here: a peer that stays connected but sends nothing. The
  * server disconnects such a peer itself, with TIMED_OUT.
  */
+import assert from 'node:assert/strict'
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { type Lane, type Link, POISON } from '@tickmesh/shared/internal'
 import { afterEach, describe, expect, it } from 'vitest'
+import { rounds } from '../../scripts/rounds.ts'
 
 export interface LinkRig {
   /** The largest message that both sides accept on the reliable lane, from `a` to `b`. */
@@ -54,7 +56,7 @@ export class Recorder {
   constructor(link: Link) {
     link.attach({
       onMessage: (lane, bytes) => {
-        expect(this.closes, 'a message arrived after onClose').toEqual([])
+        assert.equal(this.closes.length, 0, 'a message arrived after onClose')
         this.lanes.push(lane)
         this.messages.push(bytes.slice())
         this.borrowed.push(bytes)
@@ -84,8 +86,8 @@ export function canary(owner: number, sequence: number, length: number): Uint8Ar
 
 export function expectCanary(bytes: Uint8Array, owner: number, sequence: number): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-  expect([view.getUint32(0), view.getUint32(4), view.getUint32(8)]).toEqual([owner, sequence, bytes.length])
-  expect(bytes.subarray(12).every((byte) => byte === (owner & 0xff))).toBe(true)
+  assert.deepEqual([view.getUint32(0), view.getUint32(4), view.getUint32(8)], [owner, sequence, bytes.length])
+  assert.ok(Buffer.alloc(bytes.length - 12, owner & 0xff).equals(bytes.subarray(12)), 'a byte of the message is wrong')
 }
 
 /** Returns the size of message `n`. Some sizes are just at a limit of the frame format. */
@@ -224,9 +226,9 @@ function describeMessages(start: () => Promise<LinkRig>): void {
       pairs.push({ a, b, atA: new Recorder(a), atB: new Recorder(b), owner: pairs.length + 1 })
     }
     for (let n = 0; n < 16; n++) await open()
-    const rounds = 40
+    const count = 40
     const ended = new Set<number>()
-    for (let round = 0; round < rounds; round++) {
+    for (let round = 0; round < count; round++) {
       for (const { a, b, owner } of pairs) {
         if (owner > 16) continue
         sendNth(rig, a, 1_000 + owner, round, round * 31 + owner)
@@ -244,11 +246,11 @@ function describeMessages(start: () => Promise<LinkRig>): void {
       ended.add(short.owner)
     }
     const long = pairs.filter(({ owner }) => !ended.has(owner))
-    await rig.until(() => long.every((p) => hasArrived(rig, p.atA, rounds) && hasArrived(rig, p.atB, rounds)))
+    await rig.until(() => long.every((p) => hasArrived(rig, p.atA, count) && hasArrived(rig, p.atB, count)))
     await rig.until(() => pairs.every((p) => !ended.has(p.owner) || p.atB.closes.length === 1))
     for (const { atA, atB, owner } of long) {
-      expectArrived(rig, atB, 1_000 + owner, rounds)
-      expectArrived(rig, atA, 2_000 + owner, rounds)
+      expectArrived(rig, atB, 1_000 + owner, count)
+      expectArrived(rig, atA, 2_000 + owner, count)
     }
     for (const { atA, atB, owner } of pairs.filter((pair) => ended.has(pair.owner))) {
       for (const bytes of atB.messages) expectCanary(bytes, 1_000 + owner, 0)
@@ -406,11 +408,13 @@ async function flood(
 ): Promise<{ mostBuffered: number; message: Uint8Array }> {
   const { maxMessageBytes, maxDatagramBytes = maxMessageBytes } = rig
   const message = canary(8, 0, Math.min(60_000, lane === 'reliable' ? maxMessageBytes : maxDatagramBytes))
-  const count = Math.min(20_000, Math.ceil(120_000_000 / message.length))
+  // A link that drops datagrams never closes, so it gets all these bytes.
+  const bytes = rig.ordered === false && lane === 'datagram' ? rounds(12_000_000, 120_000_000) : 120_000_000
+  const count = Math.min(20_000, Math.ceil(bytes / message.length))
   let mostBuffered = 0
   for (let n = 0; n < count && at.closes.length === 0; n++) {
     link.send(lane, message)
-    expect(at.closes).toEqual([])
+    assert.equal(at.closes.length, 0, 'send() called onClose')
     mostBuffered = Math.max(mostBuffered, link.bufferedBytes)
     if (n % 8 === 0) await rig.settle()
   }

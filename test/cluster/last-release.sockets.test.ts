@@ -1,6 +1,7 @@
 // @module-tag long
 /** Pages and shards of the last release of Tickmesh play together with today's, in both roles. */
 import { expect, it } from 'vitest'
+import { rounds } from '../../scripts/rounds.ts'
 import { hasLastRelease, startPeer, unpackLastRelease } from './last-release/peers.ts'
 
 const PATIENCE = { timeout: 40_000, interval: 100 }
@@ -143,7 +144,7 @@ it.runIf(hasLastRelease).each(['the last release', 'this release'])(
   150_000,
 )
 
-it.runIf(hasLastRelease).each(['the last release', 'this release'])(
+it.runIf(hasLastRelease).each(['the last release', 'this release'].slice(0, rounds(1, 2)))(
   'a resting room gets a standby of %s, rests on only if that can follow, and keeps its timer through a takeover',
   async (release) => {
     const other = release === 'the last release' ? unpackLastRelease() : undefined

@@ -161,7 +161,7 @@ describe('a prior that the server learns', () => {
     client.expectHealthy()
   })
 
-  it('keeps 100 players below 2,000 bytes a second, its own bytes included', () => {
+  it('keeps 100 players below 2,000 bytes a second, its own bytes included', { tags: ['long'] }, () => {
     const game = makeArena('motion')
     const match = { seconds: 15, ageSnapshots: 1 }
     const learned = measure(game, { ...match, learning: new Learning(game) })

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Checks that honest players on bad networks stay below the shares of suspicious actions that docs/manual/cheating.md states.
  */

@@ -106,7 +106,7 @@ describe('three players at 100 ms with 20 ms of jitter', () => {
     for (const { frames } of whole) expect(frames).toBeGreaterThan(86)
   })
 
-  it('see no effect twice, and none withdrawn except after a late input', async () => {
+  it('see no effect twice, and none withdrawn except after a late input', { tags: ['long'] }, async () => {
     const { lab, rooms } = await match(10, { fire: 0.05, rocket: 0.02 })
     const played = rooms.map(() => [] as string[])
     const withdrawn = rooms.map(() => 0)

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * After a snapshot, a client does not recompute ticks that it had predicted correctly. This must not change anything: a
  * client that always recomputes them must show exactly the same.

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Tests effects, spawned entities and presses on bad networks: none happens twice, gets lost without being counted, or
  * stays forever.

@@ -59,7 +59,7 @@ describe("ctx.seenBy with predict: 'near'", () => {
     expect(percentile(errors(0, 500), 0.95)).toBeLessThan(RADIUS.ball)
   })
 
-  it('gives the same in a replay', async () => {
+  it('gives the same in a replay', { tags: ['long'] }, async () => {
     const chunks: Uint8Array[] = []
     const sink = { write: (bytes: Uint8Array) => void chunks.push(bytes.slice()), end() {} }
     const { match } = await shoot({}, { record: () => ({ sink, startedAt: 'a test' }) })

@@ -263,7 +263,7 @@ describe('a spectator', () => {
     expect(first).toBeGreaterThan(100)
   })
 
-  it('does not change any byte that players receive', async () => {
+  it('does not change any byte that players receive', { tags: ['long'] }, async () => {
     const record = async (watched: boolean) => {
       const match = new Match(38)
       const sent: string[] = []

@@ -43,7 +43,9 @@ describe('lists, records, texts and grids in a match', () => {
     expect(cellsOf(seen.view.ground)).toEqual(cellsOf(match.room.world.ground))
   })
 
-  it('all players end with the same world on a bad network, also after a late join, a leave and a reconnect', async () => {
+  it('all players end with the same world on a bad network, also after a late join, a leave and a reconnect', {
+    tags: ['long'],
+  }, async () => {
     const match = testMatch(painters, painterRules, { network: BAD, record: true })
     const [ann, bob, cat] = [await match.join(), await match.join(), await match.join()]
     const drawn = new Map()

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Pages that keep what a room knows in React's own state, each in one of the usual ways, without the hooks of `tickmesh/react`. */
 import {
   createContext,

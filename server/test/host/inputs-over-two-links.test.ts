@@ -5,6 +5,7 @@
 import { ByteWriter, createInputHead, INPUT, InputCodec } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../../scripts/rounds.ts'
 import type { RawClient } from '../raw-client.ts'
 import { makeWalkers } from '../test-game.ts'
 import { line, SECOND, type TwoShards, twoShards } from './two-shards.ts'
@@ -114,7 +115,7 @@ describe('a player who sends inputs over two links', () => {
           expect(player?.stats).toMatchObject({ contradictedInputs: 0, refusedPresses: 0 })
           expect([...shards.room(second).world.walker].map(({ shots }) => shots)).toEqual([made])
         }),
-        { numRuns: 25 },
+        { numRuns: rounds(8, 25) },
       )
     },
   )

@@ -4,6 +4,7 @@
  */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../../scripts/rounds.ts'
 import type { ServerRoom } from '../../src/room/room.ts'
 import type { RawClient } from '../raw-client.ts'
 import { line, play, SECOND, type TwoShards, twoShards } from './two-shards.ts'
@@ -270,7 +271,7 @@ describe('a room whose shard died', () => {
           expect(shotsOf(shards, shards.second)).toEqual([made])
         },
       ),
-      { numRuns: 15 },
+      { numRuns: rounds(5, 15) },
     )
   })
 

@@ -211,7 +211,7 @@ describe('an effect', () => {
     expect([ends, lines]).toEqual([['done'], ['effect-failed', 'effects-given-up']])
   })
 
-  it('whose promise never settles is named in the log', () => {
+  it('whose promise never settles is named in the log', { tags: ['long'] }, () => {
     const { server, room } = protectedRoom({ effects: { score: () => new Promise(() => {}) } })
     const player = server.join()
     room().effect('score')

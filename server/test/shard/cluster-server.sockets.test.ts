@@ -59,7 +59,9 @@ it('a shard tells others its public URL with the path of the server, and does no
   await expect.poll(urls, { timeout: 20_000 }).toEqual(['wss://game-1.example/play'])
 })
 
-it('a page goes on at another shard, by WebSocket and WebRTC, when the shard that it came from is gone', async () => {
+it('a page goes on at another shard, by WebSocket and WebRTC, when the shard that it came from is gone', {
+  tags: ['long'],
+}, async () => {
   const folder = mkdtempSync(joinPath(tmpdir(), 'tickmesh-pages-'))
   const start = (name: string, join: readonly string[]) =>
     serve(walkers, walkerRules, {

@@ -54,7 +54,10 @@ async function come(url: string, hello: object): Promise<{ peer: SocketPeer; ans
 const httpOf = ({ url }: Server<Walkers>) => new URL('/', url.replace('ws:', 'http:'))
 const stopping = ({ messages }: SocketPeer) => messages.filter(({ kind }) => kind === 'stopping')
 
-it('rooms, standbys and moves stay within their version, and a current page is never told to reload', async () => {
+it('rooms, standbys and moves stay within their version, and a current page is never told to reload', {
+  tags: ['long'],
+  timeout: 120_000,
+}, async () => {
   const [a, b, c] = [await start('a', 'one'), await start('b', 'two'), await start('c', 'one')]
   const rooms = ['r1', 'r2', 'r3', 'r4']
   const peers = await Promise.all(rooms.map((room) => come(b.url, { room, build: 'one' })))
@@ -76,7 +79,7 @@ it('rooms, standbys and moves stay within their version, and a current page is n
   await a.drain({ timeoutMs: 20_000 })
   expect([...c.rooms.keys()].sort()).toEqual(rooms)
   expect(peers.flatMap(({ peer }) => stopping(peer))).toEqual([])
-}, 120_000)
+})
 
 it('while two versions take players, a reload gets the page of the later one from any shard', {
   tags: ['long'],

@@ -93,7 +93,7 @@ describe('dial()', () => {
     await expect(failing).rejects.toThrow('link: "auto"')
   })
 
-  it('can be cancelled at any moment', async () => {
+  it('can be cancelled at any moment', { tags: ['long'] }, async () => {
     const server = await start({ webrtc: { ...webrtc, publicAddress: '192.0.2.254' }, limits: { handshakeMs: 300 } })
     for (const afterMs of [0, 5, 400]) {
       const stop = new AbortController()

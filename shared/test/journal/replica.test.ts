@@ -14,6 +14,7 @@ import {
 } from '@tickmesh/shared'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../../scripts/rounds.ts'
 import { progressWidth, saveProgress } from '../../src/journal/go-on.ts'
 import { LivelySim, lively } from './lively-sim.ts'
 
@@ -106,7 +107,9 @@ describe('a replica', () => {
       expect(stateOf(standby)).toEqual(stateOf(owner))
     }
     const modes = fc.constantFrom('inputs' as const, 'states' as const, 'mixed' as const)
-    fc.assert(fc.property(fc.nat(9999), fc.nat(150), fc.integer({ min: 1, max: 150 }), modes, check), { numRuns: 12 })
+    fc.assert(fc.property(fc.nat(9999), fc.nat(150), fc.integer({ min: 1, max: 150 }), modes, check), {
+      numRuns: rounds(4, 12),
+    })
   })
 
   it('is tested with an eventful match', () => {
@@ -196,7 +199,7 @@ describe('a replica', () => {
       }
     }
     fc.assert(fc.property(fc.array(edit, { maxLength: 5 }), fc.oneof(fc.constant(0), fc.nat(5000)), check), {
-      numRuns: 300,
+      numRuns: rounds(100, 300),
     })
   })
 })

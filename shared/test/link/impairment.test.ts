@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Impairment, type ImpairmentChange, type ImpairmentOptions, NEVER } from '../../src/link/impairment.ts'
@@ -122,7 +123,8 @@ describe('freezes of the impairment model', () => {
     const gaps = found.slice(1).map(({ toMs }, n) => toMs - 300 - (found[n]?.toMs ?? 0))
     expect(mean(gaps) / 2_000).toBeGreaterThan(0.95)
     expect(mean(gaps) / 2_000).toBeLessThan(1.05)
-    const deviation = Math.sqrt(mean(gaps.map((gap) => (gap - mean(gaps)) ** 2)))
+    const meanGap = mean(gaps)
+    const deviation = Math.sqrt(mean(gaps.map((gap) => (gap - meanGap) ** 2)))
     expect(deviation / 2_000).toBeGreaterThan(0.9)
     expect(deviation / 2_000).toBeLessThan(1.1)
   })
@@ -150,8 +152,8 @@ describe('freezes of the impairment model', () => {
     for (let n = 0; n < 20_000; n++) {
       const arrivalMs = plain.datagramArrival(n * 10, 100)
       const heldMs = freezing.datagramArrival(n * 10, 100)
-      expect(heldMs).toBe(freezing.frozenUntil(arrivalMs))
-      expect(freezing.frozenUntil(heldMs)).toBe(heldMs)
+      assert.equal(heldMs, freezing.frozenUntil(arrivalMs))
+      assert.equal(freezing.frozenUntil(heldMs), heldMs)
       if (heldMs !== arrivalMs) held++
     }
     expect(held / 20_000).toBeGreaterThan(0.25)

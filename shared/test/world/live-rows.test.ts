@@ -24,7 +24,12 @@ function worldWith(spawns: readonly number[], salt = 0): World {
 }
 
 const spawns = fc.tuple(fc.nat(5), fc.oneof(fc.nat(20), fc.nat(1_002), fc.constant(1_001)), fc.nat(3))
-const differences = (a: Int32Array, b: Int32Array) => [...a.keys()].filter((at) => a[at] !== b[at])
+
+function differences(a: Int32Array, b: Int32Array): number[] {
+  const found: number[] = []
+  for (let at = 0; at < a.length; at++) if (a[at] !== b[at]) found.push(at)
+  return found
+}
 
 describe('copyWorld', () => {
   it('gives the same memory as a copy of everything, whether tables grow, shrink or overflow', () => {

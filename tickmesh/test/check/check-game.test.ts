@@ -86,7 +86,7 @@ describe('checkGame', () => {
     })
   })
 
-  it('waits for async rules, reports what they reject, and warns of async steps', async () => {
+  it('waits for async rules, reports what they reject, and warns of async steps', { tags: ['long'] }, async () => {
     const game = gameWith(() => {})
     const load = () => new Promise((resolve) => setTimeout(resolve, 5))
     const rules = defineRules(game, {
@@ -207,7 +207,7 @@ describe('checkGame', () => {
     expect(await problemsOf({ game, rules }, source)).toHaveLength(3)
   })
 
-  it('names the entity type of which too many were spawned', async () => {
+  it('names the entity type of which too many were spawned', { tags: ['long'] }, async () => {
     const game = gameWith(() => {})
     const crowded = defineRules(game, {
       onJoin: (room, { seat }) => {
@@ -225,7 +225,7 @@ describe('checkGame', () => {
     })
   })
 
-  it('warns if players own nothing, and if the rules move what players steer', async () => {
+  it('warns if players own nothing, and if the rules move what players steer', { tags: ['long'] }, async () => {
     const game = gameWith(() => {})
     const unowned = defineRules(game, { onJoin: (room) => void room.spawn('dot') })
     expect(await problemsOf({ game, rules: unowned })).toEqual(['warning NO_OWNER rules.onJoin'])

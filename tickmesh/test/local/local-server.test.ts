@@ -78,7 +78,9 @@ it('a player who left joins again, in a new room', async () => {
   await again.leave()
 })
 
-it('two players of one server see each other move, with a delay if the network has one', async () => {
+it('two players of one server see each other move, with a delay if the network has one', {
+  tags: ['long'],
+}, async () => {
   const server = localServer(game, rules, { network: { rttMs: 60, jitterMs: 10, loss: 0.02 } })
   const ann = await server.join({ sample: () => ({ move: { x: 1, y: 0 } }) })
   const ben = await server.join({ sample: () => ({ move: { x: -1, y: 0 } }) })

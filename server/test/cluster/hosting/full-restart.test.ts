@@ -13,6 +13,7 @@ const SAVED = savedMatch(1_800)
 
 it.each([0, 1, 2])(
   'a match whose ticks take 5 s to compute again continues on shard %i, which stays in the cluster, and no empty room takes its name',
+  { tags: ['long'] },
   (index) => {
     const rig = new RestartRig(COST_MS)
     const shard = rig.shards[index]

@@ -1,5 +1,6 @@
 import { SeededRandom } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../../../scripts/rounds.ts'
 import type { Membership } from '../../../src/cluster/membership/membership.ts'
 import { MovePlanner, type Plan } from '../../../src/cluster/migration/move-planner.ts'
 import type { ShardId } from '../../../src/cluster/shard-id.ts'
@@ -99,7 +100,7 @@ class PlannersRig {
 }
 
 describe('rebalancing', () => {
-  it.each(numbers(20))(
+  it.each(numbers(rounds(4, 20)))(
     'gives a new shard its share of the rooms within two minutes, and then moves nothing (seed %i)',
     (seed) => {
       const rig = new PlannersRig([10, 10, 10, 0], { seed, members: 3 })

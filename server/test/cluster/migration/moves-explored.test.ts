@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Moves a room in several small test scenarios, and checks every state that the real move protocol can reach. Then the
  * test puts bugs into the rules of the protocol on purpose, and checks that each of them is found. `move-model.ts` says

@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Checks the rules for memberships and leases in small clusters, by trying all possible orders of events. Also puts
  * bugs into the rules on purpose, and checks that they are found. `membership-model.ts` says what the model simplifies.

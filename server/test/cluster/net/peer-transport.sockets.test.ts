@@ -136,7 +136,7 @@ test('limits the data that waits for an unreachable shard', async () => {
   expect(a.transport.counts.dropped).toBeGreaterThan(0)
 })
 
-test('invalid TLS data and foreign datagrams do not disturb other connections', async () => {
+test('invalid TLS data and foreign datagrams do not disturb other connections', { tags: ['long'] }, async () => {
   const [a, b] = [await openPeer(), await openPeer()]
   const noise = [Buffer.from([0x16, 3, 1, 0, 5, 1, 2, 3, 4, 5]), Buffer.from([0x16]), Buffer.alloc(3000, 0x16)]
   const strangers = noise.map((bytes) => stranger(b, bytes))

@@ -57,7 +57,7 @@ test('bits of any width are restored', () => {
         expect(writer.position).toBe(Math.ceil(items.reduce((sum, [, width]) => sum + width, 0) / 8))
       },
     ),
-    { numRuns: 3000 },
+    { numRuns: rounds(500, 3000) },
   )
 })
 

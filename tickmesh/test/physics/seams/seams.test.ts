@@ -64,7 +64,7 @@ describe.each([2, 3])('in %dD', (dimensions) => {
     expect(walkOver(dimensions, 1, floor, 'an upright box', 15)).toMatchObject(SMOOTH)
   })
 
-  it.each(walkers)('%s walks smoothly over tiles, in pixels', (name) => {
+  it.each(walkers)('%s walks smoothly over tiles, in pixels', { tags: ['long'] }, (name) => {
     expect(walkOver(dimensions, 32, 'tiles', name, 4)).toMatchObject(SMOOTH)
   })
 
