@@ -27,7 +27,7 @@ import { DEFAULT_ROOM, noRoom } from './default-room.ts'
 import type { EarlyConnection } from './early-connections.ts'
 import type { HostOptions, TicketSettings } from './host-options.ts'
 import { Reservations } from './reservations.ts'
-import { ResumeTokens } from './resume-tokens.ts'
+import { ResumeTokens, refuseSecondDial } from './resume-tokens.ts'
 import { isHere, RoomRouting } from './room-routing.ts'
 import type { RoomRunner } from './room-runner.ts'
 
@@ -209,6 +209,7 @@ export class Admission {
     const { askedMs = this.options.timer.nowMs() } = grant
     if (askedMs < (place.resumedMs ?? askedMs) && player.connection.isOpen)
       throw new NetError('NOT_READY', 'this player has come back over a newer connection.', 'Use that one.')
+    if (this.finder !== undefined && hello.prepare !== true) refuseSecondDial(place, secret, this.options.timer.nowMs())
     place.resumedMs = askedMs
     player.connection.client = this.clientOf(hello)
     player.connection.client.level = uploadFor(hello, room)

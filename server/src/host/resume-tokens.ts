@@ -17,6 +17,22 @@ export interface Place {
   readonly player: ServerPlayer
   /** When the hello arrived with which the player last came back. */
   resumedMs?: number
+  /** The hash of the token in that hello, and when the player was let in. */
+  lastDial?: { readonly hash: Uint8Array; readonly atMs: number }
+}
+
+const SECOND_DIAL_MS = 2_000
+
+/**
+ * After a shard has died, a client dials several addresses at once, and two of them may lead here. It keeps the link with
+ * the first welcome. So its other hello, which has the same token, must not replace that link.
+ */
+export function refuseSecondDial(place: Place, resume: string, nowMs: number): void {
+  const { lastDial, player } = place
+  const hash = hashOf(resume)
+  if (player.connection.isOpen && lastDial && nowMs - lastDial.atMs < SECOND_DIAL_MS && isSameHash(hash, lastDial.hash))
+    throw new NetError('NOT_READY', 'this player has just come back over another connection.', 'Use that one.')
+  place.lastDial = { hash, atMs: nowMs }
 }
 
 const NOBODY = new Uint8Array(32)

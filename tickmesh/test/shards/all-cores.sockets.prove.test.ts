@@ -68,7 +68,8 @@ it('matches come back from disk after all shards are killed, and after a release
   const flags = ['--journal-dir', 'matches', '--drain-ms', '200', '--grace-ms', '90000']
   const { command, fill, whole, pids } = await startMachine(project, ...flags)
   const { players, goOn } = await fill()
-  await goOn()
+  // Journals are written four times a second, so the last join is on disk well before tick 60.
+  await expect.poll(() => players.at(-1)?.tick, PATIENCE).toBeGreaterThan(60)
   for (const pid of pids()) process.kill(pid, 'SIGKILL')
   await command.prints(/shard-started/)
   await whole()

@@ -1,6 +1,6 @@
 /** `tickmesh start --shards` in a sample project, and players on it. */
 import { type JoinOptions, join } from 'tickmesh/client'
-import { expect, onTestFinished } from 'vitest'
+import { expect, onTestFailed, onTestFinished } from 'vitest'
 import { isRunning } from '../../src/project/is-running.ts'
 import { game } from '../cli/sample-game/src/game.ts'
 import { SampleProject } from '../cli/sample-project.ts'
@@ -20,6 +20,7 @@ export async function builtProject(more = ''): Promise<SampleProject> {
 
 export async function startMachine(project: SampleProject, ...flags: string[]) {
   const command = project.run('start', '--shards=2', '--port=0', '--host=127.0.0.1', '--log-level=info', ...flags)
+  onTestFailed(() => void process.stderr.write(command.text()))
   const [, page = ''] = await command.prints(/The game is at (\S+)/)
   const url = `${page.replace('http', 'ws')}/tickmesh`
   const text = async (path: string) => (await (await fetch(page + path)).text()).trim()
@@ -47,9 +48,9 @@ export async function startMachine(project: SampleProject, ...flags: string[]) {
       const places = () => players.map(({ open, seat, attributes }) => [open, seat, attributes.greeting])
       const before = places()
       const goOn = async () => {
-        const ticks = players.map(({ stats }) => stats.bytesIn)
+        const bytes = players.map(({ stats }) => stats.bytesIn)
         const isBack = () =>
-          players.map(({ stats, connection }, at) => stats.bytesIn > (ticks[at] ?? 0) && connection.state)
+          players.map(({ stats, connection }, at) => stats.bytesIn > (bytes[at] ?? 0) && connection.state)
         await expect.poll(isBack, PATIENCE).toEqual(players.map(() => 'connected'))
         expect(places()).toEqual(before)
       }
