@@ -41,7 +41,7 @@ export function factsOf({ game, bots }: GameModule, { roomSize, isRandom }: Play
   return {
     game: game.id,
     playedBy: bots === undefined || isRandom ? 'random players' : 'bots',
-    roomSize: Math.min(game.maxPlayers, roomSize ?? Math.max(2, Math.floor(bots?.fill ?? USUAL_ROOM_SIZE))),
+    roomSize: Math.min(game.maxPlayers, roomSize ?? Math.max(2, Math.floor(bots?.fill || USUAL_ROOM_SIZE))),
     tickRate: game.tickRate,
     snapshotRate: game.snapshotRate,
   }

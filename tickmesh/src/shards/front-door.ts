@@ -6,6 +6,7 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { portInUse } from '@tickmesh/server/internal'
 import type { MachineSettings } from './messages.ts'
+import { handleOf } from './socket-handle.ts'
 
 /** `wanted` is the number of the shard that the request names. Returns false if no shard can take the connection now. */
 export type HandOver = (socket: Socket, head: string, wanted: number | undefined) => boolean
@@ -61,7 +62,8 @@ export class FrontDoor {
     socket.resume().on('data', (bytes) => {
       waiting.head += bytes.toString('latin1')
       if (!waiting.head.includes('\n') && waiting.head.length < MAX_LINE_BYTES) return
-      stopReading(socket)
+      // `pause` would let Node read on into its buffer, and the shard would never get those bytes.
+      handleOf(socket)?.readStop()
       waiting.isRead = true
       this.#pass(socket, waiting)
     })
@@ -79,10 +81,4 @@ export class FrontDoor {
     this.#waiting.delete(socket)
     socket.destroy()
   }
-}
-
-/** `pause` would let Node read on into its buffer, and the shard would never get those bytes. */
-function stopReading(socket: Socket): void {
-  const { _handle: handle } = socket as { readonly _handle?: { readStop(): void } }
-  handle?.readStop()
 }

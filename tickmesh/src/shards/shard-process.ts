@@ -15,6 +15,7 @@ import {
   type SupervisorCalls,
   type SupervisorMessage,
 } from './messages.ts'
+import { handleOf, type SocketHandle } from './socket-handle.ts'
 
 /** After its drain, a shard has this long to leave the cluster. Then it is killed. */
 const LEAVE_MS = 15_000
@@ -61,6 +62,8 @@ export class ShardProcess {
   readonly #ended: Promise<void>
   /** Connections that wait to be handed over. */
   readonly #unsent = new Set<Socket>()
+  /** Node keeps the newest connection open until the shard confirms it: for ever, if the shard dies first. */
+  #lastSent: SocketHandle | undefined
   #pulseMs = performance.now()
   #wish: 'running' | 'draining' | 'stopping' = 'running'
   #isFrozen = false
@@ -104,6 +107,7 @@ export class ShardProcess {
       this.#isGone = true
       if (watch.pid !== undefined) watch.kill('SIGKILL')
       for (const socket of this.#unsent) socket.destroy()
+      this.#lastSent?.close()
       owner.ended(this)
     })
   }
@@ -150,7 +154,9 @@ export class ShardProcess {
   tell(message: SupervisorMessage, socket?: Socket): void {
     if (this.#isGone || !this.#child.connected) return void socket?.destroy()
     if (socket !== undefined) this.#unsent.add(socket)
+    const handle = handleOf(socket)
     this.#child.send(message, socket, () => {
+      this.#lastSent = handle ?? this.#lastSent
       if (socket !== undefined && this.#unsent.delete(socket)) socket.destroy()
     })
   }
