@@ -10,6 +10,7 @@ const order = [
   'typed',
   'log',
   'tick',
+  'store',
   'interest',
   'room',
   'connections',

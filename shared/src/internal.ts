@@ -24,6 +24,13 @@ export {
   USES_TEAMS,
 } from './features.ts'
 export {
+  CHARACTERS,
+  type Character,
+  type CharacterAccess,
+  type CharacterDefinition,
+  defineCharacter,
+} from './game/character.ts'
+export {
   COLUMN_FLAGS,
   COLUMN_ID,
   COLUMN_OWNER,

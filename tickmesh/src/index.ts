@@ -2,7 +2,7 @@
 
 export type { Player, Rules } from '@tickmesh/server/authors'
 export * from '@tickmesh/shared/authors'
-export type { ShapeOf } from '@tickmesh/shared/internal'
+export { type Character, defineCharacter, type ShapeOf } from '@tickmesh/shared/internal'
 export { type BotPlayer, type Bots, defineBots } from './bots/define-bots.ts'
 export { defineRules, type RulesPlayerOf, type RulesRoomOf } from './define-rules.ts'
 export { type NameOptions, nameOf } from './name-of.ts'

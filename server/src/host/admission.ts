@@ -238,6 +238,8 @@ export class Admission {
     // In a cluster, clients get here only if the room runs on this shard. So it has just ended or moved.
     if (known === undefined && this.finder !== undefined) throw this.roomGone(id)
     const room = known ?? this.open(id, hello, budget)
+    const characters = isBot ? undefined : room.saves?.characters
+    characters?.checkAccount(grant.identity)
     const claim = new SeatClaim(budget)
     const newcomer = this.newcomer(hello.options, grant, claim)
     const { seats } = room
@@ -245,6 +247,12 @@ export class Admission {
     if (player === undefined && !isBot && takeSeatOfBot(seats)) player = seats.admit(link, newcomer)
     if (player === undefined) {
       newcomer.pass?.gone(false)
+      if (characters?.replace(characters.keyOf(grant.identity)) === true)
+        throw new NetError(
+          'NOT_READY',
+          'your other tab still has the seat, and leaves it now.',
+          'Try again in a second.',
+        )
       throw noSeat(id, room.match.seats)
     }
     player.connection.client = this.clientOf(hello)

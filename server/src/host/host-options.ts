@@ -10,6 +10,7 @@ import type { PlayCounts } from '../log/play-counts.ts'
 import type { Recording } from '../room/backup/journal-recorder.ts'
 import type { StandbyStream } from '../room/backup/standby-stream.ts'
 import type { Caller } from '../room/rules/late-call.ts'
+import type { Saves } from '../room/saves/saves.ts'
 import { type SpectatorLimits, spectatorLimits } from '../room/snapshots/spectator-limits.ts'
 import type { LogHistogram } from '../tick/log-histogram.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
@@ -88,6 +89,8 @@ export interface HostOptions {
   /** Called for each new room. Returns where to record the room's journal, or undefined to record nothing. */
   readonly record?: (room: string) => Recording | undefined
   readonly log?: Log
+  /** The server's database. Rules that save need it. */
+  readonly saves?: Saves | undefined
   /**
    * Remembers for which player the rules run, so that their `async` functions cannot change what belongs to the next
    * player on the same seat. `serve` sets it. Without it, this is noticed only while the seat is empty.
@@ -194,6 +197,7 @@ export function roomSettings(options: HostOptions) {
     build: options.build,
     mayAct: options.mayAct,
     caller: options.caller,
+    saves: options.saves,
     onEffectsDone: options.onEffectsDone,
     stuckMs: limits.stuckMs,
     maxSilenceMs: limits.idleMs,

@@ -9,7 +9,7 @@ import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import { checkMessageSizes } from '../connections/message-sizes.ts'
 import { makeInterestGame } from '../interest/interest-game.ts'
 import { type Upgrader, upgraderOf } from '../room/backup/upgrade-room.ts'
-import { checkedRules } from '../room/rules/rules.ts'
+import { checkedRules, needsDatabase } from '../room/rules/rules.ts'
 import type { Room, Rules } from '../room/rules/rules-api.ts'
 import { spectatorLimits } from '../room/snapshots/spectator-limits.ts'
 import { makeWireTools } from '../room/snapshots/wire-tools.ts'
@@ -22,6 +22,7 @@ import { RoomRunner } from './room-runner.ts'
 import type { ServerStats } from './server-stats.ts'
 import { type PeerInfo, Session, type SessionHost } from './session.ts'
 import { Sessions } from './sessions.ts'
+import { MIN_WAIT_MS } from './unfinished-rooms.ts'
 
 const STOPPING: CloseReason = {
   code: 'SERVER_STOPPING',
@@ -53,6 +54,9 @@ export class RoomHost<S extends Shape = Shape> {
     const entropy = options.entropy ?? (() => sequence.uint32())
     const refuse = (problem: string, remedy: string) => new NetError('BAD_ARGUMENT', problem, remedy)
     const untyped = checkedRules(game, rules as unknown as Rules, refuse)
+    if (needsDatabase(untyped) && options.saves === undefined)
+      throw refuse('the rules save, but this server has no database.', 'Start it by serve, testMatch or playLocally.')
+    options.saves?.check(untyped)
     const tools = makeWireTools(game)
     // Throws BAD_ARGUMENT if the rule does not fit the game.
     if (untyped.interest !== undefined) makeInterestGame(tools.encoder.layout, untyped.interest)
@@ -193,7 +197,8 @@ export class RoomHost<S extends Shape = Shape> {
    * the latest after 4 s. Effects may take `effectsMs`, if that is longer. Call this after `close`, before the process
    * exits.
    */
-  finished(effectsMs = 0): Promise<void> {
-    return this.runner.unfinished.finished(effectsMs)
+  async finished(effectsMs = 0): Promise<void> {
+    const saved = this.options.saves?.close(Math.max(MIN_WAIT_MS, effectsMs))
+    await Promise.all([this.runner.unfinished.finished(effectsMs), saved])
   }
 }

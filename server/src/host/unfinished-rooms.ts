@@ -18,7 +18,7 @@ interface UnfinishedRoom {
 }
 
 /** A stopping server waits this long, and for effects often longer. */
-const MIN_WAIT_MS = 4_000
+export const MIN_WAIT_MS = 4_000
 const LOOK_EVERY_MS = 20
 const HURRY_EVERY_MS = 1_000
 /** After this time, `async` functions of an ended room are not waited for any more. */

@@ -42,6 +42,8 @@ import type { UntypedRules } from './rules/rules.ts'
 import type { Room, RoomStats } from './rules/rules-api.ts'
 import { RulesRoom } from './rules/rules-room.ts'
 import { TickTimers } from './rules/tick-timers.ts'
+import type { RoomSaves } from './saves/room-saves.ts'
+import type { Saves } from './saves/saves.ts'
 import { Replication, type SuspectListener } from './snapshots/replication.ts'
 import { SpectatorFeed } from './snapshots/spectator-feed.ts'
 import type { WireTools } from './snapshots/wire-tools.ts'
@@ -68,6 +70,8 @@ export class ServerRoom implements TickedRoom {
   readonly forRules: Room
   /** Sends the delayed match to spectators. Undefined if the server allows none. */
   readonly feed: SpectatorFeed | undefined
+  /** Undefined if the game saves nothing. */
+  readonly saves: RoomSaves | undefined
   private readonly rest: RoomRest
   private readonly hooks: Hooks
   private readonly effects: Effects
@@ -87,7 +91,7 @@ export class ServerRoom implements TickedRoom {
     game: CompiledGame,
     rules: UntypedRules,
     tools: WireTools,
-    options: RoomOptions,
+    options: RoomOptions & { readonly saves?: Saves | undefined },
     schedule: (room: TickedRoom) => TickHandle,
   ) {
     const { id, log, standby, spectators } = options
@@ -125,7 +129,14 @@ export class ServerRoom implements TickedRoom {
     this.groups = new TickGroups(groupTicks, time, all, rules.groupsTicks === true ? undefined : inbox)
     const news = new RoomNews({ match, time, players: all, changes, feed, groups: this.groups }, options)
     const arrived = new ArrivedInputs(2 * game.maxPlayers, options.clock)
-    const seats = new Seats(all, { match, time, hooks, arrived, inbox, news, commit }, options)
+    const { handle } = time
+    const saves = options.saves?.forRoom({ rules, handle, end, options, dismiss: (...who) => this.dismiss(...who) })
+    this.saves = saves
+    const seats = new Seats(
+      all,
+      { match, time, hooks, arrived, inbox, news, commit, characters: saves?.characters },
+      options,
+    )
     const sending = { match, time, players: all, inbox, news, replication, feed, commit, end }
     const output = new RoomOutput(sending, options)
     this.news = news
@@ -133,13 +144,12 @@ export class ServerRoom implements TickedRoom {
     this.output = output
     this.arrived = arrived
     this.seat = { match, time, seats, arrived, inbox, replication, tools }
-    this.backup = new Backup({ match, time, seats, timers, effects, hooks, end, options })
+    this.backup = new Backup({ match, time, seats, timers, effects, saves, hooks, end, options })
     const { backup } = this
-    this.rest = new RoomRest({ match, time, rules, seats, timers, effects, news, output, backup, feed, end })
+    this.rest = new RoomRest({ match, time, rules, seats, timers, effects, saves, news, output, backup, feed, end })
     this.lifecycle = new Lifecycle({ match, time, hooks, seats, arrived, output, news, rest: this.rest }, options)
     const stats = () => this.stats
-    const { handle } = time
-    const reached = { match, hooks, seats, events, timers, effects, output, changes, feed, end, handle, stats }
+    const reached = { match, hooks, seats, events, timers, effects, saves, output, changes, feed, end, handle, stats }
     hooks.room = new RulesRoom({ ...reached, onlookers: interest?.onlookers }, options)
     this.forRules = hooks.room as Room
   }
@@ -190,6 +200,7 @@ export class ServerRoom implements TickedRoom {
 
     // What the tick has changed goes to standbys, players and spectators.
     hooks.checks.endTick(match, seats.players)
+    this.saves?.endTick(tick)
     this.end.endTick(tick, seats, time.handle, (this.feed?.count ?? 0) > 0)
     this.rest.endTick(tick)
     this.backup.endTick(tick)
@@ -211,8 +222,10 @@ export class ServerRoom implements TickedRoom {
     this.end.endOnceCommitted()
   }
 
+  /** Starts the saves and effects of the ticks that all standbys have. */
   private runEffects(): void {
     const { standby, mayAct } = this.options
+    this.saves?.run.committed(standby?.heldTick ?? this.match.tick)
     if (this.effects.size === 0 || (mayAct !== undefined && !mayAct())) return
     this.effects.run(standby?.heldTick ?? Number.POSITIVE_INFINITY, this.time.nowMs())
   }
@@ -250,6 +263,12 @@ export class ServerRoom implements TickedRoom {
     return new PlayerParticipant(this.seat, player, this.id, isInAdvance)
   }
 
+  /** Removes a player for good, also one whose connection is lost. */
+  private dismiss(player: ServerPlayer, reason: CloseReason): void {
+    this.time.handle.wake()
+    this.output.dismiss(player, reason)
+  }
+
   private reportDrain(): void {
     const { news } = this
     if (news.stopsInMs !== undefined) this.hooks.onDrain(news.stopsInMs, news.newVersion !== undefined)
@@ -259,8 +278,8 @@ export class ServerRoom implements TickedRoom {
 
   /** Continues another shard's match. Then call `waitForPlayers` or `goOn` of the lifecycle. Throws MALFORMED. */
   restore(replica: RoomReplica, makeToken: TokenMaker, late?: Uint8Array): void {
-    const { match, seats, hooks, timers, effects, output, feed, end, options } = this
-    const parts: RestoredParts = { match, seats, hooks, timers, effects, output, feed, end, options }
+    const { match, seats, hooks, timers, effects, saves, output, feed, end, options } = this
+    const parts: RestoredParts = { match, seats, hooks, timers, effects, saves, output, feed, end, options }
     try {
       restoreRoom(parts, replica, makeToken, late)
     } catch (error) {
@@ -286,6 +305,7 @@ export class ServerRoom implements TickedRoom {
     inbox.clear()
     this.seats.end(reason)
     hooks.call('onDispose', undefined, (rules, room) => rules.onDispose?.(room))
+    this.saves?.leave('ended')
     this.timers.clear()
     this.backup.end(`${reason.code}: ${reason.message}`)
     // `options` would keep the room in memory, because `onEnd` does.
@@ -304,6 +324,7 @@ export class ServerRoom implements TickedRoom {
     this.lifecycle.cancel()
     this.time.handle.remove()
     this.feed?.abandon(reason)
+    this.saves?.leave('elsewhere')
     this.seats.abandon(reason)
     this.inbox.clear()
     this.timers.clear()

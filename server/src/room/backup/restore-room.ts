@@ -16,6 +16,7 @@ import type { Seats } from '../players/seats.ts'
 import type { RoomOptions } from '../room-options.ts'
 import type { Hooks } from '../rules/hooks.ts'
 import type { TickTimers } from '../rules/tick-timers.ts'
+import type { RoomSaves } from '../saves/room-saves.ts'
 import type { SpectatorFeed } from '../snapshots/spectator-feed.ts'
 import { restoreHandoffInputs, unpackHandoffInputs } from './handoff-inputs.ts'
 import type { RoomReplica } from './room-replica.ts'
@@ -28,6 +29,8 @@ export interface RestoredParts {
   readonly hooks: Hooks
   readonly timers: TickTimers
   readonly effects: Effects
+  /** Undefined if the game saves nothing. */
+  readonly saves?: RoomSaves | undefined
   readonly output: RoomOutput
   readonly feed: SpectatorFeed | undefined
   readonly end: RoomEnd
@@ -54,6 +57,9 @@ export function restoreRoom(
   parts.match.listing = ledger.listing ?? parts.match.listing
   // Before the first tick, `onCreate` may not be done. It runs again here, so it must find an empty room.
   if (match.tick > 0) restoreMatch(parts, replica, makeToken)
+  if (parts.saves === undefined && ledger.saves.run !== undefined)
+    throw unfit('it saves, but the rules of this shard do not')
+  parts.saves?.restore(seats.players, ledger.saves)
   const offsetMs = options.clusterOffsetMs ?? 0
   for (const [seat, { ticketId, untilMs }] of ledger.reservations)
     seats.free.reservations.set(seat, { seat, ticketId, untilMs: untilMs - offsetMs })

@@ -6,6 +6,7 @@
 
 import type { RoomListing } from '../attributes/room-listing.ts'
 import type { SecretHashes } from '../players/resume-token.ts'
+import { SaveLedger } from './save-notes.ts'
 import {
   type AwayNote,
   effectNote,
@@ -49,6 +50,7 @@ export class SessionLedger {
   readonly timers = new Map<number, NamedTimer>()
   readonly effects = new Map<string, PendingEffect>()
   readonly reservations = new Map<number, LedgerReservation>()
+  saves = new SaveLedger()
   random: readonly [number, number, number, number] | undefined
   listing: RoomListing | undefined
   /** The message for the players if the room has ended. Undefined while the room runs. */
@@ -64,6 +66,7 @@ export class SessionLedger {
     this.timers.clear()
     this.effects.clear()
     this.reservations.clear()
+    this.saves = new SaveLedger()
     this.random = undefined
     this.listing = undefined
     this.closing = undefined
@@ -88,6 +91,10 @@ export class SessionLedger {
       case 'effect-done':
         this.effects.delete(note[1])
         return true
+      case 'run':
+      case 'row':
+      case 'row-off':
+        return this.saves.apply(note)
       case 'random':
         this.random = [note[1], note[2], note[3], note[4]]
         return true
@@ -173,7 +180,7 @@ export class SessionLedger {
 
   /** Returns notes that describe everything, for a complete copy of the room (a keyframe). */
   notes(): SessionNote[] {
-    const notes: SessionNote[] = []
+    const notes: SessionNote[] = this.saves.notes()
     for (const [seat, of] of this.seats) {
       notes.push(['who', seat, of.who], ['secrets', seat, of.secrets.known, of.secrets.newest])
       if (of.away !== null) notes.push(['away', seat, of.away])

@@ -26,6 +26,7 @@ import {
   SERVER_CONTROL_LIMITS,
 } from '@tickmesh/shared/internal'
 import type { RoomListing } from '../attributes/room-listing.ts'
+import { SAVE_CHECKS, type SaveNote } from './save-notes.ts'
 
 /** Describes a player who has joined. The journal contains only the player's id. */
 export interface WhoNote {
@@ -68,6 +69,7 @@ export interface NamedTimer {
 }
 
 export type SessionNote =
+  | SaveNote
   | readonly ['who', seat: number, WhoNote]
   | readonly ['gone', seat: number]
   /** SHA-256 hashes of the newest resume token that the client surely has, and of the newest one that was sent. */
@@ -209,6 +211,7 @@ const readHead = readerOf(
 
 /** For each kind of note: the function that checks its values. */
 const CHECKS: { readonly [Kind in SessionNote[0]]: (fields: readonly unknown[]) => boolean } = {
+  ...SAVE_CHECKS,
   who: ([seat, who]) => isSeat(seat) && isWho(who),
   gone: ([seat]) => isSeat(seat),
   secrets: ([seat, known, newest]) => isSeat(seat) && isHash(known) && isHash(newest),

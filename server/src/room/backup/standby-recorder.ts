@@ -12,6 +12,7 @@ import type { Reservation } from '../players/resume-token.ts'
 import type { RoomOptions } from '../room-options.ts'
 import { type UntypedRules, wayBackOf } from '../rules/rules.ts'
 import type { TickTimers } from '../rules/tick-timers.ts'
+import type { RoomSaves } from '../saves/room-saves.ts'
 import { type NotedParts, NoteTaker } from './note-taker.ts'
 import { MAX_SAID_BYTES } from './session-ledger.ts'
 import {
@@ -31,6 +32,8 @@ export interface CopiedParts extends NotedParts {
   readonly hooks: { readonly rules: Pick<UntypedRules, 'interest' | 'upgrade'> }
   readonly timers: TickTimers
   readonly effects: Effects
+  /** Undefined if the game saves nothing. */
+  readonly saves?: RoomSaves | undefined
   /** `reason` is set if the room ends after this tick. */
   readonly end: { readonly reason: CloseReason | undefined }
 }
@@ -158,6 +161,7 @@ export class StandbyRecorder implements Stepper {
     }
     this.take(this.timerChanges)
     this.take(this.effectChanges)
+    this.parts.saves?.run.note(notes, 'changes')
     const random = match.random.state()
     if (!isSame(random, this.random)) notes.push(['random', ...random])
     this.random = random
@@ -244,6 +248,7 @@ export class StandbyRecorder implements Stepper {
       const known = { ...nobody(), secretChanges: -1, said: oldestNoted(player.connection.messages) }
       this.noteChanges(notes, seat, known, player)
     })
+    this.parts.saves?.run.note(notes, 'all')
     for (const timer of timers.named()) notes.push(timerNote(timer))
     for (const effect of effects.pending) notes.push(effectNote(effect))
     notes.push(['random', ...match.random.state()], ['listing', match.listing ?? null])

@@ -36,6 +36,8 @@ export class RoomEnd {
   reason: CloseReason | undefined
   /** True if the room runs an outdated version. It then ends as soon as it is empty, so that new pages can use its id. */
   isOutdated = false
+  /** While this is true, the room does not end for being empty. */
+  isHeld = false
   private readonly options: RoomOptions
   /** The last tick of the match. -1: the room does not end. */
   private lastTick = -1
@@ -82,7 +84,7 @@ export class RoomEnd {
     if (this.emptyTicks > 0 && !isWatched) handle.doze(Math.max(1, Math.floor((dozeMs * handle.rate) / 1000)))
     const maxMs = this.isAwaited ? AWAITED_MS : hasPlayed ? idleMs : Math.min(idleMs, UNPLAYED_MS)
     const leftMs = (this.isOutdated && hasPlayed && !this.isAwaited ? 0 : maxMs) - emptyMs
-    if (leftMs < 0 && free.taken === 0) this.reason = NOBODY_LEFT
+    if (leftMs < 0 && free.taken === 0 && !this.isHeld) this.reason = NOBODY_LEFT
     this.ticksLeft = this.emptyTicks === 0 || leftMs < 0 ? NEVER : Math.floor((leftMs * handle.rate) / 1000)
   }
 

@@ -19,6 +19,7 @@ import type { RoomOptions } from '../room-options.ts'
 import type { Hooks } from '../rules/hooks.ts'
 import { PlayerTeams } from '../rules/player-team.ts'
 import type { Player } from '../rules/rules-api.ts'
+import type { Characters } from '../saves/characters.ts'
 import { type Absence, Absences } from './absences.ts'
 import { AwaitedJoins } from './awaited-joins.ts'
 import { FreeSeats, noSeat } from './free-seats.ts'
@@ -44,6 +45,8 @@ export interface SeatsParts {
   readonly news: RoomNews
   /** Undefined in a room without standbys. */
   readonly commit: OutputCommit | undefined
+  /** Undefined if the game has no characters. */
+  readonly characters?: Characters | undefined
 }
 
 export class Seats {
@@ -91,6 +94,7 @@ export class Seats {
     player.reservation = reserved
     player.changeTick = this.parts.time.tickOfArrival(this.parts.match.tick)
     this.joining.push(player)
+    this.parts.characters?.load(player)
     return player
   }
 
@@ -230,11 +234,19 @@ export class Seats {
   enterAndLeave(): void {
     while (this.isDue(this.leaving)) this.remove(this.leaving.shift())
     if (this.awaitedJoins.size > 0) this.awaitedJoins.settle(this.parts.time.nowMs())
-    while (this.isDue(this.joining)) this.callOnJoin(this.joining.shift())
+    for (let at = 0; this.isDue(this.joining, at); ) {
+      // A player who waits for its character does not hold up those behind it.
+      if (this.isLoading(this.joining[at])) at++
+      else this.callOnJoin(this.joining.splice(at, 1)[0])
+    }
   }
 
-  private isDue(queue: readonly ServerPlayer[]): boolean {
-    return queue.length > 0 && (queue[0]?.changeTick ?? 0) <= this.parts.match.tick
+  private isLoading(player: ServerPlayer | undefined): boolean {
+    return player?.connection.isOpen === true && this.parts.characters?.isLoaded(player) === false
+  }
+
+  private isDue(queue: readonly ServerPlayer[], at = 0): boolean {
+    return queue.length > at && (queue[at]?.changeTick ?? 0) <= this.parts.match.tick
   }
 
   private callOnJoin(player: ServerPlayer | undefined): void {
@@ -310,6 +322,7 @@ export class Seats {
     player.seated = false
     if (seated) this.callOnLeave(player, reason)
     player.stay.state = 'gone'
+    this.parts.characters?.release(player)
     this.free.leftBy(player)
     addPlayer(this.past, player.forRules)
     this.players.splice(this.players.indexOf(player), 1)
@@ -363,6 +376,7 @@ export class Seats {
 
   private forgetAll(): void {
     for (const player of this.players) this.absences.forget(player)
+    for (const player of this.players) this.parts.characters?.release(player)
     this.players.length = 0
     this.returning.takeMissing()
     this.free.reservations.clear()

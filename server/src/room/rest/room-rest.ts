@@ -15,6 +15,7 @@ import type { ServerPlayer } from '../players/player.ts'
 import type { Seats } from '../players/seats.ts'
 import type { UntypedRules } from '../rules/rules.ts'
 import type { TickTimers } from '../rules/tick-timers.ts'
+import type { RoomSaves } from '../saves/room-saves.ts'
 import type { SpectatorFeed } from '../snapshots/spectator-feed.ts'
 import { assumeFrames, beginRest, endRest, mayRest } from './resting-player.ts'
 import { movementIn, WORLD_CHANGES } from './stillness.ts'
@@ -26,6 +27,8 @@ export interface RestParts {
   readonly seats: Seats
   readonly timers: TickTimers
   readonly effects: Effects
+  /** Undefined if the game saves nothing. */
+  readonly saves?: RoomSaves | undefined
   readonly news: RoomNews
   readonly output: RoomOutput
   readonly backup: Backup
@@ -139,6 +142,7 @@ export class RoomRest {
       if (!isIdle(seats.players[i] as ServerPlayer, match.tick)) return 'a player is awake'
     if (seats.absences.hasNews || time.groupTicks > 1) return 'a player is awake'
     if (effects.size > 0) return 'an effect is not done'
+    if (this.parts.saves?.isBusy === true) return 'a save is not done'
     if ((feed?.count ?? 0) > 0) return 'a spectator watches'
     if (end.reason !== undefined) return 'the room ends'
     if (time.pace.governor.level > 0) return 'the room is overloaded'

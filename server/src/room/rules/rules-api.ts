@@ -353,6 +353,11 @@ export interface Room<S extends Shape = Shape> {
    * can try again, and nothing is lost.
    */
   effectsDone(key: string): Promise<void>
+  /**
+   * Saves now, and resolves when the database has all changes so far. Rooms also save by themselves, so wait for this only
+   * before you confirm something such as a payment. It rejects if the room moves or is lost first.
+   */
+  save(): Promise<void>
   /** Returns a random number, at least 0 and below 1, from the room's secret seed. */
   random(): number
   /** Sends a warning to a player. The page gets it by `room.onNotice`, and should show it. */
@@ -481,6 +486,8 @@ export type Rules<S extends Shape = Shape> = {
    * others in `onLeave` by `room.despawn`. By default all are removed.
    */
   readonly keepEntities?: boolean
+  /** What the game saves for each player, from `defineCharacter`. It is loaded before `onJoin`. */
+  readonly character?: { readonly definition: object }
   /**
    * To save CPU time, a busy room runs the ticks between two snapshots at once. What the rules send, and their answers
    * to requests, then leave up to 35 ms later. By default a room does so while its players change their inputs all the

@@ -14,6 +14,7 @@ import type { ServerPlayer } from '../players/player.ts'
 import { packToClient } from '../players/player-connection.ts'
 import type { Seats } from '../players/seats.ts'
 import type { RoomOptions } from '../room-options.ts'
+import type { RoomSaves } from '../saves/room-saves.ts'
 import type { SpectatorFeed } from '../snapshots/spectator-feed.ts'
 import { checkOwnEntity, typeOfLive } from './given-entity.ts'
 import type { Hooks } from './hooks.ts'
@@ -33,6 +34,8 @@ export interface RulesParts {
   readonly events: RuleEvents
   readonly timers: TickTimers
   readonly effects: Effects
+  /** Undefined if the game saves nothing. */
+  readonly saves?: RoomSaves | undefined
   readonly output: RoomOutput
   readonly changes: AttributeBroadcast
   readonly feed: SpectatorFeed | undefined
@@ -197,6 +200,16 @@ export class RulesRoom {
 
   effectsDone(key: string): Promise<void> {
     return this.#parts.effects.whenDone(checkedKey(key))
+  }
+
+  save(): Promise<void> {
+    const { saves } = this.#parts
+    if (saves === undefined)
+      throw new NetError('BAD_STATE', 'this room has nothing to save.', 'Give the rules a `character`.')
+    const saved = saves.run.whenSaved()
+    // Rules may call this without waiting. A failure must not end the process then.
+    saved.catch(() => {})
+    return saved
   }
 
   random(): number {

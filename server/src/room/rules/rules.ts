@@ -1,6 +1,7 @@
 /** `Rules` without type parameters, for the server's own code. Game authors use the typed `Rules`. */
 import type { CloseReason } from '@tickmesh/shared'
 import {
+  type CharacterDefinition,
   type CompiledGame,
   isText,
   MAX_BUILD_NAME,
@@ -29,6 +30,7 @@ export interface UntypedRules {
   onRestore?(room: object): unknown
   readonly timers?: Readonly<Record<string, ((room: object, data: unknown) => unknown) | undefined>>
   readonly effects?: EffectRules
+  readonly character?: { readonly definition: CharacterDefinition<object> }
   readonly rests?: boolean
   readonly keepEntities?: boolean
   readonly groupsTicks?: boolean
@@ -69,6 +71,11 @@ export function checkedRules(
       'Set it to the name of the earlier build, which `tickmesh diff` shows.',
     )
   return rules
+}
+
+/** Whether the server must give these rules a database. */
+export function needsDatabase(rules: { readonly character?: unknown }): boolean {
+  return rules.character !== undefined
 }
 
 export function wayBackOf({ upgrade }: Pick<UntypedRules, 'upgrade'>): UntypedWayBack | undefined {

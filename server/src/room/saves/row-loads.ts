@@ -1,0 +1,123 @@
+/** Takes rows for a run. If another room holds a row, it asks again until that room has saved and freed it. */
+import { NetError } from '@tickmesh/shared'
+import { databaseAway, type Hold, type Taken } from '../../store/store-api.ts'
+import type { Run, RunHost } from './run.ts'
+
+export interface LoadHost extends RunHost {
+  /** After how much silence another run may be deleted. Undefined if this server has been cut off lately itself. */
+  silentMs(): number | undefined
+  /** Called when a row is busy. A room of this server then learns at once that it is wanted. */
+  wants(key: string): void
+}
+
+export interface RowRequest {
+  readonly key: string
+  readonly account?: string | undefined
+  /** Must add the row to the run. */
+  taken(row: Extract<Taken, { kind: 'taken' }>): void
+  failed(error: NetError): void
+}
+
+interface Load extends RowRequest {
+  isAsking: boolean
+  /** Whether the newest answer said that another room has the row. */
+  isBusy: boolean
+  waitMs: number
+}
+
+const LOAD_MS = 4_000
+const FIRST_WAIT_MS = 10
+const MAX_WAIT_MS = 250
+
+export class RowLoads {
+  readonly #run: Run
+  readonly #host: LoadHost
+  readonly #loads = new Map<string, Load>()
+  #isOpening = false
+
+  constructor(run: Run, host: LoadHost) {
+    this.#run = run
+    this.#host = host
+  }
+
+  get size(): number {
+    return this.#loads.size
+  }
+
+  /** Replaces an earlier request for the same row. */
+  start(request: RowRequest): void {
+    const load = { ...request, isAsking: false, isBusy: false, waitMs: FIRST_WAIT_MS }
+    this.#loads.set(load.key, load)
+    this.#host.after(LOAD_MS, () => {
+      if (this.#isCurrent(load) && this.#loads.delete(load.key)) load.failed(load.isBusy ? stillHeld() : databaseAway())
+    })
+    this.#ask(load)
+  }
+
+  cancel(key: string): void {
+    this.#loads.delete(key)
+  }
+
+  /** Call this when a save is confirmed, because loads may wait for it. */
+  goOn(): void {
+    if (this.#loads.size > 0) for (const load of [...this.#loads.values()]) this.#ask(load)
+  }
+
+  /** A row that is being loaded must not be freed: the answer with this hold may be on its way. */
+  wanted(hold: Hold): void {
+    if (!this.#loads.has(hold.key) && this.#run.state === 'open') this.#run.wanted(hold)
+  }
+
+  #isCurrent(load: Load): boolean {
+    return this.#loads.get(load.key) === load
+  }
+
+  #ask(load: Load): void {
+    const [run, host] = [this.#run, this.#host]
+    const { key, account } = load
+    // A player who has just left gets its row from the database again, because another room may have had it since.
+    if (!this.#isCurrent(load) || load.isAsking || run.state !== 'open' || run.has(key)) return
+    if (run.id === undefined) return this.#open()
+    load.isAsking = true
+    host.database.ask('take', { run: run.id, key, account, silentMs: host.silentMs() }, (answer) => {
+      const taken = answer.ok ? answer.result : undefined
+      if (run.state !== 'open') return
+      if (taken?.kind === 'lost') return run.stop('lost')
+      if (taken?.kind !== 'taken') return this.#askLater(load, taken !== undefined)
+      if (this.#isCurrent(load) && this.#loads.delete(key)) load.taken(taken)
+      else if (!run.has(key)) this.wanted({ key, hold: taken.hold })
+    })
+  }
+
+  #askLater(load: Load, isBusy: boolean): void {
+    if (isBusy && !load.isBusy) this.#host.wants(load.key)
+    load.isBusy = isBusy
+    this.#host.after(load.waitMs, () => {
+      load.isAsking = false
+      this.#ask(load)
+    })
+    load.waitMs = Math.min(MAX_WAIT_MS, load.waitMs * 2)
+  }
+
+  #open(): void {
+    if (this.#isOpening) return
+    this.#isOpening = true
+    const goOn = (): void => {
+      this.#isOpening = false
+      this.goOn()
+    }
+    this.#host.database.ask('openRun', null, (answer) => {
+      if (!answer.ok) return this.#host.after(MAX_WAIT_MS, goOn)
+      this.#run.opened(answer.result)
+      goOn()
+    })
+  }
+}
+
+function stillHeld(): NetError {
+  return new NetError(
+    'NOT_READY',
+    'another room still has the saved data.',
+    'Try again. After a crash, this can take 15 s.',
+  )
+}

@@ -1,0 +1,245 @@
+/**
+ * The rows that a room holds in the database, and its saves. A save has all rows as they were at the end of one tick. It
+ * is sent when the standbys have that tick, and repeated until the database answers. Only one is under way at a time.
+ * docs/decisions/036-a-room-saves-as-a-whole.md says why no failure doubles anything.
+ */
+import { NetError } from '@tickmesh/shared'
+import type { Content, Hold, RowChange, Save, Store } from '../../store/store-api.ts'
+import type { SaveLedger, SaveNote } from '../backup/save-notes.ts'
+
+export interface RunHost {
+  readonly database: Store
+  nowMs(): number
+  after(ms: number, run: () => void): void
+  drawId(): string
+  /** False while this shard has no lease. */
+  mayAct(): boolean
+}
+
+interface Row extends Hold {
+  /** Undefined for a row that is only freed. */
+  content: Content | undefined
+  isChanged: boolean
+  /** The room is done with the row, so the next save frees it. */
+  isLeft: boolean
+  mayBeFree: boolean
+}
+
+interface Waiter {
+  resolve(): void
+  reject(error: NetError): void
+}
+
+interface Pending {
+  readonly save: Save
+  readonly tick: number
+  readonly waiters: readonly Waiter[]
+  isSent: boolean
+}
+
+const SAVE_AFTER_MS = 2_000
+const RETRY_MS = 500
+const NEVER = Number.POSITIVE_INFINITY
+
+export class Run {
+  /** Undefined until the database has opened the run. */
+  id: string | undefined
+  /**
+   * - `inherited`: another shard had the run, and one of its saves may still arrive. So no row is taken yet.
+   * - `ending`: the room has ended, and its last save is under way.
+   * - `lost`: the database refuses this room's saves.
+   * - `over`: the run has ended, or another shard continues it.
+   */
+  state: 'open' | 'inherited' | 'ending' | 'lost' | 'over' = 'open'
+  /** Called when the room needs a tick, or a row has become free. */
+  onNews: () => void = () => {}
+  /** Called when another room wants a row that this one uses. */
+  onWanted: (key: string) => void = () => {}
+  readonly #host: RunHost
+  readonly #rows = new Map<string, Row>()
+  /** Keys of rows whose newest state the standbys lack. */
+  readonly #unnoted = new Set<string>()
+  #isRunNoted = true
+  #known: readonly string[] = ['']
+  #pending: Pending | undefined
+  #waiters: Waiter[] = []
+  #dueMs = NEVER
+
+  constructor(host: RunHost) {
+    this.#host = host
+  }
+
+  /** Whether the database lacks something. */
+  get isUnsaved(): boolean {
+    return this.#dueMs !== NEVER || this.#pending !== undefined
+  }
+
+  opened(id: string): void {
+    this.id = id
+    this.#isRunNoted = false
+  }
+
+  /** True until the database has confirmed that the row is free. */
+  has(key: string): boolean {
+    return this.#rows.has(key)
+  }
+
+  /** Adds a row that the database has given to this run. Without content, it is freed again. */
+  add({ key, hold }: Hold, content?: Content): void {
+    this.#rows.set(key, { key, hold, content, isChanged: false, isLeft: false, mayBeFree: content === undefined })
+    if (content === undefined) this.release(key)
+    else this.#unnoted.add(key)
+  }
+
+  write(key: string, content: Content): void {
+    this.#change(key, { content, isChanged: true }, SAVE_AFTER_MS)
+  }
+
+  release(key: string): void {
+    this.#change(key, { isLeft: true }, 0)
+  }
+
+  #change(key: string, change: Partial<Row>, withinMs: number): void {
+    const row = this.#rows.get(key)
+    if (row === undefined || row.isLeft) return
+    Object.assign(row, change)
+    this.#unnoted.add(key)
+    this.#saveWithin(withinMs)
+  }
+
+  #saveWithin(ms: number): void {
+    this.#dueMs = Math.min(this.#dueMs, this.#host.nowMs() + ms)
+    this.onNews()
+  }
+
+  /** The run may hold a row without knowing it, because an answer got lost, or a shard died during a join. */
+  wanted(hold: Hold): void {
+    const row = this.#rows.get(hold.key)
+    if (row === undefined) this.add(hold)
+    else if (row.hold === hold.hold && !row.isLeft) this.onWanted(hold.key)
+  }
+
+  /** Resolves when the database has all that was written so far. */
+  whenSaved(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.state === 'lost' || this.state === 'over') return reject(unconfirmed(this.state))
+      if (!this.isUnsaved) return resolve()
+      this.#waiters.push({ resolve, reject })
+      this.#saveWithin(0)
+    })
+  }
+
+  /** Begins a save if one is due. Call this before the tick goes to the standbys. */
+  endTick(tick: number): void {
+    if (this.#pending === undefined && this.#dueMs !== NEVER && this.#host.nowMs() >= this.#dueMs) this.#begin(tick)
+  }
+
+  /** Call this with the newest tick that all standbys have. */
+  committed(tick: number): void {
+    const pending = this.#pending
+    if (pending === undefined || pending.isSent || tick < pending.tick) return
+    pending.isSent = true
+    this.#send(pending)
+  }
+
+  #begin(tick: number): void {
+    const rows: RowChange[] = []
+    for (const row of this.#rows.values()) {
+      const { key, hold, content, isChanged, isLeft, mayBeFree } = row
+      if (isChanged || isLeft)
+        rows.push({ key, hold, content: isChanged ? content : undefined, frees: isLeft, mayBeFree })
+      row.isChanged = false
+      row.mayBeFree ||= isLeft
+    }
+    const save = { run: this.id ?? '', id: this.#host.drawId(), known: this.#known, rows }
+    this.#known = [...this.#known, save.id]
+    this.#pending = { save, tick, waiters: this.#waiters.splice(0), isSent: false }
+    this.#isRunNoted = false
+    this.#dueMs = NEVER
+  }
+
+  #send(pending: Pending): void {
+    const host = this.#host
+    const again = () => host.after(RETRY_MS, () => this.#send(pending))
+    if (this.#pending !== pending) return
+    if (!host.mayAct()) return again()
+    host.database.ask('save', pending.save, (answer) => {
+      if (this.#pending !== pending) return
+      if (!answer.ok) again()
+      else if (answer.result === 'lost') this.stop('lost')
+      else this.#confirmed(pending)
+    })
+  }
+
+  #confirmed({ save, waiters }: Pending): void {
+    this.#pending = undefined
+    this.#known = [save.id]
+    for (const { key, frees } of save.rows) if (frees && this.#rows.delete(key)) this.#unnoted.add(key)
+    for (const { resolve } of waiters) resolve()
+    if (this.state === 'ending') {
+      for (const { resolve } of this.#waiters.splice(0)) resolve()
+      this.#dueMs = NEVER
+      // If this fails, the run stays in the database, but its rows are free already.
+      return this.#host.database.ask('endRun', { run: save.run, save: save.id }, () => this.stop('over'))
+    }
+    this.state = 'open'
+    this.onNews()
+  }
+
+  /** Saves and frees all rows, because the room has ended. No tick follows, so this save does not wait for one. */
+  finish(): void {
+    if (this.state !== 'open' && this.state !== 'inherited') return
+    if (this.id === undefined) return this.stop('over')
+    this.state = 'ending'
+    // This save replaces the one that is under way, which may never arrive.
+    this.#waiters.unshift(...(this.#pending?.waiters ?? []))
+    for (const row of this.#rows.values()) Object.assign(row, { isLeft: true, isChanged: true })
+    this.#begin(0)
+    this.committed(0)
+  }
+
+  /** Writes nothing more. */
+  stop(state: 'lost' | 'over'): void {
+    if (this.state === 'lost' || this.state === 'over') return
+    this.state = state
+    for (const { reject } of [...(this.#pending?.waiters ?? []), ...this.#waiters.splice(0)]) reject(unconfirmed(state))
+    this.#pending = undefined
+    this.#dueMs = NEVER
+    this.#rows.clear()
+    this.#unnoted.clear()
+    this.onNews()
+  }
+
+  /** Continues the run of another shard, with a save that writes everything. `contentOf` may throw. */
+  inherit({ run, rows }: SaveLedger, contentOf: (key: string, saved: Content) => Content): void {
+    if (run === undefined) return
+    for (const [key, { hold, isLeft, ...saved }] of rows)
+      this.#rows.set(key, { key, hold, content: contentOf(key, saved), isChanged: true, isLeft, mayBeFree: isLeft })
+    this.id = run.id
+    this.#known = run.known
+    this.state = 'inherited'
+    this.#dueMs = Number.NEGATIVE_INFINITY
+  }
+
+  /** Adds notes for the standbys: about all, or about what has changed. Without `notes`, only forgets the changes. */
+  note(notes: { push(note: SaveNote): unknown } | undefined, what: 'all' | 'changes'): void {
+    const isAll = what === 'all'
+    if (this.id === undefined || (!isAll && this.#isRunNoted && this.#unnoted.size === 0)) return
+    notes?.push(['run', this.id, this.#known])
+    for (const key of isAll ? this.#rows.keys() : this.#unnoted) {
+      const row = this.#rows.get(key)
+      if (row?.content === undefined) notes?.push(['row-off', key])
+      else notes?.push(['row', key, row.hold, row.content.version, row.content.data, row.isLeft])
+    }
+    if (isAll) return
+    this.#isRunNoted = true
+    this.#unnoted.clear()
+  }
+}
+
+function unconfirmed(state: 'lost' | 'over'): NetError {
+  const remedy = 'The change was saved whole or not at all. Look at the character when its player acts again.'
+  return state === 'lost'
+    ? new NetError('ROOM_LOST', "the database refuses this room's saves.", remedy)
+    : new NetError('NOT_READY', 'the room does not run here any more, so the save cannot be confirmed.', remedy)
+}

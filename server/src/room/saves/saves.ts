@@ -1,0 +1,148 @@
+/**
+ * The runs of all rooms of one server. Once a second it tells the database that they are alive, and learns which of their
+ * rows other rooms want. Only servers whose games save load this folder.
+ */
+import { NetError } from '@tickmesh/shared'
+import type { Log } from '../../log/log-line.ts'
+import { Database } from '../../store/database.ts'
+import type { Renewed, Store } from '../../store/store-api.ts'
+import type { TickTimer } from '../../tick/tick-timer.ts'
+import type { UntypedRules } from '../rules/rules.ts'
+import { checkDefinition, type Definition, nameOf } from './character-data.ts'
+import { RoomSaves, type SavesParts } from './room-saves.ts'
+import { type LoadHost, RowLoads } from './row-loads.ts'
+import { Run } from './run.ts'
+
+export interface SavesOptions {
+  readonly store: Store
+  readonly timer: TickTimer
+  readonly log: Log
+  /** Returns 32 random bits, which differ between shards. */
+  readonly entropy: () => number
+  /** On a shard: whether it has a lease. */
+  readonly mayAct?: (() => boolean) | undefined
+}
+
+const RENEW_MS = 1_000
+/** A run that was not renewed for this long loses its rows, if another room wants one. */
+export const SILENT_MS = 15_000
+/** After a longer gap between two renewals, the database may have been away for the other servers, too. */
+const GAP_MS = 5_000
+const LOOK_MS = 20
+
+export class Saves {
+  readonly database: Database
+  readonly #options: SavesOptions
+  readonly #host: LoadHost
+  readonly #runs = new Map<Run, RowLoads>()
+  readonly #definitions = new Map<string, Definition>()
+  /** The timers that have not run yet. Undefined once the server has stopped. */
+  #timers: Set<() => void> | undefined = new Set()
+  #renewedMs = Number.NEGATIVE_INFINITY
+  #inContactSinceMs = 0
+
+  constructor(options: SavesOptions) {
+    const { store, timer, log, entropy, mayAct = () => true } = options
+    this.#options = options
+    this.database = new Database(store, timer, log)
+    this.#host = {
+      database: this.database,
+      mayAct,
+      nowMs: () => timer.nowMs(),
+      after: (ms, run) => this.#after(ms, run),
+      drawId: () => `${entropy().toString(36)}-${entropy().toString(36)}`,
+      silentMs: () => this.silentMs,
+      wants: (key) => {
+        const holders = [...this.#runs.keys()].filter((run) => run.has(key))
+        if (holders.length > 0) this.#renew(holders)
+      },
+    }
+    this.#after(0, () => this.#keepRenewing())
+  }
+
+  /** For `take`. Silence proves nothing unless this server has reached the database all the while. */
+  get silentMs(): number | undefined {
+    const nowMs = this.#host.nowMs()
+    return nowMs - this.#renewedMs <= GAP_MS && nowMs - this.#inContactSinceMs >= SILENT_MS ? SILENT_MS : undefined
+  }
+
+  /** How many rooms have changes that the database lacks. */
+  get unsavedRooms(): number {
+    return [...this.#runs.keys()].filter(({ isUnsaved }) => isUnsaved).length
+  }
+
+  /** Call this for each game of the server. Throws BAD_ARGUMENT. */
+  check({ character }: Pick<UntypedRules, 'character'>): void {
+    if (character === undefined) return
+    const { definition } = character
+    checkDefinition(definition)
+    const name = nameOf(definition)
+    if ((this.#definitions.get(name) ?? definition) !== definition)
+      throw new NetError(
+        'BAD_ARGUMENT',
+        `two characters have the name "${name}".`,
+        'Give both games the same character, or give each its own `name`.',
+      )
+    this.#definitions.set(name, definition)
+  }
+
+  /** Returns undefined if the room's game saves nothing. */
+  forRoom(parts: SavesParts): RoomSaves | undefined {
+    if (parts.rules.character === undefined) return undefined
+    const run = new Run(this.#host)
+    const loads = new RowLoads(run, this.#host)
+    this.#runs.set(run, loads)
+    return new RoomSaves(run, loads, parts)
+  }
+
+  /** Call this when all rooms have ended. Waits for their last saves, but at most `mostMs`. */
+  async close(mostMs: number): Promise<void> {
+    const untilMs = this.#host.nowMs() + mostMs
+    const isEnding = () => [...this.#runs.keys()].some(({ state }) => state === 'ending')
+    while (isEnding() && this.#host.nowMs() < untilMs)
+      await new Promise<void>((resolve) => this.#options.timer.wakeAt(this.#host.nowMs() + LOOK_MS, resolve))
+    if (this.unsavedRooms > 0) {
+      const message = `the server stops, but ${this.unsavedRooms} rooms could not save. Their players go back to the last save.`
+      this.#options.log({ level: 'error', event: 'saves-unfinished', message })
+    }
+    for (const run of this.#runs.keys()) run.stop('over')
+    for (const cancel of this.#timers ?? []) cancel()
+    this.#timers = undefined
+  }
+
+  #after(ms: number, run: () => void): void {
+    const { timer } = this.#options
+    const timers = this.#timers
+    if (timers === undefined) return
+    const due = (): void => {
+      timers.delete(cancel)
+      run()
+    }
+    const cancel = timer.wakeAt(timer.nowMs() + ms, due, false, true)
+    timers.add(cancel)
+  }
+
+  #keepRenewing(): void {
+    this.#after(RENEW_MS, () => this.#keepRenewing())
+    for (const run of this.#runs.keys()) if (run.state === 'over' || run.state === 'lost') this.#runs.delete(run)
+    if (this.#host.mayAct()) this.#renew([...this.#runs.keys()])
+  }
+
+  #renew(runs: readonly Run[]): void {
+    const byId = new Map(runs.flatMap((run) => (run.id === undefined ? [] : [[run.id, run]])))
+    this.database.ask('renew', { runs: [...byId.keys()] }, (answer) => {
+      if (answer.ok) this.#renewed(byId, answer.result)
+    })
+  }
+
+  #renewed(byId: ReadonlyMap<string, Run>, { missing, wanted }: Renewed): void {
+    const nowMs = this.#host.nowMs()
+    if (nowMs - this.#renewedMs > GAP_MS) this.#inContactSinceMs = nowMs
+    this.#renewedMs = nowMs
+    for (const id of missing) byId.get(id)?.stop('lost')
+    for (const row of wanted) {
+      const run = byId.get(row.run)
+      if (run !== undefined) this.#runs.get(run)?.wanted(row)
+    }
+  }
+}

@@ -1,0 +1,171 @@
+/** A store in memory, for tests and for a server in a page. It answers at once. */
+import type { Answer, Ban, BoardEntry, Given, Operation, Operations, Rating, Result, Store } from './store-api.ts'
+
+interface Row {
+  readonly account: string | undefined
+  run: string | undefined
+  isWanted: boolean
+  hold: number
+  version: number
+  data: string | null
+}
+
+type Score = BoardEntry & Partial<Rating>
+
+export class MemoryStore implements Store {
+  readonly #nowMs: () => number
+  readonly #runs = new Map<string, { save: string; seenMs: number }>()
+  readonly #rows = new Map<string, Row>()
+  readonly #boards = new Map<string, Map<string, Score>>()
+  readonly #results = new Set<string>()
+  readonly #bans = new Map<string, { readonly untilMs: number; readonly reason: string }>()
+  #logins: { readonly issuer: string; readonly subject: string; readonly account: string }[] = []
+  #banRevision = 0
+  #serial = 0
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs
+  }
+
+  ask<Name extends Operation>(name: Name, given: Given<Name>, done: (answer: Answer<Name>) => void): void {
+    done({ ok: true, result: this.#operations[name](given as never) as Result<Name> })
+  }
+
+  readonly #operations: Operations = {
+    openRun: () => {
+      const run = `run-${++this.#serial}`
+      this.#runs.set(run, { save: '', seenMs: this.#nowMs() })
+      return run
+    },
+    take: ({ run, key, account, silentMs }) => {
+      if (!this.#runs.has(run)) return { kind: 'lost' }
+      const row = this.#rows.get(key) ?? { account, run: undefined, isWanted: false, hold: 0, version: 0, data: null }
+      this.#rows.set(key, row)
+      if (row.run !== run && !this.#claim(row, silentMs)) return { kind: 'busy' }
+      if (row.run !== run) row.hold = ++this.#serial
+      row.run = run
+      row.isWanted = false
+      return { kind: 'taken', hold: row.hold, version: row.version, data: row.data }
+    },
+    save: ({ run, id, known, rows }) => {
+      const state = this.#runs.get(run)
+      if (state?.save === id) return 'saved'
+      const changes = rows.map((change) => {
+        const row = this.#rows.get(change.key)
+        return { ...change, row: row?.run === run && row.hold === change.hold ? row : undefined }
+      })
+      if (state === undefined || !known.includes(state.save)) return 'lost'
+      if (changes.some(({ row, mayBeFree }) => row === undefined && !mayBeFree)) return 'lost'
+      state.save = id
+      for (const { row, content, frees } of changes) {
+        if (row === undefined) continue
+        if (frees) row.run = undefined
+        if (content === undefined) continue
+        const { account = '' } = Object.assign(row, { version: content.version, data: content.data })
+        const { name = '', scores = {} } = content.boards ?? {}
+        for (const [board, score] of Object.entries(scores)) this.#enter(board, { account, name, score })
+      }
+      return 'saved'
+    },
+    endRun: ({ run, save }) => {
+      if (this.#runs.get(run)?.save === save) this.#deleteRun(run)
+      return null
+    },
+    renew: ({ runs }) => {
+      for (const [run, state] of this.#runs) if (runs.includes(run)) state.seenMs = this.#nowMs()
+      const wanted = [...this.#rows].flatMap(([key, { run, hold, isWanted }]) =>
+        isWanted && run !== undefined && runs.includes(run) ? [{ run, key, hold }] : [],
+      )
+      return { missing: runs.filter((run) => !this.#runs.has(run)), wanted }
+    },
+    logIn: ({ issuer, subject, guest, fresh }) => {
+      const known = this.#logins.find((login) => login.issuer === issuer && login.subject === subject)
+      if (known !== undefined) return known.account
+      const account = guest === null || this.#operations.isAdopted({ account: guest }) ? fresh : guest
+      this.#logins.push({ issuer, subject, account })
+      return account
+    },
+    isAdopted: ({ account }) => this.#logins.some((login) => login.account === account),
+    exportAccount: ({ account }) => ({
+      characters: this.#rowsOf(account).flatMap(([key, { version, data }]) =>
+        data === null ? [] : [{ key, version, data }],
+      ),
+      scores: [...this.#boards].flatMap(([board, entries]) => {
+        const entry = entries.get(account)
+        return entry === undefined ? [] : [{ board, name: entry.name, score: entry.score, ...ratingOf(entry) }]
+      }),
+      logins: this.#logins
+        .filter((login) => login.account === account)
+        .map(({ issuer, subject }) => ({ issuer, subject })),
+      ban: this.#activeBans().find(({ subject }) => subject === account) ?? null,
+    }),
+    deleteAccount: ({ account, silentMs }) => {
+      const rows = this.#rowsOf(account)
+      if (rows.map(([, row]) => this.#claim(row, silentMs)).includes(false)) return 'busy'
+      for (const [key] of rows) this.#rows.delete(key)
+      for (const entries of this.#boards.values()) entries.delete(account)
+      this.#logins = this.#logins.filter((login) => login.account !== account)
+      return 'deleted'
+    },
+    ban: ({ subject, ms, reason }) => {
+      this.#bans.set(subject, { untilMs: this.#nowMs() + (ms ?? Number.POSITIVE_INFINITY), reason })
+      this.#banRevision++
+      return null
+    },
+    bans: (given) => {
+      const revision = String(this.#banRevision)
+      return given.revision === revision ? null : { revision, bans: this.#activeBans() }
+    },
+    board: ({ board, limit, account }) => {
+      const all = [...(this.#boards.get(board)?.values() ?? [])]
+        .map((entry) => ({ account: entry.account, name: entry.name, score: entry.score }))
+        .sort((a, b) => b.score - a.score || (a.account < b.account ? -1 : 1))
+      return { top: all.slice(0, limit), own: all.find((entry) => entry.account === account) ?? null }
+    },
+    ratings: ({ board, accounts }) => accounts.map((account) => ratingOf(this.#boards.get(board)?.get(account))),
+    rate: ({ match, board, initial, changes }) => {
+      if (this.#results.has(match)) return false
+      this.#results.add(match)
+      for (const { account, name, ...change } of changes) {
+        const before = ratingOf(this.#boards.get(board)?.get(account)) ?? initial
+        const [mu, sigma] = [before.mu + change.mu, Math.max(0.1, before.sigma + change.sigma)]
+        this.#enter(board, { account, name, mu, sigma, score: mu - 3 * sigma })
+      }
+      return true
+    },
+  }
+
+  /** Returns whether the row is free now. If it is not, marks it as wanted. */
+  #claim(row: Row, silentMs = Number.POSITIVE_INFINITY): boolean {
+    const { run = '' } = row
+    const holder = this.#runs.get(run)
+    if (holder !== undefined && this.#nowMs() - holder.seenMs >= silentMs) this.#deleteRun(run)
+    row.isWanted = row.run !== undefined
+    return !row.isWanted
+  }
+
+  #deleteRun(run: string): void {
+    this.#runs.delete(run)
+    for (const row of this.#rows.values()) if (row.run === run) row.run = undefined
+  }
+
+  #rowsOf(account: string): [string, Row][] {
+    return [...this.#rows].filter(([, row]) => row.account === account)
+  }
+
+  #enter(board: string, entry: Score): void {
+    const entries = this.#boards.get(board) ?? new Map<string, Score>()
+    this.#boards.set(board, entries.set(entry.account, { ...entries.get(entry.account), ...entry }))
+  }
+
+  #activeBans(): Ban[] {
+    return [...this.#bans].flatMap(([subject, { untilMs, reason }]) => {
+      const ms = untilMs - this.#nowMs()
+      return ms > 0 ? [{ subject, ms: Number.isFinite(ms) ? ms : null, reason }] : []
+    })
+  }
+}
+
+function ratingOf({ mu, sigma }: Partial<Rating> = {}): Rating | null {
+  return mu === undefined || sigma === undefined ? null : { mu, sigma }
+}

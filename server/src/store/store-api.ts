@@ -1,0 +1,164 @@
+/**
+ * What a server can ask its database. Each operation is one transaction, and all that goes in and out is JSON, so it can
+ * cross threads and processes. A request may get lost, arrive late, or arrive twice.
+ *
+ * A *run* is the life of a room, across all shards that own it. A run *holds* rows, and only it may write them.
+ */
+import { NetError } from '@tickmesh/shared'
+
+/** One time that a run has held a row. `hold` grows whenever a free row is taken, so it never repeats for a key. */
+export interface Hold {
+  readonly key: string
+  readonly hold: number
+}
+
+export interface Content {
+  readonly version: number
+  readonly data: string
+  /** For a character: its entries in leaderboards. Boards that it does not name keep their entries. */
+  readonly boards?: { readonly name: string; readonly scores: Readonly<Record<string, number>> } | undefined
+}
+
+export interface RowChange extends Hold {
+  readonly content?: Content | undefined
+  readonly frees: boolean
+  /** True if an earlier save may have freed the row. If the run does not have this hold, the change is skipped. */
+  readonly mayBeFree: boolean
+}
+
+export interface Save {
+  readonly run: string
+  readonly id: string
+  /** The run's last confirmed save, and all later ones before this. A new run's last save is ''. */
+  readonly known: readonly string[]
+  readonly rows: readonly RowChange[]
+}
+
+export interface Take {
+  readonly run: string
+  readonly key: string
+  /** The account to which the row belongs. A world has none. */
+  readonly account?: string | undefined
+  /** If the row's run was not renewed for this long, that run is deleted first, which frees all its rows. */
+  readonly silentMs?: number | undefined
+}
+
+export type Taken =
+  /** `data` is null if nothing was saved yet. */
+  | { readonly kind: 'taken'; readonly hold: number; readonly version: number; readonly data: string | null }
+  /** Another run holds the row, which is now marked as wanted. */
+  | { readonly kind: 'busy' }
+  /** The asking run does not exist. */
+  | { readonly kind: 'lost' }
+
+export interface Renewed {
+  readonly missing: readonly string[]
+  readonly wanted: readonly (Hold & { readonly run: string })[]
+}
+
+export interface RunOperations {
+  /** Returns the id of a new run. The store draws it, so a repeated request never revives a deleted run. */
+  openRun(given: null): string
+  /** Creates the row if needed. A row that the run holds already keeps its hold. Taking clears the mark `wanted`. */
+  take(given: Take): Taken
+  /**
+   * The fence. If `id` is the run's last save, this changes nothing, and returns `saved`. It returns `lost`, and changes
+   * nothing, if the run's last save is not `known`, or if the run lacks a hold that must not be free.
+   */
+  save(given: Save): 'saved' | 'lost'
+  /** Deletes the run, and frees all its rows, if `save` is its last one. */
+  endRun(given: { readonly run: string; readonly save: string }): null
+  /** Notes by the database's clock that these runs are alive. */
+  renew(given: { readonly runs: readonly string[] }): Renewed
+}
+
+export interface Ban {
+  /** An account or an address. */
+  readonly subject: string
+  /** How long the ban still lasts, by the database's clock; null: for ever. */
+  readonly ms: number | null
+  readonly reason: string
+}
+
+export interface AccountData {
+  readonly characters: readonly { readonly key: string; readonly version: number; readonly data: string }[]
+  readonly scores: readonly (Partial<Rating> & {
+    readonly board: string
+    readonly name: string
+    readonly score: number
+  })[]
+  readonly logins: readonly { readonly issuer: string; readonly subject: string }[]
+  readonly ban: Ban | null
+}
+
+export interface AccountOperations {
+  /**
+   * Returns the account of a login. At its first use, the login adopts the account `guest`, unless another login has done
+   * so. Otherwise it gets the account `fresh`.
+   */
+  logIn(given: {
+    readonly issuer: string
+    readonly subject: string
+    readonly guest: string | null
+    readonly fresh: string
+  }): string
+  isAdopted(given: { readonly account: string }): boolean
+  exportAccount(given: { readonly account: string }): AccountData
+  /** Deletes all but the ban. If a run holds a character, it acts as `take` does, and deletes nothing. */
+  deleteAccount(given: { readonly account: string; readonly silentMs?: number | undefined }): 'deleted' | 'busy'
+  /** Replaces the subject's ban. With 0 ms, it lifts it. */
+  ban(given: Ban): null
+  /** Returns all bans that have not expired, or null if none has changed since `revision`. Begin with ''. */
+  bans(given: { readonly revision: string }): { readonly revision: string; readonly bans: readonly Ban[] } | null
+}
+
+export interface Rating {
+  readonly mu: number
+  readonly sigma: number
+}
+
+export interface BoardEntry {
+  readonly account: string
+  readonly name: string
+  readonly score: number
+}
+
+export interface MatchResult {
+  readonly match: string
+  readonly board: string
+  readonly places: readonly number[]
+  /** The rating of an account without one. */
+  readonly initial: Rating
+  /** These differences are added, so results that overlap both count. `sigma` stays above 0.1; the score is `mu - 3 * sigma`. */
+  readonly changes: readonly (Rating & { readonly account: string; readonly name: string })[]
+}
+
+export interface BoardOperations {
+  /** The highest scores, equal ones in the order of their accounts, and the entry of `account`. */
+  board(given: { readonly board: string; readonly limit: number; readonly account: string | null }): {
+    readonly top: readonly BoardEntry[]
+    readonly own: BoardEntry | null
+  }
+  ratings(given: { readonly board: string; readonly accounts: readonly string[] }): readonly (Rating | null)[]
+  /** Returns false, and changes nothing, if the match was counted already. */
+  rate(given: MatchResult): boolean
+}
+
+export type Operations = RunOperations & AccountOperations & BoardOperations
+export type Operation = keyof Operations
+export type Given<Name extends Operation> = Parameters<Operations[Name]>[0]
+export type Result<Name extends Operation> = ReturnType<Operations[Name]>
+
+/** After a problem, the operation may have happened or not. The problem's text is for the log, and has no password. */
+export type Answer<Name extends Operation> =
+  | { readonly ok: true; readonly result: Result<Name> }
+  | { readonly ok: false; readonly problem: string }
+
+export interface Store {
+  /** Never throws. It calls `done` at most once, perhaps before it returns. */
+  ask<Name extends Operation>(name: Name, given: Given<Name>, done: (answer: Answer<Name>) => void): void
+}
+
+export function databaseAway(): NetError {
+  return new NetError('NOT_READY', "the game's database does not answer.", 'Try again in a moment.')
+}

@@ -1,0 +1,82 @@
+/** `defineCharacter`. This file is small, because pages may import it. The server does the work, in room/saves. */
+import { NetError } from '../error.ts'
+
+type Frozen<Value> = { readonly [Key in keyof Value]: Frozen<Value[Key]> }
+
+export interface CharacterDefinition<Data extends object> {
+  /** Tells several kinds of characters on one server apart; `main` by default. A new name begins with new data. */
+  readonly name?: string
+  /** The data of a new player, as JSON of at most 64 kB. It gives the type, and fills fields that saved data lacks. */
+  readonly initial: Data
+  /**
+   * Each function gets the data of the version before, and returns that of the next. Their number is the version, so only
+   * add to the end: `[({ coins, ...rest }: { coins: number }) => ({ ...rest, gold: coins })]`.
+   */
+  readonly migrations?: readonly ((old: never) => object)[]
+  /** The character's entries in leaderboards: `({ name, gold }) => ({ name, scores: { richest: gold } })`. */
+  boards?(data: Frozen<Data>): { readonly name: string; readonly scores: Readonly<Record<string, number>> }
+}
+
+/** A `player` of the rules. */
+interface Seated {
+  readonly seat: number
+  readonly identity: unknown
+}
+
+/** What a game saves for each account. */
+export interface Character<Data extends object> {
+  readonly definition: CharacterDefinition<Data>
+  /** The player's data, from `onJoin` on. It is read-only, and a change replaces it. */
+  of(player: Seated): Frozen<Data>
+  /**
+   * Changes the data of a player, or of several in one room. `edit` gets copies, and must not be `async`. If it throws,
+   * nothing changes. No failure saves only a part of a change.
+   *
+   *     hero.change([ann, bob], (a, b) => { a.gold -= 5; b.gold += 5 })
+   */
+  change<Result>(player: Seated, edit: (data: Data) => Result): Result
+  change<const Players extends readonly Seated[], Result>(
+    players: Players,
+    edit: (...data: { -readonly [At in keyof Players]: Data }) => Result,
+  ): Result
+}
+
+/** What the server puts on each `player` under the symbol `CHARACTERS`. */
+export interface CharacterAccess {
+  readonly definition: object
+  read(player: object): object
+  change(players: readonly object[], edit: (...data: never[]) => unknown): unknown
+}
+
+export const CHARACTERS = /* @__PURE__ */ Symbol.for('tickmesh.characters')
+
+/**
+ * Declares what your game saves for each player. Give the result to the rules as `character`.
+ *
+ *     const hero = defineCharacter({ initial: { gold: 0, items: [] as string[] } })
+ *     const rules = defineRules(game, {
+ *       character: hero,
+ *       onJoin: (room, player) => hero.change(player, (data) => { data.gold += 1 }),
+ *     })
+ *
+ * @__NO_SIDE_EFFECTS__
+ */
+export function defineCharacter<Data extends object>(definition: CharacterDefinition<Data>): Character<Data> {
+  const accessOf = (player: object | undefined): CharacterAccess => {
+    const access: CharacterAccess | undefined = player && Reflect.get(player, CHARACTERS)
+    if (access?.definition === definition) return access
+    throw new NetError(
+      'BAD_ARGUMENT',
+      'this is no player with this character.',
+      'Pass a `player` of rules that have it as `character`.',
+    )
+  }
+  return {
+    definition,
+    of: (player) => accessOf(player).read(player) as Frozen<Data>,
+    change(given: Seated | readonly Seated[], edit: (...data: never[]) => unknown) {
+      const players = [given].flat()
+      return players.length === 0 ? edit() : accessOf(players[0]).change(players, edit)
+    },
+  } as Character<Data>
+}
