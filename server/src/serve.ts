@@ -111,7 +111,7 @@ export async function serve<S extends Shape>(
   const development = options.development ?? processVariable('NODE_ENV') !== 'production'
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
   const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, log))
-  const ownLobby = lobby === true && cluster === undefined ? await lobbyOf(game, log) : undefined
+  const ownLobby = lobby && cluster === undefined ? await lobbyOf(game, log) : undefined
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
   const files = record === undefined ? undefined : new JournalFiles(record.dir, log)
@@ -349,7 +349,7 @@ async function shardOf(
     handshakeMs: limits.handshakeMs,
     query: sharedPort?.query,
     // Shards on one port stand in for a single server, so they open no lobby that it would not have.
-    hasLobby: sharedPort === undefined || lobby === true,
+    hasLobby: sharedPort === undefined || Boolean(lobby),
     ...outsideWorld(),
   })
 }

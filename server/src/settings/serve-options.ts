@@ -6,6 +6,7 @@ import type { Authenticate } from '../connections/authentication.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { AllowedOrigins } from '../connections/origins.ts'
 import type { TicketSettings } from '../host/host-options.ts'
+import type { LobbyOptions } from '../lobby/lobby-options.ts'
 import type { Log } from '../log/log-line.ts'
 import type { AgonesOptions } from '../operations/agones/agones.ts'
 import type { OpsOptions } from '../operations/operations.ts'
@@ -146,7 +147,7 @@ export interface ServeOptions {
    * Opens the lobby: a list of all rooms, quick match, parties and chat, for `lobby(game, url)`. Everyone who may connect
    * may use it, and gets tickets for rooms there. Off by default. A cluster always has a lobby.
    */
-  readonly lobby?: boolean
+  readonly lobby?: boolean | LobbyOptions
   /**
    * Makes this server a shard of a cluster: clients may connect to any shard, and each room runs on one of them. By
    * default the server runs alone.
