@@ -17,6 +17,7 @@ const order = [
   'host',
   'transport',
   'cluster',
+  'database',
   'lobby',
   'shard',
   'operations',

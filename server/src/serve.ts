@@ -14,6 +14,7 @@ import type { HttpRoute } from './connections/http-route.ts'
 import { DEFAULT_LIMITS, type Limits, limitsAddresses } from './connections/limits.ts'
 import { OriginRoute } from './connections/origin-route.ts'
 import { uselessOrigins } from './connections/origins.ts'
+import type { ServerDatabase } from './database/server-database.ts'
 import { VisitRoute } from './doctor/visit-route.ts'
 import type { BotDoor } from './host/bot-seats.ts'
 import type { Reserve } from './host/reservations.ts'
@@ -31,6 +32,7 @@ import { RefusalLog } from './operations/refusal-log.ts'
 import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
 import { RealTickTimer } from './real-timer.ts'
 import type { Room, Rules } from './room/rules/rules-api.ts'
+import { serverNeedsDatabase } from './settings/needs-database.ts'
 import type { InnerOptions, ServeOptions } from './settings/serve-options.ts'
 import type { ClusterServer, PlayersPort } from './shard/cluster-server.ts'
 import type { ServeClusterOptions, ServerCluster } from './shard/options.ts'
@@ -103,6 +105,24 @@ export async function serve<S extends Shape>(
   rules: Rules<S>,
   options: ServeOptions = {},
 ): Promise<Server<S>> {
+  const opened: Opened = {}
+  return assemble(game, rules, options, opened).catch(async (error: unknown) => {
+    await opened.database?.close()
+    throw error
+  })
+}
+
+/** What must be closed again if the server does not start. */
+interface Opened {
+  database?: ServerDatabase | undefined
+}
+
+async function assemble<S extends Shape>(
+  game: Game<S>,
+  rules: Rules<S>,
+  options: ServeOptions,
+  opened: Opened,
+): Promise<Server<S>> {
   const { record, cluster: clusterOptions, lobby, attachTo, sharedPort, onClosed, ...rest }: InnerOptions = options
   const { path = '/tickmesh', tls, handleRequest = notFound, wrapLink = (link) => link } = rest
   const app = attachTo === undefined ? undefined : checkAttachTo(attachTo)
@@ -110,7 +130,12 @@ export async function serve<S extends Shape>(
   const agones = agonesOf(options, log)
   const development = options.development ?? processVariable('NODE_ENV') !== 'production'
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
+  const mayAct = (): boolean => shardMayAct?.() ?? true
+  let shardMayAct: (() => boolean) | undefined
+  const database = serverNeedsDatabase([rules], options) ? await databaseOf(options, log, mayAct) : undefined
+  opened.database = database
   const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, log))
+  shardMayAct = cluster?.hostOptions.mayAct
   const ownLobby = lobby && cluster === undefined ? await lobbyOf(game, log) : undefined
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
@@ -123,6 +148,7 @@ export async function serve<S extends Shape>(
     ...outsideWorld(),
     timer: new RealTickTimer(),
     choreTimer: new RealTickTimer({ precisionMs: 0 }),
+    saves: database?.saves,
     caller: asyncCaller,
     development,
     syncTest: options.syncTest ?? development,
@@ -141,7 +167,10 @@ export async function serve<S extends Shape>(
     close: (effectsMs?: number) => {
       isClosed = true
       ownLobby?.close()
-      return close({ front, rtc, host, effectsMs }, cluster, files).finally(onClosed).finally(flush)
+      return close({ front, rtc, host, effectsMs }, cluster, files)
+        .finally(onClosed)
+        .finally(database?.close)
+        .finally(flush)
     },
   }
   ownLobby?.start(host as unknown as RoomHost)
@@ -334,6 +363,12 @@ function serverOf<S extends Shape>(made: Made<S>): Server<S> {
 /** Clocks, timers and chance, which pure code gets from outside. */
 function outsideWorld() {
   return { timer: new RealTickTimer({ precisionMs: 0 }), entropy: () => randomInt(2 ** 32), wallMs: () => Date.now() }
+}
+
+/** The code of the database is loaded only here, because many games save nothing. */
+async function databaseOf(options: InnerOptions, log: Log, mayAct: () => boolean): Promise<ServerDatabase> {
+  const { openDatabase } = await import('./database/server-database.ts')
+  return openDatabase(options, { log, mayAct, ...outsideWorld() })
 }
 
 /** Cluster code is loaded only here, because most servers run alone. */

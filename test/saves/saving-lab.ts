@@ -2,22 +2,20 @@
 import { type Character, defineCharacter, defineGame, defineRules, type Player } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import type { LogLine } from '../../server/src/log/log-line.ts'
-import { Saves } from '../../server/src/room/saves/saves.ts'
-import { MemoryStore } from '../../server/src/store/memory-store.ts'
+import type { MemoryStore } from '../../server/src/store/memory-store.ts'
 import type { Store } from '../../server/src/store/store-api.ts'
 
 export const hero = defineCharacter({ initial: { gold: 10, bag: [] as unknown[] } })
 const game = defineGame({ id: 'market', maxPlayers: 2, input: {}, entities: {} })
 
 export function savingLab(character: Pick<Character<object>, 'definition'> = hero, earlier?: MemoryStore) {
-  const memory: MemoryStore = earlier ?? new MemoryStore(() => lab.scheduler.now())
   const database = { isAway: false, losesAnswers: false }
-  const store: Store = {
+  const tapDatabase = (memory: Store): Store => ({
     ask(name, given, done) {
       if (database.isAway) return
       lab.scheduler.at(lab.scheduler.now() + 3, () => memory.ask(name, given, database.losesAnswers ? () => {} : done))
     },
-  }
+  })
   const lines: LogLine[] = []
   const log = (line: LogLine) => void lines.push(line)
   const players = new Map<unknown, Player>()
@@ -25,17 +23,8 @@ export function savingLab(character: Pick<Character<object>, 'definition'> = her
     character,
     onJoin: (_room, player) => void players.set(player.identity, player as Player),
   })
-  const early: (() => void)[] = []
-  let ids = 0
-  let clock: Lab<never>['scheduler'] | undefined
-  const timer = {
-    nowMs: () => clock?.now() ?? 0,
-    wakeAt: (ms: number, run: () => void) => clock?.at(ms, run) ?? ((early.push(run) && (() => {})) as () => void),
-  }
-  const saves = new Saves({ store, timer, log, entropy: () => ids++ })
-  const lab = new Lab({ seed: 1, game, rules, saves, log, authenticate: ({ auth }) => auth })
-  clock = lab.scheduler
-  for (const run of early) run()
+  const lab = new Lab({ seed: 1, game, rules, log, database: earlier, tapDatabase, authenticate: ({ auth }) => auth })
+  const memory = lab.database
   return {
     lab,
     memory,

@@ -75,6 +75,11 @@ export interface ServeOptions {
    * `handleRequest` of your own, pass this list on to `servePage` or `pageHeaders`.
    */
   readonly frameAncestors?: readonly string[]
+  /**
+   * Where the game saves: the path of an SQLite file, a `postgres://` URL, or `'memory'`, which forgets all when the server
+   * stops. A game that saves uses `data/tickmesh.db` by default. Other games have a database only if this is set.
+   */
+  readonly database?: string
   /** The most rooms at a time; 1,000 by default. */
   readonly maxRooms?: number
   /**

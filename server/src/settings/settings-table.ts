@@ -135,6 +135,12 @@ const rooms = {
   'spectators.maxDelayMs': setting('spectators-max-delay-ms', ms(120_000), 'and at most, which costs memory', {
     usual: DEFAULT_SPECTATORS.maxDelayMs,
   }),
+  database: setting(
+    'database',
+    textLike('FILE|URL', /^[^\0\r\n]+$/, 'a path, a URL that begins with postgres://, or memory'),
+    'where the game saves: an SQLite file, a postgres:// URL, or memory; by default data/tickmesh.db, if it saves',
+    { file: 'database-url-file' },
+  ),
   'record.dir': setting('record', folder, 'records each match into a file there, for replays'),
   development: setting(
     'development',

@@ -13,7 +13,7 @@ interface Row {
 type Score = BoardEntry & Partial<Rating>
 
 export class MemoryStore implements Store {
-  readonly #nowMs: () => number
+  #nowMs: () => number
   readonly #runs = new Map<string, { save: string; seenMs: number }>()
   readonly #rows = new Map<string, Row>()
   readonly #boards = new Map<string, Map<string, Score>>()
@@ -25,6 +25,13 @@ export class MemoryStore implements Store {
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs
+  }
+
+  /** Hands the store to a new server, and ends the runs of the old one. The store's time goes on by the new clock. */
+  restart(nowMs: () => number): void {
+    const aheadMs = this.#nowMs() - nowMs()
+    this.#nowMs = () => nowMs() + aheadMs
+    for (const run of this.#runs.keys()) this.#deleteRun(run)
   }
 
   ask<Name extends Operation>(name: Name, given: Given<Name>, done: (answer: Answer<Name>) => void): void {

@@ -1,6 +1,6 @@
 /** A game server that runs in the page, beside its players. Nothing leaves the page. */
 import { type JoinOptions, joinOver, type Room, type SpectateOptions, spectateOver } from '@tickmesh/client'
-import { type LogLine, RoomHost, type Rules, type Room as ServerRoom } from '@tickmesh/server/host'
+import { type HostOptions, type LogLine, needsDatabase, RoomHost, type Rules, type Room as ServerRoom } from '@tickmesh/server/host'
 import type { Game, Shape } from '@tickmesh/shared/authors'
 import { createLinkPair, IN_DEVELOPMENT, type Link } from '@tickmesh/shared/internal'
 import type { Bots } from '../bots/define-bots.ts'
@@ -55,9 +55,13 @@ export function localServer<S extends Shape>(
   { bots, network = {}, development, roomOptions }: LocalServerOptions<S> = {},
 ): LocalServer<S> {
   const checks = development ?? IN_DEVELOPMENT
-  const host = new RoomHost(game, rules, {
+  const parts = {
     timer: { nowMs: realTime.now, wakeAt: realTime.at },
     entropy: () => Math.floor(Math.random() * 2 ** 32),
+    log: showLine,
+  }
+  const hostOptions = {
+    ...parts,
     wallMs: Date.now,
     limits: PATIENT,
     mayAct: () => !isHidden(),
@@ -65,16 +69,29 @@ export function localServer<S extends Shape>(
     groupsTicks: false,
     development: checks,
     syncTest: checks,
-    log: showLine,
     roomOptions,
-  })
-  const stopWatching = onShown(() => host.thaw())
-  if (bots !== undefined) serveBots(game, host, bots)
+  }
+  let host: RoomHost<S> | undefined
+  const start = (saving?: Partial<HostOptions>): void => {
+    host = new RoomHost(game, rules, { ...hostOptions, ...saving })
+    if (bots !== undefined) serveBots(game, host, bots)
+  }
+  const loading = [rules].some(needsDatabase)
+    ? import('./page-saves.ts').then(({ pageSaves }) => start(pageSaves(parts)))
+    : void start()
+  let accounts = 0
+  const prepare = async () => {
+    await loading
+    await game.physics?.loading()
+    await whenShown()
+    return { ...common, ...(loading && { auth: `player-${++accounts}` }) }
+  }
+  const stopWatching = onShown(() => host?.thaw())
   let links = 0
   const connect = (): Link => {
     const seed = 2 * links++
     const [near, far] = createLinkPair(realTime, directionOf(network, seed), directionOf(network, seed + 1))
-    host.accept(far)
+    host?.accept(far)
     return near
   }
   // Like `join`, this refuses inputs that are out of range only if the author asks for the checks.
@@ -82,20 +99,23 @@ export function localServer<S extends Shape>(
   const common = { development: checks, strictInputs, redial: async () => connect(), timeoutMs: PATIENCE_MS }
   const client = pageHost()
   return {
-    rooms: host.rooms,
+    get rooms() {
+      return host?.rooms ?? new Map()
+    },
     async join(options) {
-      await game.physics?.loading()
-      await whenShown()
-      return joinOver(game, connect(), client, { ...common, ...options })
+      const usual = await prepare()
+      return joinOver(game, connect(), client, { ...usual, ...options })
     },
     async spectate(options) {
-      await game.physics?.loading()
-      await whenShown()
-      return spectateOver(game, connect(), client, { ...common, ...options })
+      const usual = await prepare()
+      return spectateOver(game, connect(), client, { ...usual, ...options })
     },
     close() {
       stopWatching()
-      host.close({ code: 'SERVER_STOPPING', message: 'the page has closed its server.' })
+      const close = () => host?.close({ code: 'SERVER_STOPPING', message: 'the page has closed its server.' })
+      close()
+      // `join` reports it if the server could not start.
+      loading?.then(close).then(() => host?.finished(), close)
     },
   }
 }

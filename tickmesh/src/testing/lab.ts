@@ -12,7 +12,8 @@ import {
   type Room,
   spectateOver,
 } from '@tickmesh/client'
-import { type HostOptions, RoomHost, type Rules } from '@tickmesh/server/host'
+import { type HostOptions, needsDatabase, RoomHost, type Rules } from '@tickmesh/server/host'
+import { accountFromAuth, MemoryStore, Saves, type Store } from '@tickmesh/server/memory-saves'
 import { type Game, Impairment, type ImpairmentOptions, NetError, SeededRandom, type Shape } from '@tickmesh/shared'
 import { createLinkPair, type Link, VirtualScheduler } from '@tickmesh/shared/internal'
 import { RealTime } from './real-time.ts'
@@ -46,6 +47,10 @@ export interface LabOptions<S extends Shape> extends Omit<HostOptions, 'timer' |
   readonly seed: number
   /** Wraps what each timer of the server runs, for example to measure how long it takes. */
   readonly tapTimer?: TimerTap
+  /** The `database` of an earlier lab, for a restart. A game that saves gets an empty one by default. */
+  readonly database?: MemoryStore | undefined
+  /** Wraps the database, for example to delay or lose requests. */
+  readonly tapDatabase?: (store: Store) => Store
 }
 
 export interface LabPlayerOptions<S extends Shape> extends JoinOptions<S>, Pick<JoinOverOptions<S>, 'report'> {
@@ -75,13 +80,20 @@ const STEP_MS = 5
 export class Lab<S extends Shape> {
   readonly scheduler = new VirtualScheduler()
   readonly host: RoomHost<S>
+  /** What the game has saved. Without `authenticate`, a player's `auth` is its account: `player-1` and so on by default. */
+  readonly database: MemoryStore
+  /** Undefined if the game saves nothing. */
+  readonly saves: Saves | undefined
+  /** How many players got an account from the lab. Undefined if it gives none. */
+  private accounts: number | undefined
   private readonly game: Game<S>
   private readonly seed: number
   private readonly development: boolean
   private links = 0
   private readonly realTime: RealTime
 
-  constructor({ game, rules, seed, development = true, tapTimer = UNTAPPED, ...host }: LabOptions<S>) {
+  constructor(options: LabOptions<S>) {
+    const { game, rules, seed, development = true, tapTimer = UNTAPPED, database, tapDatabase, ...host } = options
     this.game = game
     this.seed = seed
     this.development = development
@@ -90,7 +102,17 @@ export class Lab<S extends Shape> {
       nowMs: () => scheduler.now(),
       wakeAt: (timeMs: number, run: () => void) => scheduler.at(timeMs, tapTimer(run)),
     }
-    this.host = new RoomHost(game, rules, { groupsTicks: false, ...host, timer, seed, development })
+    database?.restart(timer.nowMs)
+    this.database = database ?? new MemoryStore(timer.nowMs)
+    this.saves = host.saves
+    if (this.saves === undefined && (database !== undefined || [rules].some(needsDatabase))) {
+      const ids = new SeededRandom(seed)
+      const store = tapDatabase?.(this.database) ?? this.database
+      this.saves = new Saves({ store, timer, log: host.log ?? (() => {}), entropy: () => ids.uint32() })
+      if (host.authenticate === undefined) this.accounts = 0
+    }
+    const saving = { saves: this.saves, ...(this.accounts === 0 && { authenticate: accountFromAuth }) }
+    this.host = new RoomHost(game, rules, { groupsTicks: false, ...host, ...saving, timer, seed, development })
     this.realTime = new RealTime(this.host)
   }
 
@@ -144,6 +166,7 @@ export class Lab<S extends Shape> {
     // Inputs out of range are clamped, as in a page.
     const strictInputs = rest.development === true
     const common = { development, strictInputs, ...(redials === undefined ? {} : { redial }), ...rest }
+    if (this.accounts !== undefined) common.auth ??= `player-${++this.accounts}`
     const joining =
       spectateMs === undefined
         ? joinOver(game, link, host, common)

@@ -37,6 +37,8 @@ export interface TestMatchOptions<S extends Shape> {
   readonly bots?: Bots<S>
   /** What the rules get as `room.options`, as if the lobby had made the room: `{ map: 'desert' }`. */
   readonly roomOptions?: Readonly<Record<string, unknown>> | undefined
+  /** The `database` of an earlier match, to test what players find after a restart. By default an empty one. */
+  readonly database?: Lab<S>['database']
   /** Records the match, for `recording()`. */
   readonly record?: boolean
   /** Options of the server that matter to a match, as `serve` has them. You can pass all that your game uses. */
@@ -93,6 +95,7 @@ export class TestMatch<S extends Shape> implements Play {
       seed,
       log: this.#errors.log,
       roomOptions,
+      database: options.database,
       // If the room ends and begins anew, only its first match is recorded.
       ...(record && { record: () => (recorded.length === 0 ? { sink, startedAt: '' } : undefined) }),
       ...(authenticate === undefined ? {} : { authenticate }),
@@ -195,6 +198,21 @@ export class TestMatch<S extends Shape> implements Play {
   /** All entities of a type as the server has them. What a player's screen shows is `player.state(...)`. */
   state<Name extends EntityName<S>>(type: Name): EntityState<S, Name>[] {
     return entityStates(this.#game, this.room.world, type, 'server')
+  }
+
+  /** What the game has saved. Pass it to the next `testMatch`: after `stop` that is a restart, and without it a crash. */
+  get database(): Lab<S>['database'] {
+    return this.#lab.database
+  }
+
+  /** Stops the server, as an operator would: players leave, and rooms end and save. */
+  async stop(): Promise<void> {
+    let isOver = false
+    this.#lab.host.close()
+    void this.#lab.host.finished().then(() => {
+      isOver = true
+    })
+    await this.runUntil(() => isOver, UNTIL_LIMIT_MS)
   }
 
   /** Ends the match, and returns the bytes of its recording, as `testUpgrade` and `openJournal` read them. */

@@ -1,4 +1,6 @@
 /** A worker that serves the built game for a load test. Only this machine can reach it. */
+import { randomUUID } from 'node:crypto'
+import { serverNeedsDatabase } from '@tickmesh/server/internal'
 import { serveGame } from '../../project/serve-game.ts'
 import { answerTasks, gameErrors } from '../answer-tasks.ts'
 import type { PlayChoices } from '../bench-player.ts'
@@ -12,6 +14,8 @@ export interface ServerTasks {
 }
 
 const NO_LIMIT = 1_000_000
+/** A test never touches the game's own database. */
+const SAVING = { database: 'memory', authenticate: () => ({ id: randomUUID(), isGuest: true }) }
 const RAISED = ['maxConnections', 'connectionsPerAddress', 'handshakesPerSecond', 'roomsPerMinute'] as const
 
 answerTasks<ServerTasks>({
@@ -31,6 +35,7 @@ answerTasks<ServerTasks>({
       ops: { metrics: { token } },
       log: gameErrors.log,
       roomOptions: choices.roomOptions,
+      ...(serverNeedsDatabase([module.rules], module.options) && SAVING),
       ...(transport !== undefined && { transport }),
       ...(maxRewindMs !== undefined && { maxRewindMs }),
       ...(authenticate && choices.auth !== undefined && { authenticate }),

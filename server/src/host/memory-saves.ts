@@ -1,0 +1,9 @@
+/** `@tickmesh/server/memory-saves`: saving for tests and for a server in a page. A page loads it only if its game saves. */
+import type { Authenticate } from '../connections/authentication.ts'
+
+export { Saves } from '../room/saves/saves.ts'
+export { MemoryStore } from '../store/memory-store.ts'
+export type { Store } from '../store/store-api.ts'
+
+/** Believes each client: its `auth` is its account. */
+export const accountFromAuth: Authenticate = ({ auth }) => ({ id: auth, isGuest: true })

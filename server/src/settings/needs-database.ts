@@ -1,0 +1,7 @@
+import { needsDatabase } from '../room/rules/rules.ts'
+import type { ServeOptions } from './serve-options.ts'
+
+/** Whether a server with these games opens a database. Other servers load none of its code, and create no file. */
+export function serverNeedsDatabase(rulesOfGames: readonly object[], options: ServeOptions): boolean {
+  return options.database !== undefined || rulesOfGames.some(needsDatabase)
+}
