@@ -1,14 +1,52 @@
 /** All that a server has only with a database. `serve` loads this file when it needs one. */
+import { NetError } from '@tickmesh/shared'
 import { Saves, type SavesOptions } from '../room/saves/saves.ts'
 import { MemoryStore } from '../store/memory-store.ts'
+import type { Store } from '../store/store-api.ts'
+import { type Accounts, accountsOf } from './accounts.ts'
+import { dialStore, openStore } from './open-store.ts'
+import { isUrl } from './requests.ts'
+
+export const DEFAULT_DATABASE = 'data/tickmesh.db'
+
+export interface DatabaseOptions {
+  readonly database?: string
+  readonly cluster?: object
+  /** On a shard with a supervisor: has the supervisor open the file for all its shards. Returns the file's path. */
+  readonly shareDatabase?: (where: string) => Promise<string>
+}
 
 export interface ServerDatabase {
   readonly saves: Saves
+  readonly accounts: Accounts
   /** Call this after the last saves. */
   close(): Promise<void>
 }
 
-export async function openDatabase(_options: object, parts: Omit<SavesOptions, 'store'>): Promise<ServerDatabase> {
-  const saves = new Saves({ ...parts, store: new MemoryStore(Date.now) })
-  return { saves, close: () => saves.close(0) }
+export async function openDatabase(options: DatabaseOptions, parts: Omit<SavesOptions, 'store'>): Promise<ServerDatabase> {
+  const store = await storeOf(options)
+  const saves = new Saves({ ...parts, store })
+  return {
+    saves,
+    accounts: accountsOf(saves.database, parts.timer),
+    close: () => saves.close(0).then(() => store.close?.()),
+  }
+}
+
+async function storeOf(options: DatabaseOptions): Promise<Store & { close?(): Promise<void> }> {
+  const { database: where = DEFAULT_DATABASE, cluster, shareDatabase } = options
+  if (typeof where !== 'string' || where === '')
+    throw new NetError('BAD_ARGUMENT', 'the option database is empty, or no text.', "Give a path, a postgres:// URL, or 'memory'.")
+  if (isUrl(where)) return openStore(where, { endsRuns: false })
+  if (shareDatabase !== undefined) return dialStore(await shareDatabase(where))
+  if (cluster !== undefined) throw clusterNeedsPostgres(where)
+  return where === 'memory' ? new MemoryStore(Date.now) : openStore(where, { endsRuns: true })
+}
+
+export function clusterNeedsPostgres(where: string): NetError {
+  return new NetError(
+    'BAD_ARGUMENT',
+    `The shards of a cluster must share one database, but each would have its own "${where}".`,
+    'Give them PostgreSQL: --database postgres://user:password@host/name. On one machine, "tickmesh start --shards" needs none.',
+  )
 }

@@ -5,6 +5,7 @@ import type { Link } from '@tickmesh/shared/internal'
 import type { Authenticate } from '../connections/authentication.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { AllowedOrigins } from '../connections/origins.ts'
+import type { DatabaseOptions } from '../database/server-database.ts'
 import type { TicketSettings } from '../host/host-options.ts'
 import type { LobbyOptions } from '../lobby/lobby-options.ts'
 import type { Log } from '../log/log-line.ts'
@@ -18,7 +19,7 @@ import type { WebRtcOptions } from '../transport/rtc-options.ts'
 import type { SharedPort } from '../transport/shared-port.ts'
 
 /** What the commands of `tickmesh` may pass to `serve` besides. */
-export interface InnerOptions extends ServeOptions {
+export interface InnerOptions extends ServeOptions, Pick<DatabaseOptions, 'shareDatabase'> {
   readonly sharedPort?: SharedPort
   /** Runs as the last step of `close` and `drain`. */
   readonly onClosed?: () => Promise<void>

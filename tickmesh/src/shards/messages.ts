@@ -76,8 +76,13 @@ export interface MachineCalls {
   allMetrics(): Promise<string>
 }
 
+export interface DatabaseCalls {
+  /** Opens the SQLite file, unless it is open, and returns its path. */
+  shareDatabase(given: { readonly where: string; readonly hasJournals: boolean }): Promise<string>
+}
+
 /** What a shard can ask its supervisor. */
-export type SupervisorCalls = AuthorityCalls & MachineCalls
+export type SupervisorCalls = AuthorityCalls & MachineCalls & DatabaseCalls
 
 /** What a supervisor can ask its shard. */
 export interface ShardCalls {

@@ -18,6 +18,7 @@ import { sharePort, sharingOptions } from './port-sharing.ts'
 
 const PULSE_MS = 250
 const AUTHORITY_MS = 2_000
+const DATABASE_MS = 60_000
 const SAME_WARNING_MS = 10_000
 
 export async function runSupervised(args: readonly string[]): Promise<number> {
@@ -30,10 +31,13 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
   const own: ShardCalls = { metrics: async () => '' }
   const supervisor = new Calls<SupervisorCalls>(process, own)
   const settings = async (given: ServeOptions) => {
-    const options =
+    const read =
       role.sharing === undefined
         ? { log: warningsOnly(), ...startOptions(given, args, process.env) }
         : await sharePort(sharingOptions(given, args, process.env), role, supervisor, own)
+    const hasJournals = read.cluster?.standby?.journalDir !== undefined
+    const shareDatabase = (where: string) => supervisor.ask('shareDatabase', { where, hasJournals }, DATABASE_MS)
+    const options = { ...read, shareDatabase }
     if (!role.usesAuthority || options.cluster === undefined) return options
     return { ...options, cluster: { ...options.cluster, authority: authorityOf(supervisor) } }
   }

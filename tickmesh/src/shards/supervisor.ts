@@ -10,6 +10,7 @@ import { MemoryAuthority } from './memory-authority.ts'
 import type { MachineCalls } from './messages.ts'
 import { type Fleet, type Roll, rollInTurn } from './rolls.ts'
 import { type Launch, ShardProcess, type ShardRow } from './shard-process.ts'
+import { SharedDatabase } from './shared-database.ts'
 
 export interface SupervisorOptions {
   readonly shards: number
@@ -35,6 +36,7 @@ export class Supervisor {
   readonly clusterKey = randomBytes(32).toString('base64')
   readonly #options: SupervisorOptions
   readonly #authority = new MemoryAuthority()
+  readonly #database = new SharedDatabase()
   readonly #shards = new Map<number, ShardProcess>()
   /** These are not restarted when they end, because a user or a roll decides what follows. */
   readonly #retired = new WeakSet<ShardProcess>()
@@ -109,6 +111,7 @@ export class Supervisor {
   async stop(): Promise<void> {
     this.#isStopping = true
     await Promise.all(this.shards.map((shard) => this.#drain(shard)))
+    await this.#database.close()
   }
 
   killAll(): void {
@@ -158,7 +161,7 @@ export class Supervisor {
       build,
       { ...launch, variables },
       {
-        calls: { ...this.#authority.calls, ...options.calls },
+        calls: { ...this.#authority.calls, ...this.#database.calls, ...options.calls },
         ended: (ended) => this.#ended(ended, attempt),
         said: (line) => options.say(`shard-${number}: ${line}`, { level: 'warn', event: 'shard-output' }),
       },

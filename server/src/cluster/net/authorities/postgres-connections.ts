@@ -28,16 +28,18 @@ interface Connection {
   readonly socket: Socket
 }
 
-/** Each request has a connection to itself. One is kept for the next request, and does not keep the process alive. */
+/** Each request has a connection to itself. Some are kept for later requests, and do not keep the process alive. */
 export class PostgresConnections {
   readonly #pg: Pg
   readonly #config: ClientConfig
   readonly #tls: StoreTls | undefined
   readonly #needsBinding: boolean
   readonly #open = new Set<Connection>()
-  #idle: Connection | undefined
+  readonly #idle = new Set<Connection>()
+  readonly #mostIdle: number
 
-  constructor(pg: Pg, config: ClientConfig, tls: StoreTls | undefined, needsBinding: boolean) {
+  constructor(pg: Pg, config: ClientConfig, tls: StoreTls | undefined, needsBinding: boolean, mostIdle: number) {
+    this.#mostIdle = mostIdle
     this.#needsBinding = needsBinding
     this.#pg = pg
     this.#config = config
@@ -46,13 +48,13 @@ export class PostgresConnections {
 
   /**
    * Sends the statements in one message, so they are one transaction, and a client that is cut off holds no lock.
-   * Returns the result of the last one, after the commit.
+   * Returns the result of the last one, after the commit. Only a single statement can have `values`.
    */
-  async run(statements: readonly string[], signal: AbortSignal): Promise<QueryResult | undefined> {
-    const ssl = this.#tls && { host: this.#config.host, ...(await readStoreTls(this.#tls)) }
+  async run(statements: readonly string[], signal: AbortSignal, values?: unknown[]): Promise<QueryResult | undefined> {
+    const ssl = this.#idle.size > 0 ? undefined : this.#tls && { host: this.#config.host, ...(await readStoreTls(this.#tls)) }
     signal.throwIfAborted()
-    const kept = this.#idle
-    this.#idle = undefined
+    const [kept] = this.#idle
+    if (kept !== undefined) this.#idle.delete(kept)
     const connection = kept ?? this.#create(ssl === undefined ? this.#config : { ...this.#config, ssl })
     // pg rejects what it is waiting for when its socket closes.
     const abort = () => this.#drop(connection)
@@ -60,7 +62,7 @@ export class PostgresConnections {
     try {
       connection.socket.ref()
       if (kept === undefined) await (this.#needsBinding ? connectBound(connection.client) : connection.client.connect())
-      const results = await connection.client.query(statements.join('; '))
+      const results = await connection.client.query(statements.join('; '), values)
       this.#keep(connection)
       // For several statements, pg returns an array.
       return [results].flat().at(-1)
@@ -74,7 +76,7 @@ export class PostgresConnections {
 
   close(): void {
     // Without this goodbye, PostgreSQL may log a broken connection.
-    void this.#idle?.client.end()
+    for (const { client } of this.#idle) void client.end()
     for (const connection of this.#open) this.#drop(connection)
   }
 
@@ -88,14 +90,14 @@ export class PostgresConnections {
   }
 
   #keep(connection: Connection): void {
-    if (this.#idle === undefined && this.#open.has(connection)) {
+    if (this.#idle.size < this.#mostIdle && this.#open.has(connection)) {
       connection.socket.unref()
-      this.#idle = connection
+      this.#idle.add(connection)
     } else this.#drop(connection)
   }
 
   #drop(connection: Connection): void {
-    if (this.#idle === connection) this.#idle = undefined
+    this.#idle.delete(connection)
     this.#open.delete(connection)
     connection.socket.destroy()
   }

@@ -1,0 +1,94 @@
+/** The SQL of logins and bans, and of an account's export and deletion. */
+import type { AccountData, AccountOperations, Ban } from '../store/store-api.ts'
+import { IS_SILENT } from './run-sql.ts'
+import { type Transactions, typed } from './transaction.ts'
+
+const ACTIVE_BANS = `SELECT subject, until_ms - :now AS ms, reason FROM tickmesh_bans
+                     WHERE (until_ms IS NULL OR until_ms > :now)`
+const OWN_ROWS = 'FROM tickmesh_saved WHERE account = :account'
+
+export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
+  logIn: {
+    parameters: { issuer: 'text', subject: 'text', guest: 'text', fresh: 'text' },
+    isDurable: true,
+    steps: [
+      'INSERT INTO tickmesh_logins VALUES (:issuer, :subject, COALESCE(:guest, :fresh)) ON CONFLICT DO NOTHING',
+      'INSERT INTO tickmesh_logins VALUES (:issuer, :subject, :fresh) ON CONFLICT DO NOTHING',
+      { as: 'logins', sql: 'SELECT account FROM tickmesh_logins WHERE issuer = :issuer AND subject = :subject' },
+    ],
+    result({ logins }) {
+      const [login] = typed<{ account: string }>(logins)
+      if (login === undefined) throw new Error('the account of a login was just deleted, or belongs to another login')
+      return login.account
+    },
+  },
+  isAdopted: {
+    parameters: { account: 'text' },
+    isDurable: false,
+    steps: [{ as: 'logins', sql: 'SELECT account FROM tickmesh_logins WHERE account = :account' }],
+    result: ({ logins }) => logins?.length === 1,
+  },
+  exportAccount: {
+    parameters: { account: 'text' },
+    isDurable: false,
+    steps: [
+      { as: 'characters', sql: `SELECT key, version, data ${OWN_ROWS} AND data IS NOT NULL` },
+      { as: 'scores', sql: 'SELECT board, name, score, mu, sigma FROM tickmesh_scores WHERE account = :account' },
+      { as: 'logins', sql: 'SELECT issuer, subject FROM tickmesh_logins WHERE account = :account' },
+      { as: 'bans', sql: `${ACTIVE_BANS} AND subject = :account` },
+    ],
+    result: ({ characters, scores, logins, bans }) => ({
+      characters: typed(characters),
+      scores: typed<AccountData['scores'][number]>(
+        scores?.map(({ mu, sigma, ...entry }) => (mu === null ? entry : { ...entry, mu, sigma })),
+      ),
+      logins: typed(logins),
+      ban: typed<Ban>(bans)[0] ?? null,
+    }),
+  },
+  deleteAccount: {
+    parameters: { account: 'text', silentMs: 'number' },
+    isDurable: true,
+    steps: [
+      `DELETE FROM tickmesh_runs WHERE id IN (SELECT run ${OWN_ROWS}) AND ${IS_SILENT}`,
+      { as: 'locked', sql: `SELECT key ${OWN_ROWS} FOR UPDATE` },
+      {
+        as: 'held',
+        sql: `UPDATE tickmesh_saved SET wanted = 1 WHERE account = :account AND COALESCE(run, '') <> '' RETURNING key`,
+        endsIf: 'some',
+      },
+      `UPDATE tickmesh_meta SET value = CAST((SELECT MAX(hold) ${OWN_ROWS}) AS text)
+       WHERE name = 'deleted_hold' AND CASE WHEN name = 'deleted_hold' THEN CAST(value AS bigint) END < (SELECT MAX(hold) ${OWN_ROWS})`,
+      // A join may have created another row since the check.
+      `DELETE ${OWN_ROWS} AND run IS NULL`,
+      'DELETE FROM tickmesh_scores WHERE account = :account',
+      'DELETE FROM tickmesh_logins WHERE account = :account',
+    ],
+    result: ({ held }) => (held?.length === 0 ? 'deleted' : 'busy'),
+  },
+  ban: {
+    parameters: { subject: 'text', ms: 'number', reason: 'text' },
+    isDurable: true,
+    steps: [
+      // A counter would repeat its numbers after a restored backup. This row's lock also puts bans in an order.
+      `UPDATE tickmesh_meta SET value = :drawn WHERE name = 'ban_revision'`,
+      `INSERT INTO tickmesh_bans VALUES (:subject, :now + :ms, :reason)
+       ON CONFLICT (subject) DO UPDATE SET until_ms = excluded.until_ms, reason = excluded.reason`,
+      'DELETE FROM tickmesh_bans WHERE until_ms <= :now',
+    ],
+    result: () => null,
+  },
+  bans: {
+    parameters: { revision: 'text' },
+    isDurable: false,
+    steps: [
+      {
+        as: 'changed',
+        sql: `SELECT value FROM tickmesh_meta WHERE name = 'ban_revision' AND value <> :revision`,
+        endsIf: 'none',
+      },
+      { as: 'bans', sql: ACTIVE_BANS },
+    ],
+    result: ({ changed, bans }) => (bans === undefined ? null : { revision: String(changed?.[0]?.value), bans: typed(bans) }),
+  },
+}

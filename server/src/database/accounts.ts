@@ -1,0 +1,57 @@
+/** `server.accounts`: what an operator can do with all data of one account. */
+import { NetError } from '@tickmesh/shared'
+import { SILENT_MS } from '../room/saves/saves.ts'
+import { isStorableName } from '../store/account.ts'
+import type { Database } from '../store/database.ts'
+import type { AccountData } from '../store/store-api.ts'
+import type { TickTimer } from '../tick/tick-timer.ts'
+
+export interface AccountExport extends Omit<AccountData, 'characters'> {
+  readonly account: string
+  /** `name` is that of `defineCharacter`. Damaged data is given as its text. */
+  readonly characters: readonly { readonly name: string; readonly version: number; readonly data: unknown }[]
+}
+
+/** Both functions reject with NOT_READY while the database is away. */
+export interface Accounts {
+  /** Returns all that is saved about an account, as JSON. */
+  export(account: string): Promise<AccountExport>
+  /** Deletes the account's characters, scores and logins. A ban stays. If its character is in a room, the player is removed first. */
+  delete(account: string): Promise<void>
+}
+
+const RETRY_MS = 100
+const DELETE_MS = SILENT_MS + 10_000
+
+export function accountsOf(database: Pick<Database, 'request'>, timer: TickTimer): Accounts {
+  return {
+    async export(account) {
+      const { characters, ...rest } = await database.request('exportAccount', { account: checked(account) })
+      const read = characters.map(({ key, version, data }) => ({ name: key.split(':')[1] ?? '', version, data: parsed(data) }))
+      return { account, characters: read, ...rest }
+    },
+    async delete(account) {
+      const startMs = timer.nowMs()
+      for (let waitedMs = 0; waitedMs < DELETE_MS; waitedMs = timer.nowMs() - startMs) {
+        // A run's silence counts only if the database has answered all that time.
+        const silentMs = waitedMs >= SILENT_MS ? SILENT_MS : undefined
+        if ((await database.request('deleteAccount', { account: checked(account), silentMs })) === 'deleted') return
+        await new Promise<void>((resolve) => timer.wakeAt(timer.nowMs() + RETRY_MS, resolve))
+      }
+      throw new NetError('NOT_READY', `a room still has the character of "${account}".`, 'Ban the account, and try again.')
+    },
+  }
+}
+
+function checked(account: string): string {
+  if (typeof account === 'string' && isStorableName(account)) return account
+  throw new NetError('BAD_ARGUMENT', `the account is ${JSON.stringify(account)}.`, 'Pass a text of 1 to 200 letters.')
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return text
+  }
+}

@@ -1,0 +1,21 @@
+import type { Operation } from '../store/store-api.ts'
+import { ACCOUNT_SQL } from './account-sql.ts'
+import { BOARD_SQL } from './board-sql.ts'
+import { RUN_SQL } from './run-sql.ts'
+import type { Statements, Transactions } from './transaction.ts'
+
+export const TRANSACTIONS: Transactions<Operation> = { ...RUN_SQL, ...ACCOUNT_SQL, ...BOARD_SQL }
+
+const DAY_MS = 86_400_000
+
+/** Deletes the empty runs that crashes leave behind, and results that no server can repeat any more. */
+export const SWEEP: Statements = {
+  parameters: {},
+  isDurable: false,
+  steps: [
+    `DELETE FROM tickmesh_runs AS runs
+     WHERE seen_ms < :now - ${DAY_MS} AND NOT EXISTS (SELECT 1 FROM tickmesh_saved WHERE run = runs.id)`,
+    `DELETE FROM tickmesh_results
+     WHERE id IN (SELECT id FROM tickmesh_results WHERE at_ms < :now - ${30 * DAY_MS} LIMIT 5000)`,
+  ],
+}

@@ -1,0 +1,25 @@
+/** The program of the thread in which all queries run, so that they never delay a tick. */
+import { parentPort, workerData } from 'node:worker_threads'
+import { type Backend, failure, isUrl, OPENED, type Opening, type Outcome, type Request } from './requests.ts'
+
+const SWEEP_MS = 600_000
+
+const reply = (id: number, outcome: Outcome) => parentPort?.postMessage({ id, outcome })
+
+async function open(opening: Opening): Promise<Backend> {
+  if (isUrl(opening.where)) return (await import('./postgres-store.ts')).openPostgresStore(opening)
+  return (await import('./sqlite-file.ts')).openSqliteFile(opening)
+}
+
+function answerWith(backend: Backend): void {
+  // If a sweep fails, the next one does its work.
+  setInterval(() => backend.sweep().catch(() => {}), SWEEP_MS)
+  parentPort?.on('message', (request: Request | 'close') => {
+    // In a thread, `exit` ends only the thread.
+    if (request === 'close') void backend.close().finally(() => process.exit())
+    else backend.handle(request, (outcome) => reply(request.id, outcome))
+  })
+  reply(OPENED, { ok: true, result: null })
+}
+
+open(workerData).then(answerWith, (error: unknown) => reply(OPENED, failure(error)))

@@ -1,0 +1,5 @@
+/** `@tickmesh/server/database`: what the commands of `tickmesh` need of the database. Games cannot rely on it. */
+export { Database } from '../store/database.ts'
+export { accountsOf } from './accounts.ts'
+export { openStore, placeOf, visitStore } from './open-store.ts'
+export { DEFAULT_DATABASE } from './server-database.ts'

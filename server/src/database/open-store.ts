@@ -1,0 +1,82 @@
+/** Opens a database in a thread of this process, or reaches the process that owns its file. */
+import { existsSync } from 'node:fs'
+import { dirname, extname, join, resolve } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import { Worker } from 'node:worker_threads'
+import { NetError } from '@tickmesh/shared'
+import { withHome } from '../typed/as-typed.ts'
+import { dialOwner, speakJson } from './file-socket.ts'
+import { RemoteStore } from './remote-store.ts'
+import { failure, isUrl, OPENED, type Opening, type Reply } from './requests.ts'
+
+/** Makes a path absolute. */
+export function placeOf(where: string): string {
+  return isUrl(where) ? where : resolve(withHome(where))
+}
+
+/** Never quotes a URL, which may have a password. */
+export function unusable(where: string, cause: unknown): NetError {
+  const name = isUrl(where) ? 'The database' : `The database ${where}`
+  return new NetError('BAD_STATE', `${name} cannot be used.`, `${failure(cause).problem}.`)
+}
+
+/** Creates what is missing. This process then owns the file, if it is one. Throws BAD_STATE. */
+export function openStore(given: string, { endsRuns }: Pick<Opening, 'endsRuns'>): Promise<RemoteStore> {
+  const where = placeOf(given)
+  let starts = 0
+  const store = new RemoteStore(async (receive, broken) => {
+    const thread = startThread({ where, endsRuns: endsRuns && starts++ === 0 })
+    const ended = new Promise((resolve) => thread.once('exit', resolve))
+    await new Promise<void>((resolve, reject) => {
+      thread.on('error', reject).on('message', (reply: Reply) => {
+        if (reply.id !== OPENED) receive(reply)
+        else if (reply.outcome.ok) resolve()
+        else reject(new Error(reply.outcome.problem))
+      })
+    })
+    thread.on('error', broken).on('exit', () => broken('its thread has ended'))
+    return {
+      send: (request) => thread.postMessage(request),
+      async close() {
+        thread.postMessage('close')
+        await ended
+      },
+    }
+  })
+  return store.open().catch((error: unknown) => Promise.reject(unusable(where, error)))
+}
+
+/** Reaches a file that another process owns. Throws BAD_STATE. */
+export function dialStore(file: string): Promise<RemoteStore> {
+  const store = new RemoteStore(async (receive, broken) => {
+    const socket = await dialOwner(file)
+    if (socket === undefined) throw new Error('No process owns the file.')
+    socket.on('close', () => broken('the process that owns the file has closed it'))
+    return { send: speakJson(socket, receive), close: async () => void socket.destroy() }
+  })
+  return store.open().catch((error: unknown) => Promise.reject(unusable(file, error)))
+}
+
+/** For a command, which must work whether a server runs or not. Creates no file. Throws BAD_STATE. */
+export async function visitStore(given: string): Promise<RemoteStore> {
+  if (given === 'memory') throw unusable('in memory', 'Only its own server can reach it')
+  const where = placeOf(given)
+  const open = () => openStore(where, { endsRuns: false })
+  if (isUrl(where)) return open()
+  if (!existsSync(where)) throw unusable(where, "It does not exist. Run this in the server's folder, with its --database")
+  return dialStore(where).catch(open)
+}
+
+function startThread(workerData: Opening): Worker {
+  const here = fileURLToPath(import.meta.url)
+  const program = join(dirname(here), `database-thread${extname(here)}`)
+  if (!existsSync(program)) throw new Error("It needs Tickmesh's own files. Mark tickmesh as external in your bundler.")
+  // Some versions of Node warn that their SQLite is experimental.
+  const execArgv = ['--no-warnings']
+  const options = { workerData, execArgv, resourceLimits: { maxYoungGenerationSizeMb: 6 } }
+  if (extname(here) !== '.ts') return new Worker(program, options)
+  // In Tickmesh's repository, the program is TypeScript, and a thread inherits no loader.
+  const load = (path: string) => `import(${JSON.stringify(pathToFileURL(path))})`
+  const script = `${load(join(here, '../../../../scripts/load-sources.mjs'))}.then(() => ${load(program)})`
+  return new Worker(script, { ...options, eval: true, execArgv: [...execArgv, '--conditions=source'] })
+}

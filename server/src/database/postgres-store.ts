@@ -1,0 +1,161 @@
+/** Runs the operations on PostgreSQL, over a few connections. A server has this in a thread of its own. */
+import { randomUUID } from 'node:crypto'
+import { NetError } from '@tickmesh/shared'
+import { postgresAt, postgresProblem, sqlStateOf } from '../cluster/net/authorities/postgres-url.ts'
+import type { Given, Operation } from '../store/store-api.ts'
+import { SWEEP, TRANSACTIONS } from './all-sql.ts'
+import { procedureOf } from './procedures.ts'
+import { type Backend, failure, type Opening, type Outcome, type Request } from './requests.ts'
+import { CREATE_META, checkFormat, MIGRATIONS, READ_FORMAT } from './tables.ts'
+import { type Found, type Value, valuesOf } from './transaction.ts'
+
+const CONNECTIONS = 4
+/** By then the server has given the request up. */
+const ANSWER_MS = 3_000
+const SET_UP_MS = 10_000
+const DEADLOCK = '40P01'
+const UNDEFINED_TABLE = '42P01'
+/** SQL states that waiting does not mend: a wrong login, a missing database or schema, missing rights. */
+const WRONG_SETTING = /^(28|3D|3F|42)/
+const GRANT = 'Grant the user CREATE on its schema, and all rights on the tables tickmesh_*.'
+
+const PROCEDURES = new Map(
+  Object.entries({ ...TRANSACTIONS, sweep: SWEEP }).map(([name, statements]) => [name, procedureOf(name, statements)]),
+)
+
+/** Shards may start at once, so they take turns by a lock. Its number is "tick" in ASCII. */
+const SET_UP = [
+  'SET TRANSACTION ISOLATION LEVEL READ COMMITTED',
+  'SET LOCAL synchronous_commit = on',
+  `SET LOCAL lock_timeout = ${SET_UP_MS}`,
+  'SELECT pg_advisory_xact_lock(1953063787)',
+  `DO $all$ BEGIN
+    IF to_regclass('tickmesh_meta') IS NULL THEN ${CREATE_META}; END IF;
+    IF (${READ_FORMAT}) > ${MIGRATIONS.length} THEN RETURN; END IF;
+    ${MIGRATIONS.map((sql, at) => `IF (${READ_FORMAT}) = ${at} THEN ${sql}; END IF;`).join('\n')}
+    ${[...PROCEDURES.values()].map(({ name, create }) => `IF to_regproc('${name}') IS NULL THEN ${create}; END IF;`).join('\n')}
+  END $all$`,
+  READ_FORMAT,
+]
+
+type Postgres = Awaited<ReturnType<typeof postgresAt>>
+
+/** Throws if a setting is wrong. If PostgreSQL is only away, the server starts, and later requests set it up. */
+export async function openPostgresStore({ where }: Opening): Promise<Backend> {
+  const store = new PostgresStore(await connectionsTo(where))
+  await store.setUp().catch(async (error: unknown) => {
+    if (error instanceof RequestError && !WRONG_SETTING.test(error.state)) return
+    await store.close()
+    throw error
+  })
+  return store
+}
+
+/** Throws if a server could not use the database now. Changes nothing. */
+export async function examinePostgres(url: string): Promise<void> {
+  const postgres = await connectionsTo(url)
+  try {
+    checkFormat((await run(postgres, ['SET TRANSACTION READ WRITE', READ_FORMAT], ANSWER_MS)).format)
+  } catch (error) {
+    if (!(error instanceof RequestError) || error.state !== UNDEFINED_TABLE) throw error
+    await run(postgres, ['BEGIN', CREATE_META, 'ROLLBACK'], ANSWER_MS)
+  } finally {
+    postgres.connections.close()
+  }
+}
+
+class PostgresStore implements Backend {
+  readonly #postgres: Postgres
+  /** The sender bounds how many requests can wait here. */
+  readonly #queue: (() => Promise<void>)[] = []
+  #running = 0
+  #setUp: Promise<void> | undefined
+
+  constructor(postgres: Postgres) {
+    this.#postgres = postgres
+  }
+
+  setUp(): Promise<void> {
+    this.#setUp ??= run(this.#postgres, SET_UP, SET_UP_MS)
+      .then(({ format }) => checkFormat(format))
+      .catch((error: unknown) => {
+        this.#setUp = undefined
+        throw error
+      })
+    return this.#setUp
+  }
+
+  handle({ name, given }: Request, done: (outcome: Outcome) => void): void {
+    if (name === 'backUp') return done(failure('Use pg_dump for a backup of PostgreSQL'))
+    const untilMs = performance.now() + ANSWER_MS
+    const job = async () => {
+      if (performance.now() > untilMs) done(failure(`all ${CONNECTIONS} connections were busy for ${ANSWER_MS} ms`))
+      else done(await this.#ask(name, given as Given<Operation>).catch(failure))
+    }
+    // Behind too many saves, a renewal would never run, and other servers would delete this one's runs.
+    if (name === 'renew') this.#queue.unshift(job)
+    else this.#queue.push(job)
+    if (this.#running < CONNECTIONS) void this.#work()
+  }
+
+  async sweep(): Promise<void> {
+    await this.#call('sweep', [])
+  }
+
+  async close(): Promise<void> {
+    this.#queue.length = 0
+    this.#postgres.connections.close()
+  }
+
+  async #work(): Promise<void> {
+    this.#running++
+    while (this.#queue.length > 0) await this.#queue.shift()?.()
+    this.#running--
+  }
+
+  async #ask<Name extends Operation>(name: Name, given: Given<Name>): Promise<Outcome> {
+    const transaction = TRANSACTIONS[name]
+    const values = Object.values(valuesOf(transaction, given))
+    const found = await this.#call(name, values).catch((error: unknown) => {
+      if (error instanceof RequestError && error.state === DEADLOCK) return this.#call(name, values)
+      throw error
+    })
+    return { ok: true, result: transaction.result(found, given) }
+  }
+
+  async #call(name: string, values: readonly Value[]): Promise<Found> {
+    await this.setUp()
+    return (await run(this.#postgres, [PROCEDURES.get(name)?.call ?? ''], ANSWER_MS, [randomUUID(), ...values])).answer
+  }
+}
+
+class RequestError extends Error {
+  /** PostgreSQL's code for the error, or '' if it has sent none. */
+  readonly state: string
+
+  constructor({ text }: NetError, state = '') {
+    // The URL and the connections are those of authorities, and so are their messages.
+    super(text.replace('An authority', 'A database').replaceAll("authority's", "database's"))
+    this.state = state
+  }
+}
+
+async function connectionsTo(url: string): Promise<Postgres> {
+  if (!/^postgres(ql)?:/i.test(url)) throw new Error('A URL must begin with postgres://. For SQLite, give a plain path.')
+  return postgresAt(url, CONNECTIONS).catch((error: unknown) => {
+    throw error instanceof NetError ? new RequestError(error) : error
+  })
+}
+
+/** Returns the first row of the last statement. */
+async function run({ connections, at }: Postgres, statements: readonly string[], mostMs: number, values?: Value[]) {
+  const patience = new AbortController()
+  const timer = setTimeout(() => patience.abort(), mostMs)
+  try {
+    return (await connections.run(statements, patience.signal, values))?.rows[0]
+  } catch (error) {
+    throw new RequestError(postgresProblem(at, error, patience.signal, GRANT), sqlStateOf(error))
+  } finally {
+    clearTimeout(timer)
+  }
+}

@@ -1,0 +1,51 @@
+/**
+ * Turns a transaction into a stored procedure of PostgreSQL. It starts when all parameters have arrived, and commits before
+ * it answers. So a server that freezes or is cut off, at any byte, holds no lock.
+ */
+import { createHash } from 'node:crypto'
+import { PARAMETER, type Statements } from './transaction.ts'
+
+export interface Procedure {
+  readonly name: string
+  readonly create: string
+  /** Takes `:drawn`, and then the parameters. Returns a `Found` in the column `answer`. */
+  readonly call: string
+}
+
+const TYPES = { text: 'text', number: 'double precision', list: 'jsonb' }
+
+/** Each statement has an index. Without these, a plan that was made while a table was small would read all of it later. */
+const PLANS = ['enable_seqscan', 'enable_bitmapscan', 'enable_hashjoin', 'enable_mergejoin', 'enable_material', 'jit']
+
+export function procedureOf(operation: string, { parameters, isDurable, steps }: Statements): Procedure {
+  const inputs = ['_drawn text', ...Object.entries(parameters).map(([name, kind]) => `_${name} ${TYPES[kind]}`)]
+  // The first COMMIT begins a transaction whose level can be set. At stricter levels, the loser of a race gets an error.
+  const definition = `(${inputs.join(', ')}, INOUT answer jsonb) LANGUAGE plpgsql AS $body$
+    DECLARE
+      _now double precision = extract(epoch FROM clock_timestamp()) * 1000;
+      returned jsonb;
+    BEGIN
+      COMMIT;
+      SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+      SET LOCAL synchronous_commit = ${isDurable ? 'on' : 'off'};
+      SET LOCAL lock_timeout = 2500;
+      SET LOCAL extra_float_digits = 3;
+      SET LOCAL plan_cache_mode = force_generic_plan;
+      ${PLANS.map((setting) => `SET LOCAL ${setting} = off;`).join(' ')}
+      <<steps>> BEGIN
+        ${steps.map(stepText).join('\n').replace(PARAMETER, '_$1')}
+      END;
+      COMMIT;
+    END $body$`
+  // Shards of two releases may run side by side, each with its own procedures.
+  const name = `tickmesh_${operation.toLowerCase()}_${createHash('sha256').update(definition).digest('hex').slice(0, 8)}`
+  const call = `CALL ${name}(${inputs.map((_, at) => `$${at + 1}`).join(', ')}, '{}')`
+  return { name, call, create: `CREATE PROCEDURE ${name}${definition}` }
+}
+
+function stepText(step: Statements['steps'][number]): string {
+  if (typeof step === 'string') return `${step};`
+  const end = step.endsIf === undefined ? '' : `EXIT steps WHEN returned ${step.endsIf === 'none' ? '=' : '<>'} '[]';`
+  return `WITH step AS (${step.sql}) SELECT COALESCE(jsonb_agg(step), '[]') INTO returned FROM step;
+    answer = answer || jsonb_build_object('${step.as}', returned); ${end}`
+}

@@ -1,0 +1,41 @@
+/** What is sent to the thread or process that has the database, and what comes back. */
+import type { Operation } from '../store/store-api.ts'
+
+export interface Request {
+  readonly id: number
+  /** `backUp` gets the path of the copy. */
+  readonly name: Operation | 'backUp'
+  readonly given: unknown
+}
+
+export type Outcome = { readonly ok: true; readonly result: unknown } | ReturnType<typeof failure>
+
+export interface Reply {
+  readonly id: number
+  readonly outcome: Outcome
+}
+
+/** The id of a thread's first reply, which says whether it has opened the database. */
+export const OPENED = 0
+
+export interface Opening {
+  /** An absolute path, or a URL. */
+  readonly where: string
+  /** For a file: no room of an earlier server can come back, so players need not wait for its runs to fall silent. */
+  readonly endsRuns: boolean
+}
+
+/** A database, as its thread has it. */
+export interface Backend {
+  handle(request: Request, done: (outcome: Outcome) => void): void
+  sweep(): Promise<void>
+  close(): Promise<void>
+}
+
+export function isUrl(where: string): boolean {
+  return /^[a-z][a-z\d+]+:\/\//i.test(where)
+}
+
+export function failure(error: unknown): { readonly ok: false; readonly problem: string } {
+  return { ok: false, problem: (error instanceof Error ? error.message : String(error)).replace(/\.$/, '') }
+}

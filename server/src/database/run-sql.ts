@@ -1,0 +1,112 @@
+/**
+ * The SQL of runs and their rows. In PostgreSQL, transactions overlap. A row changes its run only while that run is locked,
+ * so a save that has locked its run can trust what it checks. Locks are taken in one order: runs by id, rows, scores.
+ */
+import type { Hold, RunOperations, Taken } from '../store/store-api.ts'
+import { type Transactions, tableOf, typed } from './transaction.ts'
+
+const HOLDS = tableOf(':holds', { key: 'text', hold: 'bigint' })
+const FREED = tableOf(':freed', { key: 'text', hold: 'bigint' })
+const CONTENTS = tableOf(':contents', { key: 'text', hold: 'bigint', version: 'integer', data: 'text' })
+const SCORES = tableOf(':scores', { key: 'text', hold: 'bigint', board: 'text', name: 'text', score: 'float' })
+/** `COALESCE` keeps the database from searching by the run, which would compare each of its rows with the whole list. */
+const IS_HELD = `saved.key = given.key AND saved.hold = given.hold AND COALESCE(saved.run, '') = :run`
+const RUNS = '(SELECT value FROM jsonb_array_elements_text(:runs))'
+const HOLDER = '(SELECT run FROM tickmesh_saved WHERE key = :key)'
+export const IS_SILENT = 'seen_ms <= :now - :silentMs'
+
+const holdOf = ({ key, hold }: Hold): Hold => ({ key, hold })
+
+export const RUN_SQL: Transactions<keyof RunOperations> = {
+  openRun: {
+    parameters: {},
+    isDurable: false,
+    steps: [{ as: 'runs', sql: `INSERT INTO tickmesh_runs VALUES (:drawn, '', :now) RETURNING id` }],
+    result: ({ runs }) => String(runs?.[0]?.id),
+  },
+  take: {
+    parameters: { run: 'text', key: 'text', account: 'text', silentMs: 'number' },
+    // A room outlives a crash of the database, and would then trade with a character that it does not hold.
+    isDurable: true,
+    steps: [
+      {
+        as: 'locked',
+        sql: `SELECT id FROM tickmesh_runs WHERE id IN (:run, ${HOLDER}) AND (id = :run OR ${IS_SILENT})
+              ORDER BY id FOR UPDATE`,
+      },
+      { as: 'own', sql: 'SELECT id FROM tickmesh_runs WHERE id = :run', endsIf: 'none' },
+      `DELETE FROM tickmesh_runs WHERE id = ${HOLDER} AND id <> :run AND ${IS_SILENT}`,
+      // This locks the row, even if it changes nothing.
+      `INSERT INTO tickmesh_saved AS saved (key, account) VALUES (:key, :account)
+       ON CONFLICT (key) DO UPDATE SET wanted = 1 WHERE saved.run <> :run AND saved.wanted = 0`,
+      // A new row counts on from all deleted ones, because its key may have existed before.
+      {
+        as: 'rows',
+        sql: `UPDATE tickmesh_saved SET run = :run, wanted = 0, hold = CASE
+                WHEN run = :run THEN hold
+                WHEN hold > 0 THEN hold + 1
+                ELSE (SELECT CAST(value AS bigint) + 1 FROM tickmesh_meta WHERE name = 'deleted_hold') END
+              WHERE key = :key AND COALESCE(run, :run) = :run RETURNING hold, version, data`,
+      },
+    ],
+    result({ rows }) {
+      const [row] = typed<Omit<Extract<Taken, { kind: 'taken' }>, 'kind'>>(rows)
+      return row === undefined ? { kind: rows === undefined ? 'lost' : 'busy' } : { kind: 'taken', ...row }
+    },
+  },
+  save: {
+    parameters: { run: 'text', id: 'text', known: 'list', holds: 'list', contents: 'list', scores: 'list', freed: 'list' },
+    isDurable: true,
+    derive: ({ rows }) => ({
+      holds: rows.filter(({ mayBeFree }) => !mayBeFree).map(holdOf),
+      freed: rows.filter(({ frees }) => frees).map(holdOf),
+      contents: rows.flatMap(({ key, hold, content }) =>
+        content === undefined ? [] : { key, hold, version: content.version, data: content.data },
+      ),
+      scores: rows.flatMap(({ key, hold, content }) => {
+        const { name, scores = {} } = content?.boards ?? {}
+        return Object.entries(scores).map(([board, score]) => ({ key, hold, board, name, score }))
+      }),
+    }),
+    steps: [
+      { as: 'before', sql: 'SELECT save FROM tickmesh_runs WHERE id = :run FOR UPDATE' },
+      {
+        as: 'fenced',
+        sql: `UPDATE tickmesh_runs SET save = :id
+              WHERE id = :run AND save <> :id AND save IN (SELECT value FROM jsonb_array_elements_text(:known))
+              AND NOT EXISTS (SELECT 1 FROM ${HOLDS} AS given
+                              WHERE NOT EXISTS (SELECT 1 FROM tickmesh_saved AS saved WHERE ${IS_HELD}))
+              RETURNING id`,
+        endsIf: 'none',
+      },
+      `UPDATE tickmesh_saved AS saved SET version = given.version, data = given.data
+       FROM ${CONTENTS} AS given WHERE ${IS_HELD}`,
+      `INSERT INTO tickmesh_scores AS scores (board, account, name, score)
+       SELECT given.board, saved.account, given.name, given.score
+       FROM ${SCORES} AS given CROSS JOIN tickmesh_saved AS saved WHERE ${IS_HELD} ORDER BY 2, 1
+       ON CONFLICT (account, board) DO UPDATE SET name = excluded.name, score = excluded.score
+       WHERE scores.name <> excluded.name OR scores.score <> excluded.score`,
+      `UPDATE tickmesh_saved AS saved SET run = NULL FROM ${FREED} AS given WHERE ${IS_HELD}`,
+    ],
+    result: ({ before, fenced }, { id }) => (fenced?.length === 1 || before?.[0]?.save === id ? 'saved' : 'lost'),
+  },
+  endRun: {
+    parameters: { run: 'text', save: 'text' },
+    isDurable: false,
+    steps: ['DELETE FROM tickmesh_runs WHERE id = :run AND save = :save'],
+    result: () => null,
+  },
+  renew: {
+    parameters: { runs: 'list' },
+    isDurable: false,
+    steps: [
+      { as: 'alive', sql: `SELECT id FROM tickmesh_runs WHERE id IN ${RUNS} ORDER BY id FOR UPDATE`, endsIf: 'none' },
+      `UPDATE tickmesh_runs SET seen_ms = :now WHERE id IN ${RUNS}`,
+      { as: 'wanted', sql: `SELECT run, key, hold FROM tickmesh_saved WHERE run IN ${RUNS} AND run IS NOT NULL AND wanted = 1` },
+    ],
+    result({ alive = [], wanted }, { runs }) {
+      const ids = new Set(alive.map(({ id }) => id))
+      return { missing: runs.filter((run) => !ids.has(run)), wanted: typed(wanted) }
+    },
+  },
+}

@@ -1,0 +1,136 @@
+/** Runs the operations on SQLite, synchronously. A server has this in a thread of its own. */
+import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
+import { SWEEP, TRANSACTIONS } from './all-sql.ts'
+import { failure } from './requests.ts'
+import type { Sqlite, SqliteStatement } from './sqlite-driver.ts'
+import { CREATE_META, checkFormat, MIGRATIONS, READ_FORMAT } from './tables.ts'
+import { type Found, PARAMETER, type Row, type Statements, type Value, valuesOf } from './transaction.ts'
+
+export interface SqliteHost {
+  nowMs(): number
+  drawId(): string
+}
+
+export interface Asked<Name extends Operation = Operation> {
+  readonly name: Name
+  readonly given: Given<Name>
+  done(answer: Answer<Name>): void
+}
+
+/** SQLite runs one transaction at a time, so it needs no locks. It compares texts by their bytes anyway. */
+function translated(sql: string): string {
+  return sql
+    .replace(/ FOR UPDATE| COLLATE "C"/g, '')
+    .replace(/jsonb_array_elements(_text)?/g, 'json_each')
+    .replaceAll('GREATEST', 'MAX')
+}
+
+export class SqliteStore implements Store {
+  readonly #sqlite: Sqlite
+  readonly #host: SqliteHost
+  readonly #prepared = new Map<string, { readonly statement: SqliteStatement; readonly names: readonly string[] }>()
+
+  /** Creates or migrates the tables. If that throws, `sqlite` is closed. */
+  constructor(sqlite: Sqlite, host: SqliteHost) {
+    this.#sqlite = sqlite
+    this.#host = host
+    try {
+      // The build for WebAssembly survives a kill only with a write-ahead log, and has that only with an exclusive lock.
+      sqlite.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA journal_size_limit = 16777216')
+      sqlite.exec('PRAGMA foreign_keys = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -16384')
+      this.#transact(true, () => {
+        sqlite.exec(CREATE_META)
+        const format = Number(this.query(READ_FORMAT)[0]?.format)
+        checkFormat(format)
+        for (const migration of MIGRATIONS.slice(format)) sqlite.exec(translated(migration))
+      })
+    } catch (error) {
+      this.close()
+      throw error
+    }
+  }
+
+  ask<Name extends Operation>(name: Name, given: Given<Name>, done: (answer: Answer<Name>) => void): void {
+    this.askAll([{ name, given, done }])
+  }
+
+  /** Commits the requests together, so they wait for the disk only once. One that fails does not fail the others. */
+  askAll<Name extends Operation>(requests: readonly Asked<Name>[]): void {
+    let answers: (() => void)[]
+    try {
+      const isDurable = requests.some(({ name }) => TRANSACTIONS[name].isDurable)
+      answers = this.#transact(isDurable, () =>
+        requests.map(({ name, given, done }) => {
+          const transaction = TRANSACTIONS[name]
+          const result = transaction.result(this.#run(transaction, valuesOf(transaction, given)), given)
+          return () => done({ ok: true, result })
+        }),
+      )
+    } catch (error) {
+      answers = requests.map((one) => () => (requests.length > 1 ? this.askAll([one]) : one.done(failure(error))))
+    }
+    for (const answer of answers) answer()
+  }
+
+  sweep(): void {
+    this.#transact(SWEEP.isDurable, () => this.#run(SWEEP, {}))
+  }
+
+  /** Runs one statement, with `?` for each value. */
+  query(sql: string, values: readonly Value[] = []): Row[] {
+    const statement = this.#sqlite.prepare(sql)
+    try {
+      return statement.all(values)
+    } finally {
+      statement.free()
+    }
+  }
+
+  close(): void {
+    this.#freeStatements()
+    this.#sqlite.close()
+  }
+
+  #transact<Result>(isDurable: boolean, work: () => Result): Result {
+    try {
+      this.#sqlite.exec(`PRAGMA synchronous = ${isDurable ? 'FULL' : 'NORMAL'}; BEGIN IMMEDIATE`)
+      const result = work()
+      this.#sqlite.exec('COMMIT')
+      return result
+    } catch (error) {
+      // In the build for WebAssembly, a statement that has failed fails again.
+      this.#freeStatements()
+      // After some errors, SQLite has rolled back by itself. The savepoint then begins a transaction to roll back.
+      this.#sqlite.exec('SAVEPOINT failed; ROLLBACK')
+      throw error
+    }
+  }
+
+  #run({ steps }: Statements, given: Readonly<Record<string, Value>>): Found {
+    const now = this.#host.nowMs()
+    const read = (name: string) => (name === 'now' ? now : name === 'drawn' ? this.#host.drawId() : (given[name] ?? null))
+    const found: Record<string, Row[]> = {}
+    for (const step of steps) {
+      const { statement, names } = this.#prepare(typeof step === 'string' ? step : step.sql)
+      const rows = statement.all(names.map(read))
+      if (typeof step === 'string') continue
+      found[step.as] = rows
+      if (step.endsIf === (rows.length > 0 ? 'some' : 'none')) break
+    }
+    return found
+  }
+
+  #prepare(sql: string) {
+    const prepared = this.#prepared.get(sql) ?? {
+      statement: this.#sqlite.prepare(translated(sql).replace(PARAMETER, '?')),
+      names: [...sql.matchAll(PARAMETER)].map(([, name = '']) => name),
+    }
+    this.#prepared.set(sql, prepared)
+    return prepared
+  }
+
+  #freeStatements(): void {
+    for (const { statement } of this.#prepared.values()) statement.free()
+    this.#prepared.clear()
+  }
+}

@@ -1,0 +1,56 @@
+/** The tables, in SQL that both databases run. Times are ms since 1970, by the database's clock. */
+
+/** Every format has this table. Its row `format` says how many migrations have run. */
+export const CREATE_META = `CREATE TABLE IF NOT EXISTS tickmesh_meta (name text PRIMARY KEY, value text NOT NULL);
+  INSERT INTO tickmesh_meta VALUES ('format', '0') ON CONFLICT DO NOTHING`
+export const READ_FORMAT = `SELECT CAST(value AS integer) AS format FROM tickmesh_meta WHERE name = 'format'`
+
+/** Never change a migration that was released. Add one. */
+export const MIGRATIONS: readonly string[] = [
+  `CREATE TABLE tickmesh_runs (id text COLLATE "C" PRIMARY KEY, save text NOT NULL, seen_ms double precision NOT NULL);
+
+  CREATE TABLE tickmesh_saved (
+    key text COLLATE "C" PRIMARY KEY,
+    account text COLLATE "C",
+    run text COLLATE "C" REFERENCES tickmesh_runs ON DELETE SET NULL,
+    wanted integer NOT NULL DEFAULT 0,
+    hold bigint NOT NULL DEFAULT 0,
+    version integer NOT NULL DEFAULT 0,
+    data text
+  );
+  CREATE INDEX tickmesh_saved_account ON tickmesh_saved (account);
+  CREATE INDEX tickmesh_saved_run ON tickmesh_saved (run, wanted) WHERE run IS NOT NULL;
+
+  CREATE TABLE tickmesh_scores (
+    board text COLLATE "C" NOT NULL,
+    account text COLLATE "C" NOT NULL,
+    name text NOT NULL,
+    score double precision NOT NULL,
+    mu double precision,
+    sigma double precision,
+    PRIMARY KEY (account, board)
+  );
+  CREATE INDEX tickmesh_scores_top ON tickmesh_scores (board, score DESC, account);
+
+  CREATE TABLE tickmesh_results (id text PRIMARY KEY, places text NOT NULL, at_ms double precision NOT NULL);
+  CREATE INDEX tickmesh_results_age ON tickmesh_results (at_ms);
+
+  CREATE TABLE tickmesh_logins (
+    issuer text NOT NULL,
+    subject text NOT NULL,
+    account text NOT NULL UNIQUE,
+    PRIMARY KEY (issuer, subject)
+  );
+
+  CREATE TABLE tickmesh_bans (subject text PRIMARY KEY, until_ms double precision, reason text NOT NULL);
+
+  INSERT INTO tickmesh_meta VALUES ('ban_revision', '0'), ('deleted_hold', '0')`,
+].map((sql, at) => `${sql}; UPDATE tickmesh_meta SET value = '${at + 1}' WHERE name = 'format'`)
+
+/** Throws unless this release can use the format. */
+export function checkFormat(format: number): void {
+  if (format <= MIGRATIONS.length) return
+  throw new Error(
+    `Its tables have format ${format}, but this Tickmesh knows only up to ${MIGRATIONS.length}. Use the newer Tickmesh, or restore a backup.`,
+  )
+}
