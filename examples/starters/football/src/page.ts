@@ -19,7 +19,11 @@ const server = import.meta.env.VITE_SERVER_URL || 'tickmesh'
 keepPlaying(
   game,
   server,
-  { resumeAfterReload: true, sample: () => ({ move: stage.toPitch(input.move), kick: input.held('kick') }) },
+  {
+    resumeAfterReload: true,
+    reloadWhen: 'ended',
+    sample: () => ({ move: stage.toPitch(input.move), kick: input.held('kick') }),
+  },
   play,
 )
 

@@ -24,6 +24,7 @@ const options = {
   room: location.hash.slice(1) || 'main',
   options: { name: new URLSearchParams(location.search).get('name') ?? '' },
   resumeAfterReload: true,
+  reloadWhen: 'ended' as const,
   sample: () => ({ move: hands.move }),
 }
 // A page on another host, such as a portal, is built with VITE_SERVER_URL=wss://game.example.com.

@@ -20,6 +20,7 @@ const options = {
   room: location.hash.slice(1) || 'main',
   options: { name: new URLSearchParams(location.search).get('name') ?? '' },
   resumeAfterReload: true,
+  reloadWhen: 'ended' as const,
   // Cars accelerate by themselves, so one thumb is enough. Pulling back brakes.
   sample: () => ({ steer: hands.move.x, brake: hands.move.y > 0.7, drift: hands.held('drift') }),
 }
