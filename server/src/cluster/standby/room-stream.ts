@@ -22,8 +22,8 @@ const SLOW_MS = 500
 const REPLACE_EVERY_MS = 2_000
 /** A shard that could not keep a copy, or made no progress with it, is not chosen again for this long. */
 const AVOID_MS = 10_000
-/** The record of a rest is sent alone if no tick follows within this time. */
-const REST_WAITS_MS = 100
+/** A record that waits for the next tick is sent alone if none follows within this time. */
+const RECORD_WAITS_MS = 100
 const EXPLAIN_MS = 2_000
 const NOT_KEPT = 'the difference is unknown, because the two states could not be compared'
 
@@ -91,6 +91,8 @@ export class RoomStream {
     }
     log.append(record, nowMs)
     for (const standby of this.standbys.values()) {
+      // A planned move may stop the room after any tick, and then waits for the standbys.
+      if (record.mayWait === true && standby.isKnowing && !standby.role.isPinned) continue
       // The record of a rest waits for the next tick, so that both share a message. An older shard cannot read it.
       if (record.stillTicks === undefined) standby.stream(nowMs)
       else if (standby.said.takesRests !== true) standby.restart(nowMs)
@@ -136,7 +138,7 @@ export class RoomStream {
     for (const [shardId, untilMs] of this.#avoided)
       if (nowMs >= untilMs) this.#mustChoose = this.#avoided.delete(shardId)
     for (const standby of this.standbys.values()) {
-      if (this.#isResting && standby.lagMs(nowMs) > REST_WAITS_MS) standby.stream(nowMs)
+      if (standby.lagMs(nowMs) > RECORD_WAITS_MS) standby.stream(nowMs)
       if (!standby.look(nowMs)) this.#avoid(standby, nowMs)
       if (standby.role.isCore && this.#isSlow(standby, nowMs)) this.#mustChoose = true
     }

@@ -4,6 +4,7 @@ import { describeGame, JournalStream, packedLevelOf, revisionNote } from '@tickm
 import type { Log } from '../../log/log-line.ts'
 import type { RoomListing } from '../attributes/room-listing.ts'
 import type { Effects } from '../effects/effects.ts'
+import { groupTicksOf } from '../lifecycle/tick-groups.ts'
 import type { Stepper } from '../match.ts'
 import type { MessageLog } from '../messages/message-log.ts'
 import type { Absence } from '../players/absences.ts'
@@ -98,10 +99,21 @@ export class StandbyRecorder implements Stepper {
     this.taker.look()
     this.look()
     const journal = this.stream.tick(this.taker.notes, this.mode)
-    const record = { tick, journal, session: packNotes(this.notes), restsUntil }
+    const record = { tick, journal, session: packNotes(this.notes), restsUntil, mayWait: this.mayWait(tick) }
     const { level } = this.parts.match.sim.world
     this.standbyStream.append(level === this.level ? record : { ...record, hasNewLevel: true })
     this.level = level
+  }
+
+  /** Whether a tick has no snapshot, and nothing else for players or effects. The wait is as short as in a group of ticks. */
+  private mayWait(tick: number): boolean {
+    const { match, hooks, seats } = this.parts
+    if (tick % groupTicksOf(match.game) === 0 || this.restsUntil !== undefined) return false
+    if (this.taker.notes.length > 0) return false
+    for (let i = 0; i < this.notes.length; i++) if (this.notes[i]?.[0] !== 'random') return false
+    // With datagrams or interest management, any tick may have snapshots.
+    for (let i = 0; i < seats.players.length; i++) if (seats.players[i]?.connection.link.ordered === false) return false
+    return hooks.rules.interest === undefined
   }
 
   /** Tells the standbys that the room has skipped `stillTicks` ticks, up to `tick`. */

@@ -13,6 +13,8 @@ export interface TickRecord {
   readonly stillTicks?: number | undefined
   /** Only if the room rests after this record: the next tick that is sure to run. */
   readonly restsUntil?: number | undefined
+  /** True if no output waits for this tick. It may then share a message, and its acknowledgement, with the next one. */
+  readonly mayWait?: boolean
 }
 
 /** Everything that another shard needs to continue the room after `tick`. */

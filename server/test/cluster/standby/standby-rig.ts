@@ -105,6 +105,7 @@ export class Shard extends SimulatedProcess {
   readonly rooms = new Map<string, ToyRoom>()
   readonly diverged: string[] = []
   keyframeBytes = 40
+  mayWait = (_tick: number) => false
   recordBytes = 4
   isFull = false
   /** Acts like a shard of a release that knows no rests. */
@@ -174,7 +175,8 @@ export class Shard extends SimulatedProcess {
     const { tick, restsUntil } = room
     const journal = new Uint8Array(Math.max(4, this.recordBytes))
     new DataView(journal.buffer).setUint32(0, tick)
-    this.standby.append(id, { tick, journal, session: new Uint8Array(0), stillTicks, restsUntil }, nowMs)
+    const mayWait = this.mayWait(tick)
+    this.standby.append(id, { tick, journal, session: new Uint8Array(0), stillTicks, restsUntil, mayWait }, nowMs)
   }
 }
 

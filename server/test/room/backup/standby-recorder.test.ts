@@ -36,6 +36,16 @@ describe('records', () => {
     expect(replica.explain(core.backup.stateAt(core.match.tick) ?? new Uint8Array(0))).toBeUndefined()
   })
 
+  it('may wait only between snapshots, and only if they have no news of players', () => {
+    const { server, core, line } = protectedRoom()
+    const hasSnapshot = (tick: number) => tick % core.match.game.ticksPerSnapshot === 0
+    for (let joins = 0; joins < 3; joins++) server.play([server.join()], 10 + joins, [60])
+    const waiting = line.records.filter(({ mayWait }) => mayWait)
+    expect(waiting.length).toBeGreaterThan(line.records.length / 3)
+    expect(line.records.some(({ tick, session }) => !hasSnapshot(tick) && session.length > 0)).toBe(true)
+    expect(waiting.filter(({ tick, session }) => hasSnapshot(tick) || session.length > 0)).toEqual([])
+  })
+
   it('switch between inputs and states when the stream asks for it, and are always states if the game has interest', () => {
     const { server, core, line: standbyStream } = protectedRoom()
     server.join()
