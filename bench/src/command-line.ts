@@ -17,6 +17,11 @@ const measured = ['grid', 'seconds', 'warm-up', 'jitter-shape', 'only', 'seed', 
 
 export const commandOptions = {
   codec: { values: ['seconds'], flags: ['json'], words: 0 },
+  cores: {
+    values: ['starters', 'only', 'players', 'seconds', 'pairs', 'matches', 'kills', 'shard-flags'],
+    flags: ['json'],
+    words: 0,
+  },
   gossip: { values: ['seed', 'hours'], flags: ['json', 'quick'], words: 0 },
   interest: {
     values: ['entities', 'players', 'seconds', 'transport', 'sample'],

@@ -7,6 +7,7 @@ import { type CommandName, checkArguments, isCommand, problemText } from './comm
 
 const commands: Readonly<Record<CommandName, () => Promise<{ run(args: readonly string[]): Promise<void> }>>> = {
   codec: () => import('./codec/main.ts'),
+  cores: () => import('./cores/cores.ts'),
   gossip: () => import('./gossip/gossip.ts'),
   failover: () => import('./failover/failover.ts'),
   interest: () => import('./interest/interest.ts'),

@@ -16,6 +16,7 @@ import {
 } from '@tickmesh/client'
 import { type LobbyPlace, NetError } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
+import { pageHost } from './page-host.ts'
 import type { ReleasedCluster } from './released-cluster.ts'
 import { gameOf, type ReleaseGame, type ReleaseShape, type VersionName } from './versions.ts'
 
@@ -38,30 +39,7 @@ export class Page {
     this.#cluster = cluster
     this.#game = games.get(version) ?? gameOf(version)
     games.set(version, this.#game)
-    this.host = {
-      now: () => performance.now(),
-      at: (timeMs, run) => {
-        const timer = setTimeout(() => this.isGone || run(), Math.max(0, timeMs - performance.now())).unref()
-        return () => clearTimeout(timer)
-      },
-      requestFrame: undefined,
-      isAway: () => false,
-      random: Math.random,
-      page: {
-        onHide: (run) => {
-          this.#onHide.add(run)
-          return () => void this.#onHide.delete(run)
-        },
-        onReturn: () => () => {},
-        read: (key) => storage.get(key),
-        write: (key, value) => {
-          if (this.isGone) return
-          if (value === undefined) storage.delete(key)
-          else storage.set(key, value)
-        },
-        wallMs: Date.now,
-      },
-    }
+    this.host = pageHost(storage, { isGone: () => this.isGone, onHide: this.#onHide })
     this.reloads = autoReload({ host: this.host, reload })
   }
 

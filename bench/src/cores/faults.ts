@@ -1,0 +1,81 @@
+/** Kills shards and releases a changed step while matches are played, and counts what the players lose. */
+import { setTimeout as wait } from 'node:timers/promises'
+import { median, round, sum } from '../figures.ts'
+import { progress } from '../report.ts'
+import { StartedGame } from './started-game.ts'
+import type { StarterGame } from './starter-game.ts'
+import { TabPlayer } from './tab-player.ts'
+
+export interface FaultPlan {
+  readonly matches: number
+  readonly kills: number
+  readonly shardFlags: readonly string[]
+}
+
+/** Play between two faults. It is also enough for the last taps to show in a snapshot. */
+const PLAY_MS = 2_000
+
+export async function playThroughFaults(game: StarterGame, { matches, kills, shardFlags }: FaultPlan) {
+  await game.countTaps()
+  const { factsOf } = await game.import('bench/bench-player')
+  const { roomSize } = factsOf(await game.newestBuild(), game.choices)
+  return StartedGame.during(game.folder, shardFlags, async (server) => {
+    const players = Array.from(
+      { length: matches * roomSize },
+      (_, n) => new TabPlayer(game, server.url, `match-${Math.floor(n / roomSize)}`, n % roomSize, n + 1),
+    )
+    try {
+      for (let n = 0; n < players.length; n += roomSize)
+        await Promise.all(players.slice(n, n + roomSize).map((player) => player.load()))
+      for (const player of players) player.isTapping = true
+      await recover(server, players)
+
+      const killMs: number[] = []
+      for (let kill = 1; kill <= kills; kill++) {
+        await server.killBusiest()
+        const pauses = (await recover(server, players)).filter(({ wasCutOff }) => wasCutOff).map(({ ms }) => ms)
+        if (pauses.length === 0) throw new Error(`Kill ${kill} hit no player. ${JSON.stringify(lossesOf(players))}`)
+        progress(`kill ${kill}: ${pauses.length} players waited ${round(median(pauses))} ms`)
+        killMs.push(...pauses)
+      }
+
+      await game.changeStep()
+      await recover(server, players)
+      await server.roll()
+      const releaseMs = (await recover(server, players)).map(({ ms }) => ms)
+      for (const player of players) player.isTapping = false
+      await wait(PLAY_MS)
+      return { players: players.length, kill: spread(killMs), release: spread(releaseMs), ...lossesOf(players) }
+    } finally {
+      await Promise.all(players.map((player) => player.leave()))
+    }
+  })
+}
+
+/** Waits until all is well again, and returns each player's longest pause. */
+async function recover(server: StartedGame, players: readonly TabPlayer[]) {
+  await server.until('all shards to be ready', () => server.isReady())
+  await server.until('all players', () => players.every(({ isConnected, failure }) => isConnected || failure))
+  await wait(PLAY_MS)
+  return players.map((player) => player.takePause())
+}
+
+function spread(ms: readonly number[]) {
+  return { medianMs: round(median(ms)), longestMs: round(Math.max(0, ...ms)) }
+}
+
+function lossesOf(players: readonly TabPlayer[]) {
+  const failures = players.flatMap(({ failure }) => failure ?? [])
+  const taps = (name: keyof TabPlayer['taps']) => sum(players.map((player) => player.taps[name]))
+  return {
+    presses: { made: taps('made'), droppedByClient: taps('dropped'), refusedAsLate: taps('refused') },
+    reasons: [...new Set(failures.map(({ why }) => why))],
+    wrong: {
+      matchesLost: new Set(failures.filter(({ lost }) => lost === 'match').map(({ room }) => room)).size,
+      seatsLost: failures.length,
+      pressesLost: taps('lost'),
+      pressesTwice: taps('twice'),
+      notReloadedOnce: players.filter(({ reloads }) => reloads !== 1).length,
+    },
+  }
+}

@@ -1,0 +1,91 @@
+/** A starter as an author has it: made by `tickmesh new`, with the packed package installed. */
+import { readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import type { PlayChoices } from '../../../tickmesh/src/bench/bench-player.ts'
+import { type PackedPackage, run } from '../../../tickmesh/test/package/packed-package.ts'
+
+/** For each starter: the entity that a player steers, and a change of its speed. */
+export const STARTERS = {
+  football: { entity: 'player', speed: 'player: 250', faster: 'player: 280' },
+  land: { entity: 'runner', speed: 'run: 15', faster: 'run: 16' },
+} as const
+
+export type StarterName = keyof typeof STARTERS
+
+interface Installed {
+  client: typeof import('../../../tickmesh/src/client.ts')
+  'bench/bench-player': typeof import('../../../tickmesh/src/bench/bench-player.ts')
+  'bench/game-copy': typeof import('../../../tickmesh/src/bench/game-copy.ts')
+  'bench/load/crowd': typeof import('../../../tickmesh/src/bench/load/crowd.ts')
+}
+
+export class StarterGame {
+  readonly name: StarterName
+  readonly folder: string
+  /** Players are the starter's bots, in rooms as large as its bots would fill. */
+  readonly choices: PlayChoices
+  #builds = 0
+
+  constructor(name: StarterName, parent: string) {
+    this.name = name
+    this.folder = join(parent, name)
+    const file = join(this.folder, 'dist/server/game.mjs')
+    this.choices = {
+      file,
+      roomSize: undefined,
+      isRandom: false,
+      sendsMessages: false,
+      roomOptions: undefined,
+      auth: undefined,
+      seed: 1,
+    }
+  }
+
+  static async create({ folder }: PackedPackage, name: StarterName): Promise<StarterGame> {
+    const game = new StarterGame(name, folder)
+    await run(folder, ['npx', 'tickmesh', 'new', name, '--starter', name])
+    await run(game.folder, ['npm', 'install'])
+    await game.#build()
+    return game
+  }
+
+  /** The built game uses the installed package, so its players must use that, too. */
+  import<Name extends keyof Installed>(name: Name): Promise<Installed[Name]> {
+    return import(pathToFileURL(join(this.folder, 'node_modules/tickmesh/lib/tickmesh/dist', `${name}.js`)).href)
+  }
+
+  async newestBuild() {
+    const { gameCopy } = await this.import('bench/game-copy')
+    return gameCopy(this.choices.file, `build-${this.#builds}`)
+  }
+
+  /** The starters have only held keys, which cannot be counted. So this adds the press `tap`, and its sum `taps`. */
+  countTaps(): Promise<void> {
+    const { entity } = STARTERS[this.name]
+    return this.#build(
+      ["} from 'tickmesh'", "$&\nimport { press } from 'tickmesh'"],
+      ['input: {', '$& tap: press(),'],
+      ['fields: {', '$& taps: int(0, 65_535),'],
+      [new RegExp(`(step\\(${entity}, \\{)(.*)`), `$1 tap,$2\n${entity}.taps += tap`],
+    )
+  }
+
+  changeStep(): Promise<void> {
+    const { speed, faster } = STARTERS[this.name]
+    return this.#build([speed, faster])
+  }
+
+  async #build(...edits: (readonly [from: string | RegExp, to: string])[]): Promise<void> {
+    const file = join(this.folder, 'src/game.ts')
+    let text = await readFile(file, 'utf8')
+    for (const [from, to] of edits) {
+      const edited = text.replace(from, to)
+      if (edited === text) throw new Error(`The starter ${this.name} no longer has "${from}". Adapt this bench to it.`)
+      text = edited
+    }
+    await writeFile(file, text)
+    await run(this.folder, ['npm', 'run', 'build'])
+    this.#builds++
+  }
+}
