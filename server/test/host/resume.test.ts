@@ -459,6 +459,18 @@ describe('a resume token', () => {
     expect(server.host.stats).toMatchObject({ players: 1, connections: 1, resumes: 2 })
   })
 
+  it('that reaches a shard over two links at once keeps the first, which its client has chosen by then', () => {
+    const found: Found = { kind: 'here', epoch: [1, 1, 1] }
+    const { server } = start({ directory: { find: () => found, create: () => found, carry: () => undefined } })
+    server.host.runner.openRoom('main')
+    const one = server.join()
+    drop(server, one)
+    const links = [server.connect(), server.connect()]
+    for (const link of links) link.hello({ resume: secretOf(one) })
+    server.run(50)
+    expect(links.map(({ closed }) => closed?.code)).toEqual([undefined, 'NOT_READY'])
+  })
+
   it('in a hello that has waited for the room does not replace a connection that came later', async () => {
     let found: Found | Promise<Found> = { kind: 'here', epoch: [1, 1, 1] }
     const directory = { find: () => found, create: () => found, carry: () => undefined }
