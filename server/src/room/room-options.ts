@@ -40,8 +40,8 @@ export interface RoomOptions {
   readonly spectators: SpectatorLimits | undefined
   /** In a cluster: the number of the room's owner. It also grows if a move fails and the room stays here. */
   epoch?: EpochTriple | undefined
-  /** Plain data that the client gave when it created the room in the lobby. */
-  readonly created?: Readonly<Record<string, unknown>> | undefined
+  /** Plain data that the client gave when it created the room in the lobby. A lasting room wakes with its saved data. */
+  created?: Readonly<Record<string, unknown>> | undefined
   /** Returns false while this shard has no lease, so another one may run the room. Called often, so it must be fast. */
   readonly mayAct?: (() => boolean) | undefined
   /** Cluster time is the time of `clock` plus this, in ms. Default: 0. */

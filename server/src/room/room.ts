@@ -130,7 +130,8 @@ export class ServerRoom implements TickedRoom {
     const news = new RoomNews({ match, time, players: all, changes, feed, groups: this.groups }, options)
     const arrived = new ArrivedInputs(2 * game.maxPlayers, options.clock)
     const { handle } = time
-    const saves = options.saves?.forRoom({ rules, handle, end, options, dismiss: (...who) => this.dismiss(...who) })
+    const saved = { match, rules, timers, effects, players: all, feed, handle, end, options }
+    const saves = options.saves?.forRoom({ ...saved, dismiss: (...who) => this.dismiss(...who) })
     this.saves = saves
     const seats = new Seats(
       all,
@@ -147,7 +148,10 @@ export class ServerRoom implements TickedRoom {
     this.backup = new Backup({ match, time, seats, timers, effects, saves, hooks, end, options })
     const { backup } = this
     this.rest = new RoomRest({ match, time, rules, seats, timers, effects, saves, news, output, backup, feed, end })
-    this.lifecycle = new Lifecycle({ match, time, hooks, seats, arrived, output, news, rest: this.rest }, options)
+    this.lifecycle = new Lifecycle(
+      { match, time, hooks, seats, arrived, output, news, saves, rest: this.rest },
+      options,
+    )
     const stats = () => this.stats
     const reached = { match, hooks, seats, events, timers, effects, saves, output, changes, feed, end, handle, stats }
     hooks.room = new RulesRoom({ ...reached, onlookers: interest?.onlookers }, options)
@@ -157,6 +161,7 @@ export class ServerRoom implements TickedRoom {
   /** Called by the tick loop when a tick is due. `lateMs` is how long ago that was. */
   tick(tick: number, lateMs: number): void {
     if (this.match.isOver) return this.showEnd(tick)
+    if (this.saves?.isWaking === true) return this.wake(this.saves, lateMs)
     this.rest.end(tick - 1)
     if (this.end.isDue) return this.end.endOnceCommitted(tick, this.match.game.tickRate)
     const first = this.lifecycle.firstTick(tick) ?? tick + 1
@@ -164,6 +169,21 @@ export class ServerRoom implements TickedRoom {
     if (first <= tick && this.match.tick === 0) levelOf(this.match)
     for (let earlier = first; earlier < tick; earlier++) this.tick(earlier, 0)
     if (first <= tick && !this.match.isOver && !this.end.isDue) this.run(tick, lateMs)
+  }
+
+  /** Runs instead of a tick until a lasting room has its world. */
+  private wake(saves: RoomSaves, lateMs: number): void {
+    const isAwake = saves.wake(this.restoredParts)
+    const tick = isAwake ? this.match.tick + 1 : 0
+    this.time.handle.renumber(tick)
+    if (!isAwake) return
+    this.backup.woke()
+    this.tick(tick, lateMs)
+  }
+
+  private get restoredParts(): RestoredParts {
+    const { match, seats, hooks, timers, effects, saves, output, feed, end, options } = this
+    return { match, seats, hooks, timers, effects, saves, output, feed, end, options }
   }
 
   /** Everything that happens in a tick, in this order. */
@@ -278,10 +298,8 @@ export class ServerRoom implements TickedRoom {
 
   /** Continues another shard's match. Then call `waitForPlayers` or `goOn` of the lifecycle. Throws MALFORMED. */
   restore(replica: RoomReplica, makeToken: TokenMaker, late?: Uint8Array): void {
-    const { match, seats, hooks, timers, effects, saves, output, feed, end, options } = this
-    const parts: RestoredParts = { match, seats, hooks, timers, effects, saves, output, feed, end, options }
     try {
-      restoreRoom(parts, replica, makeToken, late)
+      restoreRoom(this.restoredParts, replica, makeToken, late)
     } catch (error) {
       this.abandon({ code: 'INTERNAL', message: 'The room could not be restored. Join again.' })
       throw error
@@ -304,8 +322,8 @@ export class ServerRoom implements TickedRoom {
     if (reason.code !== 'INTERNAL') inbox.finishAll()
     inbox.clear()
     this.seats.end(reason)
-    hooks.call('onDispose', undefined, (rules, room) => rules.onDispose?.(room))
-    this.saves?.leave('ended')
+    if (this.saves?.isWaking !== true) hooks.call('onDispose', undefined, (rules, room) => rules.onDispose?.(room))
+    this.saves?.leave(reason.code === 'INTERNAL' ? 'failed' : 'ended')
     this.timers.clear()
     this.backup.end(`${reason.code}: ${reason.message}`)
     // `options` would keep the room in memory, because `onEnd` does.

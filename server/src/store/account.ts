@@ -8,3 +8,8 @@ export function accountOf(identity: unknown): string | undefined {
 export function isStorableName(text: string): boolean {
   return /^[^\0\p{Cs}]{1,200}$/u.test(text)
 }
+
+/** The key of the row in which a lasting room sleeps. */
+export function worldKey(game: string, room: string): string {
+  return `room:${game}:${room}`
+}

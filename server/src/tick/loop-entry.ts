@@ -152,6 +152,16 @@ export class LoopEntry {
     return skipped
   }
 
+  /** Call this inside `tick`. The running tick gets the number `tick`, and later ones count on from it. */
+  renumber(tick: number): void {
+    if (this.state === 'removed') return
+    const { schedule } = this
+    schedule.tickZeroMs = schedule.dueMs(schedule.nextTick - 1 - tick)
+    schedule.nextTick = tick + 1
+    schedule.planAnew()
+    this.#loop.place(this)
+  }
+
   /** Removes the room from the loop. This may be called from inside `tick`, and more than once. */
   remove(): void {
     this.state = 'removed'

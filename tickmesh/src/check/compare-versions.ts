@@ -57,7 +57,10 @@ function changesOf(from: Version, to: Version): GameChange[] {
 }
 
 function upgradeOf({ rules }: Version): UntypedUpgrade | undefined {
-  const { upgrade = false } = rules as { readonly upgrade?: boolean | UntypedUpgrade }
+  const { lasting, upgrade = Boolean(lasting) } = rules as {
+    readonly lasting?: unknown
+    readonly upgrade?: boolean | UntypedUpgrade
+  }
   return upgrade === true ? {} : upgrade || undefined
 }
 

@@ -1,11 +1,16 @@
 /** Copies a running match elsewhere: to its standbys, which can continue it, and into a recording. */
 import { NetError } from '@tickmesh/shared'
+import type { Stepper } from '../match.ts'
 import { JournalRecorder, type Recording } from './journal-recorder.ts'
 import { type CopiedParts, StandbyRecorder } from './standby-recorder.ts'
 import type { Keyframe, KeyframeUse } from './standby-stream.ts'
 
 export class Backup {
   private readonly parts: CopiedParts
+  /** Runs the steps without copying them. */
+  private readonly stepper: Stepper
+  /** Set until the recording begins. That of a lasting room waits for the world. */
+  private recording: Recording | undefined
   private recorder: JournalRecorder | undefined
   private standby: StandbyRecorder | undefined
   /** The newest tick that was copied. */
@@ -15,19 +20,38 @@ export class Backup {
 
   constructor(parts: CopiedParts) {
     this.parts = parts
+    this.stepper = parts.match.stepper
   }
 
   /** Copies each tick from now on. Call this between two ticks, once the room is ready to run. */
   start(recording: Recording | undefined): void {
+    this.recording = recording
+    if (this.parts.saves?.isWaking !== true) this.record()
+    this.feedStandbys(false)
+  }
+
+  /** Call this when a lasting room has got its world, or has learnt that it is new. */
+  woke(): void {
+    const { match } = this.parts
+    if (match.tick > 0) {
+      match.stepper = this.stepper
+      this.feedStandbys(true)
+    }
+    this.record()
+  }
+
+  private record(): void {
+    if (this.recording === undefined) return
+    this.recorder = new JournalRecorder(this.parts, this.recording)
+    this.parts.match.stepper = this.recorder
+    this.recording = undefined
+  }
+
+  private feedStandbys(isWoken: boolean): void {
     const { match, options } = this.parts
-    if (recording !== undefined) {
-      this.recorder = new JournalRecorder(this.parts, recording)
-      match.stepper = this.recorder
-    }
-    if (options.standby !== undefined) {
-      this.standby = new StandbyRecorder(this.parts, options.standby)
-      match.stepper = this.standby
-    }
+    if (options.standby === undefined) return
+    this.standby = new StandbyRecorder(this.parts, options.standby, isWoken)
+    match.stepper = this.standby
   }
 
   /** Call this after each tick, when its snapshot has been stored. */
@@ -63,6 +87,8 @@ export class Backup {
   }
 
   end(reason: string): void {
+    // A room that has never woken still leaves a valid recording.
+    this.record()
     this.recorder?.end(reason)
   }
 

@@ -16,10 +16,10 @@ import type { Seats } from '../players/seats.ts'
 import type { RoomOptions } from '../room-options.ts'
 import type { Hooks } from '../rules/hooks.ts'
 import type { TickTimers } from '../rules/tick-timers.ts'
-import type { RoomSaves } from '../saves/room-saves.ts'
 import type { SpectatorFeed } from '../snapshots/spectator-feed.ts'
 import { restoreHandoffInputs, unpackHandoffInputs } from './handoff-inputs.ts'
 import type { RoomReplica } from './room-replica.ts'
+import type { SaveLedger } from './save-notes.ts'
 import type { LedgerSeat } from './session-ledger.ts'
 
 /** The parts of a new room that get the state of the copy. */
@@ -30,7 +30,7 @@ export interface RestoredParts {
   readonly timers: TickTimers
   readonly effects: Effects
   /** Undefined if the game saves nothing. */
-  readonly saves?: RoomSaves | undefined
+  readonly saves?: { restore(players: readonly ServerPlayer[], ledger: SaveLedger): void } | undefined
   readonly output: RoomOutput
   readonly feed: SpectatorFeed | undefined
   readonly end: RoomEnd
@@ -56,7 +56,11 @@ export function restoreRoom(
   parts.match.tick = match.tick
   parts.match.listing = ledger.listing ?? parts.match.listing
   // Before the first tick, `onCreate` may not be done. It runs again here, so it must find an empty room.
-  if (match.tick > 0) restoreMatch(parts, replica, makeToken)
+  if (match.tick > 0) {
+    restoreMatch(parts, replica)
+    restorePlayers(parts, replica, makeToken)
+    removeUnjoined(parts.match, seats.players)
+  }
   if (parts.saves === undefined && ledger.saves.run !== undefined)
     throw unfit('it saves, but the rules of this shard do not')
   parts.saves?.restore(seats.players, ledger.saves)
@@ -69,7 +73,17 @@ export function restoreRoom(
   if (late !== undefined) takeLate(parts, late)
 }
 
-function restoreMatch(parts: RestoredParts, replica: RoomReplica, makeToken: TokenMaker): void {
+/** Gives a lasting room its saved world, before its first tick. Players who wait for that tick keep their seats. */
+export function restoreWorld(parts: RestoredParts, replica: RoomReplica): void {
+  const { match, output, feed } = parts
+  match.tick = replica.tick
+  match.listing = replica.ledger.listing
+  restoreMatch(parts, replica)
+  output.startAfter(match.tick)
+  if (feed !== undefined) restoreFeed(feed, match, [])
+}
+
+function restoreMatch(parts: RestoredParts, replica: RoomReplica): void {
   const { match, timers, effects } = parts
   const { ledger } = replica
   continueFrom(match.sim, replica.match.sim)
@@ -78,8 +92,6 @@ function restoreMatch(parts: RestoredParts, replica: RoomReplica, makeToken: Tok
   if (ledger.random !== undefined) match.random.restore(ledger.random)
   for (const timer of ledger.timers.values()) timers.restore(timer)
   for (const effect of ledger.effects.values()) effects.restore(effect)
-  restorePlayers(parts, replica, makeToken)
-  removeUnjoined(match, parts.seats.players)
 }
 
 /** Frees the seats of players whose `onJoin` was not done on the previous shard. Their clients have to join again. */

@@ -1,5 +1,5 @@
 /** The session notes of a room that saves, and what a standby keeps of them. Shards of earlier releases refuse them. */
-import { isCount } from '@tickmesh/shared/internal'
+import { is, isCount, optional, record } from '@tickmesh/shared/internal'
 
 export type SaveNote =
   /** The room's run in the database, its last confirmed save, and all later ones. */
@@ -8,7 +8,7 @@ export type SaveNote =
   | readonly ['row', key: string, hold: number, version: number, data: string, isLeft: boolean]
   | readonly ['row-off', key: string]
 
-const isString = (value: unknown): boolean => typeof value === 'string'
+const isString = (value: unknown): value is string => typeof value === 'string'
 /** A room has up to 1,000 players, and keeps the rows of those who have left until a save frees them. */
 const MAX_ROWS = 16_384
 
@@ -18,6 +18,18 @@ export const SAVE_CHECKS: Readonly<Record<SaveNote[0], (fields: readonly unknown
     isString(key) && Number.isSafeInteger(hold) && isCount(version) && isString(data) && typeof isLeft === 'boolean',
   'row-off': ([key]) => isString(key),
 }
+
+/** What a room saves. Changed rules are no new version of the game, so a shard compares this before it takes a copy. */
+export interface SavesHead {
+  readonly character?: { readonly name: string; readonly version: number }
+  /** The room's id, if its world lasts. */
+  readonly world?: string
+}
+
+export const SAVES_HEAD = record<SavesHead>({
+  character: optional(record({ name: is(isString), version: is(isCount) })),
+  world: optional(is(isString)),
+})
 
 export class SaveLedger {
   run: { readonly id: string; readonly known: readonly string[] } | undefined

@@ -26,7 +26,7 @@ import {
   SERVER_CONTROL_LIMITS,
 } from '@tickmesh/shared/internal'
 import type { RoomListing } from '../attributes/room-listing.ts'
-import { SAVE_CHECKS, type SaveNote } from './save-notes.ts'
+import { SAVE_CHECKS, SAVES_HEAD, type SaveNote, type SavesHead } from './save-notes.ts'
 
 /** Describes a player who has joined. The journal contains only the player's id. */
 export interface WhoNote {
@@ -122,6 +122,8 @@ export interface StandbyHead {
   readonly physicsRevision?: number
   /** Only if the room rests: the next tick that is sure to run. This is no note, because older shards refuse unknown notes. */
   readonly restsUntil?: number
+  /** Only if the room saves. */
+  readonly saves?: SavesHead
 }
 
 /** Size limits of one note. They are large because a `said` note contains a whole message. */
@@ -206,6 +208,7 @@ const readHead = readerOf(
     backTo: optional(is(isText)),
     physicsRevision: optional(is(isCount)),
     restsUntil: optional(is(isCount)),
+    saves: optional(SAVES_HEAD),
   }),
 )
 

@@ -1,6 +1,6 @@
 /** Sends each tick to the room's standbys. Some changes may be sent twice, which does no harm. */
 import type { CloseReason, RandomState } from '@tickmesh/shared'
-import { describeGame, JournalStream, packedLevelOf, revisionNote } from '@tickmesh/shared/internal'
+import { JournalStream, packedLevelOf } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
 import type { RoomListing } from '../attributes/room-listing.ts'
 import type { Effects } from '../effects/effects.ts'
@@ -11,9 +11,10 @@ import type { Absence } from '../players/absences.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Reservation } from '../players/resume-token.ts'
 import type { RoomOptions } from '../room-options.ts'
-import { type UntypedRules, wayBackOf } from '../rules/rules.ts'
+import type { UntypedRules } from '../rules/rules.ts'
 import type { TickTimers } from '../rules/tick-timers.ts'
 import type { RoomSaves } from '../saves/room-saves.ts'
+import { headOf } from './keyframe-head.ts'
 import { type NotedParts, NoteTaker } from './note-taker.ts'
 import { MAX_SAID_BYTES } from './session-ledger.ts'
 import {
@@ -72,7 +73,8 @@ export class StandbyRecorder implements Stepper {
   private listing: RoomListing | undefined
   private readonly reserved = new Map<number, Reservation>()
 
-  constructor(parts: CopiedParts, standbyStream: StandbyStream) {
+  /** `isWoken`: the copies so far are of a lasting room that had no world yet. */
+  constructor(parts: CopiedParts, standbyStream: StandbyStream, isWoken = false) {
     const { match, timers, effects } = parts
     this.parts = parts
     this.standbyStream = standbyStream
@@ -81,7 +83,7 @@ export class StandbyRecorder implements Stepper {
     this.taker = new NoteTaker(parts)
     this.sessions = Array.from({ length: match.game.seatRows }, nobody)
     this.random = match.random.state()
-    this.level = match.sim.world.level
+    this.level = isWoken ? {} : match.sim.world.level
     timers.changes = this.timerChanges
     effects.changes = this.effectChanges
     this.look()
@@ -135,23 +137,13 @@ export class StandbyRecorder implements Stepper {
 
   /** Returns everything that a new standby needs to continue after the newest tick. Call this between two ticks. */
   keyframe(use: KeyframeUse): Keyframe {
-    const { options, match, hooks } = this.parts
-    const back = wayBackOf(hooks.rules)
-    const { game, history, seeds } = match
-    const historyTicks = use === 'for-upgrade' ? 1 : history.capacity
+    const { options, match, hooks, saves } = this.parts
+    const head = headOf(match, hooks.rules, options, use)
+    const { historyTicks } = head
     const about = packHead({
-      game: game.id,
-      schema: game.schemaHash,
-      build: options.build ?? '',
-      ...(game.build !== undefined && { buildName: game.build }),
-      tickRate: game.tickRate,
-      worldInts: game.worldInts,
-      historyTicks,
-      ...seeds,
-      ...revisionNote(match.sim.world),
+      ...head,
       ...(this.restsUntil !== undefined && { restsUntil: this.restsUntil }),
-      created: (options.created ?? {}) as Parameters<typeof packHead>[0]['created'],
-      ...(use === 'for-standby' ? {} : { definition: describeGame(game), ...(back && { backTo: back.to }) }),
+      ...(saves && { saves: saves.head }),
     })
     const level = packedLevelOf(match.sim.world)?.bytes
     const journal = this.stream.keyframe(this.taker.state(), historyTicks, MAX_WORLDS_BYTES - (level?.length ?? 0))

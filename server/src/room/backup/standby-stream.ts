@@ -7,7 +7,7 @@ export interface TickRecord {
   readonly journal: Uint8Array
   /** What else has changed: players, timers, effects and so on, as returned by `packNotes`. Empty if nothing has. */
   readonly session: Uint8Array
-  /** True if the room got its level just before this tick. Earlier keyframes lack it, so a new one must replace them. */
+  /** True if the room got its level, or its saved world, just before this tick. Earlier keyframes lack it, so a new one must replace them. */
   readonly hasNewLevel?: boolean
   /** Only in the record of a rest: how many ticks it stands for. `tick` is the last of them. */
   readonly stillTicks?: number | undefined

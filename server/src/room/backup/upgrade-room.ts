@@ -19,7 +19,7 @@ import {
   versionText,
 } from '@tickmesh/shared/internal'
 import { AttributeSet } from '../attributes/attribute-set.ts'
-import { type UntypedRules, wayBackOf } from '../rules/rules.ts'
+import { savesProblem, type UntypedRules, wayBackOf } from '../rules/rules.ts'
 import { RoomReplica } from './room-replica.ts'
 import type { SessionLedger } from './session-ledger.ts'
 import { packHead, packNotes, type SessionNote, unpackHead } from './session-notes.ts'
@@ -28,7 +28,7 @@ import type { Keyframe, TickRecord } from './standby-stream.ts'
 /** The version to which a room moves on. */
 export interface NextVersion {
   readonly game: CompiledGame
-  readonly rules: Pick<UntypedRules, 'upgrade' | 'timers' | 'effects'>
+  readonly rules: Pick<UntypedRules, 'upgrade' | 'timers' | 'effects' | 'character' | 'lasting' | 'keepEntities'>
 }
 
 const NO_UPGRADE = 'the rules have no `upgrade`'
@@ -61,26 +61,32 @@ export function upgraderOf(next: NextVersion): Upgrader {
       back === undefined
         ? keyframe
         : { ...keyframe, back: packValuesBack(new RoomReplica(next.game, keyframe, NO_CLOCK).match, back) },
-    isAllowed: (next.rules.upgrade ?? false) !== false,
+    isAllowed: Boolean(next.rules.upgrade ?? next.rules.lasting),
     isNeeded: (keyframe) => needsUpgrade(next.game, keyframe),
     upgrade: (keyframe, records = []) => upgradeRoom(next, keyframe, records),
   }
 }
 
 /** False if the keyframe does not describe its game, as in files of earlier releases of Tickmesh. */
-function needsUpgrade(game: CompiledGame, keyframe: Keyframe): boolean {
+export function needsUpgrade(game: CompiledGame, keyframe: Keyframe): boolean {
   const from = unpackHead(keyframe.about)?.definition
   return (
     from !== undefined && !versionsFit(versionText(from.schema, from.build), versionText(game.schemaHash, game.build))
   )
 }
 
-function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly TickRecord[]): RoomReplica {
+/** Returns the version of a copy, and in a rollback to `game`, the values for it. Throws UpgradeRefusal. */
+export function originOf(game: CompiledGame, keyframe: MovingRoom) {
   const { definition: from, backTo } = unpackHead(keyframe.about) ?? {}
   if (from === undefined) throw new UpgradeRefusal('it was saved without a description of its version')
-  const goesBack = backTo !== undefined && backTo === next.game.build
+  const goesBack = backTo !== undefined && backTo === game.build
   if (goesBack && keyframe.back === undefined)
     throw new UpgradeRefusal('it needs `rules.upgrade.back`, which only a running shard of its version has')
+  return { from, back: goesBack ? keyframe.back : undefined }
+}
+
+function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly TickRecord[]): RoomReplica {
+  const { from, back } = originOf(next.game, keyframe)
   // Before its first tick, a room may have no level yet. `onCreate` then runs again.
   const level = keyframe.tick + records.length === 0 ? undefined : levelFor(next, from, keyframe.level)
   const { level: _old, ...rest } = keyframe
@@ -97,12 +103,12 @@ function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly 
     if (old.isDamaged || (old.diverged !== undefined && !usesNewSteps))
       throw new UpgradeRefusal(`its ticks from ${old.diverged} on can only be computed with the code of its version`)
   }
-  return upgradeReplica(next, from, old, goesBack ? keyframe.back : undefined, level)
+  return upgradeReplica(next, from, old, back, level)
 }
 
 /** Converts the packed level of the other version. Returns undefined if this version has none. */
 export function levelFor({ game, rules }: NextVersion, from: GameDescription, old: Uint8Array | undefined) {
-  const { upgrade = false } = rules
+  const { upgrade = Boolean(rules.lasting) } = rules
   if (upgrade === false) throw new UpgradeRefusal(NO_UPGRADE)
   return upgradeLevel(old, from.build, game, upgrade === true ? {} : upgrade)?.bytes
 }
@@ -115,9 +121,11 @@ export function upgradeReplica(
   back?: Uint8Array,
   level?: Uint8Array,
 ): RoomReplica {
-  const { upgrade = false } = rules
+  const { upgrade = Boolean(rules.lasting) } = rules
   if (upgrade === false) throw new UpgradeRefusal(NO_UPGRADE)
   checkLedger(old.ledger, { game, rules })
+  const problem = savesProblem(rules, old.head.saves)
+  if (problem !== undefined) throw new UpgradeRefusal(problem)
   const own = upgrade === true ? {} : upgrade
   const journal = upgradeMatch(old.match, {
     from,

@@ -62,6 +62,8 @@ export class Effects {
   changes: SessionNote[] | undefined
   /** How much the data of all unfinished effects take, packed. */
   bytes = 0
+  /** Grows when an effect begins or ends. */
+  revision = 0
   private readonly rules: EffectRules
   private readonly options: EffectsOptions
   private readonly keys: EffectKeys
@@ -141,6 +143,7 @@ export class Effects {
     const effect = { ...pending, key: pending.key, room: this, bytes, dueMs: Number.NEGATIVE_INFINITY, ...fresh }
     this.effects.set(effect.id, effect)
     this.bytes += bytes
+    this.revision++
     this.keys.add(effect)
   }
 
@@ -237,6 +240,7 @@ export class Effects {
   private forget(effect: UnfinishedEffect): void {
     if (!this.effects.delete(effect.id)) return
     this.bytes -= effect.bytes
+    this.revision++
     this.keys.delete(effect)
   }
 

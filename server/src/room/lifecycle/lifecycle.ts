@@ -41,6 +41,7 @@ export interface LifecycleParts {
   readonly arrived: ArrivedInputs
   readonly output: RoomOutput
   readonly news: RoomNews
+  readonly saves?: { readonly isWaking: boolean } | undefined
   readonly rest: { readonly isOn: boolean; readonly awakeBecause: string; wakeAll(): void }
 }
 
@@ -106,7 +107,9 @@ export class Lifecycle {
   /** Calls the game's `onCreate`. If that is `async`, the first tick waits for it. */
   create(): void {
     const { rules, room } = this.parts.hooks
-    this.prepare(rules.onCreate?.(room), 'onCreate')
+    // A lasting room knows only at its first tick whether it is new.
+    if (this.parts.saves?.isWaking === true) this.isRestored = true
+    else this.prepare(rules.onCreate?.(room), 'onCreate')
   }
 
   /** Returns the first tick to run now that `tick` is due, if any. Throws if `onCreate` or `onRestore` has failed. */
@@ -267,6 +270,7 @@ export class Lifecycle {
 
   /** Call this when so many ticks were overdue that all later ones are due `skippedTicks` ticks later. */
   shifted(skippedTicks: number): void {
+    if (this.parts.saves?.isWaking === true) return
     if (this.isRestored) return this.postponed(skippedTicks, `its way to this shard. ${USUAL}`)
     this.parts.time.pace.log.shifted(skippedTicks)
     this.parts.news.notify({ t: 'notice', kind: 'timeline' }, true)

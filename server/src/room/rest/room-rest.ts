@@ -151,13 +151,13 @@ export class RoomRest {
 
   /** Returns the next tick in which something is sure to happen. */
   private deadline(tick: number): number {
-    const { time, seats, timers, end } = this.parts
+    const { time, seats, timers, saves, end } = this.parts
     const { rate, tickZeroMs } = time.handle
     let untilMs = time.dueMs(tick) + LONGEST_REST_MS
     for (const player of seats.players) untilMs = Math.min(untilMs, seats.absences.of(player)?.untilMs ?? untilMs)
     for (const reservation of seats.free.reservations.values()) untilMs = Math.min(untilMs, reservation.untilMs)
     const byClock = Math.floor(((untilMs - tickZeroMs) * rate) / 1000)
-    return Math.max(tick + 1, Math.min(byClock, timers.nextTick, tick + end.ticksLeft))
+    return Math.max(tick + 1, Math.min(byClock, timers.nextTick, tick + end.ticksLeft, saves?.dueTick ?? byClock))
   }
 }
 

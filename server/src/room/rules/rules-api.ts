@@ -436,7 +436,7 @@ export type Rules<S extends Shape = Shape> = {
    */
   onDispose?(room: Room<S>): unknown
   /**
-   * Runs instead of `onCreate`, before the first tick, when this shard continues a room that another shard ran. The
+   * Runs instead of `onCreate`, before the first tick, when a lasting room wakes, or another shard ran the room. The
    * world, players, attributes, named timers and `random` continue unchanged. Variables of your rules and timers from
    * `after` and `every` are lost, so set them up again here.
    */
@@ -488,6 +488,12 @@ export type Rules<S extends Shape = Shape> = {
   readonly keepEntities?: boolean
   /** What the game saves for each player, from `defineCharacter`. It is loaded before `onJoin`. */
   readonly character?: { readonly definition: object }
+  /**
+   * A lasting room sleeps in the database when it ends, and wakes with its world, level, attributes, named timers and
+   * effects. `onRestore` then runs instead of `onCreate`. Pages choose the ids of rooms, so name those that last:
+   * `(id) => id === 'town'`. It makes `true` the default of `upgrade`.
+   */
+  readonly lasting?: boolean | ((room: string) => boolean)
   /**
    * To save CPU time, a busy room runs the ticks between two snapshots at once. What the rules send, and their answers
    * to requests, then leave up to 35 ms later. By default a room does so while its players change their inputs all the

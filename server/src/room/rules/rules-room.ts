@@ -205,7 +205,11 @@ export class RulesRoom {
   save(): Promise<void> {
     const { saves } = this.#parts
     if (saves === undefined)
-      throw new NetError('BAD_STATE', 'this room has nothing to save.', 'Give the rules a `character`.')
+      throw new NetError(
+        'BAD_STATE',
+        'this room has nothing to save.',
+        'Give the rules a `character`, or make it `lasting`.',
+      )
     const saved = saves.run.whenSaved()
     // Rules may call this without waiting. A failure must not end the process then.
     saved.catch(() => {})

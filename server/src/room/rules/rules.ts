@@ -10,6 +10,7 @@ import {
   type UntypedWayBack,
 } from '@tickmesh/shared/internal'
 import type { UntypedInterest } from '../../interest/interest-api.ts'
+import type { SavesHead } from '../backup/save-notes.ts'
 import type { EffectRules } from '../effects/effects.ts'
 import type { Rules, Suspicion } from './rules-api.ts'
 
@@ -31,6 +32,7 @@ export interface UntypedRules {
   readonly timers?: Readonly<Record<string, ((room: object, data: unknown) => unknown) | undefined>>
   readonly effects?: EffectRules
   readonly character?: { readonly definition: CharacterDefinition<object> }
+  readonly lasting?: boolean | ((room: string) => boolean)
   readonly rests?: boolean
   readonly keepEntities?: boolean
   readonly groupsTicks?: boolean
@@ -63,6 +65,11 @@ export function checkedRules(
   checkNames('messages', rules.messages, game.toServer, refuse)
   const types = game.entities.filter((type) => !('grid' in type && type.grid))
   if (typeof rules.upgrade === 'object') checkNames('upgrade.entities', rules.upgrade.entities, types, refuse)
+  if (!['undefined', 'boolean', 'function'].includes(typeof rules.lasting))
+    throw refuse(
+      `rules.lasting is ${JSON.stringify(rules.lasting)}.`,
+      "Use true, or a function: (id) => id === 'town'.",
+    )
   const back = wayBackOf(rules)
   checkNames('upgrade.back.entities', back?.entities, types, refuse)
   if (back !== undefined && !isText(back.to, MAX_BUILD_NAME))
@@ -74,8 +81,25 @@ export function checkedRules(
 }
 
 /** Whether the server must give these rules a database. */
-export function needsDatabase(rules: { readonly character?: unknown }): boolean {
-  return rules.character !== undefined
+export function needsDatabase(rules: { readonly character?: unknown; readonly lasting?: unknown }): boolean {
+  return rules.character !== undefined || Boolean(rules.lasting)
+}
+
+export function isLasting({ lasting }: Pick<UntypedRules, 'lasting'>, room: string): boolean {
+  return Boolean(typeof lasting === 'function' ? lasting(room) : lasting)
+}
+
+/** Returns why these rules cannot continue the saves of another shard's room, or undefined. */
+export function savesProblem(
+  rules: Pick<UntypedRules, 'character' | 'lasting'>,
+  { character, world }: SavesHead = {},
+): string | undefined {
+  if (world !== undefined && !isLasting(rules, world)) return 'its world lasts, but not by these rules'
+  if (character === undefined) return undefined
+  const { name = 'main', migrations = [] } = rules.character?.definition ?? { name: '' }
+  if (name !== character.name) return `it saves the character "${character.name}", which these rules do not have`
+  if (character.version <= migrations.length) return undefined
+  return `its characters have version ${character.version}, but these rules know only up to ${migrations.length}`
 }
 
 export function wayBackOf({ upgrade }: Pick<UntypedRules, 'upgrade'>): UntypedWayBack | undefined {

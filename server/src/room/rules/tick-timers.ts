@@ -29,6 +29,8 @@ export class TickTimers {
   private readonly waiting: Waiting[] = []
   /** Changes of named timers that the standbys did not get yet. Undefined: the room has no standbys. */
   changes: SessionNote[] | undefined
+  /** Grows when a named timer begins or ends. */
+  revision = 0
   private readonly tickRate: number
   private readonly hooks: Hooks
   private readonly room: { wake(): void }
@@ -119,6 +121,7 @@ export class TickTimers {
     const { id, dueTick, everyTicks, name, data } = named
     const { hooks } = this
     const timer = this.add(dueTick, everyTicks, () => hooks.rules.timers?.[name]?.(hooks.room, data), named)
+    this.revision++
     this.nextId = Math.max(this.nextId, id + 1)
     return timer
   }
@@ -159,7 +162,9 @@ export class TickTimers {
   }
 
   private noteEnd({ named }: Waiting): void {
-    if (named !== undefined) this.changes?.push(['timer-off', named.id])
+    if (named === undefined) return
+    this.revision++
+    this.changes?.push(['timer-off', named.id])
   }
 
   private insert(timer: Waiting): void {

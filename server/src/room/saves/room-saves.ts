@@ -1,20 +1,21 @@
-/** Connects a room with its run and its characters. Only rooms of a game that saves have one. */
+/** Connects a room with its run, its characters and its lasting world. Only rooms of a game that saves have one. */
 import { type CloseReason, NetError } from '@tickmesh/shared'
+import { worldKey } from '../../store/account.ts'
 import type { TickHandle } from '../../tick/tick-loop.ts'
-import type { SaveLedger } from '../backup/save-notes.ts'
-import type { RoomEnd } from '../lifecycle/room-end.ts'
+import type { RestoredParts } from '../backup/restore-room.ts'
+import type { SaveLedger, SavesHead } from '../backup/save-notes.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { RoomOptions } from '../room-options.ts'
-import type { UntypedRules } from '../rules/rules.ts'
+import { nameOf } from './character-data.ts'
 import { Characters } from './characters.ts'
+import { LastingWorld, type WorldParts } from './lasting-world.ts'
 import type { RowLoads } from './row-loads.ts'
-import type { Run } from './run.ts'
+import { type Run, WORLD_ROW } from './run.ts'
+import { Waking } from './waking.ts'
 
-export interface SavesParts {
-  readonly rules: UntypedRules
+export interface SavesParts extends WorldParts {
   readonly handle: TickHandle
-  readonly end: RoomEnd
-  readonly options: RoomOptions
+  readonly feed: { readonly count: number } | undefined
   dismiss(player: ServerPlayer, reason: CloseReason): void
 }
 
@@ -28,8 +29,10 @@ export class RoomSaves {
   readonly characters: Characters | undefined
   readonly #loads: RowLoads
   readonly #parts: SavesParts
+  #world: LastingWorld | undefined
+  #waking: Waking | undefined
 
-  constructor(run: Run, loads: RowLoads, parts: SavesParts) {
+  constructor(run: Run, loads: RowLoads, parts: SavesParts, lasts: boolean) {
     const { rules, handle, options, dismiss } = parts
     this.run = run
     this.#loads = loads
@@ -41,6 +44,36 @@ export class RoomSaves {
       handle.wake()
       loads.goOn()
     }
+    if (!lasts) return
+    this.#world = new LastingWorld(worldKey(parts.match.game.id, options.id), parts)
+    this.#waking = new Waking(this.#world.key, run, loads)
+    run.world = this.#world
+  }
+
+  /** True until a lasting room has its world. Call `wake` instead of running a tick. */
+  get isWaking(): boolean {
+    return this.#waking !== undefined
+  }
+
+  /** Returns true when the room can run. */
+  wake(parts: RestoredParts): boolean {
+    if (this.#waking?.look(parts) === false) return false
+    this.#waking = undefined
+    this.#world?.markSaved()
+    return true
+  }
+
+  /** A rest must end by this tick. */
+  get dueTick(): number | undefined {
+    return this.#world?.dueTick
+  }
+
+  get head(): SavesHead {
+    const definition = this.characters?.definition
+    return {
+      ...(definition && { character: { name: nameOf(definition), version: definition.migrations?.length ?? 0 } }),
+      ...(this.#world && { world: this.#parts.options.id }),
+    }
   }
 
   /** While this is true, the room must not rest. */
@@ -51,10 +84,12 @@ export class RoomSaves {
   /** Call this before the room decides whether it ends. */
   endTick(tick: number): void {
     const { run } = this
-    const { end, options } = this.#parts
+    const { end, feed, options } = this.#parts
+    const world = this.#world
+    if (world?.endTick(tick) === true) run.write(world.key, WORLD_ROW, 0)
     run.endTick(tick)
     // An ended room has no standbys, so a failure would lose what is not saved.
-    end.isHeld = run.isUnsaved
+    end.isHeld = run.isUnsaved || (world !== undefined && (feed?.count ?? 0) > 0)
     if (options.standby === undefined) run.note(undefined, 'changes')
     if (run.state !== 'lost' || end.reason === LOST) return
     end.reason = LOST
@@ -66,24 +101,40 @@ export class RoomSaves {
   /** Throws if this server cannot read a character of the copy. */
   restore(players: readonly ServerPlayer[], ledger: SaveLedger): void {
     const { characters } = this
+    if (this.#parts.match.tick > 0) this.#inheritWorld(ledger)
     this.run.inherit(ledger, (key, saved) => {
+      if (key === this.#world?.key) return WORLD_ROW
       if (characters !== undefined && characters.keyOf(key.split(':').slice(2).join(':')) === key)
         return characters.contentOf(saved)
       throw new NetError(
         'SCHEMA_MISMATCH',
-        `the room holds "${key}", but these rules have no such character.`,
+        `the room holds "${key}", but these rules do not save that.`,
         'Let the match end.',
       )
     })
     characters?.restore(players, ledger)
   }
 
+  #inheritWorld({ rows }: SaveLedger): void {
+    this.#waking = undefined
+    if (this.#world === undefined || rows.has(this.#world.key)) return
+    // The database may have another world with this id.
+    this.#world = undefined
+    this.run.world = undefined
+    const { log, id } = this.#parts.options
+    const message =
+      'this match began before its rules had `lasting`, so it is not saved. The next one in this room lasts.'
+    log({ level: 'warn', event: 'world-not-lasting', message, room: id })
+  }
+
   /** The run may outlive the room, but must not keep it in memory. */
-  leave(how: 'ended' | 'elsewhere'): void {
+  leave(how: 'ended' | 'failed' | 'elsewhere'): void {
     this.run.onNews = ignore
     this.run.onWanted = ignore
-    if (how === 'ended') this.run.finish()
-    else this.run.stop('over')
+    if (how === 'elsewhere') return this.run.handOver()
+    // Code that threw, or an unfinished `onCreate`, may have left half a change in the world.
+    const isWhole = this.#world === undefined || (how === 'ended' && this.#parts.match.tick > 0 && this.#world.freeze())
+    this.run.finish(isWhole ? 'saving' : 'dropping')
   }
 }
 

@@ -108,7 +108,8 @@ export class RowLoads {
     }
     this.#host.database.ask('openRun', null, (answer) => {
       if (!answer.ok) return this.#host.after(MAX_WAIT_MS, goOn)
-      this.#run.opened(answer.result)
+      if (this.#run.state === 'open') this.#run.opened(answer.result)
+      else this.#host.database.ask('endRun', { run: answer.result, save: '' }, () => {})
       goOn()
     })
   }

@@ -5,7 +5,7 @@
  */
 import { NetError } from '@tickmesh/shared'
 import type { Content, Hold, RowChange, Save, Store } from '../../store/store-api.ts'
-import type { SaveLedger, SaveNote } from '../backup/save-notes.ts'
+import { SaveLedger, type SaveNote } from '../backup/save-notes.ts'
 
 export interface RunHost {
   readonly database: Store
@@ -15,6 +15,19 @@ export interface RunHost {
   /** False while this shard has no lease. */
   mayAct(): boolean
 }
+
+/** The world of a lasting room. It is packed only when a save begins, so it is of the same tick as the characters. */
+export interface RunWorld {
+  readonly key: string
+  /** No save begins before this time. */
+  readonly notBeforeMs: number
+  readonly hasEffects: boolean
+  /** `isNeeded`: the save writes other rows, which may name the world's tick. */
+  pack(isNeeded: boolean): Content | 'unchanged' | 'unfit'
+}
+
+/** Stands for the world in its row. Standbys have the world anyway. */
+export const WORLD_ROW: Content = { version: 0, data: '' }
 
 interface Row extends Hold {
   /** Undefined for a row that is only freed. */
@@ -38,6 +51,10 @@ interface Pending {
 }
 
 const SAVE_AFTER_MS = 2_000
+export const WORLD_SAVE_AFTER_MS = 10_000
+/** The last save of a world waits this long for its effects, because those that it contains run again on waking. */
+const EFFECTS_MS = 1_000
+const LOOK_MS = 20
 const RETRY_MS = 500
 const NEVER = Number.POSITIVE_INFINITY
 
@@ -55,11 +72,16 @@ export class Run {
   onNews: () => void = () => {}
   /** Called when another room wants a row that this one uses. */
   onWanted: (key: string) => void = () => {}
+  world: RunWorld | undefined
   readonly #host: RunHost
   readonly #rows = new Map<string, Row>()
   /** Keys of rows whose newest state the standbys lack. */
   readonly #unnoted = new Set<string>()
+  /** The rows at the end of the newest tick. A keyframe has the world of that moment, so it must lack later changes. */
+  readonly #noted = new SaveLedger()
   #isRunNoted = true
+  /** True if the last save only frees the rows. */
+  #isDropping = false
   #known: readonly string[] = ['']
   #pending: Pending | undefined
   #waiters: Waiter[] = []
@@ -91,8 +113,8 @@ export class Run {
     else this.#unnoted.add(key)
   }
 
-  write(key: string, content: Content): void {
-    this.#change(key, { content, isChanged: true }, SAVE_AFTER_MS)
+  write(key: string, content: Content, withinMs = this.world ? WORLD_SAVE_AFTER_MS : SAVE_AFTER_MS): void {
+    this.#change(key, { content, isChanged: true }, withinMs)
   }
 
   release(key: string): void {
@@ -123,7 +145,9 @@ export class Run {
   whenSaved(): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.state === 'lost' || this.state === 'over') return reject(unconfirmed(this.state))
-      if (!this.isUnsaved) return resolve()
+      if (this.#isDropping) return reject(unconfirmed('over'))
+      // Only the end of a tick shows whether a world has changed.
+      if (!this.isUnsaved && this.world === undefined) return resolve()
       this.#waiters.push({ resolve, reject })
       this.#saveWithin(0)
     })
@@ -131,7 +155,8 @@ export class Run {
 
   /** Begins a save if one is due. Call this before the tick goes to the standbys. */
   endTick(tick: number): void {
-    if (this.#pending === undefined && this.#dueMs !== NEVER && this.#host.nowMs() >= this.#dueMs) this.#begin(tick)
+    if (this.#pending !== undefined || this.#dueMs === NEVER) return
+    if (this.#host.nowMs() >= Math.max(this.#dueMs, this.world?.notBeforeMs ?? this.#dueMs)) this.#begin(tick)
   }
 
   /** Call this with the newest tick that all standbys have. */
@@ -143,11 +168,14 @@ export class Run {
   }
 
   #begin(tick: number): void {
+    const world = this.world?.pack([...this.#rows.values()].some(({ isChanged }) => isChanged)) ?? 'unchanged'
+    // The room closes then. Its standbys must still get the rows of this tick, so the run ends only with the room.
+    if (world === 'unfit') return this.state === 'ending' ? this.#end('dropping') : undefined
     const rows: RowChange[] = []
     for (const row of this.#rows.values()) {
-      const { key, hold, content, isChanged, isLeft, mayBeFree } = row
-      if (isChanged || isLeft)
-        rows.push({ key, hold, content: isChanged ? content : undefined, frees: isLeft, mayBeFree })
+      const { key, hold, isChanged, isLeft, mayBeFree } = row
+      const content = key === this.world?.key && world !== 'unchanged' ? world : isChanged ? row.content : undefined
+      if (content !== undefined || isLeft) rows.push({ key, hold, content, frees: isLeft, mayBeFree })
       row.isChanged = false
       row.mayBeFree ||= isLeft
     }
@@ -186,16 +214,44 @@ export class Run {
     this.onNews()
   }
 
-  /** Saves and frees all rows, because the room has ended. No tick follows, so this save does not wait for one. */
-  finish(): void {
+  /**
+   * Frees all rows, because the room has ended. No tick follows, so this save does not wait for one. With `dropping`, the
+   * rows stay as an earlier save has written them.
+   */
+  finish(how: 'saving' | 'dropping' = 'saving'): void {
     if (this.state !== 'open' && this.state !== 'inherited') return
     if (this.id === undefined) return this.stop('over')
+    this.#end(how)
+  }
+
+  #end(how: 'saving' | 'dropping'): void {
     this.state = 'ending'
     // This save replaces the one that is under way, which may never arrive.
     this.#waiters.unshift(...(this.#pending?.waiters ?? []))
-    for (const row of this.#rows.values()) Object.assign(row, { isLeft: true, isChanged: true })
+    this.#pending = undefined
+    this.#dueMs = this.#host.nowMs()
+    this.#isDropping = how === 'dropping'
+    if (this.#isDropping) {
+      this.world = undefined
+      for (const { reject } of this.#waiters.splice(0)) reject(unconfirmed('over'))
+    }
+    for (const row of this.#rows.values()) Object.assign(row, { isLeft: true, isChanged: how === 'saving' })
+    this.#saveLast(this.#host.nowMs() + EFFECTS_MS)
+  }
+
+  #saveLast(byMs: number): void {
+    if (this.state !== 'ending') return
+    if (this.world?.hasEffects === true && this.#host.nowMs() < byMs)
+      return this.#host.after(LOOK_MS, () => this.#saveLast(byMs))
     this.#begin(0)
+    this.world = undefined
     this.committed(0)
+  }
+
+  /** Another shard continues the room. If no copy knows this run, that shard would wait 15 s for its rows. */
+  handOver(): void {
+    if (this.state === 'open' && this.#noted.run === undefined) this.finish('dropping')
+    else this.stop('over')
   }
 
   /** Writes nothing more. */
@@ -206,6 +262,7 @@ export class Run {
     this.#pending = undefined
     this.#dueMs = NEVER
     this.#rows.clear()
+    this.world = undefined
     this.#unnoted.clear()
     this.onNews()
   }
@@ -215,7 +272,8 @@ export class Run {
     if (run === undefined) return
     for (const [key, { hold, isLeft, ...saved }] of rows)
       this.#rows.set(key, { key, hold, content: contentOf(key, saved), isChanged: true, isLeft, mayBeFree: isLeft })
-    this.id = run.id
+    for (const key of rows.keys()) this.#unnoted.add(key)
+    this.opened(run.id)
     this.#known = run.known
     this.state = 'inherited'
     this.#dueMs = Number.NEGATIVE_INFINITY
@@ -223,17 +281,25 @@ export class Run {
 
   /** Adds notes for the standbys: about all, or about what has changed. Without `notes`, only forgets the changes. */
   note(notes: { push(note: SaveNote): unknown } | undefined, what: 'all' | 'changes'): void {
-    const isAll = what === 'all'
-    if (this.id === undefined || (!isAll && this.#isRunNoted && this.#unnoted.size === 0)) return
-    notes?.push(['run', this.id, this.#known])
-    for (const key of isAll ? this.#rows.keys() : this.#unnoted) {
-      const row = this.#rows.get(key)
-      if (row?.content === undefined) notes?.push(['row-off', key])
-      else notes?.push(['row', key, row.hold, row.content.version, row.content.data, row.isLeft])
-    }
-    if (isAll) return
+    if (what === 'all') for (const note of this.#noted.notes()) notes?.push(note)
+    if (what === 'all' || this.id === undefined) return
+    if (this.#isRunNoted && this.#unnoted.size === 0) return
+    if (notes !== undefined)
+      for (const note of this.#changes(this.id)) {
+        notes.push(note)
+        this.#noted.apply(note)
+      }
     this.#isRunNoted = true
     this.#unnoted.clear()
+  }
+
+  *#changes(id: string): Iterable<SaveNote> {
+    yield ['run', id, this.#known]
+    for (const key of this.#unnoted) {
+      const row = this.#rows.get(key)
+      if (row?.content === undefined) yield ['row-off', key]
+      else yield ['row', key, row.hold, row.content.version, row.content.data, row.isLeft]
+    }
   }
 }
 

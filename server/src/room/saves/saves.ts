@@ -7,7 +7,7 @@ import type { Log } from '../../log/log-line.ts'
 import { Database } from '../../store/database.ts'
 import type { Renewed, Store } from '../../store/store-api.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
-import type { UntypedRules } from '../rules/rules.ts'
+import { isLasting, type UntypedRules } from '../rules/rules.ts'
 import { checkDefinition, type Definition, nameOf } from './character-data.ts'
 import { RoomSaves, type SavesParts } from './room-saves.ts'
 import { type LoadHost, RowLoads } from './row-loads.ts'
@@ -88,11 +88,19 @@ export class Saves {
 
   /** Returns undefined if the room's game saves nothing. */
   forRoom(parts: SavesParts): RoomSaves | undefined {
-    if (parts.rules.character === undefined) return undefined
+    let lasts: boolean
+    try {
+      lasts = isLasting(parts.rules, parts.options.id)
+    } catch (error) {
+      // The room is only half built, so it must never tick.
+      parts.handle.remove()
+      throw error
+    }
+    if (parts.rules.character === undefined && !lasts) return undefined
     const run = new Run(this.#host)
     const loads = new RowLoads(run, this.#host)
     this.#runs.set(run, loads)
-    return new RoomSaves(run, loads, parts)
+    return new RoomSaves(run, loads, parts, lasts)
   }
 
   /** Call this when all rooms have ended. Waits for their last saves, but at most `mostMs`. */

@@ -8,9 +8,12 @@ import { HostedRooms } from '../../../src/cluster/hosting/hosted-rooms.ts'
 import type { JournalStore, StoredJournal } from '../../../src/cluster/hosting/journal-store.ts'
 import type { RoomEpoch } from '../../../src/cluster/membership/membership.ts'
 import type { CopyClaim, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
+import type { HostOptions } from '../../../src/host/host-options.ts'
 import type { Rules } from '../../../src/index.ts'
 import type { RoomReplica } from '../../../src/room/backup/room-replica.ts'
 import type { TickRecord } from '../../../src/room/backup/standby-stream.ts'
+import { Saves } from '../../../src/room/saves/saves.ts'
+import type { Store } from '../../../src/store/store-api.ts'
 import { TestServer } from '../../raw-client.ts'
 import { protectedRoom } from '../../room/backup/standby-rig.ts'
 import { makeWalkers, walkerRules } from '../../test-game.ts'
@@ -76,6 +79,8 @@ export class TestJournals implements JournalStore {
 export interface Version {
   readonly game: object
   readonly rules: object
+  /** For a game that saves. A player's `auth` is then its account. */
+  readonly store?: Store
 }
 
 export class RestartedShard extends RigNode {
@@ -84,6 +89,8 @@ export class RestartedShard extends RigNode {
   readonly rooms: HostedRooms
   /** The longest time for which the process did nothing but compute ticks again. */
   longestMs = 0
+  /** While this is true, the shard opens no new rooms. */
+  isFull = false
   #busyUntilMs = 0
 
   constructor(rig: NodesRig, name: string, costMs: number, version: Version) {
@@ -91,7 +98,14 @@ export class RestartedShard extends RigNode {
     const game = version.game as Game
     const timer = { nowMs: () => this.nowMs, wakeAt: (timeMs: number, run: () => void) => this.at(timeMs, run) }
     const options = { timer, mayAct: () => this.node.mayAct(this.nowMs), graceMs: 120_000, roomIdleMs: 120_000 }
-    this.server = new TestServer(game, version.rules as Rules, options, rig.time)
+    const { store } = version
+    const saving: Partial<HostOptions> | undefined = store && {
+      saves: new Saves({ store, timer, mayAct: options.mayAct, log: () => {}, entropy: () => rig.random.uint32() }),
+      seed: this.index,
+      authenticate: ({ auth }) => auth,
+      onEffectsDone: (id) => this.rooms.over(id) && this.call((node, nowMs) => node.roomEnded(id, nowMs)),
+    }
+    this.server = new TestServer(game, version.rules as Rules, { ...options, ...saving }, rig.time)
     const { runner, upgrader } = this.server.host
     this.rooms = new HostedRooms({
       host: {
@@ -118,7 +132,11 @@ export class RestartedShard extends RigNode {
     const versions = { schema: versionText(schemaHash), version: versionText(schemaHash, build) }
     this.begin(
       { ...FOUNDED_BY_THREE, ...versions, upgrades: upgrader.isAllowed },
-      { ...this.rooms.callbacks, leaseChanged: (held) => (held ? runner.lease.thaw() : runner.lease.freeze()) },
+      {
+        ...this.rooms.callbacks,
+        open: (...room) => !this.isFull && this.rooms.callbacks.open(...room),
+        leaseChanged: (held) => (held ? runner.lease.thaw() : runner.lease.freeze()),
+      },
     )
   }
 

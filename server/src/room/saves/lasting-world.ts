@@ -1,0 +1,160 @@
+/** Notices when the world of a lasting room changes, and packs it for the saves of its run. */
+import { type CloseReason, NetError } from '@tickmesh/shared'
+import { isSameWorld, JournalStream, messageOf, packedLevelOf } from '@tickmesh/shared/internal'
+import type { Content } from '../../store/store-api.ts'
+import { headOf } from '../backup/keyframe-head.ts'
+import { effectNote, packHead, packNotes, type SessionNote, timerNote } from '../backup/session-notes.ts'
+import { type MovingRoom, upgraderOf } from '../backup/upgrade-room.ts'
+import type { Effects } from '../effects/effects.ts'
+import type { RoomEnd } from '../lifecycle/room-end.ts'
+import type { Match } from '../match.ts'
+import type { RoomOptions } from '../room-options.ts'
+import type { UntypedRules } from '../rules/rules.ts'
+import type { TickTimers } from '../rules/tick-timers.ts'
+import { type RunWorld, WORLD_SAVE_AFTER_MS } from './run.ts'
+import { bytesOfWorld, MAX_WORLD_BYTES, packWorld } from './stored-world.ts'
+
+export interface WorldParts {
+  readonly match: Match
+  readonly rules: UntypedRules
+  readonly timers: TickTimers
+  readonly effects: Effects
+  readonly players: readonly unknown[]
+  readonly end: RoomEnd
+  readonly options: RoomOptions
+}
+
+/** The world keeps its tick in 32 bits with a sign. */
+const MAX_TICK = 2 ** 31 - 2 ** 20
+/** A save waits 1 ms for this many bytes of the one before. So a small world frees a leaver's character at once. */
+const BYTES_PER_MS = 1_000
+const MAX_PAUSE_MS = 1_000
+const UNFIT: CloseReason = {
+  code: 'ROOM_LOST',
+  message: 'The world of this room cannot be saved, so it and its players go back to the last save. Join again.',
+}
+
+export class LastingWorld implements RunWorld {
+  readonly key: string
+  notBeforeMs = Number.NEGATIVE_INFINITY
+  /** The tick after which the changed world must be saved. Undefined if it has not changed. */
+  dueTick: number | undefined
+  readonly #parts: WorldParts
+  #attributes: object | undefined
+  #listing: object | undefined
+  #revision = 0
+  #hadPlayers = false
+  #isAsked = false
+  #hasWarned = false
+  #last: (() => MovingRoom) | undefined
+
+  constructor(key: string, parts: WorldParts) {
+    this.key = key
+    this.#parts = parts
+  }
+
+  get hasEffects(): boolean {
+    return this.#parts.effects.size > 0
+  }
+
+  /** Call this when the tick's snapshot is stored. Returns true once when a save becomes due. */
+  endTick(tick: number): boolean {
+    const { match, players } = this.#parts
+    if (this.dueTick === undefined && this.#hasChanged(tick))
+      this.dueTick = tick + Math.round((WORLD_SAVE_AFTER_MS * match.game.tickRate) / 1000)
+    // An empty room ends soon, and then has no standbys. A new world shows at once whether it is too large.
+    const isUrgent = (this.#hadPlayers && players.length === 0 && this.dueTick !== undefined) || tick === 1
+    this.#hadPlayers = players.length > 0
+    if (this.#isAsked || !(isUrgent || (this.dueTick !== undefined && tick >= this.dueTick))) return false
+    this.#isAsked = true
+    return true
+  }
+
+  #hasChanged(tick: number): boolean {
+    const { match, timers, effects } = this.#parts
+    const { game, history, sim, attributes, listing } = match
+    if (attributes.now !== this.#attributes || listing !== this.#listing) return true
+    if (timers.revision + effects.revision !== this.#revision || game.opaque !== undefined) return true
+    const before = history.find(tick - 1)
+    return before === undefined || !isSameWorld(game, before, sim.world.ints)
+  }
+
+  /** Call this when the world equals its row. */
+  markSaved(): void {
+    const { match, timers, effects } = this.#parts
+    this.dueTick = undefined
+    this.#isAsked = false
+    this.#attributes = match.attributes.now
+    this.#listing = match.listing
+    this.#revision = timers.revision + effects.revision
+  }
+
+  /** Keeps the world as it is now for the last save. Returns false if that is not possible. */
+  freeze(): boolean {
+    if (this.#parts.end.reason === UNFIT) return false
+    try {
+      this.#parts.match.sim.settle()
+      this.#last = this.#capture()
+    } catch (error) {
+      this.#fail(error)
+    }
+    return this.#last !== undefined
+  }
+
+  pack(isNeeded: boolean): Content | 'unchanged' | 'unfit' {
+    if (!isNeeded && this.dueTick === undefined) return 'unchanged'
+    const { options } = this.#parts
+    try {
+      const world = this.#withWayBack((this.#last ?? this.#capture())())
+      const content = packWorld(world)
+      this.markSaved()
+      this.notBeforeMs = options.clock.nowMs() + Math.min(MAX_PAUSE_MS, bytesOfWorld(world) / BYTES_PER_MS)
+      this.#warn(bytesOfWorld(world), world.tick)
+      return content
+    } catch (error) {
+      this.#fail(error)
+      return 'unfit'
+    }
+  }
+
+  /** A mistake in `rules.upgrade.back` must not stop the saves. The earlier build then refuses this world. */
+  #withWayBack(world: MovingRoom): MovingRoom {
+    const { match, rules } = this.#parts
+    try {
+      return upgraderOf({ game: match.game, rules }).withWayBack(world)
+    } catch {
+      return world
+    }
+  }
+
+  /** The returned function leaves out the effects that are done by then. */
+  #capture(): () => MovingRoom {
+    const { match, rules, timers, effects, options } = this.#parts
+    const { sim, history, attributes, listing } = match
+    const { tick } = sim.world
+    if (tick > MAX_TICK)
+      throw new NetError('TOO_LARGE', `it has run ${tick} ticks, which is the most.`, 'Begin a new world.')
+    // A woken room draws new seeds, so the database need not know the secret one.
+    const about = packHead({ ...headOf(match, rules, options, 'for-upgrade'), secretSeed: 0 })
+    const journal = new JournalStream(sim, history).keyframe([['attr', 0, { set: attributes.now }]], 1)
+    const level = packedLevelOf(sim.world)?.bytes
+    const notes: SessionNote[] = [['listing', listing ?? null], ...timers.named().map(timerNote)]
+    const session = () => packNotes([...notes, ...effects.pending.map(effectNote)])
+    return () => ({ tick, about, journal, session: session(), ...(level && { level }) })
+  }
+
+  #fail(error: unknown): void {
+    const { end, options } = this.#parts
+    const message = `the room closes, and goes back to its last save, because its world cannot be saved: ${messageOf(error)}`
+    options.log({ level: 'error', event: 'world-not-saved', message, room: options.id })
+    end.reason = UNFIT
+  }
+
+  #warn(bytes: number, tick: number): void {
+    if (this.#hasWarned || (bytes < MAX_WORLD_BYTES * 0.75 && tick < MAX_TICK / 2)) return
+    this.#hasWarned = true
+    const { log, id } = this.#parts.options
+    const message = `the world has ${bytes} of at most ${MAX_WORLD_BYTES} bytes, and has run ${tick} of at most ${MAX_TICK} ticks. Beyond either limit, it cannot be saved.`
+    log({ level: 'warn', event: 'world-near-limit', message, room: id })
+  }
+}

@@ -1,0 +1,124 @@
+/**
+ * Turns the world of a lasting room into the text that is saved, and back. The row's version is that of this format:
+ * a CRC-32 in 8 hex digits, then the base64 of a packed keyframe, which describes its game, and has no players.
+ */
+import { NetError } from '@tickmesh/shared'
+import {
+  crc32,
+  decodeControl,
+  describedGame,
+  describeGame,
+  encodeControl,
+  is,
+  isCount,
+  messageOf,
+  optional,
+  readerOf,
+  record,
+  UpgradeRefusal,
+} from '@tickmesh/shared/internal'
+import type { Content } from '../../store/store-api.ts'
+import { RoomReplica } from '../backup/room-replica.ts'
+import {
+  levelFor,
+  type MovingRoom,
+  type NextVersion,
+  needsUpgrade,
+  originOf,
+  upgradeReplica,
+} from '../backup/upgrade-room.ts'
+import { isPresent, releaseEntities, setPresent } from '../players/seat-columns.ts'
+
+/** Node and browsers both have these. */
+declare function btoa(binary: string): string
+declare function atob(base64: string): string
+
+/** Raise this when the keyframe's layout changes, and keep reading the earlier ones: worlds sleep for years. */
+export const WORLD_FORMAT = 1
+export const MAX_WORLD_BYTES = 4_194_304
+const SUM_DIGITS = 8
+const PIECE_BYTES = 8_192
+const ROOMY_BYTES = MAX_WORLD_BYTES + 1_024
+const LIMITS = { maxBytes: ROOMY_BYTES, maxDepth: 2, maxElements: 16, maxStringBytes: ROOMY_BYTES }
+const PART = is((value: unknown): value is Uint8Array => value instanceof Uint8Array)
+const readKeyframe = readerOf(
+  record<MovingRoom>({
+    tick: is(isCount),
+    about: PART,
+    journal: PART,
+    session: PART,
+    level: optional(PART),
+    back: optional(PART),
+  }),
+)
+
+export function bytesOfWorld({ about, journal, session, level, back }: MovingRoom): number {
+  return about.length + journal.length + session.length + (level?.length ?? 0) + (back?.length ?? 0)
+}
+
+/** Throws TOO_LARGE. */
+export function packWorld(world: MovingRoom): Content {
+  if (bytesOfWorld(world) > MAX_WORLD_BYTES)
+    throw new NetError(
+      'TOO_LARGE',
+      `it has ${bytesOfWorld(world)} bytes with its level, but ${MAX_WORLD_BYTES} are the most.`,
+      'Split it into several rooms.',
+    )
+  const bytes = encodeControl(world, LIMITS)
+  let binary = ''
+  for (let at = 0; at < bytes.length; at += PIECE_BYTES)
+    binary += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(at, at + PIECE_BYTES))
+  return { version: WORLD_FORMAT, data: sumOf(bytes) + btoa(binary) }
+}
+
+/** Returns the world in this version of the game, with empty seats. Throws JOIN_REFUSED with the cause. */
+export function readWorld(next: NextVersion, { version, data }: Content): RoomReplica {
+  if (version > WORLD_FORMAT) refuse(`it has format ${version}, but this Tickmesh knows only up to ${WORLD_FORMAT}`)
+  if (data.length * 0.75 > ROOMY_BYTES) refuse(`it is larger than ${MAX_WORLD_BYTES} bytes`)
+  try {
+    if (version !== WORLD_FORMAT) throw new Error(`there is no format ${version}`)
+    return converted(next, keyframeOf(data))
+  } catch (error) {
+    return error instanceof UpgradeRefusal
+      ? refuse(`it does not fit this version of the game, because ${error.message}`)
+      : refuse(`it is damaged (${messageOf(error)})`)
+  }
+}
+
+function keyframeOf(data: string): MovingRoom {
+  const binary = atob(data.slice(SUM_DIGITS))
+  const bytes = new Uint8Array(binary.length)
+  for (let at = 0; at < bytes.length; at++) bytes[at] = binary.charCodeAt(at)
+  if (!data.startsWith(sumOf(bytes))) throw new Error('its checksum is wrong')
+  const decoded = decodeControl(bytes, LIMITS)
+  const keyframe = decoded.ok ? readKeyframe(decoded.value) : undefined
+  if (keyframe === undefined) throw new Error('its parts cannot be read')
+  return keyframe
+}
+
+function converted({ game, rules }: NextVersion, keyframe: MovingRoom): RoomReplica {
+  const { from, back } = originOf(game, keyframe)
+  const old = new RoomReplica(describedGame(from), keyframe, { nowMs: () => 0 })
+  const { sim } = old.match
+  // This comes first, so that the entities of players who have gone cannot make the conversion fail.
+  for (let seat = 1; seat <= from.maxPlayers; seat++) {
+    if (!isPresent(sim, seat)) continue
+    releaseEntities(sim, seat, rules.keepEntities === true)
+    setPresent(sim, seat, false)
+  }
+  sim.settle()
+  const own = typeof rules.upgrade === 'object' ? rules.upgrade : {}
+  const [before, now] = [from, describeGame(game)].map((of) => `${of.roomAttributes.map((one) => one.name + one.kind)}`)
+  const upgrade = needsUpgrade(game, keyframe) || before !== now ? own : {}
+  // An edited map is no new version, so the level's function runs each time.
+  const level = levelFor({ game, rules: { upgrade: own } }, from, keyframe.level)
+  return upgradeReplica({ game, rules: { ...rules, upgrade } }, from, old, back, level)
+}
+
+function sumOf(bytes: Uint8Array): string {
+  return crc32(bytes, 0, bytes.length).toString(16).padStart(SUM_DIGITS, '0')
+}
+
+function refuse(cause: string): never {
+  throw new NetError('JOIN_REFUSED', `the room's saved world cannot be loaded: ${cause}.`, 'It stays as it is.')
+}

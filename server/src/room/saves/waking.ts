@@ -1,0 +1,87 @@
+/**
+ * Wakes a lasting room. It opens like any other, so players and tickets get their seats at once, but it stays at tick 0
+ * until its row is here. Then it continues after the saved tick.
+ */
+import { NetError } from '@tickmesh/shared'
+import type { Taken } from '../../store/store-api.ts'
+import { type RestoredParts, restoreWorld } from '../backup/restore-room.ts'
+import type { RowLoads } from './row-loads.ts'
+import { type Run, WORLD_ROW } from './run.ts'
+import { readWorld } from './stored-world.ts'
+
+type State =
+  | { readonly name: 'new' | 'loading' }
+  | { readonly name: 'loaded'; readonly row: Extract<Taken, { kind: 'taken' }> }
+  | { readonly name: 'refused'; readonly error: NetError; readonly untilMs: number }
+
+/** A refused room stays this long, so that players who come by way of another shard learn the cause, too. */
+const REFUSED_MS = 2_000
+const RESET = 'call server.deleteWorld(room)'
+const RESET_IN_DEVELOPMENT =
+  'stop the server, and delete the folder data. With TICKMESH_DATABASE=memory, each restart does'
+
+export class Waking {
+  readonly #key: string
+  readonly #run: Run
+  readonly #loads: RowLoads
+  #state: State = { name: 'new' }
+
+  constructor(key: string, run: Run, loads: RowLoads) {
+    this.#key = key
+    this.#run = run
+    this.#loads = loads
+  }
+
+  /** Call this in place of a tick. Returns true when the room can run. */
+  look(parts: RestoredParts): boolean {
+    const { seats, feed, options } = parts
+    if (this.#state.name === 'new') this.#load()
+    if (this.#state.name === 'loaded' && this.#wake(parts, this.#state.row)) return true
+    if (this.#state.name !== 'refused') return false
+    const { error, untilMs } = this.#state
+    seats.refuseJoining(error.reason)
+    feed?.abandon(error.reason)
+    if (options.clock.nowMs() >= untilMs) options.onEnd(error.reason)
+    return false
+  }
+
+  #load(): void {
+    const key = this.#key
+    this.#state = { name: 'loading' }
+    this.#loads.start({
+      key,
+      taken: (row) => {
+        this.#run.add({ key, hold: row.hold }, WORLD_ROW)
+        this.#state = { name: 'loaded', row }
+      },
+      failed: (error) => {
+        this.#state = { name: 'refused', error, untilMs: Number.NEGATIVE_INFINITY }
+      },
+    })
+  }
+
+  #wake(parts: RestoredParts, { version, data }: Extract<Taken, { kind: 'taken' }>): boolean {
+    if (data === null) return true
+    const { match, hooks, seats, options } = parts
+    const { log, id: room, development, clock } = options
+    const remedy = `To begin anew, ${development ? RESET_IN_DEVELOPMENT : RESET}.`
+    try {
+      const replica = readWorld({ game: match.game, rules: hooks.rules }, { version, data })
+      restoreWorld(parts, replica)
+      options.created = replica.head.created
+    } catch (error) {
+      if (!(error instanceof NetError) || error.code !== 'JOIN_REFUSED') throw error
+      log({ level: 'error', event: 'world-refused', message: `${error.text} ${remedy}`, room })
+      this.#state = { name: 'refused', error, untilMs: clock.nowMs() + REFUSED_MS }
+      this.#run.finish('dropping')
+      return false
+    }
+    // Ticks repeat after a crash. With the new seed, their random numbers and the ids of their effects do not.
+    match.sim.publicSeed = options.publicSeed
+    Object.assign(hooks.room, { options: options.created })
+    seats.free.releaseAbove(match.seats)
+    const message = `the room wakes with its saved world, so onRestore runs in place of onCreate. ${remedy}`
+    if (development) log({ level: 'info', event: 'world-woken', message, room })
+    return true
+  }
+}
