@@ -74,10 +74,15 @@ export interface JoinOptions<S extends Shape> {
    */
   readonly iceServers?: IceServersOption
   /**
-   * Passed to the server's `authenticate`, such as a login token. A function is called again for each attempt to join.
-   * Players do not need it to reconnect, but spectators do.
+   * A token for the server's `logins` or `authenticate`; empty while the player is logged out. A function is called
+   * again for each attempt to join. Players do not need it to reconnect, but spectators do.
    */
   readonly auth?: string | (() => string | Promise<string>)
+  /**
+   * The secret of a guest, for a server that saves its players: a random text of at least 16 characters. By default a page
+   * keeps one in `localStorage`, and each client in Node is a new guest.
+   */
+  readonly guest?: string
   /** A signed ticket for a reserved seat; valid for one join. It names the room, so `room` may be left out. */
   readonly ticket?: string
   /**

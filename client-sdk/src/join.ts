@@ -6,12 +6,13 @@ import { withReason } from './connection/refused-page.ts'
 import { serverUrl } from './connection/server-url.ts'
 import type { JoinOptions, PlaceOptions } from './join-options.ts'
 import { changed, DEFAULT_TIMEOUT_MS, type HandshakeOptions, helloOf, joinWith, takenBack } from './joining.ts'
-import { takeSeat } from './lobby/take-seat.ts'
+import { takeSeat, VISITORS } from './lobby/take-seat.ts'
 import type { ClientHost } from './play/client-host.ts'
 import { reportToConsole, watchedPrediction } from './play/watched-prediction.ts'
 import { realHost } from './real-host.ts'
 import type { Room } from './room.ts'
 import type { Redial } from './session/attempt.ts'
+import { keeperOf } from './session/guest-keeper.ts'
 import { joinPatiently } from './session/join-again.ts'
 import { MAX_FULL_ROOMS, roomAfter } from './session/next-room.ts'
 import { isOtherVersion } from './session/other-version.ts'
@@ -48,8 +49,9 @@ export async function join<S extends Shape>(
     if (typeof where === 'string') return joinFromPage(game, where, full)
     const { url, lobby } = where
     const urls = lobby === undefined ? [] : [serverUrl(url), lobby]
+    const who = VISITORS.get(where) ?? { keeper: keeperOf(realHost(), [lobby ?? serverUrl(url)], options.guest) }
     // Players of a lobby want this very room, also when its ticket is used up.
-    return takeSeat(where, (seat) => joinFromPage(game, url, { ...full, ...seat, urls, overflow: false }))
+    return takeSeat(where, (seat) => joinFromPage(game, url, { ...who, ...full, ...seat, urls, overflow: false }))
   })
 }
 
@@ -109,7 +111,7 @@ export async function connectAndJoin<S extends Shape>(
   host: ClientHost = realHost(),
   open: Dial = dial,
 ): Promise<Room<S>> {
-  const { link, iceServers, signal } = options
+  const { link, iceServers, signal, keeper = keeperOf(host, [url], options.guest) } = options
   // The download of Rapier does not count against the time limit, and the server does not wait for it.
   const loading = game.physics?.loading()
   if (loading !== undefined) await loading
@@ -140,13 +142,13 @@ export async function connectAndJoin<S extends Shape>(
   let fullRooms = 0
   const attempt = async (before?: Taken): Promise<Room<S>> => {
     const created = options.created ?? saved?.created
-    const asked = { ...options, created, ...(room === undefined ? {} : { room }) }
+    const asked = { ...options, keeper, created, ...(room === undefined ? {} : { room }) }
     const hello = await helloOf(game, asked, before, true, where)
     const aborting = signal === undefined ? {} : { signal }
     const url = where.next()
     const openMs = Math.min(leftMs(), where.hasOthers ? ONE_OF_SOME_MS : Number.POSITIVE_INFINITY)
     const first = await open(url, { ...dialling, ...chosen, ...aborting, timeoutMs: openMs })
-    return joinWith(game, first, host, { ...options, redial, saved, hello, where, url, timeoutMs: leftMs(), again })
+    return joinWith(game, first, host, { ...options, keeper, redial, saved, hello, where, url, timeoutMs: leftMs(), again })
   }
   const connect = (before?: Taken): Promise<Room<S>> =>
     attempt(before).catch((error: unknown) => {

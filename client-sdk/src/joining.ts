@@ -3,7 +3,7 @@ import { type CloseReason, type Game, NetError, type Shape } from '@tickmesh/sha
 import { type Link, PROTOCOL_VERSION, USES_LEVEL } from '@tickmesh/shared/internal'
 import type { JoinOptions } from './join-options.ts'
 import { LiveRoom } from './live-room.ts'
-import type { ClientHost } from './play/client-host.ts'
+import type { ClientHost, GuestKeeper } from './play/client-host.ts'
 import { ClockSync } from './play/clock-sync.ts'
 import { kindOf } from './play/current-link.ts'
 import type { PlayChoices } from './play/play-options.ts'
@@ -31,6 +31,7 @@ export interface Again extends Pick<JoinAgainOptions, 'signal' | 'ticket'> {
   readonly saved: SavedSession | undefined
   readonly created?: Welcome['created']
   readonly shortRooms: number
+  readonly keeper: GuestKeeper
 }
 
 export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
@@ -43,6 +44,7 @@ export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
   readonly prediction?: PlayChoices['prediction']
   readonly strictInputs?: boolean
   readonly hello?: object
+  readonly keeper?: GuestKeeper
   /** The file name of the page's script, by which the server recognizes pages of an earlier version. */
   readonly script?: string | undefined
   /** The attributes with which the lobby made the room. A server that was started again makes it anew with them. */
@@ -117,6 +119,7 @@ export function helloOf<S extends Shape>(
   const said = {
     ...who,
     create: true,
+    guest: options.keeper?.secret ?? '',
     ...(data === undefined ? {} : { options: data }),
     ...(created === undefined ? {} : { created }),
     ...(spectate === undefined ? {} : { spectate: spectate.delayMs }),
@@ -132,7 +135,7 @@ class Joining implements HandshakeOwner {
   readonly #game: Game
   readonly #link: Link
   readonly #host: ClientHost
-  readonly #options: HandshakeOptions<Shape>
+  readonly #options: HandshakeOptions<Shape> & Pick<Again, 'keeper'>
   readonly #timeoutMs: number
   readonly #where: RoomAddresses
   readonly #handshake: Handshake
@@ -146,7 +149,7 @@ class Joining implements HandshakeOwner {
     this.#game = game
     this.#link = link
     this.#host = host
-    this.#options = options
+    this.#options = { keeper: { secret: options.guest ?? '' }, ...options }
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
     this.#where = options.where ?? new RoomAddresses()
     const url = options.url ?? this.#where.url
@@ -198,6 +201,10 @@ class Joining implements HandshakeOwner {
       // The player's `options` cannot be encoded, or `auth` failed.
       this.#refuse(error)
     }
+  }
+
+  onGuest(secret: string): void {
+    this.#options.keeper.secret = secret
   }
 
   onWelcome(welcome: Welcome, handshake: Handshake): void {
@@ -265,11 +272,12 @@ class Joining implements HandshakeOwner {
   }
 
   async #again({ id, created }: LiveRoom, { signal, ticket }: JoinAgainOptions, shortRooms: number): Promise<object> {
-    const { again, saved, redial = noRedial } = this.#options
+    const { again, saved, keeper, redial = noRedial } = this.#options
     const changes = {
       room: id,
       urls: this.#where.known,
       saved,
+      keeper,
       shortRooms,
       ...(created === undefined ? {} : { created }),
       ...(signal === undefined ? {} : { signal }),

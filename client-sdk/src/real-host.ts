@@ -1,4 +1,5 @@
 /** The real clock, timers, display and page, in browsers and in Node. All other client code gets them passed in. */
+import { storedGuest } from './page/stored-guest.ts'
 import type { ClientHost, ClientPage } from './play/client-host.ts'
 
 /** Without a display (Node), `requestFrame` is undefined and the room draws after each tick instead. */
@@ -47,6 +48,7 @@ function realPage(): ClientPage {
     read: (key) => allowed(() => sessionStorage.getItem(key)) ?? undefined,
     write: (key, value) =>
       void allowed(() => (value === undefined ? sessionStorage.removeItem(key) : sessionStorage.setItem(key, value))),
+    guest: storedGuest,
     wallMs: Date.now,
   }
 }

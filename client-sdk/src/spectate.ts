@@ -21,6 +21,7 @@ export interface SpectateOptions<S extends Shape>
     | 'link'
     | 'iceServers'
     | 'auth'
+    | 'guest'
     | 'silenceMs'
     | 'retryMs'
     | 'onRetry'

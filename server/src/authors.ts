@@ -4,6 +4,7 @@ export type { IceServer, IceServers, IceServersOption } from '@tickmesh/shared/i
 export type { Stored } from './cluster/authority/authority.ts'
 export type { Authority } from './cluster/net/authorities/store-api.ts'
 export type { ClusterStatus } from './cluster/node/cluster-node-api.ts'
+export type { Identity } from './store/identities.ts'
 export type { Authenticate, AuthRequest } from './connections/authentication.ts'
 export { DEFAULT_LIMITS, type Limits } from './connections/limits.ts'
 export type { AllowedOrigins } from './connections/origins.ts'

@@ -22,6 +22,7 @@ import type { LastMatch } from './last-match.ts'
 import type { CreateOptions, Lobby, MatchOptions } from './lobby-api.ts'
 import { LobbyConnection } from './lobby-connection.ts'
 import { LobbyList } from './lobby-list.ts'
+import { VISITORS, type Visitor } from './take-seat.ts'
 
 export interface LiveLobbyOptions {
   readonly host: ClientHost
@@ -31,6 +32,7 @@ export interface LiveLobbyOptions {
   /** The URL that was dialled last. */
   readonly url: () => string
   readonly hello: (filter: LobbyFilter, resume: string) => object | Promise<object>
+  readonly visitor: Visitor
   readonly filter: LobbyFilter
   /** The token that the page had before it was reloaded, or empty. */
   readonly resume: string
@@ -69,6 +71,7 @@ export class LiveLobby implements Lobby {
   readonly #questions = new Map<number, Question>()
   readonly #onRooms = new Listeners<[readonly LobbyRoom[]]>()
   readonly #onChat = new Listeners<[string, readonly LobbyLine[]]>()
+  readonly #onChatRefused = new Listeners<[string, string]>()
   readonly #onPresent = new Listeners<[readonly LobbyPerson[]]>()
   readonly #onParty = new Listeners<[LobbyParty | undefined]>()
   readonly #onCalled = new Listeners<[LobbyPlace]>()
@@ -90,6 +93,7 @@ export class LiveLobby implements Lobby {
   refusal: CloseReason | undefined
   #lastQuestion = 0
   #attempt = 0
+  #hasAccount = false
   /** True while the client looks for another shard because its own has stopped. The other one then gets the open questions. */
   #movesOn = false
   #ended = false
@@ -172,6 +176,7 @@ export class LiveLobby implements Lobby {
 
   onRooms = (listener: (rooms: readonly LobbyRoom[]) => void): Unsubscribe => this.#onRooms.add(listener)
   onChat = (listener: (channel: string, lines: readonly LobbyLine[]) => void): Unsubscribe => this.#onChat.add(listener)
+  onChatRefused = (listener: (channel: string, text: string) => void): Unsubscribe => this.#onChatRefused.add(listener)
   onPresent = (listener: (present: readonly LobbyPerson[]) => void): Unsubscribe => this.#onPresent.add(listener)
   onParty = (listener: (party: LobbyParty | undefined) => void): Unsubscribe => this.#onParty.add(listener)
   onCalled = (listener: (place: LobbyPlace) => void): Unsubscribe => {
@@ -211,6 +216,12 @@ export class LiveLobby implements Lobby {
         return this.#answered(message)
       case 'lines':
         return this.#takeLines(message.channel, message.lines)
+      case 'unsaid':
+        return this.#onChatRefused.call(message.channel, message.text)
+      case 'guest':
+        this.#options.visitor.keeper.secret = message.secret
+        this.#hasAccount = true
+        return
       case 'present': {
         const present = this.#present.after(message)
         if (present === this.present) return
@@ -367,7 +378,9 @@ export class LiveLobby implements Lobby {
   /** A server that runs alone gives no URL: the room is where the lobby is. */
   #reachable(place: LobbyPlace): LobbyPlace {
     const lobby = this.#options.url()
-    return place.url === '' ? { ...place, url: lobby } : { ...place, lobby }
+    const whole = place.url === '' ? { ...place, url: lobby } : { ...place, lobby }
+    if (this.#hasAccount) VISITORS.set(whole, this.#options.visitor)
+    return whole
   }
 
   async #askParty(message: object): Promise<LobbyParty> {

@@ -15,8 +15,10 @@ import type { Unsubscribe } from '../room.ts'
 export interface LobbyOptions {
   /** Your name, as others see it; at most 32 characters. */
   readonly name?: string
-  /** Passed to the server's `authenticate`. A function is called again for each connection. */
+  /** A token for the server's `logins` or `authenticate`. A function is called again for each connection. */
   readonly auth?: string | (() => string | Promise<string>)
+  /** The secret of a guest, as for `join`. */
+  readonly guest?: string
   /** Which rooms to show at first; any by default. Change it with `setFilter`. */
   readonly filter?: LobbyFilter
   readonly signal?: AbortSignal
@@ -115,6 +117,8 @@ export interface Lobby {
   lines(channel: string): readonly LobbyLine[]
   onRooms(listener: (rooms: readonly LobbyRoom[]) => void): Unsubscribe
   onChat(listener: (channel: string, lines: readonly LobbyLine[]) => void): Unsubscribe
+  /** The server's chat hook has refused a line that you sent. No other client has seen it. */
+  onChatRefused(listener: (channel: string, text: string) => void): Unsubscribe
   onPresent(listener: (present: readonly LobbyPerson[]) => void): Unsubscribe
   onParty(listener: (party: LobbyParty | undefined) => void): Unsubscribe
   /**

@@ -6,6 +6,7 @@ import { serverUrl } from '../connection/server-url.ts'
 import type { Dial } from '../join.ts'
 import type { ClientHost, ClientPage } from '../play/client-host.ts'
 import { realHost } from '../real-host.ts'
+import { keeperOf } from '../session/guest-keeper.ts'
 import { isOtherVersion } from '../session/other-version.ts'
 import { SavedSession } from '../session/saved-session.ts'
 import { LastMatch } from './last-match.ts'
@@ -55,6 +56,7 @@ export async function lobbyOver<S extends Shape>(
     throw new NetError('BAD_ARGUMENT', 'lobby() got no URL.', 'Pass the URL of at least one shard.')
   if (signal?.aborted === true) throw new NetError(CANCELLED.code, CANCELLED.message, '')
   const about = { t: 'lobby', protocol: PROTOCOL_VERSION, game: game.id, schema: game.schemaHash >>> 0 }
+  const keeper = keeperOf(host, urls, options.guest)
   const hello = async (shown: LobbyFilter, resume: string): Promise<object> => {
     const credential = typeof auth === 'function' ? await auth() : auth
     return {
@@ -62,6 +64,7 @@ export async function lobbyOver<S extends Shape>(
       ...(game.build && { build: game.build }),
       filter: shown,
       resume,
+      guest: keeper.secret,
       ...(name === undefined ? {} : { name }),
       ...(credential === undefined ? {} : { auth: credential }),
     }
@@ -75,6 +78,7 @@ export async function lobbyOver<S extends Shape>(
     host,
     filter,
     hello,
+    visitor: { keeper, ...(auth === undefined ? {} : { auth }) },
     addresses: urls.length,
     url: () => url,
     resume: before?.secret ?? '',

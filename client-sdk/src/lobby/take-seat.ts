@@ -1,5 +1,14 @@
 /** Joins at a place that the lobby gave, also when its ticket is no longer valid. */
 import { type LobbyPlace, NetError, type NetErrorCode } from '@tickmesh/shared'
+import type { JoinOptions } from '../join-options.ts'
+import type { GuestKeeper } from '../play/client-host.ts'
+
+export interface Visitor extends Pick<JoinOptions<never>, 'auth'> {
+  readonly keeper: GuestKeeper
+}
+
+/** Who got a place from a server with accounts. The player keeps that account when its ticket is used up. */
+export const VISITORS = new WeakMap<LobbyPlace, Visitor>()
 
 type Seat = Pick<LobbyPlace, 'room' | 'ticket'>
 

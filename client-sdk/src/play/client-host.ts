@@ -4,6 +4,11 @@
  */
 import type { Cancel, Scheduler } from '@tickmesh/shared/internal'
 
+/** Keeps the secret by which one server knows a guest. It is empty if the server should draw one. */
+export interface GuestKeeper {
+  secret: string
+}
+
 /** A page that can be left, reloaded, and restored from the browser's cache. */
 export interface ClientPage {
   /** Calls `run` when the page is left. `mayReturn` is true if the browser may keep the page, and show it again. */
@@ -16,6 +21,8 @@ export interface ClientPage {
   read(key: string): string | undefined
   /** Writes to the tab's storage; undefined removes the key. Never throws. */
   write(key: string, value: string | undefined): void
+  /** The browser's guest for the server that has these URLs. */
+  guest?(urls: readonly string[]): GuestKeeper
   /** Wall-clock time in ms. Unlike `now`, it continues after a reload. */
   wallMs(): number
 }

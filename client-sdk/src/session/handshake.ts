@@ -32,6 +32,8 @@ export type Welcome = Extract<ServerMessage, { t: 'welcome' }>
 export interface HandshakeOwner {
   /** The server accepted the client. The handler may set another owner, which then gets all later messages. */
   onWelcome?(welcome: Welcome, handshake: Handshake): void
+  /** The server asks the client to keep this guest secret. */
+  onGuest?(secret: string): void
   /** A message after the welcome. `bytes` is valid only during the call. */
   onBytes?(bytes: Uint8Array): void
   /** This server is ready, and the room will move to it. The welcome follows when it has arrived. */
@@ -120,6 +122,8 @@ export class Handshake implements LinkReceiver {
       this.#tag = epochTag(message.epoch)
       this.#cancel()
       this.owner.onWelcome?.(message, this)
+    } else if (message.t === 'guest') {
+      this.owner.onGuest?.(message.secret)
     } else if (message.t === 'ready') {
       this.#cancel()
       this.owner.onReady?.(this.link)

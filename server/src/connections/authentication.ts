@@ -3,6 +3,7 @@ import { NetError } from '@tickmesh/shared'
 import { assertPlain } from '@tickmesh/shared/internal'
 import { failureLine } from '../log/failure-line.ts'
 import type { Log, LogLine } from '../log/log-line.ts'
+import type { Identity } from '../store/identities.ts'
 
 /** What the `authenticate` hook learns about a client that wants to enter. */
 export interface AuthRequest {
@@ -19,6 +20,8 @@ export interface AuthRequest {
   readonly address: string
   /** True if the client wants to watch, not to play. */
   readonly spectate: boolean
+  /** Only with the option `logins`: the guest or the login that the server has verified. */
+  readonly identity?: Identity
 }
 
 /**

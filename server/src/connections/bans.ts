@@ -1,46 +1,68 @@
-/** Refuses banned addresses and identities to enter. To remove a player who is already in a room, kick it. */
-import { NetError } from '@tickmesh/shared'
+/** Knows which addresses and accounts are banned: by the lobby, or in the database. */
+import { type CloseReason, NetError } from '@tickmesh/shared'
+import { accountOf } from '../store/account.ts'
+import type { ActiveBan, StoredBans } from '../store/stored-bans.ts'
 import { countedAs, parseAddress } from './address.ts'
 
-const NOBODY: ReadonlySet<string> = new Set()
+const FOR_EVER: ActiveBan = { untilMs: Number.POSITIVE_INFINITY, reason: '' }
 
 export class Bans {
-  private readonly source: () => ReadonlySet<string> | undefined
-  private known: ReadonlySet<string> = NOBODY
-  /** The banned addresses. An IPv6 address is stored as its /64 network. */
-  private addresses: ReadonlySet<string> = NOBODY
+  /** Undefined while the server has no database. */
+  stored: StoredBans | undefined
+  readonly #source: (() => ReadonlySet<string> | undefined) | undefined
+  readonly #clock: { nowMs(): number }
+  #known: ReadonlySet<string> | undefined
+  #ofLobby: ReadonlySet<string> = new Set()
 
-  /**
-   * `source` returns the banned addresses and identities: a new set object when they change, until then the same one.
-   */
-  constructor(source: () => ReadonlySet<string> | undefined) {
-    this.source = source
+  /** `source` returns the lobby's bans: a new set object when they change, until then the same one. */
+  constructor(source: (() => ReadonlySet<string> | undefined) | undefined, clock: { nowMs(): number }) {
+    this.#source = source
+    this.#clock = clock
   }
 
-  /** Throws JOIN_REFUSED if the address is banned. An IPv6 address is given as its network: `2001:db8:1:2::/64`. */
-  refuseAddress(address: string): void {
-    const known = this.source() ?? NOBODY
-    if (known !== this.known) {
-      this.known = known
-      this.addresses = new Set([...known].map(asCounted))
+  /** Each change gives a new set. */
+  get ofLobby(): ReadonlySet<string> {
+    const known = this.#source?.()
+    if (known !== this.#known) {
+      this.#known = known
+      this.#ofLobby = new Set([...(known ?? [])].map(subjectOf))
     }
-    if (this.known.size > 0 && this.addresses.has(address)) throw banned()
+    return this.#ofLobby
   }
 
-  /** Throws JOIN_REFUSED if the identity, or its `id`, is banned. Only strings and numbers can be banned. */
-  refuseIdentity(identity: unknown): void {
-    const subject = typeof identity === 'object' && identity !== null && 'id' in identity ? identity.id : identity
-    if (typeof subject !== 'string' && typeof subject !== 'number') return
-    if (this.source()?.has(String(subject)) === true) throw banned()
+  get isEmpty(): boolean {
+    return this.ofLobby.size === 0 && !this.stored?.list?.size
+  }
+
+  /** Throws JOIN_REFUSED if this address or identity is banned. */
+  refuse(who: unknown): void {
+    const reason = this.against(who)
+    if (reason !== undefined) throw new NetError('JOIN_REFUSED', reason.message, '')
+  }
+
+  /** Returns why a client with this address or identity must leave, if it is banned. */
+  against(who: unknown): CloseReason | undefined {
+    const subject = this.isEmpty ? '' : subjectOf(who)
+    if (subject === '') return undefined
+    const ban = this.ofLobby.has(subject) ? FOR_EVER : this.stored?.list?.get(subject)
+    const leftMs = ban === undefined ? 0 : ban.untilMs - this.#clock.nowMs()
+    if (leftMs <= 0) return undefined
+    const why = ban?.reason ? `: ${ban.reason.replace(/[.!?]$/, '')}` : ''
+    return { code: 'KICKED', message: `you are banned from this game${why}. ${remedyOf(leftMs)}` }
   }
 }
 
-/** A ban on one IPv6 address applies to its whole /64 network. */
-function asCounted(subject: string): string {
+/** The account of an identity, or an address; empty if it is neither. An IPv6 address stands for its /64 network. */
+export function subjectOf(who: unknown): string {
+  const subject = accountOf(who) ?? ''
   const groups = parseAddress(subject.replace(/\/64$/, ''))
   return groups === undefined ? subject : countedAs(groups)
 }
 
-function banned(): NetError {
-  return new NetError('JOIN_REFUSED', 'you are banned from this game.', 'Ask its operators to lift the ban.')
+function remedyOf(leftMs: number): string {
+  if (!Number.isFinite(leftMs)) return 'Ask its operators to lift the ban.'
+  const minutes = Math.ceil(leftMs / 60_000)
+  if (minutes < 120) return `The ban ends in ${minutes} min.`
+  const hours = Math.ceil(minutes / 60)
+  return `The ban ends in ${hours < 48 ? `${hours} hours` : `${Math.ceil(hours / 24)} days`}.`
 }

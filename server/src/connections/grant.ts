@@ -4,6 +4,8 @@ import type { Ticket } from './tickets.ts'
 
 export interface Grant {
   readonly identity?: unknown
+  /** The guest secret that the client should keep. */
+  readonly guest?: string | undefined
   readonly ticket?: Ticket
   /** True for a bot of this process. It gives its seat to a person if the room is full. */
   readonly isBot?: boolean

@@ -7,11 +7,10 @@ import { NetError } from '@tickmesh/shared'
 import type { HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
 import { MAX_TICKET_MS, makeTickets } from '#tickets'
 import { type AddressBudget, SeatClaim } from '../connections/address-budget.ts'
-import { identify } from '../connections/authentication.ts'
 import { Bans } from '../connections/bans.ts'
 import type { Grant } from '../connections/grant.ts'
 import type { Limits } from '../connections/limits.ts'
-import type { Tickets, TicketsOptions } from '../connections/tickets.ts'
+import type { Ticket, Tickets, TicketsOptions } from '../connections/tickets.ts'
 import { UsedTickets } from '../connections/used-tickets.ts'
 import type { Log } from '../log/log-line.ts'
 import { madeWith } from '../room/attributes/made-with.ts'
@@ -26,6 +25,7 @@ import { takeSeatOfBot } from './bot-seats.ts'
 import { DEFAULT_ROOM, noRoom } from './default-room.ts'
 import type { EarlyConnection } from './early-connections.ts'
 import type { HostOptions, TicketSettings } from './host-options.ts'
+import { IdentityCheck } from './identity-check.ts'
 import { Reservations } from './reservations.ts'
 import { ResumeTokens, refuseSecondDial } from './resume-tokens.ts'
 import { isHere, RoomRouting } from './room-routing.ts'
@@ -49,6 +49,7 @@ const MAX_USED_TICKETS = 100_000
 export class Admission {
   readonly resumeTokens: ResumeTokens
   readonly reservations: Reservations
+  readonly bans: Bans
   pending = 0
   private readonly runner: Rooms
   private readonly limits: Limits
@@ -57,14 +58,15 @@ export class Admission {
   private readonly used = new UsedTickets(MAX_USED_TICKETS)
   /** Finds the shard that runs a room. Undefined on a server that is not part of a cluster. */
   private readonly finder: RoomRouting | undefined
-  private readonly bans: Bans
+  private readonly who: IdentityCheck
 
   constructor(runner: Rooms, limits: Limits, options: AdmissionOptions) {
     this.runner = runner
     this.limits = limits
     this.options = options
     this.resumeTokens = new ResumeTokens(options.entropy)
-    this.bans = new Bans(options.banned ?? (() => undefined))
+    this.bans = new Bans(options.banned, options.timer)
+    this.who = new IdentityCheck(this.bans, limits, options)
     const { tickets, wallMs, directory, lobby } = options
     if (directory !== undefined)
       this.finder = new RoomRouting(directory, (...asked) => this.identify(...asked), lobby !== undefined)
@@ -84,7 +86,7 @@ export class Admission {
     budget?: AddressBudget,
   ): Grant | Promise<Grant> {
     const { finder } = this
-    this.bans.refuseAddress(address)
+    this.bans.refuse(address)
     const look = finder?.look(hello, signal)
     if (finder !== undefined && look !== undefined && !isHere(look)) {
       const found = (): Promise<Grant> => finder.find(hello, look, { address, signal }, () => this.countRoom(budget))
@@ -95,33 +97,30 @@ export class Admission {
       return this.bounded(signal(), found())
     }
     if (hello.resume === undefined) this.runner.refuseIfStopping(true)
-    const { authenticate } = this.options
-    const isSlow = hello.resume === undefined && (hello.ticket !== undefined || authenticate !== undefined)
+    const isSlow = hello.resume === undefined && (hello.ticket !== undefined || this.who.isNeeded)
     if (isSlow) this.refuseIfBusy()
     const identified = this.identify(hello, address, signal)
     return identified instanceof Promise ? this.bounded(signal(), identified) : identified
   }
 
-  checkVisitor({ auth }: LobbyHello, address: string, signal: () => AbortSignal): Grant | Promise<Grant> {
-    const { authenticate } = this.options
+  checkVisitor(hello: LobbyHello, address: string, signal: () => AbortSignal): Grant | Promise<Grant> {
     this.runner.refuseIfStopping(true)
-    this.bans.refuseAddress(address)
-    if (authenticate === undefined) return NOTHING_TO_CHECK
+    this.bans.refuse(address)
+    if (!this.who.isNeeded) return NOTHING_TO_CHECK
     this.refuseIfBusy()
-    const request = { auth, room: '', options: undefined, address, spectate: false }
-    const asked = identify(authenticate, request, signal(), this.options.log)
-    return this.bounded(
-      signal(),
-      asked.then((identity) => this.grantTo(identity)),
-    )
+    const request = { auth: hello.auth, room: '', options: undefined, address, spectate: false }
+    return this.bounded(signal(), this.who.run(hello, request, signal()))
   }
 
   /** Finds out who a client is. The caller counts the check as pending. */
   private identify(hello: HelloMessage, address: string, signal: () => AbortSignal): Grant | Promise<Grant> {
-    const { authenticate, tickets } = this.options
+    const { tickets } = this.options
     // A returning player needs no check here: its resume token, which `admit` checks, says who it is.
     if (hello.resume !== undefined) return NOTHING_TO_CHECK
-    if (hello.ticket !== undefined) return this.checkTicket(hello.ticket, hello.room)
+    const { auth, room = DEFAULT_ROOM, options, spectate } = hello
+    const request = { auth, room, options, address, spectate: spectate !== undefined }
+    const withTicket = (ticket: Ticket) => this.who.run(hello, { ...request, room: ticket.room }, signal(), ticket)
+    if (hello.ticket !== undefined) return this.checkTicket(hello.ticket, hello.room).then(withTicket)
     if (tickets?.required === true) {
       throw new NetError(
         'UNAUTHENTICATED',
@@ -129,16 +128,7 @@ export class Admission {
         'Get a ticket, and pass it to join().',
       )
     }
-    if (authenticate === undefined) return NOTHING_TO_CHECK
-    const { auth, room = DEFAULT_ROOM, options, spectate } = hello
-    const request = { auth, room, options, address, spectate: spectate !== undefined }
-    const asked = identify(authenticate, request, signal(), this.options.log)
-    return asked.then((identity) => this.grantTo(identity))
-  }
-
-  private grantTo(identity: unknown): Grant {
-    this.bans.refuseIdentity(identity)
-    return { identity }
+    return this.who.isNeeded ? this.who.run(hello, request, signal()) : NOTHING_TO_CHECK
   }
 
   private refuseIfBusy(): void {
@@ -166,7 +156,7 @@ export class Admission {
     })
   }
 
-  private async checkTicket(token: string, room: string | undefined): Promise<Grant> {
+  private async checkTicket(token: string, room: string | undefined): Promise<Ticket> {
     if (this.tickets === undefined) {
       throw new NetError(
         'TICKET_INVALID',
@@ -182,7 +172,7 @@ export class Admission {
         `Join "${ticket.room}", or get a ticket for "${room}".`,
       )
     }
-    return { ticket, ...this.grantTo(ticket.identity) }
+    return ticket
   }
 
   /** Lets a client into its room, as a new player, a returning player or a spectator, or throws a NetError. */
@@ -204,7 +194,7 @@ export class Admission {
   private resume(hello: HelloMessage, secret: string, link: Link, grant: Grant, budget?: AddressBudget): Participant {
     const place = this.resumeTokens.find(secret)
     const { room, player, claim } = place
-    this.bans.refuseIdentity(player.who.identity)
+    this.bans.refuse(player.who.identity)
     // A hello can wait for seconds until its room is here. The client may have given it up, and come back another way.
     const { askedMs = this.options.timer.nowMs() } = grant
     if (askedMs < (place.resumedMs ?? askedMs) && player.connection.isOpen)
@@ -345,7 +335,7 @@ export class Admission {
   /** Lets a player connect before its room moves here, or throws a NetError. The returned function removes it again. */
   prepare(hello: HelloMessage, address: string, arrival: EarlyConnection): () => void {
     this.runner.refuseIfStopping(false)
-    this.bans.refuseAddress(address)
+    this.bans.refuse(address)
     return this.runner.early.arrive(hello, arrival)
   }
 

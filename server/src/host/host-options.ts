@@ -13,6 +13,7 @@ import type { Caller } from '../room/rules/late-call.ts'
 import type { Saves } from '../room/saves/saves.ts'
 import { type SpectatorLimits, spectatorLimits } from '../room/snapshots/spectator-limits.ts'
 import type { LogHistogram } from '../tick/log-histogram.ts'
+import type { LoginCheck } from '../store/identities.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { LobbyDoor } from './lobby-door.ts'
 
@@ -77,6 +78,8 @@ export interface HostOptions {
   readonly graceMs?: number
   /** Identifies each new client, or refuses it. Not called for players who come back or who join with a ticket. */
   readonly authenticate?: Authenticate
+  /** Verifies the tokens of logins. It needs `saves`. `serve` makes it of the option `logins`. */
+  readonly loginCheck?: LoginCheck | undefined
   /** Accepts signed join tickets. `reserve` needs this option. */
   readonly tickets?: TicketSettings
   /**

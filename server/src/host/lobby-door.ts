@@ -5,6 +5,8 @@ import type { ProxyConnection } from '../connections/room-directory.ts'
 
 /** What the lobby can do with a client's connection. */
 export interface LobbyConnection {
+  /** The client's address, as the limits count it. */
+  readonly address?: string
   /** Drops the client because of a message that it sent. */
   refuse(code: NetErrorCode, message: string): void
   /** Closes the connection because the client asked to leave. */

@@ -14,6 +14,7 @@ import type { Room, Rules } from '../room/rules/rules-api.ts'
 import { spectatorLimits } from '../room/snapshots/spectator-limits.ts'
 import { makeWireTools } from '../room/snapshots/wire-tools.ts'
 import { Admission } from './admission.ts'
+import { BanSweep } from './ban-sweep.ts'
 import { Bots } from './bot-seats.ts'
 import type { HostCounts, HostOptions } from './host-options.ts'
 import { countsOfHost, statsOf } from './host-stats.ts'
@@ -35,6 +36,7 @@ export class RoomHost<S extends Shape = Shape> {
   /** The rooms of this process, for the cluster and the lobby. */
   readonly runner: RoomRunner
   readonly bots: Bots
+  readonly bans: BanSweep
   /** Converts matches of other versions of the game, for the cluster. */
   readonly upgrader: Upgrader
   /** Runs slow work that clients cause, such as creating WebRTC peers, in the gaps between ticks. */
@@ -64,8 +66,15 @@ export class RoomHost<S extends Shape = Shape> {
     this.options = options
     this.limits = { ...DEFAULT_LIMITS, ...options.limits }
     checkMessageSizes(game, this.limits)
-    this.sessions = new Sessions(timer)
-    const tokensOf: Admission['tokensOf'] = (room) => this.admission.tokensOf(room)
+    this.sessions = new Sessions(timer, () => {
+      this.bans.check()
+      // The lobby's bans also free seats that are kept without a session.
+      return options.banned !== undefined && !this.admission.resumeTokens.isEmpty
+    })
+    const tokensOf: Admission['tokensOf'] = (room) => {
+ this.bans.roomArrives()
+ return this.admission.tokensOf(room)
+}
     const connectionLoad = () => this.sessions.clients / this.limits.maxConnections
     const { forRules } = this
     this.upgrader = upgraderOf({ game, rules: untyped })
@@ -77,6 +86,8 @@ export class RoomHost<S extends Shape = Shape> {
     const spectators = spectatorLimits(options.spectators)
     const wallMs = options.wallMs ?? (() => timer.nowMs())
     this.admission = new Admission(this.runner, this.limits, { ...options, log, spectators, entropy, wallMs })
+    this.bans = new BanSweep(this.admission.bans, this.sessions, this.runner.rooms)
+    if (options.saves !== undefined) this.bans.follow(options.saves.readBans())
     this.door = {
       game,
       limits: this.limits,
@@ -188,6 +199,7 @@ export class RoomHost<S extends Shape = Shape> {
     const { runner } = this
     runner.state = 'stopped'
     runner.lease.stop()
+    this.bans.stored?.close()
     for (const id of [...runner.rooms.keys()]) runner.closeRoom(id, reason)
     this.sessions.close(reason)
   }

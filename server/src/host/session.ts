@@ -121,6 +121,8 @@ export class Session implements LinkReceiver, InputReader {
   /** Keeps the player's inputs until the next tick. Set by its first input, which is read at once. */
   private arrived: ArrivedInputs | undefined
   readonly info: PeerInfo
+  /** Who a new client is, once its hello is checked. */
+  identity: unknown
   private readonly host: SessionHost
   private readonly link: Link
   private readonly budget: AddressBudget | undefined
@@ -439,6 +441,7 @@ export class Session implements LinkReceiver, InputReader {
     this.phase = { name: 'new' }
     this.orRefuse(() => {
       const participant = this.host.admission.admit(hello, this.link, {}, this.budget)
+      participant.player.connection.address = this.info.address
       this.phase = { name: 'playing', participant }
       participant.player.input.receivedAtMs = this.host.clock.nowMs()
       for (const bytes of messages) if (!participant.receiveInput(bytes)) return this.refuse('MALFORMED', BAD_INPUT)
@@ -455,9 +458,11 @@ export class Session implements LinkReceiver, InputReader {
     if (this.refusedAsNew()) return
     const { admission, lobby, clock } = this.host
     const { address = '', budget } = this.info
-    const enter = ({ identity }: Grant): void => {
+    const enter = (grant: Grant): void => {
       if (lobby === undefined) throw noLobby()
-      const proxy = lobby.enter(hello, this.link, identity, {
+      this.identified(grant)
+      const proxy = lobby.enter(hello, this.link, grant.identity, {
+        address,
         refuse: (code, message) => this.refuse(code, message),
         left: () => this.drop('LEFT', 'The client left the lobby.'),
         opens: () => budget?.takeRoom(clock.nowMs()),
@@ -494,9 +499,18 @@ export class Session implements LinkReceiver, InputReader {
     if (grant.elsewhere !== undefined) return this.goElsewhere(hello, grant.elsewhere)
     const mismatch = this.mismatchOf(hello, false)
     if (mismatch !== undefined) return this.refuse(mismatch.code, mismatch.message)
+    this.identified(grant)
     const participant = this.host.admission.admit(hello, this.link, grant, this.budget)
+    participant.player.connection.address = this.info.address
     this.phase = { name: 'playing', participant }
     this.info.admitted?.()
+  }
+
+  private identified({ identity, guest }: Grant): void {
+    // A ban may have come while the client waited for its room.
+    this.host.admission.bans.refuse(identity)
+    this.identity = identity
+    if (guest !== undefined) this.send({ t: 'guest', secret: guest })
   }
 
   private goElsewhere(hello: HelloMessage, place: Elsewhere): void {

@@ -8,11 +8,14 @@ const CHECK_EVERY_MS = 250
 export class Sessions {
   private readonly all = new Set<Session>()
   private readonly timer: TickTimer
+  private readonly onCheck: () => boolean
   private cancelCheck: (() => void) | undefined
   private closed: CloseReason | undefined
   private bots = 0
 
-  constructor(timer: TickTimer) {
+  /** `onCheck` runs with each check. If it returns true, the checks go on without sessions. */
+  constructor(timer: TickTimer, onCheck = () => false) {
+    this.onCheck = onCheck
     this.timer = timer
   }
 
@@ -60,6 +63,6 @@ export class Sessions {
     this.all.forEach((session) => {
       session.check(nowMs)
     })
-    if (this.all.size > 0 && this.closed === undefined) this.planCheck()
+    if ((this.onCheck() || this.all.size > 0) && this.closed === undefined) this.planCheck()
   }
 }

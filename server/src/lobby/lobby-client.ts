@@ -2,7 +2,7 @@
  * One client in the lobby: decodes its messages, limits its requests, and sends it changes. The client's session checks
  * its rate limits, then passes all its messages to this class.
  */
-import { type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
+import { type CloseReason, type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
 import {
   CONTROL,
   decodeControl,
@@ -168,10 +168,10 @@ export class LobbyClient implements ProxyConnection {
     else if (message.t !== 'say' || this.chat.take(1, nowMs)) this.server.receive(this, message)
   }
 
-  close(): void {
+  close(reason?: CloseReason): void {
     if (this.gone) return
     this.gone = true
-    this.server.left(this, this.leaves)
+    this.server.left(this, this.leaves || reason?.code === 'KICKED')
   }
 
   /** Throws TOO_FAST if the client reserves too many seats. */

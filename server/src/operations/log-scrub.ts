@@ -9,6 +9,7 @@ export const SECRET_NAMES = [
   'resume',
   'ticket',
   'auth',
+  'guest',
   'authorization',
   'proxyAuthorization',
   'cookie',

@@ -19,7 +19,7 @@ import { type EntityState, entityStates, ownState } from './entity-state.ts'
 export type HeldInputs<S extends Shape> = Omit<InputSample<S['inputs']>, PressKeys<S['inputs']>>
 
 export interface TestPlayerOptions<S extends Shape>
-  extends Pick<JoinOptions<S>, 'options' | 'auth' | 'ticket' | 'inputDelayTicks'> {
+  extends Pick<JoinOptions<S>, 'options' | 'auth' | 'guest' | 'ticket' | 'inputDelayTicks'> {
   /** Called at least once per tick, for inputs that follow from what happens. What the test holds comes on top. */
   readonly sample?: () => InputSample<S['inputs']>
 }

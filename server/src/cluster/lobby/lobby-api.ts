@@ -105,7 +105,7 @@ export interface LobbyApi {
   get(key: string): unknown
   /**
    * Bans an IP address or a player on all shards. For a player, `subject` is the player's identity if that is a text or
-   * a number, or else the `id` in it. Banned players who are already in a room stay there.
+   * a number, or else the `id` in it. Banned clients are removed. For a ban that outlasts a restart, use `server.ban`.
    */
   ban(subject: string): void
   unban(subject: string): void

@@ -77,6 +77,8 @@ export class PlayerConnection {
   readonly messages: MessageLog
   private readonly queued = new QueuedMessages()
   private readonly clock: { nowMs(): number }
+  /** The address from which the client connected last, for bans. */
+  address: string | undefined
 
   constructor(link: Link, { clock, commit, maxSilenceMs = MAX_SILENCE_MS }: ConnectionOptions) {
     this.link = link

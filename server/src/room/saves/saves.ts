@@ -6,6 +6,8 @@ import { NetError } from '@tickmesh/shared'
 import type { Log } from '../../log/log-line.ts'
 import { Database } from '../../store/database.ts'
 import type { Renewed, Store } from '../../store/store-api.ts'
+import { Identities, type IdentityParts } from '../../store/identities.ts'
+import { StoredBans } from '../../store/stored-bans.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import { isLasting, type UntypedRules } from '../rules/rules.ts'
 import { checkDefinition, type Definition, nameOf } from './character-data.ts'
@@ -69,6 +71,15 @@ export class Saves {
   /** How many rooms have changes that the database lacks. */
   get unsavedRooms(): number {
     return [...this.#runs.keys()].filter(({ isUnsaved }) => isUnsaved).length
+  }
+
+  /** The host gets this and the bans from here, so that servers without a database do not load their code. */
+  identities(parts: IdentityParts): Identities {
+    return new Identities(this.database, parts)
+  }
+
+  readBans(): StoredBans {
+    return new StoredBans(this.database, this.#options.timer)
   }
 
   /** Call this for each game of the server. Throws BAD_ARGUMENT. */

@@ -47,6 +47,8 @@ export interface HelloMessage {
   readonly ticket?: string
   /** A credential for the game's `authenticate`, for example from an identity provider. */
   readonly auth?: string
+  /** The client's guest secret, or an empty text if it has none yet. Such a client understands `guest` messages. */
+  readonly guest?: string
   readonly options?: PlainObject
   /** Watch instead of playing, this many milliseconds behind the match. */
   readonly spectate?: number
@@ -326,6 +328,12 @@ export interface WakeMessage {
   readonly t: 'wake'
 }
 
+/** Comes before the welcome of a server with accounts. The client keeps the secret for its next hellos. */
+interface GuestMessage {
+  readonly t: 'guest'
+  readonly secret: string
+}
+
 export type ClientMessage =
   | WakeMessage
   | HelloMessage
@@ -338,6 +346,7 @@ export type ClientMessage =
   | TookMessage
 export type ServerMessage =
   | WelcomeMessage
+  | GuestMessage
   | MovedMessage
   | RefusedMessage
   | AttributesMessage
@@ -437,6 +446,8 @@ export function parseServerMessage(value: unknown): Parsed<ServerMessage> {
       return take<RestMessage>('rest', value, { tick: whole(0, MAX_TICK) })
     case 'group':
       return take<GroupMessage>('group', value, { ticks: whole(1, MAX_GROUP_TICKS) })
+    case 'guest':
+      return take<GuestMessage>('guest', value, { secret: text(MAX_RESUME_LENGTH) })
     case 'ready':
       return accept({ t: 'ready' })
     default:
@@ -461,7 +472,7 @@ const isHeldLevel = (value: unknown): value is [number, number] =>
 const isGameId = (value: unknown): value is string => typeof value === 'string' && GAME_ID.test(value)
 
 function parseHello(value: Fields): Parsed<HelloMessage> {
-  const { protocol, game, schema, room, create, resume, ticket, auth, options, spectate, epoch } = value
+  const { protocol, game, schema, room, create, resume, ticket, auth, guest, options, spectate, epoch } = value
   const { heard, prepare, countsWarnings, takesPriors, takesPieces, takesRests, script, build, created, level } = value
   if (!isWhole(protocol, 0, 0xffff)) return refuse('hello.protocol must be a whole number from 0 to 65535')
   if (!isGameId(game)) return refuse('hello.game must be 1 to 40 of a-z, 0-9 and "-", and not begin with "-"')
@@ -470,6 +481,7 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
   if (!isOptional(create, isBoolean)) return refuse('hello.create must be a boolean')
   if (!isOptional(resume, isResume))
     return refuse(`hello.resume must be a text of up to ${MAX_RESUME_LENGTH} characters`)
+  if (!isOptional(guest, isResume)) return refuse(`hello.guest must be a text of up to ${MAX_RESUME_LENGTH} characters`)
   if (!isOptional(ticket, isTicket))
     return refuse(`hello.ticket must be a text of up to ${MAX_TICKET_LENGTH} characters`)
   if (!isOptional(auth, isAuth)) return refuse(`hello.auth must be a text of up to ${MAX_AUTH_LENGTH} characters`)
@@ -494,7 +506,7 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
   if (!isOptional(holdsInputs, isBoolean)) return refuse('hello.holdsInputs must be a boolean')
   if (!isOptional(takesRests, isBoolean)) return refuse('hello.takesRests must be a boolean')
   if (!isOptional(level, isHeldLevel)) return refuse('hello.level must be two whole numbers from 0 up')
-  const optional = given({ room, create, resume, ticket, auth, options, spectate, epoch, heard, prepare })
+  const optional = given({ room, create, resume, ticket, auth, guest, options, spectate, epoch, heard, prepare })
   const page = given({
     holdsInputs,
     countsWarnings,

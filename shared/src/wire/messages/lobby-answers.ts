@@ -33,6 +33,12 @@ export function parseLobbyServerMessage(value: unknown): Parsed<LobbyServerMessa
       const { t, channel, lines } = value
       return isText(channel) && isList(lines, isLine) ? good({ t, channel, lines }) : bad(t)
     }
+    case 'guest':
+      return isText(value.secret) ? good({ t: value.t, secret: value.secret }) : bad(value.t)
+    case 'unsaid': {
+      const { t, channel, text } = value
+      return isText(channel) && isText(text) ? good({ t, channel, text }) : bad(t)
+    }
     case 'present': {
       const { t, all, put, gone } = value
       return isList(put, isPerson) && isList(gone, isText) ? good({ t, all: all === true, put, gone }) : bad(t)

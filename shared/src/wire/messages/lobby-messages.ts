@@ -39,6 +39,7 @@ export interface LobbyHello {
   /** A name to show to others, at most 32 characters. */
   readonly name?: string
   readonly auth?: string
+  readonly guest?: string
   readonly filter?: LobbyFilter
   /**
    * The `resume` of the last welcome, with which a client that lost its connection keeps its id and its party. A client
@@ -157,6 +158,9 @@ export type LobbyServerMessage =
       readonly code?: string
       readonly message?: string
     }
+  | { readonly t: 'guest'; readonly secret: string }
+  /** The server's chat hook has refused this line of the client. */
+  | { readonly t: 'unsaid'; readonly channel: string; readonly text: string }
   | { readonly t: 'lines'; readonly channel: string; readonly lines: readonly LobbyLine[] }
   | {
       readonly t: 'present'
@@ -222,7 +226,7 @@ function refuseFilter(filter: unknown): { readonly ok: false; readonly problem: 
 /** Checks only the form. The caller must check the version, the game and the credentials. */
 export function parseLobbyHello(value: unknown): Parsed<LobbyHello> {
   if (!isObject(value) || value.t !== 'lobby') return refuse('it must be a hello to the lobby')
-  const { protocol, game, schema, build, name, auth, resume } = value
+  const { protocol, game, schema, build, name, auth, guest, resume } = value
   if (!isWhole(protocol, 0, 0xffff)) return refuse('lobby.protocol must be a whole number from 0 to 65535')
   if (!isText(game, 40)) return refuse('lobby.game must be a text of up to 40 characters')
   if (!isWhole(schema, 0, 0xffff_ffff)) return refuse('lobby.schema must be a whole number from 0 to 4294967295')
@@ -231,11 +235,13 @@ export function parseLobbyHello(value: unknown): Parsed<LobbyHello> {
   if (name !== undefined && !isText(name, MAX_LOBBY_NAME))
     return refuse(`lobby.name must be a text of up to ${MAX_LOBBY_NAME} characters`)
   if (auth !== undefined && !isText(auth, 8192)) return refuse('lobby.auth must be a text of up to 8192 characters')
+  if (guest !== undefined && !isText(guest, MAX_RESUME_LENGTH))
+    return refuse(`lobby.guest must be a text of up to ${MAX_RESUME_LENGTH} characters`)
   if (resume !== undefined && !isText(resume, MAX_RESUME_LENGTH))
     return refuse(`lobby.resume must be a text of up to ${MAX_RESUME_LENGTH} characters`)
   const filter = value.filter === undefined ? {} : parseLobbyFilter(value.filter)
   if (filter === undefined) return refuseFilter(value.filter)
-  return accept({ t: 'lobby', protocol, game, schema, filter, ...given({ build, name, auth, resume }) })
+  return accept({ t: 'lobby', protocol, game, schema, filter, ...given({ build, name, auth, guest, resume }) })
 }
 
 export function parseLobbyClientMessage(value: unknown): Parsed<LobbyClientMessage> {

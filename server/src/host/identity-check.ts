@@ -1,0 +1,59 @@
+/** Finds out who a new client is, and refuses a banned one. The order: ticket, login or guest, `authenticate`. */
+import { hashOf } from '#secret-hash'
+import { type AuthRequest, identify } from '../connections/authentication.ts'
+import type { Bans } from '../connections/bans.ts'
+import type { Grant } from '../connections/grant.ts'
+import type { Limits } from '../connections/limits.ts'
+import type { Ticket } from '../connections/tickets.ts'
+import type { Credentials, Identities } from '../store/identities.ts'
+import type { HostOptions } from './host-options.ts'
+
+type Options = Pick<HostOptions, 'authenticate' | 'development' | 'loginCheck' | 'saves' | 'timer'> &
+  Required<Pick<HostOptions, 'entropy' | 'log'>>
+
+/** A client waits for the database for this share of `limits.handshakeMs`, so that the refusal can name the cause. */
+const WAIT_SHARE = 0.8
+
+export class IdentityCheck {
+  readonly #bans: Bans
+  readonly #options: Options
+  readonly #waitMs: number
+  readonly #identities: Identities | undefined
+
+  constructor(bans: Bans, { handshakeMs }: Limits, options: Options) {
+    const { authenticate, loginCheck, saves } = options
+    this.#bans = bans
+    this.#options = options
+    this.#waitMs = handshakeMs * WAIT_SHARE
+    if (authenticate === undefined || loginCheck !== undefined) this.#identities = saves?.identities({ ...options, hashOf })
+  }
+
+  /** False if a client without a ticket may enter at once, and has no identity. */
+  get isNeeded(): boolean {
+    return this.#options.authenticate !== undefined || this.#identities !== undefined || this.#lacksBans
+  }
+
+  get #lacksBans(): boolean {
+    const { stored } = this.#bans
+    return stored !== undefined && stored.list === undefined
+  }
+
+  /** Rejects with a NetError for the client. The hook gets `request`, so it never sees the guest secret. */
+  async run(shown: Credentials, request: AuthRequest, signal: AbortSignal, ticket?: Ticket): Promise<Grant> {
+    const { authenticate, log, timer } = this.#options
+    const identities = this.#identities
+    const patience = { timer, signal, untilMs: timer.nowMs() + this.#waitMs }
+    if (this.#lacksBans) await this.#bans.stored?.whenRead(patience)
+    this.#bans.refuse(request.address)
+    if (ticket !== undefined && (ticket.identity !== undefined || identities === undefined)) {
+      if (identities !== undefined) await identities.checkTicket(ticket.identity, patience)
+      this.#bans.refuse(ticket.identity)
+      return { ticket, identity: ticket.identity }
+    }
+    const known = identities && (await identities.identify(shown, patience))
+    const asked = known === undefined ? request : { ...request, identity: known.identity }
+    const identity = authenticate === undefined ? known?.identity : await identify(authenticate, asked, signal, log)
+    this.#bans.refuse(identity)
+    return { ...known, identity, ...(ticket && { ticket }) }
+  }
+}
