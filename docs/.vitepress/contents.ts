@@ -145,6 +145,8 @@ export const parts: readonly Part[] = [
       page('manual/resting.md', 'Resting', 'why waiting rooms cost little, and what keeps them awake'),
       page('manual/reconnecting.md', 'Reconnecting', 'kept seats, reloads, `keepPlaying` and what players read'),
       page('manual/versions.md', 'Versions', 'the build name, and how open pages get a new version'),
+      page('manual/accounts.md', 'Accounts', 'guests, logins by OIDC or JWT'),
+      page('manual/moderation.md', 'Moderation', 'bans, a filter for lobby chat'),
       page('manual/lobby.md', 'The lobby', 'the list of rooms, quick match, parties, chat'),
       page('manual/bad-networks.md', 'Bad networks', 'the net graph, its numbers, and what to do about them'),
       page('manual/limits.md', 'Limits', 'limits per connection and address'),

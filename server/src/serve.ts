@@ -132,6 +132,7 @@ async function assemble<S extends Shape>(
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
   const mayAct = (): boolean => shardMayAct?.() ?? true
   let shardMayAct: (() => boolean) | undefined
+  const loginCheck = options.logins && (await import('./connections/logins.ts')).loginCheckOf(options.logins, log)
   const database = serverNeedsDatabase([rules], options) ? await databaseOf(options, log, mayAct) : undefined
   opened.database = database
   const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, log))
@@ -149,6 +150,7 @@ async function assemble<S extends Shape>(
     timer: new RealTickTimer(),
     choreTimer: new RealTickTimer({ precisionMs: 0 }),
     saves: database?.saves,
+    loginCheck,
     caller: asyncCaller,
     development,
     syncTest: options.syncTest ?? development,

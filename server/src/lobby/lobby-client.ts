@@ -67,6 +67,7 @@ const SEAT_MS = 30_000
 export class LobbyClient implements ProxyConnection {
   readonly about: LobbyClientInfo
   readonly channels = new Set<string>()
+  isBanned = false
   private readonly server: LobbyClientHost
   private readonly link: Link
   private readonly chat: TokenBucket
@@ -171,7 +172,8 @@ export class LobbyClient implements ProxyConnection {
   close(reason?: CloseReason): void {
     if (this.gone) return
     this.gone = true
-    this.server.left(this, this.leaves || reason?.code === 'KICKED')
+    this.isBanned = reason?.code === 'KICKED'
+    this.server.left(this, this.leaves || this.isBanned)
   }
 
   /** Throws TOO_FAST if the client reserves too many seats. */

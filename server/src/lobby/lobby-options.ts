@@ -1,6 +1,22 @@
 /** The option `lobby` of `serve`, if it is more than `true`. */
 
+/** A line that a client wants to say. */
+export interface ChatRequest {
+  readonly text: string
+  readonly channel: string
+  /** The name that the client has chosen. */
+  readonly name: string
+  /** The same as `player.identity`. */
+  readonly identity: unknown
+  readonly address: string
+}
+
 export interface LobbyOptions {
+  /**
+   * Checks each chat line. Return the text to show, or false to refuse the line. An error refuses it, too, and so does
+   * an answer that takes longer than 3 s.
+   */
+  readonly chat?: (line: ChatRequest) => string | false | Promise<string | false>
   /** Ranked queues by name, for `hall.queue(name)`. Each keeps its ratings in the leaderboard of the same name. */
   readonly queues?: Readonly<Record<string, QueueOptions>>
 }

@@ -3,5 +3,5 @@ import type { ServeOptions } from './serve-options.ts'
 
 /** Whether a server with these games opens a database. Other servers load none of its code, and create no file. */
 export function serverNeedsDatabase(rulesOfGames: readonly object[], options: ServeOptions): boolean {
-  return options.database !== undefined || rulesOfGames.some(needsDatabase)
+  return options.database !== undefined || options.logins !== undefined || rulesOfGames.some(needsDatabase)
 }

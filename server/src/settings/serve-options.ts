@@ -4,6 +4,7 @@ import type { Server as NetServer } from 'node:net'
 import type { Link } from '@tickmesh/shared/internal'
 import type { Authenticate } from '../connections/authentication.ts'
 import type { Limits } from '../connections/limits.ts'
+import type { LoginOptions } from '../connections/login-options.ts'
 import type { AllowedOrigins } from '../connections/origins.ts'
 import type { DatabaseOptions } from '../database/server-database.ts'
 import type { TicketSettings } from '../host/host-options.ts'
@@ -133,9 +134,16 @@ export interface ServeOptions {
   readonly graceMs?: number
   /**
    * Identifies each new player, or refuses it. Not called for players who come back or who join with a ticket. By
-   * default everyone may join, without an identity.
+   * default everyone may join: as a guest if the server has a database, and otherwise without an identity.
    */
   readonly authenticate?: Authenticate
+  /**
+   * Accepts logins: JSON Web Tokens that pages pass as `auth`. A guest keeps its account at its first login. The server
+   * then has a database.
+   *
+   *     logins: { issuer: 'https://accounts.google.com', audience: CLIENT_ID }
+   */
+  readonly logins?: LoginOptions
   /**
    * Accepts join tickets: signed tokens that let a player into one room. With `required`, only players with a ticket
    * may join. `server.reserve` needs this option. Off by default, except on shards of an encrypted cluster, which sign

@@ -166,7 +166,7 @@ export class Lab<S extends Shape> {
     // Inputs out of range are clamped, as in a page.
     const strictInputs = rest.development === true
     const common = { development, strictInputs, ...(redials === undefined ? {} : { redial }), ...rest }
-    if (this.accounts !== undefined) common.auth ??= `player-${++this.accounts}`
+    if (this.accounts !== undefined) common.auth ??= rest.guest ?? `player-${++this.accounts}`
     const joining =
       spectateMs === undefined
         ? joinOver(game, link, host, common)

@@ -1,0 +1,95 @@
+/** Guests of pages and of clients in Node. */
+import { afterEach, expect, it, vi } from 'vitest'
+import { storedGuest } from '../../client-sdk/src/page/stored-guest.ts'
+import { accountLab } from './account-lab.ts'
+
+const GUEST = { id: expect.stringMatching(/^[0-9a-f]{32}$/), isGuest: true }
+const never = () => () => {}
+const page = { onHide: never, onReturn: never, read: () => undefined, write() {}, wallMs: () => 0, guest: storedGuest }
+
+function stubStorage(): Map<string, string> {
+  const items = new Map<string, string>()
+  vi.stubGlobal('localStorage', { getItem: items.get.bind(items), setItem: items.set.bind(items) })
+  return items
+}
+
+afterEach(() => void vi.unstubAllGlobals())
+
+it('each client in Node is a guest of its own, and stays it when it joins again', async () => {
+  const { start, get } = accountLab()
+  const { join, identities } = start()
+  const first = await get(join())
+  await get(join())
+  await get(first.joinAgain())
+  expect(identities).toEqual([GUEST, GUEST, identities[0]])
+  expect(identities[1]).not.toEqual(identities[0])
+})
+
+it('a given secret is the same account on all shards, and a short one is refused', async () => {
+  const { start, get } = accountLab()
+  const [one, two] = [start(), start()]
+  for (const { join } of [one, two]) await get(join({ guest: 'a secret that is long enough' }))
+  expect([one.identities, two.identities]).toEqual([[GUEST], one.identities])
+  await expect(get(one.join({ guest: 'ann' }))).rejects.toThrow(/UNAUTHENTICATED.*easy to guess/)
+})
+
+it('a page has one secret for each server, also if its first connections open together', async () => {
+  const items = stubStorage()
+  const { start, get } = accountLab()
+  const [own, other] = [start(), start()]
+  await get(Promise.all([own.join({}, page), own.join({}, page), other.join({}, page)]))
+  expect(own.identities).toEqual([GUEST, own.identities[0]])
+  expect(new Set(items.values()).size).toBe(2)
+})
+
+it('a page finds its stored secret by any form of the URL, and by any list of shards that has it', () => {
+  stubStorage().set('tickmesh guest ws://b/tickmesh', 'of yesterday')
+  for (const urls of [['ws://b'], ['ws://b/tickmesh/?shard=2'], ['ws://a', 'ws://b']])
+    expect(storedGuest(urls).secret).toBe('of yesterday')
+})
+
+it('a page without storage stays the same guest', async () => {
+  vi.stubGlobal('localStorage', null)
+  const { start, get } = accountLab()
+  const { join, identities } = start()
+  await get(join({}, page))
+  await get(join({}, page))
+  expect(identities).toEqual([GUEST, identities[0]])
+})
+
+it('without a database, or with authenticate, there are no guests, and the page stores nothing', async () => {
+  const items = stubStorage()
+  const { start, get } = accountLab()
+  const servers = [start({ saves: undefined }), start({ authenticate: ({ auth }) => auth })]
+  for (const { join } of servers) await get(join({ auth: 'ann' }, page))
+  expect(servers.map(({ identities }) => identities)).toEqual([[undefined], ['ann']])
+  expect(items.size).toBe(0)
+})
+
+it('the first login adopts the guest, and the logged-out page is a new guest that lasts', async () => {
+  const items = stubStorage()
+  const { start, get } = accountLab()
+  const verify = async (subject: string) => ({ issuer: 'test', subject, claims: {} })
+  const { join, identities } = start({ loginCheck: { allowsGuests: true, verify } })
+  await get(join({}, page))
+  const [guest = ''] = items.values()
+  for (const auth of ['ann', '', 'ann', '']) await get(join({ auth }, page))
+  await get(join({ guest }))
+  await get(join({ guest, auth: 'bob' }))
+  const ids = identities.map((identity) => (identity as { id: string }).id)
+  expect(ids.map((id) => ids.indexOf(id))).toEqual([0, 0, 2, 0, 2, 5, 6])
+})
+
+it('a join waits for the database, and is refused with the cause if it stays away', async () => {
+  const { start, get, run, database } = accountLab()
+  const { join, identities } = start()
+  await run(20)
+  database.isAway = true
+  await expect(get(join({}, page))).rejects.toThrow(/NOT_READY: the game's database does not answer/)
+  const waiting = join({ guest: 'a secret that is long enough' })
+  await run(2_000)
+  expect(identities).toEqual([])
+  database.isAway = false
+  await get(waiting)
+  expect(identities).toEqual([GUEST])
+})
