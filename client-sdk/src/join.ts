@@ -148,7 +148,17 @@ export async function connectAndJoin<S extends Shape>(
     const url = where.next()
     const openMs = Math.min(leftMs(), where.hasOthers ? ONE_OF_SOME_MS : Number.POSITIVE_INFINITY)
     const first = await open(url, { ...dialling, ...chosen, ...aborting, timeoutMs: openMs })
-    return joinWith(game, first, host, { ...options, keeper, redial, saved, hello, where, url, timeoutMs: leftMs(), again })
+    return joinWith(game, first, host, {
+      ...options,
+      keeper,
+      redial,
+      saved,
+      hello,
+      where,
+      url,
+      timeoutMs: leftMs(),
+      again,
+    })
   }
   const connect = (before?: Taken): Promise<Room<S>> =>
     attempt(before).catch((error: unknown) => {

@@ -21,7 +21,10 @@ export function loginKeys(options: LoginOptions, log: Log): { key: JWTVerifyGetK
   const fitting = 'secret' in options ? WITH_SECRET : WITH_PAIR
   const { algorithms = fitting } = options
   if (algorithms.length === 0 || algorithms.some((name) => !fitting.includes(name)))
-    throw badOption(`allows the algorithms [${algorithms}], which do not fit its key.`, `Choose from ${fitting.join(', ')}.`)
+    throw badOption(
+      `allows the algorithms [${algorithms}], which do not fit its key.`,
+      `Choose from ${fitting.join(', ')}.`,
+    )
   const own = ownKey(options)
   return { algorithms: [...algorithms], key: own === undefined ? issuerKeys(options, log) : () => own }
 }
@@ -68,7 +71,9 @@ function issuerKeys({ issuer, jwksUrl }: LoginOptions, log: Log): JWTVerifyGetKe
 async function keysUrlIn(response: Response, issuer: string): Promise<URL> {
   const about: unknown = await response.json().catch(() => undefined)
   if (!response.ok || !isRecord(about))
-    throw new Error(`its answer (status ${response.status}) is no OIDC configuration. Check logins.issuer, or set logins.jwksUrl.`)
+    throw new Error(
+      `its answer (status ${response.status}) is no OIDC configuration. Check logins.issuer, or set logins.jwksUrl.`,
+    )
   if (about.issuer !== issuer) throw new Error(`it calls itself "${about.issuer}". Set logins.issuer to exactly that.`)
   return safeUrl(String(about.jwks_uri))
 }

@@ -17,7 +17,10 @@ export function loginCheckOf(options: LoginOptions, log: Log): LoginCheck {
   const { issuer, audience, guests = true, claims = ['sub', 'name'] } = options
   for (const [name, value] of Object.entries({ issuer, audience }))
     if (typeof value !== 'string' || !isStorableName(value))
-      throw badOption(`needs an ${name} of 1 to 200 characters.`, 'Without it, tokens for other sites would let players in.')
+      throw badOption(
+        `needs an ${name} of 1 to 200 characters.`,
+        'Without it, tokens for other sites would let players in.',
+      )
   const { key, algorithms } = loginKeys(options, log)
   const checks = { issuer, audience, algorithms, requiredClaims: ['exp', 'sub'], clockTolerance: TOLERANCE_S }
   return {

@@ -25,7 +25,8 @@ export class IdentityCheck {
     this.#bans = bans
     this.#options = options
     this.#waitMs = handshakeMs * WAIT_SHARE
-    if (authenticate === undefined || loginCheck !== undefined) this.#identities = saves?.identities({ ...options, hashOf })
+    if (authenticate === undefined || loginCheck !== undefined)
+      this.#identities = saves?.identities({ ...options, hashOf })
   }
 
   /** False if a client without a ticket may enter at once, and has no identity. */

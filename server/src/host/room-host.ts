@@ -72,9 +72,9 @@ export class RoomHost<S extends Shape = Shape> {
       return options.banned !== undefined && !this.admission.resumeTokens.isEmpty
     })
     const tokensOf: Admission['tokensOf'] = (room) => {
- this.bans.roomArrives()
- return this.admission.tokensOf(room)
-}
+      this.bans.roomArrives()
+      return this.admission.tokensOf(room)
+    }
     const connectionLoad = () => this.sessions.clients / this.limits.maxConnections
     const { forRules } = this
     this.upgrader = upgraderOf({ game, rules: untyped })

@@ -188,14 +188,38 @@ const webrtc = {
 } satisfies Settings
 
 const tickets = {
-  'logins.issuer': setting('logins-issuer', text('URL'), 'accepts logins of this issuer, whose keys OIDC discovery finds', { needs: 'logins.audience' }),
-  'logins.audience': setting('logins-audience', text('NAME'), 'the audience that their tokens must name', { needs: 'logins.issuer' }),
-  'logins.jwksUrl': setting('logins-jwks-url', text('URL'), 'where the keys are, for an issuer without discovery', { needs: 'logins.issuer' }),
-  'logins.secret': setting('logins-secret', token, 'or the secret that signs the tokens, at least 32 bytes', { file: 'logins-secret-file', needs: 'logins.issuer' }),
-  'logins.publicKey': setting('logins-public-key', text('PEM'), 'or the public key of the issuer', { file: 'logins-public-key-file', needs: 'logins.issuer' }),
-  'logins.algorithms': setting('logins-algorithms', list('NAME,...'), 'the allowed algorithms; by default all that fit the key', { needs: 'logins.issuer' }),
-  'logins.claims': setting('logins-claims', list('NAME,...'), 'the claims that rules get; by default sub and name', { needs: 'logins.issuer' }),
-  'logins.guests': setting('logins-guests', onOrOff, 'lets players in without a login; on by default', { needs: 'logins.issuer' }),
+  'logins.issuer': setting(
+    'logins-issuer',
+    text('URL'),
+    'accepts logins of this issuer, whose keys OIDC discovery finds',
+    { needs: 'logins.audience' },
+  ),
+  'logins.audience': setting('logins-audience', text('NAME'), 'the audience that their tokens must name', {
+    needs: 'logins.issuer',
+  }),
+  'logins.jwksUrl': setting('logins-jwks-url', text('URL'), 'where the keys are, for an issuer without discovery', {
+    needs: 'logins.issuer',
+  }),
+  'logins.secret': setting('logins-secret', token, 'or the secret that signs the tokens, at least 32 bytes', {
+    file: 'logins-secret-file',
+    needs: 'logins.issuer',
+  }),
+  'logins.publicKey': setting('logins-public-key', text('PEM'), 'or the public key of the issuer', {
+    file: 'logins-public-key-file',
+    needs: 'logins.issuer',
+  }),
+  'logins.algorithms': setting(
+    'logins-algorithms',
+    list('NAME,...'),
+    'the allowed algorithms; by default all that fit the key',
+    { needs: 'logins.issuer' },
+  ),
+  'logins.claims': setting('logins-claims', list('NAME,...'), 'the claims that rules get; by default sub and name', {
+    needs: 'logins.issuer',
+  }),
+  'logins.guests': setting('logins-guests', onOrOff, 'lets players in without a login; on by default', {
+    needs: 'logins.issuer',
+  }),
   'tickets.audience': setting('tickets-audience', text('NAME'), 'accepts tickets for servers of this name', {
     needs: 'tickets.keys',
   }),

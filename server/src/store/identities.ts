@@ -72,10 +72,18 @@ export class Identities {
   async checkTicket(identity: unknown, patience: Patience): Promise<void> {
     const isGuest = typeof identity === 'object' && identity !== null && 'isGuest' in identity && identity.isGuest
     if (isGuest === true && (await this.#isAdopted(accountOf(identity) ?? '', patience)))
-      throw new NetError('TICKET_INVALID', 'this ticket is for a guest who has logged in since.', 'Open the lobby again.')
+      throw new NetError(
+        'TICKET_INVALID',
+        'this ticket is for a guest who has logged in since.',
+        'Open the lobby again.',
+      )
   }
 
-  async #logIn({ issuer, subject, claims }: Login, secret: string | undefined, patience: Patience): Promise<Identified> {
+  async #logIn(
+    { issuer, subject, claims }: Login,
+    secret: string | undefined,
+    patience: Patience,
+  ): Promise<Identified> {
     const guest = secret ? this.#accountOf('guest', secret) : null
     const fresh = this.#accountOf('login', JSON.stringify([issuer, subject]))
     const id = await requestPatiently(this.#database, 'logIn', { issuer, subject, guest, fresh }, patience)
