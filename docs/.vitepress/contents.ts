@@ -148,6 +148,7 @@ export const parts: readonly Part[] = [
       page('manual/accounts.md', 'Accounts', 'guests, logins by OIDC or JWT'),
       page('manual/moderation.md', 'Moderation', 'bans, a filter for lobby chat'),
       page('manual/lobby.md', 'The lobby', 'the list of rooms, quick match, parties, chat'),
+      page('manual/ranking.md', 'Ranking', 'leaderboards, ranked queues, ratings'),
       page('manual/bad-networks.md', 'Bad networks', 'the net graph, its numbers, and what to do about them'),
       page('manual/limits.md', 'Limits', 'limits per connection and address'),
       page('manual/cheating.md', 'Cheating', 'what the server corrects, `onSuspicion`, and what is left to you'),

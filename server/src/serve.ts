@@ -2,6 +2,7 @@
  * Starts a game server. This file creates everything that does I/O (the HTTP and WebSocket listeners, the real clock,
  * randomness, log files) and passes it to the code that runs the rooms.
  */
+
 import { randomInt } from 'node:crypto'
 import type { Server as HttpServer, IncomingMessage, ServerResponse } from 'node:http'
 import { Server as TlsServer } from 'node:tls'
@@ -20,7 +21,10 @@ import type { BotDoor } from './host/bot-seats.ts'
 import type { Reserve } from './host/reservations.ts'
 import { RoomHost } from './host/room-host.ts'
 import type { ServerStats } from './host/server-stats.ts'
+import { queuesOf } from './lobby/lobby-options.ts'
+import type { LobbyRanks } from './lobby/lobby-server.ts'
 import type { OwnLobby } from './lobby/own-lobby.ts'
+import type { QueueGames } from './lobby/ranked/queue-options.ts'
 import { failureLine } from './log/failure-line.ts'
 import { countedLog } from './log/line-counts.ts'
 import type { Log } from './log/log-line.ts'
@@ -135,9 +139,10 @@ async function assemble<S extends Shape>(
   const loginCheck = options.logins && (await import('./connections/logins.ts')).loginCheckOf(options.logins, log)
   const database = serverNeedsDatabase([rules], options) ? await databaseOf(options, log, mayAct) : undefined
   opened.database = database
-  const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, log))
+  const ranks = database && (await ranksOf(options, [game], database))
+  const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, log, ranks))
   shardMayAct = cluster?.hostOptions.mayAct
-  const ownLobby = lobby && cluster === undefined ? await lobbyOf(game, log) : undefined
+  const ownLobby = lobby && cluster === undefined ? await lobbyOf(game, log, ranks) : undefined
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
   const files = record === undefined ? undefined : new JournalFiles(record.dir, log)
@@ -373,15 +378,25 @@ async function databaseOf(options: InnerOptions, log: Log, mayAct: () => boolean
   return openDatabase(options, { log, mayAct, ...outsideWorld() })
 }
 
+/** The code of queues and ratings is loaded only here. */
+async function ranksOf({ lobby }: ServeOptions, games: QueueGames, { saves }: ServerDatabase): Promise<LobbyRanks> {
+  const queues = queuesOf(lobby)
+  if (queues === undefined) return { boards: saves.boards }
+  const { setUpQueues } = await import('./lobby/ranked/queued-clients.ts')
+  return { boards: saves.boards, openQueues: setUpQueues(queues, games, saves) }
+}
+
 /** Cluster code is loaded only here, because most servers run alone. */
 async function shardOf(
   options: ServeClusterOptions,
   { sharedPort, lobby }: InnerOptions,
   limits: Limits,
   log: Log,
+  ranks: LobbyRanks | undefined,
 ): Promise<ClusterServer> {
   const { ClusterServer: ShardCluster } = await import('./shard/cluster-server.ts')
   return new ShardCluster(options, {
+    ranks,
     log,
     handshakeMs: limits.handshakeMs,
     query: sharedPort?.query,
@@ -392,11 +407,16 @@ async function shardOf(
 }
 
 /** The code of the lobby is loaded only here, because many servers have none. */
-async function lobbyOf<S extends Shape>({ maxPlayers }: Game<S>, log: Log): Promise<OwnLobby> {
+async function lobbyOf<S extends Shape>(
+  { maxPlayers }: Game<S>,
+  log: Log,
+  ranks: LobbyRanks | undefined,
+): Promise<OwnLobby> {
   const { OwnLobby } = await import('./lobby/own-lobby.ts')
   const { default: xxhash } = await import('xxhash-wasm')
   const { h32 } = await xxhash()
   return new OwnLobby({
+    ranks,
     log,
     maxPlayers,
     hash: (text) => h32(text),

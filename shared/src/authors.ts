@@ -68,6 +68,7 @@ export { cos, sin, tan } from './math/trig.ts'
 export type { RequestOptions } from './requests/asking.ts'
 export { request } from './requests/request.ts'
 export type {
+  Board,
   LobbyAttributes,
   LobbyFilter,
   LobbyLine,
@@ -75,5 +76,6 @@ export type {
   LobbyPerson,
   LobbyPlace,
   LobbyRoom,
+  QueueProgress,
 } from './wire/messages/lobby-messages.ts'
 export { type PlainOf, toPlain } from './world/to-plain.ts'

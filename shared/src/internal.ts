@@ -218,6 +218,7 @@ export {
   type LobbyHello,
   type LobbyRoomState,
   type LobbyServerMessage,
+  MAX_BOARD_ENTRIES,
   MAX_LOBBY_NAME,
   MAX_LOBBY_TEXT,
   parseLobbyClientMessage,

@@ -2,6 +2,7 @@
  * Shards with a lobby and rooms, and pages that use them through the SDK, all in virtual time. Shards run the real lobby
  * data, matchmaking and connections. Only the choice of a room's shard is faked: the first shard of a version runs its rooms.
  */
+
 import { type Lobby, type LobbyOptions, lobbyOver } from '@tickmesh/client'
 import { NetError } from '@tickmesh/shared'
 import { createLinkPair, type Link, versionText } from '@tickmesh/shared/internal'
@@ -12,9 +13,14 @@ import { MatchmakingService } from '../../server/src/cluster/node/matchmaking-se
 import type { CreateRequest, LocateAnswer } from '../../server/src/cluster/ownership/api.ts'
 import { runsVersion, type VersionOf } from '../../server/src/cluster/ownership/versions.ts'
 import type { AddressBudget } from '../../server/src/connections/address-budget.ts'
+import { accountFromAuth } from '../../server/src/host/memory-saves.ts'
+import type { LobbyOptions as ServerLobby } from '../../server/src/lobby/lobby-options.ts'
 import { LobbyServer } from '../../server/src/lobby/lobby-server.ts'
 import { type LobbyRuntime, LobbyService } from '../../server/src/lobby/lobby-service.ts'
+import { setUpQueues } from '../../server/src/lobby/ranked/queued-clients.ts'
 import type { LogLine } from '../../server/src/log/log-line.ts'
+import { Saves } from '../../server/src/room/saves/saves.ts'
+import type { Store } from '../../server/src/store/store-api.ts'
 import { lifeOf, membershipOf, testHash } from '../../server/test/cluster/lobby/lobby-net.ts'
 import { TestServer } from '../../server/test/raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../../server/test/test-game.ts'
@@ -62,7 +68,11 @@ export class LobbyShards {
   private drawn = 1
   private readonly links: { readonly shard: number; readonly tab: Tab; readonly near: Link }[] = []
 
-  constructor(count: number, builds: readonly string[] = []) {
+  /** With this, a page's `auth` is its account. */
+  private readonly ranked: (ServerLobby & { readonly store: Store }) | undefined
+
+  constructor(count: number, builds: readonly string[] = [], ranked?: LobbyShards['ranked']) {
+    this.ranked = ranked
     this.builds = builds
     for (let n = 0; n < count; n++) this.shards.push(this.add(n))
     this.agree()
@@ -214,8 +224,14 @@ export class LobbyShards {
           ),
       },
     )
-    const options = { life, random, maxPlayers: walkers.maxPlayers, lobby, isSingleton: () => index === 0 }
-    const services = new MatchmakingService(
+    const options = {
+      life,
+      random,
+      maxPlayers: walkers.maxPlayers,
+      lobby,
+      isSingleton: (): boolean => services.singleton === life,
+    }
+    const services: MatchmakingService = new MatchmakingService(
       {
         ...options,
         versionOf: this.versionOf,
@@ -251,7 +267,9 @@ export class LobbyShards {
     const log = ({ message }: LogLine): void => {
       throw new Error(message)
     }
-    const desk = new LobbyServer({ backend: service, timer, entropy: random, log })
+    const saves = this.ranked && new Saves({ store: this.ranked.store, timer, entropy: random, log: () => {} })
+    const ranks = saves && { boards: saves.boards, openQueues: setUpQueues(this.ranked?.queues, [walkers], saves) }
+    const desk = new LobbyServer({ ranks, backend: service, timer, entropy: random, log })
     const lister = new RoomLister(
       () => lobby,
       () => {},
@@ -259,7 +277,13 @@ export class LobbyShards {
     const server: TestServer<Walkers> = new TestServer(
       walkers,
       walkerRules,
-      { lobby: desk, tickets: TICKETS, wallMs: () => scheduler.now(), onRoomEnded: (room) => lister.unlist(room) },
+      {
+        ...(saves && { saves, authenticate: accountFromAuth }),
+        lobby: desk,
+        tickets: TICKETS,
+        wallMs: () => scheduler.now(),
+        onRoomEnded: (room) => lister.unlist(room),
+      },
       scheduler,
     )
     const shard = { life, lobby, services, server, desk, lister, isUp: true, view: membershipOf(0, [life]) }

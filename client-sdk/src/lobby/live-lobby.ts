@@ -1,5 +1,6 @@
 /** The client's copy of a lobby. Clock, timers and dialling are passed in. */
 import {
+  type Board,
   type CloseReason,
   type LobbyAttributes,
   type LobbyFilter,
@@ -19,7 +20,7 @@ import type { Unsubscribe } from '../room.ts'
 import { backoffMs } from '../session/backoff.ts'
 import { ChatLines } from './chat-lines.ts'
 import type { LastMatch } from './last-match.ts'
-import type { CreateOptions, Lobby, MatchOptions } from './lobby-api.ts'
+import type { CreateOptions, Lobby, MatchOptions, QueueOptions } from './lobby-api.ts'
 import { LobbyConnection } from './lobby-connection.ts'
 import { LobbyList } from './lobby-list.ts'
 import { VISITORS, type Visitor } from './take-seat.ts'
@@ -45,6 +46,8 @@ export interface LiveLobbyOptions {
 
 interface Question {
   readonly ask: () => void
+  /** Set for a place in a queue. Such a question has no time limit, and outlasts the connection. */
+  readonly queued: QueueOptions | undefined
   readonly resolve: (message: Extract<LobbyServerMessage, { t: 'answer' }>) => void
   readonly reject: (error: NetError) => void
 }
@@ -147,6 +150,16 @@ export class LiveLobby implements Lobby {
     return this.#options.lastMatch?.find(attributes, search) ?? search()
   }
 
+  queue(name: string, options: QueueOptions = {}): Promise<LobbyPlace> {
+    return this.#askPlace({ t: 'queue', name }, options)
+  }
+
+  async board(name: string, { limit }: { readonly limit?: number } = {}): Promise<Board> {
+    const { board } = await this.#ask({ t: 'board', name, ...given({ limit }) })
+    if (board === undefined) throw new NetError('MALFORMED', "the lobby's answer has no board. Reload the page.", '')
+    return board
+  }
+
   createParty(): Promise<LobbyParty> {
     return this.#askParty({ t: 'party', act: 'create' })
   }
@@ -214,6 +227,11 @@ export class LiveLobby implements Lobby {
         return this.#takeRooms(message)
       case 'answer':
         return this.#answered(message)
+      case 'queued': {
+        const { t: _t, q, ...progress } = message
+        // An error in the page's function must not end the connection.
+        return queueMicrotask(() => this.#questions.get(q)?.queued?.onProgress?.(progress))
+      }
       case 'lines':
         return this.#takeLines(message.channel, message.lines)
       case 'unsaid':
@@ -368,8 +386,8 @@ export class LiveLobby implements Lobby {
     if (wasConnected) this.#onConnection.call(false)
   }
 
-  async #askPlace(message: object): Promise<LobbyPlace> {
-    const { place } = await this.#ask(message)
+  async #askPlace(message: object, queued?: QueueOptions): Promise<LobbyPlace> {
+    const { place } = await this.#ask(message, queued)
     if (place === undefined) throw new NetError('MALFORMED', "the lobby's answer names no room. Reload the page.", '')
     this.#lastTicket = place.ticket ?? ''
     return this.#reachable(place)
@@ -390,17 +408,20 @@ export class LiveLobby implements Lobby {
     return party
   }
 
-  #ask(message: object): Promise<Extract<LobbyServerMessage, { t: 'answer' }>> {
+  #ask(message: object, queued?: QueueOptions): Promise<Extract<LobbyServerMessage, { t: 'answer' }>> {
     const { host } = this.#options
-    if (!this.connected && !this.#movesOn)
+    if (!this.connected && !this.#movesOn && (queued === undefined || this.#ended))
       return Promise.reject(new NetError('CONNECTION_LOST', 'the lobby is not connected.', 'Try again in a moment.'))
     const q = ++this.#lastQuestion
     return new Promise((resolve, reject) => {
-      const cancel = host.at(host.now() + ANSWER_MS, () =>
-        fail(new NetError('TIMED_OUT', `the lobby did not answer within ${ANSWER_MS} ms.`, 'Try again.')),
-      )
+      const cancel = queued
+        ? undefined
+        : host.at(host.now() + ANSWER_MS, () =>
+            fail(new NetError('TIMED_OUT', `the lobby did not answer within ${ANSWER_MS} ms.`, 'Try again.')),
+          )
       const done = (): void => {
-        cancel()
+        cancel?.()
+        queued?.signal?.removeEventListener('abort', leave)
         this.#questions.delete(q)
       }
       const fail = (error: NetError): void => {
@@ -418,13 +439,20 @@ export class LiveLobby implements Lobby {
           fail(error instanceof NetError ? error : new NetError('INTERNAL', String(error), ''))
         }
       }
-      this.#questions.set(q, { ask, resolve: succeed, reject: fail })
+      const leave = (): void => {
+        if (this.connected) this.#connection?.send({ t: 'unqueue', q })
+        fail(new NetError('LEFT', 'queue() was cancelled by `signal`.', ''))
+      }
+      if (queued?.signal?.aborted === true) return leave()
+      queued?.signal?.addEventListener('abort', leave)
+      this.#questions.set(q, { ask, queued, resolve: succeed, reject: fail })
       if (this.connected) ask()
     })
   }
 
   #failAll({ code, message }: CloseReason): void {
-    for (const { reject } of [...this.#questions.values()]) reject(new NetError(code, message, ''))
+    for (const { reject, queued } of [...this.#questions.values()])
+      if (queued === undefined || this.#ended) reject(new NetError(code, message, ''))
   }
 }
 

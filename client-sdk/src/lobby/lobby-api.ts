@@ -1,5 +1,6 @@
 /** What a page can do in a lobby. */
 import type {
+  Board,
   CloseReason,
   LobbyAttributes,
   LobbyFilter,
@@ -9,6 +10,7 @@ import type {
   LobbyPlace,
   LobbyRoom,
   NetError,
+  QueueProgress,
 } from '@tickmesh/shared'
 import type { Unsubscribe } from '../room.ts'
 
@@ -51,10 +53,17 @@ export interface MatchOptions {
   readonly attributes?: LobbyAttributes
   /**
    * Prefers rooms whose attribute `skill` is near this number. Rooms further away than `skillRange` (300 by default)
-   * are excluded.
+   * are excluded. The server believes this number. For ratings that players cannot choose, use `queue`.
    */
   readonly skill?: number
   readonly skillRange?: number
+}
+
+export interface QueueOptions {
+  /** Leaves the queue. `queue` then rejects with LEFT. */
+  readonly signal?: AbortSignal
+  /** Called about once a second. */
+  readonly onProgress?: (progress: QueueProgress) => void
 }
 
 /**
@@ -102,6 +111,13 @@ export interface Lobby {
    * returns the room in which `resumeAfterReload` has kept the player's seat.
    */
   quickMatch(options?: MatchOptions): Promise<LobbyPlace>
+  /**
+   * Waits for a ranked match in one of the server's `lobby.queues`, without a time limit, and also while the lobby
+   * reconnects. Join the place at once. Rejects with REPLACED if the same account enters a queue again.
+   */
+  queue(name: string, options?: QueueOptions): Promise<LobbyPlace>
+  /** Reads the best entries of a leaderboard, and your own. `limit` is 1 to 100, and 10 by default. */
+  board(name: string, options?: { readonly limit?: number }): Promise<Board>
   createParty(): Promise<LobbyParty>
   joinParty(code: string): Promise<LobbyParty>
   leaveParty(): void

@@ -23,7 +23,7 @@ export interface BotDoor {
   /** The ids of all rooms. */
   readonly rooms: Iterable<string>
   count(room: string): Headcount
-  /** How many players the room takes. 0 while its `onCreate` may still set that. */
+  /** How many players the room takes. 0 while its `onCreate` may still set that, and in a ranked match. */
   seats(room: string): number
   /** The room as the game's rules have it. */
   find(room: string): Room | undefined
@@ -69,7 +69,7 @@ export class Bots implements BotDoor {
 
   seats(id: string): number {
     const room = this.runner.rooms.get(id)
-    return room === undefined || room.lifecycle.awaitsSeats ? 0 : room.match.seats
+    return room === undefined || room.lifecycle.awaitsSeats || room.seats.ranked !== undefined ? 0 : room.match.seats
   }
 
   /** How many players with a seat are no bots. */

@@ -70,6 +70,8 @@ export class Reservations {
     }
     this.refuseIfClosed()
     const room = this.parts.open(id)
+    const { ranked } = room.seats
+    for (const identity of identities) ranked?.refuseStranger(identity)
     // Every room has a first seat.
     const isFirst = identities.length === 1 && room.seats.free.taken === 0
     if (room.lifecycle.awaitsSeats && !isFirst) await this.awaitSeats(room)
@@ -79,8 +81,10 @@ export class Reservations {
       Array.from({ length: 4 }, () => this.options.entropy().toString(36)).join(''),
     )
     try {
-      const issuing = this.take(room, ticketIds, ms).map((seat, at) =>
-        tickets.issue({ room: id, identity: identities[at], ms, seat, id: ticketIds[at] ?? '' }),
+      // A roster keeps its seats by itself. With reservations, a player who asks twice would take another's seat.
+      const seats = ranked === undefined ? this.take(room, ticketIds, ms).map((seat) => ({ seat })) : []
+      const issuing = ticketIds.map((ticketId, at) =>
+        tickets.issue({ room: id, identity: identities[at], ms, ...seats[at], id: ticketId }),
       )
       return { tickets: await Promise.all(issuing), ...known }
     } catch (error) {

@@ -2,6 +2,7 @@
  * Runs the rooms of one process: opens them, continues those of other shards from a copy, ticks them, and ends them. A
  * room whose game code throws is closed, and the others go on.
  */
+
 import { type CloseReason, hash32, NetError } from '@tickmesh/shared'
 import type { CompiledGame, EpochTriple } from '@tickmesh/shared/internal'
 import { failureLine } from '../log/failure-line.ts'
@@ -14,6 +15,7 @@ import type { Keyframe } from '../room/backup/standby-stream.ts'
 import { EffectKeys } from '../room/effects/effect-keys.ts'
 import { packToClient } from '../room/players/player-connection.ts'
 import { RELOAD_WAIT_MS } from '../room/players/returning-players.ts'
+import { rosterIn } from '../room/ranked/roster.ts'
 import { ServerRoom } from '../room/room.ts'
 import { addRoom } from '../room/room-counts.ts'
 import type { RoomOptions } from '../room/room-options.ts'
@@ -169,6 +171,12 @@ export class RoomRunner {
   ): ServerRoom {
     const { game, rules, tools, log } = this.parts
     const { timer, clusterMs, roomOptions } = this.options
+    if (rosterIn(cluster?.created) !== undefined && this.options.saves?.ranking === undefined)
+      throw new NetError(
+        'BAD_STATE',
+        `the room "${id}" is ranked, but this shard has no queue.`,
+        'Give all shards `lobby.queues`.',
+      )
     // If the object began with a spread, V8 would give each room's a shape of its own, and read all of them slowly.
     const options = {
       id,

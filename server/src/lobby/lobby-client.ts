@@ -2,7 +2,7 @@
  * One client in the lobby: decodes its messages, limits its requests, and sends it changes. The client's session checks
  * its rate limits, then passes all its messages to this class.
  */
-import { type CloseReason, type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
+import { type Board, type CloseReason, type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
 import {
   CONTROL,
   decodeControl,
@@ -21,6 +21,7 @@ export interface LobbyClientInfo extends LobbyConnection {
   readonly id: string
   readonly name: string
   readonly identity: unknown
+  readonly gameId: string
   /** The version of the game that the client has. */
   readonly version: string
   /** Whether the client can come back with the same id after it has lost the connection. */
@@ -35,6 +36,7 @@ export type LobbyRequest = Exclude<LobbyClientMessage, { readonly t: 'leave' | '
 /** What a client gets as the answer to a request. */
 export interface LobbyAnswer {
   readonly place?: LobbyPlace
+  readonly board?: Board
   readonly party?: LobbyParty | undefined
 }
 
@@ -197,8 +199,14 @@ export class LobbyClient implements ProxyConnection {
     this.open++
     ask()
       .then(
-        ({ place, party }) =>
-          this.sendMessage({ t: 'answer', q, ...(place && { place: this.shown(place) }), ...(party && { party }) }),
+        ({ place, party, board }) =>
+          this.sendMessage({
+            t: 'answer',
+            q,
+            ...(place && { place: this.shown(place) }),
+            ...(party && { party }),
+            ...(board && { board }),
+          }),
         (error: unknown) => {
           if (error instanceof NetError) return refuse(error.code, error.text)
           this.server.failed(error)

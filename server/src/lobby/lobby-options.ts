@@ -21,11 +21,17 @@ export interface LobbyOptions {
   readonly queues?: Readonly<Record<string, QueueOptions>>
 }
 
-export interface QueueOptions {
-  /** The name of the game, if the server has several. By default it is the first one. */
+interface QueueOptions {
+  /** The `id` of the game, if the server has several. By default it is the first one. */
   readonly game?: string
   /** How many teams play a match, at least 2. */
   readonly teams: number
   /** How many players each team has. */
   readonly size: number
+}
+
+/** Returns undefined if there is no queue. */
+export function queuesOf(lobby: boolean | LobbyOptions | undefined): LobbyOptions['queues'] {
+  const queues = typeof lobby === 'object' ? lobby?.queues : undefined
+  return Object.keys(queues ?? {}).length > 0 ? queues : undefined
 }

@@ -1,5 +1,6 @@
 /** Serves the clients that opened the lobby on this shard: lists of rooms and people, chat, parties and matchmaking. */
-import type { LobbyPerson } from '@tickmesh/shared'
+
+import { type LobbyPerson, NetError } from '@tickmesh/shared'
 import type { Link, LobbyHello } from '@tickmesh/shared/internal'
 import { safeLine, versionText } from '@tickmesh/shared/internal'
 import { AWAY } from '../cluster/lobby/listing.ts'
@@ -7,17 +8,27 @@ import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import type { LobbyConnection } from '../host/lobby-door.ts'
 import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
+import type { Boards } from '../store/boards.ts'
+import { noBoards } from '../store/no-boards.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { ChannelFeeds } from './channel-feeds.ts'
 import { LobbyClient, type LobbyClientHost, type LobbyRequest } from './lobby-client.ts'
 import { LobbyParties } from './lobby-parties.ts'
 import { LobbyRequests } from './lobby-requests.ts'
 import { type LobbyBackend, lobbyOf } from './lobby-service.ts'
+import type { OpenQueues, QueuedClients } from './ranked/queued-clients.ts'
 import { RoomLists } from './room-lists.ts'
 import { SentItems } from './sent-items.ts'
 import { drawVisitorSecret, visitorIdOf } from './visitor-id.ts'
 
+/** What a lobby has only on a server with a database. */
+export interface LobbyRanks {
+  readonly boards: Boards
+  readonly openQueues?: OpenQueues
+}
+
 export interface LobbyServerOptions {
+  readonly ranks?: LobbyRanks | undefined
   readonly backend: LobbyBackend
   readonly timer: TickTimer
   /** Returns 32 unpredictable random bits. */
@@ -42,6 +53,7 @@ export class LobbyServer implements LobbyClientHost {
   private readonly clients = new Map<string, LobbyClient>()
   readonly parties: LobbyParties
   private readonly requests: LobbyRequests
+  private readonly queued: QueuedClients | undefined
   /** The lobby that knows of the clients here. A shard that joins the cluster again gets a new one. */
   private known: LobbyApi | undefined
   private cancelUpdate: (() => void) | undefined
@@ -52,6 +64,7 @@ export class LobbyServer implements LobbyClientHost {
     const { backend, timer, entropy } = options
     const onFailure = (error: unknown): void => this.failed(error)
     this.parties = new LobbyParties({ backend, timer, clients: this.clients, onFailure })
+    this.queued = options.ranks?.openQueues?.(options)
     this.requests = new LobbyRequests(backend, this.parties, entropy)
   }
 
@@ -77,7 +90,7 @@ export class LobbyServer implements LobbyClientHost {
     const returns = hello.resume !== undefined
     // Clients of earlier releases need a URL. They send no `resume`.
     const hidesUrls = returns && this.options.hidesUrls === true
-    const about = { ...connection, id, name, identity, version, returns, hidesUrls }
+    const about = { ...connection, id, name, identity, gameId: hello.game, version, returns, hidesUrls }
     const client = new LobbyClient(this, link, about, this.nowMs(), isBack)
     this.introduce(lobby)
     // Throws if this shard already lists too many people.
@@ -101,6 +114,7 @@ export class LobbyServer implements LobbyClientHost {
     const { id } = client.about
     this.lists.drop(client)
     this.feeds.drop(client)
+    this.queued?.cancel(client)
     // A client that has come back over another connection has not left.
     if (this.clients.get(id) !== client) return
     this.clients.delete(id)
@@ -121,6 +135,19 @@ export class LobbyServer implements LobbyClientHost {
         if (text !== '') lobby?.say(request.channel, client.about.name, text)
         return this.feeds.update(lobby)
       }
+      case 'board':
+        return client.answer(request.q, async () => {
+          if (this.options.ranks === undefined) throw noBoards()
+          return { board: await this.options.ranks.boards.read(request.name, client.about.identity, request.limit) }
+        })
+      case 'queue':
+        return client.answer(request.q, async () => {
+          if (this.queued === undefined)
+            throw new NetError('BAD_STATE', 'this server has no queues.', 'Set its option `lobby.queues`.')
+          return { place: await this.queued.wait(client, request.q, request.name) }
+        })
+      case 'unqueue':
+        return this.queued?.cancel(client, request.q)
       default:
         client.answer(request.q, () => this.requests.carryOut(client, request))
     }
@@ -166,6 +193,7 @@ export class LobbyServer implements LobbyClientHost {
     this.updatePeople(lobby)
     this.feeds.update(lobby)
     this.parties.update(lobby)
+    this.queued?.update()
   }
 
   private updatePeople(lobby: LobbyApi): void {

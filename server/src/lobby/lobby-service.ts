@@ -76,6 +76,8 @@ const readSeatRequest = readerOf(
 )
 
 export class LobbyService {
+  /** Adds the handlers of further requests. */
+  onAttach: ((node: LobbyNode) => void) | undefined
   readonly #runtime: () => LobbyRuntime | undefined
   readonly #reserve: ReserveSeats
   readonly #encrypts: boolean
@@ -91,8 +93,10 @@ export class LobbyService {
 
   /** Answers requests from other shards. Call this each time the shard has joined the cluster. */
   attach(members: LobbyMembers): void {
-    const services = this.#runtime()?.node?.services
-    if (services === undefined || services === this.#attached) return
+    const node = this.#runtime()?.node
+    if (node === undefined || node.services === this.#attached) return
+    const { services } = node
+    this.onAttach?.(node)
     this.#attached = services
     services.calls.handle(SEATS, (body, _from, _nowMs, answer) => void this.#keepSeats(body).then(answer))
     services.calls.handle(WHO, (body, _from, _nowMs, answer) => {
@@ -103,6 +107,10 @@ export class LobbyService {
       members.call(...summonsOf(body))
       answer({ ok: true, body: null })
     })
+  }
+
+  get runtime(): LobbyRuntime | undefined {
+    return this.#runtime()
   }
 
   /** Undefined while this shard is not in the cluster. */

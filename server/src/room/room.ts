@@ -95,6 +95,7 @@ export class ServerRoom implements TickedRoom {
     schedule: (room: TickedRoom) => TickHandle,
   ) {
     const { id, log, standby, spectators } = options
+    const { ranking, boards } = options.saves ?? {}
     this.id = id
     this.options = options
     const match = new Match(game, options, rules.interest === undefined ? 0 : staleTicksOf(game, rules.interest))
@@ -108,7 +109,7 @@ export class ServerRoom implements TickedRoom {
     this.end = end
     this.events = new RuleEvents(match, hooks)
     this.timers = new TickTimers(game.tickRate, hooks, time.handle)
-    this.effects = new Effects(rules.effects, options)
+    this.effects = new Effects(ranking ? { ...rules.effects, ...ranking.effects } : rules.effects, options)
     const onPlainType: SuspectListener = (type, { id: player, connection }, wholeRoom) =>
       log(plainTypeLine(type, wholeRoom, connection.client.hasOtherPage, { room: id, player }))
     const { history, sim } = match
@@ -133,9 +134,18 @@ export class ServerRoom implements TickedRoom {
     const saved = { match, rules, timers, effects, players: all, feed, handle, end, options }
     const saves = options.saves?.forRoom({ ...saved, dismiss: (...who) => this.dismiss(...who) })
     this.saves = saves
+    const ranked = ranking?.forRoom(options, {
+      match,
+      players: all,
+      hooks,
+      timers,
+      effects,
+      end,
+      dismiss: (...who) => this.dismiss(...who),
+    })
     const seats = new Seats(
       all,
-      { match, time, hooks, arrived, inbox, news, commit, characters: saves?.characters },
+      { match, time, hooks, arrived, inbox, news, commit, ranked, characters: saves?.characters },
       options,
     )
     const sending = { match, time, players: all, inbox, news, replication, feed, commit, end }
@@ -154,7 +164,7 @@ export class ServerRoom implements TickedRoom {
     )
     const stats = () => this.stats
     const reached = { match, hooks, seats, events, timers, effects, saves, output, changes, feed, end, handle, stats }
-    hooks.room = new RulesRoom({ ...reached, onlookers: interest?.onlookers }, options)
+    hooks.room = new RulesRoom({ ...reached, boards, onlookers: interest?.onlookers }, options)
     this.forRules = hooks.room as Room
   }
 

@@ -45,8 +45,8 @@ type PathsOf<Options> = {
   [Name in keyof Options & string]-?: PathBelow<Name, NonNullable<Options[Name]>>
 }[keyof Options & string]
 
-/** Every option of `serve` that is no function, such as `port` or `cluster.standby.holders`. */
-type OptionPath = PathsOf<Omit<ServeOptions, 'attachTo'>>
+/** Every option of `serve` that is no function, such as `port` or `cluster.standby.holders`. Queues belong to the game's code. */
+type OptionPath = Exclude<PathsOf<Omit<ServeOptions, 'attachTo'>>, `lobby.queues${string}`>
 
 export interface Setting {
   /** Without the dashes. The variable has the same name: `--public-url` is `TICKMESH_PUBLIC_URL`. */

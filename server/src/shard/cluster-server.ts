@@ -27,7 +27,7 @@ import type { Limits } from '../connections/limits.ts'
 import type { HostOptions } from '../host/host-options.ts'
 import type { ReservedSeats } from '../host/reservations.ts'
 import type { RoomHost } from '../host/room-host.ts'
-import { LobbyServer } from '../lobby/lobby-server.ts'
+import { type LobbyRanks, LobbyServer } from '../lobby/lobby-server.ts'
 import { LobbyService } from '../lobby/lobby-service.ts'
 import { callGuarded } from '../log/call-guarded.ts'
 import { failureLine } from '../log/failure-line.ts'
@@ -46,6 +46,7 @@ import { standbyBuild } from './standby-build.ts'
 
 export interface ClusterServerParts {
   readonly log: Log
+  readonly ranks?: LobbyRanks | undefined
   readonly handshakeMs: number
   /** On a port that shards share: the query that leads to this one. It stands in place of the shard's URL. */
   readonly query?: string | undefined
@@ -147,7 +148,7 @@ export class ClusterServer {
     )
     const { timer, entropy, log } = parts
     const hidesUrls = isProxy || parts.query !== undefined
-    this.#lobby = new LobbyServer({ timer, entropy, log, backend: this.#lobbyService, hidesUrls })
+    this.#lobby = new LobbyServer({ timer, entropy, log, backend: this.#lobbyService, ranks: parts.ranks, hidesUrls })
     this.#gate = new RoomGate(() => this.#runtime && finder, {
       owned: (room) => this.#rooms?.epochOf(room),
       standsBy: (room) => this.#rooms?.standsBy(room) === true,

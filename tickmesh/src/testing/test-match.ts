@@ -1,5 +1,7 @@
 /** `testMatch`: a server and its players in one process, in virtual time, for an author's tests. */
+
 import type { Room, Rules, ServeOptions } from '@tickmesh/server/authors'
+import { MemoryStore } from '@tickmesh/server/memory-saves'
 import {
   type EntityName,
   type Game,
@@ -14,6 +16,7 @@ import { CuttablePath } from './cuttable-path.ts'
 import { type EntityState, entityStates } from './entity-state.ts'
 import { GameErrors } from './game-errors.ts'
 import { Lab, type Path } from './lab.ts'
+import { loadRanking, type RankedTest, rosterOf } from './ranked-test.ts'
 import { TestBot } from './test-bot.ts'
 import { type Hands, type Play, TestPlayer, type TestPlayerOptions } from './test-player.ts'
 
@@ -39,6 +42,8 @@ export interface TestMatchOptions<S extends Shape> {
   readonly roomOptions?: Readonly<Record<string, unknown>> | undefined
   /** The `database` of an earlier match, to test what players find after a restart. By default an empty one. */
   readonly database?: Lab<S>['database']
+  /** Makes it a ranked match: `{ queue: 'duel', teams: [['ann'], ['bob']] }`. Players join with `{ auth: 'ann' }`. */
+  readonly ranked?: RankedTest
   /** Records the match, for `recording()`. */
   readonly record?: boolean
   /** Options of the server that matter to a match, as `serve` has them. You can pass all that your game uses. */
@@ -77,12 +82,13 @@ export class TestMatch<S extends Shape> implements Play {
   readonly #errors = new GameErrors()
   /** The parts of the recording so far. Undefined if the match is not recorded. */
   readonly #recorded: Uint8Array[] | undefined
+  readonly #isRanked: boolean
   readonly #botFill: number
   readonly #bots: WatchedKeeper<S> | undefined
 
   /** @internal */
   constructor(game: Game<S>, rules: Rules<S>, options: TestMatchOptions<S>) {
-    const { seed = 1, network = {}, bots, server = {}, record = false, roomOptions } = options
+    const { seed = 1, network = {}, bots, server = {}, record = false, roomOptions, ranked } = options
     const { authenticate, graceMs, maxRewindMs, roomIdleMs, limits } = server
     this.#game = game
     this.#network = network
@@ -94,8 +100,8 @@ export class TestMatch<S extends Shape> implements Play {
       rules,
       seed,
       log: this.#errors.log,
-      roomOptions,
-      database: options.database,
+      roomOptions: ranked ? { ...roomOptions, ...rosterOf(ranked) } : roomOptions,
+      database: options.database ?? (ranked && new MemoryStore(() => 0)),
       // If the room ends and begins anew, only its first match is recorded.
       ...(record && { record: () => (recorded.length === 0 ? { sink, startedAt: '' } : undefined) }),
       ...(authenticate === undefined ? {} : { authenticate }),
@@ -104,7 +110,8 @@ export class TestMatch<S extends Shape> implements Play {
       ...(roomIdleMs === undefined ? {} : { roomIdleMs }),
       ...(limits === undefined ? {} : { limits }),
     })
-    this.#botFill = bots?.fill ?? 0
+    this.#isRanked = ranked !== undefined
+    this.#botFill = this.#isRanked ? 0 : (bots?.fill ?? 0)
     if (bots === undefined) return
     const { host, scheduler } = this.#lab
     const random = new SeededRandom(seed)
@@ -136,6 +143,7 @@ export class TestMatch<S extends Shape> implements Play {
   /** Lets a player join, and runs the match until it has. Rejects with a NetError if the server refuses the player. */
   async join(options: TestPlayerOptions<S> & { readonly network?: TestNetwork } = {}): Promise<TestPlayer<S>> {
     const { network, sample, ...rest } = options
+    if (this.#isRanked) await loadRanking(this.#lab.saves)
     const path = new CuttablePath(pathOf({ ...this.#network, ...network }))
     const hands: Hands<S> = { held: {} }
     const { tapClient, redials } = path

@@ -24,7 +24,7 @@ export const game = defineGame({
   events: { kick: {}, post: {}, goal: { team: enumeration('blue', 'red'), by: int(0, 10) } },
   messages: { toServer: { rename: { name: text(12) } } },
   attributes: {
-    room: { blue: 0, red: 0, phase: 'play' as 'play' | 'goal' | 'over', endTick: 0 },
+    room: { blue: 0, red: 0, phase: 'play' as 'wait' | 'play' | 'goal' | 'over', endTick: 0 },
     player: { name: '', isBot: false },
   },
   entities: {

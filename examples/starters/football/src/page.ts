@@ -3,6 +3,7 @@ import { keepPlaying, type RoomOf, safeStorage } from 'tickmesh/client'
 import { controls } from 'tickmesh/controls'
 import { game } from './game.ts'
 import { pitch } from './pitch.ts'
+import { rankedPanel, rankedRoom } from './ranked.ts'
 import { sounds } from './sounds.ts'
 import { startStage } from './stage.ts'
 
@@ -16,12 +17,14 @@ name.value ||= safeStorage().getItem('name') ?? ''
 
 // A page on another host, such as a portal, is built with VITE_SERVER_URL=wss://game.example.com.
 const server = import.meta.env.VITE_SERVER_URL || 'tickmesh'
+const showRanks = rankedPanel(server, () => name.value)
 keepPlaying(
   game,
   server,
   {
     resumeAfterReload: true,
     reloadWhen: 'ended',
+    room: rankedRoom ?? 'main',
     sample: () => ({ move: stage.toPitch(input.move), kick: input.held('kick') }),
   },
   play,
@@ -29,6 +32,7 @@ keepPlaying(
 
 function play(room: RoomOf<typeof game>) {
   stage.play(room)
+  let wasOver = false
   room.onFrame((_view, { tick }) => {
     const { phase, blue, red, endTick } = room.attributes
     const seconds = Math.max(0, Math.ceil((endTick - tick) / game.tickRate))
@@ -37,6 +41,9 @@ function play(room: RoomOf<typeof game>) {
     element('clock').textContent = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`
     element('message').classList.toggle('shown', phase !== 'play')
     if (phase === 'over') element('message').textContent = `${blue > red ? 'Blue' : 'Red'} wins!`
+    if (phase === 'wait') element('message').textContent = 'Waiting for the others…'
+    if (rankedRoom && phase === 'over' && !wasOver) setTimeout(showRanks, 2500)
+    wasOver = phase === 'over'
   })
 
   room.onEvent('kick', sounds.kick)

@@ -6,6 +6,9 @@ import { pitch } from './pitch.ts'
 export { bots } from './bots.ts'
 export { game }
 
+/** Beside the open matches, players can queue for a ranked one. With `size: 3`, it is three against three. */
+export const options = { lobby: { queues: { ranked: { teams: 2, size: 1 } } } }
+
 const MATCH_SECONDS = 180
 /** Where the players of a team stand at a kick-off: how far from the middle line, and how far to the side. */
 const places = [
@@ -22,13 +25,21 @@ export const rules = defineRules(game, {
 
   onCreate(room) {
     room.spawn('ball')
-    room.schedule('newMatch', 0)
+    if (room.ranked) room.setAttributes({ phase: 'wait' })
+    else room.schedule('newMatch', 0)
   },
+
+  onRankedStart: (room) => room.schedule('newMatch', 0),
+
+  // The other team has left, and the server has rated the match already.
+  onForfeit: (room, winner) =>
+    room.setAttributes({ phase: 'over', blue: winner === 1 ? 3 : 0, red: winner === 2 ? 3 : 0 }),
 
   onJoin(room, player) {
     player.setAttributes({ name: nameOf(player, { length: 12 }), isBot: player.isBot })
     const blues = [...room.world.player].filter(({ team }) => team === 'blue').length
-    const team = 2 * blues > room.world.player.count ? 'red' : 'blue'
+    const isRed = room.ranked ? player.team === 2 : 2 * blues > room.world.player.count
+    const team = isRed ? 'red' : 'blue'
     room.spawn('player', { owner: player.seat, team, x: team === 'blue' ? -300 : 300, y: 400 * room.random() - 200 })
   },
 
@@ -47,8 +58,10 @@ export const rules = defineRules(game, {
     } else if (phase === 'play' && room.tick >= endTick && blue !== red) {
       // After a draw, play goes on until the next goal.
       room.setAttributes({ phase: 'over' })
-      room.schedule('newMatch', 8000)
+      if (room.ranked) room.rate(blue > red ? [1, 2] : [2, 1])
+      else room.schedule('newMatch', 8000)
     }
+    if (room.ranked) return
 
     // When players have left, one of the larger team changes sides: a bot if there is one.
     const blues = [...room.world.player].filter(({ team }) => team === 'blue')
@@ -62,10 +75,12 @@ export const rules = defineRules(game, {
 
   timers: {
     newMatch(room) {
+      if (room.ranked?.state === 'over') return
       room.setAttributes({ blue: 0, red: 0, endTick: room.tick + MATCH_SECONDS * game.tickRate })
       room.schedule('kickOff', 0)
     },
     kickOff(room) {
+      if (room.ranked?.state === 'over') return
       room.setAttributes({ phase: 'play' })
       const ball = room.world.ball.at(0)
       // The ball is nearer to the team that let it into its goal.

@@ -59,3 +59,15 @@ test('bots play, and everybody sees the same players', async () => {
   const teams = (player: typeof ann) => player.state('player').map(({ owner, team }) => ({ owner, team }))
   expect(teams(ann)).toEqual(teams(bob))
 })
+
+test('the winner of a ranked match leads the leaderboard', async () => {
+  const match = testMatch(game, rules, { bots, ranked: { queue: 'ranked', teams: [['ann'], ['bob']] } })
+  const bob = await match.join({ auth: 'bob' })
+  expect(match.room.attributes.phase).toBe('wait')
+  await match.join({ auth: 'ann' })
+  expect(bob.own('player').team).toBe('red')
+  match.room.setAttributes({ red: 1, endTick: 0 })
+  await match.run(1_500)
+  expect(match.state('player')).toHaveLength(2)
+  expect((await match.room.board('ranked')).top.map(({ name }) => name)).toEqual(['bob', 'ann'])
+})

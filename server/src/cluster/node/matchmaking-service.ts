@@ -24,19 +24,26 @@ export class MatchmakingService implements Protocol<CallsMessage> {
   readonly maxPlayers: number
   readonly calls: PeerCalls
   readonly matchmaker: Matchmaker
+  readonly isSingleton: (nowMs: number) => boolean
   #membership: Membership | undefined
 
   constructor({ life: shardId, random, ...options }: MatchmakingServiceOptions, peers: ProtocolHost<CallsMessage>) {
     this.maxPlayers = options.maxPlayers
+    this.isSingleton = options.isSingleton
     this.calls = new PeerCalls({ life: shardId, random }, peers)
     this.matchmaker = new Matchmaker({
       ...options,
       versionOf: options.versionOf ?? (() => undefined),
       life: shardId,
       calls: this.calls,
-      singleton: () => (this.#membership === undefined ? undefined : oldestOf(this.#membership)?.life),
+      singleton: () => this.singleton,
       urlOf: (of) => (this.#membership === undefined ? undefined : memberOf(this.#membership, of)?.url),
     })
+  }
+
+  /** The shard that makes the matches. */
+  get singleton(): ShardId | undefined {
+    return this.#membership && oldestOf(this.#membership)?.life
   }
 
   others(): ShardId[] {

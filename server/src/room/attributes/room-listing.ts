@@ -21,6 +21,8 @@ export interface RoomListing {
 export interface KeptListing extends RoomListing {
   /** Set by `room.setSeats`. */
   readonly seats?: number
+  /** The state of a ranked match. */
+  readonly ranked?: 'waiting' | 'playing' | 'over'
 }
 
 const MAX_ATTRIBUTES = 32

@@ -2,6 +2,7 @@
  * Converts the copy of a room from another version of the game to this one: the match, and the sessions, timers and
  * effects that belong to it. The result is a copy like that of a standby, from which the room can be restored.
  */
+
 import {
   type CompiledGame,
   describedGame,
@@ -20,6 +21,7 @@ import {
 } from '@tickmesh/shared/internal'
 import { AttributeSet } from '../attributes/attribute-set.ts'
 import { savesProblem, type UntypedRules, wayBackOf } from '../rules/rules.ts'
+import { RATE_EFFECT } from '../ranked/roster.ts'
 import { RoomReplica } from './room-replica.ts'
 import type { SessionLedger } from './session-ledger.ts'
 import { packHead, packNotes, type SessionNote, unpackHead } from './session-notes.ts'
@@ -161,7 +163,7 @@ function checkLedger({ timers, effects, reservations }: SessionLedger, { game, r
     if (rules.timers?.[name] === undefined)
       throw new UpgradeRefusal(`the timer "${name}" runs, but there is no rules.timers.${name} any more`)
   for (const { name } of effects.values())
-    if (rules.effects?.[name] === undefined)
+    if (rules.effects?.[name] === undefined && name !== RATE_EFFECT)
       throw new UpgradeRefusal(`the effect "${name}" is not done, but there is no rules.effects.${name} any more`)
 }
 

@@ -2,6 +2,7 @@
  * Players take a seat, lose their connection, come back, and leave. Connections open and close between ticks. The game's
  * server code learns of this at the beginning of the next tick.
  */
+
 import type { CloseReason } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/call-guarded.ts'
@@ -14,6 +15,7 @@ import type { RoomTime } from '../lifecycle/room-time.ts'
 import type { Match } from '../match.ts'
 import type { MessageInbox } from '../messages/message-inbox.ts'
 import type { RoomNews } from '../output/room-news.ts'
+import type { RankedMatch } from '../ranked/ranked-match.ts'
 import { addPlayer } from '../room-counts.ts'
 import type { RoomOptions } from '../room-options.ts'
 import type { Hooks } from '../rules/hooks.ts'
@@ -47,6 +49,7 @@ export interface SeatsParts {
   readonly commit: OutputCommit | undefined
   /** Undefined if the game has no characters. */
   readonly characters?: Characters | undefined
+  readonly ranked?: RankedMatch | undefined
 }
 
 export class Seats {
@@ -55,6 +58,8 @@ export class Seats {
   /** The players that the game's server code can see, by seat. */
   readonly seated = new Map<number, Player>()
   readonly free: FreeSeats
+  /** Undefined unless the room is a ranked match. */
+  readonly ranked: RankedMatch | undefined
   readonly absences: Absences
   readonly returning = new ReturningPlayers()
   /** Players whose `async` `onJoin` still runs. */
@@ -74,6 +79,7 @@ export class Seats {
     const { hooks, match } = parts
     this.players = players
     this.parts = parts
+    this.ranked = parts.ranked
     this.options = options
     this.awaitedJoins = new AwaitedJoins(hooks, {
       accept: (player) => this.accept(player),
@@ -185,6 +191,7 @@ export class Seats {
     const player = this.add(seat, who, NO_LINK)
     player.restore(of, this.parts.time.nowMs())
     this.hasPlayed ||= of.played
+    if (this.ranked !== undefined) this.teams.remember(player.forRules, this.ranked.teamOf(who.identity))
     this.seated.set(seat, player.forRules)
     if (who.isBot === true) this.leaveNextTick(player, BOT_GONE)
     else if (absence === undefined) this.returning.missing.add(player)
@@ -257,6 +264,7 @@ export class Seats {
       return player.connection.end(noSeat(this.options.id, match.seats).reason)
     }
     setPresent(match.sim, player.seat, true)
+    if (this.ranked !== undefined) this.teams.give(player.forRules, this.ranked.teamOf(player.who.identity))
     this.showToRules(player)
     const before = hooks.enter(player)
     try {
@@ -296,6 +304,7 @@ export class Seats {
       this.free.reservations.delete(seat)
     this.parts.news.changes.joined(player)
     this.parts.news.greet(player, this.parts.match.tick)
+    this.ranked?.joined(player)
   }
 
   /** From now on, the game's server code finds the player in `room.players`. */
@@ -329,6 +338,7 @@ export class Seats {
     this.absences.forget(player)
     who.pass?.gone(player.hasSat)
     if (seated || wasJoining) this.emptySeat(player)
+    this.ranked?.left()
   }
 
   private callOnLeave(player: ServerPlayer, reason: CloseReason): void {

@@ -38,6 +38,17 @@ export class PlayerTeams {
     if (!isGone) ints[game.teams.base + player.seat] = team
   }
 
+  /** Gives a player of a ranked match its team. */
+  give(player: { readonly seat: number }, team: number): void {
+    if (this.world.game.teams === undefined) this.remember(player, team)
+    else this.set(player, false, team)
+  }
+
+  /** Like `give`, for a room from another shard. If its world has teams, they stay as they are. */
+  remember(player: object, team: number): void {
+    this.loose.set(player, team)
+  }
+
   private keepLoose(player: object, team: number): void {
     this.loose.set(player, team)
     if (this.hasWarned) return

@@ -3,6 +3,7 @@
  * room's tick. They never run on a client, and no browser downloads them.
  */
 import type {
+  Board,
   CloseReason,
   EntityBase,
   EntityId,
@@ -222,6 +223,16 @@ export interface Player<S extends Shape = Shape> {
   readonly stats: PlayerStats
 }
 
+/** A match that a ranked queue has made. */
+export interface Ranked {
+  readonly queue: string
+  readonly teams: number
+  /** How many players each team has. */
+  readonly size: number
+  /** `waiting` until all players are there, and `over` once the match is rated or called off. */
+  readonly state: 'waiting' | 'playing' | 'over'
+}
+
 export interface Room<S extends Shape = Shape> {
   readonly id: string
   /** The tick that runs now, or the newest one that ran. */
@@ -358,6 +369,18 @@ export interface Room<S extends Shape = Shape> {
    * before you confirm something such as a payment. It rejects if the room moves or is lost first.
    */
   save(): Promise<void>
+  /**
+   * Reads the best entries of a leaderboard, and that of `player`. `limit` is 1 to 100, and 10 by default. Rejects with
+   * NOT_READY while the database is away.
+   */
+  board(name: string, options?: { readonly limit?: number; readonly player?: Player<S> }): Promise<Board>
+  /** Undefined unless a ranked queue has made this room. `player.team` is then set before `onJoin`. */
+  readonly ranked: Ranked | undefined
+  /**
+   * Gives a ranked match its result: the place of each team. `[2, 1]` means that team 2 has won, and `[1, 1]` is a draw.
+   * Players who have left lose. Returns false, and does nothing, unless a ranked match is being played.
+   */
+  rate(places: readonly number[]): boolean
   /** Returns a random number, at least 0 and below 1, from the room's secret seed. */
   random(): number
   /** Sends a warning to a player. The page gets it by `room.onNotice`, and should show it. */
@@ -449,6 +472,10 @@ export type Rules<S extends Shape = Shape> = {
    * can then still join. Close the room between two rounds, and its players get the new version.
    */
   onDrain?(room: Room<S>, ms: number, why: { readonly newVersion: boolean }): unknown
+  /** All players of a ranked match have joined. From now on, a player who leaves loses. */
+  onRankedStart?(room: Room<S>): unknown
+  /** All other teams have left a ranked match, so the server has rated it as a win of the team `winner`. */
+  onForfeit?(room: Room<S>, winner: number): unknown
   /** Runs in each tick, before the steps. It keeps the room from resting, unless `rests` is true. */
   onTick?(room: Room<S>): unknown
   /**

@@ -1,8 +1,10 @@
 /** The `room` object that the game's server code gets. */
 
-import { NetError } from '@tickmesh/shared'
+import { type Board, NetError } from '@tickmesh/shared'
 import { encodeMessage, type PlainObject, type View } from '@tickmesh/shared/internal'
 import type { Onlookers } from '../../interest/onlookers.ts'
+import type { Boards } from '../../store/boards.ts'
+import { noBoards } from '../../store/no-boards.ts'
 import type { TickHandle } from '../../tick/tick-loop.ts'
 import type { AttributeBroadcast } from '../attributes/attribute-broadcast.ts'
 import { checkedListing, type RoomListing, withSeats } from '../attributes/room-listing.ts'
@@ -13,6 +15,7 @@ import type { RoomOutput } from '../output/room-output.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { packToClient } from '../players/player-connection.ts'
 import type { Seats } from '../players/seats.ts'
+import { withoutRoster } from '../ranked/roster.ts'
 import type { RoomOptions } from '../room-options.ts'
 import type { RoomSaves } from '../saves/room-saves.ts'
 import type { SpectatorFeed } from '../snapshots/spectator-feed.ts'
@@ -21,7 +24,7 @@ import type { Hooks } from './hooks.ts'
 import { checkedData, checkedKey } from './named-data.ts'
 import { levelOf, setLevel } from './room-level.ts'
 import type { RuleEvents } from './rule-events.ts'
-import type { Player, RoomStats, Timer } from './rules-api.ts'
+import type { Player, Ranked, RoomStats, Timer } from './rules-api.ts'
 import { RulesPlayer } from './rules-player.ts'
 import type { TickTimers } from './tick-timers.ts'
 
@@ -36,6 +39,7 @@ export interface RulesParts {
   readonly effects: Effects
   /** Undefined if the game saves nothing. */
   readonly saves?: RoomSaves | undefined
+  readonly boards?: Boards | undefined
   readonly output: RoomOutput
   readonly changes: AttributeBroadcast
   readonly feed: SpectatorFeed | undefined
@@ -59,7 +63,7 @@ export class RulesRoom {
     this.#parts = parts
     this.#options = options
     this.id = options.id
-    this.options = options.created ?? {}
+    this.options = withoutRoster(options.created)
     this.world = parts.match.sim.world.byName
     this.players = parts.seats.seated
   }
@@ -214,6 +218,23 @@ export class RulesRoom {
     // Rules may call this without waiting. A failure must not end the process then.
     saved.catch(() => {})
     return saved
+  }
+
+  async board(
+    name: string,
+    { limit, player }: { readonly limit?: number; readonly player?: Player } = {},
+  ): Promise<Board> {
+    const { boards } = this.#parts
+    if (boards === undefined) throw noBoards()
+    return boards.read(name, player?.identity, limit)
+  }
+
+  get ranked(): Ranked | undefined {
+    return this.#parts.seats.ranked?.forRules
+  }
+
+  rate(places: readonly number[]): boolean {
+    return this.#awake.seats.ranked?.rate(places) ?? false
   }
 
   random(): number {

@@ -24,6 +24,8 @@ export interface UntypedRules {
   onReconnect?(room: object, player: object): unknown
   onDispose?(room: object): unknown
   onDrain?(room: object, ms: number, why: { readonly newVersion: boolean }): unknown
+  onRankedStart?(room: object): unknown
+  onForfeit?(room: object, winner: number): unknown
   onTick?(room: object): unknown
   onSuspicion?(room: object, player: object, what: Suspicion): unknown
   readonly commands?: Readonly<Record<string, ((room: object, values: Values) => unknown) | undefined>>
@@ -134,6 +136,8 @@ const HOOKS = [
   'onReconnect',
   'onDispose',
   'onDrain',
+  'onRankedStart',
+  'onForfeit',
   'onTick',
   'onSuspicion',
   'onRestore',

@@ -2,14 +2,17 @@
  * The runs of all rooms of one server. Once a second it tells the database that they are alive, and learns which of their
  * rows other rooms want. Only servers whose games save load this folder.
  */
+
 import { NetError } from '@tickmesh/shared'
 import type { Log } from '../../log/log-line.ts'
+import { Boards } from '../../store/boards.ts'
 import { Database } from '../../store/database.ts'
 import { Identities, type IdentityParts } from '../../store/identities.ts'
 import type { Renewed, Store } from '../../store/store-api.ts'
 import { StoredBans } from '../../store/stored-bans.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import { isLasting, type UntypedRules } from '../rules/rules.ts'
+import type { Ranking } from '../ranked/ranking.ts'
 import { checkDefinition, type Definition, nameOf } from './character-data.ts'
 import { RoomSaves, type SavesParts } from './room-saves.ts'
 import { type LoadHost, RowLoads } from './row-loads.ts'
@@ -34,6 +37,9 @@ const LOOK_MS = 20
 
 export class Saves {
   readonly database: Database
+  readonly boards: Boards
+  /** Set on a server with ranked queues. */
+  ranking: Ranking | undefined
   readonly #options: SavesOptions
   readonly #host: LoadHost
   readonly #runs = new Map<Run, RowLoads>()
@@ -47,6 +53,7 @@ export class Saves {
     const { store, timer, log, entropy, mayAct = () => true } = options
     this.#options = options
     this.database = new Database(store, timer, log)
+    this.boards = new Boards(this.database, timer)
     this.#host = {
       database: this.database,
       mayAct,

@@ -1,5 +1,6 @@
 /** Checks the lobby messages that a client receives, so that an invalid one cannot cause errors in a game's code. */
 import {
+  type Board,
   isLobbyRoomState,
   type LobbyLine,
   type LobbyParty,
@@ -47,6 +48,12 @@ export function parseLobbyServerMessage(value: unknown): Parsed<LobbyServerMessa
       const { t, party } = value
       return party === null || isParty(party) ? good({ t, party }) : bad(t)
     }
+    case 'queued': {
+      const { t, q, waiting, needed, waitedMs } = value
+      return isNumber(q) && isNumber(waiting) && isNumber(needed) && isNumber(waitedMs)
+        ? good({ t, q, waiting, needed, waitedMs })
+        : bad(t)
+    }
     case 'version':
       return good({ t: value.t, outdated: value.outdated === true })
     case 'called':
@@ -56,11 +63,12 @@ export function parseLobbyServerMessage(value: unknown): Parsed<LobbyServerMessa
   }
 }
 
-function parseAnswer({ q, place, party, code, message }: Fields): Parsed<LobbyServerMessage> {
+function parseAnswer({ q, place, party, board, code, message }: Fields): Parsed<LobbyServerMessage> {
   if (typeof q !== 'number') return bad('answer')
   if (code !== undefined) return good({ t: 'answer', q, code: String(code), message: String(message ?? '') })
   if (isPlace(place)) return good({ t: 'answer', q, place })
   if (isParty(party)) return good({ t: 'answer', q, party })
+  if (isBoard(board)) return good({ t: 'answer', q, board })
   return good({ t: 'answer', q })
 }
 
@@ -107,6 +115,15 @@ function isParty(value: unknown): value is LobbyParty {
     value.members,
     (member): member is LobbyParty['members'][number] => isObject(member) && isText(member.id) && isText(member.name),
   )
+}
+
+function isNumber(value: unknown): value is number {
+  return typeof value === 'number'
+}
+
+function isBoard(value: unknown): value is Board {
+  const isEntry = (entry: unknown): entry is object => isObject(entry) && isText(entry.name) && isNumber(entry.score)
+  return isObject(value) && isList(value.top, isEntry) && (value.own === null || isEntry(value.own))
 }
 
 function good(message: LobbyServerMessage): Parsed<LobbyServerMessage> {

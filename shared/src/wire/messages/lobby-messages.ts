@@ -78,6 +78,10 @@ export type LobbyClientMessage =
   /** Subscribes to a chat channel. The newest messages are sent at once. */
   | { readonly t: 'listen'; readonly channel: string }
   | { readonly t: 'party'; readonly q: number; readonly act: 'create' | 'join' | 'leave'; readonly code?: string }
+  | { readonly t: 'board'; readonly q: number; readonly name: string; readonly limit?: number }
+  /** Waits for a ranked match. The answer comes when there is one, or after `unqueue` with the same `q`. */
+  | { readonly t: 'queue'; readonly q: number; readonly name: string }
+  | { readonly t: 'unqueue'; readonly q: number }
   | { readonly t: 'leave' }
   | { readonly t: 'ping'; readonly id: number }
 
@@ -134,7 +138,24 @@ export interface LobbyParty {
   }[]
 }
 
+/** A leaderboard. It has no accounts, so you can show all of it to players. */
+export interface Board {
+  /** The highest scores first. Equal scores have the same rank. */
+  readonly top: readonly Readonly<{ rank: number; name: string; score: number; isOwn: boolean }>[]
+  /** The player's own entry, if it has one. Only the best 100 have a rank. */
+  readonly own: Readonly<{ name: string; score: number; rank?: number }> | null
+}
+
+export interface QueueProgress {
+  /** How many players wait in this queue, with you. Their ratings may still be too far apart. */
+  readonly waiting: number
+  /** How many players a match has. */
+  readonly needed: number
+  readonly waitedMs: number
+}
+
 export type LobbyServerMessage =
+  | ({ readonly t: 'queued'; readonly q: number } & QueueProgress)
   /** `resume` is a secret: see `LobbyHello`. */
   | { readonly t: 'lobby-welcome'; readonly you: string; readonly resume?: string }
   /**
@@ -155,6 +176,7 @@ export type LobbyServerMessage =
       readonly q: number
       readonly place?: LobbyPlace
       readonly party?: LobbyParty
+      readonly board?: Board
       readonly code?: string
       readonly message?: string
     }
@@ -175,6 +197,7 @@ export type LobbyServerMessage =
   /** The leader of your party found a match, and this is your seat. */
   | { readonly t: 'called'; readonly place: LobbyPlace }
 
+export const MAX_BOARD_ENTRIES = 100
 export const MAX_LOBBY_NAME = 32
 export const MAX_LOBBY_TEXT = 300
 const MAX_FILTER_ATTRIBUTES = 16
@@ -246,7 +269,7 @@ export function parseLobbyHello(value: unknown): Parsed<LobbyHello> {
 export function parseLobbyClientMessage(value: unknown): Parsed<LobbyClientMessage> {
   if (!isObject(value)) return refuse('it must be a map')
   const { t, q, attributes, channel, code, room } = value
-  const asks = t === 'create' || t === 'find' || t === 'match' || t === 'party'
+  const asks = ['create', 'find', 'match', 'party', 'board', 'queue', 'unqueue'].some((type) => type === t)
   if (asks && !isWhole(q, 0, 0xffff_ffff)) return refuse(`${t}.q must be a whole number from 0 to 4294967295`)
   if (attributes !== undefined && !isLobbyAttributes(attributes))
     return refuse(
@@ -275,6 +298,11 @@ export function parseLobbyClientMessage(value: unknown): Parsed<LobbyClientMessa
       return accept({ t, channel: String(channel) })
     case 'party':
       return parseParty(value, number)
+    case 'board':
+    case 'queue':
+      return parseNamed(t, value, number)
+    case 'unqueue':
+      return accept({ t, q: number })
     case 'leave':
       return accept({ t })
     case 'ping':
@@ -295,6 +323,17 @@ function parseMatch(
   if (range !== undefined && !(isNumber(range) && range >= 0))
     return refuse('match.range must be a finite number from 0 up')
   return accept({ t: 'match', q, ...given({ attributes, skill, range }) })
+}
+
+function parseNamed(
+  t: 'board' | 'queue',
+  { name, limit }: Readonly<Record<string, unknown>>,
+  q: number,
+): Parsed<LobbyClientMessage> {
+  if (!isText(name, 200)) return refuse(`${t}.name must be a text of up to 200 characters`)
+  if (t === 'queue' || limit === undefined) return accept({ t, q, name })
+  if (isWhole(limit, 1, MAX_BOARD_ENTRIES)) return accept({ t, q, name, limit })
+  return refuse(`board.limit must be a whole number from 1 to ${MAX_BOARD_ENTRIES}`)
 }
 
 function parseParty({ act, code }: Readonly<Record<string, unknown>>, q: number): Parsed<LobbyClientMessage> {

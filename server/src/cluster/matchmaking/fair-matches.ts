@@ -1,0 +1,69 @@
+/** Chooses which players of a ranked queue play together, and splits them into even teams. */
+
+export interface Candidate {
+  /** The `mu` of the player's rating. A new player has 25. */
+  readonly skill: number
+  readonly sinceMs: number
+}
+
+/** How far the skills in a match may be apart at first, and how much each second of waiting adds. */
+const FIRST_RANGE = 3
+const RANGE_PER_SECOND = 0.5
+const MAX_SWAP_ROUNDS = 8
+
+/**
+ * Returns full matches, each as a list of teams. The player who has waited longest decides the range, and is served first.
+ * If all had to agree, a very good player would wait for ever, because the others find each other sooner.
+ */
+export function fairMatches<Player extends Candidate>(
+  waiting: readonly Player[],
+  { teams, size }: { readonly teams: number; readonly size: number },
+  nowMs: number,
+): Player[][][] {
+  const count = teams * size
+  const sorted = waiting.toSorted((a, b) => b.skill - a.skill || a.sinceMs - b.sinceMs)
+  const groups = sorted.slice(count - 1).map((weakest, at) => {
+    const players = sorted.slice(at, at + count)
+    const sinceMs = Math.min(...players.map((player) => player.sinceMs))
+    return { players, sinceMs, spread: (players[0]?.skill ?? 0) - weakest.skill }
+  })
+  const taken = new Set<Player>()
+  const matches: Player[][][] = []
+  for (const { players, sinceMs, spread } of groups.sort((a, b) => a.sinceMs - b.sinceMs || a.spread - b.spread)) {
+    const range = FIRST_RANGE + (RANGE_PER_SECOND * (nowMs - sinceMs)) / 1000
+    if (spread > range || players.some((player) => taken.has(player))) continue
+    for (const player of players) taken.add(player)
+    matches.push(evenTeams(players, teams))
+  }
+  return matches
+}
+
+/** Deals the players out, and then swaps them while that brings two teams closer. */
+function evenTeams<Player extends Candidate>(players: readonly Player[], count: number): Player[][] {
+  const teams = Array.from({ length: count }, (_, team) => players.filter((_player, at) => at % count === team))
+  for (let round = 0; round < MAX_SWAP_ROUNDS; round++) {
+    const swapped = teams.flatMap((one, at) => teams.slice(at + 1).map((other) => swapBest(one, other)))
+    if (!swapped.includes(true)) break
+  }
+  return teams
+}
+
+function swapBest<Player extends Candidate>(one: Player[], other: Player[]): boolean {
+  const lead = strengthOf(one) - strengthOf(other)
+  let least = Math.abs(lead) - 1e-9
+  let best: readonly [Player, Player] | undefined
+  for (const a of one) {
+    for (const b of other) {
+      const gap = Math.abs(lead - 2 * (a.skill - b.skill))
+      if (gap < least) [least, best] = [gap, [a, b]]
+    }
+  }
+  if (best === undefined) return false
+  one[one.indexOf(best[0])] = best[1]
+  other[other.indexOf(best[1])] = best[0]
+  return true
+}
+
+function strengthOf(team: readonly Candidate[]): number {
+  return team.reduce((sum, { skill }) => sum + skill, 0)
+}

@@ -1,0 +1,125 @@
+/**
+ * The ranked queues of a whole cluster, on the shard that makes the matches. They are only in memory: all shards repeat
+ * their searches each second, so the next shard that makes the matches soon knows them, too.
+ */
+import { ARRIVAL_MS, type Roster } from '../../room/ranked/roster.ts'
+import type { LobbyApi } from '../lobby/lobby-api.ts'
+import { fairMatches } from './fair-matches.ts'
+import type { Pool, Search, SearchState } from './queue-messages.ts'
+
+export interface QueuesHost {
+  readonly lobby: Pick<LobbyApi, 'room'>
+  drawId(): string
+  /** Opens a room that has the roster's id. */
+  open(roster: Roster, pool: Pool, done: (isOpen: boolean) => void): void
+}
+
+interface Entry extends Search {
+  readonly poolKey: string
+  readonly sinceMs: number
+  heardMs: number
+}
+
+/** A match that waits for its players. */
+interface Call {
+  readonly room: string
+  readonly poolKey: string
+  readonly atMs: number
+  state: 'opening' | 'open' | 'listed' | 'failed'
+}
+
+const MATCH_EVERY_MS = 500
+/** A search that was not repeated for this long is dropped, because its shard may be dead. */
+const SILENT_MS = 2_500
+/** By then, the list of rooms shows a new room. */
+const LISTED_MS = 10_000
+/** Further players get in when others have their match. */
+const MAX_ENTRIES = 10_000
+const MAX_OPENING = 32
+
+export class RankedQueues {
+  readonly #host: QueuesHost
+  /** Both are by account. An account with a call gets no other match, so one who never comes spoils only one at a time. */
+  readonly #entries = new Map<string, Entry>()
+  readonly #calls = new Map<string, Call>()
+  #pools = new Map<string, Entry[]>()
+  #dueMs = Number.NEGATIVE_INFINITY
+  #opening = 0
+
+  constructor(host: QueuesHost) {
+    this.#host = host
+  }
+
+  report(searches: readonly Search[], nowMs: number): SearchState[] {
+    for (const search of searches) this.#note(search, nowMs)
+    if (nowMs >= this.#dueMs) this.#match(nowMs)
+    return searches.map(({ id, account }) => {
+      const entry = this.#entries.get(account)
+      if (entry?.id !== id) return { waiting: 1, isReplaced: entry !== undefined }
+      const call = this.#callOf(account, nowMs)
+      if (call?.poolKey !== entry.poolKey) return { waiting: this.#pools.get(entry.poolKey)?.length ?? 1 }
+      const waiting = entry.pool.teams * entry.pool.size
+      if (call.state === 'opening') return { waiting }
+      // If this reply gets lost, the next report makes a new entry, which finds the call.
+      this.#entries.delete(account)
+      return { waiting, room: call.room }
+    })
+  }
+
+  #note(search: Search, nowMs: number): void {
+    const { id, account, pool, isCancelled } = search
+    const known = this.#entries.get(account)
+    const sinceMs = nowMs - search.waitedMs
+    if (known?.id === id) {
+      known.heardMs = nowMs
+      if (isCancelled) this.#entries.delete(account)
+    } else if (!isCancelled && (known === undefined ? this.#entries.size < MAX_ENTRIES : sinceMs >= known.sinceMs)) {
+      const poolKey = JSON.stringify([pool.queue, pool.version, pool.teams, pool.size])
+      this.#entries.set(account, { ...search, poolKey, sinceMs, heardMs: nowMs })
+    }
+  }
+
+  /** Forgets the call if its match has begun or ended. */
+  #callOf(account: string, nowMs: number): Call | undefined {
+    const call = this.#calls.get(account)
+    if (call === undefined || call.state === 'opening') return call
+    const listed = this.#host.lobby.room(call.room)
+    if (listed !== undefined && call.state === 'open') call.state = 'listed'
+    const isAwaited = listed?.attributes.ranked === 'waiting' && listed.state !== 'lost'
+    const lastsMs = call.state === 'open' ? LISTED_MS : call.state === 'listed' && isAwaited ? ARRIVAL_MS : 0
+    if (nowMs < call.atMs + lastsMs) return call
+    this.#calls.delete(account)
+    return undefined
+  }
+
+  #match(nowMs: number): void {
+    this.#dueMs = nowMs + MATCH_EVERY_MS
+    this.#pools = new Map()
+    for (const account of this.#calls.keys()) this.#callOf(account, nowMs)
+    for (const [account, entry] of this.#entries) {
+      if (nowMs - entry.heardMs > SILENT_MS) this.#entries.delete(account)
+      else if (!this.#calls.has(account)) {
+        const waiting = this.#pools.get(entry.poolKey) ?? []
+        waiting.push(entry)
+        this.#pools.set(entry.poolKey, waiting)
+      }
+    }
+    for (const waiting of this.#pools.values()) {
+      const [first] = waiting
+      if (first === undefined) continue
+      for (const teams of fairMatches(waiting, first.pool, nowMs))
+        if (this.#opening < MAX_OPENING) this.#open(teams, first, nowMs)
+    }
+  }
+
+  #open(players: readonly Entry[][], { pool, poolKey }: Entry, atMs: number): void {
+    const call: Call = { room: this.#host.drawId(), poolKey, atMs, state: 'opening' }
+    const teams = players.map((team) => team.map(({ account, name }) => ({ account, name })))
+    for (const { account } of teams.flat()) this.#calls.set(account, call)
+    this.#opening++
+    this.#host.open({ id: call.room, queue: pool.queue, teams }, pool, (isOpen) => {
+      this.#opening--
+      call.state = isOpen ? 'open' : 'failed'
+    })
+  }
+}

@@ -1,0 +1,65 @@
+/** Carries the searches of this shard to the shard that makes the matches, and answers them if that is this one. */
+import type { LobbyApi } from '../../cluster/lobby/lobby-api.ts'
+import {
+  QUEUE,
+  readSearches,
+  readSearchStates,
+  type Search,
+  type SearchState,
+} from '../../cluster/matchmaking/queue-messages.ts'
+import { type QueuesHost, RankedQueues } from '../../cluster/matchmaking/ranked-queues.ts'
+import type { MatchmakingService } from '../../cluster/node/matchmaking-service.ts'
+import { drawMatchId } from '../../room/ranked/ranking.ts'
+import { ROSTER } from '../../room/ranked/roster.ts'
+import type { LobbyBackend } from '../lobby-service.ts'
+
+/** The next report follows soon, and a late one could revive a cancelled search. */
+const REPLY_MS = 900
+
+export class QueueService {
+  readonly #backend: LobbyBackend
+  readonly #entropy: () => number
+
+  constructor(backend: LobbyBackend, entropy: () => number) {
+    this.#backend = backend
+    this.#entropy = entropy
+    backend.onAttach = ({ services, lobby }) => this.#answer(services, lobby)
+  }
+
+  /** Does not call `done` if no shard makes matches at the moment. */
+  report(searches: readonly Search[], done: (states: readonly SearchState[]) => void): void {
+    const { runtime } = this.#backend
+    const services = runtime?.node?.services
+    if (runtime === undefined || services?.singleton === undefined) return
+    services.calls.ask(
+      services.singleton,
+      QUEUE,
+      searches,
+      runtime.nowMs(),
+      (answer) => {
+        if (answer.ok) done(readSearchStates(answer.body) ?? [])
+      },
+      REPLY_MS,
+    )
+    runtime.wake()
+  }
+
+  #answer(services: MatchmakingService, lobby: LobbyApi): void {
+    const queues = new RankedQueues({ lobby, drawId: () => drawMatchId(this.#entropy), open: this.#open })
+    services.calls.handle(QUEUE, (body, _from, nowMs, answer) => {
+      if (services.isSingleton(nowMs)) answer({ ok: true, body: queues.report(readSearches(body) ?? [], nowMs) })
+      else answer({ ok: false, code: 'NOT_READY', message: 'this shard makes no matches at the moment.' })
+    })
+  }
+
+  readonly #open: QueuesHost['open'] = (roster, { version }, done) => {
+    const request = { id: roster.id, attributes: { [ROSTER]: roster }, version }
+    // This is called while the cluster's node handles a message, so the request waits until that is over.
+    Promise.resolve()
+      .then(() => this.#backend.runtime?.create(request))
+      .then(
+        (answer) => done(answer?.kind === 'here' || answer?.kind === 'there'),
+        () => done(false),
+      )
+  }
+}

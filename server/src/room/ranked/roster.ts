@@ -1,0 +1,31 @@
+/**
+ * Who plays a ranked match. The roster is a part of the data with which its room was created, so all copies of the room
+ * have it. Pages can give such data, too, but only texts, numbers and booleans (`isLobbyAttributes`). So none can forge a
+ * roster, which is an object, and `madeWith` sends it to none.
+ */
+import { isRecord } from '@tickmesh/shared/internal'
+
+type Created = Readonly<Record<string, unknown>>
+
+export interface Roster {
+  /** The database counts one result for each id. */
+  readonly id: string
+  readonly queue: string
+  readonly teams: readonly (readonly { readonly account: string; readonly name: string }[])[]
+}
+
+export const ROSTER = 'tickmesh:roster'
+/** The name of the effect that writes a result. */
+export const RATE_EFFECT = 'tickmesh:rate'
+/** A match is called off if its players are not all there after this time. */
+export const ARRIVAL_MS = 30_000
+
+export function rosterIn(created: Created | undefined): Roster | undefined {
+  const roster: unknown = created?.[ROSTER]
+  return isRecord(roster) ? (roster as object as Roster) : undefined
+}
+
+/** Rules may show their `room.options` to players, and the roster has accounts. */
+export function withoutRoster({ [ROSTER]: _roster, ...rest }: Created = {}): Created {
+  return rest
+}

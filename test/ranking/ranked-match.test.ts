@@ -1,0 +1,124 @@
+/** A ranked room, as an author's test has it. */
+import { defineGame, defineRules, int, teamOnly } from 'tickmesh'
+import { type TestMatchOptions, testMatch } from 'tickmesh/testing'
+import { expect, it } from 'vitest'
+
+const entities = { base: { max: 1, fields: { gold: teamOnly(int(0, 9)) } } }
+const game = defineGame({ id: 'cup', tickRate: 20, snapshotRate: 20, maxPlayers: 6, input: {}, entities })
+const DUEL = [['ann'], ['bob']]
+
+function start(teams: string[][], options: Pick<TestMatchOptions<never>, 'database'> = {}) {
+  const calls: string[] = []
+  const rules = defineRules(game, {
+    onJoin: (_room, { team }) => calls.push(`team ${team}`),
+    onRankedStart: () => calls.push('start'),
+    onForfeit: (_room, winner) => calls.push(`forfeit ${winner}`),
+  })
+  const match = testMatch(game, rules, { ...options, ranked: { queue: 'cup', teams } })
+  const join = (auth: string) => match.join({ auth })
+  async function skills(): Promise<(number | undefined)[]> {
+    await match.run(200)
+    return new Promise((resolve) =>
+      match.database.ask('ratings', { board: 'cup', accounts: teams.flat() }, (answer) =>
+        resolve(answer.ok ? answer.result.map((rating) => rating?.mu) : []),
+      ),
+    )
+  }
+  const trends = async () => (await skills()).map((mu) => mu && Math.sign(mu - 25))
+  return { match, calls, join, skills, trends }
+}
+
+it('a match begins when its roster is there, and has one result', async () => {
+  const { match, calls, join, trends } = start(DUEL)
+  await join('bob')
+  await expect(join('eve')).rejects.toMatchObject({ code: 'JOIN_REFUSED' })
+  expect(match.room.rate([1, 2])).toBe(false)
+  await join('ann')
+  expect(calls).toEqual(['team 2', 'team 1', 'start'])
+  expect(match.room.options).toEqual({})
+  for (const places of [[1], [0, 1], [1, Number.NaN]]) expect(() => match.room.rate(places)).toThrow(/each of the 2/)
+  expect((await match.room.board('cup')).top).toEqual([])
+  expect([match.room.rate([2, 1]), match.room.rate([1, 2])]).toEqual([true, false])
+  expect(await trends()).toEqual([-1, 1])
+  const boards = [...match.room.players.values()].map((player) => match.room.board('cup', { player, limit: 1 }))
+  expect(await Promise.all(boards)).toMatchObject([
+    { top: [{ name: 'bob', isOwn: true }], own: { rank: 1 } },
+    { top: [{ name: 'bob', isOwn: false }], own: { rank: 2, name: 'ann' } },
+  ])
+})
+
+it('a second win against the same player brings less', async () => {
+  async function win({ match, join, skills }: ReturnType<typeof start>): Promise<number> {
+    for (const name of DUEL.flat()) await join(name)
+    match.room.rate([1, 2])
+    return (await skills())[0] ?? 0
+  }
+  const first = start(DUEL)
+  const once = await win(first)
+  const gain = (await win(start(DUEL, { database: first.match.database }))) - once
+  expect(gain).toBeGreaterThan(1)
+  expect(gain).toBeLessThan(once - 25.1)
+})
+
+it.each([
+  { places: [3, 1, 2], order: ['bob', 'cy', 'ann'] },
+  { places: [2, 3, 1], order: ['cy', 'ann', 'bob'] },
+])('three teams are rated by their places $places', async ({ places, order }) => {
+  const { match, join } = start([...DUEL, ['cy']])
+  for (const name of order) await join(name)
+  match.room.rate(places)
+  await match.run(200)
+  expect((await match.room.board('cup')).top.map(({ name }) => name)).toEqual(order)
+})
+
+it('a leaver loses, although its team wins', async () => {
+  const { match, join, trends } = start([
+    ['ann', 'al'],
+    ['bob', 'bo'],
+  ])
+  for (const name of ['ann', 'bob', 'bo']) await join(name)
+  await (await join('al')).leave()
+  match.room.rate([1, 2])
+  expect(await trends()).toEqual([1, -1, -1, -1])
+})
+
+it('the last team wins when the seat of its opponent is no longer kept', async () => {
+  const { match, calls, join, trends } = start(DUEL)
+  const ann = await join('ann')
+  await join('bob')
+  ann.disconnect()
+  await match.run(5_000)
+  expect(match.room.ranked?.state).toBe('playing')
+  await match.until(() => calls.includes('forfeit 2'))
+  expect(await trends()).toEqual([-1, 1])
+})
+
+it.each([false, true])('a second tab is no leaver (the first has lost its connection: %s)', async (isAway) => {
+  const { match, calls, join } = start(DUEL)
+  const ann = await join('ann')
+  await join('bob')
+  if (isAway) ann.disconnect()
+  await match.run(200)
+  await expect(join('ann')).rejects.toMatchObject({ code: 'NOT_READY' })
+  await match.run(500)
+  await join('ann')
+  await match.run(11_000)
+  expect(calls).toEqual(['team 1', 'team 2', 'start', 'team 1'])
+})
+
+it('a match is called off if a player does not come', async () => {
+  const { match, join, trends } = start(DUEL)
+  const ends: string[] = []
+  const ann = await join('ann')
+  ann.room.onClose(({ message }) => ends.push(message))
+  await match.run(31_000)
+  expect(ends).toEqual([expect.stringContaining('called off')])
+  expect(await trends()).toEqual([undefined, undefined])
+})
+
+it('a server that stops makes no losers', async () => {
+  const { match, join, trends } = start(DUEL)
+  for (const name of DUEL.flat()) await join(name)
+  await match.stop()
+  expect(await trends()).toEqual([undefined, undefined])
+})
