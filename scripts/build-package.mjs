@@ -77,7 +77,7 @@ function copyCompiled(folder) {
 }
 
 /** What the starters have only in this repository: traces of playing them here, and the files of their workspace. */
-const leftBehind = /(^|[\\/])(node_modules|dist|\.vite)([\\/]|$)|^(package|tsconfig)\.json$/
+const leftBehind = /(^|[\\/])(node_modules|dist|\.vite)([\\/]|$)|^[^\\/]+[\\/]data$|^(package|tsconfig)\.json$/
 
 function copyStarters() {
   const from = join(root, 'examples', 'starters')

@@ -15,6 +15,7 @@ import type { HttpRoute } from './connections/http-route.ts'
 import { DEFAULT_LIMITS, type Limits, limitsAddresses } from './connections/limits.ts'
 import { OriginRoute } from './connections/origin-route.ts'
 import { uselessOrigins } from './connections/origins.ts'
+import type { Accounts } from './database/accounts.ts'
 import type { ServerDatabase } from './database/server-database.ts'
 import { VisitRoute } from './doctor/visit-route.ts'
 import type { BotDoor } from './host/bot-seats.ts'
@@ -79,6 +80,8 @@ export interface Server<S extends Shape = Shape> {
    *     app.use('/play', server.answerPage)
    */
   readonly answerPage: (request: IncomingMessage, response: ServerResponse, next?: (error?: unknown) => void) => void
+  /** Exports or deletes all that is saved about a player. Undefined if the server has no database. */
+  readonly accounts: Accounts | undefined
   /** The WebSocket implementation in use. */
   readonly transport: FrontName
   /** The cluster that this server belongs to; undefined if it runs alone. */
@@ -169,6 +172,7 @@ async function assemble<S extends Shape>(
     lines,
     cluster,
     agones,
+    saves: database?.saves,
     sharedPort,
     watch: () => watchStalls(host.runner, log, cluster !== undefined),
     close: (effectsMs?: number) => {
@@ -219,7 +223,7 @@ async function assemble<S extends Shape>(
   carrier = front.name
   const players = { path, limits, onDefect, knock, handleRequest, tls: app ? app instanceof TlsServer : Boolean(tls) }
   const url = (): string => directUrl(nameOf(options.host), { ...players, port: front.port })
-  const parts = { url, front, rtc, host, ownLobby, operations }
+  const parts = { accounts: database?.accounts, url, front, rtc, host, ownLobby, operations }
   await startWith(app, { ...parts, players, cluster, dashboard, log, isClosed: () => isClosed })
   return serverOf({ ...parts, answerPage: pageInApp(page, log, cluster?.findFile), cluster: cluster?.operator })
 }
@@ -327,7 +331,7 @@ function watchedLog(options: ServeOptions) {
   return { log, lines, onRefused: refusals.take, flush: end, dashboard }
 }
 
-interface Made<S extends Shape> extends Pick<Server<S>, 'answerPage' | 'cluster'> {
+interface Made<S extends Shape> extends Pick<Server<S>, 'accounts' | 'answerPage' | 'cluster'> {
   readonly url: () => string
   readonly front: Front
   readonly rtc: RtcRoute
@@ -346,6 +350,7 @@ function serverOf<S extends Shape>(made: Made<S>): Server<S> {
       return url()
     },
     answerPage,
+    accounts: made.accounts,
     transport: front.name,
     cluster,
     rooms: host.rooms,

@@ -1,11 +1,12 @@
 /**
  * Examines a server as it is configured, and says what will not work for players. Requests go only to the server itself,
- * to its public URL, to the shards that `--join` names, and to the store of `--authority`.
+ * to its public URL, to the shards that `--join` names, to the store of `--authority`, and to the database.
  */
 import type { SecretFile } from '../settings/read-settings.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
 import { type ClockReading, checkClock } from './clock.ts'
 import { checkCluster } from './cluster.ts'
+import { checkDatabase } from './database.ts'
 import { checkEntrance } from './entrance.ts'
 import { checkFiles } from './files.ts'
 import type { Finding, Findings } from './finding.ts'
@@ -34,11 +35,12 @@ export async function examine(examined: Examined): Promise<readonly Finding[]> {
 }
 
 async function* runChecks({ options, secretFiles = [], publicUrl = options.cluster?.url }: Examined): Findings {
-  const { webrtc, cluster } = options
+  const { webrtc, cluster, database } = options
   const clocks: ClockReading[] = []
   const isRunning = yield* checkEntrance(options, publicUrl, clocks)
   yield* checkMachine(options, isRunning)
   yield* checkFiles(options, secretFiles)
+  if (database !== undefined) yield checkDatabase(database, cluster !== undefined, isRunning)
   if (webrtc !== undefined) yield lookAtWebRtc(options, isRunning)
   const hasOthers =
     cluster !== undefined &&

@@ -5,6 +5,8 @@ import { readVisit, sendVisit, visitUrl } from './marked-visits.ts'
 import { type Ask, localHost } from './network.ts'
 import { atPath, type PublicServer } from './url-answers.ts'
 
+const DATABASE_AWAY = /the database has been away[^;\n]*/
+
 /** Returns undefined if another program has the port, or a server without this check. */
 export async function findRunningServer(options: ServeOptions, ask: Ask): Promise<PublicServer | undefined> {
   const { port = 0, host = '0.0.0.0', path = '/tickmesh', tls, ops, cluster } = options
@@ -21,7 +23,7 @@ export async function findRunningServer(options: ServeOptions, ask: Ask): Promis
     ingress: cluster && (cluster.ingress ?? 'redirect'),
     isRunning: true,
     notReady,
-    trouble: ready.status === 200 ? tickTroubleIn(ready.body) : undefined,
+    trouble: ready.status === 200 ? (DATABASE_AWAY.exec(ready.body)?.[0] ?? tickTroubleIn(ready.body)) : undefined,
     async arrived(mark) {
       const answer = await ask(visitUrl(base, mark), { headers })
       if (answer.failure !== undefined) throw new Error(answer.failure)
@@ -58,6 +60,11 @@ export function checkReadiness(notReady: string, trouble?: string): Finding {
     return problem('NOT_READY', message, 'Load balancers send players elsewhere.', remedyFor(notReady))
   }
   if (trouble === undefined) return ok('READY', 'The server runs, and takes new players.')
+  if (DATABASE_AWAY.test(trouble)) {
+    const effect = 'Matches go on, but nothing is saved, and players cannot join.'
+    const remedy = 'Bring the database back. Do not restart the server, or it loses what is not saved.'
+    return problem('DATABASE_AWAY', `The server runs, but ${trouble}.`, effect, remedy)
+  }
   const effect = trouble.startsWith('empty')
     ? 'Timers of empty rooms run late, and these rooms end later. Players are not affected.'
     : 'Players see jerks.'

@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { AuthorityStatus } from '../cluster/authority/authority.ts'
 import type { HttpRoute } from '../connections/http-route.ts'
 import { isOverloaded, type TickHealth } from '../host/tick-health.ts'
+import type { Database } from '../store/database.ts'
 import { lossText } from '../tick/lost-ticks.ts'
 import { isDirectRequest } from './direct-request.ts'
 import { answerPlainly } from './private-route.ts'
@@ -19,6 +20,8 @@ export interface ReadinessSource extends TickHealth {
   readonly waitsFor?: string | undefined
   /** On a shard with an authority. Its state never makes the shard unready. */
   readonly authority?: AuthorityStatus | undefined
+  /** Its state never makes the server unready, because players must still be able to come back to their seats. */
+  readonly database?: Pick<Database, 'awayMs' | 'problem'> | undefined
   /** On a port that shards share: which of them are not ready, in words. */
   readonly otherShards?: string | undefined
 }
@@ -44,7 +47,7 @@ function overloadText({ lostShare, overloadedRooms, playedRooms }: TickHealth): 
 /** The answer of a server that is ready. Only operators get the details, which name addresses inside the cluster. */
 export function readyText(source: ReadinessSource, withDetails: boolean): string {
   const { authority, otherShards = '' } = source
-  const troubles = [tickTrouble(source), authorityTrouble(authority, withDetails), otherShards].filter(
+  const troubles = [tickTrouble(source), authorityTrouble(authority, withDetails), databaseTrouble(source, withDetails), otherShards].filter(
     (text) => text !== '',
   )
   return troubles.length === 0 ? 'ready' : `ready, but ${troubles.join('; ')}`
@@ -54,6 +57,11 @@ function tickTrouble(health: TickHealth): string {
   if (isOverloaded(health)) return `${overloadText(health)}, and no other shard has time`
   // Players run first, so new ones are still served well.
   return health.emptyLostShare > 0 ? `empty rooms lost ${lossText(health.emptyLostShare)}` : ''
+}
+
+function databaseTrouble({ database }: ReadinessSource, withDetails: boolean): string {
+  if (database?.problem === undefined) return ''
+  return `the database has been away for ${Math.ceil(database.awayMs / 1_000)} s${withDetails ? ` (${database.problem})` : ''}`
 }
 
 function authorityTrouble(authority: AuthorityStatus | undefined, withDetails: boolean): string {

@@ -41,6 +41,7 @@ export interface OperatedServer {
   readonly lines?: LineCounts
   /** Undefined on a server that is not part of a cluster. */
   readonly cluster?: OperatedShard | undefined
+  readonly saves?: MetricsSource['saves']
   /** Undefined unless Agones runs this server. */
   readonly agones?: Pick<Agones, 'start' | 'stop'> | undefined
   /** With it, health and metrics are those of all shards on this port. */
@@ -192,15 +193,15 @@ export class Operations {
     const { host, maxConnections } = this.server
     const { leaseLeftMs, waitsFor, hasCalmOthers, authority } = figures ?? {}
     const own = { ...tickHealthOf(host.runner), phase: this.phase, connections: host.stats.connections, maxConnections }
-    return { ...own, hasCalmOthers, leaseLeftMs, waitsFor, authority, otherShards: this.server.sharedPort?.trouble() }
+    return { ...own, hasCalmOthers, leaseLeftMs, waitsFor, authority, database: this.server.saves?.database, otherShards: this.server.sharedPort?.trouble() }
   }
 
   private get measured(): MetricsSource {
-    const { host, guard, lines, cluster } = this.server
+    const { host, guard, lines, cluster, saves } = this.server
     const figures = cluster?.figures
     const isReady = notReady(this.readinessWith(figures)) === undefined
     const { refused } = guard.counts
-    return { stats: host.stats, counts: host.counts, refused, lines, cluster: figures, isReady }
+    return { stats: host.stats, counts: host.counts, refused, lines, cluster: figures, saves, isReady }
   }
 }
 

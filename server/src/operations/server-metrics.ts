@@ -10,6 +10,7 @@ import type { HostCounts } from '../host/host-options.ts'
 import type { ServerStats } from '../host/server-stats.ts'
 import type { LineCounts } from '../log/line-counts.ts'
 import type { PlayCounts } from '../log/play-counts.ts'
+import type { Saves } from '../room/saves/saves.ts'
 import type { ClusterFigures } from '../shard/options.ts'
 import { HistogramMetric } from './histogram-metric.ts'
 import { PROCESS_METRICS, ProcessMetrics } from './process-metrics.ts'
@@ -25,6 +26,8 @@ export interface MetricsSource {
   readonly isReady: boolean
   /** Undefined on a server that is not part of a cluster. */
   readonly cluster?: ClusterFigures | undefined
+  /** Undefined on a server without a database. */
+  readonly saves?: Saves | undefined
 }
 
 /** The codes with which a client can be refused or dropped. */
@@ -151,6 +154,14 @@ const AUTHORITY_METRICS: readonly (readonly [...Described, read: (status: Author
   ],
 ]
 
+/** Only servers with a database have these. */
+const DATABASE_METRICS: readonly (readonly [...Described, read: (saves: Saves) => number])[] = [
+  ['tickmesh_database_away_seconds', 'For how long the database has not answered; 0: it answers.', ({ database }) => database.awayMs / 1000],
+  ['tickmesh_database_requests_total', 'Requests to the database.', ({ database }) => database.counts.requests],
+  ['tickmesh_database_failures_total', 'Requests that failed, or got no answer in time.', ({ database }) => database.counts.failures],
+  ['tickmesh_database_rooms_unsaved', 'Rooms with changes that the database lacks.', ({ unsavedRooms }) => unsavedRooms],
+]
+
 /** Each value of a label, such as an error code, with its figure. No value may occur twice. */
 type LabelledFigures = Iterable<readonly [string, number]>
 
@@ -202,6 +213,8 @@ export class ServerMetrics {
     for (const key of this.now.cluster === undefined ? [] : keysOf(CLUSTER_METRICS))
       this.add(...CLUSTER_METRICS[key], () => (this.now.cluster?.[key] ?? 0) / (key.endsWith('Ms') ? 1000 : 1))
     if (this.now.cluster !== undefined) this.addVersions()
+    const { saves } = this.now
+    if (saves !== undefined) for (const [name, help, read] of DATABASE_METRICS) this.add(name, help, () => read(saves))
     for (const [name, help, read] of PROCESS_METRICS) this.add(name, help, () => read(this.process))
     for (const [name, help, label, read] of LABELLED_METRICS) this.add(name, help, () => read(this.now), label)
     const { lateness, durations } = this.now.counts

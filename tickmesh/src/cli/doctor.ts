@@ -2,6 +2,8 @@
 
 import { askDoctor } from '@tickmesh/server/advanced'
 import { settingsHelp } from '@tickmesh/server/authors'
+import { DEFAULT_DATABASE } from '@tickmesh/server/database'
+import { serverNeedsDatabase } from '@tickmesh/server/internal'
 import { loadBuiltGame, startOptions } from '../project/built-game.ts'
 import { framedBy } from '../static-page/page-headers.ts'
 
@@ -19,12 +21,12 @@ export async function run(args: readonly string[]): Promise<number> {
     return 0
   }
   process.env.NODE_ENV ??= 'production'
-  const { options, page } = await loadBuiltGame()
+  const { options, page, rules } = await loadBuiltGame()
   const { text, isWell } = await askDoctor(args, process.env, (rest, variables) => {
     const given = startOptions(options, rest, variables)
     // Throws if the start would.
     framedBy(page, given.frameAncestors)
-    return given
+    return serverNeedsDatabase([rules], given) ? { database: DEFAULT_DATABASE, ...given } : given
   })
   console.log(text)
   return isWell ? 0 : 1

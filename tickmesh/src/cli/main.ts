@@ -14,6 +14,8 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   start: () => import('./start.ts'),
   cluster: () => import('./cluster.ts'),
   doctor: () => import('./doctor.ts'),
+  account: () => import('./account.ts'),
+  backup: () => import('./backup.ts'),
   check: () => import('./check.ts'),
   synctest: () => import('./synctest.ts'),
   bench: () => import('./bench.ts'),
@@ -42,6 +44,10 @@ const HELP = `Tickmesh makes multiplayer browser games.
       [--shards auto]                       on all cores of this machine, behind one port
   tickmesh cluster [--shards 3] [--bots 12] runs shards that you can kill, freeze and roll; see "tickmesh cluster --help"
   tickmesh doctor [--json] [flags]          says what will not work for players, with the flags of start
+  tickmesh account export|delete ID         prints or deletes all that is saved about a player
+  tickmesh account ban|unban ID             bans a player, for ever or with [--hours 24] [--reason text]
+  tickmesh backup FILE                      copies the game's SQLite file
+      [--database FILE|URL]                 for account and backup, which also work while the server runs
 `
 
 async function main([name = 'help', ...args]: readonly string[]): Promise<number> {

@@ -17,7 +17,7 @@ import { explainError } from './explain-error.ts'
 import { passConnections, type ServedGame } from './game-connections.ts'
 import { environments, GAME_ENVIRONMENT, gameEnvironmentOf, importGame } from './game-environment.ts'
 import { GameReloader } from './game-reloader.ts'
-import { hideRecordings } from './hide-recordings.ts'
+import { hideSecrets } from './hide-secrets.ts'
 import { copyToDist, pageOutput } from './out-dir.ts'
 import { consoleScript, logToPages } from './page-console.ts'
 import { firstUseInBuild, prepareFirstUse } from './prepare-first-use.ts'
@@ -63,7 +63,7 @@ export function tickmesh({ shrink = true }: PluginOptions = {}): Plugin {
       if (!isFirst) return undefined
       own = config
       return {
-        ...(command === 'serve' && (await hideRecordings(config))),
+        ...(command === 'serve' && (await hideSecrets(config))),
         // The polyfill only lets Safari 16 fetch chunks a little earlier.
         ...(shrink && config.build?.modulePreload === undefined
           ? { build: { modulePreload: { polyfill: false } } }

@@ -1,0 +1,43 @@
+/** Checks whether the server can use its database. It creates and changes nothing. */
+import { accessSync, closeSync, constants, existsSync, openSync, readSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { dialOwner } from '../database/file-socket.ts'
+import { placeOf, unusable } from '../database/open-store.ts'
+import { examinePostgres } from '../database/postgres-store.ts'
+import { isUrl } from '../database/requests.ts'
+import { clusterNeedsPostgres } from '../database/server-database.ts'
+import { type Finding, ok, problemOf, warning } from './finding.ts'
+
+const SQLITE_HEADER = 'SQLite format 3\0'
+
+export async function checkDatabase(given: string, isShard: boolean, isRunning: boolean): Promise<Finding> {
+  if (isShard && !isUrl(given) && !isRunning)
+    return problemOf('DATABASE', clusterNeedsPostgres(given), 'The shard does not start.')
+  if (given === 'memory')
+    return warning('DATABASE', 'The database is in memory.', 'Players lose all progress when the server stops.', 'Give --database a file or a postgres:// URL.')
+  const where = placeOf(given)
+  try {
+    if (!isUrl(where)) return ok('DATABASE', await examineFile(where, isRunning))
+    await examinePostgres(where)
+    return ok('DATABASE', "The game's PostgreSQL answers.")
+  } catch (error) {
+    return problemOf('DATABASE', unusable(where, error), 'Nothing is saved, and players cannot join.')
+  }
+}
+
+async function examineFile(file: string, isRunning: boolean): Promise<string> {
+  let folder = dirname(file)
+  while (!existsSync(folder) && folder !== dirname(folder)) folder = dirname(folder)
+  accessSync(`${folder}/`, constants.W_OK)
+  if (!existsSync(file)) return `The database ${file} does not exist yet, and can be created.`
+  if ((await dialOwner(file))?.destroy() !== undefined) {
+    if (isRunning) return `The database ${file} is in use.`
+    throw new Error('Another server uses this file. Stop it, or give each its own --database.')
+  }
+  const start = Buffer.alloc(SQLITE_HEADER.length)
+  const handle = openSync(file, 'r+')
+  const length = readSync(handle, start)
+  closeSync(handle)
+  if (length > 0 && String(start) !== SQLITE_HEADER) throw new Error('It is no SQLite file. Check the path, or restore a backup.')
+  return `The database ${file} can be written.`
+}

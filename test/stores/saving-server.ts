@@ -1,0 +1,29 @@
+/** A real server whose game gives a player one coin at each join. */
+import { defineCharacter, defineGame, defineRules } from 'tickmesh'
+import { join } from 'tickmesh/client'
+import { type ServeOptions, serve } from 'tickmesh/server'
+import { onTestFinished } from 'vitest'
+
+const purse = defineCharacter({ initial: { coins: 0 } })
+const game = defineGame({ id: 'mint', input: {}, entities: {} })
+const rules = defineRules(game, {
+  character: purse,
+  onJoin: (_room, player) => void purse.change(player, (data) => data.coins++),
+})
+
+export async function savingServer(database: string, more: ServeOptions = {}) {
+  const options = { database, host: '127.0.0.1', log() {}, ...more }
+  const server = await serve(game, rules, { ...options, authenticate: ({ auth }) => auth })
+  onTestFinished(() => server.close())
+  return {
+    server,
+    options: { ...options, port: server.port },
+    get: async (path: string) => (await fetch(`http://127.0.0.1:${server.port}${path}`)).text(),
+    async visit(auth: string) {
+      const page = await join(game, server.url, { auth })
+      onTestFinished(() => page.leave())
+      await server.rooms.get('main')?.save()
+      return page
+    },
+  }
+}

@@ -1,0 +1,178 @@
+/** The tests that every store must pass. They share one store, so each uses names of its own. */
+import { expect, it, vi } from 'vitest'
+import type { Given, Operation, Result, RowChange, Store } from '../../server/src/store/store-api.ts'
+
+export function askerOf(store: () => Store) {
+  const ask = <Name extends Operation>(name: Name, given: Given<Name>) =>
+    new Promise<Result<Name>>((resolve, reject) =>
+      store().ask(name, given, (answer) => (answer.ok ? resolve(answer.result) : reject(new Error(answer.problem)))),
+    )
+  const keyOf = (account: string) => `player:main:${account}`
+  /** Opens a run. */
+  async function room() {
+    const run = await ask('openRun', null)
+    const take = (account: string, silentMs?: number) => ask('take', { run, key: keyOf(account), account, silentMs })
+    return {
+      run,
+      take,
+      save: (id: string, known: string[], ...rows: RowChange[]) => ask('save', { run, id, known, rows }),
+      /** Takes a row that must be free. */
+      async hold(account: string) {
+        const taken = await take(account)
+        if (taken.kind !== 'taken') throw new Error(`${account} is ${taken.kind}`)
+        return { key: keyOf(account), hold: taken.hold, frees: false, mayBeFree: false }
+      },
+    }
+  }
+  const saved = async (account: string) => (await ask('exportAccount', { account })).characters[0]?.data
+  return { ask, room, saved }
+}
+
+export function written(row: RowChange, data: string, scores: Record<string, number> = {}): RowChange {
+  return { ...row, content: { version: 1, data, boards: { name: data.slice(0, 64), scores } } }
+}
+
+export function storeSuite(store: () => Store): void {
+  const { ask, room, saved } = askerOf(store)
+
+  it('a row has one run, which learns that it is wanted, and hands it on by a save', async () => {
+    const [town, cave] = [await room(), await room()]
+    const ann = await town.hold('ann')
+    expect(await town.take('ann')).toEqual({ kind: 'taken', hold: ann.hold, version: 0, data: null })
+    expect(await cave.take('ann', 60_000)).toEqual({ kind: 'busy' })
+    const runs = [town.run, cave.run, 'none']
+    expect(await ask('renew', { runs })).toEqual({ missing: ['none'], wanted: [{ run: town.run, key: ann.key, hold: ann.hold }] })
+    expect(await town.save('a', [''], written({ ...ann, frees: true }, '7'))).toBe('saved')
+    expect(await cave.take('ann')).toMatchObject({ version: 1, data: '7' })
+    expect((await cave.hold('ann')).hold).toBeGreaterThan(ann.hold)
+    expect((await ask('renew', { runs })).wanted).toEqual([])
+  })
+
+  it('a repeated save, a late one, and one that lacks a hold change nothing', async () => {
+    const { hold, save } = await room()
+    const [bob, cat] = [await hold('bob'), await hold('cat')]
+    await save('a', [''], written(bob, '1'))
+    await save('b', ['', 'a'], written(bob, '2'), written({ ...cat, frees: true }, '2'))
+    await hold('cat')
+    expect(await save('b', ['a', 'b'], written(bob, '3'))).toBe('saved')
+    expect(await save('a', [''], written(bob, '4'))).toBe('lost')
+    expect(await save('c', ['b'], written(bob, '5'), written(cat, '5'))).toBe('lost')
+    expect(await save('d', ['b'], written({ ...cat, mayBeFree: true, frees: true }, '6', { stale: 1 }))).toBe('saved')
+    expect([await saved('bob'), await saved('cat')]).toEqual(['2', '2'])
+    expect((await ask('exportAccount', { account: 'cat' })).scores).toEqual([])
+    expect(await (await room()).take('cat')).toEqual({ kind: 'busy' })
+  })
+
+  it('a silent run loses all its rows together, and never comes back', async () => {
+    const [old, next] = [await room(), await room()]
+    await old.hold('dan')
+    const eve = await old.hold('eve')
+    expect([await old.take('dan', 0), await next.take('dan', 0), await next.take('eve')]).toMatchObject(Array(3).fill({ kind: 'taken' }))
+    expect([await old.save('a', [''], written(eve, '1')), await old.take('dan', 0)]).toEqual(['lost', { kind: 'lost' }])
+    expect((await ask('renew', { runs: [old.run, next.run] })).missing).toEqual([old.run])
+  })
+
+  it('only the last save of a run ends it', async () => {
+    const [town, cave] = [await room(), await room()]
+    await town.save('a', [''], await town.hold('fay'))
+    await ask('endRun', { run: town.run, save: '' })
+    expect((await cave.take('fay')).kind).toBe('busy')
+    await ask('endRun', { run: town.run, save: 'a' })
+    expect((await cave.take('fay')).kind).toBe('taken')
+  })
+
+  it('any text, a large world, and any finite score come back the same', async () => {
+    const { hold, save } = await room()
+    const odd = `O'Neil"; -- $body$ $1 :run ? \\u0000 ü😀\n`
+    const large = JSON.stringify(`\0\ud800${'€x'.repeat(100_000)}`)
+    const scores = { [odd]: 0.1 + 0.2, 1: 2 ** 53 - 1, 2: -1e21, 3: 1 / 3 }
+    await save('a', [''], written(await hold(odd), odd, scores), written(await hold('007'), large))
+    expect([await saved(odd), (await saved('007')) === large, await saved('7')]).toEqual([odd, true, undefined])
+    for (const [board, score] of Object.entries(scores))
+      expect((await ask('board', { board, limit: 9, account: null })).top).toEqual([{ account: odd, name: odd, score }])
+  })
+
+  it('a leaderboard is ordered by score and account, and has the own entry', async () => {
+    const { hold, save } = await room()
+    const rows = Object.entries({ a: 5, B: 5, c: 10, d: 70 }).map(async ([name, gold]) => written(await hold(name), name, { gold }))
+    await save('a', [''], ...(await Promise.all(rows)))
+    await save('b', ['a'], written(await hold('d'), 'Dee', { gold: -1 }), written(await hold('c'), 'c'))
+    const { top, own } = await ask('board', { board: 'gold', limit: 3, account: 'd' })
+    expect([top.map(({ account }) => account), own]).toEqual([['c', 'B', 'a'], { account: 'd', name: 'Dee', score: -1 }])
+  })
+
+  it('each match is rated once, also if results overlap', async () => {
+    const changes = [{ account: 'gil', name: 'Gil', mu: 2, sigma: -1 }, { account: 'hal', name: 'Hal', mu: -2, sigma: -5 }]
+    const rate = (match: string) => ask('rate', { match, board: 'duel', places: [1, 2], initial: { mu: 25, sigma: 8 }, changes })
+    expect((await Promise.all(['1', '2', '1'].map(rate))).sort()).toEqual([false, true, true])
+    expect(await ask('ratings', { board: 'duel', accounts: ['hal', 'none', 'gil'] })).toEqual([{ mu: 21, sigma: 0.1 }, null, { mu: 29, sigma: 6 }])
+    expect((await ask('exportAccount', { account: 'gil' })).scores).toEqual([{ board: 'duel', name: 'Gil', score: 11, mu: 29, sigma: 6 }])
+  })
+
+  it('only one login adopts a guest, and each login keeps its account', async () => {
+    const logIn = (subject: string, guest: string | null) => ask('logIn', { issuer: 'i', subject, guest, fresh: `new-${subject}` })
+    expect(await ask('isAdopted', { account: 'guest' })).toBe(false)
+    const accounts = await Promise.all([logIn('x', 'guest'), logIn('y', 'guest')])
+    expect([['guest', 'new-y'], ['new-x', 'guest']]).toContainEqual(accounts)
+    expect([await logIn('x', null), await logIn('y', 'other'), await logIn('z', null)]).toEqual([...accounts, 'new-z'])
+    expect(await ask('isAdopted', { account: 'guest' })).toBe(true)
+  })
+
+  it('bans expire, can be lifted, and are sent only after a change', async () => {
+    const banOf = async (account: string) => (await ask('exportAccount', { account })).ban
+    for (const [subject, ms] of Object.entries({ long: 3_600_000, ever: null, short: 1 })) await ask('ban', { subject, ms, reason: 'spam' })
+    await vi.waitFor(async () => expect(await banOf('short')).toBeNull(), { interval: 2 })
+    expect((await banOf('long'))?.ms).toBeCloseTo(3_600_000, -6)
+    const { revision = '', bans } = (await ask('bans', { revision: '' })) ?? {}
+    expect(bans).toContainEqual({ subject: 'ever', ms: null, reason: 'spam' })
+    expect(await ask('bans', { revision })).toBeNull()
+    await ask('ban', { subject: 'ever', ms: 0, reason: '' })
+    expect((await ask('bans', { revision }))?.bans.map(({ subject }) => subject)).not.toContain('ever')
+  })
+
+  it('an account is deleted only when it is free, and no old copy brings it back', async () => {
+    const { run, hold, save } = await room()
+    const account = await ask('logIn', { issuer: 'i', subject: 'ivy', guest: null, fresh: 'ivy' })
+    const ivy = written(await hold(account), '1', { best: 1 })
+    await save('a', [''], ivy)
+    await ask('ban', { subject: account, ms: null, reason: '' })
+    const ban = { subject: account, ms: null, reason: '' }
+    expect(await ask('deleteAccount', { account })).toBe('busy')
+    expect((await ask('renew', { runs: [run] })).wanted).toHaveLength(1)
+    expect(await ask('exportAccount', { account })).toEqual({
+      characters: [{ key: ivy.key, version: 1, data: '1' }],
+      scores: [{ board: 'best', name: '1', score: 1 }],
+      logins: [{ issuer: 'i', subject: 'ivy' }],
+      ban,
+    })
+    await save('b', ['a'], { ...ivy, frees: true })
+    expect(await ask('deleteAccount', { account })).toBe('deleted')
+    await hold(account)
+    await save('c', ['b'], { ...ivy, mayBeFree: true })
+    expect(await ask('exportAccount', { account })).toEqual({ characters: [], scores: [], logins: [], ban })
+    expect(await ask('deleteAccount', { account, silentMs: 0 })).toBe('deleted')
+    expect(await save('d', ['c'])).toBe('lost')
+  })
+
+  it('a save that races with the deletion of its run is seen whole or not at all', async () => {
+    for (let round = 0; round < 10; round++) await race(store, round)
+  })
+}
+
+/** Two owners of one run save, while two other rooms take its rows away. */
+export async function race(store: () => Store, round: number): Promise<void> {
+  const { room, saved } = askerOf(store)
+  const [old, left, right] = await Promise.all([room(), room(), room()])
+  const [a, b] = [`a-${round}`, `b-${round}`]
+  const rows = await Promise.all([old.hold(a), old.hold(b)])
+  const winners: string[] = []
+  const seen: unknown[] = []
+  const save = (id: string) => async () => {
+    if ((await old.save(id, [''], ...rows.map((row) => written(row, id)))) === 'saved') winners.push(id)
+  }
+  const steps = [save('1'), async () => seen.push(await left.take(a, 0)), save('2'), async () => seen.push(await right.take(b, 0))]
+  await Promise.all(steps.map((_, at) => steps[(at + round) % steps.length]?.()))
+  expect(winners.length).toBeLessThan(2)
+  expect(seen).toMatchObject(Array(2).fill({ kind: 'taken', data: winners[0] ?? null }))
+  expect([await saved(a), await saved(b)]).toEqual([winners[0], winners[0]])
+}

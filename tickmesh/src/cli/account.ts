@@ -1,0 +1,60 @@
+/** `tickmesh account`: exports, deletes or bans an account in the game's database, also while the server runs. */
+import { accountsOf, Database, visitStore } from '@tickmesh/server/database'
+import { realTime } from '../local/real-time.ts'
+import { DATABASE_FLAGS, findDatabase } from '../project/game-database.ts'
+import { ProjectError } from '../project/project-error.ts'
+import { readArguments, readCount } from './command-line.ts'
+
+const FLAGS = { ...DATABASE_FLAGS, hours: { type: 'string' }, reason: { type: 'string' } } as const
+const HOUR_MS = 3_600_000
+const timer = { nowMs: realTime.now, wakeAt: realTime.at }
+
+interface Task {
+  readonly database: Database
+  readonly id: string
+  /** 0: for ever. */
+  readonly hours: number
+  readonly reason: string
+}
+
+/** Each returns what to print. */
+const ACTIONS: Readonly<Record<string, (task: Task) => Promise<string>>> = {
+  export: async ({ database, id }) => JSON.stringify(await accountsOf(database, timer).export(id), null, 2),
+  async delete({ database, id }) {
+    const accounts = accountsOf(database, timer)
+    const { characters, scores, logins } = await accounts.export(id)
+    await accounts.delete(id)
+    if (characters.length + scores.length + logins.length === 0) return `Nothing was saved about "${id}".`
+    return `Deleted the characters, scores and logins of "${id}".`
+  },
+  async ban({ database, id, hours, reason }) {
+    await database.request('ban', { subject: id, ms: hours === 0 ? null : hours * HOUR_MS, reason })
+    return `Banned "${id}" for ${hours === 0 ? 'ever' : `${hours} h`}.`
+  },
+  async unban({ database, id }) {
+    await database.request('ban', { subject: id, ms: 0, reason: '' })
+    return `"${id}" has no ban now.`
+  },
+}
+
+export async function run(args: readonly string[]): Promise<number> {
+  const { values, names } = readArguments(args, FLAGS, 2)
+  const [verb = '', id] = names
+  const action = Object.hasOwn(ACTIONS, verb) ? ACTIONS[verb] : undefined
+  if (action === undefined || !id) throw new ProjectError('Write: npx tickmesh account export|delete|ban|unban ID')
+  if (verb !== 'ban' && (values.hours ?? values.reason) !== undefined)
+    throw new ProjectError(`--hours and --reason belong to ban, not to ${verb}.`)
+  const hours = readCount(values.hours, '--hours', 0, 1_000_000)
+  const store = await visitStore(await findDatabase(values))
+  const database = new Database(store, timer, () => {})
+  try {
+    const text = await action({ database, id, hours, reason: String(values.reason ?? '') })
+    // The program exits next, which would cut a long export off in a pipe.
+    await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve))
+    return 0
+  } catch (error) {
+    throw database.problem === undefined ? error : new ProjectError(`The database is away: ${database.problem}.`)
+  } finally {
+    await store.close()
+  }
+}

@@ -1,0 +1,36 @@
+/** Finds the database of the game in this folder, for commands. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { readSettings, type ServeOptions } from '@tickmesh/server/authors'
+import { DEFAULT_DATABASE } from '@tickmesh/server/database'
+import { BUILT_GAME, BUILT_SERVER } from './built-files.ts'
+import { loadBuiltGame } from './built-game.ts'
+import { GAME_FILES } from './game-module.ts'
+
+export const DATABASE_FLAGS = { database: { type: 'string' }, 'database-url-file': { type: 'string' } } as const
+
+/** Looks where the server does: at flags, variables, `.env` files and the game's options. */
+export async function findDatabase(values: Readonly<Record<string, unknown>>): Promise<string> {
+  const flags = Object.keys(DATABASE_FLAGS).flatMap((name) => (name in values ? `--${name}=${values[name]}` : []))
+  const read = () => {
+    const { TICKMESH_DATABASE, TICKMESH_DATABASE_URL_FILE } = process.env
+    return readSettings(flags, { TICKMESH_DATABASE, TICKMESH_DATABASE_URL_FILE }).database
+  }
+  // The game's code runs only if it has a say.
+  const named = read()
+  if (named !== undefined) return named
+  const { database = DEFAULT_DATABASE } = await gameOptions()
+  // Loading the game has also loaded its `.env` files.
+  return read() ?? database
+}
+
+async function gameOptions(): Promise<ServeOptions> {
+  if (existsSync(join(BUILT_SERVER, BUILT_GAME))) {
+    process.env.NODE_ENV ??= 'production'
+    return (await loadBuiltGame()).options
+  }
+  if (!GAME_FILES.some((file) => existsSync(file))) return {}
+  const game = await (await import('../vite/load-game.ts')).loadGame(process.cwd())
+  await game.close()
+  return game.options
+}
