@@ -13,8 +13,9 @@ export {
   type RoomOf,
 } from './entity-objects.ts'
 export { type Dial, join } from './join.ts'
-export type { JoinOptions, PlaceOptions } from './join-options.ts'
+export type { GameOptions, JoinOptions, PlaceOptions } from './join-options.ts'
 export { type JoinOverOptions, joinOver, joinThrough } from './join-over.ts'
+export { Journey, type OtherGame, otherGame, type PlayTarget } from './journey.ts'
 export { lobby, lobbyOver } from './lobby/lobby.ts'
 export type { CreateOptions, Lobby, LobbyOptions, MatchOptions } from './lobby/lobby-api.ts'
 export {
@@ -25,7 +26,7 @@ export {
   type ReloadState,
   type ReloadWhen,
 } from './page/auto-reload.ts'
-export { type KeepPlayingOptions, keepPlaying, type PlayTarget } from './page/keep-playing.ts'
+export { type KeepPlayingOptions, keepPlaying } from './page/keep-playing.ts'
 export { placeBeforeReload } from './page/reload-memory.ts'
 export { type SafeStorage, safeStorage } from './page/safe-storage.ts'
 export { type FollowedRoom, type StatusLine, type StatusLineOptions, statusLine } from './page/status-line.ts'

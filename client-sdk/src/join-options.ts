@@ -103,3 +103,6 @@ export interface JoinOptions<S extends Shape> {
  * contains them, and `overflow`, because the seat is there.
  */
 export type PlaceOptions<S extends Shape> = Omit<JoinOptions<S>, 'room' | 'ticket' | 'overflow'>
+
+/** The options of `join` that belong to one game. All others stay when the player travels into another game. */
+export type GameOptions<S extends Shape> = Pick<JoinOptions<S>, 'sample' | 'inputDelayTicks' | 'maxRollbackTicks'>

@@ -63,7 +63,7 @@ export async function joinFromPage<S extends Shape>(
 ): Promise<Room<S>> {
   if (IN_DEVELOPMENT && standIn.join) return standIn.join(game, options)
   const url = serverUrl(where)
-  const again: HandshakeOptions<S>['again'] = (changes) => joinFromPage(game, url, changed(options, changes))
+  const again: HandshakeOptions<S>['again'] = (next, changes) => joinFromPage(next, url, changed(options, changes))
   const room = await withReason((open) =>
     connectAndJoin(game, url, { ...options, again, script: scriptOfPage() }, realHost(), open),
   )
@@ -137,7 +137,7 @@ export async function connectAndJoin<S extends Shape>(
   const key = `${game.id} ${options.room ?? 'main'}`
   const saved = options.saved ?? (host.page && new SavedSession(host.page, `${role}${url} ${key}`, role + key))
   const again: HandshakeOptions<S>['again'] =
-    options.again ?? ((changes) => connectAndJoin(game, url, changed(options, changes), host, open))
+    options.again ?? ((next, changes) => connectAndJoin(next, url, changed(options, changes), host, open))
   let { room } = options
   let fullRooms = 0
   const attempt = async (before?: Taken): Promise<Room<S>> => {

@@ -1,8 +1,10 @@
 /** Joins a room over an open link: says hello, and waits for the welcome and the first snapshot. */
+
 import { type CloseReason, type Game, NetError, type Shape } from '@tickmesh/shared'
 import { type Link, PROTOCOL_VERSION, USES_LEVEL } from '@tickmesh/shared/internal'
 import type { JoinOptions } from './join-options.ts'
 import { LiveRoom } from './live-room.ts'
+import { takeSeat } from './lobby/take-seat.ts'
 import type { ClientHost, GuestKeeper } from './play/client-host.ts'
 import { ClockSync } from './play/clock-sync.ts'
 import { kindOf } from './play/current-link.ts'
@@ -45,6 +47,8 @@ export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
   readonly strictInputs?: boolean
   readonly hello?: object
   readonly keeper?: GuestKeeper
+  /** The `options` of the travel that has led here. */
+  readonly carried?: object | undefined
   /** The file name of the page's script, by which the server recognizes pages of an earlier version. */
   readonly script?: string | undefined
   /** The attributes with which the lobby made the room. A server that was started again makes it anew with them. */
@@ -58,8 +62,8 @@ export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
   readonly urls?: readonly string[]
   /** How many rooms in a row have ended soon after they were joined. The more, the longer `joinAgain` waits. */
   readonly shortRooms?: number
-  /** Joins again, for `room.joinAgain`. */
-  readonly again?: (changes: Again) => Promise<Room<S>>
+  /** Joins again, for `room.joinAgain` and `room.joinDestination`. */
+  again?(game: Game<S>, changes: Again): Promise<Room<S>>
   /** The URL that the link was dialled with, if known. */
   readonly url?: string
 }
@@ -67,6 +71,7 @@ export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
 export const DEFAULT_TIMEOUT_MS = 15_000
 /** A room that ends within this time counts as short. Perhaps this player makes the game's code fail. */
 const SHORT_MS = 10_000
+const NO_GAME_OPTIONS = { sample: undefined, inputDelayTicks: undefined, maxRollbackTicks: undefined }
 
 export function joinWith<S extends Shape>(
   game: Game<S>,
@@ -90,7 +95,8 @@ export function helloOf<S extends Shape>(
   isFirst: boolean,
   where: RoomAddresses | undefined,
 ): object | Promise<object> {
-  const { options: data, spectate, ticket, auth, created, script } = options
+  const data = options.carried ? { ...options.options, ...options.carried } : options.options
+  const { spectate, ticket, auth, created, script } = options
   // A ticket names its room, so the hello message can leave it out.
   const room = before?.room ?? options.room ?? (ticket === undefined ? 'main' : undefined)
   const { id, schemaHash, build } = game
@@ -254,6 +260,7 @@ class Joining implements HandshakeOwner {
         prefersWebRtc: options.link === 'auto',
       },
       prediction: options.spectate?.prediction ?? options.prediction,
+      joinDestination: (next, given) => this.#joinDestination(next, given),
       again: (asked) => {
         const { shortRooms = 0 } = options
         const isShort = host.now() - joinedMs < SHORT_MS
@@ -271,22 +278,51 @@ class Joining implements HandshakeOwner {
     })
   }
 
-  async #again({ id, created }: LiveRoom, { signal, ticket }: JoinAgainOptions, shortRooms: number): Promise<object> {
-    const { again, saved, keeper, redial = noRedial } = this.#options
+  #again({ id, created }: LiveRoom, { signal, ticket }: JoinAgainOptions, shortRooms: number): Promise<object> {
+    const { saved, carried } = this.#options
+    const { travel } = this.#where
     const changes = {
       room: id,
-      urls: this.#where.known,
       saved,
-      keeper,
       shortRooms,
-      ...(created === undefined ? {} : { created }),
-      ...(signal === undefined ? {} : { signal }),
+      ...(created && { created }),
+      ...(signal && { signal }),
       ...(ticket === undefined ? {} : { ticket }),
+      ...(travel && { carried: { ...carried, turnedBack: true } }),
     }
-    if (again !== undefined) return again(changes)
-    const aborting = signal ?? new AbortController().signal
-    const link = await redial({ attempt: 0, better: false, url: this.#where.url, signal: aborting })
-    return joinWith(this.#game, link, this.#host, changed(this.#options, changes))
+    return this.#join(this.#game, changes, ticket === undefined ? travel?.back : undefined)
+  }
+
+  async #joinDestination(game: Game, given: object = {}): Promise<object> {
+    const { travel } = this.#where
+    if (travel?.game !== game.id)
+      throw new NetError('BAD_STATE', `the player was not sent to "${game.id}".`, 'See room.destination.')
+    const changes = {
+      room: travel.room,
+      carried: travel.options,
+      saved: undefined,
+      created: undefined,
+      shortRooms: 0,
+      overflow: false,
+    }
+    return this.#join(game, { ...changes, ...(game !== this.#game && NO_GAME_OPTIONS), ...given }, travel.ticket)
+  }
+
+  /** Joins in the way in which this room was joined. Tries without the `ticket` if that is no longer valid. */
+  #join(game: Game, asked: Omit<Again, 'urls' | 'keeper'>, ticket: string | undefined): Promise<object> {
+    const { again, keeper, redial = noRedial } = this.#options
+    const { url, known: urls } = this.#where
+    return takeSeat({ url, room: asked.room, ...(ticket && { ticket }) }, async (seat) => {
+      const changes = { ...asked, ...seat, urls, keeper }
+      if (again !== undefined) return again(game, changes)
+      const link = await redial({
+        attempt: 0,
+        better: false,
+        url,
+        signal: asked.signal ?? new AbortController().signal,
+      })
+      return joinWith(game, link, this.#host, changed(this.#options, changes))
+    })
   }
 
   /** Rejects `join` if the link or the room ends before the first snapshot. */

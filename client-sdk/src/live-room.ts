@@ -1,6 +1,6 @@
 /** A joined room: passes messages between the link, the simulation and the page, and runs ticks and display frames. */
 
-import { type CloseReason, NetError, type RequestOptions, type Seat } from '@tickmesh/shared'
+import { type CloseReason, type Game, NetError, type RequestOptions, type Seat } from '@tickmesh/shared'
 import {
   BEAT,
   type CompiledGame,
@@ -8,7 +8,6 @@ import {
   FULL_TEXTS,
   LEVEL_PIECE,
   type LevelDownload,
-  mistake,
   packControl,
   requestOf,
   type ServerMessage,
@@ -21,7 +20,7 @@ import {
   World,
 } from '@tickmesh/shared/internal'
 import { readServerMessage } from './connection/read-control.ts'
-import { EndListeners, Listeners, listenersOf, report } from './listeners.ts'
+import { EndListeners, Listeners, listenersOf } from './listeners.ts'
 import type { ClientHost } from './play/client-host.ts'
 import type { ClockSync } from './play/clock-sync.ts'
 import type { EventInfo } from './play/event-tracker.ts'
@@ -29,6 +28,7 @@ import type { PlayChoices } from './play/play-options.ts'
 import { RoomClient } from './play/room-client.ts'
 import type { Stall } from './play/stall.ts'
 import type { FrameInfo, Notice, RoomFrame, RoomPlayer, Unsubscribe } from './room.ts'
+import { sampled } from './sampled.ts'
 import { ClockExchange } from './session/clock-exchange.ts'
 import { checkDeclared, GameMessages, undeclared } from './session/game-messages.ts'
 import { type Handshake, isSnapshot, type Welcome } from './session/handshake.ts'
@@ -58,6 +58,7 @@ export interface LiveRoomOptions extends Omit<PlayChoices, 'sample'> {
   readonly sample: PlayChoices['sample'] | undefined
   readonly session: SessionOptions
   readonly again: (options: JoinAgainOptions) => Promise<object>
+  readonly joinDestination: (game: Game, options?: object) => Promise<object>
 }
 
 export class LiveRoom implements SessionRoom {
@@ -65,6 +66,7 @@ export class LiveRoom implements SessionRoom {
   readonly seat: Seat
   readonly resumed: boolean
   readonly created: Welcome['created']
+  readonly joinDestination: LiveRoomOptions['joinDestination']
   readonly client: RoomClient
   readonly session: Session
   readonly debug: { readonly server: Readonly<Record<string, unknown>>; readonly serverNowMs: number }
@@ -132,6 +134,7 @@ export class LiveRoom implements SessionRoom {
     this.resumed = welcome.resumed === true
     this.created = welcome.created
     this.#again = options.again
+    this.joinDestination = options.joinDestination
     this.#worldSeed = welcome.seed
     this.#known = new RoomAttributes(welcome)
     const warn = (problem: string) => host.warn?.(problem)
@@ -192,6 +195,9 @@ export class LiveRoom implements SessionRoom {
   }
   get url(): string {
     return this.session.where.url
+  }
+  get destination(): object | undefined {
+    return this.session.where.travel
   }
   get heard(): number {
     return this.#messages.heard
@@ -580,21 +586,5 @@ export class LiveRoom implements SessionRoom {
     this.#cancelTick()
     this.session.close(reason)
     this.#resolveLeft()
-  }
-}
-
-/** Reads the player's input. If the page's function throws, its error is reported and the input is neutral. */
-function sampled(sample: () => Values | undefined): Values {
-  try {
-    const values = sample()
-    if (values !== undefined) return values
-    throw mistake(
-      'BAD_ARGUMENT',
-      '`sample`',
-      FULL_TEXTS && ['`sample` returned nothing.', 'Return an object: () => ({ move }).'],
-    )
-  } catch (error) {
-    report(error)
-    return NOTHING
   }
 }

@@ -1,8 +1,10 @@
 /** The room as a game's page uses it. All names and types follow from the game's definition. */
+
 import type {
   AnswerOf,
   CloseReason,
   EntityId,
+  Game,
   ReadonlyWorldView,
   RecordOf,
   RequestOptions,
@@ -18,6 +20,7 @@ import type {
   RequestName,
   SentValues,
 } from '@tickmesh/shared/internal'
+import type { GameOptions } from './join-options.ts'
 import type { EventInfo } from './play/event-tracker.ts'
 import type { Stall } from './play/stall.ts'
 import type { JoinAgainOptions } from './session/join-again.ts'
@@ -245,4 +248,18 @@ export interface Room<S extends Shape> {
    *     })
    */
   joinAgain(options?: JoinAgainOptions): Promise<Room<S>>
+  /** Where the rules have sent the player, once the room has ended with TRAVEL. `game` is the id of a game. */
+  readonly destination: { readonly game: string; readonly room: string } | undefined
+  /**
+   * Joins the `destination`, as the same person. Rejects like `join`; `joinAgain` then leads back. `keepPlaying` and
+   * React's hooks do this by themselves.
+   *
+   *     room.onClose(() => {
+   *       if (room.destination?.game === cave.id) room.joinDestination(cave, { sample }).then(playCave, showError)
+   *     })
+   */
+  joinDestination<Next extends Shape>(
+    game: Game<Next>,
+    options?: GameOptions<Next> & { readonly signal?: AbortSignal },
+  ): Promise<Room<Next>>
 }

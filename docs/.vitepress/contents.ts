@@ -144,6 +144,7 @@ export const parts: readonly Part[] = [
       page('manual/page.md', 'Serving the page', 'headers, iframes, caching, `base`, links and `build.outDir`'),
       page('manual/resting.md', 'Resting', 'why waiting rooms cost little, and what keeps them awake'),
       page('manual/reconnecting.md', 'Reconnecting', 'kept seats, reloads, `keepPlaying` and what players read'),
+      page('manual/travel.md', 'Travel', 'sending players to other rooms, and several games on one server'),
       page('manual/versions.md', 'Versions', 'the build name, and how open pages get a new version'),
       page('manual/accounts.md', 'Accounts', 'guests, logins by OIDC or JWT'),
       page('manual/moderation.md', 'Moderation', 'bans, a filter for lobby chat'),

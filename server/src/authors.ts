@@ -31,7 +31,17 @@ export type { RoomListing } from './room/attributes/room-listing.ts'
 export type { Recording } from './room/backup/journal-recorder.ts'
 export type { Effect, EffectRules } from './room/effects/effects.ts'
 export type { SuspicionKind } from './room/inputs/plausibility.ts'
-export type { Interest, Player, PlayerStats, Room, RoomStats, Rules, Suspicion, Timer } from './room/rules/rules-api.ts'
+export type {
+  Destination,
+  Interest,
+  Player,
+  PlayerStats,
+  Room,
+  RoomStats,
+  Rules,
+  Suspicion,
+  Timer,
+} from './room/rules/rules-api.ts'
 export { DEFAULT_SPECTATORS, type SpectatorLimits } from './room/snapshots/spectator-limits.ts'
 export { type ServeOptions, type Server, serve } from './serve.ts'
 export { readSettings, type Variables } from './settings/read-settings.ts'

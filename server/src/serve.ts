@@ -59,7 +59,10 @@ export interface Server<S extends Shape = Shape> {
   readonly port: number
   /** The WebSocket URL at which clients connect. */
   readonly url: string
+  /** The rooms of the first game. */
   readonly rooms: ReadonlyMap<string, Room<S>>
+  /** The rooms that one of the server's games has now. */
+  roomsOf<Of extends Shape>(game: Game<Of>): ReadonlyMap<string, Room<Of>>
   readonly stats: ServerStats
   /** Lets bots of this process play in the rooms. */
   readonly botDoor: BotDoor
@@ -132,6 +135,7 @@ async function assemble<S extends Shape>(
 ): Promise<Server<S>> {
   const { record, cluster: clusterOptions, lobby, attachTo, sharedPort, onClosed, ...rest }: InnerOptions = options
   const { path = '/tickmesh', tls, handleRequest = notFound, wrapLink = (link) => link } = rest
+  const games = [game, ...(rest.games ?? []).map(({ game }) => game)]
   const app = attachTo === undefined ? undefined : checkAttachTo(attachTo)
   const { log, lines, onRefused, flush, dashboard } = watchedLog(options)
   const agones = agonesOf(options, log)
@@ -139,13 +143,14 @@ async function assemble<S extends Shape>(
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
   const mayAct = (): boolean => shardMayAct?.() ?? true
   let shardMayAct: (() => boolean) | undefined
+  const allRules = [rules, ...(rest.games ?? []).map(({ rules }) => rules)]
   const loginCheck = options.logins && (await import('./connections/logins.ts')).loginCheckOf(options.logins, log)
-  const database = serverNeedsDatabase([rules], options) ? await databaseOf(options, log, mayAct) : undefined
+  const database = serverNeedsDatabase(allRules, options) ? await databaseOf(options, log, mayAct) : undefined
   opened.database = database
-  const ranks = database && (await ranksOf(options, [game], database))
+  const ranks = database && (await ranksOf(options, games, database))
   const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, log, ranks))
   shardMayAct = cluster?.hostOptions.mayAct
-  const ownLobby = lobby && cluster === undefined ? await lobbyOf(game, log, ranks) : undefined
+  const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, log, ranks) : undefined
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
   const files = record === undefined ? undefined : new JournalFiles(record.dir, log)
@@ -354,6 +359,7 @@ function serverOf<S extends Shape>(made: Made<S>): Server<S> {
     transport: front.name,
     cluster,
     rooms: host.rooms,
+    roomsOf: (game) => host.roomsOf(game),
     botDoor: host.bots,
     get lobby() {
       return cluster?.lobby ?? ownLobby?.lobby
@@ -412,18 +418,14 @@ async function shardOf(
 }
 
 /** The code of the lobby is loaded only here, because many servers have none. */
-async function lobbyOf<S extends Shape>(
-  { maxPlayers }: Game<S>,
-  log: Log,
-  ranks: LobbyRanks | undefined,
-): Promise<OwnLobby> {
+async function lobbyOf(games: readonly Game[], log: Log, ranks: LobbyRanks | undefined): Promise<OwnLobby> {
   const { OwnLobby } = await import('./lobby/own-lobby.ts')
   const { default: xxhash } = await import('xxhash-wasm')
   const { h32 } = await xxhash()
   return new OwnLobby({
     ranks,
     log,
-    maxPlayers,
+    maxPlayers: Math.max(...games.map(({ maxPlayers }) => maxPlayers)),
     hash: (text) => h32(text),
     ...outsideWorld(),
   })

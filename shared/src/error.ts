@@ -42,6 +42,8 @@ export type NetErrorCode =
   | 'TICKET_USED'
   | 'RESUME_REFUSED'
   | 'REPLACED'
+  // The game's server code has sent the player to another room.
+  | 'TRAVEL'
   // The game's server code has refused a request.
   | 'REQUEST_REFUSED'
   // Errors in a cluster of shards. INTERNAL can also occur elsewhere.

@@ -187,7 +187,7 @@ export { packValuesBack, unpackValuesBack } from './upgrade/way-back.ts'
 export { type ModelTable, modelProbability } from './wire/bytes/bit-model.ts'
 export { ByteReader } from './wire/bytes/byte-reader.ts'
 export { ByteWriter } from './wire/bytes/byte-writer.ts'
-export { hashStep } from './wire/bytes/hash.ts'
+export { hashStep, hashText } from './wire/bytes/hash.ts'
 export { holdTicks, isSameInput } from './wire/inputs/held-input.ts'
 export { InputCodec } from './wire/inputs/input-codec.ts'
 export { InputEncoder } from './wire/inputs/input-encoder.ts'
@@ -201,12 +201,14 @@ export {
   type ClientMessage,
   type HelloMessage,
   isRoomId,
+  isTravel,
   MAX_GROUP_TICKS,
   MAX_SPECTATOR_DELAY_MS,
   type MovedMessage,
   parseClientMessage,
   parseServerMessage,
   type ServerMessage,
+  type Travel,
   type WelcomeMessage,
 } from './wire/messages/control-messages.ts'
 export { parseLobbyServerMessage } from './wire/messages/lobby-answers.ts'

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events'
 import { useRef } from 'react'
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { JoinOptions, Lobby, LobbyOptions, Room } from '../src/client.ts'
+import { type JoinOptions, type Lobby, type LobbyOptions, otherGame, type Room } from '../src/client.ts'
 import {
   axis,
   defineGame,
@@ -14,7 +14,7 @@ import {
   type Shape,
   text,
 } from '../src/index.ts'
-import { type LocalServer, localServer } from '../src/local/index.ts'
+import { type LocalServer, localServer, playLocally } from '../src/local/index.ts'
 import {
   type JoinTarget,
   useAttributes,
@@ -24,6 +24,7 @@ import {
   useNotice,
   usePlayers,
   useRoom,
+  useRooms,
   useView,
 } from '../src/react/index.ts'
 import { hooked } from './react-root.ts'
@@ -110,6 +111,14 @@ afterAll(async () => {
   // React still tidies up.
   await new Promise(setImmediate)
   vi.unstubAllGlobals()
+})
+
+it('useRooms follows a travel into another game, also on a server in the page', async () => {
+  const field = defineGame({ id: 'field', input: {}, entities: {} })
+  const sendsOn = defineRules(field, { onJoin: (room, player) => void room.travel(player, { game: 'kites', room: 'sky' }) })
+  const component = await show(() => useRooms(field, (options) => playLocally(field, sendsOn, { ...options, games: [{ game, rules }] }), { games: [otherGame(game)] }), {})
+  await soon(() => component.now?.in(game)?.attributes.wind.from).toBe('west')
+  expect([component.now?.in(field), component.now?.isNewPlayer]).toEqual([undefined, false])
 })
 
 describe('useRoom', () => {

@@ -1,19 +1,15 @@
 /** `keepPlaying`: joins a room, joins again when it has ended, and tells the player what happens meanwhile. */
-import { type Game, type LobbyPlace, NetError, retryOf, type Shape } from '@tickmesh/shared'
-import { join } from '../join.ts'
+import { type Game, NetError, retryOf, type Shape } from '@tickmesh/shared'
 import type { JoinOptions } from '../join-options.ts'
+import { Journey, type OtherGame, otherGame, type PlayTarget } from '../journey.ts'
 import type { Room } from '../room.ts'
 import type { ReloadWhen } from './auto-reload.ts'
 import { statusLine } from './status-line.ts'
 import type { StatusTexts } from './status-texts.ts'
 
-/**
- * The URL of a server, a place that the lobby reserved, or a function that joins, such as
- * `(options) => playLocally(game, rules, options)`.
- */
-export type PlayTarget<S extends Shape> = string | LobbyPlace | ((options: JoinOptions<S>) => Promise<Room<S>>)
-
 export interface KeepPlayingOptions<S extends Shape> extends JoinOptions<S> {
+  /** The other games into which the rules may send the player, each from `otherGame`. */
+  readonly games?: readonly OtherGame[]
   /** Other words for the player, or another language. */
   readonly texts?: Partial<StatusTexts>
   /**
@@ -28,7 +24,9 @@ const UNKNOWN = { code: 'INTERNAL', message: 'This page has an error.' } as cons
 
 /**
  * Joins a room, and calls `play` with it. When the server was started again, the player gets into a new room, and `play`
- * is called anew. A line above the game says when the page joins or reconnects, when all places are taken, when the
+ * is called anew. So it is after `room.travel`.
+ *
+ * A line above the game says when the page joins or reconnects, when all places are taken, when the
  * server restarts, and when there is a new version, with a button that loads it: see `reloadWhen`.
  *
  * If `main` is full, players get into `main-2`: see `overflow`. Rooms that you name by `room` do not overflow.
@@ -43,8 +41,13 @@ export function keepPlaying<S extends Shape>(
   options: KeepPlayingOptions<S>,
   play: (room: Room<S>) => void,
 ): void {
-  const { texts, reloadWhen, ...rest } = options
-  const line = statusLine<Room<S>>({ ...texts, reloadWhen })
+  const { texts, reloadWhen: when, games, ...rest } = options
+  const first = otherGame(game, options, play)
+  const journey = new Journey(first, games)
+  // The page's function knows only rooms of the first game.
+  const reloadWhen =
+    typeof when === 'function' ? (room: object) => journey.now === first && when(room as Room<S>) : when
+  const line = statusLine<Room<Shape>>({ ...texts, reloadWhen })
   const place = typeof where === 'object' ? where : undefined
   const asked: JoinOptions<S> = {
     retryMs: RETRY_MS,
@@ -55,34 +58,35 @@ export function keepPlaying<S extends Shape>(
       options.onRetry?.(error)
     },
   }
-  const enter = (join: () => Promise<Room<S>>): void => {
+  const start = () => journey.start(where, asked)
+  const enter = (join: typeof start): void => {
     void line.reloads.room(join(), place).then(opened, (error: unknown) => {
       const { code, message } = error instanceof NetError ? { code: error.code, message: error.text } : UNKNOWN
+      const next = journey.isOver(code) ? start : join
       line.ended({ code, message }, () => {
         line.joining()
-        enter(join)
+        enter(next)
       })
       // The console then has all of it.
       if (code !== 'LEFT') throw error
     })
   }
-  const opened = (room: Room<S>): void => {
+  const opened = (room: Room<Shape>): void => {
     line.follow(room)
     room.onClose((reason) => {
+      const { code } = reason
+      const isFinal = code !== 'TRAVEL' && retryOf(code) === 'never'
+      const next = isFinal && journey.isOver(code) ? start : () => journey.next(room)
       const again = () => {
-        line.reconnecting()
-        enter(() => room.joinAgain())
+        if (code === 'TRAVEL') line.joining()
+        else line.reconnecting()
+        enter(next)
       }
-      if (retryOf(reason.code) === 'never' || line.reloads.state === 'reloading') line.ended(reason, again)
+      if (isFinal || line.reloads.state === 'reloading') line.ended(reason, again)
       else again()
     })
-    play(room)
+    journey.now.play?.(room)
   }
   line.joining()
-  enter(() => joinAt(game, where, asked))
-}
-
-function joinAt<S extends Shape>(game: Game<S>, where: PlayTarget<S>, options: JoinOptions<S>): Promise<Room<S>> {
-  if (typeof where === 'function') return where(options)
-  return typeof where === 'string' ? join(game, where, options) : join(game, where, options)
+  enter(start)
 }

@@ -18,6 +18,8 @@ const neverCalled = () => () => {}
 /** What a room does with its server. A recording has none. */
 const WITHOUT_SERVER = {
   url: '',
+  destination: undefined,
+  joinDestination: () => Promise.reject(new Error('a recording leads to no other room.')),
   resumed: false,
   outdated: false,
   connection: CONNECTED,

@@ -1,5 +1,5 @@
 /** `replayOnJoin`: shows a recording in a page that was written for playing. */
-import { type Game, NetError, type Shape } from '@tickmesh/shared'
+import { type Game, JournalError, NetError, type Shape } from '@tickmesh/shared'
 import { IN_DEVELOPMENT } from '@tickmesh/shared/internal'
 import { showInConsole } from '../console-rooms.ts'
 import { type HandshakeOptions, takenBack } from '../joining.ts'
@@ -40,6 +40,16 @@ export function replayOnJoin(source: RecordingSource, options: PlayRecordingOpti
     return room
   }
   standIn.join = join
+  standIn.choose = async (games) => {
+    for (const one of games) {
+      const error = await playRecording(one.game, source, options).then(
+        (room) => room.leave(),
+        (thrown: unknown) => thrown,
+      )
+      if (!(error instanceof JournalError && error.what === 'game')) return one
+    }
+    return undefined
+  }
 }
 
 /** Keeps the moment over a reload of the page. */

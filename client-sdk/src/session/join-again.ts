@@ -67,7 +67,7 @@ function mayPass(error: unknown): error is NetError {
   return error instanceof NetError && (error.code === 'ROOM_NOT_FOUND' || retryOf(error.code) !== 'never')
 }
 
-function waitUntil(host: ClientHost, timeMs: number, signal: AbortSignal | undefined): Promise<void> {
+export function waitUntil(host: ClientHost, timeMs: number, signal: AbortSignal | undefined): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {
       cancel()

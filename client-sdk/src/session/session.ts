@@ -204,6 +204,7 @@ export class Session {
     } else if (message.t === 'moving') this.#moving(this.where.whole(message.url))
     else if (message.t === 'moved') this.#moved(message)
     else if (message.t === 'bye') {
+      this.where.travel = message.to
       if (message.url) this.where.seek([message.url])
       this.#lose({ code: message.code, message: message.message })
     }
@@ -295,6 +296,7 @@ export class Session {
   }
 
   #attemptFailed(attempt: Attempt, reason: CloseReason): void {
+    if (reason.code === 'TRAVEL') return this.#room.end(reason)
     if (attempt !== this.#aside) return this.#redials.failed(attempt, reason)
     this.#aside = undefined
     this.link.also = undefined

@@ -1,10 +1,18 @@
 /** Browsers get this instead of `tickets.ts`. Only the page itself can join a server in it, so it needs no tickets. */
 import { NetError } from '@tickmesh/shared'
-import type { Tickets, TicketsOptions } from './tickets.ts'
+import type { TicketKeys, TicketRequest, Tickets, TicketsOptions } from './tickets.ts'
 
 export const MAX_TICKET_MS = 300_000
 
 export function makeTickets(_options: TicketsOptions): Tickets {
+  return refuse()
+}
+
+export function signTicket(_request: TicketRequest, _keys: TicketKeys, _nowMs: number): string {
+  return refuse()
+}
+
+function refuse(): never {
   throw new NetError(
     'BAD_ARGUMENT',
     'a server that runs in a page accepts no tickets.',

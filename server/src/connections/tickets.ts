@@ -5,10 +5,10 @@
  * The first key signs, and all keys verify. To change keys without downtime, add the new key at the end of the list on
  * all servers, then put it first on all of them, and remove the old key after MAX_TICKET_MS.
  */
-import { randomUUID } from 'node:crypto'
+import { createHmac, randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
 import { assertPlain, copyPlain, isRoomId } from '@tickmesh/shared/internal'
-import { errors, jwtVerify, SignJWT } from 'jose'
+import { errors, jwtVerify } from 'jose'
 
 export interface TicketKey {
   /** Identifies the key in the tickets that it has signed. This id is not secret. */
@@ -83,9 +83,14 @@ export function makeTickets(options: TicketsOptions): Tickets {
     return secrets
   }
   return {
-    issue: (request) => issue(request, audience, newest(), nowMs()),
+    issue: async (request) => issue(request, audience, newest(), nowMs()),
     verify: (token) => verify(token, audience, newest(), nowMs()),
   }
+}
+
+/** Like `issue`, but returns the ticket at once. */
+export function signTicket(request: TicketRequest, { audience, keys }: TicketKeys, nowMs: number): string {
+  return issue(request, audience, checkedKeys(audience, keys), nowMs)
 }
 
 function refuse(problem: string, remedy: string): never {
@@ -110,12 +115,12 @@ function checkedKeys(audience: string, keys: readonly TicketKey[]): ReadonlyMap<
   return secrets
 }
 
-async function issue(
+function issue(
   { room, identity, ms = USUAL_TICKET_MS, seat, id = randomUUID() }: TicketRequest,
   audience: string,
   secrets: ReadonlyMap<string, Uint8Array>,
   nowMs: number,
-): Promise<string> {
+): string {
   if (!isRoomId(room)) refuse(`"${room}" is not a valid room id.`, 'Use 1 to 64 letters, digits, "_" and "-".')
   if (seat !== undefined && !isSeat(seat))
     refuse(`"${seat}" is not a valid seat.`, 'Use a whole number from 1, or leave it out.')
@@ -126,11 +131,16 @@ async function issue(
     identity === undefined ? {} : typeof identity === 'string' ? { sub: identity } : { identity: copyPlain(identity) }
   const claims = { room, jti: id, ...(seat === undefined ? {} : { seat }), ...who }
   const [keyId = ''] = secrets.keys()
-  const token = await new SignJWT(claims)
-    .setProtectedHeader({ alg: 'HS256', kid: keyId })
-    .setAudience(audience)
-    .setExpirationTime((nowMs + ms) / 1000)
-    .sign(secrets.get(keyId) ?? new Uint8Array())
+  // `jose` signs only asynchronously, but `room.travel` needs its tickets within the tick.
+  const signed = [
+    { alg: 'HS256', kid: keyId },
+    { ...claims, aud: audience, exp: (nowMs + ms) / 1000 },
+  ]
+    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+    .join('.')
+  const token = `${signed}.${createHmac('sha256', secrets.get(keyId) ?? '')
+    .update(signed)
+    .digest('base64url')}`
   if (token.length > MAX_TOKEN_LENGTH)
     refuse(
       `the ticket has ${token.length} characters, but at most ${MAX_TOKEN_LENGTH} can be sent.`,

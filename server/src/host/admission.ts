@@ -5,6 +5,7 @@
 
 import { NetError } from '@tickmesh/shared'
 import type { HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
+import { versionText } from '@tickmesh/shared/internal'
 import { MAX_TICKET_MS, makeTickets } from '#tickets'
 import { type AddressBudget, SeatClaim } from '../connections/address-budget.ts'
 import { Bans } from '../connections/bans.ts'
@@ -25,6 +26,7 @@ import { takeSeatOfBot } from './bot-seats.ts'
 import { DEFAULT_ROOM, noRoom } from './default-room.ts'
 import type { EarlyConnection } from './early-connections.ts'
 import type { HostOptions, TicketSettings } from './host-options.ts'
+import { refuseOtherGame } from './hosted-games.ts'
 import { IdentityCheck } from './identity-check.ts'
 import { Reservations } from './reservations.ts'
 import { ResumeTokens, refuseSecondDial } from './resume-tokens.ts'
@@ -194,6 +196,7 @@ export class Admission {
   private resume(hello: HelloMessage, secret: string, link: Link, grant: Grant, budget?: AddressBudget): Participant {
     const place = this.resumeTokens.find(secret)
     const { room, player, claim } = place
+    refuseOtherGame(hello.game, room.id, room.match.game.id)
     this.bans.refuse(player.who.identity)
     // A hello can wait for seconds until its room is here. The client may have given it up, and come back another way.
     const { askedMs = this.options.timer.nowMs() } = grant
@@ -220,6 +223,7 @@ export class Admission {
   /** Gives a new player a seat, or lets a spectator in. With a ticket, no limits of its address (`budget`) apply. */
   private place(hello: HelloMessage, link: Link, grant: Grant, budget?: AddressBudget): Participant {
     const id = hello.room ?? grant.ticket?.room ?? DEFAULT_ROOM
+    refuseOtherGame(hello.game, id, this.runner.roomNamed(id)?.match.game.id ?? hello.game)
     if (hello.spectate !== undefined) return this.placeSpectator(id, link, hello, hello.spectate, grant)
     const known = this.runner.roomNamed(id)
     const isBot = grant.isBot === true
@@ -284,7 +288,7 @@ export class Admission {
     const takeBack = this.countRoom(budget)
     const created = this.options.lobby === undefined ? undefined : madeWith(hello.created)
     try {
-      return this.runner.openRoom(id, created && { created })
+      return this.runner.openRoom(id, { version: versionText(hello.schema), ...(created && { created }) })
     } catch (error) {
       // A room whose game fails has cost the same time, so it counts.
       if (error instanceof NetError && error.code !== 'INTERNAL') takeBack()

@@ -22,6 +22,8 @@ export interface BotDoor {
   readonly isOpen: boolean
   /** The ids of all rooms. */
   readonly rooms: Iterable<string>
+  /** The id of the room's game. */
+  gameOf?(room: string): string | undefined
   count(room: string): Headcount
   /** How many players the room takes. 0 while its `onCreate` may still set that, and in a ranked match. */
   seats(room: string): number
@@ -60,6 +62,10 @@ export class Bots implements BotDoor {
 
   find(room: string): Room | undefined {
     return this.runner.rooms.get(room)?.forRules
+  }
+
+  gameOf(room: string): string | undefined {
+    return this.runner.rooms.get(room)?.match.game.id
   }
 
   count(id: string): Headcount {

@@ -1,4 +1,5 @@
 /** Options and counters of `RoomHost`, which runs all rooms of one server process. */
+
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Authenticate } from '../connections/authentication.ts'
@@ -15,6 +16,7 @@ import { type SpectatorLimits, spectatorLimits } from '../room/snapshots/spectat
 import type { LoginCheck } from '../store/identities.ts'
 import type { LogHistogram } from '../tick/log-histogram.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
+import type { GameWithRules } from './hosted-games.ts'
 import type { LobbyDoor } from './lobby-door.ts'
 
 export const DEFAULT_MAX_ROOMS = 1000
@@ -27,6 +29,10 @@ export interface TicketSettings extends TicketKeys {
 
 export interface HostOptions {
   readonly timer: TickTimer
+  /** For tools that play one room: `room.travel` returns false. It checks the destination's game only with `games`. */
+  readonly keepsPlayers?: boolean
+  /** Further games beside the first one. */
+  readonly games?: readonly GameWithRules[] | undefined
   /**
    * Timer for background work that clients cause, such as creating WebRTC peers; `timer` by default. It need not be as
    * precise as `timer`.
@@ -135,6 +141,8 @@ export interface HostOptions {
 
 /** Values that a room has only in a cluster. */
 export interface ClusterRoom {
+  /** The version that the players of a new room have. It says which game the room runs. */
+  readonly version?: string | undefined
   readonly epoch: EpochTriple
   readonly created: Readonly<Record<string, unknown>>
   /** Gets each tick, and sends it to the standbys. Undefined if the room has no standby. */

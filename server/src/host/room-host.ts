@@ -2,27 +2,28 @@
  * A game server without sockets: it accepts the connections of any transport, lets their clients into rooms, and runs
  * these rooms. Clock, timers and randomness are passed in, so that tests can run it in virtual time.
  */
+
 import { type CloseReason, type Game, NetError, type NetErrorCode, SeededRandom, type Shape } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import { BackgroundWork } from '../connections/background-work.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import { checkMessageSizes } from '../connections/message-sizes.ts'
-import { makeInterestGame } from '../interest/interest-game.ts'
-import { type Upgrader, upgraderOf } from '../room/backup/upgrade-room.ts'
-import { checkedRules, needsDatabase } from '../room/rules/rules.ts'
+import type { Upgrader } from '../room/backup/upgrade-room.ts'
+import { needsDatabase } from '../room/rules/rules.ts'
 import type { Room, Rules } from '../room/rules/rules-api.ts'
 import { spectatorLimits } from '../room/snapshots/spectator-limits.ts'
-import { makeWireTools } from '../room/snapshots/wire-tools.ts'
 import { Admission } from './admission.ts'
 import { BanSweep } from './ban-sweep.ts'
 import { Bots } from './bot-seats.ts'
 import type { HostCounts, HostOptions } from './host-options.ts'
 import { countsOfHost, statsOf } from './host-stats.ts'
+import { HostedGames } from './hosted-games.ts'
 import type { Reserve, ReservedSeats } from './reservations.ts'
 import { RoomRunner } from './room-runner.ts'
 import type { ServerStats } from './server-stats.ts'
 import { type PeerInfo, Session, type SessionHost } from './session.ts'
 import { Sessions } from './sessions.ts'
+import { Travels } from './travels.ts'
 import { MIN_WAIT_MS } from './unfinished-rooms.ts'
 
 const STOPPING: CloseReason = {
@@ -54,18 +55,20 @@ export class RoomHost<S extends Shape = Shape> {
     const { timer, log = () => {}, choreTimer = timer, directory, lobby } = options
     const sequence = new SeededRandom(options.seed ?? 0)
     const entropy = options.entropy ?? (() => sequence.uint32())
-    const refuse = (problem: string, remedy: string) => new NetError('BAD_ARGUMENT', problem, remedy)
-    const untyped = checkedRules(game, rules as unknown as Rules, refuse)
-    if (needsDatabase(untyped) && options.saves === undefined)
-      throw refuse('the rules save, but this server has no database.', 'Start it by serve, testMatch or playLocally.')
-    options.saves?.check(untyped)
-    const tools = makeWireTools(game)
-    // Throws BAD_ARGUMENT if the rule does not fit the game.
-    if (untyped.interest !== undefined) makeInterestGame(tools.encoder.layout, untyped.interest)
+    const games = new HostedGames({ game, rules }, options.games)
     this.game = game
     this.options = options
     this.limits = { ...DEFAULT_LIMITS, ...options.limits }
-    checkMessageSizes(game, this.limits)
+    for (const one of games.all) {
+      if (needsDatabase(one.rules) && options.saves === undefined)
+        throw new NetError(
+          'BAD_ARGUMENT',
+          'the rules save, but this server has no database.',
+          'Start it by serve, testMatch or playLocally.',
+        )
+      options.saves?.check(one.rules)
+      checkMessageSizes(one.game, this.limits)
+    }
     this.sessions = new Sessions(timer, () => {
       this.bans.check()
       // The lobby's bans also free seats that are kept without a session.
@@ -77,11 +80,9 @@ export class RoomHost<S extends Shape = Shape> {
     }
     const connectionLoad = () => this.sessions.clients / this.limits.maxConnections
     const { forRules } = this
-    this.upgrader = upgraderOf({ game, rules: untyped })
-    this.runner = new RoomRunner(
-      { game, rules: untyped, forRules, tools, log, entropy, tokensOf, connectionLoad },
-      options,
-    )
+    this.upgrader = games.upgrader
+    const travels = new Travels(games, options, entropy)
+    this.runner = new RoomRunner({ games, travels, forRules, log, entropy, tokensOf, connectionLoad }, options)
     this.bots = new Bots(this.runner, (link) => this.accept(link, { isBot: true, transport: 'memory' }))
     const spectators = spectatorLimits(options.spectators)
     const wallMs = options.wallMs ?? (() => timer.nowMs())
@@ -89,12 +90,12 @@ export class RoomHost<S extends Shape = Shape> {
     this.bans = new BanSweep(this.admission.bans, this.sessions, this.runner.rooms)
     if (options.saves !== undefined) this.bans.follow(options.saves.readBans())
     this.door = {
-      game,
+      games,
+      travels,
       limits: this.limits,
       log,
       clock: timer,
       admission: this.admission,
-      takesUpgrades: this.upgrader.isAllowed,
       directory,
       lobby,
       serverMs: () => options.clusterMs?.() ?? timer.nowMs(),
@@ -112,9 +113,15 @@ export class RoomHost<S extends Shape = Shape> {
     })
   }
 
-  /** The rooms as the game's server code has them. */
+  /** The rooms of the first game, as its server code has them. */
   get rooms(): ReadonlyMap<string, Room<S>> {
     return this.forRules as ReadonlyMap<string, unknown> as ReadonlyMap<string, Room<S>>
+  }
+
+  /** The rooms that a game has now. */
+  roomsOf<Of extends Shape>(game: Game<Of>): ReadonlyMap<string, Room<Of>> {
+    const rooms = [...this.runner.rooms.values()].filter(({ match }) => match.game.id === game.id)
+    return new Map(rooms.map(({ id, forRules }) => [id, forRules as unknown as Room<Of>]))
   }
 
   /** Whether a client may be a player who returns to its seat, here or on another shard. */

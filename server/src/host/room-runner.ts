@@ -4,7 +4,7 @@
  */
 
 import { type CloseReason, hash32, NetError } from '@tickmesh/shared'
-import type { CompiledGame, EpochTriple } from '@tickmesh/shared/internal'
+import type { EpochTriple } from '@tickmesh/shared/internal'
 import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
 import { noPlayCounts } from '../log/play-counts.ts'
@@ -13,31 +13,30 @@ import { roomOffsetMs } from '../room/backup/restored-time.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
 import type { Keyframe } from '../room/backup/standby-stream.ts'
 import { EffectKeys } from '../room/effects/effect-keys.ts'
+import type { TravelDesk } from '../room/players/departures.ts'
 import { packToClient } from '../room/players/player-connection.ts'
 import { RELOAD_WAIT_MS } from '../room/players/returning-players.ts'
 import { rosterIn } from '../room/ranked/roster.ts'
 import { ServerRoom } from '../room/room.ts'
 import { addRoom } from '../room/room-counts.ts'
 import type { RoomOptions } from '../room/room-options.ts'
-import type { UntypedRules } from '../room/rules/rules.ts'
 import type { Room } from '../room/rules/rules-api.ts'
-import type { WireTools } from '../room/snapshots/wire-tools.ts'
 import { lossText } from '../tick/lost-ticks.ts'
 import { StallWatch } from '../tick/stall-watch.ts'
 import { STRAINED_LOAD } from '../tick/strained-load.ts'
 import { type TickedRoom, type TickHandle, TickLoop } from '../tick/tick-loop.ts'
 import { EarlyConnections } from './early-connections.ts'
 import { type ClusterRoom, DEFAULT_MAX_ROOMS, type HostOptions, roomSettings } from './host-options.ts'
+import type { HostedGame, HostedGames } from './hosted-games.ts'
 import { LeaseWatch } from './lease-watch.ts'
 import { isOverloaded, tickHealthOf } from './tick-health.ts'
 import { UnfinishedRooms } from './unfinished-rooms.ts'
 
 export interface RunnerParts {
-  readonly game: CompiledGame
-  readonly rules: UntypedRules
-  /** The runner keeps this list of the `room` objects that the game's server code gets. */
+  readonly games: HostedGames
+  readonly travels: TravelDesk
+  /** The runner keeps this list of the `room` objects that the first game's server code gets. */
   readonly forRules: Map<string, Room>
-  readonly tools: WireTools
   readonly log: Log
   /** Returns 32 unpredictable random bits. */
   readonly entropy: () => number
@@ -48,6 +47,7 @@ export interface RunnerParts {
 }
 
 export class RoomRunner {
+  readonly games: HostedGames
   readonly rooms = new Map<string, ServerRoom>()
   /** Players who connect before their room moves here. */
   readonly early = new EarlyConnections()
@@ -74,6 +74,7 @@ export class RoomRunner {
   constructor(parts: RunnerParts, options: HostOptions) {
     const { timer, mayAct } = options
     this.parts = parts
+    this.games = parts.games
     this.options = options
     this.maxRooms = options.maxRooms ?? DEFAULT_MAX_ROOMS
     this.settings = roomSettings(options)
@@ -132,14 +133,17 @@ export class RoomRunner {
   openRoom(id: string, cluster?: Partial<ClusterRoom>): ServerRoom {
     if (this.state !== 'open') this.refuseAsStopping()
     const { loop, maxRooms, parts } = this
-    const { game, entropy } = parts
+    const { games, entropy } = parts
+    const hosted = games.ofVersion(cluster?.version) ?? games.ownerOf(id) ?? games.first
+    const { game } = hosted
+    games.refuseName(game.id, id)
     if (this.rooms.size >= maxRooms && !this.endAwaitedRoom()) {
       const problem = `the server already runs ${maxRooms} rooms, its maximum.`
       throw new NetError('ROOM_FULL', problem, 'Join an existing room, or raise maxRooms of the server.')
     }
     const secretSeed = entropy()
     const begins = { secretSeed, publicSeed: hash32(secretSeed, entropy(), 0, 0) | 0 }
-    const room = this.makeRoom(id, begins, cluster, (made) => loop.add(made, game.tickRate))
+    const room = this.makeRoom(id, hosted, begins, cluster, (made) => loop.add(made, game.tickRate))
     this.keep(room)
     // It counts as played once somebody joins. So a burst of new rooms does not delay the matches.
     room.time.handle.doze(1)
@@ -165,11 +169,12 @@ export class RoomRunner {
 
   private makeRoom(
     id: string,
+    { game, rules, tools }: HostedGame,
     begins: Pick<RoomOptions, 'secretSeed' | 'publicSeed' | 'clusterOffsetMs'>,
     cluster: Partial<ClusterRoom> | undefined,
     schedule: (room: TickedRoom) => TickHandle,
   ): ServerRoom {
-    const { game, rules, tools, log } = this.parts
+    const { travels, log } = this.parts
     const { timer, clusterMs, roomOptions } = this.options
     if (rosterIn(cluster?.created) !== undefined && this.options.saves?.ranking === undefined)
       throw new NetError(
@@ -186,6 +191,7 @@ export class RoomRunner {
       ...(roomOptions && { created: roomOptions }),
       ...begins,
       ...cluster,
+      travels,
       effectKeys: this.effectKeys,
       onEnd: (reason: CloseReason) => this.end(room, reason),
     }
@@ -196,14 +202,14 @@ export class RoomRunner {
   private keep(room: ServerRoom): void {
     room.backup.start(this.options.record?.(room.id))
     this.rooms.set(room.id, room)
-    this.parts.forRules.set(room.id, room.forRules)
+    if (room.match.game === this.games.first.game) this.parts.forRules.set(room.id, room.forRules)
     this.totals.rooms++
     if (this.state === 'outdated') room.news.versionEnds(this.stopsAtMs)
   }
 
   /** Opens a standby's copy of another shard's room, or throws an error that says why it cannot be read. */
   openReplica(keyframe: Keyframe): RoomReplica {
-    const { game } = this.parts
+    const { game } = this.games.ofCopy(keyframe)
     const replica = new RoomReplica(game, keyframe, this.options.timer)
     const { buildName } = replica.head
     if (!buildName || !game.build || buildName === game.build) return replica
@@ -235,8 +241,9 @@ export class RoomRunner {
     const { secretSeed, publicSeed } = replica.head
     const { tick, book } = replica.match
     const timeline = { tickZeroMs: book.epochMs - clusterOffsetMs, nextTick: tick + 1 }
-    const room = this.makeRoom(id, { secretSeed, publicSeed, clusterOffsetMs }, cluster, (made) =>
-      this.loop.addPaused(made, this.parts.game.tickRate, timeline),
+    const hosted = this.games.need(replica.match.sim.game.id)
+    const room = this.makeRoom(id, hosted, { secretSeed, publicSeed, clusterOffsetMs }, cluster, (made) =>
+      this.loop.addPaused(made, hosted.game.tickRate, timeline),
     )
     room.restore(replica, this.parts.tokensOf(room), late)
     this.keep(room)

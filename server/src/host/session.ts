@@ -3,11 +3,11 @@
  * passes it to a room, to the lobby or to another shard. Nothing that the client sends can throw out of this class. A
  * client that breaks a limit gets an error code and is dropped, and no other client notices.
  */
+
 import { type CloseReason, NetError, type NetErrorCode } from '@tickmesh/shared'
 import {
   type ClientMessage,
   CONTROL,
-  type CompiledGame,
   decodeControl,
   decodeMessage,
   type HelloMessage,
@@ -32,22 +32,23 @@ import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
 import type { ArrivedInputs, InputReader } from '../room/inputs/arrived-inputs.ts'
 import type { Participant } from '../room/players/participant.ts'
-import { packToClient } from '../room/players/player-connection.ts'
+import { packToClient, sendEnd, travelReason } from '../room/players/player-connection.ts'
 import { Beats } from '../room/rest/beats.ts'
 import { confirmPiece } from '../room/snapshots/client-snapshots.ts'
 import type { Admission } from './admission.ts'
 import { DEFAULT_ROOM } from './default-room.ts'
 import { EarlyInputs } from './early-inputs.ts'
+import type { HostedGame, HostedGames } from './hosted-games.ts'
 import { type LobbyDoor, noLobby } from './lobby-door.ts'
+import type { Travels } from './travels.ts'
 
 export interface SessionHost {
-  readonly game: CompiledGame
+  readonly games: HostedGames
+  readonly travels: Travels
   readonly limits: Limits
   readonly log: Log
   readonly clock: { nowMs(): number }
   readonly admission: Admission
-  /** Whether matches of other versions of the game may have moved on to this server. */
-  readonly takesUpgrades?: boolean
   /** On a shard of a cluster: the other shards and their rooms. */
   readonly directory: RoomDirectory | undefined
   /** Undefined if this server has no lobby. */
@@ -135,6 +136,8 @@ export class Session implements LinkReceiver, InputReader {
   private readonly openedMs: number
   private lastReceivedMs = 0
   private pingedMs = 0
+  /** The game that the client's hello names. */
+  private hosted: HostedGame | undefined
   private beats: Beats | undefined
   private phase: Phase = { name: 'new' }
   private closing = false
@@ -381,14 +384,34 @@ export class Session implements LinkReceiver, InputReader {
       return this.refuse('MALFORMED', `"${message.t}" arrived before the hello. Send the hello first.`)
     const mismatch = this.mismatchOf(message, message.prepare !== true)
     if (mismatch !== undefined) return this.refuse(mismatch.code, mismatch.message)
-    if (this.info.isBot === true) return this.orRefuse(() => this.enter(message, BOT))
+    const { games } = this.host
+    const { game, room = DEFAULT_ROOM, ticket } = message
+    this.hosted = games.named(game)
+    // A ticket names its room exactly.
+    this.orRefuse(() =>
+      this.checkHello(ticket === undefined ? { ...message, room: games.roomFor(game, room) } : message),
+    )
+  }
+
+  private checkHello(message: HelloMessage): void {
+    if (this.info.isBot === true) return this.enter(message, BOT)
+    if (this.sentAfterTravel(message)) return
     if (message.resume === undefined && this.refusedAsNew()) return
-    if (message.prepare === true) return this.orRefuse(() => this.prepare(message))
+    if (message.prepare === true) return this.prepare(message)
     const { address = '', budget } = this.info
     this.checkThen(
       (signal) => this.host.admission.check(message, address, signal, budget),
       (grant) => this.enter(message, grant),
     )
+  }
+
+  /** Tells a returning player where it has travelled to, if it has. */
+  private sentAfterTravel({ resume }: HelloMessage): boolean {
+    const to = resume === undefined ? undefined : this.host.travels.destinationOf(resume)
+    if (to === undefined) return false
+    this.closing = true
+    sendEnd(this.link, 'refused', travelReason(to))
+    return true
   }
 
   /** Runs a check, then `enter` with its result, unless the client has disconnected meanwhile. */
@@ -440,6 +463,7 @@ export class Session implements LinkReceiver, InputReader {
   private enterEarly(hello: HelloMessage, { messages }: EarlyInputs): void {
     this.phase = { name: 'new' }
     this.orRefuse(() => {
+      if (this.sentAfterTravel(hello)) return
       const participant = this.host.admission.admit(hello, this.link, {}, this.budget)
       participant.player.connection.address = this.info.address
       this.phase = { name: 'playing', participant }
@@ -482,20 +506,25 @@ export class Session implements LinkReceiver, InputReader {
    * that pages can use any shard during a release.
    */
   private mismatchOf(hello: HelloMessage | LobbyHello, orElsewhere: boolean): CloseReason | undefined {
-    const { game, directory, admission, takesUpgrades = false } = this.host
+    const { games, directory, admission } = this.host
+    const { game, upgrader } = games.named(hello.game) ?? games.first
     const mismatch = mismatchOf(hello, game)
+    // A release may have added the game.
+    if (mismatch?.code === 'GAME_MISMATCH' && orElsewhere && directory?.isCurrent?.(hello.schema, hello.build))
+      return undefined
     if (mismatch?.code !== 'SCHEMA_MISMATCH') return mismatch
     if (orElsewhere) return directory?.hasBuild?.(hello.schema, hello.build) === true ? undefined : mismatch
     return hello.t === 'hello' && directory?.isCurrent?.(hello.schema, hello.build) === true
       ? otherVersion(
           hello,
           directory.isUpgrading?.() === true,
-          takesUpgrades && admission.resumeTokens.knowsPlayerOf(hello.resume),
+          upgrader.isAllowed && admission.resumeTokens.knowsPlayerOf(hello.resume),
         )
       : mismatch
   }
 
   private enter(hello: HelloMessage, grant: Grant): void {
+    if (this.sentAfterTravel(hello)) return
     if (grant.elsewhere !== undefined) return this.goElsewhere(hello, grant.elsewhere)
     const mismatch = this.mismatchOf(hello, false)
     if (mismatch !== undefined) return this.refuse(mismatch.code, mismatch.message)
@@ -545,7 +574,7 @@ export class Session implements LinkReceiver, InputReader {
     // Spectators have no messages to send. What they send counts like any other message.
     if (participant.player.seat === 0 && !this.count(bytes)) return
     participant.welcomeReceived()
-    const declared = this.host.game.toServer[i]
+    const declared = this.hosted?.game.toServer[i]
     const values = declared === undefined ? undefined : decodeMessage(declared, v)
     if (values === undefined)
       return this.refuse(

@@ -92,6 +92,8 @@ export class LobbyParties {
     const party = parties.party(id)
     if (party === undefined)
       throw new NetError('JOIN_REFUSED', `there is no party "${code}".`, 'Ask a member for the code again.')
+    if (versionsIn(party, peopleOf(lobby)).some((other) => backend.versions.areOtherGames(other, client.about.version)))
+      throw new NetError('JOIN_REFUSED', `the party "${code}" plays another game.`, 'Open the lobby of that game.')
     const { maxPlayers } = backend
     const isFull = party.members.length >= maxPlayers && !party.members.includes(player)
     if (isFull || !parties.join(id, player))

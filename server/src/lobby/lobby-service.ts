@@ -14,7 +14,7 @@ import type { Membership } from '../cluster/membership/membership.ts'
 import { ROOM_ID, UNCHECKED } from '../cluster/message-fields.ts'
 import type { MatchmakingService } from '../cluster/node/matchmaking-service.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN } from '../cluster/ownership/api.ts'
-import { type VersionOf, versionIn } from '../cluster/ownership/versions.ts'
+import { isRoomOf, type VersionOf, versionIn } from '../cluster/ownership/versions.ts'
 import type { ShardId } from '../cluster/shard-id.ts'
 import type { ReservedSeats } from '../host/reservations.ts'
 import { LobbyVersions } from './lobby-versions.ts'
@@ -25,7 +25,6 @@ interface LobbyNode {
   readonly lobby: LobbyApi
   readonly services: MatchmakingService
   readonly view: Membership | undefined
-  /** Left out on a server that runs alone. */
   readonly versions?: { readonly of: VersionOf }
 }
 
@@ -227,6 +226,8 @@ export class LobbyService {
     const what = asked === undefined ? 'the new room' : `the room "${asked}"`
     const { room, owner, url } = this.#whereIs(answer, node, what)
     this.versions.refuseOther(room, owner, version)
+    if (!isRoomOf(node.lobby.room(room) ?? {}, version))
+      throw new NetError('GAME_MISMATCH', `${what} belongs to another game.`, 'Choose another room.')
     const body = { room, players: [seat] }
     const kept = await this.#asked((done) => node.services.calls.ask(owner, SEATS, body, nowMs, done))
     const { tickets } = (kept ?? {}) as { readonly tickets?: unknown }

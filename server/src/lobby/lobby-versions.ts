@@ -2,7 +2,7 @@
 import { NetError } from '@tickmesh/shared'
 import { ROOM_OF_OTHER_VERSION, versionsFit } from '@tickmesh/shared/internal'
 import type { Member } from '../cluster/membership/membership.ts'
-import { isOutdated, runsVersion, type VersionOf } from '../cluster/ownership/versions.ts'
+import { isOutdated, runsVersion, type VersionOf, versionFields } from '../cluster/ownership/versions.ts'
 import type { ShardId } from '../cluster/shard-id.ts'
 
 export class LobbyVersions {
@@ -27,6 +27,13 @@ export class LobbyVersions {
 
   runs(shard: ShardId, version: string | undefined): boolean {
     return runsVersion(shard, version, this.#versionOf)
+  }
+
+  /** Whether these are versions of two games, and not two versions of one: only then can one shard run both. */
+  areOtherGames(one: string, other: string): boolean {
+    const runsBoth = ({ life }: Member) =>
+      this.#versionOf(life)?.includes(',') && this.runs(life, one) && this.runs(life, other)
+    return !versionsFit(versionFields(one).schema ?? '', other) && this.#members.some(runsBoth)
   }
 
   isOutdated(version: string | undefined): boolean {

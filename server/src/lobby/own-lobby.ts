@@ -2,6 +2,7 @@
  * The lobby of a server that runs alone: `serve({ lobby: true })`. It works like the lobby of a cluster with one shard,
  * but needs no network and is there at once.
  */
+
 import { NetError } from '@tickmesh/shared'
 import { RoomLister } from '../cluster/hosting/room-lister.ts'
 import { Lobby } from '../cluster/lobby/lobby.ts'
@@ -12,6 +13,7 @@ import type { Membership } from '../cluster/membership/membership.ts'
 import { MatchmakingService } from '../cluster/node/matchmaking-service.ts'
 import type { CreateRequest, LocateAnswer } from '../cluster/ownership/api.ts'
 import { drawRoomId } from '../cluster/ownership/placement.ts'
+import { shardVersion, versionIn } from '../cluster/ownership/versions.ts'
 import type { HostOptions } from '../host/host-options.ts'
 import type { LobbyDoor } from '../host/lobby-door.ts'
 import type { RoomHost } from '../host/room-host.ts'
@@ -64,7 +66,8 @@ export class OwnLobby implements LobbyRuntime {
     const view = aloneIn(life)
     lobby.viewInstalled(view, undefined, timer.nowMs())
     services.viewInstalled(view, undefined)
-    this.node = { life, view, lobby, services }
+    const versions = { of: () => this.#host && shardVersion(this.#host.runner.games.all) }
+    this.node = { life, view, lobby, services, versions }
     this.#options = options
     this.lobby = lobby
     this.#lister = new RoomLister(
@@ -114,9 +117,13 @@ export class OwnLobby implements LobbyRuntime {
     return this.#needHost().runner.roomNamed(id) === undefined ? { kind: 'none' } : { kind: 'here', id, epoch: EPOCH }
   }
 
-  async create({ id = drawRoomId(this.#options.entropy), attributes = {} }: CreateRequest): Promise<LocateAnswer> {
+  async create({
+    id = drawRoomId(this.#options.entropy),
+    attributes = {},
+    ...wanted
+  }: CreateRequest): Promise<LocateAnswer> {
     const { runner } = this.#needHost()
-    if (runner.roomNamed(id) === undefined) runner.openRoom(id, { created: attributes })
+    if (runner.roomNamed(id) === undefined) runner.openRoom(id, { created: attributes, version: versionIn(wanted) })
     this.#list()
     return { kind: 'here', id, epoch: EPOCH }
   }
@@ -125,7 +132,8 @@ export class OwnLobby implements LobbyRuntime {
   #list(): void {
     const { timer } = this.#options
     const { runner } = this.#needHost()
-    for (const [id, room] of runner.rooms) this.#lister.list(id, EPOCH, room, ABOUT)
+    const about = { ...ABOUT, namesGame: runner.games.all.length > 1 }
+    for (const [id, room] of runner.rooms) this.#lister.list(id, EPOCH, room, about)
     this.lobby.tick(timer.nowMs())
     this.#cancelListing ??= timer.wakeAt(timer.nowMs() + LIST_EVERY_MS, () => {
       this.#cancelListing = undefined

@@ -2,10 +2,12 @@
  * Sends lists of rooms to lobby clients. Clients with the same version and filter share one list. A client first gets the whole
  * list, then only changes.
  */
+
 import type { LobbyFilter, LobbyRoom } from '@tickmesh/shared'
 import type { LobbyServerMessage } from '@tickmesh/shared/internal'
 import { countRooms, isPrivate, listRooms, type RoomCount } from '../cluster/lobby/filters.ts'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
+import { isRoomOf } from '../cluster/ownership/versions.ts'
 import { LobbyClient } from './lobby-client.ts'
 import type { LobbyBackend } from './lobby-service.ts'
 import type { LobbyVersions } from './lobby-versions.ts'
@@ -95,7 +97,9 @@ export class RoomLists {
 }
 
 function listed(lobby: LobbyApi, versions: LobbyVersions, { version, filter }: List): LobbyRoom[] {
-  const open = [...lobby.rooms()].filter((room) => !isPrivate(room) && versions.runs(room.owner, version))
+  const open = [...lobby.rooms()].filter(
+    (room) => !isPrivate(room) && isRoomOf(room, version) && versions.runs(room.owner, version),
+  )
   const found = listRooms(open, { sort: 'most-players', limit: DEFAULT_LIMIT, ...filter })
   // Clients may not see the other fields.
   return found.map(({ id, state, players, maxPlayers, attributes }) => ({ id, state, players, maxPlayers, attributes }))

@@ -27,6 +27,7 @@ import { Match } from './match.ts'
 import { MessageInbox } from './messages/message-inbox.ts'
 import { RoomNews } from './output/room-news.ts'
 import { RoomOutput } from './output/room-output.ts'
+import { Departures } from './players/departures.ts'
 import type { Participant } from './players/participant.ts'
 import type { ServerPlayer } from './players/player.ts'
 import { PlayerParticipant, type SeatParts } from './players/player-participant.ts'
@@ -84,6 +85,7 @@ export class ServerRoom implements TickedRoom {
   private readonly replication: Replication
   private readonly output: RoomOutput
   private readonly groups: TickGroups
+  private readonly departures: Departures
   private readonly stepWatch: StepWatch | undefined
 
   /** `schedule` adds the room to the tick loop. */
@@ -150,12 +152,14 @@ export class ServerRoom implements TickedRoom {
     )
     const sending = { match, time, players: all, inbox, news, replication, feed, commit, end }
     const output = new RoomOutput(sending, options)
+    const departures = new Departures(game.id, output, options)
+    this.departures = departures
     this.news = news
     this.seats = seats
     this.output = output
     this.arrived = arrived
     this.seat = { match, time, seats, arrived, inbox, replication, tools }
-    this.backup = new Backup({ match, time, seats, timers, effects, saves, hooks, end, options })
+    this.backup = new Backup({ match, departures, time, seats, timers, effects, saves, hooks, end, options })
     const { backup } = this
     this.rest = new RoomRest({ match, time, rules, seats, timers, effects, saves, news, output, backup, feed, end })
     this.lifecycle = new Lifecycle(
@@ -164,7 +168,7 @@ export class ServerRoom implements TickedRoom {
     )
     const stats = () => this.stats
     const reached = { match, hooks, seats, events, timers, effects, saves, output, changes, feed, end, handle, stats }
-    hooks.room = new RulesRoom({ ...reached, boards, onlookers: interest?.onlookers }, options)
+    hooks.room = new RulesRoom({ ...reached, boards, departures, onlookers: interest?.onlookers }, options)
     this.forRules = hooks.room as Room
   }
 
@@ -230,6 +234,7 @@ export class ServerRoom implements TickedRoom {
 
     // What the tick has changed goes to standbys, players and spectators.
     hooks.checks.endTick(match, seats.players)
+    this.departures.endTick()
     this.saves?.endTick(tick)
     this.end.endTick(tick, seats, time.handle, (this.feed?.count ?? 0) > 0)
     this.rest.endTick(tick)
@@ -314,6 +319,7 @@ export class ServerRoom implements TickedRoom {
       this.abandon({ code: 'INTERNAL', message: 'The room could not be restored. Join again.' })
       throw error
     }
+    this.departures.restore(replica.ledger.departures.values(), seats.players)
     this.lifecycle.restored()
   }
 

@@ -8,6 +8,7 @@ import type { LoginOptions } from '../connections/login-options.ts'
 import type { AllowedOrigins } from '../connections/origins.ts'
 import type { DatabaseOptions } from '../database/server-database.ts'
 import type { TicketSettings } from '../host/host-options.ts'
+import type { GameWithRules } from '../host/hosted-games.ts'
 import type { LobbyOptions } from '../lobby/lobby-options.ts'
 import type { Log } from '../log/log-line.ts'
 import type { AgonesOptions } from '../operations/agones/agones.ts'
@@ -21,6 +22,8 @@ import type { SharedPort } from '../transport/shared-port.ts'
 
 /** What the commands of `tickmesh` may pass to `serve` besides. */
 export interface InnerOptions extends ServeOptions, Pick<DatabaseOptions, 'shareDatabase'> {
+  /** Further games beside the first one. */
+  readonly games?: readonly GameWithRules[]
   readonly sharedPort?: SharedPort
   /** Runs as the last step of `close` and `drain`. */
   readonly onClosed?: () => Promise<void>

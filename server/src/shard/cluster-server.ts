@@ -3,6 +3,7 @@
  * clients on to other shards. Until the shard has joined, and whenever it has no lease, no player can join a room here
  * and no room runs.
  */
+
 import { NetError } from '@tickmesh/shared'
 import { versionText } from '@tickmesh/shared/internal'
 import { CLUSTER_EVENTS } from '../cluster/cluster-events.ts'
@@ -21,6 +22,7 @@ import { RestartJournals } from '../cluster/net/restart-journals.ts'
 import { SignedAddresses } from '../cluster/net/signed-address.ts'
 import { LEFT } from '../cluster/node/cluster-node-api.ts'
 import { limitRepeats } from '../cluster/note-limit.ts'
+import { shardVersion } from '../cluster/ownership/versions.ts'
 import type { ConnectionAttempt, ConnectionGuardOptions, Visit } from '../connections/connection-guard.ts'
 import { directUrl, type Listening } from '../connections/direct-url.ts'
 import type { Limits } from '../connections/limits.ts'
@@ -42,7 +44,7 @@ import { ClusterOperator } from './operator.ts'
 import type { ClusterFigures, ServeClusterOptions, ServerCluster } from './options.ts'
 import { publicUrl } from './public-url.ts'
 import { RoomFinder } from './room-finder.ts'
-import { standbyBuild } from './standby-build.ts'
+import { standbyBuildOfAll } from './standby-build.ts'
 
 export interface ClusterServerParts {
   readonly log: Log
@@ -242,7 +244,13 @@ export class ClusterServer {
     )
     const { standby = {}, rebalance = true, onRoomLost } = this.#options
     if (standby.journalDir !== undefined) this.#journals = new RestartJournals(standby.journalDir, note)
+    const games = host.runner.games.all
     const rooms = new HostedRooms({
+      hasSeveralGames: games.length > 1,
+      hasTarget: (version) => {
+        const versions = this.#runtime?.node?.versions
+        return versions?.moveTargets(true).some((to) => versions.kindOfMove(to, version)) === true
+      },
       host: host.runner,
       upgrader: host.upgrader,
       life: () => this.#runtime?.node,
@@ -267,12 +275,12 @@ export class ClusterServer {
       keyring: this.#keyring,
       earlier: this.#earlier,
       node: {
-        maxPlayers: game.maxPlayers,
+        maxPlayers: Math.max(...games.map(({ game }) => game.maxPlayers)),
         schema: versionText(game.schemaHash),
-        version: versionText(game.schemaHash, game.build),
-        buildName: game.build ?? '',
+        version: shardVersion(games),
+        buildName: [...new Set(games.flatMap(({ game }) => game.build ?? []))].join('+'),
         upgrades: host.upgrader.isAllowed,
-        build: standbyBuild(game, standby.build),
+        build: standbyBuildOfAll(games, standby.build),
         holders: standby.holders ?? 1,
         standbyMode: standby.mode ?? 'inputs',
         rebalance,
@@ -334,7 +342,7 @@ export class ClusterServer {
     const { frozen = false, pauses = 0 } = this.#host?.runner.lease ?? {}
     return {
       ...figuresOf(this.#runtime?.node, performance.now()),
-      frozenRooms: frozen ? (this.#host?.rooms.size ?? 0) : 0,
+      frozenRooms: frozen ? (this.#host?.runner.rooms.size ?? 0) : 0,
       pauses,
       takenOver: this.#rooms?.counts.takenOver ?? 0,
       unsavedRooms: this.#journals?.unsaved ?? 0,
@@ -365,7 +373,7 @@ export class ClusterServer {
   async moveAway(withinMs: number): Promise<void> {
     const untilMs = performance.now() + withinMs
     this.drain(false, withinMs)
-    while (performance.now() < untilMs && (this.#host?.rooms.size ?? 0) > 0 && this.#hasOthers) {
+    while (performance.now() < untilMs && (this.#host?.runner.rooms.size ?? 0) > 0 && this.#hasOthers) {
       if (this.#rooms?.areAllDeclined === true) return
       await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
     }

@@ -1,5 +1,5 @@
 /** Names the code of a shard. A standby computes a room's ticks only if its name equals the owner's. Otherwise it gets their results. */
-import { type CompiledGame, codeFingerprint, PHYSICS_REVISION } from '@tickmesh/shared/internal'
+import { type CompiledGame, codeFingerprint, hashText, PHYSICS_REVISION } from '@tickmesh/shared/internal'
 
 /** With the revision, a name must still fit into the 128 characters that standbys accept. */
 const MOST_BEFORE_REVISION = 120
@@ -8,4 +8,13 @@ const MOST_BEFORE_REVISION = 120
 export function standbyBuild(game: CompiledGame, given: string | undefined): string {
   const name = given ?? `${codeFingerprint(game)} ${game.build ?? ''}`.trim()
   return game.physics === undefined ? name : `${name.slice(-MOST_BEFORE_REVISION)} p${PHYSICS_REVISION}`
+}
+
+/** The names of several games are hashed, so that they fit. */
+export function standbyBuildOfAll(
+  games: readonly { readonly game: CompiledGame }[],
+  given: string | undefined,
+): string {
+  const names = games.map(({ game }) => standbyBuild(game, given))
+  return (names.length === 1 ? names : names.map((name) => (hashText(name) >>> 0).toString(16))).join(' ')
 }

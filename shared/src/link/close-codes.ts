@@ -53,6 +53,7 @@ const CODES = [
   'ROOM_LOST',
   'NOT_READY',
   'REQUEST_REFUSED',
+  'TRAVEL',
 ] as const satisfies readonly NetErrorCode[]
 const FIRST_CODE = 4000
 

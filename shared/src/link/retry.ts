@@ -40,6 +40,8 @@ type Final =
   | 'TICKET_USED'
   // The same player plays on in another tab.
   | 'REPLACED'
+  // The player goes on in another room.
+  | 'TRAVEL'
 
 /**
  * Codes after which joining again can help. Every error code must be listed here or in `Final`, or this does not

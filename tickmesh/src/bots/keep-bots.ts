@@ -72,7 +72,8 @@ class Keeper<S extends Shape> {
   }
 
   look(): void {
-    const ids = new Set(this.door.rooms)
+    const { door, game } = this
+    const ids = new Set([...door.rooms].filter((id) => (door.gameOf?.(id) ?? game.id) === game.id))
     for (const id of this.rooms.keys()) if (!ids.has(id)) this.rooms.delete(id)
     for (const id of ids) {
       const room = this.rooms.get(id) ?? { bots: [], notBeforeMs: Number.NEGATIVE_INFINITY, areSentAway: false }

@@ -1,6 +1,6 @@
 /** `checkGame`: finds mistakes in a game by reading its definition, and by playing a match with random players. */
 import type { Room } from '@tickmesh/client'
-import type { LogLine, Rules } from '@tickmesh/server/host'
+import type { GameWithRules, LogLine, Rules } from '@tickmesh/server/host'
 import { type Game, type InputSample, NetError, SeededRandom, type Shape } from '@tickmesh/shared/authors'
 import { BotHands } from '../bots/bot-hands.ts'
 import type { BotSetting } from '../bots/bot-setting.ts'
@@ -26,6 +26,8 @@ export interface CheckedGame<S extends Shape> {
   readonly game: Game<S>
   readonly rules: Rules<S>
   readonly bots?: Bots<S> | undefined
+  /** The server's other games. With them, the check finds a `room.travel` into an unknown game. It does not play them. */
+  readonly games?: readonly GameWithRules[] | undefined
 }
 
 export interface CheckOptions {
@@ -76,7 +78,7 @@ export function checkGame<S extends Shape>(
 
 /** Like `checkGame`. It finds more if `copies` runs the game's modules anew. `checkGame` passes false for `notesRest`, because users' tests expect an empty list. */
 export async function checkWithCopies(
-  { game, rules, bots }: CheckedGame<Shape>,
+  { game, rules, bots, games }: CheckedGame<Shape>,
   copies: Copies,
   options: CheckOptions,
   notesRest = true,
@@ -87,7 +89,7 @@ export async function checkWithCopies(
   try {
     const { seed = 1, source } = options
     const roomOptions = [options.roomOptions ?? []].flat()
-    const match = new RandomMatch(game, rules, problems, seed, roomOptions[0])
+    const match = new RandomMatch({ game, rules, games }, problems, seed, roomOptions[0])
     where = 'match'
     await match.play(bots, options)
     // A motion that disagrees is often a sign of state outside the world. Other errors would only mislead the search.
@@ -130,7 +132,12 @@ class RandomMatch {
   readonly #random: SeededRandom
   readonly #players: RandomPlayer[] = []
 
-  constructor(game: Game, rules: Rules, problems: Problems, seed: number, roomOptions: RoomOptions | undefined) {
+  constructor(
+    { game, rules, games }: CheckedGame<Shape>,
+    problems: Problems,
+    seed: number,
+    roomOptions: RoomOptions | undefined,
+  ) {
     this.#game = game
     this.#problems = problems
     this.#reach = new Reach(game, rules)
@@ -138,6 +145,8 @@ class RandomMatch {
     this.#random = new SeededRandom(seed)
     const log = (line: LogLine) => this.#readLog(line)
     this.#lab = new Lab({
+      keepsPlayers: true,
+      games,
       game: this.#watched.game,
       rules: this.#watched.rules,
       seed,

@@ -37,7 +37,7 @@ export class SideRoom {
     const { game, rules, seed, roomOptions } = options
     this.#options = options
     this.#random = new SeededRandom(seed)
-    this.#lab = new Lab({ game, rules: this.#quiet(rules), seed, roomOptions, development: false })
+    this.#lab = new Lab({ keepsPlayers: true, game, rules: this.#quiet(rules), seed, roomOptions, development: false })
   }
 
   #quiet(rules: Rules): Rules {

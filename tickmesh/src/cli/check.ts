@@ -1,10 +1,12 @@
 /** `tickmesh check`: says what is wrong with the game of this folder. */
+
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { styleText } from 'node:util'
 import { checkWithCopies } from '../check/check-game.ts'
 import { type Problem, Problems } from '../check/problem.ts'
 import type { RoomOptions } from '../check/side-room.ts'
+import { gamesOf } from '../project/game-module.ts'
 import { explainError } from '../vite/explain-error.ts'
 import { loadGame } from '../vite/load-game.ts'
 import { readArguments, readCount, readRoomOptions } from './command-line.ts'
@@ -44,7 +46,16 @@ async function check(root: string, seconds: number, roomOptions: readonly RoomOp
     return [problemOfLoading(error, root)]
   }
   try {
-    return await checkWithCopies(game, game, { seconds, source: sourceOf(root), roomOptions })
+    const all = gamesOf(game)
+    const problems: Problem[] = []
+    for (const [at, one] of all.entries()) {
+      const forServer = async () => gamesOf(await game.forServer())[at] ?? one
+      const copies = at === 0 ? game : { forServer, forPage: async () => (await forServer()).game }
+      const checked = { ...one, games: all.filter((_, other) => other !== at) }
+      for (const problem of await checkWithCopies(checked, copies, { seconds, source: sourceOf(root), roomOptions }))
+        problems.push(all.length === 1 ? problem : { ...problem, where: `${one.game.id}: ${problem.where}` })
+    }
+    return problems
   } finally {
     await game.close()
   }

@@ -1,12 +1,14 @@
 /** `tickmesh diff OLD`: says what has changed since an old version of the game, and what a release means for players. */
+
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { styleText } from 'node:util'
 import type { GameChange } from '../check/compare-games.ts'
 import { type Comparison, compareVersions, type Outlook } from '../check/compare-versions.ts'
-import type { GameModule } from '../project/game-module.ts'
+import { type GameModule, gamesOf, type ProjectGame } from '../project/game-module.ts'
 import { loadVersion } from '../project/load-version.ts'
 import { ProjectError } from '../project/project-error.ts'
+import { gameOfRecording } from '../recordings/game-of-recording.ts'
 import { testUpgrade, type UpgradeFailure } from '../testing/test-upgrade.ts'
 import { readArguments } from './command-line.ts'
 
@@ -35,15 +37,51 @@ export async function run(args: readonly string[]): Promise<number> {
   try {
     const next = await loadVersion('.', join(scratch, 'new'))
     const old = await loadVersion(source, join(scratch, 'old'))
-    const comparison = compareVersions(old, next)
-    const recordings = files && (await tryRecordings(old, next, files))
-    const ok = comparison.release.obstacles.length === 0 && (recordings?.failures.length ?? 0) === 0
-    const builds = { old: old.game.build ?? '', new: next.game.build ?? '' }
-    if (values.json === true) console.log(JSON.stringify({ ok, builds, ...comparison, recordings }))
-    else console.log([...textOf(comparison, builds), ...(recordings ? trialText(recordings) : [])].join('\n'))
+    const isSingle = old.games === undefined && next.games === undefined
+    const { ok, json, lines } = await (isSingle ? compareGame(old, next, files) : compareAll(old, next, files))
+    console.log(values.json === true ? JSON.stringify({ ok, ...json }) : lines.join('\n'))
     return ok ? 0 : 1
   } finally {
     rmSync(scratch, { recursive: true, force: true })
+  }
+}
+
+interface Report {
+  readonly ok: boolean
+  readonly json: object
+  readonly lines: readonly string[]
+}
+
+async function compareGame(old: ProjectGame, next: ProjectGame, files: readonly string[] | undefined): Promise<Report> {
+  const comparison = compareVersions(old, next)
+  const recordings = files && (await tryRecordings(old, next, files))
+  const ok = comparison.release.obstacles.length === 0 && (recordings?.failures.length ?? 0) === 0
+  const builds = { old: old.game.build ?? '', new: next.game.build ?? '' }
+  const lines = [...textOf(comparison, builds), ...(recordings ? trialText(recordings) : [])]
+  return { ok, json: { builds, ...comparison, recordings }, lines }
+}
+
+const ADDED: Report = { ok: true, json: { kind: 'added' }, lines: ['It is new.'] }
+const REMOVED: Report = {
+  ok: true,
+  json: { kind: 'removed' },
+  lines: ['It is gone. Running matches end on their version.'],
+}
+
+/** Compares the games that have the same id. */
+async function compareAll(old: GameModule, next: GameModule, files: readonly string[] | undefined): Promise<Report> {
+  const ids = files?.map((file) => gameOfRecording(old, readFileSync(file)).id)
+  const reports = new Map(gamesOf(old).map(({ game }) => [game.id, REMOVED]))
+  for (const one of gamesOf(next)) {
+    const { id } = one.game
+    const before = gamesOf(old).find(({ game }) => game.id === id)
+    const own = files?.filter((_, at) => ids?.[at] === id)
+    reports.set(id, before === undefined ? ADDED : await compareGame(before, one, own))
+  }
+  return {
+    ok: [...reports.values()].every(({ ok }) => ok),
+    json: { games: [...reports].map(([game, { ok, json }]) => ({ game, ok, ...json })) },
+    lines: [...reports].flatMap(([id, { lines }]) => [styleText('bold', `Game: ${id}`), ...lines, '']),
   }
 }
 
@@ -58,7 +96,7 @@ function recordingsIn(path: string): string[] {
 }
 
 /** Reads one file at a time, because recordings can be large. */
-async function tryRecordings(old: GameModule, { game, rules }: GameModule, files: readonly string[]): Promise<Trial> {
+async function tryRecordings(old: ProjectGame, { game, rules }: ProjectGame, files: readonly string[]): Promise<Trial> {
   const trial = { tried: 0, failed: 0, failures: [] as Trial['failures'][number][] }
   for (const file of files) {
     const result = await testUpgrade(game, rules, { from: old.game, recordings: [readFileSync(file)] })

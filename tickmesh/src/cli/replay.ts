@@ -74,7 +74,7 @@ async function check(call: Call): Promise<{ bytes: Uint8Array; checked: CheckedR
   try {
     const recording = readRecording(file)
     file = recording.file
-    const checked = await withGameOf(call.folder, (game) => {
+    const checked = await withGameOf(call.folder, recording.bytes, (game) => {
       checkFits(call, game)
       return checkRecording(game, recording, call)
     })

@@ -1,5 +1,7 @@
 /** `tickmesh synctest`: tests that the server and all browsers compute the same match. */
+
 import { styleText } from 'node:util'
+import { gamesOf } from '../project/game-module.ts'
 import { syncTest } from '../testing/sync-test.ts'
 import { syncTestText } from '../testing/sync-test-text.ts'
 import { loadGame } from '../vite/load-game.ts'
@@ -13,14 +15,19 @@ export async function run(args: readonly string[]): Promise<number> {
     seed: readCount(values.seed, '--seed', 1, 1_000_000),
     players: readCount(values.players, '--players', 4, 1_000),
   }
-  const { game, rules, bots, close } = await loadGame(process.cwd())
+  const loaded = await loadGame(process.cwd())
   try {
-    const result = await syncTest(game, rules, { ...settings, ...(bots === undefined ? {} : { bots }) })
-    const ok = result.difference === undefined
-    if (values.json === true) console.log(JSON.stringify({ ok, seed: settings.seed, ...result }))
-    else console.log(styleText(ok ? 'green' : 'red', syncTestText(result)))
-    return ok ? 0 : 1
+    let code = 0
+    for (const { game, rules, bots } of gamesOf(loaded)) {
+      const result = await syncTest(game, rules, { ...settings, bots })
+      const ok = result.difference === undefined
+      const id = loaded.games && game.id
+      if (values.json === true) console.log(JSON.stringify({ ok, game: id, seed: settings.seed, ...result }))
+      else console.log(styleText(ok ? 'green' : 'red', `${id ? `${id}: ` : ''}${syncTestText(result)}`))
+      if (!ok) code = 1
+    }
+    return code
   } finally {
-    await close()
+    await loaded.close()
   }
 }

@@ -1,10 +1,19 @@
 /** A game server that runs in the page, beside its players. Nothing leaves the page. */
+
 import { type JoinOptions, joinOver, type Room, type SpectateOptions, spectateOver } from '@tickmesh/client'
-import { type HostOptions, type LogLine, needsDatabase, RoomHost, type Rules, type Room as ServerRoom } from '@tickmesh/server/host'
+import {
+  type HostOptions,
+  type LogLine,
+  needsDatabase,
+  RoomHost,
+  type Rules,
+  type Room as ServerRoom,
+} from '@tickmesh/server/host'
 import type { Game, Shape } from '@tickmesh/shared/authors'
 import { createLinkPair, IN_DEVELOPMENT, type Link } from '@tickmesh/shared/internal'
 import type { Bots } from '../bots/define-bots.ts'
 import { serveBots } from '../bots/serve-bots.ts'
+import { gamesWithBots, type ServedGame } from '../bots/served-game.ts'
 import { directionOf, type LocalNetwork } from './network.ts'
 import { pageHost } from './page-host.ts'
 import { isHidden, onShown, whenShown } from './page-visibility.ts'
@@ -13,6 +22,8 @@ import { realTime } from './real-time.ts'
 export interface LocalServerOptions<S extends Shape> {
   /** Players that the server controls, from `defineBots`. */
   readonly bots?: Bots<S> | undefined
+  /** Further games, into which players can travel. */
+  readonly games?: readonly ServedGame[] | undefined
   /** What the rules get as `room.options`, as if the lobby had made the room: `{ map: 'desert' }`. */
   readonly roomOptions?: Readonly<Record<string, unknown>> | undefined
   /** Makes the connection of all players worse, such as `{ rttMs: 100, loss: 0.02 }`. */
@@ -25,7 +36,7 @@ export interface LocalServerOptions<S extends Shape> {
 }
 
 export interface LocalServer<S extends Shape> {
-  /** The rooms, as the game's rules see them. */
+  /** The rooms of the first game, as its rules see them. */
   readonly rooms: ReadonlyMap<string, ServerRoom<S>>
   /** Joins a room, like `join` of `tickmesh/client`. */
   join(options?: JoinOptions<S>): Promise<Room<S>>
@@ -52,8 +63,9 @@ const PATIENT = { handshakeMs: PATIENCE_MS, idleMs: PATIENCE_MS, stuckMs: PATIEN
 export function localServer<S extends Shape>(
   game: Game<S>,
   rules: Rules<S>,
-  { bots, network = {}, development, roomOptions }: LocalServerOptions<S> = {},
+  { bots, games = [], network = {}, development, roomOptions }: LocalServerOptions<S> = {},
 ): LocalServer<S> {
+  const all = [{ game, rules, bots }, ...games]
   const checks = development ?? IN_DEVELOPMENT
   const parts = {
     timer: { nowMs: realTime.now, wakeAt: realTime.at },
@@ -70,19 +82,20 @@ export function localServer<S extends Shape>(
     development: checks,
     syncTest: checks,
     roomOptions,
+    games,
   }
   let host: RoomHost<S> | undefined
   const start = (saving?: Partial<HostOptions>): void => {
     host = new RoomHost(game, rules, { ...hostOptions, ...saving })
-    if (bots !== undefined) serveBots(game, host, bots)
+    for (const one of gamesWithBots(all)) serveBots(one.game, host, one.bots)
   }
-  const loading = [rules].some(needsDatabase)
+  const loading = all.some(({ rules }) => needsDatabase(rules))
     ? import('./page-saves.ts').then(({ pageSaves }) => start(pageSaves(parts)))
     : void start()
   let accounts = 0
   const prepare = async () => {
     await loading
-    await game.physics?.loading()
+    for (const { game } of all) await game.physics?.loading()
     await whenShown()
     return { ...common, ...(loading && { auth: `player-${++accounts}` }) }
   }

@@ -1,6 +1,6 @@
 import type { JoinOptions, Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server/host'
-import type { Game, Shape } from '@tickmesh/shared/authors'
+import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
 import { type LocalServerOptions, localServer } from './local-server.ts'
 
 /** The options of `join`, and those of the server in the page. */
@@ -20,18 +20,27 @@ export async function playLocally<S extends Shape>(
   rules: Rules<S>,
   all: PlayLocallyOptions<S> = {},
 ): Promise<Room<S>> {
-  const { bots, network, development, roomOptions, ...options } = all
-  const server = localServer(game, rules, { bots, network, development, roomOptions })
-  try {
-    const room = await server.join(options)
-    room.onClose(() => server.close())
-    // The server ends with the room, so joining again takes another one.
-    room.joinAgain = async ({ signal } = {}) => {
+  const { bots, games, network, development, roomOptions, ...options } = all
+  const server = localServer(game, rules, { bots, games, network, development, roomOptions })
+  /** The server ends with a room, unless the player travels. Joining again then takes another server. */
+  const own = <Of extends Shape>(room: Room<Of>, anew: Room<Of>['joinAgain']): Room<Of> => {
+    const { joinDestination, joinAgain } = room
+    room.onClose(({ code }) => code === 'TRAVEL' || server.close())
+    room.joinDestination = async (next, given) =>
+      own(await joinDestination(next, given), () =>
+        Promise.reject(new NetError('ROOM_CLOSED', "The page's server has ended.")),
+      )
+    room.joinAgain = async (asked) => {
       await room.leave()
-      const { signal: _first, ...rest } = all
-      return playLocally(game, rules, { ...rest, ...(signal === undefined ? {} : { signal }) })
+      return room.destination === undefined ? anew(asked) : own(await joinAgain(asked), anew)
     }
     return room
+  }
+  try {
+    return own(await server.join(options), ({ signal } = {}) => {
+      const { signal: _first, ...rest } = all
+      return playLocally(game, rules, { ...rest, ...(signal === undefined ? {} : { signal }) })
+    })
   } catch (error) {
     server.close()
     throw error

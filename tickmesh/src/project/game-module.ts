@@ -7,11 +7,16 @@ import type { Bots } from '../bots/define-bots.ts'
 import type { PageOptions } from '../static-page/page-headers.ts'
 import { ProjectError } from './project-error.ts'
 
-/** What `src/server.ts`, or else `src/game.ts`, exports. */
-export interface GameModule {
+export interface ProjectGame {
   readonly game: Game
   readonly rules: Rules<Shape>
   readonly bots: Bots<Shape> | undefined
+}
+
+/** What `src/server.ts`, or else `src/game.ts`, exports. */
+export interface GameModule extends ProjectGame {
+  /** Further games beside `game`. */
+  readonly games?: readonly ProjectGame[]
   readonly options: ServeOptions
   /** The headers of the page, under `tickmesh dev` and `tickmesh start`. */
   readonly page: PageOptions
@@ -33,17 +38,35 @@ export function findGameFile(root: string): string {
 
 /** Checks the exports of a game's file. `file` is for error messages. */
 export function gameModule(exported: Readonly<Record<string, unknown>>, file: string): GameModule {
-  const { game, rules, bots, onServer, options = {}, page = { strict: false } } = exported
+  const { games = [], onServer, options = {}, page = { strict: false } } = exported
+  const first = projectGame(exported, file)
+  if (!Array.isArray(games) || !games.every((one) => isGame(one?.game) && isRules(one.rules)))
+    throw missing('games', games, file, 'export const games = [{ game: cave, rules: caveRules }]')
+  if (!isObject(options)) throw missing('options', options, file, 'export const options = { maxRooms: 100 }')
+  if (!isObject(page)) throw missing('page', page, file, "export const page = { frameAncestors: ['https://itch.io'] }")
+  if (onServer !== undefined && !isHook(onServer))
+    throw missing('onServer', onServer, file, 'export function onServer(server: Server) { ... }')
+  return {
+    ...first,
+    ...(games.length > 0 && { games: games.map((one) => projectGame(one, file)) }),
+    options,
+    page,
+    onServer,
+  }
+}
+
+/** All games of a project, the first one first. */
+export function gamesOf({ game, rules, bots, games = [] }: GameModule): ProjectGame[] {
+  return [{ game, rules, bots }, ...games]
+}
+
+function projectGame({ game, rules, bots }: Readonly<Record<string, unknown>>, file: string): ProjectGame {
   if (!isGame(game)) throw missing('game', game, file, 'export const game = defineGame({ ... })')
   if (!isRules(rules)) throw missing('rules', rules, file, 'export const rules = defineRules(game, { ... })')
   if (bots !== undefined && !isBots(bots)) {
     throw missing('bots', bots, file, 'export const bots = defineBots(game, { fill: 4, play: ... })')
   }
-  if (!isObject(options)) throw missing('options', options, file, 'export const options = { maxRooms: 100 }')
-  if (!isObject(page)) throw missing('page', page, file, "export const page = { frameAncestors: ['https://itch.io'] }")
-  if (onServer !== undefined && !isHook(onServer))
-    throw missing('onServer', onServer, file, 'export function onServer(server: Server) { ... }')
-  return { game, rules, bots, options, page, onServer }
+  return { game, rules, bots }
 }
 
 function missing(name: string, value: unknown, file: string, example: string): ProjectError {

@@ -2,17 +2,17 @@
 import type { ServeOptions, Server } from '@tickmesh/server/authors'
 import type { InnerOptions } from '@tickmesh/server/internal'
 import { serve } from '../bots/serve.ts'
-import type { GameModule } from './game-module.ts'
+import { type GameModule, gamesOf } from './game-module.ts'
 
 /** `options` replace those that the project exports. */
 export async function serveGame(module: GameModule, options: ServeOptions): Promise<Server> {
-  const { game, rules, bots, onServer } = module
+  const { onServer } = module
   let cleanUp: unknown
   const onClosed = async (): Promise<void> => {
     if (typeof cleanUp === 'function') await cleanUp()
   }
   const all: InnerOptions = { ...module.options, ...options, onClosed }
-  const server = await serve(game, rules, { bots, ...all })
+  const server = await serve(gamesOf(module), all)
   try {
     cleanUp = await onServer?.(server)
   } catch (error) {

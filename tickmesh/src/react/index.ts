@@ -4,12 +4,14 @@ export { type JoinedLobby, type LobbyTarget, type UseLobbyOptions, useChat, useL
 export { type UsedRequest, useRequest } from './use-request.ts'
 export {
   type JoinedRoom,
+  type JoinedRooms,
   type JoinTarget,
   useAttributes,
   useFrame,
   useNotice,
   usePlayers,
   useRoom,
+  useRooms,
   useView,
 } from './use-room.ts'
 export { type RoomAddress, type RoomAddressOptions, useRoomAddress } from './use-room-address.ts'

@@ -125,7 +125,8 @@ class Opening<Opened extends Closable> {
 
   #ended(opened: Opened, { code, message }: CloseReason): void {
     const { reopen } = this.#actions
-    if (reopen === undefined || retryOf(code) === 'never' || this.#shortOnes >= MAX_SHORT_ONES)
+    if (code === 'TRAVEL') this.#shortOnes = 0
+    if (reopen === undefined || (code !== 'TRAVEL' && retryOf(code) === 'never') || this.#shortOnes >= MAX_SHORT_ONES)
       return this.#closed(code === 'LEFT' ? undefined : new NetError(code, message, ''))
     this.#report({ state: 'returning', opened, error: undefined })
     void this.#follow(() => reopen(opened, this.#ending.signal))

@@ -3,13 +3,15 @@ import {
   type FrameInfo,
   type FrameView,
   type JoinOptions,
-  join,
+  Journey,
   type Notice,
+  type OtherGame,
+  otherGame,
   type PlayTarget,
   type Room,
   type RoomPlayer,
 } from '@tickmesh/client'
-import type { Game, NetError, Shape } from '@tickmesh/shared/authors'
+import { type Game, type NetError, retryOf, type Shape } from '@tickmesh/shared/authors'
 import { useEffect, useMemo, useRef, useState } from 'react'
 import { useConnection } from './use-connection.ts'
 import { useFollowed } from './use-followed.ts'
@@ -43,7 +45,7 @@ const RETRY_MS = 120_000
 /**
  * Joins a room when the component appears, and leaves it when the component goes. Joins another room when the URL, the
  * lobby's place or `options.room` changes. `options.sample` may read the component's current props and state. If the
- * server restarts or is full, the page keeps trying by itself.
+ * server restarts or is full, the page keeps trying by itself. It follows `room.travel` within the game.
  *
  *     function Match({ name }: { name: string }) {
  *       const { room, error, joinAgain } = useRoom(game, '/tickmesh', { options: { name } })
@@ -59,15 +61,51 @@ export function useRoom<S extends Shape>(
   target: JoinTarget<S>,
   options: JoinOptions<S> = {},
 ): JoinedRoom<S> {
-  const latest = useRef(options)
+  return useRooms(game, target, options) as unknown as JoinedRoom<S>
+}
+
+/** `room` is that of any game. */
+export type JoinedRooms = JoinedRoom<Shape> & {
+  /** The room with its types, while the player is in this game. */
+  in<S extends Shape>(game: Game<S>): Room<S> | undefined
+}
+
+/**
+ * Like `useRoom`, for a page whose player travels between several games.
+ *
+ *     const joined = useRooms(town, '/tickmesh', { sample, games: [otherGame(cave, { sample })] })
+ *     const inCave = joined.in(cave)
+ *     return inCave ? <Cave room={inCave} /> : <Town room={joined.in(town)} />
+ */
+export function useRooms<S extends Shape>(
+  game: Game<S>,
+  target: JoinTarget<S>,
+  { games = [], ...options }: JoinOptions<S> & { readonly games?: readonly OtherGame[] } = {},
+): JoinedRooms {
+  const first = otherGame(game, options)
+  const latest = useRef([first, ...games])
   useEffect(() => {
-    latest.current = options
+    latest.current = [first, ...games]
   })
-  const [newPlayers] = useState(() => new WeakSet<Room<S>>())
+  /** Lets a game's `sample` read the component's current props and state. */
+  const current = (one: OtherGame): OtherGame => {
+    const { sample } = one.options
+    if (sample === undefined) return one
+    const newest = () => latest.current.find(({ game }) => game.id === one.game.id)?.options.sample ?? sample
+    return { ...one, options: { ...one.options, sample: () => newest()() } }
+  }
+  const [arrivals] = useState(() => new WeakMap<object, { journey: Journey; game: string; isNewPlayer: boolean }>())
+  const arrive = (journey: Journey, room: Room<Shape>, isNewPlayer: boolean): Room<Shape> => {
+    arrivals.set(room, { journey, game: journey.now.game.id, isNewPlayer })
+    room.onClose(({ code }) => code !== 'TRAVEL' && retryOf(code) === 'never' && journey.isOver(code))
+    journey.now.play?.(room)
+    return room
+  }
   const key = JSON.stringify([typeof target === 'function' ? 'function' : target, options.room, game.schemaHash])
   const [now, joinAgain] = useConnection(key, {
-    open(signal, onRetry) {
-      const { sample } = options
+    async open(signal, onRetry) {
+      const journey = new Journey(current(first), games.map(current))
+      const { sample } = journey.now.options as JoinOptions<S>
       const asked: JoinOptions<S> = {
         retryMs: RETRY_MS,
         ...options,
@@ -75,23 +113,25 @@ export function useRoom<S extends Shape>(
           onRetry(error)
           options.onRetry?.(error)
         },
-        ...(sample === undefined ? {} : { sample: () => (latest.current.sample ?? sample)() }),
+        ...(sample === undefined ? {} : { sample }),
         signal,
       }
-      if (typeof target === 'function') return target(asked)
-      return typeof target === 'string' ? join(game, target, asked) : join(game, target, asked)
+      return arrive(journey, await journey.start(target, asked), false)
     },
-    close: (room: Room<S>) => void room.leave(),
+    close: (room: Room<Shape>) => void room.leave(),
     async reopen(ended, signal) {
-      const next = await ended.joinAgain({ signal, onRetry: (error) => options.onRetry?.(error) })
-      newPlayers.add(next)
-      return next
+      const { journey = new Journey(first) } = arrivals.get(ended) ?? {}
+      const next = await journey.next(ended, { signal, onRetry: (error) => options.onRetry?.(error) })
+      return arrive(journey, next, ended.destination === undefined)
     },
   })
   const { state, opened: room, error } = now
   const isConnected = useFollowed(room, followConnection, readConnected)
   const isRetrying = now.state === 'closed' && now.isRetrying === true
-  const rest = { isNewPlayer: room !== undefined && newPlayers.has(room), isRetrying, joinAgain }
+  const arrival = room && arrivals.get(room)
+  const roomIn = <Of extends Shape>({ id }: Game<Of>) =>
+    arrival?.game === id ? (room as unknown as Room<Of>) : undefined
+  const rest = { isNewPlayer: arrival?.isNewPlayer === true, isRetrying, joinAgain, in: roomIn }
   if (room !== undefined)
     return { state: state === 'open' && isConnected ? 'open' : 'reconnecting', room, error: undefined, ...rest }
   return state === 'joining' ? { state, room, error: undefined, ...rest } : { state: 'closed', room, error, ...rest }

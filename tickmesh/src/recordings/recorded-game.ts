@@ -1,4 +1,5 @@
 /** Loads the game with which a recording is checked. */
+
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -8,12 +9,17 @@ import { loadBuiltEnv } from '../project/env-files.ts'
 import { findGameFile, GAME_FILES, gameModule } from '../project/game-module.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { explainError } from '../vite/explain-error.ts'
+import { gameOfRecording } from './game-of-recording.ts'
 
 /**
- * Calls `use` with the game of `folder`, which is a project or its `dist`. A project's sources come first. Its build serves
+ * Calls `use` with a recording's game from `folder`, which is a project or its `dist`. A project's sources come first. Its build serves
  * where the sources or Vite are missing, as on a server.
  */
-export async function withGameOf<Result>(folder: string, use: (game: Game) => Result): Promise<Result> {
+export async function withGameOf<Result>(
+  folder: string,
+  bytes: Uint8Array,
+  use: (game: Game) => Result,
+): Promise<Result> {
   const root = resolve(folder)
   const built = [BUILT_SERVER, basename(BUILT_SERVER)]
     .map((name) => join(root, name))
@@ -21,15 +27,15 @@ export async function withGameOf<Result>(folder: string, use: (game: Game) => Re
   if (built !== undefined && !(await hasSources(root))) {
     loadBuiltEnv(built)
     const file = join(built, BUILT_GAME)
-    return use(gameModule(await import(pathToFileURL(file).href).catch(explainIn(root)), file).game)
+    return use(gameOfRecording(gameModule(await import(pathToFileURL(file).href).catch(explainIn(root)), file), bytes))
   }
   findGameFile(root)
   const { loadGame } = await import('../vite/load-game.ts')
-  const { game, close } = await loadGame(root).catch(explainIn(root))
+  const loaded = await loadGame(root).catch(explainIn(root))
   try {
-    return use(game)
+    return use(gameOfRecording(loaded, bytes))
   } finally {
-    await close()
+    await loaded.close()
   }
 }
 

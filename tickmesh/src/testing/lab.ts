@@ -105,7 +105,10 @@ export class Lab<S extends Shape> {
     database?.restart(timer.nowMs)
     this.database = database ?? new MemoryStore(timer.nowMs)
     this.saves = host.saves
-    if (this.saves === undefined && (database !== undefined || [rules].some(needsDatabase))) {
+    if (
+      this.saves === undefined &&
+      (database !== undefined || [{ rules }, ...(host.games ?? [])].some(({ rules }) => needsDatabase(rules)))
+    ) {
       const ids = new SeededRandom(seed)
       const store = tapDatabase?.(this.database) ?? this.database
       this.saves = new Saves({ store, timer, log: host.log ?? (() => {}), entropy: () => ids.uint32() })
@@ -199,7 +202,8 @@ export class Lab<S extends Shape> {
     return tapClient === undefined ? near : tapClient(near)
   }
 
-  private clientHost(displayHz: number, clockOffsetMs: number, tapTimer = UNTAPPED): ClientHost {
+  /** The clock and timers of a client in this lab. */
+  clientHost(displayHz = 0, clockOffsetMs = 0, tapTimer = UNTAPPED): ClientHost {
     const { scheduler } = this
     const frameMs = 1000 / displayHz
     const numbers = new SeededRandom(this.seed)

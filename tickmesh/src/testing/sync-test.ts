@@ -69,7 +69,15 @@ export async function syncTest<S extends Shape>(
 ): Promise<SyncTestResult> {
   const errors = new GameErrors()
   const reach = new Reach(game, rules)
-  const lab = new Lab({ game, rules: reach.rules, seed, syncTest: true, roomOptions, log: errors.log })
+  const lab = new Lab({
+    keepsPlayers: true,
+    game,
+    rules: reach.rules,
+    seed,
+    syncTest: true,
+    roomOptions,
+    log: errors.log,
+  })
   const random = new SeededRandom(seed)
   const setting = { scheduler: lab.scheduler, random: () => random.next(), report: errors.add }
   const rooms: Room<S>[] = []

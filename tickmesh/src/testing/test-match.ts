@@ -12,13 +12,15 @@ import {
 } from '@tickmesh/shared/authors'
 import type { Bots } from '../bots/define-bots.ts'
 import { keepBots, type WatchedKeeper } from '../bots/keep-bots.ts'
+import { gamesWithBots, type ServedGame } from '../bots/served-game.ts'
 import { CuttablePath } from './cuttable-path.ts'
 import { type EntityState, entityStates } from './entity-state.ts'
 import { GameErrors } from './game-errors.ts'
 import { Lab, type Path } from './lab.ts'
 import { loadRanking, type RankedTest, rosterOf } from './ranked-test.ts'
 import { TestBot } from './test-bot.ts'
-import { type Hands, type Play, TestPlayer, type TestPlayerOptions } from './test-player.ts'
+import { type Play, TestPlayer, type TestPlayerOptions } from './test-player.ts'
+import { TestTraveller } from './test-traveller.ts'
 
 /** The network between a player and the server. */
 export interface TestNetwork {
@@ -38,6 +40,8 @@ export interface TestMatchOptions<S extends Shape> {
   /** The network of players that join without one of their own. */
   readonly network?: TestNetwork
   readonly bots?: Bots<S>
+  /** Further games, as `src/server.ts` exports them. Players follow `room.travel` by themselves. */
+  readonly games?: readonly ServedGame[]
   /** What the rules get as `room.options`, as if the lobby had made the room: `{ map: 'desert' }`. */
   readonly roomOptions?: Readonly<Record<string, unknown>> | undefined
   /** The `database` of an earlier match, to test what players find after a restart. By default an empty one. */
@@ -77,6 +81,7 @@ export function testMatch<S extends Shape>(
 
 export class TestMatch<S extends Shape> implements Play {
   readonly #game: Game<S>
+  readonly #others: readonly Game[]
   readonly #lab: Lab<S>
   readonly #network: TestNetwork
   readonly #errors = new GameErrors()
@@ -88,15 +93,17 @@ export class TestMatch<S extends Shape> implements Play {
 
   /** @internal */
   constructor(game: Game<S>, rules: Rules<S>, options: TestMatchOptions<S>) {
-    const { seed = 1, network = {}, bots, server = {}, record = false, roomOptions, ranked } = options
+    const { seed = 1, network = {}, bots, games = [], server = {}, record = false, roomOptions, ranked } = options
     const { authenticate, graceMs, maxRewindMs, roomIdleMs, limits } = server
     this.#game = game
     this.#network = network
+    this.#others = games.map(({ game }) => game)
     const recorded: Uint8Array[] = []
     const sink = { write: (bytes: Uint8Array) => void recorded.push(bytes), end: () => {} }
     this.#recorded = record ? recorded : undefined
     this.#lab = new Lab({
       game,
+      games,
       rules,
       seed,
       log: this.#errors.log,
@@ -112,11 +119,11 @@ export class TestMatch<S extends Shape> implements Play {
     })
     this.#isRanked = ranked !== undefined
     this.#botFill = this.#isRanked ? 0 : (bots?.fill ?? 0)
-    if (bots === undefined) return
     const { host, scheduler } = this.#lab
     const random = new SeededRandom(seed)
     const setting = { scheduler, random: () => random.next(), report: this.#errors.add }
-    this.#bots = keepBots(game, host.botDoor, bots, setting)
+    this.#bots = bots && keepBots(game, host.botDoor, bots, setting)
+    for (const other of gamesWithBots(games)) keepBots(other.game, host.botDoor, other.bots, setting)
   }
 
   /**
@@ -127,6 +134,13 @@ export class TestMatch<S extends Shape> implements Play {
     const room = this.#lab.host.rooms.get(ROOM)
     if (room !== undefined) return room
     throw new Error('the match has no room. It begins when the first player joins, and ends when the rules close it.')
+  }
+
+  /** Any room, as the rules of its game have it: `match.roomOf(cave, 'cave-7')`. */
+  roomOf<Of extends Shape>(game: Game<Of>, id: string): Room<Of> {
+    const room = this.#lab.host.roomsOf(game).get(id)
+    if (room !== undefined) return room
+    throw new Error(`the game "${game.id}" has no room "${id}". It begins when its first player arrives.`)
   }
 
   /**
@@ -145,7 +159,8 @@ export class TestMatch<S extends Shape> implements Play {
     const { network, sample, ...rest } = options
     if (this.#isRanked) await loadRanking(this.#lab.saves)
     const path = new CuttablePath(pathOf({ ...this.#network, ...network }))
-    const hands: Hands<S> = { held: {} }
+    const read = (): object => ({ ...this.#sampled(sample), ...person.held })
+    const person = new TestTraveller([this.#game, ...this.#others], this.#lab.clientHost(), read, this.#errors.add)
     const { tapClient, redials } = path
     try {
       const room = await this.#lab.join({
@@ -153,13 +168,14 @@ export class TestMatch<S extends Shape> implements Play {
         path: path.path,
         tapClient,
         redials,
-        room: ROOM,
+        room: rest.room ?? ROOM,
         report: this.#errors.report,
         // A test acts at once on what it sees. A display would show it a tick that its next input still changes.
         displayHz: 0,
-        sample: () => ({ ...this.#sampled(sample), ...hands.held }) as InputSample<S['inputs']>,
+        sample: read as () => InputSample<S['inputs']>,
       })
-      const player = new TestPlayer(this.#game, this, room, path, hands)
+      person.arrive(room)
+      const player = new TestPlayer(this.#game, this, path, person)
       await this.runUntil(() => player.sees && this.#isFilled, JOIN_LIMIT_MS)
       return player
     } catch (error) {
@@ -244,8 +260,8 @@ export class TestMatch<S extends Shape> implements Play {
   }
 
   /** @internal */
-  hasPlayer(seat: Seat): boolean {
-    return this.#lab.host.rooms.get(ROOM)?.players.has(seat) === true
+  hasPlayer(room: string, seat: Seat): boolean {
+    return this.#lab.host.runner.roomNamed(room)?.forRules.players.has(seat) === true
   }
 }
 

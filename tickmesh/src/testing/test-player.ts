@@ -1,8 +1,8 @@
 /** One player of a test match: a real client with virtual time, and the inputs that the test gives it. */
-import type { FrameView, JoinOptions, Room } from '@tickmesh/client'
+
+import type { JoinOptions, Room } from '@tickmesh/client'
 import type {
   AnswerOf,
-  CloseReason,
   EntityName,
   Game,
   InputSample,
@@ -14,12 +14,13 @@ import type {
 import type { PressArguments, PressKeys, ReceivedValues, RequestName, SentValues } from '@tickmesh/shared/internal'
 import type { CuttablePath } from './cuttable-path.ts'
 import { type EntityState, entityStates, ownState } from './entity-state.ts'
+import type { TestTraveller, Visit } from './test-traveller.ts'
 
 /** Inputs that keep their value until they change, such as directions and held buttons. */
 export type HeldInputs<S extends Shape> = Omit<InputSample<S['inputs']>, PressKeys<S['inputs']>>
 
 export interface TestPlayerOptions<S extends Shape>
-  extends Pick<JoinOptions<S>, 'options' | 'auth' | 'guest' | 'ticket' | 'inputDelayTicks'> {
+  extends Pick<JoinOptions<S>, 'room' | 'options' | 'auth' | 'guest' | 'ticket' | 'inputDelayTicks'> {
   /** Called at least once per tick, for inputs that follow from what happens. What the test holds comes on top. */
   readonly sample?: () => InputSample<S['inputs']>
 }
@@ -27,12 +28,7 @@ export interface TestPlayerOptions<S extends Shape>
 /** What a player needs of its match. */
 export interface Play {
   runUntil(isDone: () => boolean, mostMs: number): Promise<void>
-  hasPlayer(seat: Seat): boolean
-}
-
-/** Where the inputs are that a test holds. The client reads them in each tick. */
-export interface Hands<S extends Shape> {
-  held: Partial<HeldInputs<S>>
+  hasPlayer(room: string, seat: Seat): boolean
 }
 
 type Values = Readonly<Record<string, unknown>>
@@ -41,48 +37,42 @@ const RECONNECT_LIMIT_MS = 30_000
 const FRAME_LIMIT_MS = 1_000
 
 export class TestPlayer<S extends Shape> {
-  /** The room as the player's page has it. */
-  readonly room: Room<S>
   readonly #game: Game<S>
   readonly #match: Play
   readonly #path: CuttablePath
-  readonly #hands: Hands<S>
-  #view: FrameView<S> | undefined
-  #frames = 0
-  #end: CloseReason | undefined
-  readonly #events = new Map<string, Values[]>()
-  readonly #messages = new Map<string, Values[]>()
+  readonly #person: TestTraveller
 
   /** @internal */
-  constructor(game: Game<S>, match: Play, room: Room<S>, path: CuttablePath, hands: Hands<S>) {
+  constructor(game: Game<S>, match: Play, path: CuttablePath, person: TestTraveller) {
     this.#game = game
     this.#match = match
-    this.room = room
     this.#path = path
-    this.#hands = hands
-    room.onFrame((view) => {
-      this.#view = view
-      this.#frames++
-    })
-    room.onClose((reason) => {
-      this.#end = reason
-    })
-    for (const { name } of game.events) {
-      const seen: Values[] = []
-      this.#events.set(name, seen)
-      room.onEvent(name, (values) => void seen.push(values))
-      room.onEventWithdrawn(name, (values) => void seen.splice(seen.indexOf(values), 1))
-    }
-    for (const { name } of game.toClient) {
-      const got: Values[] = []
-      this.#messages.set(name, got)
-      room.onMessage(name, (values) => void got.push(values))
-    }
+    this.#person = person
+  }
+
+  get #visit(): Visit<S> {
+    return this.#person.visitOf(this.#game)
+  }
+
+  /** The room as the player's page has it. After a travel, it is the player's newest room of this game. */
+  get room(): Room<S> {
+    return this.#visit.room
+  }
+
+  /** The room that the player sees, in any game. Undefined while the player travels, and after it has left. */
+  get roomId(): string | undefined {
+    const { room, view } = this.#person.now
+    return room.open && view !== undefined ? room.id : undefined
+  }
+
+  /** The same player in another game, once it has travelled there: `ann.in(cave).own('miner')`. */
+  in<Other extends Shape>(game: Game<Other>): TestPlayer<Other> {
+    return new TestPlayer(game, this.#match, this.#path, this.#person)
   }
 
   /** @internal True once the player's screen shows the match. */
   get sees(): boolean {
-    return this.#view !== undefined
+    return this.#visit.view !== undefined
   }
 
   get seat(): Seat {
@@ -96,12 +86,12 @@ export class TestPlayer<S extends Shape> {
 
   /** Holds inputs until they change: `ann.hold({ move: { x: 1, y: 0 } })`. Inputs that you leave out stay as they are. */
   hold(inputs: HeldInputs<S>): void {
-    this.#hands.held = { ...this.#hands.held, ...inputs }
+    this.#person.held = { ...this.#person.held, ...inputs }
   }
 
   /** Lets go of everything that the player holds. */
   release(): void {
-    this.#hands.held = {}
+    this.#person.held = {}
   }
 
   /**
@@ -140,8 +130,8 @@ export class TestPlayer<S extends Shape> {
     // The request's own time limit ends this.
     await this.#match.runUntil(() => isSettled, Number.POSITIVE_INFINITY)
     const answer = await asked
-    const frames = this.#frames
-    await this.#match.runUntil(() => this.#frames > frames || !this.room.open, FRAME_LIMIT_MS)
+    const frames = this.#visit.frames
+    await this.#match.runUntil(() => this.#visit.frames > frames || !this.room.open, FRAME_LIMIT_MS)
     return answer
   }
 
@@ -150,7 +140,7 @@ export class TestPlayer<S extends Shape> {
    * past, as on a screen. The server's truth is `match.state(...)`.
    */
   state<Name extends EntityName<S>>(type: Name): EntityState<S, Name>[] {
-    return this.#view === undefined ? [] : entityStates(this.#game, this.#view, type, 'client')
+    return this.#visit.view === undefined ? [] : entityStates(this.#game, this.#visit.view, type, 'client')
   }
 
   /** The player's own entity of a type, as its screen shows it now: the first one, if it has several. */
@@ -160,12 +150,12 @@ export class TestPlayer<S extends Shape> {
 
   /** All events of this name that the player has seen since it joined, without those that were taken back. */
   events<Name extends keyof S['events'] & string>(name: Name): readonly RecordOf<S['events'][Name]>[] {
-    return listOf(this.#events, 'event', name) as readonly RecordOf<S['events'][Name]>[]
+    return listOf(this.#visit.events, 'event', name) as readonly RecordOf<S['events'][Name]>[]
   }
 
   /** All messages of this name that the rules have sent to this player since it joined. */
   messages<Name extends keyof S['toClient'] & string>(name: Name): readonly ReceivedValues<S['toClient'][Name]>[] {
-    return listOf(this.#messages, 'message to clients', name) as readonly ReceivedValues<S['toClient'][Name]>[]
+    return listOf(this.#visit.messages, 'message to clients', name) as readonly ReceivedValues<S['toClient'][Name]>[]
   }
 
   /** Cuts the connection. The page tries to reconnect, which fails until you call `reconnect()`. */
@@ -176,15 +166,18 @@ export class TestPlayer<S extends Shape> {
   /** Mends the connection, and runs the match until the player is back. Throws if it may not come back. */
   async reconnect(): Promise<void> {
     this.#path.mend()
-    await this.#match.runUntil(() => !this.room.open || this.room.connection.state === 'connected', RECONNECT_LIMIT_MS)
-    if (this.#end !== undefined)
-      throw new Error(`the player could not reconnect. ${this.#end.code}: ${this.#end.message}`)
+    const isDone = ({ room, end }: Visit<Shape>) =>
+      room.open ? room.connection.state === 'connected' : end?.code !== 'TRAVEL'
+    await this.#match.runUntil(() => isDone(this.#person.now), RECONNECT_LIMIT_MS)
+    const { end } = this.#person.now
+    if (end !== undefined) throw new Error(`the player could not reconnect. ${end.code}: ${end.message}`)
   }
 
   /** Leaves the match, and runs it until the server knows. */
   async leave(): Promise<void> {
-    await this.room.leave()
-    await this.#match.runUntil(() => !this.#match.hasPlayer(this.seat), RECONNECT_LIMIT_MS)
+    const { room } = this.#person.now
+    await room.leave()
+    await this.#match.runUntil(() => !this.#match.hasPlayer(room.id, room.seat), RECONNECT_LIMIT_MS)
   }
 }
 

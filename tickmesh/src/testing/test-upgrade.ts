@@ -110,7 +110,7 @@ async function playOn<S extends Shape>(
   { journal, match, playMs, fromRules }: Moment,
 ): Promise<Failure | undefined> {
   const errors = new GameErrors()
-  const lab = new Lab({ game, rules, seed: match.tick, log: errors.log })
+  const lab = new Lab({ keepsPlayers: true, game, rules, seed: match.tick, log: errors.log })
   const { secretSeed } = journal.head
   const recorded = { room: ROOM, from: describeGame(journal.game), fromRules, match, secretSeed }
   try {

@@ -62,8 +62,10 @@ export function buildName(config: ResolvedConfig): Plugin {
 
 /** A side without a name fits all builds. A page may define further games, such as a tutorial. */
 function disagreement(one: Names, other: Names): string | undefined {
-  if (one.size === 0 || other.size === 0 || [...one.keys()].some((name) => other.has(name))) return undefined
-  const files = [...new Set([...one.values(), ...other.values()])]
+  const [, differing] = [...one].find(([name, file]) => !other.has(name) && [...other.values()].includes(file)) ?? []
+  const isShared = one.size === 0 || other.size === 0 || [...one.keys()].some((name) => other.has(name))
+  if (isShared && differing === undefined) return undefined
+  const files = differing === undefined ? [...new Set([...one.values(), ...other.values()])] : [differing]
   return files.length === 1
     ? `Page and server got different code from ${files[0]} and its imports, so the server would refuse the page. If a file changed during the build, build again. If a \`define\` or a virtual module differs between the two, give defineGame a \`build\` of your own.`
     : `Page and server define the game in different files, so the server would refuse the page: ${files.join(', ')}. Import the game from one file, or give each defineGame the same \`build\`.`

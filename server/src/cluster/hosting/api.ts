@@ -15,6 +15,8 @@ import type { StandbyCallbacks } from '../standby/standby-api.ts'
 import type { JournalStore } from './journal-store.ts'
 
 export interface HostedRoom {
+  /** The version that the players of a new room have. */
+  readonly version?: string | undefined
   readonly epoch: EpochTriple
   readonly created: Readonly<Record<string, unknown>>
   readonly standby: StandbyStream
@@ -59,6 +61,9 @@ export interface HostingOptions {
   /** Must be the clock that the cluster node uses. */
   readonly nowMs: () => number
   readonly mode: StandbyMode
+  readonly hasSeveralGames?: boolean
+  /** Whether any shard could take a room of this version, if this one drains. */
+  readonly hasTarget?: (version: string | undefined) => boolean
   /** Whether shards proxy clients to each other. Clients then never get the address of another shard. */
   readonly carries?: boolean
   /** Called after the use of a protocol of the node, which may now have something to do earlier than planned. */

@@ -3,7 +3,7 @@
  * standbys, and lists them in the lobby.
  */
 import type { CloseReason } from '@tickmesh/shared'
-import type { EpochTriple } from '@tickmesh/shared/internal'
+import { type EpochTriple, versionText } from '@tickmesh/shared/internal'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import { compareEpochs, type Member, memberOf, type RoomEpoch } from '../membership/membership.ts'
 import type { StoppedAt } from '../migration/migrate-api.ts'
@@ -74,9 +74,15 @@ export class HostedRooms {
     return this.#rooms.get(id)?.stoppedAfter !== undefined || this.#node?.standby.held.has(id) === true
   }
 
-  /** Whether rooms run here, and another version has said of each that it cannot take it. */
+  /** Whether rooms run here, and each has no shard to go to, or another version has said that it cannot take it. */
   get areAllDeclined(): boolean {
-    return this.#rooms.size > 0 && [...this.#rooms.keys()].every((id) => this.#upgrades.isDeclined(id))
+    const { hasTarget = () => true } = this.#options
+    return (
+      this.#rooms.size > 0 &&
+      [...this.#rooms.keys()].every(
+        (id) => this.#upgrades.isDeclined(id) || !hasTarget(this.callbacks.versionOfRoom(id)),
+      )
+    )
   }
 
   /** A room has ended. It leaves the lobby, but keeps its standbys until the game has finished its work: see `over`. */
@@ -115,12 +121,16 @@ export class HostedRooms {
   /** What the protocols of the cluster call. */
   readonly callbacks = {
     // Ownership
-    open: (id, epoch, created) => {
+    versionOfRoom: (id) => {
+      const game = this.#options.hasSeveralGames ? this.#host.roomNamed(id)?.match.game : undefined
+      return game && versionText(game.schemaHash, game.build)
+    },
+    open: (id, epoch, created, version?: string) => {
       if (this.#isDraining) return false
       // If an older room with this id still runs here, it is closed first.
       this.#close(id, 'lost-ownership')
       this.#stored.gaveUp(id, 'a new room has taken its name')
-      return this.#run(id, epoch, (about) => this.#host.openRoom(id, { ...about, created }))
+      return this.#run(id, epoch, (about) => this.#host.openRoom(id, { ...about, created, version }))
     },
     prepare: (id, maxMs) => {
       if (maxMs > 0) this.#begin(id)
@@ -403,7 +413,11 @@ export class HostedRooms {
   }
 
   #list(id: string, { epoch, stream }: Hosted): void {
-    const about = { draining: this.#isDraining && !this.#playsOn, holders: stream.standbys }
+    const about = {
+      draining: this.#isDraining && !this.#playsOn,
+      holders: stream.standbys,
+      namesGame: this.#options.hasSeveralGames,
+    }
     this.#lister.list(id, epoch, this.#host.roomNamed(id), about)
   }
 }

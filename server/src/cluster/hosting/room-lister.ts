@@ -1,4 +1,5 @@
 /** Lists the rooms of a shard in the lobby, and sends only what has changed. */
+import { versionText } from '@tickmesh/shared/internal'
 import type { RoomListing } from '../../room/attributes/room-listing.ts'
 import type { NoteEvent } from '../cluster-events.ts'
 import type { LobbyApi, OwnRoom } from '../lobby/lobby-api.ts'
@@ -6,13 +7,19 @@ import { isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 
 export interface ListableRoom {
-  readonly match: { readonly listing: RoomListing | undefined; readonly seats: number }
+  readonly match: {
+    readonly listing: RoomListing | undefined
+    readonly seats: number
+    readonly game?: { readonly schemaHash: number }
+  }
   readonly seats: { readonly free: { readonly takenByPeople: number } }
 }
 
 /** Facts that the lobby shows about a room, but that the room itself does not know. */
 export interface ListedAbout {
   readonly draining: boolean
+  /** True on a server with several games. */
+  readonly namesGame?: boolean | undefined
   readonly holders: readonly ShardId[]
 }
 
@@ -63,7 +70,17 @@ function entryOf(id: string, epoch: RoomEpoch, { match, seats }: ListableRoom, a
   const players = seats.free.takenByPeople
   const isFull = players >= maxPlayers
   const state = draining || listing?.state === 'closed' ? 'closed' : isFull ? 'full' : 'open'
-  return { id, epoch, state, players, maxPlayers, attributes: listing?.attributes ?? NO_ATTRIBUTES, holders: standbys }
+  const game = about.namesGame && match.game && { schema: versionText(match.game.schemaHash) }
+  return {
+    id,
+    epoch,
+    state,
+    players,
+    maxPlayers,
+    attributes: listing?.attributes ?? NO_ATTRIBUTES,
+    holders: standbys,
+    ...game,
+  }
 }
 
 /** Runs for every room, several times a second. */

@@ -102,9 +102,24 @@ export class Listing {
 }
 
 /** What a shard publishes in the lobby about one of its rooms. */
-export function roomValue({ epoch, state, players, maxPlayers, attributes, holders: standbys = [] }: OwnRoom): Plain {
+export function roomValue({
+  epoch,
+  state,
+  players,
+  maxPlayers,
+  schema,
+  attributes,
+  holders: standbys = [],
+}: OwnRoom): Plain {
   const { generation, view, k } = epoch
-  const entry = { epoch: [generation, view, k], state, players, maxPlayers, attributes: { ...attributes } }
+  const entry = {
+    epoch: [generation, view, k],
+    state,
+    players,
+    maxPlayers,
+    attributes: { ...attributes },
+    ...(schema && { schema }),
+  }
   return standbys.length === 0 ? entry : { ...entry, holders: [...standbys] }
 }
 
@@ -123,6 +138,7 @@ const readRoom = readerOf(
     players: COUNT,
     maxPlayers: COUNT,
     attributes: is(isRecord),
+    schema: optional(text(16)),
     holders: optional(listOf(SHARD_ID, MAX_HOLDERS)),
   }),
 )

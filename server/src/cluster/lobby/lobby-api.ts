@@ -26,6 +26,8 @@ export interface ListedRoom {
   readonly attributes: Readonly<Record<string, string | number | boolean>>
   /** The shards with a live copy of the room, which could continue it. For display only. Left out if there are none. */
   readonly holders?: readonly ShardId[]
+  /** On a server with several games: the `schemaHash` of the room's game, as 8 hexadecimal digits. */
+  readonly schema?: string | undefined
 }
 
 /** What an owner publishes about one of its rooms. */

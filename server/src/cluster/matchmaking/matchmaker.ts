@@ -8,7 +8,7 @@ import { isCount } from '@tickmesh/shared/internal'
 import { remember } from '../bounded-map.ts'
 import type { ListedRoom, LobbyApi } from '../lobby/lobby-api.ts'
 import type { CreateRequest, LocateAnswer } from '../ownership/api.ts'
-import { runsVersion, type VersionOf, versionFields, versionIn } from '../ownership/versions.ts'
+import { isRoomOf, runsVersion, type VersionOf, versionFields, versionIn } from '../ownership/versions.ts'
 import type { ShardId } from '../shard-id.ts'
 import { parseSeeker, type Seeker, suitability } from './criteria.ts'
 import type { Answer, PeerCalls } from './peer-calls.ts'
@@ -118,6 +118,7 @@ export class Matchmaker {
     let best: ListedRoom | undefined
     let most = Number.NEGATIVE_INFINITY
     const look = (room: ListedRoom): void => {
+      if (!isRoomOf(room, seeker.version)) return
       const { seats = 0, capacity = room.maxPlayers } = this.#promised.get(room.id) ?? {}
       const known = capacity < room.maxPlayers ? { ...room, maxPlayers: capacity } : room
       const score = suitability(known, seeker, Math.max(0, seats - room.players))
@@ -170,7 +171,7 @@ export class Matchmaker {
         // If there was no seat, the room stays open for a while, and the next search finds it.
         answer(taken.ok ? taken : { ...taken, hasMadeRoom: true })
       },
-      room,
+      { ...room, schema: versionFields(seeker.version).schema },
     )
   }
 
@@ -180,12 +181,12 @@ export class Matchmaker {
    */
   #takeSeats(
     { id: room, owner, players: listed }: ListedRoom,
-    { players, attributes }: Seeker,
+    { players, attributes, version }: Seeker,
     nowMs: number,
     done: (answer: Answer) => void,
     made?: ListedRoom,
   ): void {
-    const kind = JSON.stringify(attributes)
+    const kind = JSON.stringify([version, attributes])
     const promised = this.#promise(room, listed, players.length, nowMs, made)
     const needed = promised.seats
     if (made !== undefined) promised.capacity = this.#usualSeats.get(kind)

@@ -19,7 +19,7 @@ import { OutgoingMoves } from './outgoing-move.ts'
  */
 const MAX_AT_A_TIME = 2
 
-type KindOfMove = (to: ShardId) => 'move' | 'upgrade' | undefined
+type KindOfMove = (to: ShardId, room?: string) => 'move' | 'upgrade' | undefined
 
 export interface MigrationsOptions {
   readonly life: ShardId
@@ -103,7 +103,7 @@ export class Migrations implements Protocol<MoveMessage> {
     const { view: membership, line, outgoing } = this.#context.memory
     const isGoing = outgoing.has(room) || line.some((waiting) => waiting.room === room)
     const isMember = membership !== undefined && memberOf(membership, to) !== undefined
-    const kind = this.#kindOfMove(to)
+    const kind = this.#kindOfMove(to, room)
     if (this.#isOver || isGoing || kind === undefined || !isMember || !this.#context.parts.rooms.owned.has(room)) {
       this.#ended.aborted++
       return done('aborted')

@@ -16,6 +16,8 @@ export interface PlanFacts {
   readonly view: Membership
   /** The shards that can run this shard's matches, which depends on their version. By default all can. */
   readonly targets?: readonly ShardId[]
+  /** With several games, a target may take only the rooms of some. */
+  readonly takes?: (shardId: ShardId, room: string) => boolean
   /** True if the targets run another version, so that the pages of each moved room reload. */
   readonly isUpgrade?: boolean
   /** The rooms that this shard runs and is not moving. */
@@ -161,7 +163,9 @@ export class MovePlanner {
    * Strained shards get the room only if there are no others.
    */
   #targetOf(room: string, facts: PlanFacts, tried: ReadonlySet<ShardId> = new Set()): ShardId | undefined {
-    const free = this.#others(facts).filter((shardId) => !tried.has(shardId) && facts.loadOf(shardId) < 1)
+    const free = this.#others(facts).filter(
+      (shardId) => !tried.has(shardId) && facts.takes?.(shardId, room) !== false && facts.loadOf(shardId) < 1,
+    )
     const calm = free.filter((shardId) => facts.loadOf(shardId) < STRAINED_LOAD)
     const among = calm.length > 0 ? calm : free
     return among.find((shardId) => facts.isHolding(room, shardId)) ?? least(among, facts.loadOf)

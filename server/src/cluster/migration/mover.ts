@@ -98,8 +98,10 @@ export class Mover implements Protocol<MoveMessage> {
     const rooms = [...parts.rooms.owned.keys()].filter((room) => !moving.has(room))
     const targets = this.#options.targets(this.#planner.isDraining)
     const isUpgrade = targets.some((shardId) => this.#options.kindOfMove?.(shardId) === 'upgrade')
+    const { kindOfMove = () => 'move' } = this.#options
+    const takes = (shardId: ShardId, room: string) => kindOfMove(shardId, room) !== undefined
     return this.#planner.next(
-      { view: membership, targets, isUpgrade, rooms, moving: moving.size + inLine, isHolding, loadOf, roomsOf },
+      { view: membership, targets, isUpgrade, takes, rooms, moving: moving.size + inLine, isHolding, loadOf, roomsOf },
       nowMs,
     )
   }

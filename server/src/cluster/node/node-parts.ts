@@ -72,7 +72,7 @@ export function makeMover(
     return count
   }
   const targets = (isDraining: boolean) => versions.moveTargets(isDraining)
-  const { kindOfMove } = versions
+  const kindOfMove = (to: ShardId, room?: string) => versions.kindOfMove(to, room && callbacks.versionOfRoom?.(room))
   const rules = moveRules && { rules: moveRules }
   return new Mover(
     { life: shardId, random, parts, loadOf, roomsOf, targets, kindOfMove, rebalance: rebalance ?? true, ...rules },
@@ -117,8 +117,9 @@ export function listingCallbacks(
   nowMs: () => number,
 ): OwnershipCallbacks {
   return {
-    open: (id, epoch, attributes) => {
-      if (!host.open(id, epoch, attributes)) return false
+    versionOfRoom: (id) => host.versionOfRoom?.(id),
+    open: (id, epoch, attributes, version) => {
+      if (!host.open(id, epoch, attributes, version)) return false
       const known = lobby.room(id)
       // The list may still have an earlier room with this id, marked as lost. The new room replaces it.
       if (known?.owner !== shardId || known.state === 'lost') {

@@ -50,7 +50,7 @@ export class RecoveringRooms {
     const known = this.#lobby.room(id)
     if (known?.owner === this.#shardId && compareEpochs(known.epoch, epoch) >= 0) return
     const { players = 0, maxPlayers = 0, attributes = {} } = known ?? {}
-    this.#lobby.put({ id, epoch, state: 'recovering', players, maxPlayers, attributes })
+    this.#lobby.put({ id, epoch, state: 'recovering', players, maxPlayers, attributes, schema: known?.schema })
   }
 
   lost(id: string, epoch: RoomEpoch, nowMs: number): void {
@@ -58,7 +58,7 @@ export class RecoveringRooms {
     if (this.#lost.size >= MAX_LOST || (known !== undefined && compareEpochs(known.epoch, epoch) > 0)) return
     const { maxPlayers = 0, attributes = {} } = known ?? {}
     this.#lost.set(id, nowMs + LOST_MS)
-    this.#lobby.put({ id, epoch, state: 'lost', players: 0, maxPlayers, attributes })
+    this.#lobby.put({ id, epoch, state: 'lost', players: 0, maxPlayers, attributes, schema: known?.schema })
   }
 
   tick(nowMs: number): void {

@@ -4,7 +4,7 @@
  */
 import type { ListedRoom } from '../lobby/lobby-api.ts'
 import type { Member, Membership } from '../membership/membership.ts'
-import { isOutdated, runsVersion, type VersionOf, versionFields, versionIn } from '../ownership/versions.ts'
+import { gamesIn, isOutdated, runsVersion, type VersionOf, versionFields, versionIn } from '../ownership/versions.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { ClusterNodeOptions, GossipMember, VersionStatus } from './cluster-node-api.ts'
 
@@ -58,13 +58,13 @@ export class ShardVersions {
 
   /**
    * The shards to which this one can move its rooms: those of its version that take new rooms. If there is none, and this
-   * shard drains, those of other versions whose rules can upgrade a match.
+   * shard drains, those that have one of its games unchanged, or whose rules can upgrade a match.
    */
   moveTargets(isDraining: boolean): ShardId[] {
     const staying = this.#others.filter(({ draining }) => !draining).map(({ life }) => life)
     const same = staying.filter((shard) => this.isSame(shard))
     if (same.length > 0 || !isDraining) return same
-    return staying.filter((shard) => this.kindOfMove(shard) === 'upgrade')
+    return staying.filter((shard) => gamesIn(this.own).some((game) => this.kindOfMove(shard, game) !== undefined))
   }
 
   /** The shard that has joined last of those that take new rooms, if it runs another version than this one. */
@@ -74,8 +74,8 @@ export class ShardVersions {
   }
 
   /** How a room of this shard can get to another one. Undefined: it cannot. */
-  readonly kindOfMove = (to: ShardId): 'move' | 'upgrade' | undefined => {
-    if (this.isSame(to)) return 'move'
+  readonly kindOfMove = (to: ShardId, version = this.own): 'move' | 'upgrade' | undefined => {
+    if (runsVersion(to, version, this.of)) return 'move'
     return this.#tags.get(to)?.upgrades === undefined ? undefined : 'upgrade'
   }
 

@@ -49,7 +49,9 @@ export interface CopyClaim {
 /** The functions of a shard that the ownership protocol calls to start, continue and close rooms. */
 export interface OwnershipCallbacks {
   /** Starts a new room. Returns false if it cannot: the shard is full or stopping, or the game's own set-up failed. */
-  open(id: string, epoch: RoomEpoch, attributes: Readonly<Record<string, unknown>>): boolean
+  open(id: string, epoch: RoomEpoch, attributes: Readonly<Record<string, unknown>>, version?: string): boolean
+  /** On a shard with several games: the version of the game of a room that runs here. */
+  versionOfRoom?(id: string): string | undefined
   /** Continues a room from this shard's copy, as its owner with this epoch. Returns false if that fails. */
   takeOver(id: string, epoch: RoomEpoch): boolean
   /**

@@ -182,7 +182,7 @@ export class Assignment {
     if (callbacks.load() >= 1 || !runsVersion(self, versionIn(room), versionOf)) return false
     opening.owner = self
     opening.epoch = this.nextEpoch()
-    if (!this.#owner.openOwn(room.id, opening.epoch, room.attributes)) return false
+    if (!this.#owner.openOwn(room.id, opening.epoch, room.attributes, versionIn(room))) return false
     this.#settle(opening, nowMs)
     return true
   }

@@ -75,8 +75,8 @@ export class Owner {
   }
 
   /** Starts a new room. Returns false if this shard cannot run it. */
-  openOwn(id: string, epoch: RoomEpoch, attributes: Attributes): boolean {
-    if (this.owned.has(id) || this.#stopped.has(id) || !this.#context.callbacks.open(id, epoch, attributes))
+  openOwn(id: string, epoch: RoomEpoch, attributes: Attributes, version?: string): boolean {
+    if (this.owned.has(id) || this.#stopped.has(id) || !this.#context.callbacks.open(id, epoch, attributes, version))
       return false
     this.#owns(id, epoch)
     return true
@@ -108,7 +108,8 @@ export class Owner {
     // Until the copy is ready, the coordinator gets no answer, and lets no other shard run the room.
     if (takeOver && mayOpen && !this.#preparations.isReady({ coordinator, grant }, nowMs)) return
     const fits = runsVersion(this.#context.life, grant.version, this.#context.versionOf)
-    const open = () => (takeOver ? this.#takeOver(id, epoch) : fits && this.openOwn(id, epoch, attributes))
+    const open = () =>
+      takeOver ? this.#takeOver(id, epoch) : fits && this.openOwn(id, epoch, attributes, grant.version)
     const isOpen = mayOpen ? open() : (before ?? false)
     byRequest.set(epoch.k, isOpen)
     // If there are too many answers, forget the older half. Late repetitions of those assignments are then ignored, so

@@ -127,14 +127,15 @@ export class Ownership implements Protocol<RoomMessage> {
   }
 
   /**
-   * The shards of this one's version that could get a copy of a room, best first. Shards in another zone than this one
+   * The shards of a room's version that could get a copy of it, best first. Shards in another zone than this one
    * come first. Draining shards are included only if there are no others. This shard is never included.
    */
   candidatesFor(id: string): readonly ShardId[] {
     if (this.#installed === undefined) return []
     const { ring, view: membership } = this.#installed
     const { life: self, versionOf } = this.#context
-    const fits = (other: ShardId) => other !== self && runsVersion(other, versionOf(self), versionOf)
+    const version = this.#context.callbacks.versionOfRoom?.(id) ?? versionOf(self)
+    const fits = (other: ShardId) => other !== self && runsVersion(other, version, versionOf)
     const ours = memberOf(membership, self)?.zone
     const staying = [ring.coordinatorOf(id), ...ring.successorsOf(id, membership.members.length)]
       .flatMap((other) => memberOf(membership, other) ?? [])

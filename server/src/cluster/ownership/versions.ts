@@ -1,6 +1,8 @@
 /**
  * Shards may run different versions of the game, for example during a release. A page can only play on a shard of its own
  * version, so new rooms are opened on such shards. A version is a text, as `versionText` writes it.
+ *
+ * A shard with several games has the versions of all of them, with commas between them.
  */
 import { versionsFit } from '@tickmesh/shared/internal'
 import type { Member } from '../membership/membership.ts'
@@ -30,7 +32,24 @@ export function versionFields(version: string | undefined): { readonly schema?: 
 
 /** Whether pages of this version can play on the shard. True if one of the two versions is not known. */
 export function runsVersion(shard: ShardId, version: string | undefined, versionOf: VersionOf): boolean {
-  return version === undefined || versionsFit(versionOf(shard) ?? version, version)
+  if (version === undefined) return true
+  const its = versionOf(shard) ?? version
+  return its === version || gamesIn(version).every((wanted) => gamesIn(its).some((one) => versionsFit(one, wanted)))
+}
+
+/** The version of a shard with these games. */
+export function shardVersion(games: readonly { readonly version: string }[]): string {
+  return games.map(({ version }) => version).join()
+}
+
+/** The version of each game of a shard. */
+export function gamesIn(version: string): string[] {
+  return version.split(',')
+}
+
+/** False if a room in the lobby's list is of another game than this version, on a shard with several. */
+export function isRoomOf({ schema }: VersionFields, version: string | undefined): boolean {
+  return schema === undefined || version === undefined || versionsFit(schema, version)
 }
 
 /** True if shards take new rooms, but none of them runs this version. */

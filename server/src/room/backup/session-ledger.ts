@@ -9,7 +9,9 @@ import type { SecretHashes } from '../players/resume-token.ts'
 import { SaveLedger } from './save-notes.ts'
 import {
   type AwayNote,
+  type Departure,
   effectNote,
+  MAX_DEPARTURES,
   type NamedTimer,
   type PendingEffect,
   type SessionNote,
@@ -50,6 +52,8 @@ export class SessionLedger {
   readonly timers = new Map<number, NamedTimer>()
   readonly effects = new Map<string, PendingEffect>()
   readonly reservations = new Map<number, LedgerReservation>()
+  /** By the id of the player, the oldest first. */
+  readonly departures = new Map<string, Departure>()
   saves = new SaveLedger()
   random: readonly [number, number, number, number] | undefined
   listing: RoomListing | undefined
@@ -65,6 +69,7 @@ export class SessionLedger {
     this.seats.clear()
     this.timers.clear()
     this.effects.clear()
+    this.departures.clear()
     this.reservations.clear()
     this.saves = new SaveLedger()
     this.random = undefined
@@ -95,6 +100,10 @@ export class SessionLedger {
       case 'row':
       case 'row-off':
         return this.saves.apply(note)
+      case 'travel':
+        this.departures.set(note[1].player, note[1])
+        if (this.departures.size > MAX_DEPARTURES) this.departures.delete(this.departures.keys().next().value ?? '')
+        return true
       case 'random':
         this.random = [note[1], note[2], note[3], note[4]]
         return true
@@ -189,6 +198,7 @@ export class SessionLedger {
       const before = of.saidCount - of.said.length
       for (const [n, bytes] of of.said.entries()) notes.push(['said', seat, before + n + 1, bytes])
     }
+    for (const departure of this.departures.values()) notes.push(['travel', departure])
     for (const timer of this.timers.values()) notes.push(timerNote(timer))
     for (const effect of this.effects.values()) notes.push(effectNote(effect))
     for (const [seat, { ticketId, untilMs }] of this.reservations) notes.push(['reserve', seat, ticketId, untilMs])

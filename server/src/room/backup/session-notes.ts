@@ -8,6 +8,7 @@
  * Applying a note twice does no harm. This can happen after a keyframe, which is a complete copy of the room: the next
  * tick may repeat changes that the copy already contains.
  */
+
 import {
   ByteReader,
   ByteWriter,
@@ -19,13 +20,16 @@ import {
   isCount,
   isPlainObject,
   isRecord,
+  isTravel,
   optional,
   type PlainObject,
   readerOf,
   record,
   SERVER_CONTROL_LIMITS,
+  type Travel,
 } from '@tickmesh/shared/internal'
 import type { RoomListing } from '../attributes/room-listing.ts'
+import type { SecretHashes } from '../players/resume-token.ts'
 import { SAVE_CHECKS, SAVES_HEAD, type SaveNote, type SavesHead } from './save-notes.ts'
 
 /** Describes a player who has joined. The journal contains only the player's id. */
@@ -68,10 +72,21 @@ export interface NamedTimer {
   readonly data: unknown
 }
 
+/** A player who went to another room. Its resume token gets the destination until `untilMs`, in cluster time. */
+export interface Departure extends SecretHashes {
+  readonly player: string
+  readonly to: Travel
+  readonly untilMs: number
+}
+
+/** A room and its standbys keep this many of the newest departures. */
+export const MAX_DEPARTURES = 1_000
+
 export type SessionNote =
   | SaveNote
   | readonly ['who', seat: number, WhoNote]
   | readonly ['gone', seat: number]
+  | readonly ['travel', Departure]
   /** SHA-256 hashes of the newest resume token that the client surely has, and of the newest one that was sent. */
   | readonly ['secrets', seat: number, known: Uint8Array | null, newest: Uint8Array | null]
   /** The player's connection was lost. If the last value is null, the player is back. */
@@ -217,6 +232,13 @@ const CHECKS: { readonly [Kind in SessionNote[0]]: (fields: readonly unknown[]) 
   ...SAVE_CHECKS,
   who: ([seat, who]) => isSeat(seat) && isWho(who),
   gone: ([seat]) => isSeat(seat),
+  travel: ([one]) =>
+    isMap(one) &&
+    isText(one.player) &&
+    isHash(one.known) &&
+    isHash(one.newest) &&
+    isTravel(one.to) &&
+    isNumber(one.untilMs),
   secrets: ([seat, known, newest]) => isSeat(seat) && isHash(known) && isHash(newest),
   away: ([seat, away]) => isSeat(seat) && (away === null || isAway(away)),
   played: ([seat]) => isSeat(seat),

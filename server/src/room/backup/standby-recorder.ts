@@ -1,4 +1,5 @@
 /** Sends each tick to the room's standbys. Some changes may be sent twice, which does no harm. */
+
 import type { CloseReason, RandomState } from '@tickmesh/shared'
 import { JournalStream, packedLevelOf } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
@@ -8,6 +9,7 @@ import { groupTicksOf } from '../lifecycle/tick-groups.ts'
 import type { Stepper } from '../match.ts'
 import type { MessageLog } from '../messages/message-log.ts'
 import type { Absence } from '../players/absences.ts'
+import type { Departures } from '../players/departures.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Reservation } from '../players/resume-token.ts'
 import type { RoomOptions } from '../room-options.ts'
@@ -34,6 +36,7 @@ export interface CopiedParts extends NotedParts {
   readonly hooks: { readonly rules: Pick<UntypedRules, 'interest' | 'upgrade'> }
   readonly timers: TickTimers
   readonly effects: Effects
+  readonly departures?: Departures
   /** Undefined if the game saves nothing. */
   readonly saves?: RoomSaves | undefined
   /** `reason` is set if the room ends after this tick. */
@@ -163,6 +166,7 @@ export class StandbyRecorder implements Stepper {
       const known = sessions[seat]
       if (known !== undefined) this.lookAt(seat, known, taker.present[seat])
     }
+    this.parts.departures?.note(notes, 'changes')
     this.take(this.timerChanges)
     this.take(this.effectChanges)
     this.parts.saves?.run.note(notes, 'changes')
@@ -253,6 +257,7 @@ export class StandbyRecorder implements Stepper {
       this.noteChanges(notes, seat, known, player)
     })
     this.parts.saves?.run.note(notes, 'all')
+    this.parts.departures?.note(notes, 'all')
     for (const timer of timers.named()) notes.push(timerNote(timer))
     for (const effect of effects.pending) notes.push(effectNote(effect))
     notes.push(['random', ...match.random.state()], ['listing', match.listing ?? null])

@@ -5,7 +5,7 @@
  */
 
 import type { CloseReason, NetErrorCode } from '@tickmesh/shared'
-import { cutText, type Link, packControl, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
+import { cutText, type Link, packControl, SERVER_CONTROL_LIMITS, type Travel } from '@tickmesh/shared/internal'
 import { Outbox, type OutputCommit } from '../backup/output-commit.ts'
 import { MessageLog } from '../messages/message-log.ts'
 import { QueuedMessages } from '../messages/queued-messages.ts'
@@ -48,6 +48,23 @@ export function packToClient(message: object): Uint8Array {
   const text = 'message' in message && typeof message.message === 'string' ? message.message : ''
   const fitting = text.length > MAX_TEXT_LENGTH ? { ...message, message: cutText(text, MAX_TEXT_LENGTH) } : message
   return packControl(fitting, SERVER_CONTROL_LIMITS)
+}
+
+/** Kept beside the reasons, because the rules get those, and should not log a player's tickets with them. */
+const DESTINATIONS = new WeakMap<CloseReason, Travel>()
+
+export function travelReason(to: Travel): CloseReason {
+  const reason = { code: 'TRAVEL', message: `The game goes on in the room "${to.room}".` } as const
+  DESTINATIONS.set(reason, to)
+  return reason
+}
+
+/** Tells a client why its connection ends, and closes it. A travel has the code KICKED, which older pages know. */
+export function sendEnd(link: Link, t: 'bye' | 'refused', reason: CloseReason): void {
+  const to = DESTINATIONS.get(reason)
+  const told = { code: to === undefined ? reason.code : 'KICKED', message: reason.message } as const
+  link.send('reliable', packToClient({ t, ...told, ...(to && { to }) }))
+  link.close(told)
 }
 
 export class PlayerConnection {
@@ -202,9 +219,7 @@ export class PlayerConnection {
     this.link.send('reliable', bytes)
   }
 
-  private depart({ code, message }: CloseReason): void {
-    const t = this.welcome === 'sent' ? 'bye' : 'refused'
-    this.link.send('reliable', packToClient({ t, code, message }))
-    this.link.close({ code, message })
+  private depart(reason: CloseReason): void {
+    sendEnd(this.link, this.welcome === 'sent' ? 'bye' : 'refused', reason)
   }
 }

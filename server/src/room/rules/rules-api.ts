@@ -392,6 +392,14 @@ export interface Room<S extends Shape = Shape> {
    */
   kick(player: Player<S>, message: string): void
   /**
+   * Sends a player to another room, which is created if needed. The player leaves as after `kick`, with the code TRAVEL,
+   * and its page joins there. Returns false, and does nothing, while the database is away, for a bot, and for a player who
+   * is leaving already.
+   *
+   *     if (!room.travel(player, { game: 'cave', room: 'cave-7' })) room.warn(player, 'The gate is stuck.')
+   */
+  travel(player: Player<S>, destination: Destination): boolean
+  /**
    * Ends the room at the end of this tick, or of the next one if you call it between ticks. The clients get the message.
    * `onLeave` runs for each player, then `onDispose`.
    *
@@ -552,3 +560,12 @@ export type Rules<S extends Shape = Shape> = {
 } & (keyof S['commands'] extends never
   ? { readonly commands?: CommandRules<S> }
   : { readonly commands: CommandRules<S> })
+
+/** Where `room.travel` sends a player. */
+export interface Destination {
+  /** The id of a game of this server; by default that of this room. */
+  readonly game?: string
+  readonly room: string
+  /** Plain data of up to 1 kB, laid over `player.options` there. The page carries them, so it can change them. */
+  readonly options?: Readonly<Record<string, unknown>>
+}

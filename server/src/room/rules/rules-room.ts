@@ -12,6 +12,7 @@ import type { Effects } from '../effects/effects.ts'
 import type { RoomEnd } from '../lifecycle/room-end.ts'
 import type { Match } from '../match.ts'
 import type { RoomOutput } from '../output/room-output.ts'
+import type { Departures } from '../players/departures.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { packToClient } from '../players/player-connection.ts'
 import type { Seats } from '../players/seats.ts'
@@ -24,7 +25,7 @@ import type { Hooks } from './hooks.ts'
 import { checkedData, checkedKey } from './named-data.ts'
 import { levelOf, setLevel } from './room-level.ts'
 import type { RuleEvents } from './rule-events.ts'
-import type { Player, Ranked, RoomStats, Timer } from './rules-api.ts'
+import type { Destination, Player, Ranked, RoomStats, Timer } from './rules-api.ts'
 import { RulesPlayer } from './rules-player.ts'
 import type { TickTimers } from './tick-timers.ts'
 
@@ -34,6 +35,7 @@ export interface RulesParts {
   readonly match: Match
   readonly hooks: Hooks
   readonly seats: Seats
+  readonly departures: Departures
   readonly events: RuleEvents
   readonly timers: TickTimers
   readonly effects: Effects
@@ -252,6 +254,15 @@ export class RulesRoom {
     if (kicked !== undefined && match.inTick) kicked.messages.areIgnored = true
     if (kicked !== undefined) output.dismiss(kicked, { code: 'KICKED', message })
     handle.rouse()
+  }
+
+  travel(player: Player, destination: Destination): boolean {
+    const leaving = this.#addressed(player, 'room.travel')
+    const { match, departures, handle } = this.#awake
+    if (leaving === undefined || match.isOver || !departures.begin(leaving, destination)) return false
+    if (match.inTick) leaving.messages.areIgnored = true
+    handle.rouse()
+    return true
   }
 
   close(message = 'The game closed the room.'): void {

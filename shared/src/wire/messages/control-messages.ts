@@ -265,9 +265,21 @@ export interface GroupMessage {
   readonly ticks: number
 }
 
+/** Where the rules have sent a player. It comes with the code KICKED, which older pages know. Parsers return TRAVEL. */
+export interface Travel {
+  readonly game: string
+  readonly room: string
+  /** The client lays these over the `options` of its hello. */
+  readonly options?: PlainObject
+  /** Only for a player who came by ticket: one for the destination, and one for the way back. */
+  readonly ticket?: string
+  readonly back?: string
+}
+
 /** The hello was refused. The server then closes the connection. */
 export interface RefusedMessage {
   readonly t: 'refused'
+  readonly to?: Travel
   readonly code: NetErrorCode
   readonly message: string
 }
@@ -290,6 +302,7 @@ export interface AttributesMessage {
 /** The reason why the server closes the connection after this message. */
 export interface ByeMessage {
   readonly t: 'bye'
+  readonly to?: Travel
   /** Where the match goes on in another version of the game. */
   readonly url?: string
   readonly code: NetErrorCode
@@ -607,10 +620,14 @@ const NOTICE: Checks<NoticeMessage> = {
   epochMs: optional(isMs),
   counted: optional(isBoolean),
 }
-type EndFields = { readonly code: string; readonly message: string; readonly url?: string }
+/** The server checks the other properties when they come back in a hello. */
+export const isTravel = (value: unknown): value is Travel =>
+  isObject(value) && isGameId(value.game) && isRoomId(value.room)
+type EndFields = { readonly to?: Travel; readonly code: string; readonly message: string; readonly url?: string }
 /** The code can be any text, because a newer server may have codes that this client does not know. */
 const END: Checks<EndFields> = {
   url: optional(text(MAX_URL_LENGTH)),
+  to: optional(isTravel),
   code: text(64),
   message: text(MAX_TEXT_LENGTH),
 }
@@ -628,6 +645,6 @@ function parseEnd<End extends 'refused' | 'bye'>(
 ): Parsed<{ readonly t: End; readonly code: NetErrorCode; readonly message: string }> {
   const parsed = take<EndFields & { readonly t: End }>(t, value, END)
   if (!parsed.ok) return parsed
-  const { code } = parsed.message
-  return accept({ ...parsed.message, code: isErrorCode(code) ? code : 'INTERNAL' })
+  const { code, to } = parsed.message
+  return accept({ ...parsed.message, code: to ? 'TRAVEL' : isErrorCode(code) ? code : 'INTERNAL' })
 }

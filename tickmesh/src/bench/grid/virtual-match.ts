@@ -45,6 +45,7 @@ export class VirtualMatch {
     this.#settings = settings
     this.server = { ...server, game: changed(server.game, changes) }
     this.lab = new Lab({
+      keepsPlayers: true,
       game: this.server.game,
       rules: server.rules,
       seed: choices.seed,

@@ -53,7 +53,7 @@ const SAMPLE_EVERY_MS = 250
 const JOIN_TIMEOUT_MS = 10_000
 const ROOMS_AT_ONCE = 4
 /** The game itself has ended such a player's match. */
-const BY_THE_RULES: ReadonlySet<string> = new Set(['ROOM_CLOSED', 'KICKED', 'LEFT'])
+const BY_THE_RULES: ReadonlySet<string> = new Set(['ROOM_CLOSED', 'KICKED', 'TRAVEL', 'LEFT'])
 
 const played = new Map<string, Room<Shape>[]>()
 let seeds = 0

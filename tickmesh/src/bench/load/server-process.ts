@@ -1,6 +1,8 @@
 /** A worker that serves the built game for a load test. Only this machine can reach it. */
+
 import { randomUUID } from 'node:crypto'
 import { serverNeedsDatabase } from '@tickmesh/server/internal'
+import { gamesOf } from '../../project/game-module.ts'
 import { serveGame } from '../../project/serve-game.ts'
 import { answerTasks, gameErrors } from '../answer-tasks.ts'
 import type { PlayChoices } from '../bench-player.ts'
@@ -34,8 +36,12 @@ answerTasks<ServerTasks>({
       limits: { ...limits, ...Object.fromEntries(RAISED.map((name) => [name, NO_LIMIT])) },
       ops: { metrics: { token } },
       log: gameErrors.log,
+      keepsPlayers: true,
       roomOptions: choices.roomOptions,
-      ...(serverNeedsDatabase([module.rules], module.options) && SAVING),
+      ...(serverNeedsDatabase(
+        gamesOf(module).map(({ rules }) => rules),
+        module.options,
+      ) && SAVING),
       ...(transport !== undefined && { transport }),
       ...(maxRewindMs !== undefined && { maxRewindMs }),
       ...(authenticate && choices.auth !== undefined && { authenticate }),

@@ -1,0 +1,81 @@
+/**
+ * What travel needs of the whole server: checks destinations, signs tickets, and remembers where players went. A page that
+ * lost its link before it heard that tries to resume, and gets its destination then, also if its room has ended.
+ */
+import { NetError } from '@tickmesh/shared'
+import { assertPlain, copyPlain, isPlainObject, isRoomId, type Travel } from '@tickmesh/shared/internal'
+import { signTicket } from '#tickets'
+import type { Departure } from '../room/backup/session-notes.ts'
+import type { TravelDesk } from '../room/players/departures.ts'
+import type { Newcomer } from '../room/players/resume-token.ts'
+import { packedBytes } from '../room/rules/named-data.ts'
+import type { Destination } from '../room/rules/rules-api.ts'
+import type { HostOptions } from './host-options.ts'
+import type { HostedGames } from './hosted-games.ts'
+import { playerOf, ResumeTokens } from './resume-tokens.ts'
+
+const MAX_OPTIONS_BYTES = 1_024
+/** Beyond this, the oldest departures are forgotten. */
+const MAX_REMEMBERED = 10_000
+/** A page may need this long to reconnect, to try the destination, and to come back. */
+const TICKET_MS = 180_000
+
+export class Travels implements TravelDesk {
+  readonly #games: HostedGames
+  readonly #options: HostOptions
+  readonly #entropy: () => number
+  /** By the id of the player, the oldest first. */
+  readonly #gone = new Map<string, { readonly departure: Departure; readonly untilMs: number }>()
+
+  constructor(games: HostedGames, options: HostOptions, entropy: () => number) {
+    this.#games = games
+    this.#options = options
+    this.#entropy = entropy
+  }
+
+  book(who: Newcomer, from: Travel, { game = from.game, room: name, options }: Destination): Travel | undefined {
+    if (!isRoomId(name)) throw wrong(`"${name}" is not a valid room id.`, 'Use 1 to 64 letters, digits, "_" and "-".')
+    const { keepsPlayers = false, games } = this.#options
+    if (keepsPlayers && games === undefined) return undefined
+    this.#games.need(game)
+    const room = this.#games.roomFor(game, name)
+    const travel = { game, room, ...(options !== undefined && { options: checkedOptions(options) }) }
+    const { saves, tickets, timer, wallMs = () => timer.nowMs() } = this.#options
+    if (keepsPlayers || saves?.database.problem !== undefined) return undefined
+    if (who.ticketId === undefined || tickets === undefined) return travel
+    // Both tickets have one id, so a server accepts only one of them.
+    const id = Array.from({ length: 4 }, () => this.#entropy().toString(36)).join('')
+    const sign = (room: string) => signTicket({ id, room, identity: who.identity, ms: TICKET_MS }, tickets, wallMs())
+    return { ...travel, ticket: sign(room), back: sign(from.room) }
+  }
+
+  remember(departure: Departure, untilMs: number): void {
+    for (const [id, earlier] of this.#gone) {
+      if (this.#gone.size < MAX_REMEMBERED && earlier.untilMs > this.#options.timer.nowMs()) break
+      this.#gone.delete(id)
+    }
+    this.#gone.set(departure.player, { departure, untilMs })
+  }
+
+  /** Where the player with this resume token went; undefined if it did not travel. */
+  destinationOf(resume: string): Travel | undefined {
+    const known = this.#gone.get(playerOf(resume))
+    if (known === undefined || known.untilMs <= this.#options.timer.nowMs()) return undefined
+    const { departure } = known
+    return ResumeTokens.fits(resume, departure.player, departure) ? departure.to : undefined
+  }
+}
+
+function checkedOptions(options: unknown): NonNullable<Travel['options']> {
+  assertPlain(options, 'the `options` of room.travel')
+  const copy = copyPlain(options)
+  if (isPlainObject(copy) && packedBytes(copy) <= MAX_OPTIONS_BYTES) return copy
+  throw wrong(
+    `the \`options\` of room.travel must be an object of at most ${MAX_OPTIONS_BYTES} bytes.`,
+    'Keep the rest in the character.',
+  )
+}
+
+function wrong(problem: string, remedy: string): NetError {
+  return new NetError('BAD_ARGUMENT', problem, remedy)
+}

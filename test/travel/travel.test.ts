@@ -1,0 +1,183 @@
+/** `room.travel` and several games on one server, in virtual time. */
+
+import { decodeControl, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import { defineBots, defineCharacter, defineRules, NetError } from 'tickmesh'
+import { checkGame, testMatch } from 'tickmesh/testing'
+import { Lab } from 'tickmesh/testing/advanced'
+import { describe, expect, it } from 'vitest'
+import { NO_LINK } from '../../server/src/room/players/player-connection.ts'
+import { MovingMatch } from '../cluster/moving-match.ts'
+import { savingLab } from '../saves/saving-lab.ts'
+import { cave, caveRules, games, playerOf, TO_CAVE, town, townRules } from './town-and-cave.ts'
+
+const path = { rttMs: 20 }
+
+describe('a player who travels', () => {
+  it('leaves, plays the other game with the options of the travel, and comes back without them', async () => {
+    const left: unknown[] = []
+    const match = testMatch(town, { onLeave: (_room, _player, { code }) => void left.push(code) }, { games })
+    const ann = await match.join({ options: { name: 'Ann' } })
+    expect(match.room.travel(playerOf(match.room), { ...TO_CAVE, options: { gate: 2 } })).toBe(true)
+    expect(match.room.travel(playerOf(match.room), { room: 'other' })).toBe(false)
+    await match.until(() => ann.roomId === 'cave-1', 2_000)
+    expect(left).toEqual(['TRAVEL'])
+    expect(playerOf(match.roomOf(cave, 'cave-1')).options).toEqual({ name: 'Ann', gate: 2 })
+    ann.in(cave).hold({ digs: 1 })
+    await match.run(500)
+    expect(ann.in(cave).own('miner').depth).toBe(7)
+    ann.in(cave).send('climb')
+    await match.until(() => ann.roomId === 'main', 2_000)
+    expect(playerOf(match.room, ann.seat).options).toEqual({ name: 'Ann' })
+  })
+
+  it('brings its character along, with the last change', async () => {
+    const hero = defineCharacter({ initial: { gold: 10 } })
+    const saving = [{ game: cave, rules: { ...caveRules, character: hero } }]
+    const match = testMatch(town, { character: hero }, { games: saving })
+    const ann = await match.join()
+    match.room.travel(playerOf(match.room), TO_CAVE)
+    hero.change([playerOf(match.room)], (data) => void data.gold--)
+    await match.until(() => ann.roomId === 'cave-1', 2_000)
+    expect(hero.of(playerOf(match.roomOf(cave, 'cave-1'))).gold).toBe(9)
+  })
+
+  it('can be sent on by onJoin', async () => {
+    const match = testMatch(town, { onJoin: (room, player) => void room.travel(player, TO_CAVE) }, { games })
+    const ann = await match.join()
+    await match.run(2_000)
+    expect(ann.roomId).toBe('cave-1')
+  })
+
+  it.each(['connected', 'away'])('arrives although it is %s and its room closes at once', async (how) => {
+    const match = testMatch(town, townRules)
+    const ann = await match.join()
+    await match.run(200)
+    if (how === 'away') ann.disconnect()
+    match.room.travel(playerOf(match.room), { room: 'inn' })
+    match.room.close()
+    await match.run(3_000)
+    await ann.reconnect()
+    expect([ann.room.id, ann.room.open]).toEqual(['inn', true])
+  })
+
+  it('learns its destination from the standby if its shard dies before the page has heard it', async () => {
+    const match = new MovingMatch({ game: town, rules: townRules, hands: () => () => ({}) }, { seed: 1, rttMs: 20 })
+    await match.join()
+    await match.run(200)
+    const [{ connection, forRules } = expect.unreachable()] = match.first.seats.players
+    connection.link = NO_LINK
+    match.first.forRules.travel(forRules, { room: 'inn' })
+    await match.run(50)
+    await match.fail()
+    await match.run(2_000)
+    expect(match.players.flatMap(({ destination }) => destination ?? [])).toEqual([{ game: 'town', room: 'inn' }])
+    expect([...(match.room?.players.keys() ?? [])].sort()).toEqual([2, 3, 4])
+  })
+
+  it('goes back if the destination is full', async () => {
+    const match = testMatch(town, { onCreate: (room) => room.setSeats(1) })
+    await match.join({ room: 'inn' })
+    const ann = await match.join()
+    match.room.travel(playerOf(match.room), { room: 'inn' })
+    await match.run(2_000)
+    expect(ann.roomId).toBe('main')
+    expect(playerOf(match.room).options).toEqual({ turnedBack: true })
+  })
+
+  it('goes back if onJoin refuses it', async () => {
+    const onJoin = () => {
+      throw new NetError('JOIN_REFUSED', 'You need a lamp.')
+    }
+    const match = testMatch(town, townRules, { games: [{ game: cave, rules: { ...caveRules, onJoin } }] })
+    const ann = await match.join()
+    match.room.travel(playerOf(match.room), TO_CAVE)
+    await match.run(2_000)
+    expect(playerOf(match.room, ann.seat).options).toEqual({ turnedBack: true })
+  })
+
+  it('stays while the database is away', async () => {
+    const { lab, database, join } = savingLab()
+    const { player, closed } = await join('ann')
+    database.isAway = true
+    await lab.run(5_000)
+    expect(lab.host.rooms.get('main')?.travel(player as never, { room: 'inn' })).toBe(false)
+    await lab.run(500)
+    expect(closed).toEqual([])
+  })
+
+  it('gets the code KICKED on the wire, and only its own resume token leads to the destination', async () => {
+    const lab = new Lab({ game: town, rules: townRules, seed: 1 })
+    const told: unknown[] = []
+    const tapServer = (link: Link): Link => {
+      const send = link.send.bind(link)
+      link.send = (lane, bytes) => {
+        const decoded = decodeControl(bytes.subarray(1))
+        if (decoded.ok) told.push(decoded.value)
+        send(lane, bytes)
+      }
+      return link
+    }
+    const page = await lab.join({ path, tapServer })
+    const room = lab.host.rooms.get('main')
+    const player = playerOf(room)
+    room?.travel(player, { room: 'inn' })
+    await lab.run(1_000)
+    expect(told.at(-1)).toMatchObject({ t: 'bye', code: 'KICKED' })
+    expect(page.destination).toEqual({ game: 'town', room: 'inn' })
+    const hello = {
+      t: 'hello',
+      protocol: PROTOCOL_VERSION,
+      game: 'town',
+      schema: town.schemaHash,
+      resume: `${player.id}.00`,
+    }
+    const guessing = { path, hello }
+    await expect(lab.join(guessing)).rejects.toMatchObject({ code: 'RESUME_REFUSED' })
+  })
+
+  it.each([
+    [{ game: 'moon', room: 'a' }, /no game "moon".*town, cave/],
+    [{ room: 'a b' }, /not a valid room id/],
+    [{ room: 'cave-1' }, /belongs to the game "cave"/],
+    [{ room: 'a', options: { text: 'a'.repeat(2_000) } }, /at most 1024 bytes/],
+  ])('is not sent to a wrong destination (%#)', async (destination, problem) => {
+    const match = testMatch(town, townRules, { games })
+    await match.join()
+    expect(() => match.room.travel(playerOf(match.room), destination)).toThrow(problem)
+  })
+})
+
+describe('a server with several games', () => {
+  it("gives each its own default room, and refuses another game's room or name", async () => {
+    const lab = new Lab({ game: town, rules: townRules, games, seed: 1 })
+    const inCave = (room: string) => lab.join({ path, room }, cave as never)
+    expect([(await inCave('main')).id, (await lab.join({ path })).id]).toEqual(['cave-main', 'main'])
+    await lab.join({ path, room: 'inn' })
+    await expect(inCave('inn')).rejects.toThrow('GAME_MISMATCH: the room "inn" belongs to the game "town"')
+    await expect(inCave('town-2')).rejects.toMatchObject({ code: 'GAME_MISMATCH' })
+    expect([[...lab.host.rooms.keys()], [...lab.host.roomsOf(cave).keys()]]).toEqual([['main', 'inn'], ['cave-main']])
+  })
+
+  it('lets bots play in their own game only', async () => {
+    const bots = defineBots(cave, { fill: 2, play: () => ({}) })
+    const match = testMatch(town, townRules, { games: [{ game: cave, rules: caveRules, bots }] })
+    await match.join()
+    await match.join()
+    match.room.travel(playerOf(match.room), TO_CAVE)
+    await match.run(2_000)
+    expect([match.room.players.size, match.roomOf(cave, 'cave-1').players.size]).toEqual([1, 2])
+  })
+
+  it('refuses a game twice, and more than eight', () => {
+    expect(() => testMatch(cave, caveRules, { games })).toThrow('two games have the id "cave"')
+    expect(() => testMatch(town, townRules, { games: Array(8).fill(games[0]) })).toThrow('at most 8')
+  })
+
+  it('is checked for travel into a game that it lacks', async () => {
+    const rules = defineRules(town, { onJoin: (room, player) => void room.travel(player, TO_CAVE) })
+    const errors = async (others: typeof games) =>
+      (await checkGame({ game: town, rules, games: others }, { seconds: 1 })).filter(({ level }) => level === 'error')
+    expect(await errors(games)).toEqual([])
+    expect((await errors([]))[0]?.message).toContain('no game "cave"')
+  })
+})
