@@ -161,3 +161,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot write to its disk. Matches go on, but would not survive a restart of all shards."
           action: Free space under --data-dir and --journal-dir, or mend their rights.
+
+      - alert: TickmeshDatabase
+        expr: tickmesh_database_away_seconds > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "The database of {{ $labels.instance }} is away. Matches go on, but nothing is saved, and players cannot join."
+          action: Ask for /readyz on the server's own machine. It says why. Do not restart the server, or it loses what is not saved.

@@ -162,6 +162,7 @@ export const parts: readonly Part[] = [
     pages: [
       page('operations/index.md', 'Overview', 'which page an operator needs'),
       page('operations/settings.md', 'Settings', 'all options of a server as flags and variables'),
+      page('operations/database.md', 'The database', 'SQLite or PostgreSQL, backups, and the data of one player'),
       page('operations/monitoring.md', 'Monitoring', 'health, metrics, the dashboard, logs'),
       page('operations/stopping.md', 'Stopping', 'draining a server or a shard, and how long to wait'),
       page('operations/releases.md', 'Releases', 'new versions while people play, and the way back'),

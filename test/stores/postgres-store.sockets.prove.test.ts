@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
-import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { findServer } from '../../scripts/servers.mjs'
 import { openStore } from '../../server/src/database/open-store.ts'
 import type { RemoteStore } from '../../server/src/database/remote-store.ts'
 import { checkDatabase } from '../../server/src/doctor/database.ts'
@@ -22,80 +23,94 @@ async function newDatabase(name: string): Promise<string> {
   return urlOf(name)
 }
 
-beforeAll(async () => {
-  // The store must not depend on these.
-  postgres = await startPostgres(['synchronous_commit=off', 'wal_writer_delay=10s', 'default_transaction_isolation=serializable'])
-  await postgres.sql(`CREATE USER game PASSWORD 'secret'`)
-  const url = await newDatabase('suite')
-  stores = await Promise.all([url, url, url].map(open))
-})
-
-afterAll(async () => {
-  await Promise.all(stores.map((store) => store.close()))
-  await postgres.end()
-})
-
-storeSuite(anyStore)
-
-it('many races split no save, and each server keeps to four connections', async () => {
-  for (let round = 100; round < 400; round += 3) await Promise.all([0, 1, 2].map((at) => race(anyStore, round + at)))
-  expect((await postgres.sql(`SELECT 1 FROM pg_stat_activity WHERE usename = 'game'`)).length).toBeLessThanOrEqual(12)
-})
-
-it('of many rooms that take a new row at once, one gets it', async () => {
-  const rooms = await Promise.all(Array.from({ length: 8 }, askerOf(anyStore).room))
-  for (let round = 0; round < 30; round++) {
-    const answers = await Promise.all(rooms.map(({ take }) => take(`new-${round}`, 60_000)))
-    expect(answers.filter(({ kind }) => kind === 'taken')).toHaveLength(1)
-  }
-})
-
-it('a server that freezes before the last bytes of its save blocks no row', async () => {
-  let withheld = 0
-  const relay = createServer((near: Socket) => {
-    const far = connect(postgres.port, '127.0.0.1').on('error', () => {})
-    onTestFinished(() => void far.destroy())
-    far.pipe(near).on('error', () => {})
-    near.on('data', (bytes: Buffer) => far.write(bytes.subarray(0, bytes.length - withheld)))
+describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () => {
+  beforeAll(async () => {
+    // The store must not depend on these.
+    postgres = await startPostgres([
+      'synchronous_commit=off',
+      'wal_writer_delay=10s',
+      'default_transaction_isolation=serializable',
+    ])
+    await postgres.sql(`CREATE USER game PASSWORD 'secret'`)
+    const url = await newDatabase('suite')
+    stores = await Promise.all([url, url, url].map(open))
   })
-  await once(relay.listen(0, '127.0.0.1'), 'listening')
-  const frozen = await open(urlOf('suite', (relay.address() as AddressInfo).port))
-  onTestFinished(() => frozen.close().then(() => void relay.close()))
-  const { hold, save } = await askerOf(() => frozen).room()
-  const row = await hold('frozen')
-  // The message that ends a request has five bytes.
-  withheld = 5
-  await expect(save('a', [''], written(row, '1'))).rejects.toThrow('did not answer in time')
-  expect(await (await askerOf(anyStore).room()).take('frozen', 0)).toMatchObject({ kind: 'taken', data: '1' })
-})
 
-it('a wrong password, missing rights and a newer format stop the start, and the doctor finds them', async () => {
-  const url = await newDatabase('newer')
-  expect((await checkDatabase(url, true, false)).level).toBe('ok')
-  expect(await postgres.sql(`SELECT 1 FROM pg_tables WHERE tableowner = 'game'`, 'newer')).toEqual([])
-  await (await open(url)).close()
-  await postgres.sql(`UPDATE tickmesh_meta SET value = '2' WHERE name = 'format'`, 'newer')
-  await postgres.sql('REVOKE CREATE ON SCHEMA public FROM PUBLIC')
-  const causes = { 'format 2': url, password: url.replace('secret', 'secret2'), Grant: urlOf('postgres'), "database's URL": `${url}?tsl` }
-  for (const [cause, wrong] of Object.entries(causes))
-    for (const text of [await open(wrong).catch(String), (await checkDatabase(wrong, true, false)).remedy]) {
-      expect(text).toContain(cause)
-      expect(text).not.toContain('secret')
+  afterAll(async () => {
+    await Promise.all(stores.map((store) => store.close()))
+    await postgres.end()
+  })
+
+  storeSuite(anyStore)
+
+  it('many races split no save, and each server keeps to four connections', async () => {
+    for (let round = 100; round < 400; round += 3) await Promise.all([0, 1, 2].map((at) => race(anyStore, round + at)))
+    expect((await postgres.sql(`SELECT 1 FROM pg_stat_activity WHERE usename = 'game'`)).length).toBeLessThanOrEqual(12)
+  })
+
+  it('of many rooms that take a new row at once, one gets it', async () => {
+    const rooms = await Promise.all(Array.from({ length: 8 }, askerOf(anyStore).room))
+    for (let round = 0; round < 30; round++) {
+      const answers = await Promise.all(rooms.map(({ take }) => take(`new-${round}`, 60_000)))
+      expect(answers.filter(({ kind }) => kind === 'taken')).toHaveLength(1)
     }
-})
+  })
 
-it('health, metrics and the doctor report a crash of the database, which loses no confirmed save', async () => {
-  const url = await newDatabase('crash')
-  const { server, options, visit, get } = await savingServer(url)
-  await visit('ann')
-  await postgres.kill()
-  await vi.waitFor(async () => expect(await get('/readyz')).toMatch(/^ready, but .*the database has been away/), 20_000)
-  expect(Number(/^tickmesh_database_away_seconds (.+)/m.exec(await get('/metrics'))?.[1])).toBeGreaterThan(0)
-  const problems = (await examineServer({ options })).filter(({ level }) => level === 'problem')
-  expect(problems.map(({ code }) => code)).toEqual(expect.arrayContaining(['DATABASE', 'DATABASE_AWAY']))
-  const late = await savingServer(url)
-  await postgres.start()
-  await vi.waitFor(async () => expect(await get('/readyz')).not.toContain('database'), 20_000)
-  await late.visit('ann')
-  expect((await server.accounts?.export('ann'))?.characters).toMatchObject([{ data: { coins: 2 } }])
+  it('a server that freezes before the last bytes of its save blocks no row', async () => {
+    let withheld = 0
+    const relay = createServer((near: Socket) => {
+      const far = connect(postgres.port, '127.0.0.1').on('error', () => {})
+      onTestFinished(() => void far.destroy())
+      far.pipe(near).on('error', () => {})
+      near.on('data', (bytes: Buffer) => far.write(bytes.subarray(0, bytes.length - withheld)))
+    })
+    await once(relay.listen(0, '127.0.0.1'), 'listening')
+    const frozen = await open(urlOf('suite', (relay.address() as AddressInfo).port))
+    onTestFinished(() => frozen.close().then(() => void relay.close()))
+    const { hold, save } = await askerOf(() => frozen).room()
+    const row = await hold('frozen')
+    // The message that ends a request has five bytes.
+    withheld = 5
+    await expect(save('a', [''], written(row, '1'))).rejects.toThrow('did not answer in time')
+    expect(await (await askerOf(anyStore).room()).take('frozen', 0)).toMatchObject({ kind: 'taken', data: '1' })
+  })
+
+  it('a wrong password, missing rights and a newer format stop the start, and the doctor finds them', async () => {
+    const url = await newDatabase('newer')
+    expect((await checkDatabase(url, true, false)).level).toBe('ok')
+    expect(await postgres.sql(`SELECT 1 FROM pg_tables WHERE tableowner = 'game'`, 'newer')).toEqual([])
+    await (await open(url)).close()
+    await postgres.sql(`UPDATE tickmesh_meta SET value = '2' WHERE name = 'format'`, 'newer')
+    await postgres.sql('REVOKE CREATE ON SCHEMA public FROM PUBLIC')
+    const causes = {
+      'format 2': url,
+      password: url.replace('secret', 'secret2'),
+      Grant: urlOf('postgres'),
+      "database's URL": `${url}?tsl`,
+    }
+    for (const [cause, wrong] of Object.entries(causes))
+      for (const text of [await open(wrong).catch(String), (await checkDatabase(wrong, true, false)).remedy]) {
+        expect(text).toContain(cause)
+        expect(text).not.toContain('secret')
+      }
+  })
+
+  it('health, metrics and the doctor report a crash of the database, which loses no confirmed save', async () => {
+    const url = await newDatabase('crash')
+    const { server, options, visit, get } = await savingServer(url)
+    await visit('ann')
+    await postgres.kill()
+    await vi.waitFor(
+      async () => expect(await get('/readyz')).toMatch(/^ready, but .*the database has been away/),
+      20_000,
+    )
+    expect(Number(/^tickmesh_database_away_seconds (.+)/m.exec(await get('/metrics'))?.[1])).toBeGreaterThan(0)
+    const problems = (await examineServer({ options })).filter(({ level }) => level === 'problem')
+    expect(problems.map(({ code }) => code)).toEqual(expect.arrayContaining(['DATABASE', 'DATABASE_AWAY']))
+    const late = await savingServer(url)
+    await postgres.start()
+    await vi.waitFor(async () => expect(await get('/readyz')).not.toContain('database'), 20_000)
+    await late.visit('ann')
+    expect((await server.accounts?.export('ann'))?.characters).toMatchObject([{ data: { coins: 2 } }])
+  })
 })

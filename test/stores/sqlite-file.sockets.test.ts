@@ -37,7 +37,8 @@ it('an operator deletes the account of a player who is in a room', LONG, async (
 it('a restart keeps characters, and commands work with and without a running server', LONG, async () => {
   const [file, copy] = [newFile(), newFile()]
   const program = [...SOURCE_FLAGS, join(import.meta.dirname, '../../tickmesh/src/cli/main.ts')]
-  const tickmesh = async (...args: string[]) => (await promisify(execFile)(process.execPath, [...program, ...args])).stdout
+  const tickmesh = async (...args: string[]) =>
+    (await promisify(execFile)(process.execPath, [...program, ...args])).stdout
   const first = await savingServer(file)
   await first.visit('ann')
   await first.server.close()

@@ -41,7 +41,10 @@ export function storeSuite(store: () => Store): void {
     expect(await town.take('ann')).toEqual({ kind: 'taken', hold: ann.hold, version: 0, data: null })
     expect(await cave.take('ann', 60_000)).toEqual({ kind: 'busy' })
     const runs = [town.run, cave.run, 'none']
-    expect(await ask('renew', { runs })).toEqual({ missing: ['none'], wanted: [{ run: town.run, key: ann.key, hold: ann.hold }] })
+    expect(await ask('renew', { runs })).toEqual({
+      missing: ['none'],
+      wanted: [{ run: town.run, key: ann.key, hold: ann.hold }],
+    })
     expect(await town.save('a', [''], written({ ...ann, frees: true }, '7'))).toBe('saved')
     expect(await cave.take('ann')).toMatchObject({ version: 1, data: '7' })
     expect((await cave.hold('ann')).hold).toBeGreaterThan(ann.hold)
@@ -67,7 +70,9 @@ export function storeSuite(store: () => Store): void {
     const [old, next] = [await room(), await room()]
     await old.hold('dan')
     const eve = await old.hold('eve')
-    expect([await old.take('dan', 0), await next.take('dan', 0), await next.take('eve')]).toMatchObject(Array(3).fill({ kind: 'taken' }))
+    expect([await old.take('dan', 0), await next.take('dan', 0), await next.take('eve')]).toMatchObject(
+      Array(3).fill({ kind: 'taken' }),
+    )
     expect([await old.save('a', [''], written(eve, '1')), await old.take('dan', 0)]).toEqual(['lost', { kind: 'lost' }])
     expect((await ask('renew', { runs: [old.run, next.run] })).missing).toEqual([old.run])
   })
@@ -94,33 +99,53 @@ export function storeSuite(store: () => Store): void {
 
   it('a leaderboard is ordered by score and account, and has the own entry', async () => {
     const { hold, save } = await room()
-    const rows = Object.entries({ a: 5, B: 5, c: 10, d: 70 }).map(async ([name, gold]) => written(await hold(name), name, { gold }))
+    const rows = Object.entries({ a: 5, B: 5, c: 10, d: 70 }).map(async ([name, gold]) =>
+      written(await hold(name), name, { gold }),
+    )
     await save('a', [''], ...(await Promise.all(rows)))
     await save('b', ['a'], written(await hold('d'), 'Dee', { gold: -1 }), written(await hold('c'), 'c'))
     const { top, own } = await ask('board', { board: 'gold', limit: 3, account: 'd' })
-    expect([top.map(({ account }) => account), own]).toEqual([['c', 'B', 'a'], { account: 'd', name: 'Dee', score: -1 }])
+    expect([top.map(({ account }) => account), own]).toEqual([
+      ['c', 'B', 'a'],
+      { account: 'd', name: 'Dee', score: -1 },
+    ])
   })
 
   it('each match is rated once, also if results overlap', async () => {
-    const changes = [{ account: 'gil', name: 'Gil', mu: 2, sigma: -1 }, { account: 'hal', name: 'Hal', mu: -2, sigma: -5 }]
-    const rate = (match: string) => ask('rate', { match, board: 'duel', places: [1, 2], initial: { mu: 25, sigma: 8 }, changes })
+    const changes = [
+      { account: 'gil', name: 'Gil', mu: 2, sigma: -1 },
+      { account: 'hal', name: 'Hal', mu: -2, sigma: -5 },
+    ]
+    const rate = (match: string) =>
+      ask('rate', { match, board: 'duel', places: [1, 2], initial: { mu: 25, sigma: 8 }, changes })
     expect((await Promise.all(['1', '2', '1'].map(rate))).sort()).toEqual([false, true, true])
-    expect(await ask('ratings', { board: 'duel', accounts: ['hal', 'none', 'gil'] })).toEqual([{ mu: 21, sigma: 0.1 }, null, { mu: 29, sigma: 6 }])
-    expect((await ask('exportAccount', { account: 'gil' })).scores).toEqual([{ board: 'duel', name: 'Gil', score: 11, mu: 29, sigma: 6 }])
+    expect(await ask('ratings', { board: 'duel', accounts: ['hal', 'none', 'gil'] })).toEqual([
+      { mu: 21, sigma: 0.1 },
+      null,
+      { mu: 29, sigma: 6 },
+    ])
+    expect((await ask('exportAccount', { account: 'gil' })).scores).toEqual([
+      { board: 'duel', name: 'Gil', score: 11, mu: 29, sigma: 6 },
+    ])
   })
 
   it('only one login adopts a guest, and each login keeps its account', async () => {
-    const logIn = (subject: string, guest: string | null) => ask('logIn', { issuer: 'i', subject, guest, fresh: `new-${subject}` })
+    const logIn = (subject: string, guest: string | null) =>
+      ask('logIn', { issuer: 'i', subject, guest, fresh: `new-${subject}` })
     expect(await ask('isAdopted', { account: 'guest' })).toBe(false)
     const accounts = await Promise.all([logIn('x', 'guest'), logIn('y', 'guest')])
-    expect([['guest', 'new-y'], ['new-x', 'guest']]).toContainEqual(accounts)
+    expect([
+      ['guest', 'new-y'],
+      ['new-x', 'guest'],
+    ]).toContainEqual(accounts)
     expect([await logIn('x', null), await logIn('y', 'other'), await logIn('z', null)]).toEqual([...accounts, 'new-z'])
     expect(await ask('isAdopted', { account: 'guest' })).toBe(true)
   })
 
   it('bans expire, can be lifted, and are sent only after a change', async () => {
     const banOf = async (account: string) => (await ask('exportAccount', { account })).ban
-    for (const [subject, ms] of Object.entries({ long: 3_600_000, ever: null, short: 1 })) await ask('ban', { subject, ms, reason: 'spam' })
+    for (const [subject, ms] of Object.entries({ long: 3_600_000, ever: null, short: 1 }))
+      await ask('ban', { subject, ms, reason: 'spam' })
     await vi.waitFor(async () => expect(await banOf('short')).toBeNull(), { interval: 2 })
     expect((await banOf('long'))?.ms).toBeCloseTo(3_600_000, -6)
     const { revision = '', bans } = (await ask('bans', { revision: '' })) ?? {}
@@ -170,7 +195,12 @@ export async function race(store: () => Store, round: number): Promise<void> {
   const save = (id: string) => async () => {
     if ((await old.save(id, [''], ...rows.map((row) => written(row, id)))) === 'saved') winners.push(id)
   }
-  const steps = [save('1'), async () => seen.push(await left.take(a, 0)), save('2'), async () => seen.push(await right.take(b, 0))]
+  const steps = [
+    save('1'),
+    async () => seen.push(await left.take(a, 0)),
+    save('2'),
+    async () => seen.push(await right.take(b, 0)),
+  ]
   await Promise.all(steps.map((_, at) => steps[(at + round) % steps.length]?.()))
   expect(winners.length).toBeLessThan(2)
   expect(seen).toMatchObject(Array(2).fill({ kind: 'taken', data: winners[0] ?? null }))

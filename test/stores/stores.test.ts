@@ -48,7 +48,11 @@ it('a request for which the disk is too full does not fail the others of its bat
   const { store } = emptySqlite()
   store.query('PRAGMA max_page_count = 40')
   const answers: unknown[] = []
-  const ban = (reason: string, at: number) => ({ name: 'ban' as const, given: { subject: `${at}`, ms: null, reason }, done: answers.push.bind(answers) })
+  const ban = (reason: string, at: number) => ({
+    name: 'ban' as const,
+    given: { subject: `${at}`, ms: null, reason },
+    done: answers.push.bind(answers),
+  })
   store.askAll(['a', 'x'.repeat(500_000), 'b\0c'].map(ban))
   expect(answers).toMatchObject([{ ok: true }, { problem: expect.stringContaining('full') }, { ok: true }])
   expect(store.query('SELECT reason FROM tickmesh_bans')).toEqual([{ reason: 'a' }, { reason: 'b\ufffdc' }])

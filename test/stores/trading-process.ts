@@ -14,6 +14,6 @@ for (const key of ['left', 'right']) {
 for (let count = 1; count < 10_000; count++) {
   const rows = holds.map((hold) => ({ ...hold, content: { version: 0, data: `${count} `.repeat(30_000) } }))
   await database.request('save', { run, id: `${count}`, known: ['', `${count - 1}`], rows })
-  console.log(`${count}`)
+  process.stdout.write(`${count}\n`)
 }
 process.exit(1)

@@ -89,6 +89,7 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
       },
       { as: 'bans', sql: ACTIVE_BANS },
     ],
-    result: ({ changed, bans }) => (bans === undefined ? null : { revision: String(changed?.[0]?.value), bans: typed(bans) }),
+    result: ({ changed, bans }) =>
+      bans === undefined ? null : { revision: String(changed?.[0]?.value), bans: typed(bans) },
   },
 }

@@ -27,7 +27,11 @@ export function accountsOf(database: Pick<Database, 'request'>, timer: TickTimer
   return {
     async export(account) {
       const { characters, ...rest } = await database.request('exportAccount', { account: checked(account) })
-      const read = characters.map(({ key, version, data }) => ({ name: key.split(':')[1] ?? '', version, data: parsed(data) }))
+      const read = characters.map(({ key, version, data }) => ({
+        name: key.split(':')[1] ?? '',
+        version,
+        data: parsed(data),
+      }))
       return { account, characters: read, ...rest }
     },
     async delete(account) {
@@ -38,7 +42,11 @@ export function accountsOf(database: Pick<Database, 'request'>, timer: TickTimer
         if ((await database.request('deleteAccount', { account: checked(account), silentMs })) === 'deleted') return
         await new Promise<void>((resolve) => timer.wakeAt(timer.nowMs() + RETRY_MS, resolve))
       }
-      throw new NetError('NOT_READY', `a room still has the character of "${account}".`, 'Ban the account, and try again.')
+      throw new NetError(
+        'NOT_READY',
+        `a room still has the character of "${account}".`,
+        'Ban the account, and try again.',
+      )
     },
   }
 }

@@ -33,14 +33,20 @@ export const BOARD_SQL: Transactions<keyof BoardOperations> = {
       },
     ],
     result({ rated }, { accounts }) {
-      const ratings = new Map(typed<Rating & { account: string }>(rated).map(({ account, ...rating }) => [account, rating]))
+      const ratings = new Map(
+        typed<Rating & { account: string }>(rated).map(({ account, ...rating }) => [account, rating]),
+      )
       return accounts.map((account) => ratings.get(account) ?? null)
     },
   },
   rate: {
     parameters: { match: 'text', board: 'text', places: 'text', mu: 'number', sigma: 'number', changes: 'list' },
     isDurable: true,
-    derive: ({ initial, places, changes }) => ({ ...initial, places: JSON.stringify(places), changes: summed(changes) }),
+    derive: ({ initial, places, changes }) => ({
+      ...initial,
+      places: JSON.stringify(places),
+      changes: summed(changes),
+    }),
     steps: [
       {
         as: 'counted',

@@ -63,7 +63,8 @@ export async function visitStore(given: string): Promise<RemoteStore> {
   const where = placeOf(given)
   const open = () => openStore(where, { endsRuns: false })
   if (isUrl(where)) return open()
-  if (!existsSync(where)) throw unusable(where, "It does not exist. Run this in the server's folder, with its --database")
+  if (!existsSync(where))
+    throw unusable(where, "It does not exist. Run this in the server's folder, with its --database")
   return dialStore(where).catch(open)
 }
 

@@ -141,7 +141,8 @@ class RequestError extends Error {
 }
 
 async function connectionsTo(url: string): Promise<Postgres> {
-  if (!/^postgres(ql)?:/i.test(url)) throw new Error('A URL must begin with postgres://. For SQLite, give a plain path.')
+  if (!/^postgres(ql)?:/i.test(url))
+    throw new Error('A URL must begin with postgres://. For SQLite, give a plain path.')
   return postgresAt(url, CONNECTIONS).catch((error: unknown) => {
     throw error instanceof NetError ? new RequestError(error) : error
   })

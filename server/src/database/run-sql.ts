@@ -55,7 +55,15 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
     },
   },
   save: {
-    parameters: { run: 'text', id: 'text', known: 'list', holds: 'list', contents: 'list', scores: 'list', freed: 'list' },
+    parameters: {
+      run: 'text',
+      id: 'text',
+      known: 'list',
+      holds: 'list',
+      contents: 'list',
+      scores: 'list',
+      freed: 'list',
+    },
     isDurable: true,
     derive: ({ rows }) => ({
       holds: rows.filter(({ mayBeFree }) => !mayBeFree).map(holdOf),
@@ -102,7 +110,10 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
     steps: [
       { as: 'alive', sql: `SELECT id FROM tickmesh_runs WHERE id IN ${RUNS} ORDER BY id FOR UPDATE`, endsIf: 'none' },
       `UPDATE tickmesh_runs SET seen_ms = :now WHERE id IN ${RUNS}`,
-      { as: 'wanted', sql: `SELECT run, key, hold FROM tickmesh_saved WHERE run IN ${RUNS} AND run IS NOT NULL AND wanted = 1` },
+      {
+        as: 'wanted',
+        sql: `SELECT run, key, hold FROM tickmesh_saved WHERE run IN ${RUNS} AND run IS NOT NULL AND wanted = 1`,
+      },
     ],
     result({ alive = [], wanted }, { runs }) {
       const ids = new Set(alive.map(({ id }) => id))

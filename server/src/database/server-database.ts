@@ -23,7 +23,10 @@ export interface ServerDatabase {
   close(): Promise<void>
 }
 
-export async function openDatabase(options: DatabaseOptions, parts: Omit<SavesOptions, 'store'>): Promise<ServerDatabase> {
+export async function openDatabase(
+  options: DatabaseOptions,
+  parts: Omit<SavesOptions, 'store'>,
+): Promise<ServerDatabase> {
   const store = await storeOf(options)
   const saves = new Saves({ ...parts, store })
   return {
@@ -36,7 +39,11 @@ export async function openDatabase(options: DatabaseOptions, parts: Omit<SavesOp
 async function storeOf(options: DatabaseOptions): Promise<Store & { close?(): Promise<void> }> {
   const { database: where = DEFAULT_DATABASE, cluster, shareDatabase } = options
   if (typeof where !== 'string' || where === '')
-    throw new NetError('BAD_ARGUMENT', 'the option database is empty, or no text.', "Give a path, a postgres:// URL, or 'memory'.")
+    throw new NetError(
+      'BAD_ARGUMENT',
+      'the option database is empty, or no text.',
+      "Give a path, a postgres:// URL, or 'memory'.",
+    )
   if (isUrl(where)) return openStore(where, { endsRuns: false })
   if (shareDatabase !== undefined) return dialStore(await shareDatabase(where))
   if (cluster !== undefined) throw clusterNeedsPostgres(where)

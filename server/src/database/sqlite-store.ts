@@ -108,7 +108,8 @@ export class SqliteStore implements Store {
 
   #run({ steps }: Statements, given: Readonly<Record<string, Value>>): Found {
     const now = this.#host.nowMs()
-    const read = (name: string) => (name === 'now' ? now : name === 'drawn' ? this.#host.drawId() : (given[name] ?? null))
+    const read = (name: string) =>
+      name === 'now' ? now : name === 'drawn' ? this.#host.drawId() : (given[name] ?? null)
     const found: Record<string, Row[]> = {}
     for (const step of steps) {
       const { statement, names } = this.#prepare(typeof step === 'string' ? step : step.sql)

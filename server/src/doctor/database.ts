@@ -14,7 +14,12 @@ export async function checkDatabase(given: string, isShard: boolean, isRunning: 
   if (isShard && !isUrl(given) && !isRunning)
     return problemOf('DATABASE', clusterNeedsPostgres(given), 'The shard does not start.')
   if (given === 'memory')
-    return warning('DATABASE', 'The database is in memory.', 'Players lose all progress when the server stops.', 'Give --database a file or a postgres:// URL.')
+    return warning(
+      'DATABASE',
+      'The database is in memory.',
+      'Players lose all progress when the server stops.',
+      'Give --database a file or a postgres:// URL.',
+    )
   const where = placeOf(given)
   try {
     if (!isUrl(where)) return ok('DATABASE', await examineFile(where, isRunning))
@@ -38,6 +43,7 @@ async function examineFile(file: string, isRunning: boolean): Promise<string> {
   const handle = openSync(file, 'r+')
   const length = readSync(handle, start)
   closeSync(handle)
-  if (length > 0 && String(start) !== SQLITE_HEADER) throw new Error('It is no SQLite file. Check the path, or restore a backup.')
+  if (length > 0 && String(start) !== SQLITE_HEADER)
+    throw new Error('It is no SQLite file. Check the path, or restore a backup.')
   return `The database ${file} can be written.`
 }

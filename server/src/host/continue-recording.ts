@@ -3,6 +3,8 @@ import { type GameDescription, packedLevelOf, packValuesBack, type Replica } fro
 import { SessionLedger } from '../room/backup/session-ledger.ts'
 import { levelFor, type NextVersion, upgradeReplica } from '../room/backup/upgrade-room.ts'
 import { wayBackOf } from '../room/rules/rules.ts'
+import type { Definition } from '../room/saves/character-data.ts'
+import type { MemoryStore } from '../store/memory-store.ts'
 import type { RoomRunner } from './room-runner.ts'
 
 export interface RecordedMatch {
@@ -13,6 +15,8 @@ export interface RecordedMatch {
   readonly secretSeed: number
   /** In a rollback: the rules of the recorded version, for their `upgrade.back`. */
   readonly fromRules: object | undefined
+  /** The store of the host. With it, each player gets a new character, if the rules have one. */
+  readonly database?: MemoryStore
 }
 
 /**
@@ -22,11 +26,14 @@ export interface RecordedMatch {
 export function continueRecording(
   host: { readonly game: NextVersion['game']; readonly runner: Pick<RoomRunner, 'restoreRoom'> },
   rules: object,
-  { room: id, from, match, secretSeed, fromRules = {} }: RecordedMatch,
+  { room: id, from, match, secretSeed, fromRules = {}, database }: RecordedMatch,
 ): string[] {
   const { game, world } = match.sim
   const ledger = new SessionLedger(game.maxPlayers)
-  for (const player of match.book.players.values()) ledger.apply([['who', player.seat, { id: player.id }]])
+  const { character }: { character?: { definition: Definition } } = rules
+  const players = [...match.book.players.values()]
+  for (const { seat, id } of players) ledger.apply([['who', seat, { id, ...(character && { identity: { id, isGuest: true } }) }]])
+  if (character && database) giveCharacters(ledger, database, character.definition, players)
   const head = {
     ...{ game: game.id, schema: game.schemaHash, build: '', tickRate: game.tickRate, worldInts: game.worldInts },
     ...{ historyTicks: 1, secretSeed, publicSeed: world.seed, created: {} },
@@ -38,4 +45,18 @@ export function continueRecording(
   const replica = upgradeReplica(next, from, { head, match, ledger }, valuesBack, level)
   const room = host.runner.restoreRoom(id, { epoch: [1, 1, 1], created: {} }, replica)
   return room.seats.players.flatMap(({ who }) => who.pass?.nextSecret() ?? [])
+}
+
+function giveCharacters(ledger: SessionLedger, database: MemoryStore, definition: Definition, players: readonly { readonly id: string }[]): void {
+  const { name = 'main', migrations = [] } = definition
+  database.ask('openRun', null, (opened) => {
+    if (!opened.ok) return
+    ledger.apply([['run', opened.result, ['']]])
+    for (const { id: account } of players) {
+      const key = `player:${name}:${account}`
+      database.ask('take', { run: opened.result, key, account }, (answer) => {
+        if (answer.ok && answer.result.kind === 'taken') ledger.apply([['row', key, answer.result.hold, migrations.length, '{}', false]])
+      })
+    }
+  })
 }

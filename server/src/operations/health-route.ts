@@ -47,9 +47,12 @@ function overloadText({ lostShare, overloadedRooms, playedRooms }: TickHealth): 
 /** The answer of a server that is ready. Only operators get the details, which name addresses inside the cluster. */
 export function readyText(source: ReadinessSource, withDetails: boolean): string {
   const { authority, otherShards = '' } = source
-  const troubles = [tickTrouble(source), authorityTrouble(authority, withDetails), databaseTrouble(source, withDetails), otherShards].filter(
-    (text) => text !== '',
-  )
+  const troubles = [
+    tickTrouble(source),
+    authorityTrouble(authority, withDetails),
+    databaseTrouble(source, withDetails),
+    otherShards,
+  ].filter((text) => text !== '')
   return troubles.length === 0 ? 'ready' : `ready, but ${troubles.join('; ')}`
 }
 

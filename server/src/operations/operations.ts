@@ -193,7 +193,15 @@ export class Operations {
     const { host, maxConnections } = this.server
     const { leaseLeftMs, waitsFor, hasCalmOthers, authority } = figures ?? {}
     const own = { ...tickHealthOf(host.runner), phase: this.phase, connections: host.stats.connections, maxConnections }
-    return { ...own, hasCalmOthers, leaseLeftMs, waitsFor, authority, database: this.server.saves?.database, otherShards: this.server.sharedPort?.trouble() }
+    return {
+      ...own,
+      hasCalmOthers,
+      leaseLeftMs,
+      waitsFor,
+      authority,
+      database: this.server.saves?.database,
+      otherShards: this.server.sharedPort?.trouble(),
+    }
   }
 
   private get measured(): MetricsSource {

@@ -156,10 +156,22 @@ const AUTHORITY_METRICS: readonly (readonly [...Described, read: (status: Author
 
 /** Only servers with a database have these. */
 const DATABASE_METRICS: readonly (readonly [...Described, read: (saves: Saves) => number])[] = [
-  ['tickmesh_database_away_seconds', 'For how long the database has not answered; 0: it answers.', ({ database }) => database.awayMs / 1000],
+  [
+    'tickmesh_database_away_seconds',
+    'For how long the database has not answered; 0: it answers.',
+    ({ database }) => database.awayMs / 1000,
+  ],
   ['tickmesh_database_requests_total', 'Requests to the database.', ({ database }) => database.counts.requests],
-  ['tickmesh_database_failures_total', 'Requests that failed, or got no answer in time.', ({ database }) => database.counts.failures],
-  ['tickmesh_database_rooms_unsaved', 'Rooms with changes that the database lacks.', ({ unsavedRooms }) => unsavedRooms],
+  [
+    'tickmesh_database_failures_total',
+    'Requests that failed, or got no answer in time.',
+    ({ database }) => database.counts.failures,
+  ],
+  [
+    'tickmesh_database_rooms_unsaved',
+    'Rooms with changes that the database lacks.',
+    ({ unsavedRooms }) => unsavedRooms,
+  ],
 ]
 
 /** Each value of a label, such as an error code, with its figure. No value may occur twice. */

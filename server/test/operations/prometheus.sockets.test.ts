@@ -84,6 +84,7 @@ const CAUSES: Readonly<Record<string, Partial<Record<keyof typeof HEALTHY, strin
   TickmeshAuthority: { tickmesh_cluster_authority_can_vote: '1x10 0x19' },
   TickmeshRoomsUnsafe: { tickmesh_cluster_rooms_unsafe: '0x10 4x19' },
   TickmeshStandbyBehind: { tickmesh_cluster_standby_lag_seconds: '0.1x10 3x19' },
+  TickmeshDatabase: { tickmesh_database_away_seconds: '0x10 5+60x19' },
   TickmeshDisk: { tickmesh_cluster_unsaved_seconds: '0x10 5+60x19' },
 }
 

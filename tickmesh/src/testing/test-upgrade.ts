@@ -56,7 +56,7 @@ const PATH = { rttMs: 50 }
 
 /**
  * Tests `rules.upgrade` with recorded matches. After each upgrade, the players come back to their seats, and play with
- * random inputs. Recordings have no timers, effects and identities, so the upgraded rooms have none.
+ * random inputs. Recordings have no timers, effects and identities, so the upgraded rooms have none. Characters are new.
  *
  *     const { failures } = await testUpgrade(game, rules, { from: oldGame, recordings: [readFileSync(file)] })
  *     expect(failures).toEqual([])
@@ -112,7 +112,7 @@ async function playOn<S extends Shape>(
   const errors = new GameErrors()
   const lab = new Lab({ keepsPlayers: true, game, rules, seed: match.tick, log: errors.log })
   const { secretSeed } = journal.head
-  const recorded = { room: ROOM, from: describeGame(journal.game), fromRules, match, secretSeed }
+  const recorded = { room: ROOM, from: describeGame(journal.game), fromRules, match, secretSeed, database: lab.database }
   try {
     const tokens = continueRecording(lab.host, rules, recorded)
     const joins = tokens.map((resume, seat) => {

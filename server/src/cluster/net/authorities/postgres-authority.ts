@@ -74,4 +74,3 @@ export async function openPostgres(text: string): Promise<Authority> {
     close: async () => connections.close(),
   }
 }
-

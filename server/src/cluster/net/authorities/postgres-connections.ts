@@ -51,7 +51,8 @@ export class PostgresConnections {
    * Returns the result of the last one, after the commit. Only a single statement can have `values`.
    */
   async run(statements: readonly string[], signal: AbortSignal, values?: unknown[]): Promise<QueryResult | undefined> {
-    const ssl = this.#idle.size > 0 ? undefined : this.#tls && { host: this.#config.host, ...(await readStoreTls(this.#tls)) }
+    const ssl =
+      this.#idle.size > 0 ? undefined : this.#tls && { host: this.#config.host, ...(await readStoreTls(this.#tls)) }
     signal.throwIfAborted()
     const [kept] = this.#idle
     if (kept !== undefined) this.#idle.delete(kept)

@@ -87,5 +87,9 @@ export function postgresProblem(at: StoreHost, error: unknown, signal: AbortSign
   const state = sqlStateOf(error)
   if (state === undefined || !(error instanceof Error)) return connectionProblem(at, error, signal)
   const problem = `PostgreSQL at ${formatHost(at)} refused: ${error.message} (${state}).`
-  return new NetError('CONNECT_FAILED', problem, (state === '42501' ? grant : REMEDIES[state]) ?? "Look at PostgreSQL's log.")
+  return new NetError(
+    'CONNECT_FAILED',
+    problem,
+    (state === '42501' ? grant : REMEDIES[state]) ?? "Look at PostgreSQL's log.",
+  )
 }
