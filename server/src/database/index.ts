@@ -1,5 +1,7 @@
 /** `@tickmesh/server/database`: what the commands of `tickmesh` need of the database. Games cannot rely on it. */
+export { subjectOf } from '../connections/bans.ts'
 export { Database } from '../store/database.ts'
+export { checkedBan } from '../store/stored-bans.ts'
 export { accountsOf } from './accounts.ts'
 export { openStore, placeOf, visitStore } from './open-store.ts'
 export { DEFAULT_DATABASE } from './server-database.ts'

@@ -1,5 +1,5 @@
 /** `tickmesh account`: exports, deletes or bans an account in the game's database, also while the server runs. */
-import { accountsOf, Database, visitStore } from '@tickmesh/server/database'
+import { accountsOf, checkedBan, Database, subjectOf, visitStore } from '@tickmesh/server/database'
 import { realTime } from '../local/real-time.ts'
 import { DATABASE_FLAGS, findDatabase } from '../project/game-database.ts'
 import { ProjectError } from '../project/project-error.ts'
@@ -28,11 +28,11 @@ const ACTIONS: Readonly<Record<string, (task: Task) => Promise<string>>> = {
     return `Deleted the characters, scores and logins of "${id}".`
   },
   async ban({ database, id, hours, reason }) {
-    await database.request('ban', { subject: id, ms: hours === 0 ? null : hours * HOUR_MS, reason })
+    await database.request('ban', checkedBan(subjectOf(id), { reason, ...(hours > 0 && { ms: hours * HOUR_MS }) }))
     return `Banned "${id}" for ${hours === 0 ? 'ever' : `${hours} h`}.`
   },
   async unban({ database, id }) {
-    await database.request('ban', { subject: id, ms: 0, reason: '' })
+    await database.request('ban', { subject: subjectOf(id), ms: 0, reason: '' })
     return `"${id}" has no ban now.`
   },
 }
