@@ -319,7 +319,7 @@ export class ServerRoom implements TickedRoom {
       this.abandon({ code: 'INTERNAL', message: 'The room could not be restored. Join again.' })
       throw error
     }
-    this.departures.restore(replica.ledger.departures.values(), seats.players)
+    this.departures.restore(replica.ledger.departures.values(), this.seats.players)
     this.lifecycle.restored()
   }
 
