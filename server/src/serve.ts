@@ -22,7 +22,7 @@ import type { BotDoor } from './host/bot-seats.ts'
 import type { Reserve } from './host/reservations.ts'
 import { RoomHost } from './host/room-host.ts'
 import type { ServerStats } from './host/server-stats.ts'
-import { queuesOf } from './lobby/lobby-options.ts'
+import { chatOf, queuesOf } from './lobby/lobby-options.ts'
 import type { LobbyRanks } from './lobby/lobby-server.ts'
 import type { OwnLobby } from './lobby/own-lobby.ts'
 import type { QueueGames } from './lobby/ranked/queue-options.ts'
@@ -37,10 +37,12 @@ import { RefusalLog } from './operations/refusal-log.ts'
 import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
 import { RealTickTimer } from './real-timer.ts'
 import type { Room, Rules } from './room/rules/rules-api.ts'
+import { ServerBans } from './server-bans.ts'
 import { serverNeedsDatabase } from './settings/needs-database.ts'
 import type { InnerOptions, ServeOptions } from './settings/serve-options.ts'
 import type { ClusterServer, PlayersPort } from './shard/cluster-server.ts'
 import type { ServeClusterOptions, ServerCluster } from './shard/options.ts'
+import type { BanOptions } from './store/stored-bans.ts'
 import { attachFront, checkAttachTo } from './transport/attached-front.ts'
 import { listenOn } from './transport/choose-front.ts'
 import { setUpRtc } from './transport/choose-rtc.ts'
@@ -74,6 +76,15 @@ export interface Server<S extends Shape = Shape> {
    * shard. Throws ROOM_FULL if no seat is free, and BAD_STATE if the option `tickets` is not set.
    */
   reserve(seat: Reserve): Promise<string>
+  /**
+   * Bans an account, a player's identity or an IP address on all shards, and removes its clients. Resolves when the
+   * database has the ban. Rejects with NOT_READY while the database is away.
+   *
+   *     await server.ban(player.identity, { ms: 86_400_000, reason: 'Cheating' })
+   */
+  ban(subject: unknown, options?: BanOptions): Promise<void>
+  /** Lifts a ban that `ban` has made. */
+  unban(subject: unknown): Promise<void>
   /** Clears the statistics of how late ticks began, to start a new measurement. */
   resetLateness(): void
   /**
@@ -117,6 +128,7 @@ export async function serve<S extends Shape>(
 ): Promise<Server<S>> {
   const opened: Opened = {}
   return assemble(game, rules, options, opened).catch(async (error: unknown) => {
+    await opened.bans?.close()
     await opened.database?.close()
     throw error
   })
@@ -124,6 +136,7 @@ export async function serve<S extends Shape>(
 
 /** What must be closed again if the server does not start. */
 interface Opened {
+  bans?: ServerBans
   database?: ServerDatabase | undefined
 }
 
@@ -150,7 +163,7 @@ async function assemble<S extends Shape>(
   const ranks = database && (await ranksOf(options, games, database))
   const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, log, ranks))
   shardMayAct = cluster?.hostOptions.mayAct
-  const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, log, ranks) : undefined
+  const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, log, ranks, options) : undefined
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
   const files = record === undefined ? undefined : new JournalFiles(record.dir, log)
@@ -169,6 +182,8 @@ async function assemble<S extends Shape>(
     syncTest: options.syncTest ?? development,
     log,
   })
+  const bans = await ServerBans.start(host.bans, options, log)
+  opened.bans = bans
   let isClosed = false
   const watched = {
     host,
@@ -185,6 +200,7 @@ async function assemble<S extends Shape>(
       ownLobby?.close()
       return close({ front, rtc, host, effectsMs }, cluster, files)
         .finally(onClosed)
+        .finally(() => bans.close())
         .finally(database?.close)
         .finally(flush)
     },
@@ -228,7 +244,7 @@ async function assemble<S extends Shape>(
   carrier = front.name
   const players = { path, limits, onDefect, knock, handleRequest, tls: app ? app instanceof TlsServer : Boolean(tls) }
   const url = (): string => directUrl(nameOf(options.host), { ...players, port: front.port })
-  const parts = { accounts: database?.accounts, url, front, rtc, host, ownLobby, operations }
+  const parts = { accounts: database?.accounts, bans, url, front, rtc, host, ownLobby, operations }
   await startWith(app, { ...parts, players, cluster, dashboard, log, isClosed: () => isClosed })
   return serverOf({ ...parts, answerPage: pageInApp(page, log, cluster?.findFile), cluster: cluster?.operator })
 }
@@ -341,6 +357,7 @@ interface Made<S extends Shape> extends Pick<Server<S>, 'accounts' | 'answerPage
   readonly front: Front
   readonly rtc: RtcRoute
   readonly host: RoomHost<S>
+  readonly bans: ServerBans
   readonly ownLobby: OwnLobby | undefined
   readonly operations: Operations
 }
@@ -372,6 +389,8 @@ function serverOf<S extends Shape>(made: Made<S>): Server<S> {
     },
     resetLateness: () => host.resetLateness(),
     reserve: (seat) => host.reserve(seat),
+    ban: (subject, options) => made.bans.ban(subject, options),
+    unban: (subject) => made.bans.unban(subject),
     drainMs: operations.drainMs,
     drain: (drainOptions) => operations.drain(drainOptions),
     close: () => operations.close(),
@@ -407,6 +426,7 @@ async function shardOf(
 ): Promise<ClusterServer> {
   const { ClusterServer: ShardCluster } = await import('./shard/cluster-server.ts')
   return new ShardCluster(options, {
+    chat: chatOf(lobby),
     ranks,
     log,
     handshakeMs: limits.handshakeMs,
@@ -418,11 +438,17 @@ async function shardOf(
 }
 
 /** The code of the lobby is loaded only here, because many servers have none. */
-async function lobbyOf(games: readonly Game[], log: Log, ranks: LobbyRanks | undefined): Promise<OwnLobby> {
+async function lobbyOf(
+  games: readonly Game[],
+  log: Log,
+  ranks: LobbyRanks | undefined,
+  { lobby }: ServeOptions,
+): Promise<OwnLobby> {
   const { OwnLobby } = await import('./lobby/own-lobby.ts')
   const { default: xxhash } = await import('xxhash-wasm')
   const { h32 } = await xxhash()
   return new OwnLobby({
+    chat: chatOf(lobby),
     ranks,
     log,
     maxPlayers: Math.max(...games.map(({ maxPlayers }) => maxPlayers)),

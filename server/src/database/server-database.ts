@@ -4,16 +4,17 @@ import { Saves, type SavesOptions } from '../room/saves/saves.ts'
 import { MemoryStore } from '../store/memory-store.ts'
 import type { Store } from '../store/store-api.ts'
 import { type Accounts, accountsOf } from './accounts.ts'
+import { DEFAULT_DATABASE } from './default-database.ts'
 import { dialStore, openStore } from './open-store.ts'
 import { isUrl } from './requests.ts'
-
-export const DEFAULT_DATABASE = 'data/tickmesh.db'
 
 export interface DatabaseOptions {
   readonly database?: string
   readonly cluster?: object
   /** On a shard with a supervisor: has the supervisor open the file for all its shards. Returns the file's path. */
   readonly shareDatabase?: (where: string) => Promise<string>
+  /** Where that supervisor runs, and so looks for the file. A new build may lie in another folder. */
+  readonly supervisorFolder?: string
 }
 
 export interface ServerDatabase {

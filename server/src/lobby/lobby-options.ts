@@ -35,3 +35,7 @@ export function queuesOf(lobby: boolean | LobbyOptions | undefined): LobbyOption
   const queues = typeof lobby === 'object' ? lobby?.queues : undefined
   return Object.keys(queues ?? {}).length > 0 ? queues : undefined
 }
+
+export function chatOf(lobby: boolean | LobbyOptions | undefined): LobbyOptions['chat'] {
+  return typeof lobby === 'object' ? lobby.chat : undefined
+}

@@ -12,7 +12,9 @@ import type { Boards } from '../store/boards.ts'
 import { noBoards } from '../store/no-boards.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { ChannelFeeds } from './channel-feeds.ts'
+import { ChatCheck } from './chat-check.ts'
 import { LobbyClient, type LobbyClientHost, type LobbyRequest } from './lobby-client.ts'
+import type { LobbyOptions } from './lobby-options.ts'
 import { LobbyParties } from './lobby-parties.ts'
 import { LobbyRequests } from './lobby-requests.ts'
 import { type LobbyBackend, lobbyOf } from './lobby-service.ts'
@@ -28,6 +30,7 @@ export interface LobbyRanks {
 }
 
 export interface LobbyServerOptions {
+  readonly chat?: LobbyOptions['chat']
   readonly ranks?: LobbyRanks | undefined
   readonly backend: LobbyBackend
   readonly timer: TickTimer
@@ -52,6 +55,7 @@ export class LobbyServer implements LobbyClientHost {
   private readonly people = new SentItems<LobbyPerson>()
   private readonly clients = new Map<string, LobbyClient>()
   readonly parties: LobbyParties
+  private readonly chat: ChatCheck
   private readonly requests: LobbyRequests
   private readonly queued: QueuedClients | undefined
   /** The lobby that knows of the clients here. A shard that joins the cluster again gets a new one. */
@@ -63,6 +67,11 @@ export class LobbyServer implements LobbyClientHost {
     this.options = options
     const { backend, timer, entropy } = options
     const onFailure = (error: unknown): void => this.failed(error)
+    const publish = (channel: string, name: string, text: string): void => {
+      backend.lobby?.say(channel, name, text)
+      this.feeds.update(backend.lobby)
+    }
+    this.chat = new ChatCheck({ hook: options.chat, timer, log: options.log, publish, onFailure })
     this.parties = new LobbyParties({ backend, timer, clients: this.clients, onFailure })
     this.queued = options.ranks?.openQueues?.(options)
     this.requests = new LobbyRequests(backend, this.parties, entropy)
@@ -130,11 +139,8 @@ export class LobbyServer implements LobbyClientHost {
         return this.lists.show(client, request.filter, this.options.backend)
       case 'listen':
         return this.feeds.listen(client, request.channel, lobby)
-      case 'say': {
-        const text = safeLine(request.text)
-        if (text !== '') lobby?.say(request.channel, client.about.name, text)
-        return this.feeds.update(lobby)
-      }
+      case 'say':
+        return this.chat.say(client, request.channel, request.text)
       case 'board':
         return client.answer(request.q, async () => {
           if (this.options.ranks === undefined) throw noBoards()

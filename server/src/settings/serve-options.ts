@@ -21,7 +21,7 @@ import type { WebRtcOptions } from '../transport/rtc-options.ts'
 import type { SharedPort } from '../transport/shared-port.ts'
 
 /** What the commands of `tickmesh` may pass to `serve` besides. */
-export interface InnerOptions extends ServeOptions, Pick<DatabaseOptions, 'shareDatabase'> {
+export interface InnerOptions extends ServeOptions, Pick<DatabaseOptions, 'shareDatabase' | 'supervisorFolder'> {
   /** Further games beside the first one. */
   readonly games?: readonly GameWithRules[]
   readonly sharedPort?: SharedPort

@@ -420,7 +420,7 @@ export const SETTINGS_GROUPS: readonly SettingsGroup[] = [
   { title: 'Health, metrics, logs', settings: operations },
   { title: 'Cluster', settings: cluster },
   { title: 'WebRTC', settings: webrtc },
-  { title: 'Tickets', settings: tickets },
+  { title: 'Logins and tickets', settings: tickets },
   { title: 'Limits for clients', settings: limits },
 ]
 

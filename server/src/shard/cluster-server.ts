@@ -29,6 +29,7 @@ import type { Limits } from '../connections/limits.ts'
 import type { HostOptions } from '../host/host-options.ts'
 import type { ReservedSeats } from '../host/reservations.ts'
 import type { RoomHost } from '../host/room-host.ts'
+import type { LobbyOptions } from '../lobby/lobby-options.ts'
 import { type LobbyRanks, LobbyServer } from '../lobby/lobby-server.ts'
 import { LobbyService } from '../lobby/lobby-service.ts'
 import { callGuarded } from '../log/call-guarded.ts'
@@ -48,6 +49,7 @@ import { standbyBuildOfAll } from './standby-build.ts'
 
 export interface ClusterServerParts {
   readonly log: Log
+  readonly chat?: LobbyOptions['chat']
   readonly ranks?: LobbyRanks | undefined
   readonly handshakeMs: number
   /** On a port that shards share: the query that leads to this one. It stands in place of the shard's URL. */
@@ -148,9 +150,9 @@ export class ClusterServer {
       (room, identities) => this.#keepSeats(room, identities),
       keyring.encrypts,
     )
-    const { timer, entropy, log } = parts
+    const { timer, entropy, log, ranks, chat } = parts
     const hidesUrls = isProxy || parts.query !== undefined
-    this.#lobby = new LobbyServer({ timer, entropy, log, backend: this.#lobbyService, ranks: parts.ranks, hidesUrls })
+    this.#lobby = new LobbyServer({ timer, entropy, log, backend: this.#lobbyService, ranks, chat, hidesUrls })
     this.#gate = new RoomGate(() => this.#runtime && finder, {
       owned: (room) => this.#rooms?.epochOf(room),
       standsBy: (room) => this.#rooms?.standsBy(room) === true,

@@ -79,6 +79,8 @@ export interface MachineCalls {
 export interface DatabaseCalls {
   /** Opens the SQLite file, unless it is open, and returns its path. */
   shareDatabase(given: { readonly where: string; readonly hasJournals: boolean }): Promise<string>
+  /** The folder from which the supervisor reads a relative path. */
+  folder(given: null): string
 }
 
 /** What a shard can ask its supervisor. */

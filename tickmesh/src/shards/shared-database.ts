@@ -14,6 +14,7 @@ export class SharedDatabase {
   readonly #files = new Map<string, Promise<Opened>>()
 
   readonly calls: DatabaseCalls = {
+    folder: () => process.cwd(),
     shareDatabase: async ({ where, hasJournals }) => {
       const opening = this.#files.get(where) ?? open(where, hasJournals)
       this.#files.set(where, opening)

@@ -37,7 +37,7 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
         : await sharePort(sharingOptions(given, args, process.env), role, supervisor, own)
     const hasJournals = read.cluster?.standby?.journalDir !== undefined
     const shareDatabase = (where: string) => supervisor.ask('shareDatabase', { where, hasJournals }, DATABASE_MS)
-    const options = { ...read, shareDatabase }
+    const options = { ...read, shareDatabase, supervisorFolder: await supervisor.ask('folder', null, DATABASE_MS) }
     if (!role.usesAuthority || options.cluster === undefined) return options
     return { ...options, cluster: { ...options.cluster, authority: authorityOf(supervisor) } }
   }

@@ -1,0 +1,2 @@
+/** This has a file of its own, because servers without a database look there for bans. */
+export const DEFAULT_DATABASE = 'data/tickmesh.db'

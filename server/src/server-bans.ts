@@ -1,0 +1,97 @@
+/** `server.ban` and `server.unban`. A server without a database opens the default file at its first ban, or if it exists. */
+import { existsSync, unwatchFile, watchFile } from 'node:fs'
+import { resolve } from 'node:path'
+import { NetError } from '@tickmesh/shared'
+import { subjectOf } from './connections/bans.ts'
+import type { BanFile } from './database/ban-file.ts'
+import { DEFAULT_DATABASE } from './database/default-database.ts'
+import type { DatabaseOptions } from './database/server-database.ts'
+import type { BanSweep } from './host/ban-sweep.ts'
+import { failureLine } from './log/failure-line.ts'
+import type { Log } from './log/log-line.ts'
+import { RealTickTimer } from './real-timer.ts'
+import type { BanOptions } from './store/stored-bans.ts'
+
+const WATCH_MS = 500
+
+export class ServerBans {
+  readonly #path: string
+  readonly #sweep: BanSweep
+  readonly #options: DatabaseOptions
+  readonly #log: Log
+  #file: Promise<BanFile> | undefined
+  #isClosed = false
+
+  private constructor(sweep: BanSweep, options: DatabaseOptions, log: Log) {
+    this.#path = resolve(options.supervisorFolder ?? '', DEFAULT_DATABASE)
+    this.#sweep = sweep
+    this.#options = options
+    this.#log = log
+  }
+
+  /** Call this before the server listens. Throws BAD_STATE if the file exists, but cannot be used. */
+  static async start(sweep: BanSweep, options: DatabaseOptions, log: Log): Promise<ServerBans> {
+    const bans = new ServerBans(sweep, options, log)
+    if (sweep.stored !== undefined || !bans.#mayUseFile) return bans
+    if (existsSync(bans.#path)) await bans.#open()
+    else if (options.shareDatabase !== undefined)
+      watchFile(bans.#path, { interval: WATCH_MS, persistent: false }, bans.#fileChanged)
+    return bans
+  }
+
+  async ban(subject: unknown, options: BanOptions = {}): Promise<void> {
+    const { checkedBan } = await import('./store/stored-bans.ts')
+    const ban = checkedBan(subjectOf(subject), options)
+    await this.#open()
+    await this.#sweep.stored?.write(ban)
+  }
+
+  async unban(subject: unknown): Promise<void> {
+    const { checkedBan } = await import('./store/stored-bans.ts')
+    const ban = { ...checkedBan(subjectOf(subject), {}), ms: 0 }
+    if (this.#sweep.stored === undefined && this.#file === undefined && !existsSync(this.#path)) return
+    await this.#open()
+    await this.#sweep.stored?.write(ban)
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    unwatchFile(this.#path, this.#fileChanged)
+    const file = await this.#file?.catch(() => undefined)
+    this.#sweep.stored?.close()
+    await file?.close()
+  }
+
+  get #mayUseFile(): boolean {
+    return this.#options.cluster === undefined || this.#options.shareDatabase !== undefined
+  }
+
+  /** Another shard of the same supervisor may have made the first ban. */
+  readonly #fileChanged = (): void => {
+    if (!existsSync(this.#path)) return
+    this.#open().catch((error: unknown) =>
+      this.#log(failureLine('bans-failed', 'this shard cannot read the bans', error, {})),
+    )
+  }
+
+  async #open(): Promise<void> {
+    if (this.#isClosed) throw new NetError('BAD_STATE', 'the server has stopped.', 'Change bans while it runs.')
+    if (this.#sweep.stored !== undefined) return
+    if (!this.#mayUseFile)
+      throw new NetError(
+        'BAD_STATE',
+        'the shards of this cluster share no database, so they cannot keep a ban.',
+        'Give them PostgreSQL by --database, or use server.lobby.ban, which lasts while the cluster runs.',
+      )
+    this.#file ??= import('./database/ban-file.ts').then(({ openBanFile }) =>
+      openBanFile(this.#path, this.#options, new RealTickTimer({ precisionMs: 0 }), this.#log),
+    )
+    try {
+      this.#sweep.follow((await this.#file).bans)
+    } catch (error) {
+      this.#file = undefined
+      throw error
+    }
+    unwatchFile(this.#path, this.#fileChanged)
+  }
+}

@@ -1,0 +1,94 @@
+/** `server.ban` and the chat hook of real servers. */
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Lobby } from '@tickmesh/client'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { served } from './served.ts'
+
+const LONG = { tags: ['long'], timeout: 60_000 }
+const SOON = { timeout: 20_000 }
+const textsOf = (hall: Lobby) => hall.lines('all').map(({ text }) => text)
+const endOf = (hall: Lobby) => new Promise((resolve) => hall.onClose(resolve))
+
+it('a ban removes a guest from the lobby and its party, voids its ticket, and can be lifted', async () => {
+  const { server, visit, identity } = await served({ database: 'memory', lobby: true })
+  const who = { guest: 'the secret of one guest' }
+  const [mal, ann, account] = [await visit(who), await visit(), await identity(who)]
+  const place = await mal.quickMatch()
+  await ann.joinParty((await mal.createParty()).code)
+  await server.ban(account, { reason: 'Spam' })
+  expect(await endOf(mal)).toEqual({ code: 'KICKED', message: expect.stringContaining('Spam') })
+  await expect.poll(() => ann.party?.members.map(({ id }) => id), SOON).toEqual([ann.you])
+  await expect(identity({}, place)).rejects.toThrow(/JOIN_REFUSED.*Spam/)
+  await server.unban(account.id)
+  expect(await identity(who)).toEqual(account)
+  await expect(server.ban(undefined)).rejects.toThrow(/no account or address/)
+  await expect(server.ban(account, { ms: Number.NaN })).rejects.toThrow(/cannot last NaN/)
+})
+
+it(
+  'a game that saves nothing gets a file by its first ban, which later servers in that folder share',
+  LONG,
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'tickmesh-bans-'))
+    const cwd = vi.spyOn(process, 'cwd').mockReturnValue(folder)
+    onTestFinished(() => {
+      cwd.mockRestore()
+      rmSync(folder, { recursive: true })
+    })
+    const first = await served({})
+    await first.server.unban('127.0.0.1')
+    expect(readdirSync(folder)).toEqual([])
+    await first.server.ban('::ffff:127.0.0.1', { ms: 3 * 86_400_000 })
+    await first.server.close()
+    const [owner, other] = [await served({}), await served({})]
+    for (const { identity } of [owner, other]) await expect(identity()).rejects.toThrow(/JOIN_REFUSED.*3 days/)
+    await owner.server.close()
+    await vi.waitFor(() => other.server.unban('127.0.0.1'), SOON)
+    expect(await other.identity()).toBeUndefined()
+  },
+)
+
+it("the chat hook changes and refuses lines, keeps a sender's order, and holds up no other sender", async () => {
+  let release = (_text: string): void => {}
+  const { visit, logged } = await served({
+    authenticate: ({ auth }) => auth,
+    lobby: {
+      chat({ text, identity }) {
+        if (text === 'boom') throw new Error('the filter broke')
+        if (text !== 'slow') return text !== 'rude' && `${identity}: ${text}`
+        return new Promise((resolve) => {
+          release = resolve
+        })
+      },
+    },
+  })
+  const [ann, bob] = [await visit({ auth: 'ann' }), await visit({ auth: 'bob' })]
+  const refused: string[] = []
+  for (const hall of [ann, bob]) hall.onChatRefused((_channel, text) => refused.push(text))
+  for (const text of ['slow', 'rude', 'boom', 'last']) ann.say('all', text)
+  await expect.poll(logged, SOON).toContain('the filter broke')
+  bob.say('all', 'hi')
+  await expect.poll(() => textsOf(ann), SOON).toEqual(['bob: hi'])
+  release('first')
+  await expect.poll(() => textsOf(ann), SOON).toEqual(['bob: hi', 'first', 'ann: last'])
+  expect(refused).toEqual(['rude', 'boom'])
+})
+
+it("in a cluster the hook runs once, a hook that hangs refuses, and the lobby's bans remove", LONG, async () => {
+  const shard = (name: string, start: { found: 'alone' } | { join: string[] }) =>
+    served({
+      authenticate: ({ auth }) => auth,
+      lobby: { chat: ({ text }) => (text === 'hangs' ? new Promise(() => {}) : `${text}!`) },
+      cluster: { cluster: 'test', name, port: 0, ...start },
+    })
+  const one = await shard('a', { found: 'alone' })
+  const two = await shard('b', { join: [one.server.cluster?.address ?? ''] })
+  const [ann, bob] = [await one.visit({ auth: 'ann' }), await two.visit({ auth: 'bob' })]
+  for (const text of ['hangs', 'hi']) ann.say('all', text)
+  await expect.poll(() => textsOf(bob), SOON).toEqual(['hi!'])
+  await expect(one.server.ban('bob')).rejects.toThrow(/share no database/)
+  one.server.lobby?.ban('bob')
+  expect(await endOf(bob)).toMatchObject({ code: 'KICKED' })
+})
