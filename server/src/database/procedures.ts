@@ -19,6 +19,8 @@ const PLANS = ['enable_seqscan', 'enable_bitmapscan', 'enable_hashjoin', 'enable
 
 export function procedureOf(operation: string, { parameters, isDurable, steps }: Statements): Procedure {
   const inputs = ['_drawn text', ...Object.entries(parameters).map(([name, kind]) => `_${name} ${TYPES[kind]}`)]
+  // The best order of a join with a list changes as the table grows, so such plans are not kept.
+  const plan = Object.values(parameters).includes('list') ? 'custom' : 'generic'
   // The first COMMIT begins a transaction whose level can be set. At stricter levels, the loser of a race gets an error.
   const definition = `(${inputs.join(', ')}, INOUT answer jsonb) LANGUAGE plpgsql AS $body$
     DECLARE
@@ -30,7 +32,7 @@ export function procedureOf(operation: string, { parameters, isDurable, steps }:
       SET LOCAL synchronous_commit = ${isDurable ? 'on' : 'off'};
       SET LOCAL lock_timeout = 2500;
       SET LOCAL extra_float_digits = 3;
-      SET LOCAL plan_cache_mode = force_generic_plan;
+      SET LOCAL plan_cache_mode = force_${plan}_plan;
       ${PLANS.map((setting) => `SET LOCAL ${setting} = off;`).join(' ')}
       <<steps>> BEGIN
         ${steps.map(stepText).join('\n').replace(PARAMETER, '_$1')}
