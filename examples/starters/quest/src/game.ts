@@ -32,6 +32,8 @@ import { distance, type Point, TILE, terrainOf, tileUnder } from './terrain.ts'
 export const SECOND = 30
 export const MOST_GOLD = 1_000_000
 export const MOST_LOOT = 256
+export const MOST_PARCELS = 128
+export const TRADE_REACH = 6 * TILE
 const HERO_SPEED = 5 * TILE
 const REACH = TILE
 /** A monster does not follow a hero further from its home. */
@@ -42,6 +44,7 @@ const tile = { x: int(0, 255), y: int(0, 255) }
 const place = { x: fixed(0, 256 * TILE, 1 / 64), y: fixed(0, 256 * TILE, 1 / 64) }
 const speed = fixed(-64, 64, 1 / 4)
 const gold = int(0, MOST_GOLD)
+const terms = { item, price: gold }
 export const NAME_LENGTH = 24
 
 export const game = defineGame({
@@ -62,6 +65,12 @@ export const game = defineGame({
     toServer: {
       buy: request({ item }, { paid: gold }),
       sellLoot: request({}, { earned: gold }),
+      offer: request({ to: entityRef(), ...terms }),
+      acceptOffer: request({ from: entityRef(), ...terms }),
+      declineOffer: {},
+      dropParcel: request({ item }),
+      takeStairs: request({}),
+      richest: request({}, { top: list(record({ name: text(NAME_LENGTH), gold }), 10) }),
       invite: request({ guest: entityRef() }),
       answer: request({ accepts: bool() }),
       leaveParty: {},
@@ -89,6 +98,8 @@ export const game = defineGame({
         path: ownerOnly(list(record(tile), LONGEST_PATH)),
         target: ownerOnly(entityRef()),
         invitedBy: ownerOnly(entityRef()),
+        offeredBy: ownerOnly(entityRef()),
+        offer: ownerOnly(record(terms)),
         /** Ticks until the next strike. */
         rest: ownerOnly(int(0, SECOND)),
       },
@@ -181,6 +192,9 @@ export const game = defineGame({
         ctx.move(monster)
       },
     },
+
+    // What a hero has dropped. Unlike loot, it stays.
+    parcel: { max: MOST_PARCELS, fields: { ...place, item } },
 
     loot: {
       max: MOST_LOOT,

@@ -15,13 +15,14 @@ export function showHud(room: Room, view: View, me: Hero): void {
   write(element('gold'), `${me.gold} gold`)
   fillBar(element('health'), `${me.health} / ${fullHealth(me.level)}`, me.health / fullHealth(me.level))
   fillBar(element('xp'), `Level ${me.level}`, me.xp / xpToLeave(me.level))
-  write(element('advice'), adviceFor(me))
+  write(element('advice'), adviceFor(me, terrainOf(room.level).isCave))
   showBag(room, me)
   showMinimap(room, view, me)
 }
 
-function adviceFor({ bag, gold, level }: Hero): string {
+function adviceFor({ bag, gold, level }: Hero, isInCave: boolean): string {
   if (has(bag, 'crown')) return 'The crown is yours. Help others to win it!'
+  if (isInCave) return 'Each hall is harder. The golem waits in the last one.'
   if (!has(bag, 'sword') && !has(bag, 'blade')) {
     if (gold + worthOf(bag) >= ITEMS.sword.price) return 'Sell your loot at the shop, and buy a sword.'
     return 'Click or tap to walk. Hunt slimes around the village.'
@@ -29,7 +30,7 @@ function adviceFor({ bag, gold, level }: Hero): string {
   if (level < MONSTERS.wolf.level) return 'Click or tap a hero to start a party. Hunt together.'
   if (level < MONSTERS.skeleton.level) return 'Hunt wolves in the woods across the river.'
   if (level < MONSTERS.golem.level) return 'Hunt skeletons in the north-east, and buy better gear.'
-  return 'The golem in the ruin has the crown. Bring a party!'
+  return 'The golem in the cave has the crown. Bring a party!'
 }
 
 /** Makes the slots anew only when the bag has changed. */
@@ -58,6 +59,7 @@ function showMinimap(room: Room, view: View, me: Hero): void {
   const picture = pictureOf(room.level)
   pen.drawImage(picture, 0, 0, picture.width * scale, picture.height * scale)
   mark(terrainOf(room.level).shop, '#e0564a')
+  mark(terrainOf(room.level).stairs, '#c4bfd0')
   for (const hero of view.hero) if (room.isTeammate(hero.owner)) mark(hero, '#9df59a')
   mark(me, '#ffe36e')
 }

@@ -13,6 +13,7 @@ import { Scene } from './scene.ts'
 import type { Room } from './seen.ts'
 import { sheet } from './sprites.ts'
 import { distance, type Point, TILE, tileUnder } from './terrain.ts'
+import { startTrading } from './trade-panels.ts'
 
 const hands = controls({
   stick: false,
@@ -31,6 +32,7 @@ const options = {
 const server = import.meta.env.VITE_SERVER_URL || 'tickmesh'
 sheet.onload = () => keepPlaying(game, server, options, play)
 
+/** Runs for each room, so also after the hero has taken the stairs. */
 function play(room: Room): void {
   const scene = new Scene(room)
   const panels = new Panels(room)
@@ -43,13 +45,14 @@ function play(room: Room): void {
     if (!me) return
     myId = me.id
     const strangers = [...view.hero].filter(({ id, owner }) => id !== me.id && !room.isTeammate(owner))
-    figures = [...view.monster, ...strangers].map(({ id, type, x, y }) => ({ id, type, x, y }))
+    figures = [...view.monster, ...view.parcel, ...strangers].map(({ id, type, x, y }) => ({ id, type, x, y }))
     scene.draw(view, me, frame.nowMs)
     panels.show(view, me, frame)
     showHud(room, view, me)
   })
 
   function go(): void {
+    element('item').hidden = true
     const place = scene.toWorld(hands.pointer)
     const figure = figures.find(({ x, y }) => distance({ x, y: y - 4 }, place) < 0.7 * TILE)
     panels.chosen = figure?.type === 'hero' ? figure.id : NO_ENTITY
@@ -59,15 +62,13 @@ function play(room: Room): void {
   }
   room.onClose(hands.onPress('go', go))
   room.onClose(hands.onPress('drink', () => room.press('drink')))
-  element('bag').onclick = ({ target }) => {
-    if (target instanceof Element && target.closest('[value=potion]')) room.press('drink')
-  }
   const name = element<HTMLInputElement>('name')
   name.onchange = () => {
     room.send('rename', { name: name.value })
     name.blur()
   }
   startChat(room)
+  startTrading(room)
 
   const volumeFor = (id: number) => ({ volume: id === myId ? 0.6 : 0.1 })
   room.onMessage('said', ({ hero, line }) => scene.speak(hero, line))

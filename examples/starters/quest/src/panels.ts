@@ -1,4 +1,4 @@
-/** The panels that come and go: shop, invitations and party. Their buttons make requests to the rules. */
+/** The panels that come and go: shop, stairs, leaderboard, invitations and party. Their buttons make requests to the rules. */
 import { NetError, NO_ENTITY } from 'tickmesh'
 import { entityObjects, type FrameInfo } from 'tickmesh/client'
 import { playSound } from 'tickmesh/sound'
@@ -37,11 +37,16 @@ export class Panels {
     onClick(element('accept'), () => room.request('answer', { accepts: true }).then(() => 'Welcome to the party!'))
     element('decline').onclick = () => room.send('answer', { accepts: false })
     element('leave').onclick = () => room.send('leaveParty')
+    const { isCave } = terrainOf(room.level)
+    write(element('climb'), isCave ? 'Go up to the town' : 'Go down into the cave')
+    onClick(element('climb'), () => room.request('takeStairs').then(() => (isCave ? 'The town' : 'The cave')))
+    element('board').ontoggle = () => showRichest(room)
     room.onClose(() => this.#members.clear())
   }
 
   show(view: View, me: Hero, frame: FrameInfo): void {
     element('shop').hidden = !terrainOf(this.#room.level).isAtShop(me)
+    element('stairs').hidden = !terrainOf(this.#room.level).isAtStairs(me)
     write(element('sell'), `Sell loot for ${worthOf(me.bag)} gold`)
 
     const stranger = view.hero.get(this.chosen)
@@ -56,8 +61,17 @@ export class Panels {
   }
 }
 
+function showRichest(room: Room): void {
+  if (!element<HTMLDetailsElement>('board').open) return
+  const list = element('richest')
+  room.request('richest').then(
+    ({ top }) => list.replaceChildren(...top.map(({ name, gold }) => make('li', make('b', `${gold}`), name))),
+    () => write(list, 'Try again in a moment.'),
+  )
+}
+
 /** Shows how a request has ended. The button waits meanwhile, so that a double click does not buy twice. */
-function onClick(button: HTMLButtonElement, ask: () => Promise<string>): void {
+export function onClick(button: HTMLButtonElement, ask: () => Promise<string>): void {
   const notice = element('notice')
   const end = (text: string, sound: 'coin' | 'click') => {
     button.disabled = false

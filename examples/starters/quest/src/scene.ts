@@ -51,6 +51,7 @@ export class Scene {
 
     pen.fillStyle = '#fffa'
     for (const { x, y } of me.path.toArray().map(middleOf)) pen.fillRect(x - 1, y - 1, 2, 2)
+    for (const parcel of view.parcel) this.#sprite(parcel.item, parcel, 12)
     for (const { x, y, item } of view.loot) this.#sprite(item, { x, y: y + Math.sin(nowMs / 200 + x) }, 12)
 
     this.#swings = this.#swings.filter(({ atMs }) => nowMs - atMs < SWING_MS)

@@ -1,4 +1,4 @@
-/** What the map means for the game: where one can walk, and where village and shop are. All places are in pixels. */
+/** What the map means for the game: where one can walk, and where village, shop and stairs are. All places are in pixels. */
 import { hypot, perLevel } from 'tickmesh'
 import { objectsOf, type TiledMap, type TiledObject, tileAt, tileOf } from 'tickmesh/tiled'
 
@@ -24,15 +24,19 @@ export const terrainOf = perLevel((map: TiledMap) => {
   const free = Array.from({ length: height }, (_, y) => Array.from({ length: width }, (_, x) => !isSolid(x, y)))
   const village = only(map, 'village')
   const shop = only(map, 'shop').centre
+  const stairs = only(map, 'stairs').centre
   return {
     width,
     height,
     shop,
+    stairs,
+    isCave: map.properties.isCave === true,
     start: only(map, 'start').centre,
     lairs: objectsOf(map, { class: 'lair' }),
     /** Takes the column and the row of a tile. */
     isFree: (x: number, y: number) => free[y]?.[x] === true,
     isAtShop: (place: Point) => distance(place, shop) < 2.5 * TILE,
+    isAtStairs: (place: Point) => distance(place, stairs) < 2 * TILE,
     isInVillage: ({ x, y }: Point) =>
       Math.abs(x - village.centre.x) < village.width / 2 && Math.abs(y - village.centre.y) < village.height / 2,
   }
