@@ -1,32 +1,12 @@
 import { NO_ENTITY } from 'tickmesh'
-import { type TestNetwork, testMatch } from 'tickmesh/testing'
+import { testMatch } from 'tickmesh/testing'
 import { expect, test } from 'vitest'
 import { hatch } from '../src/fights.ts'
 import { has } from '../src/items.ts'
 import { bots, game, rules } from '../src/server.ts'
 import { fullHealth } from '../src/strength.ts'
-import { distance, middleOf, type Point, TILE, terrainOf, tileUnder } from '../src/terrain.ts'
-
-const BAD: TestNetwork = { rttMs: 200, jitterMs: 20, loss: 0.02 }
-/** On the road south of the village, and on the road through the woods. */
-const MEADOW = middleOf({ x: 64, y: 105 })
-const WOODS = middleOf({ x: 60, y: 36 })
-
-/** Ann and Bob are in the village of a world without monsters. */
-async function twoHeroes(network = BAD) {
-  const match = testMatch(game, rules, { network })
-  const ann = await match.join({ options: { name: 'Ann' } })
-  const bob = await match.join({ options: { name: 'Bob' } })
-  for (const monster of [...match.room.world.monster]) match.room.despawn(monster)
-  await match.run(1_000)
-  function heroOf({ seat }: { seat: number }) {
-    const hero = match.room.world.hero.ownedBy(seat)
-    if (!hero) throw new Error(`Seat ${seat} has no hero.`)
-    return hero
-  }
-  const put = (player: { seat: number }, { x, y }: Point) => Object.assign(heroOf(player), { x, y }).teleported()
-  return { match, ann, bob, heroOf, put, terrain: terrainOf(match.room.level) }
-}
+import { distance, middleOf, TILE, tileUnder } from '../src/terrain.ts'
+import { MEADOW, twoHeroes, WOODS } from './two-heroes.ts'
 
 test('a click shows its path at once, and the hero walks around a house', async () => {
   const { match, ann, heroOf, terrain } = await twoHeroes({ rttMs: 200 })
