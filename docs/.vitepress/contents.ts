@@ -123,7 +123,11 @@ export const parts: readonly Part[] = [
       ),
       page('manual/lists-and-grids.md', 'Lists, texts and grids', 'bags, paths, names, and a ground that changes'),
       page('manual/rules.md', 'Rules', 'all hooks, their order in a tick, and what `room` and `player` offer'),
-      page('manual/characters.md', 'Characters', 'saved data of players, trades, migrations; the promise and its limits'),
+      page(
+        'manual/characters.md',
+        'Characters',
+        'saved data of players, trades, migrations; the promise and its limits',
+      ),
       page('manual/errors.md', 'Error codes', 'each error code and close reason, with cause and remedy'),
       page(
         'manual/commands.md',

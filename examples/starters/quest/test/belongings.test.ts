@@ -27,7 +27,10 @@ test('a trade happens once, at the price that both have seen, and shows in the l
   await expect(accept(5)).rejects.toMatchObject({ text: 'That offer is over.' })
   expect(match.state('hero')).toMatchObject([{ bag: potions(1) }, { bag: potions(3) }])
   await match.run(11_000)
-  expect((await ann.request('richest')).top).toEqual([{ name: 'Bob', gold: 7 }, { name: 'Ann', gold: 5 }])
+  expect((await ann.request('richest')).top).toEqual([
+    { name: 'Bob', gold: 7 },
+    { name: 'Ann', gold: 5 },
+  ])
 })
 
 test('a trade changes nothing if the item, the gold, room in the bag or the seller is missing', async () => {
@@ -51,7 +54,9 @@ test('a hero cannot trade with itself or with a bot', async () => {
   const ann = await match.join()
   await match.until(() => match.room.world.hero.count > 1)
   for (const { id } of match.state('hero')) {
-    await expect(ann.request('offer', { ...TERMS, to: id })).rejects.toMatchObject({ text: 'Trade with another person.' })
+    await expect(ann.request('offer', { ...TERMS, to: id })).rejects.toMatchObject({
+      text: 'Trade with another person.',
+    })
   }
 })
 
@@ -103,6 +108,9 @@ test('a crash doubles nothing when only the buyer has left', async () => {
   before.bob.leave()
   await before.match.run(2_000)
   const { match } = await twoHeroes({}, before.match.database)
-  expect(match.state('hero')).toMatchObject([{ gold: 5, bag: [] }, { gold: 7, bag: potions(3) }])
+  expect(match.state('hero')).toMatchObject([
+    { gold: 5, bag: [] },
+    { gold: 7, bag: potions(3) },
+  ])
   expect(match.state('parcel')).toHaveLength(1)
 })

@@ -22,4 +22,3 @@ export async function twoHeroes(network = BAD, database?: TestMatchOptions['data
   const put = (player: { seat: number }, { x, y }: Point) => Object.assign(heroOf(player), { x, y }).teleported()
   return { match, ann, bob, heroOf, put, terrain: terrainOf(match.room.level) }
 }
-
