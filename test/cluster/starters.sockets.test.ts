@@ -3,6 +3,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join as joinPath } from 'node:path'
+import { openStore } from '@tickmesh/server/database'
 import { openJournal, type ReadonlyWorldView, Replay, type Shape } from 'tickmesh'
 import { join } from 'tickmesh/client'
 import { expect, it, onTestFinished } from 'vitest'
@@ -10,13 +11,17 @@ import { Shards } from '../../bench/src/shards/shards.ts'
 import { digest } from './starters/digest.ts'
 import { STARTER_CASES, type StarterCase } from './starters/starter-cases.ts'
 
-const ROOM = 'match'
+/** In `quest`, this is the lasting town. */
+const ROOM = 'main'
 
-async function crashAndReplay<S extends Shape>(name: string, { game, play, kept, shown }: StarterCase<S>) {
+async function crashAndReplay<S extends Shape>(name: string, { game, rules, play, kept, shown }: StarterCase<S>) {
   const folder = mkdtempSync(joinPath(tmpdir(), 'recordings-'))
-  const shards = new Shards(new URL('starters/starter-process.ts', import.meta.url), { variant: { starter: name } })
+  const database = rules.character && joinPath(folder, 'saves.db')
+  const store = database === undefined ? undefined : await openStore(database, { endsRuns: true })
+  const shards = new Shards(new URL('starters/starter-process.ts', import.meta.url), { variant: { starter: name, database } })
   onTestFinished(async () => {
     await shards.end()
+    await store?.close()
     rmSync(folder, { recursive: true })
   })
   const add = (shard: string) => shards.add(shard, { record: { dir: joinPath(folder, shard) } })

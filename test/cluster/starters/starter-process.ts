@@ -9,6 +9,8 @@ import { STARTER_CASES, type StarterCase } from './starter-cases.ts'
 /** A standby is fewer ticks behind than this. */
 const LAST_TICKS = 10
 
+const { starter, database } = variantOfGame<{ starter: string; database?: string }>()
+
 async function run<S extends Shape>({ game, rules, bots, kept }: StarterCase<S>): Promise<void> {
   const report = (event: string, { world }: Room<S>, tick: number) =>
     tell(event, { value: tick, message: digest(kept(world as ReadonlyWorldView<S>)) })
@@ -32,7 +34,9 @@ async function run<S extends Shape>({ game, rules, bots, kept }: StarterCase<S>)
   }
   // The shard sends SIGKILL to itself, so that it has reported every tick that its standby can have.
   const questions = { crash: () => (ticksLeft = LAST_TICKS) }
-  serveBots(game, await serveShard(game, watched, { questions }), bots)
+  // The test owns the database's file, as the supervisor of `start --shards` does.
+  const options = { questions, ...(database && { shareDatabase: async () => database }) }
+  serveBots(game, await serveShard(game, watched, options), bots)
 }
 
-await STARTER_CASES[variantOfGame<{ starter: string }>().starter]?.(run)
+await STARTER_CASES[starter]?.(run)

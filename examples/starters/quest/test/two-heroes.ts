@@ -1,3 +1,4 @@
+import type { Shape } from 'tickmesh'
 import { type TestMatchOptions, type TestNetwork, testMatch } from 'tickmesh/testing'
 import { game, rules } from '../src/server.ts'
 import { middleOf, type Point, terrainOf } from '../src/terrain.ts'
@@ -8,7 +9,7 @@ export const MEADOW = middleOf({ x: 64, y: 105 })
 export const WOODS = middleOf({ x: 60, y: 36 })
 
 /** Ann and Bob are in the village of a world without monsters. With the `database` of another match, it is a restart. */
-export async function twoHeroes(network = BAD, database?: TestMatchOptions['database']) {
+export async function twoHeroes(network = BAD, database?: TestMatchOptions<Shape>['database']) {
   const match = testMatch(game, rules, { network, database })
   const ann = await match.join({ auth: 'ann', options: { name: 'Ann' } })
   const bob = await match.join({ auth: 'bob', options: { name: 'Bob' } })
