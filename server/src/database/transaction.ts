@@ -39,7 +39,7 @@ export const PARAMETER = /:([a-z]\w*)/g
 
 /** Returns the values in the order of `parameters`. */
 export function valuesOf<Name extends Operation>(transaction: Transaction<Name>, given: Given<Name>) {
-  const all: Row = Object.assign({}, given, transaction.derive?.(given))
+  const all: Row = { ...(given as object | null), ...transaction.derive?.(given) }
   const values: Record<string, Value> = {}
   for (const [name, kind] of Object.entries(transaction.parameters))
     values[name] = kind === 'list' ? JSON.stringify(all[name], storable) : (storable(name, all[name] ?? null) as Value)

@@ -21,12 +21,13 @@ export async function run(args: readonly string[]): Promise<number> {
     return 0
   }
   process.env.NODE_ENV ??= 'production'
-  const { options, page, rules } = await loadBuiltGame()
+  const { options, page, rules, games = [] } = await loadBuiltGame()
+  const allRules = [rules, ...games.map((further) => further.rules)]
   const { text, isWell } = await askDoctor(args, process.env, (rest, variables) => {
     const given = startOptions(options, rest, variables)
     // Throws if the start would.
     framedBy(page, given.frameAncestors)
-    return serverNeedsDatabase([rules], given) ? { database: DEFAULT_DATABASE, ...given } : given
+    return serverNeedsDatabase(allRules, given) ? { database: DEFAULT_DATABASE, ...given } : given
   })
   console.log(text)
   return isWell ? 0 : 1
