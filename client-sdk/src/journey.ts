@@ -65,7 +65,11 @@ export class Journey {
     const [first = this.now] = this.#games
     this.now = first
     if (typeof where === 'function') return where(asked)
-    const { url, room = 'main', ticket } = typeof where === 'string' ? { ...asked, url: where } : { ...where, url: where.lobby ?? where.url }
+    const {
+      url,
+      room = 'main',
+      ticket,
+    } = typeof where === 'string' ? { ...asked, url: where } : { ...where, url: where.lobby ?? where.url }
     if (IN_DEVELOPMENT && standIn.choose && this.#games.length > 1) {
       this.now = (await standIn.choose(this.#games)) ?? first
       return join(this.now.game, url, asked)

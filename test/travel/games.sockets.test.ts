@@ -9,13 +9,18 @@ const servers: Server[] = []
 afterEach(() => Promise.all(servers.splice(0).map((server) => server.close())))
 
 async function start(options: ServeOptions, further = games): Promise<Server> {
-  const server = await serve([{ game: town, rules: townRules }, ...further], { host: '127.0.0.1', log: () => {}, ...options })
+  const server = await serve([{ game: town, rules: townRules }, ...further], {
+    host: '127.0.0.1',
+    log: () => {},
+    ...options,
+  })
   servers.push(server)
   return server
 }
 
 const soon = <Value>(read: () => Value) => expect.poll(read, { timeout: 30_000 })
-const closed = (room: { onClose(listener: (reason: CloseReason) => void): unknown }) => new Promise<CloseReason>((resolve) => room.onClose(resolve))
+const closed = (room: { onClose(listener: (reason: CloseReason) => void): unknown }) =>
+  new Promise<CloseReason>((resolve) => room.onClose(resolve))
 
 function sendToCave(server: Server): void {
   const room = server.rooms.get('main')
@@ -23,8 +28,12 @@ function sendToCave(server: Server): void {
 }
 
 it('a player who came by ticket keeps its identity, and cannot use the way back, too', async () => {
-  const server = await start({ tickets: { required: true, audience: 'a', keys: [{ id: 'k', secret: 'k'.repeat(32) }] } })
-  const first = await join(town, server.url, { ticket: await server.reserve({ room: 'main', identity: { id: 'ann' } }) })
+  const server = await start({
+    tickets: { required: true, audience: 'a', keys: [{ id: 'k', secret: 'k'.repeat(32) }] },
+  })
+  const first = await join(town, server.url, {
+    ticket: await server.reserve({ room: 'main', identity: { id: 'ann' } }),
+  })
   sendToCave(server)
   await closed(first)
   await expect(first.joinDestination(town)).rejects.toMatchObject({ code: 'BAD_STATE' })
@@ -52,16 +61,36 @@ it('the lobby lists, matches and forms parties for each game by itself', async (
 })
 
 async function addShard(name: string, further = games): Promise<Server> {
-  const others = servers.filter(({ cluster }) => cluster?.status()?.views.leaseLeftMs).flatMap(({ cluster }) => cluster?.address ?? [])
+  const others = servers
+    .filter(({ cluster }) => cluster?.status()?.views.leaseLeftMs)
+    .flatMap(({ cluster }) => cluster?.address ?? [])
   const keys = [Buffer.alloc(32, 7).toString('base64')]
-  const shard = await start({ cluster: { cluster: 'games', name, port: 0, keys, ...(others.length === 0 ? { found: 'alone' } : { join: others }) } }, further)
+  const shard = await start(
+    {
+      cluster: {
+        cluster: 'games',
+        name,
+        port: 0,
+        keys,
+        ...(others.length === 0 ? { found: 'alone' } : { join: others }),
+      },
+    },
+    further,
+  )
   await soon(() => shard.cluster?.status()?.views.leaseLeftMs ?? 0).toBeGreaterThan(0)
   return shard
 }
 
-const copiesOn = ({ cluster }: Server) => cluster?.status()?.standby.held.map(({ id }) => id).sort()
+const copiesOn = ({ cluster }: Server) =>
+  cluster
+    ?.status()
+    ?.standby.held.map(({ id }) => id)
+    .sort()
 
-it('rooms of all games have standbys and move, and a release upgrades only the game that has changed', { tags: ['long'], timeout: 180_000 }, async () => {
+it('rooms of all games have standbys and move, and a release upgrades only the game that has changed', {
+  tags: ['long'],
+  timeout: 180_000,
+}, async () => {
   const a = await addShard('a')
   const journey = new Journey(otherGame(town), [otherGame(cave)])
   const first = await journey.start(a.url, {})

@@ -115,8 +115,16 @@ afterAll(async () => {
 
 it('useRooms follows a travel into another game, also on a server in the page', async () => {
   const field = defineGame({ id: 'field', input: {}, entities: {} })
-  const sendsOn = defineRules(field, { onJoin: (room, player) => void room.travel(player, { game: 'kites', room: 'sky' }) })
-  const component = await show(() => useRooms(field, (options) => playLocally(field, sendsOn, { ...options, games: [{ game, rules }] }), { games: [otherGame(game)] }), {})
+  const sendsOn = defineRules(field, {
+    onJoin: (room, player) => void room.travel(player, { game: 'kites', room: 'sky' }),
+  })
+  const component = await show(
+    () =>
+      useRooms(field, (options) => playLocally(field, sendsOn, { ...options, games: [{ game, rules }] }), {
+        games: [otherGame(game)],
+      }),
+    {},
+  )
   await soon(() => component.now?.in(game)?.attributes.wind.from).toBe('west')
   expect([component.now?.in(field), component.now?.isNewPlayer]).toEqual([undefined, false])
 })

@@ -32,7 +32,8 @@ export function continueRecording(
   const ledger = new SessionLedger(game.maxPlayers)
   const { character }: { character?: { definition: Definition } } = rules
   const players = [...match.book.players.values()]
-  for (const { seat, id } of players) ledger.apply([['who', seat, { id, ...(character && { identity: { id, isGuest: true } }) }]])
+  for (const { seat, id } of players)
+    ledger.apply([['who', seat, { id, ...(character && { identity: { id, isGuest: true } }) }]])
   if (character && database) giveCharacters(ledger, database, character.definition, players)
   const head = {
     ...{ game: game.id, schema: game.schemaHash, build: '', tickRate: game.tickRate, worldInts: game.worldInts },
@@ -47,7 +48,12 @@ export function continueRecording(
   return room.seats.players.flatMap(({ who }) => who.pass?.nextSecret() ?? [])
 }
 
-function giveCharacters(ledger: SessionLedger, database: MemoryStore, definition: Definition, players: readonly { readonly id: string }[]): void {
+function giveCharacters(
+  ledger: SessionLedger,
+  database: MemoryStore,
+  definition: Definition,
+  players: readonly { readonly id: string }[],
+): void {
   const { name = 'main', migrations = [] } = definition
   database.ask('openRun', null, (opened) => {
     if (!opened.ok) return
@@ -55,7 +61,8 @@ function giveCharacters(ledger: SessionLedger, database: MemoryStore, definition
     for (const { id: account } of players) {
       const key = `player:${name}:${account}`
       database.ask('take', { run: opened.result, key, account }, (answer) => {
-        if (answer.ok && answer.result.kind === 'taken') ledger.apply([['row', key, answer.result.hold, migrations.length, '{}', false]])
+        if (answer.ok && answer.result.kind === 'taken')
+          ledger.apply([['row', key, answer.result.hold, migrations.length, '{}', false]])
       })
     }
   })

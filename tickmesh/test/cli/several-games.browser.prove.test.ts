@@ -40,35 +40,43 @@ afterAll(async () => {
 
 const shows = (page: Page, title: string) => expect.poll(() => page.title(), { timeout: 90_000 }).toBe(title)
 
-it('a built page follows into the other game, is there after a reload, and its recording plays', async () => {
-  expect(await project.run('build').exited).toBe(0)
-  const start = project.run('start', '--port', '0', '--host', '127.0.0.1', '--record', 'recordings')
-  const [, address = ''] = await start.prints(/The game is at (http:\/\/[\d.:]+)/)
-  const page = await browser.newPage()
-  await page.goto(address)
-  await shows(page, 'main')
-  await page.keyboard.press('e')
-  await shows(page, 'cave-1 true')
-  await page.reload()
-  await shows(page, 'cave-1 true')
-  await page.goto('about:blank')
-  start.process.kill()
-  await start.exited
+it(
+  'a built page follows into the other game, is there after a reload, and its recording plays',
+  async () => {
+    expect(await project.run('build').exited).toBe(0)
+    const start = project.run('start', '--port', '0', '--host', '127.0.0.1', '--record', 'recordings')
+    const [, address = ''] = await start.prints(/The game is at (http:\/\/[\d.:]+)/)
+    const page = await browser.newPage()
+    await page.goto(address)
+    await shows(page, 'main')
+    await page.keyboard.press('e')
+    await shows(page, 'cave-1 true')
+    await page.reload()
+    await shows(page, 'cave-1 true')
+    await page.goto('about:blank')
+    start.process.kill()
+    await start.exited
 
-  const file = readdirSync(join(project.folder, 'recordings')).find((name) => name.includes('cave-1'))
-  const [, shown = ''] = await project.run('replay', `recordings/${file}`, '--port', '0').prints(/Watch it at (\S+)/)
-  await page.goto(shown)
-  await shows(page, 'cave-1 true')
-  await page.close()
+    const file = readdirSync(join(project.folder, 'recordings')).find((name) => name.includes('cave-1'))
+    const [, shown = ''] = await project.run('replay', `recordings/${file}`, '--port', '0').prints(/Watch it at (\S+)/)
+    await page.goto(shown)
+    await shows(page, 'cave-1 true')
+    await page.close()
 
-  project.change('src/cave.ts', 'isLit: bool()', 'isLit: bool(), isOld: bool()')
-  const diff = project.run('diff', 'dist')
-  await diff.exited
-  expect(diff.text()).toMatch(/Game: town.*players notice nothing.*Game: cave.*entities\.lamp\.isOld/s)
-}, SLOW)
+    project.change('src/cave.ts', 'isLit: bool()', 'isLit: bool(), isOld: bool()')
+    const diff = project.run('diff', 'dist')
+    await diff.exited
+    expect(diff.text()).toMatch(/Game: town.*players notice nothing.*Game: cave.*entities\.lamp\.isOld/s)
+  },
+  SLOW,
+)
 
-it('check names the game that has a mistake', async () => {
-  project.change('src/server.ts', "spawn('lamp'", "spawn('torch'")
-  const check = project.run('check', '--seconds', '1')
-  expect([await check.exited, check.text()]).toEqual([1, expect.stringContaining('in cave: rules.onCreate')])
-}, SLOW)
+it(
+  'check names the game that has a mistake',
+  async () => {
+    project.change('src/server.ts', "spawn('lamp'", "spawn('torch'")
+    const check = project.run('check', '--seconds', '1')
+    expect([await check.exited, check.text()]).toEqual([1, expect.stringContaining('in cave: rules.onCreate')])
+  },
+  SLOW,
+)
