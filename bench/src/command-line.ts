@@ -67,6 +67,11 @@ export const commandOptions = {
   report: { values: ['html', 'compare', 'date', 'picture'], flags: ['json'], words: 2 },
   rollback: { values: [], flags: ['json'], words: 0 },
   rooms: { values: ['rooms', 'played', 'seconds', 'only'], flags: ['json'], words: 0 },
+  saves: {
+    values: ['only', 'databases', 'kills', 'seed', 'players', 'seconds', 'rounds', 'characters'],
+    flags: ['json'],
+    words: 0,
+  },
   size: { values: [], flags: ['json', 'all'], words: 0 },
   soak: {
     values: ['minutes', 'transport', 'cycle-seconds', 'seed', 'plant'],

@@ -13,6 +13,13 @@ export function medianRatio(ours: readonly number[], theirs: readonly number[]):
   return median(ratios)
 }
 
+/** Adds up the counts of the same name. */
+export function sumEach<Name extends string>(all: readonly Readonly<Record<Name, number>>[]): Record<Name, number> {
+  const sums: Record<string, number> = {}
+  for (const counts of all) for (const name in counts) sums[name] = (sums[name] ?? 0) + counts[name]
+  return sums
+}
+
 /** Returns the value of `--name 12` or `--name=12`. */
 export function option(args: readonly string[], name: string): string | undefined {
   const at = args.indexOf(`--${name}`)

@@ -25,6 +25,7 @@ const commands: Readonly<Record<CommandName, () => Promise<{ run(args: readonly 
   report: () => import('./report-page/command.ts'),
   rollback: () => import('./rollback/rollback.ts'),
   rooms: () => import('./rooms/rooms.ts'),
+  saves: () => import('./saves/saves.ts'),
   size: () => import('./size/size.ts'),
   soak: () => import('./soak/soak.ts'),
   train: () => import('./codec/train.ts'),

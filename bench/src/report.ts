@@ -1,5 +1,6 @@
 /** Terminal output of the bench commands: coloured headings and tables for people, and one JSON line for machines. */
 import { styleText } from 'node:util'
+import { table } from '../../tickmesh/src/bench/terminal.ts'
 
 export { heading, progress, table } from '../../tickmesh/src/bench/terminal.ts'
 
@@ -9,6 +10,21 @@ export function judged(value: number, goal: number, unit = ''): string {
   return value <= goal
     ? styleText('green', `${text} (at most ${goal}${unit})`)
     : styleText('red', `${text} (over ${goal}${unit})`)
+}
+
+/** Prints a line for each figure, with its name as words: `runsDeleted` becomes "runs deleted". `goals` are upper bounds. */
+export function figuresTable(
+  columns: Readonly<Record<string, object>>,
+  goals: Readonly<Record<string, number>> = {},
+): void {
+  const all = Object.values(columns)
+  const rows = [...new Set(all.flatMap(Object.keys))].map((name) => {
+    const goal = goals[name]
+    const cells = all.map((figures) => Reflect.get(figures, name) ?? '')
+    const words = name.replace(/[A-Z]/g, (capital) => ` ${capital.toLowerCase()}`)
+    return [words, ...cells.map((value) => (goal === undefined ? String(value) : judged(value, goal)))]
+  })
+  table([['', ...Object.keys(columns)], ...rows])
 }
 
 /** Prints the result as JSON if --json is set. Call it last: scripts read the last line of the output. */

@@ -32,6 +32,16 @@ export function buildReleasedShard(): Promise<URL> {
   return buildInto(BENCH_FOLDER, ['src/release/shard-process.ts'], [/^@tickmesh\//], 'dist/release')
 }
 
+/** Builds the programs of the saves bench. Returns the folder that contains `server-process.js` and `shard-process.js`. */
+export function buildSavingServers(): Promise<URL> {
+  const entries = [
+    'src/saves/server-process.ts',
+    'src/saves/shard-process.ts',
+    '../server/src/database/database-thread.ts',
+  ]
+  return buildInto(BENCH_FOLDER, entries, [/^@?tickmesh/], 'dist/saves')
+}
+
 /** Packages other than `compiled` stay in `node_modules`, and are loaded from there. */
 export async function buildInto(
   folder: URL,
@@ -50,7 +60,11 @@ export async function buildInto(
       outDir,
       // Another bench may be running from this folder.
       emptyOutDir: false,
-      rolldownOptions: { input: entries.map((entry) => fileURLToPath(new URL(entry, folder))) },
+      rolldownOptions: {
+        input: entries.map((entry) => fileURLToPath(new URL(entry, folder))),
+        // A server looks for the program of its database thread beside the code that starts it.
+        output: { chunkFileNames: '[name]-[hash].js' },
+      },
     },
   })
   return new URL(`${outDir}/`, folder)

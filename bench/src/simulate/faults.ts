@@ -9,7 +9,7 @@ import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import { LAN, type SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
 import type { FaultName } from './fault-names.ts'
 import type { Machine } from './machine.ts'
-import type { Play } from './play/play.ts'
+import type { PlayGround } from './play/play-ground.ts'
 import { STEPS, StepFaults, type StepGround, type StepWhat, stepName, UPGRADE_STEPS } from './step-faults.ts'
 import type { Trace } from './trace.ts'
 
@@ -22,9 +22,10 @@ export interface FaultField {
   readonly shards: number
   readonly hasAuthority: boolean
   readonly hasVersions: boolean
+  readonly hasSaves: boolean
   /** Returns the newest two lists of the cluster's members. Some shards may still use the older one. */
   newestViews(): readonly Membership[]
-  play(): Play
+  play(): PlayGround
   /**
    * The index in `STEPS` of the first fault to cause. `STEPS` lists the faults that happen right before or after a
    * message.
@@ -33,8 +34,8 @@ export interface FaultField {
 }
 
 const MEAN_GAP_MS = 800
-/** A run with releases draws one of these. In a cluster that hardly recovers, few upgrades would begin. */
-const MEAN_GAPS_WITH_VERSIONS_MS = [MEAN_GAP_MS, 2_000, 5_000]
+/** A run with releases or saves draws one of these. A cluster that hardly recovers has few upgrades or trades. */
+const MEAN_GAPS_MS = [MEAN_GAP_MS, 2_000, 5_000]
 const STEP_REST_MS = 1_500
 /** Longer, so that the next attempt to upgrade the match may succeed. */
 const UPGRADE_REST_MS = 5_000
@@ -63,7 +64,7 @@ export class Faults {
     // Restarts of the whole cluster happen only in a quarter of the runs.
     const rare = random.next() < 0.25
     this.#wildClocks = random.next() < 0.3
-    this.#meanGapMs = MEAN_GAPS_WITH_VERSIONS_MS[field.hasVersions ? random.int(0, 2) : 0] ?? MEAN_GAP_MS
+    this.#meanGapMs = MEAN_GAPS_MS[field.hasVersions || field.hasSaves ? random.int(0, 2) : 0] ?? MEAN_GAP_MS
     // `StepFaults` causes the fault `step`, so it is not chosen here.
     const drawn = names.filter((name) => name !== 'step' && (name !== 'restart-all' || rare))
     this.#strikesSteps = names.includes('step')
@@ -72,7 +73,7 @@ export class Faults {
       time: field.time,
       steps: STEPS,
       restMs: STEP_REST_MS,
-      isPlayed: (room) => field.play().isPlayed(room),
+      isPlayed: (room) => field.play().rooms.includes(room),
       strike: (what, at, from, to) => this.#strikeAt(what, at, from, to),
       struck: (step) => {
         this.count++
@@ -227,7 +228,7 @@ export class Faults {
     if (machine === undefined || to === undefined) return
     machine.accept((process, nowMs) =>
       process.node.moves.move(room, to.life, nowMs, (outcome) => {
-        moves[outcome]++
+        if (moves !== undefined) moves[outcome]++
       }),
     )
   }
@@ -235,8 +236,8 @@ export class Faults {
   /** Cuts a player's connection to all shards, or to one. */
   #cutClient(): void {
     const { machines, play } = this.#field
-    const { players } = play()
-    const place = players[this.#random.int(0, players.length - 1)]?.place
+    const { places } = play()
+    const place = places[this.#random.int(0, places.length - 1)]
     if (place === undefined) return
     const only = this.#random.next() < 0.6 ? this.#random.int(0, machines.length - 1) : undefined
     const cuts: [number, number][] = []

@@ -6,7 +6,8 @@ import type { SavedMembership } from '@tickmesh/server/cluster'
 import { SeededRandom } from '@tickmesh/shared'
 import type { MachineClock } from './machine-clock.ts'
 import { Process } from './process.ts'
-import type { ProcessHome, Surroundings } from './surroundings.ts'
+import type { ProcessHome } from './process-home.ts'
+import type { Surroundings } from './surroundings.ts'
 
 /** This many messages can wait for a frozen process, as in the buffers of its sockets. Further messages are lost. */
 const MAX_INBOX = 2_000

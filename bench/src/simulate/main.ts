@@ -3,12 +3,12 @@
  * cluster in virtual time, causes faults, and checks that its guarantees hold. `-- --runs 1000` plays that many seeds
  * on up to 16 processors. If a guarantee is violated, the exit code is 1 and the output says how to repeat the run.
  * With `--authority`, the cluster has a simulated store as one more vote. With `--versions`, new versions of the game
- * are released and rolled back meanwhile.
+ * are released and rolled back meanwhile. With `--saves`, players trade coins that a failing database saves.
  */
 import { parseArgs, styleText } from 'node:util'
 import { problemText } from '../command-line.ts'
-import { round, sum } from '../figures.ts'
-import { finish, heading, progress, table } from '../report.ts'
+import { round, sum, sumEach } from '../figures.ts'
+import { figuresTable, finish, heading, progress, table } from '../report.ts'
 import { parseFaults } from './fault-names.ts'
 import { foldHashes, type Played, playSeeds } from './many-runs.ts'
 import type { PlayCounts } from './play/play.ts'
@@ -70,6 +70,23 @@ async function playOne(settings: RunSettings, json: boolean): Promise<void> {
       counts.healedMs === undefined ? 'never' : `${counts.healedMs} ms`,
     ],
   ])
+  if (counts.saves === undefined) showMatches(counts)
+  else figuresTable({ count: counts.saves })
+  showVersions(counts.versions)
+  console.log(
+    `  ${round(counts.virtualSeconds)} virtual seconds in ${round(seconds, 2)} s, ${round(counts.events / seconds)} events/s, trace ${counts.traceHash}`,
+  )
+  if (violations.length === 0) console.log(styleText('green', '  no violations'))
+  finish(json ? ['--json'] : [], {
+    ...counts,
+    stepsHit: stepsHit.map((at) => stepName(STEPS[at])),
+    violations,
+    seconds: round(seconds, 3),
+    eventsPerSecond: round(counts.events / seconds),
+  })
+}
+
+function showMatches(counts: PlayCounts): void {
   table([
     ['matches', 'lost', 'failovers', 'moves', 'committed ticks', 'inputs', 'lost', 'twice', 'effects', 'reconnects'],
     [
@@ -89,18 +106,6 @@ async function playOne(settings: RunSettings, json: boolean): Promise<void> {
     ['rests', 'skipped ticks', 'taken over in a rest'],
     [counts.rests, counts.ticksSkipped, counts.restsTakenOver].map(String),
   ])
-  showVersions(counts.versions)
-  console.log(
-    `  ${round(counts.virtualSeconds)} virtual seconds in ${round(seconds, 2)} s, ${round(counts.events / seconds)} events/s, trace ${counts.traceHash}`,
-  )
-  if (violations.length === 0) console.log(styleText('green', '  no violations'))
-  finish(json ? ['--json'] : [], {
-    ...counts,
-    stepsHit: stepsHit.map((at) => stepName(STEPS[at])),
-    violations,
-    seconds: round(seconds, 3),
-    eventsPerSecond: round(counts.events / seconds),
-  })
 }
 
 async function playMany(runs: number, firstSeed: number, choice: Choice, json: boolean): Promise<void> {
@@ -120,6 +125,8 @@ function finishMany(played: readonly Played[], seconds: number, json: boolean): 
   const violations = sum(failing.map(({ result }) => result.violations.length))
   const events = sum(played.map(({ result }) => result.events))
   showVersions(versionCounts(played).versions)
+  const saves = played[0]?.result.saves && sumEach(played.flatMap(({ result }) => result.saves ?? []))
+  if (saves !== undefined) figuresTable({ count: saves })
   const colour = violations === 0 ? 'green' : 'red'
   const virtualHours = round(sum(played.map(({ result }) => result.virtualSeconds)) / 3600, 1)
   console.log(
@@ -141,7 +148,7 @@ function finishMany(played: readonly Played[], seconds: number, json: boolean): 
     faults: sum(played.map(({ result }) => result.faults)),
     views: sum(played.map(({ result }) => result.views)),
     roomTicks: sum(played.map(({ result }) => result.roomTicks)),
-    ...playedCounts(played),
+    ...(saves === undefined ? playedCounts(played) : { saves }),
     ...coverageOf(played),
     ...authorityCounts(played),
     ...versionCounts(played),
@@ -163,20 +170,7 @@ function authorityCounts(played: readonly Played[]): { authority?: Record<string
 
 function versionCounts(played: readonly Played[]): { versions?: VersionCounts } {
   const all = played.flatMap(({ result }) => result.versions ?? [])
-  if (all.length === 0) return {}
-  const total = (name: keyof VersionCounts): number => sum(all.map((counts) => counts[name]))
-  return {
-    versions: {
-      releases: total('releases'),
-      rollbacks: total('rollbacks'),
-      rollbacksMidway: total('rollbacksMidway'),
-      upgrades: total('upgrades'),
-      upgradesUndone: total('upgradesUndone'),
-      upgradeFaults: total('upgradeFaults'),
-      reloads: total('reloads'),
-      resumes: total('resumes'),
-    },
-  }
+  return all.length === 0 ? {} : { versions: sumEach(all) }
 }
 
 function showVersions(counts: VersionCounts | undefined): void {
@@ -244,6 +238,7 @@ async function main(): Promise<void> {
       runs: { type: 'string' },
       authority: { type: 'boolean', default: false },
       versions: { type: 'boolean', default: false },
+      saves: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
     },
   })
@@ -253,7 +248,10 @@ async function main(): Promise<void> {
     faults: parseFaults(values.faults),
     hasAuthority: values.authority,
     hasVersions: values.versions,
+    hasSaves: values.saves,
   }
+  if (values.saves && (values.authority || values.versions))
+    throw new Error('--saves plays a game of its own. Leave out --authority and --versions.')
   const seed = numberOf('seed', values.seed, 0, 0xffff_ffff) ?? 1
   const runs = numberOf('runs', values.runs, 1, MAX_RUNS)
   if (runs === undefined) await playOne(settingsOf(seed, choice), values.json)

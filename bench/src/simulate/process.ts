@@ -8,9 +8,10 @@ import { type CompiledGame, versionText } from '@tickmesh/shared/internal'
 import type { Accused } from './invariants.ts'
 import { LightRooms } from './light-rooms.ts'
 import { PlayedRooms } from './play/played-rooms.ts'
+import type { ProcessHome } from './process-home.ts'
 import { hashText } from './sim-rules.ts'
 import { openSockets } from './sockets.ts'
-import type { ProcessHome, Surroundings } from './surroundings.ts'
+import type { Surroundings } from './surroundings.ts'
 
 export class Process implements Accused {
   readonly life: ShardId
@@ -117,12 +118,12 @@ export class Process implements Accused {
       ...callbacks,
       ...openSockets(machine, this.#around),
       open: (id, epoch, attributes) => {
-        if (play().isPlayed(id)) return callbacks.open(id, epoch, attributes)
+        if (play().rooms.includes(id)) return callbacks.open(id, epoch, attributes)
         const isOpen = light.open(id, epoch)
         if (isOpen) machine.startTicking()
         return isOpen
       },
-      close: (id, why) => (play().isPlayed(id) ? callbacks : light).close(id, why),
+      close: (id, why) => (play().rooms.includes(id) ? callbacks : light).close(id, why),
       load: () => Math.max(light.load, callbacks.load()),
       remember: (memory) => {
         machine.disk = memory

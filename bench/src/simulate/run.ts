@@ -2,13 +2,14 @@
  * Runs one simulation from one seed: machines, network, clients and faults in virtual time. At the end all faults stop
  * and the cluster must recover. The same settings give exactly the same events.
  */
+
 import { compareMemberships, type Membership } from '@tickmesh/server/cluster'
 import { hash32, SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
+import { loadSqlite } from '../../../server/src/database/sqlite-driver.ts'
 import { SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
 import { sum } from '../figures.ts'
 import { SimStore } from './authority/sim-store.ts'
-import { StoreFaults } from './authority/store-faults.ts'
 import { runTrials, type Trial } from './authority/trials.ts'
 import { SimClient } from './client.ts'
 import { ClientGate } from './client-gate.ts'
@@ -22,7 +23,10 @@ import { FIRST_BUILD } from './play/builds.ts'
 import { Play, type PlayCounts } from './play/play.ts'
 import { GRACE_MS } from './play/played-rooms.ts'
 import { Releases } from './releases.ts'
+import { CoinPlay } from './saves/coin-play.ts'
+import type { OpenSqlite } from './saves/sim-database.ts'
 import { type SimRules, TRUE_RULES } from './sim-rules.ts'
+import { AUTHORITY_FAULTS, DATABASE_FAULTS, StoreFaults } from './store-faults.ts'
 import type { Surroundings } from './surroundings.ts'
 import { Trace } from './trace.ts'
 
@@ -39,6 +43,8 @@ export interface RunSettings {
   readonly hasAuthority?: boolean
   /** Whether new versions of the game are released during the run, and rolled back. */
   readonly hasVersions?: boolean
+  /** Whether players trade coins that a database saves, instead of playing the usual matches. */
+  readonly hasSaves?: boolean
   readonly rules?: SimRules
   /**
    * On how many other shards each room with a real match has a live copy. If left out, the number depends on the seed.
@@ -70,6 +76,7 @@ export interface RunResult extends PlayCounts {
   readonly lastEvents: readonly string[]
   readonly authority?: AuthorityCounts
   readonly versions?: VersionCounts
+  readonly saves?: CoinPlay['counts'] & { readonly databaseFaults: number }
 }
 
 export interface VersionCounts {
@@ -97,10 +104,12 @@ export interface AuthorityCounts {
 
 /** The number of machines that are not in the cluster at the start. They join and leave during the run. */
 const SPARE_MACHINES = 2
-/** With an authority, most runs have no such machine, so that a cluster of two stays one. */
-const SPARE_WITH_AUTHORITY_SHARE = 0.3
-/** The mean time between two faults of the authority. Each run draws one of these. */
+/** With an authority or a database, most runs have no such machine, so that a small cluster stays small. */
+const ONE_SPARE_SHARE = 0.3
+/** The mean time between two faults of the authority or the database. Each run draws one of these. */
 const STORE_FAULT_GAPS_MS = [1_500, 4_000, 12_000]
+/** A restored database may lose much, which would hide other losses. So only every fifth seed has restores. */
+const RESTORES_EVERY = 5
 const CLIENTS = 4
 /** Releases concern the played matches, so such runs spend less time on light rooms. */
 const CLIENTS_WITH_VERSIONS = 1
@@ -136,6 +145,7 @@ class Run {
   readonly faults: Faults
   readonly play: Play
   readonly authority: { readonly store: SimStore; readonly faults: StoreFaults } | undefined
+  readonly saves: { readonly play: CoinPlay; readonly faults: StoreFaults } | undefined
   readonly releases: Releases | undefined
   healedMs: number | undefined
   trial: Trial | undefined
@@ -143,9 +153,9 @@ class Run {
   #isCalm = false
   #newest: Membership[] = []
 
-  constructor(settings: RunSettings) {
+  constructor(settings: RunSettings, openSqlite: OpenSqlite | undefined) {
     this.settings = settings
-    const { seed, shards, faults, hasAuthority = false, hasVersions = false } = settings
+    const { seed, shards, faults, hasAuthority = false, hasVersions = false, hasSaves = false } = settings
     const hasFaults = faults.length > 0
     this.#random = new SeededRandom(hash32(seed, shards, 0x5eed, 0))
     this.invariants = new Invariants(this.trace, () => this.time.now())
@@ -160,8 +170,9 @@ class Run {
         shards,
         hasAuthority,
         hasVersions,
+        hasSaves,
         newestViews: () => this.#newest,
-        play: () => this.play,
+        play: () => this.saves?.play ?? this.play,
         // A run causes about 5 faults of the list `STEPS`. So each seed begins 5 faults after the seed before it.
         firstStep: seed * 5,
       },
@@ -172,7 +183,10 @@ class Run {
     if (hasAuthority) {
       const store = new SimStore({ time, trace, invariants }, new SeededRandom(this.#random.uint32()))
       const random = new SeededRandom(this.#random.uint32())
-      this.authority = { store, faults: new StoreFaults({ time, trace, machines, store }, random) }
+      this.authority = {
+        store,
+        faults: new StoreFaults({ time, trace, machines, store, names: AUTHORITY_FAULTS }, random),
+      }
     }
     this.#buildMachines()
     if (hasVersions) {
@@ -183,37 +197,44 @@ class Run {
         new SeededRandom(this.#random.uint32()),
       )
     }
-    const { isPlayed = true } = settings
-    this.play = new Play(
-      { time, trace, network, invariants, machines, shards, isPlayed, hasFaults, isCalm: settings.seed % 3 === 0 },
-      new SeededRandom(this.#random.uint32()),
-    )
+    const { isPlayed = !hasSaves, rules = TRUE_RULES } = settings
+    const ground = { time, trace, network, invariants, machines, shards, isPlayed, hasFaults, isCalm: seed % 3 === 0 }
+    this.play = new Play(ground, new SeededRandom(this.#random.uint32()))
+    if (openSqlite !== undefined) {
+      const play = new CoinPlay({ ...ground, rules, openSqlite }, new SeededRandom(this.#random.uint32()))
+      const names = seed % RESTORES_EVERY === 0 ? ([...DATABASE_FAULTS, 'backup', 'backup'] as const) : DATABASE_FAULTS
+      const field = { time, trace, machines, store: play.database, names }
+      this.saves = { play, faults: new StoreFaults(field, new SeededRandom(this.#random.uint32())) }
+    }
     const gate = new ClientGate(time, network, machines)
-    for (let index = 0; index < (hasVersions ? CLIENTS_WITH_VERSIONS : CLIENTS); index++)
+    for (let index = 0; index < (hasSaves ? 0 : hasVersions ? CLIENTS_WITH_VERSIONS : CLIENTS); index++)
       this.clients.push(new SimClient(time, new SeededRandom(this.#random.uint32()), gate, invariants))
   }
 
   async run(): Promise<void> {
+    const storeFaults = (this.authority ?? this.saves)?.faults
     const faultsEndMs = Math.max(CALM_MS, this.settings.minutes * 60_000 - 10_000)
     for (const machine of this.machines.slice(0, this.settings.shards)) {
       this.time.at(500 * this.#random.next(), () => machine.start())
     }
     for (const client of this.clients) client.start()
     if (this.settings.faults.length > 0)
-      this.authority?.faults.start(STORE_FAULT_GAPS_MS[this.#random.int(0, 2)] ?? 0, faultsEndMs)
+      storeFaults?.start(STORE_FAULT_GAPS_MS[this.#random.int(0, 2)] ?? 0, faultsEndMs)
     await this.#passUntil(CALM_MS)
     this.faults.start()
     this.releases?.start(faultsEndMs)
     await this.#passUntil(faultsEndMs)
     this.faults.heal()
-    this.authority?.faults.heal()
+    storeFaults?.heal()
     await this.#finishRelease()
     for (const client of this.clients) client.stop()
     this.#isCalm = true
     this.play.rest()
+    this.saves?.play.rest()
     await this.#awaitHealth(this.time.now())
     await this.#tryAuthority()
     this.play.finish()
+    this.saves?.play.finish()
   }
 
   async #finishRelease(): Promise<void> {
@@ -243,12 +264,13 @@ class Run {
   }
 
   #buildMachines(): void {
-    const { shards, rules, seed } = this.settings
+    const { shards, rules, seed, hasSaves } = this.settings
     const byAddress = new Map<string, Machine>()
     const store = this.authority?.store
     // With an authority, shards are not told who starts the cluster, or where the others are.
     const named = store === undefined ? shards : 0
-    const spares = store === undefined ? SPARE_MACHINES : Number(this.#random.next() < SPARE_WITH_AUTHORITY_SHARE)
+    const spares =
+      store === undefined && hasSaves !== true ? SPARE_MACHINES : Number(this.#random.next() < ONE_SPARE_SHARE)
     const around: Surroundings = {
       time: this.time,
       network: this.network,
@@ -262,7 +284,7 @@ class Run {
       store,
       steps: [this.faults.steps, this.faults.upgradeSteps],
       holders: this.settings.holders ?? (this.#random.next() < 0.7 ? 1 : 2),
-      play: () => this.play,
+      play: () => this.saves?.play ?? this.play,
       onView: (membership) => this.#onView(membership),
       isCalm: () => this.#isCalm,
     }
@@ -301,7 +323,7 @@ class Run {
       await this.#passUntil(atMs)
       wrong = whatIsWrong({ machines: this.machines, network: this.network, wildClocks: this.faults.wildClocks })
       if (wrong.length === 0) {
-        wrong = this.play.whatIsWrong()
+        wrong = (this.saves?.play ?? this.play).whatIsWrong()
         // The grace time is longer than `HEAL_MS`. If only kept seats are in the way, the run waits until they are free.
         const isOnlySeats = wrong.length > 0 && wrong.length === this.play.waitingForSeats()
         if (isOnlySeats && atMs < fromMs + HEAL_MS + GRACE_MS) untilMs = Math.max(untilMs, atMs + REJOIN_MS)
@@ -315,7 +337,7 @@ class Run {
 }
 
 export async function runSimulation(settings: RunSettings): Promise<RunResult> {
-  const run = new Run(settings)
+  const run = new Run(settings, settings.hasSaves === true ? await loadSqlite() : undefined)
   try {
     await run.run()
   } catch (error) {
@@ -325,7 +347,8 @@ export async function runSimulation(settings: RunSettings): Promise<RunResult> {
   for (const client of run.clients) {
     for (const [kind, count] of Object.entries(client.answers)) answers[kind] = (answers[kind] ?? 0) + count
   }
-  const { invariants, trace, time, network, authority, trial, releases } = run
+  const { invariants, trace, time, network, authority, trial, releases, saves } = run
+  saves?.play.database.close()
   return {
     seed: settings.seed,
     shards: settings.shards,
@@ -346,6 +369,7 @@ export async function runSimulation(settings: RunSettings): Promise<RunResult> {
     stepsHit: run.faults.steps.hit,
     lastEvents: invariants.lastEvents,
     ...(authority && { authority: { requests: authority.store.requests, faults: authority.faults.count, trial } }),
+    ...(saves && { saves: { ...saves.play.counts, databaseFaults: saves.faults.count } }),
     ...(releases && { versions: versionCountsOf(run, releases) }),
   }
 }

@@ -16,4 +16,6 @@ export interface SeededBug {
   readonly firstSeed?: number
   /** Whether the bug shows only in a run with releases. */
   readonly hasVersions?: boolean
+  /** Whether it shows only in a run with a database. */
+  readonly hasSaves?: boolean
 }

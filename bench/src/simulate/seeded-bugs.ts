@@ -202,6 +202,8 @@ const OF_PLAY: ReadonlySet<string> = new Set(['move', 'cut-client', 'step'])
 
 function settingsFor(mistake: SeededBug, seed: number): RunSettings {
   const { faults, shards, holders: standbys, hasVersions = false } = mistake
+  if (mistake.hasSaves === true)
+    return settingsOf(seed, { shards, minutes: undefined, faults: faults ?? FAULTS, hasSaves: true })
   const isPlayed = PLAY_MISTAKES.some(({ name }) => name === mistake.name)
   const all = isPlayed ? FAULTS : FAULTS.filter((name) => !OF_PLAY.has(name))
   const settings = { ...settingsOf(seed, { shards, minutes: 0.5, faults: faults ?? all, hasVersions }), isPlayed }

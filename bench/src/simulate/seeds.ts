@@ -12,6 +12,7 @@ export interface Choice {
   readonly faults: readonly FaultName[]
   readonly hasAuthority?: boolean
   readonly hasVersions?: boolean
+  readonly hasSaves?: boolean
 }
 
 const LEAST_SHARDS = 3
@@ -24,7 +25,11 @@ const SHARDS_WITH_VERSIONS = [3, 3, 3, 4, 3, 3, 5]
 const LONG = { every: 23, minutes: 2.6 } as const
 
 /** Without options a cluster has three to seven shards, depending on the seed. With an authority, it mostly has two. */
-export function settingsOf(seed: number, { shards, minutes, faults, hasAuthority, hasVersions }: Choice): RunSettings {
+export function settingsOf(
+  seed: number,
+  { shards, minutes, faults, hasAuthority, hasVersions, hasSaves }: Choice,
+): RunSettings {
+  if (hasSaves === true) return { seed, shards: shards ?? LEAST_SHARDS, minutes: minutes ?? MINUTES, faults, hasSaves }
   const versions = hasVersions === true && { hasVersions }
   if (hasAuthority === true) {
     return {
@@ -46,7 +51,15 @@ export function settingsOf(seed: number, { shards, minutes, faults, hasAuthority
   }
 }
 
-export function replayCommand({ seed, shards, minutes, faults, hasAuthority, hasVersions }: RunSettings): string {
+export function replayCommand({
+  seed,
+  shards,
+  minutes,
+  faults,
+  hasAuthority,
+  hasVersions,
+  hasSaves,
+}: RunSettings): string {
   const names = faults.length === FAULTS.length ? 'all' : faults.length === 0 ? 'none' : faults.join(',')
-  return `npm run simulate -- --seed ${seed} --shards ${shards} --minutes ${minutes} --faults ${names}${hasAuthority ? ' --authority' : ''}${hasVersions ? ' --versions' : ''}`
+  return `npm run simulate -- --seed ${seed} --shards ${shards} --minutes ${minutes} --faults ${names}${hasAuthority ? ' --authority' : ''}${hasVersions ? ' --versions' : ''}${hasSaves ? ' --saves' : ''}`
 }

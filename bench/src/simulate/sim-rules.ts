@@ -2,6 +2,7 @@
  * The functions with which a simulated cluster makes its decisions. Tests replace some of them with wrong ones, to
  * check that the simulation finds the bug.
  */
+
 import type { RoomHost } from '@tickmesh/server/advanced'
 import {
   drawShardId,
@@ -24,6 +25,9 @@ import {
   type StandbyRules,
 } from '@tickmesh/server/cluster'
 import { hash32 } from '@tickmesh/shared'
+import type { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
+import type { Saves } from '../../../server/src/room/saves/saves.ts'
+import type { Store } from '../../../server/src/store/store-api.ts'
 
 export interface RuntimeRules {
   /** Returns the id for a new process. `earlier` is the id of the previous process on this machine. */
@@ -39,6 +43,13 @@ export interface PlayRules {
   stopMs(usedMs: number, nowMs: number): number
 }
 
+export interface SaveRules {
+  /** Returns what answers the requests of one process. It must answer at once. */
+  store(sqlite: SqliteStore): Store
+  /** May change the `Saves` of a process that starts. */
+  started(saves: Saves): void
+}
+
 export interface SimRules {
   readonly view: MembershipRules
   readonly rooms: RoomRules
@@ -49,6 +60,7 @@ export interface SimRules {
   readonly moves: MoveRules
   readonly shell: RuntimeRules
   readonly play: PlayRules
+  readonly saves: SaveRules
   readonly times: LeaseTimes
 }
 
@@ -67,6 +79,7 @@ export const TRUE_RULES: SimRules = {
     converted: () => {},
     stopMs: (usedMs) => usedMs,
   },
+  saves: { store: (sqlite) => sqlite, started: () => {} },
   times: LEASE_TIMES,
 }
 

@@ -1,7 +1,8 @@
 /** The simulated sockets of a shard's process, by which its cluster node reaches other shards. */
 import type { ClusterNodeHost, PeerEnvelope, PeerLane } from '@tickmesh/server/cluster'
 import { Packr } from 'msgpackr'
-import type { ProcessHome, Surroundings } from './surroundings.ts'
+import type { ProcessHome } from './process-home.ts'
+import type { Surroundings } from './surroundings.ts'
 
 /**
  * Real connections send messages as bytes. Here, only one message in 16 is converted to bytes and back, to test that

@@ -1,16 +1,9 @@
-import type {
-  AuthorityLink,
-  ClusterNode,
-  ClusterNodeOptions,
-  Membership,
-  SavedMembership,
-} from '@tickmesh/server/cluster'
+import type { AuthorityLink, Membership } from '@tickmesh/server/cluster'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
-import type { Endpoint, SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
+import type { SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
 import type { Invariants } from './invariants.ts'
-import type { MachineClock } from './machine-clock.ts'
-import type { BuildName } from './play/builds.ts'
 import type { PlayGround } from './play/play-ground.ts'
+import type { ProcessHome } from './process-home.ts'
 import type { SimRules } from './sim-rules.ts'
 import type { StepFaults } from './step-faults.ts'
 import type { Trace } from './trace.ts'
@@ -36,20 +29,4 @@ export interface Surroundings {
   onView(membership: Membership): void
   /** True once all faults have ended. Until then, light rooms end after a random time. */
   isCalm(): boolean
-}
-
-/** What a simulated machine offers to its own process and to other machines. */
-export interface ProcessHome extends Endpoint {
-  readonly index: number
-  /** What the shard tells the cluster about itself. */
-  readonly self: ClusterNodeOptions['self']
-  readonly clock: MachineClock
-  readonly hung: boolean
-  /** The version of the game with which the next process starts. Undefined in a run without releases. */
-  readonly build: BuildName | undefined
-  disk: SavedMembership | undefined
-  /** Runs `what` in the machine's process: now, or when the process is no longer frozen. */
-  accept(what: (process: { readonly node: ClusterNode }, nowMs: number) => void): void
-  /** Starts to call the ticks of the light rooms, until none is left. */
-  startTicking(): void
 }

@@ -6,7 +6,7 @@ import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import type { Invariants } from '../invariants.ts'
 import type { Machine } from '../machine.ts'
 import type { Play } from '../play/play.ts'
-import type { StoreFaults } from './store-faults.ts'
+import type { StoreFaults } from '../store-faults.ts'
 
 export interface TrialGround {
   readonly time: VirtualScheduler

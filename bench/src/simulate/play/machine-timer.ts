@@ -4,7 +4,7 @@
  */
 import type { TickTimer } from '@tickmesh/server/advanced'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
-import type { ProcessHome } from '../surroundings.ts'
+import type { ProcessHome } from '../process-home.ts'
 
 const LATE_MS = 0.15
 

@@ -1,17 +1,52 @@
-/** What a simulated shard needs to run matches for players with the real client SDK. */
-import type { TickTimer } from '@tickmesh/server/advanced'
-import type { Game } from '@tickmesh/shared'
-import type { BuildName } from './builds.ts'
-import type { Matches } from './matches.ts'
-import type { Tally, TallyEffect } from './tally-game.ts'
+/** What simulated shards and faults need of the game that players play with the real client SDK. */
+import type { RoomHost } from '@tickmesh/server/advanced'
+import type { HostedRoom, KeptHost, MoveOutcome, RoomEpoch } from '@tickmesh/server/cluster'
+import type { HostOptions } from '../../../../server/src/host/host-options.ts'
+import type { ProcessHome } from '../process-home.ts'
+
+export type KeptRoom = ReturnType<RoomHost['runner']['openRoom']>
+export type TickRecord = Parameters<HostedRoom['standby']['append']>[0]
+/** The host of any game. */
+export type PlayedHost = Pick<RoomHost, 'runner' | 'upgrader' | 'accept' | 'playOn' | 'load' | 'game'> & {
+  readonly rooms: ReadonlyMap<string, { readonly tick: number }>
+}
+
+export interface HostGround {
+  readonly machine: ProcessHome
+  /** They connect the host with its shard. */
+  readonly options: HostOptions & Required<Pick<HostOptions, 'entropy' | 'log'>>
+  /** The rules must call this in each tick. */
+  onTick(room: string): void
+}
+
+export interface Restoring {
+  readonly epoch: RoomEpoch
+  readonly replica: Parameters<KeptHost['restoreRoom']>[2]
+  readonly isMove: boolean
+}
+
+/** Learns of each tick and each change of owner. */
+export interface RoomWitness {
+  opened?(room: KeptRoom, epoch: RoomEpoch): void
+  /** Must call `restore`, which continues the room from the copy, and return its result. */
+  restore(restoring: Restoring, restore: () => KeptRoom): KeptRoom
+  /** A move has failed, and the old owner continues. */
+  returned?(room: KeptRoom, epoch: RoomEpoch): void
+  recorded(room: KeptRoom, epoch: RoomEpoch, record: TickRecord): void
+  /** An infinite `tick` means that the room may run without standbys. `room` is undefined after its end. */
+  committed(id: string, epoch: RoomEpoch, tick: number, hasStandby: boolean, room: KeptRoom | undefined): void
+  ended?(id: string): void
+  lost(id: string): void
+}
 
 export interface PlayGround {
-  gameOf(build: BuildName | undefined): Game<Tally>
-  /** The interval of the rooms' timer. */
-  readonly beatMs: number
-  readonly matches: Matches
+  /** Real clients play in these rooms. The other rooms of the simulation only count ticks. */
+  readonly rooms: readonly string[]
+  /** The players' addresses in the network. */
+  readonly places: readonly number[]
+  /** Counts what became of the moves that an operator asked for. */
+  readonly moves?: Record<MoveOutcome, number>
+  readonly witness: RoomWitness
   readonly lines: { processDied(machine: number): void }
-  /** True if real clients play a match in this room. The other rooms of the simulation only count ticks. */
-  isPlayed(room: string): boolean
-  effect(effect: TallyEffect, timer: TickTimer): Promise<void>
+  openHost(ground: HostGround): PlayedHost
 }

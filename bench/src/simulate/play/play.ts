@@ -2,7 +2,8 @@
  * Plays one or two real matches with real clients during a simulation, and checks them at the end: nothing lost,
  * nothing applied twice, all players connected and in the same state as the server.
  */
-import type { TickTimer } from '@tickmesh/server/advanced'
+
+import { RoomHost } from '@tickmesh/server/advanced'
 import type { MoveOutcome } from '@tickmesh/server/cluster'
 import type { CloseReason, Game } from '@tickmesh/shared'
 import { SeededRandom } from '@tickmesh/shared'
@@ -11,14 +12,24 @@ import type { SimulatedNetwork } from '../../../../shared/test/network/simulated
 import type { Invariants } from '../invariants.ts'
 import type { Machine } from '../machine.ts'
 import type { Trace } from '../trace.ts'
-import { BUILDS, type BuildName } from './builds.ts'
+import { BUILDS, type BuildName, markOf } from './builds.ts'
 import { ClientConnections } from './client-connections.ts'
 import type { Match } from './match.ts'
+import { matchWitness } from './match-witness.ts'
 import { Matches } from './matches.ts'
 import { Outside } from './outside.ts'
-import type { PlayGround } from './play-ground.ts'
+import type { HostGround, PlayGround, RoomWitness } from './play-ground.ts'
 import { SimPlayer } from './player.ts'
-import { makeTally, miscounted, type Tally, type TallyEffect, TICK_RATE, tallyText, tallyWorld } from './tally-game.ts'
+import {
+  makeTally,
+  miscounted,
+  type Tally,
+  type TallyWitness,
+  TICK_RATE,
+  tallyRules,
+  tallyText,
+  tallyWorld,
+} from './tally-game.ts'
 
 export interface PlayOptions {
   readonly time: VirtualScheduler
@@ -69,6 +80,7 @@ const CALM_BEAT_MS = 7_450
 export class Play implements PlayGround {
   readonly game: Game<Tally>
   readonly matches: Matches
+  readonly witness: RoomWitness
   readonly lines: ClientConnections
   readonly players: SimPlayer[] = []
   readonly rooms: readonly string[]
@@ -93,6 +105,7 @@ export class Play implements PlayGround {
         for (const player of this.players) if (player.roomId === room) player.setBack()
       },
     )
+    this.witness = matchWitness(this.matches)
     const rooms = random.next() < 0.4 ? ['match-1', 'match-2'] : ['match-1']
     this.rooms = options.isPlayed ? rooms : []
     this.#outside = new Outside(new SeededRandom(random.uint32()), (room, id, number) =>
@@ -126,12 +139,25 @@ export class Play implements PlayGround {
     return this.#games.get(build) ?? this.game
   }
 
-  isPlayed(room: string): boolean {
-    return this.rooms.includes(room)
+  get places(): number[] {
+    return this.players.map(({ place }) => place)
   }
 
-  effect(effect: TallyEffect, timer: TickTimer): Promise<void> {
-    return this.#outside.carryOut(effect, timer)
+  openHost({ machine: { build }, options, onTick }: HostGround): RoomHost<Tally> {
+    const witness: TallyWitness = {
+      beatMs: this.beatMs,
+      effect: (effect) => this.#outside.carryOut(effect, options.timer),
+      ticks: ({ id, world }) => {
+        onTick(id)
+        for (const { mark } of world.table)
+          if (mark !== markOf(build))
+            this.#options.invariants.accuse(
+              'room runs without being converted',
+              `${id}: state of build ${mark} on ${build}`,
+            )
+      },
+    }
+    return new RoomHost<Tally>(this.gameOf(build), tallyRules(witness, build), options)
   }
 
   /**

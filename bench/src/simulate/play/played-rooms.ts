@@ -2,8 +2,8 @@
  * Runs real matches on a simulated shard, with the same code as a real shard. It reports every tick and every change of
  * a match's owner to the simulation's checks.
  */
-import type { LogLine, Room } from '@tickmesh/server'
-import { RoomHost } from '@tickmesh/server/advanced'
+import type { LogLine } from '@tickmesh/server'
+import type { RoomHost } from '@tickmesh/server/advanced'
 import {
   type ClusterNode,
   type HostedRoom,
@@ -16,15 +16,12 @@ import {
 } from '@tickmesh/server/cluster'
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
 import { type Accused, epochText } from '../invariants.ts'
-import type { ProcessHome, Surroundings } from '../surroundings.ts'
-import { type BuildName, markOf } from './builds.ts'
+import type { ProcessHome } from '../process-home.ts'
+import type { Surroundings } from '../surroundings.ts'
+import type { BuildName } from './builds.ts'
 import { MachineTimer } from './machine-timer.ts'
-import type { Beginning } from './match-versions.ts'
-import type { PlayGround } from './play-ground.ts'
-import { type Tally, tallyRules, tallyText, tallyWorld } from './tally-game.ts'
+import type { HostGround, KeptRoom, PlayedHost, RoomWitness } from './play-ground.ts'
 
-type TickRecord = Parameters<HostedRoom['standby']['append']>[0]
-type KeptRoom = ReturnType<KeptHost['openRoom']>
 type Upgrades = ReturnType<NonNullable<ShardCallbacks['upgrades']>>
 
 export interface PlayedShard extends Accused {
@@ -38,7 +35,7 @@ export const GRACE_MS = 120_000
 const ROOM_IDLE_MS = 5_000
 
 export class PlayedRooms {
-  readonly host: RoomHost<Tally>
+  readonly host: PlayedHost
   /** What the cluster calls. Does the real work, and records it for the simulation's checks. */
   readonly callbacks: ShardCallbacks
   readonly running = new Map<string, RoomEpoch>()
@@ -46,7 +43,7 @@ export class PlayedRooms {
   readonly #machine: ProcessHome
   readonly #around: Surroundings
   readonly #shard: PlayedShard
-  readonly #ground: PlayGround
+  readonly #witness: RoomWitness
   readonly #timer: MachineTimer
   readonly #gate: RoomGate
   readonly #hosted: HostedRooms
@@ -60,7 +57,7 @@ export class PlayedRooms {
     this.#machine = machine
     this.#around = around
     this.#shard = shard
-    this.#ground = ground
+    this.#witness = ground.witness
     this.#timer = new MachineTimer(machine, around.time)
     const { invariants, trace, time, rules } = around
     const note = (event: string, message: string): void => trace.add(time.now(), `${event}:`, machine.index, message)
@@ -72,15 +69,7 @@ export class PlayedRooms {
       patienceMs: PATIENCE_MS,
       isUpgrading: () => this.#drains === 'moving' && shard.node.versions.isLast && this.#hasTargets,
     })
-    const tally = tallyRules(
-      {
-        beatMs: ground.beatMs,
-        ticks: (room) => this.#ticks(room),
-        effect: (effect) => ground.effect(effect, this.#timer),
-      },
-      machine.build,
-    )
-    this.host = new RoomHost<Tally>(ground.gameOf(machine.build), tally, {
+    const options: HostGround['options'] = {
       timer: this.#timer,
       entropy,
       graceMs: GRACE_MS,
@@ -98,7 +87,8 @@ export class PlayedRooms {
         if (line.level === 'error' && line.event !== 'effect-failed')
           invariants.accuse('error in a room', `${line.message} ${JSON.stringify(line).slice(0, 400)}`)
       },
-    })
+    }
+    this.host = ground.openHost({ machine, options, onTick: (room) => this.#ticks(room) })
     this.#hosted = new HostedRooms({
       host: this.#kept(),
       upgrader: this.#upgrader(),
@@ -108,7 +98,7 @@ export class PlayedRooms {
       wake: () => {},
       note,
       onOpened: (room) => this.#gate.opened(room),
-      onLost: (room) => this.#lost(room),
+      onLost: (room) => this.#witness.lost(room),
     })
     this.callbacks = this.#recorded(this.#hosted.callbacks)
     this.#listSoon()
@@ -163,7 +153,8 @@ export class PlayedRooms {
       heldTo: (room, tick) => {
         const epoch = this.running.get(room)
         const hasStandby = (this.#standbys.get(room) ?? 0) > 0
-        if (epoch !== undefined) this.#ground.matches.of(room)?.committed(epoch, tick, hasStandby)
+        if (epoch !== undefined)
+          this.#witness.committed(room, epoch, tick, hasStandby, this.host.runner.roomNamed(room))
         callbacks.heldTo(room, rules.play.heldTick(tick))
       },
       holdersChanged: (room, standbys, mode) => {
@@ -222,13 +213,8 @@ export class PlayedRooms {
 
   #returns(room: string, epoch: RoomEpoch): void {
     this.#runs(room, epoch)
-    this.#ground.matches.restored(
-      room,
-      epoch,
-      this.host.game,
-      this.host.runner.roomNamed(room)?.match.tick ?? -1,
-      'return',
-    )
+    const core = this.host.runner.roomNamed(room)
+    if (core !== undefined) this.#witness.returned?.(core, epoch)
   }
 
   #stops(room: string): void {
@@ -249,31 +235,13 @@ export class PlayedRooms {
   #ended(room: string): void {
     if (!this.#hosted.over(room)) return
     this.#stops(room)
-    this.#ground.matches.ended(room, 'ended')
+    this.#witness.ended?.(room)
     this.#shard.node.roomEnded(room, this.#timer.nowMs())
   }
 
-  #lost(room: string): void {
-    const epoch = this.#ground.matches.of(room)?.epoch
-    if (epoch !== undefined) this.#ground.matches.lost(room, epoch)
-  }
-
-  #ticks({ id, world }: Room<Tally>): void {
-    const { invariants } = this.#around
+  #ticks(id: string): void {
     const epoch = this.running.get(id)
-    if (epoch !== undefined) invariants.acted(this.#shard, id, epoch)
-    for (const { mark } of world.table)
-      if (mark !== markOf(this.build))
-        invariants.accuse('room runs without being converted', `${id}: state of build ${mark} on ${this.build}`)
-  }
-
-  #record(id: string, record: TickRecord): void {
-    const epoch = this.running.get(id)
-    const match = this.#ground.matches.of(id)
-    if (epoch === undefined || match === undefined) return
-    match.record(epoch, record)
-    for (const [seat, { stats }] of this.host.rooms.get(id)?.players ?? [])
-      match.refused(epoch, seat, stats.refusedPresses)
+    if (epoch !== undefined) this.#around.invariants.acted(this.#shard, id, epoch)
   }
 
   #source(): ConstructorParameters<typeof RoomGate>[0] extends () => infer Source ? Source : never {
@@ -293,7 +261,14 @@ export class PlayedRooms {
   /** Like `this.host`, but also records each new room, takeover and tick, for the simulation's checks. */
   #kept(): KeptHost {
     const { host } = this
-    const { matches } = this.#ground
+    const witness = this.#witness
+    // A room that ends writes its last record when the host has forgotten it.
+    const cores = new WeakMap<HostedRoom, KeptRoom>()
+    const runs = (room: HostedRoom, core: KeptRoom): KeptRoom => {
+      cores.set(room, core)
+      this.#runs(core.id, epochOf(room.epoch))
+      return core
+    }
     const tapped = (id: string, room: HostedRoom): HostedRoom => {
       const { standby } = room
       return {
@@ -312,7 +287,8 @@ export class PlayedRooms {
             return standby.mayRest === true
           },
           append: (record) => {
-            this.#record(id, record)
+            const [core, epoch] = [cores.get(room), this.running.get(id)]
+            if (core !== undefined && epoch !== undefined) witness.recorded(core, epoch, record)
             standby.append(record)
           },
         },
@@ -320,25 +296,15 @@ export class PlayedRooms {
     }
     return {
       openRoom: (id, room) => {
-        const core = host.runner.openRoom(id, tapped(id, room))
-        const epoch = epochOf(room.epoch)
-        this.#runs(id, epoch)
-        matches.opened(id, epoch, beginningOf(core))
+        const core = runs(room, host.runner.openRoom(id, tapped(id, room)))
+        witness.opened?.(core, epochOf(room.epoch))
         return core
       },
       openReplica: (keyframe) => host.runner.openReplica(keyframe),
-      restoreRoom: (id, room, replica, late) => {
-        const { tick, isUpgraded } = replica
-        const converted = isUpgraded ? tallyText(tallyWorld(replica.match.sim.world)) : undefined
-        const core = host.runner.restoreRoom(id, tapped(id, room), replica, late)
-        const epoch = epochOf(room.epoch)
-        this.#runs(id, epoch)
-        matches.restored(id, epoch, host.game, tick, isUpgraded ? 'upgrade' : late === undefined ? 'failover' : 'move')
-        const stillTicks = core.match.tick - tick
-        if (stillTicks > 0) matches.of(id)?.record(epoch, { tick: core.match.tick, stillTicks })
-        if (converted !== undefined) matches.of(id)?.versions.upgraded(beginningOf(core), converted)
-        return core
-      },
+      restoreRoom: (id, room, replica, late) =>
+        witness.restore({ epoch: epochOf(room.epoch), replica, isMove: late !== undefined }, () =>
+          runs(room, host.runner.restoreRoom(id, tapped(id, room), replica, late)),
+        ),
       expectRoom: (id, replica) => host.runner.expectRoom(id, replica),
       arrived: (id) => host.runner.arrived(id),
       dropRoom: (id, reason) => host.runner.dropRoom(id, reason),
@@ -356,12 +322,6 @@ export class PlayedRooms {
       this.#listSoon()
     })
   }
-}
-
-function beginningOf({ match, backup }: KeptRoom): Beginning {
-  const { tick, journal } = backup.keyframe()
-  const head = { historyTicks: match.history.capacity, ...match.seeds }
-  return { game: match.game, base: { tick, journal: journal.slice() }, head }
 }
 
 function epochOf([generation, view, k]: EpochTriple): RoomEpoch {

@@ -3,12 +3,14 @@
  * sends messages and reconnects, and counts all of this. It also checks that time on its screen never runs backwards,
  * and that final events stay on the screen.
  */
+
 import { type ClientHost, joinThrough, type Room } from '@tickmesh/client'
 import { type CloseReason, type Game, NetError, SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import type { Invariants } from '../invariants.ts'
 import { markOf } from './builds.ts'
 import type { ClientConnections } from './client-connections.ts'
+import { clientHost } from './client-host.ts'
 import type { Match } from './match.ts'
 import { SeatCounts } from './seat-counts.ts'
 import { openTab } from './tab.ts'
@@ -94,13 +96,8 @@ export class SimPlayer {
     this.#random = new SeededRandom(seed)
     this.place = ground.lines.attach()
     const { time } = ground
-    const offsetMs = 1e6 * this.#random.next()
     this.#host = {
-      now: () => time.now() + offsetMs,
-      at: (timeMs, run) => time.at(timeMs - offsetMs, run),
-      requestFrame: (run) => time.at((Math.floor(time.now() / FRAME_MS + 1e-6) + 1) * FRAME_MS, run),
-      isAway: () => false,
-      random: () => this.#random.next(),
+      ...clientHost(time, this.#random, FRAME_MS),
       page: this.#game.build === undefined ? undefined : openTab(() => time.now()),
     }
   }

@@ -1,12 +1,33 @@
-/** Causes random faults of the simulated authority, which depend only on the run's seed. */
+/** Causes random faults of a simulated store, which depend only on the run's seed. */
 import type { SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
-import type { Machine } from '../machine.ts'
-import type { Trace } from '../trace.ts'
-import type { SimStore, StoreWeather } from './sim-store.ts'
+import type { Machine } from './machine.ts'
+import type { StoreLine, StoreWeather } from './store-line.ts'
+import type { Trace } from './trace.ts'
 
-const STORE_FAULTS = ['slow', 'lost requests', 'lost answers', 'stale', 'restart', 'gone', 'cut', 'backup'] as const
-type StoreFault = (typeof STORE_FAULTS)[number]
+export const AUTHORITY_FAULTS = [
+  'slow',
+  'lost requests',
+  'lost answers',
+  'stale',
+  'restart',
+  'gone',
+  'cut',
+  'backup',
+] as const
+export const DATABASE_FAULTS = [
+  'slow',
+  'lost requests',
+  'lost answers',
+  'doubled',
+  'doubled',
+  'clock',
+  'restart',
+  'gone',
+  'cut',
+  'long cut',
+] as const
+type StoreFault = (typeof AUTHORITY_FAULTS | typeof DATABASE_FAULTS)[number]
 
 /** In a run that has the time for it, the store is once gone for this long. */
 const LONG_OUTAGE_MS = 120_000
@@ -15,7 +36,9 @@ export interface StoreField {
   readonly time: VirtualScheduler
   readonly trace: Trace
   readonly machines: readonly Machine[]
-  readonly store: SimStore
+  readonly store: { readonly line: StoreLine; readonly versions: readonly object[]; restore(version: object): void }
+  /** A fault that is named twice happens twice as often. */
+  readonly names: readonly StoreFault[]
 }
 
 export class StoreFaults {
@@ -39,12 +62,13 @@ export class StoreFaults {
 
   heal(): void {
     this.#round++
-    this.#field.store.heal()
+    this.#field.store.line.heal()
   }
 
   #later(meanGapMs: number): void {
     this.#after(-Math.log(1 - this.#random.next()) * meanGapMs, () => {
-      this.#strike(STORE_FAULTS[this.#random.int(0, STORE_FAULTS.length - 1)] ?? 'slow')
+      const { names } = this.#field
+      this.#strike(names[this.#random.int(0, names.length - 1)] ?? 'slow')
       this.#later(meanGapMs)
     })
   }
@@ -68,6 +92,12 @@ export class StoreFaults {
         return this.#takeAway(this.#drawMs(1_500, 15_000))
       case 'cut':
         return this.#takeAway(this.#drawMs(300, 10_000), this.#random.int(0, machines.length - 1))
+      case 'long cut':
+        return this.#takeAway(this.#drawMs(16_000, 25_000), this.#random.int(0, machines.length - 1))
+      case 'doubled':
+        return this.#forAWhile('doubled', this.#random.next())
+      case 'clock':
+        return this.#forAWhile('clockJumps', this.#random.next())
       case 'backup':
         return this.#restore()
     }
@@ -84,11 +114,11 @@ export class StoreFaults {
   #takeAway(forMs: number, machine?: number): void {
     const { store, time, trace } = this.#field
     trace.add(time.now(), 'has no store for', machine ?? -1, forMs)
-    this.#after(forMs, store.takeAway(this.#random.next() < 0.5, machine))
+    this.#after(forMs, store.line.takeAway(this.#random.next() < 0.5, machine))
   }
 
   #forAWhile(what: keyof StoreWeather, value: number): void {
-    const { weather } = this.#field.store
+    const { weather } = this.#field.store.line
     weather[what] = value
     this.#after(this.#drawMs(1_000, 8_000), () => {
       weather[what] = 0

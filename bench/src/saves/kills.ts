@@ -1,0 +1,114 @@
+/** Kills real servers while their players trade and travel, and counts the coins in the database. */
+import { setTimeout as wait } from 'node:timers/promises'
+import { SeededRandom } from '@tickmesh/shared'
+import { eventually } from '../../../scripts/eventually.ts'
+import { freePort, freePorts } from '../../../scripts/free-ports.ts'
+import { progress } from '../report.ts'
+import { Shards } from '../shards/shards.ts'
+import { READ_ROWS } from './coins/coin-census.ts'
+import { postgresDatabase, sqliteDatabase } from './databases.ts'
+import { startServer } from './single-server.ts'
+import { Traders } from './traders.ts'
+
+export interface KillPlan {
+  readonly built: URL
+  readonly kills: number
+  readonly seed: number
+}
+
+export interface KillResult extends ReturnType<Traders['result']> {
+  readonly kills: number
+  readonly databaseRestarts: number
+  /** Only in a cluster. */
+  readonly takeovers?: number
+  readonly roomsLost?: number
+}
+
+const NAMES = ['a', 'b', 'c']
+const CENSUS_EVERY_MS = 250
+const OUTAGE_MS = 2_000
+const HELD_CHARACTERS = 'SELECT key FROM tickmesh_saved WHERE run IS NOT NULL AND account IS NOT NULL'
+
+/** Each kill waits until all rooms have a standby. So no accepted act may be lost. */
+export async function killShards({ built, kills, seed }: KillPlan): Promise<KillResult> {
+  const random = new SeededRandom(seed)
+  const ports = await freePorts(NAMES.length)
+  const postgres = await postgresDatabase([])
+  const shards = new Shards(new URL('shard-process.js', built), { database: postgres.where })
+  const add = (name: string) => shards.add(name, { port: ports[NAMES.indexOf(name)] ?? 0 })
+  const traders = new Traders(() => shards.living.flatMap(({ status }) => status.url || []), random)
+  const owners = () => shards.living.filter(({ status }) => status.rooms.length > 0)
+  const isSafe = () =>
+    owners().length > 0 && owners().every(({ status }) => status.rooms.every(({ standbys }) => standbys.length > 0))
+  let counting: NodeJS.Timeout | undefined
+  try {
+    await postgres.sql(traders.census.firstRows)
+    // While PostgreSQL restarts, there is nothing to count.
+    counting = setInterval(
+      () =>
+        postgres.sql(READ_ROWS).then(
+          (rows) => traders.countCoins(rows),
+          () => {},
+        ),
+      CENSUS_EVERY_MS,
+    )
+    for (const name of NAMES) await add(name)
+    traders.start()
+    for (let kill = 1; kill <= kills; kill++) {
+      await Promise.all([shards.settled(), traders.inFullSwing()])
+      // A shard dies during the outage, so its standby alone has the trades of that time.
+      const hasOutage = kill === Math.ceil(kills / 2)
+      if (hasOutage) await postgres.kill().then(() => wait(OUTAGE_MS))
+      await shards.until('all rooms to have a standby', isSafe)
+      const victims = owners().splice(random.int(0, owners().length - 1), 1)
+      await shards.kill(victims, { isReported: kill % 2 === 0 })
+      if (hasOutage) await postgres.start()
+      for (const { name } of victims) await add(name)
+      if (kill % 10 === 0) progress(`${kill} shards killed`)
+    }
+    await traders.inFullSwing()
+    await traders.rest()
+    await traders.leave()
+    await eventually('the last saves', async () => (await postgres.sql(HELD_CHARACTERS)).length === 0)
+    const [takeovers, roomsLost] = [
+      shards.logged('cluster-room-taken-over').length,
+      shards.logged('hook-lost', 'run-lost').length,
+    ]
+    return { kills, databaseRestarts: 1, takeovers, roomsLost, ...traders.result(await postgres.sql(READ_ROWS)) }
+  } finally {
+    clearInterval(counting)
+    await traders.leave()
+    await shards.end()
+    await postgres.end()
+  }
+}
+
+/** SQLite runs inside the server, so each kill also restarts the database. Acts since the last save are lost. */
+export async function killServer({ built, kills, seed }: KillPlan): Promise<KillResult> {
+  const sqlite = await sqliteDatabase()
+  const setup = { database: sqlite.where, port: await freePort() }
+  let server: Awaited<ReturnType<typeof startServer>> | undefined
+  const traders = new Traders(() => [server?.url ?? ''], new SeededRandom(seed))
+  try {
+    await sqlite.sql(traders.census.firstRows)
+    server = await startServer(built, setup)
+    traders.start()
+    for (let kill = 1; kill <= kills; kill++) {
+      await traders.inFullSwing()
+      const { child } = server
+      child.signal('SIGKILL')
+      await new Promise<void>((resolve) => child.onceGone(resolve))
+      traders.countCoins(sqlite.readCopy(READ_ROWS))
+      server = await startServer(built, setup)
+      if (kill % 10 === 0) progress(`${kill} single servers killed`)
+    }
+    await traders.rest()
+    await traders.leave()
+    await server.child.stop('stop')
+    return { kills, databaseRestarts: kills, ...traders.result(sqlite.readCopy(READ_ROWS)) }
+  } finally {
+    await traders.leave()
+    await server?.child.stop('stop')
+    await sqlite.end()
+  }
+}

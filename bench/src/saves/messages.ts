@@ -1,0 +1,34 @@
+/** What the bench and its server processes agree on. */
+import type { ServeOptions } from '@tickmesh/server'
+
+export interface ServerSetup {
+  /** Without it, the server saves nothing. */
+  readonly database?: string | undefined
+  readonly port?: number
+  /** With it, the server has the market at this tick rate. Otherwise it has the coin game. */
+  readonly marketHz?: number
+}
+
+export type Order = 'start' | 'tell' | 'stop'
+
+export interface ServerFigures {
+  readonly latenessP50Ms: number
+  readonly latenessP99Ms: number
+  /** Of all threads, as a share of one core. */
+  readonly cpu: number
+  readonly tradesPerSecond: number
+}
+
+export type ServerReport =
+  | { readonly report: 'listening'; readonly url: string; readonly port: number }
+  | { readonly report: 'started' }
+  | { readonly report: 'figures'; readonly figures: ServerFigures }
+
+/** All players come from one address. A player names its account, or gets a new one. */
+export const SERVING = {
+  host: '127.0.0.1',
+  development: false,
+  roomIdleMs: 1_000,
+  limits: { connectionsPerAddress: 20_000, handshakesPerSecond: 10_000, roomsPerMinute: 10_000 },
+  authenticate: ({ auth }) => auth || crypto.randomUUID(),
+} satisfies ServeOptions

@@ -1,0 +1,72 @@
+/**
+ * `npm run bench -- saves` checks with real processes that no kill doubles a coin, and measures what saving costs.
+ *   --only kills,cost,scale   --databases postgres,sqlite   --json
+ *   kills: --kills 100 --seed 1     cost: --players 1000 --seconds 6 --rounds 3     scale: --characters 1000000
+ */
+import { NetError } from '@tickmesh/shared'
+import { numberOption, option } from '../figures.ts'
+import { buildSavingServers } from '../load/build-servers.ts'
+import { figuresTable, finish, heading } from '../report.ts'
+import { measureCost } from './cost.ts'
+import { DATABASES, type DatabaseKind } from './databases.ts'
+import { type KillPlan, type KillResult, killServer, killShards } from './kills.ts'
+import { FEW, measureScale } from './scale.ts'
+
+const PARTS = ['kills', 'cost', 'scale'] as const
+const GOALS = {
+  ...{ coinsDoubled: 0, coinsMissing: 0, durableActsLost: 0 },
+  ...{ latenessP50Ratio: 1.1, latenessP99Ratio: 1.1, joinLongerMs: 20 },
+  ...{ joinRatio: 2, boardRatio: 2, loadQueryRatio: 2, boardQueryRatio: 2 },
+}
+
+export async function run(args: readonly string[]): Promise<void> {
+  const parts = chosen(args, 'only', PARTS)
+  const plan = {
+    kinds: chosen(args, 'databases', DATABASES),
+    kills: numberOption(args, 'kills', 100, 1, 1_000),
+    seed: numberOption(args, 'seed', 1, 0, 0xffff_ffff),
+    players: numberOption(args, 'players', 1_000, 2, 10_000),
+    seconds: numberOption(args, 'seconds', 6, 1, 120),
+    rounds: numberOption(args, 'rounds', 3, 1, 20),
+    characters: Math.round(numberOption(args, 'characters', 1_000_000, FEW, 10_000_000)),
+    built: await buildSavingServers(),
+  }
+  const results: Record<string, object> = {}
+  for (const part of parts) {
+    let columns: Record<string, object> = {}
+    if (part === 'kills') {
+      heading(`${plan.kills} kills each: three shards on PostgreSQL, one server on SQLite`)
+      columns = await killAll(plan.kinds, plan)
+    } else if (part === 'cost') {
+      heading(`${plan.players} players who each trade once a second`)
+      columns = await measureCost(plan)
+    } else {
+      heading(`Few (${FEW}) and many (${plan.characters}) saved characters`)
+      for (const kind of plan.kinds) columns[kind] = await measureScale(plan.built, kind, plan.characters)
+    }
+    figuresTable(columns, GOALS)
+    results[part] = columns
+  }
+  finish(args, { kind: 'saves', ...results })
+}
+
+/** No time is measured here, so both databases run at once. A broken promise sets the exit code. */
+async function killAll(kinds: readonly DatabaseKind[], plan: KillPlan): Promise<Record<string, KillResult>> {
+  const running = kinds.map(async (kind) => {
+    const result = await (kind === 'postgres' ? killShards : killServer)(plan)
+    const lost = kind === 'postgres' ? result.actsLost : result.durableActsLost
+    if (result.coinsDoubled + result.coinsMissing + lost > 0) {
+      console.error(`On ${kind}, coins were doubled or are missing, or acts were lost that must be safe.`)
+      process.exitCode = 1
+    }
+    return [kind, result] as const
+  })
+  return Object.fromEntries(await Promise.all(running))
+}
+
+function chosen<Name extends string>(args: readonly string[], name: string, all: readonly Name[]): readonly Name[] {
+  const given = option(args, name)?.split(',') ?? all
+  const unknown = given.find((one) => !all.some((known) => known === one))
+  if (unknown === undefined) return all.filter((one) => given.includes(one))
+  throw new NetError('BAD_ARGUMENT', `--${name} has the unknown name "${unknown}".`, `Choose from ${all.join(', ')}.`)
+}

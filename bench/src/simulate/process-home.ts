@@ -1,0 +1,20 @@
+import type { ClusterNode, ClusterNodeOptions, SavedMembership } from '@tickmesh/server/cluster'
+import type { Endpoint } from '../../../shared/test/network/simulated-network.ts'
+import type { MachineClock } from './machine-clock.ts'
+import type { BuildName } from './play/builds.ts'
+
+/** What a simulated machine offers to its own process and to other machines. */
+export interface ProcessHome extends Endpoint {
+  readonly index: number
+  /** What the shard tells the cluster about itself. */
+  readonly self: ClusterNodeOptions['self']
+  readonly clock: MachineClock
+  readonly hung: boolean
+  /** The version of the game with which the next process starts. Undefined in a run without releases. */
+  readonly build: BuildName | undefined
+  disk: SavedMembership | undefined
+  /** Runs `what` in the machine's process: now, or when the process is no longer frozen. */
+  accept(what: (process: { readonly node: ClusterNode }, nowMs: number) => void): void
+  /** Starts to call the ticks of the light rooms, until none is left. */
+  startTicking(): void
+}

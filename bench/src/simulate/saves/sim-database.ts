@@ -1,0 +1,131 @@
+/** The database of a simulated cluster: the real SQL on SQLite in memory. It counts the coins after each transaction. */
+import type { SeededRandom } from '@tickmesh/shared'
+import type { loadSqlite } from '../../../../server/src/database/sqlite-driver.ts'
+import { SqliteStore } from '../../../../server/src/database/sqlite-store.ts'
+import { SILENT_MS } from '../../../../server/src/room/saves/saves.ts'
+import type { Answer, Given, Operation, Store } from '../../../../server/src/store/store-api.ts'
+import { type CoinCensus, READ_ROWS, type SavedRow } from '../../saves/coins/coin-census.ts'
+import type { ProcessHome } from '../process-home.ts'
+import { StoreLine } from '../store-line.ts'
+import type { Surroundings } from '../surroundings.ts'
+
+export type OpenSqlite = Awaited<ReturnType<typeof loadSqlite>>
+type Around = Pick<Surroundings, 'time' | 'trace' | 'invariants' | 'rules'>
+
+interface Backup {
+  readonly atMs: number
+  readonly rows: readonly SavedRow[]
+}
+
+const BROKEN = { ok: false, problem: 'the connection broke' } as const
+
+export class SimDatabase {
+  readonly line: StoreLine
+  readonly counts = { transactions: 0, saves: 0, savesFenced: 0, runsDeleted: 0, restores: 0 }
+  /** The rows after each transaction that has changed them. */
+  readonly versions: Backup[] = []
+  /** Runs that another room has deleted for their silence. */
+  readonly deleted = new Set<string>()
+  /** Runs of which a restored backup may lack saves. */
+  readonly undone = new Set<string>()
+  /** For each run: when it has last been sent a save. */
+  readonly #savedMs = new Map<string, number>()
+  readonly #sqlite: SqliteStore
+  readonly #census: CoinCensus
+  readonly #around: Around
+  readonly #random: SeededRandom
+  #clockAheadMs = 0
+
+  constructor(open: OpenSqlite, census: CoinCensus, around: Around, random: SeededRandom) {
+    this.#census = census
+    this.#around = around
+    this.#random = random
+    this.line = new StoreLine(around.time, random)
+    let ids = 0
+    const nowMs = () => Math.floor(around.time.now() + this.#clockAheadMs)
+    this.#sqlite = new SqliteStore(open(':memory:'), { nowMs, drawId: () => `run-${++ids}` })
+    this.#sqlite.query(census.firstRows)
+    this.#countCoins()
+  }
+
+  get rows(): readonly SavedRow[] {
+    return this.versions.at(-1)?.rows ?? []
+  }
+
+  /** Connects the process that starts on this machine now. */
+  link(machine: ProcessHome): Store {
+    const { boot, index } = machine
+    const store = this.#around.rules.saves.store(this.#sqlite)
+    return {
+      ask: (name, given, done) =>
+        this.line.carry(
+          index,
+          () => this.#serve(store, index, name, given),
+          (answer = BROKEN) => {
+            if (machine.boot === boot) machine.accept(() => done(answer))
+          },
+        ),
+    }
+  }
+
+  /** Does what an operator must do: the restored database has no runs. */
+  restore({ atMs, rows }: Backup): void {
+    const sqlite = this.#sqlite
+    this.counts.restores++
+    for (const run of this.#runs()) this.undone.add(run)
+    for (const [run, savedMs] of this.#savedMs) if (savedMs >= atMs) this.undone.add(run)
+    sqlite.query('DELETE FROM tickmesh_saved')
+    sqlite.query('DELETE FROM tickmesh_runs')
+    for (const row of rows) {
+      const names = Object.keys(row)
+      const insert = `INSERT INTO tickmesh_saved (${names.join()}) VALUES (${names.map(() => '?').join()})`
+      sqlite.query(insert, Object.values({ ...row, run: null }))
+    }
+    this.#countCoins()
+  }
+
+  close(): void {
+    this.#sqlite.close()
+  }
+
+  #serve<Name extends Operation>(store: Store, machine: number, name: Name, given: Given<Name>): Answer<Name> {
+    const { invariants, time, trace } = this.#around
+    if (this.#random.next() < this.line.weather.clockJumps) this.#clockAheadMs += SILENT_MS
+    const mayDelete = name === 'take' && (given as Given<'take'>).silentMs !== undefined
+    const runs = mayDelete ? this.#runs() : []
+    let answer = BROKEN as Answer<Name>
+    store.ask(name, given, (said) => {
+      answer = said
+    })
+    this.counts.transactions++
+    if (!answer.ok) invariants.accuse('SQL failed', `${name}: ${answer.problem}`)
+    else if (name === 'save') {
+      this.counts[answer.result === 'lost' ? 'savesFenced' : 'saves']++
+      this.#savedMs.set((given as Given<'save'>).run, time.now())
+    }
+    const left = mayDelete ? this.#runs() : []
+    for (const run of runs) if (!left.includes(run)) this.counts.runsDeleted = this.deleted.add(run).size
+    trace.add(time.now(), `database, ${name}:`, machine, JSON.stringify([given, answer], withoutData))
+    this.#countCoins()
+    return answer
+  }
+
+  #runs(): string[] {
+    return this.#sqlite.query('SELECT id FROM tickmesh_runs').map(({ id }) => String(id))
+  }
+
+  #countCoins(): void {
+    const { invariants, time } = this.#around
+    const rows = this.#sqlite.query(READ_ROWS) as unknown as SavedRow[]
+    const before = this.rows
+    if (rows.length === before.length && rows.every(({ data }, at) => data === before[at]?.data)) return
+    this.versions.push({ atMs: time.now(), rows })
+    const { doubled, missing } = this.#census.count(rows)
+    if (doubled.length > 0) invariants.accuse('coin doubled', doubled.join(', '))
+    if (missing.length > 0) invariants.accuse('coin missing', missing.join(', '))
+  }
+}
+
+function withoutData(key: string, value: unknown): unknown {
+  return key === 'data' || key === 'boards' ? undefined : value
+}

@@ -1,0 +1,105 @@
+/** Seeded bugs in saving. Each wraps a part of the real code, which knows nothing of them. */
+import type { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
+import type { Content, Operations } from '../../../server/src/store/store-api.ts'
+import type { SeededBug } from './seeded-bug.ts'
+import { mistaken, type SimRules } from './sim-rules.ts'
+
+type Wrapped = Pick<Operations, 'openRun' | 'take' | 'save'>
+
+/** Replaces some operations of the database. `change` is called once for each process. */
+function withOperations(change: (real: Wrapped, sqlite: SqliteStore) => Partial<Wrapped>): SimRules {
+  return mistaken('saves', {
+    store(sqlite) {
+      const real = (name: keyof Wrapped) => (given: unknown) => {
+        let result: unknown
+        sqlite.ask(name, given as never, (answer) => {
+          if (answer.ok) result = answer.result
+        })
+        return result as never
+      }
+      const changed = change({ openRun: real('openRun'), take: real('take'), save: real('save') }, sqlite)
+      return {
+        ask(name, given, done) {
+          const wrong = changed[name as keyof Wrapped]
+          if (wrong === undefined) sqlite.ask(name, given, done)
+          else done({ ok: true, result: wrong(given as never) as never })
+        },
+      }
+    },
+  })
+}
+
+const WITH_SAVES = { hasSaves: true, withinSeeds: 100 }
+
+export const SAVE_MISTAKES: readonly SeededBug[] = [
+  {
+    name: 'saves have no fence',
+    what: 'a late save overwrites a part of a newer one',
+    rules: withOperations((real, sqlite) => ({
+      save: (save) =>
+        real.save({ ...save, known: sqlite.query('SELECT save FROM tickmesh_runs').map((run) => String(run.save)) }),
+    })),
+    ...WITH_SAVES,
+  },
+  {
+    name: 'a silent run loses only the wanted row, and saves the others',
+    what: 'that saves half a trade',
+    rules: withOperations((real, sqlite) => ({
+      take({ silentMs, ...take }) {
+        const silent = 'SELECT id FROM tickmesh_runs WHERE seen_ms + ? <= (SELECT max(seen_ms) FROM tickmesh_runs)'
+        if (silentMs !== undefined)
+          sqlite.query(`UPDATE tickmesh_saved SET run = NULL WHERE key = ? AND run IN (${silent})`, [
+            take.key,
+            silentMs,
+          ])
+        return real.take(take)
+      },
+      save: (save) => real.save({ ...save, rows: save.rows.map((row) => ({ ...row, mayBeFree: true })) }),
+    })),
+    ...WITH_SAVES,
+  },
+  {
+    name: "a player who returns gets its character from the room's memory",
+    what: 'it may have given its coins away in another room meanwhile',
+    rules: withOperations((real) => {
+      const memory = new Map<string, Content>()
+      return {
+        save(save) {
+          for (const { key, content } of save.rows) if (content !== undefined) memory.set(`${save.run} ${key}`, content)
+          return real.save(save)
+        },
+        take: (take) => ({ ...real.take(take), ...memory.get(`${take.run} ${take.key}`) }),
+      }
+    }),
+    ...WITH_SAVES,
+  },
+  {
+    name: 'a server gives a new room the id of an earlier run',
+    what: 'two rooms then hold the same rows, and neither knows the saves of the other',
+    rules: withOperations((real, sqlite) => {
+      let id = ''
+      return {
+        openRun() {
+          if (sqlite.query('SELECT id FROM tickmesh_runs WHERE id = ?', [id]).length === 0) id = real.openRun(null)
+          return id
+        },
+      }
+    }),
+    ...WITH_SAVES,
+  },
+  {
+    name: 'a save is sent before its tick is committed',
+    what: 'the next owner may not know that save, so the fence closes the match',
+    rules: mistaken('saves', {
+      started(saves) {
+        const forRoom = saves.forRoom.bind(saves)
+        saves.forRoom = (parts) => {
+          const room = forRoom(parts)
+          if (room !== undefined) room.run.committed = room.run.committed.bind(room.run, Number.POSITIVE_INFINITY)
+          return room
+        }
+      },
+    }),
+    ...WITH_SAVES,
+  },
+]

@@ -1,0 +1,32 @@
+/** Runs each part of the saves bench with real processes, at a small size. */
+import { expect, it } from 'vitest'
+import { findServer } from '../../scripts/servers.mjs'
+import { buildSavingServers } from '../src/load/build-servers.ts'
+import { measureCost } from '../src/saves/cost.ts'
+import { killServer, killShards } from '../src/saves/kills.ts'
+import { measureScale } from '../src/saves/scale.ts'
+
+const built = await buildSavingServers()
+const SLOW = { timeout: 120_000 }
+const SOUND = { coinsDoubled: 0, coinsMissing: 0, durableActsLost: 0 }
+
+it.skipIf(findServer('postgres') === undefined)('killed shards lose no accepted act', SLOW, async () => {
+  const result = await killShards({ built, kills: 2, seed: 1 })
+  expect(result).toMatchObject({ ...SOUND, actsLost: 0 })
+  expect(result.takeovers).toBeGreaterThan(0)
+})
+
+it('a killed server doubles no coin, and loses no durable act', SLOW, async () => {
+  expect(await killServer({ built, kills: 2, seed: 1 })).toMatchObject({ ...SOUND, censuses: 3 })
+})
+
+it('the players of the cost part trade, and are saved', SLOW, async () => {
+  const { none, sqlite } = await measureCost({ built, kinds: ['sqlite'], players: 32, seconds: 1, rounds: 1 })
+  expect(none?.tradesPerSecond).toBeGreaterThan(0)
+  expect(sqlite?.savedCharacters).toBeGreaterThanOrEqual(32)
+})
+
+it('the scale part finds the characters that it has saved', SLOW, async () => {
+  const figures = await measureScale(built, 'sqlite', 2_000)
+  for (const name of ['join', 'board', 'loadQuery', 'boardQuery']) expect(figures[`${name}Ratio`]).toBeGreaterThan(0)
+})
