@@ -19,6 +19,7 @@ import type { Accounts } from './database/accounts.ts'
 import type { ServerDatabase } from './database/server-database.ts'
 import { VisitRoute } from './doctor/visit-route.ts'
 import type { BotDoor } from './host/bot-seats.ts'
+import { GapWork } from './host/gap-work.ts'
 import type { Reserve } from './host/reservations.ts'
 import { RoomHost } from './host/room-host.ts'
 import type { ServerStats } from './host/server-stats.ts'
@@ -174,7 +175,6 @@ async function assemble<S extends Shape>(
     ...(files === undefined ? {} : { record: (room: string) => files.record(room, new Date()) }),
     ...outsideWorld(),
     timer: new RealTickTimer(),
-    choreTimer: new RealTickTimer({ precisionMs: 0 }),
     saves: database?.saves,
     loginCheck,
     caller: asyncCaller,
@@ -208,13 +208,14 @@ async function assemble<S extends Shape>(
   ownLobby?.start(host as unknown as RoomHost)
   const operations = new Operations(watched, options.ops ?? {}, log)
   const onDefect = (error: unknown): void => logLinkFailure(log, error)
+  const { chores, pages } = new GapWork(host.runner, new RealTickTimer({ precisionMs: 0 }))
   const rtc = await setUpRtc(options, {
     path,
     limits,
     doorkeeper: guard,
     onDefect,
     log,
-    whenTime: (address, go) => host.chores.when(address, go),
+    whenTime: (address, go) => chores.when(address, go),
     accept: (link, entry) => host.accept(wrapLink(link), { transport: 'webrtc', ...entry }),
   })
   /** These routes are tried in this order, before the game's own request handler. */
@@ -232,7 +233,7 @@ async function assemble<S extends Shape>(
     tls,
     knock,
     ask: (visit, path) => guard.ask(visit, OPERATIONS_PATHS.has(path), performance.now()),
-    whenTime: (address, go) => host.pages.when(address, go),
+    whenTime: (address, go) => pages.when(address, go),
     accept: (link, entry) => host.accept(wrapLink(link), { transport: carrier, ...entry }),
     handleRequest:
       app === undefined ? guardedHandler(routes, page, log, cluster?.findFile) : guardedHandler(routes, turnedOff, log),

@@ -78,7 +78,7 @@ async function keysUrlIn(response: Response, issuer: string): Promise<URL> {
   return safeUrl(String(about.jwks_uri))
 }
 
-/** Without TLS, anyone on the way could replace the keys, and then log in as any player. */
+/** Without TLS, anyone on the way could replace the keys, and then forge logins. */
 function safeUrl(text: string): URL {
   const url = URL.canParse(text) ? new URL(text) : undefined
   const isLocal = url?.protocol === 'http:' && ['localhost', '127.0.0.1', '[::1]'].includes(url.hostname)

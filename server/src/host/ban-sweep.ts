@@ -42,7 +42,7 @@ export class BanSweep {
     if (bans.isEmpty) return
     for (const { seats, time } of this.#rooms.values())
       for (const { who, connection } of seats.players) {
-        const reason = bans.against(who.identity) ?? bans.against(connection.address)
+        const reason = bans.against(who.identity) ?? bans.against(connection.client.address)
         if (reason === undefined) continue
         time.handle.rouse()
         connection.end(reason)

@@ -8,6 +8,7 @@ import type { Grant } from '../connections/grant.ts'
 import type { Elsewhere, ProxiedFrom, ProxyConnection } from '../connections/room-directory.ts'
 import type { ServerRoom } from '../room/room.ts'
 import type { TickHandle } from '../tick/tick-loop.ts'
+import { GapWork } from './gap-work.ts'
 import { type LobbyConnection, noLobby } from './lobby-door.ts'
 import { RoomHost as CurrentRoomHost } from './room-host.ts'
 import type { RoomRunner } from './room-runner.ts'
@@ -63,6 +64,16 @@ function withOldNames(room: ServerRoom): OldRoom {
 
 /** The members with a `@deprecated` note are for programs of earlier releases. */
 export class RoomHost<S extends Shape = Shape> extends CurrentRoomHost<S> {
+  readonly chores: GapWork['chores']
+  readonly pages: GapWork['pages']
+
+  constructor(...[game, rules, options]: ConstructorParameters<typeof CurrentRoomHost<S>>) {
+    super(game, rules, options)
+    const { chores, pages } = new GapWork(this.runner, options.choreTimer ?? options.timer)
+    this.chores = chores
+    this.pages = pages
+  }
+
   /** @deprecated Use `runner.roomNamed`. */
   readonly roomNamed = (id: string): OldRoom | undefined => {
     const room = this.runner.roomNamed(id)

@@ -5,7 +5,6 @@
 
 import { type CloseReason, type Game, NetError, type NetErrorCode, SeededRandom, type Shape } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
-import { BackgroundWork } from '../connections/background-work.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import { checkMessageSizes } from '../connections/message-sizes.ts'
 import type { Upgrader } from '../room/backup/upgrade-room.ts'
@@ -40,10 +39,6 @@ export class RoomHost<S extends Shape = Shape> {
   readonly bans: BanSweep
   /** Converts matches of other versions of the game, for the cluster. */
   readonly upgrader: Upgrader
-  /** Runs slow work that clients cause, such as creating WebRTC peers, in the gaps between ticks. */
-  readonly chores: BackgroundWork
-  /** Answers plain HTTP requests in the gaps between ticks. They are shorter and more frequent than `chores`. */
-  readonly pages: BackgroundWork
   protected readonly door: SessionHost
   private readonly admission: Admission
   private readonly sessions: Sessions
@@ -52,7 +47,7 @@ export class RoomHost<S extends Shape = Shape> {
   private readonly dropped = new Map<NetErrorCode, number>()
 
   constructor(game: Game<S>, rules: Rules<S>, options: HostOptions) {
-    const { timer, log = () => {}, choreTimer = timer, directory, lobby } = options
+    const { timer, log = () => {}, directory, lobby } = options
     const sequence = new SeededRandom(options.seed ?? 0)
     const entropy = options.entropy ?? (() => sequence.uint32())
     const games = new HostedGames({ game, rules }, options.games)
@@ -102,15 +97,6 @@ export class RoomHost<S extends Shape = Shape> {
       sessionEnded: (session) => this.sessions.delete(session),
       peerDropped: (code) => void this.dropped.set(code, (this.dropped.get(code) ?? 0) + 1),
     }
-    const nextTickMs = () => this.runner.loop.nextTickMs
-    this.chores = new BackgroundWork(choreTimer, nextTickMs)
-    this.pages = new BackgroundWork(choreTimer, nextTickMs, {
-      gapMs: 1.5,
-      patienceMs: 20,
-      // A browser asks for six files at a time, and a school class shares one address.
-      maxPerAddress: 256,
-      maxWaiting: 512,
-    })
   }
 
   /** The rooms of the first game, as its server code has them. */

@@ -465,7 +465,7 @@ export class Session implements LinkReceiver, InputReader {
     this.orRefuse(() => {
       if (this.sentAfterTravel(hello)) return
       const participant = this.host.admission.admit(hello, this.link, {}, this.budget)
-      participant.player.connection.address = this.info.address
+      participant.player.connection.client.address = this.info.address
       this.phase = { name: 'playing', participant }
       participant.player.input.receivedAtMs = this.host.clock.nowMs()
       for (const bytes of messages) if (!participant.receiveInput(bytes)) return this.refuse('MALFORMED', BAD_INPUT)
@@ -530,7 +530,7 @@ export class Session implements LinkReceiver, InputReader {
     if (mismatch !== undefined) return this.refuse(mismatch.code, mismatch.message)
     this.identified(grant)
     const participant = this.host.admission.admit(hello, this.link, grant, this.budget)
-    participant.player.connection.address = this.info.address
+    participant.player.connection.client.address = this.info.address
     this.phase = { name: 'playing', participant }
     this.info.admitted?.()
   }

@@ -24,6 +24,8 @@ interface Client {
   holdsInputs?: boolean
   countsWarnings: boolean
   hasOtherPage: boolean
+  /** The address from which the client connected last, for bans. */
+  address?: string | undefined
   takesPriors: boolean
   takesPieces: boolean
   takesRests: boolean
@@ -94,8 +96,6 @@ export class PlayerConnection {
   readonly messages: MessageLog
   private readonly queued = new QueuedMessages()
   private readonly clock: { nowMs(): number }
-  /** The address from which the client connected last, for bans. */
-  address: string | undefined
 
   constructor(link: Link, { clock, commit, maxSilenceMs = MAX_SILENCE_MS }: ConnectionOptions) {
     this.link = link
