@@ -1,7 +1,7 @@
 /** Joins a room over an open link: says hello, and waits for the welcome and the first snapshot. */
 
 import { type CloseReason, type Game, NetError, type Shape } from '@tickmesh/shared'
-import { type Link, PROTOCOL_VERSION, USES_LEVEL } from '@tickmesh/shared/internal'
+import { type Link, PROTOCOL_VERSION, USES_LEVEL, USES_TRAVEL } from '@tickmesh/shared/internal'
 import type { JoinOptions } from './join-options.ts'
 import { LiveRoom } from './live-room.ts'
 import { takeSeat } from './lobby/take-seat.ts'
@@ -71,7 +71,6 @@ export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
 export const DEFAULT_TIMEOUT_MS = 15_000
 /** A room that ends within this time counts as short. Perhaps this player makes the game's code fail. */
 const SHORT_MS = 10_000
-const NO_GAME_OPTIONS = { sample: undefined, inputDelayTicks: undefined, maxRollbackTicks: undefined }
 
 export function joinWith<S extends Shape>(
   game: Game<S>,
@@ -95,7 +94,7 @@ export function helloOf<S extends Shape>(
   isFirst: boolean,
   where: RoomAddresses | undefined,
 ): object | Promise<object> {
-  const data = options.carried ? { ...options.options, ...options.carried } : options.options
+  const data = USES_TRAVEL && options.carried ? { ...options.options, ...options.carried } : options.options
   const { spectate, ticket, auth, created, script } = options
   // A ticket names its room, so the hello message can leave it out.
   const room = before?.room ?? options.room ?? (ticket === undefined ? 'main' : undefined)
@@ -260,7 +259,7 @@ class Joining implements HandshakeOwner {
         prefersWebRtc: options.link === 'auto',
       },
       prediction: options.spectate?.prediction ?? options.prediction,
-      joinDestination: (next, given) => this.#joinDestination(next, given),
+      ...(USES_TRAVEL && { joinDestination: (next, given) => this.#joinDestination(next, given) }),
       again: (asked) => {
         const { shortRooms = 0 } = options
         const isShort = host.now() - joinedMs < SHORT_MS
@@ -279,8 +278,7 @@ class Joining implements HandshakeOwner {
   }
 
   #again({ id, created }: LiveRoom, { signal, ticket }: JoinAgainOptions, shortRooms: number): Promise<object> {
-    const { saved, carried } = this.#options
-    const { travel } = this.#where
+    const { saved } = this.#options
     const changes = {
       room: id,
       saved,
@@ -288,9 +286,12 @@ class Joining implements HandshakeOwner {
       ...(created && { created }),
       ...(signal && { signal }),
       ...(ticket === undefined ? {} : { ticket }),
-      ...(travel && { carried: { ...carried, turnedBack: true } }),
     }
-    return this.#join(this.#game, changes, ticket === undefined ? travel?.back : undefined)
+    if (USES_TRAVEL && this.#where.travel) {
+      const back = { ...changes, carried: { ...this.#options.carried, turnedBack: true } }
+      return this.#joinByTicket(this.#game, back, ticket ?? this.#where.travel.back)
+    }
+    return this.#join(this.#game, changes)
   }
 
   async #joinDestination(game: Game, given: object = {}): Promise<object> {
@@ -305,24 +306,33 @@ class Joining implements HandshakeOwner {
       shortRooms: 0,
       overflow: false,
     }
-    return this.#join(game, { ...changes, ...(game !== this.#game && NO_GAME_OPTIONS), ...given }, travel.ticket)
+    return this.#joinByTicket(
+      game,
+      {
+        ...changes,
+        ...(game !== this.#game && { sample: undefined, inputDelayTicks: undefined, maxRollbackTicks: undefined }),
+        ...given,
+      },
+      travel.ticket,
+    )
   }
 
-  /** Joins in the way in which this room was joined. Tries without the `ticket` if that is no longer valid. */
-  #join(game: Game, asked: Omit<Again, 'urls' | 'keeper'>, ticket: string | undefined): Promise<object> {
+  /** Tries without the `ticket` if that is no longer valid. */
+  #joinByTicket(game: Game, asked: Omit<Again, 'urls' | 'keeper'>, ticket: string | undefined): Promise<object> {
+    const { ticket: _given, ...rest } = asked
+    return takeSeat({ url: '', room: asked.room, ...(ticket && { ticket }) }, (seat) =>
+      this.#join(game, { ...rest, ...seat }),
+    )
+  }
+
+  /** Joins in the way in which this room was joined. */
+  async #join(game: Game, asked: Omit<Again, 'urls' | 'keeper'>): Promise<object> {
     const { again, keeper, redial = noRedial } = this.#options
-    const { url, known: urls } = this.#where
-    return takeSeat({ url, room: asked.room, ...(ticket && { ticket }) }, async (seat) => {
-      const changes = { ...asked, ...seat, urls, keeper }
-      if (again !== undefined) return again(game, changes)
-      const link = await redial({
-        attempt: 0,
-        better: false,
-        url,
-        signal: asked.signal ?? new AbortController().signal,
-      })
-      return joinWith(game, link, this.#host, changed(this.#options, changes))
-    })
+    const changes = { ...asked, urls: this.#where.known, keeper }
+    if (again !== undefined) return again(game, changes)
+    const { signal = new AbortController().signal } = asked
+    const link = await redial({ attempt: 0, better: false, url: this.#where.url, signal })
+    return joinWith(game, link, this.#host, changed(this.#options, changes))
   }
 
   /** Rejects `join` if the link or the room ends before the first snapshot. */

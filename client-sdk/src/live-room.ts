@@ -16,6 +16,7 @@ import {
   USES_PHYSICS,
   USES_REQUESTS,
   USES_TEAMS,
+  USES_TRAVEL,
   useLevel,
   World,
 } from '@tickmesh/shared/internal'
@@ -58,7 +59,7 @@ export interface LiveRoomOptions extends Omit<PlayChoices, 'sample'> {
   readonly sample: PlayChoices['sample'] | undefined
   readonly session: SessionOptions
   readonly again: (options: JoinAgainOptions) => Promise<object>
-  readonly joinDestination: (game: Game, options?: object) => Promise<object>
+  readonly joinDestination?: (game: Game, options?: object) => Promise<object>
 }
 
 export class LiveRoom implements SessionRoom {
@@ -66,7 +67,7 @@ export class LiveRoom implements SessionRoom {
   readonly seat: Seat
   readonly resumed: boolean
   readonly created: Welcome['created']
-  readonly joinDestination: LiveRoomOptions['joinDestination']
+  declare readonly joinDestination?: LiveRoomOptions['joinDestination']
   readonly client: RoomClient
   readonly session: Session
   readonly debug: { readonly server: Readonly<Record<string, unknown>>; readonly serverNowMs: number }
@@ -134,7 +135,7 @@ export class LiveRoom implements SessionRoom {
     this.resumed = welcome.resumed === true
     this.created = welcome.created
     this.#again = options.again
-    this.joinDestination = options.joinDestination
+    if (USES_TRAVEL) this.joinDestination = options.joinDestination
     this.#worldSeed = welcome.seed
     this.#known = new RoomAttributes(welcome)
     const warn = (problem: string) => host.warn?.(problem)
@@ -197,7 +198,7 @@ export class LiveRoom implements SessionRoom {
     return this.session.where.url
   }
   get destination(): object | undefined {
-    return this.session.where.travel
+    return USES_TRAVEL ? this.session.where.travel : undefined
   }
   get heard(): number {
     return this.#messages.heard

@@ -34,5 +34,7 @@ export const USES_SPAWNS = true
 export const USES_STICKS = true
 /** Fields with `teamOnly`. */
 export const USES_TEAMS = true
+/** Following `room.travel`. Without it, a page only gets the code TRAVEL. */
+export const USES_TRAVEL = true
 /** Neighbour queries, and the place indexes that make them quick. */
 export const USES_WITHIN = true

@@ -22,6 +22,7 @@ export {
   USES_REQUESTS,
   USES_SEEN_BY,
   USES_TEAMS,
+  USES_TRAVEL,
 } from './features.ts'
 export {
   CHARACTERS,

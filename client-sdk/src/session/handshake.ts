@@ -17,6 +17,7 @@ import {
   type ServerMessage,
   SNAPSHOT,
   TAGGED_SNAPSHOT,
+  USES_TRAVEL,
 } from '@tickmesh/shared/internal'
 import { readServerMessage } from '../connection/read-control.ts'
 import type { ClientHost } from '../play/client-host.ts'
@@ -105,7 +106,7 @@ export class Handshake implements LinkReceiver {
       const problem = `${this.url || 'the server'} does not answer like a Tickmesh server`
       this.#end({ code: 'MALFORMED', message: `${problem}. Check the URL.` })
     } else if (message.t === 'refused' || message.t === 'bye') {
-      this.#where.travel ??= message.to
+      if (USES_TRAVEL) this.#where.travel ??= message.to
       this.#end(message)
     } else if (message.t === 'moved') {
       const code = this.#where.follow(this.url, message) ? 'MOVED' : 'CONNECT_FAILED'

@@ -4,7 +4,7 @@
  * (docs/decisions/015-one-mechanism-resume.md).
  */
 import type { CloseReason } from '@tickmesh/shared'
-import type { ServerMessage } from '@tickmesh/shared/internal'
+import { type ServerMessage, USES_TRAVEL } from '@tickmesh/shared/internal'
 import type { ClientHost } from '../play/client-host.ts'
 import { type CarrierKind, CurrentLink, kindOf } from '../play/current-link.ts'
 import { Attempt, type AttemptOwner, type Dialling, noRedial, type Plan } from './attempt.ts'
@@ -204,7 +204,7 @@ export class Session {
     } else if (message.t === 'moving') this.#moving(this.where.whole(message.url))
     else if (message.t === 'moved') this.#moved(message)
     else if (message.t === 'bye') {
-      this.where.travel = message.to
+      if (USES_TRAVEL) this.where.travel = message.to
       if (message.url) this.where.seek([message.url])
       this.#lose({ code: message.code, message: message.message })
     }
@@ -296,7 +296,7 @@ export class Session {
   }
 
   #attemptFailed(attempt: Attempt, reason: CloseReason): void {
-    if (reason.code === 'TRAVEL') return this.#room.end(reason)
+    if (USES_TRAVEL && reason.code === 'TRAVEL') return this.#room.end(reason)
     if (attempt !== this.#aside) return this.#redials.failed(attempt, reason)
     this.#aside = undefined
     this.link.also = undefined

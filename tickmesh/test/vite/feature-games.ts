@@ -75,6 +75,7 @@ export const FEATURES: Readonly<Record<string, Pieces>> = {
     step: 'dot.life = ctx.tick % 999; if (ctx.areTeammates(1, 2)) dot.y = 77;',
     join: 'player.team = 1;',
   },
+  USES_TRAVEL: { step: 'const destination = 7; dot.y = destination;' },
   USES_WITHIN: {
     dot: 'index: t.placeIndex(600),',
     step: 'ctx.world.dot.within(dot.x, dot.y, 300, (other) => { if (other === dot) dot.y = dot.x / 2 });',

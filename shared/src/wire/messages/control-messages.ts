@@ -5,6 +5,7 @@
  */
 
 import type { NetErrorCode } from '../../error.ts'
+import { USES_TRAVEL } from '../../features.ts'
 import { MAX_BUILD_NAME } from '../../game/version.ts'
 import { isErrorCode } from '../../link/close-codes.ts'
 import { PRIOR_ENTRY_BYTES } from '../snapshots/learned-prior.ts'
@@ -622,7 +623,7 @@ const NOTICE: Checks<NoticeMessage> = {
 }
 /** The server checks the other properties when they come back in a hello. */
 export const isTravel = (value: unknown): value is Travel =>
-  isObject(value) && isGameId(value.game) && isRoomId(value.room)
+  !USES_TRAVEL || (isObject(value) && isGameId(value.game) && isRoomId(value.room))
 type EndFields = { readonly to?: Travel; readonly code: string; readonly message: string; readonly url?: string }
 /** The code can be any text, because a newer server may have codes that this client does not know. */
 const END: Checks<EndFields> = {

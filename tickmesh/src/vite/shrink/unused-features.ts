@@ -32,6 +32,7 @@ export const FEATURE_NAMES: Readonly<Record<string, Feature>> = {
   USES_SPAWNS: { words: ['spawn', 'despawn', 'spawnByRules'], among: 'methods' },
   USES_STICKS: { words: ['stick', 'isStick'] },
   USES_TEAMS: { words: ['teamOnly'] },
+  USES_TRAVEL: { words: ['Journey', 'TRAVEL', 'destination', 'joinDestination'] },
   USES_WITHIN: { words: ['within'], among: 'methods' },
 }
 
