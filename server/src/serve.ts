@@ -147,43 +147,17 @@ async function assemble<S extends Shape>(
   options: ServeOptions,
   opened: Opened,
 ): Promise<Server<S>> {
-  const { record, cluster: clusterOptions, lobby, attachTo, sharedPort, onClosed, ...rest }: InnerOptions = options
-  const { path = '/tickmesh', tls, handleRequest = notFound, wrapLink = (link) => link } = rest
-  const games = [game, ...(rest.games ?? []).map(({ game }) => game)]
+  const { attachTo, sharedPort, onClosed }: InnerOptions = options
+  const { path = '/tickmesh', tls, handleRequest = notFound, wrapLink = (link) => link } = options
   const app = attachTo === undefined ? undefined : checkAttachTo(attachTo)
   const { log, lines, onRefused, flush, dashboard } = watchedLog(options)
   const agones = agonesOf(options, log)
   const development = options.development ?? processVariable('NODE_ENV') !== 'production'
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
-  const mayAct = (): boolean => shardMayAct?.() ?? true
-  let shardMayAct: (() => boolean) | undefined
-  const allRules = [rules, ...(rest.games ?? []).map(({ rules }) => rules)]
-  const loginCheck = options.logins && (await import('./connections/logins.ts')).loginCheckOf(options.logins, log)
-  const database = serverNeedsDatabase(allRules, options) ? await databaseOf(options, log, mayAct) : undefined
-  opened.database = database
-  const ranks = database && (await ranksOf(options, games, database))
-  const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, log, ranks))
-  shardMayAct = cluster?.hostOptions.mayAct
-  const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, log, ranks, options) : undefined
+  const setting = { log, limits, development, opened }
+  const { host, cluster, ownLobby, database, bans, files } = await openRooms(game, rules, options, setting)
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
-  const files = record === undefined ? undefined : new JournalFiles(record.dir, log)
-  const host = new RoomHost<S>(game, rules, {
-    ...cluster?.hostOptions,
-    ...ownLobby?.hostOptions,
-    ...rest,
-    ...(files === undefined ? {} : { record: (room: string) => files.record(room, new Date()) }),
-    ...outsideWorld(),
-    timer: new RealTickTimer(),
-    saves: database?.saves,
-    loginCheck,
-    caller: asyncCaller,
-    development,
-    syncTest: options.syncTest ?? development,
-    log,
-  })
-  const bans = await ServerBans.start(host.bans, options, log)
-  opened.bans = bans
   let isClosed = false
   const watched = {
     host,
@@ -248,6 +222,52 @@ async function assemble<S extends Shape>(
   const parts = { accounts: database?.accounts, bans, url, front, rtc, host, ownLobby, operations }
   await startWith(app, { ...parts, players, cluster, dashboard, log, isClosed: () => isClosed })
   return serverOf({ ...parts, answerPage: pageInApp(page, log, cluster?.findFile), cluster: cluster?.operator })
+}
+
+interface RoomsSetting {
+  readonly log: Log
+  readonly limits: Limits
+  readonly development: boolean
+  readonly opened: Opened
+}
+
+/** Makes the host of the rooms, with the database, cluster and lobby that it needs. Nothing listens yet. */
+async function openRooms<S extends Shape>(
+  game: Game<S>,
+  rules: Rules<S>,
+  options: InnerOptions,
+  { log, limits, development, opened }: RoomsSetting,
+) {
+  const { record, cluster: clusterOptions, lobby, ...rest } = options
+  const games = [game, ...(rest.games ?? []).map(({ game }) => game)]
+  const mayAct = (): boolean => shardMayAct?.() ?? true
+  let shardMayAct: (() => boolean) | undefined
+  const allRules = [rules, ...(rest.games ?? []).map(({ rules }) => rules)]
+  const loginCheck = options.logins && (await import('./connections/logins.ts')).loginCheckOf(options.logins, log)
+  const database = serverNeedsDatabase(allRules, options) ? await databaseOf(options, log, mayAct) : undefined
+  opened.database = database
+  const ranks = database && (await ranksOf(options, games, database))
+  const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, log, ranks))
+  shardMayAct = cluster?.hostOptions.mayAct
+  const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, log, ranks, options) : undefined
+  const files = record === undefined ? undefined : new JournalFiles(record.dir, log)
+  const host = new RoomHost<S>(game, rules, {
+    ...cluster?.hostOptions,
+    ...ownLobby?.hostOptions,
+    ...rest,
+    ...(files === undefined ? {} : { record: (room: string) => files.record(room, new Date()) }),
+    ...outsideWorld(),
+    timer: new RealTickTimer(),
+    saves: database?.saves,
+    loginCheck,
+    caller: asyncCaller,
+    development,
+    syncTest: options.syncTest ?? development,
+    log,
+  })
+  const bans = await ServerBans.start(host.bans, options, log)
+  opened.bans = bans
+  return { host, cluster, ownLobby, database, bans, files }
 }
 
 interface Starting<S extends Shape> extends Pick<Made<S>, 'url' | 'front' | 'host' | 'operations'> {
