@@ -24,7 +24,8 @@ it('a player of a test finds its character after leaving and after a restart, an
   await match.join({ auth: 'ann' })
   await match.join()
   await match.stop()
-  for (let starts = 0; starts < 2; starts++) await testMatch(game, rules, { database: match.database }).join({ auth: 'ann' })
+  for (let starts = 0; starts < 2; starts++)
+    await testMatch(game, rules, { database: match.database }).join({ auth: 'ann' })
   expect(visits).toEqual([1, 2, 1, 3, 3])
 })
 

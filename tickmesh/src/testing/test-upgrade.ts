@@ -112,7 +112,14 @@ async function playOn<S extends Shape>(
   const errors = new GameErrors()
   const lab = new Lab({ keepsPlayers: true, game, rules, seed: match.tick, log: errors.log })
   const { secretSeed } = journal.head
-  const recorded = { room: ROOM, from: describeGame(journal.game), fromRules, match, secretSeed, database: lab.database }
+  const recorded = {
+    room: ROOM,
+    from: describeGame(journal.game),
+    fromRules,
+    match,
+    secretSeed,
+    database: lab.database,
+  }
   try {
     const tokens = continueRecording(lab.host, rules, recorded)
     const joins = tokens.map((resume, seat) => {
