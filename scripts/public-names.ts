@@ -10,7 +10,14 @@ import { exportedNames, type Names } from './exported-names.ts'
 const LIST = 'public-names.txt'
 const PACKAGES = ['tickmesh', 'shared', 'server', 'client-sdk']
 /** Only the packages themselves use these entries. Games cannot rely on them. */
-const INNER_ENTRIES = ['@tickmesh/shared/internal', '@tickmesh/server/host', '@tickmesh/server/internal']
+const INNER_ENTRIES = [
+  '@tickmesh/shared/internal',
+  '@tickmesh/server/host',
+  '@tickmesh/server/internal',
+  '@tickmesh/server/memory-saves',
+  '@tickmesh/server/database',
+  '@tickmesh/server/ranking',
+]
 /** Games do not need these entries, so they get no further exports. The types in them may get new members. */
 const CLOSED_ENTRIES = [
   'tickmesh/server/cluster',

@@ -18,7 +18,9 @@ async function crashAndReplay<S extends Shape>(name: string, { game, rules, play
   const folder = mkdtempSync(joinPath(tmpdir(), 'recordings-'))
   const database = rules.character && joinPath(folder, 'saves.db')
   const store = database === undefined ? undefined : await openStore(database, { endsRuns: true })
-  const shards = new Shards(new URL('starters/starter-process.ts', import.meta.url), { variant: { starter: name, database } })
+  const shards = new Shards(new URL('starters/starter-process.ts', import.meta.url), {
+    variant: { starter: name, database },
+  })
   onTestFinished(async () => {
     await shards.end()
     await store?.close()

@@ -43,7 +43,7 @@ export class Process implements Accused {
         seeds: around.seeds,
         authority: around.store?.link(machine),
         ...versionOf(this.played.host.game),
-        upgrades: this.played.host.upgrader.isAllowed,
+        upgrades: this.played.host.games.upgrader.isAllowed,
         memory: machine.disk,
         rules: rules.view,
         roomRules: rules.rooms,

@@ -232,8 +232,8 @@ export class Admission {
     // In a cluster, clients get here only if the room runs on this shard. So it has just ended or moved.
     if (known === undefined && this.finder !== undefined) throw this.roomGone(id)
     const room = known ?? this.open(id, hello, budget)
-    room.seats.ranked?.admit(grant.identity)
-    const characters = isBot ? undefined : room.saves?.characters
+    room.seats.free.ranked?.admit(grant.identity)
+    const characters = isBot ? undefined : room.backup.saves?.characters
     characters?.checkAccount(grant.identity)
     const claim = new SeatClaim(budget)
     const newcomer = this.newcomer(hello.options, grant, claim)

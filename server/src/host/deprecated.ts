@@ -74,6 +74,8 @@ export class RoomHost<S extends Shape = Shape> extends CurrentRoomHost<S> {
     this.pages = pages
   }
 
+  /** @deprecated Use `games.upgrader`. */
+  readonly upgrader = this.games.upgrader
   /** @deprecated Use `runner.roomNamed`. */
   readonly roomNamed = (id: string): OldRoom | undefined => {
     const room = this.runner.roomNamed(id)

@@ -70,7 +70,7 @@ export class Reservations {
     }
     this.refuseIfClosed()
     const room = this.parts.open(id)
-    const { ranked } = room.seats
+    const { ranked } = room.seats.free
     for (const identity of identities) ranked?.refuseStranger(identity)
     // Every room has a first seat.
     const isFirst = identities.length === 1 && room.seats.free.taken === 0

@@ -7,7 +7,6 @@ import { type CloseReason, type Game, NetError, type NetErrorCode, SeededRandom,
 import type { Link } from '@tickmesh/shared/internal'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import { checkMessageSizes } from '../connections/message-sizes.ts'
-import type { Upgrader } from '../room/backup/upgrade-room.ts'
 import { needsDatabase } from '../room/rules/rules.ts'
 import type { Room, Rules } from '../room/rules/rules-api.ts'
 import { spectatorLimits } from '../room/snapshots/spectator-limits.ts'
@@ -37,8 +36,8 @@ export class RoomHost<S extends Shape = Shape> {
   readonly runner: RoomRunner
   readonly bots: Bots
   readonly bans: BanSweep
-  /** Converts matches of other versions of the game, for the cluster. */
-  readonly upgrader: Upgrader
+  /** All games of this server, for the cluster and the lobby. */
+  readonly games: HostedGames
   protected readonly door: SessionHost
   private readonly admission: Admission
   private readonly sessions: Sessions
@@ -75,7 +74,7 @@ export class RoomHost<S extends Shape = Shape> {
     }
     const connectionLoad = () => this.sessions.clients / this.limits.maxConnections
     const { forRules } = this
-    this.upgrader = games.upgrader
+    this.games = games
     const travels = new Travels(games, options, entropy)
     this.runner = new RoomRunner({ games, travels, forRules, log, entropy, tokensOf, connectionLoad }, options)
     this.bots = new Bots(this.runner, (link) => this.accept(link, { isBot: true, transport: 'memory' }))

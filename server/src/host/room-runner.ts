@@ -47,7 +47,6 @@ export interface RunnerParts {
 }
 
 export class RoomRunner {
-  readonly games: HostedGames
   readonly rooms = new Map<string, ServerRoom>()
   /** Players who connect before their room moves here. */
   readonly early = new EarlyConnections()
@@ -74,7 +73,6 @@ export class RoomRunner {
   constructor(parts: RunnerParts, options: HostOptions) {
     const { timer, mayAct } = options
     this.parts = parts
-    this.games = parts.games
     this.options = options
     this.maxRooms = options.maxRooms ?? DEFAULT_MAX_ROOMS
     this.settings = roomSettings(options)
@@ -202,14 +200,14 @@ export class RoomRunner {
   private keep(room: ServerRoom): void {
     room.backup.start(this.options.record?.(room.id))
     this.rooms.set(room.id, room)
-    if (room.match.game === this.games.first.game) this.parts.forRules.set(room.id, room.forRules)
+    if (room.match.game === this.parts.games.first.game) this.parts.forRules.set(room.id, room.forRules)
     this.totals.rooms++
     if (this.state === 'outdated') room.news.versionEnds(this.stopsAtMs)
   }
 
   /** Opens a standby's copy of another shard's room, or throws an error that says why it cannot be read. */
   openReplica(keyframe: Keyframe): RoomReplica {
-    const { game } = this.games.ofCopy(keyframe)
+    const { game } = this.parts.games.ofCopy(keyframe)
     const replica = new RoomReplica(game, keyframe, this.options.timer)
     const { buildName } = replica.head
     if (!buildName || !game.build || buildName === game.build) return replica
@@ -241,7 +239,7 @@ export class RoomRunner {
     const { secretSeed, publicSeed } = replica.head
     const { tick, book } = replica.match
     const timeline = { tickZeroMs: book.epochMs - clusterOffsetMs, nextTick: tick + 1 }
-    const hosted = this.games.need(replica.match.sim.game.id)
+    const hosted = this.parts.games.need(replica.match.sim.game.id)
     const room = this.makeRoom(id, hosted, { secretSeed, publicSeed, clusterOffsetMs }, cluster, (made) =>
       this.loop.addPaused(made, hosted.game.tickRate, timeline),
     )

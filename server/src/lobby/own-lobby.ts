@@ -35,7 +35,7 @@ export interface OwnLobbyOptions {
   readonly maxPlayers: number
 }
 
-type Host = Pick<RoomHost, 'runner' | 'reserveAll'>
+type Host = Pick<RoomHost, 'games' | 'runner' | 'reserveAll'>
 
 const LIST_EVERY_MS = 250
 /** How long a seat is reserved for a player who has found the room in the lobby. */
@@ -68,7 +68,7 @@ export class OwnLobby implements LobbyRuntime {
     const view = aloneIn(life)
     lobby.viewInstalled(view, undefined, timer.nowMs())
     services.viewInstalled(view, undefined)
-    const versions = { of: () => this.#host && shardVersion(this.#host.runner.games.all) }
+    const versions = { of: () => this.#host && shardVersion(this.#host.games.all) }
     this.node = { life, view, lobby, services, versions }
     this.#options = options
     this.lobby = lobby
@@ -140,8 +140,8 @@ export class OwnLobby implements LobbyRuntime {
   /** Updates the list of rooms now, and again and again while there are clients in the lobby. */
   #list(): void {
     const { timer } = this.#options
-    const { runner } = this.#needHost()
-    const about = { ...ABOUT, namesGame: runner.games.all.length > 1 }
+    const { runner, games } = this.#needHost()
+    const about = { ...ABOUT, namesGame: games.all.length > 1 }
     for (const [id, room] of runner.rooms) this.#lister.list(id, EPOCH, room, about)
     this.lobby.tick(timer.nowMs())
     this.#cancelListing ??= timer.wakeAt(timer.nowMs() + LIST_EVERY_MS, () => {

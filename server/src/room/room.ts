@@ -72,7 +72,7 @@ export class ServerRoom implements TickedRoom {
   /** Sends the delayed match to spectators. Undefined if the server allows none. */
   readonly feed: SpectatorFeed | undefined
   /** Undefined if the game saves nothing. */
-  readonly saves: RoomSaves | undefined
+  private readonly saves: RoomSaves | undefined
   private readonly rest: RoomRest
   private readonly hooks: Hooks
   private readonly effects: Effects

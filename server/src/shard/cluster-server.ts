@@ -246,7 +246,7 @@ export class ClusterServer {
     )
     const { standby = {}, rebalance = true, onRoomLost } = this.#options
     if (standby.journalDir !== undefined) this.#journals = new RestartJournals(standby.journalDir, note)
-    const games = host.runner.games.all
+    const games = host.games.all
     const rooms = new HostedRooms({
       hasSeveralGames: games.length > 1,
       hasTarget: (version) => {
@@ -254,7 +254,7 @@ export class ClusterServer {
         return versions?.moveTargets(true).some((to) => versions.kindOfMove(to, version)) === true
       },
       host: host.runner,
-      upgrader: host.upgrader,
+      upgrader: host.games.upgrader,
       life: () => this.#runtime?.node,
       nowMs: () => performance.now(),
       mode: standby.mode ?? 'inputs',
@@ -281,7 +281,7 @@ export class ClusterServer {
         schema: versionText(game.schemaHash),
         version: shardVersion(games),
         buildName: [...new Set(games.flatMap(({ game }) => game.build ?? []))].join('+'),
-        upgrades: host.upgrader.isAllowed,
+        upgrades: host.games.upgrader.isAllowed,
         build: standbyBuildOfAll(games, standby.build),
         holders: standby.holders ?? 1,
         standbyMode: standby.mode ?? 'inputs',

@@ -34,8 +34,6 @@ export class LoopEntry {
   wakeMs = 0
   queueIndex = 0
   readonly #loop: EntryKeeper
-  /** How long the last tick took. */
-  tickMs = 0
   #onWoken: ((tick: number) => void) | undefined
 
   constructor(room: TickedRoom, schedule: Schedule, loop: EntryKeeper) {
@@ -170,4 +168,4 @@ export class LoopEntry {
 }
 
 /** What a room uses of its entry. */
-export type TickHandle = Readonly<Omit<LoopEntry, 'room' | 'schedule' | 'state' | 'wakeMs' | 'queueIndex' | 'tickMs'>>
+export type TickHandle = Readonly<Omit<LoopEntry, 'room' | 'schedule' | 'state' | 'wakeMs' | 'queueIndex'>>

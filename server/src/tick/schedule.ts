@@ -28,13 +28,15 @@ export class Schedule {
   readonly rate: number
   nextTick: number
   /** When the next tick should run: when it is due, or the last tick of its group. */
-  nextDueMs = 0
+  #nextDueMs = 0
   /** When the loop has to wake up for this room next, on the timer's clock. */
   wakeMs = 0
   /** When tick 0 was due, in ms on the timer's clock. If the schedule is postponed, this time moves with it. */
   tickZeroMs = 0
   /** By how many ticks the schedule was postponed in total. */
   skippedTicks = 0
+  /** How long the last tick took. */
+  tickMs = 0
   /** True from `doze` until `endDoze`. */
   isEmpty = false
   /** The last tick before the room's rest; -1: it does not rest. */
@@ -72,14 +74,14 @@ export class Schedule {
   /** Sets which tick runs next, and when the loop has to wake up for it. */
   plan(nextTick: number): void {
     this.nextTick = nextTick
-    this.nextDueMs = this.dueMs(groupEndOf(this.nextTick, this.groupTicks))
-    if (!this.isEmpty || this.restTick >= 0) this.wakeMs = this.nextDueMs
+    this.#nextDueMs = this.dueMs(groupEndOf(this.nextTick, this.groupTicks))
+    if (!this.isEmpty || this.restTick >= 0) this.wakeMs = this.#nextDueMs
     else if (nextTick > this.#turnEndTick) this.wakeMs = this.dueMs(nextTick + this.#dozingTicks - 1)
   }
 
   /** How late the next tick is if it starts now. */
   lateMs(nowMs: number): number {
-    return Math.max(0, nowMs - Math.max(this.nextDueMs, this.#excusedMs))
+    return Math.max(0, nowMs - Math.max(this.#nextDueMs, this.#excusedMs))
   }
 
   /** Call this before a tick. Postpones the schedule if the room cannot catch up, and returns by how many ticks. */
@@ -98,7 +100,7 @@ export class Schedule {
   #postpone(ticks: number): void {
     this.skippedTicks += ticks
     this.tickZeroMs += ticks * this.#intervalMs
-    this.nextDueMs = this.dueMs(groupEndOf(this.nextTick, this.groupTicks))
+    this.#nextDueMs = this.dueMs(groupEndOf(this.nextTick, this.groupTicks))
   }
 
   /**
@@ -106,7 +108,7 @@ export class Schedule {
    * number of ticks.
    */
   shiftTo(nowMs: number): number {
-    const skipped = Math.max(0, Math.floor((nowMs - this.nextDueMs) / this.#intervalMs) + 1)
+    const skipped = Math.max(0, Math.floor((nowMs - this.#nextDueMs) / this.#intervalMs) + 1)
     this.#postpone(skipped)
     this.#excusedMs = Number.NEGATIVE_INFINITY
     this.planAnew()

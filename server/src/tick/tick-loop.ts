@@ -230,7 +230,7 @@ export class TickLoop {
       if (entry === undefined || !this.#hasBacklog || nowMs - startMs >= SLICE_MS) break
       const leftMs = this.nextTickMs - nowMs
       const isOwed = isShare && nowMs - entry.wakeMs > EMPTY_PATIENCE_MS
-      const hasTime = leftMs > entry.tickMs || (isFirst && followsPlayed && leftMs > 0)
+      const hasTime = leftMs > entry.schedule.tickMs || (isFirst && followsPlayed && leftMs > 0)
       if (!(hasTime || isOwed) || !this.#mayRun()) break
       nowMs = this.#runTick(entry, nowMs)
     }
@@ -281,7 +281,7 @@ export class TickLoop {
       this.#options.onFailure(room, error)
     }
     const endMs = this.#timer.nowMs()
-    entry.tickMs = endMs - nowMs
+    entry.schedule.tickMs = endMs - nowMs
     this.durations.record(endMs - nowMs)
     if (endMs - nowMs >= LONG_TICK_MS) this.#options.onLongTick?.(room, endMs - nowMs)
     return endMs
@@ -307,7 +307,7 @@ export class TickLoop {
   /** False if an empty room is better run right after the next played one, which saves a wake-up of the process. */
   #needsOwnWake(empty: LoopEntry): boolean {
     const leftMs = this.nextTickMs - Math.max(empty.wakeMs, this.#timer.nowMs())
-    return leftMs > empty.tickMs && (this.#hasBacklog || leftMs > EMPTY_PATIENCE_MS)
+    return leftMs > empty.schedule.tickMs && (this.#hasBacklog || leftMs > EMPTY_PATIENCE_MS)
   }
 
   #put(entry: LoopEntry): void {

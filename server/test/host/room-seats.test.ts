@@ -171,7 +171,7 @@ describe('the seats stay', () => {
     const room = old.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby: line() })
     old.run(100)
     const { host } = new TestServer(version(maxPlayers), { upgrade: true })
-    const replica = host.upgrader.upgrade(room.backup.keyframe('for-restart'))
+    const replica = host.games.upgrader.upgrade(room.backup.keyframe('for-restart'))
     expect(host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, replica).forRules.seats).toBe(seats)
   })
 })

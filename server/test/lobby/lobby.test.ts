@@ -89,6 +89,8 @@ class Rig {
     const backend: LobbyBackend = {
       lobby: this.lobby as unknown as LobbyApi,
       isAlone: false,
+      onAttach: undefined,
+      runtime: undefined,
       versions: new LobbyVersions(),
       maxPlayers: 8,
       create: async ({ id, attributes }) => {

@@ -17,7 +17,7 @@ async function countedAfter(t: 'create' | 'match', find: (onMade: () => void) =>
   const nothing = (): void => {}
   const about = { id: 'ada', name: 'Ada', identity: undefined, version: '', returns: true, hidesUrls: false }
   const rooms = { opens: () => counted++, opensNone: () => counted-- }
-  const connection = { ...about, ...rooms, refuse: nothing, left: nothing, replaced: nothing }
+  const connection = { ...about, ...rooms, gameId: 'game', refuse: nothing, left: nothing, replaced: nothing }
   const client = new LobbyClient({ nowMs: () => 0 } as LobbyClientHost, link, connection, 0, false)
   const backend: Partial<LobbyBackend> = {
     lobby: { parties: { of: nothing } } as unknown as LobbyApi,

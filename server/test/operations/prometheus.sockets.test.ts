@@ -28,6 +28,7 @@ const HEALTHY = {
   up: '1x30',
   process_start_time_seconds: '5x30',
   tickmesh_ready: '1x30',
+  tickmesh_database_away_seconds: '0x30',
   'tickmesh_log_lines_total{level="error"}': '0x30',
   'tickmesh_log_lines_total{level="info"}': '0+5x30',
   'tickmesh_rooms_overload{level="0"}': '9x30',

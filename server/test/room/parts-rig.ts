@@ -51,6 +51,7 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
     dueMs: (tick) => tick * TICK_MS,
     doze: (ticks) => void calls.push(`doze ${ticks}`),
     rest: () => false,
+    renumber: () => {},
     restedTick: -1,
     group: (ticks) => void calls.push(`group ${ticks}`),
     wake: () => {},

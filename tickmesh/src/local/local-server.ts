@@ -97,7 +97,7 @@ export function localServer<S extends Shape>(
     await loading
     for (const { game } of all) await game.physics?.loading()
     await whenShown()
-    return { ...common, ...(loading && { auth: `player-${++accounts}` }) }
+    return { ...common, ...(loading !== undefined && { auth: `player-${++accounts}` }) }
   }
   const stopWatching = onShown(() => host?.thaw())
   let links = 0

@@ -63,7 +63,7 @@ export class CoinPlay implements PlayGround {
   }
 
   openHost({ machine, options, onTick }: HostGround): RoomHost<Coins> {
-    const runOf = (id = '') => host.runner.roomNamed(id)?.saves?.run
+    const runOf = (id = '') => host.runner.roomNamed(id)?.backup.saves?.run
     const log = (line: LogLine): void => {
       const isExpected = line.event === 'run-lost' || line.event === 'database-away'
       options.log(isExpected ? { ...line, level: 'info' } : line)

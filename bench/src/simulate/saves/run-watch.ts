@@ -18,7 +18,7 @@ export class RunWatch implements RoomWitness {
   }
 
   recorded(room: KeptRoom): void {
-    const run = room.saves?.run.id
+    const run = room.backup.saves?.run.id
     if (run !== undefined && this.#alone.has(room)) this.#unsafeTicks.set(run, room.match.tick)
   }
 

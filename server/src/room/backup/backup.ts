@@ -23,6 +23,11 @@ export class Backup {
     this.stepper = parts.match.stepper
   }
 
+  /** What the room keeps in the database. Undefined if its game saves nothing. */
+  get saves(): CopiedParts['saves'] {
+    return this.parts.saves
+  }
+
   /** Copies each tick from now on. Call this between two ticks, once the room is ready to run. */
   start(recording: Recording | undefined): void {
     this.recording = recording

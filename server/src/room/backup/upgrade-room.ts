@@ -20,8 +20,8 @@ import {
   versionText,
 } from '@tickmesh/shared/internal'
 import { AttributeSet } from '../attributes/attribute-set.ts'
-import { savesProblem, type UntypedRules, wayBackOf } from '../rules/rules.ts'
 import { RATE_EFFECT } from '../ranked/roster.ts'
+import { savesProblem, type UntypedRules, wayBackOf } from '../rules/rules.ts'
 import { RoomReplica } from './room-replica.ts'
 import type { SessionLedger } from './session-ledger.ts'
 import { packHead, packNotes, type SessionNote, unpackHead } from './session-notes.ts'

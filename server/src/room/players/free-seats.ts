@@ -3,12 +3,15 @@
  * the rules still run are given away last, because these functions may change what belongs to the seat.
  */
 import { NetError } from '@tickmesh/shared'
+import type { RankedMatch } from '../ranked/ranked-match.ts'
 import { LateCallError, type LateCalls, type Stay } from '../rules/late-call.ts'
 import type { ServerPlayer } from './player.ts'
 import type { Newcomer, Reservation } from './resume-token.ts'
 
 export class FreeSeats {
   readonly reservations = new Map<number, Reservation>()
+  /** In a ranked match, the seats are only for its roster. */
+  ranked: RankedMatch | undefined
   /** The last players who left while `async` functions ran for them, by seat. */
   private readonly lastStays = new Map<number, Stay>()
   /** Its `seats` are how many the room has now. */

@@ -58,8 +58,6 @@ export class Seats {
   /** The players that the game's server code can see, by seat. */
   readonly seated = new Map<number, Player>()
   readonly free: FreeSeats
-  /** Undefined unless the room is a ranked match. */
-  readonly ranked: RankedMatch | undefined
   readonly absences: Absences
   readonly returning = new ReturningPlayers()
   /** Players whose `async` `onJoin` still runs. */
@@ -79,7 +77,6 @@ export class Seats {
     const { hooks, match } = parts
     this.players = players
     this.parts = parts
-    this.ranked = parts.ranked
     this.options = options
     this.awaitedJoins = new AwaitedJoins(hooks, {
       accept: (player) => this.accept(player),
@@ -88,6 +85,7 @@ export class Seats {
     this.teams = new PlayerTeams(match.sim.world, options)
     this.absences = new Absences(hooks, options.clock)
     this.free = new FreeSeats(match, players, options.clock, hooks.lateCalls)
+    this.free.ranked = parts.ranked
   }
 
   /** Gives a newcomer a seat. `onJoin` runs in the next tick. Returns undefined if all seats are taken. */
@@ -191,7 +189,7 @@ export class Seats {
     const player = this.add(seat, who, NO_LINK)
     player.restore(of, this.parts.time.nowMs())
     this.hasPlayed ||= of.played
-    if (this.ranked !== undefined) this.teams.remember(player.forRules, this.ranked.teamOf(who.identity))
+    if (this.parts.ranked !== undefined) this.teams.remember(player.forRules, this.parts.ranked.teamOf(who.identity))
     this.seated.set(seat, player.forRules)
     if (who.isBot === true) this.leaveNextTick(player, BOT_GONE)
     else if (absence === undefined) this.returning.missing.add(player)
@@ -264,7 +262,7 @@ export class Seats {
       return player.connection.end(noSeat(this.options.id, match.seats).reason)
     }
     setPresent(match.sim, player.seat, true)
-    if (this.ranked !== undefined) this.teams.give(player.forRules, this.ranked.teamOf(player.who.identity))
+    if (this.parts.ranked !== undefined) this.teams.give(player.forRules, this.parts.ranked.teamOf(player.who.identity))
     this.showToRules(player)
     const before = hooks.enter(player)
     try {
@@ -304,7 +302,7 @@ export class Seats {
       this.free.reservations.delete(seat)
     this.parts.news.changes.joined(player)
     this.parts.news.greet(player, this.parts.match.tick)
-    this.ranked?.joined(player)
+    this.parts.ranked?.joined(player)
   }
 
   /** From now on, the game's server code finds the player in `room.players`. */
@@ -338,7 +336,7 @@ export class Seats {
     this.absences.forget(player)
     who.pass?.gone(player.hasSat)
     if (seated || wasJoining) this.emptySeat(player)
-    this.ranked?.left()
+    this.parts.ranked?.left()
   }
 
   private callOnLeave(player: ServerPlayer, reason: CloseReason): void {

@@ -232,11 +232,11 @@ export class RulesRoom {
   }
 
   get ranked(): Ranked | undefined {
-    return this.#parts.seats.ranked?.forRules
+    return this.#parts.seats.free.ranked?.forRules
   }
 
   rate(places: readonly number[]): boolean {
-    return this.#awake.seats.ranked?.rate(places) ?? false
+    return this.#awake.seats.free.ranked?.rate(places) ?? false
   }
 
   random(): number {

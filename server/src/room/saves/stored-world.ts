@@ -34,7 +34,7 @@ declare function btoa(binary: string): string
 declare function atob(base64: string): string
 
 /** Raise this when the keyframe's layout changes, and keep reading the earlier ones: worlds sleep for years. */
-export const WORLD_FORMAT = 1
+const WORLD_FORMAT = 1
 export const MAX_WORLD_BYTES = 4_194_304
 const SUM_DIGITS = 8
 const PIECE_BYTES = 8_192
