@@ -36,3 +36,12 @@ test.each([
   expect(frames).toBeGreaterThan(2_000)
   expect(bytesPerTick).toBeLessThanOrEqual(mostBytes)
 })
+
+test('characters and a lasting world allocate nothing in the ticks between their saves', () => {
+  const script = new URL('../src/world/saves-garbage-process.ts', import.meta.url)
+  const measure = (mode: string) => measureScript<{ bytesPerTick: number; players: number }>(script, [mode])
+  const [plain, saving] = [measure('plain'), measure('saves')]
+  expect([plain.players, saving.players]).toEqual([4, 4])
+  // One boxed number takes 16 bytes.
+  expect(saving.bytesPerTick - plain.bytesPerTick).toBeLessThan(16)
+})

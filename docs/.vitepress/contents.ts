@@ -142,6 +142,7 @@ export const parts: readonly Part[] = [
         'lists, records and bytes in messages; asking the rules, and waiting for the answer',
       ),
       page('manual/tiled.md', 'Tiled', 'what `readTiled` reads and returns; walls; what is not supported'),
+      page('manual/lasting-rooms.md', 'Lasting rooms', 'worlds that sleep in the database, and wake again'),
       page('manual/levels.md', 'Levels', 'constant data for each room: who reads it, its costs, the next map'),
       page('manual/physics.md', 'Physics', 'all shapes, joints, groups, rays and limits of bodies'),
       page('manual/interest.md', 'Large rooms', 'what each player may see'),

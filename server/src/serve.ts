@@ -86,6 +86,11 @@ export interface Server<S extends Shape = Shape> {
   ban(subject: unknown, options?: BanOptions): Promise<void>
   /** Lifts a ban that `ban` has made. */
   unban(subject: unknown): Promise<void>
+  /**
+   * Deletes the saved world of a lasting room, so that `onCreate` makes a new one. Closes the room if it runs here, and
+   * rejects with NOT_READY if another shard runs it. `game` is the id of a further game.
+   */
+  deleteWorld(room: string, game?: string): Promise<void>
   /** Clears the statistics of how late ticks began, to start a new measurement. */
   resetLateness(): void
   /**
@@ -412,6 +417,7 @@ function serverOf<S extends Shape>(made: Made<S>): Server<S> {
     reserve: (seat) => host.reserve(seat),
     ban: (subject, options) => made.bans.ban(subject, options),
     unban: (subject) => made.bans.unban(subject),
+    deleteWorld: (room, game) => host.sleeping.delete(room, game),
     drainMs: operations.drainMs,
     drain: (drainOptions) => operations.drain(drainOptions),
     close: () => operations.close(),

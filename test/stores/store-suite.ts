@@ -35,6 +35,19 @@ export function written(row: RowChange, data: string, scores: Record<string, num
 export function storeSuite(store: () => Store): void {
   const { ask, room, saved } = askerOf(store)
 
+  it('a world exists once it is saved, and can be deleted when no run holds it', async () => {
+    const { run, save } = await room()
+    const key = 'room:quest:town'
+    expect(await ask('deleteWorld', { key })).toBe('deleted')
+    const taken = await ask('take', { run, key })
+    expect(await ask('hasWorld', { key })).toBe(false)
+    const hold = taken.kind === 'taken' ? taken.hold : 0
+    await save('a', [''], { key, hold, frees: false, mayBeFree: false, content: { version: 1, data: 'houses' } })
+    expect([await ask('deleteWorld', { key }), await ask('hasWorld', { key })]).toEqual(['busy', true])
+    expect([await ask('deleteWorld', { key, silentMs: 0 }), await ask('hasWorld', { key })]).toEqual(['deleted', false])
+    expect(await ask('take', { run: (await room()).run, key })).toMatchObject({ kind: 'taken', data: null })
+  })
+
   it('a row has one run, which learns that it is wanted, and hands it on by a save', async () => {
     const [town, cave] = [await room(), await room()]
     const ann = await town.hold('ann')

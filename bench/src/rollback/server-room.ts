@@ -3,7 +3,7 @@
  * measures the server without sockets. The players allocate hardly any memory, so that nearly all allocations are those
  * of the server.
  */
-import { RoomHost } from '@tickmesh/server/advanced'
+import { type HostOptions, RoomHost } from '@tickmesh/server/advanced'
 import type { CloseReason } from '@tickmesh/shared'
 import {
   ByteWriter,
@@ -77,7 +77,14 @@ export class ServerRoom {
   private timeMs = 0
 
   /** Each player gets `entitiesEach` entities of the first type, unless `rules` has another `onJoin`. */
-  constructor(game: CompiledGame, players: number, entitiesEach: number, rooms = 1, rules: object = {}) {
+  constructor(
+    game: CompiledGame,
+    players: number,
+    entitiesEach: number,
+    rooms = 1,
+    rules: object = {},
+    options: Partial<HostOptions> = {},
+  ) {
     this.game = game
     this.tickMs = 1000 / game.tickRate
     this.codec = new InputCodec(game)
@@ -95,12 +102,13 @@ export class ServerRoom {
         },
         ...rules,
       },
-      { timer: this.timer, seed: 1, development: false },
+      { timer: this.timer, seed: 1, development: false, ...options },
     )
     const bytes = new Uint8Array(INPUT_BYTES)
     for (let length = 0; length <= INPUT_BYTES; length++) this.views.push(bytes.subarray(0, length))
     for (let player = 0; player < players * rooms; player++) this.join(`room-${player % rooms}`)
-    this.run(game.tickRate)
+    // With `authenticate`, the caller must first let promises run.
+    if (options.authenticate === undefined) this.run(game.tickRate)
     const lost = this.links.find(({ ended }) => ended !== undefined)
     if (lost !== undefined)
       throw new Error(

@@ -9,6 +9,8 @@ export interface Grant {
   readonly ticket?: Ticket
   /** True for a bot of this process. It gives its seat to a person if the room is full. */
   readonly isBot?: boolean
+  /** True if the client would create no room, but its room sleeps in the database. */
+  readonly wakes?: boolean
   /** Set if another shard runs the client's room. The client gets no seat on this shard then. */
   readonly elsewhere?: Elsewhere
   /** When the hello of a returning player arrived, if it then had to wait for its room. */

@@ -3,8 +3,9 @@ import { ACCOUNT_SQL } from './account-sql.ts'
 import { BOARD_SQL } from './board-sql.ts'
 import { RUN_SQL } from './run-sql.ts'
 import type { Statements, Transactions } from './transaction.ts'
+import { WORLD_SQL } from './world-sql.ts'
 
-export const TRANSACTIONS: Transactions<Operation> = { ...RUN_SQL, ...ACCOUNT_SQL, ...BOARD_SQL }
+export const TRANSACTIONS: Transactions<Operation> = { ...RUN_SQL, ...WORLD_SQL, ...ACCOUNT_SQL, ...BOARD_SQL }
 
 const DAY_MS = 86_400_000
 

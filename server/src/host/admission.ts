@@ -30,8 +30,9 @@ import { refuseOtherGame } from './hosted-games.ts'
 import { IdentityCheck } from './identity-check.ts'
 import { Reservations } from './reservations.ts'
 import { ResumeTokens, refuseSecondDial } from './resume-tokens.ts'
-import { isHere, RoomRouting } from './room-routing.ts'
+import { isHere, mayCreate, RoomRouting } from './room-routing.ts'
 import type { RoomRunner } from './room-runner.ts'
+import type { SleepingRooms } from './sleeping-rooms.ts'
 
 /** What admission uses of the rooms of this process. */
 type Rooms = Pick<RoomRunner, 'roomNamed' | 'openRoom' | 'refuseIfStopping' | 'lease' | 'early' | 'unfinished'>
@@ -39,6 +40,7 @@ type Rooms = Pick<RoomRunner, 'roomNamed' | 'openRoom' | 'refuseIfStopping' | 'l
 /** The options of the host, with defaults, and with checked limits for spectators. */
 export interface AdmissionOptions extends Omit<HostOptions, 'spectators'> {
   readonly wallMs: () => number
+  readonly sleeping: SleepingRooms
   readonly entropy: () => number
   readonly log: Log
   readonly spectators: SpectatorLimits | undefined
@@ -114,8 +116,19 @@ export class Admission {
     return this.bounded(signal(), this.who.run(hello, request, signal()))
   }
 
-  /** Finds out who a client is. The caller counts the check as pending. */
+  /** Finds out who a client is, and whether it wakes a lasting room. The caller counts the check as pending. */
   private identify(hello: HelloMessage, address: string, signal: () => AbortSignal): Grant | Promise<Grant> {
+    const { saves, sleeping } = this.options
+    const checked = this.checkWho(hello, address, signal)
+    if (saves === undefined || hello.resume !== undefined || mayCreate(hello)) return checked
+    return Promise.resolve(checked).then(async (grant) => {
+      const id = hello.room ?? grant.ticket?.room ?? DEFAULT_ROOM
+      const wakes = this.runner.roomNamed(id) === undefined && (await sleeping.has(id, versionText(hello.schema)))
+      return { ...grant, wakes }
+    })
+  }
+
+  private checkWho(hello: HelloMessage, address: string, signal: () => AbortSignal): Grant | Promise<Grant> {
     const { tickets } = this.options
     // A returning player needs no check here: its resume token, which `admit` checks, says who it is.
     if (hello.resume !== undefined) return NOTHING_TO_CHECK
@@ -224,6 +237,8 @@ export class Admission {
   private place(hello: HelloMessage, link: Link, grant: Grant, budget?: AddressBudget): Participant {
     const id = hello.room ?? grant.ticket?.room ?? DEFAULT_ROOM
     refuseOtherGame(hello.game, id, this.runner.roomNamed(id)?.match.game.id ?? hello.game)
+    if (grant.wakes === true && this.finder === undefined && this.runner.roomNamed(id) === undefined)
+      this.open(id, hello, budget)
     if (hello.spectate !== undefined) return this.placeSpectator(id, link, hello, hello.spectate, grant)
     const known = this.runner.roomNamed(id)
     const isBot = grant.isBot === true
@@ -351,7 +366,7 @@ export class Admission {
     }
   }
 
-  /** A spectator never creates a room, and does not keep one open. */
+  /** A spectator never creates a room, and keeps only a lasting one open. */
   private placeSpectator(id: string, link: Link, hello: HelloMessage, delayMs: number, grant: Grant): Participant {
     const { ticket, identity } = grant
     const { spectators } = this.options

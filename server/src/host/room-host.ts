@@ -21,6 +21,7 @@ import { RoomRunner } from './room-runner.ts'
 import type { ServerStats } from './server-stats.ts'
 import { type PeerInfo, Session, type SessionHost } from './session.ts'
 import { Sessions } from './sessions.ts'
+import { SleepingRooms } from './sleeping-rooms.ts'
 import { Travels } from './travels.ts'
 import { MIN_WAIT_MS } from './unfinished-rooms.ts'
 
@@ -35,6 +36,7 @@ export class RoomHost<S extends Shape = Shape> {
   /** The rooms of this process, for the cluster and the lobby. */
   readonly runner: RoomRunner
   readonly bots: Bots
+  readonly sleeping: SleepingRooms
   readonly bans: BanSweep
   /** All games of this server, for the cluster and the lobby. */
   readonly games: HostedGames
@@ -80,7 +82,15 @@ export class RoomHost<S extends Shape = Shape> {
     this.bots = new Bots(this.runner, (link) => this.accept(link, { isBot: true, transport: 'memory' }))
     const spectators = spectatorLimits(options.spectators)
     const wallMs = options.wallMs ?? (() => timer.nowMs())
-    this.admission = new Admission(this.runner, this.limits, { ...options, log, spectators, entropy, wallMs })
+    this.sleeping = new SleepingRooms(games, this.runner, options)
+    this.admission = new Admission(this.runner, this.limits, {
+      ...options,
+      log,
+      spectators,
+      entropy,
+      wallMs,
+      sleeping: this.sleeping,
+    })
     this.bans = new BanSweep(this.admission.bans, this.sessions, this.runner.rooms)
     if (options.saves !== undefined) this.bans.follow(options.saves.readBans())
     this.door = {

@@ -65,9 +65,9 @@ export class RoomRouting {
       room = grant.ticket?.room ?? DEFAULT_ROOM
     }
     let found = await (look === 'ticket' ? this.directory.find(room, signal) : look)
-    if (found.kind === 'lost' && !mayCreate(hello)) throw lost(room)
+    if (found.kind === 'lost' && hello.resume !== undefined) throw lost(room)
     if (found.kind !== 'there') grant ??= await this.checkWho(hello, address, signal)
-    if ((found.kind === 'none' || found.kind === 'lost') && mayCreate(hello)) {
+    if ((found.kind === 'none' || found.kind === 'lost') && (mayCreate(hello) || grant?.wakes === true)) {
       found = await this.create(hello, room, signal, grant?.ticket === undefined ? countRoom : () => () => {})
     }
     if (found.kind === 'there') {
@@ -114,7 +114,7 @@ function roomOf({ room, ticket, resume }: HelloMessage): string | undefined {
 }
 
 /** Spectators and returning players never create a room. */
-function mayCreate({ create, resume, spectate }: HelloMessage): boolean {
+export function mayCreate({ create, resume, spectate }: HelloMessage): boolean {
   return create !== false && resume === undefined && spectate === undefined
 }
 

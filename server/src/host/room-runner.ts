@@ -20,6 +20,7 @@ import { rosterIn } from '../room/ranked/roster.ts'
 import { ServerRoom } from '../room/room.ts'
 import { addRoom } from '../room/room-counts.ts'
 import type { RoomOptions } from '../room/room-options.ts'
+import { savesProblem } from '../room/rules/rules.ts'
 import type { Room } from '../room/rules/rules-api.ts'
 import { lossText } from '../tick/lost-ticks.ts'
 import { StallWatch } from '../tick/stall-watch.ts'
@@ -207,9 +208,16 @@ export class RoomRunner {
 
   /** Opens a standby's copy of another shard's room, or throws an error that says why it cannot be read. */
   openReplica(keyframe: Keyframe): RoomReplica {
-    const { game } = this.parts.games.ofCopy(keyframe)
+    const { game, rules } = this.parts.games.ofCopy(keyframe)
     const replica = new RoomReplica(game, keyframe, this.options.timer)
-    const { buildName } = replica.head
+    const { buildName, saves } = replica.head
+    const unfit = savesProblem(rules, saves)
+    if (unfit !== undefined)
+      throw new NetError(
+        'SCHEMA_MISMATCH',
+        `this shard cannot save the room: ${unfit}.`,
+        'Run the same rules on both shards.',
+      )
     if (!buildName || !game.build || buildName === game.build) return replica
     const problem = `the room runs the build "${buildName}", but this shard runs "${game.build}".`
     throw new NetError('SCHEMA_MISMATCH', problem, 'Run the same version of the game on both shards.')

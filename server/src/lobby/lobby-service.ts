@@ -14,7 +14,7 @@ import type { Membership } from '../cluster/membership/membership.ts'
 import { ROOM_ID, UNCHECKED } from '../cluster/message-fields.ts'
 import type { MatchmakingService } from '../cluster/node/matchmaking-service.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN } from '../cluster/ownership/api.ts'
-import { isRoomOf, type VersionOf, versionIn } from '../cluster/ownership/versions.ts'
+import { isRoomOf, type VersionOf, versionFields, versionIn } from '../cluster/ownership/versions.ts'
 import type { ShardId } from '../cluster/shard-id.ts'
 import type { ReservedSeats } from '../host/reservations.ts'
 import { LobbyVersions } from './lobby-versions.ts'
@@ -35,6 +35,8 @@ export interface LobbyRuntime {
   wake(): void
   locate(id: string): Promise<LocateAnswer>
   create(request: CreateRequest): Promise<LocateAnswer>
+  /** Whether a lasting room with this id has a saved world. */
+  sleeps?(id: string, version: string | undefined): Promise<boolean> | undefined
 }
 
 /** The members of parties that other shards ask for. */
@@ -158,6 +160,9 @@ export class LobbyService {
       // Players may type a room's code in lower case, or with hyphens.
       for (const id of new Set([room, room.toUpperCase(), isRoomCode(code) ? code : room])) {
         found = await this.#runtime()?.locate(id)
+        const isGone = found?.kind === 'none' || found?.kind === 'lost'
+        if (isGone && (await this.#runtime()?.sleeps?.(id, version)))
+          found = await this.#runtime()?.create({ id, ...versionFields(version) })
         if (found?.kind !== 'none') break
       }
       return this.#seatAt(found ?? NOT_IN, seat, room, version)

@@ -35,7 +35,7 @@ export interface OwnLobbyOptions {
   readonly maxPlayers: number
 }
 
-type Host = Pick<RoomHost, 'games' | 'runner' | 'reserveAll'>
+type Host = Pick<RoomHost, 'games' | 'runner' | 'reserveAll' | 'sleeping'>
 
 const LIST_EVERY_MS = 250
 /** How long a seat is reserved for a player who has found the room in the lobby. */
@@ -121,6 +121,10 @@ export class OwnLobby implements LobbyRuntime {
   }
 
   wake(): void {}
+
+  sleeps(id: string, version: string | undefined): Promise<boolean> {
+    return this.#needHost().sleeping.has(id, version)
+  }
 
   async locate(id: string): Promise<LocateAnswer> {
     return this.#needHost().runner.roomNamed(id) === undefined ? { kind: 'none' } : { kind: 'here', id, epoch: EPOCH }

@@ -146,6 +146,7 @@ export class ClusterServer {
           wake: () => this.#runtime?.wake(),
           locate: (id) => finder.locate(id),
           create: (request) => finder.create(request),
+          sleeps: (id, version) => this.#host?.sleeping.has(id, version),
         },
       (room, identities) => this.#keepSeats(room, identities),
       keyring.encrypts,

@@ -85,6 +85,13 @@ export class MemoryStore implements Store {
       )
       return { missing: runs.filter((run) => !this.#runs.has(run)), wanted }
     },
+    hasWorld: ({ key }) => typeof this.#rows.get(key)?.data === 'string',
+    deleteWorld: ({ key, silentMs }) => {
+      const row = this.#rows.get(key)
+      if (row !== undefined && !this.#claim(row, silentMs)) return 'busy'
+      if (row !== undefined) Object.assign(row, { version: 0, data: null })
+      return 'deleted'
+    },
     logIn: ({ issuer, subject, guest, fresh }) => {
       const known = this.#logins.find((login) => login.issuer === issuer && login.subject === subject)
       if (known !== undefined) return known.account

@@ -72,6 +72,13 @@ export interface RunOperations {
   renew(given: { readonly runs: readonly string[] }): Renewed
 }
 
+export interface WorldOperations {
+  /** Whether a world was saved in this row. */
+  hasWorld(given: { readonly key: string }): boolean
+  /** Empties the row, unless a run holds it. `silentMs` is as in `take`. */
+  deleteWorld(given: { readonly key: string; readonly silentMs?: number | undefined }): 'deleted' | 'busy'
+}
+
 export interface Ban {
   /** An account or an address. */
   readonly subject: string
@@ -144,7 +151,7 @@ export interface BoardOperations {
   rate(given: MatchResult): boolean
 }
 
-export type Operations = RunOperations & AccountOperations & BoardOperations
+export type Operations = RunOperations & WorldOperations & AccountOperations & BoardOperations
 export type Operation = keyof Operations
 export type Given<Name extends Operation> = Parameters<Operations[Name]>[0]
 export type Result<Name extends Operation> = ReturnType<Operations[Name]>

@@ -12,6 +12,7 @@ export interface ListableRoom {
     readonly seats: number
     readonly game?: { readonly schemaHash: number }
   }
+  readonly backup?: { readonly saves?: { readonly isWaking: boolean } | undefined }
   readonly seats: { readonly free: { readonly takenByPeople: number } }
 }
 
@@ -63,13 +64,15 @@ export class RoomLister {
   }
 }
 
-function entryOf(id: string, epoch: RoomEpoch, { match, seats }: ListableRoom, about: ListedAbout): OwnRoom {
+function entryOf(id: string, epoch: RoomEpoch, { match, seats, backup }: ListableRoom, about: ListedAbout): OwnRoom {
   const { draining, holders: standbys } = about
   const { listing, seats: maxPlayers } = match
   // Seats that are kept for disconnected players are included, because no other player gets them.
   const players = seats.free.takenByPeople
   const isFull = players >= maxPlayers
-  const state = draining || listing?.state === 'closed' ? 'closed' : isFull ? 'full' : 'open'
+  // The saved listing may say that the room is private.
+  const isUnknown = backup?.saves?.isWaking === true && listing === undefined
+  const state = draining || isUnknown || listing?.state === 'closed' ? 'closed' : isFull ? 'full' : 'open'
   const game = about.namesGame && match.game && { schema: versionText(match.game.schemaHash) }
   return {
     id,

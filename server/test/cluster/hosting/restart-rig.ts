@@ -99,8 +99,16 @@ export class RestartedShard extends RigNode {
     const timer = { nowMs: () => this.nowMs, wakeAt: (timeMs: number, run: () => void) => this.at(timeMs, run) }
     const options = { timer, mayAct: () => this.node.mayAct(this.nowMs), graceMs: 120_000, roomIdleMs: 120_000 }
     const { store } = version
+    // `begin` would end the timers that `Saves` sets at once.
+    const wakeAt = (timeMs: number, run: () => void) => rig.time.at(this.global(timeMs), () => this.accept(run))
     const saving: Partial<HostOptions> | undefined = store && {
-      saves: new Saves({ store, timer, mayAct: options.mayAct, log: () => {}, entropy: () => rig.random.uint32() }),
+      saves: new Saves({
+        store,
+        timer: { ...timer, wakeAt },
+        mayAct: options.mayAct,
+        log: () => {},
+        entropy: () => rig.random.uint32(),
+      }),
       seed: this.index,
       authenticate: ({ auth }) => auth,
       onEffectsDone: (id) => this.rooms.over(id) && this.call((node, nowMs) => node.roomEnded(id, nowMs)),

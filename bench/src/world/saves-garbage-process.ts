@@ -1,0 +1,56 @@
+/**
+ * Prints how many bytes the median tick of a room allocates. With the argument `saves`, the room
+ * lasts, and has characters.
+ */
+import { MemoryStore, Saves } from '@tickmesh/server/memory-saves'
+import { angle, axis2, button, defineCharacter, defineGame, int, press } from 'tickmesh'
+import { newObjectBytes } from '../new-object-bytes.ts'
+import { ServerRoom, STRETCH_TICKS } from '../rollback/server-room.ts'
+
+const PLAYERS = 4
+const ROUNDS = 300
+
+const game = defineGame({
+  id: 'garbage',
+  // The players of `ServerRoom` send these inputs.
+  input: { move: axis2(), aim: angle(10), run: button(), fire: press() },
+  entities: { statue: { fields: { x: int(0, 2_000), y: int(0, 2_000) } } },
+})
+
+// Renewals and reading the bans are no part of a tick, so only their first timers run.
+const timers: (() => void)[] = []
+const wakeAt = (_ms: number, run: () => void) => {
+  timers.push(run)
+  return () => {}
+}
+const timer = { nowMs: () => room?.host.runner.loop.nowMs() ?? 0, wakeAt }
+let room: ServerRoom | undefined
+let serial = 0
+const saves = new Saves({ store: new MemoryStore(() => 0), timer, log: () => {}, entropy: () => serial++ })
+const saving = process.argv[2] === 'saves' && { lasting: true, character: defineCharacter({ initial: { gold: 0 } }) }
+room = new ServerRoom(game, PLAYERS, 2, 1, { rests: false, ...saving }, { saves, authenticate: () => serial++ })
+for (const run of timers.splice(0)) run()
+await new Promise(setImmediate)
+room.run(600)
+// The first full collection makes V8 drop optimized code, so it comes before the warm-up.
+globalThis.gc?.()
+room.run(15_000)
+
+const used = new Float64Array(3)
+function read(at: number): void {
+  used[at] = newObjectBytes()
+}
+
+const rounds = new Float64Array(ROUNDS)
+for (let round = 0; round < ROUNDS; round++) {
+  room.sendInputs()
+  read(0)
+  read(1)
+  room.tick()
+  read(2)
+  const [first = 0, second = 0, third = 0] = used
+  // The first difference is what reading takes.
+  rounds[round] = (third - second - (second - first)) / STRETCH_TICKS
+}
+const players = room.host.rooms.get('room-0')?.players.size
+process.stdout.write(`${JSON.stringify({ bytesPerTick: rounds.sort()[ROUNDS / 2], players })}\n`)

@@ -1,0 +1,53 @@
+/** The lasting rooms that sleep in the database. They count as existing for clients who would never create a room. */
+import { NetError } from '@tickmesh/shared'
+import { isRoomId } from '@tickmesh/shared/internal'
+import { isLasting } from '../room/rules/rules.ts'
+import { worldKey } from '../store/account.ts'
+import type { HostOptions } from './host-options.ts'
+import type { HostedGames } from './hosted-games.ts'
+import type { RoomRunner } from './room-runner.ts'
+
+type Rooms = Pick<RoomRunner, 'roomNamed' | 'closeRoom'>
+
+const DELETE_MS = 4_000
+const RETRY_MS = 20
+
+export class SleepingRooms {
+  readonly #games: HostedGames
+  readonly #runner: Rooms
+  readonly #options: Pick<HostOptions, 'saves' | 'timer'>
+
+  constructor(games: HostedGames, runner: Rooms, options: Pick<HostOptions, 'saves' | 'timer'>) {
+    this.#games = games
+    this.#runner = runner
+    this.#options = options
+  }
+
+  /** Whether the room has a saved world. `version` names its game. Rejects with NOT_READY while the database is away. */
+  async has(id: string, version: string | undefined): Promise<boolean> {
+    const games = this.#games
+    const { game, rules } = games.ofVersion(version) ?? games.ownerOf(id) ?? games.first
+    if (!isRoomId(id) || !isLasting(rules, id)) return false
+    return (await this.#options.saves?.database.request('hasWorld', { key: worldKey(game.id, id) })) === true
+  }
+
+  /** See `server.deleteWorld`. */
+  async delete(id: string, gameId?: string): Promise<void> {
+    const runner = this.#runner
+    const { saves, timer } = this.#options
+    if (saves === undefined)
+      throw new NetError('BAD_STATE', 'this server saves no worlds.', 'Give the rules `lasting`.')
+    if (!isRoomId(id))
+      throw new NetError('BAD_ARGUMENT', `"${id}" is not a valid room id.`, 'Use 1 to 64 letters, digits, "_" and "-".')
+    const { game } = gameId === undefined ? (this.#games.ownerOf(id) ?? this.#games.first) : this.#games.need(gameId)
+    const key = worldKey(game.id, id)
+    for (const untilMs = timer.nowMs() + DELETE_MS; timer.nowMs() < untilMs; ) {
+      // The caller may be a function of this very room, so the room does not close before the first `await`.
+      if ((await saves.database.request('deleteWorld', { key, silentMs: saves.silentMs })) === 'deleted') return
+      if (runner.roomNamed(id)?.match.game === game)
+        runner.closeRoom(id, { code: 'ROOM_CLOSED', message: 'The world of this room begins anew. Join again.' })
+      await new Promise<void>((resolve) => timer.wakeAt(timer.nowMs() + RETRY_MS, resolve))
+    }
+    throw new NetError('NOT_READY', `another shard runs the room "${id}".`, 'Call this there, or when the room sleeps.')
+  }
+}
