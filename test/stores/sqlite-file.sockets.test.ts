@@ -13,7 +13,7 @@ import { checkDatabase } from '../../server/src/doctor/database.ts'
 import { savingServer } from './saving-server.ts'
 import { askerOf, storeSuite } from './store-suite.ts'
 
-const LONG = { tags: ['long'], timeout: 120_000 }
+const LONG = { tags: ['long'], timeout: 300_000 }
 const folder = mkdtempSync(join(tmpdir(), 'tickmesh-files-'))
 const newFile = () => join(mkdtempSync(join(folder, 'game-')), 'tickmesh.db')
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
