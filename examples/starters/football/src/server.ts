@@ -33,7 +33,7 @@ export const rules = defineRules(game, {
 
   // The other team has left, and the server has rated the match already.
   onForfeit: (room, winner) =>
-    room.setAttributes({ phase: 'over', blue: winner === 1 ? 3 : 0, red: winner === 2 ? 3 : 0 }),
+    room.setAttributes({ phase: 'over', endTick: 0, blue: winner === 1 ? 3 : 0, red: winner === 2 ? 3 : 0 }),
 
   onJoin(room, player) {
     player.setAttributes({ name: nameOf(player, { length: 12 }), isBot: player.isBot })

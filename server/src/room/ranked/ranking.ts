@@ -6,12 +6,11 @@ import type { Rating } from '../../store/store-api.ts'
 import type { EffectRules } from '../effects/effects.ts'
 import type { RoomOptions } from '../room-options.ts'
 import { type Outcome, RankedMatch, type RankedParts } from './ranked-match.ts'
-import { RATE_EFFECT, rosterIn } from './roster.ts'
+import { MATCH_ID, RATE_EFFECT, rosterIn } from './roster.ts'
 
 const INITIAL: Rating = rating()
 /** Each match adds this much uncertainty, so that the rating of a player with many matches can still change. */
 const TAU = INITIAL.mu / 300
-const MATCH_ID = /^ranked-[0-9a-f]{24}$/
 
 /** The id of a match, and of its room. */
 export function drawMatchId(entropy: () => number): string {

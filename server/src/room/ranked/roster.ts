@@ -14,6 +14,8 @@ export interface Roster {
   readonly teams: readonly (readonly { readonly account: string; readonly name: string }[])[]
 }
 
+/** The ids of the rooms that queues make. */
+export const MATCH_ID = /^ranked-[0-9a-f]{24}$/
 export const ROSTER = 'tickmesh:roster'
 /** The name of the effect that writes a result. */
 export const RATE_EFFECT = 'tickmesh:rate'

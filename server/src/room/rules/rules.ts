@@ -1,4 +1,5 @@
 /** `Rules` without type parameters, for the server's own code. Game authors use the typed `Rules`. */
+
 import type { CloseReason } from '@tickmesh/shared'
 import {
   type CharacterDefinition,
@@ -12,6 +13,7 @@ import {
 import type { UntypedInterest } from '../../interest/interest-api.ts'
 import type { SavesHead } from '../backup/save-notes.ts'
 import type { EffectRules } from '../effects/effects.ts'
+import { MATCH_ID } from '../ranked/roster.ts'
 import type { Rules, Suspicion } from './rules-api.ts'
 
 type Values = Readonly<Record<string, unknown>>
@@ -88,6 +90,8 @@ export function needsDatabase(rules: { readonly character?: unknown; readonly la
 }
 
 export function isLasting({ lasting }: Pick<UntypedRules, 'lasting'>, room: string): boolean {
+  // No player can enter a ranked room after its match, so its world would only fill the database.
+  if (MATCH_ID.test(room)) return false
   return Boolean(typeof lasting === 'function' ? lasting(room) : lasting)
 }
 
