@@ -41,6 +41,8 @@ export class Panels {
     write(element('climb'), isCave ? 'Go up to the town' : 'Go down into the cave')
     onClick(element('climb'), () => room.request('takeStairs').then(() => (isCave ? 'The town' : 'The cave')))
     element('board').ontoggle = () => showRichest(room)
+    const refresh = setInterval(showRichest, 5000, room)
+    room.onClose(() => clearInterval(refresh))
     room.onClose(() => this.#members.clear())
   }
 

@@ -14,6 +14,7 @@ const price = element<HTMLInputElement>('price')
 export function startTrading(room: Room): void {
   let item: Item = 'potion'
   let shownOffer = { from: NO_ENTITY, item: item as Item, price: 0 }
+  let offeredMs = 0
 
   element('bag').onclick = ({ target }) => {
     const slot = target instanceof Element ? target.closest('button') : null
@@ -53,7 +54,11 @@ export function startTrading(room: Room): void {
     element('buyers').hidden = near.length === 0
     buyers.show(near, frame)
 
-    shownOffer = { from: me.offeredBy, ...me.offer }
+    const offer = { from: me.offeredBy, ...me.offer }
+    if (JSON.stringify(offer) !== JSON.stringify(shownOffer)) offeredMs = frame.nowMs
+    shownOffer = offer
+    // An offer may appear under a finger that only wanted to walk.
+    element('pay').inert = frame.nowMs - offeredMs < 1000
     element('offer').hidden = me.offeredBy === NO_ENTITY
     write(element('seller'), `${view.hero.get(me.offeredBy)?.name ?? 'A hero'} offers:`)
     write(element('pay'), `Buy a ${ITEMS[me.offer.item].title} for ${me.offer.price} gold`)
