@@ -15,7 +15,7 @@ export {
 export { type Dial, join } from './join.ts'
 export type { GameOptions, JoinOptions, PlaceOptions } from './join-options.ts'
 export { type JoinOverOptions, joinOver, joinThrough } from './join-over.ts'
-export { Journey, type OtherGame, otherGame, type PlayTarget } from './journey.ts'
+export { type OtherGame, otherGame, type PlayTarget } from './journey.ts'
 export { lobby, lobbyOver } from './lobby/lobby.ts'
 export type { CreateOptions, Lobby, LobbyOptions, MatchOptions } from './lobby/lobby-api.ts'
 export {

@@ -1,6 +1,8 @@
 /** Several games on real servers: tickets, reloads, the lobby, and a release in a cluster. */
+
+import { Journey } from '@tickmesh/client/journey'
 import type { CloseReason } from 'tickmesh'
-import { Journey, join, lobby, otherGame } from 'tickmesh/client'
+import { join, lobby, otherGame } from 'tickmesh/client'
 import { type ServeOptions, type Server, serve } from 'tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
 import { cave, caveOf, caveRules, games, playerOf, TO_CAVE, town, townRules } from './town-and-cave.ts'

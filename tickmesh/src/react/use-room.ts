@@ -3,7 +3,6 @@ import {
   type FrameInfo,
   type FrameView,
   type JoinOptions,
-  Journey,
   type Notice,
   type OtherGame,
   otherGame,
@@ -11,6 +10,7 @@ import {
   type Room,
   type RoomPlayer,
 } from '@tickmesh/client'
+import { Journey } from '@tickmesh/client/journey'
 import { type Game, type NetError, retryOf, type Shape } from '@tickmesh/shared/authors'
 import { useEffect, useMemo, useRef, useState } from 'react'
 import { useConnection } from './use-connection.ts'

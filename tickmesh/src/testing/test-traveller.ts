@@ -1,5 +1,6 @@
 /** Follows the travels of one person in a test, as a page does, and keeps what the person has seen in each game. */
-import { type ClientHost, type FrameView, Journey, otherGame, type Room } from '@tickmesh/client'
+import { type ClientHost, type FrameView, otherGame, type Room } from '@tickmesh/client'
+import { Journey } from '@tickmesh/client/journey'
 import type { CloseReason, Game, InputSample, Shape } from '@tickmesh/shared/authors'
 
 type Values = Readonly<Record<string, unknown>>
