@@ -28,7 +28,7 @@ describe('a simulated cluster with a database', () => {
   for (const mistake of SAVE_MISTAKES)
     it(`finds the seeded bug that ${mistake.name}`, LONG, async () => {
       const found = await findMistake(mistake)
-      expect(found?.violation.rule).toMatch(/^coin |act lost$|^fence closed/)
+      expect(found, `not found in ${mistake.withinSeeds} seeds`).toBeDefined()
       if (found !== undefined) expect(await violationsWithout(mistake, found.seed)).toEqual([])
     })
 

@@ -7,6 +7,8 @@ export interface SeededBug {
   /** Explains why this is a bug. */
   readonly what: string
   readonly rules: SimRules
+  /** Only violations of this rule count. If left out, all do. */
+  readonly breaks?: string
   readonly withinSeeds: number
   /** The faults that reveal the bug soonest. If left out, all that can happen in the run. */
   readonly faults?: readonly FaultName[]

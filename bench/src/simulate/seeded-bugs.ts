@@ -191,7 +191,8 @@ export async function violationsWithout(mistake: SeededBug, seed: number): Promi
 export async function findMistake(mistake: SeededBug): Promise<Found | undefined> {
   const { rules, withinSeeds, firstSeed = 1 } = mistake
   for (let seed = firstSeed; seed < firstSeed + withinSeeds; seed++) {
-    const [violation] = (await runSimulation({ ...settingsFor(mistake, seed), rules })).violations
+    const { violations } = await runSimulation({ ...settingsFor(mistake, seed), rules })
+    const violation = violations.find(({ rule }) => rule === (mistake.breaks ?? rule))
     if (violation !== undefined) return { seed, violation }
   }
   return undefined
@@ -203,7 +204,7 @@ const OF_PLAY: ReadonlySet<string> = new Set(['move', 'cut-client', 'step'])
 function settingsFor(mistake: SeededBug, seed: number): RunSettings {
   const { faults, shards, holders: standbys, hasVersions = false } = mistake
   if (mistake.hasSaves === true)
-    return settingsOf(seed, { shards, minutes: undefined, faults: faults ?? FAULTS, hasSaves: true })
+    return settingsOf(seed, { shards, minutes: 0.65, faults: faults ?? FAULTS, hasSaves: true })
   const isPlayed = PLAY_MISTAKES.some(({ name }) => name === mistake.name)
   const all = isPlayed ? FAULTS : FAULTS.filter((name) => !OF_PLAY.has(name))
   const settings = { ...settingsOf(seed, { shards, minutes: 0.5, faults: faults ?? all, hasVersions }), isPlayed }

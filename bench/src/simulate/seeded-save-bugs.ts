@@ -1,6 +1,6 @@
 /** Seeded bugs in saving. Each wraps a part of the real code, which knows nothing of them. */
 import type { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
-import type { Content, Operations } from '../../../server/src/store/store-api.ts'
+import type { Content, Operations, Save } from '../../../server/src/store/store-api.ts'
 import type { SeededBug } from './seeded-bug.ts'
 import { mistaken, type SimRules } from './sim-rules.ts'
 
@@ -29,7 +29,14 @@ function withOperations(change: (real: Wrapped, sqlite: SqliteStore) => Partial<
   })
 }
 
-const WITH_SAVES = { hasSaves: true, withinSeeds: 100 }
+/** Such a save skips the rows that its run no longer holds, instead of failing. */
+function withoutHolds(save: Save): Save {
+  return { ...save, rows: save.rows.map((row) => ({ ...row, mayBeFree: true })) }
+}
+
+/** If only the database has grave faults, players trade the most. */
+const DOUBLES = { hasSaves: true, breaks: 'coin doubled', faults: ['reorder'], withinSeeds: 100 } as const
+const CLOSES = { hasSaves: true, breaks: 'fence closed a sound match', withinSeeds: 100 }
 
 export const SAVE_MISTAKES: readonly SeededBug[] = [
   {
@@ -37,9 +44,9 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
     what: 'a late save overwrites a part of a newer one',
     rules: withOperations((real, sqlite) => ({
       save: (save) =>
-        real.save({ ...save, known: sqlite.query('SELECT save FROM tickmesh_runs').map((run) => String(run.save)) }),
+        real.save({ ...withoutHolds(save), known: sqlite.query('SELECT save FROM tickmesh_runs').map((run) => String(run.save)) }),
     })),
-    ...WITH_SAVES,
+    ...DOUBLES,
   },
   {
     name: 'a silent run loses only the wanted row, and saves the others',
@@ -54,9 +61,9 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
           ])
         return real.take(take)
       },
-      save: (save) => real.save({ ...save, rows: save.rows.map((row) => ({ ...row, mayBeFree: true })) }),
+      save: (save) => real.save(withoutHolds(save)),
     })),
-    ...WITH_SAVES,
+    ...DOUBLES,
   },
   {
     name: "a player who returns gets its character from the room's memory",
@@ -71,7 +78,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
         take: (take) => ({ ...real.take(take), ...memory.get(`${take.run} ${take.key}`) }),
       }
     }),
-    ...WITH_SAVES,
+    ...DOUBLES,
   },
   {
     name: 'a server gives a new room the id of an earlier run',
@@ -85,7 +92,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
         },
       }
     }),
-    ...WITH_SAVES,
+    ...CLOSES,
   },
   {
     name: 'a save is sent before its tick is committed',
@@ -100,6 +107,6 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
         }
       },
     }),
-    ...WITH_SAVES,
+    ...CLOSES,
   },
 ]

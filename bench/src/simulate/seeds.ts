@@ -23,13 +23,18 @@ const SHARDS_WITH_AUTHORITY = [2, 2, 2, 1, 2, 2, 4, 2, 3, 2]
 const SHARDS_WITH_VERSIONS = [3, 3, 3, 4, 3, 3, 5]
 /** With an authority, every 23rd seed runs so long that the store can be gone for two minutes. */
 const LONG = { every: 23, minutes: 2.6 } as const
+/** With saves, most seeds are short. Only in the others do faults last so long that a living room loses its rows. */
+const WITH_SAVES = { minutes: 0.4, fullEvery: 3 } as const
 
 /** Without options a cluster has three to seven shards, depending on the seed. With an authority, it mostly has two. */
 export function settingsOf(
   seed: number,
   { shards, minutes, faults, hasAuthority, hasVersions, hasSaves }: Choice,
 ): RunSettings {
-  if (hasSaves === true) return { seed, shards: shards ?? LEAST_SHARDS, minutes: minutes ?? MINUTES, faults, hasSaves }
+  if (hasSaves === true) {
+    const usual = seed % WITH_SAVES.fullEvery === 0 ? MINUTES : WITH_SAVES.minutes
+    return { seed, shards: shards ?? LEAST_SHARDS, minutes: minutes ?? usual, faults, hasSaves }
+  }
   const versions = hasVersions === true && { hasVersions }
   if (hasAuthority === true) {
     return {

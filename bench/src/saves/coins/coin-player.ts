@@ -16,7 +16,9 @@ export interface Accepted {
   readonly isDurable: boolean
 }
 
-const SHARES = { travel: 0.06, secondTab: 0.03, leave: 0.01, durable: 0.1 } as const
+const SHARES = { travel: 0.06, secondTab: 0.03, leave: 0.01, durable: 0.1, pause: 0.03 } as const
+/** Without pauses, each save would write all characters of its room, and would hide a lost or late one. */
+const PAUSE_STEPS = 10
 const MAX_UNANSWERED = 8
 
 export class CoinPlayer {
@@ -49,7 +51,8 @@ export class CoinPlayer {
 
   play(): void {
     if (this.state === 'gone') return
-    this.#host.after(this.#host.stepMs * (0.5 + this.#random.next()), () => this.play())
+    const steps = this.state === 'playing' && this.#happens(SHARES.pause) ? PAUSE_STEPS : 1
+    this.#host.after(steps * this.#host.stepMs * (0.5 + this.#random.next()), () => this.play())
     const opensTab = this.tabs.size === 0 || (this.state === 'playing' && this.#happens(SHARES.secondTab))
     if (opensTab && this.#joining === 0) {
       if (this.state === 'playing') this.#wanted = ROOMS[this.#drawRoom()] ?? TOWN
