@@ -10,7 +10,7 @@ const withSaves = { shards: undefined, minutes: undefined, faults: FAULTS, hasSa
 const LONG = { tags: ['long'] }
 
 describe('a simulated cluster with a database', () => {
-  it('loses no act when nothing fails, while players trade, drop, travel and open second tabs', async () => {
+  it('loses no act when nothing fails, while players trade, drop, travel and open second tabs', LONG, async () => {
     const { violations, saves } = await runSimulation(settingsOf(1, { ...withSaves, minutes: 0.45, faults: [] }))
     expect(violations).toEqual([])
     expect(saves).toMatchObject({ actsUndone: 0, runsDeleted: 0, savesFenced: 0 })
