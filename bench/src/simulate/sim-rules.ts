@@ -38,7 +38,7 @@ export interface PlayRules {
   heldTick(tick: number): number
   mayAct(byNode: boolean): boolean
   /** May change a match that was just converted to this version. */
-  converted(replica: ReturnType<RoomHost['upgrader']['upgrade']>): void
+  converted(replica: ReturnType<RoomHost['games']['upgrader']['upgrade']>): void
   /** When a room may stop for an upgrade. `usedMs`: when it will have used the inputs of its pages. */
   stopMs(usedMs: number, nowMs: number): number
 }

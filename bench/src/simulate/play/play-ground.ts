@@ -7,7 +7,7 @@ import type { ProcessHome } from '../process-home.ts'
 export type KeptRoom = ReturnType<RoomHost['runner']['openRoom']>
 export type TickRecord = Parameters<HostedRoom['standby']['append']>[0]
 /** The host of any game. */
-export type PlayedHost = Pick<RoomHost, 'runner' | 'upgrader' | 'accept' | 'playOn' | 'load' | 'game' | 'games'> & {
+export type PlayedHost = Pick<RoomHost, 'runner' | 'accept' | 'playOn' | 'load' | 'game' | 'games'> & {
   readonly rooms: ReadonlyMap<string, { readonly tick: number }>
 }
 

@@ -199,8 +199,8 @@ export class PlayedRooms {
     }
   }
 
-  #upgrader(): RoomHost['upgrader'] {
-    const { upgrader } = this.host
+  #upgrader(): RoomHost['games']['upgrader'] {
+    const { upgrader } = this.host.games
     return {
       ...upgrader,
       upgrade: (keyframe, records) => {
