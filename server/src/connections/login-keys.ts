@@ -37,7 +37,7 @@ function ownKey(options: LoginOptions) {
     throw badOption(`has a secret of ${bytes.length} bytes.`, `Use at least ${MIN_SECRET_BYTES} random ones.`)
   }
   try {
-    return 'publicKey' in options ? createPublicKey(options.publicKey.replaceAll('\\n', '\n')) : undefined
+    return 'publicKey' in options ? createPublicKey((options.publicKey ?? '').replaceAll('\\n', '\n')) : undefined
   } catch {
     throw badOption('has a publicKey that cannot be read.', 'Pass the text that begins with "-----BEGIN PUBLIC KEY".')
   }
