@@ -19,10 +19,10 @@ describe('a simulated cluster with a database', () => {
   })
 
   it('keeps each coin in one place during faults, and has the same trace for the same seed', LONG, async () => {
-    const result = await runSimulation(settingsOf(5, withSaves))
+    const result = await runSimulation(settingsOf(15, withSaves))
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
     expect(result.saves?.databaseFaults).toBeGreaterThan(0)
-    expect(await runSimulation(settingsOf(5, withSaves))).toEqual(result)
+    expect(await runSimulation(settingsOf(15, withSaves))).toEqual(result)
   })
 
   for (const mistake of SAVE_MISTAKES)

@@ -47,6 +47,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
         real.save({ ...withoutHolds(save), known: sqlite.query('SELECT save FROM tickmesh_runs').map((run) => String(run.save)) }),
     })),
     ...DOUBLES,
+    firstSeed: 2,
   },
   {
     name: 'a silent run loses only the wanted row, and saves the others',
@@ -64,6 +65,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
       save: (save) => real.save(withoutHolds(save)),
     })),
     ...DOUBLES,
+    firstSeed: 2,
   },
   {
     name: "a player who returns gets its character from the room's memory",
@@ -79,6 +81,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
       }
     }),
     ...DOUBLES,
+    firstSeed: 1,
   },
   {
     name: 'a server gives a new room the id of an earlier run',
@@ -93,6 +96,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
       }
     }),
     ...CLOSES,
+    firstSeed: 2,
   },
   {
     name: 'a save is sent before its tick is committed',
@@ -108,5 +112,6 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
       },
     }),
     ...CLOSES,
+    firstSeed: 5,
   },
 ]
