@@ -44,7 +44,10 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
     what: 'a late save overwrites a part of a newer one',
     rules: withOperations((real, sqlite) => ({
       save: (save) =>
-        real.save({ ...withoutHolds(save), known: sqlite.query('SELECT save FROM tickmesh_runs').map((run) => String(run.save)) }),
+        real.save({
+          ...withoutHolds(save),
+          known: sqlite.query('SELECT save FROM tickmesh_runs').map((run) => String(run.save)),
+        }),
     })),
     ...DOUBLES,
     firstSeed: 2,
