@@ -458,6 +458,7 @@ async function shardOf(
     log,
     handshakeMs: limits.handshakeMs,
     query: sharedPort?.query,
+    areAllHere: () => sharedPort?.trouble() === '' && options.standby?.journalDir === undefined,
     // Shards on one port stand in for a single server, so they open no lobby that it would not have.
     hasLobby: sharedPort === undefined || Boolean(lobby),
     ...outsideWorld(),

@@ -47,6 +47,7 @@ it('a restart keeps characters, and commands work with and without a running ser
   await visit('ann')
   await tickmesh('account', 'ban', 'ann', '--hours', '2', '--reason', 'spam', '--database', file)
   await tickmesh('backup', copy, '--database', file)
+  expect(await tickmesh('account', 'board', 'none', '--database', file)).toContain('has no entries')
   await tickmesh('account', 'delete', 'ann', '--database', file)
   await tickmesh('account', 'unban', 'ann', '--database', file)
   expect(await server.accounts?.export('ann')).toMatchObject({ characters: [], ban: null })

@@ -24,7 +24,7 @@ export const SECRET_NAMES = [
  * completely, any other only up to the next space, comma or semicolon.
  */
 const NAMED =
-  /\b(resume|ticket|auth|(?:proxy-?)?authorization|(?:access|id|refresh|bearer|session)?[_-]?token|secret|password|(?:set-?)?cookie)(["']?\s*[:=]\s*)("[^"]*"|'[^']*'|(?:Bearer |Basic )?[^\s"',;&})\]]+)/gi
+  /\b(resume|ticket|auth|guest|(?:proxy-?)?authorization|(?:access|id|refresh|bearer|session)?[_-]?token|secret|password|(?:set-?)?cookie)(["']?\s*[:=]\s*)("[^"]*"|'[^']*'|(?:Bearer |Basic )?[^\s"',;&})\]]+)/gi
 /** Matches the other cookies of a Cookie header whose first value is removed: `cookie: [redacted]; sid=2; lang=en`. */
 const MORE_COOKIES = /\b((?:set-?)?cookie\s*[:=]\s*\[redacted\])(?:;\s*[^\s"',;&})\]=]+=[^\s"',;&})\]]*)+/gi
 const SCHEME = /\b(Bearer|Basic)\s+[\w.~+/=-]{6,}/gi

@@ -54,6 +54,8 @@ export interface ClusterServerParts {
   readonly handshakeMs: number
   /** On a port that shards share: the query that leads to this one. It stands in place of the shard's URL. */
   readonly query?: string | undefined
+  /** Whether a supervisor knows that no shard with a match is missing. */
+  readonly areAllHere?: () => boolean
   /** Whether clients may use the lobby; true by default. */
   readonly hasLobby?: boolean
   /** Schedules the messages that the lobby sends to clients. */
@@ -135,7 +137,7 @@ export class ClusterServer {
     this.#files = files
     this.findFile = (request, response) => files.answer(request, response)
     this.#pageHosts = new PageHosts(dataDir, cluster, performance.now())
-    const finder = new RoomFinder(runtime, this.#earlier)
+    const finder = new RoomFinder(runtime, this.#earlier, parts.areAllHere)
     this.#finder = finder
     this.operator = new ClusterOperator({ runtime, finder, keyring, hosting: () => this.#rooms?.counts ?? NO_HOSTING })
     this.#lobbyService = new LobbyService(

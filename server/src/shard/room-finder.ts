@@ -32,13 +32,16 @@ type Ask = (node: FinderNode, nowMs: number, done: (answer: LocateAnswer) => voi
 export class RoomFinder implements RoomSource {
   readonly #runtime: () => FinderRuntime | undefined
   readonly #earlier: EarlierShards
+  /** True if it is known that no further shard can bring a match back. */
+  readonly #areAllHere: () => boolean
   /** Callbacks of requests that are not answered yet. */
   readonly #waiting = new Set<(answer: LocateAnswer) => void>()
   /** When this shard installed its first membership of the present generation. */
   #joinedMs = Number.NEGATIVE_INFINITY
 
   /** `runtime` returns undefined until this server has opened its cluster port. */
-  constructor(runtime: () => FinderRuntime | undefined, earlier: EarlierShards) {
+  constructor(runtime: () => FinderRuntime | undefined, earlier: EarlierShards, areAllHere = () => false) {
+    this.#areAllHere = areAllHere
     this.#runtime = runtime
     this.#earlier = earlier
   }
@@ -83,7 +86,7 @@ export class RoomFinder implements RoomSource {
   }
 
   get #isAnew(): boolean {
-    return performance.now() - this.#joinedMs < ANEW_MS
+    return performance.now() - this.#joinedMs < ANEW_MS && !this.#areAllHere()
   }
 
   /** Whether a shard that has not joined the new cluster yet may bring back a match of the earlier one. */

@@ -45,6 +45,7 @@ const HELP = `Tickmesh makes multiplayer browser games.
   tickmesh cluster [--shards 3] [--bots 12] runs shards that you can kill, freeze and roll; see "tickmesh cluster --help"
   tickmesh doctor [--json] [flags]          says what will not work for players, with the flags of start
   tickmesh account export|delete ID         prints or deletes all that is saved about a player
+  tickmesh account board NAME               lists the accounts in a leaderboard
   tickmesh account ban|unban ID             bans a player, for ever or with [--hours 24] [--reason text]
   tickmesh backup FILE                      copies the game's SQLite file
       [--database FILE|URL]                 for account and backup, which also work while the server runs

@@ -51,7 +51,7 @@ export async function sharePort(
   const journalDir = standby?.journalDir && resolve(standby.journalDir)
   const hasTls = tls !== undefined
   let take = (socket: Socket): void => void socket.destroy()
-  let trouble = ''
+  let trouble = `shard-${number} is starting`
   process.on('message', (message: SupervisorMessage, socket: Socket | undefined) => {
     if (message.t === 'trouble') trouble = message.text
     if (message.t !== 'connection' || socket === undefined) return

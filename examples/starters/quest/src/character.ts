@@ -12,5 +12,12 @@ export const character = defineCharacter({
 export function keepHero(room: Room, player: Player): void {
   if (player.isBot) return
   const { name, level, xp, gold, hasCrown, bag } = heroOf(room, player)
+  const old = character.of(player)
+  // This runs in each tick, and a change copies the whole character. So look first whether there is one.
+  let isSame = name === old.name && level === old.level && xp === old.xp && gold === old.gold
+  isSame &&= hasCrown === old.hasCrown && bag.length === old.bag.length
+  for (let at = 0; isSame && at < bag.length; at++)
+    isSame = bag.at(at)?.item === old.bag[at]?.item && bag.at(at)?.count === old.bag[at]?.count
+  if (isSame) return
   character.change(player, (saved) => Object.assign(saved, { name, level, xp, gold, hasCrown, bag: bag.toArray() }))
 }
