@@ -22,6 +22,7 @@ import type { BotDoor } from './host/bot-seats.ts'
 import { GapWork } from './host/gap-work.ts'
 import type { Reserve } from './host/reservations.ts'
 import { RoomHost } from './host/room-host.ts'
+import { roomsOf } from './host/rooms-of.ts'
 import type { ServerStats } from './host/server-stats.ts'
 import { chatOf, queuesOf } from './lobby/lobby-options.ts'
 import type { LobbyRanks } from './lobby/lobby-server.ts'
@@ -402,7 +403,7 @@ function serverOf<S extends Shape>(made: Made<S>): Server<S> {
     transport: front.name,
     cluster,
     rooms: host.rooms,
-    roomsOf: (game) => host.roomsOf(game),
+    roomsOf: (game) => roomsOf(host.runner, game),
     botDoor: host.bots,
     get lobby() {
       return cluster?.lobby ?? ownLobby?.lobby

@@ -1,5 +1,6 @@
 /** `room.travel` and several games on one server, in virtual time. */
 
+import { roomsOf } from '@tickmesh/server/host'
 import { decodeControl, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { defineBots, defineCharacter, defineRules, NetError } from 'tickmesh'
 import { checkGame, testMatch } from 'tickmesh/testing'
@@ -155,7 +156,10 @@ describe('a server with several games', () => {
     await lab.join({ path, room: 'inn' })
     await expect(inCave('inn')).rejects.toThrow('GAME_MISMATCH: the room "inn" belongs to the game "town"')
     await expect(inCave('town-2')).rejects.toMatchObject({ code: 'GAME_MISMATCH' })
-    expect([[...lab.host.rooms.keys()], [...lab.host.roomsOf(cave).keys()]]).toEqual([['main', 'inn'], ['cave-main']])
+    expect([[...lab.host.rooms.keys()], [...roomsOf(lab.host.runner, cave).keys()]]).toEqual([
+      ['main', 'inn'],
+      ['cave-main'],
+    ])
   })
 
   it('lets bots play in their own game only', async () => {

@@ -113,12 +113,6 @@ export class RoomHost<S extends Shape = Shape> {
     return this.forRules as ReadonlyMap<string, unknown> as ReadonlyMap<string, Room<S>>
   }
 
-  /** The rooms that a game has now. */
-  roomsOf<Of extends Shape>(game: Game<Of>): ReadonlyMap<string, Room<Of>> {
-    const rooms = [...this.runner.rooms.values()].filter(({ match }) => match.game.id === game.id)
-    return new Map(rooms.map(({ id, forRules }) => [id, forRules as unknown as Room<Of>]))
-  }
-
   /** Whether a client may be a player who returns to its seat, here or on another shard. */
   get expectsReturns(): boolean {
     return this.options.directory !== undefined || !this.admission.resumeTokens.isEmpty

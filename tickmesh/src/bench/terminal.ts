@@ -2,7 +2,8 @@
 import { stripVTControlCharacters, styleText } from 'node:util'
 
 export function heading(text: string): void {
-  console.log(`\n${styleText(['bold', 'cyan'], text)}`)
+  // Node 20 writes a list of styles even into a file.
+  console.log(`\n${styleText('bold', styleText('cyan', text))}`)
 }
 
 export function progress(text: string): void {

@@ -1,6 +1,7 @@
 /** `testMatch`: a server and its players in one process, in virtual time, for an author's tests. */
 
 import type { Room, Rules, ServeOptions } from '@tickmesh/server/authors'
+import { roomsOf } from '@tickmesh/server/host'
 import { MemoryStore } from '@tickmesh/server/memory-saves'
 import {
   type EntityName,
@@ -138,7 +139,7 @@ export class TestMatch<S extends Shape> implements Play {
 
   /** Any room, as the rules of its game have it: `match.roomOf(cave, 'cave-7')`. */
   roomOf<Of extends Shape>(game: Game<Of>, id: string): Room<Of> {
-    const room = this.#lab.host.roomsOf(game).get(id)
+    const room = roomsOf(this.#lab.host.runner, game).get(id)
     if (room !== undefined) return room
     throw new Error(`the game "${game.id}" has no room "${id}". It begins when its first player arrives.`)
   }

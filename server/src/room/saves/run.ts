@@ -87,7 +87,11 @@ export class Run {
   #waiters: Waiter[] = []
   #dueMs = NEVER
 
-  constructor(host: RunHost) {
+  /** Shortens the wait for the first save, so that rooms which begin together do not save together. */
+  #waitShare: number
+
+  constructor(host: RunHost, firstWaitShare: number) {
+    this.#waitShare = firstWaitShare
     this.#host = host
   }
 
@@ -114,7 +118,8 @@ export class Run {
   }
 
   write(key: string, content: Content, withinMs = this.world ? WORLD_SAVE_AFTER_MS : SAVE_AFTER_MS): void {
-    this.#change(key, { content, isChanged: true }, withinMs)
+    this.#change(key, { content, isChanged: true }, withinMs * this.#waitShare)
+    this.#waitShare = 1
   }
 
   release(key: string): void {

@@ -33,6 +33,8 @@ const RENEW_MS = 1_000
 export const SILENT_MS = 15_000
 /** After a longer gap between two renewals, the database may have been away for the other servers, too. */
 const GAP_MS = 5_000
+/** The fractions of its multiples are spread evenly, however many there are. */
+const GOLDEN_RATIO = 1.618034
 const LOOK_MS = 20
 
 export class Saves {
@@ -115,7 +117,7 @@ export class Saves {
       throw error
     }
     if (parts.rules.character === undefined && !lasts) return undefined
-    const run = new Run(this.#host)
+    const run = new Run(this.#host, 1 - ((this.#runs.size * GOLDEN_RATIO) % 1))
     const loads = new RowLoads(run, this.#host)
     this.#runs.set(run, loads)
     return new RoomSaves(run, loads, parts, lasts)

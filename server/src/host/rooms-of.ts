@@ -1,0 +1,9 @@
+import type { Game, Shape } from '@tickmesh/shared'
+import type { Room } from '../room/rules/rules-api.ts'
+import type { RoomRunner } from './room-runner.ts'
+
+/** The rooms that a game has now, as its rules see them. */
+export function roomsOf<S extends Shape>(runner: RoomRunner, game: Game<S>): ReadonlyMap<string, Room<S>> {
+  const rooms = [...runner.rooms.values()].filter(({ match }) => match.game.id === game.id)
+  return new Map(rooms.map(({ id, forRules }) => [id, forRules as unknown as Room<S>]))
+}
