@@ -65,3 +65,13 @@ it('no client enters before the first list is read', async () => {
   expect(await get(both)).toMatchObject([{ reason: { code: 'JOIN_REFUSED' } }, { status: 'fulfilled' }])
   expect(identities).toEqual(['ann'])
 })
+
+it('a client that waits for the first list is refused, and not kicked, if its address is in it', async () => {
+  const { start, get, run, database } = accountLab()
+  await start().host.bans.stored?.write({ ...BAN, subject: '203.0.113.7', ms: null })
+  database.isAway = true
+  const waiting = Promise.allSettled([start({ authenticate }).join({ auth: 'ann' })])
+  await run(1_000)
+  database.isAway = false
+  expect(await get(waiting)).toMatchObject([{ reason: { code: 'JOIN_REFUSED' } }])
+})

@@ -49,7 +49,7 @@ export class BanSweep {
       }
     for (const session of this.#sessions) {
       const reason = bans.against(session.identity) ?? bans.against(session.info.address)
-      if (reason !== undefined) session.drop(reason.code, reason.message)
+      if (reason !== undefined) session.drop(session.isEntering ? 'JOIN_REFUSED' : reason.code, reason.message)
     }
   }
 }

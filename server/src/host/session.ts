@@ -246,6 +246,11 @@ export class Session implements LinkReceiver, InputReader {
     this.link.ping?.()
   }
 
+  /** True until the client's hello is accepted. */
+  get isEntering(): boolean {
+    return this.phase.name === 'new' || this.phase.name === 'checked'
+  }
+
   onPong(): void {
     this.lastReceivedMs = this.host.clock.nowMs()
   }
