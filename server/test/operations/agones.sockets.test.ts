@@ -44,12 +44,12 @@ it('a server is ready, allocated while it has a player, ready again, and done af
   expect(events).toEqual([])
 }, 30_000)
 
-it('a shard without a lease is healthy, but not ready', async () => {
+it('a shard without a lease is healthy, but not ready', { tags: ['long'], timeout: 30_000 }, async () => {
   const sidecar = await new StandInSidecar().listen()
   await start(`--agones-port ${sidecar.port} --cluster boats --cluster-port 0 --name a --found a,b,c`)
   await sidecar.pings(2)
   expect(sidecar.states).toEqual([])
-}, 30_000)
+})
 
 it('a sidecar that hangs keeps nobody from playing, nor the server from stopping', {
   tags: ['long'],
