@@ -50,11 +50,6 @@ export class Machine {
     const { shards, build, args, failed } = options
     this.#options = options
     this.#door = new FrontDoor((socket, head, wanted) => {
-      // The players of a dead shard dial its standby, too. A second handshake there would only slow the failover.
-      if (this.supervisor.find(String(wanted))?.state === 'dead') {
-        socket.destroy()
-        return true
-      }
       const shard = this.#choose(wanted)
       shard?.tell({ t: 'connection', head }, socket)
       return shard !== undefined
