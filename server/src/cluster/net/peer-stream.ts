@@ -78,6 +78,12 @@ export class PeerStream {
   }
 
   keep(kept: boolean): void {
+    // A restarted shard has its old address. While it waits for its membership, a cluster of two has no lease.
+    if (kept && !this.#kept) {
+      clearTimeout(this.#retry)
+      this.#retry = undefined
+      this.#retryMs = FIRST_RETRY_MS
+    }
     this.#kept = kept
     if (kept) this.#dial()
   }

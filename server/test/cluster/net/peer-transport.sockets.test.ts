@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { SOURCE_FLAGS } from '../../../../scripts/source-flags.ts'
 import { MAX_QUEUE_BYTES } from '../../../src/cluster/net/peer-stream.ts'
 import { closing, envelope, KEY, OTHER_KEY, openPeer, stranger, until } from './port-rig.ts'
@@ -62,6 +62,19 @@ test('keys can be changed while streams are open, and new connections need the n
   const before = b.received.length
   for (const peer of [late, old]) peer.transport.send(b.address, envelope(1), 'stream')
   await until(() => b.received.length === before + 1 && b.transport.counts.undecryptable > 0)
+})
+
+test('a new member is dialled at once, although its address has refused connections before', async () => {
+  const [a, b] = [await openPeer(), await openPeer()]
+  await b.close()
+  // The wait before the next attempt then never ends.
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
+  a.transport.send(b.address, envelope(1), 'stream')
+  while (a.refused.length === 0) await new Promise(setImmediate)
+  vi.useRealTimers()
+  a.transport.keepOpen([b.address])
+  await expect.poll(() => a.refused.length, { timeout: 4_000 }).toBeGreaterThan(1)
 })
 
 test('a refused connection is reported at once, and again with each new attempt', async () => {
