@@ -14,7 +14,7 @@ export type Order = 'start' | 'tell' | 'stop'
 export interface ServerFigures {
   readonly latenessP50Ms: number
   readonly latenessP99Ms: number
-  /** Of all threads, as a share of one core. */
+  /** The CPU time of all threads, as a share of one core. */
   readonly cpu: number
   readonly tradesPerSecond: number
 }

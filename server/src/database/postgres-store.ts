@@ -10,7 +10,7 @@ import { CREATE_META, checkFormat, MIGRATIONS, READ_FORMAT } from './tables.ts'
 import { type Found, type Value, valuesOf } from './transaction.ts'
 
 const CONNECTIONS = 4
-/** By then the server has given the request up. */
+/** After this time, the server no longer waits for the answer. */
 const ANSWER_MS = 3_000
 const SET_UP_MS = 10_000
 const DEADLOCK = '40P01'

@@ -122,7 +122,7 @@ export class Session implements LinkReceiver, InputReader {
   /** Keeps the player's inputs until the next tick. Set by its first input, which is read at once. */
   private arrived: ArrivedInputs | undefined
   readonly info: PeerInfo
-  /** Who a new client is, once its hello is checked. */
+  /** The identity of a new client, once its hello is checked. */
   identity: unknown
   private readonly host: SessionHost
   private readonly link: Link

@@ -24,7 +24,7 @@ export class Travels implements TravelDesk {
   readonly #games: HostedGames
   readonly #options: HostOptions
   readonly #entropy: () => number
-  /** By the id of the player, the oldest first. */
+  /** The keys are the ids of players. The oldest entry comes first. */
   readonly #gone = new Map<string, { readonly departure: Departure; readonly untilMs: number }>()
 
   constructor(games: HostedGames, options: HostOptions, entropy: () => number) {

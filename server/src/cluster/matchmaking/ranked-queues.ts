@@ -31,7 +31,7 @@ interface Call {
 const MATCH_EVERY_MS = 500
 /** A search that was not repeated for this long is dropped, because its shard may be dead. */
 const SILENT_MS = 2_500
-/** By then, the list of rooms shows a new room. */
+/** A new room appears in the list of rooms within this time. */
 const LISTED_MS = 10_000
 /** Further players get in when others have their match. */
 const MAX_ENTRIES = 10_000

@@ -52,7 +52,7 @@ export class SessionLedger {
   readonly timers = new Map<number, NamedTimer>()
   readonly effects = new Map<string, PendingEffect>()
   readonly reservations = new Map<number, LedgerReservation>()
-  /** By the id of the player, the oldest first. */
+  /** The keys are the ids of players. The oldest entry comes first. */
   readonly departures = new Map<string, Departure>()
   saves = new SaveLedger()
   random: readonly [number, number, number, number] | undefined
