@@ -11,13 +11,12 @@ import { clusterLayout } from '../shards/cluster-layout.ts'
 import { CLUSTER_HELP, type ClusterSettings, readClusterSettings } from '../shards/cluster-settings.ts'
 import { carryOut, type FindBuild, listen } from '../shards/commands.ts'
 import { forgetLocalKey, writeLocalKey } from '../shards/local-key.ts'
+import { stopper } from '../shards/stopper.ts'
 import { Supervisor } from '../shards/supervisor.ts'
 import { stopWithNpm } from './stop-with-npm.ts'
 
 const LOOK_MS = 250
 const MATCHES_PER_SHARD = 2
-/** Under npm, one Ctrl-C arrives as two signals. */
-const SAME_SIGNAL_MS = 300
 
 export async function run(
   args: readonly string[],
@@ -43,7 +42,7 @@ export async function run(
   const supervisor: Supervisor = new Supervisor({ shards, build, launch, drainMs, say, failed })
   if (shards === 1) say('With one shard, no other can take over when it dies.')
 
-  let state: 'starting' | 'running' | { readonly stoppingSinceMs: number } = 'starting'
+  let state: 'starting' | 'running' | 'stopping' = 'starting'
   let bots: BotCrowd | undefined
   const look = (): void => {
     if (state === 'starting' && supervisor.urls.length >= shards) {
@@ -56,32 +55,26 @@ export async function run(
     bots?.follow(gameFileOf(supervisor), supervisor.urls)
     if (display.isDue) display.show(supervisor.rows, commands)
   }
-  const stop = async (): Promise<void> => {
-    if (typeof state === 'object') {
-      if (performance.now() - state.stoppingSinceMs < SAME_SIGNAL_MS) return
-      supervisor.killAll()
-      process.exit(1)
-    }
-    state = { stoppingSinceMs: performance.now() }
+  const stop = stopper(supervisor, async () => {
+    state = 'stopping'
     say('Stopping …')
     await bots?.stop()
     await supervisor.stop()
     look()
     process.exit(0)
-  }
+  })
   const commands = listen(
     (verb, argument) => {
-      if (verb === 'quit') void stop()
+      if (verb === 'quit') stop()
       else if (verb === 'show') display.show(supervisor.rows, commands)
-      else if (typeof state !== 'object')
-        void carryOut(supervisor, findBuild, verb, argument).catch(messageOf).then(say)
+      else if (state !== 'stopping') void carryOut(supervisor, findBuild, verb, argument).catch(messageOf).then(say)
     },
     (shard) => supervisor.find(shard) !== undefined,
   )
   setInterval(look, LOOK_MS)
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, stop)
   // The reader of the output has gone, as after `tickmesh cluster | head`.
-  process.stdout.on('error', () => typeof state === 'object' || stop())
+  process.stdout.on('error', () => state === 'stopping' || stop())
   stopWithNpm()
   return await new Promise<never>(() => {})
 }

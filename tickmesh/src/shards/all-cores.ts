@@ -7,9 +7,7 @@ import { stoppingText } from '../project/start-built.ts'
 import { takeBuild } from './builds.ts'
 import { Machine, type MachineOptions } from './machine.ts'
 import { rollSideBySide } from './rolls.ts'
-
-/** Under npm, one Ctrl-C arrives as two signals within this time. */
-const SAME_SIGNAL_MS = 300
+import { stopper } from './stopper.ts'
 
 /** Resolves with the exit code, when all shards have ended. */
 export async function serveOnAllCores(
@@ -39,7 +37,7 @@ export async function serveOnAllCores(
         reject(new ProjectError(problem))
       },
     })
-    const stop = stopper(machine, resolve)
+    const stop = stopper(machine.supervisor, () => stopShards(machine).then(() => resolve(0)))
     const release = releaser(machine, folder)
     process.on('SIGTERM', stop).on('SIGINT', stop)
     // A terminal that closes sends SIGHUP, too.
@@ -53,19 +51,10 @@ function gameFolder(): string {
   return existsSync(named) && realpathSync(named) === process.cwd() ? named : process.cwd()
 }
 
-function stopper({ supervisor }: Machine, exit: (code: number) => void): () => void {
-  let firstMs: number | undefined
-  return () => {
-    if (firstMs === undefined) {
-      firstMs = performance.now()
-      const played = supervisor.shards.find(({ pulse }) => pulse?.players)?.pulse
-      if (played !== undefined) console.log(stoppingText(played.drainMs))
-      void supervisor.stop().then(() => exit(0))
-    } else if (performance.now() - firstMs > SAME_SIGNAL_MS) {
-      supervisor.killAll()
-      exit(1)
-    }
-  }
+function stopShards({ supervisor }: Machine): Promise<void> {
+  const played = supervisor.shards.find(({ pulse }) => pulse?.players)?.pulse
+  if (played !== undefined) console.log(stoppingText(played.drainMs))
+  return supervisor.stop()
 }
 
 /** Signals that come during a release lead to one more release after it. */
