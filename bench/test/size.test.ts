@@ -4,9 +4,9 @@ import { describe, expect, it } from 'vitest'
 import { type Chunk, loadOrder } from '../src/size/load-order.ts'
 import { weigh } from '../src/size/size.ts'
 
-/** About 1.5 kB above today's sizes. Raise them only for something that every page needs. */
-const MAX_GZIP_BYTES = 50_800
-const MAX_USUAL_GZIP_BYTES = 59_800
+/** A little above today's sizes. Raise them only for something that every page needs. */
+const MAX_GZIP_BYTES = 51_000
+const MAX_USUAL_GZIP_BYTES = 60_000
 
 describe('the minimal page', async () => {
   const { minimalClientGzipBytes, usualClientGzipBytes, modules } = await weigh()

@@ -55,6 +55,7 @@ export class Redials {
     const where = this.#where
     this.#deadlineMs = deadlineMs
     this.#refusal = undefined
+    where.preferStandby()
     const others = where.standbys.filter((url) => url !== where.newest)
     this.#slots = [undefined, ...others].map((url) => ({
       isFirst: url === undefined,

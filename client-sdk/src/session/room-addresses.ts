@@ -9,6 +9,7 @@ const MAX_HOPS = 5
 const MAX_KEPT = 6
 /** At most this many standbys are dialled when the room's server is lost. */
 const MAX_STANDBYS = 2
+const SHARD_QUERY = /[?&]shard=\d+$/
 
 export class RoomAddresses {
   /** The server that accepted the client last; before that, the URL that was joined. Empty for a link of your own. */
@@ -56,7 +57,7 @@ export class RoomAddresses {
   /** Shards that share a port name each other by a query, such as `?shard=2`. It goes behind the URL that was joined. */
   whole(url: string): string {
     if (url[0] !== '?') return url
-    const joined = this.url.replace(/[?&]shard=\d+$/, '')
+    const joined = this.url.replace(SHARD_QUERY, '')
     return joined + (joined.includes('?') ? '&' : '?') + url.slice(1)
   }
 
@@ -76,6 +77,14 @@ export class RoomAddresses {
   /** Adds addresses to try next, in this order. */
   seek(urls: readonly string[]): void {
     for (const url of [...urls].reverse()) if (this.leads(this.url, url)) this.#found(url)
+  }
+
+  /**
+   * Call this when the link is lost. Browsers open only one WebSocket to a port at a time. So on a shared port the client
+   * asks the standby first, which sends it back if the room's shard lives.
+   */
+  preferStandby(): void {
+    if (this.newest === this.url) this.seek(this.standbys.filter((url) => SHARD_QUERY.test(url)))
   }
 
   #found(given: string): void {

@@ -62,9 +62,10 @@ export class Ingress {
     return { url: apart[this.#sentOn++ % apart.length]?.url }
   }
 
-  /** Whether the shard answers to which this one would proxy a client. Undefined if clients connect there themselves. */
+  /** Whether the room's shard answers. Undefined if it has an address of its own, at which clients find that out. */
   answers(place: Elsewhere): Promise<boolean> | undefined {
-    return this.#mustProxy(place) && place.shard ? this.#probe.answers(place.shard) : undefined
+    const isShared = this.#mustProxy(place) || isQuery(place.url)
+    return isShared && place.shard ? this.#probe.answers(place.shard) : undefined
   }
 
   /** Returns undefined if the client should connect to the other shard itself. */

@@ -1,4 +1,5 @@
 // @module-tag long
+import type { Link } from '@tickmesh/shared/internal'
 import { lobby } from 'tickmesh/client'
 import { expect, it } from 'vitest'
 import { game } from '../cli/sample-game/src/game.ts'
@@ -10,7 +11,12 @@ it('matches on two shards behind one port survive a kill and a release, and no s
     return () => console.log('cleaned up')
   }`)
   const { command, url, text, pids, whole, fill } = await startMachine(project)
-  const { players, goOn } = await fill()
+  const links: Link[] = []
+  const wrapLink = (link: Link) => {
+    links.push(link)
+    return link
+  }
+  const { players, goOn } = await fill({ wrapLink })
   expect(players.some((player) => /\?shard=\d$/.test(player.url))).toBe(true)
   expect(await text('/')).toContain('<script')
   expect((await text('/metrics')).match(/^process_cpu_seconds_total\{shard=/gm)).toHaveLength(3)
@@ -19,6 +25,13 @@ it('matches on two shards behind one port survive a kill and a release, and no s
   project.change('src/server.ts', 'first build', 'second build')
   expect(await project.run('build').exited).toBe(0)
   await whole()
+  // A player who has only lost its link asks the standby, which sends it back. So no attempt fails and has to wait.
+  const waits: number[] = []
+  for (const player of players) player.onConnection(({ waitMs }) => waits.push(waitMs))
+  for (const link of links.splice(0)) link.close({ code: 'CONNECTION_LOST', message: 'the network has changed.' })
+  await expect.poll(() => players.every(({ stats }) => stats.reconnects > 0), PATIENCE).toBe(true)
+  expect(Math.max(...waits)).toBe(0)
+
   const [victim = Number.NaN] = pids()
   process.kill(victim, 'SIGSTOP')
   // Every second request is on its way to the victim when that dies. It must fail, and not hang.

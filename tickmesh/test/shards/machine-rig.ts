@@ -24,7 +24,7 @@ export async function startMachine(project: SampleProject, ...flags: string[]) {
   const [, page = ''] = await command.prints(/The game is at (\S+)/)
   const url = `${page.replace('http', 'ws')}/tickmesh`
   const text = async (path: string) => (await (await fetch(page + path)).text()).trim()
-  const play = async (room: string, options: Pick<JoinOptions<never>, 'link'> = {}) => {
+  const play = async (room: string, options: Pick<JoinOptions<never>, 'link' | 'wrapLink'> = {}) => {
     const joined = await join(game, url, { room, ...options })
     onTestFinished(() => void joined.leave())
     return joined

@@ -16,6 +16,18 @@ it.each([
   expect(where.standbys).toEqual([expected])
 })
 
+it.each([
+  ['?shard=2', undefined, 'ws://game/t?shard=2'],
+  ['?shard=2', '?shard=3', 'ws://game/t?shard=3'],
+  ['ws://other/t', undefined, 'ws://game/t'],
+])('with the standby %s and a move to %s, a client that has lost its link first dials %s', (standby, moved, first) => {
+  const where = new RoomAddresses('ws://game/t')
+  where.stand([standby])
+  if (moved !== undefined) where.follow(where.url, { url: moved })
+  where.preferStandby()
+  expect(where.next()).toBe(first)
+})
+
 it('the metrics of all shards stand together, each with the name of its shard', () => {
   const text = (n: number) => `# HELP a A.\n# TYPE a gauge\na ${n}\n\n# TYPE b histogram\nb_bucket{le="1"} ${n}\n`
   expect(

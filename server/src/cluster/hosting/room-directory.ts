@@ -184,7 +184,7 @@ export class RoomGate implements RoomDirectory {
 
   /**
    * Whether the player should wait here for the room. The player has just lost the connection to the room's owner, and
-   * the cluster has named no new owner yet. If this shard would proxy the player, it finds out whether the owner is dead.
+   * the cluster has named no new owner yet. If both shards have one address, this one finds out whether the owner is dead.
    * Otherwise the player waits if this shard could take over the room.
    */
   private async isLeft(room: string, place: Elsewhere, left: EpochTriple | undefined): Promise<boolean> {
