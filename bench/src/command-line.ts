@@ -18,7 +18,7 @@ const measured = ['grid', 'seconds', 'warm-up', 'jitter-shape', 'only', 'seed', 
 export const commandOptions = {
   codec: { values: ['seconds'], flags: ['json'], words: 0 },
   cores: {
-    values: ['starters', 'only', 'players', 'seconds', 'pairs', 'matches', 'kills', 'shard-flags'],
+    values: ['starters', 'only', 'players', 'seconds', 'warm-up', 'pairs', 'matches', 'kills', 'shard-flags'],
     flags: ['json'],
     words: 0,
   },

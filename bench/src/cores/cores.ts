@@ -15,6 +15,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const plan = {
     players: numberOption(args, 'players', 36, 1, 2_000),
     seconds: numberOption(args, 'seconds', 10, 1, 600),
+    warmUpSeconds: numberOption(args, 'warm-up', 20, 1, 600),
     pairs: numberOption(args, 'pairs', 3, 1, 20),
     matches: numberOption(args, 'matches', 4, 1, 100),
     kills: numberOption(args, 'kills', 10, 1, 100),
@@ -60,6 +61,7 @@ async function showFaults(game: StarterGame, plan: FaultPlan) {
     ['presses applied twice', judged(wrong.pressesTwice, 0)],
     ['matches lost', judged(wrong.matchesLost, 0)],
     ['seats lost', judged(wrong.seatsLost, 0)],
+    ['snapshots that a client could not read', judged(wrong.unreadableSnapshots, 0)],
     ['players who did not reload exactly once', judged(wrong.notReloadedOnce, 0)],
   ])
   for (const reason of reasons) progress(reason)

@@ -9,13 +9,13 @@ import type { StarterGame } from './starter-game.ts'
 export interface CpuPlan {
   readonly players: number
   readonly seconds: number
+  /** Each process compiles its hot code first. */
+  readonly warmUpSeconds: number
   readonly pairs: number
   readonly shardFlags: readonly string[]
 }
 
 const JOIN_MS = 60_000
-/** Each process compiles its hot code first. */
-const WARM_UP_MS = 20_000
 
 export async function compareCpu(game: StarterGame, plan: CpuPlan) {
   const single: number[] = []
@@ -42,7 +42,7 @@ function cpuOf(game: StarterGame, plan: CpuPlan, flags: readonly string[]): Prom
       const wanted = Math.ceil(plan.players / roomSize) * roomSize
       const { players, refusal } = await crowd.resize(url, wanted, roomSize, JOIN_MS)
       if (players < wanted) throw new Error(`Only ${players} of ${wanted} players got in. ${refusal?.message ?? ''}`)
-      await wait(WARM_UP_MS)
+      await wait(plan.warmUpSeconds * 1000)
       const before = await readMetrics(url, undefined)
       const { playerSeconds, dropped, overloadShare, busyShare } = await crowd.measure(plan.seconds * 1000)
       const after = await readMetrics(url, undefined)

@@ -75,6 +75,7 @@ function lossesOf(players: readonly TabPlayer[]) {
       seatsLost: failures.length,
       pressesLost: taps('lost'),
       pressesTwice: taps('twice'),
+      unreadableSnapshots: sum(players.map((player) => player.unreadableSnapshots)),
       notReloadedOnce: players.filter(({ reloads }) => reloads !== 1).length,
     },
   }

@@ -39,6 +39,11 @@ export class TabPlayer {
     return this.#rooms.length - 1
   }
 
+  /** Such a snapshot would seem to end a pause. */
+  get unreadableSnapshots(): number {
+    return sum(this.#rooms.map(({ stats }) => stats.checkFailures))
+  }
+
   get isConnected(): boolean {
     return this.#rooms.at(-1)?.connection.state === 'connected'
   }

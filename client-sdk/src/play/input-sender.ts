@@ -99,13 +99,13 @@ export class InputSender {
    * Continues on a new link. Sends inputs again that the server may not have, except those before tick `oldest`, which
    * would be too late. If another server took over, `committedTick` is the newest tick that it knows.
    */
-  linkReplaced(nowMs: number, oldest: number, committedTick?: number): void {
+  linkReplaced(nowMs: number, oldest: number, committedTick?: number, isFinal?: boolean): void {
     const { newestTick } = this.#sources.prediction.inputs
     const known = committedTick ?? Math.min(this.#knownTick, this.#receivedTick)
     this.#knownTick = committedTick ?? this.#knownTick
     this.gotFull()
-    // The server starts with a full snapshot on the new link, so snapshots from the old one are no longer acknowledged.
-    this.#receivedTick = -1
+    // A new owner can build on a final snapshot of the tick that it continues from. Otherwise a link begins with a full one.
+    if (!isFinal || this.#watches || this.#receivedTick !== committedTick) this.#receivedTick = -1
     this.#head.ackTick = -1
     this.sent.forget()
     this.repeatMs = Number.POSITIVE_INFINITY

@@ -126,7 +126,8 @@ export class RoomClient {
     }
     this.lead.follow(leadOptions(this.#link))
     this.#fullAskedMs = Number.NEGATIVE_INFINITY
-    this.#sender.linkReplaced(nowMs, this.#oldestUseful(nowMs), owner === 'same' ? undefined : tick)
+    const ownerTick = owner === 'same' ? undefined : tick
+    this.#sender.linkReplaced(nowMs, this.#oldestUseful(nowMs), ownerTick, snapshots.behind === 0)
   }
 
   /** The server refuses presses that are more than `maxRewindMs` late, so inputs before this tick are of no use to it. */

@@ -343,6 +343,19 @@ export class Replication {
   }
 
   /**
+   * Spares a new connection its full frame, if its client still has the snapshot of the tick after which it connected.
+   * After a takeover most clients do, and full frames for all would make the pause longer.
+   */
+  buildOn({ snapshots }: ServerPlayer, ackTick: number): void {
+    const { rest, lastFrameTick, sent } = snapshots
+    // With interest management, only the earlier owner knew what the client has.
+    if (this.interest !== undefined || ackTick !== rest.linkTick || ackTick !== lastFrameTick) return
+    if (snapshots.ackTick >= 0 || !sent.has(ackTick)) return
+    snapshots.ackTick = ackTick
+    snapshots.wantsFull = false
+  }
+
+  /**
    * Learns from an input message whether the client needs a full frame, and which entity types it computes differently
    * than the server: `suspectTypes` has one bit for each.
    */
