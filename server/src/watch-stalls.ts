@@ -22,8 +22,7 @@ export function watchStalls(
   let timer: NodeJS.Timeout | undefined
   const lookAgain = (): void => {
     look()
-    // A shard wakes up often anyway, and must know of each stall.
-    const waitMs = isShard || !loop.isCalm ? LOOK_EVERY_MS : CALM_LOOK_MS
+    const waitMs = loop.isCalm ? CALM_LOOK_MS : LOOK_EVERY_MS
     stalls.excuse(waitMs - LOOK_EVERY_MS)
     timer = setTimeout(lookAgain, waitMs).unref()
   }

@@ -33,3 +33,9 @@ export interface Protocol<Message> {
    */
   readonly nextMs: number
 }
+
+/**
+ * Work that is not urgent adds this to its `nextMs`. The next round of lease requests comes sooner, and calls `tick`, so
+ * that work needs no wake-up of its own.
+ */
+export const SLACK_MS = 300

@@ -17,8 +17,9 @@ export function postpone(said: Retried, maxRetryMs: number, nowMs: number): void
 }
 
 /** When the first entry is due. Infinity if there are no entries. */
-export function firstDue(entries: Iterable<{ readonly dueMs: number }>): number {
+export function firstDue(entries: ReadonlyMap<unknown, { readonly dueMs: number }>): number {
   let next = Number.POSITIVE_INFINITY
-  for (const { dueMs } of entries) next = Math.min(next, dueMs)
+  // This runs for a dozen maps after each message, and most are empty.
+  if (entries.size > 0) for (const { dueMs } of entries.values()) next = Math.min(next, dueMs)
   return next
 }

@@ -165,7 +165,12 @@ export class ClusterRuntime {
       cluster,
       keyring: this.#parts.keyring,
       sendDatagram: (to, bytes) => opened.sendDatagram(to, bytes),
-      received: (envelope, from) => this.call((node, nowMs) => node.network.message(envelope, nowMs, from)),
+      received: (envelope, from) =>
+        this.call((node, nowMs) => {
+          node.network.message(envelope, nowMs, from)
+          // A lease request can make this shard's own round due. A timer for that would be one more wake-up.
+          if (envelope.part === 'view' && node.nextMs <= nowMs) node.tick(nowMs)
+        }),
       refused: (address) => this.call((node, nowMs) => node.network.refused(address, nowMs)),
       note,
       player: this.#parts.player,

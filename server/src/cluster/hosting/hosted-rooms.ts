@@ -339,9 +339,8 @@ export class HostedRooms {
   #run(id: string, epoch: RoomEpoch, open: (about: Omit<HostedRoom, 'created'>) => KeptRoom): boolean {
     const { mode, note, nowMs, store, wake } = this.#options
     const stream = new RoomStandbyStream(mode, (record) => {
-      this.#node?.standby.append(id, record, nowMs())
+      if (this.#node?.standby.append(id, record, nowMs()) === true) wake()
       store?.record(id, record)
-      wake()
     })
     const hosted: Hosted = { epoch, stream, stoppedAfter: undefined }
     this.#rooms.set(id, hosted)

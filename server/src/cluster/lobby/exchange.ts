@@ -1,7 +1,8 @@
 /**
  * Brings the lobbies of all shards to the same state. A change is sent to up to 16 other members within a moment. In
  * addition, this shard and a random member compare versions every 200 ms, and send each other what is missing
- * (Scuttlebutt, van Renesse et al., 2008). If the hashes of their data still differ, the data is repaired.
+ * (Scuttlebutt, van Renesse et al., 2008). If the hashes of their data still differ, the data is repaired. While all
+ * members are known to have the same data, they compare ten times less often.
  */
 import { idOf, type Membership } from '../membership/membership.ts'
 import type { ProtocolHost } from '../protocol.ts'
@@ -37,6 +38,7 @@ export interface ExchangeOptions {
 
 /** The version that a peer has of its own entries: always the newest, so they are never sent back to it. */
 const ALL = { version: Number.POSITIVE_INFINITY, asOf: Number.POSITIVE_INFINITY }
+const LEVEL_ROUNDS = 10
 const MAX_WAIVER_ROUNDS = 1024
 const ASK_EVERY_MS = 50
 const WHOLE_EVERY_MS = 1_000
@@ -97,7 +99,17 @@ export class Exchange {
    */
   changed(operation?: Operation): void {
     if (operation !== undefined) this.#outbox.push(operation)
+    this.#doubt()
     this.#pushMs = Math.min(this.#pushMs, this.#nowMs + this.#options.limits.pushAfterMs)
+  }
+
+  #doubt(): void {
+    this.#peers.doubt()
+    this.#compareSoon()
+  }
+
+  #compareSoon(): void {
+    this.#exchangeMs = Math.min(this.#exchangeMs, this.#nowMs + this.#options.limits.exchangeEveryMs)
   }
 
   tick(nowMs: number): void {
@@ -106,7 +118,7 @@ export class Exchange {
     if (nowMs >= this.#pushMs) this.#push()
     if (nowMs < this.#exchangeMs) return
     const { limits, random } = this.#options
-    this.#exchangeMs = nowMs + limits.exchangeEveryMs
+    this.#exchangeMs = nowMs + limits.exchangeEveryMs * (this.#peers.areLevel ? LEVEL_ROUNDS : 1)
     for (const peer of this.#peers.some(1, random)) this.#sendDigest(peer.life, 'both')
     this.#tidy()
   }
@@ -118,6 +130,7 @@ export class Exchange {
       this.refused++
       return
     }
+    if (message.type !== 'digest') this.#doubt()
     switch (message.type) {
       case 'digest':
         return this.#digestCame(peer, message)
@@ -154,6 +167,8 @@ export class Exchange {
   #digestCame(peer: Peer, digest: DigestMessage): void {
     this.#peers.heard(peer, digest)
     this.#compareRoots(peer, digest)
+    peer.isLevel = this.#isLevelWith(digest)
+    if (!peer.isLevel) this.#compareSoon()
     if (digest.asks === 'nothing') return
     if (digest.asks === 'whole') return this.#sendWhole(peer)
     this.#sendDelta(peer)
@@ -236,6 +251,12 @@ export class Exchange {
       authors ??= this.#state.authors()
       return { life: shardId, counter, waiting: log.waitingOf(shardId, MAX_WAITING), used: authors.has(shardId) }
     })
+  }
+
+  #isLevelWith({ root, held, maps }: DigestMessage): boolean {
+    const { log } = this.#state
+    if (log.waiting > 0 || root !== this.#state.root || !log.isLevelWith(vectorOf(held))) return false
+    return textOf(maps) === textOf(this.#entries.digest())
   }
 
   #lacksSomethingOf(digest: DigestMessage): boolean {
@@ -323,4 +344,10 @@ export class Exchange {
     }
     this.#idleSince = idleSince
   }
+}
+
+/** Leaves out shards that have no entries yet, because the others have no copy of them. */
+function textOf(maps: DigestMessage['maps']): string {
+  const texts = maps.flatMap(({ life, version, root }) => (version > 0 ? `${life} ${version} ${root}` : []))
+  return texts.sort().join()
 }

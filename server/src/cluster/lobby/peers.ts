@@ -19,6 +19,8 @@ export interface Peer {
   readonly vector: VersionVector
   /** The version of this shard's own entries that was sent to the peer. */
   pushed: MapVersion
+  /** Whether its last report matched this shard's data, which have not changed since. */
+  isLevel: boolean
   /** When this shard last sent its whole state to the peer. */
   wholeMs: number
   askedMs: number
@@ -61,6 +63,16 @@ export class Peers {
     peer.held = new Map(digest.held.map((each) => [each.life, each]))
     for (const { life: shardId, counter } of digest.held)
       if (counter > (peer.vector.get(shardId) ?? 0)) peer.vector.set(shardId, counter)
+  }
+
+  get areLevel(): boolean {
+    for (const peer of this.#peers.values()) if (!peer.isLevel || !this.#counts(peer)) return false
+    return true
+  }
+
+  /** Call this when this shard's data may have changed. */
+  doubt(): void {
+    for (const peer of this.#peers.values()) peer.isLevel = false
   }
 
   forgetAll(isOver: (shardId: ShardId) => boolean): void {
@@ -127,6 +139,7 @@ function newPeer(shardId: ShardId): Peer {
     view: undefined,
     vector: new Map(),
     pushed: UNKNOWN,
+    isLevel: false,
     ...never,
   }
 }

@@ -125,7 +125,7 @@ export class PeerCalls implements Protocol<CallsMessage> {
 
   get nextMs(): number {
     const [oldest] = this.#answered.values()
-    return Math.min(firstDue(this.#open.values()), oldest?.forgetMs ?? Number.POSITIVE_INFINITY)
+    return Math.min(firstDue(this.#open), oldest?.forgetMs ?? Number.POSITIVE_INFINITY)
   }
 
   /** Fails all open requests to a removed shard. */

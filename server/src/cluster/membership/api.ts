@@ -48,7 +48,7 @@ export interface MembershipOptions {
   readonly memory: SavedMembership | undefined
   readonly rules: MembershipRules
   readonly times: LeaseTimes
-  /** The time between two requests for a lease, in ms; 100 by default. */
+  /** The time between two requests for a lease, in ms; 100 by default. A calm cluster waits 2.5 times as long. */
   readonly askEveryMs: number
   /**
    * A voter wants to remove a member if no round trip with it has succeeded for this long, or if the member reports

@@ -70,8 +70,8 @@ export class FailureDetector {
     for (const shardId of members) if (!this.#seen.has(shardId)) this.#seen.set(shardId, this.#fresh(nowMs))
   }
 
-  /** Call this when this voter answers a member's request for a lease. */
-  asked(shardId: ShardId, { seq, gotSeq, leaselessMs }: AskMessage, nowMs: number): void {
+  /** Call this when this voter answers a member's request for a lease. `passed` has not been given the last `uncountedMs` yet. */
+  asked(shardId: ShardId, { seq, gotSeq, leaselessMs }: AskMessage, nowMs: number, uncountedMs = 0): void {
     const seen = this.#seen.get(shardId)
     if (seen === undefined) return
     seen.leaselessMs = leaselessMs
@@ -80,7 +80,7 @@ export class FailureDetector {
     seen.answeredSeq = Math.max(seen.answeredSeq, seq)
     if (!isRoundTrip) return
     seen.gotSeq = gotSeq
-    seen.heardMs = this.#clockMs
+    seen.heardMs = this.#clockMs + uncountedMs
     seen.roundTripMs = nowMs
     const measuredMs = MEASURED * this.#times.evidenceMs
     const kept = Math.exp((seen.measuredMs - this.#clockMs) / measuredMs)

@@ -8,7 +8,7 @@ import { idOf, type Membership, type MembershipId } from './membership.ts'
 import type { AskMessage } from './messages.ts'
 import type { LeaseTimes, MembershipRules } from './rules.ts'
 
-/** Remembers when the last 64 requests were sent. These cover six seconds, far longer than any lease. */
+/** Remembers when the last 64 requests were sent. These cover at least five seconds, far longer than any lease. */
 const KEPT = 64
 
 export class LeaseHolder {
@@ -22,6 +22,8 @@ export class LeaseHolder {
   #ends: number[] = []
   readonly #sentMs = new Float64Array(KEPT)
   #seq = -1
+  /** How many voters have granted the newest request. */
+  #grants = 0
   /** When the lease from the previous membership ends. */
   #carriedMs = Number.NEGATIVE_INFINITY
   #endMs = Number.NEGATIVE_INFINITY
@@ -58,6 +60,7 @@ export class LeaseHolder {
   /** Starts a round of lease requests. Call this just before they are sent, because the leases count from this time. */
   startRound(nowMs: number): void {
     this.#seq++
+    this.#grants = 0
     this.#sentMs[this.#seq % KEPT] = nowMs
   }
 
@@ -67,6 +70,11 @@ export class LeaseHolder {
 
   get seq(): number {
     return this.#seq
+  }
+
+  /** Whether all voters have granted the newest request. */
+  get isGrantedByAll(): boolean {
+    return this.#grants === this.#voters.length
   }
 
   /** The voters whose newest grant has ended, or who have granted none. */
@@ -82,6 +90,7 @@ export class LeaseHolder {
     const endMs = this.#rules.grantEndMs(this.#sentMs[seq % KEPT] ?? 0, nowMs, this.#times)
     if (endMs <= (this.#ends[voter] ?? 0)) return
     this.#ends[voter] = endMs
+    if (seq === this.#seq) this.#grants++
     this.#endMs = Math.max(this.#carriedMs, this.#rules.leaseEndMs(this.#ends, this.#voters.length))
   }
 }

@@ -31,6 +31,7 @@ import type {
   MembershipMessage,
 } from './messages.ts'
 import type { MemberChange, MembershipChange, NewMember } from './next-membership.ts'
+import { RoundPace } from './round-pace.ts'
 import { memoryOf } from './saved-membership.ts'
 import { BUSY_EVERY_MS, Voter } from './voter.ts'
 import { WaitingLog, whyNoLease } from './waiting.ts'
@@ -45,6 +46,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   readonly #events: MembershipEvents
   readonly #chain: MembershipHistory
   readonly #lease: LeaseHolder
+  readonly #pace: RoundPace
   readonly #voter: Voter
   readonly #joining: Joining
   readonly #waiting: WaitingLog
@@ -58,9 +60,9 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   #lastTickMs = 0
   #awakeMs = 0
   #leaselessMs = 0
-  #nextAskMs = Number.NEGATIVE_INFINITY
   #nextProposalMs = Number.NEGATIVE_INFINITY
   #nextFetchMs = Number.NEGATIVE_INFINITY
+  /** When something other than a round of lease requests is due. */
   #nextMs = Number.NEGATIVE_INFINITY
 
   constructor(options: MembershipOptions, host: ProtocolHost<MembershipMessage>, events: MembershipEvents) {
@@ -69,6 +71,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     this.#events = events
     this.#self = options.self
     this.#lease = new LeaseHolder(options.rules, options.times)
+    this.#pace = new RoundPace(options.askEveryMs)
     this.#authority = options.authority && this.#agentFor(options.authority)
     this.#voter = new Voter(options, {
       tieBreaker: this.#authority,
@@ -126,7 +129,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   }
 
   get nextMs(): number {
-    return this.#nextMs
+    return this.#removed || this.view === undefined ? this.#nextMs : Math.min(this.#nextMs, this.#pace.nextMs)
   }
 
   /** Tells this shard which others gossip has found. Until it is a member, it asks them to let it join. */
@@ -138,6 +141,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   /** Reports that a connection from this shard to the member was refused or reset. */
   connectionRefused(shardId: ShardId, nowMs: number): void {
     this.#voter.failureDetector.accuse(shardId, 'refused')
+    this.#pace.hurry(nowMs)
     this.#nextMs = Math.min(this.#nextMs, nowMs)
   }
 
@@ -162,7 +166,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   describe(change: Partial<Pick<Member, 'weight' | 'draining' | 'zone'>>, nowMs: number): void {
     this.#self = { ...this.#self, ...change }
     this.#nextProposalMs = nowMs
-    this.#nextMs = Math.min(this.#nextMs, nowMs)
+    this.#pace.hurry(nowMs)
   }
 
   /**
@@ -175,7 +179,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     this.#lease.release()
     if (this.view === undefined) return this.#end('the shard left before it had joined a cluster', nowMs)
     this.#nextProposalMs = nowMs
-    this.#nextMs = Math.min(this.#nextMs, nowMs)
+    this.#pace.hurry(nowMs)
   }
 
   /**
@@ -232,7 +236,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
       this.#joining.start(nowMs)
     }
     // If this process was paused, it could not hear the other members. So a long pause must not count as their silence.
-    this.#awakeMs += Math.max(0, Math.min(nowMs - this.#lastTickMs, 2 * this.#options.askEveryMs))
+    this.#awakeMs += Math.max(0, Math.min(nowMs - this.#lastTickMs, this.#pace.longestGapMs))
     this.#authority?.stoodStill(nowMs - this.#lastTickMs)
     this.#lastTickMs = nowMs
     this.#waiting.tick(!this.#hasLease(nowMs) && !this.#leaving, () => this.#waitsFor(nowMs), nowMs)
@@ -241,12 +245,9 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
       this.#nextMs = this.view === undefined ? nextMs : nowMs
       return
     }
-    if (nowMs >= this.#nextAskMs) {
-      this.#nextAskMs = nowMs + this.#options.askEveryMs
-      this.#round(this.view, nowMs)
-    }
+    if (nowMs >= this.#pace.nextMs) this.#round(this.view, nowMs)
     if (!this.#removed) this.#voter.tick(nowMs)
-    this.#nextMs = this.#removed ? Number.POSITIVE_INFINITY : Math.min(this.#nextAskMs, this.#voter.nextMs(nowMs))
+    this.#nextMs = this.#removed ? Number.POSITIVE_INFINITY : this.#voter.nextMs(nowMs)
   }
 
   receive(from: ShardId, message: MembershipMessage, nowMs: number): void {
@@ -256,6 +257,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
         return this.#asked(from, message, nowMs)
       case 'answer':
         this.#lease.answered(from, message.view, message.seq, message.granted, nowMs)
+        if (this.#lease.isGrantedByAll) this.#pace.granted()
         return this.#send(from, message.view, nowMs)
       case 'prepare':
       case 'promise':
@@ -274,19 +276,20 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
       case 'found-accepted':
         return this.#founded(from, message, nowMs)
       default:
+        this.#pace.hurry(nowMs)
         return this.#proposed(from, message, nowMs)
     }
   }
 
-  /** Runs every `askEveryMs`: asks for leases, checks for silent members, and repeats this shard's own requests. */
+  /** Asks for leases, checks for silent members, and repeats this shard's own requests. */
   #round(membership: Membership, nowMs: number): void {
     const hasLease = this.#hasLease(nowMs)
     this.#leaselessMs = hasLease ? 0 : this.#leaselessMs + this.#awakeMs
-    if (this.#voter.active) {
-      this.#voter.failureDetector.passed(this.#awakeMs, hasLease, this.#authority?.isWitness(nowMs))
-      for (const shardId of this.#voter.failureDetector.toLookAt(nowMs))
-        this.#host.send(shardId, { kind: 'look' }, 'stream')
-    }
+    const { active, failureDetector } = this.#voter
+    if (active) failureDetector.passed(this.#awakeMs, hasLease, this.#authority?.isWitness(nowMs))
+    const silent = active ? failureDetector.toLookAt(nowMs) : []
+    for (const shardId of silent) this.#host.send(shardId, { kind: 'look' }, 'stream')
+    this.#pace.started(nowMs, !hasLease || silent.length > 0)
     this.#awakeMs = 0
     this.#joining.lookBeyond(membership, nowMs)
     this.#lease.startRound(nowMs)
@@ -302,6 +305,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
           nowMs,
         )
     }
+    if (this.#lease.isGrantedByAll) this.#pace.granted()
     if (nowMs >= this.#nextProposalMs) {
       this.#nextProposalMs = nowMs + WISH_AGAIN_MS
       this.#proposeChange(membership, nowMs)
@@ -336,7 +340,8 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     const member = this.#members.has(from)
     const order = compareMemberships(ask.view, membership)
     if (this.#voter.active && member) {
-      this.#voter.failureDetector.asked(from, ask, nowMs)
+      this.#voter.failureDetector.asked(from, ask, nowMs, this.#pace.calmForMs(nowMs))
+      if (membership.voters.includes(from)) this.#pace.voterAsked(nowMs)
       const granted = this.#voter.grants(from, ask.view, nowMs)
       this.#host.send(from, { kind: 'answer', view: idOf(membership), seq: ask.seq, granted }, 'datagram')
     }
@@ -495,7 +500,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     // With an authority, silence counts without a lease, too. The time before this shard joined must not count.
     if (before === undefined && this.#authority !== undefined) this.#awakeMs = 0
     this.#authority?.installed(nowMs)
-    this.#nextAskMs = this.#nextMs = nowMs
+    this.#pace.restart(nowMs)
     this.#events.note('view', describeMembership(membership, this.#authority !== undefined))
     this.#events.viewInstalled(membership, before, nowMs)
   }

@@ -22,7 +22,7 @@ export class ArrivingLevels {
   readonly #levels = new Map<string, Arriving>()
 
   get nextMs(): number {
-    return firstDue(this.#levels.values())
+    return firstDue(this.#levels)
   }
 
   /** Returns how many bytes of the level are here now. Undefined if there is no space for it. */

@@ -35,7 +35,7 @@ export class IncomingMoves {
 
   get nextMs(): number {
     const { expected, early } = this.#context.memory
-    return Math.min(firstDue(early.values()), firstDue(expected.values()), this.#levels.nextMs)
+    return Math.min(firstDue(early), firstDue(expected), this.#levels.nextMs)
   }
 
   /** After a change of membership, all requests to continue rooms are void, and their senders expect no answer. */

@@ -32,7 +32,7 @@ export class OutgoingMoves {
 
   get nextMs(): number {
     const { outgoing, stranded } = this.#context.memory
-    return Math.min(firstDue(outgoing.values()), firstDue(stranded.values()))
+    return Math.min(firstDue(outgoing), firstDue(stranded))
   }
 
   /** Starts to move a room. Returns false if the room cannot be moved to the shard `to`. */

@@ -10,9 +10,10 @@
  * Nothing that arrives can make this code throw, or use more memory than its limits allow. Gossip is encrypted if the
  * cluster has a key. Data that no key decrypts is counted and dropped.
  */
-import { createSocket, type RemoteInfo, type Socket as UdpSocket } from 'node:dgram'
+import { createSocket, type RemoteInfo, type SocketOptions, type Socket as UdpSocket } from 'node:dgram'
+import { lookup as lookUpName } from 'node:dns'
 import { once } from 'node:events'
-import { createServer, isIPv4, isIPv6, type Server, type Socket } from 'node:net'
+import { createServer, isIP, isIPv4, isIPv6, type Server, type Socket } from 'node:net'
 import { NetError } from '@tickmesh/shared'
 import { countedAs, parseAddress } from '../../connections/address.ts'
 import type { NoteEvent } from '../cluster-events.ts'
@@ -66,6 +67,13 @@ const RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024
 const PORT_TRIES = 32
 const NOTHING = new Uint8Array(0)
 
+/** Node looks up the address of each datagram, and sends it only after the running callback. An IP address needs neither. */
+const lookup: SocketOptions['lookup'] = (host, options, done) => {
+  const family = isIP(host)
+  if (family === 0) lookUpName(host, options, done)
+  else done(null, host, family)
+}
+
 export class ClusterPort {
   readonly port: number
   readonly counts = { undecryptable: 0, limited: 0 }
@@ -109,14 +117,15 @@ export class ClusterPort {
   static async open(options: PortOptions): Promise<ClusterPort> {
     for (let tries = 1; ; tries++) {
       const tcp = createServer({ noDelay: true })
-      const udp = createSocket({ type: isIPv6(options.host) ? 'udp6' : 'udp4' })
+      const udp = createSocket({ type: isIPv6(options.host) ? 'udp6' : 'udp4', lookup })
       try {
         tcp.listen({ port: options.port, host: options.host })
         await once(tcp, 'listening')
         const bound = tcp.address()
         const port = typeof bound === 'object' && bound !== null ? bound.port : options.port
+        const listening = once(udp, 'listening')
         udp.bind({ port, address: options.host, exclusive: true })
-        await once(udp, 'listening')
+        await listening
         return new ClusterPort(options, udp, tcp, port)
       } catch (error) {
         tcp.close()
@@ -145,7 +154,7 @@ export class ClusterPort {
       // An IPv6 socket needs IPv4 addresses in their IPv6 form. Errors are ignored, as if the packet was lost on the
       // way.
       const host = this.#isIpv6 && isIPv4(target.host) ? `::ffff:${target.host}` : target.host
-      this.#udp.send(bytes, target.port, host, () => {})
+      this.#udp.send(bytes, target.port, host)
     } catch {
       // The address is invalid, or the socket cannot send to this IP version. The packet then counts as lost.
     }
@@ -186,7 +195,7 @@ export class ClusterPort {
 
   #packet(bytes: Uint8Array, info: RemoteInfo): void {
     const { keyring, receiver } = this.#options
-    const from = joinAddress(info.address, info.port)
+    const from = this.#isIpv6 ? joinAddress(info.address, info.port) : `${info.address}:${info.port}`
     if (bytes[0] === PEER_DATAGRAM) return receiver.datagram(from, bytes)
     const packet = keyring.openPacket(bytes)
     if (packet === undefined) this.#unreadable(from, 'UDP')

@@ -7,6 +7,7 @@ export class WakeTimer {
   readonly #nowMs: () => number
   readonly #wake: (nowMs: number) => void
   #timer: NodeJS.Timeout | undefined
+  #nextMs = Number.POSITIVE_INFINITY
   #dueMs = Number.POSITIVE_INFINITY
 
   constructor(nowMs: () => number, wake: (nowMs: number) => void) {
@@ -14,14 +15,18 @@ export class WakeTimer {
     this.#wake = wake
   }
 
-  /** Makes the timer fire at this time or earlier. It does no harm if it fires too early. */
+  /** Makes the timer fire at this time, instead of the time that was set before. */
   arm(nextMs: number): void {
+    if (this.#timer !== undefined && nextMs === this.#nextMs) return
+    this.#nextMs = nextMs
     const nowMs = this.#nowMs()
+    // Many calls in a row must not put off work that is due.
+    if (this.#timer !== undefined && this.#dueMs <= nowMs && nextMs <= nowMs) return
     const dueMs = Math.max(nowMs, Math.min(nextMs, nowMs + MAX_WAIT_MS))
-    if (this.#timer !== undefined && dueMs >= this.#dueMs) return
     clearTimeout(this.#timer)
     this.#dueMs = dueMs
-    this.#timer = setTimeout(() => this.#fire(), Math.ceil(dueMs - nowMs))
+    // Node counts whole milliseconds, so a timer can fire up to 1 ms early. That would cost a second wake-up.
+    this.#timer = setTimeout(() => this.#fire(), Math.round(dueMs - nowMs) + 1)
   }
 
   stop(): void {

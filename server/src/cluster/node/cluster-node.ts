@@ -16,7 +16,7 @@ import type { Migrations } from '../migration/migrations.ts'
 import type { Mover } from '../migration/mover.ts'
 import { Jobs } from '../ownership/jobs.ts'
 import { Ownership } from '../ownership/ownership.ts'
-import type { Protocol, ProtocolHost } from '../protocol.ts'
+import { type Protocol, type ProtocolHost, SLACK_MS } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import { Standby } from '../standby/standby.ts'
 import {
@@ -201,7 +201,8 @@ export class ClusterNode {
     if (this.#phase === 'over') return Number.POSITIVE_INFINITY
     if (this.#phase === 'farewell') return Math.min(this.#phaseEndMs, this.#swim.nextMs)
     const leaseEndMs = this.#hasLease ? this.leaseEndMs : Number.POSITIVE_INFINITY
-    let nextMs = Math.min(this.#phaseEndMs, this.#loadMs, leaseEndMs, this.#swim.nextMs, this.#membership.nextMs)
+    const loadMs = this.#loadMs + (this.#isDraining ? 0 : SLACK_MS)
+    let nextMs = Math.min(this.#phaseEndMs, loadMs, leaseEndMs, this.#swim.nextMs, this.#membership.nextMs)
     for (const protocol of this.#ticked) nextMs = Math.min(nextMs, protocol.nextMs)
     return nextMs
   }

@@ -82,7 +82,7 @@ export class Assignment {
   }
 
   get nextMs(): number {
-    return firstDue(this.#awaited.values())
+    return firstDue(this.#awaited)
   }
 
   /** Why the owner of a room is not known yet. Undefined if no owner is being assigned. */

@@ -81,7 +81,7 @@ export class OutgoingClaims {
   }
 
   get nextMs(): number {
-    return firstDue(this.#reports.values())
+    return firstDue(this.#reports)
   }
 
   #sendMore(coordinator: ShardId, report: Report, nowMs: number): void {

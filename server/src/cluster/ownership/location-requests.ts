@@ -65,7 +65,7 @@ export class LocationRequests {
   }
 
   get nextMs(): number {
-    return firstDue(this.#open.values())
+    return firstDue(this.#open)
   }
 
   forgetPlaces(): void {

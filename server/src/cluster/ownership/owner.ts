@@ -54,7 +54,7 @@ export class Owner {
   }
 
   get nextMs(): number {
-    return Math.min(firstDue(this.#reports.values()), this.#preparations.nextMs)
+    return Math.min(firstDue(this.#reports), this.#preparations.nextMs)
   }
 
   /** Number of reports that the coordinators have not confirmed yet. */

@@ -36,7 +36,7 @@ export class ReassignmentRequests {
   }
 
   get nextMs(): number {
-    return firstDue(this.#open.values())
+    return firstDue(this.#open)
   }
 
   ask(asked: Pick<Request, 'id' | 'from' | 'to' | 'done'>, nowMs: number): void {

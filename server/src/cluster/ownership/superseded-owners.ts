@@ -24,7 +24,7 @@ export class SupersededOwners {
   }
 
   get nextMs(): number {
-    return firstDue(this.#waiting.values())
+    return firstDue(this.#waiting)
   }
 
   /** Whether a shard has not confirmed yet that it has closed this room. */

@@ -74,7 +74,7 @@ export class AckedMessages {
       if (nowMs >= entry.untilMs) this.#delete(key)
       else if (nowMs >= entry.dueMs) this.#send(entry, nowMs)
     }
-    this.#nextMs = firstDue(this.#messages.values())
+    this.#nextMs = firstDue(this.#messages)
   }
 
   forget(message: StandbyMessage): void {

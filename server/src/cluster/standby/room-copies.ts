@@ -175,7 +175,8 @@ export class RoomCopies {
         this.#context.counts.bytesReceived += journal.length + session.length
       }
     }
-    if (copy.replica.waiting > 0) this.#replayMs = Math.min(this.#replayMs, copy.replayMs)
+    // The few ticks of a resting room wait for `look`, which saves a wake-up.
+    if (!copy.isResting) this.#planReplay(copy)
     this.#send(from, isWhole ? acknowledgementOf(copy) : { t: 'need', ...streamOf(copy), tick: copy.tick })
   }
 
@@ -209,6 +210,7 @@ export class RoomCopies {
   look(nowMs: number): void {
     this.#incoming.deleteSilent(nowMs)
     for (const copy of this.#copies.values()) {
+      this.#planReplay(copy)
       const silentMs = copy.isResting ? RESTING_SILENT_MS : SILENT_MS
       const isAbandoned = !this.#context.members.has(copy.owner) && nowMs - copy.heardMs > ABANDONED_MS
       if (isAbandoned || (nowMs - copy.fencedMs > FENCED_MS && this.#incoming.get(copy.id) === undefined)) {
@@ -244,6 +246,10 @@ export class RoomCopies {
       if (!isNewest || callbacks.orphaned?.(copy, copy.replica) !== true) copy.replica.close()
     }
     this.#copies.clear()
+  }
+
+  #planReplay(copy: RoomCopy): void {
+    if (copy.replica.waiting > 0) this.#replayMs = Math.min(this.#replayMs, copy.replayMs)
   }
 
   #replayOne(copy: RoomCopy, nowMs: number): void {

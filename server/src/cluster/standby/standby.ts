@@ -6,7 +6,7 @@
 import type { StandbyReplica, TickRecord } from '../../room/backup/standby-stream.ts'
 import { remember } from '../bounded-map.ts'
 import { compareMemberships, isSameEpoch, type Membership, type RoomEpoch } from '../membership/membership.ts'
-import type { Protocol, ProtocolHost } from '../protocol.ts'
+import { type Protocol, type ProtocolHost, SLACK_MS } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import { AckedMessages } from './acked-messages.ts'
 import { RoomCopies } from './room-copies.ts'
@@ -18,8 +18,8 @@ import { STANDBY_RULES, type StandbyRules } from './standby-rules.ts'
 
 const MOVED_MS = 30_000
 const MAX_MOVED = 10_000
-/** How often timeouts are checked while all rooms of this shard rest. That is enough for copies, whose timeouts last seconds. */
-const QUIET_LOOK_MS = 1_000
+/** The timeouts of copies last seconds. */
+const COPIES_LOOK_MS = 700
 
 /** What a shard calls, besides running the protocol. */
 export type StandbyApi = Omit<Standby, keyof Protocol<StandbyMessage> | 'over'>
@@ -28,7 +28,7 @@ export class Standby implements Protocol<StandbyMessage> {
   readonly #context: StandbyContext
   /** The rooms that run here, with their standbys. */
   readonly #rooms = new Map<string, RoomStream>()
-  /** Those of the rooms whose timeouts must be checked. A resting room is left out once its standbys have all ticks. */
+  /** Those of the rooms whose timeouts must be checked. A room is left out while its standbys have all ticks. */
   readonly #watched = new Set<RoomStream>()
   readonly #copies: RoomCopies
   readonly #ackedMessages: AckedMessages
@@ -45,6 +45,7 @@ export class Standby implements Protocol<StandbyMessage> {
   #hasLeft = false
   #nowMs = 0
   #lookMs = Number.POSITIVE_INFINITY
+  #copiesLookMs = Number.POSITIVE_INFINITY
 
   constructor(
     options: StandbyOptions,
@@ -78,7 +79,7 @@ export class Standby implements Protocol<StandbyMessage> {
 
   get nextMs(): number {
     if (this.#hasLeft) return Number.POSITIVE_INFINITY
-    return Math.min(this.#lookMs, this.#copies.nextMs, this.#ackedMessages.nextMs)
+    return Math.min(this.#lookMs, this.#copiesLookMs + SLACK_MS, this.#copies.nextMs, this.#ackedMessages.nextMs)
   }
 
   viewInstalled(membership: Membership, nowMs: number): void {
@@ -113,10 +114,12 @@ export class Standby implements Protocol<StandbyMessage> {
 
   /**
    * Sends the tick that a room has just computed to the room's standbys. Called in every tick of every room, so it must
-   * be fast.
+   * be fast. Returns true if `nextMs` may be earlier now.
    */
-  append(room: string, record: TickRecord, nowMs: number): void {
+  append(room: string, record: TickRecord, nowMs: number): boolean {
+    const wasIdle = this.#watched.size === 0
     this.#watch(room, nowMs)?.append(record, nowMs)
+    return wasIdle
   }
 
   /** Returns the newest tick that all standbys of the room have. Infinity if the room needs no standby. */
@@ -227,14 +230,18 @@ export class Standby implements Protocol<StandbyMessage> {
     if (this.#hasLeft) return
     this.#nowMs = nowMs
     this.#ackedMessages.tick(nowMs)
-    this.#copies.replay(nowMs)
-    if (nowMs < this.#lookMs) return
-    this.#lookMs = Number.POSITIVE_INFINITY
-    for (const room of this.#watched) {
-      room.look(nowMs)
-      if (room.isQuiet) this.#watched.delete(room)
+    if (nowMs >= this.#copiesLookMs) {
+      this.#copiesLookMs = Number.POSITIVE_INFINITY
+      this.#copies.look(nowMs)
     }
-    this.#copies.look(nowMs)
+    this.#copies.replay(nowMs)
+    if (nowMs >= this.#lookMs) {
+      this.#lookMs = Number.POSITIVE_INFINITY
+      for (const room of this.#watched) {
+        room.look(nowMs)
+        if (room.isQuiet) this.#watched.delete(room)
+      }
+    }
     this.#arm(nowMs)
   }
 
@@ -266,8 +273,11 @@ export class Standby implements Protocol<StandbyMessage> {
     const ours = this.#rooms.get(room)
     const standby = ours?.standbys.get(from)
     if (message.t === 'dropped') this.#ackedMessages.answered(from, message)
-    if (ours !== undefined && standby !== undefined && isSameEpoch(ours.epoch, epoch))
-      return this.#watch(room, nowMs)?.receive(standby, message, nowMs)
+    if (ours !== undefined && standby !== undefined && isSameEpoch(ours.epoch, epoch)) {
+      this.#watch(room, nowMs)?.receive(standby, message, nowMs)
+      if (ours.isQuiet) this.#watched.delete(ours)
+      return
+    }
     // The room was moved a short time ago, and its new owner may still need the sender's copy. So do not tell the
     // sender to delete it.
     const moved = this.#moved.get(room)
@@ -294,7 +304,7 @@ export class Standby implements Protocol<StandbyMessage> {
   }
 
   #arm(nowMs: number): void {
-    const isIdle = this.#rooms.size === 0 && this.#copies.isEmpty
-    if (!isIdle) this.#lookMs = Math.min(this.#lookMs, nowMs + (this.#watched.size > 0 ? LOOK_MS : QUIET_LOOK_MS))
+    this.#lookMs = this.#watched.size > 0 ? Math.min(this.#lookMs, nowMs + LOOK_MS) : Number.POSITIVE_INFINITY
+    if (!this.#copies.isEmpty) this.#copiesLookMs = Math.min(this.#copiesLookMs, nowMs + COPIES_LOOK_MS)
   }
 }

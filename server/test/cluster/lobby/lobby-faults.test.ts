@@ -25,6 +25,24 @@ function tombstoneGoneWhileCut(net: LobbyNet): void {
 }
 
 describe('a lobby', () => {
+  it('compares seldom while nothing changes, and often until a change has reached all members', () => {
+    const net = started(3)
+    const bytesIn = (ms: number) => {
+      const before = net.bytes
+      net.run(ms)
+      return net.bytes - before
+    }
+    net.lobby(1).put(roomOf('first'))
+    net.run(3_000)
+    const levelBytes = bytesIn(10_000)
+    for (const other of [1, 2]) net.cut(other, 3)
+    net.lobby(1).put(roomOf('second'))
+    expect(bytesIn(10_000)).toBeGreaterThan(4 * levelBytes)
+    net.heal()
+    net.run(1_000)
+    expectEqual(net)
+  })
+
   it('keeps a tombstone until every member has received it', () => {
     const net = started(3)
     tombstoneGoneWhileCut(net)

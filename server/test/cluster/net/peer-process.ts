@@ -25,3 +25,4 @@ const transport = new PeerTransport({
   note: () => {},
 })
 process.stdout.write(`127.0.0.1:${port.port}\n`)
+process.stdin.on('end', () => process.exit()).resume()

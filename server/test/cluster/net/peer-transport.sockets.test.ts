@@ -90,7 +90,7 @@ test('a refused connection is reported at once, and again with each new attempt'
 async function startPeerProcess() {
   const script = new URL('peer-process.ts', import.meta.url).pathname
   const child = spawn(process.execPath, [...SOURCE_FLAGS, script], {
-    stdio: ['ignore', 'pipe', 'inherit'],
+    stdio: ['pipe', 'pipe', 'inherit'],
   })
   closing({ close: () => child.kill('SIGKILL') })
   const [said] = await once(child.stdout, 'data')

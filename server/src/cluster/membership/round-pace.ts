@@ -1,0 +1,68 @@
+/**
+ * When a shard asks the voters for its lease. Each round wakes all their processes, which is most of the cost of a
+ * waiting cluster. So rounds are rarer while the cluster is *calm*: for a while, each request was granted at once.
+ * Safety does not depend on the pace.
+ */
+
+/** All three are multiples of `askEveryMs`. A calm shard asks three times within each lease. */
+const CALM_EVERY = 2.5
+/** Long enough for voters to forget a silence. They count round trips for that. */
+const QUICK_FOR = 50
+/** Below 1, because another shard's quick rounds do not arrive at exact intervals. */
+const JOIN_AFTER = 0.8
+
+export class RoundPace {
+  nextMs = Number.NEGATIVE_INFINITY
+  readonly #everyMs: number
+  #startedMs = Number.NEGATIVE_INFINITY
+  #quickUntilMs = Number.POSITIVE_INFINITY
+  #isGranted = false
+
+  constructor(askEveryMs: number) {
+    this.#everyMs = askEveryMs
+  }
+
+  get #isCalm(): boolean {
+    return this.#isGranted && this.#startedMs >= this.#quickUntilMs
+  }
+
+  /** If the protocol was not called for longer than this, the process stood still. */
+  get longestGapMs(): number {
+    return ((this.#isCalm ? CALM_EVERY : 1) + 1) * this.#everyMs
+  }
+
+  /** The time since a calm round began. 0 in a quick round. */
+  calmForMs(nowMs: number): number {
+    return this.#isCalm ? Math.min(nowMs - this.#startedMs, this.longestGapMs) : 0
+  }
+
+  started(nowMs: number, isTroubled: boolean): void {
+    if (isTroubled || !this.#isGranted || nowMs - this.#startedMs > this.longestGapMs) this.hurry(nowMs)
+    this.#startedMs = nowMs
+    this.#isGranted = false
+    this.nextMs = nowMs + this.#everyMs
+  }
+
+  /** Call this when all voters have granted the newest request. */
+  granted(): void {
+    if (this.#isGranted) return
+    this.#isGranted = true
+    if (this.#isCalm) this.nextMs = this.#startedMs + CALM_EVERY * this.#everyMs
+  }
+
+  /** A calm shard joins the round of a voter, because it is awake anyway. So one voter's haste spreads to the others. */
+  voterAsked(nowMs: number): void {
+    if (this.calmForMs(nowMs) >= JOIN_AFTER * this.#everyMs) this.nextMs = Math.min(this.nextMs, nowMs)
+  }
+
+  hurry(nowMs: number): void {
+    this.#quickUntilMs = nowMs + QUICK_FOR * this.#everyMs
+    this.nextMs = Math.min(this.nextMs, this.#startedMs + this.#everyMs)
+  }
+
+  /** Makes a round due now. */
+  restart(nowMs: number): void {
+    this.hurry(nowMs)
+    this.nextMs = nowMs
+  }
+}
