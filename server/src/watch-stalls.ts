@@ -3,7 +3,7 @@ import type { RoomRunner } from './host/room-runner.ts'
 import type { Log } from './log/log-line.ts'
 import { LOOK_EVERY_MS } from './tick/stall-watch.ts'
 
-/** While all rooms rest, each look is a wake-up of its own, and a short stall harms nobody. */
+/** While all rooms rest, each look is a wake-up of its own, so looks are rarer. A stall below 700 ms may then go unnoticed. */
 const CALM_LOOK_MS = 250
 
 /** Returns a function that ends the watch. */

@@ -39,7 +39,7 @@ export class TabPlayer {
     return this.#rooms.length - 1
   }
 
-  /** Such a snapshot would seem to end a pause. */
+  /** Must be 0: the bench ends a pause when a snapshot arrives, even if the client cannot read it. */
   get unreadableSnapshots(): number {
     return sum(this.#rooms.map(({ stats }) => stats.checkFailures))
   }

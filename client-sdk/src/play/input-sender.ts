@@ -98,13 +98,14 @@ export class InputSender {
   /**
    * Continues on a new link. Sends inputs again that the server may not have, except those before tick `oldest`, which
    * would be too late. If another server took over, `committedTick` is the newest tick that it knows.
+   * `isFinal`: the client's newest snapshot was not provisional.
    */
   linkReplaced(nowMs: number, oldest: number, committedTick?: number, isFinal?: boolean): void {
     const { newestTick } = this.#sources.prediction.inputs
     const known = committedTick ?? Math.min(this.#knownTick, this.#receivedTick)
     this.#knownTick = committedTick ?? this.#knownTick
     this.gotFull()
-    // A new owner can build on a final snapshot of the tick that it continues from. Otherwise a link begins with a full one.
+    // A new link begins with a full snapshot, unless the client has the final snapshot of `committedTick`.
     if (!isFinal || this.#watches || this.#receivedTick !== committedTick) this.#receivedTick = -1
     this.#head.ackTick = -1
     this.sent.forget()

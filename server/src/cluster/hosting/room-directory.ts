@@ -39,7 +39,7 @@ export interface RoomGateOptions {
   readonly owned: (room: string) => RoomEpoch | undefined
   /** Whether this shard could continue a room if its owner dies. */
   readonly standsBy: (room: string) => boolean
-  /** Whether the room's shard answers. Undefined if clients connect there themselves, and so find out. */
+  /** Whether the room's shard answers. Undefined if it has an address of its own, where clients find that out. */
   readonly answers?: (place: Elsewhere) => Promise<boolean> | undefined
   readonly nowMs: () => number
   /** Calls a function after a delay. The returned function cancels the call. */

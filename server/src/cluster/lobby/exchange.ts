@@ -99,12 +99,12 @@ export class Exchange {
    */
   changed(operation?: Operation): void {
     if (operation !== undefined) this.#outbox.push(operation)
-    this.#doubt()
+    this.#dataChanged()
     this.#pushMs = Math.min(this.#pushMs, this.#nowMs + this.#options.limits.pushAfterMs)
   }
 
-  #doubt(): void {
-    this.#peers.doubt()
+  #dataChanged(): void {
+    this.#peers.dataChanged()
     this.#compareSoon()
   }
 
@@ -130,7 +130,7 @@ export class Exchange {
       this.refused++
       return
     }
-    if (message.type !== 'digest') this.#doubt()
+    if (message.type !== 'digest') this.#dataChanged()
     switch (message.type) {
       case 'digest':
         return this.#digestCame(peer, message)
@@ -166,8 +166,9 @@ export class Exchange {
 
   #digestCame(peer: Peer, digest: DigestMessage): void {
     this.#peers.heard(peer, digest)
-    this.#compareRoots(peer, digest)
-    peer.isLevel = this.#isLevelWith(digest)
+    const ownMaps = this.#entries.digest()
+    this.#compareRoots(peer, digest, ownMaps)
+    peer.isLevel = this.#isLevelWith(digest, ownMaps)
     if (!peer.isLevel) this.#compareSoon()
     if (digest.asks === 'nothing') return
     if (digest.asks === 'whole') return this.#sendWhole(peer)
@@ -253,10 +254,10 @@ export class Exchange {
     })
   }
 
-  #isLevelWith({ root, held, maps }: DigestMessage): boolean {
+  #isLevelWith({ root, held, maps }: DigestMessage, ownMaps: DigestMessage['maps']): boolean {
     const { log } = this.#state
     if (log.waiting > 0 || root !== this.#state.root || !log.isLevelWith(vectorOf(held))) return false
-    return textOf(maps) === textOf(this.#entries.digest())
+    return textOf(maps) === textOf(ownMaps)
   }
 
   #lacksSomethingOf(digest: DigestMessage): boolean {
@@ -267,9 +268,9 @@ export class Exchange {
     )
   }
 
-  #compareRoots(peer: Peer, digest: DigestMessage): void {
+  #compareRoots(peer: Peer, digest: DigestMessage, ownMaps: DigestMessage['maps']): void {
     const { life: self } = this.#options
-    const mine = new Map(this.#entries.digest().map((each) => [each.life, each]))
+    const mine = new Map(ownMaps.map((each) => [each.life, each]))
     for (const { life: shardId, version, root } of digest.maps) {
       const own = mine.get(shardId)
       if (own === undefined || root === '' || own.root === '' || own.version !== version || own.root === root) continue

@@ -71,7 +71,7 @@ export class Peers {
   }
 
   /** Call this when this shard's data may have changed. */
-  doubt(): void {
+  dataChanged(): void {
     for (const peer of this.#peers.values()) peer.isLevel = false
   }
 

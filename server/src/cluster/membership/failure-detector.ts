@@ -70,7 +70,7 @@ export class FailureDetector {
     for (const shardId of members) if (!this.#seen.has(shardId)) this.#seen.set(shardId, this.#fresh(nowMs))
   }
 
-  /** Call this when this voter answers a member's request for a lease. `passed` has not been given the last `uncountedMs` yet. */
+  /** Call this when this voter answers a member's request for a lease. `uncountedMs`: the time since the last call of `passed`. */
   asked(shardId: ShardId, { seq, gotSeq, leaselessMs }: AskMessage, nowMs: number, uncountedMs = 0): void {
     const seen = this.#seen.get(shardId)
     if (seen === undefined) return

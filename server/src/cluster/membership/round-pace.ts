@@ -4,11 +4,12 @@
  * Safety does not depend on the pace.
  */
 
-/** All three are multiples of `askEveryMs`. A calm shard asks three times within each lease. */
+// These three times are multiples of `askEveryMs`.
+/** A calm shard asks three times within each lease. */
 const CALM_EVERY = 2.5
-/** Long enough for voters to forget a silence. They count round trips for that. */
+/** How long rounds stay quick after trouble. Voters need many round trips before they trust a silent member again. */
 const QUICK_FOR = 50
-/** Below 1, because another shard's quick rounds do not arrive at exact intervals. */
+/** After this time, a calm shard joins a voter's round. It is below 1, because quick rounds may arrive a little early. */
 const JOIN_AFTER = 0.8
 
 export class RoundPace {
@@ -50,7 +51,7 @@ export class RoundPace {
     if (this.#isCalm) this.nextMs = this.#startedMs + CALM_EVERY * this.#everyMs
   }
 
-  /** A calm shard joins the round of a voter, because it is awake anyway. So one voter's haste spreads to the others. */
+  /** A calm shard joins the round of a voter, because it is awake anyway. So if one voter asks quickly, all do. */
   voterAsked(nowMs: number): void {
     if (this.calmForMs(nowMs) >= JOIN_AFTER * this.#everyMs) this.nextMs = Math.min(this.nextMs, nowMs)
   }

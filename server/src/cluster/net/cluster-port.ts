@@ -67,7 +67,7 @@ const RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024
 const PORT_TRIES = 32
 const NOTHING = new Uint8Array(0)
 
-/** Node looks up the address of each datagram, and sends it only after the running callback. An IP address needs neither. */
+/** Answers at once for an IP address. Node's own lookup is asynchronous, which would delay each datagram. */
 const lookup: SocketOptions['lookup'] = (host, options, done) => {
   const family = isIP(host)
   if (family === 0) lookUpName(host, options, done)

@@ -100,9 +100,9 @@ export class RoomStream {
     if (log.bytes > MAX_LOG_BYTES) this.#trimLog(nowMs)
   }
 
-  /** Whether `look` has nothing to do until the next tick, or until a standby changes. */
+  /** Whether the room rests, and `look` has nothing to do until the room or a standby changes. */
   get isQuiet(): boolean {
-    if (this.#mustChoose || this.#avoided.size > 0 || this.#fence === 'out') return false
+    if (!this.#isResting || this.#mustChoose || this.#avoided.size > 0 || this.#fence === 'out') return false
     if (this.#diverged !== undefined && this.#diverged.explainByMs !== Number.POSITIVE_INFINITY) return false
     for (const { state, isOpen, isKnowing, tick } of this.standbys.values())
       if (state !== 'holding' || !isOpen || !isKnowing || tick < this.#log.newest) return false

@@ -18,7 +18,7 @@ import { STANDBY_RULES, type StandbyRules } from './standby-rules.ts'
 
 const MOVED_MS = 30_000
 const MAX_MOVED = 10_000
-/** The timeouts of copies last seconds. */
+/** How often the timeouts of copies are checked. They last seconds, so this is often enough. */
 const COPIES_LOOK_MS = 700
 
 /** What a shard calls, besides running the protocol. */
@@ -28,7 +28,7 @@ export class Standby implements Protocol<StandbyMessage> {
   readonly #context: StandbyContext
   /** The rooms that run here, with their standbys. */
   readonly #rooms = new Map<string, RoomStream>()
-  /** Those of the rooms whose timeouts must be checked. A room is left out while its standbys have all ticks. */
+  /** Those of the rooms whose timeouts must be checked. A resting room is left out once its standbys have all ticks. */
   readonly #watched = new Set<RoomStream>()
   readonly #copies: RoomCopies
   readonly #ackedMessages: AckedMessages

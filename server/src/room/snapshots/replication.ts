@@ -343,7 +343,7 @@ export class Replication {
   }
 
   /**
-   * Spares a new connection its full frame, if its client still has the snapshot of the tick after which it connected.
+   * A new connection needs no full frame if its client already has the snapshot of the tick in its welcome.
    * After a takeover most clients do, and full frames for all would make the pause longer.
    */
   buildOn({ snapshots }: ServerPlayer, ackTick: number): void {
