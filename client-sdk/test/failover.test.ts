@@ -102,6 +102,20 @@ describe('a room whose shard dies', () => {
     expect(Math.min(...(lab.b.players[0]?.inputs ?? []).map(({ tick }) => tick))).toBe(committedTick + 1)
   })
 
+  it('dials at once if the next shard dies soon after it took over', async () => {
+    const lab = new PondShards()
+    await lab.play()
+    lab.a.die()
+    await lab.run(1_000)
+    lab.b.goOnFrom(lab.a, lab.a.tick, SECOND, 0)
+    await lab.run(1_000)
+    expect(lab.states.at(-1)?.state).toBe('connected')
+    const before = lab.states.length
+    lab.b.die()
+    await lab.run(100)
+    expect(lab.states[before]).toMatchObject({ state: 'reconnecting', attempt: 1, waitMs: 0 })
+  })
+
   it('can continue even after three seconds', async () => {
     const lab = new PondShards()
     const room = await lab.play()

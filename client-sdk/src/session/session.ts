@@ -310,6 +310,8 @@ export class Session {
   #changeLink(attempt: Attempt, handshake: Handshake, welcome: Welcome): void {
     const isMoved = attempt.plan.purpose === 'prepare' || this.#state.reason?.code === 'MOVED'
     const owner = this.reconnects.add(welcome.epoch, handshake.url, isMoved)
+    // The failures of an earlier server are no reason to wait when this one fails.
+    if (owner !== 'same') this.#attempts = 0
     if (attempt.plan.purpose === 'prepare') this.#isQuiet = true
     if (attempt === this.#aside) this.#aside = undefined
     this.#stopTrying(NOT_NEEDED)
