@@ -112,14 +112,13 @@ export class Faults {
     this.#stopped = true
     this.steps.stop()
     this.upgradeSteps.stop()
-    const { network, machines, shards, time, trace, hasAuthority, hasVersions } = this.#field
+    const { network, machines, shards, time, trace } = this.#field
     trace.add(time.now(), 'all faults end', -1)
     network.heal()
     network.weather = { ...LAN }
     for (const machine of machines) {
-      // With an authority even the last shard may be leaving, and a release may need this one for its majority. So each
-      // one that still leaves is started again.
-      if ((hasAuthority || hasVersions) && machine.process !== undefined) machine.process.isLeaving = false
+      // A shard that still leaves is started again. Others may drain at the same time, and then no majority is left.
+      if (machine.process !== undefined) machine.process.isLeaving = false
       if (machine.hung) machine.resume()
       if (machine.process === undefined && (machine.index < shards || machine.boot > 0)) machine.start()
     }
