@@ -142,7 +142,9 @@ export class RoomRunner {
     }
     const secretSeed = entropy()
     const begins = { secretSeed, publicSeed: hash32(secretSeed, entropy(), 0, 0) | 0 }
-    const room = this.makeRoom(id, hosted, begins, cluster, (made) => loop.add(made, game.tickRate))
+    const room = this.makeRoom(id, hosted, begins, cluster, (made, groupTicks) =>
+      loop.add(made, game.tickRate, 1, groupTicks),
+    )
     this.keep(room)
     // It counts as played once somebody joins. So a burst of new rooms does not delay the matches.
     room.time.handle.doze(1)
@@ -171,7 +173,7 @@ export class RoomRunner {
     { game, rules, tools }: HostedGame,
     begins: Pick<RoomOptions, 'secretSeed' | 'publicSeed' | 'clusterOffsetMs'>,
     cluster: Partial<ClusterRoom> | undefined,
-    schedule: (room: TickedRoom) => TickHandle,
+    schedule: (room: TickedRoom, groupTicks: number) => TickHandle,
   ): ServerRoom {
     const { travels, log } = this.parts
     const { timer, clusterMs, roomOptions } = this.options

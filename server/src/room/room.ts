@@ -94,14 +94,15 @@ export class ServerRoom implements TickedRoom {
     rules: UntypedRules,
     tools: WireTools,
     options: RoomOptions & { readonly saves?: Saves | undefined },
-    schedule: (room: TickedRoom) => TickHandle,
+    schedule: (room: TickedRoom, groupTicks: number) => TickHandle,
   ) {
     const { id, log, standby, spectators } = options
     const { ranking, boards } = options.saves ?? {}
     this.id = id
     this.options = options
     const match = new Match(game, options, rules.interest === undefined ? 0 : staleTicksOf(game, rules.interest))
-    const time = new RoomTime(schedule(this), options)
+    const groupTicks = (rules.groupsTicks ?? options.groupsTicks) === true ? groupTicksOf(game) : 1
+    const time = new RoomTime(schedule(this, groupTicks), options)
     const checks = new GameChecks(game, rules, options)
     const hooks = new Hooks(rules, checks, options)
     const end = new RoomEnd(options)
@@ -128,7 +129,6 @@ export class ServerRoom implements TickedRoom {
     this.inbox = new MessageInbox(match, hooks, time, changes, options)
     const { feed, inbox, replication, timers, effects, events } = this
     const commit = standby && new OutputCommit(standby, all)
-    const groupTicks = (rules.groupsTicks ?? options.groupsTicks) === true ? groupTicksOf(game) : 1
     this.groups = new TickGroups(groupTicks, time, all, rules.groupsTicks === true ? undefined : inbox)
     const news = new RoomNews({ match, time, players: all, changes, feed, groups: this.groups }, options)
     const arrived = new ArrivedInputs(2 * game.maxPlayers, options.clock)

@@ -10,6 +10,7 @@ import { LogHistogram } from './log-histogram.ts'
 import { type EntryKeeper, LoopEntry, type TickedRoom, type TickHandle } from './loop-entry.ts'
 import { LostTicks } from './lost-ticks.ts'
 import { mainRoom } from './main-room.ts'
+import { firstDueInPair } from './pairs.ts'
 import { EMPTY_PATIENCE_MS, Schedule, type Timeline } from './schedule.ts'
 import type { TickTimer } from './tick-timer.ts'
 import { WakeQueue } from './wake-queue.ts'
@@ -165,9 +166,9 @@ export class TickLoop {
   /**
    * Runs `room` at `rate` ticks per second. The first tick comes within one interval, in the middle of the widest gap
    * between the ticks of played rooms. If all gaps are too narrow for another wake-up, the room ticks at the same moment
-   * as some other rooms.
+   * as some other rooms. A room that can run `groupTicks` ticks at once may get a partner instead: see `pairs.ts`.
    */
-  add(room: TickedRoom, rate: number, firstTick = 1): TickHandle {
+  add(room: TickedRoom, rate: number, firstTick = 1, groupTicks = 1): TickHandle {
     if (!(rate > 0 && rate <= 1000)) {
       throw new NetError(
         'BAD_ARGUMENT',
@@ -176,7 +177,9 @@ export class TickLoop {
       )
     }
     const nowMs = this.#timer.nowMs()
-    const firstDueMs = nowMs + phaseInWidestGap(this.#played.entries, nowMs, 1000 / rate, this.#main)
+    const firstDueMs =
+      firstDueInPair(this.#played.entries, rate, groupTicks, nowMs) ??
+      nowMs + phaseInWidestGap(this.#played.entries, nowMs, 1000 / rate, this.#main)
     const timeline = { tickZeroMs: firstDueMs - (firstTick * 1000) / rate, nextTick: firstTick }
     const entry = new LoopEntry(room, new Schedule(rate, timeline), this.#keeper)
     this.#place(entry)

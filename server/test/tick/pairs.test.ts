@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest'
+import { TickLoop } from '../../src/tick/tick-loop.ts'
+import { BusyMachine } from './busy-machine.ts'
+
+/** Opens rooms one after another, and watches them for a second. */
+function play(count: number, tickMs: number, groupTicks = 3) {
+  const machine = new BusyMachine()
+  const loop = new TickLoop(machine, { onFailure() {} })
+  const rooms = Array.from({ length: count }, () => {
+    const room = {
+      ticks: 0,
+      lateMs: 0,
+      tick(_tick: number, lateMs: number) {
+        room.ticks++
+        room.lateMs = lateMs
+        machine.work(tickMs)
+      },
+      timelineShifted() {},
+    }
+    const handle = loop.add(room, 60, 1, groupTicks)
+    handle.group(groupTicks)
+    machine.pass(107)
+    return Object.assign(room, { moment: (handle.dueMs(3) % 50).toFixed(1) })
+  })
+  for (const room of rooms) room.ticks = 0
+  machine.wakes = 0
+  machine.pass(1_000)
+  return { rooms, wakes: machine.wakes, moments: new Set(rooms.map(({ moment }) => moment)).size }
+}
+
+it('eight light rooms with groups wake the process as often as four, and the older four do not wait', () => {
+  const { rooms, wakes } = play(8, 0.1)
+  expect(wakes).toBe(80)
+  expect(rooms.map(({ ticks }) => ticks)).toEqual(Array(8).fill(60))
+  expect(rooms.map(({ lateMs }) => lateMs.toFixed(1)).join()).toBe('0.2,0.2,0.2,0.2,0.5,0.5,0.5,0.5')
+})
+
+it.each([
+  ['four rooms', 4, 0.1, 3],
+  ['heavy rooms', 6, 2.1, 3],
+  ['rooms that cannot group their ticks', 8, 0.1, 1],
+])('%s each keep a moment of their own', (_name, count, tickMs, groupTicks) => {
+  expect(play(count, tickMs, groupTicks).moments).toBe(count)
+})
+
+it('a pair gets no third room', () => {
+  expect(play(12, 0.1).moments).toBe(6)
+})
