@@ -50,9 +50,24 @@ describe('a simulated cluster', () => {
   it('counts a match as lost if its shard is cut off while the others found a new cluster', {
     tags: ['long'],
   }, async () => {
-    const result = await runSimulation(settingsOf(575, anything))
+    const result = await runSimulation({
+      ...settingsOf(1, { shards: 3, minutes: undefined, faults: ['duplicate'] }),
+      script: ({ time, network, machines, play }) =>
+        time.at(6_000, () => {
+          const owner = machines.findIndex(({ process }) => process?.played.running.has('match-1'))
+          const others = machines.slice(0, 3).filter(({ index }) => index !== owner)
+          for (const place of [...others.map(({ index }) => index), ...play.places]) {
+            network.cut(owner, place)
+            network.cut(place, owner)
+          }
+          for (const machine of others) {
+            machine.crash('crashes')
+            machine.start()
+          }
+        }),
+    })
     expect(result.violations).toEqual([])
-    expect(result.matchesLost, 'no match was lost: choose another seed').toBeGreaterThan(0)
+    expect(result.matchesLost).toBeGreaterThan(0)
   })
 
   it('has the same trace for the same seed, and another for another seed', { tags: ['long'] }, async () => {

@@ -52,6 +52,8 @@ export interface RunSettings {
   readonly holders?: number
   /** Whether to play real matches as well, true by default. A run without them is much faster. */
   readonly isPlayed?: boolean
+  /** Causes faults by hand, for a case that few seeds reach. It is called when the random faults begin. */
+  readonly script?: (run: Pick<Run, 'time' | 'network' | 'machines' | 'play'>) => void
 }
 
 export interface RunResult extends PlayCounts {
@@ -222,6 +224,7 @@ class Run {
       storeFaults?.start(STORE_FAULT_GAPS_MS[this.#random.int(0, 2)] ?? 0, faultsEndMs)
     await this.#passUntil(CALM_MS)
     this.faults.start()
+    this.settings.script?.(this)
     this.releases?.start(faultsEndMs)
     await this.#passUntil(faultsEndMs)
     this.faults.heal()
