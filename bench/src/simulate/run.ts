@@ -200,7 +200,9 @@ class Run {
       )
     }
     const { isPlayed = !hasSaves, rules = TRUE_RULES } = settings
-    const ground = { time, trace, network, invariants, machines, shards, isPlayed, hasFaults, isCalm: seed % 3 === 0 }
+    const { wildClocks } = this.faults
+    const isCalm = seed % 3 === 0
+    const ground = { time, trace, network, invariants, machines, shards, isPlayed, hasFaults, isCalm, wildClocks }
     this.play = new Play(ground, new SeededRandom(this.#random.uint32()))
     if (openSqlite !== undefined) {
       const play = new CoinPlay({ ...ground, rules, openSqlite }, new SeededRandom(this.#random.uint32()))

@@ -42,6 +42,8 @@ export interface PlayOptions {
   readonly hasFaults: boolean
   /** If true, players mostly wait, and the rooms' timer is slow. So the rooms rest. */
   readonly isCalm: boolean
+  /** True if the machines' clocks run several percent too fast or too slow. */
+  readonly wildClocks: boolean
 }
 
 export interface PlayCounts {
@@ -73,6 +75,8 @@ export interface PlayCounts {
 }
 
 const PLAYERS = 2
+/** A client's tick may differ from its room's by this many. */
+const FAR_TICKS = 30
 const FIRST_JOIN_MS = 1_500
 const BEAT_MS = 450
 const CALM_BEAT_MS = 7_450
@@ -249,9 +253,11 @@ export class Play implements PlayGround {
       const { serverTick, droppedPresses } = room.stats
       const refusedPresses = this.#refused(player)
       const { tick } = core.forRules
-      if (tick - serverTick > 30) wrong.push(`${who} is at tick ${serverTick}, but the room at ${tick}`)
+      if (tick - serverTick > FAR_TICKS) wrong.push(`${who} is at tick ${serverTick}, but the room at ${tick}`)
       // A resting room stores the snapshots of skipped ticks only when it wakes up.
-      const ints = core.match.history.find(serverTick <= tick ? Math.min(serverTick, core.match.tick) : serverTick)
+      // A resting client counts ticks by its own clock, so it gets ahead of a shard whose clock is far too slow.
+      const mayBeAt = tick + (this.#options.wildClocks && core.time.handle.restedTick >= 0 ? FAR_TICKS : 0)
+      const ints = core.match.history.find(serverTick <= mayBeAt ? Math.min(serverTick, core.match.tick) : serverTick)
       if (ints === undefined) return void wrong.push(`${who} is at tick ${serverTick}, which ${roomId} does not have`)
       const [truth, seen] = [tallyText(tallyWorld(core.match.sim.world, ints)), tallyText(room.debug.server)]
       if (truth !== seen)
