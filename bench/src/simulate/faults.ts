@@ -117,7 +117,7 @@ export class Faults {
     network.heal()
     network.weather = { ...LAN }
     for (const machine of machines) {
-      // A shard that still leaves is started again. Others may drain at the same time, and then no majority is left.
+      // A leaving shard will start again, because the cluster may need it for a majority.
       if (machine.process !== undefined) machine.process.isLeaving = false
       if (machine.hung) machine.resume()
       if (machine.process === undefined && (machine.index < shards || machine.boot > 0)) machine.start()

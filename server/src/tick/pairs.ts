@@ -4,15 +4,16 @@
  */
 import type { Schedule } from './schedule.ts'
 
-/** Fewer rooms may each take much time, and save little. More rooms keep the process awake anyway. */
+/** With fewer played rooms than this, pairs save little. */
 const LEAST_ROOMS = 4
+/** With this many played rooms, the process is mostly awake anyway. */
 const MOST_ROOMS = 16
 /** A room whose ticks take longer than this gets no partner. */
 const LIGHT_MS = 2
 /** The new room is due this much later, so that it never delays the older one. */
 const BEHIND_MS = 0.001
 
-/** Returns when tick 1 of a new room must be due, so that its groups end with those of a played room without a partner. */
+/** Finds a partner for a new room, and returns when the new room's tick 1 is due. Undefined: there is no partner. */
 export function firstDueInPair(
   played: readonly { readonly schedule: Schedule }[],
   rate: number,

@@ -254,9 +254,9 @@ export class Play implements PlayGround {
       const refusedPresses = this.#refused(player)
       const { tick } = core.forRules
       if (tick - serverTick > FAR_TICKS) wrong.push(`${who} is at tick ${serverTick}, but the room at ${tick}`)
-      // A resting room stores the snapshots of skipped ticks only when it wakes up.
       // A resting client counts ticks by its own clock, so it gets ahead of a shard whose clock is far too slow.
       const mayBeAt = tick + (this.#options.wildClocks && core.time.handle.restedTick >= 0 ? FAR_TICKS : 0)
+      // A resting room stores the snapshots of skipped ticks only when it wakes up.
       const ints = core.match.history.find(serverTick <= mayBeAt ? Math.min(serverTick, core.match.tick) : serverTick)
       if (ints === undefined) return void wrong.push(`${who} is at tick ${serverTick}, which ${roomId} does not have`)
       const [truth, seen] = [tallyText(tallyWorld(core.match.sim.world, ints)), tallyText(room.debug.server)]
