@@ -10,11 +10,10 @@ import { LogHistogram } from './log-histogram.ts'
 import { type EntryKeeper, LoopEntry, type TickedRoom, type TickHandle } from './loop-entry.ts'
 import { LostTicks } from './lost-ticks.ts'
 import { mainRoom } from './main-room.ts'
-import { firstDueInPair } from './pairs.ts'
+import { firstTickInMs, Placement } from './placement.ts'
 import { EMPTY_PATIENCE_MS, Schedule, type Timeline } from './schedule.ts'
 import type { TickTimer } from './tick-timer.ts'
 import { WakeQueue } from './wake-queue.ts'
-import { phaseInWidestGap } from './widest-gap.ts'
 
 export type { TickedRoom, TickHandle }
 
@@ -74,6 +73,7 @@ export class TickLoop {
   readonly #empty = new WakeQueue<LoopEntry>()
   /** Played rooms that rest. They have a queue of their own, because the loop looks through the other played rooms. */
   readonly #resting = new WakeQueue<LoopEntry>()
+  readonly #placement = new Placement()
   #cancelWake: (() => void) | undefined
   #wakeMs = Number.POSITIVE_INFINITY
   #running = false
@@ -164,9 +164,8 @@ export class TickLoop {
   }
 
   /**
-   * Runs `room` at `rate` ticks per second. The first tick comes within one interval, in the middle of the widest gap
-   * between the ticks of played rooms. If all gaps are too narrow for another wake-up, the room ticks at the same moment
-   * as some other rooms. A room that can run `groupTicks` ticks at once may get a partner instead: see `pairs.ts`.
+   * Runs `room` at `rate` ticks per second. The first tick comes within one interval. If the room can run `groupTicks`
+   * ticks at once, it comes within that many. See `placement.ts`.
    */
   add(room: TickedRoom, rate: number, firstTick = 1, groupTicks = 1): TickHandle {
     if (!(rate > 0 && rate <= 1000)) {
@@ -177,11 +176,11 @@ export class TickLoop {
       )
     }
     const nowMs = this.#timer.nowMs()
-    const firstDueMs =
-      firstDueInPair(this.#played.entries, rate, groupTicks, nowMs) ??
-      nowMs + phaseInWidestGap(this.#played.entries, nowMs, 1000 / rate, this.#main)
+    const neighbours = this.#placement.neighbours(this.#played.entries, nowMs)
+    const firstDueMs = nowMs + firstTickInMs({ rate, groupTicks }, neighbours, nowMs, this.#main?.schedule)
     const timeline = { tickZeroMs: firstDueMs - (firstTick * 1000) / rate, nextTick: firstTick }
     const entry = new LoopEntry(room, new Schedule(rate, timeline), this.#keeper)
+    this.#placement.opened(entry.schedule, nowMs)
     this.#place(entry)
     return entry
   }
@@ -325,6 +324,7 @@ export class TickLoop {
     this.#resting.delete(entry)
     this.#empty.delete(entry)
     if (entry.state === 'running') this.#put(entry)
+    else if (entry.state === 'removed') this.#placement.closed(entry.schedule)
     this.#arm()
     return this.#pausedMs === undefined
   }

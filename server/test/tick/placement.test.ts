@@ -20,7 +20,7 @@ function play(count: number, tickMs: number, groupTicks = 3) {
     const handle = loop.add(room, 60, 1, groupTicks)
     handle.group(groupTicks)
     machine.pass(107)
-    return Object.assign(room, { moment: (handle.dueMs(3) % 50).toFixed(1) })
+    return Object.assign(room, { moment: ((handle.dueMs(3) + 0.01) % 50).toFixed(1) })
   })
   for (const room of rooms) room.ticks = 0
   machine.wakes = 0
@@ -45,4 +45,48 @@ it.each([
 
 it('a pair gets no third room', () => {
   expect(play(12, 0.1).moments).toBe(6)
+})
+
+/** A loop whose new rooms are empty, as on a server. */
+function emptyRooms() {
+  const machine = new BusyMachine()
+  const loop = new TickLoop(machine, { onFailure() {} })
+  const open = (groupTicks = 1) => {
+    const handle = loop.add({ tick() {}, timelineShifted() {} }, 60, 1, groupTicks)
+    handle.doze(1)
+    return handle
+  }
+  return { machine, open }
+}
+
+it.each([
+  [8, 1, 0, '1,1,1,1,1,1,1,1'],
+  [24, 1, 0, '3,3,3,3,3,3,3,3'],
+  [8, 3, 0, '2,2,2,2'],
+  [8, 3, 4, '2,2,2,2'],
+  [8, 1, 2, '1,1,1,1,1,1,1,1'],
+])(
+  '%i rooms that open at once spread evenly (groups of %i, %i have players)',
+  (count, groupTicks, played, expected) => {
+    const { machine, open } = emptyRooms()
+    machine.pass(1.01)
+    const crowds = new Map<string, number>()
+    for (let n = 0; n < count; n++) {
+      const handle = open(groupTicks)
+      if (n < played) handle.rouse()
+      const moment = (handle.dueMs(1) % ((groupTicks * 1000) / 60)).toFixed(1)
+      crowds.set(moment, (crowds.get(moment) ?? 0) + 1)
+    }
+    expect([...crowds.values()].join()).toBe(expected)
+  },
+)
+
+it.each(['is closed', 'stays empty'])('a new room that %s gives up its moment', (fate) => {
+  const { machine, open } = emptyRooms()
+  open().rouse()
+  const unused = open()
+  if (fate === 'is closed') unused.remove()
+  else machine.pass(11_000)
+  const ticksApart = ((open().dueMs(1) - unused.dueMs(1)) * 60) / 1000
+  expect(ticksApart).toBeCloseTo(Math.round(ticksApart))
 })
