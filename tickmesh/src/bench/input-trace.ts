@@ -2,7 +2,15 @@
  * Observes both ends of a client's link, and records when the client sent the input of each tick and when the server
  * received it.
  */
-import { ByteReader, type CompiledGame, createInputHead, INPUT, InputCodec, InputRing } from '@tickmesh/shared/internal'
+import {
+  ByteReader,
+  type CompiledGame,
+  createInputHead,
+  holdTicks,
+  INPUT,
+  InputCodec,
+  InputRing,
+} from '@tickmesh/shared/internal'
 
 const RING = 256
 
@@ -11,8 +19,10 @@ export class InputTrace {
   readonly madeMs: number[] = []
   /** An input that was left out arrives with the earlier one that holds. */
   readonly arrivedMs: number[] = []
-  /** The tick of the newest input that has arrived, if it holds. */
-  private heldTick = Number.POSITIVE_INFINITY
+  /** The tick of the newest input that has arrived. */
+  private newestTick = -1
+  /** That input holds until just before this tick. If the client skips later ticks, their inputs are missing. */
+  private holdEndTick = -1
   private readonly sent: Reading
   private readonly received: Reading
 
@@ -29,10 +39,11 @@ export class InputTrace {
 
   onArrive(bytes: Uint8Array, nowMs: number, nearTick: number): void {
     this.received.each(bytes, nearTick, (tick) => {
-      for (let leftOut = this.heldTick + 1; leftOut < tick; leftOut++)
-        this.arrivedMs[leftOut] ??= this.arrivedMs[this.heldTick] ?? nowMs
+      for (let leftOut = this.newestTick + 1; leftOut < Math.min(tick, this.holdEndTick); leftOut++)
+        this.arrivedMs[leftOut] ??= this.arrivedMs[this.newestTick] ?? nowMs
       this.arrivedMs[tick] ??= nowMs
-      this.heldTick = this.received.head.holds ? tick : Number.POSITIVE_INFINITY
+      this.newestTick = tick
+      this.holdEndTick = tick + this.received.heldTicks(tick)
     })
   }
 }
@@ -42,15 +53,22 @@ export class InputTrace {
  * inputs that are new.
  */
 class Reading {
+  private readonly game: CompiledGame
   private readonly codec: InputCodec
   private readonly ring: InputRing
-  readonly head
+  private readonly head
   private readonly reader = new ByteReader()
 
   constructor(game: CompiledGame) {
+    this.game = game
     this.codec = new InputCodec(game)
     this.ring = new InputRing(game, RING)
     this.head = createInputHead(game)
+  }
+
+  /** For how many ticks an input of the last message counts. */
+  heldTicks(tick: number): number {
+    return this.head.holds ? holdTicks(this.game, this.ring, this.ring.find(tick)) : 1
   }
 
   each(bytes: Uint8Array, nearTick: number, visit: (tick: number) => void): void {
