@@ -20,7 +20,7 @@ import type { CompiledGame, ShapeOf } from '@tickmesh/shared/internal'
 const place = () => fixed(-1024, 1024, 1 / 256)
 const speed = () => fixed(-256, 256, 1 / 1024)
 
-export function makePond(predict: Predict = 'own', tickRate = 60) {
+export function makePond(predict: Predict = 'own', tickRate = 60, maxShots = 64) {
   return defineGame({
     id: 'pond',
     tickRate,
@@ -53,7 +53,7 @@ export function makePond(predict: Predict = 'own', tickRate = 60) {
         },
       },
       shot: {
-        max: 64,
+        max: maxShots,
         fields: { x: place(), y: place(), vx: speed(), life: int(0, 100) },
         motion: linear(['x', 'vx']),
         step(shot, _input, ctx) {

@@ -7,6 +7,8 @@ import { drawnUnits, leave, play } from './play.ts'
 
 /** V8 frees the memory of collected ArrayBuffers on another thread. */
 const SWEEP_MS = 300
+/** In this time without snapshots, clients predict as far as they can. */
+const STALL_MS = 1_200
 
 async function answer(order: Order): Promise<Reports> {
   switch (order.order) {
@@ -31,6 +33,9 @@ async function answer(order: Order): Promise<Reports> {
       const { rss, arrayBuffers } = process.memoryUsage()
       return { report: 'usage', usage: { residentBytes: rss, reservedBytes: arrayBuffers }, drawn: drawnUnits() }
     }
+    case 'stall':
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, STALL_MS)
+      return { report: 'done' }
     case 'stop':
       return process.exit(0)
   }

@@ -10,9 +10,16 @@ import { finish, heading, judged, progress, table } from '../report.ts'
 import type { Herd } from './herd-game.ts'
 import { type Builds, buildAll, type Measured, type Players, startPage, startProcess } from './players.ts'
 
-const HERDS: Readonly<Record<string, Herd & { readonly goalMb?: number }>> = {
+interface Case extends Herd {
+  readonly goalMb?: number
+  /** The server stands still just before the memory is read. */
+  readonly stalls?: boolean
+}
+
+const HERDS: Readonly<Record<string, Case>> = {
   none: { max: 1_600, alive: 0, goalMb: 3 },
   few: { max: 16_384, alive: 100, goalMb: 20 },
+  stalled: { max: 16_384, alive: 100, goalMb: 20, stalls: true },
   full: { max: 1_600, alive: 1_600 },
   shrunk: { max: 4_096, alive: 100, wasFull: true },
 }
@@ -51,7 +58,7 @@ async function meter(of: Measured, clients: number): Promise<() => Promise<Cost 
   }
 }
 
-async function measure(herd: Herd, { clients, seconds }: Plan, builds: Builds): Promise<{ client: Cost; room: Cost }> {
+async function measure(herd: Case, { clients, seconds }: Plan, builds: Builds): Promise<{ client: Cost; room: Cost }> {
   const { script } = builds
   const server = await startProcess('server', builds)
   let players: Players | undefined
@@ -65,7 +72,8 @@ async function measure(herd: Herd, { clients, seconds }: Plan, builds: Builds): 
     const [ofClient, ofRoom] = await Promise.all([meter(players, clients), meter(server, clients)])
     await players.play({ port, max: herd.max, clients })
     await sleep(seconds * 1000 - CPU_MS)
-    const [{ drawn, ...client }, { drawn: _, ...room }] = await Promise.all([ofClient(), ofRoom()])
+    const stall = herd.stalls && sleep(CPU_MS / 2).then(() => server.child.ask('done', { order: 'stall' }))
+    const [{ drawn, ...client }, { drawn: _, ...room }] = await Promise.all([ofClient(), ofRoom(), stall])
     if (drawn !== herd.alive)
       throw new Error(`a client drew ${drawn} units instead of ${herd.alive}. Try more --seconds, or fewer --clients.`)
     return { client, room }
@@ -101,7 +109,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const rows = [['alive / max', '', 'resident, MB', 'reserved, MB', 'CPU, ms a second']]
   const results: Record<string, Record<string, Cost>> = {}
   for (const { name, herd } of herds) {
-    const title = `${herd.alive} / ${herd.max}${herd.wasFull === true ? ', was full' : ''}`
+    const title = `${herd.alive} / ${herd.max}${herd.wasFull === true ? ', was full' : ''}${herd.stalls === true ? ', after a stall' : ''}`
     progress(title)
     const { client: node, room } = await measure(herd, plan, { ...builds, script: undefined })
     const page = builds.script === undefined ? {} : { chromium: (await measure(herd, plan, builds)).client }

@@ -12,7 +12,7 @@ export interface Usage {
 export type Order =
   | { readonly order: 'serve'; readonly herd: Herd }
   | { readonly order: 'play'; readonly visit: Visit }
-  | { readonly order: 'leave' | 'cpu' | 'usage' | 'stop' }
+  | { readonly order: 'leave' | 'cpu' | 'usage' | 'stall' | 'stop' }
 
 export type Reports =
   | { readonly report: 'ready' | 'done' }

@@ -44,6 +44,8 @@ const KEPT_INPUTS_S = 2
 /** The results of this many more ticks than a rollback needs are kept, because snapshots may arrive late. */
 const SPARE_TICKS = 8
 const LEAST_ROLLBACK_TICKS = 64
+/** A world of more integers than this is large: its copies for all ticks of a stall could take 16 MB. */
+const LARGE_INTS = 2 ** 16
 
 /** Returns how many ticks may be simulated again: by default half a second, but at least 64 ticks. */
 function rollbackTicks(tickRate: number, delayTicks: number, asked: number | undefined): number {
@@ -81,7 +83,7 @@ const MAX_INPUT_DELAY_TICKS = 30
 
 export class Prediction {
   readonly inputs: InputRing
-  /** The world after each simulated tick, from a little before the newest snapshot on. */
+  /** The world after simulated ticks, from a little before the newest snapshot on. See `#keptEvery`. */
   readonly results: SnapshotRing
   readonly counts: PredictionCounts = {
     rollbacks: 0,
@@ -114,6 +116,8 @@ export class Prediction {
     this.#sim.world.ints[type.base + COLUMN_OWNER * type.rows + row] === this.#sim.seat
   readonly #frames: SnapshotSource
   readonly #repeatTest: RepeatTest | undefined
+  /** Only the result of every n-th tick after a snapshot is kept. A snapshot of another tick is simulated again. */
+  readonly #keptEvery: number
   /** The tick of the newest snapshot that arrived, and of the newest one that was compared with the prediction. */
   #snapshotTick = -1
   #takenTick = -1
@@ -145,6 +149,8 @@ export class Prediction {
     this.#smoothing = options.smoothing
     const { repeatTicks = development ? 1 : 0 } = options
     if (Test !== undefined && repeatTicks > 0) this.#repeatTest = new Test(this.#sim, this.results, repeatTicks)
+    const readsAll = game.predict === 'near' || repeatTicks > 0
+    this.#keptEvery = readsAll || game.worldInts <= LARGE_INTS ? 1 : game.ticksPerSnapshot
   }
 
   /** The worlds in which steps run. They need the room's level, and its revision of the physics. */
@@ -199,7 +205,9 @@ export class Prediction {
 
   #computeTick(tick: number): void {
     this.#simulate(tick)
-    this.results.put(tick, this.#sim.world.ints)
+    // An earlier result of this tick is out of date, so it must be replaced.
+    if ((tick - this.#takenTick) % this.#keptEvery === 0 || this.results.find(tick) !== undefined)
+      this.results.put(tick, this.#sim.world.ints)
   }
 
   #record(tick: number, latch: InputLatch, shown: ViewStamp): void {
@@ -245,9 +253,14 @@ export class Prediction {
   /** Simulates `tick`. It must be the next tick after the last simulated one. */
   readonly #simulate = (tick: number): void => this.#stepWithInputs(this.#sim, tick)
 
+  /** The input that the server will use in `tick`, or -1. That of `fillIn` comes too late. */
+  #slotInTime(tick: number): number {
+    return tick === this.#refusedTick ? -1 : this.inputs.find(tick)
+  }
+
   #stepWithInputs(sim: Simulation, tick: number): void {
     const { inputs } = this
-    const slot = inputs.find(tick)
+    const slot = this.#slotInTime(tick)
     sim.inputs.clear()
     if (slot >= 0) {
       sim.setLevels(sim.seat, inputs.rows, inputs.rowOffset(slot))
@@ -262,7 +275,9 @@ export class Prediction {
   #applyPresses(sim: Simulation, tick: number, order: PressOrder): void {
     const { inputs } = this
     let pressSlot = order.slotFor(tick, sim.world.ints)
-    while (pressSlot >= 0 && (inputs.ticks[pressSlot] ?? tick) <= this.#refusedTick) {
+    // Only a snapshot can show that the server has missed a press. Until then, the press stays as it was predicted.
+    const refusedTick = Math.min(this.#refusedTick, this.#takenTick)
+    while (pressSlot >= 0 && (inputs.ticks[pressSlot] ?? tick) <= refusedTick) {
       sim.applyPresses(sim.seat, inputs.rows, inputs.rowOffset(pressSlot), true)
       pressSlot = order.slotFor(tick, sim.world.ints)
     }
@@ -321,8 +336,8 @@ export class Prediction {
 
   #takeIn(tick: number, snapshot: Int32Array): void {
     const confirmed = this.#frames.find(this.#takenTick)
-    // After a failover, snapshots may go back to a tick whose result was dropped. That correction slides, too.
-    const goesBack = tick < this.#takenTick && tick > this.tick - KEPT_TICKS
+    // A correction also slides if the tick's result was not kept, as when snapshots go back after a failover.
+    const wasSimulated = tick <= this.tick && tick > this.tick - KEPT_TICKS
     this.#takenTick = tick
     this.results.neededFrom = tick - SPARE_TICKS
     const predicted = this.results.find(tick)
@@ -343,10 +358,11 @@ export class Prediction {
       this.#events?.onSimulated(this.#sim.events, tick + 1, this.tick)
       this.counts.resimulatedTicks += this.tick - tick
     }
-    if (predicted === undefined && !goesBack) return
+    if (!wasSimulated) return
     const slides = USES_PHYSICS && this.#game.predict === 'near' ? this.#isOwn : this.#isPredicted
     const moved = this.#smoothing.onCorrection(this.#before, this.#sim.world.ints, slides, this.#isOwn, confirmed)
     if (moved === 0) return
+    if (predicted === undefined) this.counts.rollbacks++
     this.counts.corrections++
     if (this.#smoothing.ownMoved > 0) this.counts.ownCorrections++
   }
@@ -364,7 +380,7 @@ export class Prediction {
     const { seatBase, seatRows, levels } = game
     const firstLevel = seatBase + SEAT_LEVELS * seatRows
     const endOfLevels = firstLevel + levels.length * seatRows
-    const levelsAreSet = this.inputs.find(tick + 1) >= 0
+    const levelsAreSet = this.#slotInTime(tick + 1) >= 0
     for (let at = HEADER_TICK; ; ) {
       at = firstDifference(game, predicted, snapshot, at + 1)
       if (at < 0) return true

@@ -79,6 +79,54 @@ describe('prediction', () => {
     expect([display.smoothing.size, display.smoothing.lastCorrection]).toEqual([1, 30])
   })
 
+  it.each([3, 4])(
+    'keeps few results of a large world, and a correction %i ticks after a snapshot slides',
+    async (ticks) => {
+      const game = makePond('own', 60, 16_000)
+      const lab = new PondLab({}, game)
+      const { client, link } = await lab.join({ development: false })
+      await lab.run(500)
+      link.dead = true
+      await lab.run(1500)
+      const { prediction, snapshots, display } = client
+      const ahead = Array.from(
+        { length: prediction.tick - snapshots.newestTick },
+        (_, n) => snapshots.newestTick + 1 + n,
+      )
+      expect([ahead.length, ahead.filter((tick) => prediction.results.find(tick)).length]).toEqual([64, 21])
+      const snapshot = snapshots.newest.slice()
+      snapshot[game.entities[0].fields.find(({ name }) => name === 'x').offset] += 30 * 256
+      // The later snapshots agree with the first, so no result from before it may be compared with them.
+      for (const later of [0, 2, 3]) prediction.onSnapshot(snapshots.newestTick + ticks + later, snapshot)
+      expect(display.smoothing.lastCorrection).toBe(30)
+      expect(prediction.counts).toMatchObject({ rollbacks: 1, corrections: 1 })
+    },
+  )
+
+  it.each(['a shot', 'a turn'])(
+    'does not correct %s when snapshots come after a stall, and no input was lost',
+    async (act) => {
+      const lab = new PondLab()
+      const move = { x: 0.1, y: 0 }
+      const { room, client, host } = await lab.join({ sample: () => ({ move }) })
+      await lab.run(1000)
+      const held: Uint8Array[] = []
+      const { onFrame } = client
+      client.onFrame = (bytes) => held.push(bytes.slice()) > 0
+      // Something else changes, so that each snapshot is simulated again.
+      await lab.join({ sample: () => ({ move: { x: Math.sin(lab.scheduler.now()), y: 0 } }) })
+      while (client.prediction.tick < client.snapshots.newestTick + 60) await lab.run(2)
+      if (act === 'a shot') room.press('fire')
+      const lastTick = client.snapshots.newestTick + 64
+      await lab.run(850)
+      if (act === 'a turn') move.x = -1
+      const { counts } = client.prediction
+      for (const bytes of held) if (client.snapshots.newestTick + 3 <= lastTick) onFrame.call(client, bytes, host.now())
+      expect(room.stats.stalls).toBeGreaterThan(0)
+      expect([counts.ownCorrections, room.stats.eventsWithdrawn]).toEqual([0, 0])
+    },
+  )
+
   it("hands its own shots over to the server's by their keys, without a jump", async () => {
     const lab = new PondLab()
     const { room } = await lab.join({ up: { delayMs: 60 }, down: { delayMs: 60 } })
