@@ -7,7 +7,7 @@ import { drawnUnits, leave, play } from './play.ts'
 
 /** V8 frees the memory of collected ArrayBuffers on another thread. */
 const SWEEP_MS = 300
-/** In this time without snapshots, clients predict as far as they can. */
+/** The server stands still for this long, so that clients predict as far ahead as they can. */
 const STALL_MS = 1_200
 
 async function answer(order: Order): Promise<Reports> {

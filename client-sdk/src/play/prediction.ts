@@ -116,7 +116,7 @@ export class Prediction {
     this.#sim.world.ints[type.base + COLUMN_OWNER * type.rows + row] === this.#sim.seat
   readonly #frames: SnapshotSource
   readonly #repeatTest: RepeatTest | undefined
-  /** Only the result of every n-th tick after a snapshot is kept. A snapshot of another tick is simulated again. */
+  /** To save memory, `results` keeps only every n-th tick. If a snapshot has another tick, the client simulates again. */
   readonly #keptEvery: number
   /** The tick of the newest snapshot that arrived, and of the newest one that was compared with the prediction. */
   #snapshotTick = -1
@@ -205,7 +205,7 @@ export class Prediction {
 
   #computeTick(tick: number): void {
     this.#simulate(tick)
-    // An earlier result of this tick is out of date, so it must be replaced.
+    // If `results` already has this tick, that copy is outdated, so replace it.
     if ((tick - this.#takenTick) % this.#keptEvery === 0 || this.results.find(tick) !== undefined)
       this.results.put(tick, this.#sim.world.ints)
   }
@@ -253,7 +253,7 @@ export class Prediction {
   /** Simulates `tick`. It must be the next tick after the last simulated one. */
   readonly #simulate = (tick: number): void => this.#stepWithInputs(this.#sim, tick)
 
-  /** The input that the server will use in `tick`, or -1. That of `fillIn` comes too late. */
+  /** Returns the slot of the input that the server will use in `tick`, or -1. An input from `fillIn` arrives too late. */
   #slotInTime(tick: number): number {
     return tick === this.#refusedTick ? -1 : this.inputs.find(tick)
   }

@@ -95,8 +95,9 @@ describe('prediction', () => {
       )
       expect([ahead.length, ahead.filter((tick) => prediction.results.find(tick)).length]).toEqual([64, 21])
       const snapshot = snapshots.newest.slice()
-      snapshot[game.entities[0].fields.find(({ name }) => name === 'x').offset] += 30 * 256
-      // The later snapshots agree with the first, so no result from before it may be compared with them.
+      const x = game.entities[0]?.fields.find(({ name }) => name === 'x')?.offset ?? 0
+      snapshot[x] = (snapshot[x] ?? 0) + 30 * 256
+      // All three snapshots show the same push. An outdated result would cause a second rollback.
       for (const later of [0, 2, 3]) prediction.onSnapshot(snapshots.newestTick + ticks + later, snapshot)
       expect(display.smoothing.lastCorrection).toBe(30)
       expect(prediction.counts).toMatchObject({ rollbacks: 1, corrections: 1 })

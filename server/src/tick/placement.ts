@@ -2,15 +2,16 @@
  * Chooses when the ticks of a new room run. At a moment of its own, a room waits for no other room. At a shared moment, it
  * needs no wake-up of the process, which costs as much as a tick of a small room.
  */
+import { groupEndOf } from './group-end.ts'
 import type { Schedule } from './schedule.ts'
 
 /** If the ticks of two rooms would be closer together than this, they run at the same moment instead. */
 const LEAST_SPACING_MS = 2
 /** Ticks that are this close together count as the same moment. */
 const SAME_MOMENT_MS = 0.01
-/** Of more played rooms than this, only a sample is looked at, so that a new room costs the same on any server. */
+/** `neighbours` takes at most this many played rooms, so that opening a room stays fast on a full server. */
 const MOST_LOOKED_AT = 256
-/** A new room keeps its moment for this long without players, because they usually come soon. */
+/** A new room counts as a neighbour for this long, even while it is empty, because players usually join soon. */
 const NEW_MS = 10_000
 const MOST_NEW_ROOMS = 64
 /** Rooms that can group their ticks run in pairs, from this many rooms on. With fewer, pairs save little. */
@@ -56,7 +57,7 @@ export class Placement {
 
 /**
  * Returns in how many ms a new room should run its first tick. It takes the first place that exists: beside a partner,
- * in the middle of the widest gap, or at the moment with the fewest rooms. That is not the moment of `main`, if possible.
+ * in the middle of the widest gap, or at the moment with the fewest rooms. It avoids the moment of `main`.
  */
 export function firstTickInMs(
   { rate, groupTicks }: Pick<Schedule, 'rate' | 'groupTicks'>,
@@ -74,10 +75,10 @@ export function firstTickInMs(
   return middleOfWidestGap(moments, intervalMs) ?? leastCrowded(moments, main).inMs
 }
 
-/** Returns the moments at which the rooms begin a group of `ticks` ticks, within that many intervals. The next is first. */
+/** Returns when the rooms begin their next group of `ticks` ticks, soonest first. A faster room has several moments. */
 function momentsOf(rooms: readonly Schedule[], nowMs: number, intervalMs: number, ticks: number): Moment[] {
   const starts = rooms.flatMap((room) => {
-    const next = 1 + ticks * Math.ceil(room.newestDueTick(nowMs) / ticks)
+    const next = groupEndOf(room.newestDueTick(nowMs), ticks) + 1
     const length = Math.max(1, Math.round((intervalMs * room.rate) / 1000))
     return Array.from({ length }, (_, n) => ({ room, inMs: (room.dueMs(next + n) - nowMs) % (ticks * intervalMs) }))
   })

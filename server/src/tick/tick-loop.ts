@@ -165,7 +165,7 @@ export class TickLoop {
 
   /**
    * Runs `room` at `rate` ticks per second. The first tick comes within one interval. If the room can run `groupTicks`
-   * ticks at once, it comes within that many. See `placement.ts`.
+   * ticks at once, it may wait for that many intervals. See `placement.ts`.
    */
   add(room: TickedRoom, rate: number, firstTick = 1, groupTicks = 1): TickHandle {
     if (!(rate > 0 && rate <= 1000)) {

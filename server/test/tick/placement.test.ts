@@ -20,6 +20,7 @@ function play(count: number, tickMs: number, groupTicks = 3) {
     const handle = loop.add(room, 60, 1, groupTicks)
     handle.group(groupTicks)
     machine.pass(107)
+    // Without the 0.01, a pair at 6.25 ms would round to two different moments.
     return Object.assign(room, { moment: ((handle.dueMs(3) + 0.01) % 50).toFixed(1) })
   })
   for (const room of rooms) room.ticks = 0

@@ -6,7 +6,7 @@ import { InputTrace } from '../../src/bench/input-trace.ts'
 it.each([
   [true, 15],
   [false, 1],
-])('ticks that a client skips have no input, once the last one has run out (it holds: %s)', (holds, ticks) => {
+])('an input counts for later ticks only while it holds (holds: %s, ticks: %i)', (holds, ticks) => {
   const trace = new InputTrace(pond)
   const ring = new InputRing(pond)
   for (const newestTick of [100, 140]) {
