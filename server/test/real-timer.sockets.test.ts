@@ -1,22 +1,49 @@
-/** Tests the timer of the tick loop in real time. The bounds are wide, because the machine may be busy. */
-import { describe, expect, it } from 'vitest'
+/** Tests the timer of the tick loop with Node's own timers. Only its accuracy is tested in virtual time. */
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { RealTickTimer } from '../src/real-timer.ts'
 
 const wake = (timer: RealTickTimer, timeMs: number): Promise<number> =>
   new Promise((resolve) => timer.wakeAt(timeMs, () => resolve(timer.nowMs())))
 
+const AHEAD_MS = [3, 4.3, 5.6, 6.9, 8.2, 9.5, 10.8]
+
+/** Virtual time, in which waits end late as they do on Linux. Reading the clock takes a moment, too. */
+function useLateTimeouts(): void {
+  const realTimeout = setTimeout
+  let nowMs = 0
+  vi.spyOn(globalThis, 'setTimeout').mockImplementation((run, ms = 0, ...args) => {
+    nowMs += ms + 1
+    return realTimeout(run, 0, ...args)
+  })
+  vi.spyOn(performance, 'now').mockImplementation(() => {
+    nowMs += 0.005
+    return nowMs
+  })
+  vi.spyOn(Atomics, 'wait').mockImplementation((_array, _index, _value, ms = 0) => {
+    nowMs += ms + 0.055
+    return 'timed-out'
+  })
+  onTestFinished(() => {
+    vi.restoreAllMocks()
+  })
+}
+
 describe('the real tick timer', () => {
-  // Retry, because other tests may use the processor at the same moment.
-  it('is mostly accurate to half a millisecond, and never early', { retry: 20 }, async () => {
+  it('is never early', async () => {
     const timer = new RealTickTimer({ maxShare: 1 })
-    const lateMs: number[] = []
-    for (let n = 0; n < 60; n++) {
-      const timeMs = timer.nowMs() + 3 + (n % 7) * 1.3
-      lateMs.push((await wake(timer, timeMs)) - timeMs)
+    for (const aheadMs of AHEAD_MS) {
+      const timeMs = timer.nowMs() + aheadMs
+      expect(await wake(timer, timeMs)).toBeGreaterThanOrEqual(timeMs)
     }
-    lateMs.sort((a, b) => a - b)
-    expect(lateMs[0]).toBeGreaterThanOrEqual(0)
-    expect(lateMs[30]).toBeLessThan(0.5)
+  })
+
+  it('is accurate to a tenth of a millisecond, although timeouts end a millisecond late', async () => {
+    useLateTimeouts()
+    const timer = new RealTickTimer({ maxShare: 1 })
+    for (const aheadMs of AHEAD_MS) {
+      const timeMs = timer.nowMs() + aheadMs
+      expect(Math.abs((await wake(timer, timeMs)) - timeMs)).toBeLessThan(0.1)
+    }
   })
 
   it('also works without naps, and calls back soon for a past time, but not from inside the call', async () => {
