@@ -27,6 +27,11 @@ const MAX_SENDERS = 1024
  */
 const MAX_DERIVED_PER_S = 1_000
 
+/** All calls share this memory. New small buffers are slow, because V8 moves each one out of its heap for native code. */
+const head = Buffer.alloc(HEAD_BYTES)
+const counter = head.subarray(10)
+const nonce = Buffer.alloc(12)
+
 interface Sender {
   key: Buffer
   readonly window: ReplayWindow
@@ -53,30 +58,28 @@ export class DatagramSeal {
 
   seal(plain: Uint8Array): Uint8Array {
     this.#followKeyring()
-    const head = Buffer.alloc(HEAD_BYTES)
     head[0] = PEER_DATAGRAM
     head[1] = VERSION
     head.set(this.#self, 2)
     head.writeUIntBE(this.#counter++, 10, 6)
-    const cipher = createCipheriv('aes-256-gcm', this.#sealing, nonceOf(head)).setAAD(head)
+    const cipher = createCipheriv('aes-256-gcm', this.#sealing, nonceOfHead()).setAAD(head)
     return Buffer.concat([head, cipher.update(plain), cipher.final(), cipher.getAuthTag()])
   }
 
   open(bytes: Uint8Array): Uint8Array | 'undecryptable' | 'replayed' {
     if (bytes.length < SEAL_BYTES || bytes[0] !== PEER_DATAGRAM || bytes[1] !== VERSION) return 'undecryptable'
     this.#followKeyring()
-    const head = Buffer.from(bytes.subarray(0, HEAD_BYTES))
+    head.set(bytes.subarray(0, HEAD_BYTES))
     const id = head.toString('hex', 2, 10)
     const known = this.#senders.get(id)
-    let opened = known === undefined ? undefined : tryKeys([known.key], head, bytes)
-    if (opened === undefined && this.#mayDerive()) opened = tryKeys(this.#keysOf(id), head, bytes)
+    let opened = known === undefined ? undefined : tryKeys([known.key], bytes)
+    if (opened === undefined && this.#mayDerive()) opened = tryKeys(this.#keysOf(id), bytes)
     if (opened === undefined) return 'undecryptable'
     const sender = known ?? { key: opened.key, window: new ReplayWindow() }
     sender.key = opened.key
     this.#senders.delete(id)
     this.#senders.set(id, sender)
-    const [oldest = id] = this.#senders.keys()
-    if (this.#senders.size > MAX_SENDERS) this.#senders.delete(oldest)
+    if (this.#senders.size > MAX_SENDERS) this.#senders.delete(this.#senders.keys().next().value ?? id)
     return sender.window.take(head.readUIntBE(10, 6)) ? opened.plain : 'replayed'
   }
 
@@ -112,20 +115,15 @@ export class DatagramSeal {
 }
 
 /** The nonce of a datagram: six zero bytes, then the counter. */
-function nonceOf(head: Buffer): Buffer {
-  const nonce = Buffer.alloc(12)
-  head.copy(nonce, 6, 10, 16)
+function nonceOfHead(): Buffer {
+  nonce.set(counter, 6)
   return nonce
 }
 
-/** Decrypts a datagram with the first key that fits. */
-function tryKeys(
-  keys: readonly Buffer[],
-  head: Buffer,
-  bytes: Uint8Array,
-): { plain: Uint8Array; key: Buffer } | undefined {
+/** Decrypts a datagram with the first key that fits. Its first bytes must be in `head`. */
+function tryKeys(keys: readonly Buffer[], bytes: Uint8Array): { plain: Uint8Array; key: Buffer } | undefined {
   for (const key of keys) {
-    const plain = decrypt(key, nonceOf(head), head, bytes, HEAD_BYTES)
+    const plain = decrypt(key, nonceOfHead(), head, bytes, HEAD_BYTES)
     if (plain !== undefined) return { plain, key }
   }
   return undefined

@@ -193,7 +193,10 @@ export function decrypt(
   const end = bytes.length - TAG_BYTES
   const decipher = createDecipheriv(cipherOf(key), key, nonce).setAAD(header).setAuthTag(bytes.subarray(end))
   try {
-    return Buffer.concat([decipher.update(bytes.subarray(start, end)), decipher.final()])
+    const plain = decipher.update(bytes.subarray(start, end))
+    // This checks the tag. In GCM, it returns no more bytes.
+    decipher.final()
+    return plain
   } catch {
     return undefined
   }

@@ -102,10 +102,11 @@ export class Jobs {
    * it is when they may start.
    */
   get nextMs(): number {
+    if (this.#jobs.size === 0) return Number.POSITIVE_INFINITY
     const leaseEndMs = this.#options.leaseEndMs()
     const entries = [...this.#jobs.values()]
     if (entries.some(({ isRunning }) => isRunning)) return leaseEndMs
-    if (entries.length === 0 || this.runner !== this.#options.life) return Number.POSITIVE_INFINITY
+    if (this.runner !== this.#options.life) return Number.POSITIVE_INFINITY
     const startMs = Math.max(this.#takeoverFromMs, this.#tickedMs)
     return startMs < leaseEndMs ? startMs : Number.POSITIVE_INFINITY
   }
