@@ -17,6 +17,7 @@ export function prefetch(players: readonly ServerPlayer[]): void {
     sum += input.receivedAtMs + snapshots.lastFrameAtMs + connection.bytesSent + known.changes
     sum += input.buffer.usualMarginMs + input.timing.rttMs + input.stamps.older + input.plausibility.messages
     sum += snapshots.sent.newest + snapshots.trip.meanMs + snapshots.path.uplinkLoss
+    sum += input.buffer.sinceFrame.leastMarginMs + input.idle.ms + snapshots.rest.tick
   }
   for (let i = 0; i < players.length; i++) {
     const player = players[i]

@@ -56,6 +56,20 @@ const MOST_STEADY_MARGIN_MS = 150
  */
 export type StampOrder = readonly [lastView: number, lastTick: number, lastPressView: number]
 
+/**
+ * The moments that one call compares, in ticks. As arguments, these fractions would allocate memory. All players share
+ * the object, so that it stays in the processor's cache.
+ */
+const moments = {
+  /** What the client says that its screen showed. */
+  claimed: 0,
+  /** The earliest and the latest moment that the player's connection explains. */
+  earliest: 0,
+  latest: 0,
+  /** What the server believes that the screen showed. */
+  view: 0,
+}
+
 export class ViewStamps {
   /** Clients draw a moment between two snapshots. `resolve` sets this to the tick of the older one; -1: unknown. */
   older = -1
@@ -79,14 +93,6 @@ export class ViewStamps {
   private untimedTo = -1
   /** `lastView` comes from another shard and may be wrong, so the next input may show an earlier moment. */
   private isGuessed = false
-  // The moments that `resolve` compares, in ticks. They are fields, because as arguments, fractions allocate memory.
-  /** What the client says that its screen showed. */
-  private claimed = 0
-  /** The earliest and the latest moment that the player's connection explains. */
-  private earliest = 0
-  private latest = 0
-  /** What the server believes that the screen showed. */
-  private view = 0
 
   constructor(sent: SentTicks, window: ViewWindow, tickMs: number, snapshotMs: number) {
     this.sent = sent
@@ -123,22 +129,22 @@ export class ViewStamps {
     const expected = inputTick - (timing.marginMs + timing.rttMs / 2 + timing.delayMs) / tickMs
     const tolerance = Math.max(LEAST_TOLERANCE_MS, tickMs + 3 * timing.jitterMs) / tickMs
     if (inputTick <= this.untimedTo) {
-      this.earliest = 0
-      this.latest = inputTick
+      moments.earliest = 0
+      moments.latest = inputTick
     } else {
-      this.earliest = expected - tolerance - (ofPress ? 1 + DISPLAY_FRAME_MS / tickMs : 0)
-      this.latest = expected + tolerance
+      moments.earliest = expected - tolerance - (ofPress ? 1 + DISPLAY_FRAME_MS / tickMs : 0)
+      moments.latest = expected + tolerance
     }
     const low = Math.max(
-      this.earliest,
+      moments.earliest,
       window.oldestView,
       ofPress ? this.lastPressView : this.isGuessed ? -1 : this.lastView,
     )
-    const high = ofPress && inputTick <= this.lastTick ? Math.min(this.latest, this.lastView) : this.latest
+    const high = ofPress && inputTick <= this.lastTick ? Math.min(moments.latest, this.lastView) : moments.latest
     const silent = older < 0
-    this.claimed = silent ? expected : viewOf(older, newer, fraction)
-    this.view = Math.max(low, Math.min(this.claimed, high))
-    const believed = !silent && this.view === this.claimed && this.isKnown(older, newer)
+    moments.claimed = silent ? expected : viewOf(older, newer, fraction)
+    moments.view = Math.max(low, Math.min(moments.claimed, high))
+    const believed = !silent && moments.view === moments.claimed && this.isKnown(older, newer)
     if (believed) this.keep(older, newer, fraction)
     else this.keepNearest()
     if (!believed && !silent) this.measure(older, newer, timing)
@@ -181,7 +187,7 @@ export class ViewStamps {
    */
   continueFrom(tick: number): void {
     if (this.lastTick < 0) return this.keep(-1, -1, 0)
-    this.view = Math.max(this.lastView + (tick - this.lastTick), this.window.oldestView)
+    moments.view = Math.max(this.lastView + (tick - this.lastTick), this.window.oldestView)
     this.keepNearest()
   }
 
@@ -191,7 +197,7 @@ export class ViewStamps {
    * suspicious if the client contradicts its earlier inputs, because the server may have corrected those.
    */
   private measure(older: number, newer: number, timing: ViewTiming): void {
-    const { claimed, earliest, latest } = this
+    const { claimed, earliest, latest } = moments
     this.beyondMs = 0
     if (!isSteady(timing)) return
     const beyond = claimed < earliest ? earliest - claimed : claimed > latest ? claimed - latest : 0
@@ -224,7 +230,8 @@ export class ViewStamps {
 
   /** Sets the moment closest to `view` that the sent snapshots can show. Without recent ones: the newest state. */
   private keepNearest(): void {
-    const { sent, view } = this
+    const { sent } = this
+    const { view } = moments
     const before = sent.atOrBefore(Math.floor(view))
     const after = sent.after(Math.floor(view))
     if (before < this.window.oldestKept) {

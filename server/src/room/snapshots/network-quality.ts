@@ -45,6 +45,9 @@ const MAX_IN_A_ROW = 10
 const OVERTAKEN_TICKS = 20
 const ALL_ARRIVED = -1
 
+/** The arguments of `onRoundTrip`. All players share the object, so that it stays in the processor's cache. */
+const measured = { nowMs: 0, rttMs: 0 }
+
 export class NetworkQuality {
   /** Because of congestion, usually only one in 2 ** `thinning` snapshots is sent. 0: all are sent. */
   thinning = 0
@@ -56,9 +59,6 @@ export class NetworkQuality {
   downlinkLoss = 0
   private readonly recentMs = new Float64Array(RECENT).fill(Number.POSITIVE_INFINITY)
   private recentAt = 0
-  /** When the latest round trip was measured, and how long it was. As arguments, they would allocate memory. */
-  private measuredMs = 0
-  private measuredRttMs = 0
   /** Which of the latest input messages have arrived: bit 0 is the newest tick, bit 1 the tick before it. */
   private arrived = ALL_ARRIVED
   private readonly slotLeastMs = new Float64Array(SLOTS).fill(Number.POSITIVE_INFINITY)
@@ -72,13 +72,13 @@ export class NetworkQuality {
 
   onRoundTrip(nowMs: number, rttMs: number): void {
     // This function is so short that V8 always inlines it. So it need not allocate the two numbers.
-    this.measuredMs = nowMs
-    this.measuredRttMs = rttMs
+    measured.nowMs = nowMs
+    measured.rttMs = rttMs
     this.noteRoundTrip()
   }
 
   private noteRoundTrip(): void {
-    const { measuredMs: nowMs, measuredRttMs: rttMs } = this
+    const { nowMs, rttMs } = measured
     this.recentMs[this.recentAt] = rttMs
     this.recentAt = (this.recentAt + 1) % RECENT
     if (nowMs >= this.slotEndMs) {
@@ -102,7 +102,8 @@ export class NetworkQuality {
   }
 
   private judgeQueue(): void {
-    const { queueMs, measuredMs: nowMs } = this
+    const { queueMs } = this
+    const { nowMs } = measured
     if (queueMs <= QUEUE_MS) this.congestedSinceMs = Number.NaN
     if (queueMs > QUEUE_MS) {
       if (Number.isNaN(this.congestedSinceMs)) this.congestedSinceMs = nowMs
