@@ -14,7 +14,7 @@ export interface RoomStats {
   readonly reconnects: number
   /**
    * How many of the reconnects followed a planned move of the room. `failovers` counts those that followed a takeover
-   * by another server.
+   * by another server. Both count only if the client reaches the new server at another URL.
    */
   readonly moves: number
   readonly failovers: number
