@@ -197,20 +197,14 @@ export { InputRing, STAMP_INTS, TICK_STAMP } from './wire/inputs/input-ring.ts'
 export { assertPlain } from './wire/messages/assert-plain.ts'
 export { type AttributePatch, applyPatch, diffAttributes } from './wire/messages/attribute-patch.ts'
 export { decodeControl, encodeControl } from './wire/messages/control-codec.ts'
-export {
-  type AttributesMessage,
-  type ClientMessage,
-  type HelloMessage,
-  isRoomId,
-  isTravel,
-  MAX_GROUP_TICKS,
-  MAX_SPECTATOR_DELAY_MS,
-  type MovedMessage,
-  parseClientMessage,
-  parseServerMessage,
-  type ServerMessage,
-  type Travel,
-  type WelcomeMessage,
+export type {
+  AttributesMessage,
+  ClientMessage,
+  HelloMessage,
+  MovedMessage,
+  ServerMessage,
+  Travel,
+  WelcomeMessage,
 } from './wire/messages/control-messages.ts'
 export { parseLobbyServerMessage } from './wire/messages/lobby-answers.ts'
 export {
@@ -256,6 +250,14 @@ export {
 } from './wire/messages/message-kind.ts'
 export { SERVER_CONTROL_LIMITS } from './wire/messages/msgpack-scan.ts'
 export { packControl } from './wire/messages/pack-control.ts'
+export {
+  isRoomId,
+  isTravel,
+  MAX_GROUP_TICKS,
+  MAX_SPECTATOR_DELAY_MS,
+  parseClientMessage,
+  parseServerMessage,
+} from './wire/messages/parse-control.ts'
 export { copyPlain, equalPlain, isPlainObject, type PlainObject } from './wire/messages/plain-data.ts'
 export { type EpochTriple, epochTag, isEpochTriple, isStaleEpoch, NO_TAG } from './wire/messages/room-epoch.ts'
 export { cutText, wellFormed } from './wire/messages/well-formed.ts'

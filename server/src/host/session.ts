@@ -16,7 +16,6 @@ import {
   type Lane,
   type Link,
   type LinkReceiver,
-  type LobbyHello,
   parseClientMessage,
   parseLobbyHello,
 } from '@tickmesh/shared/internal'
@@ -25,7 +24,6 @@ import { CheckTimeout } from '../connections/authentication.ts'
 import type { Grant } from '../connections/grant.ts'
 import type { Limits } from '../connections/limits.ts'
 import { ConnectionAllowance } from '../connections/message-allowance.ts'
-import { mismatchOf, otherVersion } from '../connections/mismatch.ts'
 import type { Elsewhere, OtherShard, ProxyConnection, RoomDirectory } from '../connections/room-directory.ts'
 import { TokenBucket } from '../connections/token-bucket.ts'
 import { failureLine } from '../log/failure-line.ts'
@@ -40,7 +38,9 @@ import { DEFAULT_ROOM } from './default-room.ts'
 import { EarlyInputs } from './early-inputs.ts'
 import type { HostedGame, HostedGames } from './hosted-games.ts'
 import { type LobbyDoor, noLobby } from './lobby-door.ts'
+import type { PeerInfo } from './peer-info.ts'
 import type { Travels } from './travels.ts'
+import { versionMismatch } from './version-check.ts'
 
 export interface SessionHost {
   readonly games: HostedGames
@@ -57,27 +57,6 @@ export interface SessionHost {
   serverMs(): number
   sessionEnded(session: Session): void
   peerDropped(code: NetErrorCode): void
-}
-
-/** What the transport knows about a client when it connects. */
-export interface PeerInfo {
-  /** The client's address, for limits and logs. */
-  readonly address?: string
-  /** The transport, for metrics: `ws`, `uWebSockets.js` or `webrtc`. */
-  readonly transport?: string
-  /** Limits what all connections of this address may do together. */
-  readonly budget?: AddressBudget
-  /** True if another shard proxies this connection and has signed the client's address. */
-  readonly carried?: boolean
-  /** True for a bot of this process. It needs no authentication, but can only join rooms that exist. */
-  readonly isBot?: boolean
-  /** Called when the client's hello is accepted. */
-  admitted?(): void
-  /**
-   * Set if the client's address has its maximum of connections, so that only returning players are let in. Call this
-   * for others: it returns what to tell them.
-   */
-  refuseNew?(): CloseReason
 }
 
 const BOT: Grant = { isBot: true }
@@ -387,7 +366,7 @@ export class Session implements LinkReceiver, InputReader {
   private receiveHello(message: ClientMessage): void {
     if (message.t !== 'hello')
       return this.refuse('MALFORMED', `"${message.t}" arrived before the hello. Send the hello first.`)
-    const mismatch = this.mismatchOf(message, message.prepare !== true)
+    const mismatch = versionMismatch(this.host, message, message.prepare !== true)
     if (mismatch !== undefined) return this.refuse(mismatch.code, mismatch.message)
     const { games } = this.host
     const { game, room = DEFAULT_ROOM, ticket } = message
@@ -482,7 +461,7 @@ export class Session implements LinkReceiver, InputReader {
     const parsed = parseLobbyHello(value)
     if (!parsed.ok) return this.malformed(parsed.problem)
     const hello = parsed.message
-    const mismatch = this.mismatchOf(hello, true)
+    const mismatch = versionMismatch(this.host, hello, true)
     if (mismatch !== undefined) return this.refuse(mismatch.code, mismatch.message)
     if (this.refusedAsNew()) return
     const { admission, lobby, clock } = this.host
@@ -506,32 +485,10 @@ export class Session implements LinkReceiver, InputReader {
     this.checkThen((signal) => admission.checkVisitor(hello, address, signal), enter)
   }
 
-  /**
-   * Returns why the client cannot play here. `orElsewhere`: another shard may run the client's version of the game, so
-   * that pages can use any shard during a release.
-   */
-  private mismatchOf(hello: HelloMessage | LobbyHello, orElsewhere: boolean): CloseReason | undefined {
-    const { games, directory, admission } = this.host
-    const { game, upgrader } = games.named(hello.game) ?? games.first
-    const mismatch = mismatchOf(hello, game)
-    // A release may have added the game.
-    if (mismatch?.code === 'GAME_MISMATCH' && orElsewhere && directory?.isCurrent?.(hello.schema, hello.build))
-      return undefined
-    if (mismatch?.code !== 'SCHEMA_MISMATCH') return mismatch
-    if (orElsewhere) return directory?.hasBuild?.(hello.schema, hello.build) === true ? undefined : mismatch
-    return hello.t === 'hello' && directory?.isCurrent?.(hello.schema, hello.build) === true
-      ? otherVersion(
-          hello,
-          directory.isUpgrading?.() === true,
-          upgrader.isAllowed && admission.resumeTokens.knowsPlayerOf(hello.resume),
-        )
-      : mismatch
-  }
-
   private enter(hello: HelloMessage, grant: Grant): void {
     if (this.sentAfterTravel(hello)) return
     if (grant.elsewhere !== undefined) return this.goElsewhere(hello, grant.elsewhere)
-    const mismatch = this.mismatchOf(hello, false)
+    const mismatch = versionMismatch(this.host, hello, false)
     if (mismatch !== undefined) return this.refuse(mismatch.code, mismatch.message)
     this.identified(grant)
     const participant = this.host.admission.admit(hello, this.link, grant, this.budget)

@@ -12,7 +12,7 @@ import type { CreateRequest, LocateAnswer } from '../../../src/cluster/ownership
 import { AddressBudget } from '../../../src/connections/address-budget.ts'
 import { DEFAULT_LIMITS } from '../../../src/connections/limits.ts'
 import { otherVersion } from '../../../src/connections/mismatch.ts'
-import type { PeerInfo } from '../../../src/host/session.ts'
+import type { PeerInfo } from '../../../src/host/peer-info.ts'
 import { makeTickets, type Rules } from '../../../src/index.ts'
 import { type RawClient, TestServer } from '../../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../../test-game.ts'

@@ -3,8 +3,8 @@
  * instead of a hello. Requests carry a number `q`, which the answer repeats.
  */
 import { MAX_BUILD_NAME } from '../../game/version.ts'
-import { isRoomId } from './control-messages.ts'
 import { accept, given, isText, isWhole, type Parsed, refuse, refuseType } from './message-checks.ts'
+import { isRoomId } from './parse-control.ts'
 import { isObject, isPlainKey } from './plain-data.ts'
 
 /** Attributes that the room list shows and filters: texts, numbers and booleans, without nesting. */

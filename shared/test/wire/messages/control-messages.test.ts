@@ -1,12 +1,8 @@
 import { expect, test } from 'vitest'
 import { rounds } from '../../../../scripts/rounds.ts'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'
-import {
-  type ClientMessage,
-  parseClientMessage,
-  parseServerMessage,
-  type ServerMessage,
-} from '../../../src/wire/messages/control-messages.ts'
+import type { ClientMessage, ServerMessage } from '../../../src/wire/messages/control-messages.ts'
+import { parseClientMessage, parseServerMessage } from '../../../src/wire/messages/parse-control.ts'
 import { seeded } from '../seeded.ts'
 import { mutated, strangeValue } from './plain-fuzz.ts'
 

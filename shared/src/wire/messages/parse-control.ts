@@ -1,0 +1,325 @@
+/**
+ * Checks the control messages that arrive. The parsers never throw, and return a new object with the known properties
+ * only. Unknown properties are ignored, so that a newer peer can send more.
+ */
+
+import type { NetErrorCode } from '../../error.ts'
+import { USES_TRAVEL } from '../../features.ts'
+import { MAX_BUILD_NAME } from '../../game/version.ts'
+import { isErrorCode } from '../../link/close-codes.ts'
+import { PRIOR_ENTRY_BYTES } from '../snapshots/learned-prior.ts'
+import { isAttributePatch } from './attribute-patch.ts'
+import type {
+  AttributesMessage,
+  ClientMessage,
+  GotMessage,
+  GroupMessage,
+  GuestMessage,
+  HelloMessage,
+  LevelMessage,
+  MovedMessage,
+  MovingMessage,
+  NoticeKind,
+  NoticeMessage,
+  PingMessage,
+  PongMessage,
+  PriorMessage,
+  RestMessage,
+  ServerMessage,
+  StandbyMessage,
+  Travel,
+  TypedMessage,
+  WelcomeMessage,
+} from './control-messages.ts'
+import {
+  accept,
+  type Check,
+  type Checks,
+  given,
+  isOptional,
+  isText,
+  isWhole,
+  optional,
+  type Parsed,
+  refuse,
+  refuseType,
+  take,
+  text,
+  whole,
+} from './message-checks.ts'
+import { isObject, isPlainObject, plainProblem } from './plain-data.ts'
+import { isEpochTriple } from './room-epoch.ts'
+
+export const MAX_SPECTATOR_DELAY_MS = 120_000
+/** The inputs of a group fit into one message. */
+export const MAX_GROUP_TICKS = 12
+
+const MAX_SEAT = 1000
+const MAX_PLAYER_ID_LENGTH = 64
+const MAX_RESUME_LENGTH = 256
+const MAX_TICKET_LENGTH = 2048
+const MAX_AUTH_LENGTH = 8192
+const MAX_SCRIPT_LENGTH = 128
+const MAX_URL_LENGTH = 2048
+const MAX_STANDBYS = 4
+const MAX_MESSAGE_TYPES = 64
+const MAX_MESSAGE_FIELDS = 16
+const NOTICE_KINDS: readonly NoticeKind[] = ['paused', 'resumed', 'stopping', 'warning', 'timeline']
+const MAX_TEXT_LENGTH = 1000
+const MAX_TICK = 0x7fff_ffff
+const MAX_MS = 2 ** 53
+const MAX_COUNT = 2 ** 53 - 1
+const ROOM_ID = /^[A-Za-z0-9_-]{1,64}$/
+const GAME_ID = /^[a-z0-9][a-z0-9-]{0,39}$/
+
+type Fields = Readonly<Record<string, unknown>>
+
+export function isRoomId(value: unknown): value is string {
+  return typeof value === 'string' && ROOM_ID.test(value)
+}
+
+export function parseClientMessage(value: unknown): Parsed<ClientMessage> {
+  if (!isObject(value)) return refuse('it must be a map')
+  switch (value.t) {
+    case 'hello':
+      return parseHello(value)
+    case 'leave':
+      return accept({ t: 'leave' })
+    case 'stopped':
+      return accept({ t: 'stopped' })
+    case 'full':
+      return accept({ t: 'full' })
+    case 'msg':
+      return parseTyped(value)
+    case 'ping':
+      return parsePing(value)
+    case 'wake':
+      return accept({ t: 'wake' })
+    case 'took':
+      return accept({ t: 'took' })
+    case 'level':
+      return take<LevelMessage>('level', value, { have: isCount })
+    default:
+      return refuseType(value.t)
+  }
+}
+
+export function parseServerMessage(value: unknown): Parsed<ServerMessage> {
+  if (!isObject(value)) return refuse('it must be a map')
+  switch (value.t) {
+    case 'welcome':
+      return parseWelcome(value)
+    case 'moved':
+      return take<MovedMessage>('moved', value, MOVED)
+    case 'refused':
+    case 'bye':
+      return parseEnd(value, value.t)
+    case 'attr':
+      return take<AttributesMessage>('attr', value, ATTRIBUTES)
+    case 'msg':
+      return parseTyped(value)
+    case 'notice':
+      return take<NoticeMessage>('notice', value, NOTICE)
+    case 'pong':
+      return take<PongMessage>('pong', value, PONG)
+    case 'got':
+      return take<GotMessage>('got', value, GOT)
+    case 'standby':
+      return take<StandbyMessage>('standby', value, STANDBY)
+    case 'moving':
+      return take<MovingMessage>('moving', value, MOVING)
+    case 'prior':
+      return take<PriorMessage>('prior', value, PRIOR)
+    case 'rest':
+      return take<RestMessage>('rest', value, { tick: whole(0, MAX_TICK) })
+    case 'group':
+      return take<GroupMessage>('group', value, { ticks: whole(1, MAX_GROUP_TICKS) })
+    case 'guest':
+      return take<GuestMessage>('guest', value, { secret: text(MAX_RESUME_LENGTH) })
+    case 'ready':
+      return accept({ t: 'ready' })
+    default:
+      return refuseType(value.t)
+  }
+}
+
+function isMs(value: unknown): value is number {
+  return typeof value === 'number' && Math.abs(value) <= MAX_MS
+}
+
+const isResume = (value: unknown): value is string => isText(value, MAX_RESUME_LENGTH)
+const isTicket = (value: unknown): value is string => isText(value, MAX_TICKET_LENGTH)
+const isAuth = (value: unknown): value is string => isText(value, MAX_AUTH_LENGTH)
+const isScript = (value: unknown): value is string => isText(value, MAX_SCRIPT_LENGTH)
+const isBoolean = (value: unknown): value is boolean => typeof value === 'boolean'
+const isDelay = (value: unknown): value is number => isMs(value) && value >= 0 && value <= MAX_SPECTATOR_DELAY_MS
+const isDuration = (value: unknown): value is number => isMs(value) && value >= 0
+const isCount = (value: unknown): value is number => isWhole(value, 0, MAX_COUNT)
+const isHeldLevel = (value: unknown): value is [number, number] =>
+  Array.isArray(value) && value.length === 2 && value.every(isCount)
+const isGameId = (value: unknown): value is string => typeof value === 'string' && GAME_ID.test(value)
+
+function parseHello(value: Fields): Parsed<HelloMessage> {
+  const { protocol, game, schema, room, create, resume, ticket, auth, guest, options, spectate, epoch } = value
+  const { heard, prepare, countsWarnings, takesPriors, takesPieces, takesRests, script, build, created, level } = value
+  if (!isWhole(protocol, 0, 0xffff)) return refuse('hello.protocol must be a whole number from 0 to 65535')
+  if (!isGameId(game)) return refuse('hello.game must be 1 to 40 of a-z, 0-9 and "-", and not begin with "-"')
+  if (!isWhole(schema, 0, 0xffff_ffff)) return refuse('hello.schema must be a whole number from 0 to 4294967295')
+  if (!isOptional(room, isRoomId)) return refuse('hello.room must be 1 to 64 letters, digits, "_" and "-"')
+  if (!isOptional(create, isBoolean)) return refuse('hello.create must be a boolean')
+  if (!isOptional(resume, isResume))
+    return refuse(`hello.resume must be a text of up to ${MAX_RESUME_LENGTH} characters`)
+  if (!isOptional(guest, isResume)) return refuse(`hello.guest must be a text of up to ${MAX_RESUME_LENGTH} characters`)
+  if (!isOptional(ticket, isTicket))
+    return refuse(`hello.ticket must be a text of up to ${MAX_TICKET_LENGTH} characters`)
+  if (!isOptional(auth, isAuth)) return refuse(`hello.auth must be a text of up to ${MAX_AUTH_LENGTH} characters`)
+  if (!isOptional(options, isPlainObject))
+    return refuse(`hello.options ${(isObject(options) && plainProblem(options)) || 'must be a plain object'}`)
+  if (!isOptional(spectate, isDelay))
+    return refuse(`hello.spectate must be a delay from 0 to ${MAX_SPECTATOR_DELAY_MS} ms`)
+  if (!isOptional(epoch, isEpochTriple)) return refuse('hello.epoch must be three whole numbers from 0 up')
+  if (!isOptional(heard, isCount)) return refuse('hello.heard must be a whole number from 0 up')
+  if (!isOptional(prepare, isBoolean)) return refuse('hello.prepare must be a boolean')
+  if (!isOptional(countsWarnings, isBoolean)) return refuse('hello.countsWarnings must be a boolean')
+  if (!isOptional(takesPriors, isBoolean)) return refuse('hello.takesPriors must be a boolean')
+  if (!isOptional(script, isScript))
+    return refuse(`hello.script must be a text of up to ${MAX_SCRIPT_LENGTH} characters`)
+  if (build !== undefined && !isText(build, MAX_BUILD_NAME))
+    return refuse(`hello.build must be a text of up to ${MAX_BUILD_NAME} characters`)
+  if (!isOptional(created, isPlainObject)) return refuse('hello.created must be a plain object')
+  if (!isOptional(takesPieces, isBoolean)) return refuse('hello.takesPieces must be a boolean')
+  const { holdsInputs, takesGroups, followsQueries } = value
+  if (!isOptional(followsQueries, isBoolean)) return refuse('hello.followsQueries must be a boolean')
+  if (!isOptional(takesGroups, isBoolean)) return refuse('hello.takesGroups must be a boolean')
+  if (!isOptional(holdsInputs, isBoolean)) return refuse('hello.holdsInputs must be a boolean')
+  if (!isOptional(takesRests, isBoolean)) return refuse('hello.takesRests must be a boolean')
+  if (!isOptional(level, isHeldLevel)) return refuse('hello.level must be two whole numbers from 0 up')
+  const optional = given({ room, create, resume, ticket, auth, guest, options, spectate, epoch, heard, prepare })
+  const page = given({
+    holdsInputs,
+    countsWarnings,
+    takesPriors,
+    takesPieces,
+    takesRests,
+    takesGroups,
+    followsQueries,
+    script,
+    build,
+    created,
+    level,
+  })
+  return accept({ t: 'hello', protocol, game, schema, ...optional, ...page })
+}
+
+function parsePing({ id }: Fields): Parsed<PingMessage> {
+  return isWhole(id, 0, 0xffff) ? accept({ t: 'ping', id }) : refuse('ping.id must be a whole number from 0 to 65535')
+}
+
+function parseTyped(value: Fields): Parsed<TypedMessage> {
+  const { i, v } = value
+  if (!isWhole(i, 0, MAX_MESSAGE_TYPES - 1))
+    return refuse(`msg.i must be a whole number from 0 to ${MAX_MESSAGE_TYPES - 1}`)
+  if (!Array.isArray(v) || v.length > MAX_MESSAGE_FIELDS)
+    return refuse(`msg.v must be a list of up to ${MAX_MESSAGE_FIELDS} values`)
+  return accept({ t: 'msg', i, v })
+}
+
+/** Checks pairs of a seat and a value. No seat may occur twice. */
+const seats =
+  <Value>(check: Check<Value>): Check<(readonly [number, Value])[]> =>
+  (value): value is (readonly [number, Value])[] => {
+    if (!Array.isArray(value) || value.length > MAX_SEAT) return false
+    const seen = new Set<unknown>()
+    for (const pair of value) {
+      if (!Array.isArray(pair) || pair.length !== 2) return false
+      if (!isWhole(pair[0], 1, MAX_SEAT) || seen.has(pair[0]) || !check(pair[1])) return false
+      seen.add(pair[0])
+    }
+    return true
+  }
+
+function isUrls(value: unknown): value is readonly string[] {
+  return Array.isArray(value) && value.length <= MAX_STANDBYS && value.every((url) => isText(url, MAX_URL_LENGTH))
+}
+
+const IDS = optional(seats(text(MAX_PLAYER_ID_LENGTH)))
+const LINKS = optional(seats(isBoolean))
+const PONG: Checks<PongMessage> = { id: whole(0, 0xffff), serverMs: isMs }
+const WELCOME: Checks<WelcomeMessage> = {
+  seat: whole(0, MAX_SEAT),
+  roomId: isRoomId,
+  tickRate: whole(1, 240),
+  epochMs: isMs,
+  serverNowMs: isMs,
+  tick: whole(0, MAX_TICK),
+  seed: whole(-0x8000_0000, 0xffff_ffff),
+  playerId: text(MAX_PLAYER_ID_LENGTH),
+  resume: isResume,
+  attributes: isPlainObject,
+  players: seats(isPlainObject),
+  ids: IDS,
+  connected: LINKS,
+  maxPlayers: whole(1, MAX_SEAT),
+  resumed: optional(isBoolean),
+  graceMs: optional(isDuration),
+  maxRewindMs: optional(isDuration),
+  epoch: optional(isEpochTriple),
+  heard: optional(isCount),
+  said: optional(isCount),
+  standby: optional(isUrls),
+  ahead: optional(isCount),
+  created: optional(isPlainObject),
+  holdsInputs: optional(isBoolean),
+  physicsRevision: optional(isCount),
+}
+const GOT: Checks<GotMessage> = { heard: isCount }
+const PRIOR: Checks<PriorMessage> = {
+  entries: (value): value is Uint8Array => value instanceof Uint8Array && value.length % PRIOR_ENTRY_BYTES === 0,
+}
+const STANDBY: Checks<StandbyMessage> = { urls: isUrls }
+const MOVING: Checks<MovingMessage> = { url: text(MAX_URL_LENGTH) }
+const MOVED: Checks<MovedMessage> = { url: text(MAX_URL_LENGTH), room: isRoomId, epoch: optional(isEpochTriple) }
+const ATTRIBUTES: Checks<AttributesMessage> = {
+  tick: whole(0, MAX_TICK),
+  room: optional(isAttributePatch),
+  players: optional(seats((value) => value === null || isAttributePatch(value))),
+  ids: IDS,
+  connected: LINKS,
+}
+const NOTICE: Checks<NoticeMessage> = {
+  kind: (value): value is NoticeKind => NOTICE_KINDS.includes(value as NoticeKind),
+  message: optional(text(MAX_TEXT_LENGTH)),
+  ms: optional(isMs),
+  newVersion: optional(isBoolean),
+  confirm: optional(isBoolean),
+  epochMs: optional(isMs),
+  counted: optional(isBoolean),
+}
+/** The server checks the other properties when they come back in a hello. */
+export const isTravel = (value: unknown): value is Travel =>
+  !USES_TRAVEL || (isObject(value) && isGameId(value.game) && isRoomId(value.room))
+type EndFields = { readonly to?: Travel; readonly code: string; readonly message: string; readonly url?: string }
+/** The code can be any text, because a newer server may have codes that this client does not know. */
+const END: Checks<EndFields> = {
+  url: optional(text(MAX_URL_LENGTH)),
+  to: optional(isTravel),
+  code: text(64),
+  message: text(MAX_TEXT_LENGTH),
+}
+
+function parseWelcome(value: Fields): Parsed<WelcomeMessage> {
+  const parsed = take<WelcomeMessage>('welcome', value, WELCOME)
+  if (parsed.ok && parsed.message.seat > parsed.message.maxPlayers)
+    return refuse('welcome.seat must not be above maxPlayers')
+  return parsed
+}
+
+function parseEnd<End extends 'refused' | 'bye'>(
+  value: Fields,
+  t: End,
+): Parsed<{ readonly t: End; readonly code: NetErrorCode; readonly message: string }> {
+  const parsed = take<EndFields & { readonly t: End }>(t, value, END)
+  if (!parsed.ok) return parsed
+  const { code, to } = parsed.message
+  return accept({ ...parsed.message, code: to ? 'TRAVEL' : isErrorCode(code) ? code : 'INTERNAL' })
+}
