@@ -70,7 +70,9 @@ function serverSide({ lab, room }: Play) {
 }
 
 describe('a link that breaks in play', () => {
-  it('is replaced by one of the other kind: every press is applied once or counted as dropped, and own motion stays as predicted', async () => {
+  it('is replaced by one of the other kind: every press is applied once or counted as dropped, and own motion stays as predicted', {
+    tags: ['long'],
+  }, async () => {
     let compared = 0
     for (const seed of [1, 2]) {
       const match = await play(seed, (n) => (n % 2 === 0 ? DATAGRAMS : ORDERED))

@@ -101,7 +101,9 @@ describe('server and clients in edge cases', () => {
     expect(new Set(hits).size).toBe(hits.length)
   })
 
-  it('a bad ordered link does not make a client run so far ahead that it stalls itself', async () => {
+  it('a bad ordered link does not make a client run so far ahead that it stalls itself', {
+    tags: ['long'],
+  }, async () => {
     const game = makeBeater(120, 20, 2)
     const lab = new Lab<Beater>({ game, rules: beaterRules, seed: 7 })
     const direction = { delayMs: 100, jitterMs: 25, loss: 0.05, lossBurst: 3 }

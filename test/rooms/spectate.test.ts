@@ -112,6 +112,7 @@ function checkAgainst(match: Match, spectator: Room<Duel>, delayMs: number): num
 describe('a spectator', () => {
   it.each([3_000, 0, 10_000].slice(0, rounds(1, 3)))(
     'sees exactly the match of %i ms ago, tick by tick',
+    { tags: ['long'] },
     async (delayMs) => {
       const match = new Match(31)
       await match.start()

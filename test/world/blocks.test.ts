@@ -103,7 +103,9 @@ describe('lists, records, texts and grids in a match', () => {
     expect(farCells).toEqual([8, 0])
   })
 
-  it('with interest, a player has the cells and lists near it, within a small budget, and no others', async () => {
+  it('with interest, a player has the cells and lists near it, within a small budget, and no others', {
+    tags: ['long'],
+  }, async () => {
     const match = testMatch(painters, { ...painterRules, interest: NEAR }, { network: BAD, record: true })
     const players = [await match.join(), await match.join(), await match.join()]
     match.room.world.ground.fill(250, 150, 10, 10, 8)

@@ -33,7 +33,7 @@ it('a class opens the page, the lobby and a room at the same moment, and reloads
   expect([...refused]).toEqual([])
 })
 
-it('each pupil makes a room of its own, and all play at 60 ticks a second', () => {
+it('each pupil makes a room of its own, and all play at 60 ticks a second', { tags: ['long'] }, () => {
   const budget = new AddressBudget(DEFAULT_LIMITS, 0)
   const server = new TestServer(walkers, walkerRules)
   const clients = Array.from({ length: PUPILS }, (_, n) => {

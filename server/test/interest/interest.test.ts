@@ -36,7 +36,9 @@ function eventsOf(log: EventLog, tick: number): string[] {
 }
 
 describe('interest', () => {
-  it('leaves each client with exactly the state that the server remembers for it, despite lost frames and any changes', () => {
+  it('leaves each client with exactly the state that the server remembers for it, despite lost frames and any changes', {
+    tags: ['long'],
+  }, () => {
     const rule = fc.record({
       grid: fc.constant(grid),
       always: fc.constantFrom([], ['score']),

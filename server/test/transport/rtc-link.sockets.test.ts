@@ -166,7 +166,9 @@ describe('the WebRTC transport', () => {
     expect(at.closes).toEqual([{ code: 'ROOM_FULL', message: 'no seat' }])
   })
 
-  it('limits its peers while many offers never connect, frees them after a timeout, and then accepts clients again', async () => {
+  it('limits its peers while many offers never connect, frees them after a timeout, and then accepts clients again', {
+    tags: ['long'],
+  }, async () => {
     let most = 0
     const statuses: number[] = []
     for (let n = 0; n < rounds(200, 1_000); n += 50) {

@@ -269,7 +269,7 @@ describe('a replay', () => {
     expect(['diverged', 'corrupt']).toContain(problemOf(press))
   })
 
-  it('of forged records with correct checksums ends, and throws nothing but JournalError', () => {
+  it('of forged records with correct checksums ends, and throws nothing but JournalError', { tags: ['long'] }, () => {
     const parts = partsOf(short)
     const run = (which: number, edits: readonly (readonly [number, number])[]) => {
       const bytes = forged(

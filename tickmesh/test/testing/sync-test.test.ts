@@ -30,7 +30,9 @@ describe('syncTest', () => {
     await expect(lab.run(100)).rejects.toThrow(/the client computed tick \d+ twice, and the results differ in cart\.y/)
   })
 
-  it('says what no player has reached, and lets the bots of the game play, because they reach more', async () => {
+  it('says what no player has reached, and lets the bots of the game play, because they reach more', {
+    tags: ['long'],
+  }, async () => {
     const game = defineGame({
       id: 'safe',
       tickRate: 30,

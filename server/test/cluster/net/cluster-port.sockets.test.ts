@@ -81,7 +81,9 @@ test.each([
   expect(await answer).toBe(expected)
 })
 
-test('unknown connections are closed if there are too many, or if they are silent or send too much, and members are still served', async () => {
+test('unknown connections are closed if there are too many, or if they are silent or send too much, and members are still served', {
+  tags: ['long'],
+}, async () => {
   const b = await openPeer({ asked: () => Buffer.from('answer') })
   const crowd = Array.from({ length: 130 }, () => stranger(b, Buffer.of()))
   await until(() => crowd.filter(({ ended }) => ended).length >= 34)

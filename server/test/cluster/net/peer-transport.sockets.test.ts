@@ -113,7 +113,9 @@ test('the end of a killed process is reported at once, but a stalled process is 
   expect(performance.now() - killedMs).toBeLessThan(1_000)
 })
 
-test('counts what is lost if a connected shard takes no more data, and sends to it again later', async () => {
+test('counts what is lost if a connected shard takes no more data, and sends to it again later', {
+  tags: ['long'],
+}, async () => {
   const a = await openPeer()
   const { child, address } = await startPeerProcess()
   a.transport.keepOpen([address])

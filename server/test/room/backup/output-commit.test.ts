@@ -274,7 +274,9 @@ describe('a room with standbys', () => {
     expect(client.closed?.code).toBe('ROOM_CLOSED')
   })
 
-  it('limits the waiting messages: it drops the player with the most of them, who may resume', () => {
+  it('limits the waiting messages: it drops the player with the most of them, who may resume', {
+    tags: ['long'],
+  }, () => {
     const burst = { size: 0 }
     const { server, room, hold, texts } = protectedRoom({
       onTick(of) {
