@@ -17,7 +17,6 @@ afterEach(async () => {
 
 it.each((['redirect', 'proxy'] as const).slice(0, rounds(1, 2)))(
   'all players of one address stay in their match when it moves to such a shard, with ingress "%s"',
-  { tags: ['long'] },
   async (ingress) => {
     const balancer = await new RoundRobin().open()
     ends.push(() => balancer.close())
