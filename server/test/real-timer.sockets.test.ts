@@ -5,13 +5,15 @@ import { RealTickTimer } from '../src/real-timer.ts'
 const wake = (timer: RealTickTimer, timeMs: number): Promise<number> =>
   new Promise((resolve) => timer.wakeAt(timeMs, () => resolve(timer.nowMs())))
 
-const AHEAD_MS = [3, 4.3, 5.6, 6.9, 8.2, 9.5, 10.8]
+const AHEAD_MS = Array.from({ length: 60 }, (_, n) => 3 + (n % 7) * 1.3)
 
 /** Virtual time, in which waits end late as they do on Linux. Reading the clock takes a moment, too. */
 function useLateTimeouts(): void {
   const realTimeout = setTimeout
   let nowMs = 0
   vi.spyOn(globalThis, 'setTimeout').mockImplementation((run, ms = 0, ...args) => {
+    // Other test files share this process. The tick timer's own timeouts have an argument.
+    if (args.length === 0) return realTimeout(run, ms)
     nowMs += ms + 1
     return realTimeout(run, 0, ...args)
   })

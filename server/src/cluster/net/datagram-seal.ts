@@ -27,7 +27,7 @@ const MAX_SENDERS = 1024
  */
 const MAX_DERIVED_PER_S = 1_000
 
-/** All calls share this memory. New small buffers are slow, because V8 moves each one out of its heap for native code. */
+/** All calls share this memory. A new small buffer is slow, because V8 must copy it before native code can read it. */
 const head = Buffer.alloc(HEAD_BYTES)
 const counter = head.subarray(10)
 const nonce = Buffer.alloc(12)
@@ -120,7 +120,7 @@ function nonceOfHead(): Buffer {
   return nonce
 }
 
-/** Decrypts a datagram with the first key that fits. Its first bytes must be in `head`. */
+/** Decrypts a datagram with the first key that fits. Copy the datagram's head into `head` before the call. */
 function tryKeys(keys: readonly Buffer[], bytes: Uint8Array): { plain: Uint8Array; key: Buffer } | undefined {
   for (const key of keys) {
     const plain = decrypt(key, nonceOfHead(), head, bytes, HEAD_BYTES)

@@ -57,8 +57,8 @@ const MOST_STEADY_MARGIN_MS = 150
 export type StampOrder = readonly [lastView: number, lastTick: number, lastPressView: number]
 
 /**
- * The moments that one call compares, in ticks. As arguments, these fractions would allocate memory. All players share
- * the object, so that it stays in the processor's cache.
+ * The moments that `ViewStamps` compares within one call, in ticks. As arguments, these fractions would allocate memory.
+ * All players share the object, so that it stays in the processor's cache.
  */
 const moments = {
   /** What the client says that its screen showed. */
