@@ -22,8 +22,8 @@ import { decodeKey, type KeyScope } from './snapshot-keys.ts'
 import {
   ageClass,
   type FieldPlan,
+  layoutOf,
   MAX_WINDOW_TICKS,
-  makeLayout,
   type SnapshotLayout,
   TREND_BITS,
   type TypePlan,
@@ -70,7 +70,7 @@ export class SnapshotDecoder {
   #outOfRange = false
 
   constructor(game: CompiledGame) {
-    const layout = makeLayout(game)
+    const layout = layoutOf(game)
     this.#layout = layout
     if (USES_BLOCKS) this.blocks = game.blocks?.createStore()
     this.#models = new SnapshotModels(layout)

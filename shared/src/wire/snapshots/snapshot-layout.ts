@@ -334,6 +334,15 @@ function eventPlans(game: CompiledGame, shared: ContextList): EventPlan[] {
   }))
 }
 
+/** All clients of a process share a layout. V8 gives each new one another shape, which makes every read of it slow. */
+const layouts = new WeakMap<CompiledGame, SnapshotLayout>()
+
+export function layoutOf(game: CompiledGame): SnapshotLayout {
+  const layout = layouts.get(game) ?? makeLayout(game)
+  layouts.set(game, layout)
+  return layout
+}
+
 export function makeLayout(game: CompiledGame): SnapshotLayout {
   const shared = new ContextList()
   const tail = new ContextList()
