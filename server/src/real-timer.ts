@@ -4,6 +4,8 @@
  * event loop serves sockets. Naps may use only a small share of the core. When that is used up, the timer uses
  * `setTimeout` alone for some seconds, except for urgent wake-ups.
  */
+// The global `performance` is a getter, which would run for each input.
+import { performance } from 'node:perf_hooks'
 import type { TickTimer } from './tick/tick-timer.ts'
 
 export interface RealTickTimerOptions {

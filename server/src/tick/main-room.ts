@@ -5,8 +5,11 @@
 
 /** Among many rooms of about the same size, to prefer one would cost time and help few players. */
 const LEAST_SHARE = 0.1
+const MANY_ROOMS = 5
+/** Among many rooms, the main room has at least this many times the players of the average room. */
+const LEAST_LEAD = 1.25
 
-/** Returns the entry with the most players, if it has at least a tenth of all players. */
+/** Returns the entry with the most players, if it has at least a tenth of all players, and stands out among the rooms. */
 export function mainRoom<Room, Entry extends { readonly room: Room }>(
   entries: readonly Entry[],
   playersOf: (room: Room) => number,
@@ -22,5 +25,6 @@ export function mainRoom<Room, Entry extends { readonly room: Room }>(
     main = entry
     most = players
   }
-  return most >= all * LEAST_SHARE ? main : undefined
+  const standsOut = entries.length < MANY_ROOMS || most * entries.length >= LEAST_LEAD * all
+  return standsOut && most >= all * LEAST_SHARE ? main : undefined
 }

@@ -16,7 +16,11 @@ import { UwsOutbox } from './uws-outbox.ts'
 
 interface Connection {
   readonly entry: Entry
-  link: UwsLink | undefined
+}
+
+/** The link is a property of its socket, because `getUserData` would be a native call for each message. */
+interface LinkedSocket extends UwsSocket {
+  link?: UwsLink
 }
 
 const MAX_MESSAGE_BYTES = 65_536
@@ -67,18 +71,15 @@ function behaviour(uws: UwsModule, options: FrontOptions): UwsBehaviour {
       takesWebSockets(options.path, request.getUrl())
         ? takeUpgrade(options, response, request, context)
         : refuse(response, wrongPath(options.path)),
-    open: (socket) => {
-      const connection = connectionOf(socket)
-      const link = new UwsLink(socket, outbox, limits)
-      connection.link = link
-      options.accept(link, connection.entry)
+    open: (socket: LinkedSocket) => {
+      socket.link = new UwsLink(socket, outbox, limits)
+      options.accept(socket.link, connectionOf(socket).entry)
     },
-    message: (socket, message, isBinary) => connectionOf(socket).link?.arrived(message, isBinary),
-    pong: (socket) => connectionOf(socket).link?.ponged(),
-    close: (socket, code, text) => {
-      const { link, entry } = connectionOf(socket)
-      entry.left()
-      link?.ended(code, Buffer.from(text).toString())
+    message: (socket: LinkedSocket, message, isBinary) => socket.link?.arrived(message, isBinary),
+    pong: (socket: LinkedSocket) => socket.link?.ponged(),
+    close: (socket: LinkedSocket, code, text) => {
+      connectionOf(socket).entry.left()
+      socket.link?.ended(code, Buffer.from(text).toString())
     },
   }
 }
@@ -107,7 +108,7 @@ function takeUpgrade(options: FrontOptions, response: UwsResponse, request: UwsR
     voucher: request.getHeader(VOUCHER_HEADER) || undefined,
   })
   if (!knock.ok) return refuse(response, refusalOf(knock))
-  const connection: Connection = { entry: knock.entry, link: undefined }
+  const connection: Connection = { entry: knock.entry }
   const key = request.getHeader('sec-websocket-key')
   const [protocol = ''] = request.getHeader('sec-websocket-protocol').split(',')
   response.upgrade(connection, key, protocol.trim(), '', context)

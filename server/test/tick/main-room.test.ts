@@ -40,11 +40,21 @@ it('a full room keeps punctual ticks at a moment of its own when many rooms with
   for (const small of flood) expect(lately(small)).toEqual(new Set([false]))
 })
 
-it('no wake-up is urgent among many rooms of the same size', () => {
+it.each([5, 8, 20])('no wake-up is urgent among %i rooms of about the same size', (length) => {
   const { add, pass } = serverProcess()
-  const rooms = Array.from({ length: 20 }, () => add(16))
+  const rooms = Array.from({ length }, (_, n) => add(16 - (n % 3)))
   pass(2_000)
   for (const room of rooms) expect(lately(room)).toEqual(new Set([false]))
+})
+
+it.each([
+  [3, 16],
+  [7, 12],
+])('a room of 16 is preferred beside %i rooms of %i', (others, players) => {
+  const { add, pass } = serverProcess()
+  const rooms = [add(16), ...Array.from({ length: others }, () => add(players))]
+  pass(2_000)
+  expect(rooms.some((one) => one.room.players === 16 && lately(one).has(true))).toBe(true)
 })
 
 it('the next fullest room is preferred when the fullest one empties or ends', () => {

@@ -111,7 +111,8 @@ export class Context {
   begin(tick: number): void {
     this.#tick = tick
     this.unsteady = ''
-    this.commands.length = 0
+    // Setting the length is slow, even if it stays the same.
+    if (this.commands.length > 0) this.commands.length = 0
     this.spawned.fill(0)
     this.emitted.fill(0)
     this.#past?.forget()
