@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { hashSources } from './built-page.ts'
 
@@ -19,7 +20,9 @@ export async function buildGame(root: string): Promise<void> {
   await withLock(join(root, 'dist/building'), async () => {
     if (existsSync(stamp)) return
     rmSync(join(root, 'dist/server'), { recursive: true, force: true })
-    const args = ['--conditions=source', '--import', 'tsx', tickmesh, 'build']
+    // The build takes longer with tsx.
+    const loader = pathToFileURL(join(root, '../../scripts/load-sources.mjs')).href
+    const args = ['--conditions=source', '--import', loader, tickmesh, 'build']
     await promisify(execFile)(process.execPath, args, { cwd: root, env: { ...process.env, NODE_ENV: 'production' } })
     writeFileSync(stamp, '')
   })
