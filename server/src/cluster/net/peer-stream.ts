@@ -91,7 +91,7 @@ export class PeerStream {
   send(envelope: Uint8Array): void {
     if (this.#closed) return
     this.#usedMs = performance.now()
-    const frame = Buffer.alloc(4 + envelope.length)
+    const frame = Buffer.allocUnsafe(4 + envelope.length)
     frame.writeUInt32BE(envelope.length)
     frame.set(envelope, 4)
     const waiting = this.#queueBytes + (this.#socket?.writableLength ?? 0)

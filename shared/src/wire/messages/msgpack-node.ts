@@ -11,7 +11,9 @@ import { isSendable, plainCopy } from './unsendable.ts'
 // memory after its message.
 const packOptions = { useRecords: false, variableMapSize: true, skipValues: [undefined] }
 const packr = new Packr(packOptions)
-const unpackr = new Unpackr({ useRecords: false, mapsAsObjects: true, int64AsType: 'number' })
+const unpackr = new Unpackr({ useRecords: false, mapsAsObjects: true, int64AsType: 'number', copyBuffers: true })
+/** Short messages are read from here, because a new buffer and its DataView for each would be slow. */
+const scratch = new Uint8Array(2048)
 
 /** Encodes plain data. For any other value it throws, or returns bytes that `check` refuses. */
 export function pack(value: unknown): Uint8Array {
@@ -26,11 +28,12 @@ export function check(bytes: Uint8Array, limits: ControlLimits): Refusal | undef
 /** Never throws: the result says whether the bytes are valid. */
 export function unpack(bytes: Uint8Array, limits: ControlLimits): Decoded {
   // Work on a copy, because the scan mends strings, and msgpackr attaches a DataView to the bytes that it reads.
-  const copy = new Uint8Array(bytes)
-  const refusal = scanMsgpack(copy, limits)
+  const copy = bytes.length > scratch.length ? new Uint8Array(bytes.length) : scratch
+  copy.set(bytes)
+  const refusal = scanMsgpack(copy.subarray(0, bytes.length), limits)
   if (refusal !== undefined) return refusal
   try {
-    const value: unknown = unpackr.unpack(copy)
+    const value: unknown = unpackr.unpack(copy, { end: bytes.length })
     return { ok: true, value }
   } catch (error) {
     return { ok: false, code: 'MALFORMED', problem: String(error).slice(0, 120) }

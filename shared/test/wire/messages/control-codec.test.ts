@@ -64,6 +64,16 @@ describe('control messages', () => {
     expect(Object.keys(bytes).length).toBe(bytes.length)
   })
 
+  it.each([3, 2045, 2046, 4000])('keep %i decoded bytes when the next message is read', (length) => {
+    const ones = new Uint8Array(length).fill(1)
+    const first = decodeControl(encodeControl(ones))
+    const second = encodeControl(new Uint8Array(length).fill(2))
+    decodeControl(second)
+    expect(first).toEqual({ ok: true, value: ones })
+    // What an earlier message has left in memory must not complete one that was cut.
+    expect(decodeControl(second.subarray(0, -1)).ok).toBe(false)
+  })
+
   it('leave out undefined properties, as JSON does', () => {
     expect(decodeControl(encodeControl({ a: undefined, b: 1 }))).toEqual({ ok: true, value: { b: 1 } })
   })
