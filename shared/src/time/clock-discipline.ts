@@ -67,7 +67,7 @@ export class ClockDiscipline {
 
   /**
    * Corrects the clock. `offsetMs` says how far the server's clock is ahead, and `driftPpm` how much faster it runs.
-   * Call this at least about once a second.
+   * Call this several times within the time over which it corrects an error.
    */
   update(localMs: number, offsetMs: number, driftPpm = 0): ClockAdjustment {
     const truthMs = localMs + offsetMs

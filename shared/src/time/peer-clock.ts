@@ -1,7 +1,7 @@
 /**
  * Keeps a common time among several machines, with the rules of NTP (RFC 5905). Each machine follows only those with a
  * lower stratum, that is, closer to the source of time, so two clocks never follow each other. Call `addSample` for
- * each exchange with a peer, and `update` about once a second. The constants are explained in docs/internals/clock.md.
+ * each exchange with a peer, and `update` every 1 to 3 s. The constants are explained in docs/internals/clock.md.
  */
 import { NetError } from '../error.ts'
 import { ClockDiscipline, STEP_MS } from './clock-discipline.ts'
@@ -154,7 +154,7 @@ export class PeerClock {
     this.#peers.delete(id)
   }
 
-  /** Corrects the clock towards the peers' time. Call it about once a second. */
+  /** Corrects the clock towards the peers' time. Call it every 1 to 3 s. */
   update(localMs: number): PeerAdjustment {
     this.#observe(localMs)
     const sources = this.#sources(localMs)

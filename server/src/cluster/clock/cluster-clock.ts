@@ -14,6 +14,7 @@ import { type ClockAnswer, type ClockMessage, MAX_FOLLOWED, UNSYNCHRONISED } fro
 
 /** The time between two comparisons. The first six after a change of membership are `QUICK_MS` apart. */
 const ROUND_MS = 1_000
+const CALM_ROUND_MS = 3_000
 const QUICK_MS = 150
 const QUICK_ROUNDS = 6
 /** A shard that has not answered for this long is unreachable, so this shard does not follow its time. */
@@ -59,6 +60,7 @@ export class ClusterClock implements Protocol<ClockMessage> {
   /** Each member's position by age. 0 is the oldest member, whose time all others follow. */
   #ranks: ReadonlyMap<ShardId, number> = new Map()
   #round = 0
+  #roundMs = ROUND_MS
   #quickLeft = 0
   #questionId = 0
   #nextMs = Number.POSITIVE_INFINITY
@@ -125,6 +127,12 @@ export class ClusterClock implements Protocol<ClockMessage> {
     this.#choose(nowMs)
   }
 
+  /** A calm cluster compares its clocks less often. */
+  setCalm(isCalm: boolean, nowMs: number): void {
+    this.#roundMs = isCalm ? CALM_ROUND_MS : ROUND_MS
+    this.#nextMs = Math.min(this.#nextMs, nowMs + this.#roundMs)
+  }
+
   receive(from: ShardId, message: ClockMessage, nowMs: number): void {
     if (message.kind === 'ask') this.#answer(from, message.id, nowMs)
     else this.#learn(from, message, nowMs)
@@ -137,7 +145,7 @@ export class ClusterClock implements Protocol<ClockMessage> {
     this.#clock.update(nowMs + this.#baseMs)
     for (const shardId of this.#asked()) this.#ask(shardId, nowMs)
     this.#round++
-    this.#nextMs = nowMs + (this.#quickLeft-- > 0 ? QUICK_MS : ROUND_MS)
+    this.#nextMs = nowMs + (this.#quickLeft-- > 0 ? QUICK_MS : this.#roundMs)
   }
 
   /** Returns the shards to ask in this round: the oldest ones, and one of the others in turn. */
@@ -180,7 +188,9 @@ export class ClusterClock implements Protocol<ClockMessage> {
     this.#peers.set(from, { filter, answer, heardMs: nowMs })
     const sentMs = question.sentMs + this.#baseMs
     const receivedMs = nowMs + this.#baseMs
-    filter.addSample(sentMs, answer.receivedMs, answer.sentMs, receivedMs)
+    const fits = filter.addSample(sentMs, answer.receivedMs, answer.sentMs, receivedMs)
+    // A clock may have jumped. The filter believes that only after more answers.
+    if (!fits) this.#nextMs = Math.min(this.#nextMs, nowMs + ROUND_MS)
     this.#choose(nowMs)
     if (!this.#follows.includes(from)) return
     const { stratum, rootErrorMs } = answer

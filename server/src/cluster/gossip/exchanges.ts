@@ -17,6 +17,8 @@ const MAX_BACKOFF_MS = 30_000
 const SEEDS_AT_ONCE = 8
 const MAX_LOST = 256
 const LOST_FOR_MS = 24 * 3_600_000
+/** In a calm cluster, member lists are exchanged once in this many intervals. */
+const CALM_INTERVALS = 6
 const NOTHING = new Uint8Array(0)
 
 export interface ExchangesParts {
@@ -26,6 +28,7 @@ export interface ExchangesParts {
 }
 
 export class Exchanges {
+  isCalm = false
   readonly #options: SwimOptions
   readonly #table: MemberTable
   readonly #rules: StateRules
@@ -36,6 +39,7 @@ export class Exchanges {
   /** Requests without an answer yet, by id. `purpose` is a ping's sequence number, or `state` for a member list. */
   readonly #outstanding = new Map<number, { readonly to: ClusterAddress; readonly purpose: number | 'state' }>()
   #nextId = 1
+  #intervals = 0
   #seeds: readonly ClusterAddress[] = []
   /** Deleted dead members, by name. They may live behind a partition, so this member tries them for 24 hours. */
   readonly #lost = new Map<string, { readonly address: ClusterAddress; readonly sinceMs: number }>()
@@ -87,7 +91,8 @@ export class Exchanges {
     if (nowMs < this.#stateMs) return
     this.#stateMs = nowMs + intervalMs
     const [partner] = this.#table.sample(1, ({ state }) => state === 'alive')
-    if (partner !== undefined) this.#exchangeState(partner.address, false)
+    const isDue = !this.isCalm || ++this.#intervals % CALM_INTERVALS === 0
+    if (partner !== undefined && isDue) this.#exchangeState(partner.address, false)
     this.#seekLost(nowMs)
   }
 

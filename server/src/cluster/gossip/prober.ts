@@ -19,6 +19,8 @@ const NO_PAYLOAD = new Uint8Array(0)
 const MAX_RELAYS = 1_024
 /** When to send a nack, as a share of the timeout. memberlist's nacks come after all of it, which is just too late. */
 const NACK_AT = 0.8
+/** In a calm cluster, probes are this many intervals apart. */
+const CALM_INTERVALS = 4
 
 interface Probe {
   readonly target: MemberRecord
@@ -54,6 +56,7 @@ export class Prober {
   readonly #host: Pick<SwimHost, 'note'>
   readonly #refuse: (reason: string) => void
   #isStopped = false
+  #isCalm = false
   #probe: Probe | undefined
   #nextProbeMs: number | undefined
   #seqNo: number
@@ -93,6 +96,11 @@ export class Prober {
       if (nowMs >= probe.endMs) this.#end(probe, nowMs)
     }
     if (this.#probe === undefined && nowMs >= this.#nextProbeMs) this.#begin(nowMs)
+  }
+
+  setCalm(isCalm: boolean, nowMs: number): void {
+    this.#isCalm = isCalm
+    if (!isCalm) this.#nextProbeMs = Math.min(this.#nextProbeMs ?? nowMs, nowMs)
   }
 
   /** Stops probing. This member still answers the probes of others. */
@@ -155,7 +163,7 @@ export class Prober {
   #begin(nowMs: number): void {
     const { table, awareness, outbox, exchanges } = this.#parts
     const { times, lifeguard, name } = this.#options
-    this.#nextProbeMs = nowMs + times.probeIntervalMs
+    this.#nextProbeMs = nowMs + times.probeIntervalMs * (this.#isCalm ? CALM_INTERVALS : 1)
     const target = table.nextToProbe(() => {
       for (const member of table.reap(nowMs - times.gossipToTheDeadMs))
         if (member.state === 'dead') exchanges.lost(member, nowMs)

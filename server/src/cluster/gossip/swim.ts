@@ -111,6 +111,15 @@ export class Swim {
     this.#outbox.tick(nowMs)
   }
 
+  /**
+   * While the caller knows by other means that all members are well, probes and exchanges of member lists are rarer. News
+   * spreads as fast as always, and lost members are sought as often.
+   */
+  setCalm(isCalm: boolean, nowMs: number): void {
+    this.#prober.setCalm(isCalm, nowMs)
+    this.#exchanges.isCalm = isCalm
+  }
+
   /** Hot path: runs for every packet. */
   received(from: ClusterAddress, packet: Uint8Array, nowMs: number): void {
     this.#packetsReceived++

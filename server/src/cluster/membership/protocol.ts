@@ -132,6 +132,11 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     return this.#removed || this.view === undefined ? this.#nextMs : Math.min(this.#nextMs, this.#pace.nextMs)
   }
 
+  /** True if all voters have granted each request for a lease at once, for some seconds. */
+  get isCalm(): boolean {
+    return this.#pace.wasCalm
+  }
+
   /** Tells this shard which others gossip has found. Until it is a member, it asks them to let it join. */
   knowShards(shards: readonly KnownShard[], nowMs: number): void {
     this.#joining.know(shards)

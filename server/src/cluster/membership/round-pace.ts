@@ -23,8 +23,13 @@ export class RoundPace {
     this.#everyMs = askEveryMs
   }
 
+  /** True if the cluster was calm when the newest round began, and there was no trouble since. */
+  get wasCalm(): boolean {
+    return this.#startedMs >= this.#quickUntilMs
+  }
+
   get #isCalm(): boolean {
-    return this.#isGranted && this.#startedMs >= this.#quickUntilMs
+    return this.#isGranted && this.wasCalm
   }
 
   /** If the protocol was not called for longer than this, the process stood still. */

@@ -41,6 +41,8 @@ const LEAVE_PATIENCE_MS = 2_500
 /** How long a leaving shard tells the others by gossip that it leaves. */
 const FAREWELL_MS = 1_000
 const LOAD_EVERY_MS = 500
+/** After gossip has brought news, it keeps its usual pace for this long, so that all shards learn it. */
+const NEWS_MS = 15_000
 /** If the clocks differ by more than this, an operator should look at them. */
 const CLOCKS_DIFFER_MS = 5_000
 
@@ -89,6 +91,8 @@ export class ClusterNode {
   #nowMs: number
   #loadMs: number
   #gossipNews = false
+  #newsMs = Number.NEGATIVE_INFINITY
+  #isCalm = false
 
   constructor(options: ClusterNodeOptions, host: ClusterNodeHost, nowMs: number) {
     const { life: shardId, hash, random } = options
@@ -230,11 +234,22 @@ export class ClusterNode {
     if (!this.#isPresent()) return result
     if (this.#gossipNews) {
       this.#gossipNews = false
+      this.#newsMs = nowMs
       this.versions.gossipChanged(this.#swim.members.values())
       this.#membership.knowShards(this.#addresses.gossipChanged(this.#swim.members.values()), nowMs)
     }
     this.#lookAtLease(nowMs)
+    this.#lookAtCalm(nowMs)
     return result
+  }
+
+  /** In a calm cluster, the rounds of leases show that all members are well. So gossip and clocks may ask less often. */
+  #lookAtCalm(nowMs: number): void {
+    const isCalm = this.#membership.isCalm && nowMs - this.#newsMs >= NEWS_MS
+    if (isCalm === this.#isCalm) return
+    this.#isCalm = isCalm
+    this.#swim.setCalm(isCalm, nowMs)
+    this.#clock.setCalm(isCalm, nowMs)
   }
 
   tick(nowMs: number): void {

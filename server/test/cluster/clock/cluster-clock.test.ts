@@ -76,6 +76,23 @@ describe('the cluster clock', () => {
     expect(group.clock(5).peers(group.local(5))).toHaveLength(5)
   })
 
+  it('is less than a millisecond worse in a calm cluster, and corrects a clock that was set back', () => {
+    const worstMs = (isCalm: boolean) => {
+      const group = new Group(6, (index) => 40 * index - 100)
+      group.run(15_000)
+      for (const index of numbers(6)) group.clock(index).setCalm(isCalm, group.local(index))
+      const spreadsMs = numbers(120).map(() => {
+        group.run(1_000)
+        return group.spreadMs()
+      })
+      group.at(5).offsetMs -= 200
+      group.run(9_000)
+      expect(group.spreadMs()).toBeLessThan(3)
+      return Math.max(...spreadsMs)
+    }
+    expect(worstMs(true)).toBeLessThan(worstMs(false) + 1)
+  })
+
   it('continues without a jump when the root dies and the next oldest shard becomes the root', () => {
     const group = new Group(5)
     group.run(60_000)
