@@ -113,6 +113,7 @@ export class Answers {
     // The client waits for the snapshot of the answer's tick.
     player.stay.wakeRoom?.()
     endRest(player, this.match)
+    player.snapshots.rest.answerTick = this.match.openTick
     const bytes = packToClient({ t: 'msg', i: ANSWER_INDEX, v: [number, this.match.openTick, outcome, content] })
     this.changes.tell(player)
     player.connection.sendMessage(bytes)

@@ -28,6 +28,7 @@ export function mayRest(
   return (
     ackTick >= Math.max(stillTick, rest.wokenTick) + STILL_MS * ticksPerMs &&
     ackTick >= rest.linkTick + MEASURED_MS * ticksPerMs &&
+    ackTick >= rest.answerTick &&
     connection.client.takesRests &&
     seated &&
     !connection.isEnding &&

@@ -37,9 +37,9 @@ export class ClientSnapshots {
   pieces: FramePieces | undefined
   /**
    * `tick`: the last frame before the player's rest; -1: it does not rest. `wokenTick`: when its last rest ended.
-   * `linkTick`: when its connection began.
+   * `linkTick`: when its connection began. `answerTick`: its newest answer waits for a snapshot of this tick.
    */
-  readonly rest = { tick: -1, wokenTick: 0, linkTick: 0 }
+  readonly rest = { tick: -1, wokenTick: 0, linkTick: 0, answerTick: 0 }
   framesSkipped = 0
   private pathDueMs = 0
 
