@@ -1,5 +1,5 @@
 /** A ranked room, as an author's test has it. */
-import { defineGame, defineRules, int, teamOnly } from 'tickmesh'
+import { defineGame, defineRules, int, type RulesRoomOf, type ShapeOf, teamOnly } from 'tickmesh'
 import { type TestMatchOptions, testMatch } from 'tickmesh/testing'
 import { expect, it } from 'vitest'
 
@@ -7,12 +7,16 @@ const entities = { base: { max: 1, fields: { gold: teamOnly(int(0, 9)) } } }
 const game = defineGame({ id: 'cup', tickRate: 20, snapshotRate: 20, maxPlayers: 6, input: {}, entities })
 const DUEL = [['ann'], ['bob']]
 
-function start(teams: string[][], options: Pick<TestMatchOptions<never>, 'database'> = {}) {
+type Rules = Parameters<typeof defineRules<ShapeOf<typeof game>>>[1]
+type Options = Pick<TestMatchOptions<never>, 'database' | 'server'>
+
+function start(teams: string[][], options: Options = {}, more: Rules = {}) {
   const calls: string[] = []
   const rules = defineRules(game, {
     onJoin: (_room, { team }) => calls.push(`team ${team}`),
     onRankedStart: () => calls.push('start'),
     onForfeit: (_room, winner) => calls.push(`forfeit ${winner}`),
+    ...more,
   })
   const match = testMatch(game, rules, { ...options, ranked: { queue: 'cup', teams } })
   const join = (auth: string) => match.join({ auth })
@@ -122,3 +126,121 @@ it('a server that stops makes no losers', async () => {
   await match.stop()
   expect(await trends()).toEqual([undefined, undefined])
 })
+
+const PAIRS = [
+  ['ann', 'al'],
+  ['bob', 'bo'],
+]
+const dealInTurn: Rules = {
+  onJoin(room, player) {
+    player.team = 2 - (room.players.size % 2)
+  },
+}
+
+it.each([
+  { teams: DUEL, order: ['bob', 'ann'], expected: [-1, 1] },
+  { teams: DUEL, order: ['ann', 'bob'], expected: [1, -1] },
+  { teams: PAIRS, order: ['ann', 'al', 'bob', 'bo'], expected: [1, -1, 1, -1] },
+])('the teams that onJoin deals out to $order are rated', async ({ teams, order, expected }) => {
+  const { match, join, trends } = start(teams, {}, dealInTurn)
+  for (const name of order) await join(name)
+  match.room.rate([1, 2])
+  expect(await trends()).toEqual(expected)
+})
+
+it('a forfeit names the team that the rules have dealt out', async () => {
+  const { join, calls, trends } = start(DUEL, {}, dealInTurn)
+  await join('bob')
+  await (await join('ann')).leave()
+  expect([await trends(), calls]).toEqual([
+    [-1, 1],
+    ['start', 'forfeit 1'],
+  ])
+})
+
+it.each([1, 0, 7])('rules that put all into team %i are rated with the teams of the queue', async (team) => {
+  const { match, join, trends } = start(DUEL, {}, { onJoin: (_room, player) => Object.assign(player, { team }) })
+  for (const name of ['bob', 'ann']) await join(name)
+  expect([...match.room.players.values()].map((player) => player.team)).toEqual([team, team])
+  match.room.rate([2, 1])
+  expect(await trends()).toEqual([-1, 1])
+})
+
+it('no player changes sides while the match runs', async () => {
+  const { match, join, trends } = start(DUEL)
+  for (const name of DUEL.flat()) await join(name)
+  const players = [...match.room.players.values()]
+  for (const player of players) player.team = 3 - player.team
+  expect(players.map(({ team }) => team)).toEqual([1, 2])
+  match.room.rate([1, 2])
+  expect(await trends()).toEqual([1, -1])
+})
+
+type Started = ReturnType<typeof start>
+type Page = Awaited<ReturnType<Started['join']>>
+const kickAll = (room: RulesRoomOf<typeof game>) => room.players.forEach((player) => void room.kick(player, 'Out.'))
+const cutApart = async ({ match }: Started, pages: Page[]) => {
+  for (const page of pages) {
+    page.disconnect()
+    await match.run(150)
+  }
+}
+const together: Record<string, (started: Started, pages: Page[]) => unknown> = {
+  'are cut off': (_started, pages) => pages.map((page) => page.disconnect()),
+  'are cut off a few ticks apart': cutApart,
+  leave: (_started, pages) => pages.map(({ room }) => room.leave()),
+  'are kicked': ({ match }) => kickAll(match.room),
+  'lose their room': ({ match }) => match.room.close(),
+  'are kicked, or were cut off': async (started, pages) => {
+    await cutApart(started, pages.slice(1))
+    kickAll(started.match.room)
+  },
+}
+const rateForOther: Rules['onLeave'] = (room, { team }) => room.rate(team === 1 ? [2, 1] : [1, 2])
+const RATING_RULES: Rules = { onLeave: rateForOther }
+
+it.each(Object.keys(together).flatMap((how) => [[how, {}] as const, [how, RATING_RULES] as const]))(
+  'no rating changes if all players %s together (rules: %o)',
+  async (how, rules) => {
+    const started = start(DUEL, { server: { graceMs: 2_000 } }, rules)
+    const { match, calls, trends } = started
+    // The server waits for a farewell on a slow line. Rules that give their own verdict do not.
+    const network = rules === RATING_RULES ? {} : { network: { rttMs: 300 } }
+    const pages = [await match.join({ auth: 'ann' }), await match.join({ auth: 'bob', ...network })]
+    await match.run(2_000)
+    await together[how]?.(started, pages)
+    await match.run(20_000)
+    expect([await trends(), calls.at(-1)]).toEqual([[undefined, undefined], 'start'])
+  },
+)
+
+it('rules that rate in onDisconnect make no loser of an outage', async () => {
+  const { match, join, trends } = start(DUEL, {}, { onDisconnect: rateForOther })
+  for (const page of [await join('ann'), await join('bob')]) page.disconnect()
+  await match.run(20_000)
+  expect(await trends()).toEqual([undefined, undefined])
+})
+
+it('a player who was away when its opponent left wins when it is back', async () => {
+  const { match, join, trends } = start(DUEL)
+  const [ann, bob] = [await join('ann'), await join('bob')]
+  await match.run(500)
+  bob.disconnect()
+  await match.run(500)
+  await ann.leave()
+  expect(await trends()).toEqual([undefined, undefined])
+  await bob.reconnect()
+  expect(await trends()).toEqual([-1, 1])
+})
+
+it.each<Rules>([{ onLeave: kickAll }, { onLeave: (room) => room.close() }])(
+  'a leaver loses although the rules then send the winner away (%#)',
+  async (rules) => {
+    const { match, join, trends } = start(DUEL, {}, rules)
+    const ann = await join('ann')
+    await match.join({ auth: 'bob', network: { rttMs: 300 } })
+    await match.run(2_000)
+    await ann.leave()
+    expect(await trends()).toEqual([-1, 1])
+  },
+)

@@ -23,6 +23,8 @@ export interface KeptListing extends RoomListing {
   readonly seats?: number
   /** The state of a ranked match. */
   readonly ranked?: 'waiting' | 'playing' | 'over'
+  /** The team of each player of its roster, if the rules have dealt out other teams than the queue. */
+  readonly dealt?: readonly number[]
 }
 
 const MAX_ATTRIBUTES = 32

@@ -41,7 +41,7 @@ export const MAY_COME_BACK: ReadonlySet<NetErrorCode> = new Set(['CONNECTION_LOS
 /** Stands in for the connection of a player who has none. It ignores everything. */
 export const NO_LINK: Link = { ordered: true, bufferedBytes: 0, attach: () => {}, send: () => {}, close: () => {} }
 
-const MAX_SILENCE_MS = 15_000
+export const MAX_SILENCE_MS = 15_000
 /** Clients ignore warnings and reasons with more UTF-16 code units than this, so longer ones are cut. */
 const MAX_TEXT_LENGTH = 1000
 

@@ -82,7 +82,7 @@ export class Seats {
       accept: (player) => this.accept(player),
       refuse: (player, error) => this.refuse(player, error),
     })
-    this.teams = new PlayerTeams(match.sim.world, options)
+    this.teams = new PlayerTeams(match.sim.world, parts.ranked, options)
     this.absences = new Absences(hooks, options.clock)
     this.free = new FreeSeats(match, players, options.clock, hooks.lateCalls)
     this.free.ranked = parts.ranked
@@ -189,7 +189,7 @@ export class Seats {
     const player = this.add(seat, who, NO_LINK)
     player.restore(of, this.parts.time.nowMs())
     this.hasPlayed ||= of.played
-    if (this.parts.ranked !== undefined) this.teams.remember(player.forRules, this.parts.ranked.teamOf(who.identity))
+    this.teams.restore(player)
     this.seated.set(seat, player.forRules)
     if (who.isBot === true) this.leaveNextTick(player, BOT_GONE)
     else if (absence === undefined) this.returning.missing.add(player)
@@ -244,6 +244,7 @@ export class Seats {
       if (this.isLoading(this.joining[at])) at++
       else this.callOnJoin(this.joining.splice(at, 1)[0])
     }
+    this.parts.ranked?.judge()
   }
 
   private isLoading(player: ServerPlayer | undefined): boolean {
@@ -262,7 +263,7 @@ export class Seats {
       return player.connection.end(noSeat(this.options.id, match.seats).reason)
     }
     setPresent(match.sim, player.seat, true)
-    if (this.parts.ranked !== undefined) this.teams.give(player.forRules, this.parts.ranked.teamOf(player.who.identity))
+    this.teams.enter(player)
     this.showToRules(player)
     const before = hooks.enter(player)
     try {
@@ -325,6 +326,7 @@ export class Seats {
     const { seated, leaveReason, who } = player
     const wasJoining = this.awaitedJoins.remove(player)
     const reason = leaveReason ?? { code: 'CONNECTION_LOST', message: 'The connection ended.' }
+    this.parts.ranked?.leaves(reason)
     this.parts.inbox.finish(player)
     player.seated = false
     if (seated) this.callOnLeave(player, reason)
@@ -336,7 +338,6 @@ export class Seats {
     this.absences.forget(player)
     who.pass?.gone(player.hasSat)
     if (seated || wasJoining) this.emptySeat(player)
-    this.parts.ranked?.left()
   }
 
   private callOnLeave(player: ServerPlayer, reason: CloseReason): void {

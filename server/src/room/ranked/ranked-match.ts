@@ -4,10 +4,12 @@ import { accountOf } from '../../store/account.ts'
 import type { Effects } from '../effects/effects.ts'
 import type { Match } from '../match.ts'
 import type { ServerPlayer } from '../players/player.ts'
+import { MAY_COME_BACK } from '../players/player-connection.ts'
 import type { Hooks } from '../rules/hooks.ts'
 import { packedBytes } from '../rules/named-data.ts'
 import type { Ranked } from '../rules/rules-api.ts'
 import type { TickTimers } from '../rules/tick-timers.ts'
+import { Forfeit } from './forfeit.ts'
 import { ARRIVAL_MS, RATE_EFFECT, type Roster } from './roster.ts'
 
 export interface RankedParts {
@@ -41,9 +43,15 @@ export class RankedMatch {
   readonly forRules: Ranked
   readonly #roster: Roster
   readonly #parts: RankedParts
-  /** The team of each account, from 1 on. */
-  readonly #teams: ReadonlyMap<string, number>
+  /** The players of the roster, with the teams that the queue has made, from 1 on. */
+  readonly #members: readonly Readonly<{ account: string; name: string; team: number }>[]
   readonly #changingTab = new Map<string, { cancel(): void }>()
+  /** True while `onRankedStart` runs. */
+  #isStarting = false
+  /** The last tick in which players were removed. -1 before the first tick on this shard. */
+  #leftTick = -1
+  /** Set while only one team is left. */
+  #forfeit: Forfeit | undefined
 
   /** With an empty roster, the match is over. */
   constructor(roster: Roster, parts: RankedParts) {
@@ -51,7 +59,7 @@ export class RankedMatch {
     const { match, timers } = parts
     this.#roster = roster
     this.#parts = parts
-    this.#teams = new Map(teams.flatMap((team, at) => team.map(({ account }) => [account, at + 1] as const)))
+    this.#members = teams.flatMap((team, at) => team.map(({ account, name }) => ({ account, name, team: at + 1 })))
     this.forRules = {
       queue,
       teams: teams.length,
@@ -60,11 +68,11 @@ export class RankedMatch {
         return match.listing?.ranked ?? 'over'
       },
     }
-    match.listing = { ...match.listing, state: 'closed', seats: this.#teams.size }
+    match.listing = { ...match.listing, state: 'closed', seats: this.#members.length }
     this.#enter(teams.length === 0 ? 'over' : 'waiting')
     // This counts from tick 0, so it is also right in a room that another shard has begun.
     timers.after(0, ARRIVAL_MS, () => {
-      if (this.forRules.state !== 'waiting') return this.#judgeForfeit()
+      if (this.forRules.state !== 'waiting') return
       this.#enter('over')
       parts.end.reason ??= CALLED_OFF
     })
@@ -72,7 +80,31 @@ export class RankedMatch {
 
   /** Returns 0 for a stranger. */
   teamOf(identity: unknown): number {
-    return this.#teams.get(accountOf(identity) ?? '') ?? 0
+    return this.#teamOf(accountOf(identity))
+  }
+
+  #teamOf(account: string | undefined): number {
+    return this.#teams[this.#members.findIndex((member) => member.account === account)] ?? 0
+  }
+
+  /** The team with which each of `#members` is rated. */
+  get #teams(): readonly number[] {
+    return this.#parts.match.listing?.dealt ?? this.#members.map(({ team }) => team)
+  }
+
+  /**
+   * Call this when the rules set `player.team`. Rules that deal out teams count their points by those. So the roster
+   * follows them until the match has begun, and then stays. Returns undefined if the roster is not concerned.
+   */
+  changeTeam(identity: unknown, team: number): 'dealt' | 'refused' | undefined {
+    const { match } = this.#parts
+    const { state, teams } = this.forRules
+    const isRated = Number.isInteger(team) && team >= 1 && team <= teams
+    if (!isRated || state === 'over' || team === this.teamOf(identity)) return undefined
+    if (state === 'playing' && !this.#isStarting) return 'refused'
+    const at = this.#members.findIndex(({ account }) => account === accountOf(identity))
+    match.listing = { ...match.listing, dealt: this.#teams.with(at, team) }
+    return 'dealt'
   }
 
   refuseStranger(identity: unknown): void {
@@ -91,7 +123,7 @@ export class RankedMatch {
     dismiss(earlier, REPLACED)
     const giveUp = (): void => {
       this.#changingTab.delete(account)
-      this.#judgeForfeit()
+      this.#countTeams()
     }
     if (!this.#changingTab.has(account)) this.#changingTab.set(account, timers.after(match.tick, CHANGE_TAB_MS, giveUp))
     throw new NetError('NOT_READY', 'your other tab still has the seat, and leaves it now.', 'Try again in a second.')
@@ -99,18 +131,52 @@ export class RankedMatch {
 
   /** Call this after `onJoin`. */
   joined(player: ServerPlayer): void {
-    const { players, hooks } = this.#parts
+    const { match, players, hooks } = this.#parts
     this.#changingTab.get(accountIn(player))?.cancel()
     this.#changingTab.delete(accountIn(player))
-    const here = players.filter(({ seated, leaveReason }) => seated && leaveReason === undefined)
-    if (this.forRules.state !== 'waiting' || here.length < this.#teams.size) return
+    this.#countTeams()
+    const here = players.filter((other) => other.seated && isStaying(other))
+    if (this.forRules.state !== 'waiting' || here.length < this.#members.length) return
     this.#enter('playing')
+    this.#isStarting = true
     hooks.call('onRankedStart', undefined, (rules, room) => rules.onRankedStart?.(room))
+    this.#isStarting = false
+    // A team without players cannot be rated, so such rules mean something else by `player.team`.
+    if (new Set(this.#teams).size < this.forRules.teams)
+      match.listing = { ...match.listing, dealt: this.#members.map(({ team }) => team) }
   }
 
-  /** Call this when a player is no longer in the list of players. */
-  left(): void {
-    this.#judgeForfeit()
+  /** Call this before each `onLeave`. All who leave together are known at the first, before the rules react to any. */
+  leaves(why: CloseReason): void {
+    if (this.#leftTick === this.#parts.match.tick) return
+    this.#leftTick = this.#parts.match.tick
+    this.#countTeams(why)
+  }
+
+  /** Call this once in each tick, after players have left and joined. Only here does the server give a verdict. */
+  judge(): void {
+    const { match } = this.#parts
+    if (this.#leftTick < 0) {
+      // Another shard may have been waiting for a forfeit.
+      this.#leftTick = 0
+      this.#countTeams()
+    }
+    const winner = this.#forfeit?.isWon(match.tick) === true ? this.#forfeit.team : 0
+    if (winner !== 0) this.#award(winner)
+  }
+
+  // A function of its own: with its closures, `judge` would allocate memory in every tick.
+  #award(winner: number): void {
+    this.#finish(this.#roster.teams.map((_team, at) => (at + 1 === winner ? 1 : 2)))
+    this.#parts.hooks.call('onForfeit', undefined, (rules, room) => rules.onForfeit?.(room, winner))
+  }
+
+  #countTeams(why?: CloseReason): void {
+    if (this.forRules.state !== 'playing') return
+    const staying = this.#parts.players.filter(isStaying)
+    const [last, rival] = new Set(this.#accountsOf(staying).map((account) => this.#teamOf(account)))
+    if (last === undefined) this.#enter('over')
+    else this.#forfeit = rival === undefined ? new Forfeit(last, staying, why, this.#parts) : undefined
   }
 
   rate(places: readonly number[]): boolean {
@@ -121,31 +187,28 @@ export class RankedMatch {
       const remedy = `Give a place from 1 on for each of the ${length} teams. [2, 1] means that team 2 has won.`
       throw new NetError('BAD_ARGUMENT', `room.rate was called with ${JSON.stringify(places)}.`, remedy)
     }
-    this.#finish(places, this.#accountsOf(this.#parts.players.filter(({ leaveReason }) => leaveReason === undefined)))
+    // Rules that rate in `onDisconnect` or `onLeave` would let the order decide when one outage has cut all off.
+    const { players } = this.#parts
+    const isLosingOne = players.some(({ away, awayTicks, leaveReason }) => away && (awayTicks === 0 || leaveReason))
+    if (isLosingOne && players.every(({ away }) => away)) return false
+    this.#finish(places)
     return true
-  }
-
-  /** Without this, a loser could escape by leaving, because the winner would then leave, too. */
-  #judgeForfeit(): void {
-    if (this.forRules.state !== 'playing') return
-    const present = this.#accountsOf(this.#parts.players)
-    const [winner, rival] = new Set(present.map((account) => this.teamOf(account)))
-    if (rival !== undefined || winner === undefined) return
-    const places = this.#roster.teams.map((_team, at) => (at + 1 === winner ? 1 : 2))
-    this.#finish(places, present)
-    this.#parts.hooks.call('onForfeit', undefined, (rules, room) => rules.onForfeit?.(room, winner))
   }
 
   #accountsOf(players: readonly ServerPlayer[]): string[] {
     return [...players.map(accountIn), ...this.#changingTab.keys()]
   }
 
-  #finish(places: readonly number[], present: readonly string[]): void {
-    const { id, queue, teams } = this.#roster
+  #finish(places: readonly number[]): void {
+    const { id, queue } = this.#roster
     const { effects, match } = this.#parts
-    const players = teams.flatMap((members, team) =>
-      members.map(({ account, name }) => ({ account, name, team, hasLeft: !present.includes(account) })),
-    )
+    const present = this.#accountsOf(this.#parts.players.filter(({ leaveReason }) => leaveReason === undefined))
+    const players = this.#members.map(({ account, name }) => ({
+      account,
+      name,
+      team: this.#teamOf(account) - 1,
+      hasLeft: !present.includes(account),
+    }))
     const data = { id, queue, places: [...places], players } satisfies Outcome
     effects.add(match.openTick, RATE_EFFECT, { data, bytes: packedBytes(data) })
     this.#enter('over')
@@ -154,8 +217,14 @@ export class RankedMatch {
   /** Standbys get the state with the listing. The queue reads the attribute. */
   #enter(ranked: Ranked['state']): void {
     const { match } = this.#parts
+    this.#forfeit = undefined
     match.listing = { ...match.listing, ranked, attributes: { ...match.listing?.attributes, private: true, ranked } }
   }
+}
+
+/** False for a player who has left or was removed, even if it still has its seat. */
+function isStaying({ leaveReason, connection: { endReason } }: ServerPlayer): boolean {
+  return leaveReason === undefined && (endReason === undefined || MAY_COME_BACK.has(endReason.code))
 }
 
 function accountIn({ who }: ServerPlayer): string {

@@ -71,12 +71,12 @@ export class RulesPlayer implements Player {
   }
 
   get team(): number {
-    return this.#teams?.get(this, this.#parts.stay.state === 'gone') ?? 0
+    return this.#teams?.of(this.#parts) ?? 0
   }
 
   set team(team: number) {
     RulesPlayer.checkPresence(this, 'player.team')
-    this.#teams?.set(this, this.#parts.stay.state === 'gone', team)
+    this.#teams?.set(this.#parts, team)
   }
 
   get awayMs(): number {
