@@ -76,12 +76,15 @@ export class NetError extends Error {
   }
 }
 
-/** Throws INTERNAL if a condition that Tickmesh relies on does not hold. Also active in production. */
-export function assert(condition: boolean, invariant: string): asserts condition {
+/**
+ * Throws INTERNAL if a condition that Tickmesh relies on does not hold. Also active in production, where
+ * pages leave out a text that is written as `FULL_TEXTS && '…'`.
+ */
+export function assert(condition: boolean, invariant: string | false): asserts condition {
   if (!condition)
     throw new NetError(
       'INTERNAL',
-      `broken invariant: ${invariant}.`,
+      `broken invariant: ${invariant || 'a development build says which'}.`,
       'This is a bug in Tickmesh. Please report it with the log.',
     )
 }

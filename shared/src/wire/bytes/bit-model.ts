@@ -3,7 +3,8 @@
  * corrects a model after each bit. A model is a 32-bit word: the probability in the high 22 bits, and in the low 10 a
  * count of the bits that were coded with it.
  */
-import { NetError } from '../../error.ts'
+import { FULL_TEXTS } from '#texts'
+import { mistake } from '../../mistake.ts'
 
 /** Bit models. Reset them before each frame. */
 export type ModelTable = Uint32Array
@@ -31,10 +32,13 @@ function learningRates(): Int32Array {
 /** `probability` is that of a 1. The higher `seen` is (0 to MAX_SEEN), the less new bits change the model. */
 export function modelWord(probability: number, seen: number): number {
   if (!(probability > 0 && probability < 1) || !Number.isInteger(seen) || seen < 0 || seen > MAX_SEEN) {
-    throw new NetError(
+    throw mistake(
       'OUT_OF_RANGE',
-      `a model cannot have the probability ${probability} and the count ${seen}.`,
-      `Use a probability above 0 and below 1, and a whole count from 0 to ${MAX_SEEN}.`,
+      'a bit model',
+      FULL_TEXTS && [
+        `a model cannot have the probability ${probability} and the count ${seen}.`,
+        `Use a probability above 0 and below 1, and a whole count from 0 to ${MAX_SEEN}.`,
+      ],
     )
   }
   const scaled = Math.min(0x3f_ffff, Math.max(1, Math.floor(probability * 0x40_0000)))

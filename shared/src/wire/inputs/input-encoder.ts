@@ -3,6 +3,7 @@
  * in another file, so that browsers do not load it.
  */
 
+import { FULL_TEXTS } from '#texts'
 import { assert } from '../../error.ts'
 import { USES_PRESS_VALUES, USES_PRESSES } from '../../features.ts'
 import type { CompiledGame } from '../../game/compiled.ts'
@@ -52,8 +53,8 @@ export class InputEncoder {
    */
   encode(writer: ByteWriter, ring: InputRing, head: InputMessageHead): void {
     const { newestTick, count } = head
-    assert(count >= 1 && count <= MAX_RECORDS, 'an input message contains 1 to 12 ticks')
-    assert(ring.find(newestTick) >= 0, 'the newest tick of an input message must be in the ring')
+    assert(count >= 1 && count <= MAX_RECORDS, FULL_TEXTS && 'an input message contains 1 to 12 ticks')
+    assert(ring.find(newestTick) >= 0, FULL_TEXTS && 'the newest tick of an input message must be in the ring')
     writeInputHead(writer, head)
     const bits = this.#bitsOut
     bits.start(writer)
@@ -84,7 +85,10 @@ export class InputEncoder {
     for (let i = 0; i < this.levels; i++) {
       const raw = ring.rows[row + i] ?? 0
       const offset = raw - (this.rawMin[i] ?? 0)
-      assert(offset >= 0 && offset <= (this.range[i] ?? 0), "an input's raw value must be within its field's range")
+      assert(
+        offset >= 0 && offset <= (this.range[i] ?? 0),
+        FULL_TEXTS && "an input's raw value must be within its field's range",
+      )
       const width = this.bitWidth[i] ?? 0
       if (width > 1) {
         const changed = raw !== lastRows[last + i]
@@ -110,7 +114,7 @@ export class InputEncoder {
       const growth = (ring.rows[counters + i] ?? 0) - (ring.rows[last + i] ?? 0)
       assert(
         growth >= 0 && growth <= MAX_PRESS_GROWTH,
-        'a press counter must not decrease, nor grow by more than 127 between two records',
+        FULL_TEXTS && 'a press counter must not decrease, nor grow by more than 127 between two records',
       )
       bits.write(growth > 0 ? 1 : 0, 1)
       if (growth === 0) continue

@@ -2,6 +2,7 @@
  * Keeps the inputs of one player in the newest ticks. All memory is allocated at the start. When the ring is full, a
  * new tick overwrites the oldest one.
  */
+import { FULL_TEXTS } from '#texts'
 import { assert } from '../../error.ts'
 import { USES_PRESS_VALUES } from '../../features.ts'
 import type { CompiledGame } from '../../game/compiled.ts'
@@ -45,7 +46,7 @@ export class InputRing {
   constructor(game: CompiledGame, capacity = 128) {
     assert(
       capacity >= 16 && (capacity & (capacity - 1)) === 0,
-      'the capacity of an input ring must be a power of two, and at least 16',
+      FULL_TEXTS && 'the capacity of an input ring must be a power of two, and at least 16',
     )
     this.capacity = capacity
     this.#mask = capacity - 1

@@ -1,4 +1,5 @@
 /** Small checks with which message parsers validate properties. None of them throws. */
+import { FULL_TEXTS } from '#texts'
 
 export type Parsed<Message> =
   | { readonly ok: true; readonly message: Message }
@@ -8,13 +9,15 @@ export function accept<Message>(message: Message): Parsed<Message> {
   return { ok: true, message }
 }
 
-export function refuse(problem: string): { readonly ok: false; readonly problem: string } {
-  return { ok: false, problem }
+export function refuse(problem: string | false): { readonly ok: false; readonly problem: string } {
+  return { ok: false, problem: problem || 'it is not valid' }
 }
 
 /** Refuses a message whose type is unknown. `t` is its type, as it was received. */
 export function refuseType(t: unknown): { readonly ok: false; readonly problem: string } {
-  return refuse(`its type is ${typeof t === 'string' ? t.slice(0, 20) : typeof t}, which this version does not know`)
+  return refuse(
+    FULL_TEXTS && `its type is ${typeof t === 'string' ? t.slice(0, 20) : typeof t}, which this version does not know`,
+  )
 }
 
 export function isWhole(value: unknown, least: number, most: number): value is number {
@@ -79,7 +82,7 @@ export function take<Message extends { readonly t: string }>(
   const message: Record<string, unknown> = { t }
   for (const [name, check] of Object.entries(checks)) {
     const there = value[name]
-    if (!check(there)) return refuse(`${t}.${name} is not as PROTOCOL.md says`)
+    if (!check(there)) return refuse(FULL_TEXTS && `${t}.${name} is not as PROTOCOL.md says`)
     if (there !== undefined) message[name] = there
   }
   return accept(message as unknown as Message)

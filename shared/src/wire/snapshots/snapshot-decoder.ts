@@ -3,6 +3,7 @@
  * refuses a frame, the baseline stays valid, but the caller must discard `out` and the frame's events.
  */
 
+import { FULL_TEXTS } from '#texts'
 import type { BlockStore } from '../../blocks/block-store.ts'
 import { assert } from '../../error.ts'
 import { USES_BLOCKS, USES_HIDDEN_FIELDS, USES_LINEAR, USES_MOTION, USES_PRESSES } from '../../features.ts'
@@ -113,7 +114,7 @@ export class SnapshotDecoder {
     earlier?: Int32Array,
     prior?: Uint8Array,
   ): DecodeStatus {
-    assert(out !== baseline, 'a body must not be decoded into its own baseline')
+    assert(out !== baseline, FULL_TEXTS && 'a body must not be decoded into its own baseline')
     const layout = this.#layout
     const table = this.#table
     const decoder = this.#decoder
