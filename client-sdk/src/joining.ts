@@ -4,7 +4,6 @@ import { type CloseReason, type Game, NetError, type Shape } from '@tickmesh/sha
 import { type Link, PROTOCOL_VERSION, USES_LEVEL, USES_TRAVEL } from '@tickmesh/shared/internal'
 import type { JoinOptions } from './join-options.ts'
 import { LiveRoom } from './live-room.ts'
-import { takeSeat } from './lobby/take-seat.ts'
 import type { ClientHost, GuestKeeper } from './play/client-host.ts'
 import { ClockSync } from './play/clock-sync.ts'
 import { kindOf } from './play/current-link.ts'
@@ -15,7 +14,8 @@ import type { Room } from './room.ts'
 import { noRedial, type Redial } from './session/attempt.ts'
 import { followPage } from './session/follow-page.ts'
 import { Handshake, type HandshakeOwner, type Welcome } from './session/handshake.ts'
-import { type JoinAgainOptions, keepJoining } from './session/join-again.ts'
+import { type Again, type JoinAgainOptions, keepJoining } from './session/join-again.ts'
+import { type Asked, followTravel, joinByTicket } from './session/join-travel.ts'
 import { RoomAddresses } from './session/room-addresses.ts'
 import type { SavedSession, Taken } from './session/saved-session.ts'
 import type { Resume } from './session/session.ts'
@@ -23,17 +23,6 @@ import type { Resume } from './session/session.ts'
 export interface Spectating {
   readonly delayMs: number
   readonly prediction: typeof Prediction
-}
-
-/** What changes when a client joins again. All other options stay. */
-export interface Again extends Pick<JoinAgainOptions, 'signal' | 'ticket'> {
-  readonly room: string
-  /** Where the room may be now, besides the address that was joined first. */
-  readonly urls: readonly string[]
-  readonly saved: SavedSession | undefined
-  readonly created?: Welcome['created']
-  readonly shortRooms: number
-  readonly keeper: GuestKeeper
 }
 
 export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
@@ -170,8 +159,8 @@ class Joining implements HandshakeOwner {
     const timeUp = (): void => {
       // A large level or world may take longer, as long as it keeps coming.
       const before = arrived
-      arrived = this.#room?.pieces ?? 0
-      if (USES_LEVEL) arrived += this.#room?.download?.have ?? 0
+      arrived = this.#room?.protocol.pieces ?? 0
+      if (USES_LEVEL) arrived += this.#room?.protocol.download?.have ?? 0
       if (arrived > before) {
         cancel = host.at(host.now() + this.#timeoutMs, timeUp)
         return
@@ -235,7 +224,6 @@ class Joining implements HandshakeOwner {
       )
     }
     this.#clock.onSample(handshake.sentMs, welcome.serverNowMs, welcome.serverNowMs, host.now())
-    const onRetry = options.onRetry === undefined ? {} : { onRetry: options.onRetry }
     const joinedMs = host.now()
     const room: LiveRoom = new LiveRoom(game, handshake, host, this.#clock, welcome, {
       ...options,
@@ -247,7 +235,7 @@ class Joining implements HandshakeOwner {
         hello: (resume = { secret: '', heard: 0 }) =>
           helloOf(
             game,
-            USES_LEVEL ? { ...options, heldLevel: room.download?.held } : options,
+            USES_LEVEL ? { ...options, heldLevel: room.protocol.download?.held } : options,
             { ...resume, room: welcome.roomId },
             false,
             this.#where,
@@ -259,20 +247,21 @@ class Joining implements HandshakeOwner {
         prefersWebRtc: options.link === 'auto',
       },
       prediction: options.spectate?.prediction ?? options.prediction,
-      ...(USES_TRAVEL && { joinDestination: (next, given) => this.#joinDestination(next, given) }),
+      ...(USES_TRAVEL && {
+        joinDestination: (next, given) => followTravel(this.#join, game, this.#where.travel, next, given),
+      }),
       again: (asked) => {
-        const { shortRooms = 0 } = options
+        const { shortRooms = 0, onRetry } = options
         const isShort = host.now() - joinedMs < SHORT_MS
         const join = () => this.#again(room, asked, isShort ? shortRooms + 1 : 0)
-        return keepJoining(host, join, { ...onRetry, ...asked }, isShort ? shortRooms : 0)
+        return keepJoining(host, join, { ...(onRetry && { onRetry }), ...asked }, isShort ? shortRooms : 0)
       },
     })
     this.#room = room
     room.onClose((reason) => this.onEnd(reason))
     const { saved, resumeAfterReload = false } = options
     if (host.page !== undefined && saved !== undefined) followPage(host.page, room, saved, resumeAfterReload)
-    room.start()
-    void room.whenReady().then(() => {
+    void room.protocol.start().then(() => {
       if (!this.#settled && room.open) this.#settle(room)
     })
   }
@@ -289,44 +278,13 @@ class Joining implements HandshakeOwner {
     }
     if (USES_TRAVEL && this.#where.travel) {
       const back = { ...changes, carried: { ...this.#options.carried, turnedBack: true } }
-      return this.#joinByTicket(this.#game, back, ticket ?? this.#where.travel.back)
+      return joinByTicket(this.#join, this.#game, back, ticket ?? this.#where.travel.back)
     }
     return this.#join(this.#game, changes)
   }
 
-  async #joinDestination(game: Game, given: object = {}): Promise<object> {
-    const { travel } = this.#where
-    if (travel?.game !== game.id)
-      throw new NetError('BAD_STATE', `the player was not sent to "${game.id}".`, 'See room.destination.')
-    const changes = {
-      room: travel.room,
-      carried: travel.options,
-      saved: undefined,
-      created: undefined,
-      shortRooms: 0,
-      overflow: false,
-    }
-    return this.#joinByTicket(
-      game,
-      {
-        ...changes,
-        ...(game !== this.#game && { sample: undefined, inputDelayTicks: undefined, maxRollbackTicks: undefined }),
-        ...given,
-      },
-      travel.ticket,
-    )
-  }
-
-  /** Tries without the `ticket` if that is no longer valid. */
-  #joinByTicket(game: Game, asked: Omit<Again, 'urls' | 'keeper'>, ticket: string | undefined): Promise<object> {
-    const { ticket: _given, ...rest } = asked
-    return takeSeat({ url: '', room: asked.room, ...(ticket && { ticket }) }, (seat) =>
-      this.#join(game, { ...rest, ...seat }),
-    )
-  }
-
   /** Joins in the way in which this room was joined. */
-  async #join(game: Game, asked: Omit<Again, 'urls' | 'keeper'>): Promise<object> {
+  readonly #join = async (game: Game, asked: Asked): Promise<object> => {
     const { again, keeper, redial = noRedial } = this.#options
     const changes = { ...asked, urls: this.#where.known, keeper }
     if (again !== undefined) return again(game, changes)
@@ -344,7 +302,7 @@ class Joining implements HandshakeOwner {
     if (this.#settled) return
     this.#settle(undefined, error)
     const reason = error instanceof NetError ? error.reason : ({ code: 'LEFT', message: '' } as const)
-    this.#room?.end(reason)
+    this.#room?.protocol.end(reason)
     this.#handshake.drop(reason)
   }
 }

@@ -182,7 +182,9 @@ export class WebSocketLink implements Link {
     else
       this.close({
         code: 'BAD_STATE',
-        message: `more than ${MAX_EARLY} messages arrived before attach() was called. Call it before the next await.`,
+        message: FULL_TEXTS
+          ? `more than ${MAX_EARLY} messages arrived before attach() was called. Call it before the next await.`
+          : 'attach() came too late.',
       })
   }
 

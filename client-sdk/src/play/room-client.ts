@@ -209,7 +209,7 @@ export class RoomClient {
   }
 
   #dropOldEvents(nowMs: number): void {
-    if (this.events === undefined) return
+    if (!USES_EVENTS || this.events === undefined) return
     const shownTick = this.timeline.tickAt(nowMs) - this.display.playback.delayMs / this.#tickMs
     this.events.oldestTick = Math.floor(shownTick) - this.#game.tickRate
   }

@@ -4,7 +4,7 @@
  * attempt succeeded or failed, unless it was cancelled.
  */
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import type { Link } from '@tickmesh/shared/internal'
+import { FULL_TEXTS, type Link } from '@tickmesh/shared/internal'
 import type { ClientHost } from '../play/client-host.ts'
 import { Handshake, type HandshakeOwner, type Welcome } from './handshake.ts'
 import type { RoomAddresses } from './room-addresses.ts'
@@ -25,7 +25,8 @@ export interface RedialOptions {
 export type Redial = (options: RedialOptions) => Promise<Link>
 
 /** Used if there is no `redial` function. A lost link then ends the room. */
-export const noRedial: Redial = () => Promise.reject(new Error('no `redial` function opens another link. Pass one.'))
+export const noRedial: Redial = () =>
+  Promise.reject(new Error(FULL_TEXTS ? 'no `redial` function opens another link. Pass one.' : 'no `redial`'))
 
 /**
  * Why the client opens another link. `again`: the old link was lost. `better`: the old link works, but WebRTC would be

@@ -10,19 +10,19 @@ import type { SavedSession } from './saved-session.ts'
  * refused for its version always keeps the seat for the next page, because the match may go on in the new version.
  */
 export function followPage(page: ClientPage, room: LiveRoom, saved: SavedSession, staysOnReload: boolean): void {
-  const { session } = room
+  const { session, outbox, messages } = room.protocol
   let isAway = false
   const save = (isRefused?: boolean): boolean => {
     const { resumable, where } = session
     const { epoch, url, standbys } = where
     if (resumable === undefined) return false
-    const { id, heard, created } = room
+    const { id, created } = room
     const urls = isRefused ? where.known : [url, ...standbys]
-    return saved.keep({ ...resumable, room: id, epoch, heard, urls, created }, isRefused)
+    return saved.keep({ ...resumable, room: id, epoch, heard: messages.heard, urls, created }, isRefused)
   }
   const stops = [
     page.onHide((mayReturn = false) => {
-      room.sendRest()
+      outbox.flushAll()
       const isSaved = (mayReturn || staysOnReload) && save()
       if (!mayReturn && !isSaved) return void room.leave()
       isAway = mayReturn

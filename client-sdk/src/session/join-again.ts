@@ -1,7 +1,9 @@
 /** Keeps trying to join while the server restarts or is full: for `room.joinAgain`, and for `join` with `retryMs`. */
 import { NetError, retryOf } from '@tickmesh/shared'
-import type { ClientHost } from '../play/client-host.ts'
+import type { ClientHost, GuestKeeper } from '../play/client-host.ts'
 import { backoffMs } from './backoff.ts'
+import type { Welcome } from './handshake.ts'
+import type { SavedSession } from './saved-session.ts'
 
 export interface JoinAgainOptions {
   /** Cancels it: the promise then rejects with LEFT. */
@@ -12,6 +14,17 @@ export interface JoinAgainOptions {
   readonly timeoutMs?: number
   /** Called when an attempt has failed and another one follows. If it is left out, the `onRetry` of the first `join` is called. */
   readonly onRetry?: (error: NetError) => void
+}
+
+/** What changes when a client joins again. All other options stay. */
+export interface Again extends Pick<JoinAgainOptions, 'signal' | 'ticket'> {
+  readonly room: string
+  /** Where the room may be now, besides the address that was joined first. */
+  readonly urls: readonly string[]
+  readonly saved: SavedSession | undefined
+  readonly created?: Welcome['created']
+  readonly shortRooms: number
+  readonly keeper: GuestKeeper
 }
 
 interface PatientOptions extends Pick<JoinAgainOptions, 'signal' | 'onRetry'> {

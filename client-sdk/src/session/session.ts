@@ -49,8 +49,8 @@ export interface SessionOptions extends Dialling {
 }
 
 export interface SessionRoom {
-  /** Game messages received from the server, in total. */
-  readonly heard: number
+  /** Counts the game's messages from the server. */
+  readonly messages: { readonly heard: number }
   /** Handles a message from the server. `bytes` is valid only during the call. */
   receive(bytes: Uint8Array): void
   ping(): void
@@ -127,7 +127,7 @@ export class Session {
   }
   readonly #attemptOwner: AttemptOwner = {
     hello: (isPrepared) => {
-      const resume = { secret: this.#secret, heard: this.#room.heard, prepare: isPrepared }
+      const resume = { secret: this.#secret, heard: this.#room.messages.heard, prepare: isPrepared }
       return this.#options.hello(this.#watches ? undefined : resume)
     },
     onGreeting: ({ plan }) => {

@@ -23,7 +23,7 @@ const FIXED: readonly (readonly [row: string, path: string, constant: string, un
   ['messages that the server keeps', 'server/src/room/messages/message-log.ts', 'MAX_KEPT ='],
   ['messages that the server keeps', 'server/src/room/messages/message-log.ts', 'MAX_KEPT_BYTES =', 1024],
   ['messages that the server keeps', 'server/src/room/backup/session-ledger.ts', 'MAX_SAID_BYTES =', 1024],
-  ['time for the last messages', 'client-sdk/src/live-room.ts', 'FAREWELL_MS =', 1000],
+  ['time for the last messages', 'client-sdk/src/session/room-ending.ts', 'FAREWELL_MS =', 1000],
   ['attributes of the room', 'server/src/room/attributes/attribute-set.ts', 'MAX_ROOM_BYTES ='],
   ['attributes of one player', 'server/src/room/attributes/attribute-set.ts', 'MAX_PLAYER_BYTES ='],
   ['plain data', 'shared/src/wire/messages/plain-data.ts', 'MAX_PLAIN_VALUES ='],

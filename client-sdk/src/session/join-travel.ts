@@ -1,0 +1,37 @@
+/** Joins the room to which the rules have sent a player, or the room from which it came. Pages without travel drop this. */
+import { type Game, NetError } from '@tickmesh/shared'
+import type { Travel } from '@tickmesh/shared/internal'
+import { takeSeat } from '../lobby/take-seat.ts'
+import type { Again } from './join-again.ts'
+
+export type Asked = Omit<Again, 'urls' | 'keeper'>
+type Join = (game: Game, asked: Asked) => Promise<object>
+
+/** `from` is the game of the room that has ended, and `given` are the page's options for the next one. */
+export async function followTravel(
+  join: Join,
+  from: Game,
+  travel: Travel | undefined,
+  game: Game,
+  given: object = {},
+): Promise<object> {
+  if (travel?.game !== game.id)
+    throw new NetError('BAD_STATE', `the player was not sent to "${game.id}".`, 'See room.destination.')
+  const changes = {
+    room: travel.room,
+    carried: travel.options,
+    saved: undefined,
+    created: undefined,
+    shortRooms: 0,
+    overflow: false,
+    ...(game !== from && { sample: undefined, inputDelayTicks: undefined, maxRollbackTicks: undefined }),
+    ...given,
+  }
+  return joinByTicket(join, game, changes, travel.ticket)
+}
+
+/** Tries without the `ticket` if that is no longer valid. */
+export function joinByTicket(join: Join, game: Game, asked: Asked, ticket: string | undefined): Promise<object> {
+  const { ticket: _given, ...rest } = asked
+  return takeSeat({ url: '', room: asked.room, ...(ticket && { ticket }) }, (seat) => join(game, { ...rest, ...seat }))
+}

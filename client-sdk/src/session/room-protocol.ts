@@ -1,0 +1,266 @@
+/** The client's side of the protocol in a joined room: passes each message of the server to the part that it is for. */
+import type { CloseReason, Seat } from '@tickmesh/shared'
+import {
+  BEAT,
+  type CompiledGame,
+  FRAME_PIECE,
+  LEVEL_PIECE,
+  type LevelDownload,
+  type ServerMessage,
+  USES_LEVEL,
+  USES_MESSAGES,
+  USES_PHYSICS,
+  USES_REQUESTS,
+} from '@tickmesh/shared/internal'
+import { readServerMessage } from '../connection/read-control.ts'
+import { Listeners } from '../listeners.ts'
+import type { ClientHost } from '../play/client-host.ts'
+import type { ClockSync } from '../play/clock-sync.ts'
+import type { PlayOptions } from '../play/play-options.ts'
+import { RoomClient } from '../play/room-client.ts'
+import { ClockExchange } from './clock-exchange.ts'
+import { GameMessages } from './game-messages.ts'
+import { type Handshake, isSnapshot, type Welcome } from './handshake.ts'
+import { Notices } from './notices.ts'
+import { Outbox } from './outbox.ts'
+import type { OwnerChange } from './reconnects.ts'
+import { RoomAttributes } from './room-attributes.ts'
+import { RoomEnding } from './room-ending.ts'
+import { RoomLoop } from './room-loop.ts'
+import { CONNECTED, type ConnectionState, Session, type SessionOptions, type SessionRoom } from './session.ts'
+
+/** While the client sends no inputs, it sends a ping this often, to keep measuring the server's clock. */
+const LOST_PING_MS = 500
+
+export interface ProtocolOptions extends PlayOptions {
+  readonly session: SessionOptions
+  /** False if `sample` only gives neutral inputs, so that a resting client need not call it. */
+  readonly hasSample: boolean
+  onLevel(level: object): void
+}
+
+export class RoomProtocol implements SessionRoom {
+  readonly session: Session
+  readonly client: RoomClient
+  readonly outbox: Outbox
+  readonly loop: RoomLoop
+  readonly ending: RoomEnding
+  readonly attributes: RoomAttributes
+  readonly messages: GameMessages
+  readonly notices: Notices
+  /** Undefined if the game has no level. */
+  readonly download: LevelDownload | undefined
+  /** How many pieces of large frames have arrived. */
+  pieces = 0
+  outdated = false
+  /** As the listeners got it last. The session's own state also changes in planned moves, which no page notices. */
+  connection: ConnectionState = CONNECTED
+  readonly connectionListeners = new Listeners<[state: ConnectionState]>()
+  readonly #host: ClientHost
+  readonly #clock: ClockSync
+  readonly #exchange: ClockExchange
+  readonly #seat: Seat
+  readonly #seed: number
+  #hasLevel = false
+  #resolveReady: (() => void) | undefined
+
+  constructor(
+    game: CompiledGame,
+    handshake: Handshake,
+    host: ClientHost,
+    clock: ClockSync,
+    welcome: Welcome,
+    options: ProtocolOptions,
+  ) {
+    this.#host = host
+    this.#clock = clock
+    this.#seat = welcome.seat
+    this.#seed = welcome.seed
+    const warn = (problem: string) => host.warn?.(problem)
+    const send = (message: object) => this.#sendControl(message)
+    this.attributes = new RoomAttributes(welcome)
+    this.notices = new Notices(warn)
+    this.messages = new GameMessages(game, welcome.said ?? 0, warn)
+    this.#exchange = new ClockExchange(host, clock, send)
+    this.session = new Session(this, host, handshake, welcome, options.session)
+    this.client = new RoomClient(game, this.session.link, host, clock, options)
+    this.outbox = new Outbox(this.session, this.client.counts, welcome)
+    this.loop = new RoomLoop(this.client, host, clock, this, welcome, options.hasSample)
+    this.ending = new RoomEnding(this.client, host, this.session, this.outbox, this.loop)
+    this.#adaptTo(welcome)
+    if (USES_LEVEL)
+      this.download = game.level?.download({
+        send,
+        end: (reason) => this.end(reason),
+        use: (level) => {
+          this.client.useLevel(level)
+          this.#hasLevel = true
+          options.onLevel(level)
+        },
+      })
+  }
+
+  /** Resolves once there is something to draw. */
+  start(): Promise<void> {
+    this.#exchange.burst()
+    this.loop.start()
+    return new Promise((resolve) => {
+      this.#resolveReady = resolve
+    })
+  }
+
+  watch(nowMs: number, sleeps: boolean): number {
+    if (!sleeps && !this.client.inStep(nowMs) && nowMs - this.#exchange.lastMs > LOST_PING_MS) this.ping()
+    const nextMs = this.session.watch(nowMs, this.client.rest.isOn)
+    this.outbox.flush()
+    return nextMs
+  }
+
+  ping(): void {
+    this.#exchange.ping()
+  }
+
+  end(reason: CloseReason): void {
+    this.ending.end(reason)
+  }
+
+  #sendControl(message: object): void {
+    if (this.loop.open) this.outbox.control(message)
+  }
+
+  receive(bytes: Uint8Array): void {
+    if (!this.loop.open) return USES_MESSAGES ? this.#receiveLast(bytes) : undefined
+    const nowMs = this.#host.now()
+    if (bytes[0] === BEAT) {
+      // A second byte asks for an answer.
+      if (bytes[1]) this.ping()
+      return
+    }
+    if (isSnapshot(bytes[0])) {
+      this.loop.wake()
+      if (USES_LEVEL && this.download && !this.#hasLevel) return this.#endMalformed('the server sent no level')
+      // If a step throws, the error reaches the page, which still gets the room.
+      try {
+        if (!this.client.onFrame(bytes, nowMs)) this.#endMalformed('the server sent a snapshot that cannot be decoded')
+      } finally {
+        this.#reportReady()
+        if (USES_REQUESTS) this.messages.requests?.settleShown()
+      }
+      return
+    }
+    if (bytes[0] === FRAME_PIECE) return void this.pieces++
+    this.client.counts.controlIn += bytes.length
+    if (USES_LEVEL && this.download && bytes[0] === LEVEL_PIECE) return this.download.receive(bytes)
+    const message = readServerMessage(bytes)
+    if (message === undefined) return this.#endMalformed('the server sent a message that cannot be decoded')
+    this.#onControl(message, nowMs, bytes.length)
+  }
+
+  #endMalformed(problem: string): void {
+    this.end({ code: 'MALFORMED', message: `${problem}. Reload the page.` })
+  }
+
+  /** After `leave`, only confirmations matter: they show that the server is ready for more messages. */
+  #receiveLast(bytes: Uint8Array): void {
+    const message = isSnapshot(bytes[0]) ? undefined : readServerMessage(bytes)
+    if (message?.t === 'got') this.outbox.kept?.got(message.heard)
+  }
+
+  #reportReady(): void {
+    if (!this.client.ready) return
+    this.#resolveReady?.()
+    this.#resolveReady = undefined
+  }
+
+  #onControl(message: ServerMessage, nowMs: number, byteLength: number): void {
+    if (message.t !== 'attr') this.attributes.listed()
+    switch (message.t) {
+      case 'attr':
+        return this.attributes.patch(message)
+      case 'msg':
+        if (!this.messages.receive(message.i, message.v, byteLength))
+          this.#endMalformed(`message ${message.i} from the server does not match this game's definition`)
+        return
+      case 'pong':
+        return this.session.answered(this.#exchange.onPong(message.id, message.serverMs, nowMs))
+      case 'notice':
+        return this.#onNotice(message, nowMs)
+      case 'rest':
+        return this.#onRest(message.tick, nowMs)
+      case 'group':
+        this.client.sender.groupTicks = message.ticks
+        return
+      case 'prior':
+        return this.client.snapshots.addPrior(message.entries)
+      case 'got':
+        this.outbox.kept?.got(message.heard)
+        return this.outbox.flush()
+      default:
+        if (message.t === 'bye') this.ending.saidBye = true
+        this.session.onMessage(message)
+        return this.#protect()
+    }
+  }
+
+  #onNotice(notice: Extract<ServerMessage, { t: 'notice' }>, nowMs: number): void {
+    const { kind, epochMs: tickZeroMs } = notice
+    const { timeline } = this.client
+    this.loop.wake()
+    if (notice.newVersion) this.outdated = true
+    if (kind === 'paused') this.client.pause(nowMs)
+    if (notice.confirm) this.#sendControl({ t: 'stopped' })
+    // A page that has shown nothing yet need not stand still until the server reaches the tick that it expected.
+    if (!this.client.ready) timeline.tickZeroMs = tickZeroMs ?? timeline.tickZeroMs
+    if (tickZeroMs !== undefined) timeline.shift(tickZeroMs, nowMs)
+    if (kind === 'resumed') timeline.goOn()
+    if (notice.counted !== true || this.messages.count()) this.notices.receive(notice)
+  }
+
+  /** The server sends no snapshot after that of `tick`, because the world is still. */
+  #onRest(tick: number, nowMs: number): void {
+    const { rest, sender, events } = this.client
+    if (!rest.begin(tick, nowMs) || sender.needsFull) rest.end(tick)
+    events?.committed(tick)
+  }
+
+  /** Takes the settings of the server that has sent `welcome`. They can change when another server takes the room over. */
+  #adaptTo({ holdsInputs, physicsRevision = 1 }: Welcome): void {
+    this.#protect()
+    this.client.sender.changes.isAllowed = holdsInputs === true
+    if (USES_PHYSICS) for (const world of this.client.prediction.worlds) world.physicsRevision = physicsRevision
+  }
+
+  #protect(): void {
+    this.client.timeline.isProtected = this.session.where.isProtected
+  }
+
+  /** Continues over a new link. Returns false if it leads to another room or seat. */
+  continueWith(welcome: Welcome, sentMs: number, owner: OwnerChange): boolean {
+    const { client } = this
+    this.loop.wake()
+    // Spectators have no seat to resume: they join again. If the seed has changed, this is a new room with the same id.
+    const isSame = welcome.seed === this.#seed && welcome.tick > client.snapshots.newestTick - welcome.tickRate
+    if (welcome.seat !== this.#seat || (welcome.resumed !== true && (this.#seat > 0 || !isSame))) return false
+    // What an earlier server said at its end does not count for this link.
+    this.ending.saidBye = false
+    const nowMs = this.#host.now()
+    // Another server answers only when it runs the room. That may take a while, so the answer cannot be used to measure
+    // the clock.
+    if (owner === 'same') this.#clock.onSample(sentMs, welcome.serverNowMs, welcome.serverNowMs, nowMs)
+    client.continueWith(welcome.tick, welcome.epochMs, owner, nowMs)
+    this.#adaptTo(welcome)
+    this.#exchange.burst()
+    this.messages.resume(welcome.said)
+    if (USES_MESSAGES) this.outbox.kept?.resume(welcome.heard ?? 0, welcome.ahead)
+    this.outbox.flush()
+    if (this.loop.open) this.attributes.replace(welcome)
+    return true
+  }
+
+  connectionChanged(state: ConnectionState): void {
+    if (!this.loop.open) return
+    this.loop.wake()
+    this.connection = state
+    this.connectionListeners.call(state)
+  }
+}
