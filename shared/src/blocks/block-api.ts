@@ -11,8 +11,8 @@ export interface ReadonlyList<Item> extends Iterable<Item> {
   /** The item at this index, or undefined if there is none. -1 is the last item. */
   at(index: number): Item | undefined
   /** The index of the first equal item, or -1. Records are equal if all their fields are. */
-  indexOf(item: Item): number
-  includes(item: Item): boolean
+  indexOf(item: Item, from?: number): number
+  includes(item: Item, from?: number): boolean
   findIndex(test: (item: Item, index: number) => boolean): number
   find(test: (item: Item, index: number) => boolean): Item | undefined
   /** A copy, for `map`, `filter` and `sort`, or to keep the items beyond this tick. */
@@ -21,10 +21,10 @@ export interface ReadonlyList<Item> extends Iterable<Item> {
 
 /** A list in a field of an entity. A wrong index throws in development, and changes nothing in production. */
 export interface List<Item> extends ReadonlyList<Item> {
-  /** Adds an item at the end. Returns false if the list is full. */
-  push(item: ItemInit<Item>): boolean
-  /** Adds an item before the one at `index`. Returns false if the list is full. */
-  insert(index: number, item: ItemInit<Item>): boolean
+  /** Adds items at the end. Returns false, and adds none, if they do not all fit. */
+  push(...items: ItemInit<Item>[]): boolean
+  /** Like `push`, but adds the items before the one at `index`. */
+  insert(index: number, ...items: ItemInit<Item>[]): boolean
   /** Replaces the item at `index`. */
   set(index: number, item: ItemInit<Item>): void
   /** Changes some fields of the record at `index`: `hero.bag.update(0, { count: 3 })`. */

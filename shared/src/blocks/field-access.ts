@@ -1,8 +1,7 @@
 /** Finds the block of an entity's field, for the objects through which game code reaches lists, records and texts. */
 import { FULL_TEXTS } from '#texts'
-import type { NetError } from '../error.ts'
-import { mistake } from '../mistake.ts'
-import { type RowView, refuse } from '../world/row-view.ts'
+import { type Explanation, mistake } from '../mistake.ts'
+import { type RowView, refuse, type ViewHost } from '../world/row-view.ts'
 import type { Block } from './block.ts'
 import type { ListColumn } from './list-type.ts'
 
@@ -23,9 +22,19 @@ export function draftOf(view: RowView, { offset, type, place }: ListColumn, coun
   return draft
 }
 
-export function tooLong({ place, type }: ListColumn, length: number, unit: string): NetError {
-  return mistake(
-    'OUT_OF_RANGE',
+interface Writer {
+  readonly world: Pick<ViewHost, 'strict' | 'misused'>
+}
+
+/** Throws OUT_OF_RANGE in development. In production the match goes on, and the server logs the place. */
+export function misuse({ world }: Writer, place: string, explanation: Explanation): void {
+  if (world.strict) throw mistake('OUT_OF_RANGE', place, explanation)
+  world.misused = place
+}
+
+export function tooLong(view: Writer, { place, type }: ListColumn, length: number, unit: string): void {
+  misuse(
+    view,
     place,
     FULL_TEXTS && [
       `${place} was set to ${length} ${unit}, but it holds at most ${type.max}.`,

@@ -11,6 +11,9 @@ import type { World } from '../world/world.ts'
 import type { Block } from './block.ts'
 import type { Grid } from './block-api.ts'
 import type { ChunkType } from './chunk-type.ts'
+import { indexesOf } from './indexes.ts'
+
+const NO_INDEXES = /* @__PURE__ */ indexesOf(Object.prototype, { get: refuseIndex, set: refuseIndex })
 
 export class GridView implements Grid<unknown> {
   readonly width: number
@@ -28,6 +31,7 @@ export class GridView implements Grid<unknown> {
   readonly #isHidden: boolean
 
   constructor(world: World, table: Table, definition: CompiledGrid, chunk: ChunkType, firstId: number) {
+    Object.setPrototypeOf(GridView.prototype, NO_INDEXES)
     this.width = definition.width
     this.height = definition.height
     this.cellSize = definition.cellSize
@@ -141,6 +145,10 @@ export class GridView implements Grid<unknown> {
       ],
     )
   }
+}
+
+function refuseIndex(): never {
+  throw mistake('BAD_ARGUMENT', 'grid[…]', FULL_TEXTS && ['a grid is no array.', 'Call get(x, y) or set(x, y, value).'])
 }
 
 function isNumber(value: unknown): boolean {

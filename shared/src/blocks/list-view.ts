@@ -1,38 +1,54 @@
 /** The object that game code gets for a list. block-api.ts documents its methods. */
 import { FULL_TEXTS } from '#texts'
 import { mistake } from '../mistake.ts'
+import { defineObjectField, type FieldSource } from '../world/field-object.ts'
 import type { PartMaker, RowView } from '../world/row-view.ts'
 import { actAsArray, NOT_PLAIN } from '../world/to-plain.ts'
-import type { Block } from './block.ts'
 import type { List } from './block-api.ts'
-import { blockOf, draftOf, tooLong } from './field-access.ts'
+import { blockOf, draftOf, misuse, tooLong } from './field-access.ts'
+import { indexesOf } from './indexes.ts'
 import type { ListColumn } from './list-type.ts'
 
+/** For JavaScript, which has no types to stop it: `hand[0]`, and the other methods of arrays, which use such indexes. */
+const AS_ARRAY = /* @__PURE__ */ indexesOf<ListView>(Array.prototype, {
+  get: (list, index) => (Number.isInteger(index) && index >= 0 ? list.at(index) : undefined),
+  set: (list, index, item) => (index === list.length ? list.splice(index, 0, item) : list.set(index, item)),
+})
+
 export function defineList(proto: object, name: string, column: ListColumn, makers: PartMaker[]): void {
-  const part = makers.push((view) => new ListView(view, column)) - 1
-  Object.defineProperty(proto, name, {
-    enumerable: true,
-    get(this: RowView) {
-      return this._parts[part]
-    },
-    set(this: RowView, items: Iterable<never>) {
-      ;(this._parts[part] as ListView).assign(items)
-    },
+  Object.setPrototypeOf(ListView.prototype, AS_ARRAY)
+  defineObjectField<ListView>(proto, name, makers, {
+    ...column,
+    block: column.type,
+    make: (source) => new ListView(source, column),
+    assign: (list, items) => list.assign(items),
   })
 }
 
 class ListView implements List<unknown> {
   readonly notPlain = NOT_PLAIN
-  readonly #view: RowView
+  readonly #source: FieldSource
   readonly #column: ListColumn
 
-  constructor(view: RowView, column: ListColumn) {
-    this.#view = view
+  constructor(source: FieldSource, column: ListColumn) {
+    this.#source = source
     this.#column = column
+  }
+
+  get #view(): RowView {
+    return this.#source.view
+  }
+
+  get [Symbol.isConcatSpreadable](): boolean {
+    return true
   }
 
   get length(): number {
     return blockOf(this.#view, this.#column).length / this.#column.type.width
+  }
+
+  set length(length: number) {
+    if (this.#has(length, this.length + 1) && length < this.length) draftOf(this.#view, this.#column, length)
   }
 
   get max(): number {
@@ -46,15 +62,16 @@ class ListView implements List<unknown> {
     return at >= 0 && at < length ? items.read(words, at) : undefined
   }
 
-  indexOf(item: unknown): number {
+  indexOf(item: unknown, from = 0): number {
     const { items, width } = this.#column.type
     const { words, length } = blockOf(this.#view, this.#column)
-    for (let at = 0; at < length; at += width) if (isEqual(items.read(words, at), item)) return at / width
+    const first = Math.max(0, Math.trunc(from) * width + (from <= -1 ? length : 0))
+    for (let at = first; at < length; at += width) if (isEqual(items.read(words, at), item)) return at / width
     return -1
   }
 
-  includes(item: unknown): boolean {
-    return this.indexOf(item) >= 0
+  includes(item: unknown, from = 0): boolean {
+    return this.indexOf(item, from) >= 0
   }
 
   findIndex(test: (item: unknown, index: number) => boolean): number {
@@ -79,19 +96,34 @@ class ListView implements List<unknown> {
     return new ListIterator(this)
   }
 
-  push(item: unknown): boolean {
-    return this.insert(this.length, item)
+  push(...items: unknown[]): boolean {
+    return this.insert(this.length, ...items)
   }
 
-  insert(index: number, item: unknown): boolean {
+  unshift(...items: unknown[]): boolean {
+    return this.insert(0, ...items)
+  }
+
+  insert(index: number, ...items: unknown[]): boolean {
     const { length } = this
     const { width, max } = this.#column.type
-    if (!this.#has(index, length + 1) || length === max) return false
-    const words = this.#convert(item)
-    const draft = draftOf(this.#view, this.#column, length + 1)
-    draft?.words.copyWithin((index + 1) * width, index * width, length * width)
-    draft?.words.set(words, index * width)
+    const count = items.length
+    if (!this.#has(index, length + 1) || length + count > max) return false
+    // In development, a wrong item throws before the list has changed.
+    if (this.#view.world.strict) for (let n = 0; n < count; n++) this.#convert(items[n])
+    const draft = draftOf(this.#view, this.#column, length + count)
+    draft?.words.copyWithin((index + count) * width, index * width, length * width)
+    for (let n = 0; n < count; n++) draft?.words.set(this.#convert(items[n]), (index + n) * width)
     return draft !== undefined
+  }
+
+  /** The method of arrays would leave holes on its way. If the result does not fit, nothing changes. */
+  splice(...change: [start: number, count: number, ...items: unknown[]]): unknown[] {
+    const items = this.toArray()
+    const removed = items.splice(...change)
+    if (items.length > this.max) tooLong(this.#view, this.#column, items.length, 'items')
+    else this.assign(items)
+    return items.length > this.max || this.#view.locked ? [] : removed
   }
 
   set(index: number, item: unknown): void {
@@ -124,18 +156,18 @@ class ListView implements List<unknown> {
   }
 
   clear(): void {
-    if (this.length > 0) draftOf(this.#view, this.#column, 0)
+    this.length = 0
   }
 
   assign(items: Iterable<unknown>): void {
     if (items === this) return
     const { type } = this.#column
     const all = Array.isArray(items) ? items : this.#arrayOf(items)
-    if (all.length > type.max && this.#view.world.strict) throw tooLong(this.#column, all.length, 'items')
+    if (all.length > type.max) tooLong(this.#view, this.#column, all.length, 'items')
     const count = Math.min(all.length, type.max)
     // In development, a wrong item throws before the list has changed.
     if (this.#view.world.strict) for (const item of all) this.#convert(item)
-    const draft: Block | undefined = draftOf(this.#view, this.#column, count)
+    const draft = draftOf(this.#view, this.#column, count)
     for (let index = 0; index < count; index++) draft?.words.set(this.#convert(all[index]), index * type.width)
   }
 
@@ -146,6 +178,8 @@ class ListView implements List<unknown> {
   }
 
   #convert(item: unknown): Int32Array {
+    // In development, `convert` throws, unless any value fits.
+    if (item === undefined) this.#view.world.misused = this.#column.place
     return this.#column.type.items.convert(item, this.#view.world.strict, this.#column.place)
   }
 
@@ -153,16 +187,15 @@ class ListView implements List<unknown> {
     draftOf(this.#view, this.#column, this.length)?.words.set(words, index * words.length)
   }
 
-  /** A wrong index throws in development, and changes nothing in production. */
   #has(index: number, count: number): boolean {
-    const isValid = Number.isInteger(index) && index >= 0 && index < count
-    if (isValid || !this.#view.world.strict) return isValid
+    if (Number.isInteger(index) && index >= 0 && index < count) return true
     const { place } = this.#column
-    throw mistake(
-      'OUT_OF_RANGE',
+    misuse(
+      this.#view,
       place,
       FULL_TEXTS && [`${place} has no index ${index}: its length is ${this.length}.`, 'Check `length` first.'],
     )
+    return false
   }
 }
 if (FULL_TEXTS) actAsArray(ListView.prototype)

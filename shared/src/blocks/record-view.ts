@@ -1,36 +1,36 @@
 /** The object that game code gets for a field that is a record: one property for each of its parts. */
 import { FULL_TEXTS } from '#texts'
 import { fromRaw, toRaw } from '../game/quantize.ts'
-import type { PartMaker, RowView } from '../world/row-view.ts'
+import { defineObjectField, type FieldSource } from '../world/field-object.ts'
+import type { PartMaker } from '../world/row-view.ts'
 import { printAsPlain } from '../world/to-plain.ts'
 import { blockOf, draftOf } from './field-access.ts'
 import type { ListColumn } from './list-type.ts'
 
 /** Assigning an object to the field changes only the parts that the object names, as with flags. */
 export function defineRecord(proto: object, name: string, column: ListColumn, makers: PartMaker[]): void {
-  const part = makers.push((view) => recordOf(view, column)) - 1
-  Object.defineProperty(proto, name, {
-    enumerable: true,
-    get(this: RowView) {
-      return this._parts[part]
-    },
-    set(this: RowView, value: unknown) {
-      const words = column.type.items.convert(value, this.world.strict, column.place, blockOf(this, column).words)
-      draftOf(this, column, 1)?.words.set(words)
+  defineObjectField(proto, name, makers, {
+    ...column,
+    block: column.type,
+    make: (source) => recordOf(source, column),
+    assign(_, value, view) {
+      const words = column.type.items.convert(value, view.world.strict, column.place, blockOf(view, column).words)
+      draftOf(view, column, 1)?.words.set(words)
     },
   })
 }
 
 /** The properties are the object's own, so that `{ ...hero.home }` and `JSON.stringify` see them. */
-function recordOf(view: RowView, column: ListColumn): object {
+function recordOf(source: FieldSource, column: ListColumn): object {
   const record = {}
   if (FULL_TEXTS) printAsPlain(record)
   for (const [at, { name, field }] of column.type.items.parts.entries()) {
     const place = `${column.place}.${name}`
     Object.defineProperty(record, name, {
       enumerable: true,
-      get: () => Object.freeze(fromRaw(field, blockOf(view, column).words[at] ?? 0)),
+      get: () => Object.freeze(fromRaw(field, blockOf(source.view, column).words[at] ?? 0)),
       set(value: unknown) {
+        const { view } = source
         const raw = toRaw(field, value, view.world.strict, place)
         const draft = draftOf(view, column, 1)
         if (draft !== undefined) draft.words[at] = raw

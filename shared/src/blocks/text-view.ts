@@ -1,9 +1,8 @@
 /** The property through which game code reads and writes a text field, as a string. */
 import { FULL_TEXTS } from '#texts'
-import { mistake } from '../mistake.ts'
 import { cutText } from '../wire/messages/well-formed.ts'
 import type { RowView } from '../world/row-view.ts'
-import { blockOf, draftOf, tooLong } from './field-access.ts'
+import { blockOf, draftOf, misuse, tooLong } from './field-access.ts'
 import type { ListColumn } from './list-type.ts'
 
 export function defineText(proto: object, name: string, column: ListColumn): void {
@@ -20,11 +19,9 @@ export function defineText(proto: object, name: string, column: ListColumn): voi
     },
     set(this: RowView, value: unknown) {
       if (!this.locked && value === read(this)) return
-      if (typeof value !== 'string') {
-        if (!this.world.strict) return
-        throw mistake('OUT_OF_RANGE', place, FULL_TEXTS && [`${place} was set to ${String(value)}.`, 'Give a string.'])
-      }
-      if (value.length > type.max && this.world.strict) throw tooLong(column, value.length, 'UTF-16 code units')
+      if (typeof value !== 'string')
+        return misuse(this, place, FULL_TEXTS && [`${place} was set to ${String(value)}.`, 'Give a string.'])
+      if (value.length > type.max) tooLong(this, column, value.length, 'UTF-16 code units')
       const text = cutText(value, type.max)
       const draft = draftOf(this, column, text.length)
       if (draft === undefined) return

@@ -34,7 +34,7 @@ export function handleOf(store: BlockStore, { kind, block }: AnyField, value: un
     )
   const all = isText ? codeUnits(String(value)) : kind === 'record' ? [value] : (value as unknown[])
   if (all.length > type.max)
-    throw tooLong({ place, type, offset: 0 }, all.length, isText ? 'UTF-16 code units' : 'items')
+    tooLong({ world: { strict: true } }, { place, type, offset: 0 }, all.length, isText ? 'UTF-16 code units' : 'items')
   const words = all.flatMap((item) => [...type.items.convert(item, true, place)])
   return storeWords(store, type, words)
 }

@@ -20,6 +20,7 @@ import {
 import type { AnyField } from '../game/field.ts'
 import { angleShift, fitsFloat, ROUNDING, rangeError } from '../game/quantize.ts'
 import { mistake } from '../mistake.ts'
+import { defineObjectField, type FieldSource } from './field-object.ts'
 import { addHidden, showFields } from './own-properties.ts'
 import { LOCKED_SHOWN, type PartMaker, type RowView, refuse } from './row-view.ts'
 import { printAsPlain } from './to-plain.ts'
@@ -180,14 +181,15 @@ function defineEnumeration(proto: object, name: string, { place, field, offset }
 
 /** What game code gets for a flags field: an object with one property per flag. */
 class FlagSet {
-  declare readonly _view: RowView
-  constructor(view: RowView) {
-    addHidden(this, { _view: view })
+  declare readonly _source: FieldSource
+  constructor(source: FieldSource) {
+    addHidden(this, { _source: source })
     showFields(this)
   }
 }
 
-function flagSetMaker({ place, field, offset }: Column): PartMaker {
+/** Defines a flags field. Assigning an object to it changes only the flags that the object names. */
+function defineFlags(proto: object, name: string, { place, field, offset }: Column, makers: PartMaker[]): void {
   class Flags extends FlagSet {}
   if (FULL_TEXTS) printAsPlain(Flags.prototype)
   field.names.forEach((flag, bit) => {
@@ -195,36 +197,28 @@ function flagSetMaker({ place, field, offset }: Column): PartMaker {
     Object.defineProperty(Flags.prototype, flag, {
       enumerable: true,
       get(this: FlagSet) {
-        const { ints, row } = this._view
+        const { ints, row } = this._source.view
         return ((ints[offset + row] ?? 0) & mask) !== 0
       },
       set(this: FlagSet, value: boolean) {
-        const { ints, row, locked } = this._view
-        if (locked && refuse(this._view, `${place}.${flag} was written`)) return
-        const bits = ints[offset + row] ?? 0
-        ints[offset + row] = value ? bits | mask : bits & ~mask
+        const { view } = this._source
+        if (view.locked && refuse(view, `${place}.${flag} was written`)) return
+        const bits = view.ints[offset + view.row] ?? 0
+        view.ints[offset + view.row] = value ? bits | mask : bits & ~mask
       },
     })
   })
-  return (view) => new Flags(view)
-}
-
-/** Defines a flags field. Assigning an object to it changes only the flags that the object names. */
-function defineFlags(proto: object, name: string, column: Column, part: number): void {
-  const { place, field, offset } = column
-  Object.defineProperty(proto, name, {
-    enumerable: true,
-    get(this: RowView) {
-      return this._parts[part]
-    },
-    set(this: RowView, value: Readonly<Record<string, boolean | undefined>>) {
-      if (this.locked && refuse(this, `${place} was written`)) return
-      let bits = this.ints[offset + this.row] ?? 0
+  defineObjectField(proto, name, makers, {
+    place,
+    offset,
+    make: (source) => new Flags(source),
+    assign(_, value: Readonly<Record<string, boolean | undefined>>, { ints, row }) {
+      let bits = ints[offset + row] ?? 0
       for (let bit = 0; bit < field.names.length; bit++) {
         const wanted = value[field.names[bit] ?? '']
         if (wanted !== undefined) bits = wanted ? bits | (1 << bit) : bits & ~(1 << bit)
       }
-      this.ints[offset + this.row] = bits
+      ints[offset + row] = bits
     },
   })
 }
@@ -283,8 +277,7 @@ export function defineColumn(
   else if (USES_BOOLS && field.kind === 'bool') defineBool(target, name, column)
   else if (USES_FLOATS && field.kind === 'float32') defineFloat(target, name, column)
   else if (USES_ENUMERATIONS && field.kind === 'enumeration') defineEnumeration(target, name, column)
-  else if (USES_FLAGS && field.kind === 'flags')
-    defineFlags(target, name, column, makers.push(flagSetMaker(column)) - 1)
+  else if (USES_FLAGS && field.kind === 'flags') defineFlags(target, name, column, makers)
   else defineNumber(target, name, column)
   if (USES_HIDDEN_FIELDS && isHidden) hideOnClients(proto, makers, name, column, target)
 }

@@ -60,6 +60,10 @@ export interface ViewHost {
   readonly wake?: (() => void) | undefined
   readonly lastSeat: number
   readonly tick: number
+  /** How often the world was settled or loaded. */
+  readonly settles: number
+  /** The newest list or text that got a write which it could not carry out in full. */
+  misused?: string | undefined
   /** The contents of lists, texts and grids. Undefined if the game has none, or if only motions use this world. */
   readonly blocks?: BlockStore | undefined
 }

@@ -93,6 +93,8 @@ export class World implements TableHost {
   physicsRevision = PHYSICS_REVISION
   /** In a game with bodies: how often `ints` was replaced, as by a snapshot. */
   loads = 0
+  settles = 0
+  declare misused: string | undefined
   /** @deprecated Objects follow their entities by themselves. Called before and after entities get other rows. */
   declare rowWatcher: { beforeSettle(table: Table): void; afterSettle(table: Table): void } | undefined
   /** Number of spawns that failed because the table was full. */
@@ -283,6 +285,7 @@ export class World implements TableHost {
 
   /** Ends the changes of a tick: removes despawned entities, and sorts new ones in by id. */
   settle(): void {
+    this.settles++
     if (USES_WITHIN) discardPlaces(this)
     this.seal()
     if (!USES_SPAWNS) return
@@ -327,6 +330,7 @@ export class World implements TableHost {
 
   /** Call this after writing to `ints` directly. Entities must be sorted by id, and none despawned. */
   adopt(): void {
+    this.settles++
     if (USES_PHYSICS) this.loads++
     if (USES_WITHIN) discardPlaces(this)
     for (let index = 0; index < this.tables.length; index++) {

@@ -42,6 +42,7 @@ export class GameChecks {
       this.overflows = world.overflows
       this.warnOfEntities(world.overflowsOf)
     }
+    if (world.misused !== undefined) this.warnOfWrite(world)
     if (events.dropped > 0) this.warnOfEvent(events.droppedIndex, events.maxPerTick)
     if (context.droppedCommands > 0) this.warnOfCommands()
     this.checkAttributes(attributes)
@@ -89,6 +90,17 @@ export class GameChecks {
         `an entity "${name}" was not spawned, because there were already ${max}, and its \`max\` is ${max}. Raise \`max\` in defineGame, or despawn one earlier. In a step, one that was despawned in the same tick still counts.`,
       )
     }
+  }
+
+  private warnOfWrite(world: Match['sim']['world']): void {
+    const { misused: place = '' } = world
+    world.misused = undefined
+    if (this.logged.has(place)) return
+    this.warn(
+      place,
+      'write-not-whole',
+      `${place} got a wrong index, a missing value, or more than it holds, so a write was ignored or cut. Check \`length\` first. In development, an error names the line.`,
+    )
   }
 
   private warnOfEvent(index: number, most: number): void {

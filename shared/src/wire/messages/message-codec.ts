@@ -61,9 +61,9 @@ function hasTypeOf(field: AnyField, value: unknown): boolean {
     case 'bool':
       return typeof value === 'boolean'
     case 'flags':
-      // The flags of an entity have a hidden `_view`.
+      // The flags of an entity have a hidden `_source`.
       return (
-        (isObject(value) || hasOwn(Object(value), '_view')) &&
+        (isObject(value) || hasOwn(Object(value), '_source')) &&
         Object.keys(value as object).every((name) => field.names.includes(name))
       )
     case 'enumeration':
