@@ -119,6 +119,41 @@ it('a player who has not come gets the same match again, until that is called of
   expect(roomsOf(next, cy)).toEqual(ONE_ROOM)
 })
 
+it('after a no-show, only the player who came keeps its waiting time, and its range', async () => {
+  const { net, visit, join, give } = start(2)
+  give('cy', 45)
+  const [ann, bob] = [await visit('ann', [1]), await visit('bob')]
+  const first = search(ann)
+  await net.run(10_000)
+  search(bob)
+  await net.run(3_000)
+  await net.run(22_000)
+  await join({ room: first.place?.room, auth: 'ann' })
+  await net.run(8_000)
+  const again = search(ann)
+  const absent = search(bob, 'pairs')
+  await net.run(2_000)
+  expect(again.progress?.waitedMs).toBeGreaterThan(40_000)
+  absent.stop.abort()
+  const cy = search(await visit('cy'))
+  await net.run(3_000)
+  expect(roomsOf(again, cy)).toEqual(ONE_ROOM)
+  const late = search(bob)
+  await net.run(2_000)
+  expect(late.progress?.waitedMs).toBeLessThan(3_000)
+})
+
+it('rules neither list a ranked room nor take its seats away', async () => {
+  const { net, visit, join } = start(1)
+  const room = net.server(0).host.runner.openRoom('main', { created }).forRules
+  room.setSeats(1)
+  room.list({ state: 'open', attributes: { private: false } })
+  for (const auth of ['ann', 'bob']) await join({ room: 'main', auth })
+  room.list({ state: 'open', attributes: { private: false } })
+  await net.run(1_000)
+  expect([room.ranked?.state, (await visit('eve')).rooms]).toEqual(['playing', []])
+})
+
 it('a page cannot give a room a roster', async () => {
   const { net, visit, join } = start(1)
   await join({ room: 'forged', auth: 'ann', created })

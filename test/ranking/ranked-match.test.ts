@@ -244,3 +244,18 @@ it.each<Rules>([{ onLeave: kickAll }, { onLeave: (room) => room.close() }])(
     expect(await trends()).toEqual([-1, 1])
   },
 )
+
+it('a match waits while its room is empty, and begins only when all are connected', async () => {
+  const { match, join, calls } = start(DUEL)
+  await (await join('bob')).leave()
+  const { room } = match
+  await match.run(15_000)
+  const bob = await join('bob')
+  await match.run(200)
+  bob.disconnect()
+  await join('ann')
+  expect(calls).not.toContain('start')
+  await bob.reconnect()
+  await match.run(100)
+  expect(room.ranked?.state).toBe('playing')
+})

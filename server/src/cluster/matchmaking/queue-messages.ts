@@ -3,6 +3,8 @@ import { flag, is, listOf, optional, readerOf, record, where } from '@tickmesh/s
 import { COUNT, ROOM_ID, text } from '../message-fields.ts'
 
 export const QUEUE = 'queue'
+/** The request by which a room's shard names the players whose match was called off, although they came. */
+export const STOOD_UP = 'stood-up'
 export const MAX_REPORTED = 100
 export const MAX_RANKED_PLAYERS = 128
 
@@ -32,6 +34,14 @@ export interface SearchState {
   readonly room?: string | undefined
   /** The account has begun a newer search. */
   readonly isReplaced?: boolean
+  /** The waiting time that the account has kept from a match that was called off. */
+  readonly keptMs?: number | undefined
+}
+
+export interface StoodUp {
+  readonly queue: string
+  readonly account: string
+  readonly waitedMs: number
 }
 
 const POOL = where(
@@ -47,7 +57,14 @@ const SEARCH = record<Search>({
   waitedMs: COUNT,
   isCancelled: flag,
 })
-const STATE = record<SearchState>({ waiting: COUNT, room: optional(ROOM_ID), isReplaced: optional(flag) })
+const STATE = record<SearchState>({
+  waiting: COUNT,
+  room: optional(ROOM_ID),
+  isReplaced: optional(flag),
+  keptMs: optional(COUNT),
+})
+const ONE_STOOD_UP = record<StoodUp>({ queue: text(64), account: text(400), waitedMs: COUNT })
 
 export const readSearches = readerOf(listOf(SEARCH, MAX_REPORTED))
 export const readSearchStates = readerOf(listOf(STATE, MAX_REPORTED))
+export const readStoodUp = readerOf(listOf(ONE_STOOD_UP, MAX_RANKED_PLAYERS))

@@ -5,7 +5,7 @@
 import { ARRIVAL_MS, type Roster } from '../../room/ranked/roster.ts'
 import type { LobbyApi } from '../lobby/lobby-api.ts'
 import { fairMatches } from './fair-matches.ts'
-import type { Pool, Search, SearchState } from './queue-messages.ts'
+import type { Pool, Search, SearchState, StoodUp } from './queue-messages.ts'
 
 export interface QueuesHost {
   readonly lobby: Pick<LobbyApi, 'room'>
@@ -16,7 +16,11 @@ export interface QueuesHost {
 
 interface Entry extends Search {
   readonly poolKey: string
-  readonly sinceMs: number
+  /** When the search has begun. */
+  readonly beganMs: number
+  /** The same, but earlier by `keptMs`. */
+  sinceMs: number
+  keptMs?: number
   heardMs: number
 }
 
@@ -36,12 +40,16 @@ const LISTED_MS = 10_000
 /** Further players get in when others have their match. */
 const MAX_ENTRIES = 10_000
 const MAX_OPENING = 32
+/** After a match was called off, its players keep their waiting time if they queue again within this time. */
+const KEPT_MS = 120_000
 
 export class RankedQueues {
   readonly #host: QueuesHost
   /** Both are by account. An account with a call gets no other match, so one who never comes spoils only one at a time. */
   readonly #entries = new Map<string, Entry>()
   readonly #calls = new Map<string, Call>()
+  /** By account. The oldest comes first. */
+  readonly #stoodUp = new Map<string, StoodUp & { readonly untilMs: number }>()
   #pools = new Map<string, Entry[]>()
   #dueMs = Number.NEGATIVE_INFINITY
   #opening = 0
@@ -50,16 +58,29 @@ export class RankedQueues {
     this.#host = host
   }
 
+  keepWaits(players: readonly StoodUp[], nowMs: number): void {
+    for (const player of players) {
+      this.#stoodUp.delete(player.account)
+      this.#stoodUp.set(player.account, { ...player, untilMs: nowMs + KEPT_MS })
+    }
+    for (const [account, { untilMs }] of this.#stoodUp) {
+      if (untilMs > nowMs && this.#stoodUp.size <= MAX_ENTRIES) break
+      this.#stoodUp.delete(account)
+    }
+  }
+
   report(searches: readonly Search[], nowMs: number): SearchState[] {
     for (const search of searches) this.#note(search, nowMs)
+    for (const { account } of searches) this.#addKeptWait(account, nowMs)
     if (nowMs >= this.#dueMs) this.#match(nowMs)
     return searches.map(({ id, account }) => {
       const entry = this.#entries.get(account)
       if (entry?.id !== id) return { waiting: 1, isReplaced: entry !== undefined }
       const call = this.#callOf(account, nowMs)
-      if (call?.poolKey !== entry.poolKey) return { waiting: this.#pools.get(entry.poolKey)?.length ?? 1 }
+      const kept = entry.keptMs === undefined ? {} : { keptMs: entry.keptMs }
+      if (call?.poolKey !== entry.poolKey) return { waiting: this.#pools.get(entry.poolKey)?.length ?? 1, ...kept }
       const waiting = entry.pool.teams * entry.pool.size
-      if (call.state === 'opening') return { waiting }
+      if (call.state === 'opening') return { waiting, ...kept }
       // If this reply gets lost, the next report makes a new entry, which finds the call.
       this.#entries.delete(account)
       return { waiting, room: call.room }
@@ -73,10 +94,18 @@ export class RankedQueues {
     if (known?.id === id) {
       known.heardMs = nowMs
       if (isCancelled) this.#entries.delete(account)
-    } else if (!isCancelled && (known === undefined ? this.#entries.size < MAX_ENTRIES : sinceMs >= known.sinceMs)) {
+    } else if (!isCancelled && (known === undefined ? this.#entries.size < MAX_ENTRIES : sinceMs >= known.beganMs)) {
       const poolKey = JSON.stringify([pool.queue, pool.version, pool.teams, pool.size])
-      this.#entries.set(account, { ...search, poolKey, sinceMs, heardMs: nowMs })
+      this.#entries.set(account, { ...search, poolKey, beganMs: sinceMs, sinceMs, heardMs: nowMs })
     }
+  }
+
+  #addKeptWait(account: string, nowMs: number): void {
+    const entry = this.#entries.get(account)
+    const kept = this.#stoodUp.get(account)
+    if (entry === undefined || kept?.queue !== entry.pool.queue || kept.untilMs <= nowMs) return
+    entry.keptMs = kept.waitedMs
+    entry.sinceMs = entry.beganMs - kept.waitedMs
   }
 
   /** Forgets the call if its match has begun or ended. */
@@ -114,8 +143,12 @@ export class RankedQueues {
 
   #open(players: readonly Entry[][], { pool, poolKey }: Entry, atMs: number): void {
     const call: Call = { room: this.#host.drawId(), poolKey, atMs, state: 'opening' }
-    const teams = players.map((team) => team.map(({ account, name }) => ({ account, name })))
-    for (const { account } of teams.flat()) this.#calls.set(account, call)
+    const member = ({ account, name, sinceMs }: Entry) => ({ account, name, waitedMs: Math.round(atMs - sinceMs) })
+    const teams = players.map((team) => team.map(member))
+    for (const { account } of teams.flat()) {
+      this.#calls.set(account, call)
+      this.#stoodUp.delete(account)
+    }
     this.#opening++
     this.#host.open({ id: call.room, queue: pool.queue, teams }, pool, (isOpen) => {
       this.#opening--

@@ -4,13 +4,15 @@ import {
   QUEUE,
   readSearches,
   readSearchStates,
+  readStoodUp,
   type Search,
   type SearchState,
+  STOOD_UP,
 } from '../../cluster/matchmaking/queue-messages.ts'
 import { type QueuesHost, RankedQueues } from '../../cluster/matchmaking/ranked-queues.ts'
 import type { MatchmakingService } from '../../cluster/node/matchmaking-service.ts'
 import { drawMatchId } from '../../room/ranked/ranking.ts'
-import { ROSTER } from '../../room/ranked/roster.ts'
+import { ARRIVAL_MS, type Member, ROSTER } from '../../room/ranked/roster.ts'
 import type { LobbyBackend } from '../lobby-service.ts'
 
 /** The next report follows soon, and a late one could revive a cancelled search. */
@@ -28,18 +30,26 @@ export class QueueService {
 
   /** Does not call `done` if no shard makes matches at the moment. */
   report(searches: readonly Search[], done: (states: readonly SearchState[]) => void): void {
+    this.#ask(QUEUE, searches, (body) => done(readSearchStates(body) ?? []), REPLY_MS)
+  }
+
+  /** Lets players who have come to a match in vain keep their waiting time. */
+  calledOff(queue: string, present: readonly Member[]): void {
+    const players = present.map(({ account, waitedMs = 0 }) => ({ queue, account, waitedMs: waitedMs + ARRIVAL_MS }))
+    this.#ask(STOOD_UP, players, () => {})
+  }
+
+  #ask(method: string, body: unknown, done: (reply: unknown) => void, timeoutMs?: number): void {
     const { runtime } = this.#backend
     const services = runtime?.node?.services
     if (runtime === undefined || services?.singleton === undefined) return
     services.calls.ask(
       services.singleton,
-      QUEUE,
-      searches,
+      method,
+      body,
       runtime.nowMs(),
-      (answer) => {
-        if (answer.ok) done(readSearchStates(answer.body) ?? [])
-      },
-      REPLY_MS,
+      (answer) => answer.ok && done(answer.body),
+      timeoutMs,
     )
     runtime.wake()
   }
@@ -49,6 +59,10 @@ export class QueueService {
     services.calls.handle(QUEUE, (body, _from, nowMs, answer) => {
       if (services.isSingleton(nowMs)) answer({ ok: true, body: queues.report(readSearches(body) ?? [], nowMs) })
       else answer({ ok: false, code: 'NOT_READY', message: 'this shard makes no matches at the moment.' })
+    })
+    services.calls.handle(STOOD_UP, (body, _from, nowMs, answer) => {
+      queues.keepWaits(readStoodUp(body) ?? [], nowMs)
+      answer({ ok: true, body: null })
     })
   }
 

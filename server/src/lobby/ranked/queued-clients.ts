@@ -58,6 +58,7 @@ export class QueuedClients {
     this.#ranking = ranking
     this.#parts = parts
     this.#service = new QueueService(parts.backend, parts.entropy)
+    ranking.onCalledOff = (queue, present) => this.#service.calledOff(queue, present)
   }
 
   /** Resolves when the client has a match. Rejects with a NetError, which is sent to the client. */
@@ -156,9 +157,10 @@ export class QueuedClients {
     }
   }
 
-  #heard(waiter: Waiter, { pool, waitedMs }: Search, state: SearchState | undefined): void {
+  #heard(waiter: Waiter, { pool, waitedMs: ownMs }: Search, state: SearchState | undefined): void {
     if (state === undefined || !this.#isWaiting(waiter) || waiter.isCalled) return
     const { client, q } = waiter
+    const waitedMs = ownMs + (state.keptMs ?? 0)
     if (state.isReplaced === true) this.#drop(waiter, replaced())
     else if (state.room !== undefined) void this.#call(waiter, state.room)
     else client.sendMessage({ t: 'queued', q, waiting: state.waiting, needed: pool.teams * pool.size, waitedMs })

@@ -55,12 +55,22 @@ export function checkedListing(before: KeptListing | undefined, change: RoomList
     )
   }
   const state = change.state ?? before?.state
-  return { ...before, ...(state === undefined ? {} : { state }), attributes }
+  const listing = { ...before, ...(state === undefined ? {} : { state }), attributes }
+  return before?.ranked === undefined ? listing : rankedListing(listing, before.ranked)
 }
 
-/** Throws BAD_ARGUMENT unless `seats` is a whole number from 1 to `maxPlayers`. */
+/** No list shows a ranked room, whatever its rules say. The queue reads the attribute `ranked`. */
+export function rankedListing(
+  before: KeptListing | undefined,
+  ranked: NonNullable<KeptListing['ranked']>,
+): KeptListing {
+  return { ...before, ranked, state: 'closed', attributes: { ...before?.attributes, private: true, ranked } }
+}
+
+/** Throws BAD_ARGUMENT unless `seats` is a whole number from 1 to `maxPlayers`. A ranked room keeps the seats of its roster. */
 export function withSeats(before: KeptListing | undefined, seats: number, maxPlayers: number): KeptListing {
-  if (Number.isInteger(seats) && seats >= 1 && seats <= maxPlayers) return { ...before, seats }
+  if (Number.isInteger(seats) && seats >= 1 && seats <= maxPlayers)
+    return before?.ranked === undefined ? { ...before, seats } : before
   const given = typeof seats === 'number' ? seats : `a value of type ${typeof seats}`
   const remedy = `Give a whole number from 1 to ${maxPlayers}, which is the game's maxPlayers. Check values from room.options first.`
   throw new NetError('BAD_ARGUMENT', `room.setSeats was called with ${given}.`, remedy)

@@ -84,7 +84,8 @@ export class RoomEnd {
     if (this.emptyTicks > 0 && !isWatched) handle.doze(Math.max(1, Math.floor((dozeMs * handle.rate) / 1000)))
     const maxMs = this.isAwaited ? AWAITED_MS : hasPlayed ? idleMs : Math.min(idleMs, UNPLAYED_MS)
     const leftMs = (this.isOutdated && hasPlayed && !this.isAwaited ? 0 : maxMs) - emptyMs
-    if (leftMs < 0 && free.taken === 0 && !this.isHeld) this.reason = NOBODY_LEFT
+    const isHeld = this.isHeld || free.ranked?.forRules.state === 'waiting'
+    if (leftMs < 0 && free.taken === 0 && !isHeld) this.reason = NOBODY_LEFT
     this.ticksLeft = this.emptyTicks === 0 || leftMs < 0 ? NEVER : Math.floor((leftMs * handle.rate) / 1000)
   }
 

@@ -1,6 +1,7 @@
 /** A room's ranked match: lets in only its roster, begins when all are there, and has at most one result. */
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { accountOf } from '../../store/account.ts'
+import { rankedListing } from '../attributes/room-listing.ts'
 import type { Effects } from '../effects/effects.ts'
 import type { Match } from '../match.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -10,7 +11,7 @@ import { packedBytes } from '../rules/named-data.ts'
 import type { Ranked } from '../rules/rules-api.ts'
 import type { TickTimers } from '../rules/tick-timers.ts'
 import { Forfeit } from './forfeit.ts'
-import { ARRIVAL_MS, RATE_EFFECT, type Roster } from './roster.ts'
+import { ARRIVAL_MS, type Member, RATE_EFFECT, type Roster } from './roster.ts'
 
 export interface RankedParts {
   readonly match: Match
@@ -44,7 +45,7 @@ export class RankedMatch {
   readonly #roster: Roster
   readonly #parts: RankedParts
   /** The players of the roster, with the teams that the queue has made, from 1 on. */
-  readonly #members: readonly Readonly<{ account: string; name: string; team: number }>[]
+  readonly #members: readonly (Member & { readonly team: number })[]
   readonly #changingTab = new Map<string, { cancel(): void }>()
   /** True while `onRankedStart` runs. */
   #isStarting = false
@@ -53,13 +54,13 @@ export class RankedMatch {
   /** Set while only one team is left. */
   #forfeit: Forfeit | undefined
 
-  /** With an empty roster, the match is over. */
-  constructor(roster: Roster, parts: RankedParts) {
+  /** With an empty roster, the match is over. `calledOff` gets the players who have come in vain. */
+  constructor(roster: Roster, parts: RankedParts, calledOff: (present: readonly Member[]) => void) {
     const { queue, teams } = roster
     const { match, timers } = parts
     this.#roster = roster
     this.#parts = parts
-    this.#members = teams.flatMap((team, at) => team.map(({ account, name }) => ({ account, name, team: at + 1 })))
+    this.#members = teams.flatMap((team, at) => team.map((member) => ({ ...member, team: at + 1 })))
     this.forRules = {
       queue,
       teams: teams.length,
@@ -68,13 +69,15 @@ export class RankedMatch {
         return match.listing?.ranked ?? 'over'
       },
     }
-    match.listing = { ...match.listing, state: 'closed', seats: this.#members.length }
+    match.listing = { ...match.listing, seats: this.#members.length }
     this.#enter(teams.length === 0 ? 'over' : 'waiting')
     // This counts from tick 0, so it is also right in a room that another shard has begun.
     timers.after(0, ARRIVAL_MS, () => {
       if (this.forRules.state !== 'waiting') return
       this.#enter('over')
       parts.end.reason ??= CALLED_OFF
+      const present = this.#accountsOf(parts.players.filter(isPlaying))
+      calledOff(this.#members.filter(({ account }) => present.includes(account)))
     })
   }
 
@@ -131,12 +134,13 @@ export class RankedMatch {
 
   /** Call this after `onJoin`. */
   joined(player: ServerPlayer): void {
-    const { match, players, hooks } = this.#parts
     this.#changingTab.get(accountIn(player))?.cancel()
     this.#changingTab.delete(accountIn(player))
     this.#countTeams()
-    const here = players.filter((other) => other.seated && isStaying(other))
-    if (this.forRules.state !== 'waiting' || here.length < this.#members.length) return
+  }
+
+  #start(): void {
+    const { match, hooks } = this.#parts
     this.#enter('playing')
     this.#isStarting = true
     hooks.call('onRankedStart', undefined, (rules, room) => rules.onRankedStart?.(room))
@@ -153,9 +157,11 @@ export class RankedMatch {
     this.#countTeams(why)
   }
 
-  /** Call this once in each tick, after players have left and joined. Only here does the server give a verdict. */
+  /** Call this once in each tick, after players have left and joined. Only here does the server start a match, or award one. */
   judge(): void {
-    const { match } = this.#parts
+    const { match, players } = this.#parts
+    const isFull = players.length === this.#members.length
+    if (this.forRules.state === 'waiting' && isFull && players.every(isPlaying)) this.#start()
     if (this.#leftTick < 0) {
       // Another shard may have been waiting for a forfeit.
       this.#leftTick = 0
@@ -214,17 +220,21 @@ export class RankedMatch {
     this.#enter('over')
   }
 
-  /** Standbys get the state with the listing. The queue reads the attribute. */
+  /** Standbys get the state with the listing. */
   #enter(ranked: Ranked['state']): void {
     const { match } = this.#parts
     this.#forfeit = undefined
-    match.listing = { ...match.listing, ranked, attributes: { ...match.listing?.attributes, private: true, ranked } }
+    match.listing = rankedListing(match.listing, ranked)
   }
 }
 
 /** False for a player who has left or was removed, even if it still has its seat. */
 function isStaying({ leaveReason, connection: { endReason } }: ServerPlayer): boolean {
   return leaveReason === undefined && (endReason === undefined || MAY_COME_BACK.has(endReason.code))
+}
+
+function isPlaying({ seated, connection }: ServerPlayer): boolean {
+  return seated && !connection.isEnding
 }
 
 function accountIn({ who }: ServerPlayer): string {

@@ -6,7 +6,7 @@ import type { Rating } from '../../store/store-api.ts'
 import type { EffectRules } from '../effects/effects.ts'
 import type { RoomOptions } from '../room-options.ts'
 import { type Outcome, RankedMatch, type RankedParts } from './ranked-match.ts'
-import { MATCH_ID, RATE_EFFECT, rosterIn } from './roster.ts'
+import { MATCH_ID, type Member, RATE_EFFECT, rosterIn } from './roster.ts'
 
 const INITIAL: Rating = rating()
 /** Each match adds this much uncertainty, so that the rating of a player with many matches can still change. */
@@ -20,6 +20,8 @@ export function drawMatchId(entropy: () => number): string {
 export class Ranking {
   /** Rooms run these beside the effects of their rules. */
   readonly effects: EffectRules = { [RATE_EFFECT]: ({ data }) => this.#count(data as Outcome) }
+  /** Gets the players who were there when a match of this queue was called off. */
+  onCalledOff: ((queue: string, present: readonly Member[]) => void) | undefined
   readonly #database: Database
   readonly #boards: Boards
 
@@ -32,7 +34,7 @@ export class Ranking {
   forRoom({ id, created }: RoomOptions, parts: RankedParts): RankedMatch | undefined {
     // A player who comes after the end of its match opens the room anew. It must not take that for the match.
     const roster = rosterIn(created) ?? (MATCH_ID.test(id) ? { id, queue: '', teams: [] } : undefined)
-    return roster && new RankedMatch(roster, parts)
+    return roster && new RankedMatch(roster, parts, (present) => this.onCalledOff?.(roster.queue, present))
   }
 
   /** The best guess of a player's skill. Rejects with NOT_READY. */

@@ -7,11 +7,18 @@ import { isRecord } from '@tickmesh/shared/internal'
 
 type Created = Readonly<Record<string, unknown>>
 
+export interface Member {
+  readonly account: string
+  readonly name: string
+  /** How long the player was in the queue. Shards of earlier releases leave it out. */
+  readonly waitedMs?: number
+}
+
 export interface Roster {
   /** The database counts one result for each id. */
   readonly id: string
   readonly queue: string
-  readonly teams: readonly (readonly { readonly account: string; readonly name: string }[])[]
+  readonly teams: readonly (readonly Member[])[]
 }
 
 /** The ids of the rooms that queues make. */
