@@ -43,8 +43,10 @@ export type {
   Timer,
 } from './room/rules/rules-api.ts'
 export { DEFAULT_SPECTATORS, type SpectatorLimits } from './room/snapshots/spectator-limits.ts'
-export { type ServeOptions, type Server, serve } from './serve.ts'
+export type { Server } from './running-server.ts'
+export { serve } from './serve.ts'
 export { readSettings, type Variables } from './settings/read-settings.ts'
+export type { ServeOptions } from './settings/serve-options.ts'
 export { settingsHelp } from './settings/settings-help.ts'
 export type { ServeClusterOptions, ServerCluster } from './shard/options.ts'
 export type { Identity } from './store/identities.ts'

@@ -1,4 +1,5 @@
 /** The ids and addresses of shards. */
+import { drawId } from '../store/draw-id.ts'
 
 /**
  * Identifies one run of a shard: 16 hexadecimal digits, drawn at random when it starts. After a restart, a shard has
@@ -17,5 +18,5 @@ export function isShardId(value: unknown): value is ShardId {
 
 /** Draws the id for a new run of a shard. `random` returns 32 random bits. */
 export function drawShardId(random: () => number): ShardId {
-  return [random(), random()].map((word) => (word >>> 0).toString(16).padStart(8, '0')).join('')
+  return drawId(random, 2)
 }

@@ -10,6 +10,7 @@ import type { SeatClaim } from '../connections/address-budget.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import type { ResumeToken, SecretHashes } from '../room/players/resume-token.ts'
 import type { ServerRoom } from '../room/room.ts'
+import { drawId } from '../store/draw-id.ts'
 
 export interface Place {
   readonly claim: SeatClaim
@@ -118,7 +119,7 @@ export class ResumeTokens {
     this.players.set(id, secrets)
     return {
       nextSecret: () => {
-        const secret = this.randomBits()
+        const secret = drawId(this.entropy)
         secrets.renew(secret)
         return `${id}.${secret}`
       },
@@ -164,11 +165,6 @@ export class ResumeTokens {
     const dot = resume.indexOf('.')
     const fits = new Secrets(hashes).fits(hashOf(resume.slice(dot + 1)))
     return fits && playerOf(resume) === id
-  }
-
-  private randomBits(): string {
-    const { entropy } = this
-    return [entropy(), entropy(), entropy(), entropy()].map((bits) => bits.toString(16).padStart(8, '0')).join('')
   }
 }
 

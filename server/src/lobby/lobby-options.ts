@@ -37,5 +37,5 @@ export function queuesOf(lobby: boolean | LobbyOptions | undefined): LobbyOption
 }
 
 export function chatOf(lobby: boolean | LobbyOptions | undefined): LobbyOptions['chat'] {
-  return typeof lobby === 'object' ? lobby.chat : undefined
+  return typeof lobby === 'object' ? lobby?.chat : undefined
 }

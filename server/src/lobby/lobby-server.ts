@@ -9,6 +9,7 @@ import type { LobbyConnection } from '../host/lobby-door.ts'
 import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
 import type { Boards } from '../store/boards.ts'
+import { drawId } from '../store/draw-id.ts'
 import { noBoards } from '../store/no-boards.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { ChannelFeeds } from './channel-feeds.ts'
@@ -21,7 +22,7 @@ import { type LobbyBackend, lobbyOf } from './lobby-service.ts'
 import type { OpenQueues, QueuedClients } from './ranked/queued-clients.ts'
 import { RoomLists } from './room-lists.ts'
 import { SentItems } from './sent-items.ts'
-import { drawVisitorSecret, visitorIdOf } from './visitor-id.ts'
+import { visitorIdOf } from './visitor-id.ts'
 
 /** What a lobby has only on a server with a database. */
 export interface LobbyRanks {
@@ -92,7 +93,7 @@ export class LobbyServer implements LobbyClientHost {
   enter(hello: LobbyHello, link: Link, identity: unknown, connection: LobbyConnection): LobbyClient {
     const lobby = lobbyOf(this.options.backend)
     const isBack = hello.resume !== undefined && hello.resume !== ''
-    const resume = isBack ? (hello.resume ?? '') : drawVisitorSecret(this.options.entropy)
+    const resume = isBack ? (hello.resume ?? '') : drawId(this.options.entropy)
     const id = visitorIdOf(resume)
     const name = safeLine(hello.name ?? '') || `guest-${id.slice(-4)}`
     const version = versionText(hello.schema, hello.build)

@@ -14,6 +14,7 @@ import { MatchmakingService } from '../cluster/node/matchmaking-service.ts'
 import type { CreateRequest, LocateAnswer } from '../cluster/ownership/api.ts'
 import { drawRoomId } from '../cluster/ownership/placement.ts'
 import { shardVersion, versionIn } from '../cluster/ownership/versions.ts'
+import { drawShardId } from '../cluster/shard-id.ts'
 import type { HostOptions } from '../host/host-options.ts'
 import type { LobbyDoor } from '../host/lobby-door.ts'
 import type { RoomHost } from '../host/room-host.ts'
@@ -55,7 +56,7 @@ export class OwnLobby implements LobbyRuntime {
 
   constructor(options: OwnLobbyOptions) {
     const { timer, entropy: random, hash, wallMs, maxPlayers, log } = options
-    const life = Array.from({ length: 2 }, () => (random() >>> 0).toString(16).padStart(8, '0')).join('')
+    const life = drawShardId(random)
     const nobody = { send: () => {} }
     const rules = { limits: LOBBY_LIMITS, rules: LOBBY_RULES }
     const lobby = new Lobby({ life, hash, random, clusterNowMs: wallMs, ...rules }, nobody)

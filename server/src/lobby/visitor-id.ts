@@ -7,11 +7,6 @@ import { hashOf } from '#secret-hash'
 /** With this many bytes, it is practically impossible to find another secret with the same hash. */
 const ID_BYTES = 12
 
-/** `entropy` returns 32 unpredictable random bits. */
-export function drawVisitorSecret(entropy: () => number): string {
-  return Array.from({ length: 4 }, () => (entropy() >>> 0).toString(16).padStart(8, '0')).join('')
-}
-
 export function visitorIdOf(secret: string): string {
   return Array.from(hashOf(secret).subarray(0, ID_BYTES), (byte) => byte.toString(16).padStart(2, '0')).join('')
 }

@@ -1,6 +1,8 @@
 /** Finds the account of a client: that of its login, or else the hash of its guest secret. */
+
 import { NetError } from '@tickmesh/shared'
 import { accountOf } from './account.ts'
+import { drawId } from './draw-id.ts'
 import { type Patience, requestPatiently } from './patient-request.ts'
 import type { Store } from './store-api.ts'
 
@@ -64,7 +66,7 @@ export class Identities {
     if (loginCheck?.allowsGuests === false) throw refusal('this game has no guests.', 'Log in, and join again.')
     if (guest === undefined) throw refusal('this page is too old to have an account.', 'Reload the page.')
     const isValid = guest !== '' && !(await this.#isAdopted(this.#accountOf('guest', guest), patience))
-    const secret = isValid ? guest : this.#drawSecret()
+    const secret = isValid ? guest : drawId(this.#parts.entropy)
     return { identity: { id: this.#accountOf('guest', secret), isGuest: true }, guest: secret }
   }
 
@@ -87,7 +89,7 @@ export class Identities {
     const guest = secret ? this.#accountOf('guest', secret) : null
     const fresh = this.#accountOf('login', JSON.stringify([issuer, subject]))
     const id = await requestPatiently(this.#database, 'logIn', { issuer, subject, guest, fresh }, patience)
-    return { identity: { id, isGuest: false, claims }, guest: id === guest ? this.#drawSecret() : secret }
+    return { identity: { id, isGuest: false, claims }, guest: id === guest ? drawId(this.#parts.entropy) : secret }
   }
 
   #isAdopted(account: string, patience: Patience): Promise<boolean> {
@@ -98,10 +100,6 @@ export class Identities {
   #accountOf(kind: 'guest' | 'login', text: string): string {
     const hash = this.#parts.hashOf(`${kind} ${text}`).subarray(-ACCOUNT_BYTES)
     return Array.from(hash, (byte) => byte.toString(16).padStart(2, '0')).join('')
-  }
-
-  #drawSecret(): string {
-    return Array.from({ length: 4 }, () => this.#parts.entropy().toString(16).padStart(8, '0')).join('')
   }
 }
 

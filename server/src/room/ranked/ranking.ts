@@ -1,7 +1,9 @@
 /** `@tickmesh/server/ranking`: the ratings of a server. Only servers with a ranked queue load this file, and `openskill`. */
+
 import { rate, rating } from 'openskill'
 import type { Boards } from '../../store/boards.ts'
 import type { Database } from '../../store/database.ts'
+import { drawId } from '../../store/draw-id.ts'
 import type { Rating } from '../../store/store-api.ts'
 import type { EffectRules } from '../effects/effects.ts'
 import type { RoomOptions } from '../room-options.ts'
@@ -14,7 +16,7 @@ const TAU = INITIAL.mu / 300
 
 /** The id of a match, and of its room. */
 export function drawMatchId(entropy: () => number): string {
-  return `ranked-${Array.from({ length: 3 }, () => (entropy() >>> 0).toString(16).padStart(8, '0')).join('')}`
+  return `ranked-${drawId(entropy, 3)}`
 }
 
 export class Ranking {
