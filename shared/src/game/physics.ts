@@ -8,7 +8,7 @@ import type { AnyField, EntityId } from './field.ts'
  * The revision of the physics that new rooms use. A fix that changes what a step computes applies only from a revision
  * on, so that older recordings still replay. A recording or a welcome that names no revision has revision 1.
  */
-export const PHYSICS_REVISION = 2
+export const PHYSICS_REVISION = 3
 
 /** What the head of a journal and a welcome say of a world's physics: nothing in a game without bodies. */
 export function revisionNote(world: {

@@ -1,5 +1,5 @@
 /** Turns the checked declarations of a game's bodies and scenery into its model. */
-import type { CompiledEntity, CompiledField, UntypedEntity } from '@tickmesh/shared/internal'
+import { type CompiledEntity, type CompiledField, hashText, type UntypedEntity } from '@tickmesh/shared/internal'
 import type { StateCodec } from './body-state.ts'
 import { BOX_LENGTH, extentOf, extentOfAll, placementOf, putBox } from './bounds.ts'
 import { wrong } from './check-declarations.ts'
@@ -48,8 +48,12 @@ export function compileModel(
     types,
     scenery: scenery.map((piece, index) => compilePiece(base, `scenery[${index}]`, piece)),
     most: types.reduce((sum, { entity }) => sum + entity.max, 0),
+    hash: hashText(JSON.stringify([settings, scenery, declared.map(({ options }) => options)], asRapierHasIt)),
   }
 }
+
+/** Pages must get the server's hash, also if their `Math.sin` has placed a piece differently in the last bit. */
+const asRapierHasIt = (_key: string, value: unknown) => (typeof value === 'number' ? Math.fround(value) : value)
 
 const groupOfPiece = ({ group, name }: Scenery<AnyShape>) => group ?? name ?? 'scenery'
 

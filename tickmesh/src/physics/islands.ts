@@ -2,15 +2,17 @@
  * Finds the islands, the sets of bodies that may push each other in this tick, and decides which of them rest. Bodies
  * that rest are not given to Rapier, and their fields do not change, so they cost neither time nor bytes.
  *
- * A resting body keeps a hash of itself and its neighbours in its field `calm`. It wakes when the hash no longer fits:
- * when a neighbour comes or is despawned, or when game code moves one of them.
+ * A resting body keeps a hash of itself, its neighbours and the model in its field `calm`. It wakes when the hash no
+ * longer fits: when a neighbour comes or is despawned, when game code moves one of them, or when the match goes on with
+ * other scenery, gravity or shapes.
  */
-import { hashStep } from '@tickmesh/shared/internal'
+import { hashStep, type World } from '@tickmesh/shared/internal'
 import { type BodyList, PAIR_LENGTH } from './body-list.ts'
 import { MOVING, REST_HASHES, RESTING, SLOW } from './body-state.ts'
 import { DYNAMIC, KINEMATIC } from './engine.ts'
 import type { BodyType, Model } from './model.ts'
-import { CHECKS_PER_SECOND, type Slowness } from './slowness.ts'
+import { checksSupport } from './revision.ts'
+import type { Slowness } from './slowness.ts'
 
 /** What an island does, from the calmest to the most active. It does what its most active body does. */
 const RESTS = 0
@@ -26,7 +28,6 @@ export class Islands {
   readonly #list: BodyList
   readonly #activity: Uint8Array
   readonly #surroundings: Int32Array
-  readonly #checkTicks: number
   readonly #slowness: Slowness
 
   constructor(model: Model, list: BodyList, slowness: Slowness) {
@@ -37,16 +38,16 @@ export class Islands {
     this.sizes = new Int32Array(model.most)
     this.#activity = new Uint8Array(model.most)
     this.#surroundings = new Int32Array(model.most)
-    this.#checkTicks = Math.ceil(1 / model.settings.dt / CHECKS_PER_SECOND)
   }
 
   /** Also writes `calm`, and stops the bodies that come to rest. */
-  find(ints: Int32Array, tick: number): void {
+  find(world: World): void {
+    const { ints, tick } = world
     const { count } = this.#list
     const { roots, sizes } = this
     const activity = this.#activity
-    const isCheck = tick % this.#checkTicks === 0
-    this.#link()
+    const isCheck = this.#slowness.isCheck(tick)
+    this.#link(checksSupport(world) ? this.#model.hash : 0)
     for (let body = 0; body < count; body++) {
       const root = this.#rootOf(body)
       roots[body] = root
@@ -61,14 +62,14 @@ export class Islands {
   }
 
   /** Only dynamic bodies pass a push on. So the ground does not make one island of all that stands on it. */
-  #link(): void {
+  #link(modelHash: number): void {
     const { count, pairs, modes, hashes, speeds } = this.#list
     const surroundings = this.#surroundings
     for (let body = 0; body < count; body++) {
       this.roots[body] = body
       this.sizes[body] = 0
       this.#activity[body] = RESTS
-      surroundings[body] = hashStep(hashes[body] ?? 0, 0)
+      surroundings[body] = hashStep(hashes[body] ?? 0, modelHash)
     }
     for (let at = 0; at < pairs.length; at += PAIR_LENGTH) {
       const a = pairs.ints[at] ?? 0

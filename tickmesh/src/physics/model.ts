@@ -63,6 +63,8 @@ export interface Model {
   readonly scenery: readonly Piece[]
   /** How many bodies there can be. */
   readonly most: number
+  /** A hash of the settings, the scenery and the declarations of the bodies. */
+  readonly hash: number
 }
 
 /** The groups of the body in this row, with those that it ignores at the moment. */

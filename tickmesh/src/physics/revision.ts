@@ -1,5 +1,5 @@
 /**
- * Says whether the fixes of revision 2 apply. Without them, a step must compute exactly what it computed in revision 1,
+ * Says which fixes apply. Without those of a revision, a step must compute exactly what it computed in the one before,
  * because recordings and running rooms of that revision depend on it (docs/internals/compatibility.md).
  */
 import type { World } from '@tickmesh/shared/internal'
@@ -9,6 +9,11 @@ export const JOB_REVISION = 2
 
 export function isMended(world: World): boolean {
   return world.physicsRevision >= 2
+}
+
+/** From revision 3 on, a body rests only while it lies on something that has not changed. */
+export function checksSupport(world: World): boolean {
+  return world.physicsRevision >= 3
 }
 
 /** For the solver, which knows no world. */

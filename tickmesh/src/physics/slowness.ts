@@ -1,11 +1,11 @@
 /** Decides whether a body is slow enough to come to rest. Its island rests if all bodies were, from one check to the next. */
 import type { World } from '@tickmesh/shared/internal'
 import type { BodyList } from './body-list.ts'
-import { ROTATION, SPIN } from './body-state.ts'
+import { MOVING, ROTATION, SPIN } from './body-state.ts'
 import type { BodyType, Model } from './model.ts'
-import { isMended } from './revision.ts'
+import { checksSupport, isMended } from './revision.ts'
 
-export const CHECKS_PER_SECOND = 3
+const CHECKS_PER_SECOND = 3
 /** In metres per second. */
 const SLOW_SPEED = 0.1
 /** Without gravity, a body is slow only if its drag would stop it within this way. */
@@ -15,11 +15,43 @@ export class Slowness {
   readonly #model: Model
   readonly #list: BodyList
   readonly #world: World
+  readonly #checkTicks: number
+  readonly #gravity: readonly number[]
 
   constructor(model: Model, list: BodyList, world: World) {
     this.#model = model
     this.#list = list
     this.#world = world
+    const { dt, gravity } = model.settings
+    this.#checkTicks = Math.ceil(1 / dt / CHECKS_PER_SECOND)
+    this.#gravity = [gravity.x, gravity.y, gravity.z ?? 0]
+  }
+
+  isCheck(tick: number): boolean {
+    return tick % this.#checkTicks === 0
+  }
+
+  /**
+   * A body that game code holds up, as on the cells of a grid, begins each tick slowly. It must not rest, because nothing
+   * would wake it when the code lets go. So the step before a check looks whether gravity had its way with the body.
+   * `exact`, from `at` on, is the body's result. In the world, it has not moved yet.
+   */
+  noteFall(body: number, exact: Float32Array, at: number): void {
+    const { ints, tick } = this.#world
+    const { gravity, solid, position, velocity, calm } = this.#list.types[body] as BodyType
+    if (gravity === 0 || !this.isCheck(tick + 1) || !checksSupport(this.#world)) return
+    const row = this.#list.rows[body] ?? 0
+    const { codec, settings } = this.#model
+    let gainTimesGravity = 0
+    for (let axis = 0; axis < velocity.length; axis++) {
+      // The end of the world holds a body like a floor.
+      if (Math.abs(exact[at + axis] ?? 0) > (position[axis]?.field.rawMax ?? 0) * (codec.steps[axis] ?? 0)) continue
+      const index = velocity.length + axis
+      const before = (ints[(velocity[axis]?.offset ?? 0) + row] ?? 0) * (codec.steps[index] ?? 0)
+      gainTimesGravity += ((exact[at + index] ?? 0) - before) * (this.#gravity[axis] ?? 0) * solid.gravity
+    }
+    const freeGain = (gravity * settings.dt) / (1 + solid.drag * settings.dt)
+    if (gainTimesGravity > (freeGain / 2) * gravity) ints[calm.offset + row] = MOVING
   }
 
   /** Where gravity or drag is weak, a body at SLOW_SPEED may still be falling or drifting, so it must be slower. */

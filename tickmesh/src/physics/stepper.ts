@@ -26,6 +26,7 @@ export class Stepper {
   /** Undefined in a game without joints. */
   readonly #teleports: Teleports | undefined
   readonly #list: BodyList
+  readonly #slowness: Slowness
   readonly #islands: Islands
   readonly #jobs: Jobs
   readonly #rounding: Rounding
@@ -49,7 +50,8 @@ export class Stepper {
     this.#context = context
     this.#solver = solver
     this.#list = new BodyList(model, world)
-    this.#islands = new Islands(model, this.#list, new Slowness(model, this.#list, world))
+    this.#slowness = new Slowness(model, this.#list, world)
+    this.#islands = new Islands(model, this.#list, this.#slowness)
     this.#rounding = new Rounding(model)
     this.#jobs = new Jobs(model, this.#list, this.#islands)
     this.#touching = new Touching(model)
@@ -59,14 +61,13 @@ export class Stepper {
   }
 
   step(): void {
-    const { ints, tick } = this.#world
     const jobs = this.#jobs
     this.#moves.length = 0
     this.#contacts.length = 0
     const mended = isMended(this.#world)
     this.#teleports?.look()
     this.#list.read(mended)
-    this.#islands.find(ints, tick)
+    this.#islands.find(this.#world)
     jobs.assign()
     for (let number = 0; number < jobs.count; number++) {
       if (!jobs.write(number, this.#world)) continue
@@ -76,7 +77,7 @@ export class Stepper {
       this.#takeResult()
     }
     const crossings = mended ? this.#crossings : undefined
-    crossings?.find(ints)
+    crossings?.find(this.#world.ints)
     this.#move()
     this.#teleports?.remember()
     discardPlaces(this.#world)
@@ -95,6 +96,7 @@ export class Stepper {
     const contacts = this.#contacts
     for (let body = 0; body < moved; body++) {
       const number = bodies.ints[body] ?? 0
+      this.#slowness.noteFall(number, result.floats, body * width)
       if (isMended(this.#world))
         this.#rounding.afterStep(result, body * width, types[number] as BodyType, this.#world, rows[number] ?? 0)
       this.#moves.push(number)

@@ -11,8 +11,8 @@ import { makeWalkers, walkerRules } from '../../../../server/test/test-game.ts'
 import { MovingMatch } from '../../../../test/cluster/moving-match.ts'
 import { makeWorkshop, recordWorkshop } from './workshop.ts'
 
-const released = (dimensions: number) =>
-  new Uint8Array(readFileSync(new URL(`a45cb8e-${dimensions}d.tickmesh`, import.meta.url)))
+const released = (dimensions: number, release = 'a45cb8e') =>
+  new Uint8Array(readFileSync(new URL(`${release}-${dimensions}d.tickmesh`, import.meta.url)))
 
 function replayToEnd(bytes: Uint8Array, game): Replay {
   const replay = new Replay(openJournal(bytes, game))
@@ -22,7 +22,7 @@ function replayToEnd(bytes: Uint8Array, game): Replay {
 
 function withRevision(bytes: Uint8Array, game, physicsRevision: unknown): Uint8Array {
   const [, ...rest] = [...recordsOf(bytes)].map((place) => ({ kind: place.kind, content: recordAt({ bytes }, place) }))
-  return packRecords([headRecord({ ...openJournal(bytes, game).head, physicsRevision }), ...rest])
+  return packRecords([headRecord({ ...openJournal(bytes, game).head, physicsRevision }), ...rest], bytes[8])
 }
 
 describe.each([2, 3] as const)('a recording in %dD', (dimensions) => {
@@ -39,16 +39,23 @@ describe.each([2, 3] as const)('a recording in %dD', (dimensions) => {
     expect(() => replayToEnd(withRevision(released(dimensions), game, 2), game)).toThrow(/gave another result/)
   })
 
-  it('of a new room replays with revision 2', { tags: dimensions === 3 ? ['long'] : [] }, async () => {
+  it('of the release b2cfbdd0 replays with revision 2, and would not with 3', () => {
+    const bytes = released(dimensions, 'b2cfbdd0')
+    const { world, tick } = replayToEnd(bytes, game)
+    expect([world.physicsRevision, tick > 120]).toEqual([2, true])
+    expect(() => replayToEnd(withRevision(bytes, game, 3), game)).toThrow(/gave another result/)
+  })
+
+  it('of a new room replays with revision 3', { tags: dimensions === 3 ? ['long'] : [] }, async () => {
     const { world } = replayToEnd(await recordWorkshop(dimensions), game)
-    expect(world.physicsRevision).toBe(2)
+    expect(world.physicsRevision).toBe(3)
     expect(world.byName.barge.at(0).x).toBeGreaterThan(0.04)
   })
 })
 
 it('a recording of a later revision, or of a damaged one, is refused', () => {
   const { game } = makeWorkshop(2)
-  expect(() => openJournal(withRevision(released(2), game, 3), game)).toThrow(/revision 3 of the physics/)
+  expect(() => openJournal(withRevision(released(2), game, 4), game)).toThrow(/revision 4 of the physics/)
   expect(() => openJournal(withRevision(released(2), game, 'two'), game)).toThrow(/damaged/)
 })
 
@@ -72,7 +79,8 @@ describe('a room that another shard continues', () => {
   it.each([
     [1, 1],
     [2, 2],
-    [3, 2],
+    [3, 3],
+    [4, 3],
   ])('has revision %d before, and %d afterwards', (before, after) => {
     const { game, rules, keyframe, records } = roomOf(before)
     const next = new TestServer(game, rules)
@@ -87,7 +95,7 @@ describe('a room that another shard continues', () => {
   it('gets the newest revision with an upgrade', () => {
     const { game, keyframe, records } = roomOf(1)
     const replica = upgraderOf({ game, rules: { upgrade: true } }).upgrade(keyframe, records)
-    expect(replica.match.sim.world.physicsRevision).toBe(2)
+    expect(replica.match.sim.world.physicsRevision).toBe(3)
   })
 })
 
@@ -102,7 +110,7 @@ it('pages predict with the revision of the shard that runs their room', { tags: 
   const match = new MovingMatch({ ...makeWorkshop(2), hands: () => () => ({}) }, { seed: 1, rttMs: 20 })
   await match.join()
   await match.run(200)
-  expect([...used]).toEqual([2])
+  expect([...used]).toEqual([3])
   // The standby stands for a shard that has only revision 1.
   match.copy.match.sim.world.physicsRevision = 1
   await match.fail()

@@ -1,6 +1,6 @@
 /**
  * A game that does all that revision 2 of the physics computes differently: a fast kinematic bat, floors with seams, small
- * forces, slow platforms, and teleports of jointed bodies. The release a45cb8e has recorded the two files beside this one
+ * forces, slow platforms, and teleports of jointed bodies. Releases have recorded the files beside this one
  * with `recordWorkshop`, so this game must not change.
  */
 import { defineGame, entityRef, stick } from 'tickmesh'
