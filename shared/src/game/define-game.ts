@@ -48,7 +48,8 @@ export interface GameShape<
   readonly playerAttributes: Pa
   readonly opaque: O
   readonly level: L
-  readonly grids: { readonly [Name in keyof G]: Grid<CellOf<G[Name]>> }
+  /** `unknown` without grids: with `{}`, TypeScript would refuse to cast a `Room<Shape>` to this game's `Room`. */
+  readonly grids: keyof G extends never ? unknown : { readonly [Name in keyof G]: Grid<CellOf<G[Name]>> }
   readonly readonlyGrids: { readonly [Name in keyof G]: ReadonlyGrid<CellOf<G[Name]>> }
 }
 type CellOf<Declared> = Declared extends { readonly cellType?: infer Cell } ? Cell : never

@@ -160,7 +160,9 @@ export type Grids = Record<string, { readonly kind: 'grid'; readonly cellType?: 
 export type GridName<S extends Shape> = keyof S['grids'] & string
 
 /** All entities of the game by type, and its grids: `world.player` has the entities of type `player`. Steps can change them. */
-export type WorldView<S extends Shape> = { readonly [Name in EntityName<S>]: EntityTable<ViewOf<S, Name>> } & S['grids']
+export type WorldView<S extends Shape> = EntityTables<S> & S['grids']
+/** TypeScript allows casts between the worlds of two shapes only if this part has a name. */
+type EntityTables<S extends Shape> = { readonly [Name in EntityName<S>]: EntityTable<ViewOf<S, Name>> }
 export type ReadonlyWorldView<S extends Shape> = {
   readonly [Name in EntityName<S>]: EntityTable<ReadonlyViewOf<S, Name>>
 } & S['readonlyGrids']
