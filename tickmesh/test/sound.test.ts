@@ -27,8 +27,7 @@ vi.stubGlobal('AudioContext', FakeContext)
 vi.stubGlobal('addEventListener', (event: string) => listeners.push(event))
 vi.resetModules()
 const { ZZFX } = await import('zzfx')
-const sound = await import('../src/sound/index.ts')
-const { playSound, audio } = sound
+const { playSound, audio } = await import('../src/sound/index.ts')
 afterAll(() => void vi.unstubAllGlobals())
 
 describe('each sound with a name', () => {
@@ -51,7 +50,6 @@ describe('playSound', () => {
 
   it('is silent until the player has touched the page or pressed a key, and then plays only recent sounds', async () => {
     const now = vi.spyOn(performance, 'now').mockReturnValue(0)
-    expect(listeners).toEqual([])
     playSound('coin', { volume: 0.5 })
     await vi.dynamicImportSettled()
     now.mockReturnValue(5000)
@@ -65,10 +63,8 @@ describe('playSound', () => {
 
   it('plays in the one open context, which is `audio`', () => {
     expect(contexts.map(({ state }) => state)).toEqual(['closed', 'running'])
-    expect(sound.audio).toBe(contexts[1])
+    expect(audio).toBe(contexts[1])
     expect(ZZFX.audioContext).toBe(contexts[1])
-    expect(audio).toBeInstanceOf(FakeContext)
-    expect(audio.state).toBe('running')
   })
 
   it('takes a name with volume and pitch, or numbers', () => {

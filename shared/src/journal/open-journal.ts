@@ -168,6 +168,14 @@ export function recordAt({ bytes }: { readonly bytes: Uint8Array }, { kind, offs
   return whole
 }
 
+/**
+ * Returns the game with which to compute the ticks. In the releases that recorded formats 1 and 2, a copy of an entity had
+ * no fields, and steps may have computed with such a copy. Restart files, which have an `epoch`, still have format 2.
+ */
+export function gameAsRecorded({ game, bytes, head }: Journal): CompiledGame {
+  return versionOf(bytes) === JOURNAL_VERSION || 'epoch' in head ? game : { ...game, spreadsNoFields: true }
+}
+
 function versionOf(bytes: Uint8Array): number {
   return (bytes[JOURNAL_MAGIC.length] ?? 0) | ((bytes[JOURNAL_MAGIC.length + 1] ?? 0) << 8)
 }

@@ -7,10 +7,10 @@ import { fromRaw } from '../game/quantize.ts'
 import type { Seat } from '../game/shape.ts'
 import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY } from '../world/event-log.ts'
 import { seatOfKey } from '../world/spawn-key.ts'
-import type { World } from '../world/world.ts'
+import { World } from '../world/world.ts'
 import { JournalError } from './journal-error.ts'
 import type { ReplayPlayer } from './journal-note.ts'
-import { type Journal, type RecordPlace, recordAt } from './open-journal.ts'
+import { gameAsRecorded, type Journal, type RecordPlace, recordAt } from './open-journal.ts'
 import { Replica } from './replica.ts'
 
 /** An event that the game emitted, such as a shot. */
@@ -29,9 +29,12 @@ export class Replay {
 
   constructor(journal: Journal) {
     this.journal = journal
-    this.replica = new Replica(journal.game, journal.head, 'the journal')
-    this.world = this.replica.sim.world
-    this.world.level = journal.level
+    this.replica = new Replica(gameAsRecorded(journal), journal.head, 'the journal')
+    const { world } = this.replica.sim
+    // Only the steps of an old recording get the entities of its time.
+    this.world = world.game === journal.game ? world : new World(journal.game, { blocks: world.blocks })
+    this.world.physicsRevision = world.physicsRevision
+    this.world.level = world.level = journal.level
     this.load(this.keyframeAt(journal.firstTick))
   }
 
@@ -179,6 +182,8 @@ export class Replay {
   private guarded(run: () => void): void {
     try {
       run()
+      const { world } = this.replica.sim
+      if (this.world !== world) this.world.load(world.ints)
     } catch (error) {
       if (error instanceof JournalError) this.failure = error
       throw error

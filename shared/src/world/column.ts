@@ -184,7 +184,7 @@ class FlagSet {
   declare readonly _source: FieldSource
   constructor(source: FieldSource) {
     addHidden(this, { _source: source })
-    showFields(this)
+    if (!source.view.world.game.spreadsNoFields) showFields(this)
   }
 }
 

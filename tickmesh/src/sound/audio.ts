@@ -1,4 +1,4 @@
-/** The page's one AudioContext. It is made on first use, so that the import has no effect. */
+/** The page's one AudioContext. A build that does not use `audio` makes it only for the first sound. */
 import { NetError } from '@tickmesh/shared/authors'
 
 /** Where there is no sound, reading these throws. Tools read other names of each export, such as `then`. */
@@ -12,11 +12,10 @@ export function audioContext(): AudioContext | undefined {
   const made = new AudioContext()
   for (const event of ['pointerup', 'keydown']) addEventListener(event, () => void made.resume())
   context = made
-  audio = made
   return made
 }
 
-/** Passes each use on to the real context, also for code that has kept the stand-in. */
+/** Stands for the context where there is none yet. A test may stub `AudioContext` after the import. */
 function standIn(): AudioContext {
   return new Proxy({} as AudioContext, {
     get(empty, name) {
@@ -37,8 +36,5 @@ function standIn(): AudioContext {
   })
 }
 
-/**
- * For sounds of your own, such as music or an engine. Browsers keep it silent until the first touch or key. The context
- * is made when you first use a member, such as `audio.createGain()`. Only from then on does `new GainNode(audio)` take it.
- */
-export let audio: AudioContext = /* @__PURE__ */ standIn()
+/** For sounds of your own, such as music or an engine. Browsers keep it silent until the first touch or key. */
+export const audio: AudioContext = /* @__PURE__ */ (() => audioContext() ?? standIn())()

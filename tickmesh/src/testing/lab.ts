@@ -87,6 +87,7 @@ export class Lab<S extends Shape> {
   /** How many players got an account from the lab. Undefined if it gives none. */
   private accounts: number | undefined
   private readonly game: Game<S>
+  private readonly games: readonly Game[]
   private readonly seed: number
   private readonly development: boolean
   private links = 0
@@ -95,6 +96,7 @@ export class Lab<S extends Shape> {
   constructor(options: LabOptions<S>) {
     const { game, rules, seed, development = true, tapTimer = UNTAPPED, database, tapDatabase, ...host } = options
     this.game = game
+    this.games = [game, ...(host.games ?? []).map((other) => other.game)]
     this.seed = seed
     this.development = development
     const { scheduler } = this
@@ -125,6 +127,7 @@ export class Lab<S extends Shape> {
 
   /** Advances virtual time until `isDone` returns true, but by `mostMs` at most. */
   async runUntil(isDone: () => boolean, mostMs: number): Promise<void> {
+    for (const loading of physicsLoading(this.games)) await loading
     const end = this.scheduler.now() + mostMs
     while (this.scheduler.now() < end && !isDone()) {
       this.scheduler.runUntil(Math.min(end, this.scheduler.now() + STEP_MS))
@@ -149,6 +152,7 @@ export class Lab<S extends Shape> {
       tapTimer,
       ...rest
     } = options
+    for (const loading of physicsLoading([game, ...this.games])) await loading
     const connect = (path: Path): Link => this.connect(path, tapClient, tapServer)
     let room: Room<S> | undefined
     let failure: unknown
@@ -218,6 +222,12 @@ export class Lab<S extends Shape> {
       random: () => numbers.next(),
     }
   }
+}
+
+/** Rapier loads in real time, so virtual time must wait for it. Empty once it has loaded, so that no `await` changes a run. */
+export function physicsLoading(games: readonly Pick<Game, 'physics'>[]): Promise<unknown>[] {
+  const loading = games.flatMap(({ physics }) => physics?.loading() ?? [])
+  return loading.length === 0 ? [] : [Promise.all(loading)]
 }
 
 function downwards(path: Path): Path {

@@ -1,9 +1,17 @@
 /** `testUpgrade`: moves recorded matches of the old version on to the new one, at many ticks, and plays on from there. */
 import { continueRecording, type Rules } from '@tickmesh/server/host'
 import { type Game, type InputSample, type Journal, NetError, openJournal, type Shape } from '@tickmesh/shared'
-import { describeGame, messageOf, PROTOCOL_VERSION, Replica, recordAt, UpgradeRefusal } from '@tickmesh/shared/internal'
+import {
+  describeGame,
+  gameAsRecorded,
+  messageOf,
+  PROTOCOL_VERSION,
+  Replica,
+  recordAt,
+  UpgradeRefusal,
+} from '@tickmesh/shared/internal'
 import { GameErrors } from './game-errors.ts'
-import { Lab } from './lab.ts'
+import { Lab, physicsLoading } from './lab.ts'
 import { randomPlayer } from './random-player.ts'
 
 export interface UpgradeTestOptions {
@@ -66,6 +74,7 @@ export async function testUpgrade<S extends Shape>(
   rules: Rules<S>,
   { from, fromRules, recordings, times = 10, playMs = 1_000 }: UpgradeTestOptions,
 ): Promise<UpgradeTestResult> {
+  await Promise.all(physicsLoading([from, game]))
   const failures: UpgradeFailure[] = []
   let [tried, failed] = [0, 0]
   for (const [recording, bytes] of recordings.entries()) {
@@ -90,8 +99,8 @@ export async function testUpgrade<S extends Shape>(
 
 /** Replays a recording, and yields the match at up to `times` ticks. It is the same object each time. */
 function* momentsOf(journal: Journal, times: number): Generator<Replica> {
-  const { game, head, keyframes, ticks } = journal
-  const match = new Replica(game, head, 'the recording')
+  const { head, keyframes, ticks } = journal
+  const match = new Replica(gameAsRecorded(journal), head, 'the recording')
   match.sim.world.level = journal.level
   if (keyframes[0] !== undefined) match.load(recordAt(journal, keyframes[0]))
   const share = (done: number) => Math.floor((done * times) / ticks.length)

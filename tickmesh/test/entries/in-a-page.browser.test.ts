@@ -28,13 +28,15 @@ async function effectsOf(code: string): Promise<string[]> {
   return [...effects, ...state().filter((line) => !before.has(line))]
 }
 
-it('importing any entry has no effect in a page or in a worker, so `sideEffects: false` is true', async () => {
+it('importing an entry has no effect in a page or in a worker, unless the page takes `audio`', async () => {
   const { code } = await bundle(importing(PAGE_ENTRIES), { ignoreAnnotations: true, treeShaking: false })
   const page = await browser.newPage()
   const started = page.waitForEvent('worker')
   await page.evaluate(() => void Reflect.set(globalThis, 'kept', new Worker(URL.createObjectURL(new Blob([''])))))
   expect(await (await started).evaluate(effectsOf, code)).toEqual([])
-  expect(await page.evaluate(effectsOf, code)).toEqual([])
+  expect(await page.evaluate(effectsOf, code)).toEqual(['AudioContext', 'addEventListener', 'addEventListener'])
+  const withoutAudio = await bundle("import { playSound } from 'tickmesh/sound'\nconsole.debug(playSound)")
+  expect(await page.evaluate(effectsOf, withoutAudio.code)).toEqual([])
   expect(await page.evaluate(effectsOf, 'setTimeout(() => {}); globalThis.more = 1')).toEqual(['setTimeout', 'more'])
 })
 
@@ -60,22 +62,29 @@ it.each([
   expect(await page.evaluate('result')).toEqual([expect.stringContaining('await physicsReady()'), true, 'fell'])
 })
 
-it('after physicsReady, a page can define a game with bodies and test it at once', async () => {
+it('a page can test a game with bodies before Rapier has loaded', async () => {
   const { code } = await bundle(`
-    import { defineGame, physicsReady } from 'tickmesh'
+    import { defineGame } from 'tickmesh'
     import { physics2d } from 'tickmesh/physics2d'
     import { testMatch } from 'tickmesh/testing'
-    globalThis.result = physicsReady().then(() => {
-      const physics = physics2d()
-      const ball = { fields: physics.fields, body: physics.body({ shape: { kind: 'circle', radius: 1 } }) }
-      const game = defineGame({ id: 'late', input: {}, entities: { ball } })
-      testMatch(game, {})
-      return game.physics.bodies.length
-    })
+    const physics = physics2d()
+    const ball = { fields: physics.fields, body: physics.body({ shape: { kind: 'circle', radius: 1 } }) }
+    const match = testMatch(defineGame({ id: 'early', input: {}, entities: { ball } }), {})
+    globalThis.result = match.join().then(({ seat }) => seat)
   `)
   const page = await browser.newPage()
   await page.addScriptTag({ content: code })
   expect(await page.evaluate('result')).toBe(1)
+})
+
+it('a constructor of Web Audio takes `audio` at once', async () => {
+  const { code } = await bundle(`
+    import { audio } from 'tickmesh/sound'
+    globalThis.result = new GainNode(audio).context === audio
+  `)
+  const page = await browser.newPage()
+  await page.addScriptTag({ content: code })
+  expect(await page.evaluate('result')).toBe(true)
 })
 
 it('the first sound plays, in the context that `audio` is', async () => {

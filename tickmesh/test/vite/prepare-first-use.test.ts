@@ -12,13 +12,3 @@ it.each([
 ])('only code that computes a match by itself waits for Rapier: %j, with Rapier: %s', (code, hasRapier, waits) => {
   expect(firstLineOf(code, () => hasRapier).includes('await __physicsReady()')).toBe(waits)
 })
-
-it.each([
-  ['audio, playSound', 'new GainNode(audio, { gain: 0 })', 'audio'],
-  ['playSound, audio as context', 'start({ context: context })', 'context'],
-  ['playSound, audio', 'connect(audio.destination)', ''],
-  ['playSound', 'new GainNode(audio)', ''],
-])('the context is made first only for code that passes it on: { %s } and %s', (names, use, made) => {
-  const line = firstLineOf(`import { ${names} } from 'tickmesh/sound'\n${use}`, () => false)
-  expect(line.split('.')[0]).toBe(made)
-})
