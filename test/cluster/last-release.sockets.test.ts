@@ -84,26 +84,21 @@ it.runIf(hasLastRelease).each([
       await soon(to, 'shard', ROOM).toMatchObject({ dots: [expect.any(Number), expect.any(Number)] })
     }
 
-    /** Only a new page on a new shard leaves out unchanged inputs. A message has about 11 bytes. */
-    async function expectUploads(isNewShard: boolean): Promise<void> {
-      const [oldPage, newPage] = one === old ? [bo, ada] : [ada, bo]
-      const leavesOut = (page: Peer) => expect.poll(async () => (await bytesPerTick(page)) < 8, PATIENCE)
-      await Promise.all([leavesOut(oldPage).toBe(false), leavesOut(newPage).toBe(isNewShard)])
-    }
+    /** Pages leave out unchanged inputs. A message has about 11 bytes. */
+    const expectFewUploads = () =>
+      Promise.all([ada, bo].map((page) => expect.poll(() => bytesPerTick(page), PATIENCE).toBeLessThan(8)))
 
     await playOn('first')
-    await expectUploads(one !== old)
+    await expectFewUploads()
     await useLobby(ada, bo, [url, otherUrl])
-    const seats = one === old ? 16 : 5
-    await soon(second, 'shard', ROOM).toMatchObject({ listedSeats: seats })
+    await soon(second, 'shard', ROOM).toMatchObject({ listedSeats: 5 })
     await move(first, second)
     await playOn('moved')
-    await expectUploads(other !== old)
+    await expectFewUploads()
     await move(second, first)
     await playOn('back')
-    // A shard of the last release does not apply the seats, but passes them on.
-    if (one !== old) await soon(first, 'shard', ROOM).toMatchObject({ seats })
     await soon(first, 'shard', ROOM).toMatchObject({
+      seats: 5,
       standbys: [expect.objectContaining({ state: 'holding' })],
       problems: [],
     })
@@ -129,7 +124,7 @@ it.runIf(hasLastRelease).each(['the last release', 'this release'])(
     const dotOf = async (peer: Peer) => (await shardOf(peer)).dots?.[0] ?? 0
     await expect.poll(() => dotOf(first), PATIENCE).toBeGreaterThan((await dotOf(first)) + 60)
     const before = await shardOf(first)
-    expect([before.problems, before.bargeX === 0]).toEqual([[], one === old])
+    expect(before.problems).toEqual([])
 
     first.kill()
     const newest = async () => Math.max(await dotOf(second), await dotOf(third))
@@ -138,14 +133,13 @@ it.runIf(hasLastRelease).each(['the last release', 'this release'])(
     const after = [await shardOf(second), await shardOf(third)]
     expect(after.flatMap(({ problems }) => problems)).toEqual([])
     const bargeX = Math.max(...after.map((shard) => shard.bargeX ?? 0))
-    if (one === old) expect(bargeX).toBe(0)
-    else expect(bargeX).toBeGreaterThan(before.bargeX ?? 0)
+    expect(bargeX).toBeGreaterThan(before.bargeX ?? 0)
   },
   150_000,
 )
 
 it.runIf(hasLastRelease).each(['the last release', 'this release'].slice(0, rounds(1, 2)))(
-  'a resting room gets a standby of %s, rests on only if that can follow, and keeps its timer through a takeover',
+  'a resting room gets a standby of %s, rests on, and keeps its timer through a takeover',
   async (release) => {
     const other = release === 'the last release' ? unpackLastRelease() : undefined
     const [first, second, third, page] = [startPeer(), startPeer(other), startPeer(other), startPeer()]
@@ -159,18 +153,7 @@ it.runIf(hasLastRelease).each(['the last release', 'this release'].slice(0, roun
     await soon(first, 'shard', ROOM).toMatchObject({ standbys: [expect.objectContaining({ state: 'holding' })] })
     await page.call('say', 'ring')
     await soon(page, 'page').toMatchObject({ lines: ['ring'] })
-    if (other === undefined) await rests()
-    else {
-      const { tick: fromTick = 0 } = await shardOf(first)
-      let mostSkipped = 0
-      const look = async () => {
-        const { tick, skippedTicks = Number.NaN } = await shardOf(first)
-        mostSkipped = Math.max(mostSkipped, skippedTicks)
-        return tick
-      }
-      await expect.poll(look, PATIENCE).toBeGreaterThan(fromTick + 60)
-      expect(mostSkipped).toBe(0)
-    }
+    await rests()
 
     first.kill()
     await soon(page, 'page').toMatchObject({ seat: 1, open: true, lines: ['ring', 'bell after 160'] })
@@ -182,7 +165,7 @@ it.runIf(hasLastRelease).each(['the last release', 'this release'].slice(0, roun
 )
 
 it.runIf(hasLastRelease).each(['the last release', 'this release'])(
-  'in a busy room on a shard of %s, only a new page on a new shard sends its inputs in groups',
+  'in a busy room on a shard of %s, pages of both releases send their inputs in groups',
   async (release) => {
     const old = unpackLastRelease()
     const shard = startPeer(release === 'this release' ? undefined : old, 'busy')
@@ -197,10 +180,10 @@ it.runIf(hasLastRelease).each(['the last release', 'this release'])(
       const after = await sent()
       return Math.round((after.tick - before.tick) / (after.inputMessages - before.inputMessages))
     }
-    await expect.poll(() => ticksPerMessage(newPage), PATIENCE).toBe(release === 'this release' ? 3 : 1)
+    await expect.poll(() => ticksPerMessage(newPage), PATIENCE).toBe(3)
     const drawnX = async (page: Peer) => (await page.call<{ drawnX: number }>('page')).drawnX
     const before = [await drawnX(oldPage), await drawnX(newPage)]
-    await expect.poll(() => ticksPerMessage(oldPage), PATIENCE).toBe(1)
+    await expect.poll(() => ticksPerMessage(oldPage), PATIENCE).toBe(3)
     for (const [n, page] of [oldPage, newPage].entries())
       expect(await drawnX(page)).toBeGreaterThan((before[n] ?? 0) + 100)
   },

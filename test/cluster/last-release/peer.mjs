@@ -7,7 +7,6 @@ import { serve } from '@tickmesh/server'
 import { defineGame, int, stick, text } from '@tickmesh/shared'
 
 const physics = process.argv[3] === 'bodies' && (await import('tickmesh/physics2d')).physics2d({})
-/** Only revision 2 of the physics lets this small force move the barge. */
 const barge = physics && {
   fields: physics.fields,
   body: physics.body({ shape: { kind: 'circle', radius: 1 }, mass: 1000 }),
@@ -16,7 +15,7 @@ const barge = physics && {
 
 /** The players of a calm game never move, so its rooms can rest. */
 let isCalm = false
-/** Its players change their input in each tick, so that a room of this release runs its ticks in groups. */
+/** Its players change their input in each tick, so that a room runs its ticks in groups. */
 const isBusy = process.argv[3] === 'busy'
 
 const game = defineGame({
@@ -39,9 +38,8 @@ const game = defineGame({
 })
 
 const rules = {
-  // Rooms that the last release creates have all seats.
   onCreate(room) {
-    room.setSeats?.(5)
+    room.setSeats(5)
     if (barge) room.spawn('barge', {})
   },
   onJoin: (room, { seat }) => void room.spawn('dot', { owner: seat }),

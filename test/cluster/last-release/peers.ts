@@ -8,7 +8,7 @@ import { onTestFinished } from 'vitest'
 import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
 
 /** After a release, write its commit here. */
-const LAST_RELEASE = 'a45cb8efe17b90e40dd25437af1f369d8fec7d98'
+const LAST_RELEASE = 'b2cfbdd0b311918be31d0c6f3c785b7c21291857'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const today = fileURLToPath(new URL('peer.mjs', import.meta.url))
