@@ -1,65 +1,36 @@
 /**
- * Handles one client connection, from the client's first message (the hello) to the end: it checks every message, then
- * passes it to a room, to the lobby or to another shard. Nothing that the client sends can throw out of this class. A
+ * Reads the messages of one client connection, and ends it. The first message, the hello, goes to the `Entrance`. Later
+ * ones go to a room, to the lobby or to another shard. Nothing that the client sends can throw out of this class. A
  * client that breaks a limit gets an error code and is dropped, and no other client notices.
  */
 
-import { type CloseReason, NetError, type NetErrorCode } from '@tickmesh/shared'
+import type { CloseReason, NetErrorCode } from '@tickmesh/shared'
 import {
   type ClientMessage,
   CONTROL,
   decodeControl,
   decodeMessage,
-  type HelloMessage,
   INPUT,
   isLobbyHello,
   type Lane,
   type Link,
   type LinkReceiver,
   parseClientMessage,
-  parseLobbyHello,
 } from '@tickmesh/shared/internal'
-import type { AddressBudget } from '../connections/address-budget.ts'
-import { CheckTimeout } from '../connections/authentication.ts'
-import type { Grant } from '../connections/grant.ts'
-import type { Limits } from '../connections/limits.ts'
 import { ConnectionAllowance } from '../connections/message-allowance.ts'
-import type { Elsewhere, OtherShard, ProxyConnection, RoomDirectory } from '../connections/room-directory.ts'
-import { TokenBucket } from '../connections/token-bucket.ts'
+import type { OtherShard } from '../connections/room-directory.ts'
 import { failureLine } from '../log/failure-line.ts'
-import type { Log } from '../log/log-line.ts'
 import type { ArrivedInputs, InputReader } from '../room/inputs/arrived-inputs.ts'
 import type { Participant } from '../room/players/participant.ts'
-import { packToClient, sendEnd, travelReason } from '../room/players/player-connection.ts'
-import { Beats } from '../room/rest/beats.ts'
+import { packToClient } from '../room/players/player-connection.ts'
 import { confirmPiece } from '../room/snapshots/client-snapshots.ts'
-import type { Admission } from './admission.ts'
 import { DEFAULT_ROOM } from './default-room.ts'
-import { EarlyInputs } from './early-inputs.ts'
-import type { HostedGame, HostedGames } from './hosted-games.ts'
-import { type LobbyDoor, noLobby } from './lobby-door.ts'
+import { BAD_INPUT, Entrance } from './entrance.ts'
+import type { HostedGame } from './hosted-games.ts'
+import { MessageRate } from './message-rate.ts'
 import type { PeerInfo } from './peer-info.ts'
-import type { Travels } from './travels.ts'
-import { versionMismatch } from './version-check.ts'
-
-export interface SessionHost {
-  readonly games: HostedGames
-  readonly travels: Travels
-  readonly limits: Limits
-  readonly log: Log
-  readonly clock: { nowMs(): number }
-  readonly admission: Admission
-  /** On a shard of a cluster: the other shards and their rooms. */
-  readonly directory: RoomDirectory | undefined
-  /** Undefined if this server has no lobby. */
-  readonly lobby: LobbyDoor | undefined
-  /** The time that clients synchronize to, in ms. */
-  serverMs(): number
-  sessionEnded(session: Session): void
-  peerDropped(code: NetErrorCode): void
-}
-
-const BOT: Grant = { isBot: true }
+import type { Phase, SessionHost } from './session-state.ts'
+import { Silence } from './silence.ts'
 
 /** Close codes that mean a fault of the client or of its network. They are counted in the metrics. */
 const FAULTS: ReadonlySet<NetErrorCode> = new Set([
@@ -74,28 +45,9 @@ const FAULTS: ReadonlySet<NetErrorCode> = new Set([
 /** Refusals that are no warning in the log, because pages try again or join as a new player by themselves. */
 const USUAL: ReadonlySet<NetErrorCode> = new Set(['RESUME_REFUSED', 'SERVER_STOPPING', 'ROOM_FULL', 'NOT_READY'])
 
-/** How many inputs may be ignored at once, as a share of `messageBurst`. */
-const SURPLUS_SHARE = 4
-
-/** Many proxies cut a connection on which nothing has come for a minute. */
-const MAX_SILENCE_MS = 20_000
-
-const BAD_INPUT = 'an input cannot be decoded. Build client and server from the same game, or see PROTOCOL.md.'
 const SECOND_HELLO = 'a second hello arrived. Send one per connection.'
 
 type GameMessage = Extract<ClientMessage, { t: 'msg' }>
-
-/** What the client does at the moment. Each phase has its own functions for messages. */
-type Phase =
-  /** The client has not said who it is. */
-  | { readonly name: 'new' }
-  /** Its hello is being checked. `abort` ends the check if the client disconnects. */
-  | { readonly name: 'checked'; readonly abort: AbortController }
-  /** The player waits for its room to move to this shard. Its inputs are kept. */
-  | { readonly name: 'early'; readonly inputs: EarlyInputs }
-  | { readonly name: 'playing'; readonly participant: Participant }
-  /** Another shard runs the client's room, or the client is in the lobby. All further messages go there. */
-  | { readonly name: 'proxied'; readonly proxy: ProxyConnection }
 
 export class Session implements LinkReceiver, InputReader {
   /** Keeps the player's inputs until the next tick. Set by its first input, which is read at once. */
@@ -103,38 +55,26 @@ export class Session implements LinkReceiver, InputReader {
   readonly info: PeerInfo
   /** The identity of a new client, once its hello is checked. */
   identity: unknown
+  /** The game that the client's hello names. */
+  hosted: HostedGame | undefined
+  phase: Phase = { name: 'new' }
+  closing = false
   private readonly host: SessionHost
   private readonly link: Link
-  private readonly budget: AddressBudget | undefined
-  private readonly messageBucket: TokenBucket
-  private readonly byteBucket: TokenBucket
-  /** Inputs that come too fast are ignored, up to this limit. */
-  private readonly surplusInputs: TokenBucket
-  /** Limits the game's own messages. They are not counted by the two buckets. */
+  private readonly rate: MessageRate
+  /** Limits the game's own messages. They are not counted by `rate`. */
   private readonly allowance: ConnectionAllowance
-  private readonly openedMs: number
-  private lastReceivedMs = 0
-  private pingedMs = 0
-  /** The game that the client's hello names. */
-  private hosted: HostedGame | undefined
-  private beats: Beats | undefined
-  private phase: Phase = { name: 'new' }
-  private closing = false
+  private readonly silence: Silence
   private counted = false
 
   constructor(host: SessionHost, link: Link, info: PeerInfo) {
-    const { limits } = host
     const nowMs = host.clock.nowMs()
     this.host = host
     this.link = link
     this.info = info
-    this.budget = info.budget
-    this.openedMs = nowMs
-    this.lastReceivedMs = nowMs
-    this.messageBucket = new TokenBucket(limits.messagesPerSecond, limits.messageBurst, nowMs)
-    this.byteBucket = new TokenBucket(limits.bytesPerSecond, limits.byteBurst, nowMs)
-    this.surplusInputs = new TokenBucket(limits.messagesPerSecond, limits.messageBurst * SURPLUS_SHARE, nowMs)
-    this.allowance = new ConnectionAllowance(limits, info.budget, nowMs)
+    this.rate = new MessageRate(host.limits, info.budget, nowMs)
+    this.allowance = new ConnectionAllowance(host.limits, info.budget, nowMs)
+    this.silence = new Silence(nowMs)
     link.attach(this)
   }
 
@@ -143,19 +83,19 @@ export class Session implements LinkReceiver, InputReader {
     // Inputs wait for the room's next tick. Any other message must not overtake them.
     if (bytes[0] !== INPUT) arrived?.read()
     else if (arrived?.keep(this, bytes) === true) return
-    this.lastReceivedMs = this.host.clock.nowMs()
+    this.silence.heardMs = this.host.clock.nowMs()
     this.read(bytes)
   }
 
   readInput(bytes: Uint8Array, { atMs }: { readonly atMs: number }): void {
-    this.lastReceivedMs = atMs
+    this.silence.heardMs = atMs
     this.read(bytes)
   }
 
   prefetch(): number {
-    const { phase, messageBucket, byteBucket } = this
+    const { phase } = this
     const isThere = phase.name === 'playing' && !phase.participant.ended
-    return isThere && messageBucket.lastMs === byteBucket.lastMs && this.lastReceivedMs > 0 ? 1 : 0
+    return isThere && this.rate.prefetch() && this.silence.heardMs > 0 ? 1 : 0
   }
 
   private read(bytes: Uint8Array): void {
@@ -184,45 +124,8 @@ export class Session implements LinkReceiver, InputReader {
 
   /** Drops the client if it has been silent for too long. Called every 250 ms. */
   check(nowMs: number): void {
-    const { phase, host } = this
-    const { handshakeMs, idleMs } = host.limits
-    if (this.closing) return
-    // A client sends nothing before it gets its welcome.
-    if (phase.name === 'playing' && phase.participant.player.connection.welcome === 'missing')
-      this.lastReceivedMs = nowMs
-    if (phase.name === 'early') {
-      if (phase.inputs.isOver(nowMs))
-        this.drop('NOT_READY', 'the room did not move to this shard in time. Stay connected to the old shard.')
-    } else if (phase.name === 'new' || phase.name === 'checked') {
-      if (nowMs - this.openedMs <= handshakeMs) return
-      if (phase.name === 'new')
-        return this.drop('HANDSHAKE_TIMEOUT', `the server received no hello within ${handshakeMs} ms. Connect again.`)
-      phase.abort.abort(new CheckTimeout(handshakeMs))
-      this.drop('HANDSHAKE_TIMEOUT', `the server could not let you in within ${handshakeMs} ms. Try again.`)
-    } else if (phase.name === 'playing' && phase.participant.player.snapshots.rest.tick >= 0) {
-      this.checkResting(phase.participant, nowMs)
-    } else if (nowMs - this.lastReceivedMs > idleMs) {
-      this.drop('TIMED_OUT', `the server received nothing for ${idleMs} ms. Connect again.`)
-    } else if (phase.name === 'proxied') this.pingIfSilent(nowMs)
-  }
-
-  /** A resting client gets no frames to acknowledge. So its answers to beats must come within the limit for those. */
-  private checkResting({ player }: Participant, nowMs: number): void {
-    const { idleMs, stuckMs } = this.host.limits
-    const limitMs = Math.min(idleMs, stuckMs)
-    const silentMs = nowMs - this.lastReceivedMs
-    if (silentMs > limitMs)
-      return this.drop('TIMED_OUT', `the server received nothing for ${limitMs} ms. Connect again.`)
-    this.beats ??= new Beats()
-    this.beats.check(player.connection, nowMs, silentMs, limitMs)
-  }
-
-  /** Browsers run timers of hidden pages once a minute. So without a ping, a lobby client could seem silent. */
-  private pingIfSilent(nowMs: number): void {
-    const everyMs = Math.min(this.host.limits.idleMs / 3, MAX_SILENCE_MS)
-    if (nowMs - Math.max(this.lastReceivedMs, this.pingedMs) < everyMs) return
-    this.pingedMs = nowMs
-    this.link.ping?.()
+    const reason = this.closing ? undefined : this.silence.check(this.phase, this.link, this.host.limits, nowMs)
+    if (reason !== undefined) this.drop(reason.code, reason.message)
   }
 
   /** True until the client's hello is accepted. */
@@ -231,7 +134,7 @@ export class Session implements LinkReceiver, InputReader {
   }
 
   onPong(): void {
-    this.lastReceivedMs = this.host.clock.nowMs()
+    this.silence.heardMs = this.host.clock.nowMs()
   }
 
   drop(code: NetErrorCode, message: string): void {
@@ -258,7 +161,7 @@ export class Session implements LinkReceiver, InputReader {
     this.link.close(reason)
   }
 
-  private send(message: object): void {
+  send(message: object): void {
     this.link.send('reliable', packToClient(message))
   }
 
@@ -280,7 +183,7 @@ export class Session implements LinkReceiver, InputReader {
     return { room: roomId, player: player.id }
   }
 
-  private refuse(code: NetErrorCode, message: string): void {
+  refuse(code: NetErrorCode, message: string): void {
     if (this.closing) return
     const level = USUAL.has(code) ? 'info' : 'warn'
     this.host.log({ level, event: 'peer-dropped', code, message: `${code}: ${message}`, ...this.where() })
@@ -289,12 +192,12 @@ export class Session implements LinkReceiver, InputReader {
     this.drop(code, message)
   }
 
-  private malformed(problem: string): void {
+  malformed(problem: string): void {
     this.refuse('MALFORMED', `malformed message: ${problem}. See PROTOCOL.md.`)
   }
 
   /** Drops the client after an error of the server itself. `what` is the message that caused it. */
-  private failed(error: unknown, what: 'message' | 'hello'): void {
+  failed(error: unknown, what: 'message' | 'hello'): void {
     const problem = `a client was dropped, because its ${what} caused an internal error. Please report it with this stack. The cause`
     this.host.log(failureLine('session-failed', problem, error, this.where()))
     const advice =
@@ -319,28 +222,16 @@ export class Session implements LinkReceiver, InputReader {
 
   /** Returns false if a message that is none of the game's own must be ignored. Drops clients that send too much. */
   private count(bytes: Uint8Array): boolean {
-    const { limits } = this.host
-    const nowMs = Math.floor(this.lastReceivedMs)
-    if (!this.messageBucket.take(1, nowMs)) {
-      // After a stall of the network, many inputs arrive at once. They are too late to be used.
-      if (bytes[0] === INPUT && this.surplusInputs.take(1, nowMs)) return false
-      this.refuse('TOO_FAST', `you sent too much. Send at most ${limits.messagesPerSecond} messages per second.`)
-    } else if (!this.byteBucket.take(bytes.length, nowMs)) {
-      this.refuse('TOO_FAST', `you sent too much. Send at most ${limits.bytesPerSecond} bytes per second.`)
-    } else if (this.budget?.take(bytes.length, nowMs) === false) {
-      this.refuse(
-        'TOO_FAST',
-        `all connections from your address together send more than ${Math.max(1, limits.connectionsPerAddress * limits.addressShare)} connections may. Send less, or raise limits.addressShare of the server.`,
-      )
-    } else return true
-    return false
+    const verdict = this.rate.count(bytes, Math.floor(this.silence.heardMs))
+    if (typeof verdict === 'string') this.refuse('TOO_FAST', verdict)
+    return verdict === true
   }
 
   /** Hot path. The time of arrival is a field, because V8 allocates memory for fractional arguments. */
   private receiveInput(phase: Phase, bytes: Uint8Array): void {
     if (phase.name === 'playing') {
       const { participant } = phase
-      participant.player.input.receivedAtMs = this.lastReceivedMs
+      participant.player.input.receivedAtMs = this.silence.heardMs
       this.arrived ??= participant.arrived
       participant.welcomeReceived()
       if (!participant.receiveInput(bytes)) this.refuse('MALFORMED', BAD_INPUT)
@@ -353,86 +244,15 @@ export class Session implements LinkReceiver, InputReader {
     if (phase.name !== 'playing' && !this.count(bytes)) return
     const decoded = decodeControl(bytes.subarray(1))
     if (!decoded.ok) return this.refuse(decoded.code, `malformed message: ${decoded.problem}. See PROTOCOL.md.`)
-    if (phase.name === 'new' && isLobbyHello(decoded.value)) return this.receiveLobbyHello(decoded.value)
+    if (phase.name === 'new' && isLobbyHello(decoded.value))
+      return new Entrance(this, this.host, this.link).receiveLobbyHello(decoded.value)
     const parsed = parseClientMessage(decoded.value)
     if (!parsed.ok) return this.malformed(parsed.problem)
     const { message } = parsed
-    if (phase.name === 'new') this.receiveHello(message)
+    if (phase.name === 'new') new Entrance(this, this.host, this.link).receiveHello(message)
     else if (phase.name !== 'playing') this.receiveWhileWaiting(message, phase)
     else if (message.t === 'msg') this.receiveGameMessage(message, bytes, phase.participant)
     else if (this.count(bytes)) this.receiveFromPlayer(message, phase.participant)
-  }
-
-  private receiveHello(message: ClientMessage): void {
-    if (message.t !== 'hello')
-      return this.refuse('MALFORMED', `"${message.t}" arrived before the hello. Send the hello first.`)
-    const mismatch = versionMismatch(this.host, message, message.prepare !== true)
-    if (mismatch !== undefined) return this.refuse(mismatch.code, mismatch.message)
-    const { games } = this.host
-    const { game, room = DEFAULT_ROOM, ticket } = message
-    this.hosted = games.named(game)
-    // A ticket names its room exactly.
-    this.orRefuse(() =>
-      this.checkHello(ticket === undefined ? { ...message, room: games.roomFor(game, room) } : message),
-    )
-  }
-
-  private checkHello(message: HelloMessage): void {
-    if (this.info.isBot === true) return this.enter(message, BOT)
-    if (this.sentAfterTravel(message)) return
-    if (message.resume === undefined && this.refusedAsNew()) return
-    if (message.prepare === true) return this.prepare(message)
-    const { address = '', budget } = this.info
-    this.checkThen(
-      (signal) => this.host.admission.check(message, address, signal, budget),
-      (grant) => this.enter(message, grant),
-    )
-  }
-
-  /** Tells a returning player where it has travelled to, if it has. */
-  private sentAfterTravel({ resume }: HelloMessage): boolean {
-    const to = resume === undefined ? undefined : this.host.travels.destinationOf(resume)
-    if (to === undefined) return false
-    this.closing = true
-    sendEnd(this.link, 'refused', travelReason(to))
-    return true
-  }
-
-  /** Runs a check, then `enter` with its result, unless the client has disconnected meanwhile. */
-  private checkThen(check: (signal: () => AbortSignal) => Grant | Promise<Grant>, enter: (grant: Grant) => void): void {
-    const abort = new AbortController()
-    this.phase = { name: 'checked', abort }
-    this.orRefuse(() => {
-      const checked = check(() => abort.signal)
-      if (!(checked instanceof Promise)) return enter(checked)
-      checked.then(
-        (grant) => this.orRefuse(() => enter(grant)),
-        (error: unknown) =>
-          this.orRefuse(() => {
-            throw error
-          }),
-      )
-    })
-  }
-
-  /** The connection guard has logged and counted this refusal. */
-  private refusedAsNew(): boolean {
-    const refusal = this.info.refuseNew?.()
-    if (refusal !== undefined) this.drop(refusal.code, refusal.message)
-    return refusal !== undefined
-  }
-
-  /** Registers a player who connects before its room has moved to this shard. Its resume token proves who it is. */
-  private prepare(hello: HelloMessage): void {
-    const takeBack = this.host.admission.prepare(hello, this.info.address ?? '', {
-      enter: () => this.enterEarly(hello, inputs),
-      sendAway: ({ code, message }) => this.drop(code, message),
-      hasInputs: () => inputs.messages.length > 0,
-    })
-    const inputs = new EarlyInputs(takeBack, this.lastReceivedMs)
-    this.phase = { name: 'early', inputs }
-    this.info.admitted?.()
-    this.send({ t: 'ready' })
   }
 
   /** Ignores the game's own messages, because the client sends them again after it has got its welcome. */
@@ -441,95 +261,6 @@ export class Session implements LinkReceiver, InputReader {
     else if (message.t === 'hello') this.refuse('MALFORMED', SECOND_HELLO)
     else if (message.t === 'ping' && name === 'early')
       this.send({ t: 'pong', id: message.id, serverMs: this.host.serverMs() })
-  }
-
-  /** Gives the player its seat, now that its room runs here, and applies the inputs that arrived early. */
-  private enterEarly(hello: HelloMessage, { messages }: EarlyInputs): void {
-    this.phase = { name: 'new' }
-    this.orRefuse(() => {
-      if (this.sentAfterTravel(hello)) return
-      const participant = this.host.admission.admit(hello, this.link, {}, this.budget)
-      participant.player.connection.client.address = this.info.address
-      this.phase = { name: 'playing', participant }
-      participant.player.input.receivedAtMs = this.host.clock.nowMs()
-      for (const bytes of messages) if (!participant.receiveInput(bytes)) return this.refuse('MALFORMED', BAD_INPUT)
-    })
-  }
-
-  /** Handles the hello of a client that opens the lobby. From then on the lobby gets all its messages. */
-  private receiveLobbyHello(value: unknown): void {
-    const parsed = parseLobbyHello(value)
-    if (!parsed.ok) return this.malformed(parsed.problem)
-    const hello = parsed.message
-    const mismatch = versionMismatch(this.host, hello, true)
-    if (mismatch !== undefined) return this.refuse(mismatch.code, mismatch.message)
-    if (this.refusedAsNew()) return
-    const { admission, lobby, clock } = this.host
-    const { address = '', budget } = this.info
-    const enter = (grant: Grant): void => {
-      if (lobby === undefined) throw noLobby()
-      this.identified(grant)
-      const proxy = lobby.enter(hello, this.link, grant.identity, {
-        address,
-        refuse: (code, message) => this.refuse(code, message),
-        left: () => this.drop('LEFT', 'The client left the lobby.'),
-        opens: () => budget?.takeRoom(clock.nowMs()),
-        opensNone: () => budget?.returnRoom(),
-        replaced: () => this.drop('REPLACED', 'This client uses the lobby over a newer connection.'),
-      })
-      // The lobby drops a client at once if its first lists are more than it can read.
-      if (this.closing) return proxy.close({ code: 'TOO_SLOW', message: '' })
-      this.phase = { name: 'proxied', proxy }
-      this.info.admitted?.()
-    }
-    this.checkThen((signal) => admission.checkVisitor(hello, address, signal), enter)
-  }
-
-  private enter(hello: HelloMessage, grant: Grant): void {
-    if (this.sentAfterTravel(hello)) return
-    if (grant.elsewhere !== undefined) return this.goElsewhere(hello, grant.elsewhere)
-    const mismatch = versionMismatch(this.host, hello, false)
-    if (mismatch !== undefined) return this.refuse(mismatch.code, mismatch.message)
-    this.identified(grant)
-    const participant = this.host.admission.admit(hello, this.link, grant, this.budget)
-    participant.player.connection.client.address = this.info.address
-    this.phase = { name: 'playing', participant }
-    this.info.admitted?.()
-  }
-
-  private identified({ identity, guest }: Grant): void {
-    // A ban may have come while the client waited for its room.
-    this.host.admission.bans.refuse(identity)
-    this.identity = identity
-    if (guest !== undefined) this.send({ t: 'guest', secret: guest })
-  }
-
-  private goElsewhere(hello: HelloMessage, place: Elsewhere): void {
-    const { address = '', carried = false } = this.info
-    const proxy = this.host.directory?.carry(hello, this.link, place, { address, carried })
-    this.info.admitted?.()
-    if (proxy !== undefined) {
-      this.phase = { name: 'proxied', proxy }
-      return
-    }
-    this.closing = true
-    const { room, url, epoch, shard } = place
-    // Only another shard needs the id, to pass the client on to the right one.
-    this.send({ t: 'moved', room, url, epoch, ...(carried && shard ? { shard } : {}) })
-    this.link.close({ code: 'MOVED', message: `the room "${room}" now runs at ${url}. Connect there.` })
-  }
-
-  /** A NetError is sent to the client. Any other error is a bug of the server, and is logged. */
-  private orRefuse(run: () => void): void {
-    if (this.closing) return
-    try {
-      run()
-    } catch (error) {
-      // Bots try again and again, so a refused one is nothing to report.
-      if (error instanceof NetError && this.info.isBot === true) this.drop(error.code, error.text)
-      else if (error instanceof NetError) this.refuse(error.code, error.text)
-      else this.failed(error, 'hello')
-    }
   }
 
   private receiveGameMessage({ i, v }: GameMessage, bytes: Uint8Array, participant: Participant): void {
