@@ -23,6 +23,8 @@ import type { Resume } from './session/session.ts'
 export interface Spectating {
   readonly delayMs: number
   readonly prediction: typeof Prediction
+  /** Returns what a spectator who comes back adds to its hello. */
+  back(room: LiveRoom): object | undefined
 }
 
 export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
@@ -79,7 +81,7 @@ export function joinWith<S extends Shape>(
 export function helloOf<S extends Shape>(
   game: Game<S>,
   options: HandshakeOptions<S>,
-  before: (Resume & Pick<Taken, 'room'>) | undefined,
+  before: (Resume & Pick<Taken, 'room'> & { readonly more?: object | undefined }) | undefined,
   isFirst: boolean,
   where: RoomAddresses | undefined,
 ): object | Promise<object> {
@@ -117,6 +119,7 @@ export function helloOf<S extends Shape>(
     ...(data === undefined ? {} : { options: data }),
     ...(created === undefined ? {} : { created }),
     ...(spectate === undefined ? {} : { spectate: spectate.delayMs }),
+    ...before?.more,
     ...(ticket === undefined || !isFirst ? {} : { ticket }),
   }
   const given = typeof auth === 'function' ? auth() : auth
@@ -236,7 +239,7 @@ class Joining implements HandshakeOwner {
           helloOf(
             game,
             USES_LEVEL ? { ...options, heldLevel: room.protocol.download?.held } : options,
-            { ...resume, room: welcome.roomId },
+            { ...resume, room: welcome.roomId, more: options.spectate?.back(room) },
             false,
             this.#where,
           ),

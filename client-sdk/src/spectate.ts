@@ -5,6 +5,7 @@ import { joinFromPage } from './join.ts'
 import type { JoinOptions } from './join-options.ts'
 import type { JoinOverOptions } from './join-over.ts'
 import { DEFAULT_TIMEOUT_MS, joinWith } from './joining.ts'
+import type { LiveRoom } from './live-room.ts'
 import type { ClientHost } from './play/client-host.ts'
 import { Watching } from './play/watching.ts'
 import { realHost } from './real-host.ts'
@@ -72,6 +73,11 @@ function watching<S extends Shape>(options: SpectateOptions<S>) {
   return {
     ...options,
     timeoutMs: options.timeoutMs ?? DEFAULT_TIMEOUT_MS + delayMs,
-    spectate: { delayMs, prediction: Watching },
+    spectate: { delayMs, prediction: Watching, back },
   }
+}
+
+/** With this, the server goes on where the spectator was, also if the room has moved. Older servers give no `watched`. */
+function back({ protocol: { watched, messages, client } }: LiveRoom): object | undefined {
+  return watched && { watched: [...watched, client.snapshots.newestTick], heard: messages.heard }
 }

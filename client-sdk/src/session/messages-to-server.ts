@@ -33,6 +33,11 @@ export class MessagesToServer {
     this.#ahead = ahead ?? this.#usualAhead
   }
 
+  /** How many messages the player has sent in all, also from earlier pages. */
+  get count(): number {
+    return this.#confirmed + this.#kept.length
+  }
+
   /** Queues an encoded message. Throws TOO_FAST if too many wait already. */
   keep(bytes: Uint8Array): void {
     const { length } = this.#kept

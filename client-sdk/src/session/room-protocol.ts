@@ -53,6 +53,8 @@ export class RoomProtocol implements SessionRoom {
   /** How many pieces of large frames have arrived. */
   pieces = 0
   outdated = false
+  /** What a spectator repeats when it comes back, from its newest welcome. */
+  watched: Welcome['watched']
   /** As the listeners got it last. The session's own state also changes in planned moves, which no page notices. */
   connection: ConnectionState = CONNECTED
   readonly connectionListeners = new Listeners<[state: ConnectionState]>()
@@ -193,6 +195,7 @@ export class RoomProtocol implements SessionRoom {
       case 'prior':
         return this.client.snapshots.addPrior(message.entries)
       case 'got':
+        if (USES_REQUESTS) this.messages.requests?.inherited(message.inherited ?? 0)
         this.outbox.kept?.got(message.heard)
         return this.outbox.flush()
       default:
@@ -224,7 +227,8 @@ export class RoomProtocol implements SessionRoom {
   }
 
   /** Takes the settings of the server that has sent `welcome`. They can change when another server takes the room over. */
-  #adaptTo({ holdsInputs, physicsRevision = 1 }: Welcome): void {
+  #adaptTo({ holdsInputs, physicsRevision = 1, watched }: Welcome): void {
+    this.watched = watched
     this.#protect()
     this.client.sender.changes.isAllowed = holdsInputs === true
     if (USES_PHYSICS) for (const world of this.client.prediction.worlds) world.physicsRevision = physicsRevision

@@ -4,7 +4,7 @@
  */
 
 import { NetError } from '@tickmesh/shared'
-import type { HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
+import type { CompiledGame, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
 import { versionText } from '@tickmesh/shared/internal'
 import { MAX_TICKET_MS, makeTickets } from '#tickets'
 import { type AddressBudget, SeatClaim } from '../connections/address-budget.ts'
@@ -21,6 +21,7 @@ import type { Participant } from '../room/players/participant.ts'
 import type { Newcomer } from '../room/players/resume-token.ts'
 import type { ServerRoom } from '../room/room.ts'
 import { LevelUpload } from '../room/snapshots/level-upload.ts'
+import type { SpectatorFeed } from '../room/snapshots/spectator-feed.ts'
 import { checkDelay, type SpectatorLimits } from '../room/snapshots/spectator-limits.ts'
 import { takeSeatOfBot } from './bot-seats.ts'
 import { DEFAULT_ROOM, noRoom } from './default-room.ts'
@@ -35,7 +36,10 @@ import type { RoomRunner } from './room-runner.ts'
 import type { SleepingRooms } from './sleeping-rooms.ts'
 
 /** What admission uses of the rooms of this process. */
-type Rooms = Pick<RoomRunner, 'roomNamed' | 'openRoom' | 'refuseIfStopping' | 'lease' | 'early' | 'unfinished'>
+type Rooms = Pick<
+  RoomRunner,
+  'roomNamed' | 'openRoom' | 'refuseIfStopping' | 'lease' | 'early' | 'unfinished' | 'formerFeeds'
+>
 
 /** The options of the host, with defaults, and with checked limits for spectators. */
 export interface AdmissionOptions extends Omit<HostOptions, 'spectators'> {
@@ -91,7 +95,8 @@ export class Admission {
   ): Grant | Promise<Grant> {
     const { finder } = this
     this.bans.refuse(address)
-    const look = finder?.look(hello, signal)
+    const isHereStill = this.runner.formerFeeds.find(hello) !== undefined
+    const look = isHereStill ? undefined : finder?.look(hello, signal)
     if (finder !== undefined && look !== undefined && !isHere(look)) {
       const found = (): Promise<Grant> => finder.find(hello, look, { address, signal }, () => this.countRoom(budget))
       const askedMs = this.options.timer.nowMs()
@@ -100,10 +105,10 @@ export class Admission {
       this.refuseIfBusy()
       return this.bounded(signal(), found())
     }
-    if (hello.resume === undefined) this.runner.refuseIfStopping(true)
+    if (hello.resume === undefined) this.runner.refuseIfStopping(!isHereStill)
     const isSlow = hello.resume === undefined && (hello.ticket !== undefined || this.who.isNeeded)
     if (isSlow) this.refuseIfBusy()
-    const identified = this.identify(hello, address, signal)
+    const identified = isHereStill ? this.checkWho(hello, address, signal) : this.identify(hello, address, signal)
     return identified instanceof Promise ? this.bounded(signal(), identified) : identified
   }
 
@@ -192,6 +197,8 @@ export class Admission {
 
   /** Lets a client into its room, as a new player, a returning player or a spectator, or throws a NetError. */
   admit(hello: HelloMessage, link: Link, grant: Grant, budget?: AddressBudget): Participant {
+    const former = this.runner.formerFeeds.find(hello)
+    if (former !== undefined) return this.watch(former, link, hello, grant)
     this.runner.refuseIfStopping(hello.resume === undefined)
     this.runner.lease.refuseIfFrozen()
     if (hello.resume !== undefined) return this.resume(hello, hello.resume, link, grant, budget)
@@ -217,8 +224,7 @@ export class Admission {
       throw new NetError('NOT_READY', 'this player has come back over a newer connection.', 'Use that one.')
     if (this.finder !== undefined && hello.prepare !== true) refuseSecondDial(place, secret, this.options.timer.nowMs())
     place.resumedMs = askedMs
-    player.connection.client = this.clientOf(hello)
-    player.connection.client.level = uploadFor(hello, room)
+    player.connection.client = this.clientOf(hello, room.match.game)
     try {
       room.seats.resume(player, link, hello.heard, hello.prepare === true)
       claim.returned(budget, this.options.timer.nowMs())
@@ -239,7 +245,7 @@ export class Admission {
     refuseOtherGame(hello.game, id, this.runner.roomNamed(id)?.match.game.id ?? hello.game)
     if (grant.wakes === true && this.finder === undefined && this.runner.roomNamed(id) === undefined)
       this.open(id, hello, budget)
-    if (hello.spectate !== undefined) return this.placeSpectator(id, link, hello, hello.spectate, grant)
+    if (hello.spectate !== undefined) return this.placeSpectator(id, link, hello, grant)
     const known = this.runner.roomNamed(id)
     const isBot = grant.isBot === true
     if (known === undefined && (hello.create === false || isBot)) throw noRoom(id)
@@ -265,13 +271,12 @@ export class Admission {
         )
       throw noSeat(id, room.match.seats)
     }
-    player.connection.client = this.clientOf(hello)
-    player.connection.client.level = uploadFor(hello, room)
+    player.connection.client = this.clientOf(hello, room.match.game)
     this.resumeTokens.placed(player.id, { room, player, claim })
     return room.connect(player)
   }
 
-  private clientOf(hello: HelloMessage) {
+  private clientOf(hello: HelloMessage, game: CompiledGame) {
     const { holdsInputs, script, countsWarnings, takesPriors, takesPieces, takesRests, takesGroups } = hello
     const hasOtherPage = script !== undefined && this.options.handleRequest?.hasFile?.(script) === false
     return {
@@ -283,6 +288,7 @@ export class Admission {
       takesRests: takesRests === true,
       takesGroups: takesGroups === true,
       groupTicks: 1,
+      level: game.level && new LevelUpload(hello.level),
     }
   }
 
@@ -367,29 +373,22 @@ export class Admission {
   }
 
   /** A spectator never creates a room, and keeps only a lasting one open. */
-  private placeSpectator(id: string, link: Link, hello: HelloMessage, delayMs: number, grant: Grant): Participant {
-    const { ticket, identity } = grant
-    const { spectators } = this.options
-    checkDelay(spectators, delayMs)
+  private placeSpectator(id: string, link: Link, hello: HelloMessage, grant: Grant): Participant {
+    checkDelay(this.options.spectators, hello.spectate ?? 0)
     const room = this.runner.roomNamed(id)
-    if (room === undefined) throw noRoom(id)
+    if (room?.feed === undefined) throw noRoom(id)
     room.time.handle.rouse()
-    const spectator = room.feed?.admit(link, { id: this.playerId(), identity }, delayMs)
-    if (spectator === undefined) {
-      const problem = `all ${spectators.max} places for spectators of the room "${id}" are taken.`
-      throw new NetError('ROOM_FULL', problem, 'Try again later, or raise `spectators.max` of the server.')
-    }
-    spectator.player.connection.client.takesPriors = hello.takesPriors === true
-    spectator.player.connection.client.takesPieces = hello.takesPieces === true
-    spectator.player.connection.client.level = uploadFor(hello, room)
+    const spectator = this.watch(room.feed, link, hello, grant)
     // A spectator needs no seat, so the one reserved by its ticket becomes free.
-    if (ticket !== undefined) room.seats.free.release(ticket.id)
+    if (grant.ticket !== undefined) room.seats.free.release(grant.ticket.id)
     return spectator
   }
-}
 
-function uploadFor(hello: HelloMessage, { match }: ServerRoom): LevelUpload | undefined {
-  return match.game.level && new LevelUpload(hello.level)
+  private watch(feed: SpectatorFeed, link: Link, hello: HelloMessage, { identity }: Grant): Participant {
+    const spectator = feed.admit(link, { id: this.playerId(), identity }, hello)
+    spectator.player.connection.client = this.clientOf(hello, feed.game)
+    return spectator
+  }
 }
 
 function refuseIfTooMany(budget: AddressBudget | undefined): void {

@@ -105,7 +105,7 @@ export class RoomHost<S extends Shape = Shape> {
       directory,
       lobby,
       serverMs: () => options.clusterMs?.() ?? timer.nowMs(),
-      sessionEnded: (session) => this.sessions.delete(session),
+      sessionEnded: (session: Session) => this.sessions.delete(session),
       peerDropped: (code) => void this.dropped.set(code, (this.dropped.get(code) ?? 0) + 1),
     }
   }
@@ -199,6 +199,7 @@ export class RoomHost<S extends Shape = Shape> {
     runner.lease.stop()
     this.bans.stored?.close()
     for (const id of [...runner.rooms.keys()]) runner.closeRoom(id, reason)
+    runner.formerFeeds.close(reason)
     this.sessions.close(reason)
   }
 

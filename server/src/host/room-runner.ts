@@ -27,6 +27,7 @@ import { StallWatch } from '../tick/stall-watch.ts'
 import { STRAINED_LOAD } from '../tick/strained-load.ts'
 import { type TickedRoom, type TickHandle, TickLoop } from '../tick/tick-loop.ts'
 import { EarlyConnections } from './early-connections.ts'
+import { FormerFeeds } from './former-feeds.ts'
 import { type ClusterRoom, DEFAULT_MAX_ROOMS, type HostOptions, roomSettings } from './host-options.ts'
 import type { HostedGame, HostedGames } from './hosted-games.ts'
 import { LeaseWatch } from './lease-watch.ts'
@@ -52,6 +53,7 @@ export class RoomRunner {
   /** Players who connect before their room moves here. */
   readonly early = new EarlyConnections()
   readonly unfinished: UnfinishedRooms
+  readonly formerFeeds: FormerFeeds
   readonly loop: TickLoop
   readonly lease: LeaseWatch
   /** Knows how often the process stood still. */
@@ -78,6 +80,7 @@ export class RoomRunner {
     this.maxRooms = options.maxRooms ?? DEFAULT_MAX_ROOMS
     this.settings = roomSettings(options)
     this.unfinished = new UnfinishedRooms(timer, parts.log)
+    this.formerFeeds = new FormerFeeds(timer)
     this.loop = new TickLoop(timer, {
       onFailure: (room, error) => {
         if (room instanceof ServerRoom) this.fail(room, error)
@@ -275,8 +278,9 @@ export class RoomRunner {
   /** Removes a room that now runs on another shard, and sends its clients there, without calling the rules. */
   handOver(id: string, place: { readonly url: string; readonly epoch: EpochTriple }): void {
     const told = packToClient({ t: 'moved', room: id, ...place })
-    for (const { connection } of this.rooms.get(id)?.seats.players ?? [])
-      if (connection.isOpen) connection.link.send('reliable', told)
+    const { seats, feed } = this.rooms.get(id) ?? {}
+    for (const { connection } of seats?.players ?? []) if (connection.isOpen) connection.link.send('reliable', told)
+    if (feed !== undefined) feed.movedTo = told
     this.dropRoom(id, { code: 'MOVED', message: `the room "${id}" now runs at ${place.url}. Connect there.` })
   }
 
@@ -286,6 +290,7 @@ export class RoomRunner {
     if (room === undefined) return
     this.takeOut(room)
     room.abandon(reason)
+    this.formerFeeds.add(room.feed)
   }
 
   closeRoom(id: string, reason: CloseReason): void {
@@ -314,6 +319,7 @@ export class RoomRunner {
       this.options.onRoomEnded?.(room.id)
     }
     this.unfinished.add(room.close(reason))
+    this.formerFeeds.add(room.feed)
   }
 }
 

@@ -4,7 +4,6 @@
  */
 import type { Log } from '../log/log-line.ts'
 import type { Effects } from '../room/effects/effects.ts'
-import type { Remains } from '../room/room.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 
 type EndedEffects = Pick<Effects, 'size' | 'bytes' | 'hurry' | 'makeWay' | 'giveUp' | 'leaveToStandbys'>
@@ -13,7 +12,7 @@ interface UnfinishedRoom {
   readonly id: string
   readonly effects: EndedEffects
   /** Undefined once all `async` functions are done, or have taken too long. */
-  hooks: Remains['hooks'] | undefined
+  hooks: { readonly running: number } | undefined
   readonly hooksUntilMs: number
 }
 
@@ -40,7 +39,7 @@ export class UnfinishedRooms {
     this.log = log
   }
 
-  add({ id, hooks, effects }: Pick<Remains, 'id' | 'hooks'> & { readonly effects: EndedEffects }): void {
+  add({ id, hooks, effects }: Omit<UnfinishedRoom, 'hooksUntilMs'>): void {
     this.rooms.add({ id, effects, hooks, hooksUntilMs: this.timer.nowMs() + MAX_HOOKS_MS })
     this.forgetFinished()
     this.keepWithinBounds()

@@ -126,6 +126,7 @@ export class Operations {
     const leftMs = Math.max(0, Math.round(endMs - performance.now()))
     if (cluster?.isLastOfVersion === true) await this.playOn(cluster, leftMs)
     else if (cluster === undefined || host.stats.rooms > 0) await this.sendAway(leftMs)
+    await this.waitWhile(() => host.runner.formerFeeds.areWatched, endMs - performance.now())
     return this.close(Math.max(0, endMs - performance.now()))
   }
 
@@ -137,7 +138,7 @@ export class Operations {
     log({ level: 'info', event: 'draining', message })
     host.drain(timeoutMs)
     cluster?.drain()
-    await this.waitWhile(() => host.stats.players > 0, timeoutMs)
+    await this.waitForPlayers(() => host.stats.players > 0, timeoutMs)
   }
 
   /** Lets the matches on the last shard of a version end, which may take `timeoutMs`. Pages of it may still join them. */
@@ -150,19 +151,21 @@ export class Operations {
     const told = `${playersWere(host.bots.people)} told that there is a new version`
     const message = `this is the last shard of the version ${cluster.figures.version}, so its matches play on for up to ${timeoutMs} ms; ${told}.`
     this.log({ level: 'info', event: 'draining', message })
-    await this.waitWhile(isInUse, timeoutMs)
+    await this.waitForPlayers(isInUse, timeoutMs)
   }
 
   private async waitWhile(isInUse: () => boolean, timeoutMs: number): Promise<void> {
-    const { log } = this
-    const { host } = this.server
     const untilMs = performance.now() + timeoutMs
     while (this.closing === undefined && isInUse() && performance.now() < untilMs) {
       await new Promise((resolve) => setTimeout(resolve, Math.min(LOOK_EVERY_MS, timeoutMs)))
     }
-    const left = host.bots.people
+  }
+
+  private async waitForPlayers(isInUse: () => boolean, timeoutMs: number): Promise<void> {
+    await this.waitWhile(isInUse, timeoutMs)
+    const left = this.server.host.bots.people
     const end = left === 0 ? 'all players have left' : `the time is over, and ${playersWere(left)} still here`
-    log({ level: 'info', event: 'drained', message: `the server stops: ${end}.` })
+    this.log({ level: 'info', event: 'drained', message: `the server stops: ${end}.` })
   }
 
   private async runClose(effectsMs: number): Promise<void> {

@@ -75,7 +75,7 @@ export class Match {
       throw new NetError(
         'WORLD_FULL',
         `the lists, texts and grids of this room take more than ${MAX_BLOCK_BYTES} bytes, with their recent past.`,
-        'Change fewer of them in each tick, or lower the greatest delay of spectators.',
+        'Change fewer of them in each tick. With `interest`, a lower `maxStalenessMs` also helps.',
       )
     }
   }

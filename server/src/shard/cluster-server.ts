@@ -387,7 +387,7 @@ export class ClusterServer {
   /** Takes no new rooms from now on, and moves all rooms to other shards. `playsOn`: the lobby still fills the rooms. */
   drain(playsOn = false, withinMs?: number): void {
     this.#drains = playsOn ? 'playing on' : 'moving'
-    this.#rooms?.drain(playsOn)
+    this.#rooms?.drain(playsOn, withinMs)
     this.#rooms?.list()
     this.#runtime?.call((node, nowMs) => node.drain(nowMs, withinMs))
   }

@@ -53,7 +53,7 @@ export class BlockStore {
 
   /** Call this if you keep copies of the world for so many ticks. */
   keepFor(ticks: number): void {
-    this.#keptTicks = Math.max(this.#keptTicks, ticks + 2)
+    this.#keptTicks = ticks + 2
   }
 
   /** Keeps the blocks of this world, however old its contents are. */

@@ -16,6 +16,8 @@ export interface RequestOptions {
 
 export interface AskingRoom {
   readonly client: { readonly snapshots: { readonly newestTick: number } }
+  /** `count`: how many messages the player has sent in all. */
+  readonly protocol: { readonly outbox: { readonly kept: { readonly count: number } | undefined } }
   send(name: string, values: Values): void
   /** Also calls a listener that is added after the end. */
   onClose(listener: (reason: CloseReason) => void): () => void
@@ -35,6 +37,8 @@ export interface Requests {
   ask(answer: AnswerReader, name: string, values: Values, options?: RequestOptions): Promise<unknown>
   /** Call this with the values of each answer that arrives. Never throws. */
   answered(sent: unknown): void
+  /** Call this when no more answers can come to the player's first `count` messages. */
+  inherited(count: number): void
   /** Call this after each snapshot. */
   settleShown(): void
 }

@@ -17,6 +17,8 @@ type Values = Readonly<Record<string, unknown>>
 interface Waiting {
   readonly name: string
   readonly answer: AnswerReader
+  /** Its place among all messages of the player, from 1. */
+  readonly place: number
   /** What the server has said. `result` is the answer, or a NetError. */
   reply?: { readonly tick: number; readonly result: unknown }
   settle(result: unknown): void
@@ -46,6 +48,7 @@ export class WaitingRequests implements Requests {
     const number = (this.#lastNumber % MAX_REQUEST_NUMBER) + 1
     this.#lastNumber = number
     this.#room.send(name, { ...values, [REQUEST_NUMBER]: number })
+    const place = this.#room.protocol.outbox.kept?.count ?? 0
     return new Promise((resolve, reject) => {
       const settle = (result: unknown): void => {
         this.#waiting.delete(number)
@@ -54,7 +57,7 @@ export class WaitingRequests implements Requests {
         if (result instanceof NetError) reject(result)
         else resolve(result)
       }
-      const waiting: Waiting = { name, answer, settle }
+      const waiting: Waiting = { name, answer, place, settle }
       const cancelTimer = this.#host.at(this.#host.now() + timeoutMs, () => settle(timedOut(name, timeoutMs)))
       // No snapshot comes after the end, so an answer need not wait for one any longer.
       const unsubscribe = this.#room.onClose(({ code, message }) =>
@@ -78,6 +81,11 @@ export class WaitingRequests implements Requests {
     this.settleShown()
   }
 
+  inherited(count: number): void {
+    for (const { name, place, reply, settle } of this.#waiting.values())
+      if (place <= count && reply === undefined) settle(cutOff(name))
+  }
+
   settleShown(): void {
     if (this.#waiting.size === 0) return
     const { newestTick } = this.#room.client.snapshots
@@ -98,6 +106,11 @@ function resultOf({ name, answer }: Waiting, outcome: unknown, content: unknown)
 function tooMany(name: string): NetError {
   const problem = `${MAX_WAITING_REQUESTS} requests wait for their answers, so "${name}" was dropped.`
   return new NetError('TOO_FAST', problem, 'Wait for answers before you ask more.')
+}
+
+function cutOff(name: string): NetError {
+  const problem = `the room went to another server while the game worked on the request "${name}".`
+  return new NetError('MOVED', problem, 'It may have taken effect in part, so look before you repeat it.')
 }
 
 function timedOut(name: string, timeoutMs: number): NetError {

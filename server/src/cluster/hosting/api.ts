@@ -39,6 +39,7 @@ export interface KeptHost {
   /** Closes a room that another shard runs now, and sends its players there. */
   handOver(id: string, place: { readonly url: string; readonly epoch: EpochTriple }): void
   roomNamed(id: string): KeptRoom | undefined
+  readonly formerFeeds?: { readonly areWatched: boolean }
   /** How busy the host is, from 0 to 1 (full). */
   readonly load: number
 }

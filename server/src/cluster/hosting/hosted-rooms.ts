@@ -50,6 +50,8 @@ export class HostedRooms {
   #begun: { readonly id: string; readonly ms: number; readonly tick: number | undefined } | undefined
   #isDraining = false
   #playsOn = false
+  /** When a drain must have moved all rooms. */
+  #drainsUntilMs = Number.POSITIVE_INFINITY
 
   constructor(options: HostingOptions) {
     this.#options = options
@@ -107,7 +109,8 @@ export class HostedRooms {
   }
 
   /** Takes no new rooms from now on. The lobby lists its rooms as closed, unless their matches play on here. */
-  drain(playsOn = false): void {
+  drain(playsOn = false, withinMs = Number.POSITIVE_INFINITY): void {
+    this.#drainsUntilMs = Math.min(this.#drainsUntilMs, this.#options.nowMs() + withinMs)
     this.#playsOn = playsOn
     this.#isDraining = true
   }
@@ -209,6 +212,9 @@ export class HostedRooms {
       return players.filter(({ connection }) => connection.isOpen).length
     },
     bestHaltMs: (id, nowMs = this.#options.nowMs()) => this.#host.roomNamed(id)?.lifecycle.bestStopMs(nowMs) ?? nowMs,
+    // In a drain, each room gets an equal share of the time that is left.
+    awaitsCalls: (id, nowMs) =>
+      this.#host.roomNamed(id)?.lifecycle.awaitsCalls(nowMs, (this.#drainsUntilMs - nowMs) / this.#rooms.size) === true,
     halt: (id) => {
       const [room, hosted] = [this.#host.roomNamed(id), this.#rooms.get(id)]
       if (room === undefined || hosted === undefined || hosted.stoppedAfter !== undefined) return undefined
@@ -217,7 +223,11 @@ export class HostedRooms {
       return stopped
     },
     goOn: (id, epoch) => this.#goOn(id, epoch),
-    calledOff: (id) => this.#host.roomNamed(id)?.news.announceMove(''),
+    calledOff: (id) => {
+      const room = this.#host.roomNamed(id)
+      room?.news.announceMove('')
+      room?.lifecycle.openInputs()
+    },
     runsElsewhere: (id) => {
       if (this.#options.carries === true) this.#host.roomNamed(id)?.seats.redial(NOT_OURS)
     },
@@ -228,6 +238,7 @@ export class HostedRooms {
     arrived: (id) => this.#host.arrived(id),
     openAt: (id, epoch, stopped) =>
       stopped.isUpgrade === true ? this.#upgradeAt(id, epoch, stopped) : this.#openAt(id, epoch, stopped),
+    isWatched: () => this.#host.formerFeeds?.areWatched === true,
     upgrades: () => this.#upgrades,
   } satisfies ShardCallbacks
 

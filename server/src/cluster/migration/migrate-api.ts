@@ -4,7 +4,7 @@
  * - The target becomes a standby, and gets a live copy of the room.
  * - The room's coordinator reserves an epoch (owner number) for the target.
  * - Players connect to the target in advance.
- * - The owner stops the room after some tick, and asks the target to continue it. This is the handoff message.
+ * - The owner waits for `async` functions of the rules. It stops the room after some tick, and asks the target to continue it. This is the handoff message.
  * - The target continues with the next tick, and reports that; or it refuses.
  *
  * After the handoff message, the old owner may continue the room only if the target has refused or cancelled, and only
@@ -68,6 +68,8 @@ export interface MigrationCallbacks {
   connected(room: string): number
   /** On the owner: when to stop the room so that players notice it least: `nowMs` if that is now. */
   bestHaltMs(room: string, nowMs?: number): number
+  /** On the owner: whether the room must not stop yet, because `async` functions of its rules run. It bounds this time itself. */
+  awaitsCalls?(room: string, nowMs: number): boolean
   /** On the owner: stops the room. Returns undefined if the room does not run here. */
   halt(room: string): StoppedAt | undefined
   /** On the owner: the move has failed after the room was stopped. The room continues here with a new epoch. */
@@ -90,6 +92,8 @@ export interface MigrationCallbacks {
    * that fails, for example because the state of the copy does not have the expected hash.
    */
   openAt(room: string, epoch: RoomEpoch, stopped: StoppedAt): boolean
+  /** Whether spectators still watch here a room that has moved. If the shard left, others would stop proxying them. */
+  isWatched?(): boolean
   /** Without this, the shard neither upgrades rooms nor lets its own be upgraded. */
   upgrades?(): UpgradeCallbacks
   /** Closes a room that was stopped here, and that no shard will continue. */

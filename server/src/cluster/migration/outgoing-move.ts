@@ -190,12 +190,18 @@ export class OutgoingMoves {
   }
 
   #gather(move: Outgoing, nowMs: number): void {
-    const { callbacks, send } = this.#context
-    const { room, next, epoch } = move
+    const { callbacks } = this.#context
+    const { room, next } = move
     if (next === undefined) return
     if (move.isUpgrade) this.#offer(move, next, nowMs)
     else if (this.#acceptsPlayers(move, nowMs) && move.arrived >= callbacks.connected(room)) this.#stop(move, nowMs)
-    else if (this.#isTimeToSend(move, nowMs)) send(move.to, { t: 'prepare', room, next, epoch })
+    else this.#prepare(move, nowMs)
+  }
+
+  #prepare(move: Outgoing, nowMs: number): void {
+    const { room, to, next, epoch } = move
+    if (next !== undefined && this.#isTimeToSend(move, nowMs))
+      this.#context.send(to, { t: 'prepare', room, next, epoch })
   }
 
   /** Stops the room only when the target has shown that it can convert it. So a room that does not fit never stops. */
@@ -227,6 +233,13 @@ export class OutgoingMoves {
       move.haltByMs = Math.min(move.haltByMs, nowMs + (move.isUpgrade ? times.lastInputsMs : times.haltingMs))
       move.dueMs = Math.min(move.dueMs, bestMs, move.haltByMs)
       if (nowMs < move.haltByMs) return
+    }
+    if (callbacks.awaitsCalls?.(move.room, nowMs) === true) {
+      // The move must not run out of time meanwhile, and the target must keep the players who have come.
+      move.haltByMs = Number.POSITIVE_INFINITY
+      if (move.isUpgrade) move.limitMs = nowMs + times.offerMs
+      else this.#prepare(move, nowMs)
+      return
     }
     const mayStop = parts.mayAct(nowMs) && this.#hasCopy(move)
     move.stoppedAt = mayStop ? callbacks.halt(move.room) : undefined

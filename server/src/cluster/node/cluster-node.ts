@@ -267,7 +267,7 @@ export class ClusterNode {
       this.lobby.setLoad(this.#host.load())
       this.#recoveringRooms.tick(nowMs)
       this.#compareClocks(nowMs)
-      if (this.#isDraining && this.#mover.isEmpty) this.leave(nowMs)
+      if (this.#isDraining && this.#mover.isEmpty && this.#host.isWatched?.() !== true) this.leave(nowMs)
     }
     this.#swim.tick(nowMs)
     this.#membership.tick(nowMs)

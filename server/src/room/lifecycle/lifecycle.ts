@@ -186,12 +186,17 @@ export class Lifecycle {
     return nextMs > nowMs ? nextMs : nowMs + LATE_MS
   }
 
+  /** Returns whether a planned move has to wait for `async` functions of the rules, but at most for `maxMs` in all. */
+  awaitsCalls(nowMs: number, maxMs?: number): boolean {
+    return this.parts.hooks.calls.delayMove(nowMs, maxMs)
+  }
+
   /**
    * Prepares an upgrade. Reloaded pages cannot send their inputs again, so the room pauses the pages, waits for the inputs
    * that are under way, and uses them up. Returns `nowMs` when that is done, or else when to call this again.
    */
   closeInputs(nowMs: number): number {
-    const { match, time, seats, arrived, news } = this.parts
+    const { match, time, seats, arrived, news, hooks } = this.parts
     this.parts.rest.wakeAll()
     if (this.lastInputs === undefined) {
       this.lastInputs = new LastInputs(seats.players, nowMs)
@@ -201,12 +206,15 @@ export class Lifecycle {
     arrived.read()
     time.areInputsClosed = true
     const isOpen = ({ input: { buffer }, messages }: ServerPlayer) =>
-      buffer.ring.newestTick > match.tick || buffer.standing.hasLatePresses || messages.waiting > 0
+      buffer.ring.newestTick > match.tick ||
+      buffer.standing.hasLatePresses ||
+      (messages.waiting > 0 && !hooks.calls.areAwaited)
     return seats.players.some(isOpen) ? Math.max(time.dueMs(match.tick + 1) + RUN_MS, nowMs + LATE_MS) : nowMs
   }
 
-  /** Takes inputs again, because the upgrade was called off. */
+  /** Takes inputs and messages again, because the move or the upgrade was called off. */
   openInputs(): void {
+    this.parts.hooks.calls.stopWaiting()
     if (this.lastInputs !== undefined) this.parts.news.resumePages()
     this.lastInputs = undefined
     this.parts.time.areInputsClosed = false
@@ -219,9 +227,7 @@ export class Lifecycle {
     seats.returning.cancel()
     this.parts.arrived.close()
     time.handle.pause()
-    // Send the waiting snapshot messages now, because the next shard sends only snapshots of later ticks.
-    output.flush()
-    output.sendAway()
+    output.stop()
     seats.refuseJoining(MOVING)
     const late = packHandoffInputs(seats.players)
     // Inputs that arrive from now on are not in `late`. Clients send them again, here or to the next shard.
@@ -244,6 +250,7 @@ export class Lifecycle {
 
   /** Call this when the room's state was restored from a copy. Then call `waitForPlayers` or `goOn`. */
   restored(): void {
+    for (const { messages } of this.parts.seats.players) messages.inherited = messages.applied
     this.isRestored = true
     this.parts.time.state = 'waiting'
   }
@@ -277,6 +284,7 @@ export class Lifecycle {
   }
 
   cancel(): void {
+    this.parts.hooks.calls.stopWaiting()
     this.parts.seats.returning.cancel()
     this.preparation?.cancelLimit?.()
     this.preparation = undefined

@@ -68,6 +68,8 @@ export class MessageInbox {
   private readonly dropping: ServerPlayer[] = []
   /** Names of messages of which the log says that the rules do not handle them. */
   private readonly unhandled = new Set<string>()
+  /** For each kind of message that has come: whether the rules have ever handled one by an `async` function. */
+  private readonly isAsync: boolean[] = []
 
   constructor(match: Match, hooks: Hooks, time: RoomTime, changes: Changes, options: RoomOptions) {
     this.answers = new Answers(match, hooks, changes)
@@ -116,12 +118,28 @@ export class MessageInbox {
       const { messages } = this
       const later = messages.findIndex((message) => message.tick > tick)
       this.messages = later < 0 ? [] : messages.splice(later)
-      for (const message of messages) {
+      for (const message of this.hooks.calls.areAwaited ? this.holdAsync(messages) : messages) {
         message.player.messages.due--
         this.apply(message)
       }
     }
     if (this.backlogs.size > 0) this.planBacklogs()
+  }
+
+  /**
+   * While a move waits for `async` functions, messages that may start more stay in the queue, and so do later ones of
+   * their senders. Clients send them again to the next shard. Returns the others.
+   */
+  private holdAsync(due: readonly WaitingMessage[]): WaitingMessage[] {
+    const senders = new Set<ServerPlayer>()
+    const [held, others]: [WaitingMessage[], WaitingMessage[]] = [[], []]
+    for (const message of due) {
+      if (this.isAsync[message.index] !== false) senders.add(message.player)
+      const list = senders.has(message.player) ? held : others
+      list.push(message)
+    }
+    this.messages = held.concat(this.messages)
+    return others
   }
 
   /** Returns whether clients should get a confirmation now, because they may wait for it. */
@@ -192,7 +210,10 @@ export class MessageInbox {
     player.messages.applied++
     this.applied++
     this.unconfirmed += message.byteLength + MESSAGE_COST
-    if (player.seated && !player.messages.areIgnored) this.call(player, index, values)
+    if (!player.seated || player.messages.areIgnored) return
+    const { running } = this.hooks.calls
+    this.call(player, index, values)
+    this.isAsync[index] ||= this.hooks.calls.running > running
   }
 
   private call(player: ServerPlayer, index: number, values: Readonly<Record<string, unknown>>): void {

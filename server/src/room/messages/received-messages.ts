@@ -9,6 +9,8 @@ export class ReceivedMessages {
   unanswered = 0
   /** How many messages the game's server code has handled. */
   applied = 0
+  /** How many of them earlier shards have handled. */
+  inherited = 0
   /** The value of `applied` that was last sent over the present connection; 0 if none was. */
   reported = 0
   /**

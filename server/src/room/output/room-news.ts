@@ -96,7 +96,7 @@ export class RoomNews {
   }
 
   standbyChanged(): void {
-    this.tellPlayers({ t: 'standby', urls: this.options.standby?.urls ?? [] })
+    this.notify({ t: 'standby', urls: this.options.standby?.urls ?? [] })
   }
 
   /** Tells players to connect to the room's next shard. An empty `url`: the room stays here after all. */
@@ -123,15 +123,15 @@ export class RoomNews {
     this.parts.feed?.sendNow(notice, tickZeroMs)
   }
 
-  /** Asks pages to make no more inputs, and to confirm that. Also those that come before `resumePages`. */
+  /** Asks pages to make no more inputs, and to confirm that. Also those that come before `resumePages`. Spectators watch on. */
   pausePages(message: string): void {
     this.pause = { t: 'notice', kind: 'paused', message, confirm: true }
-    this.notify(this.pause)
+    this.tellPlayers(this.pause)
   }
 
   resumePages(): void {
     this.pause = undefined
-    this.notify({ t: 'notice', kind: 'resumed' })
+    this.tellPlayers({ t: 'notice', kind: 'resumed' })
   }
 
   /** Tells players and spectators that the server stops within `ms`. Those who are away learn it when they are back. */
@@ -141,7 +141,7 @@ export class RoomNews {
     const bytes = packToClient({ t: 'notice', kind: 'stopping', ms })
     for (const { connection } of this.parts.players)
       connection.isOpen ? connection.sendNow(bytes) : connection.sendLater(bytes)
-    this.parts.feed?.send(bytes)
+    this.parts.feed?.send(bytes, undefined, false)
   }
 
   /** Like `serverStops`, for a match that plays on while there is a new version. Players who come later learn it, too. */

@@ -83,6 +83,13 @@ export class RoomOutput {
     this.startAfter(tick)
   }
 
+  /** Call this when the room stops for a move. The next shard sends only snapshots of later ticks. */
+  stop(): void {
+    this.flush()
+    this.sendAway()
+    this.parts.feed?.playOut()
+  }
+
   /** Marks all later frames with this epoch. Spectators have to connect again. */
   renew(epoch: EpochTriple, reason: CloseReason): void {
     this.parts.replication.retag(epoch)
@@ -96,7 +103,7 @@ export class RoomOutput {
   }
 
   /** Sends the waiting frames now, because the next tick begins, or because no more ticks run here. */
-  flush(): void {
+  private flush(): void {
     if (this.mayAct()) {
       this.release()
       if (this.frameTick !== NO_TICK) this.sendFrames(this.frameTick, this.frameTick - this.committedTick)
@@ -124,7 +131,7 @@ export class RoomOutput {
   }
 
   /** Sends the removed players their last snapshot, and closes their connections. */
-  sendAway(): void {
+  private sendAway(): void {
     // If a player has left by itself, its connection is closed already.
     const connected = this.dismissed.splice(0).filter(({ player }) => player.connection.isOpen)
     if (connected.length === 0) return
@@ -234,8 +241,9 @@ export class RoomOutput {
       if (player === undefined || !player.connection.isOpen) continue
       const { messages, connection } = player
       if (messages.applied === messages.reported) continue
-      messages.reported = messages.applied
-      connection.send(packToClient({ t: 'got', heard: messages.applied }))
+      const { applied, inherited, reported } = messages
+      messages.reported = applied
+      connection.send(packToClient({ t: 'got', heard: applied, ...(reported === 0 && inherited > 0 && { inherited }) }))
     }
   }
 }

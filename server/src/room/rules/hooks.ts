@@ -9,6 +9,7 @@ import type { RoomOptions } from '../room-options.ts'
 import type { GameChecks } from './game-checks.ts'
 import { LateCallError, LateCalls, type Stay } from './late-call.ts'
 import type { UntypedRules } from './rules.ts'
+import { RunningCalls } from './running-calls.ts'
 
 export class Hooks {
   readonly rules: UntypedRules
@@ -17,8 +18,7 @@ export class Hooks {
   readonly lateCalls: LateCalls
   /** True once another shard runs the room. */
   isElsewhere = false
-  /** How many `async` functions of the rules run. This small object may outlive the room. */
-  readonly calls = { running: 0 }
+  readonly calls = new RunningCalls()
   private readonly options: RoomOptions
 
   constructor(rules: UntypedRules, checks: GameChecks, options: RoomOptions) {
@@ -30,6 +30,7 @@ export class Hooks {
 
   onTick(): void {
     const { rules, room, checks } = this
+    this.calls.hasEnded = false
     try {
       const result = rules.onTick?.(room)
       if (isThenable(result)) checks.repeated(rules, this.ended(result, 'onTick'), () => 'rules.onTick')
@@ -93,11 +94,7 @@ export class Hooks {
 
   /** Counts a function as running until its promise is settled, which this returns. */
   count(result: PromiseLike<unknown>): Promise<unknown> {
-    const { calls } = this
-    calls.running++
-    return Promise.resolve(result).finally(() => {
-      calls.running--
-    })
+    return this.calls.add(result, this.options.clock.nowMs())
   }
 
   failed(name: string, error: unknown, player: ServerPlayer | undefined): void {

@@ -27,6 +27,10 @@ interface Broadcast {
   readonly tick: number
   readonly bytes: Uint8Array
   readonly change: BroadcastChange | undefined
+  /** How many of the game's messages were sent before this entry. */
+  readonly said: number
+  /** True for a message that the game defines. */
+  readonly isMessage: boolean
 }
 
 export const MAX_SAID_MESSAGES = 16_384
@@ -35,6 +39,8 @@ export const MAX_SAID_BYTES = 16 * 1024 * 1024
 export class BroadcastLog {
   /** Sequence number of the oldest message that is kept. The room's first message has the number 0. */
   first = 0
+  /** How many of the game's messages were added. Clients count these, too. */
+  said = 0
   private entries: Broadcast[] = []
   /** How many of the first `entries` count as dropped. They are removed only from time to time. */
   private gone = 0
@@ -46,8 +52,9 @@ export class BroadcastLog {
     this.base = { room: copyPlain(roomAttributes) as PlainObject, players: new Map() }
   }
 
-  add(tick: number, bytes: Uint8Array, change?: BroadcastChange): void {
-    this.entries.push({ tick, bytes, change })
+  add(tick: number, bytes: Uint8Array, change?: BroadcastChange, isMessage = change === undefined): void {
+    this.entries.push({ tick, bytes, change, said: this.said, isMessage })
+    if (isMessage) this.said++
     this.bytes += bytes.length
     while (this.bytes > MAX_SAID_BYTES || this.entries.length - this.gone > MAX_SAID_MESSAGES) this.forgetOldest()
   }
@@ -76,6 +83,17 @@ export class BroadcastLog {
   at(number: number, tick: number): Uint8Array | undefined {
     const said = this.entries[number - this.first + this.gone]
     return said !== undefined && said.tick <= tick ? said.bytes : undefined
+  }
+
+  /** Returns how many of the game's messages were sent before the entry with this sequence number. */
+  saidBefore(number: number): number {
+    return this.entries[number - this.first + this.gone]?.said ?? this.said
+  }
+
+  /** Returns the game's messages before the entry with this sequence number, without the first `said` of them. */
+  messagesBefore(number: number, said: number): Uint8Array[] {
+    const entries = this.entries.slice(this.gone, number - this.first + this.gone)
+    return entries.filter((entry) => entry.isMessage && entry.said >= said).map(({ bytes }) => bytes)
   }
 
   /** Returns the attributes and players at `tick`, and the sequence number of the first message after it. */

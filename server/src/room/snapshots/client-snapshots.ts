@@ -66,6 +66,14 @@ export class ClientSnapshots {
     this.pathDueMs = 0
   }
 
+  /** Call this before the first frame if the client has the snapshot of `tick` from an earlier connection. */
+  startFrom(tick: number): void {
+    this.sent.push(tick, Number.NaN, FULL)
+    this.ackTick = tick
+    this.lastFrameTick = tick
+    this.wantsFull = false
+  }
+
   /** Learns which snapshot the client has. Returns by how many ticks it is too new: above 0, it was never sent. */
   acknowledge(head: InputMessageHead, { receivedAtMs }: { readonly receivedAtMs: number }, ordered: boolean): number {
     const { ackTick } = head

@@ -1,8 +1,12 @@
 /**
  * The past of a room, for spectators who watch with a delay: its snapshots, and the events and held buttons of each
  * tick. It goes back a little further than the longest delay.
+ *
+ * It has its own copies of the public lists, texts and grids, so it takes nothing from the limit of the match. If these
+ * copies take too much memory, the past gets shorter.
  */
 import {
+  type BlockStore,
   type CompiledGame,
   EVENT_INDEX,
   EVENT_KEY,
@@ -14,21 +18,33 @@ import {
   tablesBase,
 } from '@tickmesh/shared/internal'
 
+const MAX_BLOCK_BYTES = 256 * 1024 * 1024
+/** While the blocks take too much memory, each snapshot shortens the past by this share. */
+const CUT_SHARE = 1 / 32
+
 export class DelayedPast {
   /** The held buttons and directions of all players in each tick. */
   readonly held: SnapshotRing
   readonly events: EventLog
+  readonly blocks: BlockStore | undefined
+  /** The snapshots before this tick were dropped early, because their blocks took too much memory. */
+  cutTick = 0
   private readonly game: CompiledGame
   private readonly sim: Simulation
   private readonly seats: Int32Array
   private readonly worlds: (Int32Array | undefined)[]
   private readonly ticks: Int32Array
   private last: { readonly tick: number; readonly world: Int32Array } | undefined
+  /** For each place of a handle in the newest snapshot: the handle in the match, and that of the copy. */
+  private readonly originals: Int32Array
+  private readonly copies: Int32Array
 
   constructor(game: CompiledGame, sim: Simulation, ticks: number) {
     this.game = game
     this.sim = sim
-    sim.world.blocks?.keepFor(ticks + game.ticksPerSnapshot)
+    this.blocks = game.blocks?.createStore()
+    this.originals = new Int32Array(game.blocks === undefined ? 0 : game.worldInts)
+    this.copies = new Int32Array(this.originals.length)
     const seatInts = tablesBase(game)
     this.seats = sim.world.ints.subarray(0, seatInts)
     this.held = new SnapshotRing(ticks, seatInts)
@@ -53,11 +69,45 @@ export class DelayedPast {
     saveWorld(sim.world, world)
     world[HEADER_TICK] = tick
     this.ticks[slot] = tick
+    this.copyBlocks(world)
+    if (this.blocks !== undefined) this.ageBlocks(this.blocks, world, tick)
   }
 
   /** Adds the world at the end of the match. Its tick may lie between two snapshots. */
   keepLast(tick: number, world: Int32Array): void {
-    this.last = { tick, world }
+    this.last = { tick, world: world.slice() }
+    this.copyBlocks(this.last.world)
+  }
+
+  /** Replaces the handles of the match by those of copies. Spectators get no private fields. */
+  private copyBlocks(world: Int32Array): void {
+    const { blocks, originals, copies } = this
+    const from = this.sim.world.blocks
+    const columns = this.game.blocks?.columns
+    if (blocks === undefined || from === undefined || columns === undefined) return
+    for (let c = 0; c < columns.length; c++) {
+      const { countAt, offset, type, isPublic } = columns[c] as (typeof columns)[number]
+      for (let at = offset, end = offset + (world[countAt] ?? 0); at < end; at++) {
+        const handle = isPublic ? (world[at] ?? 0) : 0
+        const copy = copies[at] ?? 0
+        // If the row was empty for a while, its last copy may be gone.
+        if (handle !== originals[at] || blocks.read(copy, type).handle !== copy)
+          copies[at] = blocks.finish(blocks.copy(from.read(handle, type)))
+        originals[at] = handle
+        world[at] = copies[at] ?? 0
+      }
+    }
+  }
+
+  private ageBlocks(blocks: BlockStore, world: Int32Array, tick: number): void {
+    const { ticksPerSnapshot } = this.game
+    let keptTicks = Math.min(this.held.capacity, tick - this.cutTick)
+    if (blocks.bytes > MAX_BLOCK_BYTES) {
+      keptTicks = Math.floor(keptTicks * (1 - CUT_SHARE))
+      this.cutTick = tick - keptTicks
+    }
+    blocks.keepFor(keptTicks + ticksPerSnapshot)
+    blocks.age(world, ticksPerSnapshot)
   }
 
   private keepEvents(tick: number): void {
@@ -76,7 +126,7 @@ export class DelayedPast {
   /** Returns the snapshot of exactly this tick, or undefined if there was none or it is no longer kept. */
   find(tick: number): Int32Array | undefined {
     if (tick === this.last?.tick) return this.last.world
-    if (tick < 0 || tick % this.game.ticksPerSnapshot !== 0) return undefined
+    if (tick < this.cutTick || tick % this.game.ticksPerSnapshot !== 0) return undefined
     const slot = this.slotOf(tick)
     return this.ticks[slot] === tick ? this.worlds[slot] : undefined
   }

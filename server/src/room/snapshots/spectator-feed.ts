@@ -1,14 +1,16 @@
 /**
- * Shows a room's match to spectators, each with the delay that it has chosen. This continues after the room has ended,
- * until the last spectator has seen the end.
+ * Shows a room's match to spectators, each with the delay that it has chosen. If the room ends or moves to another shard,
+ * the feed plays on by itself until they have seen its last tick. By then, the next shard has as much past as they need.
  *
  * To a spectator, the delayed match looks like a live one, because the server shifts all times by the delay. The game's
  * server code does not know about spectators.
  */
-import type { CloseReason } from '@tickmesh/shared'
+import { type CloseReason, NetError } from '@tickmesh/shared'
 import {
   type CompiledGame,
   type EpochTriple,
+  type HelloMessage,
+  isStaleEpoch,
   type Link,
   MAX_WINDOW_TICKS,
   readInputHead,
@@ -16,7 +18,6 @@ import {
 } from '@tickmesh/shared/internal'
 import { rosterOf } from '../attributes/attribute-broadcast.ts'
 import { welcomeOf } from '../output/welcome.ts'
-import type { Participant } from '../players/participant.ts'
 import { ServerPlayer } from '../players/player.ts'
 import { packToClient } from '../players/player-connection.ts'
 import type { Newcomer } from '../players/resume-token.ts'
@@ -25,60 +26,31 @@ import { type BroadcastChange, BroadcastLog } from './broadcast-log.ts'
 import { DelayedPast } from './delayed-past.ts'
 import { TREND_TICKS } from './frame-plan.ts'
 import { Replication, type SuspectListener } from './replication.ts'
-import type { SpectatorLimits } from './spectator-limits.ts'
+import { Spectator, type Watched } from './spectator.ts'
+import { checkDelay, type SpectatorLimits } from './spectator-limits.ts'
 import type { WireTools } from './wire-tools.ts'
 
 export const NOBODY_WATCHES = { stats: { spectators: 0, spectatorMessagesIgnored: 0 } }
 
 /** While the server is overloaded, spectators get only every 4th snapshot. */
 const OVERLOAD_DIVISOR = 4
+/** A spectator who is back within this time gets the messages that it has missed. */
+const RETURN_MS = 10_000
 
-export class Spectator implements Participant {
-  readonly player: ServerPlayer
-  readonly roomId: string
-  readonly delayTicks: number
-  /** Sequence number of the next message from the room that this spectator has to get. */
-  nextMessage = 0
-  private readonly feed: SpectatorFeed
+const TOO_OLD: CloseReason = {
+  code: 'JOIN_REFUSED',
+  message:
+    'the lists, texts and grids of this room change too fast to keep them for your delay. Choose a shorter delay.',
+}
 
-  constructor(feed: SpectatorFeed, player: ServerPlayer, delayTicks: number, roomId: string) {
-    this.feed = feed
-    this.player = player
-    this.delayTicks = delayTicks
-    this.roomId = roomId
-  }
-
-  get ended(): boolean {
-    return !this.player.connection.isOpen
-  }
-
-  welcomeReceived(): void {}
-
-  serverMs(): number {
-    return this.feed.serverMs()
-  }
-
-  receiveInput(bytes: Uint8Array): boolean {
-    return !this.player.seated || this.feed.receiveAck(this, bytes)
-  }
-
-  /** Spectators only watch, so their messages are counted and ignored. */
-  receiveMessage(): boolean {
-    this.feed.ignoredMessages++
-    return true
-  }
-
-  requestFull(nowMs: number): void {
-    this.feed.replication.requestFull(this.player, nowMs)
-  }
-
-  end(reason: CloseReason): void {
-    this.player.connection.end(reason)
-  }
-
-  leave(): void {
-    this.player.connection.detach()
-  }
+/** The room runs no more ticks. */
+interface Finale {
+  /** Spectators see nothing after this tick. */
+  lastTick: number
+  /** What they are told then. Undefined while it is not known whether the room moves. */
+  reason?: CloseReason
+  /** Cancels the timer, which runs while somebody watches. */
+  cancel?: (() => void) | undefined
 }
 
 /** Spectators with the same delay. They share encoded snapshots. */
@@ -92,9 +64,11 @@ interface Audience {
 export class SpectatorFeed {
   /** Returns notices about the server that a new spectator gets after its welcome. */
   withWelcome: () => readonly Uint8Array[] = () => []
+  /** The message that names the room's next shard, if spectators can connect to it directly. */
+  movedTo: Uint8Array | undefined
   readonly replication: Replication
   ignoredMessages = 0
-  private readonly game: CompiledGame
+  readonly game: CompiledGame
   private readonly tools: WireTools
   private readonly options: RoomOptions
   private readonly world: Simulation['world']
@@ -103,11 +77,13 @@ export class SpectatorFeed {
   private readonly log: BroadcastLog
   private readonly audiences: Audience[] = []
   private readonly maxDelayTicks: number
+  /** The past begins after this tick. It is above 0 if the room ran elsewhere before. */
+  private firstTick = 0
   private newestTick = 0
-  /** Why the room has ended. Undefined while it runs. */
-  private endReason: CloseReason | undefined
-  /** When spectators have seen this tick, they are told that the room has ended. */
-  private endTick = -1
+  /** The room's newest tick that was passed on to spectators, and when its tick 0 was due; NaN before the first. */
+  private shownTick = 0
+  private tickZeroMs = Number.NaN
+  private finale: Finale | undefined
 
   constructor(
     game: CompiledGame,
@@ -126,14 +102,15 @@ export class SpectatorFeed {
     const ticks = this.maxDelayTicks + Math.max(MAX_WINDOW_TICKS, TREND_TICKS) + 2 * game.ticksPerSnapshot
     this.past = new DelayedPast(game, sim, ticks)
     this.log = new BroadcastLog(game.roomAttributes)
-    const { held, events } = this.past
-    this.replication = new Replication(
+    const { held, events, blocks } = this.past
+    const world = {
       game,
-      tools,
-      { history: this.past, held, events, world: sim.world },
-      options,
-      onPlainType,
-    )
+      blocks,
+      get level() {
+        return sim.world.level
+      },
+    }
+    this.replication = new Replication(game, tools, { history: this.past, held, events, world }, options, onPlainType)
   }
 
   serverMs(): number {
@@ -156,14 +133,54 @@ export class SpectatorFeed {
     return count
   }
 
-  /** Adds a spectator, who gets the welcome in the next tick. Returns undefined if there are too many. */
-  admit(link: Link, newcomer: Newcomer, delayMs: number): Spectator | undefined {
-    if (this.count >= this.limits.max) return undefined
+  /** True once the room runs on another shard. */
+  get isMoved(): boolean {
+    return this.finale?.reason !== undefined && this.finale.reason.code !== 'ROOM_CLOSED'
+  }
+
+  /** For how long spectators may still need this feed, from the moment at which its room is gone. */
+  get neededMs(): number {
+    const ms = this.limits.maxDelayMs + RETURN_MS
+    const mayGetMore = this.firstTick > 0 && this.newestTick - this.firstTick < this.ticksOf(ms)
+    return this.finale !== undefined && ((this.isMoved && this.count > 0) || mayGetMore) ? ms : 0
+  }
+
+  /** Whether a spectator who comes back has not got all that this feed has shown, or will show. */
+  hasMoreFor(hello: HelloMessage): boolean {
+    const { finale, options, game } = this
+    const watched = this.watchedBy(hello)
+    if (finale === undefined || watched === undefined || hello.room !== options.id || hello.game !== game.id)
+      return false
+    if (isStaleEpoch(options.epoch, hello.epoch)) return false
+    const lastSnapshot = finale.lastTick - (finale.lastTick % game.ticksPerSnapshot)
+    if (!this.isMoved || (watched.tick < lastSnapshot && lastSnapshot > this.firstTick)) return true
+    return watched.said < this.log.saidBefore(this.log.stateAt(finale.lastTick).next)
+  }
+
+  /** Reads what the welcome of this match has told a spectator to say when it comes back. */
+  private watchedBy({ watched, spectate, heard = 0 }: HelloMessage): Watched | undefined {
+    if (watched === undefined || spectate === undefined) return undefined
+    const [seed, firstTick, offset, tick] = watched
+    if (seed !== this.options.publicSeed) return undefined
+    const said = firstTick === this.firstTick ? Math.min(heard + offset, this.log.said) : 0
+    return { heard, said, tick: Math.min(tick, this.newestTick) }
+  }
+
+  /** Adds a spectator, who gets the welcome in the next tick. Throws JOIN_REFUSED or ROOM_FULL. */
+  admit(link: Link, newcomer: Newcomer, hello: HelloMessage): Spectator {
+    const { spectate: delayMs = 0 } = hello
+    checkDelay(this.limits, delayMs)
+    if (this.count >= this.limits.max) {
+      const problem = `all ${this.limits.max} places for spectators of the room "${this.options.id}" are taken.`
+      throw new NetError('ROOM_FULL', problem, 'Try again later, or raise `spectators.max` of the server.')
+    }
     const delayTicks = this.ticksOf(delayMs)
     const { clock, id } = this.options
     const window = { oldestView: 0, oldestKept: 0 }
     const player = new ServerPlayer(this.game, 0, newcomer, link, { tick: 0, window, maxRewindMs: 0, clock })
-    const spectator = new Spectator(this, player, delayTicks, id)
+    const spectator = new Spectator(this, player, delayTicks, id, this.watchedBy(hello))
+    // After a failover, the welcome has to wait for the whole delay. This keeps the client from giving up.
+    if (spectator.watched !== undefined) link.send('reliable', packToClient({ t: 'ready' }))
     let audience = this.audiences.find((known) => known.delayTicks === delayTicks)
     if (audience === undefined) {
       audience = { delayTicks, spectators: [], players: [] }
@@ -171,12 +188,13 @@ export class SpectatorFeed {
     }
     audience.spectators.push(spectator)
     audience.players.push(player)
+    this.planNext()
     return spectator
   }
 
   /** Keeps a message that was sent to all players, so that spectators get it after their delay. */
-  send(bytes: Uint8Array, change?: BroadcastChange): void {
-    this.log.add(this.newestTick + 1, bytes, change)
+  send(bytes: Uint8Array, change?: BroadcastChange, isMessage?: boolean): void {
+    this.log.add(this.newestTick + 1, bytes, change, isMessage)
   }
 
   /** Reads which snapshots a spectator has. Returns false if the message is malformed. */
@@ -194,18 +212,58 @@ export class SpectatorFeed {
   /** Call this when a restored room continues after `tick`. Spectators see nothing from before this tick. */
   startAfter(tick: number): void {
     this.newestTick = tick - 1
+    if (tick !== this.world.tick) return
+    this.firstTick = tick
+    this.past.keep(tick)
   }
 
-  /** Lets all spectators connect again, because the room has a new epoch. */
+  /** Call this when the room stops for a move. Then call `redial` if it stays, or else `abandon`. */
+  playOut(): void {
+    if (Number.isNaN(this.tickZeroMs)) return
+    this.finale ??= { lastTick: this.shownTick }
+    this.planNext()
+  }
+
+  /** Lets all spectators connect again, because the room continues here with a new epoch. */
   redial(reason: CloseReason, epoch: EpochTriple): void {
     this.replication.retag(epoch)
-    this.abandon(reason)
+    this.close(reason)
   }
 
-  /** Closes the connections of all spectators, because another shard runs the room now, or because the room is lost. */
-  abandon(reason: CloseReason): void {
-    for (const { players } of this.audiences) for (const { connection } of players) connection.end(reason)
-    this.audiences.length = 0
+  /** Call this if another shard runs the room now, or if it is lost. Only after a planned move do spectators stay. */
+  abandon(reason: CloseReason, lastTick = this.newestTick): void {
+    if (this.finale === undefined) return this.close(reason)
+    this.finale.lastTick = lastTick
+    this.finale.reason = reason
+    // The standbys know only the room as it is now, so spectators must not go there first.
+    this.sendNow({ t: 'standby', urls: [] })
+  }
+
+  /** If the room has failed or the server stops, spectators are disconnected at once. `world` is the state at the end. */
+  roomEnds(reason: CloseReason, world?: Int32Array): boolean {
+    if (reason.code === 'ROOM_CLOSED' && this.finale?.reason === undefined) {
+      if (world !== undefined) this.past.keepLast(this.newestTick, world)
+      this.playOut()
+      // What the rules send between the last tick and the end belongs to the next tick.
+      this.abandon(reason, this.newestTick + 1)
+    } else this.close(reason)
+    return false
+  }
+
+  playOn(_tick: number, _dueMs: number, _tickZeroMs: number): boolean {
+    return false
+  }
+
+  /** Disconnects all spectators at once. By default, they learn what has become of the room. */
+  close(reason = this.finale?.reason): void {
+    for (const { spectators } of this.audiences.splice(0)) for (const one of spectators) this.sendAway(one, reason)
+    this.finale?.cancel?.()
+    this.finale = undefined
+  }
+
+  private sendAway({ player: { connection } }: Spectator, reason: CloseReason | undefined): void {
+    if (this.movedTo !== undefined && connection.isOpen) connection.link.send('reliable', this.movedTo)
+    if (reason !== undefined) connection.end(reason)
   }
 
   /** Adds the tick that has just run to the past that spectators will see. */
@@ -221,86 +279,104 @@ export class SpectatorFeed {
 
   /** Sends each spectator what it may see now. Call `keep` for this tick first. */
   tick(tick: number, dueMs: number, tickZeroMs: number, overload: number): void {
-    this.show(tick, dueMs, tickZeroMs, overload)
-    this.log.forget(tick - this.maxDelayTicks)
+    if (this.finale !== undefined) return
+    this.shownTick = tick
+    this.tickZeroMs = tickZeroMs
+    this.show(tick, dueMs, overload)
+    this.log.forget(tick - this.maxDelayTicks - (RETURN_MS / 1000) * this.game.tickRate)
   }
 
-  /** Call this instead of `tick` after the room has ended. Returns false once no spectator is left. */
-  playOn(tick: number, dueMs: number, tickZeroMs: number): boolean {
-    this.show(tick, dueMs, tickZeroMs, 0)
-    return this.audiences.length > 0
+  /** Without its room, the feed keeps the room's schedule by a timer. */
+  private planNext(): void {
+    const { finale, game } = this
+    const { timer, clusterOffsetMs = 0 } = this.options
+    if (finale === undefined || finale.cancel !== undefined || timer === undefined || this.count === 0) return
+    const zeroMs = this.tickZeroMs - clusterOffsetMs
+    // It leaves out the time in which nobody has watched.
+    const tick = Math.max(
+      this.shownTick + 1,
+      Math.floor(((timer.nowMs() - zeroMs) * game.tickRate) / 1000) - game.ticksPerSnapshot,
+    )
+    const dueMs = zeroMs + (tick * 1000) / game.tickRate
+    finale.cancel = timer.wakeAt(dueMs, () => {
+      finale.cancel = undefined
+      this.shownTick = tick
+      this.show(tick, dueMs, 0)
+      this.planNext()
+    })
   }
 
-  private show(tick: number, dueMs: number, tickZeroMs: number, overload: number): void {
-    const { ticksPerSnapshot } = this.game
+  private show(tick: number, dueMs: number, overload: number): void {
+    const { ticksPerSnapshot, tickRate } = this.game
+    const { finale } = this
     // Overload makes snapshots rarer. But after more than MAX_WINDOW_TICKS, one would have to contain the whole world.
     const divisor = overload > 0 ? Math.min(OVERLOAD_DIVISOR, Math.floor(MAX_WINDOW_TICKS / ticksPerSnapshot)) : 1
     const every = ticksPerSnapshot * divisor
     for (let a = this.audiences.length - 1; a >= 0; a--) {
-      const audience = this.audiences[a]
-      if (audience === undefined) continue
+      const audience = this.audiences[a] as Audience
       const seen = tick - audience.delayTicks
-      this.replication.delayMs = Math.ceil((audience.delayTicks * 1000) / this.game.tickRate)
-      if (this.endReason !== undefined && seen >= this.endTick) this.showEnd(audience, seen, dueMs)
-      this.talk(audience, seen, tickZeroMs)
-      if (audience.spectators.length === 0) this.audiences.splice(a, 1)
-      else if (seen >= 0 && seen % every === 0) {
+      const lastTick = finale === undefined ? seen : finale.lastTick
+      this.replication.delayMs = Math.ceil((audience.delayTicks * 1000) / tickRate)
+      this.talk(audience, Math.min(seen, lastTick))
+      if (finale?.reason !== undefined && seen >= lastTick) this.showLast(audience, seen, dueMs, finale)
+      else if (seen >= 0 && seen <= lastTick && seen % every === 0)
         this.replication.send(audience.players, seen, this.options.clock.nowMs(), dueMs, overload)
-      }
+      if (audience.spectators.length === 0) this.audiences.splice(a, 1)
     }
   }
 
-  private showEnd({ players }: Audience, seen: number, dueMs: number): void {
-    const last = this.endTick - 1
+  private showLast({ players, spectators }: Audience, seen: number, dueMs: number, { lastTick, reason }: Finale): void {
+    const last = this.isMoved ? lastTick - (lastTick % this.game.ticksPerSnapshot) : lastTick - 1
     const lastDueMs = dueMs - ((seen - last) * 1000) / this.game.tickRate
     this.replication.sendLast(players, last, this.options.clock.nowMs(), lastDueMs)
+    for (const spectator of spectators.splice(0)) this.sendAway(spectator, reason)
   }
 
   /** Sends all messages up to tick `seen`, and removes spectators whose connection has ended. */
-  private talk(audience: Audience, seen: number, tickZeroMs: number): void {
-    const { spectators, players } = audience
+  private talk({ spectators, players }: Audience, seen: number): void {
+    const { cutTick } = this.past
     for (let i = spectators.length - 1; i >= 0; i--) {
-      const spectator = spectators[i]
-      if (spectator === undefined) continue
+      const spectator = spectators[i] as Spectator
       const { seated, connection } = spectator.player
-      if (connection.isOpen && !seated) this.welcome(spectator, seen, tickZeroMs)
-      else if (connection.isOpen) this.receive(spectator, seen)
-      if (this.endReason !== undefined && seen >= this.endTick) connection.end(this.endReason)
+      if (cutTick > 0 && seen < cutTick) connection.end(TOO_OLD)
+      else if (connection.isOpen && !seated) this.welcome(spectator, seen)
+      else if (connection.isOpen) spectator.receive(this.log, seen)
       if (connection.isOpen) continue
       spectators.splice(i, 1)
       players.splice(i, 1)
     }
   }
 
-  private receive(spectator: Spectator, seen: number): void {
-    const { log } = this
-    if (spectator.nextMessage < log.first) {
-      const message = 'this room sends more messages than it can keep for your delay. Choose a shorter delay.'
-      return spectator.player.connection.end({ code: 'TOO_SLOW', message })
-    }
-    for (;;) {
-      const bytes = log.at(spectator.nextMessage, seen)
-      if (bytes === undefined) return
-      spectator.nextMessage++
-      spectator.player.connection.send(bytes)
-    }
-  }
-
-  private welcome(spectator: Spectator, seen: number, tickZeroMs: number): void {
-    const { player, delayTicks } = spectator
-    const { state, next } = this.log.stateAt(seen)
+  private welcome(spectator: Spectator, seen: number): void {
+    const { log, options, firstTick } = this
+    const { player, delayTicks, watched } = spectator
+    const { connection, snapshots } = player
+    const { state, next } = log.stateAt(seen)
+    const said = watched?.said ?? log.saidBefore(next)
+    // A spectator who comes back waits until this feed has reached what it has seen already.
+    if (watched !== undefined && (seen < Math.max(firstTick, watched.tick) || said > log.saidBefore(next))) return
     const roster = rosterOf(Math.max(0, seen), [...state.players])
-    const before = Math.max(0, seen - 1)
-    const welcome = welcomeOf(this.options, this.world, player, {
+    const before = Math.max(0, seen - 1, watched?.tick ?? 0)
+    const welcome = welcomeOf(options, this.world, player, {
       attributes: state.room,
       tick: before + 1,
-      tickZeroMs: this.shifted(tickZeroMs, delayTicks),
+      tickZeroMs: this.shifted(this.tickZeroMs, delayTicks),
       nowMs: this.serverMs(),
     })
-    player.connection.greet(packToClient({ ...welcome, ...roster.first }), [...roster.more, ...this.withWelcome()])
-    spectator.nextMessage = next
-    player.snapshots.lastFrameTick = before
+    const heard = watched?.heard ?? 0
+    const first = Math.max(said, log.saidBefore(log.first))
+    const standby = this.finale === undefined ? options.standby?.urls : undefined
+    const place = {
+      ...(standby?.length && { standby }),
+      said: heard,
+      watched: [options.publicSeed, firstTick, first - heard],
+    }
+    connection.greet(packToClient({ ...welcome, ...roster.first, ...place }), [...roster.more, ...this.withWelcome()])
+    spectator.begin(log, next, first)
+    snapshots.lastFrameTick = before
     player.seated = true
+    // A full frame has no events. One that builds on the spectator's snapshot has all since then.
+    if (watched !== undefined && this.past.find(watched.tick) !== undefined) snapshots.startFrom(watched.tick)
   }
 
   private shifted(tickZeroMs: number, delayTicks: number): number {
@@ -314,20 +390,5 @@ export class SpectatorFeed {
       const bytes = packToClient({ ...notice, ...time })
       for (const { seated, connection } of players) if (seated) connection.send(bytes)
     }
-  }
-
-  /**
-   * Returns whether spectators still have to see the end. If the room has failed or the server stops, they are
-   * disconnected at once. `world` is the state at the end.
-   */
-  roomEnds(reason: CloseReason, world?: Int32Array): boolean {
-    if (reason.code === 'ROOM_CLOSED' && this.endReason === undefined) {
-      this.endReason = reason
-      this.endTick = this.newestTick + 1
-      if (world !== undefined) this.past.keepLast(this.newestTick, world)
-      return this.audiences.some(({ players }) => players.some(({ connection }) => connection.isOpen))
-    }
-    this.abandon(reason)
-    return false
   }
 }

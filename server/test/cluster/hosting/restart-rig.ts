@@ -81,6 +81,7 @@ export interface Version {
   readonly rules: object
   /** For a game that saves. A player's `auth` is then its account. */
   readonly store?: Store
+  readonly options?: (shard: RestartedShard) => Partial<HostOptions>
 }
 
 export class RestartedShard extends RigNode {
@@ -113,7 +114,12 @@ export class RestartedShard extends RigNode {
       authenticate: ({ auth }) => auth,
       onEffectsDone: (id) => this.rooms.over(id) && this.call((node, nowMs) => node.roomEnded(id, nowMs)),
     }
-    this.server = new TestServer(game, version.rules as Rules, { ...options, ...saving }, rig.time)
+    this.server = new TestServer(
+      game,
+      version.rules as Rules,
+      { ...options, ...saving, ...version.options?.(this) },
+      rig.time,
+    )
     const { runner, upgrader } = this.server.host
     this.rooms = new HostedRooms({
       host: {
@@ -125,6 +131,7 @@ export class RestartedShard extends RigNode {
         dropRoom: (...given) => runner.dropRoom(...given),
         handOver: (...given) => runner.handOver(...given),
         roomNamed: (id) => runner.roomNamed(id),
+        formerFeeds: runner.formerFeeds,
         load: 0,
       },
       upgrader,

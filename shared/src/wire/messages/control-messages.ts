@@ -29,6 +29,8 @@ export interface HelloMessage {
   readonly options?: PlainObject
   /** Watch instead of playing, this many milliseconds behind the match. */
   readonly spectate?: number
+  /** A spectator who comes back: `watched` of its last welcome, and then the tick of its newest snapshot. It also sends `heard`. */
+  readonly watched?: readonly [seed: number, firstTick: number, offset: number, tick: number]
   /**
    * The highest epoch of this room that the client knows (see room-epoch.ts). A server with a lower one no longer runs
    * the room.
@@ -168,10 +170,12 @@ export interface WelcomeMessage {
    */
   readonly heard?: number
   /**
-   * Only with `resumed`. The server sends its latest game messages again, and this is how many it had sent before the
+   * With `resumed`, and to spectators. The server sends its latest game messages again, and this is how many it had sent before the
    * first of them. So the client can skip those that it already has.
    */
   readonly said?: number
+  /** Only to spectators. They repeat it when they come back, so that they miss no message. */
+  readonly watched?: readonly number[]
   /** Addresses of the servers that can continue the room if this one dies, best first. */
   readonly standby?: readonly string[]
   /**
@@ -191,6 +195,8 @@ export interface WelcomeMessage {
 export interface GotMessage {
   readonly t: 'got'
   readonly heard: number
+  /** Earlier shards have applied this many of them. Requests among these that have no answer by now never get one. */
+  readonly inherited?: number
 }
 
 /**

@@ -157,6 +157,8 @@ const isDuration = (value: unknown): value is number => isMs(value) && value >= 
 const isCount = (value: unknown): value is number => isWhole(value, 0, MAX_COUNT)
 const isHeldLevel = (value: unknown): value is [number, number] =>
   Array.isArray(value) && value.length === 2 && value.every(isCount)
+const isWatched = (value: unknown): value is [number, number, number, number] =>
+  Array.isArray(value) && value.length === 4 && value.every(Number.isSafeInteger)
 const isGameId = (value: unknown): value is string => typeof value === 'string' && GAME_ID.test(value)
 
 function parseHello(value: Fields): Parsed<HelloMessage> {
@@ -188,7 +190,8 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
     return refuse(`hello.build must be a text of up to ${MAX_BUILD_NAME} characters`)
   if (!isOptional(created, isPlainObject)) return refuse('hello.created must be a plain object')
   if (!isOptional(takesPieces, isBoolean)) return refuse('hello.takesPieces must be a boolean')
-  const { holdsInputs, takesGroups, followsQueries } = value
+  const { holdsInputs, takesGroups, followsQueries, watched } = value
+  if (!isOptional(watched, isWatched)) return refuse('hello.watched must be four whole numbers')
   if (!isOptional(followsQueries, isBoolean)) return refuse('hello.followsQueries must be a boolean')
   if (!isOptional(takesGroups, isBoolean)) return refuse('hello.takesGroups must be a boolean')
   if (!isOptional(holdsInputs, isBoolean)) return refuse('hello.holdsInputs must be a boolean')
@@ -207,6 +210,7 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
     build,
     created,
     level,
+    watched,
   })
   return accept({ t: 'hello', protocol, game, schema, ...optional, ...page })
 }
@@ -266,13 +270,14 @@ const WELCOME: Checks<WelcomeMessage> = {
   epoch: optional(isEpochTriple),
   heard: optional(isCount),
   said: optional(isCount),
+  watched: optional(Array.isArray),
   standby: optional(isUrls),
   ahead: optional(isCount),
   created: optional(isPlainObject),
   holdsInputs: optional(isBoolean),
   physicsRevision: optional(isCount),
 }
-const GOT: Checks<GotMessage> = { heard: isCount }
+const GOT: Checks<GotMessage> = { heard: isCount, inherited: optional(isCount) }
 const PRIOR: Checks<PriorMessage> = {
   entries: (value): value is Uint8Array => value instanceof Uint8Array && value.length % PRIOR_ENTRY_BYTES === 0,
 }

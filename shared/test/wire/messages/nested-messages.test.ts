@@ -115,7 +115,12 @@ describe('a message with four levels of lists and records', () => {
 
 test('a damaged answer never throws: its request gets values that fit, fails, or waits on', async () => {
   const { answerCoding } = request(fields, fields)['#']
-  const room = { client: { snapshots: { newestTick: 2 ** 53 } }, send: () => {}, onClose: () => () => {} }
+  const room = {
+    client: { snapshots: { newestTick: 2 ** 53 } },
+    protocol: { outbox: { kept: undefined } },
+    send: () => {},
+    onClose: () => () => {},
+  }
   await fc.assert(
     fc.asyncProperty(values, damage, async (given, changes) => {
       let timeOut = () => {}

@@ -1,0 +1,91 @@
+/** The connection of one spectator, and how far it has come in its room's broadcasts. */
+import type { CloseReason } from '@tickmesh/shared'
+import type { Participant } from '../players/participant.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import type { BroadcastLog } from './broadcast-log.ts'
+
+/** What a spectator has who comes back over a new connection, perhaps from another shard. */
+export interface Watched {
+  /** How many of the game's messages it has got in all, and how many of those in this feed. */
+  readonly heard: number
+  readonly said: number
+  /** Its newest snapshot. */
+  readonly tick: number
+}
+
+interface Feed {
+  ignoredMessages: number
+  readonly replication: { requestFull(player: ServerPlayer, nowMs: number): void }
+  serverMs(): number
+  receiveAck(spectator: Spectator, bytes: Uint8Array): boolean
+}
+
+const MISSED: CloseReason = {
+  code: 'TOO_SLOW',
+  message: 'this room sends more messages than it can keep for your delay. Choose a shorter delay.',
+}
+
+export class Spectator implements Participant {
+  readonly player: ServerPlayer
+  readonly roomId: string
+  readonly delayTicks: number
+  /** Undefined for a new spectator. */
+  readonly watched: Watched | undefined
+  /** Sequence number of the next entry of the log that this spectator has to get. */
+  private nextEntry = 0
+  private readonly feed: Feed
+
+  constructor(feed: Feed, player: ServerPlayer, delayTicks: number, roomId: string, watched?: Watched) {
+    this.feed = feed
+    this.player = player
+    this.delayTicks = delayTicks
+    this.roomId = roomId
+    this.watched = watched
+  }
+
+  get ended(): boolean {
+    return !this.player.connection.isOpen
+  }
+
+  /** Call this after the welcome, which shows the room as it was before the entry `next`. `said` is the first message to send. */
+  begin(log: BroadcastLog, next: number, said: number): void {
+    for (const bytes of log.messagesBefore(next, said)) this.player.connection.send(bytes)
+    this.nextEntry = next
+  }
+
+  /** Sends what the room has sent up to the tick `seen`. */
+  receive(log: BroadcastLog, seen: number): void {
+    const { connection } = this.player
+    if (this.nextEntry < log.first) return connection.end(MISSED)
+    for (let bytes = log.at(this.nextEntry, seen); bytes !== undefined; bytes = log.at(++this.nextEntry, seen))
+      connection.send(bytes)
+  }
+
+  welcomeReceived(): void {}
+
+  serverMs(): number {
+    return this.feed.serverMs()
+  }
+
+  receiveInput(bytes: Uint8Array): boolean {
+    return !this.player.seated || this.feed.receiveAck(this, bytes)
+  }
+
+  /** Spectators only watch, so their messages are counted and ignored. */
+  receiveMessage(): boolean {
+    this.feed.ignoredMessages++
+    return true
+  }
+
+  requestFull(nowMs: number): void {
+    this.feed.replication.requestFull(this.player, nowMs)
+  }
+
+  end(reason: CloseReason): void {
+    this.player.connection.end(reason)
+  }
+
+  leave(): void {
+    this.player.connection.detach()
+  }
+}
