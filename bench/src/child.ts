@@ -1,17 +1,19 @@
-/**
- * Starts and controls a child process of a bench. The parent sends orders to the process and receives reports from it,
- * over IPC.
- */
-import { type ChildProcess, fork } from 'node:child_process'
-
-/** A message from a child process to its parent. `report` says which kind of message it is. */
-export interface Report {
-  readonly report: string
-}
+/** Starts and controls a child process of a bench. The child's end is `parent.ts`. */
+import { Worker } from '../../tickmesh/src/bench/workers.ts'
+import type { Functions } from '../../tickmesh/src/shards/calls.ts'
 
 export interface ChildExit {
   readonly code: number | null
   readonly signal: NodeJS.Signals | null
+}
+
+interface ChildOptions {
+  /** Keeps the child's output off the terminal, because a server under attack logs a lot. */
+  readonly isQuiet?: boolean
+  /** Further flags for Node. */
+  readonly flags?: readonly string[]
+  /** A program that starts Node, such as `nsenter`. */
+  readonly command?: readonly string[] | undefined
 }
 
 /** With this loader, a shard starts in half the time that tsx takes. */
@@ -20,125 +22,88 @@ const LOADER = new URL('../../scripts/load-sources.mjs', import.meta.url).href
 const FLAGS = ['--conditions=source', '--expose-gc', '--import', LOADER]
 /** A script that is JavaScript already runs without the loader, which takes memory. */
 const BUILT_FLAGS = ['--expose-gc']
+const START_TIMEOUT_MS = 120_000
 const ANSWER_TIMEOUT_MS = 30_000
 const STOP_TIMEOUT_MS = 8_000
-const MAX_LAST_WORDS = 2_000
 
-export class Child<Order extends object | string, Reports extends Report> {
+export class Child<Theirs extends Functions<Theirs>> extends Worker<Theirs & { stop(): void }> {
   exit: ChildExit | undefined
-  /** The last 2,000 characters that the child wrote to stderr. Empty unless the child was started with `quiet`. */
-  lastWords = ''
-  onReport: (report: Reports) => void = () => {}
-  readonly name: string
-  private readonly process: ChildProcess
-  private stopping = false
+  /** Resolves when the process has ended. */
+  readonly gone: Promise<void>
+  #isStopping = false
 
-  /**
-   * `setup` is passed to the child as JSON. `quiet` keeps the child's stderr off the terminal, because a server under
-   * attack logs a lot. `flags` are extra flags for Node. `command` is a program that starts Node, such as `nsenter`.
-   */
+  /** The child reads `setup` with `setupFromParent`. */
   constructor(
     name: string,
     script: URL,
     setup: object,
-    quiet = false,
-    flags: readonly string[] = [],
-    command: readonly string[] = [],
+    { isQuiet = false, flags = [], command = [] }: ChildOptions = {},
   ) {
-    this.name = name
     const [execPath = '', ...before] = [...command, process.execPath]
-    this.process = fork(script, [JSON.stringify(setup)], {
+    super(name, script, {
+      args: [JSON.stringify(setup)],
       execPath,
       execArgv: [...before, ...(script.pathname.endsWith('.js') ? BUILT_FLAGS : FLAGS), ...flags],
       env: { ...process.env, NODE_ENV: 'production' },
-      stdio: ['ignore', 'inherit', quiet ? 'pipe' : 'inherit', 'ipc'],
-      // Some reports contain megabytes of integers, for which JSON would be slow.
+      // Some answers contain megabytes of integers, for which JSON would be slow.
       serialization: 'advanced',
+      isQuiet,
+      patienceMs: ANSWER_TIMEOUT_MS,
     })
-    this.process.stderr?.on('data', (chunk: Buffer) => {
-      this.lastWords = (this.lastWords + chunk.toString('utf8')).slice(-MAX_LAST_WORDS)
-    })
-    this.process.on('message', (message) => this.onReport(message as Reports))
-    this.process.on('exit', (code, signal) => {
-      this.exit = { code, signal }
-    })
+    this.gone = new Promise((resolve) =>
+      this.process.once('exit', (code, signal) => {
+        this.exit = { code, signal }
+        resolve()
+      }),
+    )
   }
 
   /** True if the process ended although the parent did not stop it. */
   get crashed(): boolean {
-    return this.exit !== undefined && !this.stopping
+    return this.exit !== undefined && !this.#isStopping
   }
 
   get pid(): number {
     return this.process.pid ?? 0
   }
 
-  /** Sends SIGKILL, SIGSTOP or SIGCONT to the process. If SIGKILL ends the process, it does not count as crashed. */
+  /** `read` gets what the child sends unasked, with `reportToParent`. */
+  onReport<Report>(read: (report: Report) => void): void {
+    this.process.on('message', ({ report }: { report?: Report }) => report !== undefined && read(report))
+  }
+
+  /** If SIGKILL ends the process, it does not count as crashed. */
   signal(signal: NodeJS.Signals): void {
-    if (signal === 'SIGKILL') this.stopping = true
+    if (signal === 'SIGKILL') this.#isStopping = true
     this.process.kill(signal)
   }
 
-  /** Calls `run` when the process ends, or at once if it has already ended. */
-  onceGone(run: () => void): void {
-    if (this.exit === undefined) this.process.once('exit', run)
-    else run()
-  }
-
-  order(order: Order): void {
-    if (this.process.connected) this.process.send(order)
-  }
-
-  /**
-   * Sends the order and resolves with the next report of the given kind. Rejects if the process ends first, or does not
-   * answer in time.
-   */
-  ask<Kind extends Reports['report']>(
-    kind: Kind,
-    order?: Order,
-    timeoutMs = ANSWER_TIMEOUT_MS,
-  ): Promise<Extract<Reports, { report: Kind }>> {
-    return new Promise((resolve, reject) => {
-      const { process: child } = this
-      const done = () => {
-        clearTimeout(timeout)
-        child.off('message', onMessage)
-        child.off('exit', onExit)
-      }
-      const onMessage = (message: unknown) => {
-        const report = message as Reports
-        if (report.report !== kind) return
-        done()
-        resolve(report as Extract<Reports, { report: Kind }>)
-      }
-      const fail = (problem: string) => {
-        done()
-        reject(new Error(`the ${this.name} process ${problem}.`))
-      }
-      const onExit = () =>
-        fail(
-          `ended before it answered. Fix the error that it printed${this.lastWords === '' ? ' above' : `: ${this.lastWords}`}`,
-        )
-      const timeout = setTimeout(
-        () =>
-          fail(`sent no "${kind}" report within ${timeoutMs} ms. Look at what it printed, or try a less busy machine`),
-        timeoutMs,
-      )
-      child.on('message', onMessage)
-      child.on('exit', onExit)
-      if (this.exit !== undefined) onExit()
-      else if (order !== undefined) this.order(order)
-    })
-  }
-
   /** Asks the process to end and waits until it has. Kills it after 8 seconds. */
-  async stop(order: Order): Promise<void> {
-    this.stopping = this.exit === undefined
+  async stop(): Promise<void> {
     if (this.exit !== undefined) return
-    const exited = new Promise((resolve) => this.process.once('exit', resolve))
-    this.order(order)
-    const kill = setTimeout(() => this.process.kill('SIGKILL'), STOP_TIMEOUT_MS)
-    await exited
-    clearTimeout(kill)
+    this.#isStopping = true
+    await (this as Child<object>).ask('stop', undefined, STOP_TIMEOUT_MS).catch(this.end)
+    await this.gone
+  }
+}
+
+interface Listening {
+  address(): object
+}
+
+export type ServerChild<Theirs extends Functions<Theirs> & Listening> = Child<Theirs> & ReturnType<Theirs['address']>
+
+/** Starts a child with a server. Resolves when the server listens. The result also has the properties of its `address`. */
+export async function startServerChild<Theirs extends Functions<Theirs> & Listening>(
+  script: URL,
+  setup: object,
+  options?: ChildOptions,
+): Promise<ServerChild<Theirs>> {
+  const child = new Child<Listening>('server', script, setup, options)
+  try {
+    return Object.assign(child, await child.ask('address', undefined, START_TIMEOUT_MS)) as ServerChild<Theirs>
+  } catch (error) {
+    child.end()
+    throw error
   }
 }

@@ -7,7 +7,7 @@ import { type Comparison, compareResults, formatComparison } from '../../tickmes
 import type { LatencyResult } from '../../tickmesh/src/bench/latency-result.ts'
 import type { QualityResult } from '../../tickmesh/src/bench/quality-result.ts'
 import { readJson } from '../../tickmesh/src/bench/read-json.ts'
-import { option } from './figures.ts'
+import { option } from './options.ts'
 import { finish, heading, progress } from './report.ts'
 
 /**

@@ -20,25 +20,12 @@ export function sumEach<Name extends string>(all: readonly Readonly<Record<Name,
   return sums
 }
 
-/** Returns the value of `--name 12` or `--name=12`. */
-export function option(args: readonly string[], name: string): string | undefined {
-  const at = args.indexOf(`--${name}`)
-  if (at >= 0) return args[at + 1]
-  return args.find((arg) => arg.startsWith(`--${name}=`))?.slice(name.length + 3)
-}
-
-/** Returns the value of a numeric option. Throws if it is not a number from `least` to `most`. */
-export function numberOption(
-  args: readonly string[],
-  name: string,
-  fallback: number,
-  least: number,
-  most: number,
-): number {
-  const text = option(args, name)
-  if (text === undefined) return fallback
-  const value = Number(text)
-  if (!(value >= least && value <= most))
-    throw new Error(`--${name} is ${text}, but must be a number from ${least} to ${most}.`)
-  return value
+/** By how much each count has grown. */
+export function grown<Name extends string>(
+  before: Readonly<Record<Name, number>>,
+  after: Readonly<Record<Name, number>>,
+): Record<Name, number> {
+  const differences: Record<string, number> = {}
+  for (const name in after) differences[name] = after[name] - before[name]
+  return differences
 }

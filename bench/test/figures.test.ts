@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { median, medianRatio, numberOption, option, percentile, round } from '../src/figures.ts'
+import { median, medianRatio, percentile, round } from '../src/figures.ts'
+import { numberOption, option } from '../src/options.ts'
 import { shortName } from '../src/size/size.ts'
 import { charactersBySource, decodeVlq } from '../src/size/source-map.ts'
 

@@ -1,10 +1,10 @@
 /** Runs each part of the saves bench with real processes, at a small size. */
 import { expect, it } from 'vitest'
 import { findServer } from '../../scripts/servers.mjs'
-import { buildSavingServers } from '../src/load/build-servers.ts'
 import { measureCost } from '../src/saves/cost.ts'
 import { killServer, killShards } from '../src/saves/kills.ts'
 import { measureScale } from '../src/saves/scale.ts'
+import { buildSavingServers } from '../src/saves/single-server.ts'
 
 const built = await buildSavingServers()
 const SLOW = { timeout: 120_000 }

@@ -1,6 +1,8 @@
 /** The child process that runs the server of one other framework. It loads only the code of that framework. */
+
 import { answerOrders } from '../../src/load/measured-process.ts'
 import { TickMeter } from '../../src/load/tick-meter.ts'
+import { setupFromParent } from '../../src/parent.ts'
 import type { PeerSetup } from '../../src/peers/contenders.ts'
 
 const servers = {
@@ -9,7 +11,7 @@ const servers = {
   'socket-io': () => import('./socket-io-server.ts'),
 }
 
-const { kind, hz, statesHz = hz } = JSON.parse(process.argv[2] ?? '{}') as PeerSetup
+const { kind, hz, statesHz = hz } = setupFromParent<PeerSetup>()
 const meter = new TickMeter(1000 / hz)
 const { start } = await servers[kind]()
 answerOrders(await start(hz, meter, statesHz), meter)

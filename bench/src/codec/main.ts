@@ -2,7 +2,7 @@
  * `npm run bench -- codec [--json] [--seconds 30]` measures how many bytes the snapshots of 100 players and their
  * inputs take, and compares this with msgpack and hand-written Float32 deltas.
  */
-import { numberOption } from '../figures.ts'
+import { numberOption } from '../options.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import { makeArena, PLAYERS, SNAPSHOT_RATE, TICK_RATE, type Variant } from './arena-game.ts'
 import { Learning } from './learning.ts'

@@ -1,7 +1,8 @@
 /** `npm run bench -- cores`: what `tickmesh start --shards 2` costs, and what its players notice of kills and a release. */
 import { loadavg } from 'node:os'
 import { PackedPackage } from '../../../tickmesh/test/package/packed-package.ts'
-import { numberOption, option, round } from '../figures.ts'
+import { round } from '../figures.ts'
+import { listOption, numberOption, option } from '../options.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import { type CpuPlan, compareCpu } from './cpu.ts'
 import { type FaultPlan, playThroughFaults } from './faults.ts'
@@ -10,8 +11,8 @@ import { STARTERS, StarterGame, type StarterName } from './starter-game.ts'
 const GOALS = { cpuRatio: 1.25, pauseMs: 400 }
 
 export async function run(args: readonly string[]): Promise<void> {
-  const starters = chosen(args, 'starters', Object.keys(STARTERS) as StarterName[])
-  const parts = chosen(args, 'only', ['cpu', 'faults'])
+  const starters = listOption(args, 'starters', Object.keys(STARTERS) as StarterName[])
+  const parts = listOption(args, 'only', ['cpu', 'faults'])
   const plan = {
     players: numberOption(args, 'players', 36, 1, 2_000),
     seconds: numberOption(args, 'seconds', 10, 1, 600),
@@ -67,11 +68,4 @@ async function showFaults(game: StarterGame, plan: FaultPlan) {
   for (const reason of reasons) progress(reason)
   if (Object.values(wrong).some((count) => count > 0)) process.exitCode = 1
   return faults
-}
-
-function chosen<Name extends string>(args: readonly string[], name: string, all: readonly Name[]): Name[] {
-  const given: readonly string[] = option(args, name)?.split(',') ?? all
-  const known = all.filter((one) => given.includes(one))
-  if (known.length < given.length) throw new Error(`--${name} is ${given}, but must be some of ${all}.`)
-  return known
 }

@@ -6,7 +6,8 @@
  */
 import { ALL_OF_LIFEGUARD, LAN_TIMES, type Lifeguard, NO_LIFEGUARD } from '@tickmesh/server/cluster'
 import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
-import { numberOption, round } from '../figures.ts'
+import { round } from '../figures.ts'
+import { numberOption } from '../options.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import { MEMBERSHIP_STEPS, type MembershipResult, measureMembership, type Spread } from './membership.ts'
 import { type LossyHours, measureFalseRemovals, measureSilentMachine, type RemovalTimes } from './membership-cluster.ts'

@@ -1,4 +1,5 @@
 /** Lets an attacker take part in the game: it joins, and sends input messages that are valid or wrong in one way. */
+
 import {
   ByteReader,
   ByteWriter,
@@ -11,10 +12,9 @@ import {
   InputCodec,
   type InputMessageHead,
   InputRing,
-  PROTOCOL_VERSION,
-  packControl,
   SNAPSHOT,
 } from '@tickmesh/shared/internal'
+import { helloOf } from '../load/player.ts'
 import { attackedGame } from './attacked-game.ts'
 
 export interface InputTricks {
@@ -32,13 +32,7 @@ const LEAD_TICKS = 3
 const codec = new InputCodec(attackedGame)
 
 export function helloBytes(more: object = {}): Uint8Array {
-  return packControl({
-    t: 'hello',
-    protocol: PROTOCOL_VERSION,
-    game: attackedGame.id,
-    schema: attackedGame.schemaHash >>> 0,
-    ...more,
-  })
+  return helloOf(attackedGame, more)
 }
 
 export class AttackPlayer {

@@ -2,33 +2,32 @@
  * The child process that runs the attackers. It has the lowest priority. Otherwise the attackers would slow the server
  * down just by using the CPU.
  */
+
 import { constants, setPriority } from 'node:os'
+import { stopwatch } from '../cpu-time.ts'
+import { answerParent, setupFromParent } from '../parent.ts'
 import { AttackRunPlayers } from './attack-run-players.ts'
 import { attackNamed } from './attacks.ts'
-import type { AttackerReport, AttackerSetup, Order } from './messages.ts'
+import type { AttackerSetup } from './messages.ts'
 
-const setup = JSON.parse(process.argv[2] ?? '{}') as AttackerSetup
+const setup = setupFromParent<AttackerSetup>()
 setPriority(constants.priority.PRIORITY_LOW)
 const { port, path, intensity, seed } = setup
 const crew = new AttackRunPlayers({ port, path }, setup.attacks.map(attackNamed), intensity, seed)
-let cpu = process.cpuUsage()
-let startedMs = performance.now()
+let spent = stopwatch()
 
-function report(report: AttackerReport): void {
-  process.send?.(report)
-}
-
-process.on('message', ({ order }: Order) => {
-  if (order === 'start') {
-    cpu = process.cpuUsage()
-    startedMs = performance.now()
+const calls = answerParent({
+  start() {
+    spent = stopwatch()
     crew.fight()
-  } else if (order === 'rest') {
-    const { user, system } = process.cpuUsage(cpu)
-    const wallMs = performance.now() - startedMs
-    void crew.rest().then(() => report({ report: 'resting', cpuMicros: user + system, wallMs }))
-  } else if (order === 'tell') report({ report: 'outcomes', outcomes: crew.outcomes })
-  else process.exit(0)
+  },
+  /** Ends the attack, and returns what it has cost this process. */
+  async rest() {
+    const measured = spent()
+    await crew.rest()
+    return measured
+  },
+  outcomes: () => crew.outcomes,
 })
-process.on('disconnect', () => process.exit(0))
-report({ report: 'ready' })
+
+export type Attackers = typeof calls

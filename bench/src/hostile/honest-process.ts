@@ -2,23 +2,21 @@
  * The child process that runs the honest players: bots that use the client SDK, all in one room. It reports how much
  * they notice of the attacks.
  */
-import { join, type Room } from '@tickmesh/client'
-import { pilot } from '../lab/pilot.ts'
-import { type AttackedGame, attackedGame, HONEST_ROOM } from './attacked-game.ts'
-import type { HonestFigures, HonestReport, HonestSetup, Order } from './messages.ts'
 
-const setup = JSON.parse(process.argv[2] ?? '{}') as HonestSetup
+import { join, type Room } from '@tickmesh/client'
+import { stopwatch } from '../cpu-time.ts'
+import { grown } from '../figures.ts'
+import { pilot } from '../lab/pilot.ts'
+import { answerParent, setupFromParent } from '../parent.ts'
+import { type AttackedGame, attackedGame, HONEST_ROOM } from './attacked-game.ts'
+import type { HonestFigures, HonestSetup } from './messages.ts'
+
+const setup = setupFromParent<HonestSetup>()
 const rooms: Room<AttackedGame>[] = []
 const reasons: string[] = []
 let disconnects = 0
-let leaving = false
 let before = sums()
-let cpu = process.cpuUsage()
-let startedMs = performance.now()
-
-function report(report: HonestReport): void {
-  process.send?.(report)
-}
+let spent = stopwatch()
 
 async function joinOne(index: number): Promise<void> {
   const { sample } = pilot(setup.seed + index, { fire: 0.02, rocket: 0.005 })
@@ -26,16 +24,10 @@ async function joinOne(index: number): Promise<void> {
   rooms.push(room)
   // Every lost connection counts, even if the player can reconnect.
   room.onClose(({ code, message }) => lost(`${code}: ${message}`))
-  if ('onConnection' in room && typeof room.onConnection === 'function') {
-    room.onConnection((state: unknown) => {
-      const text = JSON.stringify(state)
-      if (/reconnecting/.test(text)) lost(text)
-    })
-  }
+  room.onConnection((connection) => connection.state === 'reconnecting' && lost(JSON.stringify(connection)))
 }
 
 function lost(why: string): void {
-  if (leaving) return
   disconnects++
   if (reasons.length < 10) reasons.push(why)
 }
@@ -53,39 +45,20 @@ function sums() {
 }
 
 function figures(): HonestFigures {
-  const now = sums()
-  const { user, system } = process.cpuUsage(cpu)
-  return {
-    connected: rooms.filter(({ open }) => open).length,
-    disconnects,
-    reasons,
-    inputs: now.inputs - before.inputs,
-    lateInputs: now.lateInputs - before.lateInputs,
-    drawnFrames: now.drawnFrames - before.drawnFrames,
-    starvedFrames: now.starvedFrames - before.starvedFrames,
-    stalls: now.stalls - before.stalls,
-    cpuMicros: user + system,
-    wallMs: performance.now() - startedMs,
-  }
+  const connected = rooms.filter(({ open }) => open).length
+  return { connected, disconnects, reasons, ...grown(before, sums()), ...spent() }
 }
 
-process.on('message', ({ order }: Order) => {
-  if (order === 'start') {
-    before = sums()
-    cpu = process.cpuUsage()
-    startedMs = performance.now()
-  } else if (order === 'tell') report({ report: 'figures', figures: figures() })
-  else if (order === 'stop') {
-    leaving = true
-    void Promise.all(rooms.map((room) => room.leave())).finally(() => process.exit(0))
-  }
-})
-process.on('disconnect', () => process.exit(0))
+function start(): void {
+  before = sums()
+  spent = stopwatch()
+}
 
-try {
-  // Players join one after another, because no real server sees twenty joins from one address at once.
+/** Players join one after another, because no real server sees twenty joins from one address at once. */
+async function joinAll(): Promise<void> {
   for (let index = 0; index < setup.players; index++) await joinOne(index)
-  report({ report: 'joined' })
-} catch (error) {
-  report({ report: 'failed', problem: error instanceof Error ? error.message : String(error) })
 }
+
+const calls = answerParent({ joinAll, start, figures }, () => Promise.all(rooms.map((room) => room.leave())))
+
+export type HonestPlayers = typeof calls

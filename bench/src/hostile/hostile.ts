@@ -11,14 +11,14 @@
  */
 import { availableParallelism } from 'node:os'
 import { styleText } from 'node:util'
-import { numberOption, option, sum } from '../figures.ts'
+import { sum } from '../figures.ts'
+import { choiceOption, numberOption, option } from '../options.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import type { AttackOutcome } from './attack-tally.ts'
 import { HONEST_PLAYERS } from './attacked-game.ts'
 import { attackNamed, attacks } from './attacks.ts'
 import { type AttackRunPlan, type AttackRunResult, runAttack } from './run-attack.ts'
 import { type Ratio, stretchPlan } from './stretches.ts'
-import { transportOption } from './transport-option.ts'
 
 /** `risePoints`: by how many percentage points the shares of late inputs and of starved frames may rise. */
 const TARGETS = { crashes: 0, risePoints: 0.5, honestDisconnects: 0, rssGrowthMb: 50 } as const
@@ -39,7 +39,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const named = option(args, 'attacks')?.split(',') ?? attacks.map(({ name }) => name)
   for (const name of named) attackNamed(name)
   const plan: AttackRunPlan = {
-    transport: transportOption(args),
+    transport: choiceOption(args, 'transport', ['auto', 'ws', 'uWebSockets.js']),
     webrtc: !args.includes('--no-webrtc'),
     attacks: named,
     players: HONEST_PLAYERS,

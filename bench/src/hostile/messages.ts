@@ -1,13 +1,5 @@
-/** Messages between the attack run and its child processes, over IPC. */
+/** What the attack run and its child processes agree on. */
 import type { ServeOptions } from '@tickmesh/server'
-import type { AttackOutcome } from './attack-tally.ts'
-
-export type Order =
-  | { readonly order: 'start' }
-  | { readonly order: 'tell' }
-  | { readonly order: 'rest' }
-  | { readonly order: 'sweep' }
-  | { readonly order: 'stop' }
 
 export type Transport = NonNullable<ServeOptions['transport']>
 
@@ -22,7 +14,7 @@ export interface ServerSetup {
 }
 
 /**
- * What the server measured since the last `start` message. Memory, rooms and connections are the current values.
+ * What the server measured since the last `start`. Memory, rooms and connections are the current values.
  * Dropped peers, log lines and errors are counted since the server started.
  */
 export interface ServerFigures {
@@ -49,12 +41,6 @@ export interface ServerFigures {
   readonly firstErrors: readonly string[]
 }
 
-export type ServerReport =
-  | { readonly report: 'listening'; readonly port: number; readonly path: string; readonly transport: string }
-  | { readonly report: 'started' }
-  | { readonly report: 'figures'; readonly figures: ServerFigures }
-  | { readonly report: 'uncaught'; readonly problem: string }
-
 export interface HonestSetup {
   readonly url: string
   readonly seed: number
@@ -66,7 +52,7 @@ export interface HonestFigures {
   readonly disconnects: number
   readonly reasons: readonly string[]
   /**
-   * The ticks that the players have played since the order 'start'. Each has an input that can be late, also if several
+   * The ticks that the players have played since `start`. Each has an input that can be late, also if several
    * share a message. Clients leave out unchanged inputs, but these players turn their aim all the time.
    */
   readonly inputs: number
@@ -77,11 +63,6 @@ export interface HonestFigures {
   readonly cpuMicros: number
   readonly wallMs: number
 }
-
-export type HonestReport =
-  | { readonly report: 'joined' }
-  | { readonly report: 'failed'; readonly problem: string }
-  | { readonly report: 'figures'; readonly figures: HonestFigures }
 
 /** The most that all attackers together may send per second. */
 export interface Intensity {
@@ -97,8 +78,3 @@ export interface AttackerSetup {
   readonly attacks: readonly string[]
   readonly intensity: Intensity
 }
-
-export type AttackerReport =
-  | { readonly report: 'ready' }
-  | { readonly report: 'resting'; readonly cpuMicros: number; readonly wallMs: number }
-  | { readonly report: 'outcomes'; readonly outcomes: readonly AttackOutcome[] }

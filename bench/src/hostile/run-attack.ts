@@ -3,20 +3,15 @@
  * in separate processes. All of them are stopped at the end, even after an error.
  */
 import { setTimeout as wait } from 'node:timers/promises'
-import { Child } from '../child.ts'
+import { Child, startServerChild } from '../child.ts'
+import type { Spent } from '../cpu-time.ts'
 import { round } from '../figures.ts'
-import { buildAttackedServer } from '../load/build-servers.ts'
+import { builtServer } from '../load/build-servers.ts'
 import type { AttackOutcome } from './attack-tally.ts'
-import type {
-  AttackerReport,
-  HonestReport,
-  Intensity,
-  Order,
-  ServerFigures,
-  ServerReport,
-  ServerSetup,
-  Transport,
-} from './messages.ts'
+import type { Attackers } from './attacker-process.ts'
+import type { HonestPlayers } from './honest-process.ts'
+import type { Intensity, ServerFigures, ServerSetup, Transport } from './messages.ts'
+import type { AttackedServer } from './server-process.ts'
 import { spareCoreFor } from './spare-core.ts'
 import {
   cpuShare,
@@ -107,42 +102,27 @@ const SWEPT_SETTLE_MS = 400
  */
 const SERVER_FLAGS = ['--min-semi-space-size=16']
 
-type ServerChild = Child<Order, ServerReport>
-type HonestChild = Child<Order, HonestReport>
-type AttackerChild = Child<Order, AttackerReport>
-
 export async function runAttack(plan: AttackRunPlan): Promise<AttackRunResult> {
-  const server: ServerChild = new Child(
-    'server',
-    new URL('server-process.js', await buildAttackedServer()),
-    { transport: plan.transport, webrtc: plan.webrtc, fault: plan.fault },
-    true,
-    SERVER_FLAGS,
-  )
-  const children: { stop(order: Order): Promise<void> }[] = [server]
+  const { webrtc, fault, seed, players, attacks, intensity } = plan
+  const setup = { transport: plan.transport, webrtc, fault }
+  const options = { isQuiet: true, flags: SERVER_FLAGS }
+  const server = await startServerChild<AttackedServer>(await builtServer('hostile'), setup, options)
+  const { port, path, transport } = server
+  const honest = new Child<HonestPlayers>('honest', new URL('./honest-process.ts', import.meta.url), {
+    url: `ws://127.0.0.1:${port}${path}`,
+    seed,
+    players,
+  })
+  const attackers = new Child<Attackers>('attacker', new URL('./attacker-process.ts', import.meta.url), {
+    port,
+    path,
+    seed,
+    attacks,
+    intensity,
+  })
   const run = new AttackRun(plan, server)
   try {
-    const { port, path, transport } = await server.ask('listening')
-    const url = `ws://127.0.0.1:${port}${path}`
-    const honest: HonestChild = new Child('honest', new URL('./honest-process.ts', import.meta.url), {
-      url,
-      seed: plan.seed,
-      players: plan.players,
-    })
-    children.unshift(honest)
-    const attackers: AttackerChild = new Child('attacker', new URL('./attacker-process.ts', import.meta.url), {
-      port,
-      path,
-      seed: plan.seed,
-      attacks: plan.attacks,
-      intensity: plan.intensity,
-    })
-    children.unshift(attackers)
-    await Promise.race([
-      honest.ask('joined'),
-      failure(honest),
-      attackers.ask('ready').then(() => new Promise(() => {})),
-    ])
+    await Promise.all([honest.ask('joinAll'), attackers.ask('outcomes')])
     await run.run(honest, attackers)
     return run.result(transport)
   } catch (error) {
@@ -150,51 +130,44 @@ export async function runAttack(plan: AttackRunPlan): Promise<AttackRunResult> {
     if (!server.crashed || !run.began) throw error
     return run.result(plan.transport)
   } finally {
-    for (const child of children) await child.stop({ order: 'stop' })
+    for (const child of [attackers, honest, server]) await child.stop()
   }
-}
-
-async function failure(honest: HonestChild): Promise<never> {
-  const { problem } = await honest.ask('failed', undefined, 60_000)
-  throw new Error(`the honest players could not join, so the attack run was stopped: ${problem}`)
 }
 
 class AttackRun {
   private readonly plan: AttackRunPlan
-  private readonly server: ServerChild
+  private readonly server: Child<AttackedServer>
   private readonly calm: Stretch[] = []
   private readonly attack: Stretch[] = []
-  private readonly spent: { cpuMicros: number; wallMs: number }[] = []
+  private readonly spent: Spent[] = []
   private readonly problems: string[] = []
   private outcomes: readonly AttackOutcome[] = []
   private hasOwnCore = false
   private before: ServerFigures | undefined
   private after: ServerFigures | undefined
 
-  constructor(plan: AttackRunPlan, server: ServerChild) {
+  constructor(plan: AttackRunPlan, server: Child<AttackedServer>) {
     this.plan = plan
     this.server = server
-    server.onReport = (report) => {
-      if (report.report === 'uncaught') this.problems.push(report.problem)
-    }
+    server.onReport(({ problem }: { problem: string }) => this.problems.push(problem))
   }
 
   get began(): boolean {
     return this.before !== undefined
   }
 
-  async run(honest: HonestChild, attackers: AttackerChild): Promise<void> {
+  async run(honest: Child<HonestPlayers>, attackers: Child<Attackers>): Promise<void> {
     const { plan, server } = this
     const { lengthsMs } = plan.stretches
     plan.onStage?.('warm-up')
-    this.before = (await server.ask('figures', { order: 'tell' })).figures
+    this.before = await server.ask('figures')
     await wait(plan.warmUpMs)
-    this.before = (await server.ask('figures', { order: 'tell' })).figures
+    this.before = await server.ask('figures')
     if (plan.rehearsalMs > 0) {
       plan.onStage?.('rehearsal')
-      attackers.order({ order: 'start' })
+      await attackers.ask('start')
       await wait(plan.rehearsalMs)
-      await attackers.ask('resting', { order: 'rest' })
+      await attackers.ask('rest')
       await this.atRest()
     }
     // Only now, because the rehearsal has started more threads.
@@ -202,10 +175,10 @@ class AttackRun {
     for (const [n, lengthMs] of lengthsMs.entries()) {
       plan.onStage?.(`calm phase and attack ${n + 1} of ${lengthsMs.length}`)
       this.calm.push(await this.measure(honest, lengthMs))
-      attackers.order({ order: 'start' })
+      await attackers.ask('start')
       this.attack.push(await this.measure(honest, lengthMs))
-      this.spent.push(await attackers.ask('resting', { order: 'rest' }))
-      this.outcomes = (await attackers.ask('outcomes', { order: 'tell' })).outcomes
+      this.spent.push(await attackers.ask('rest'))
+      this.outcomes = await attackers.ask('outcomes')
       await this.atRest()
     }
     this.after = await this.atRest()
@@ -215,19 +188,18 @@ class AttackRun {
     const { restMs, sweeps } = this.plan
     const untilMs = performance.now() + restMs
     for (;;) {
-      if (sweeps) this.server.order({ order: 'sweep' })
+      if (sweeps) await this.server.ask('sweep')
       await wait(Math.min(sweeps ? SWEPT_SETTLE_MS : SETTLE_MS, restMs))
-      const { figures } = await this.server.ask('figures', { order: 'tell' })
+      const figures = await this.server.ask('figures')
       if (figures.rooms <= 1 || performance.now() > untilMs) return figures
     }
   }
 
-  private async measure(honest: HonestChild, ms: number): Promise<Stretch> {
-    await this.server.ask('started', { order: 'start' })
-    honest.order({ order: 'start' })
+  private async measure(honest: Child<HonestPlayers>, ms: number): Promise<Stretch> {
+    await this.server.ask('start')
+    await honest.ask('start')
     await wait(ms)
-    const { figures } = await this.server.ask('figures', { order: 'tell' })
-    return { server: figures, honest: (await honest.ask('figures', { order: 'tell' })).figures }
+    return { server: await this.server.ask('figures'), honest: await honest.ask('figures') }
   }
 
   result(transport: string): AttackRunResult {

@@ -2,28 +2,26 @@
  * The child process with the server that is attacked. The server has the default limits. The process reports uncaught
  * errors and continues, so that it finds later ones too.
  */
+import { setTimeout as wait } from 'node:timers/promises'
 import { DEFAULT_LIMITS, type LogLine, serve } from '@tickmesh/server'
+import { stopwatch } from '../cpu-time.ts'
 import { round } from '../figures.ts'
+import { answerParent, reportToParent, setupFromParent } from '../parent.ts'
 import { attackedGame, attackedRules, HONEST_ROOM } from './attacked-game.ts'
 import { CoreWait } from './core-wait.ts'
-import type { Order, ServerFigures, ServerReport, ServerSetup } from './messages.ts'
+import type { ServerFigures, ServerSetup } from './messages.ts'
 
 const MAX_ERRORS_KEPT = 5
 const FAULT_AFTER_MS = 100
 
-const setup = JSON.parse(process.argv[2] ?? '{}') as ServerSetup
+const setup = setupFromParent<ServerSetup>()
 const errors: string[] = []
 let latenessMs: number[] = []
 let ownLatenessMs: number[] = []
 let logLines = 0
 let errorCount = 0
 let planted = false
-let cpu = process.cpuUsage()
-let startedMs = performance.now()
-
-function report(report: ServerReport): void {
-  process.send?.(report)
-}
+let spent = stopwatch()
 
 /** Writes warnings and errors to stderr. A real server does that, too, and the time that it takes must be measured. */
 function log(line: LogLine): void {
@@ -40,7 +38,7 @@ function noteError(text: string): void {
 
 function onUncaught(error: unknown): void {
   const problem = error instanceof Error ? (error.stack ?? error.message) : String(error)
-  report({ report: 'uncaught', problem: problem.slice(0, 1000) })
+  reportToParent({ problem: problem.slice(0, 1000) })
 }
 
 process.on('uncaughtException', onUncaught)
@@ -71,8 +69,7 @@ const server = await serve(attackedGame, rules, {
 })
 
 function figures(): ServerFigures {
-  const wallMs = performance.now() - startedMs
-  const { user, system } = process.cpuUsage(cpu)
+  const measured = spent()
   const { stats } = server
   globalThis.gc?.()
   const { rss, heapUsed } = process.memoryUsage()
@@ -81,8 +78,7 @@ function figures(): ServerFigures {
     honestOwnLatenessMs: ownLatenessMs,
     tickLatenessP99Ms: round(stats.tickLatenessP99Ms, 3),
     ticks: stats.ticks,
-    wallMs,
-    cpuMicros: user + system,
+    ...measured,
     rssMb: round(rss / 1e6, 1),
     heapMb: round(heapUsed / 1e6, 1),
     rooms: stats.rooms,
@@ -94,19 +90,16 @@ function figures(): ServerFigures {
   }
 }
 
-function start(): void {
+async function start(): Promise<void> {
   globalThis.gc?.()
   // The garbage collection above makes ticks late. So the measurement starts a moment later.
-  setTimeout(() => {
-    server.resetLateness()
-    latenessMs = []
-    ownLatenessMs = []
-    cpu = process.cpuUsage()
-    startedMs = performance.now()
-    report({ report: 'started' })
-    if (!planted && setup.fault !== undefined) setTimeout(() => plant(setup.fault), FAULT_AFTER_MS)
-    planted = true
-  }, 100)
+  await wait(100)
+  server.resetLateness()
+  latenessMs = []
+  ownLatenessMs = []
+  spent = stopwatch()
+  if (!planted && setup.fault !== undefined) setTimeout(() => plant(setup.fault), FAULT_AFTER_MS)
+  planted = true
 }
 
 /** Removes what the attackers have left behind: their rooms, and their seats among the honest players. */
@@ -126,12 +119,7 @@ function plant(fault: ServerSetup['fault']): void {
   }
 }
 
-process.on('message', ({ order }: Order) => {
-  if (order === 'start') start()
-  else if (order === 'tell') report({ report: 'figures', figures: figures() })
-  else if (order === 'sweep') sweep()
-  else if (order === 'stop') void server.close().finally(() => process.exit(0))
-})
-process.on('disconnect', () => process.exit(0))
-const { port, url, transport } = server
-report({ report: 'listening', port, path: new URL(url).pathname, transport })
+const address = () => ({ port: server.port, path: new URL(server.url).pathname, transport: server.transport })
+const calls = answerParent({ address, start, figures, sweep }, () => server.close())
+
+export type AttackedServer = typeof calls

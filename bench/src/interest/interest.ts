@@ -20,15 +20,20 @@
 import { cpus } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
 import { SnapshotDecoder } from '@tickmesh/shared/internal'
-import { mean, numberOption, option, percentile, round } from '../figures.ts'
+import { type ServerChild, startServerChild } from '../child.ts'
+import { type Spent, stopwatch } from '../cpu-time.ts'
+import { mean, percentile, round } from '../figures.ts'
+import { builtServer } from '../load/build-servers.ts'
+import { TickmeshWire } from '../load/player.ts'
+import { Swarm } from '../load/swarm.ts'
+import { choiceOption, numberOption } from '../options.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
-import { ForkedServer } from './forked-server.ts'
 import { FrameSample } from './frame-sample.ts'
 import { makeInterestGame, SNAPSHOT_RATE, TICK_RATE, VIEW_RADIUS } from './interest-game.ts'
-import { LightPlayer, LightWire } from './light-player.ts'
-import type { ServerFigures, ServerPlan, Truth } from './messages.ts'
+import { LightPlayer, VIEW_DELAY_MS } from './light-player.ts'
+import type { ServerPlan, Truth } from './messages.ts'
+import type { InterestServer } from './server-process.ts'
 import { indexTruth, type Staleness, StalenessMeter } from './staleness.ts'
-import { Swarm } from './swarm.ts'
 
 interface Plan extends ServerPlan {
   readonly seconds: number
@@ -54,26 +59,26 @@ const UNJUDGED_TICKS = TICK_RATE
 const TRUTH_SECONDS = 30
 /** For comparison, the bench also measures a room that sends all entities to all players, for at most 5 s. */
 const PEER_SECONDS = 5
+const JOINING_AT_ONCE = 10
 
 const GOALS = { bytesPerClientPerSecond: 4000, cpu: 0.25, worstStalenessMs: 200 }
 
 function planOf(args: readonly string[]): Plan {
-  const transport = option(args, 'transport') ?? 'ws'
-  if (transport !== 'ws' && transport !== 'uWebSockets.js')
-    throw new Error(`--transport is ${transport}, but must be ws or uWebSockets.js.`)
   const seconds = numberOption(args, 'seconds', 20, 1, 120)
   const players = numberOption(args, 'players', 200, 1, 1000)
   return {
     entities: numberOption(args, 'entities', 1000, players, 10_000),
     players,
     interest: !args.includes('--no-interest'),
-    transport,
+    transport: choiceOption(args, 'transport', ['ws', 'uWebSockets.js']),
     truthSeconds: Math.min(seconds, TRUTH_SECONDS) + 2,
     seconds,
     sampled: numberOption(args, 'sample', 8, 0, players),
     profile: args.includes('--cpu-prof'),
   }
 }
+
+type ServerFigures = ReturnType<InterestServer['figures']>
 
 interface Measured {
   readonly figures: ServerFigures
@@ -86,40 +91,43 @@ interface Measured {
   readonly truth: Truth
 }
 
-async function measure(server: ForkedServer, plan: Plan): Promise<Measured> {
+async function measure(server: ServerChild<InterestServer>, plan: Plan): Promise<Measured> {
   const game = makeInterestGame(plan)
-  const wire = new LightWire(game)
+  const wire = new TickmeshWire(game, VIEW_DELAY_MS)
   const decoder = new SnapshotDecoder(game)
   const samples = Array.from({ length: plan.sampled }, () => new FrameSample(game, decoder))
-  const swarm = new Swarm(TICK_RATE)
+  const swarm = new Swarm<LightPlayer>(TICK_RATE)
   try {
-    await swarm.join(plan.players, (index) => new LightPlayer(wire, server.port, index + 1, samples[index]))
+    await swarm.join(
+      plan.players,
+      JOINING_AT_ONCE,
+      (index) => new LightPlayer(wire, server.port, index + 1, samples[index]),
+    )
     await wait(Math.min(WARM_UP_MS, plan.seconds * 500))
-    server.startMeasuring()
+    await server.ask('start')
     await wait(200)
-    const before = swarm.players.map(({ bytesIn, frames, inputs }) => ({ bytesIn, frames, inputs }))
+    const before = swarm.players.map(({ bytesIn, states, inputs }) => ({ bytesIn, states, inputs }))
     for (const sample of samples) sample.keep = true
-    const cpu = process.cpuUsage()
     const busyBefore = busyMs()
-    const startMs = performance.now()
+    const spent = stopwatch()
     await wait(plan.seconds * 1000)
-    const seconds = (performance.now() - startMs) / 1000
-    const { user, system } = process.cpuUsage(cpu)
+    const load = spent()
+    const seconds = load.wallMs / 1000
     const busyCores = (busyMs() - busyBefore) / 1000 / seconds
-    const figures = await server.figures()
+    const figures = await server.ask('figures')
     for (const sample of samples) sample.keep = false
     swarm.throwFailure()
-    const since = (what: 'bytesIn' | 'frames' | 'inputs') =>
+    const since = (what: 'bytesIn' | 'states' | 'inputs') =>
       swarm.players.map((player, index) => (player[what] - (before[index]?.[what] ?? 0)) / seconds)
     return {
       figures,
       bytesPerSecond: since('bytesIn'),
-      framesPerSecond: since('frames'),
+      framesPerSecond: since('states'),
       inputsShare: mean(since('inputs')) / TICK_RATE,
-      loadCpu: (user + system) / 1e6 / seconds,
-      othersCpu: Math.max(0, busyCores - (user + system) / 1e6 / seconds - cores(figures)),
+      loadCpu: cores(load),
+      othersCpu: Math.max(0, busyCores - cores(load) - cores(figures)),
       samples,
-      truth: await server.truth(),
+      truth: await server.ask('truth'),
     }
   } finally {
     swarm.end()
@@ -131,7 +139,7 @@ function busyMs(): number {
   return cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0)
 }
 
-function cores({ cpuMicros, wallMs }: ServerFigures): number {
+function cores({ cpuMicros, wallMs }: Spent): number {
   return cpuMicros / 1000 / wallMs
 }
 
@@ -146,7 +154,8 @@ function disturbance(measured: Measured): string | null {
 }
 
 async function measureAlone(plan: Plan): Promise<Measured> {
-  const server = await ForkedServer.start(plan, plan.profile ? ['--cpu-prof', '--cpu-prof-interval', '500'] : [])
+  const flags = plan.profile ? ['--cpu-prof', '--cpu-prof-interval', '500'] : []
+  const server = await startServerChild<InterestServer>(await builtServer('interest'), plan, { flags })
   try {
     return await measure(server, plan)
   } finally {

@@ -5,59 +5,31 @@
  */
 import {
   ByteReader,
-  ByteWriter,
   CONTROL,
-  type CompiledGame,
   createFrameHead,
-  createInputHead,
   decodeControl,
   decodeFrameHead,
   INPUT,
-  InputCodec,
   InputRing,
   MAX_GROUP_TICKS,
-  PROTOCOL_VERSION,
-  packControl,
   SNAPSHOT,
 } from '@tickmesh/shared/internal'
-import { Hand } from '../load/player.ts'
-import { RawSocket } from '../load/raw-socket.ts'
+import { Hand, helloOf, RawPlayer, type TickmeshWire } from '../load/player.ts'
 import type { FrameSample } from './frame-sample.ts'
 
 /** Players send each input for a tick that is at least this far ahead of the server, so that it arrives in time. */
 const LEAD_TICKS = 3
 const SLACK_TICKS = 2
-const VIEW_DELAY_MS = 75
+export const VIEW_DELAY_MS = 75
 
-/** Codecs and buffers that all players of a game share. */
-export class LightWire {
-  readonly game: CompiledGame
-  readonly inputs: InputCodec
-  readonly inputHead
-  readonly frameHead = createFrameHead()
-  readonly reader = new ByteReader()
-  readonly writer = new ByteWriter()
-  readonly bytes = new Uint8Array(125)
+const frameHead = createFrameHead()
+const reader = new ByteReader()
 
-  constructor(game: CompiledGame) {
-    this.game = game
-    this.inputs = new InputCodec(game)
-    this.inputHead = createInputHead(game)
-    this.inputHead.interpolationDelayMs = VIEW_DELAY_MS
-  }
-}
-
-export class LightPlayer {
-  playing = false
+export class LightPlayer extends RawPlayer {
   seat = 0
-  frames = 0
-  bytesIn = 0
   inputs = 0
-  failure: string | undefined
-  private readonly wire: LightWire
-  private readonly socket: RawSocket
+  private readonly wire: TickmeshWire
   private readonly ring: InputRing
-  private readonly hand: Hand
   private readonly sample: FrameSample | undefined
   private ackTick = -1
   private ackAtMs = 0
@@ -65,22 +37,13 @@ export class LightPlayer {
   private sentTick = -1
   private groupTicks = 1
 
-  constructor(wire: LightWire, port: number, seed: number, sample?: FrameSample) {
-    const { game } = wire
+  constructor(wire: TickmeshWire, port: number, seed: number, sample?: FrameSample) {
+    // Its aim changes in each tick, so the real client would leave out no input either.
+    const hello = helloOf(wire.game, { holdsInputs: true, takesGroups: true })
+    super(port, '/tickmesh', new Hand(seed, wire.game.tickRate), hello)
     this.wire = wire
     this.sample = sample
-    this.hand = new Hand(seed, game.tickRate)
-    this.ring = new InputRing(game, 16)
-    // Its aim changes in each tick, so the real client would leave out no input either.
-    const hello = {
-      t: 'hello',
-      protocol: PROTOCOL_VERSION,
-      game: game.id,
-      schema: game.schemaHash >>> 0,
-      holdsInputs: true,
-      takesGroups: true,
-    }
-    this.socket = new RawSocket(port, '/tickmesh', this, () => this.socket.send(packControl(hello)))
+    this.ring = new InputRing(wire.game, 16)
   }
 
   onMessage(bytes: Uint8Array, from: number, to: number): void {
@@ -90,7 +53,7 @@ export class LightPlayer {
   }
 
   private takeFrame(bytes: Uint8Array, from: number, to: number): void {
-    const { reader, frameHead, game } = this.wire
+    const { game } = this.wire
     reader.start(bytes, from + 1)
     if (!decodeFrameHead(reader, frameHead, game.ticksPerSnapshot, Math.max(0, this.ackTick)))
       return this.onEnd(
@@ -100,7 +63,7 @@ export class LightPlayer {
     if (problem !== undefined) return this.onEnd(problem)
     this.ackTick = frameHead.tick
     this.ackAtMs = performance.now()
-    this.frames++
+    this.states++
     this.playing = true
   }
 
@@ -113,12 +76,6 @@ export class LightPlayer {
     else if (t === 'refused' || t === 'bye') this.onEnd(`${t}: ${String(message)}`)
   }
 
-  onEnd(why: string): void {
-    this.failure ??= why
-    this.playing = false
-    this.socket.destroy()
-  }
-
   /**
    * Makes the next input, if it is due. The player makes one input per tick, at a constant rate even if few snapshots
    * arrive.
@@ -126,7 +83,7 @@ export class LightPlayer {
   sendInput(nowMs: number): void {
     if (!this.playing) return
     const { wire, ring, hand } = this
-    const { inputHead: head, writer } = wire
+    const { head, writer } = wire
     const due = this.ackTick + LEAD_TICKS + Math.floor(((nowMs - this.ackAtMs) * wire.game.tickRate) / 1000)
     const tick = due > this.madeTick ? due : this.madeTick + 1
     if (tick > due + SLACK_TICKS) return
@@ -134,12 +91,7 @@ export class LightPlayer {
     if (slot < 0) return
     this.madeTick = tick
     hand.move()
-    const row = ring.rowOffset(slot)
-    ring.rows[row] = hand.x * 127
-    ring.rows[row + 1] = hand.y * 127
-    ring.rows[row + 2] = hand.aim - 512
-    ring.rows[row + 3] = hand.fire ? 1 : 0
-    ring.rows[row + 4] = hand.dashes
+    hand.writeInto(ring, slot)
     this.inputs++
     // A player who has skipped the last tick of a group sends at once.
     if (Math.floor(tick / this.groupTicks) === Math.floor(this.sentTick / this.groupTicks)) return
@@ -149,11 +101,7 @@ export class LightPlayer {
     head.ackTick = this.ackTick
     head.ackHoldMs = nowMs - this.ackAtMs
     writer.start(wire.bytes).u8(INPUT)
-    wire.inputs.encode(writer, ring, head)
+    wire.codec.encode(writer, ring, head)
     this.socket.sendShort(wire.bytes, writer.position)
-  }
-
-  leave(): void {
-    this.socket.destroy()
   }
 }

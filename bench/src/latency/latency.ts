@@ -33,12 +33,14 @@ import {
 import type { LatencyCell, LatencyResult } from '../../../tickmesh/src/bench/latency-result.ts'
 import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
 import { deliver, readOld } from '../deliver.ts'
-import { numberOption, option, round } from '../figures.ts'
+import { round } from '../figures.ts'
+import { numberOption, option } from '../options.ts'
+import { playAll } from '../play-all.ts'
 import { heading, progress } from '../report.ts'
 import { cellOf } from './distribution.ts'
 import { SNAPSHOT_RATE, TICK_RATE } from './latency-game.ts'
 import { showAgreement, showCells } from './latency-tables.ts'
-import { playAllReal, type RealReport } from './real-processes.ts'
+import type { PlayReal, RealReport } from './real-process.ts'
 import { type CellPlan, DRAIN_MS, playVirtual } from './virtual-cell.ts'
 
 const SECOND = 1000
@@ -77,7 +79,7 @@ export async function run(args: readonly string[]): Promise<void> {
     snapshotRate: SNAPSHOT_RATE,
     displayHz: cell.displayHz,
     networkModel,
-    ...(await playAll(plan)),
+    ...(await playBoth(plan)),
   }
   showCells(result.cells)
   showAgreement(result.cells)
@@ -123,7 +125,7 @@ function realPoints(grid: string): Condition[] {
 
 type Played = Pick<LatencyResult, 'cells' | 'realTimersLateP99Ms'>
 
-async function playAll(plan: Plan): Promise<Played> {
+async function playBoth(plan: Plan): Promise<Played> {
   const { virtual, real } = plan
   const meter = new ProgressMeter(virtual.length, real.length === 0 ? 0 : lengthOf(plan.realCell), () =>
     performance.now(),
@@ -153,7 +155,9 @@ async function playRealOnes({ real, realCell }: Plan, meter: ProgressMeter): Pro
   meter.begin(what)
   const timer = setInterval(() => meter.begin(what), SECOND)
   try {
-    return await playAllReal(real, realCell)
+    const tasks = real.map((condition, at) => ({ condition, plan: { ...realCell, seed: realCell.seed + at * 100 } }))
+    // Each condition has a process of its own, so that their timers do not delay each other. The processes mostly wait.
+    return await playAll<PlayReal>(new URL('./real-process.ts', import.meta.url), tasks, tasks.length)
   } finally {
     clearInterval(timer)
   }

@@ -1,14 +1,19 @@
 /** A child process that measures one network condition over real sockets. */
+import type { Condition } from '../../../tickmesh/src/bench/conditions.ts'
+import { answerParent } from '../parent.ts'
 import { cellOf } from './distribution.ts'
 import { playReal } from './real-cell.ts'
-import type { RealReport, RealTask } from './real-processes.ts'
 import { watchTimers } from './timer-lateness.ts'
+import type { CellPlan } from './virtual-cell.ts'
 
-process.once('message', (task: RealTask) => void play(task))
+export type PlayReal = typeof play
+export type RealReport = Awaited<ReturnType<PlayReal>>
 
-async function play({ condition, plan }: RealTask): Promise<void> {
+/** If `timersLateP99Ms` is high, the process's timers fired late, and the measurement is unreliable. */
+async function play({ condition, plan }: { readonly condition: Condition; readonly plan: CellPlan }) {
   const timersLate = watchTimers()
   const records = await playReal(condition, plan)
-  const report: RealReport = { cell: cellOf(condition, 'real', records), timersLateP99Ms: timersLate() }
-  process.send?.(report, () => process.disconnect())
+  return { cell: cellOf(condition, 'real', records), timersLateP99Ms: timersLate() }
 }
+
+answerParent({ play })

@@ -1,5 +1,7 @@
 /** `npm run bench -- levels` measures how large packed levels are, and how long they take to pack and to unpack. */
+
 import { level, SeededRandom } from '@tickmesh/shared'
+import { cpuMs } from '../cpu-time.ts'
 import { finish, heading, table } from '../report.ts'
 
 /** Four layers: ground of eight kinds at random, plants on a tenth of it, things on a fiftieth, and straight walls. */
@@ -13,21 +15,14 @@ function mapOf(side: number): object {
   }
 }
 
-function cpuMs(run: () => unknown): number {
-  const before = process.cpuUsage()
-  run()
-  const { user, system } = process.cpuUsage(before)
-  return Math.round((user + system) / 1000)
-}
-
 function measure(side: number) {
   const [declared, map] = [level(), mapOf(side)]
-  const packMs = cpuMs(() => declared.pack(map))
+  const packMs = Math.round(cpuMs(() => declared.pack(map)))
   const { bytes } = declared.pack(map)
   // With one more byte at the end, the level is not the one that this process already has.
   const unknown = new Uint8Array(bytes.length + 1)
   unknown.set(bytes)
-  const unpackMs = cpuMs(() => declared.unpack(unknown))
+  const unpackMs = Math.round(cpuMs(() => declared.unpack(unknown)))
   return { side, jsonBytes: JSON.stringify(map).length, packedBytes: bytes.length, packMs, unpackMs }
 }
 

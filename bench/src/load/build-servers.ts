@@ -7,39 +7,22 @@ import { build, defaultServerConditions } from 'vite'
 
 const BENCH_FOLDER = new URL('../../', import.meta.url)
 
-/** Builds Tickmesh and the hand-written servers. Returns the folder that contains `server-process.js`. */
-export function buildOurs(): Promise<URL> {
-  return buildInto(BENCH_FOLDER, ['src/load/server-process.ts'], [/^@tickmesh\//])
+const builds = new Map<string, Promise<URL>>()
+
+/**
+ * Builds programs of the bench in `src/NAME`, once in a process. They are named by their paths from there, without `.ts`.
+ * Returns the folder that has each as a `.js` file.
+ */
+export function buildBench(name: string, programs: readonly string[] = ['server-process']): Promise<URL> {
+  const entries = programs.map((program) => `src/${name}/${program}.ts`)
+  const built = builds.get(name) ?? buildInto(BENCH_FOLDER, entries, [/^@?tickmesh/], `dist/${name}`)
+  builds.set(name, built)
+  return built
 }
 
-/** Builds the server of the interest bench. Returns the folder that contains `server-process.js`. */
-export function buildInterestServer(): Promise<URL> {
-  return buildInto(BENCH_FOLDER, ['src/interest/server-process.ts'], [/^@tickmesh\//], 'dist/interest')
-}
-
-/** Builds the server of the hostile bench. Returns the folder that contains `server-process.js`. */
-export function buildAttackedServer(): Promise<URL> {
-  return buildInto(BENCH_FOLDER, ['src/hostile/server-process.ts'], [/^@tickmesh\//], 'dist/hostile')
-}
-
-/** Builds the server of the rooms bench. Returns the folder that contains `server-process.js`. */
-export function buildRoomsServer(): Promise<URL> {
-  return buildInto(BENCH_FOLDER, ['src/rooms/server-process.ts'], [/^@tickmesh\//], 'dist/rooms')
-}
-
-/** Builds the shard of the release bench. Returns the folder that contains `shard-process.js`. */
-export function buildReleasedShard(): Promise<URL> {
-  return buildInto(BENCH_FOLDER, ['src/release/shard-process.ts'], [/^@tickmesh\//], 'dist/release')
-}
-
-/** Builds the programs of the saves bench. Returns the folder that contains `server-process.js` and `shard-process.js`. */
-export function buildSavingServers(): Promise<URL> {
-  const entries = [
-    'src/saves/server-process.ts',
-    'src/saves/shard-process.ts',
-    '../server/src/database/database-thread.ts',
-  ]
-  return buildInto(BENCH_FOLDER, entries, [/^@?tickmesh/], 'dist/saves')
+/** The compiled `server-process.ts` of the bench in `src/NAME`. */
+export async function builtServer(name: string): Promise<URL> {
+  return new URL('server-process.js', await buildBench(name))
 }
 
 /** Packages other than `compiled` stay in `node_modules`, and are loaded from there. */

@@ -6,14 +6,18 @@
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import { mostHeld, nextRooms, rampEnd, refusal } from '../../../tickmesh/src/bench/ramp.ts'
-import { median, medianRatio, numberOption, option, round } from '../figures.ts'
+import { type ServerChild, startServerChild } from '../child.ts'
+import { stopwatch } from '../cpu-time.ts'
+import { median, medianRatio, round } from '../figures.ts'
+import { choiceOption, numberOption, option } from '../options.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
+import { builtServer } from './build-servers.ts'
 import { Crowd } from './crowd.ts'
 import { makeLoadGame, PLAYERS_PER_ROOM } from './load-game.ts'
-import type { ServerKind, Transport } from './messages.ts'
+import type { MeasuredServer } from './measured-process.ts'
+import type { ServerKind, ServerSetup, Transport } from './messages.ts'
 import { loadNativeUws } from './native-uws.ts'
 import { HandWrittenPlayer, TickmeshPlayer, TickmeshWire } from './player.ts'
-import { ServerUnderLoad } from './server-under-load.ts'
 import { type Step, stepOf } from './step.ts'
 
 interface Plan {
@@ -45,8 +49,9 @@ function planOf(args: readonly string[]): Plan {
     )
   return {
     hz: numberOption(args, 'hz', 20, 1, 120),
-    transport: transportOf(args),
-    rooms: rooms === 'auto' ? undefined : numberOption(args, 'rooms', 1, 1, 2000),
+    // Both servers use the same WebSocket library, so that the comparison is fair.
+    transport: choiceOption(args, 'transport', ['ws', 'uWebSockets.js']),
+    rooms: rooms === 'auto' ? undefined : Math.ceil(numberOption(args, 'rooms', 1, 1, 2000)),
     settleMs: quick ? 500 : 1000,
     stepMs: quick ? 1500 : 2500,
     pairMs: seconds * 1000,
@@ -55,11 +60,11 @@ function planOf(args: readonly string[]): Plan {
   }
 }
 
-/** Both servers use the same WebSocket library, so that the comparison is fair. */
-function transportOf(args: readonly string[]): Transport {
-  const name = option(args, 'transport') ?? 'ws'
-  if (name === 'ws' || name === 'uWebSockets.js') return name
-  throw new Error(`--transport is ${name}, but must be ws or uWebSockets.js.`)
+type ServerUnderLoad = ServerChild<MeasuredServer> & { readonly kind: ServerKind }
+
+async function startServer(kind: ServerKind, { hz, transport }: Plan, flags: string[] = []): Promise<ServerUnderLoad> {
+  const setup: ServerSetup = { kind, hz, transport }
+  return Object.assign(await startServerChild<MeasuredServer>(await builtServer('load'), setup, { flags }), { kind })
 }
 
 let crowds = 0
@@ -72,28 +77,26 @@ function crowdFor(server: ServerUnderLoad, hz: number): Crowd {
 }
 
 async function measure(server: ServerUnderLoad, crowd: Crowd, plan: Plan, lengthMs: number): Promise<Step> {
-  server.collectGarbage()
+  await server.ask('collect')
   await wait(plan.settleMs)
-  server.startMeasuring()
+  await server.ask('start')
   await wait(100)
   const before = crowd.counts
-  const cpu = process.cpuUsage()
-  const startMs = performance.now()
+  const spent = stopwatch()
   await wait(lengthMs)
-  const loadWallMs = performance.now() - startMs
-  const { user, system } = process.cpuUsage(cpu)
-  const figures = await server.figures()
+  const { cpuMicros: loadCpuMicros, wallMs: loadWallMs } = spent()
+  const figures = await server.ask('figures')
   const after = crowd.counts
   crowd.throwFailure()
   return stepOf({
-    rooms: crowd.rooms.length,
-    players: crowd.rooms.length * PLAYERS_PER_ROOM,
+    rooms: crowd.players.length / PLAYERS_PER_ROOM,
+    players: crowd.players.length,
     hz: plan.hz,
     figures,
     states: after.states - before.states,
     bytesIn: after.bytesIn - before.bytesIn,
     inputs: after.inputs - before.inputs,
-    loadCpuMicros: user + system,
+    loadCpuMicros,
     loadWallMs,
   })
 }
@@ -178,9 +181,9 @@ interface Memory {
 /** Starts a new process for the measurement, because a process keeps much of the memory that an earlier load took. */
 async function memoryOf(kind: ServerKind, plan: Plan): Promise<Memory> {
   const rooms = plan.rooms ?? Math.ceil(MEMORY_STATES_PER_SECOND / plan.hz / PLAYERS_PER_ROOM)
-  const server = await ServerUnderLoad.start(kind, plan.hz, plan.transport)
+  const server = await startServer(kind, plan)
   try {
-    const idle = await server.figures()
+    const idle = await server.ask('figures')
     const { players, rssMb } = await turn(server, plan, rooms, 'for its memory')
     return { players, idleMb: idle.rssMb, loadedMb: rssMb }
   } finally {
@@ -247,16 +250,16 @@ function report(plan: Plan, compared: Compared, ramps: Both<readonly Step[]>, me
 
 export async function run(args: readonly string[]): Promise<void> {
   const plan = planOf(args)
-  const only = option(args, 'only')
+  const only = option(args, 'only') && choiceOption(args, 'only', ['tickmesh', 'hand-written'])
   const profile = args.includes('--cpu-prof') ? ['--cpu-prof', '--cpu-prof-interval', '500'] : []
   heading(
     `Load: rooms of ${PLAYERS_PER_ROOM} at ${plan.hz} Hz on ${plan.transport}, one input and one state per client and tick`,
   )
   if (plan.transport === 'uWebSockets.js') await loadNativeUws()
-  const ours = await ServerUnderLoad.start('tickmesh', plan.hz, plan.transport, profile)
-  const theirs = await ServerUnderLoad.start('hand-written', plan.hz, plan.transport, profile)
+  const ours = await startServer('tickmesh', plan, profile)
+  const theirs = await startServer('hand-written', plan, profile)
   try {
-    if (only !== undefined) return await runOne(only === 'tickmesh' ? ours : theirs, plan, args)
+    if (only) return await runOne(only === 'tickmesh' ? ours : theirs, plan, args)
     const ramps =
       plan.rooms === undefined
         ? { ours: await findMost(ours, plan), theirs: await findMost(theirs, plan) }

@@ -6,15 +6,14 @@
 import { SeededRandom } from '@tickmesh/shared'
 import {
   ByteWriter,
-  CONTROL,
   type CompiledGame,
   createInputHead,
   decodeControl,
-  encodeControl,
   INPUT,
   InputCodec,
   InputRing,
   PROTOCOL_VERSION,
+  packControl,
   SNAPSHOT,
 } from '@tickmesh/shared/internal'
 import { HAND_INPUT_BYTES } from './hand-written-rooms.ts'
@@ -50,6 +49,16 @@ export class Hand {
     this.fire = (random.uint32() & 3) === 0
     if ((random.uint32() & 7) === 0) this.dashes++
   }
+
+  /** For games with the inputs `move`, `aim`, a button and a press. */
+  writeInto(ring: InputRing, slot: number): void {
+    const row = ring.rowOffset(slot)
+    ring.rows[row] = this.x * 127
+    ring.rows[row + 1] = this.y * 127
+    ring.rows[row + 2] = this.aim - 512
+    ring.rows[row + 3] = this.fire ? 1 : 0
+    ring.rows[row + 4] = this.dashes
+  }
 }
 
 export interface LoadPlayer {
@@ -75,50 +84,59 @@ export class TickmeshWire {
   readonly writer = new ByteWriter()
   readonly bytes = new Uint8Array(125)
 
-  constructor(game: CompiledGame) {
+  constructor(game: CompiledGame, viewDelayMs = (VIEW_TICKS * 1000) / game.tickRate) {
     this.game = game
     this.codec = new InputCodec(game)
     this.head = createInputHead(game)
-    this.head.interpolationDelayMs = (VIEW_TICKS * 1000) / game.tickRate
+    this.head.interpolationDelayMs = viewDelayMs
   }
 }
 
-export class TickmeshPlayer implements LoadPlayer {
+/** What all players on a `RawSocket` have in common. */
+export abstract class RawPlayer implements LoadPlayer {
   playing = false
   states = 0
   bytesIn = 0
   failure: string | undefined
+  protected readonly socket: RawSocket
+  protected readonly hand: Hand
+
+  /** `hello` is sent once the socket is open. */
+  constructor(port: number, path: string, hand: Hand, hello?: Uint8Array) {
+    this.hand = hand
+    this.socket = new RawSocket(port, path, this, () => hello && this.socket.send(hello))
+  }
+
+  abstract onMessage(bytes: Uint8Array, from: number, to: number): void
+  abstract sendInput(nowMs: number): void
+
+  onEnd(why: string): void {
+    this.failure ??= why
+    this.playing = false
+    this.socket.destroy()
+  }
+
+  leave(): void {
+    this.socket.destroy()
+  }
+}
+
+export function helloOf({ id, schemaHash }: CompiledGame, more: object): Uint8Array {
+  return packControl({ t: 'hello', protocol: PROTOCOL_VERSION, game: id, schema: schemaHash >>> 0, ...more })
+}
+
+export class TickmeshPlayer extends RawPlayer {
   private readonly wire: TickmeshWire
-  private readonly socket: RawSocket
   private readonly ring: InputRing
-  private readonly hand: Hand
   private ackTick = -1
   private ackAtMs = 0
   private sentTick = -1
 
   constructor(wire: TickmeshWire, port: number, room: string, seed: number) {
+    const hello = helloOf(wire.game, { room, create: true, holdsInputs: true, takesPriors: true })
+    super(port, '/tickmesh', new Hand(seed, wire.game.tickRate), hello)
     this.wire = wire
-    this.hand = new Hand(seed, wire.game.tickRate)
     this.ring = new InputRing(wire.game, 16)
-    this.socket = new RawSocket(port, '/tickmesh', this, () => this.hello(room))
-  }
-
-  private hello(room: string): void {
-    const { game } = this.wire
-    const body = encodeControl({
-      t: 'hello',
-      protocol: PROTOCOL_VERSION,
-      game: game.id,
-      schema: game.schemaHash >>> 0,
-      room,
-      create: true,
-      holdsInputs: true,
-      takesPriors: true,
-    })
-    const bytes = new Uint8Array(body.length + 1)
-    bytes[0] = CONTROL
-    bytes.set(body, 1)
-    this.socket.send(bytes)
   }
 
   onMessage(bytes: Uint8Array, from: number, to: number): void {
@@ -138,12 +156,6 @@ export class TickmeshPlayer implements LoadPlayer {
     }
   }
 
-  onEnd(why: string): void {
-    this.failure ??= why
-    this.playing = false
-    this.socket.destroy()
-  }
-
   sendInput(nowMs: number): void {
     if (!this.playing) return
     const { wire, ring, hand } = this
@@ -156,12 +168,7 @@ export class TickmeshPlayer implements LoadPlayer {
     if (slot < 0) return
     this.sentTick = tick
     hand.move()
-    const row = ring.rowOffset(slot)
-    ring.rows[row] = hand.x * 127
-    ring.rows[row + 1] = hand.y * 127
-    ring.rows[row + 2] = hand.aim - 512
-    ring.rows[row + 3] = hand.fire ? 1 : 0
-    ring.rows[row + 4] = hand.dashes
+    hand.writeInto(ring, slot)
     // The server wants to know which snapshots are on the player's screen. There is no screen here, so this names the
     // two newest.
     ring.setStamp(slot, 0, this.ackTick - 1, this.ackTick, 0)
@@ -172,39 +179,22 @@ export class TickmeshPlayer implements LoadPlayer {
     wire.codec.encode(writer, ring, head)
     this.socket.sendShort(wire.bytes, writer.position)
   }
-
-  leave(): void {
-    this.socket.destroy()
-  }
 }
 
 const handInput = Buffer.alloc(HAND_INPUT_BYTES)
 
-export class HandWrittenPlayer implements LoadPlayer {
-  playing = false
-  states = 0
-  bytesIn = 0
-  failure: string | undefined
-  private readonly socket: RawSocket
-  private readonly hand: Hand
+export class HandWrittenPlayer extends RawPlayer {
   private sequence = 0
   private dashes = 0
 
   constructor(port: number, room: string, seed: number, hz: number) {
-    this.hand = new Hand(seed, hz)
-    this.socket = new RawSocket(port, `/${room}`, this, () => {})
+    super(port, `/${room}`, new Hand(seed, hz))
   }
 
   onMessage(_bytes: Uint8Array, from: number, to: number): void {
     this.bytesIn += to - from
     this.states++
     this.playing = true
-  }
-
-  onEnd(why: string): void {
-    this.failure ??= why
-    this.playing = false
-    this.socket.destroy()
   }
 
   sendInput(): void {
@@ -219,9 +209,5 @@ export class HandWrittenPlayer implements LoadPlayer {
     handInput[11] = hand.dashes - this.dashes
     this.dashes = hand.dashes
     this.socket.sendShort(handInput, HAND_INPUT_BYTES)
-  }
-
-  leave(): void {
-    this.socket.destroy()
   }
 }

@@ -1,9 +1,10 @@
 /** The child process that runs one of the compared servers. It loads only the code of that server. */
+import { setupFromParent } from '../parent.ts'
 import { answerOrders } from './measured-process.ts'
 import type { ServerSetup, StartedServer } from './messages.ts'
 import { TickMeter } from './tick-meter.ts'
 
-const { kind, hz, statesHz = hz, transport } = JSON.parse(process.argv[2] ?? '{}') as ServerSetup
+const { kind, hz, statesHz = hz, transport } = setupFromParent<ServerSetup>()
 const meter = new TickMeter(1000 / hz, hz / statesHz)
 
 async function start(): Promise<StartedServer> {

@@ -1,7 +1,7 @@
 /** The figures of one measurement of the load bench. */
 import type { RampStep } from '../../../tickmesh/src/bench/ramp.ts'
 import { round } from '../figures.ts'
-import type { ServerFigures } from './messages.ts'
+import type { ServerFigures } from './measured-process.ts'
 
 export interface Step extends RampStep {
   readonly microsPerClientTick: number

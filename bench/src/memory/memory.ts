@@ -3,9 +3,8 @@
  * Chromium, and of one more room. Each process first plays a small herd, so that compiled code does not count.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { parseArgs } from 'node:util'
-import { NetError } from '@tickmesh/shared'
 import { round } from '../figures.ts'
+import { listOption, numberOption } from '../options.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import type { Herd } from './herd-game.ts'
 import { type Builds, buildAll, type Measured, type Players, startPage, startProcess } from './players.ts'
@@ -43,12 +42,12 @@ interface Cost {
 
 /** Reads the memory now. The returned function, called when the clients have played, gives the cost of each. */
 async function meter(of: Measured, clients: number): Promise<() => Promise<Cost & { readonly drawn: number }>> {
-  const { usage: before } = await of.usage()
+  const before = await of.usage()
   return async () => {
     const cpuBefore = await of.cpuMs()
     await sleep(CPU_MS)
     const cpuMs = (await of.cpuMs()) - cpuBefore
-    const { usage, drawn } = await of.usage()
+    const { drawn, ...usage } = await of.usage()
     return {
       residentMb: round((usage.residentBytes - before.residentBytes) / clients / 1e6, 1),
       reservedMb: round((usage.reservedBytes - before.reservedBytes) / clients / 1e6, 1),
@@ -60,19 +59,19 @@ async function meter(of: Measured, clients: number): Promise<() => Promise<Cost 
 
 async function measure(herd: Case, { clients, seconds }: Plan, builds: Builds): Promise<{ client: Cost; room: Cost }> {
   const { script } = builds
-  const server = await startProcess('server', builds)
+  const server = startProcess('server', builds)
   let players: Players | undefined
   try {
-    const warm = await server.child.ask('serving', { order: 'serve', herd: WARM_HERD })
-    const { port } = await server.child.ask('serving', { order: 'serve', herd })
-    players = script === undefined ? await startProcess('clients', builds) : await startPage(script, port)
-    await players.play({ port: warm.port, max: WARM_HERD.max, clients })
+    const warmPort = await server.child.ask('serve', WARM_HERD)
+    const port = await server.child.ask('serve', herd)
+    players = script === undefined ? startProcess('clients', builds) : await startPage(script, port)
+    await players.play({ port: warmPort, max: WARM_HERD.max, clients })
     await sleep(script === undefined ? WARM_MS : PAGE_WARM_MS)
     await players.leave()
     const [ofClient, ofRoom] = await Promise.all([meter(players, clients), meter(server, clients)])
     await players.play({ port, max: herd.max, clients })
     await sleep(seconds * 1000 - CPU_MS)
-    const stall = herd.stalls && sleep(CPU_MS / 2).then(() => server.child.ask('done', { order: 'stall' }))
+    const stall = herd.stalls && sleep(CPU_MS / 2).then(() => server.child.ask('stall'))
     const [{ drawn, ...client }, { drawn: _, ...room }] = await Promise.all([ofClient(), ofRoom(), stall])
     if (drawn !== herd.alive)
       throw new Error(`a client drew ${drawn} units instead of ${herd.alive}. Try more --seconds, or fewer --clients.`)
@@ -82,33 +81,15 @@ async function measure(herd: Case, { clients, seconds }: Plan, builds: Builds): 
   }
 }
 
-function atLeast(least: number, option: string, text: string): number {
-  if (Number.isInteger(Number(text)) && Number(text) >= least) return Number(text)
-  throw new NetError('BAD_ARGUMENT', `--${option} is "${text}".`, `Pass a whole number of at least ${least}.`)
-}
-
 export async function run(args: readonly string[]): Promise<void> {
-  const { values } = parseArgs({
-    args: [...args],
-    options: {
-      clients: { type: 'string', default: '6' },
-      seconds: { type: 'string', default: '12' },
-      only: { type: 'string', default: Object.keys(HERDS).join() },
-      'no-browser': { type: 'boolean', default: false },
-      json: { type: 'boolean' },
-    },
-  })
-  const plan = { clients: atLeast(1, 'clients', values.clients), seconds: atLeast(3, 'seconds', values.seconds) }
-  const herds = values.only.split(',').map((name) => {
-    const herd = Object.hasOwn(HERDS, name) ? HERDS[name] : undefined
-    if (herd !== undefined) return { name, herd }
-    throw new NetError('BAD_ARGUMENT', `--only has "${name}".`, `Pass some of ${Object.keys(HERDS).join()}.`)
-  })
+  const clients = Math.floor(numberOption(args, 'clients', 6, 1, 1_000))
+  const plan = { clients, seconds: numberOption(args, 'seconds', 12, 3, 3_600) }
+  const names = listOption(args, 'only', Object.keys(HERDS))
   heading('Memory: one client and one room of a game with 47 fields, 60 ticks and 20 snapshots a second')
-  const builds = await buildAll(!values['no-browser'] && process.platform === 'linux')
+  const builds = await buildAll(!args.includes('--no-browser') && process.platform === 'linux')
   const rows = [['alive / max', '', 'resident, MB', 'reserved, MB', 'CPU, ms a second']]
   const results: Record<string, Record<string, Cost>> = {}
-  for (const { name, herd } of herds) {
+  for (const [name, herd] of Object.entries(HERDS).filter(([name]) => names.includes(name))) {
     const title = `${herd.alive} / ${herd.max}${herd.wasFull === true ? ', was full' : ''}${herd.stalls === true ? ', after a stall' : ''}`
     progress(title)
     const { client: node, room } = await measure(herd, plan, { ...builds, script: undefined })

@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { Child } from '../child.ts'
-import { buildInto } from '../load/build-servers.ts'
-import type { Order, Reports, Usage } from './messages.ts'
+import { buildBench } from '../load/build-servers.ts'
+import type { HerdProcess } from './herd-process.ts'
 import type * as Play from './play.ts'
 
 /** Chromium gives free memory back to the operating system a moment after a collection. */
@@ -17,10 +17,19 @@ const FLAGS = ['--min-semi-space-size=1', '--max-semi-space-size=1']
 /** In the page, `page.ts` sets this. */
 declare const herd: typeof Play
 
+interface Usage {
+  /** Memory that the operating system has given to the process. */
+  readonly residentBytes: number
+  /** The lengths of all ArrayBuffers. Parts that were never written are only addresses. */
+  readonly reservedBytes: number
+  /** The number of units in the last display frame. */
+  readonly drawn: number
+}
+
 export interface Measured {
   cpuMs(): Promise<number>
-  /** Collects garbage first. `drawn` is the number of units in the last display frame. */
-  usage(): Promise<{ readonly usage: Usage; readonly drawn: number }>
+  /** Collects garbage first. */
+  usage(): Promise<Usage>
   stop(): Promise<void>
 }
 
@@ -29,19 +38,15 @@ export interface Players extends Measured {
   leave(): Promise<unknown>
 }
 
-export async function startProcess(
-  name: string,
-  { program }: Builds,
-): Promise<Players & { readonly child: Child<Order, Reports> }> {
-  const child = new Child<Order, Reports>(name, program, {}, false, FLAGS)
-  await child.ask('ready')
+export function startProcess(name: string, { program }: Builds): Players & { readonly child: Child<HerdProcess> } {
+  const child = new Child<HerdProcess>(name, program, {}, { flags: FLAGS })
   return {
     child,
-    play: (visit) => child.ask('done', { order: 'play', visit }),
-    leave: () => child.ask('done', { order: 'leave' }),
-    cpuMs: async () => (await child.ask('cpu', { order: 'cpu' })).ms,
-    usage: () => child.ask('usage', { order: 'usage' }),
-    stop: () => child.stop({ order: 'stop' }),
+    play: (visit) => child.ask('play', visit),
+    leave: () => child.ask('leave'),
+    cpuMs: () => child.ask('cpuMs'),
+    usage: () => child.ask('usage'),
+    stop: () => child.stop(),
   }
 }
 
@@ -52,8 +57,7 @@ export interface Builds {
 }
 
 export async function buildAll(withPage: boolean): Promise<Builds> {
-  const bench = new URL('../../', import.meta.url)
-  const folder = await buildInto(bench, ['src/memory/herd-process.ts'], [/^@tickmesh\//], 'dist/memory')
+  const folder = await buildBench('memory', ['herd-process'])
   return { program: new URL('herd-process.js', folder), script: withPage ? await buildScript() : undefined }
 }
 
@@ -94,7 +98,7 @@ export async function startPage(script: string, port: number): Promise<Players> 
         const status = await readFile(`/proc/${(await renderer()).id}/status`, 'utf8')
         const residentBytes = Number(status.match(/^RssAnon:\s*(\d+)/m)?.[1]) * 1024
         const { backingStorageSize: reservedBytes } = await ofPage.send('Runtime.getHeapUsage')
-        return { usage: { residentBytes, reservedBytes }, drawn: await page.evaluate(() => herd.drawnUnits()) }
+        return { residentBytes, reservedBytes, drawn: await page.evaluate(() => herd.drawnUnits()) }
       },
       stop: () => browser.close(),
     }

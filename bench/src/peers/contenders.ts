@@ -1,6 +1,6 @@
 /** The compared servers, and the clients that play on each. */
 
-import { buildOurs } from '../load/build-servers.ts'
+import { builtServer } from '../load/build-servers.ts'
 import { makeLoadGame, PLAYERS_PER_ROOM } from '../load/load-game.ts'
 import type { ServerSetup, Transport } from '../load/messages.ts'
 import { loadNativeUws } from '../load/native-uws.ts'
@@ -58,7 +58,6 @@ export function titleOf(id: ContenderId): string {
 /** Prepares contenders. It installs and builds only what they need, and only once. */
 export class Contenders {
   private readonly hz: number
-  private ours: Promise<URL> | undefined
   private peers: Promise<URL> | undefined
 
   constructor(hz: number) {
@@ -70,8 +69,7 @@ export class Contenders {
     if (id === 'colyseus' || id === 'socket-io' || id === 'nengi') return this.peer(id)
     const transport = id.endsWith('-uws') ? 'uWebSockets.js' : 'ws'
     if (transport === 'uWebSockets.js') await loadNativeUws()
-    this.ours ??= buildOurs()
-    const script = new URL('server-process.js', await this.ours)
+    const script = await builtServer('load')
     if (id.startsWith('tickmesh')) return this.tickmesh(script, transport)
     return withOneClient(script, { kind: 'hand-written', hz: this.hz, transport }, connectHandWritten)
   }

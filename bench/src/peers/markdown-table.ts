@@ -1,4 +1,5 @@
 /** The cells and the layout of the bench's tables. */
+import { cpus } from 'node:os'
 import { median, round } from '../figures.ts'
 
 export type Column<Row> = readonly [heading: string, cell: (row: Row) => string]
@@ -27,4 +28,9 @@ export function figure(value: number | null, digits: number): string {
 export function checkText({ problems, rounds }: { problems: readonly string[]; rounds: number }): string {
   if (problems.length === 0) return 'passes'
   return `fails in ${problems.length} of ${rounds}: ${[...new Set(problems)].join('; ')}`
+}
+
+/** For the line below a table. */
+export function machineText(): string {
+  return `${cpus().length} cores of ${cpus()[0]?.model}, Node ${process.versions.node}`
 }

@@ -5,14 +5,14 @@
  * With `--workload`, it runs another game instead, in which all players have real clients: see `workloads/`.
  */
 import { problemText } from '../command-line.ts'
-import { numberOption, option } from '../figures.ts'
 import { PLAYERS_PER_ROOM } from '../load/load-game.ts'
+import { choiceOption, listOption, numberOption } from '../options.ts'
 import { finish, heading, progress } from '../report.ts'
 import { CONTENDER_IDS, type ContenderId, Contenders, titleOf } from './contenders.ts'
 import { WAITING } from './dice/waiting-workload.ts'
 import { DEFAULTS, KEYBOARD } from './driving/driving-workloads.ts'
+import { machineText } from './markdown-table.ts'
 import { playersPerCore } from './per-core.ts'
-import { chosen, machineText } from './run-options.ts'
 import { type Load, RunningServer, WATCHED_ROOMS } from './running-server.ts'
 import { markdownTable, type Outcome, standingOf } from './standings.ts'
 import { IN_TIME_MS, problemOf, type Turn } from './turn.ts'
@@ -44,7 +44,7 @@ function planOf(args: readonly string[]): Plan {
   const measureMs = 1000 * numberOption(args, 'seconds', 3, 1, 60)
   return {
     hz,
-    ids: chosen(CONTENDER_IDS, args),
+    ids: listOption(args, 'only', CONTENDER_IDS),
     load: { rooms: Math.floor(rooms), settleMs: Math.min(MAX_SETTLE_MS, measureMs), measureMs },
     rounds: numberOption(args, 'rounds', args.includes('--quick') ? 1 : 3, 1, 20),
     perCore: args.includes('--per-core'),
@@ -100,10 +100,8 @@ async function measureAll(entrants: readonly Entrant[], { load, rounds, perCore 
 }
 
 export function run(args: readonly string[]): Promise<void> {
-  const name = option(args, 'workload') ?? 'busy'
+  const name = choiceOption(args, 'workload', ['busy', ...WORKLOADS.map(({ id }) => id)])
   const workload = WORKLOADS.find(({ id }) => id === name)
-  if (workload === undefined && name !== 'busy')
-    throw new Error(`--workload is "${name}", but must be one of: busy, ${WORKLOADS.map(({ id }) => id).join(', ')}.`)
   const foreign = name === 'busy' ? ['warm-up'] : ['hz', 'per-core']
   if (name !== 'waiting') foreign.push('roll-seconds')
   const wrong = foreign.find((own) => args.some((arg) => arg.split('=')[0] === `--${own}`))

@@ -1,10 +1,11 @@
 /** A compared server in its own process, and the measurement of it under load. */
 import { setTimeout as wait } from 'node:timers/promises'
-import { Child } from '../child.ts'
+import { type ServerChild, startServerChild } from '../child.ts'
+import { stopwatch } from '../cpu-time.ts'
 import { sum } from '../figures.ts'
 import { Crowd } from '../load/crowd.ts'
 import { PLAYERS_PER_ROOM } from '../load/load-game.ts'
-import type { ServerOrder, ServerReport } from '../load/messages.ts'
+import type { MeasuredServer } from '../load/measured-process.ts'
 import type { Contender } from './contenders.ts'
 import { MoveWatch } from './move-watch.ts'
 import { PeerPlayer } from './peer-player.ts'
@@ -23,7 +24,7 @@ export const WATCHED_ROOMS = 2
 const LAST_MOVES_MS = 5000
 /** How long to wait until a server has closed its empty rooms. */
 const ROOMS_END_MS = 700
-/** On the order to measure, a server first collects its garbage. It begins 50 ms later. */
+/** The players are counted from this long after the server has begun to measure. */
 const SERVER_BEGINS_MS = 150
 
 interface WatchedRoom {
@@ -33,29 +34,22 @@ interface WatchedRoom {
 
 export class RunningServer {
   private readonly contender: Contender
-  private readonly child: Child<ServerOrder, ServerReport>
-  private readonly port: number
+  private readonly child: ServerChild<MeasuredServer>
   private crowds = 0
 
-  private constructor(contender: Contender, child: Child<ServerOrder, ServerReport>, port: number) {
+  private constructor(contender: Contender, child: ServerChild<MeasuredServer>) {
     this.contender = contender
     this.child = child
-    this.port = port
   }
 
   static async start(contender: Contender): Promise<RunningServer> {
-    const child = new Child<ServerOrder, ServerReport>(contender.setup.kind, contender.script, contender.setup)
-    try {
-      return new RunningServer(contender, child, (await child.ask('listening')).port)
-    } catch (error) {
-      await child.stop({ order: 'stop' })
-      throw error
-    }
+    return new RunningServer(contender, await startServerChild<MeasuredServer>(contender.script, contender.setup))
   }
 
   /** The players join, are measured, and leave. Throws if a player cannot join, or loses its connection. */
   async measure(load: Load): Promise<Turn> {
-    const { contender, port } = this
+    const { contender } = this
+    const { port } = this.child
     const { hz } = contender.setup
     const first = this.watchedRoom(0)
     const last = this.watchedRoom(1)
@@ -66,7 +60,7 @@ export class RunningServer {
       await first.crowd.resize(1)
       await light.resize(load.rooms - WATCHED_ROOMS)
       await last.crowd.resize(1)
-      this.child.order({ order: 'collect' })
+      await this.child.ask('collect')
       await wait(load.settleMs)
       return await this.whilePlaying(load, crowds, [first, last])
     } finally {
@@ -76,7 +70,7 @@ export class RunningServer {
   }
 
   stop(): Promise<void> {
-    return this.child.stop({ order: 'stop' })
+    return this.child.stop()
   }
 
   /**
@@ -84,7 +78,8 @@ export class RunningServer {
    * all send at one moment of the server's tick, and the age of their moves would depend on that moment.
    */
   private watchedRoom(number: number): WatchedRoom {
-    const { contender, port } = this
+    const { contender } = this
+    const { port } = this.child
     const { hz } = contender.setup
     const watch = new MoveWatch(PLAYERS_PER_ROOM)
     let players = 0
@@ -105,16 +100,16 @@ export class RunningServer {
       inputs: sum(crowds.map((crowd) => crowd.counts.inputs)),
       bytes: sum(watched.map(({ crowd }) => crowd.counts.bytesIn)),
     })
-    this.child.order({ order: 'start' })
+    await this.child.ask('start')
     await wait(SERVER_BEGINS_MS)
     const before = counts()
-    const cpu = process.cpuUsage()
+    const spent = stopwatch()
     const fromMs = performance.now()
     await wait(load.measureMs)
     const toMs = performance.now()
-    const { user, system } = process.cpuUsage(cpu)
+    const { cpuMicros } = spent()
     const after = counts()
-    const { figures } = await this.child.ask('figures', { order: 'tell' })
+    const figures = await this.child.ask('figures')
     const seenMoves = () => watched.map(({ watch }) => watch.between(fromMs, toMs))
     do await wait(200)
     while (seenMoves().some(({ unseen }) => unseen > 0) && performance.now() < toMs + LAST_MOVES_MS)
@@ -122,7 +117,7 @@ export class RunningServer {
     return turnOf(this.contender.setup.hz, figures, {
       players: load.rooms * PLAYERS_PER_ROOM,
       wallMs: toMs - fromMs,
-      cpuMicros: user + system,
+      cpuMicros,
       states: after.states - before.states,
       inputs: after.inputs - before.inputs,
       bytesPerClient: (after.bytes - before.bytes) / (WATCHED_ROOMS * PLAYERS_PER_ROOM),

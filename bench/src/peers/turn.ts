@@ -1,6 +1,6 @@
 /** The figures of one measurement of one server, and the check that is the same for all servers. */
 import { percentile } from '../figures.ts'
-import type { ServerFigures } from '../load/messages.ts'
+import type { ServerFigures } from '../load/measured-process.ts'
 import type { SeenMoves } from './move-watch.ts'
 
 /** A move is in time if the other players have it this long after it was sent. */

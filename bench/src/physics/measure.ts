@@ -1,5 +1,7 @@
 /** What bodies cost: the time of a rollback, the time of a server, and bytes. */
+
 import { Simulation } from '@tickmesh/shared/internal'
+import { cpuMs } from '../cpu-time.ts'
 import { mean } from '../figures.ts'
 import { ServerRoom, STRETCH_TICKS } from '../rollback/server-room.ts'
 import { crateGame, type Layout } from './crate-game.ts'
@@ -8,14 +10,6 @@ export const ROLLBACK_TICKS = 10
 export const ROOMS = 10
 const PLAYERS = 4
 const TICKS_PER_SECOND = 60
-
-/** The CPU time of this process, so that other programs on the machine change the result less. */
-export function cpuMs(work: () => void): number {
-  const before = process.cpuUsage()
-  work()
-  const { user, system } = process.cpuUsage(before)
-  return (user + system) / 1000
-}
 
 function serverOf(layout: Layout, rooms: number) {
   const { game, rules, ...rest } = crateGame(layout)

@@ -1,8 +1,9 @@
 /** `npm run bench -- physics` measures what 200 bodies cost a client and a server, and the bytes of 100 crates. */
+import { cpuMs } from '../cpu-time.ts'
 import { mean, round } from '../figures.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import type { Layout, Weather } from './crate-game.ts'
-import { cpuMs, measureBytes, measureRollbacks, measureServer, ROLLBACK_TICKS, ROOMS } from './measure.ts'
+import { measureBytes, measureRollbacks, measureServer, ROLLBACK_TICKS, ROOMS } from './measure.ts'
 import { rapierRollback } from './rapier-alone.ts'
 
 const FRAME_MS = 16.7

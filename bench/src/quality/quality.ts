@@ -28,22 +28,21 @@ import {
 import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
 import type { QualityResult } from '../../../tickmesh/src/bench/quality-result.ts'
 import { deliver, readOld } from '../deliver.ts'
-import { numberOption, option } from '../figures.ts'
+import { choiceOption, numberOption, option } from '../options.ts'
+import { playAll } from '../play-all.ts'
 import { heading, progress } from '../report.ts'
 import { PIXELS_PER_UNIT } from './measure.ts'
-import { playAll } from './play-all.ts'
 import { showQuality } from './quality-tables.ts'
 import { targetsOf } from './targets.ts'
-import type { CellReport, CellTask } from './worker.ts'
+import type { CellTask, PlayCell } from './worker.ts'
 
 const WORKER = new URL('./worker.ts', import.meta.url)
 const TICK_RATE = 60
 const SNAPSHOT_RATE = 20
 
 export async function run(args: readonly string[]): Promise<void> {
-  const game = option(args, 'game') ?? 'arena'
+  const game = choiceOption(args, 'game', ['arena', 'football'])
   if (game === 'football') return (await import('./football/football.ts')).run(args)
-  if (game !== 'arena') throw new Error(`--game is ${game}, but must be arena or football.`)
   if (option(args, 'predict') !== undefined) throw new Error('--predict works only with --game football. Add that.')
   const old = await readOld(args)
   const { tasks, settings } = planOf(args)
@@ -54,7 +53,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const meter = new ProgressMeter(tasks.length, 0, () => performance.now())
   meter.begin(`${tasks.length} cells`)
   const processes = numberOption(args, 'processes', availableParallelism(), 1, 64)
-  const reports = await playAll<CellTask, CellReport>(WORKER, tasks, processes, ({ cell }) => {
+  const reports = await playAll<PlayCell>(WORKER, tasks, processes, ({ cell }) => {
     meter.advance()
     meter.begin(nameOf(cell))
   })
@@ -92,9 +91,9 @@ function planOf(args: readonly string[]) {
     seconds: numberOption(args, 'seconds', grid === 'small' ? 30 : 60, 5, 3600),
     displayHz: numberOption(args, 'display-hz', 60, 20, 360),
   }
-  const tasks = conditions.map((condition, index): CellTask => {
+  const tasks = conditions.map((condition): CellTask => {
     const withSeries = only !== undefined || hasSeries(condition)
-    return { index, settings: { ...settings, condition }, withSeries }
+    return { settings: { ...settings, condition }, withSeries }
   })
   return { tasks, settings }
 }

@@ -12,8 +12,9 @@
 import { cpus, loadavg } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
 import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
-import { numberOption, round } from '../figures.ts'
-import { buildReleasedShard } from '../load/build-servers.ts'
+import { round } from '../figures.ts'
+import { buildBench } from '../load/build-servers.ts'
+import { numberOption } from '../options.ts'
 import { finish, heading, judged, table } from '../report.ts'
 import { type Figures, figuresOf, Observations, problemsOf } from './release-figures.ts'
 import { ReleasedCluster, SHARDS } from './released-cluster.ts'
@@ -53,7 +54,11 @@ export async function run(args: readonly string[]): Promise<void> {
 }
 
 export async function measureReleases({ players, matchMs, releases, slowness = REAL_TIME }: Plan) {
-  const cluster = new ReleasedCluster(await buildReleasedShard(), { version: 'first', matchMs, slowness })
+  const cluster = new ReleasedCluster(await buildBench('release', ['shard-process']), {
+    version: 'first',
+    matchMs,
+    slowness,
+  })
   const meter = new ProgressMeter(releases.length, 0, () => performance.now() * slowness.factor)
   const seen = new Observations()
   cluster.onEvent = (event) => seen.add(event, performance.now())

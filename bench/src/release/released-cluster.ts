@@ -15,7 +15,7 @@ export class ReleasedCluster extends Shards {
   readonly #random = new SeededRandom(1)
   #isOver = false
 
-  /** `built` is the folder that `buildReleasedShard` returns. The shards begin with the version in `first`. */
+  /** `built` is the folder with the compiled shard. The shards begin with the version in `first`. */
   constructor(built: URL, first: ReleaseVariant) {
     super(new URL('shard-process.js', built), { variant: first })
     this.#first = first

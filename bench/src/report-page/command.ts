@@ -10,7 +10,7 @@ import type { LatencyResult } from '../../../tickmesh/src/bench/latency-result.t
 import type { QualityResult } from '../../../tickmesh/src/bench/quality-result.ts'
 import { readJson } from '../../../tickmesh/src/bench/read-json.ts'
 import { type ReportInput, renderReport } from '../../../tickmesh/src/bench/report-page/render-report.ts'
-import { option } from '../figures.ts'
+import { option } from '../options.ts'
 import { finish, heading, progress } from '../report.ts'
 import { takePicture } from './picture.ts'
 

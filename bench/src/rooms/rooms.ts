@@ -3,8 +3,7 @@
  *   --rooms 2000   empty rooms     --played 25    played rooms in the case `many`
  *   --seconds 20   for each case   --only still,one,many   --json
  */
-import { NetError } from '@tickmesh/shared'
-import { numberOption, option } from '../figures.ts'
+import { listOption, numberOption } from '../options.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import { ROCKS, TICK_RATE } from './rooms-game.ts'
 import { type RoomsResult, runRooms } from './run-rooms.ts'
@@ -16,16 +15,13 @@ const WARM_UP_MS = 5_000
 export async function run(args: readonly string[]): Promise<void> {
   const emptyRooms = numberOption(args, 'rooms', 2_000, 1, 100_000)
   const seconds = numberOption(args, 'seconds', 20, 1, 240)
-  const cases = new Map([
-    ['still', { rocksMove: false, playedRooms: 0 }],
-    ['one', { rocksMove: true, playedRooms: 1 }],
-    ['many', { rocksMove: true, playedRooms: numberOption(args, 'played', 25, 1, 1_000) }],
-  ])
-  const plans = (option(args, 'only')?.split(',') ?? [...cases.keys()]).map((name) => {
-    const chosen = cases.get(name)
-    if (chosen !== undefined) return { name, ...chosen, emptyRooms, seconds, warmUpMs: WARM_UP_MS }
-    throw new NetError('BAD_ARGUMENT', `there is no case "${name}".`, `Choose from ${[...cases.keys()].join(', ')}.`)
-  })
+  const cases = {
+    still: { rocksMove: false, playedRooms: 0 },
+    one: { rocksMove: true, playedRooms: 1 },
+    many: { rocksMove: true, playedRooms: numberOption(args, 'played', 25, 1, 1_000) },
+  }
+  const names = listOption(args, 'only', ['still', 'one', 'many'])
+  const plans = names.map((name) => ({ name, ...cases[name], emptyRooms, seconds, warmUpMs: WARM_UP_MS }))
   heading(`${emptyRooms} empty rooms with ${ROCKS} rocks each, at ${TICK_RATE} ticks a second`)
   const results: RoomsResult[] = []
   for (const plan of plans) {

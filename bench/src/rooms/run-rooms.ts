@@ -4,12 +4,13 @@
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import { join, type Room } from '@tickmesh/client'
-import { Child } from '../child.ts'
+import { startServerChild } from '../child.ts'
 import { median, round } from '../figures.ts'
 import { pilot } from '../lab/pilot.ts'
-import { buildRoomsServer } from '../load/build-servers.ts'
-import { emptyRoomId, type Order, playedRoomId, type ServerReport, type ServerSetup } from './messages.ts'
+import { builtServer } from '../load/build-servers.ts'
+import { emptyRoomId, playedRoomId, type ServerSetup } from './messages.ts'
 import { type RoomsGame, roomsGame } from './rooms-game.ts'
+import type { RoomsServer } from './server-process.ts'
 
 export interface RoomsPlan extends ServerSetup {
   /** Each has one player. */
@@ -40,23 +41,21 @@ export interface RoomsResult extends RoomsPlan {
 
 const SCRAPE_EVERY_S = 5
 const JOINS = 5
-const START_TIMEOUT_MS = 120_000
 
 export async function runRooms(plan: RoomsPlan): Promise<RoomsResult> {
-  const script = new URL('server-process.js', await buildRoomsServer())
-  const server = new Child<Order, ServerReport>('server', script, plan)
+  const server = await startServerChild<RoomsServer>(await builtServer('rooms'), plan)
+  const { url } = server
   const players: Room<RoomsGame>[] = []
   try {
-    const { url } = await server.ask('listening', undefined, START_TIMEOUT_MS)
     const enter = async (room: string): Promise<void> => {
       const { sample } = pilot(players.length + 1)
       players.push(await join(roomsGame, url, { room, sample: () => ({ move: sample().move }) }))
     }
     for (let n = 0; n < plan.playedRooms; n++) await enter(playedRoomId(n))
     await wait(plan.warmUpMs)
-    await server.ask('started', { order: 'start' })
+    await server.ask('start')
     const watched = await watch(url, plan.seconds)
-    const { figures } = await server.ask('figures', { order: 'tell' })
+    const figures = await server.ask('figures')
     if (figures.rooms !== plan.emptyRooms + plan.playedRooms)
       throw new Error(`the server has ${figures.rooms} rooms left, so some ended during the measurement.`)
     const joinsMs: number[] = []
@@ -78,7 +77,7 @@ export async function runRooms(plan: RoomsPlan): Promise<RoomsResult> {
     }
   } finally {
     await Promise.all(players.map((player) => player.leave()))
-    await server.stop({ order: 'stop' })
+    await server.stop()
   }
 }
 

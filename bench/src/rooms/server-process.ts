@@ -1,22 +1,18 @@
 /** The child process with the server of the rooms bench. A reserved seat keeps each empty room open. */
+
 import { randomBytes } from 'node:crypto'
 import { type Room, serve } from '@tickmesh/server'
-import { percentile, round, sum } from '../figures.ts'
+import { cpuMicros } from '../cpu-time.ts'
+import { grown, percentile, round, sum } from '../figures.ts'
 import { CoreWait } from '../hostile/core-wait.ts'
-import {
-  emptyRoomId,
-  type Order,
-  playedRoomId,
-  type ServerFigures,
-  type ServerReport,
-  type ServerSetup,
-} from './messages.ts'
+import { answerParent, setupFromParent } from '../parent.ts'
+import { emptyRoomId, playedRoomId, type ServerSetup } from './messages.ts'
 import { type RoomsGame, roomsGame, roomsRules } from './rooms-game.ts'
 
 /** The longest reservation that a server allows. */
 const RESERVED_MS = 300_000
 
-const setup = JSON.parse(process.argv[2] ?? '{}') as ServerSetup
+const setup = setupFromParent<ServerSetup>()
 const coreWait = new CoreWait()
 const watchedId = playedRoomId(0)
 let ownLatenessMs: number[] = []
@@ -39,49 +35,39 @@ const server = await serve(roomsGame, rules, {
 })
 let before = totals()
 
-function report(report: ServerReport): void {
-  process.send?.(report)
-}
-
 function totals() {
   const played = [...server.rooms.values()].filter(({ players }) => players.size > 0).map(({ stats }) => stats)
-  const { user, system } = process.cpuUsage()
   return {
     wallMs: performance.now(),
-    cpuMicros: user + system,
+    cpuMicros: cpuMicros(),
     playedTicks: sum(played.map(({ tick }) => tick)),
     playedTicksLost: sum(played.map(({ skippedTicks }) => skippedTicks)),
   }
 }
 
-function figures(): ServerFigures {
-  const now = totals()
+/** What the server measured since `start`. `ticks` counts all rooms, and lateness only played ones. */
+function figures() {
   const { rooms, ticks, tickLatenessP99Ms, tickLatenessMaxMs } = server.stats
   return {
-    wallMs: now.wallMs - before.wallMs,
-    cpuMicros: now.cpuMicros - before.cpuMicros,
-    playedTicks: now.playedTicks - before.playedTicks,
-    playedTicksLost: now.playedTicksLost - before.playedTicksLost,
+    ...grown(before, totals()),
     rooms,
     ticks,
     rssMb: round(process.memoryUsage.rss() / 1e6),
     latenessP99Ms: round(tickLatenessP99Ms, 2),
     latenessMaxMs: round(tickLatenessMaxMs, 2),
+    /** Of the first played room, minus the time in which other programs had the server's core. */
     ownLatenessP99Ms: round(percentile(ownLatenessMs, 0.99), 2),
   }
 }
 
-process.on('message', ({ order }: Order) => {
-  if (order === 'start') {
-    before = totals()
-    server.resetLateness()
-    ownLatenessMs = []
-    report({ report: 'started' })
-  } else if (order === 'tell') report({ report: 'figures', figures: figures() })
-  else process.exit(0)
-})
-process.on('disconnect', () => process.exit(0))
+function start(): void {
+  before = totals()
+  server.resetLateness()
+  ownLatenessMs = []
+}
 
 const ids = Array.from({ length: setup.emptyRooms }, (_, n) => emptyRoomId(n))
 await Promise.all(ids.map((room) => server.reserve({ room, identity: 'expected', ms: RESERVED_MS })))
-report({ report: 'listening', url: server.url })
+const calls = answerParent({ address: () => ({ url: server.url }), start, figures })
+
+export type RoomsServer = typeof calls

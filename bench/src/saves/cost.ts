@@ -7,7 +7,7 @@ import { TickmeshPlayer, TickmeshWire } from '../load/player.ts'
 import { progress } from '../report.ts'
 import { type BenchDatabase, type DatabaseKind, startDatabase } from './databases.ts'
 import { marketGame } from './market.ts'
-import type { ServerFigures } from './messages.ts'
+import type { SavingServer } from './server-process.ts'
 import { startServer, timeJoin } from './single-server.ts'
 
 export interface CostPlan {
@@ -18,7 +18,7 @@ export interface CostPlan {
   readonly rounds: number
 }
 
-interface Turn extends ServerFigures {
+interface Turn extends ReturnType<SavingServer['figures']> {
   readonly joinsMs: readonly number[]
 }
 
@@ -67,27 +67,27 @@ function compared(turns: readonly Turn[], without: readonly Turn[]) {
 }
 
 async function measureTurn({ built, players, seconds }: CostPlan, database: string | undefined): Promise<Turn> {
-  const { child, url, port } = await startServer(built, { database, marketHz: HZ })
+  const server = await startServer(built, { database, marketHz: HZ })
   const game = marketGame(HZ)
   const wire = new TickmeshWire(game)
-  const crowd = new Crowd('market', HZ, (room, seed) => new TickmeshPlayer(wire, port, room, seed))
+  const crowd = new Crowd('market', HZ, (room, seed) => new TickmeshPlayer(wire, server.port, room, seed))
   const rooms = Math.ceil(players / PLAYERS_PER_ROOM)
   try {
     await crowd.resize(rooms)
     await wait(WARM_UP_MS)
-    await child.ask('started', 'start')
+    await server.ask('start')
     await wait(seconds * 1000)
-    const { figures } = await child.ask('figures', 'tell')
+    const figures = await server.ask('figures')
     const joinsMs: number[] = []
     const visit = async (): Promise<void> => {
       for (let n = 0; n < JOINS.each; n++)
-        joinsMs.push(await timeJoin(game, url, `market-${joinsMs.length % rooms}`, crypto.randomUUID()))
+        joinsMs.push(await timeJoin(game, server.url, `market-${joinsMs.length % rooms}`, crypto.randomUUID()))
     }
     await Promise.all(Array.from({ length: JOINS.atOnce }, visit))
     crowd.throwFailure()
     return { ...figures, joinsMs }
   } finally {
     crowd.end()
-    await child.stop('stop')
+    await server.stop()
   }
 }

@@ -95,20 +95,19 @@ export async function killServer({ built, kills, seed }: KillPlan): Promise<Kill
     traders.start()
     for (let kill = 1; kill <= kills; kill++) {
       await traders.inFullSwing()
-      const { child } = server
-      child.signal('SIGKILL')
-      await new Promise<void>((resolve) => child.onceGone(resolve))
+      server.signal('SIGKILL')
+      await server.gone
       traders.countCoins(sqlite.readCopy(READ_ROWS))
       server = await startServer(built, setup)
       if (kill % 10 === 0) progress(`${kill} single servers killed`)
     }
     await traders.rest()
     await traders.leave()
-    await server.child.stop('stop')
+    await server.stop()
     return { kills, databaseRestarts: kills, ...traders.result(sqlite.readCopy(READ_ROWS)) }
   } finally {
     await traders.leave()
-    await server?.child.stop('stop')
+    await server?.stop()
     await sqlite.end()
   }
 }

@@ -9,21 +9,6 @@ export interface ServerSetup {
   readonly marketHz?: number
 }
 
-export type Order = 'start' | 'tell' | 'stop'
-
-export interface ServerFigures {
-  readonly latenessP50Ms: number
-  readonly latenessP99Ms: number
-  /** The CPU time of all threads, as a share of one core. */
-  readonly cpu: number
-  readonly tradesPerSecond: number
-}
-
-export type ServerReport =
-  | { readonly report: 'listening'; readonly url: string; readonly port: number }
-  | { readonly report: 'started' }
-  | { readonly report: 'figures'; readonly figures: ServerFigures }
-
 /** All players come from one address. A player names its account, or gets a new one. */
 export const SERVING = {
   host: '127.0.0.1',

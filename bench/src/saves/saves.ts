@@ -3,14 +3,13 @@
  *   --only kills,cost,scale   --databases postgres,sqlite   --json
  *   kills: --kills 100 --seed 1     cost: --players 1000 --seconds 6 --rounds 3     scale: --characters 1000000
  */
-import { NetError } from '@tickmesh/shared'
-import { numberOption, option } from '../figures.ts'
-import { buildSavingServers } from '../load/build-servers.ts'
+import { listOption, numberOption } from '../options.ts'
 import { figuresTable, finish, heading } from '../report.ts'
 import { measureCost } from './cost.ts'
 import { DATABASES, type DatabaseKind } from './databases.ts'
 import { type KillPlan, type KillResult, killServer, killShards } from './kills.ts'
 import { FEW, measureScale } from './scale.ts'
+import { buildSavingServers } from './single-server.ts'
 
 const PARTS = ['kills', 'cost', 'scale'] as const
 const GOALS = {
@@ -20,9 +19,9 @@ const GOALS = {
 }
 
 export async function run(args: readonly string[]): Promise<void> {
-  const parts = chosen(args, 'only', PARTS)
+  const parts = listOption(args, 'only', PARTS)
   const plan = {
-    kinds: chosen(args, 'databases', DATABASES),
+    kinds: listOption(args, 'databases', DATABASES),
     kills: numberOption(args, 'kills', 100, 1, 1_000),
     seed: numberOption(args, 'seed', 1, 0, 0xffff_ffff),
     players: numberOption(args, 'players', 1_000, 2, 10_000),
@@ -62,11 +61,4 @@ async function killAll(kinds: readonly DatabaseKind[], plan: KillPlan): Promise<
     return [kind, result] as const
   })
   return Object.fromEntries(await Promise.all(running))
-}
-
-function chosen<Name extends string>(args: readonly string[], name: string, all: readonly Name[]): readonly Name[] {
-  const given = option(args, name)?.split(',') ?? all
-  const unknown = given.find((one) => !all.some((known) => known === one))
-  if (unknown === undefined) return all.filter((one) => given.includes(one))
-  throw new NetError('BAD_ARGUMENT', `--${name} has the unknown name "${unknown}".`, `Choose from ${all.join(', ')}.`)
 }

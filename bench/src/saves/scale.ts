@@ -80,13 +80,13 @@ async function compare(sides: readonly Side[], open: (where: string, ends: Ends)
 }
 
 async function pageProbes(built: URL, database: string, ends: Ends): Promise<Record<string, Probe>> {
-  const { child, url } = await startServer(built, { database, marketHz: HZ })
-  ends.push(() => child.stop('stop'))
+  const server = await startServer(built, { database, marketHz: HZ })
+  ends.push(() => server.stop())
   const game = marketGame(HZ)
   return {
-    join: (account) => timeJoin(game, url, 'market', account),
+    join: (account) => timeJoin(game, server.url, 'market', account),
     async board(auth) {
-      const hall = await lobby(game, url, { auth })
+      const hall = await lobby(game, server.url, { auth })
       return timeFinding(async () => (await hall.board(BOARD)).own !== null).finally(() => hall.close())
     },
   }

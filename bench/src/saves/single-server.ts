@@ -1,18 +1,19 @@
 /** Starts server-process.ts, and times joins to it. */
 import { setTimeout as wait } from 'node:timers/promises'
 import { join } from '@tickmesh/client'
-import { Child } from '../child.ts'
+import { startServerChild } from '../child.ts'
+import { buildBench } from '../load/build-servers.ts'
 import type { marketGame } from './market.ts'
-import type { Order, ServerReport, ServerSetup } from './messages.ts'
+import type { ServerSetup } from './messages.ts'
+import type { SavingServer } from './server-process.ts'
+
+export function buildSavingServers(): Promise<URL> {
+  return buildBench('saves', ['server-process', 'shard-process', '../../../server/src/database/database-thread'])
+}
 
 /** `built` is the folder of the compiled programs. */
-export async function startServer(built: URL, setup: ServerSetup) {
-  const child = new Child<Order, ServerReport>('server', new URL('server-process.js', built), setup)
-  const { url, port } = await child.ask('listening').catch((error: unknown) => {
-    child.signal('SIGKILL')
-    throw error
-  })
-  return { child, url, port }
+export function startServer(built: URL, setup: ServerSetup) {
+  return startServerChild<SavingServer>(new URL('server-process.js', built), setup)
 }
 
 /** A join waits for the room's next tick, so this one begins at a random moment between two. */

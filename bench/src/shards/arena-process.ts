@@ -1,10 +1,9 @@
 /** A shard process that runs arena matches. */
-import { loadGame } from '../synctest/games.ts'
+import { loadArena } from '../synctest/games.ts'
 import { seatTallies, tallied } from './arena-tally.ts'
 import { serveShard, tell } from './serve-shard.ts'
 
-const arena = await loadGame('arena')
-if (arena === undefined) throw new Error('the arena example could not be loaded. Check examples/arena.')
+const arena = await loadArena()
 const { game } = arena
 
 const rules = tallied(arena.rules, {

@@ -1,37 +1,36 @@
 /** A child process with bots that play arena matches. */
-import { loadGame } from '../synctest/games.ts'
-import type { BotsOrder, BotsReport, BotsSetup } from './bot-messages.ts'
+import { setTimeout as wait } from 'node:timers/promises'
+import { answerParent, setupFromParent } from '../parent.ts'
+import { loadArena } from '../synctest/games.ts'
 import { MatchBot } from './match-bot.ts'
+
+interface BotsSetup {
+  readonly urls: readonly string[]
+  /** One bot joins for each entry, so a room may be listed several times. */
+  readonly rooms: readonly string[]
+  readonly seed: number
+}
 
 const JOIN_EVERY_MS = 15
 
-const setup = JSON.parse(process.argv[2] ?? '{}') as BotsSetup
-const arena = await loadGame('arena')
-if (arena === undefined) throw new Error('the arena example could not be loaded. Check examples/arena.')
-const { game } = arena
-const bots = setup.rooms.map((room, at) => new MatchBot(setup.seed + at, room, setup.seed))
-
-function report(report: BotsReport): void {
-  if (process.connected) process.send?.(report)
-}
-
-function carryOut(order: BotsOrder): void {
-  if (order.order === 'gaps') {
-    const connected = bots.filter(({ tally }) => tally.connected).length
-    report({ report: 'gaps', gaps: bots.flatMap(({ gaps }) => gaps.splice(0)), connected })
-  } else if (order.order === 'silence') {
-    report({ report: 'silence', longestMs: Math.max(0, ...bots.map((bot) => bot.takeLongestSilenceMs())) })
-  } else if (order.order === 'quiet') for (const bot of bots) bot.quiet = order.quiet
-  else if (order.order === 'tallies') report({ report: 'tallies', bots: bots.map(({ tally }) => tally) })
-  else process.exit(0)
-}
-
-process.on('message', carryOut)
-process.on('disconnect', () => process.exit(0))
-await Promise.all(
-  bots.map(async (bot, at) => {
-    await new Promise((resolve) => setTimeout(resolve, at * JOIN_EVERY_MS))
-    await bot.join(game, setup.urls[at % setup.urls.length] ?? '')
-  }),
+const { urls, rooms, seed } = setupFromParent<BotsSetup>()
+const { game } = await loadArena()
+const bots = rooms.map((room, at) => new MatchBot(seed + at, room, seed))
+const joining = Promise.all(
+  bots.map((bot, at) => wait(at * JOIN_EVERY_MS).then(() => bot.join(game, urls[at % urls.length] ?? ''))),
 )
-report({ report: 'ready' })
+
+const calls = answerParent({
+  ready: async () => void (await joining),
+  gaps: () => ({
+    gaps: bots.flatMap(({ gaps }) => gaps.splice(0)),
+    connected: bots.filter(({ tally }) => tally.connected).length,
+  }),
+  longestSilenceMs: () => Math.max(0, ...bots.map((bot) => bot.takeLongestSilenceMs())),
+  tallies: () => bots.map(({ tally }) => tally),
+  setQuiet(quiet: boolean) {
+    for (const bot of bots) bot.quiet = quiet
+  },
+})
+
+export type MatchBots = typeof calls

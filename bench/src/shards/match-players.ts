@@ -4,7 +4,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { Child } from '../child.ts'
 import type { SeatTally } from './arena-tally.ts'
-import type { BotsOrder, BotsReport } from './bot-messages.ts'
+import type { MatchBots } from './bots-process.ts'
 import type { ClientTally, Gap } from './match-bot.ts'
 
 /** The bots pause for this long before their inputs are counted, so that those on the way can still arrive. */
@@ -35,7 +35,7 @@ export interface Account {
 
 export class MatchPlayers {
   readonly size: number
-  readonly #children: Child<BotsOrder, BotsReport>[]
+  readonly #children: Child<MatchBots>[]
 
   constructor({ urls, rooms, bots, processes, seed }: MatchPlayersOptions) {
     const seats = rooms.flatMap((room) => Array.from({ length: bots }, () => room))
@@ -43,7 +43,7 @@ export class MatchPlayers {
     this.#children = Array.from({ length: processes }, (_, at) => {
       const own = seats.filter((_, seat) => seat % processes === at)
       const setup = { urls, rooms: own, seed: seed + at * 1_000 }
-      return new Child<BotsOrder, BotsReport>(`bots ${at}`, new URL('./bots-process.ts', import.meta.url), setup)
+      return new Child<MatchBots>(`bots ${at}`, new URL('./bots-process.ts', import.meta.url), setup)
     })
   }
 
@@ -53,7 +53,7 @@ export class MatchPlayers {
 
   /** Returns the pauses in play that the bots noticed since the last call, and how many bots are connected. */
   async gaps(): Promise<{ readonly gaps: readonly Gap[]; readonly connected: number }> {
-    const answers = await Promise.all(this.#children.map((child) => child.ask('gaps', { order: 'gaps' })))
+    const answers = await Promise.all(this.#children.map((child) => child.ask('gaps')))
     return {
       gaps: answers.flatMap(({ gaps }) => gaps),
       connected: answers.reduce((all, { connected }) => all + connected, 0),
@@ -62,13 +62,11 @@ export class MatchPlayers {
 
   /** Returns the longest time for which any bot got no snapshot, since the last call. */
   async longestSilenceMs(): Promise<number> {
-    const answers = await Promise.all(this.#children.map((child) => child.ask('silence', { order: 'silence' })))
-    return Math.max(...answers.map(({ longestMs }) => longestMs))
+    return Math.max(...(await Promise.all(this.#children.map((child) => child.ask('longestSilenceMs')))))
   }
 
   async tallies(): Promise<ClientTally[]> {
-    const answers = await Promise.all(this.#children.map((child) => child.ask('tallies', { order: 'tallies' })))
-    return answers.flatMap(({ bots }) => bots)
+    return (await Promise.all(this.#children.map((child) => child.ask('tallies')))).flat()
   }
 
   /**
@@ -76,22 +74,22 @@ export class MatchPlayers {
    * input may still be on its way, so it looks again before it counts one as lost.
    */
   async account(shards: { tallies(): Promise<SeatTally[]> }): Promise<Account> {
-    this.#quiet(true)
+    await this.#quiet(true)
     for (let looks = 1; ; looks++) {
       await wait(QUIET_MS)
       const account = accountOf(...(await Promise.all([this.tallies(), shards.tallies()])))
       if (account.inputsLost + account.unseated > 0 && looks < MOST_LOOKS) continue
-      this.#quiet(false)
+      await this.#quiet(false)
       return account
     }
   }
 
   async end(): Promise<void> {
-    await Promise.all(this.#children.map((child) => child.stop({ order: 'stop' })))
+    await Promise.all(this.#children.map((child) => child.stop()))
   }
 
-  #quiet(quiet: boolean): void {
-    for (const child of this.#children) child.order({ order: 'quiet', quiet })
+  async #quiet(quiet: boolean): Promise<void> {
+    await Promise.all(this.#children.map((child) => child.ask('setQuiet', quiet)))
   }
 }
 

@@ -1,4 +1,5 @@
 /** The inside of a process that `Shards` has started: it serves a game, reports to its parent, and ends with it. */
+
 import {
   type Rules,
   type ServeClusterOptions,
@@ -8,6 +9,7 @@ import {
   stopOnSignals,
 } from '@tickmesh/server'
 import type { Game, Shape } from '@tickmesh/shared'
+import { answerParent, reportToParent, setupFromParent } from '../parent.ts'
 import { machineMs } from './machine-ms.ts'
 import {
   NO_STATUS,
@@ -21,7 +23,8 @@ import {
 /** `stopOnSignals` kills a late shard by the real clock, but a bench may slow the others. So the parent sets the limit. */
 const WATCHDOG_MS = 3_600_000
 
-const given = JSON.parse(process.argv[2] ?? '{}') as ShardOptions & { readonly cluster: ServeClusterOptions }
+const send: (report: ShardReport) => void = reportToParent
+const given = setupFromParent<ShardOptions & { readonly cluster: ServeClusterOptions }>()
 
 interface ProgramOptions<S extends Shape> extends Omit<ServeOptions, 'cluster'> {
   /** How often the parent gets the status. */
@@ -69,22 +72,16 @@ export async function serveShard<S extends Shape>(
     report: () => send(statusOf(server)),
     ...questions,
   }
-  process.on('message', async ({ question, args, reply }: Question) => {
-    const answer = answers[question]
-    if (answer === undefined) throw new Error(`this shard has no answer to "${question}". Add it to \`questions\`.`)
-    send({ report: reply, answer: await answer(server, ...args) })
+  answerParent({
+    answer({ question, args }: Question) {
+      const answer = answers[question]
+      if (answer === undefined) throw new Error(`this shard has no answer to "${question}". Add it to \`questions\`.`)
+      return answer(server, ...args)
+    },
   })
   stopOnSignals({ drain: () => server.drain() }, { timeoutMs: WATCHDOG_MS })
-  process.on('disconnect', () => process.exit(0))
-  // The parent may have ended while this shard was starting.
-  if (!process.connected) process.exit(0)
   reporting = setInterval(() => send(statusOf(server)), statusMs)
   return server
-}
-
-function send(report: ShardReport): void {
-  // The callback takes the error if the parent has just ended.
-  if (process.connected) process.send?.(report, () => {})
 }
 
 function statusOf({ url, cluster }: Pick<Server, 'url' | 'cluster'>): ShardStatus {

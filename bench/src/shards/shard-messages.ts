@@ -14,8 +14,6 @@ export interface ShardOptions extends Omit<ServeOptions, 'cluster'> {
 export interface Question {
   readonly question: string
   readonly args: readonly string[]
-  /** The name of the report that answers. */
-  readonly reply: `answer ${number}`
 }
 
 /** A line of the shard's log, or something that its program has passed to `tell`. */
@@ -76,4 +74,4 @@ export const NO_STATUS: ShardStatus = {
   replayMs: 0,
 }
 
-export type ShardReport = ShardEvent | ShardStatus | { readonly report: Question['reply']; readonly answer: unknown }
+export type ShardReport = ShardEvent | ShardStatus

@@ -19,18 +19,17 @@ export class Shard {
   /** What the shard reported last. It stays while the shard is frozen, and after its end. */
   status = NO_STATUS
   isDraining = false
-  readonly #child: Child<Question, ShardReport>
-  #asked = 0
+  readonly #child: Child<{ answer(question: Question): unknown }>
 
   constructor(name: string, program: URL, options: ShardOptions, onEvent: (event: ShardEvent) => void) {
     this.name = name
-    this.#child = new Child(`shard ${name}`, program, options, false, [], options.command)
-    this.#child.onReport = (report) => {
+    this.#child = new Child(`shard ${name}`, program, options, { command: options.command })
+    this.#child.onReport((report: ShardReport) => {
       if (report.report === 'status') this.status = report
       if (report.report !== 'event') return
       this.events.push(report)
       onEvent(report)
-    }
+    })
   }
 
   get isGone(): boolean {
@@ -49,13 +48,12 @@ export class Shard {
 
   /** Asks one of the questions of `serveShard`. Rejects if the shard ends first. */
   async ask<Answer>(question: string, ...args: string[]): Promise<Answer> {
-    const reply = `answer ${++this.#asked}` as const
-    return (await this.#child.ask(reply, { question, args, reply })).answer as Answer
+    return (await this.#child.ask('answer', { question, args })) as Answer
   }
 
   /** Like `ask`, but does not wait for the answer, so the shard may be frozen or ending. */
   order(question: string, ...args: string[]): void {
-    this.#child.order({ question, args, reply: 'answer 0' })
+    this.ask(question, ...args).catch(() => {})
   }
 
   /** Creates a room on any shard. Returns `here` or `there` if the room exists then, otherwise the reason. */
@@ -78,7 +76,7 @@ export class Shard {
   /** Sends SIGKILL, and waits for the end. The other shards are not told. */
   kill(): Promise<void> {
     this.#child.signal('SIGKILL')
-    return new Promise((resolve) => this.#child.onceGone(resolve))
+    return this.#child.gone
   }
 
   /** Sends SIGTERM, and waits until the shard has moved its rooms away and ended. `ops.drainMs` is its deadline. */

@@ -5,7 +5,7 @@
 import { availableParallelism } from 'node:os'
 import { Child } from '../child.ts'
 import type { RunResult, RunSettings } from './run.ts'
-import type { PlaySeed, SeedPlayed } from './worker.ts'
+import type { Simulating } from './worker.ts'
 
 const WORKER = new URL('./worker.ts', import.meta.url)
 /** If one seed takes longer than this, the simulation fails. Normally a seed takes a few seconds. */
@@ -26,17 +26,17 @@ export async function playSeeds(
   let next = 0
   let done = 0
   const playInOne = async (name: string): Promise<void> => {
-    const child = new Child<PlaySeed | { readonly order: 'end' }, SeedPlayed>(name, WORKER, {})
+    const child = new Child<Simulating>(name, WORKER, {})
     try {
       for (let at = next++; at < all.length; at = next++) {
         const settings = all[at]
         if (settings === undefined) break
-        const { result } = await child.ask('played', { order: 'play', settings }, SEED_TIMEOUT_MS)
+        const result = await child.ask('play', settings, SEED_TIMEOUT_MS)
         played[at] = { settings, result }
         onPlayed({ settings, result }, ++done)
       }
     } finally {
-      await child.stop({ order: 'end' })
+      await child.stop()
     }
   }
   const processes = Math.min(MAX_PROCESSES, availableParallelism(), all.length)

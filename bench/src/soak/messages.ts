@@ -1,4 +1,4 @@
-/** Messages between the soak bench and its child processes, over IPC. */
+/** What the soak bench and its child processes agree on. */
 import type { Transport } from '../hostile/messages.ts'
 import type { IdleFigures } from './idle-figures.ts'
 
@@ -7,14 +7,6 @@ import type { IdleFigures } from './idle-figures.ts'
  * after each cycle.
  */
 export const GRACE_MS = 1_500
-
-/**
- * 'idle' asks the process to wait until it is idle and report what it holds. `snapshot` is a file to write its heap to.
- */
-export type SoakOrder =
-  | { readonly order: 'idle'; readonly snapshot?: string }
-  | { readonly order: 'cycle'; readonly cycle: number; readonly ms: number }
-  | { readonly order: 'stop' }
 
 export const LEAKS = ['heap', 'crumb', 'timer', 'listener'] as const
 
@@ -42,10 +34,6 @@ export interface ServerHoldings extends IdleFigures {
   readonly cameToRest: boolean
 }
 
-export type SoakServerReport =
-  | { readonly report: 'listening'; readonly port: number; readonly path: string; readonly transport: string }
-  | { readonly report: 'idle'; readonly figures: ServerHoldings }
-
 export interface SoakCrowdSetup {
   readonly port: number
   readonly path: string
@@ -64,8 +52,3 @@ export interface CrowdCounts {
   readonly webrtcJoins: number
   readonly failures: number
 }
-
-export type SoakCrowdReport =
-  | { readonly report: 'ready' }
-  | { readonly report: 'left'; readonly counts: CrowdCounts; readonly problems: readonly string[] }
-  | { readonly report: 'idle'; readonly figures: IdleFigures }

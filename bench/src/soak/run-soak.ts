@@ -5,13 +5,15 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Child } from '../child.ts'
+import { Child, startServerChild } from '../child.ts'
 import { round } from '../figures.ts'
 import type { Transport } from '../hostile/messages.ts'
 import { type HeapHoldings, heapHoldings } from './heap-kinds.ts'
 import type { IdleFigures } from './idle-figures.ts'
-import type { SoakCrowdReport, SoakCrowdSetup, SoakOrder, SoakServerReport, SoakServerSetup } from './messages.ts'
+import type { ServerHoldings, SoakCrowdSetup, SoakServerSetup } from './messages.ts'
+import type { SoakCrowd } from './soak-crowd-process.ts'
 import { type Points, type SoakResult, soakResult } from './soak-result.ts'
+import type { SoakServer } from './soak-server-process.ts'
 
 export interface SoakPlan {
   readonly transport: Transport
@@ -38,29 +40,24 @@ type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] extends readonl
 export async function runSoak(plan: SoakPlan): Promise<SoakResult> {
   const { leaks = [], snapshots: most = USUAL_SNAPSHOTS, transport: wanted, webrtc } = plan
   const setup: SoakServerSetup = { transport: wanted, webrtc, leaks }
-  const server = new Child<SoakOrder, SoakServerReport>(
-    'server',
-    new URL('./soak-server-process.ts', import.meta.url),
-    setup,
-  )
-  let crowd: Child<SoakOrder, SoakCrowdReport> | undefined
+  const server = await startServerChild<SoakServer>(new URL('./soak-server-process.ts', import.meta.url), setup)
+  const { port, path, transport } = server
+  const crowdSetup: SoakCrowdSetup = { port, path, seed: plan.seed, webrtc }
+  const crowd = new Child<SoakCrowd>('crowd', new URL('./soak-crowd-process.ts', import.meta.url), crowdSetup)
   const folder = await mkdtemp(join(tmpdir(), 'soak-'))
   try {
-    const { port, path, transport } = await server.ask('listening')
-    const crowdSetup: SoakCrowdSetup = { port, path, seed: plan.seed, webrtc: plan.webrtc }
-    crowd = new Child('crowd', new URL('./soak-crowd-process.ts', import.meta.url), crowdSetup)
     await crowd.ask('ready')
     const points: Writable<Points> = { server: [], client: [], serverHeaps: [], clientHeaps: [] }
-    let left: Extract<SoakCrowdReport, { report: 'left' }> | undefined
+    let left: Awaited<ReturnType<SoakCrowd['play']>> | undefined
     const startMs = performance.now()
     let snapshots = 0
     for (let cycle = 0; performance.now() - startMs < plan.ms || cycle < LEAST_CYCLES; cycle++) {
-      left = await crowd.ask('left', { order: 'cycle', cycle, ms: plan.cycleMs }, plan.cycleMs + 60_000)
+      left = await crowd.ask('play', { cycle, ms: plan.cycleMs }, plan.cycleMs + 60_000)
       const due = snapshots < most && performance.now() - startMs >= (snapshots * plan.ms) / most
       const file = due ? join(folder, `${snapshots++}`) : undefined
       const [client, held] = await Promise.all([
-        idle(crowd, points.clientHeaps, file && `${file}-client`),
-        idle(server, points.serverHeaps, file && `${file}-server`),
+        idle<IdleFigures>(crowd, points.clientHeaps, file && `${file}-client`),
+        idle<ServerHoldings>(server, points.serverHeaps, file && `${file}-server`),
       ])
       points.client.push(client)
       points.server.push(held)
@@ -74,8 +71,8 @@ export async function runSoak(plan: SoakPlan): Promise<SoakResult> {
     if (left === undefined) throw new Error('the soak ended before its first cycle did. Run it for longer.')
     return soakResult(points, left.counts, { transport, minutes, problems: left.problems })
   } finally {
-    await crowd?.stop({ order: 'stop' })
-    await server.stop({ order: 'stop' })
+    await crowd.stop()
+    await server.stop()
     await rm(folder, { recursive: true, force: true })
   }
 }
@@ -85,11 +82,11 @@ export async function runSoak(plan: SoakPlan): Promise<SoakResult> {
  * the heap is added to `heaps`.
  */
 async function idle<Figures extends IdleFigures>(
-  process: { ask(kind: 'idle', order: SoakOrder): Promise<{ readonly figures: Figures }> },
+  process: { ask(name: 'idle', snapshot: string | undefined): Promise<Figures> },
   heaps: HeapHoldings[],
   file: string | undefined,
 ): Promise<Figures> {
-  const { figures } = await process.ask('idle', { order: 'idle', ...(file === undefined ? {} : { snapshot: file }) })
+  const figures = await process.ask('idle', file)
   if (file !== undefined) {
     heaps.push(heapHoldings(await readFile(file, 'utf8'), figures.atMs))
     await rm(file)

@@ -2,31 +2,23 @@
  * The child process with the soak's server. Its limits per IP address are high, because all bots share one address.
  * Empty rooms and seats expire quickly, so that the server becomes idle after each cycle.
  */
+
 import { EventEmitter } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
 import { type Rules, serve } from '@tickmesh/server'
 import { type AttackedGame, attackedGame, attackedRules } from '../hostile/attacked-game.ts'
+import { answerParent, setupFromParent } from '../parent.ts'
 import { idleFigures, keepCompiled } from './idle-figures.ts'
-import {
-  GRACE_MS,
-  type ServerHoldings,
-  type SoakOrder,
-  type SoakServerReport,
-  type SoakServerSetup,
-} from './messages.ts'
+import { GRACE_MS, type ServerHoldings, type SoakServerSetup } from './messages.ts'
 
 const LOOK_EVERY_MS = 50
 const PATIENCE_MS = 12_000
 const ROOM_IDLE_MS = 200
 
 keepCompiled()
-const setup = JSON.parse(process.argv[2] ?? '{}') as SoakServerSetup
+const setup = setupFromParent<SoakServerSetup>()
 const planted: unknown[] = []
 const bystander = new EventEmitter().setMaxListeners(0)
-
-function report(report: SoakServerReport): void {
-  process.send?.(report)
-}
 
 /** The server code of the attack bench's game, plus the leaks that a test asks for. */
 const rules: Rules<AttackedGame> = {
@@ -55,7 +47,7 @@ const server = await serve(attackedGame, rules, {
   ...(setup.webrtc ? { webrtc: { bindAddress: '127.0.0.1' } } : {}),
 })
 
-async function holdings(snapshot?: string): Promise<ServerHoldings> {
+async function idle(snapshot: string | undefined): Promise<ServerHoldings> {
   const untilMs = performance.now() + PATIENCE_MS
   while (!atRest() && performance.now() < untilMs) await wait(LOOK_EVERY_MS)
   const cameToRest = atRest()
@@ -71,10 +63,7 @@ function atRest(): boolean {
   return !process.getActiveResourcesInfo().includes('TCPSocketWrap')
 }
 
-process.on('message', (message: SoakOrder) => {
-  if (message.order === 'idle') void holdings(message.snapshot).then((figures) => report({ report: 'idle', figures }))
-  else if (message.order === 'stop') void server.close().finally(() => process.exit(0))
-})
-process.on('disconnect', () => process.exit(0))
-const { port, url, transport } = server
-report({ report: 'listening', port, path: new URL(url).pathname, transport })
+const address = () => ({ port: server.port, path: new URL(server.url).pathname, transport: server.transport })
+const calls = answerParent({ address, idle }, () => server.close())
+
+export type SoakServer = typeof calls

@@ -6,11 +6,10 @@
  */
 import { styleText } from 'node:util'
 import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
-import { numberOption, option } from '../figures.ts'
-import { transportOption } from '../hostile/transport-option.ts'
+import { choiceOption, listOption, numberOption, option } from '../options.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import type { GrownKind } from './heap-kinds.ts'
-import { LEAKS, type Leak } from './messages.ts'
+import { LEAKS } from './messages.ts'
 import { runSoak } from './run-soak.ts'
 import { allReturned, type SoakResult } from './soak-result.ts'
 
@@ -23,26 +22,18 @@ export async function run(args: readonly string[]): Promise<void> {
   // The meter estimates the remaining time only after a finished piece of work, so this reports one.
   meter.advance()
   const result = await runSoak({
-    transport: transportOption(args),
+    transport: choiceOption(args, 'transport', ['auto', 'ws', 'uWebSockets.js']),
     webrtc: !args.includes('--no-webrtc'),
     ms: minutes * 60_000,
     cycleMs: numberOption(args, 'cycle-seconds', 2, 0.2, 600) * 1000,
     seed: numberOption(args, 'seed', 1, 0, 2 ** 31),
-    leaks: planted(args),
+    leaks: option(args, 'plant') === undefined ? [] : listOption(args, 'plant', LEAKS),
     onStage: (_done, what) => meter.begin(what),
   })
   meter.end()
   print(result)
   if (!allReturned(result)) process.exitCode = 1
   finish(args, { kind: 'soak', ...result })
-}
-
-function planted(args: readonly string[]): Leak[] {
-  const wanted = option(args, 'plant')
-  if (wanted === undefined) return []
-  const leaks = LEAKS.filter((leak) => leak === wanted)
-  if (leaks.length === 0) throw new Error(`--plant is ${wanted}, but must be one of: ${LEAKS.join(', ')}.`)
-  return leaks
 }
 
 function print(result: SoakResult): void {

@@ -14,12 +14,14 @@ export interface PlayedGame {
 
 const ARENA = '../../../examples/arena/src'
 
+export async function loadArena(): Promise<PlayedGame> {
+  const { arena } = await import(new URL(`${ARENA}/game.ts`, import.meta.url).href)
+  const { arenaRules } = await import(new URL(`${ARENA}/rules.ts`, import.meta.url).href)
+  return { game: arena, rules: arenaRules({ spawns: 'duel' }) }
+}
+
 const GAMES: Readonly<Record<string, () => Promise<PlayedGame>>> = {
-  arena: async () => {
-    const { arena } = await import(new URL(`${ARENA}/game.ts`, import.meta.url).href)
-    const { arenaRules } = await import(new URL(`${ARENA}/rules.ts`, import.meta.url).href)
-    return { game: arena, rules: arenaRules({ spawns: 'duel' }) }
-  },
+  arena: loadArena,
   duel: async () => ({ game: duel as unknown as Game<Shape>, rules: duelRules as unknown as Rules<Shape> }),
 }
 

@@ -3,9 +3,11 @@
  * game is deterministic. It computes every tick of a match at least twice, on the server and on the clients, and names
  * the entity and field that differ. The exit code is 1 if anything differs.
  */
+
 import { parseArgs, styleText } from 'node:util'
 import { syncTest } from 'tickmesh/testing'
 import { syncTestText } from 'tickmesh/testing/advanced'
+import { readCount } from '../../../tickmesh/src/cli/command-line.ts'
 import { problemText } from '../command-line.ts'
 import { finish, heading, progress } from '../report.ts'
 import { gameNames, loadGame } from './games.ts'
@@ -14,20 +16,12 @@ const PROGRESS_SECONDS = 10
 
 const MAX_PLAYERS = 16
 
-interface Settings {
-  readonly game: string
-  readonly seconds: number
-  readonly seed: number
-  readonly players: number
-  readonly json: boolean
-}
-
-function readSettings(): Settings {
+function readSettings() {
   const { values } = parseArgs({
     options: {
-      seconds: { type: 'string', default: '60' },
-      seed: { type: 'string', default: '1' },
-      players: { type: 'string', default: '4' },
+      seconds: { type: 'string' },
+      seed: { type: 'string' },
+      players: { type: 'string' },
       game: { type: 'string', default: 'arena' },
       json: { type: 'boolean', default: false },
     },
@@ -36,19 +30,13 @@ function readSettings(): Settings {
   return {
     game,
     json,
-    seconds: wholeNumber('seconds', values.seconds, 86_400),
-    seed: wholeNumber('seed', values.seed, 1_000_000),
-    players: wholeNumber('players', values.players, MAX_PLAYERS),
+    seconds: readCount(values.seconds, '--seconds', 60, 86_400),
+    seed: readCount(values.seed, '--seed', 1, 1_000_000),
+    players: readCount(values.players, '--players', 4, MAX_PLAYERS),
   }
 }
 
-function wholeNumber(name: string, text: string, most: number): number {
-  const value = Number(text)
-  if (Number.isInteger(value) && value >= 1 && value <= most) return value
-  throw new Error(`--${name} is "${text}", but must be a whole number from 1 to ${most}.`)
-}
-
-async function run({ game, seconds, seed, players, json }: Settings): Promise<void> {
+async function run({ game, seconds, seed, players, json }: ReturnType<typeof readSettings>): Promise<void> {
   const played = await loadGame(game)
   if (played === undefined)
     throw new Error(

@@ -10,7 +10,8 @@
  */
 
 import { conditionOf, directionOf, jitterShapeOf, nameOf } from '../../../tickmesh/src/bench/conditions.ts'
-import { mean, numberOption, option, round, sum } from '../figures.ts'
+import { mean, round, sum } from '../figures.ts'
+import { numberOption, option } from '../options.ts'
 import { finish, heading, judged, table } from '../report.ts'
 import { STYLES, type Walker, type WalkerOptions, WalkMatch } from './walk-match.ts'
 

@@ -2,6 +2,7 @@
 
 import type { Grid } from '@tickmesh/shared'
 import { JournalStream, Replica, Simulation, SnapshotRing, type StreamMode } from '@tickmesh/shared/internal'
+import { cpuMs } from '../cpu-time.ts'
 import { median, round } from '../figures.ts'
 import { ServerRoom } from '../rollback/server-room.ts'
 import { drawTerritories, type Ground, PAINTERS, paintersGame, paintersMatch } from './painters.ts'
@@ -66,12 +67,7 @@ class Copied {
   }
 }
 
-function cpuMicros(work: () => void): number {
-  const before = process.cpuUsage()
-  work()
-  const { user, system } = process.cpuUsage(before)
-  return user + system
-}
+const cpuMicros = (work: () => unknown) => 1000 * cpuMs(work)
 
 /** A room with interest management sends its standbys `states`, and others `inputs`. The two rooms take turns. */
 export function measureGridTicks(side: number, mode: StreamMode, rounds = 30): GridTicks {

@@ -1,6 +1,8 @@
 /** Measures ticks in which every entity moves, and then counts its neighbours: with a place index, and with a scan. */
+
 import { circle, defineGame, fixed, int, placeIndex, SeededRandom } from '@tickmesh/shared'
 import { Simulation, SnapshotRing } from '@tickmesh/shared/internal'
+import { cpuMs } from '../cpu-time.ts'
 import { round } from '../figures.ts'
 
 /** How many milliseconds a tick with 10,000 entities may take. */
@@ -86,11 +88,11 @@ export function makeFlock(entities: number, query: NeighbourQuery, hasIndex: boo
 function medianTickMs(sim: Simulation, ticks: number): number {
   const times: number[] = []
   for (let tick = 1; tick <= 2 * ticks; tick++) {
-    const before = process.cpuUsage()
-    sim.step(tick)
-    sim.settle()
-    const { user, system } = process.cpuUsage(before)
-    if (tick > ticks) times.push((user + system) / 1000)
+    const ms = cpuMs(() => {
+      sim.step(tick)
+      sim.settle()
+    })
+    if (tick > ticks) times.push(ms)
   }
   return round(times.sort((a, b) => a - b)[ticks >> 1] ?? 0, 2)
 }

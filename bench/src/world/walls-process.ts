@@ -2,9 +2,11 @@
  * Measures the walls of a large map from Tiled: the times to read and to index them, and the time and the garbage of one
  * query. It prints one line of JSON. The bytes are right only with the flags that `measureScript` gives it.
  */
+
 import { deflateSync } from 'node:zlib'
 import { keepOut, keepOutOfWalls, rayWalls, SeededRandom } from 'tickmesh'
 import { readTiled, tileAt, tileLayer, wallsOf } from 'tickmesh/tiled'
+import { cpuMicros } from '../cpu-time.ts'
 
 export interface WallFigures {
   readonly walls: number
@@ -23,12 +25,9 @@ const data = deflateSync(cells).toString('base64')
 const layers = [{ type: 'tilelayer', name: 'walls', ...size, compression: 'zlib', data }]
 const places = Float64Array.from({ length: 2 * PLACES }, () => random.next() * SIDE * TILE)
 
-/** Takes CPU time, which other programs disturb less than the clock's. */
 function timed<Result>(work: () => Result): [Result, ms: number] {
-  const start = process.cpuUsage()
-  const result = work()
-  const { user, system } = process.cpuUsage(start)
-  return [result, (user + system) / 1000]
+  const before = cpuMicros()
+  return [work(), (cpuMicros() - before) / 1000]
 }
 
 const [map, read] = timed(() =>

@@ -1,8 +1,7 @@
 /** Calls functions of the process at the other end of Node's channel for messages, and answers its calls. */
-import { messageOf } from '@tickmesh/shared/internal'
 import { ProjectError } from '../project/project-error.ts'
 
-type Functions<Names> = Record<keyof Names, (given: never) => unknown>
+export type Functions<Names> = Record<keyof Names, (given: never) => unknown>
 
 type Message =
   | { readonly t: 'call'; readonly id: number; readonly name: string; readonly given: unknown }
@@ -16,11 +15,13 @@ interface Channel {
 export class Calls<Theirs extends Functions<Theirs>> {
   readonly #channel: Channel
   readonly #waiting = new Map<number, (answer: Extract<Message, { t: 'answer' }>) => void>()
+  readonly #explain: (error: unknown) => string
   #ids = 0
 
-  /** `own` has the functions that the other process may call. */
-  constructor(channel: Channel, own: object) {
+  /** `own` has the functions that the other process may call. `explain` gives the text for an error that they throw. */
+  constructor(channel: Channel, own: object, explain: (error: unknown) => string) {
     this.#channel = channel
+    this.#explain = explain
     channel.on('message', (message) => {
       if (message?.t === 'answer') this.#waiting.get(message.id)?.(message)
       else if (message?.t === 'call') void this.#answer(own, message)
@@ -31,7 +32,7 @@ export class Calls<Theirs extends Functions<Theirs>> {
   ask<Name extends keyof Theirs & string>(
     name: Name,
     given: Parameters<Theirs[Name]>[0],
-    mostMs: number,
+    mostMs?: number,
   ): Promise<Awaited<ReturnType<Theirs[Name]>>> {
     const id = this.#ids++
     return new Promise((resolve, reject) => {
@@ -41,7 +42,8 @@ export class Calls<Theirs extends Functions<Theirs>> {
         if (problem === undefined) resolve(result as Awaited<ReturnType<Theirs[Name]>>)
         else reject(new ProjectError(problem))
       }
-      const timer = setTimeout(end, mostMs, { problem: `The other process did not answer within ${mostMs} ms.` })
+      const problem = `The other process did not answer within ${mostMs} ms.`
+      const timer = mostMs === undefined ? undefined : setTimeout(end, mostMs, { problem })
       this.#waiting.set(id, end)
       this.#channel.send?.({ t: 'call', id, name, given }, (error) => error && end({ problem: error.message }))
     })
@@ -53,7 +55,7 @@ export class Calls<Theirs extends Functions<Theirs>> {
     try {
       send({ result: await Reflect.get(own, name)(given) })
     } catch (error) {
-      send({ problem: messageOf(error) })
+      send({ problem: this.#explain(error) })
     }
   }
 }

@@ -1,8 +1,10 @@
 /** Starts and controls the process of one shard. If the supervisor dies, the shard ends, too, even while it hangs. */
+
 import { type ChildProcess, fork, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import type { Variables } from '@tickmesh/server/authors'
+import { messageOf } from '@tickmesh/shared/internal'
 import { type Build, foldersOf } from './builds.ts'
 import { Calls } from './calls.ts'
 import {
@@ -89,7 +91,7 @@ export class ShardProcess {
       stdio: ['ignore', output, output, 'ipc'],
     })
     this.#child = child
-    this.calls = new Calls(child, owner.calls)
+    this.calls = new Calls(child, owner.calls, messageOf)
     for (const input of [child.stdout, child.stderr])
       if (input) createInterface({ input }).on('line', (line) => line !== '' && owner.said(line))
     child.on('message', (message: ShardMessage) => this.#receive(message))

@@ -1,6 +1,8 @@
 /** Runs `tickmesh start` as a shard that a supervisor has started: reports to it, obeys it, and ends with it. */
+
 import type { Authority, Log, ServeOptions, Server } from '@tickmesh/server/authors'
 import { NetError } from '@tickmesh/shared/authors'
+import { messageOf } from '@tickmesh/shared/internal'
 import { startOptions } from '../project/built-game.ts'
 import { pageUrl } from '../project/page-url.ts'
 import { ProjectError } from '../project/project-error.ts'
@@ -29,7 +31,7 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
   // Some tools send the supervisor's signal to all its processes.
   process.on('SIGHUP', () => {})
   const own: ShardCalls = { metrics: async () => '' }
-  const supervisor = new Calls<SupervisorCalls>(process, own)
+  const supervisor = new Calls<SupervisorCalls>(process, own, messageOf)
   const settings = async (given: ServeOptions) => {
     const read =
       role.sharing === undefined

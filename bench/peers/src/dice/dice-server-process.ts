@@ -1,6 +1,8 @@
 /** The child process that runs the dice game on one other framework. It loads only the code of that framework. */
+
 import { answerOrders } from '../../../src/load/measured-process.ts'
 import { TickMeter } from '../../../src/load/tick-meter.ts'
+import { setupFromParent } from '../../../src/parent.ts'
 import type { PeerId } from '../../../src/peers/contenders.ts'
 
 const servers = {
@@ -9,7 +11,7 @@ const servers = {
   'socket-io': () => import('./socket-io-dice-server.ts'),
 }
 
-const { kind } = JSON.parse(process.argv[2] ?? '{}') as { kind: PeerId }
+const { kind } = setupFromParent<{ kind: PeerId }>()
 const { start } = await servers[kind]()
 // The meter stays empty, because this workload counts no ticks.
 answerOrders(await start(), new TickMeter(0))

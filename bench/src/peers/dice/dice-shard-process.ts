@@ -1,14 +1,10 @@
 /** A shard that runs the dice game. */
+import { cpuMicros } from '../../cpu-time.ts'
 import { serveShard, variantOfGame } from '../../shards/serve-shard.ts'
 import { makeDiceGame } from './dice-game.ts'
 import { DICE_LIMITS, makeDiceRules } from './dice-rules.ts'
 
 const { hz } = variantOfGame<{ hz: number }>()
-
-function cpuMicros(): number {
-  const { user, system } = process.cpuUsage()
-  return user + system
-}
 
 await serveShard(makeDiceGame(hz), makeDiceRules(hz, false), {
   transport: 'ws',

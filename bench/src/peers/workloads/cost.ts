@@ -1,15 +1,10 @@
 /** The figures of one measurement under a workload, and the check that is the same for all servers. */
+
 import { percentile } from '../../figures.ts'
 import { IN_TIME_MS, LEAST_SHARE } from '../turn.ts'
 import type { PlayersFigures } from './players.ts'
+import type { Served } from './servers.ts'
 import type { Workload } from './workload.ts'
-
-/** What all processes of a server did during a measurement. */
-export interface Served {
-  readonly wallMs: number
-  readonly cpuMicros: number
-  readonly clientTicks: number
-}
 
 /** CPU times and bytes are for one player and one second. */
 export interface Cost {

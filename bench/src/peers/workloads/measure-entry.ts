@@ -1,9 +1,11 @@
 /** One measurement of one server under a workload, in fresh processes. */
 import { setTimeout as wait } from 'node:timers/promises'
 import { Child } from '../../child.ts'
-import { type Cost, costOf, type Served } from './cost.ts'
-import { type PlayersOrder, type PlayersReport, type PlayersSetup, roomId } from './players.ts'
-import type { Servers, Spent } from './servers.ts'
+import { grown } from '../../figures.ts'
+import { type Cost, costOf } from './cost.ts'
+import { type PlayersSetup, roomId } from './players.ts'
+import type { PlayersProcess } from './players-process.ts'
+import type { Served, Servers } from './servers.ts'
 import type { Builds, Entry, Workload } from './workload.ts'
 
 export interface Pace {
@@ -19,7 +21,7 @@ const JOIN_TIMEOUT_MS = 120_000
 export async function measureEntry(workload: Workload, entry: Entry, pace: Pace, builds: Builds): Promise<Cost> {
   const script = new URL('players-process.js', await builds.ours())
   const { servers, client } = await entry.start(builds)
-  let players: Child<PlayersOrder, PlayersReport> | undefined
+  let players: Child<PlayersProcess> | undefined
   try {
     const idle = servers.isCluster ? await withoutPlayers(servers, pace) : undefined
     const { rooms, rollMs } = pace
@@ -30,17 +32,17 @@ export async function measureEntry(workload: Workload, entry: Entry, pace: Pace,
     const ids = Array.from({ length: rooms }, (_, number) => roomId(number))
     await servers.settled(ids)
     await wait(pace.warmUpMs / 3)
-    players.order({ order: 'calm down' })
+    await players.ask('calmDown')
     await wait((2 * pace.warmUpMs) / 3)
 
     const before = await servers.spent()
-    players.order({ order: 'start' })
+    await players.ask('start')
     await wait(pace.measureMs)
-    const [after, { figures }] = await Promise.all([servers.spent(), players.ask('figures', { order: 'tell' })])
+    const [after, figures] = await Promise.all([servers.spent(), players.ask('figures')])
     await servers.settled(ids)
-    return costOf(workload, pace, servedBetween(before, after), figures, idle)
+    return costOf(workload, pace, grown(before, after), figures, idle)
   } finally {
-    await players?.stop({ order: 'stop' })
+    await players?.stop()
     await servers.stop()
   }
 }
@@ -49,13 +51,5 @@ async function withoutPlayers(servers: Servers, { warmUpMs, measureMs }: Pace): 
   await wait((2 * warmUpMs) / 3)
   const before = await servers.spent()
   await wait(measureMs / 3)
-  return servedBetween(before, await servers.spent())
-}
-
-function servedBetween(before: Spent, after: Spent): Served {
-  return {
-    wallMs: after.atMs - before.atMs,
-    cpuMicros: after.cpuMicros - before.cpuMicros,
-    clientTicks: after.clientTicks - before.clientTicks,
-  }
+  return grown(before, await servers.spent())
 }

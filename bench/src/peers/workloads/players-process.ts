@@ -1,18 +1,19 @@
 /** The child process with the real clients of one framework. It measures its own CPU time and its sockets. */
+
 import { subscribe } from 'node:diagnostics_channel'
 import type { Socket } from 'node:net'
 import { setTimeout as wait } from 'node:timers/promises'
-import { sum } from '../../figures.ts'
+import { cpuMicros } from '../../cpu-time.ts'
+import { grown, sum } from '../../figures.ts'
+import { answerParent, setupFromParent } from '../../parent.ts'
 import { startDicePlayers } from '../dice/dice-players.ts'
 import { startDrivingPlayers } from '../driving/driving-players.ts'
-import type { PlayersFigures, PlayersOrder, PlayersReport, PlayersSetup } from './players.ts'
+import type { PlayersFigures, PlayersSetup } from './players.ts'
 
 /** An act that a player has not seen this long after the measurement counts as lost. */
 const LAST_ACTS_MS = 5000
 
-const setup = JSON.parse(process.argv[2] ?? '{}') as PlayersSetup
-const report = (message: PlayersReport) => process.send?.(message)
-process.on('disconnect', () => process.exit(0))
+const setup = setupFromParent<PlayersSetup>()
 
 // Node counts the bytes of each socket anyway, so this is the same for all clients, and costs them nothing.
 const sockets: Socket[] = []
@@ -25,10 +26,9 @@ const players = await start(setup, (why) => {
 })
 
 function totals() {
-  const { user, system } = process.cpuUsage()
   return {
-    atMs: performance.now(),
-    cpuMicros: user + system,
+    wallMs: performance.now(),
+    cpuMicros: cpuMicros(),
     bytesDown: sum(sockets.map(({ bytesRead }) => bytesRead)),
     bytesUp: sum(sockets.map(({ bytesWritten }) => bytesWritten)),
     states: sum(players.watches.map(({ states }) => states)),
@@ -37,15 +37,11 @@ function totals() {
 
 async function figuresSince(before: ReturnType<typeof totals>): Promise<PlayersFigures> {
   const after = totals()
-  const seen = () => players.watches.map((watch) => watch.between(before.atMs, after.atMs))
-  while (seen().some(({ unseen }) => unseen > 0) && performance.now() < after.atMs + LAST_ACTS_MS) await wait(100)
+  const seen = () => players.watches.map((watch) => watch.between(before.wallMs, after.wallMs))
+  while (seen().some(({ unseen }) => unseen > 0) && performance.now() < after.wallMs + LAST_ACTS_MS) await wait(100)
   const rooms = seen()
   return {
-    wallMs: after.atMs - before.atMs,
-    cpuMicros: after.cpuMicros - before.cpuMicros,
-    bytesDown: after.bytesDown - before.bytesDown,
-    bytesUp: after.bytesUp - before.bytesUp,
-    states: after.states - before.states,
+    ...grown(before, after),
     acts: sum(rooms.map(({ acts }) => acts)),
     agesMs: rooms.flatMap(({ agesMs }) => agesMs),
     unseen: sum(rooms.map(({ unseen }) => unseen)),
@@ -54,10 +50,13 @@ async function figuresSince(before: ReturnType<typeof totals>): Promise<PlayersF
 }
 
 let atStart = totals()
-process.on('message', async ({ order }: PlayersOrder) => {
-  if (order === 'calm down') players.calmDown?.()
-  else if (order === 'start') atStart = totals()
-  else if (order === 'tell') report({ report: 'figures', figures: await figuresSince(atStart) })
-  else process.exit(0)
+const calls = answerParent({
+  joined: () => {},
+  calmDown: () => players.calmDown?.(),
+  start() {
+    atStart = totals()
+  },
+  figures: () => figuresSince(atStart),
 })
-report({ report: 'joined' })
+
+export type PlayersProcess = typeof calls

@@ -1,4 +1,4 @@
-/** The messages between the bench and its process of real clients, and helpers that fill the rooms. */
+/** What the bench and its process of real clients agree on, and functions that fill the rooms. */
 import type { ActWatch, SeenActs } from './act-watch.ts'
 
 export type WorkloadId = 'waiting' | 'defaults' | 'keyboard'
@@ -23,9 +23,7 @@ export interface Players {
   calmDown?(): void
 }
 
-export type PlayersOrder = { readonly order: 'calm down' | 'start' | 'tell' | 'stop' }
-
-/** What all players did since the order 'start'. Bytes are those of TCP's payload. */
+/** What all players did since `start`. Bytes are those of TCP's payload. */
 export interface PlayersFigures extends SeenActs {
   readonly wallMs: number
   readonly cpuMicros: number
@@ -35,10 +33,6 @@ export interface PlayersFigures extends SeenActs {
   /** Why the first connection that ended did so. */
   readonly failure: string | undefined
 }
-
-export type PlayersReport =
-  | { readonly report: 'joined' }
-  | { readonly report: 'figures'; readonly figures: PlayersFigures }
 
 const ROOMS_AT_ONCE = 4
 

@@ -1,10 +1,10 @@
 /** Runs one workload on the chosen servers, one after the other, and prints its table. */
 import { problemText } from '../../command-line.ts'
-import { numberOption } from '../../figures.ts'
-import { buildInto } from '../../load/build-servers.ts'
+import { buildBench } from '../../load/build-servers.ts'
+import { listOption, numberOption } from '../../options.ts'
 import { finish, heading, progress } from '../../report.ts'
 import { buildPeers } from '../build-peers.ts'
-import { chosen, machineText } from '../run-options.ts'
+import { machineText } from '../markdown-table.ts'
 import { costRowOf, costTable, type Measured } from './cost-table.ts'
 import { measureEntry, type Pace } from './measure-entry.ts'
 import type { Builds, Workload } from './workload.ts'
@@ -21,13 +21,8 @@ const OUR_PROGRAMS = [
 ]
 
 function buildsOnFirstUse(): Builds {
-  let ours: Promise<URL> | undefined
   let peers: Promise<URL> | undefined
-  const entries = OUR_PROGRAMS.map((name) => `src/peers/${name}.ts`)
-  return {
-    ours: () => (ours ??= buildInto(new URL('../../../', import.meta.url), entries, [/^@tickmesh\//], 'dist/peers')),
-    peers: () => (peers ??= buildPeers()),
-  }
+  return { ours: () => buildBench('peers', OUR_PROGRAMS), peers: () => (peers ??= buildPeers()) }
 }
 
 function paceOf(workload: Workload, args: readonly string[]): Pace {
@@ -43,9 +38,10 @@ function paceOf(workload: Workload, args: readonly string[]): Pace {
 export async function runWorkload(workload: Workload, args: readonly string[]): Promise<void> {
   const pace = paceOf(workload, args)
   const rounds = numberOption(args, 'rounds', 1, 1, 20)
-  const ids = chosen(
-    workload.entries.map(({ id }) => id),
+  const ids = listOption(
     args,
+    'only',
+    workload.entries.map(({ id }) => id),
   )
   const measured = workload.entries
     .filter(({ id }) => ids.includes(id))

@@ -1,12 +1,13 @@
 /** The processes that serve one measurement of a workload: a single server, or the shards of a cluster. */
-import { Child } from '../../child.ts'
+
+import { startServerChild } from '../../child.ts'
 import { sum } from '../../figures.ts'
-import type { ServerOrder, ServerReport } from '../../load/messages.ts'
+import type { MeasuredServer } from '../../load/measured-process.ts'
 import { Shards } from '../../shards/shards.ts'
 
-/** Totals since the processes began to listen. */
-export interface Spent {
-  readonly atMs: number
+/** What all processes of a server have done. */
+export interface Served {
+  readonly wallMs: number
   readonly cpuMicros: number
   /** Counted only in the workloads whose players move. */
   readonly clientTicks: number
@@ -17,27 +18,19 @@ export interface Servers {
   readonly isCluster: boolean
   /** Resolves once each of these rooms has its standby, if rooms have any. Throws if that takes too long. */
   settled(rooms: readonly string[]): Promise<void>
-  spent(): Promise<Spent>
+  /** Totals since some moment in the past. */
+  spent(): Promise<Served>
   stop(): Promise<void>
 }
 
 export async function startServer(script: URL, setup: { readonly kind: string }): Promise<Servers> {
-  const child = new Child<ServerOrder, ServerReport>(setup.kind, script, setup)
-  const stop = () => child.stop({ order: 'stop' })
-  try {
-    return {
-      ports: [(await child.ask('listening')).port],
-      isCluster: false,
-      settled: async () => {},
-      async spent() {
-        const { wallMs, cpuMicros, clientTicks } = (await child.ask('figures', { order: 'tell' })).figures
-        return { atMs: wallMs, cpuMicros, clientTicks }
-      },
-      stop,
-    }
-  } catch (error) {
-    await stop()
-    throw error
+  const server = await startServerChild<MeasuredServer>(script, setup)
+  return {
+    ports: [server.port],
+    isCluster: false,
+    settled: async () => {},
+    spent: () => server.ask('figures'),
+    stop: () => server.stop(),
   }
 }
 
@@ -62,7 +55,7 @@ export async function startCluster(script: URL, hz: number): Promise<Servers> {
       }, 250)
       await shards.settled(rooms).finally(() => clearInterval(asking))
     },
-    spent: async () => ({ cpuMicros: sum(await askAll('cpuMicros')), atMs: performance.now(), clientTicks: 0 }),
+    spent: async () => ({ cpuMicros: sum(await askAll('cpuMicros')), wallMs: performance.now(), clientTicks: 0 }),
     stop: () => shards.end(),
   }
 }

@@ -19,16 +19,16 @@ import {
   networkModelText,
 } from '../../../../tickmesh/src/bench/conditions.ts'
 import { ProgressMeter } from '../../../../tickmesh/src/bench/progress-meter.ts'
-import { numberOption, option } from '../../figures.ts'
+import { choiceOption, listOption, numberOption, option } from '../../options.ts'
+import { playAll } from '../../play-all.ts'
 import { finish, heading, progress, table } from '../../report.ts'
-import { playAll } from '../play-all.ts'
-import { CHOICES, type Choice } from './match.ts'
+import { CHOICES } from './match.ts'
 import { type Figures, type FootballResult, figuresOf } from './result.ts'
-import type { MatchReport, MatchTask } from './worker.ts'
+import type { PlayMatch } from './worker.ts'
 
 const WORKER = new URL('./worker.ts', import.meta.url)
 const RTTS = [50, 100, 200]
-const GRIDS: Readonly<Record<string, readonly string[]>> = {
+const GRIDS = {
   full: RTTS.flatMap((rtt) => [`datagram ${rtt} 0 0`, `datagram ${rtt} 20 2`, `ordered ${rtt} 20 2`]),
   small: RTTS.map((rtt) => `datagram ${rtt} 20 2`),
 }
@@ -36,7 +36,7 @@ const GRIDS: Readonly<Record<string, readonly string[]>> = {
 export async function run(args: readonly string[]): Promise<void> {
   for (const name of ['html', 'compare', 'display-hz'])
     if (option(args, name) !== undefined) throw new Error(`--${name} does not work with --game football. Leave it out.`)
-  const choices = option(args, 'predict')?.split(',').map(choiceOf) ?? CHOICES
+  const choices = listOption(args, 'predict', CHOICES)
   const settings = {
     jitterShape: jitterShapeOf(option(args, 'jitter-shape') ?? 'uniform'),
     seed: numberOption(args, 'seed', 1, 1, 1_000_000),
@@ -45,14 +45,14 @@ export async function run(args: readonly string[]): Promise<void> {
     seconds: numberOption(args, 'seconds', 20, 5, 3600),
   }
   const { seed, players, seconds } = settings
-  const tasks = conditionsOf(args)
-    .flatMap((condition) => choices.map((predict) => ({ ...settings, condition, predict })))
-    .map((settings, index): MatchTask => ({ index, settings }))
+  const tasks = conditionsOf(args).flatMap((condition) =>
+    choices.map((predict) => ({ ...settings, condition, predict })),
+  )
   heading(`Football: ${tasks.length} matches of ${seconds} s with ${players} players, on virtual time`)
   const meter = new ProgressMeter(tasks.length, 0, () => performance.now())
   meter.begin(`${tasks.length} matches`)
   const processes = numberOption(args, 'processes', availableParallelism(), 1, 64)
-  const reports = await playAll<MatchTask, MatchReport>(WORKER, tasks, processes, () => meter.advance())
+  const reports = await playAll<PlayMatch>(WORKER, tasks, processes, () => meter.advance())
   meter.end()
   const result: FootballResult = {
     kind: 'football',
@@ -77,16 +77,8 @@ export async function run(args: readonly string[]): Promise<void> {
   finish(args, result)
 }
 
-function choiceOf(text: string): Choice {
-  const choice = CHOICES.find((name) => name === text.trim())
-  if (choice === undefined) throw new Error(`--predict has "${text}", but takes only ${CHOICES.join(', ')}.`)
-  return choice
-}
-
 function conditionsOf(args: readonly string[]): Condition[] {
-  const grid = option(args, 'grid') ?? 'full'
-  const names = option(args, 'only')?.split(',') ?? (Object.hasOwn(GRIDS, grid) ? GRIDS[grid] : undefined)
-  if (names === undefined) throw new Error(`--grid is ${grid}, but must be full or small.`)
+  const names = option(args, 'only')?.split(',') ?? GRIDS[choiceOption(args, 'grid', ['full', 'small'])]
   return names.map(conditionOf)
 }
 

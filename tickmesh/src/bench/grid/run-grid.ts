@@ -1,11 +1,11 @@
 /** Plays an author's game on a grid of networks, in virtual time, on all cores. */
 import { availableParallelism } from 'node:os'
-import { GameWorker } from '../answer-tasks.ts'
+import { gameWorker } from '../answer-tasks.ts'
 import type { PlayChoices } from '../bench-player.ts'
 import { type Condition, networkModelText } from '../conditions.ts'
 import { ProgressMeter } from '../progress-meter.ts'
 import { median, percentile } from '../statistics.ts'
-import { shareOut } from '../workers.ts'
+import { shareOut, type Worker } from '../workers.ts'
 import { adviceFrom, byHowUsual, trialsFor } from './advice.ts'
 import type { FirstLook } from './first-look.ts'
 import { networkName } from './game-figures.ts'
@@ -23,7 +23,7 @@ export interface GridPlan {
   readonly untilMs: number
 }
 
-type GridWorker = GameWorker<GridTasks>
+type GridWorker = Worker<GridTasks>
 
 /** Each worker has its own copy of the game, so more would take much memory. */
 const MOST_WORKERS = 8
@@ -38,7 +38,7 @@ const GOOD_NETWORK: Condition = { link: 'ordered', rttMs: 100, jitterMs: 0, loss
 
 export async function runGrid(plan: GridPlan): Promise<GameResult> {
   const count = Math.min(availableParallelism(), MOST_WORKERS, plan.conditions.length)
-  const workers = Array.from({ length: count }, () => new GameWorker<GridTasks>('grid-process', import.meta.url))
+  const workers = Array.from({ length: count }, () => gameWorker<GridTasks>('grid', import.meta.url))
   const meter = new ProgressMeter(count + plan.conditions.length + USUAL_TRIALS, 0, () => performance.now())
   meter.untilMs = plan.untilMs
   try {

@@ -1,21 +1,23 @@
 /** The players of a load test, in one process for each core that the server leaves. */
+
 import { randomBytes } from 'node:crypto'
-import { GameWorker } from '../answer-tasks.ts'
+import { gameWorker } from '../answer-tasks.ts'
 import type { GameFacts, PlayChoices } from '../bench-player.ts'
 import { sum } from '../statistics.ts'
+import type { Worker } from '../workers.ts'
 import type { Filled, PlayerFigures, PlayersTasks } from './players-process.ts'
 
 /** A process that is full answers late, and a join may wait for its time limit. */
 const PATIENCE_MS = 30_000
 
 export class Crowd {
-  readonly #workers: readonly GameWorker<PlayersTasks>[]
+  readonly #workers: readonly Worker<PlayersTasks>[]
   readonly #choices: PlayChoices
   /** Keeps the rooms of this run apart from those of people, and of other runs. */
   readonly #prefix = `bench-${randomBytes(4).toString('hex')}`
 
   constructor(processes: number, choices: PlayChoices) {
-    this.#workers = Array.from({ length: processes }, () => new GameWorker('players-process', import.meta.url))
+    this.#workers = Array.from({ length: processes }, () => gameWorker('players', import.meta.url))
     this.#choices = choices
   }
 

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
 import { ProjectError } from '../../project/project-error.ts'
-import { GameWorker } from '../answer-tasks.ts'
+import { gameWorker } from '../answer-tasks.ts'
 import { OPENING_MS, type PlayChoices } from '../bench-player.ts'
 import { ProgressMeter } from '../progress-meter.ts'
 import { Crowd } from './crowd.ts'
@@ -40,11 +40,11 @@ export async function runLoad(plan: LoadPlan): Promise<LoadResult> {
   const { choices, url, metricsToken } = plan
   const crowd = new Crowd(Math.max(1, Math.min(MOST_PROCESSES, availableParallelism() - 1)), choices)
   if (url !== undefined) return await load(plan, crowd, { url, token: metricsToken, check: async () => {} })
-  const server = new GameWorker<ServerTasks>('server-process', import.meta.url)
+  const server = gameWorker<ServerTasks>('server', import.meta.url)
   try {
     const token = randomBytes(16).toString('hex')
     const own = await server.ask('start', { choices, token }, SERVER_TIMEOUT_MS)
-    return await load(plan, crowd, { url: own, token, check: () => server.ask('check', null, SERVER_TIMEOUT_MS) })
+    return await load(plan, crowd, { url: own, token, check: () => server.ask('check', undefined, SERVER_TIMEOUT_MS) })
   } finally {
     crowd.end()
     server.end()

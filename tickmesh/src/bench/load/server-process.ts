@@ -12,7 +12,7 @@ export interface ServerTasks {
   /** Resolves with the URL for players. */
   start(task: { readonly choices: PlayChoices; readonly token: string }): Promise<string>
   /** Fails if the game's code has thrown. */
-  check(nothing: null): Promise<null>
+  check(): Promise<void>
 }
 
 const NO_LIMIT = 1_000_000
@@ -48,5 +48,5 @@ answerTasks<ServerTasks>({
     }
     return (await serveGame({ ...module, bots: undefined, onServer: undefined, options }, {})).url
   },
-  check: async () => null,
+  check: async () => {},
 })

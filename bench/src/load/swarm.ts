@@ -1,15 +1,17 @@
 /**
- * All simulated players of the interest bench. They join a few at a time. Each makes one input per tick. They take
- * turns, so that their inputs are spread evenly over the tick.
+ * The simulated players that load one server. Each sends one input per tick. They take turns, so that their inputs are
+ * spread evenly over the tick. Keep this code fast: players that use one core must be able to keep one core of the
+ * server busy.
  */
 import { setTimeout as wait } from 'node:timers/promises'
-import type { LightPlayer } from './light-player.ts'
+import type { LoadPlayer } from './player.ts'
 
 const JOIN_TIMEOUT_MS = 30_000
-const JOINING_AT_ONCE = 10
 
-export class Swarm {
-  readonly players: LightPlayer[] = []
+export class Swarm<Player extends LoadPlayer> {
+  readonly players: Player[] = []
+  /** How often a player had its turn. */
+  protected inputs = 0
   private readonly tickMs: number
   private turn = 0
   private pacedMs = performance.now()
@@ -21,13 +23,14 @@ export class Swarm {
   }
 
   /**
-   * Lets players join until there are `count`. Resolves when all of them receive snapshots. Throws if one cannot join.
+   * Lets players join, `atOnce` at a time, until there are `count`. Resolves when all of them receive the game's state.
+   * Throws if one cannot join.
    */
-  async join(count: number, make: (index: number) => LightPlayer): Promise<void> {
-    const untilMs = performance.now() + JOIN_TIMEOUT_MS
+  async join(count: number, atOnce: number, make: (index: number) => Player): Promise<void> {
     while (this.players.length < count) {
-      for (let n = Math.min(JOINING_AT_ONCE, count - this.players.length); n > 0; n--)
+      for (let n = Math.min(atOnce, count - this.players.length); n > 0; n--)
         this.players.push(make(this.players.length))
+      const untilMs = performance.now() + JOIN_TIMEOUT_MS
       while (!this.players.every(({ playing }) => playing)) {
         this.throwFailure()
         if (performance.now() > untilMs)
@@ -59,6 +62,7 @@ export class Swarm {
       this.turn = this.turn + 1 < count ? this.turn + 1 : 0
       this.players[this.turn]?.sendInput(nowMs)
     }
+    this.inputs += due
     this.pacedMs =
       count === 0 || nowMs - this.pacedMs > this.tickMs ? nowMs : this.pacedMs + (due * this.tickMs) / count
     this.timer = setTimeout(() => this.pump(), 1)
