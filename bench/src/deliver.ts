@@ -3,12 +3,14 @@
  * and `--json`, whose line must be the last one printed.
  */
 import { writeFile } from 'node:fs/promises'
-import { type Comparison, compareResults, formatComparison } from '../../tickmesh/src/bench/compare.ts'
+import { compareResults } from '../../tickmesh/src/bench/compare.ts'
+import { showComparison } from '../../tickmesh/src/bench/comparison-text.ts'
 import type { LatencyResult } from '../../tickmesh/src/bench/latency-result.ts'
 import type { QualityResult } from '../../tickmesh/src/bench/quality-result.ts'
-import { readJson } from '../../tickmesh/src/bench/read-json.ts'
+import { readJson } from '../../tickmesh/src/bench/read-result.ts'
+import type { ReportInput } from '../../tickmesh/src/bench/report-page/render-report.ts'
 import { option } from './options.ts'
-import { finish, heading, progress } from './report.ts'
+import { finish, progress } from './report.ts'
 
 /**
  * Reads the file of `--compare`. Call it before the measurement, so that a wrong file name does not cost a whole run.
@@ -29,23 +31,16 @@ export async function deliver(
     progress(out)
   }
   const comparison = old === undefined ? undefined : compareResults(old, result)
-  if (comparison !== undefined) {
-    heading('Compared with the older result')
-    for (const line of formatComparison(comparison)) console.log(`  ${line}`)
-  }
+  if (comparison !== undefined) showComparison(comparison)
   const html = option(args, 'html')
-  if (html !== undefined) await writeHtml(html, result, comparison)
+  const measured = result.kind === 'quality' ? { quality: result } : { latency: result }
+  if (html !== undefined) await writeReport(html, { ...measured, comparison })
   finish(args, result)
 }
 
-async function writeHtml(
-  file: string,
-  result: QualityResult | LatencyResult,
-  comparison: Comparison | undefined,
-): Promise<void> {
+export async function writeReport(file: string, input: ReportInput): Promise<void> {
   const { renderReport } = await import('../../tickmesh/src/bench/report-page/render-report.ts')
-  const measured = result.kind === 'quality' ? { quality: result } : { latency: result }
-  const page = await renderReport({ ...measured, ...(comparison && { comparison }) })
+  const page = await renderReport(input)
   await writeFile(file, page)
   progress(`${file}: ${Math.round(page.length / 1000)} kB, works offline`)
 }

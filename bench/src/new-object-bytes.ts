@@ -12,3 +12,29 @@ export function newObjectBytes(): number {
   for (const space of getHeapSpaceStatistics()) if (space.space_name.startsWith('new_')) bytes += space.space_used_size
   return bytes
 }
+
+const used = new Float64Array(4)
+
+function read(at: number): void {
+  used[at] = newObjectBytes()
+}
+
+/**
+ * How many bytes one stretch of a room's ticks allocates, and the inputs before it. Undefined if V8 has collected garbage
+ * meanwhile.
+ */
+export function bytesOfStretch(room: {
+  sendInputs(): void
+  tick(): void
+}): { inputs: number; ticks: number } | undefined {
+  read(0)
+  read(1)
+  room.sendInputs()
+  read(2)
+  room.tick()
+  read(3)
+  const grown = (at: number) => (used[at + 1] ?? 0) - (used[at] ?? 0)
+  // The first difference is what reading takes.
+  if (grown(0) < 0 || grown(1) < 0 || grown(2) < 0) return undefined
+  return { inputs: grown(1) - grown(0), ticks: grown(2) - grown(0) }
+}

@@ -2,15 +2,11 @@
  * Makes up plausible bench results for all network conditions, with seeded random numbers. Some of them miss their
  * targets. Used to test the report and the comparison.
  */
+
 import { SeededRandom } from '@tickmesh/shared'
+import type { LinkKind } from '../../tickmesh/src/bench/conditions.ts'
 import type { LatencyCell, LatencyDistribution, LatencyResult } from '../../tickmesh/src/bench/latency-result.ts'
-import type {
-  Histogram,
-  LinkKind,
-  QualityCell,
-  QualityResult,
-  QualitySeries,
-} from '../../tickmesh/src/bench/quality-result.ts'
+import type { Histogram, QualityCell, QualityResult, QualitySeries } from '../../tickmesh/src/bench/quality-result.ts'
 
 const RTTS = [40, 100, 200, 300]
 const JITTERS = [0, 20, 50]

@@ -26,7 +26,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { SeededRandom } from '@tickmesh/shared'
 import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
 import { percentile, round } from '../figures.ts'
-import { numberOption, option } from '../options.ts'
+import { choiceOption, numberOption } from '../options.ts'
 import { finish, heading, judged, table } from '../report.ts'
 import { ArenaShards } from '../shards/arena-shards.ts'
 import type { Account, MatchPlayers } from '../shards/match-players.ts'
@@ -36,7 +36,7 @@ import { type Fault, gapFigures, type KillResult, phasesOf, targetsOf } from './
 import { loseShard } from './kill-shard.ts'
 
 const FAULTS: readonly Fault[] = ['kill', 'freeze', 'vanish']
-const WORDS = ['yes', 'no', 'both'] as const
+const WORDS = ['both', 'yes', 'no'] as const
 const AUTHORITIES = ['none', 'etcd'] as const
 const AUTHORITY_AWAY_MS = 10_000
 const BOT_PROCESSES = 2
@@ -57,11 +57,11 @@ interface Plan {
 }
 
 export async function run(args: readonly string[]): Promise<void> {
-  const authority = oneOf(args, 'authority', AUTHORITIES)
+  const authority = choiceOption(args, 'authority', AUTHORITIES)
   const plan: Plan = {
     kills: numberOption(args, 'kills', 20, 1, 1_000),
-    fault: oneOf(args, 'fault', FAULTS),
-    word: oneOf([...args, '--word=both'], 'word', WORDS),
+    fault: choiceOption(args, 'fault', FAULTS),
+    word: choiceOption(args, 'word', WORDS),
     matches: numberOption(args, 'matches', 10, 1, 100),
     bots: numberOption(args, 'bots', 8, 1, 16),
     shards: numberOption(args, 'shards', 3, authority === 'none' ? 3 : 2, 9),
@@ -69,16 +69,9 @@ export async function run(args: readonly string[]): Promise<void> {
     standby: numberOption(args, 'standby', 1, 1, 2),
     seed: numberOption(args, 'seed', 1, 1, 1_000_000),
   }
-  const result = await measure(plan, new ProgressMeter(plan.kills, 0, () => performance.now()))
+  const result = await measure(plan, new ProgressMeter(plan.kills))
   show(result)
   finish(args, result)
-}
-
-function oneOf<Word extends string>(args: readonly string[], name: string, words: readonly Word[]): Word {
-  const given = option(args, name) ?? words[0]
-  const word = words.find((known) => known === given)
-  if (word === undefined) throw new Error(`--${name} is ${given}, but must be one of: ${words.join(', ')}.`)
-  return word
 }
 
 async function measure(plan: Plan, meter: ProgressMeter) {

@@ -68,8 +68,6 @@ export async function run(args: readonly string[]): Promise<void> {
   heading('Gossip, in simulation')
   const meter = new ProgressMeter(
     (sizes.length + 1) * MEMBERSHIP_STEPS + lifeguardSteps(plan) + trials + Math.ceil(hours * 60),
-    0,
-    () => performance.now(),
   )
   const results = new Map<string, MembershipResult>()
   for (const members of [30, ...sizes]) {

@@ -127,9 +127,7 @@ type Played = Pick<LatencyResult, 'cells' | 'realTimersLateP99Ms'>
 
 async function playBoth(plan: Plan): Promise<Played> {
   const { virtual, real } = plan
-  const meter = new ProgressMeter(virtual.length, real.length === 0 ? 0 : lengthOf(plan.realCell), () =>
-    performance.now(),
-  )
+  const meter = new ProgressMeter(virtual.length, real.length === 0 ? 0 : lengthOf(plan.realCell))
   const cells: LatencyCell[] = []
   for (const [index, condition] of virtual.entries()) {
     meter.begin(`cell ${index + 1} of ${virtual.length}: ${nameOf(condition)}`)

@@ -2,8 +2,8 @@
  * Measures one network condition over real sockets. Two players, the server, and the relay that simulates the network
  * run in one process, so that they share a clock. There is no display: a timer decides when a frame is drawn.
  */
-import { createServer, type Server } from 'node:http'
-import type { AddressInfo } from 'node:net'
+
+import { createServer } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
 import { type ClientHost, connectWebSocket, joinOver, type Room } from '@tickmesh/client'
 import { RealTickTimer, RoomHost, WsTransport } from '@tickmesh/server/advanced'
@@ -11,6 +11,7 @@ import { SeededRandom } from '@tickmesh/shared'
 import { type Condition, directionOf } from '../../../tickmesh/src/bench/conditions.ts'
 import { pressTimes } from '../../../tickmesh/src/bench/press-times.ts'
 import { TapLink } from '../../../tickmesh/src/bench/tap-link.ts'
+import { listen } from '../listen.ts'
 import { startTcpRelay } from '../relay/tcp-relay.ts'
 import { type LatencyShape, latencyRules } from './latency-game.ts'
 import { PLAYERS, PressFollower } from './press-follower.ts'
@@ -80,13 +81,6 @@ async function startServer(follower: PressFollower): Promise<Listening> {
       http.closeAllConnections()
     },
   }
-}
-
-function listen(http: Server): Promise<number> {
-  return new Promise((resolve, reject) => {
-    http.once('error', reject)
-    http.listen(0, LOCAL, () => resolve((http.address() as AddressInfo).port))
-  })
 }
 
 async function joinTapped(

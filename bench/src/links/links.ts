@@ -64,7 +64,7 @@ export async function run(args: readonly string[]): Promise<void> {
     warmUpSeconds: numberOption(args, 'warm-up', 10, 0, 600),
     seed: numberOption(args, 'seed', 1, 1, 1_000_000),
   }
-  const result = await compareLinks(plan, new ProgressMeter(1, 0, () => performance.now()))
+  const result = await compareLinks(plan, new ProgressMeter(1))
   show(result)
   finish(args, result)
 }

@@ -2,10 +2,12 @@
  * Puts a simulated bad network between WebRTC clients and a server. It forwards the signalling requests, but replaces
  * the addresses in them, so that all datagrams go through a UDP relay. WebSocket connections are forwarded unchanged.
  */
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import { type AddressInfo, connect } from 'node:net'
+
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
+import { connect } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { ImpairmentOptions } from '@tickmesh/shared'
+import { listen } from '../listen.ts'
 import type { Relay } from '../relay/relay.ts'
 import { startUdpRelay } from '../relay/udp-relay.ts'
 
@@ -167,11 +169,4 @@ async function throughRelay(sdp: string, open: OpenRelay): Promise<string> {
 
 function linesOf(sdp: string): string[] {
   return sdp.split(/\r?\n/)
-}
-
-function listen(http: Server): Promise<number> {
-  return new Promise((resolve, reject) => {
-    http.once('error', reject)
-    http.listen(0, LOCAL, () => resolve((http.address() as AddressInfo).port))
-  })
 }

@@ -75,7 +75,7 @@ export async function run(args: readonly string[]): Promise<void> {
     shards: numberOption(args, 'shards', 3, 2, 9),
     seed: numberOption(args, 'seed', 1, 1, 1_000_000),
   }
-  const result = await measure(plan, new ProgressMeter(plan.moves, 0, () => performance.now()))
+  const result = await measure(plan, new ProgressMeter(plan.moves))
   show(result)
   finish(args, result)
 }

@@ -4,7 +4,7 @@
  */
 import type { Room } from '@tickmesh/client'
 import { SeededRandom } from '@tickmesh/shared'
-import { type Condition, directionOf, type JitterShape } from '../../../tickmesh/src/bench/conditions.ts'
+import { type Condition, type JitterShape, pathOf } from '../../../tickmesh/src/bench/conditions.ts'
 import { TapLink } from '../../../tickmesh/src/bench/tap-link.ts'
 import { Lab } from '../lab/lab.ts'
 import { type Brawl, brawlRules, makeBrawl } from './brawl.ts'
@@ -112,11 +112,7 @@ class Cell {
       const player = new CellPlayer(this, this.game, settings.seed * 100 + n)
       this.traces.push(player.trace)
       const room = await this.lab.join({
-        path: {
-          rttMs: settings.condition.rttMs,
-          ordered: settings.condition.link === 'ordered',
-          direction: directionOf(settings.condition, settings.jitterShape),
-        },
+        path: pathOf(settings.condition, settings.jitterShape),
         displayHz: settings.displayHz,
         clockOffsetMs: (n - 3) * CLOCK_OFFSET_MS,
         sample: () => player.sample(),

@@ -50,7 +50,7 @@ export async function run(args: readonly string[]): Promise<void> {
   heading(`Netcode quality: ${tasks.length} cells of ${seconds} s with ${players} players, on virtual time`)
   const networkModel = networkModelText(settings.jitterShape)
   for (const line of networkModel) progress(line)
-  const meter = new ProgressMeter(tasks.length, 0, () => performance.now())
+  const meter = new ProgressMeter(tasks.length)
   meter.begin(`${tasks.length} cells`)
   const processes = numberOption(args, 'processes', availableParallelism(), 1, 64)
   const reports = await playAll<PlayCell>(WORKER, tasks, processes, ({ cell }) => {

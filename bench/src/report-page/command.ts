@@ -2,14 +2,14 @@
  * `npm run bench -- report a.json [b.json] --html out.html [--compare old.json] [--date text] [--picture out.png]`
  * turns saved results into an HTML report. A file may also be the whole output of a bench with --json.
  */
-import { writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { NetError } from '@tickmesh/shared'
-import { type Comparison, compareResults, formatComparison, readResult } from '../../../tickmesh/src/bench/compare.ts'
+import { type Comparison, compareResults } from '../../../tickmesh/src/bench/compare.ts'
+import { formatComparison } from '../../../tickmesh/src/bench/comparison-text.ts'
 import type { LatencyResult } from '../../../tickmesh/src/bench/latency-result.ts'
 import type { QualityResult } from '../../../tickmesh/src/bench/quality-result.ts'
-import { readJson } from '../../../tickmesh/src/bench/read-json.ts'
-import { type ReportInput, renderReport } from '../../../tickmesh/src/bench/report-page/render-report.ts'
+import { readJson, readResult } from '../../../tickmesh/src/bench/read-result.ts'
+import { writeReport } from '../deliver.ts'
 import { option } from '../options.ts'
 import { finish, heading, progress } from '../report.ts'
 import { takePicture } from './picture.ts'
@@ -35,16 +35,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const old = option(args, 'compare')
   const comparison = old === undefined ? undefined : await compareWith(old, quality, latency)
   for (const line of comparison === undefined ? [] : formatComparison(comparison)) console.log(`  ${line}`)
-  const date = option(args, 'date')
-  const input: ReportInput = {
-    ...(quality && { quality }),
-    ...(latency && { latency }),
-    ...(comparison && { comparison }),
-    ...(date !== undefined && { date }),
-  }
-  const page = await renderReport(input)
-  await writeFile(out, page)
-  progress(`${out}: ${Math.round(page.length / 1000)} kB, works offline`)
+  await writeReport(out, { quality, latency, comparison, date: option(args, 'date') })
   const picture = option(args, 'picture')
   if (picture !== undefined) {
     await takePicture(resolve(out), picture)

@@ -3,7 +3,7 @@
  * process, with so much memory for new objects that the engine rarely collects garbage during a measurement.
  */
 import { round } from '../figures.ts'
-import { newObjectBytes } from '../new-object-bytes.ts'
+import { bytesOfStretch } from '../new-object-bytes.ts'
 import { makeRollbackGame, PLAYERS } from './rollback-game.ts'
 import { ServerRoom, STRETCH_TICKS } from './server-room.ts'
 
@@ -30,23 +30,6 @@ export interface Allocated {
   readonly ticks: number
 }
 
-/** Measures how much memory is in use. */
-class HeapMeter {
-  readonly readings = new Float64Array(4)
-
-  read(at: number): void {
-    this.readings[at] = newObjectBytes()
-  }
-
-  /**
-   * Returns how much memory was allocated between measurement `at` and the next one. The result is negative if garbage
-   * was collected in between.
-   */
-  grownSince(at: number): number {
-    return (this.readings[at + 1] ?? 0) - (this.readings[at] ?? 0)
-  }
-}
-
 function measure(warmTicks: number, measuredTicks: number): Allocated {
   const collect = globalThis.gc
   if (collect === undefined)
@@ -55,7 +38,6 @@ function measure(warmTicks: number, measuredTicks: number): Allocated {
   room.run(TICKS_BEFORE_COLLECTION)
   collect()
   room.run(warmTicks)
-  const meter = new HeapMeter()
   const framesBefore = room.framesSent
   const clampedBefore = room.clampedStamps
   let ticks = 0
@@ -63,25 +45,16 @@ function measure(warmTicks: number, measuredTicks: number): Allocated {
   let byTicks = 0
   let byInputs = 0
   while (ticks < measuredTicks) {
-    meter.read(0)
-    meter.read(1)
-    room.sendInputs()
-    meter.read(2)
-    room.tick()
-    meter.read(3)
-    const own = meter.grownSince(0)
-    const inputBytes = meter.grownSince(1) - own
-    const tickBytes = meter.grownSince(2) - own
-    if (own < 0 || inputBytes < 0 || tickBytes < 0) {
-      // Garbage was collected during this round, so its numbers are useless.
+    const bytes = bytesOfStretch(room)
+    if (bytes === undefined) {
       if (++disturbed > MAX_DISTURBED)
         throw new Error(
           `garbage was collected during more than ${MAX_DISTURBED} measurements. Enlarge the young generation with --min-semi-space-size.`,
         )
       continue
     }
-    byInputs += inputBytes
-    byTicks += tickBytes
+    byInputs += bytes.inputs
+    byTicks += bytes.ticks
     ticks += STRETCH_TICKS
   }
   return {

@@ -18,7 +18,7 @@ const TARGET_MB_PER_HOUR = 1
 export async function run(args: readonly string[]): Promise<void> {
   const minutes = numberOption(args, 'minutes', 3, 0.05, 24 * 60)
   heading(`Soak: players join and leave for ${minutes} min`)
-  const meter = new ProgressMeter(1, minutes * 60_000, () => performance.now())
+  const meter = new ProgressMeter(1, minutes * 60_000)
   // The meter estimates the remaining time only after a finished piece of work, so this reports one.
   meter.advance()
   const result = await runSoak({

@@ -9,7 +9,7 @@
  *     --seed 1
  */
 
-import { conditionOf, directionOf, jitterShapeOf, nameOf } from '../../../tickmesh/src/bench/conditions.ts'
+import { conditionOf, jitterShapeOf, nameOf, pathOf } from '../../../tickmesh/src/bench/conditions.ts'
 import { mean, round, sum } from '../figures.ts'
 import { numberOption, option } from '../options.ts'
 import { finish, heading, judged, table } from '../report.ts'
@@ -68,11 +68,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const networks = []
   for (const condition of (option(args, 'only') ?? 'ordered 100 20 0').split(',').map(conditionOf)) {
     heading(`Upload: ${nameOf(condition)}, ${seconds} s, 60 ticks a second`)
-    const path = {
-      rttMs: condition.rttMs,
-      ordered: condition.link === 'ordered',
-      direction: directionOf(condition, shape),
-    }
+    const path = pathOf(condition, shape)
     const rows = [
       ...(await measure({ path, displayHz }, seconds, seed)),
       ...(await measure({ path, displayHz, sendsAll: true }, seconds, seed)),

@@ -3,7 +3,7 @@
  * argument `interest`, the room has interest management.
  */
 import { angle, axis2, button, defineGame, grid, int, list, ownerOnly, press, record } from '@tickmesh/shared'
-import { newObjectBytes } from '../new-object-bytes.ts'
+import { bytesOfStretch } from '../new-object-bytes.ts'
 import { ServerRoom, STRETCH_TICKS } from '../rollback/server-room.ts'
 
 const SIDE = 256
@@ -48,23 +48,12 @@ room.run(600)
 globalThis.gc?.()
 room.run(WARM_TICKS)
 
-const used = new Float64Array(3)
-function read(at: number): void {
-  used[at] = newObjectBytes()
-}
-
 const framesBefore = room.framesSent
 let [bytes, ticks] = [0, 0]
 for (let round = 0; round < ROUNDS; round++) {
-  room.sendInputs()
-  read(0)
-  read(1)
-  room.tick()
-  read(2)
-  const [first = 0, second = 0, third = 0] = used
-  // The first difference is what reading takes. A negative one means that V8 has collected garbage.
-  if (second < first || third < second) continue
-  bytes += third - second - (second - first)
+  const stretch = bytesOfStretch(room)
+  if (stretch === undefined) continue
+  bytes += stretch.ticks
   ticks += STRETCH_TICKS
 }
 process.stdout.write(`${JSON.stringify({ bytesPerTick: bytes / ticks, frames: room.framesSent - framesBefore })}\n`)

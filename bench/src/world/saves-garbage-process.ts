@@ -4,7 +4,8 @@
  */
 import { MemoryStore, Saves } from '@tickmesh/server/memory-saves'
 import { angle, axis2, button, defineCharacter, defineGame, int, press } from 'tickmesh'
-import { newObjectBytes } from '../new-object-bytes.ts'
+import { median } from '../figures.ts'
+import { bytesOfStretch } from '../new-object-bytes.ts'
 import { ServerRoom, STRETCH_TICKS } from '../rollback/server-room.ts'
 
 const PLAYERS = 4
@@ -36,21 +37,7 @@ room.run(600)
 globalThis.gc?.()
 room.run(15_000)
 
-const used = new Float64Array(3)
-function read(at: number): void {
-  used[at] = newObjectBytes()
-}
-
-const rounds = new Float64Array(ROUNDS)
-for (let round = 0; round < ROUNDS; round++) {
-  room.sendInputs()
-  read(0)
-  read(1)
-  room.tick()
-  read(2)
-  const [first = 0, second = 0, third = 0] = used
-  // The first difference is what reading takes.
-  rounds[round] = (third - second - (second - first)) / STRETCH_TICKS
-}
+const stretches: number[] = []
+for (let round = 0; round < ROUNDS; round++) stretches.push(bytesOfStretch(room)?.ticks ?? 0)
 const players = room.host.rooms.get('room-0')?.players.size
-process.stdout.write(`${JSON.stringify({ bytesPerTick: rounds.sort()[ROUNDS / 2], players })}\n`)
+process.stdout.write(`${JSON.stringify({ bytesPerTick: median(stretches) / STRETCH_TICKS, players })}\n`)

@@ -5,7 +5,7 @@ import { preparePage } from '@tickmesh/example-page-server'
 import { readSettings, type ServeOptions, serve, settingsHelp, stopOnSignals } from '@tickmesh/server'
 import { takeFlags } from '@tickmesh/server/advanced'
 import { NetError } from '@tickmesh/shared'
-import { wholeNumber } from '../../../tickmesh/src/shards/cluster-settings.ts'
+import { readCount } from '../../../tickmesh/src/cli/command-line.ts'
 import { startBots } from './bots/start-bots.ts'
 import { problemOf } from './command-line.ts'
 import { arena } from './game.ts'
@@ -41,7 +41,7 @@ interface Settings {
 
 async function readCommandLine(args: readonly string[]): Promise<Settings> {
   const { values, rest } = takeFlags(args, {
-    bots: { type: 'string', default: String(DEFAULT_BOTS) },
+    bots: { type: 'string' },
     dev: { type: 'boolean', default: false },
     duel: { type: 'boolean', default: false },
   })
@@ -54,7 +54,7 @@ async function readCommandLine(args: readonly string[]): Promise<Settings> {
   }
   return {
     options: readSettings(rest, process.env, own),
-    bots: wholeNumber('--bots', values.bots, MAX_PLAYERS - 1),
+    bots: readCount(values.bots, '--bots', DEFAULT_BOTS, MAX_PLAYERS - 1, 0),
     duel: values.duel,
   }
 }

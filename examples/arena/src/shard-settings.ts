@@ -10,7 +10,7 @@ import {
   type Variables,
 } from '@tickmesh/server'
 import { takeFlags } from '@tickmesh/server/advanced'
-import { wholeNumber } from '../../../tickmesh/src/shards/cluster-settings.ts'
+import { readCount } from '../../../tickmesh/src/cli/command-line.ts'
 import { localKeyFor } from '../../../tickmesh/src/shards/local-key.ts'
 import { options as ownOptions } from './server-options.ts'
 
@@ -47,7 +47,7 @@ const DEFAULTS: ShardSettings['options'] = {
 
 /** Throws an Error that says which flag or variable is wrong. */
 export function readShardSettings(args: readonly string[], variables: Variables): ShardSettings {
-  const { values, rest } = takeFlags(args, { bots: { type: 'string', default: '0' } })
+  const { values, rest } = takeFlags(args, { bots: { type: 'string' } })
   const options = readSettings(rest, variables, DEFAULTS)
   const { cluster = DEFAULTS.cluster, host } = options
   const { join = [] } = cluster
@@ -62,7 +62,7 @@ export function readShardSettings(args: readonly string[], variables: Variables)
         ...cluster,
       },
     },
-    bots: wholeNumber('--bots', values.bots, MAX_BOTS),
+    bots: readCount(values.bots, '--bots', 0, MAX_BOTS, 0),
   }
 }
 

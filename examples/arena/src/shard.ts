@@ -16,7 +16,7 @@ async function start(args: readonly string[]): Promise<void> {
   await buildGame(arena)
   process.env.NODE_ENV ??= 'development'
   const build = builtFolders(arena)
-  const server = await startBuilt({ args: [], build, settings: () => options })
+  const server = await startBuilt(build, () => options)
   const page = pageUrl(server.url, build.page)
   const cluster = `Cluster "${options.cluster.cluster}": ${server.cluster?.address}; dashboard at ${page}/dashboard`
   if (process.stdout.isTTY) console.log(`\n  Arena: ${page}\n  ${cluster}\n  Ctrl-C stops the shard.\n`)

@@ -2,7 +2,7 @@
 
 import { takeFlags } from '../settings/own-flags.ts'
 import { examineSettings } from '../settings/read-settings.ts'
-import type { ServeOptions } from '../settings/serve-options.ts'
+import type { InnerOptions, ServeOptions } from '../settings/serve-options.ts'
 import type { Variables } from '../typed/as-typed.ts'
 import type { Examined } from './examine.ts'
 import { type Finding, problemOf, reportOf, warning } from './finding.ts'
@@ -39,9 +39,11 @@ export async function askDoctor(
   const publicUrl = values['public-url'] || undefined
   let findings: readonly Finding[]
   try {
-    const options = await readOptions(rest, variables)
+    const options: InnerOptions = await readOptions(rest, variables)
     const settings = examineSettings(rest, variables, options, 'skip')
-    const found = await examineServer({ options, publicUrl, secretFiles: settings.secretFiles })
+    const { cluster: _cluster, ...alone } = options
+    const examined = options.isOneMachine ? alone : options
+    const found = await examineServer({ options: examined, publicUrl, secretFiles: settings.secretFiles })
     const ignored = settings.ignored.map(({ problem, remedy }) =>
       warning('VARIABLE_IGNORED', problem, 'The server runs as if the variable were not set.', remedy),
     )

@@ -6,6 +6,10 @@ import { type Ask, localHost } from './network.ts'
 import { atPath, type PublicServer } from './url-answers.ts'
 
 const DATABASE_AWAY = /the database has been away[^;\n]*/
+const TICKS_LOST = /(?<=^ready, but )(?:overloaded|empty rooms)[^;\n]*/
+const SHARD_DOWN = /(?<=^ready, but |^|; )shard-\d+ [^;\n]*/
+/** Shards that share a port take connections in turn, and players take some turns. So each is asked this often. */
+const ASKS_PER_PROCESS = 4
 
 /** Returns undefined if another program has the port, or a server without this check. */
 export async function findRunningServer(options: ServeOptions, ask: Ask): Promise<PublicServer | undefined> {
@@ -23,20 +27,26 @@ export async function findRunningServer(options: ServeOptions, ask: Ask): Promis
     ingress: cluster && (cluster.ingress ?? 'redirect'),
     isRunning: true,
     notReady,
-    trouble: ready.status === 200 ? (DATABASE_AWAY.exec(ready.body)?.[0] ?? tickTroubleIn(ready.body)) : undefined,
+    trouble: ready.status === 200 ? troubleIn(ready.body) : undefined,
     async arrived(mark) {
-      const answer = await ask(visitUrl(base, mark), { headers })
-      if (answer.failure !== undefined) throw new Error(answer.failure)
-      const read = readVisit(answer)
-      if (read !== undefined) return read.visit
-      throw new Error(`the server at ${base.origin} does not say what arrived (status ${answer.status})`)
+      const processes = new Set<string>()
+      for (let asked = 0; asked < ASKS_PER_PROCESS * Math.max(1, processes.size); asked++) {
+        const answer = await ask(visitUrl(base, mark), { headers })
+        if (answer.failure !== undefined) throw new Error(answer.failure)
+        const read = readVisit(answer)
+        if (read === undefined)
+          throw new Error(`the server at ${base.origin} does not say what arrived (status ${answer.status})`)
+        if (read.visit !== undefined) return read.visit
+        processes.add(read.server)
+      }
+      return undefined
     },
   }
 }
 
-/** Returns what an answer of `/readyz` says about lost ticks. The authority has a check of its own. */
-export function tickTroubleIn(answer: string): string | undefined {
-  return /^ready, but ((?:overloaded|empty rooms)[^;\n]*)/.exec(answer)?.[1]
+/** Returns the worst trouble that an answer of `/readyz` names. The authority has a check of its own. */
+export function troubleIn(answer: string): string | undefined {
+  return (DATABASE_AWAY.exec(answer) ?? SHARD_DOWN.exec(answer) ?? TICKS_LOST.exec(answer))?.[0]
 }
 
 /** What to do about the reasons that `/readyz` gives, by their first words. */
@@ -64,6 +74,10 @@ export function checkReadiness(notReady: string, trouble?: string): Finding {
     const effect = 'Matches go on, but nothing is saved, and players cannot join.'
     const remedy = 'Bring the database back. Do not restart the server, or it loses what is not saved.'
     return problem('DATABASE_AWAY', `The server runs, but ${trouble}.`, effect, remedy)
+  }
+  if (SHARD_DOWN.test(trouble)) {
+    const effect = 'The other shards have its players, and may not survive another loss.'
+    return warning('SHARD_DOWN', `The server runs, but ${trouble}.`, effect, remedyFor(trouble))
   }
   const effect = trouble.startsWith('empty')
     ? 'Timers of empty rooms run late, and these rooms end later. Players are not affected.'

@@ -1,4 +1,5 @@
 /** Puts the options that an operator gave on top of those that the program has. */
+import { isRecord } from '@tickmesh/shared/internal'
 import type { ServeOptions } from './serve-options.ts'
 
 export type Options = Record<string, unknown>
@@ -18,13 +19,9 @@ function merge(own: Options, given: Options): Options {
   const merged = { ...own }
   for (const [name, value] of Object.entries(given)) {
     const before = own[name]
-    if (isGroup(before) && isGroup(value)) merged[name] = merge(before, value)
+    if (isRecord(before) && isRecord(value)) merged[name] = merge(before, value)
     // `--webrtc` turns it on, and keeps the settings that it has.
-    else if (!(isGroup(before) && value === true)) merged[name] = value
+    else if (!(isRecord(before) && value === true)) merged[name] = value
   }
   return merged
-}
-
-function isGroup(value: unknown): value is Options {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -25,6 +25,8 @@ export interface InnerOptions extends ServeOptions, Pick<DatabaseOptions, 'share
   /** Further games beside the first one. */
   readonly games?: readonly GameWithRules[]
   readonly sharedPort?: SharedPort
+  /** For the doctor: `cluster` is that of `--shards`. Players and the database meet its shards as one server. */
+  readonly isOneMachine?: boolean
   /** Runs as the last step of `close` and `drain`. */
   readonly onClosed?: () => Promise<void>
 }

@@ -1,6 +1,6 @@
 /** Tests what a server says about lost ticks: to load balancers, in metrics and logs, and to the doctor. */
 import { expect, it } from 'vitest'
-import { checkReadiness, tickTroubleIn } from '../../src/doctor/running-server.ts'
+import { checkReadiness, troubleIn } from '../../src/doctor/running-server.ts'
 import { RoomHost } from '../../src/host/room-host.ts'
 import { tickHealthOf } from '../../src/host/tick-health.ts'
 import type { LogLine } from '../../src/log/log-line.ts'
@@ -47,7 +47,7 @@ it('a server whose played room keeps losing ticks is not ready, although most of
 
   const lastShard = answerOf(server.host, false)
   expect(lastShard).toMatch(/^200 ready, but overloaded: played rooms lost .*, and no other shard has time$/)
-  expect(checkReadiness('', tickTroubleIn(lastShard.slice(4)))).toMatchObject({ level: 'warning', code: 'BUSY' })
+  expect(checkReadiness('', troubleIn(lastShard.slice(4)))).toMatchObject({ level: 'warning', code: 'BUSY' })
 })
 
 it('a single stall leaves a server ready, however long it is', () => {
@@ -81,7 +81,7 @@ it('a server whose empty rooms lose ticks stays ready and says so, and these roo
   machine.pass(8_000)
   const answer = answerOf(host)
   expect(answer).toMatch(/^200 ready, but empty rooms lost \d+ % of their ticks in the last 10 s$/)
-  expect(checkReadiness('', tickTroubleIn(answer.slice(4))).remedy).toContain('--room-idle-ms')
+  expect(checkReadiness('', troubleIn(answer.slice(4))).remedy).toContain('--room-idle-ms')
   expect(host.runner.load).toBeLessThan(STRAINED_LOAD)
   expect(host.counts.play.skippedTicks).toBe(0)
   expect(host.counts.emptyTicksSkipped).toBeGreaterThan(2_000)

@@ -3,16 +3,15 @@
  * compares only values that were measured under the same network condition. Small differences are counted but not
  * listed.
  */
-import { styleText } from 'node:util'
-import { NetError } from '@tickmesh/shared'
+
 import { isRecord } from '@tickmesh/shared/internal'
 import { COST_FIGURES, GAME_FIGURES, networkName } from './grid/game-figures.ts'
 import type { GameResult } from './grid/game-result.ts'
 import type { LatencyResult } from './latency-result.ts'
 import { LOAD_FIGURES, type LoadResult } from './load/load-result.ts'
 import type { QualityResult } from './quality-result.ts'
+import { cellsOf, validated } from './read-result.ts'
 import { type CellCondition, conditionKey, conditionLabel } from './report-page/condition.ts'
-import { formatValue, withUnit } from './report-page/format.ts'
 import { LATENCY_FIGURES } from './report-page/latency-figures.ts'
 import { type Figure, QUALITY_FIGURES } from './report-page/quality-figures.ts'
 
@@ -21,7 +20,6 @@ import { type Figure, QUALITY_FIGURES } from './report-page/quality-figures.ts'
  * usual.
  */
 const REAL_NOISE = 3
-const SHOWN_CHANGES = 40
 
 type Result = QualityResult | LatencyResult | GameResult | LoadResult
 
@@ -114,57 +112,6 @@ function withTotals<Totals>(
   return { ...compared, changes: changes.sort((a, b) => b.weight - a.weight), unchanged }
 }
 
-/** Checks that a parsed JSON file is a result of `tickmesh bench`. Otherwise throws a NetError (`MALFORMED`). */
-export function readOwnResult(value: unknown, kind: 'game' | 'load', file: string): GameResult | LoadResult {
-  const result = validated(value, kind, 1, file)
-  const isPlayable = (count: unknown) => Number.isInteger(count) && Number(count) >= 1
-  if (kind === 'game' && ![result.seed, result.secondsPerCell, cellsOf(result).length].every(isPlayable))
-    throw new NetError('MALFORMED', `${file} lacks its seed, seconds or networks.`, remedyFor(kind))
-  return result as unknown as GameResult | LoadResult
-}
-
-/**
- * Checks that a parsed JSON file is a result of the quality or latency bench, in version 1. Otherwise throws a NetError
- * (`MALFORMED`). `what` names the file in the error's text.
- */
-export function readResult(value: unknown, what: string): QualityResult | LatencyResult {
-  const kind = isRecord(value) ? value.kind : undefined
-  if (kind !== 'quality' && kind !== 'latency')
-    throw new NetError(
-      'MALFORMED',
-      `${what} is not a bench result: its \`kind\` is ${JSON.stringify(kind) ?? 'missing'}.`,
-      'Pass the JSON that `npm run bench -- quality` or `latency` wrote.',
-    )
-  const result: unknown = validated(value, kind, 1, what)
-  return result as QualityResult | LatencyResult
-}
-
-export function formatComparison(comparison: Comparison): string[] {
-  const { changes, unchanged, missing, added, notCompared, settings } = comparison
-  const better = changes.filter((change) => change.better).length
-  const worse = changes.length - better
-  const lines = [
-    [
-      styleText(worse > 0 ? 'red' : 'dim', `${worse} worse`),
-      styleText(better > 0 ? 'green' : 'dim', `${better} better`),
-      styleText('dim', `${unchanged} unchanged`),
-    ].join(', '),
-  ]
-  for (const setting of settings) lines.push(styleText('yellow', `different setting: ${setting}`))
-  const width = Math.max(0, ...changes.slice(0, SHOWN_CHANGES).map(({ figure }) => figure.length))
-  for (const change of changes.slice(0, SHOWN_CHANGES)) {
-    const { figure, unit, digits, old, now, cell } = change
-    const values = `${formatValue(old, digits)} → ${withUnit(formatValue(now, digits), unit)}`
-    const sign = change.better ? styleText('green', '+ better') : styleText('red', '- worse ')
-    lines.push(`${sign}  ${figure.padEnd(width)}  ${values}  ${styleText('dim', cell)}`)
-  }
-  if (changes.length > SHOWN_CHANGES) lines.push(styleText('dim', `and ${changes.length - SHOWN_CHANGES} more`))
-  if (missing.length > 0) lines.push(styleText('yellow', `only in the old result: ${missing.join('; ')}`))
-  if (added.length > 0) lines.push(styleText('dim', `only in the new result: ${added.join('; ')}`))
-  if (notCompared.length > 0) lines.push(styleText('dim', `no value on one side: ${notCompared.join('; ')}`))
-  return lines
-}
-
 type Compared = Pick<Comparison, 'changes' | 'unchanged' | 'missing' | 'added' | 'notCompared'>
 
 function compareCells<Cell extends CellCondition>(
@@ -223,45 +170,6 @@ function changeOf<Cell>(
 function numberOf<Cell>(figure: Figure<Cell>, cell: Cell): number | undefined {
   const value = figure.read(cell)
   return typeof value === 'number' && Number.isFinite(value) ? value : undefined
-}
-
-function validated(
-  value: unknown,
-  kind: string,
-  version: number,
-  what = 'the file of --compare',
-): Record<string, unknown> {
-  const remedy = remedyFor(kind)
-  if (!isRecord(value)) throw new NetError('MALFORMED', `${what} is not a bench result.`, remedy)
-  if (value.kind !== kind) {
-    const found = JSON.stringify(value.kind) ?? 'missing'
-    throw new NetError('MALFORMED', `${what} is not a result of the ${kind} bench: its \`kind\` is ${found}.`, remedy)
-  }
-  if (value.version !== version) {
-    const found = JSON.stringify(value.version) ?? 'missing'
-    throw new NetError('MALFORMED', `${what} has version ${found}, but this bench reads version ${version}.`, remedy)
-  }
-  if (kind !== 'load' && !(Array.isArray(value.cells) && value.cells.every(isCondition)))
-    throw new NetError('MALFORMED', `${what} has no \`cells\`, or one of them lacks its network condition.`, remedy)
-  return value
-}
-
-function remedyFor(kind: string): string {
-  if (kind === 'game') return 'Pass a file that `npx tickmesh bench --out` wrote, without --players and --url.'
-  if (kind === 'load') return 'Pass a file that `npx tickmesh bench --out` wrote with --players or --url.'
-  return `Pass a result that this version's \`npm run bench -- ${kind} --json\` wrote.`
-}
-
-function cellsOf(result: Record<string, unknown>): readonly CellCondition[] {
-  return result.cells as readonly CellCondition[]
-}
-
-function isCondition(value: unknown): value is CellCondition {
-  return (
-    isRecord(value) &&
-    (value.link === 'datagram' || value.link === 'ordered') &&
-    [value.rttMs, value.jitterMs, value.lossPct].every((number) => typeof number === 'number')
-  )
 }
 
 function differingSetting(name: string, old: Record<string, unknown>, now: object): string[] {

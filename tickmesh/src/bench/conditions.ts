@@ -7,7 +7,8 @@
  * by at least 200 ms, and delays everything behind it.
  */
 import type { ImpairmentOptions } from '@tickmesh/shared'
-import type { LinkKind } from './quality-result.ts'
+
+export type LinkKind = 'datagram' | 'ordered'
 
 export interface Condition {
   readonly rttMs: number
@@ -24,7 +25,7 @@ const RETRANSMIT_MS = 200
 const RTTS = [40, 100, 200, 300]
 const JITTERS = [0, 20, 50]
 const LOSSES = [0, 2, 5, 10]
-const LINKS: readonly LinkKind[] = ['datagram', 'ordered']
+export const LINKS: readonly LinkKind[] = ['datagram', 'ordered']
 
 /** The networks of `tickmesh bench`: few enough for a minute, and none that is rare. */
 export const USUAL_GRID: readonly Condition[] = product(['ordered', 'datagram'], [40, 100, 200], [20], [0, 2])
@@ -63,6 +64,11 @@ export function directionOf(condition: Omit<Condition, 'link'>, shape: JitterSha
     retransmitMs: RETRANSMIT_MS,
     ...(lossPct === 0 ? {} : { loss: lossPct / 100, lossBurst: LOSS_BURST }),
   }
+}
+
+/** The network of a player of a `Lab`. */
+export function pathOf(condition: Condition, shape: JitterShape) {
+  return { rttMs: condition.rttMs, ordered: condition.link === 'ordered', direction: directionOf(condition, shape) }
 }
 
 /**

@@ -3,7 +3,7 @@
  * with the key event and end when the player's own screen shows the press (`own`), the server applies it (`server`), or
  * the other player's screen shows it (`other`).
  */
-import type { LinkKind } from './quality-result.ts'
+import type { Condition } from './conditions.ts'
 
 /**
  * The latencies of many presses, as percentiles and as a histogram. Each step of the histogram has its upper limit and
@@ -36,11 +36,7 @@ export interface LatencyStage {
   readonly p99Ms: number
 }
 
-export interface LatencyCell {
-  readonly rttMs: number
-  readonly jitterMs: number
-  readonly lossPct: number
-  readonly link: LinkKind
+export interface LatencyCell extends Condition {
   /** `virtual`: measured in a simulation. `real`: measured over real sockets, through a relay. */
   readonly where: 'virtual' | 'real'
   readonly own: LatencyDistribution

@@ -30,7 +30,7 @@ export class ProgressMeter {
    * `total` is the number of pieces of work, which should take about equally long. `afterMs` is an estimate of how long
    * the command still runs after the last piece. `now` returns milliseconds.
    */
-  constructor(total: number, afterMs: number, now: () => number, output: ProgressOutput = process.stderr) {
+  constructor(total: number, afterMs = 0, now = () => performance.now(), output: ProgressOutput = process.stderr) {
     this.total = total
     this.afterMs = afterMs
     this.now = now

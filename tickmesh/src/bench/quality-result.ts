@@ -3,7 +3,7 @@
  * cell has the figures of one network condition, for all players together.
  */
 
-export type LinkKind = 'datagram' | 'ordered'
+import type { Condition } from './conditions.ts'
 
 /**
  * Counts values by size. The first bin starts at `fromMs`, and each bin is `binMs` wide. Smaller values are counted in
@@ -15,11 +15,7 @@ export interface Histogram {
   readonly counts: readonly number[]
 }
 
-export interface QualityCell {
-  readonly rttMs: number
-  readonly jitterMs: number
-  readonly lossPct: number
-  readonly link: LinkKind
+export interface QualityCell extends Condition {
   /** Clients estimate the server's clock. This is the median error of their estimates. */
   readonly clockErrorP50Ms: number
   readonly clockErrorP99Ms: number
@@ -99,12 +95,7 @@ export interface QualityTarget {
 
 /** How one player's figures changed over time, for charts. All arrays have the same length. */
 export interface QualitySeries {
-  readonly cell: {
-    readonly rttMs: number
-    readonly jitterMs: number
-    readonly lossPct: number
-    readonly link: LinkKind
-  }
+  readonly cell: Condition
   readonly timeS: readonly number[]
   readonly leadMs: readonly number[]
   readonly marginMs: readonly number[]

@@ -42,12 +42,8 @@ export function refusal(step: RampStep, hz: number): string | undefined {
 
 /** Returns the number of rooms to try next, or undefined if the largest possible number is known precisely enough. */
 export function nextRooms(steps: readonly RampStep[], hz: number, first: number): number | undefined {
-  let held: RampStep | undefined
-  let refused = Number.POSITIVE_INFINITY
-  for (const step of steps) {
-    if (refusal(step, hz) !== undefined) refused = Math.min(refused, step.rooms)
-    else if (held === undefined || step.rooms > held.rooms) held = step
-  }
+  const held = mostHeld(steps, hz)
+  const refused = Math.min(...steps.flatMap((step) => (refusal(step, hz) === undefined ? [] : step.rooms)))
   if (held === undefined)
     return refused === Number.POSITIVE_INFINITY ? first : refused > 1 ? Math.floor(refused / 2) : undefined
   const aimed = Math.floor((held.rooms * AIM) / held.cpuShare)
@@ -64,12 +60,15 @@ export function mostHeld<Step extends RampStep>(steps: readonly Step[], hz: numb
   return most
 }
 
-/** Says what keeps a server from holding more players: the smallest refused step above the largest one that it held. */
+/** The smallest step above the largest one that the server held. */
+export function firstRefused<Step extends RampStep>(steps: readonly Step[], hz: number): Step | undefined {
+  const heldRooms = mostHeld(steps, hz)?.rooms ?? 0
+  return steps.filter(({ rooms }) => rooms > heldRooms).toSorted((one, other) => one.rooms - other.rooms)[0]
+}
+
+/** Says what keeps a server from holding more players. */
 export function rampEnd(steps: readonly RampStep[], hz: number): string {
-  const held = mostHeld(steps, hz)
-  const [refused] = steps
-    .filter((step) => step.rooms > (held?.rooms ?? 0))
-    .toSorted((one, other) => one.rooms - other.rooms)
+  const [held, refused] = [mostHeld(steps, hz), firstRefused(steps, hz)]
   if (refused !== undefined) return `${refusal(refused, hz)} at ${refused.players} players`
   return `no step was refused, and the last one used ${Math.round((held?.cpuShare ?? 0) * 100)} % of the core`
 }

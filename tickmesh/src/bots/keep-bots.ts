@@ -38,41 +38,30 @@ export function keepBots<S extends Shape>(
   bots: Bots<S>,
   setting: BotSetting,
 ): WatchedKeeper<S> {
-  const { scheduler } = setting
-  const keeper = new Keeper(game, door, bots, setting)
-  let cancel = () => {}
-  const look = (): void => {
-    // After the server has closed, nothing may keep the process from ending.
-    if (!door.isOpen) return
-    keeper.look()
-    cancel = scheduler.at(scheduler.now() + LOOK_EVERY_MS, look)
-  }
-  look()
-  return {
-    in: (room) => keeper.in(room),
-    close() {
-      cancel()
-      keeper.dismissAll()
-    },
-  }
+  return new Keeper(game, door, bots, setting)
 }
 
-class Keeper<S extends Shape> {
+class Keeper<S extends Shape> implements WatchedKeeper<S> {
   private readonly game: Game<S>
   private readonly door: BotDoor
   private readonly bots: Bots<S>
   private readonly setting: BotSetting
   private readonly rooms = new Map<string, RoomBots<S>>()
+  private cancelLook = () => {}
 
   constructor(game: Game<S>, door: BotDoor, bots: Bots<S>, setting: BotSetting) {
     this.game = game
     this.door = door
     this.bots = bots
     this.setting = setting
+    this.look()
   }
 
-  look(): void {
+  private look(): void {
     const { door, game } = this
+    const { scheduler } = this.setting
+    // After the server has closed, nothing may keep the process from ending.
+    if (!door.isOpen) return
     const ids = new Set([...door.rooms].filter((id) => (door.gameOf?.(id) ?? game.id) === game.id))
     for (const id of this.rooms.keys()) if (!ids.has(id)) this.rooms.delete(id)
     for (const id of ids) {
@@ -80,13 +69,15 @@ class Keeper<S extends Shape> {
       this.rooms.set(id, room)
       this.fill(id, room)
     }
+    this.cancelLook = scheduler.at(scheduler.now() + LOOK_EVERY_MS, () => this.look())
   }
 
   in(room: string): readonly Bot<S>[] {
     return this.rooms.get(room)?.bots ?? []
   }
 
-  dismissAll(): void {
+  readonly close = (): void => {
+    this.cancelLook()
     for (const { bots } of this.rooms.values()) for (const bot of bots.splice(0)) bot.leave()
   }
 

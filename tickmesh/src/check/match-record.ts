@@ -1,7 +1,9 @@
 /** What happened in the match that `checkGame` played, and what that says about the game. */
+
 import type { RoomStats } from '@tickmesh/client'
 import type { Room } from '@tickmesh/server/host'
 import type { Game, Shape } from '@tickmesh/shared/authors'
+import { median } from '../bench/statistics.ts'
 import type { Problems } from './problem.ts'
 import type { WatchedGame } from './watched-game.ts'
 
@@ -94,8 +96,4 @@ export class MatchRecord {
           `Spawn one with room.spawn('${name}', { ... }), or remove the type.`,
         )
   }
-}
-
-function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[values.length >> 1] ?? 0
 }

@@ -11,9 +11,10 @@ type AnyFunction = (...args: never[]) => unknown
 type Motion = (entity: object, held: object, dt: number, level?: unknown) => void
 type Step = (entity: object, input: object, ctx: object) => void
 
-const HOOKS = 'onCreate onJoin onLeave onDisconnect onReconnect onDispose onDrain onRestore onTick onSuspicion'.split(
-  ' ',
-)
+const HOOKS = [
+  ...['onCreate', 'onRestore', 'onTick', 'onDrain', 'onDispose', 'onRankedStart', 'onForfeit'],
+  ...['onJoin', 'onLeave', 'onDisconnect', 'onReconnect', 'onSuspicion'],
+]
 const TABLES = ['commands', 'messages', 'timers', 'effects']
 
 export class WatchedGame {
@@ -69,7 +70,8 @@ export class WatchedGame {
   }
 
   #watchRules(rules: Rules): Rules {
-    const watched: Record<string, unknown> = { ...rules }
+    // The hooks may be methods of a class.
+    const watched: Record<string, unknown> = Object.assign(Object.create(Object.getPrototypeOf(rules)), rules)
     for (const name of HOOKS) {
       const hook = watched[name]
       if (typeof hook === 'function')

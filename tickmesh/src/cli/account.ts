@@ -4,9 +4,9 @@ import { accountsOf, checkedBan, Database, subjectOf, visitStore } from '@tickme
 import { realTime } from '../local/real-time.ts'
 import { DATABASE_FLAGS, findDatabase } from '../project/game-database.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { readArguments, readCount } from './command-line.ts'
+import { readArguments, readCount, TEXT } from './command-line.ts'
 
-const FLAGS = { ...DATABASE_FLAGS, hours: { type: 'string' }, reason: { type: 'string' } } as const
+const FLAGS = { ...DATABASE_FLAGS, hours: TEXT, reason: TEXT } as const
 const BOARD_ENTRIES = 100
 const HOUR_MS = 3_600_000
 const timer = { nowMs: realTime.now, wakeAt: realTime.at }
@@ -64,9 +64,7 @@ export async function run(args: readonly string[]): Promise<number> {
   const store = await visitStore(await findDatabase(values))
   const database = new Database(store, timer, () => {})
   try {
-    const text = await action({ database, id, hours, reason: String(values.reason ?? '') })
-    // The program exits next, which would cut a long export off in a pipe.
-    await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve))
+    console.log(await action({ database, id, hours, reason: values.reason ?? '' }))
     return 0
   } catch (error) {
     throw database.problem === undefined ? error : new ProjectError(`The database is away: ${database.problem}.`)

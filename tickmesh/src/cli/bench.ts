@@ -1,7 +1,8 @@
 /** `tickmesh bench`: measures the game of this folder, on bad networks or under load. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { compareResults, formatComparison, readOwnResult } from '../bench/compare.ts'
+import { compareResults } from '../bench/compare.ts'
+import { showComparison } from '../bench/comparison-text.ts'
 import { USUAL_GRID } from '../bench/conditions.ts'
 import type { GameResult } from '../bench/grid/game-result.ts'
 import { showGrid } from '../bench/grid/grid-text.ts'
@@ -9,8 +10,7 @@ import { runGrid } from '../bench/grid/run-grid.ts'
 import type { LoadResult } from '../bench/load/load-result.ts'
 import { showLoad } from '../bench/load/load-text.ts'
 import { runLoad } from '../bench/load/run-load.ts'
-import { readJson } from '../bench/read-json.ts'
-import { heading } from '../bench/terminal.ts'
+import { readJson, readOwnResult } from '../bench/read-result.ts'
 import { BUILT_GAME, BUILT_SERVER } from '../project/built-files.ts'
 import { findGameFile } from '../project/game-module.ts'
 import { ProjectError } from '../project/project-error.ts'
@@ -82,20 +82,16 @@ async function gameFile({ load }: BenchOptions): Promise<string> {
 async function deliver(result: Result, old: Result | undefined, { json, out, html }: BenchOptions): Promise<void> {
   const comparison = old && compareResults(old, result)
   const text = `${JSON.stringify({ ...result, comparison })}\n`
-  // The command ends the process when it returns, and a pipe takes long texts only in parts.
-  if (json) await new Promise((written) => process.stdout.write(text, written))
+  if (json) process.stdout.write(text)
   else {
     if (result.kind === 'game') showGrid(result)
     else showLoad(result)
-    if (comparison !== undefined) {
-      heading('Compared with the older result')
-      for (const line of formatComparison(comparison)) console.log(`  ${line}`)
-    }
+    if (comparison !== undefined) showComparison(comparison)
   }
   if (out !== undefined) writeFileSync(out, text)
   if (html === undefined) return
   const { renderReport } = await import('../bench/report-page/render-report.ts')
   const measured = result.kind === 'game' ? { game: result } : { load: result }
-  writeFileSync(html, await renderReport({ ...measured, ...(comparison && { comparison }) }))
+  writeFileSync(html, await renderReport({ ...measured, comparison }))
   console.error(`\nThe report is in ${html}.`)
 }

@@ -10,15 +10,15 @@ import { chunksOf } from '../vite/built-chunks.ts'
 import { explainError } from '../vite/explain-error.ts'
 import { GAME_ENVIRONMENT } from '../vite/game-environment.ts'
 import { tickmesh } from '../vite/plugin.ts'
-import { readArguments } from './command-line.ts'
+import { readArguments, TEXT } from './command-line.ts'
 
 export async function run(args: readonly string[]): Promise<number> {
-  const { base } = readArguments(args, { base: { type: 'string' } }).values
+  const { base } = readArguments(args, { base: TEXT }).values
   findGameFile(process.cwd())
   const builder = await createBuilder({
     plugins: [tickmesh()],
     logLevel: 'warn',
-    ...(base === undefined ? {} : { base: String(base) }),
+    ...(base === undefined ? {} : { base }),
   })
   const build = async (name: string) => {
     const environment = builder.environments[name]

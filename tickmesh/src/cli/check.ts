@@ -9,7 +9,7 @@ import type { RoomOptions } from '../check/side-room.ts'
 import { gamesOf } from '../project/game-module.ts'
 import { explainError } from '../vite/explain-error.ts'
 import { loadGame } from '../vite/load-game.ts'
-import { readArguments, readCount, readRoomOptions } from './command-line.ts'
+import { FLAG, readArguments, readCount, readRoomOptions, TEXT } from './command-line.ts'
 
 /** A problem as the command prints it. */
 interface Finding extends Omit<Problem, 'stack'> {
@@ -18,11 +18,7 @@ interface Finding extends Omit<Problem, 'stack'> {
 }
 
 export async function run(args: readonly string[]): Promise<number> {
-  const { values } = readArguments(args, {
-    json: { type: 'boolean' },
-    seconds: { type: 'string' },
-    'room-options': { type: 'string' },
-  })
+  const { values } = readArguments(args, { json: FLAG, seconds: TEXT, 'room-options': TEXT })
   const root = process.cwd()
   const seconds = readCount(values.seconds, '--seconds', 15, 3_600)
   const findings = (await check(root, seconds, readRoomOptions(values['room-options']))).map((problem) =>

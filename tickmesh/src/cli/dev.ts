@@ -5,7 +5,7 @@ import { createServer, type Plugin } from 'vite'
 import { ProjectError } from '../project/project-error.ts'
 import { badNetworkPlugin, type DevNetwork } from '../vite/bad-network.ts'
 import { tickmesh } from '../vite/plugin.ts'
-import { readArguments, readPort } from './command-line.ts'
+import { readArguments, readPort, TEXT } from './command-line.ts'
 import { stopWithNpm } from './stop-with-npm.ts'
 
 const CLOSE_MS = 2_000
@@ -17,18 +17,17 @@ const listenOnAllAddresses: Plugin = {
 }
 
 export async function run(args: readonly string[]): Promise<number> {
-  const text = { type: 'string' } as const
-  const { values } = readArguments(args, { port: text, host: text, rtt: text, jitter: text, loss: text, record: text })
+  const { values } = readArguments(args, { port: TEXT, host: TEXT, rtt: TEXT, jitter: TEXT, loss: TEXT, record: TEXT })
   const { port, host } = values
   // The game's server reads its settings from the variables.
-  if (values.record !== undefined) process.env.TICKMESH_RECORD = String(values.record)
+  if (values.record !== undefined) process.env.TICKMESH_RECORD = values.record
   const network = readNetwork(values)
   const vite = await createServer({
     plugins: [tickmesh(), listenOnAllAddresses, network && badNetworkPlugin(network)],
     clearScreen: false,
     server: {
-      ...(host === undefined ? {} : { host: String(host) }),
-      ...(port === undefined ? {} : { port: readPort(String(port), '--port'), strictPort: true }),
+      ...(host === undefined ? {} : { host }),
+      ...(port === undefined ? {} : { port: readPort(port, '--port'), strictPort: true }),
     },
   })
   await vite.listen().catch((error: Error) => {

@@ -10,7 +10,7 @@ import { loadVersion } from '../project/load-version.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { gameOfRecording } from '../recordings/game-of-recording.ts'
 import { testUpgrade, type UpgradeFailure } from '../testing/test-upgrade.ts'
-import { readArguments } from './command-line.ts'
+import { FLAG, readArguments, TEXT } from './command-line.ts'
 
 interface Trial {
   readonly tried: number
@@ -26,7 +26,7 @@ const OUTLOOKS: Readonly<Record<Outlook['matches'], string>> = {
 }
 
 export async function run(args: readonly string[]): Promise<number> {
-  const { values, names } = readArguments(args, { json: { type: 'boolean' }, recordings: { type: 'string' } }, 1)
+  const { values, names } = readArguments(args, { json: FLAG, recordings: TEXT }, 1)
   const [source] = names
   if (source === undefined)
     throw new ProjectError(

@@ -5,6 +5,9 @@ import { settingsHelp } from '@tickmesh/server/authors'
 import { DEFAULT_DATABASE } from '@tickmesh/server/database'
 import { serverNeedsDatabase } from '@tickmesh/server/internal'
 import { loadBuiltGame, startOptions } from '../project/built-game.ts'
+import { gamesOf } from '../project/game-module.ts'
+import { sharingOptions } from '../shards/port-sharing.ts'
+import { takeShards } from '../shards/shard-count.ts'
 import { framedBy } from '../static-page/page-headers.ts'
 
 const HELP = `  tickmesh doctor [--json] [flags of tickmesh start]
@@ -15,19 +18,22 @@ const HELP = `  tickmesh doctor [--json] [flags of tickmesh start]
 ${settingsHelp()}
 `
 
-export async function run(args: readonly string[]): Promise<number> {
-  if (args.includes('--help')) {
+export async function run(given: readonly string[]): Promise<number> {
+  if (given.includes('--help')) {
     console.log(HELP)
     return 0
   }
   process.env.NODE_ENV ??= 'production'
-  const { options, page, rules, games = [] } = await loadBuiltGame()
-  const allRules = [rules, ...games.map((further) => further.rules)]
+  const { shards, args } = takeShards(given)
+  const isOneMachine = shards !== undefined
+  const module = await loadBuiltGame()
+  const allRules = gamesOf(module).map(({ rules }) => rules)
   const { text, isWell } = await askDoctor(args, process.env, (rest, variables) => {
-    const given = startOptions(options, rest, variables)
+    const read = isOneMachine ? sharingOptions : startOptions
+    const options = { ...read(module.options, rest, variables), isOneMachine }
     // Throws if the start would.
-    framedBy(page, given.frameAncestors)
-    return serverNeedsDatabase(allRules, given) ? { database: DEFAULT_DATABASE, ...given } : given
+    framedBy(module.page, options.frameAncestors)
+    return serverNeedsDatabase(allRules, options) ? { database: DEFAULT_DATABASE, ...options } : options
   })
   console.log(text)
   return isWell ? 0 : 1

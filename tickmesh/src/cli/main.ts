@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /** The program `tickmesh`. Each command is in a file of its own, which is loaded only when it runs. */
-import { NetError } from '@tickmesh/shared/authors'
+import { explained } from '../project/explained.ts'
 import { ProjectError } from '../project/project-error.ts'
 
 interface Command {
@@ -61,19 +61,14 @@ async function main([name = 'help', ...args]: readonly string[]): Promise<number
   return await (await load()).run(args)
 }
 
-/** The text for errors that a user can mend. A stack would not help. */
-function explained(error: unknown): string | undefined {
-  if (error instanceof ProjectError) return error.message
-  if (error instanceof NetError) return error.code === 'BAD_ARGUMENT' ? error.text : error.message
-  if (error instanceof Error && error.message.startsWith("Cannot find package 'vite'"))
-    return 'This command needs Vite, which is not installed. Run: npm install -D vite'
-  return undefined
+/** A pipe takes a long text only in parts, and `process.exit` would drop the rest. A reader may have gone meanwhile. */
+async function exitAfterOutput(code: number): Promise<never> {
+  for (const stream of [process.stdout, process.stderr])
+    await new Promise((written) => stream.on('error', written).write('', written))
+  process.exit(code)
 }
 
-main(process.argv.slice(2)).then(
-  (code) => process.exit(code),
-  (error: unknown) => {
-    console.error(explained(error) ?? error)
-    process.exit(1)
-  },
-)
+main(process.argv.slice(2)).then(exitAfterOutput, (error: unknown) => {
+  console.error(explained(error) ?? error)
+  return exitAfterOutput(1)
+})

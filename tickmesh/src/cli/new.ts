@@ -3,15 +3,15 @@ import { existsSync, readdirSync } from 'node:fs'
 import { basename, relative, resolve } from 'node:path'
 import { createInterface } from 'node:readline/promises'
 import { ProjectError } from '../project/project-error.ts'
-import { readArguments } from './command-line.ts'
+import { readArguments, TEXT } from './command-line.ts'
 import { copyStarter, nameProblem, type Starter, starters } from './starters.ts'
 
 const DEFAULT_NAME = 'my-game'
 
 export async function run(args: readonly string[]): Promise<number> {
-  const { values, names } = readArguments(args, { starter: { type: 'string' } }, 1)
+  const { values, names } = readArguments(args, { starter: TEXT }, 1)
   const known = starters()
-  const asked = values.starter === undefined ? undefined : starterCalled(String(values.starter), known)
+  const asked = values.starter === undefined ? undefined : starterCalled(values.starter, known)
   const name = names[0] ?? (await askName())
   const folder = resolve(name)
   checkFolder(folder)

@@ -9,12 +9,10 @@ import { ProjectError } from '../project/project-error.ts'
 import { type CheckedRecording, checkRecording, printable, recordingText } from '../recordings/check-recording.ts'
 import { hasSources, withGameOf } from '../recordings/recorded-game.ts'
 import { readRecording } from '../recordings/recording-file.ts'
-import { readArguments, readPort } from './command-line.ts'
+import { FLAG, readArguments, readPort, TEXT } from './command-line.ts'
 import { stopWithNpm } from './stop-with-npm.ts'
 
 const CLOSE_MS = 2_000
-const TEXT = { type: 'string' } as const
-const FLAG = { type: 'boolean' } as const
 const OPTIONS = {
   check: FLAG,
   json: FLAG,
@@ -51,7 +49,7 @@ function readCall(args: readonly string[]) {
       'Name a recording or its folder: npx tickmesh replay recordings. To record: npx tickmesh dev --record recordings',
     )
   const { game = '.', rank = '', seat, port, host } = values
-  if (seat !== undefined && !/^\d{1,4}$/.test(String(seat)))
+  if (seat !== undefined && !/^\d{1,4}$/.test(seat))
     throw new ProjectError(`--seat is "${seat}", but must be the number of a seat, or 0 for a spectator.`)
   if (host === '') throw new ProjectError('--host is empty. Name an address, or leave the option out.')
   return {
@@ -60,11 +58,11 @@ function readCall(args: readonly string[]) {
     showsPage: values.json !== true && values.check !== true,
     opensBrowser: values['no-open'] !== true && process.stdout.isTTY === true,
     allowTruncated: values['allow-truncated'] === true,
-    folder: String(game),
-    rank: String(rank).split(',').filter(Boolean),
+    folder: game,
+    rank: rank.split(',').filter(Boolean),
     seat: seat === undefined ? undefined : Number(seat),
-    port: port === undefined ? undefined : readPort(String(port), '--port'),
-    host: host === undefined ? undefined : String(host),
+    port: port === undefined ? undefined : readPort(port, '--port'),
+    host,
   }
 }
 

@@ -5,11 +5,10 @@ import { gamesOf } from '../project/game-module.ts'
 import { syncTest } from '../testing/sync-test.ts'
 import { syncTestText } from '../testing/sync-test-text.ts'
 import { loadGame } from '../vite/load-game.ts'
-import { readArguments, readCount } from './command-line.ts'
+import { FLAG, readArguments, readCount, TEXT } from './command-line.ts'
 
 export async function run(args: readonly string[]): Promise<number> {
-  const text = { type: 'string' } as const
-  const { values } = readArguments(args, { seconds: text, seed: text, players: text, json: { type: 'boolean' } })
+  const { values } = readArguments(args, { seconds: TEXT, seed: TEXT, players: TEXT, json: FLAG })
   const settings = {
     seconds: readCount(values.seconds, '--seconds', 60, 86_400),
     seed: readCount(values.seed, '--seed', 1, 1_000_000),

@@ -1,8 +1,10 @@
 /** Finds the file of a project that has the game's server side, and checks what it exports. */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Rules, ServeOptions, Server } from '@tickmesh/server/authors'
 import type { Game, Shape } from '@tickmesh/shared/authors'
+import { isRecord } from '@tickmesh/shared/internal'
 import type { Bots } from '../bots/define-bots.ts'
 import type { PageOptions } from '../static-page/page-headers.ts'
 import { ProjectError } from './project-error.ts'
@@ -42,8 +44,8 @@ export function gameModule(exported: Readonly<Record<string, unknown>>, file: st
   const first = projectGame(exported, file)
   if (!Array.isArray(games) || !games.every((one) => isGame(one?.game) && isRules(one.rules)))
     throw missing('games', games, file, 'export const games = [{ game: cave, rules: caveRules }]')
-  if (!isObject(options)) throw missing('options', options, file, 'export const options = { maxRooms: 100 }')
-  if (!isObject(page)) throw missing('page', page, file, "export const page = { frameAncestors: ['https://itch.io'] }")
+  if (!isRecord(options)) throw missing('options', options, file, 'export const options = { maxRooms: 100 }')
+  if (!isRecord(page)) throw missing('page', page, file, "export const page = { frameAncestors: ['https://itch.io'] }")
   if (onServer !== undefined && !isHook(onServer))
     throw missing('onServer', onServer, file, 'export function onServer(server: Server) { ... }')
   return {
@@ -74,17 +76,13 @@ function missing(name: string, value: unknown, file: string, example: string): P
   return new ProjectError(`${file} ${problem}. Write: ${example}`)
 }
 
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-}
-
 /** True for what `defineGame` returned, but not for a bare definition. */
 export function isGame(value: unknown): value is Game {
-  return isObject(value) && 'schemaHash' in value
+  return isRecord(value) && 'schemaHash' in value
 }
 
 function isRules(value: unknown): value is Rules<Shape> {
-  return isObject(value)
+  return isRecord(value)
 }
 
 function isHook(value: unknown): value is (server: Server) => unknown {
@@ -92,5 +90,5 @@ function isHook(value: unknown): value is (server: Server) => unknown {
 }
 
 function isBots(value: unknown): value is Bots<Shape> {
-  return isObject(value) && 'play' in value && typeof value.play === 'function'
+  return isRecord(value) && typeof value.play === 'function'
 }

@@ -1,8 +1,11 @@
 /** Lets a program of the author's own serve the built game, with all that `tickmesh start` gives it. */
+
 import type { ServeOptions, Server } from '@tickmesh/server/authors'
+import type { InnerOptions } from '@tickmesh/server/internal'
 import { framedBy } from '../static-page/page-headers.ts'
 import { servePage } from '../static-page/static-files.ts'
 import { builtPage, loadBuiltGame, startOptions } from './built-game.ts'
+import type { GameModule } from './game-module.ts'
 import { serveGame } from './serve-game.ts'
 
 export interface ServeBuildOptions extends ServeOptions {
@@ -24,6 +27,16 @@ export async function serveBuild({ args = [], ...given }: ServeBuildOptions = {}
   // A built game runs without the checks of development, unless NODE_ENV asks for them.
   const development = (process.env.NODE_ENV ?? 'production') !== 'production'
   const options = startOptions({ development, ...module.options, ...given }, args, process.env)
-  const page = framedBy({ cluster: options.cluster !== undefined, ...module.page }, options.frameAncestors)
-  return serveGame({ ...module, options }, { handleRequest: options.handleRequest ?? servePage(builtPage(), page) })
+  return serveWithPage(module, options, builtPage())
+}
+
+/** `options` replace those of the module. `folder` has the built page. */
+export function serveWithPage(module: GameModule, options: InnerOptions, folder: string): Promise<Server> {
+  const hasOtherHosts = options.cluster !== undefined && options.sharedPort === undefined
+  const page = framedBy({ cluster: hasOtherHosts, ...module.page }, options.frameAncestors)
+  if (options.handleRequest !== undefined && options.frameAncestors !== undefined)
+    console.warn(
+      '--frame-ancestors has no effect, because your own handleRequest serves the page. Send the header there.',
+    )
+  return serveGame({ ...module, options }, { handleRequest: options.handleRequest ?? servePage(folder, page) })
 }

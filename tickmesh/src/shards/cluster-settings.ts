@@ -1,7 +1,9 @@
 /** Reads the command line of `tickmesh cluster`. */
+
 import { resolve } from 'node:path'
 import { takeFlags } from '@tickmesh/server/advanced'
 import type { Variables } from '@tickmesh/server/authors'
+import { FLAG, readCount, TEXT } from '../cli/command-line.ts'
 import { ProjectError } from '../project/project-error.ts'
 
 export const CLUSTER_HELP = `  tickmesh cluster [flags]
@@ -56,7 +58,6 @@ const SET_BY_THE_CLUSTER = [
 ]
 const FLAG_WITH_PATH = /^--(?:record|[\w-]+-file)$/
 const VARIABLE_WITH_PATH = /^TICKMESH_(?:RECORD|\w+_FILE)$/
-const TEXT = { type: 'string' } as const
 
 /** Throws a `ProjectError` that names the wrong flag. The shards check the flags that they get. */
 export function readClusterSettings(args: readonly string[], variables: Variables): ClusterSettings {
@@ -71,13 +72,13 @@ export function readClusterSettings(args: readonly string[], variables: Variable
   // The error does not show the value, which may be a URL with a password.
   if (rest[0]?.startsWith('-') === false)
     throw new ProjectError('A value belongs to no flag. Write flags behind two dashes: npm run cluster -- --shards 3')
-  const drainMs = wholeNumber('--drain-ms', values['drain-ms'] ?? '5000', 86_400_000)
+  const drainMs = readCount(values['drain-ms'], '--drain-ms', 5_000, 86_400_000, 0)
   const host = variables.TICKMESH_HOST || '127.0.0.1'
   return {
-    shards: wholeNumber('--shards', values.shards ?? '3', 50, 1),
-    port: wholeNumber('--port', values.port ?? (variables.PORT || '8080'), 65_000),
-    clusterPort: wholeNumber('--cluster-port', values['cluster-port'] ?? '7946', 65_000, 1),
-    bots: wholeNumber('--bots', values.bots ?? '12', 200),
+    shards: readCount(values.shards, '--shards', 3, 50),
+    port: readCount(values.port ?? (variables.PORT || undefined), '--port', 8080, 65_000, 0),
+    clusterPort: readCount(values['cluster-port'], '--cluster-port', 7946, 65_000),
+    bots: readCount(values.bots, '--bots', 12, 200, 0),
     sendsMessages: values['no-messages'] !== true,
     auth: values.auth,
     drainMs,
@@ -89,12 +90,6 @@ export function readClusterSettings(args: readonly string[], variables: Variable
   }
 }
 
-export function wholeNumber(name: string, given: string, most: number, least = 0): number {
-  const value = Number(given)
-  if (given.trim() !== '' && Number.isInteger(value) && value >= least && value <= most) return value
-  throw new ProjectError(`${name} is "${given}", but must be a whole number from ${least} to ${most}.`)
-}
-
 function ownFlags(args: readonly string[]) {
   try {
     return takeFlags(args, {
@@ -102,7 +97,7 @@ function ownFlags(args: readonly string[]) {
       port: TEXT,
       'cluster-port': TEXT,
       bots: TEXT,
-      'no-messages': { type: 'boolean' },
+      'no-messages': FLAG,
       auth: TEXT,
       'drain-ms': TEXT,
       'journal-dir': TEXT,

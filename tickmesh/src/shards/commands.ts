@@ -113,7 +113,7 @@ const ORDERS: Readonly<Record<string, (supervisor: Supervisor, shard: ShardProce
     if (state === 'frozen')
       return `${name} is frozen and gets no messages. Freeze it again to let it continue, then drain it.`
     if (state !== 'running') return `${name} is ${state}, so it cannot be drained.`
-    supervisor.drain(shard)
+    void supervisor.drain(shard)
     return `${name} is draining: its matches move to other shards, then it stops.`
   },
   start(supervisor, shard) {

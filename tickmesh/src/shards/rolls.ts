@@ -10,6 +10,8 @@ export interface Fleet {
   /** Starts a shard, by default with a free number. It is not restarted after a crash, until `keep` is called. */
   tryOut(build: Build, number?: number): ShardProcess
   keep(shard: ShardProcess): void
+  /** Whether the shard will run again if it ends. A user may have killed or drained it. */
+  isKept(shard: ShardProcess): boolean
   /** Resolves when the process has ended. */
   drain(shard: ShardProcess): Promise<void>
   /** Frees the number of a shard that has ended. */
@@ -34,7 +36,8 @@ export const rollInTurn: Roll = async (fleet, build) => {
     !fleet.isStopping() && (await becomeReady(fleet, [fleet.tryOut(by, number)]))
   for (const { number, name } of fleet.shards()) {
     const shard = fleet.shards().find((each) => each.number === number)
-    if (shard?.state !== 'running') continue
+    // A shard that is starting, or waits for its restart, would come back with the old build.
+    if (shard === undefined || shard.state === 'frozen' || !fleet.isKept(shard)) continue
     await fleet.drain(shard)
     if (await replace(number, build)) continue
     if (fleet.isStopping()) return false

@@ -1,11 +1,10 @@
 /** Runs `tickmesh start` as a shard that a supervisor has started: reports to it, obeys it, and ends with it. */
 
 import type { Authority, Log, ServeOptions, Server } from '@tickmesh/server/authors'
-import { NetError } from '@tickmesh/shared/authors'
 import { messageOf } from '@tickmesh/shared/internal'
 import { startOptions } from '../project/built-game.ts'
+import { explained } from '../project/explained.ts'
 import { pageUrl } from '../project/page-url.ts'
-import { ProjectError } from '../project/project-error.ts'
 import { startBuilt } from '../project/start-built.ts'
 import { Calls } from './calls.ts'
 import {
@@ -44,9 +43,9 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
     return { ...options, cluster: { ...options.cluster, authority: authorityOf(supervisor) } }
   }
   try {
-    obey(await startBuilt({ args, build: role.build, settings }), role)
+    obey(await startBuilt(role.build, settings), role)
   } catch (error) {
-    await say({ t: 'failed', problem: problemOf(error) })
+    await say({ t: 'failed', problem: explained(error) ?? ((error instanceof Error && error.stack) || String(error)) })
     return 1
   }
   return await new Promise<never>(() => {})
@@ -87,13 +86,6 @@ function authorityOf(supervisor: Calls<SupervisorCalls>): Authority {
     read: () => supervisor.ask('readAuthority', undefined, AUTHORITY_MS),
     replace: (before, value) => supervisor.ask('replaceAuthority', { before, value }, AUTHORITY_MS),
   }
-}
-
-/** Only errors of the game's own code need their stack. */
-function problemOf(error: unknown): string {
-  if (error instanceof NetError) return error.code === 'BAD_ARGUMENT' ? error.text : error.message
-  if (error instanceof ProjectError) return error.message
-  return (error instanceof Error && error.stack) || String(error)
 }
 
 /** For the few lines beneath the live table. Each kind of warning appears at most every ten seconds. */

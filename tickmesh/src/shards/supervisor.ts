@@ -90,8 +90,11 @@ export class Supervisor {
     void shard.kill()
   }
 
-  drain(shard: ShardProcess): void {
-    void this.#drain(shard)
+  /** Resolves when the process has ended. */
+  async drain(shard: ShardProcess): Promise<void> {
+    this.#retired.add(shard)
+    if (await shard.drain(this.#isStopping ? 'stopping' : 'draining', this.#options.drainMs)) return
+    this.#options.say(`${shard.name} took too long to stop, and was killed.`, { level: 'warn', event: 'shard-killed' })
   }
 
   /** Replaces all running shards by shards of `build`. Returns false if a roll is in progress. */
@@ -110,7 +113,7 @@ export class Supervisor {
   /** Stops all shards. Those that take too long are killed. */
   async stop(): Promise<void> {
     this.#isStopping = true
-    await Promise.all(this.shards.map((shard) => this.#drain(shard)))
+    await Promise.all(this.shards.map((shard) => this.drain(shard)))
     await this.#database.close()
   }
 
@@ -129,7 +132,8 @@ export class Supervisor {
         return shard
       },
       keep: (shard) => void this.#retired.delete(shard),
-      drain: (shard) => this.#drain(shard),
+      isKept: (shard) => !this.#retired.has(shard),
+      drain: (shard) => this.drain(shard),
       forget: ({ number }) => void this.#shards.delete(number),
       until: async (isSo, mostMs) => {
         const endMs = performance.now() + mostMs
@@ -137,12 +141,6 @@ export class Supervisor {
       },
       say: (line, about) => this.#options.say(line, about),
     }
-  }
-
-  async #drain(shard: ShardProcess): Promise<void> {
-    this.#retired.add(shard)
-    if (await shard.drain(this.#isStopping ? 'stopping' : 'draining', this.#options.drainMs)) return
-    this.#options.say(`${shard.name} took too long to stop, and was killed.`, { level: 'warn', event: 'shard-killed' })
   }
 
   #freeNumber(): number {

@@ -1,5 +1,8 @@
 /** Formats the live table of `tickmesh cluster`, with one line per shard. */
-import { stripVTControlCharacters, styleText } from 'node:util'
+
+import { styleText } from 'node:util'
+import { sum } from '../bench/statistics.ts'
+import { aligned, widthOf } from '../bench/terminal.ts'
 import type { ShardReport } from './messages.ts'
 import type { ShardRow, ShardState } from './shard-process.ts'
 
@@ -30,7 +33,6 @@ const COLOURS: Readonly<Record<ShardState, Colour>> = {
   left: 'dim',
   dead: 'red',
 }
-const GAP = '  '
 const LATENESS = 'tick late p99'
 /** A membership's generation is a long number. The table shows only its last five digits. */
 const GENERATION_DIGITS = 100_000
@@ -75,13 +77,8 @@ function drawn(rows: readonly ShardRow[], columns: readonly Column[], paint: Pai
     if (report !== undefined && isAlive) shown.push(...columns.map(({ of }) => of(report, paint, state)))
     return shown
   })
-  const widths = heads.map((head, at) => Math.max(head.length, ...cells.map((line) => widthOf(line[at] ?? ''))))
-  const line = (texts: readonly string[]): string =>
-    texts
-      .map((text, at) => pad(text, widths[at] ?? 0, right[at] === true))
-      .join(GAP)
-      .trimEnd()
-  return [paint('dim', line(heads)), ...cells.map(line)]
+  const [head = '', ...lines] = aligned([heads, ...cells], (at) => right[at] === true).map((line) => line.trimEnd())
+  return [paint('dim', head), ...lines]
 }
 
 function membershipOf({ cluster }: ShardReport, paint: Paint): string {
@@ -104,8 +101,7 @@ function summary(rows: readonly ShardRow[]): string[] {
   )
   if (heard.length === 0)
     return [rows.some(({ state }) => state === 'starting') ? 'the shards are starting' : 'no shard is running']
-  const sum = (of: (report: ShardReport) => number): number =>
-    heard.reduce((total, { report }) => total + of(report), 0)
+  const total = (name: 'rooms' | 'players') => sum(heard.map(({ report }) => report[name]))
   const views = new Set(
     heard.flatMap(({ report }) => {
       const { view: membership } = report.cluster.views
@@ -119,13 +115,7 @@ function summary(rows: readonly ShardRow[]): string[] {
       : views.size === 1
         ? 'one membership'
         : `${views.size} different memberships at the moment`
-  const counts = `${counted(
-    sum(({ rooms }) => rooms),
-    'room',
-  )}, ${counted(
-    sum(({ players }) => players),
-    'player',
-  )}`
+  const counts = `${counted(total('rooms'), 'room')}, ${counted(total('players'), 'player')}`
   const lines = [`${counted(heard.length, 'shard')}, ${agreed}, ${counts}; ${lossesOf(survives)}`]
   lines.push(...versionLines(heard.find(({ state }) => state === 'running')?.report))
   const hasAuthority = heard.some(({ report }) => report.cluster.views.authority !== undefined)
@@ -154,13 +144,4 @@ function lossesOf(survives: number): string {
 
 function counted(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? '' : 's'}`
-}
-
-function widthOf(text: string): number {
-  return stripVTControlCharacters(text).length
-}
-
-function pad(text: string, width: number, right: boolean): string {
-  const space = ' '.repeat(Math.max(0, width - widthOf(text)))
-  return right ? space + text : text + space
 }

@@ -266,3 +266,13 @@ describe('checkGame, for a game with bodies', () => {
     ])
   })
 })
+
+it('checkGame plays the hooks of rules that are an instance of a class', async () => {
+  class Rules {
+    onTick(): void {
+      throw new Error('no such map')
+    }
+  }
+  const problems = await checkGame({ game: gameWith(() => {}), rules: new Rules() }, { seconds: 1 })
+  expect(problems).toMatchObject([{ level: 'error', where: 'rules.onTick', message: 'Error: no such map' }])
+})

@@ -34,6 +34,16 @@ describe('tickmesh doctor', () => {
     expect(findings).toContainEqual(expect.objectContaining({ level: 'ok', code: 'PRODUCTION' }))
   })
 
+  it('examines the shards of one machine as one server', async () => {
+    const flags = ['--shards', '2', '--standby', '1', '--port', '0', '--host', '127.0.0.1']
+    const doctor = project.run('doctor', ...flags, '--database', 'game.db')
+    expect(await doctor.exited, doctor.text()).toBe(0)
+    expect(doctor.text()).toContain('game.db does not exist yet, and can be created')
+    const joining = project.run('doctor', ...flags, '--found', 'alone')
+    expect(await joining.exited).toBe(1)
+    expect(joining.text()).toContain('--found does not work with --shards')
+  })
+
   it('says why a server would not start, and exits with 1', async () => {
     const doctor = project.run('doctor', '--port', 'eighty')
     expect(await doctor.exited).toBe(1)

@@ -121,3 +121,20 @@ it('with a certificate, shards share the port and fail over', async () => {
   await command.prints(/shard-started/)
   await goOn()
 })
+
+it('the doctor sees that the public URL leads to these shards, although they take its requests in turn', async () => {
+  const project = await builtProject()
+  const { page, whole } = await startMachine(project)
+  await whole()
+  const doctor = project.run(
+    'doctor',
+    '--shards=2',
+    '--host=127.0.0.1',
+    '--port',
+    new URL(page).port,
+    '--public-url',
+    page,
+  )
+  expect(await doctor.exited, doctor.text()).toBe(0)
+  expect(doctor.text()).toContain('No proxy hides')
+})

@@ -2,9 +2,10 @@
  * The dice game written by hand, on either WebSocket library. It answers each roll at once with what has changed, and
  * does nothing in between. The URL path of a connection names its room.
  */
+
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { WebSocketServer } from 'ws'
+import { listen } from '../../listen.ts'
 import type { StartedServer, Transport } from '../../load/messages.ts'
 import { listenOnLoopback, loadNativeUws } from '../../load/native-uws.ts'
 import { type DiceChange, DiceTable, DiceTables } from './dice-table.ts'
@@ -30,8 +31,8 @@ export async function start(transport: Transport): Promise<StartedServer> {
         for (const socket of sockets.get(room) ?? []) socket.send(bytes)
       }),
   )
-  const listen = transport === 'ws' ? listenOnWs : listenOnUws
-  const port = await listen((room, socket) => {
+  const listenOn = transport === 'ws' ? listenOnWs : listenOnUws
+  const port = await listenOn((room, socket) => {
     const { table, seat } = tables.join(room)
     sockets.set(room, [...(sockets.get(room) ?? []), socket])
     socket.send(Buffer.of(seat))
@@ -53,7 +54,7 @@ function writeChange({ turn, dice, rolls, seat, points }: DiceChange): Buffer {
   return bytes
 }
 
-async function listenOnWs(join: Join): Promise<number> {
+function listenOnWs(join: Join): Promise<number> {
   const http = createServer()
   const sockets = new WebSocketServer({ server: http, perMessageDeflate: false, clientTracking: false })
   sockets.on('connection', (socket, request) => {
@@ -62,8 +63,7 @@ async function listenOnWs(join: Join): Promise<number> {
     socket.on('close', leave)
     socket.on('error', () => socket.terminate())
   })
-  await new Promise<void>((resolve) => http.listen(0, '127.0.0.1', resolve))
-  return (http.address() as AddressInfo).port
+  return listen(http)
 }
 
 async function listenOnUws(join: Join): Promise<number> {

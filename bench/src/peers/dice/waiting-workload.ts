@@ -1,32 +1,20 @@
 /** The workload of the waiting players, and the servers that run it. */
 import type { Transport } from '../../load/messages.ts'
-import { loadNativeUws } from '../../load/native-uws.ts'
 import { type PeerId, titleOf } from '../contenders.ts'
-import { startCluster, startServer } from '../workloads/servers.ts'
-import type { Entry, Workload } from '../workloads/workload.ts'
+import { startCluster } from '../workloads/servers.ts'
+import { type Entry, singleServer, type Workload } from '../workloads/workload.ts'
 import { PLAYERS_PER_TABLE } from './dice-table.ts'
 
 const against = 'colyseus'
 const GOALS = { serverGoal: 1, clientGoal: 3 }
 
 function ours(kind: 'tickmesh' | 'hand-written', hz: number, transport: Transport, hasOnTick = false) {
-  const start: Entry['start'] = async (builds) => {
-    if (transport !== 'ws') await loadNativeUws()
-    const built = await builds.ours()
-    const setup = { kind, hz, transport, hasOnTick }
-    const servers = await startServer(new URL('dice-server-process.js', built), setup)
-    return { servers, client: new URL(`${kind}-dice-client.js`, built) }
-  }
-  return { hz, against, start }
+  const setup = { kind, hz, transport, hasOnTick }
+  return { hz, against, start: singleServer('ours', 'dice-', setup) }
 }
 
 function peer(id: PeerId): Entry {
-  const start: Entry['start'] = async (builds) => {
-    const built = await builds.peers()
-    const servers = await startServer(new URL('dice-server-process.js', built), { kind: id })
-    return { servers, client: new URL(`${id}-dice-client.js`, built) }
-  }
-  return { id, title: titleOf(id), hz: 20, against, start }
+  return { id, title: titleOf(id), hz: 20, against, start: singleServer('peers', 'dice-', { kind: id }) }
 }
 
 const withStandbys: Entry['start'] = async (builds) => {

@@ -1,34 +1,21 @@
 /** The workloads that run the load game at a game's default rates, and the servers that run them. */
 import { PLAYERS_PER_ROOM } from '../../load/load-game.ts'
 import type { ServerKind, ServerSetup } from '../../load/messages.ts'
-import { loadNativeUws } from '../../load/native-uws.ts'
 import { type PeerId, type PeerSetup, titleOf } from '../contenders.ts'
-import { startServer } from '../workloads/servers.ts'
-import type { Entry, Workload } from '../workloads/workload.ts'
+import { type Entry, singleServer, type Workload } from '../workloads/workload.ts'
 import { DEFAULT_RATES } from './rates.ts'
 
 const { ticks: hz, states: statesHz } = DEFAULT_RATES
 
 function ours(kind: ServerKind, library: 'ws' | 'uws'): Entry {
-  const start: Entry['start'] = async (builds) => {
-    if (library === 'uws') await loadNativeUws()
-    const built = await builds.ours()
-    const setup: ServerSetup = { kind, hz, statesHz, transport: library === 'ws' ? 'ws' : 'uWebSockets.js' }
-    const servers = await startServer(new URL('server-process.js', built), setup)
-    return { servers, client: new URL(`${kind}-client.js`, built) }
-  }
+  const setup: ServerSetup = { kind, hz, statesHz, transport: library === 'ws' ? 'ws' : 'uWebSockets.js' }
   const id = `${kind}-${library}` as const
-  return { id, title: titleOf(id), hz, against: `hand-written-${library}`, start }
+  return { id, title: titleOf(id), hz, against: `hand-written-${library}`, start: singleServer('ours', '', setup) }
 }
 
 function peer(id: PeerId): Entry {
-  const start: Entry['start'] = async (builds) => {
-    const built = await builds.peers()
-    const setup: PeerSetup = { kind: id, hz, statesHz }
-    const servers = await startServer(new URL('server-process.js', built), setup)
-    return { servers, client: new URL(`${id}-client.js`, built) }
-  }
-  return { id, title: titleOf(id), hz, against: 'hand-written-ws', start }
+  const setup: PeerSetup = { kind: id, hz, statesHz }
+  return { id, title: titleOf(id), hz, against: 'hand-written-ws', start: singleServer('peers', '', setup) }
 }
 
 export const DEFAULTS: Workload = {

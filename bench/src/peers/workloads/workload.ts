@@ -1,6 +1,8 @@
 /** What describes a workload in which every player has its framework's real client. */
+
+import { loadNativeUws } from '../../load/native-uws.ts'
 import type { WorkloadId } from './players.ts'
-import type { Servers } from './servers.ts'
+import { type Servers, startServer } from './servers.ts'
 
 /** The folders with the compiled code. Each is built on first use. */
 export interface Builds {
@@ -19,6 +21,20 @@ export interface Entry {
   readonly clientGoal?: number
   /** Returns the running servers, and the compiled module with their client. */
   start(builds: Builds): Promise<{ servers: Servers; client: URL }>
+}
+
+/** The `start` of a single server. Its programs are `server-process` and `KIND-client`, with `game` before these words. */
+export function singleServer(
+  build: keyof Builds,
+  game: '' | 'dice-',
+  setup: { readonly kind: string; readonly transport?: string },
+): Entry['start'] {
+  return async (builds) => {
+    if (setup.transport === 'uWebSockets.js') await loadNativeUws()
+    const built = await builds[build]()
+    const servers = await startServer(new URL(`${game}server-process.js`, built), setup)
+    return { servers, client: new URL(`${setup.kind}-${game}client.js`, built) }
+  }
 }
 
 export interface Workload {

@@ -49,7 +49,7 @@ export async function run(args: readonly string[]): Promise<void> {
     choices.map((predict) => ({ ...settings, condition, predict })),
   )
   heading(`Football: ${tasks.length} matches of ${seconds} s with ${players} players, on virtual time`)
-  const meter = new ProgressMeter(tasks.length, 0, () => performance.now())
+  const meter = new ProgressMeter(tasks.length)
   meter.begin(`${tasks.length} matches`)
   const processes = numberOption(args, 'processes', availableParallelism(), 1, 64)
   const reports = await playAll<PlayMatch>(WORKER, tasks, processes, () => meter.advance())

@@ -6,7 +6,7 @@ import type { FrameView, Room } from '@tickmesh/client'
 import { type InputSample, SeededRandom, type ShapeOf, type StepContext } from '@tickmesh/shared'
 import type { BotPlayer } from 'tickmesh'
 import { bots, game, rules } from '../../../../examples/starters/football/src/server.ts'
-import { type Condition, directionOf, type JitterShape } from '../../../../tickmesh/src/bench/conditions.ts'
+import { type Condition, type JitterShape, pathOf } from '../../../../tickmesh/src/bench/conditions.ts'
 import { Lab } from '../../lab/lab.ts'
 
 type Football = ShapeOf<typeof game>
@@ -89,11 +89,7 @@ export async function playMatch(settings: MatchSettings): Promise<MatchTrace> {
     seed,
     development: false,
   })
-  const path = {
-    rttMs: condition.rttMs,
-    ordered: condition.link === 'ordered',
-    direction: directionOf(condition, settings.jitterShape),
-  }
+  const path = pathOf(condition, settings.jitterShape)
   const players: Player[] = []
   for (let index = 0; index < settings.players; index++) {
     const player = new Player(index, seed, () => server.at(-1)?.tick ?? 0)

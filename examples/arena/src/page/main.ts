@@ -11,7 +11,7 @@
  *     ?delay=50&loss=0.02    makes the network worse: see net-panel.ts
  */
 import { safeStorage } from '@tickmesh/client'
-import { type LobbyPlace, NetError, retryOf } from '@tickmesh/shared'
+import { type CloseReason, type LobbyPlace, NetError, retryOf } from '@tickmesh/shared'
 import { cleanName } from '../roster.ts'
 import { delayAsked, Seats, Spectating } from '../spectate/spectating.ts'
 import { Boards } from './boards.ts'
@@ -44,21 +44,35 @@ async function chooseName(overlays: Overlays): Promise<string> {
   return name
 }
 
-async function playOnce(
+function playOnce(
   parts: MatchParts,
   overlays: Overlays,
   hooks: ArenaHooks,
   name: string,
   place: string | LobbyPlace = SERVER,
 ): Promise<Ending> {
+  const tell = ({ text, code }: NetError) => overlays.connecting(`${text} (${code})`)
+  const enter = () => Match.join(parts, place, name, tell)
+  return stayIn(enter, overlays, hooks, (match) => {
+    hooks.match = match
+    if (match === undefined) return
+    hooks.state = 'playing'
+    safeStorage('session').setItem(PLAYING_KEY, '1')
+  })
+}
+
+/** Enters a match, and enters it again after each end that allows it. `show` gets each match, and at last undefined. */
+async function stayIn<Visit extends { readonly ended: Promise<CloseReason>; again(): Promise<Visit> }>(
+  enter: () => Promise<Visit>,
+  overlays: Overlays,
+  hooks: ArenaHooks,
+  show: (match: Visit | undefined) => void,
+): Promise<Ending> {
   hooks.state = 'joining'
   overlays.connecting()
-  const tell = ({ text, code }: NetError) => overlays.connecting(`${text} (${code})`)
   try {
-    for (let match = await Match.join(parts, place, name, tell); ; match = await match.again()) {
-      hooks.match = match
-      hooks.state = 'playing'
-      safeStorage('session').setItem(PLAYING_KEY, '1')
+    for (let match = await enter(); ; match = await match.again()) {
+      show(match)
       document.body.classList.add('playing')
       overlays.hide()
       const { code, message } = await match.ended
@@ -71,43 +85,18 @@ async function playOnce(
   } catch (error) {
     return { title: 'No connection', note: error instanceof NetError ? `${error.text} (${error.code})` : String(error) }
   } finally {
-    hooks.match = undefined
-    document.body.classList.remove('playing')
-  }
-}
-
-async function watchOnce(
-  parts: MatchParts,
-  overlays: Overlays,
-  hooks: ArenaHooks,
-  seats: Seats,
-  delayMs: number,
-): Promise<Ending> {
-  hooks.state = 'joining'
-  overlays.connecting()
-  try {
-    for (let match = await Spectating.watch(parts, seats, SERVER, delayMs); ; match = await match.again()) {
-      hooks.watched = match
-      hooks.state = 'watching'
-      document.body.classList.add('playing')
-      overlays.hide()
-      const { code, message } = await match.ended
-      if (retryOf(code) === 'never') return { title: 'Connection lost', note: `${message} (${code})` }
-      hooks.state = 'joining'
-      document.body.classList.remove('playing')
-      overlays.connecting(`${message} (${code})`)
-    }
-  } catch (error) {
-    return { title: 'No connection', note: error instanceof NetError ? `${error.text} (${error.code})` : String(error) }
-  } finally {
-    hooks.watched = undefined
+    show(undefined)
     document.body.classList.remove('playing')
   }
 }
 
 async function watch(parts: MatchParts, overlays: Overlays, hooks: ArenaHooks, seats: Seats, delayMs: number) {
+  const enter = () => Spectating.watch(parts, seats, SERVER, delayMs)
   for (;;) {
-    const ending = await watchOnce(parts, overlays, hooks, seats, delayMs)
+    const ending = await stayIn(enter, overlays, hooks, (match) => {
+      hooks.watched = match
+      if (match !== undefined) hooks.state = 'watching'
+    })
     hooks.state = 'lost'
     await overlays.lost(ending)
   }

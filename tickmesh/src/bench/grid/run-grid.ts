@@ -39,7 +39,7 @@ const GOOD_NETWORK: Condition = { link: 'ordered', rttMs: 100, jitterMs: 0, loss
 export async function runGrid(plan: GridPlan): Promise<GameResult> {
   const count = Math.min(availableParallelism(), MOST_WORKERS, plan.conditions.length)
   const workers = Array.from({ length: count }, () => gameWorker<GridTasks>('grid', import.meta.url))
-  const meter = new ProgressMeter(count + plan.conditions.length + USUAL_TRIALS, 0, () => performance.now())
+  const meter = new ProgressMeter(count + plan.conditions.length + USUAL_TRIALS)
   meter.untilMs = plan.untilMs
   try {
     meter.begin('memory')

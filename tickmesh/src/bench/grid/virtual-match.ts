@@ -7,7 +7,7 @@ import { ProjectError } from '../../project/project-error.ts'
 import { Lab } from '../../testing/lab.ts'
 import { gameErrors } from '../answer-tasks.ts'
 import { benchPlayer, factsOf, type PlayChoices } from '../bench-player.ts'
-import { type Condition, directionOf } from '../conditions.ts'
+import { type Condition, pathOf } from '../conditions.ts'
 import { gameCopy } from '../game-copy.ts'
 import { CpuClock } from './cpu-clock.ts'
 
@@ -69,7 +69,7 @@ export class VirtualMatch {
   async join(tapsOf: (index: number) => Taps): Promise<void> {
     const { choices, condition, changes } = this.#settings
     const { roomSize } = factsOf(this.server, choices)
-    const path = { ...condition, ordered: condition.link === 'ordered', direction: directionOf(condition, 'uniform') }
+    const path = { ...condition, ...pathOf(condition, 'uniform') }
     const measured = { path, tapTimer: (run: () => void) => () => this.cpu.as('client', run) }
     for (let index = 0; index < Math.min(roomSize, this.serverRoom?.seats ?? roomSize); index++) {
       const isMeasured = index < MEASURED_PLAYERS

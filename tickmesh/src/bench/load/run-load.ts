@@ -80,7 +80,7 @@ async function takeSteps(plan: LoadPlan, crowd: Crowd, target: Target, search: S
   const stepMs = SETTLE_MS + secondsPerStep * 1000
   const untilMs = performance.now() + mostSeconds * 1000
   const timeUp: End = { endedBy: 'time', end: `The ${mostSeconds} s of --max-seconds were over. Allow more.` }
-  const meter = new ProgressMeter(Math.floor((mostSeconds * 1000) / stepMs), 0, () => performance.now())
+  const meter = new ProgressMeter(Math.floor((mostSeconds * 1000) / stepMs))
   meter.untilMs = untilMs
   try {
     for (let next = search.next(); ; next = search.next()) {

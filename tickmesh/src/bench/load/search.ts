@@ -1,5 +1,5 @@
 /** Decides how many rooms a load test tries next, and says what ended it. */
-import { mostHeld, nextRooms, type RampStep, refusal } from '../ramp.ts'
+import { firstRefused, mostHeld, nextRooms, type RampStep, refusal } from '../ramp.ts'
 import { round } from '../statistics.ts'
 import type { LoadResult, LoadStep } from './load-result.ts'
 import type { PlayerFigures } from './players-process.ts'
@@ -67,9 +67,7 @@ export class Search {
     const wanted = nextRooms(this.#steps, snapshotRate, FIRST_ROOMS)
     const rooms = Math.min(wanted ?? 0, held === undefined ? Number.POSITIVE_INFINITY : affordableRooms(held))
     if (rooms > (held?.rooms ?? 0) * 1.04) return Math.min(mostPlayers, rooms * roomSize)
-    const [failed] = this.#steps
-      .filter((step) => step.rooms > (held?.rooms ?? 0))
-      .toSorted((one, other) => one.rooms - other.rooms)
+    const failed = firstRefused(this.#steps, snapshotRate)
     if (failed !== undefined && failed.shown.problem !== BENCH_FULL && wanted === undefined)
       return { endedBy: 'server', end: `At ${failed.players} players: ${failed.shown.problem}.${contention(failed)}` }
     const end =

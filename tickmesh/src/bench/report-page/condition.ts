@@ -1,6 +1,5 @@
 /** Labels and sorts network conditions, for the quality bench, the latency bench and the report. */
 import type { Condition } from '../conditions.ts'
-import type { LinkKind } from '../quality-result.ts'
 
 export interface CellCondition extends Condition {
   /** Set only in latency results: `virtual` was simulated, `real` was measured over real sockets. */
@@ -16,8 +15,6 @@ export function conditionLabel({ rttMs, jitterMs, lossPct, link, where }: CellCo
 export function conditionKey({ rttMs, jitterMs, lossPct, link, where }: CellCondition): string {
   return [link, rttMs, jitterMs, lossPct, where ?? ''].join('/')
 }
-
-export const LINKS: readonly LinkKind[] = ['datagram', 'ordered']
 
 /** Returns the distinct values in ascending order. */
 export function levels(values: readonly number[]): number[] {

@@ -2,8 +2,10 @@
  * The section on latency: stacked bars that show how long each stage from a press to another player's screen takes, and
  * a table of percentiles. Simulated and real measurements are side by side.
  */
+
+import { LINKS } from '../conditions.ts'
 import type { LatencyCell, LatencyResult } from '../latency-result.ts'
-import { type CellCondition, conditionKey, conditionLabel, LINKS, levels } from './condition.ts'
+import { type CellCondition, conditionKey, conditionLabel, levels } from './condition.ts'
 import { formatValue } from './format.ts'
 import { type Html, html } from './html.ts'
 import { DESTINATIONS, PERCENTILES, STAGES } from './latency-figures.ts'

@@ -21,14 +21,14 @@ import { loadSection } from './load-section.ts'
 import { qualitySection } from './quality-section.ts'
 
 export interface ReportInput {
-  readonly quality?: QualityResult
-  readonly latency?: LatencyResult
+  readonly quality?: QualityResult | undefined
+  readonly latency?: LatencyResult | undefined
   /** A report has one of these two results of an author's game, or those of Tickmesh's own benches above. */
   readonly game?: GameResult
   readonly load?: LoadResult
-  readonly comparison?: Comparison
+  readonly comparison?: Comparison | undefined
   /** When the results were measured, as free text. Not shown if left out. */
-  readonly date?: string
+  readonly date?: string | undefined
 }
 
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:"

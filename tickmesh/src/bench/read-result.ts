@@ -1,0 +1,90 @@
+/** Reads a result that a bench has written, for `--compare` and the report. */
+import { readFile } from 'node:fs/promises'
+import { NetError } from '@tickmesh/shared'
+import { isRecord } from '@tickmesh/shared/internal'
+import type { GameResult } from './grid/game-result.ts'
+import type { LatencyResult } from './latency-result.ts'
+import type { LoadResult } from './load/load-result.ts'
+import type { QualityResult } from './quality-result.ts'
+import type { CellCondition } from './report-page/condition.ts'
+
+/** Parses a JSON file. If the file is the whole output of a bench, parses its last line. */
+export async function readJson(file: string): Promise<unknown> {
+  const text = await readFile(file, 'utf8')
+  for (const candidate of [text, text.trimEnd().split('\n').at(-1) ?? '']) {
+    try {
+      return JSON.parse(candidate)
+    } catch {
+      // The file as a whole is not JSON. The loop tries its last line next.
+    }
+  }
+  throw new NetError(
+    'MALFORMED',
+    `${file} is not JSON, and neither is its last line.`,
+    'Pass a file that a bench wrote with --json or --out.',
+  )
+}
+
+/** Checks that a parsed JSON file is a result of `tickmesh bench`. Otherwise throws a NetError (`MALFORMED`). */
+export function readOwnResult(value: unknown, kind: 'game' | 'load', file: string): GameResult | LoadResult {
+  const result = validated(value, kind, 1, file)
+  const isPlayable = (count: unknown) => Number.isInteger(count) && Number(count) >= 1
+  if (kind === 'game' && ![result.seed, result.secondsPerCell, cellsOf(result).length].every(isPlayable))
+    throw new NetError('MALFORMED', `${file} lacks its seed, seconds or networks.`, remedyFor(kind))
+  return result as unknown as GameResult | LoadResult
+}
+
+/**
+ * Checks that a parsed JSON file is a result of the quality or latency bench, in version 1. Otherwise throws a NetError
+ * (`MALFORMED`). `what` names the file in the error's text.
+ */
+export function readResult(value: unknown, what: string): QualityResult | LatencyResult {
+  const kind = isRecord(value) ? value.kind : undefined
+  if (kind !== 'quality' && kind !== 'latency')
+    throw new NetError(
+      'MALFORMED',
+      `${what} is not a bench result: its \`kind\` is ${JSON.stringify(kind) ?? 'missing'}.`,
+      'Pass the JSON that `npm run bench -- quality` or `latency` wrote.',
+    )
+  const result: unknown = validated(value, kind, 1, what)
+  return result as QualityResult | LatencyResult
+}
+
+export function validated(
+  value: unknown,
+  kind: string,
+  version: number,
+  what = 'the file of --compare',
+): Record<string, unknown> {
+  const remedy = remedyFor(kind)
+  if (!isRecord(value)) throw new NetError('MALFORMED', `${what} is not a bench result.`, remedy)
+  if (value.kind !== kind) {
+    const found = JSON.stringify(value.kind) ?? 'missing'
+    throw new NetError('MALFORMED', `${what} is not a result of the ${kind} bench: its \`kind\` is ${found}.`, remedy)
+  }
+  if (value.version !== version) {
+    const found = JSON.stringify(value.version) ?? 'missing'
+    throw new NetError('MALFORMED', `${what} has version ${found}, but this bench reads version ${version}.`, remedy)
+  }
+  if (kind !== 'load' && !(Array.isArray(value.cells) && value.cells.every(isCondition)))
+    throw new NetError('MALFORMED', `${what} has no \`cells\`, or one of them lacks its network condition.`, remedy)
+  return value
+}
+
+function remedyFor(kind: string): string {
+  if (kind === 'game') return 'Pass a file that `npx tickmesh bench --out` wrote, without --players and --url.'
+  if (kind === 'load') return 'Pass a file that `npx tickmesh bench --out` wrote with --players or --url.'
+  return `Pass a result that this version's \`npm run bench -- ${kind} --json\` wrote.`
+}
+
+export function cellsOf(result: Record<string, unknown>): readonly CellCondition[] {
+  return result.cells as readonly CellCondition[]
+}
+
+function isCondition(value: unknown): value is CellCondition {
+  return (
+    isRecord(value) &&
+    (value.link === 'datagram' || value.link === 'ordered') &&
+    [value.rttMs, value.jitterMs, value.lossPct].every((number) => typeof number === 'number')
+  )
+}

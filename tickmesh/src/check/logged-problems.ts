@@ -1,0 +1,41 @@
+/** Makes problems of what the server logs: errors that it catches itself, and differences that it finds. */
+import type { LogLine } from '@tickmesh/server/host'
+import type { Problems } from './problem.ts'
+
+/** Where the cause of the server's log lines is. */
+const PLACES: Readonly<Record<string, string>> = { 'effect-failed': 'rules.effects', 'room-failed': 'step' }
+
+export function addLoggedProblem({ event, message, stack }: LogLine, problems: Problems): void {
+  const type = /"(\w+)"/.exec(message)?.[1]
+  if (event === 'hidden-read')
+    return problems.add({
+      level: 'error',
+      code: 'HIDDEN_READ',
+      where: message.split(' ')[0] ?? 'step',
+      ...split(message, 2),
+    })
+  if (event === 'entity-not-spawned')
+    return problems.add({
+      level: 'warning',
+      code: 'TOO_MANY_ENTITIES',
+      where: `entities.${type}`,
+      ...split(message, 1),
+    })
+  const isMotion = event === 'motion-disagrees' && type !== undefined
+  if (stack === undefined && !isMotion) return
+  const [, code = 'ERROR', text = message] = /\b([A-Z]+_[A-Z_]+): (.*)$/s.exec(message) ?? []
+  problems.add({
+    level: 'error',
+    code: isMotion ? 'NON_DETERMINISTIC' : code,
+    where: isMotion ? `entities.${type}.motion` : (PLACES[event] ?? 'match'),
+    message: text,
+    remedy: '',
+    ...(stack === undefined ? {} : { stack }),
+  })
+}
+
+/** The first `count` sentences of a warning say what is wrong. The others are the remedy. */
+function split(warning: string, count: number): { readonly message: string; readonly remedy: string } {
+  const sentences = warning.split(/(?<=\.) /)
+  return { message: sentences.slice(0, count).join(' '), remedy: sentences.slice(count).join(' ') }
+}
