@@ -1,5 +1,6 @@
 /** Collects the pieces of a room's level in a client. It outlives the connection, so no piece has to come twice. */
 import type { CloseReason } from '../link/link.ts'
+import { ArrivingPieces } from '../wire/bytes/pieces.ts'
 import { unpackLevel } from './level-codec.ts'
 import { LEVEL_ACK_BYTES, LEVEL_HEAD_BYTES, MAX_LEVEL_BYTES } from './level-limits.ts'
 
@@ -26,8 +27,8 @@ export class LevelDownload {
   readonly #listener: LevelListener
   #hash = 0
   #size = 0
-  /** Undefined before the first piece, and after the last one. */
-  #bytes: Uint8Array | undefined
+  /** Undefined after the last piece. */
+  #pieces: ArrivingPieces | undefined = new ArrivingPieces()
 
   constructor(listener: LevelListener) {
     this.#listener = listener
@@ -49,17 +50,16 @@ export class LevelDownload {
     if (this.have === 0) {
       this.#hash = hash
       this.#size = size
-      this.#bytes = new Uint8Array(size)
     } else if (hash !== this.#hash || size !== this.#size) return listener.end(REPLACED)
     if (end % LEVEL_ACK_BYTES === 0) listener.send({ t: 'level', have: end })
-    const bytes = this.#bytes
+    const pieces = this.#pieces
+    if (pieces === undefined) return
     // A server to which the room has moved may repeat pieces that came after the hello to it.
-    if (bytes === undefined || end <= this.have) return
-    bytes.set(message.subarray(LEVEL_HEAD_BYTES), at)
-    this.have = end
-    if (end < size) return
-    this.#bytes = undefined
-    const level = unpackLevel(bytes)
+    pieces.add(new Uint8Array(message.subarray(LEVEL_HEAD_BYTES)), at)
+    this.have = pieces.have
+    if (this.have < size) return
+    this.#pieces = undefined
+    const level = unpackLevel(pieces.join())
     if (level?.hash === hash) listener.use(level.data)
     else listener.end(DAMAGED)
   }

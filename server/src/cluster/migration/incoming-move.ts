@@ -6,10 +6,10 @@
  */
 
 import { cutText } from '@tickmesh/shared/internal'
+import { Arrivals } from '../arrivals.ts'
 import { compareEpochs, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 import { firstDue } from '../retry.ts'
 import type { ShardId } from '../shard-id.ts'
-import { ArrivingLevels } from './arriving-levels.ts'
 import type { HandoffAnswer } from './migrate-rules.ts'
 import type { Handoff, MoveContext } from './move-memory.ts'
 import { MAX_WHY, type MoveMessageOf } from './move-messages.ts'
@@ -26,7 +26,8 @@ const EARLY_LOOK_MS = 4
 
 export class IncomingMoves {
   readonly #context: MoveContext
-  readonly #levels = new ArrivingLevels()
+  /** The level of an upgrade comes while its room still runs. So the state that follows when it has stopped is small. */
+  readonly #levels = new Arrivals<{ readonly next: RoomEpoch }>()
   taken = 0
 
   constructor(context: MoveContext) {
@@ -60,10 +61,20 @@ export class IncomingMoves {
     this.#context.send(from, { t: 'arrived', room, next, players: callbacks.arrived(room) })
   }
 
-  level(from: ShardId, piece: MoveMessageOf<'level'>, nowMs: number): void {
-    const { room, next } = piece
-    const bytes = this.#answerTo(room, next) === undefined ? this.#levels.add(piece, nowMs) : undefined
-    if (bytes !== undefined) this.#context.send(from, { t: 'got', room, next, bytes })
+  /** If there is no space for a level, its owner gets no answer, and tries again later. */
+  level(from: ShardId, { room, next, size, offset, bytes }: MoveMessageOf<'level'>, nowMs: number): void {
+    if (this.#answerTo(room, next) !== undefined) return
+    const known = this.#levels.get(room)
+    const level =
+      known?.size === size && isSameEpoch(known.next, next) ? known : this.#levels.begin(room, { next }, size)
+    if (level !== undefined)
+      this.#context.send(from, { t: 'got', room, next, bytes: this.#levels.add(level, bytes, offset, nowMs) })
+  }
+
+  /** Returns the level of this move, if all of it is here. */
+  #levelOf(room: string, next: RoomEpoch): Uint8Array | undefined {
+    const level = this.#levels.get(room)
+    return level && isSameEpoch(level.next, next) && level.pieces.have === level.size ? level.pieces.join() : undefined
   }
 
   /** Tries to convert a room of another version. Nothing is kept, because the handoff message has a newer state. */
@@ -71,7 +82,7 @@ export class IncomingMoves {
     const { parts, callbacks, send } = this.#context
     const upgrades = callbacks.upgrades?.()
     if (upgrades === undefined || this.#answerTo(room, next) !== undefined || !parts.mayAct(nowMs)) return
-    const why = upgrades.problemOf(state, this.#levels.of(room, next))
+    const why = upgrades.problemOf(state, this.#levelOf(room, next))
     if (why === undefined) send(from, { t: 'arrived', room, next, players: 0 })
     else send(from, { t: 'declined', room, next, why: cutText(why, MAX_WHY) })
   }
@@ -103,7 +114,7 @@ export class IncomingMoves {
   tick(nowMs: number): void {
     const { memory } = this.#context
     for (const [room, { dueMs }] of memory.expected) if (nowMs >= dueMs) this.#refusePlayers(room)
-    this.#levels.forgetOld(nowMs)
+    this.#levels.deleteSilent(nowMs)
     for (const early of [...memory.early.values()]) {
       if (nowMs < early.dueMs) continue
       early.dueMs = Math.min(early.limitMs, nowMs + EARLY_LOOK_MS)
@@ -133,8 +144,8 @@ export class IncomingMoves {
   #open({ room, next, tick, hash, late, isUpgrade }: Handoff, nowMs: number): boolean {
     const { memory, callbacks, parts } = this.#context
     if (memory.answered.size >= MAX_ANSWERED && !memory.answered.has(room)) return false
-    const level = this.#levels.of(room, next)
-    if (level !== undefined) this.#levels.forget(room)
+    const level = this.#levelOf(room, next)
+    if (level !== undefined) this.#levels.delete(room)
     if (!callbacks.openAt(room, next, { tick, hash, late, ...(isUpgrade && { isUpgrade }), ...(level && { level }) }))
       return false
     memory.expected.delete(room)

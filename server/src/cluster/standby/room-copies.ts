@@ -7,14 +7,21 @@
  */
 
 import type { StandbyReplica } from '../../room/backup/standby-stream.ts'
+import { Arrivals, type Arriving } from '../arrivals.ts'
 import { remember } from '../bounded-map.ts'
 import { compareEpochs, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
-import { type Arriving, ArrivingKeyframes, keyframeOf } from './keyframe-receiver.ts'
 import { RoomCopy } from './room-copy.ts'
 import type { CopiedRoom } from './standby-api.ts'
 import type { StandbyContext } from './standby-context.ts'
-import { MAX_WHAT, type RecordsMessage, type ReplicateMessage, type StandbyMessage } from './standby-messages.ts'
+import {
+  keyframeOf,
+  MAX_WHAT,
+  type RecordsMessage,
+  type ReplicateMessage,
+  type StandbyMessage,
+  totalOf,
+} from './standby-messages.ts'
 
 const MAX_HELD = 10_000
 const MAX_KNOWN = 20_000
@@ -36,11 +43,12 @@ const REPLAY_PAUSE_MS = 1
 const SAY_DIVERGED_MS = 500
 
 type OfStream = { readonly room: string; readonly epoch: RoomEpoch; readonly line: number }
+type OfKeyframe = Pick<ReplicateMessage, 'epoch' | 'line' | 'tick' | 'sizes'> & { readonly owner: ShardId }
 type StateMessage = Extract<StandbyMessage, { readonly t: 'state' }>
 
 export class RoomCopies {
   readonly #copies = new Map<string, RoomCopy>()
-  readonly #incoming = new ArrivingKeyframes()
+  readonly #incoming = new Arrivals<OfKeyframe>()
   /** The greatest epoch that this shard knows for each room. Messages from owners with a smaller one are refused. */
   readonly #known = new Map<string, RoomEpoch>()
   readonly #context: StandbyContext
@@ -115,7 +123,7 @@ export class RoomCopies {
   }
 
   hold(from: ShardId, message: ReplicateMessage, nowMs: number): void {
-    const { room, epoch, line, bytes, offset } = message
+    const { room, epoch, line, tick, sizes, bytes, offset } = message
     const copy = this.#copies.get(room)
     if (this.#refuses(room, epoch)) return
     if (copy !== undefined && copy.owner === from && copy.line >= line) {
@@ -126,20 +134,19 @@ export class RoomCopies {
     let arriving = this.#incoming.get(room)
     if (arriving === undefined || arriving.owner !== from || arriving.line < line) {
       if (offset > 0) return this.#send(from, { t: 'need', room, epoch, line: 0, tick: 0 })
-      arriving =
-        this.#copies.size < MAX_HELD || copy !== undefined ? this.#incoming.begin(from, message, nowMs) : undefined
+      const hasPlace = this.#copies.size < MAX_HELD || copy !== undefined
+      arriving = hasPlace
+        ? this.#incoming.begin(room, { owner: from, epoch, line, tick, sizes }, totalOf(sizes))
+        : undefined
       if (arriving === undefined) return this.#send(from, { t: 'refused', room, epoch, line, why: 'full' })
     } else if (arriving.line > line) return
-    arriving.heardMs = nowMs
     if (copy?.owner === from) copy.heardMs = nowMs
-    if (offset === arriving.received && arriving.received + bytes.length <= arriving.total) {
-      arriving.chunks.push(bytes)
-      arriving.received += bytes.length
-      this.#context.counts.bytesReceived += bytes.length
-    }
+    const before = arriving.pieces.have
+    const have = this.#incoming.add(arriving, bytes, offset, nowMs)
+    this.#context.counts.bytesReceived += have - before
     const { build } = this.#context.options
-    this.#send(from, { t: 'got', room, epoch, line, bytes: arriving.received, build })
-    if (arriving.received === arriving.total) this.#open(room, arriving, nowMs)
+    this.#send(from, { t: 'got', room, epoch, line, bytes: have, build })
+    if (have === arriving.size) this.#open(room, arriving, nowMs)
   }
 
   /**
@@ -268,10 +275,9 @@ export class RoomCopies {
     this.#send(copy.owner, { t: 'diverged', ...streamOf(copy), tick: diverged })
   }
 
-  #open(room: string, arriving: Arriving, nowMs: number): void {
-    const { owner, epoch, line } = arriving
+  #open(room: string, { owner, epoch, line, tick, sizes, pieces }: Arriving<OfKeyframe>, nowMs: number): void {
     this.#incoming.delete(room)
-    const replica = this.#context.callbacks.openReplica(room, epoch, keyframeOf(arriving))
+    const replica = this.#context.callbacks.openReplica(room, epoch, keyframeOf(tick, sizes, pieces.join()))
     if (replica === undefined) return this.#send(owner, { t: 'refused', room, epoch, line, why: 'unreadable' })
     const before = this.#copies.get(room)
     before?.replica.close()

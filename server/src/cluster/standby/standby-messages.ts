@@ -3,6 +3,7 @@
  * epoch. Keyframes have sequence numbers, so that an owner can ignore answers about an older keyframe.
  */
 import { type Form, is, isWhole, kindsOf, listOf, oneOf, optional, readerOf, where } from '@tickmesh/shared/internal'
+import type { Keyframe } from '../../room/backup/standby-stream.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import { bytes, EPOCH, ROOM_ID, text } from '../message-fields.ts'
 
@@ -129,6 +130,20 @@ const MESSAGE = kindsOf<StandbyMessage, 't'>('t', {
 
 /** Returns undefined for anything that is not a valid message, such as one from an incompatible version. */
 export const parseStandbyMessage = readerOf(where(MESSAGE, (message) => message.t !== 'hold' || isChunk(message)))
+
+export function keyframeOf(
+  tick: number,
+  [about, journal, session, level]: ReplicateMessage['sizes'],
+  bytes: Uint8Array,
+): Keyframe {
+  return {
+    tick,
+    about: bytes.subarray(0, about),
+    journal: bytes.subarray(about, about + journal),
+    session: bytes.subarray(about + journal, about + journal + session),
+    ...(level !== undefined && { level: bytes.subarray(bytes.length - level) }),
+  }
+}
 
 export function totalOf([about, journal, session, level = 0]: ReplicateMessage['sizes']): number {
   return about + journal + session + level

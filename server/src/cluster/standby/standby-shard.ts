@@ -3,6 +3,7 @@
  * then each tick. Data that the standby does not acknowledge is sent again. At most about 1 MB of ticks and two chunks
  * of a keyframe are unacknowledged at a time.
  */
+import { PieceWindow } from '@tickmesh/shared/internal'
 import type { Keyframe, TickRecord } from '../../room/backup/standby-stream.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
@@ -41,9 +42,7 @@ interface Transfer {
   readonly tick: number
   readonly sizes: ReplicateMessage['sizes']
   readonly bytes: Uint8Array
-  /** How many bytes the standby has acknowledged. */
-  got: number
-  sent: number
+  readonly window: PieceWindow
 }
 
 /** A standby's answer about the data that it gets. */
@@ -151,12 +150,10 @@ export class StandbyShard implements StandbyState {
     if (level !== undefined) bytes.set(level, totalOf(three))
     this.#phase = 'sending'
     this.line = this.#context.nextLine()
-    this.#transfer = { tick, sizes, bytes, got: 0, sent: 0 }
+    this.#transfer = { tick, sizes, bytes, window: new PieceWindow(CHUNK_BYTES, WINDOW_CHUNKS * CHUNK_BYTES) }
     this.#context.keyframes.set(this.shardId, (this.#context.keyframes.get(this.shardId) ?? 0) + 1)
     this.#progressMs = nowMs
-    // Also an empty keyframe needs one chunk.
-    this.#sendChunk(this.#transfer)
-    this.#sendChunks(this.#transfer)
+    this.#sendChunks(this.#transfer, true)
     return true
   }
 
@@ -214,9 +211,7 @@ export class StandbyShard implements StandbyState {
 
   #gotBytes(bytes: number, nowMs: number): void {
     const transfer = this.#transfer
-    if (transfer === undefined || bytes <= transfer.got) return
-    transfer.got = Math.min(bytes, transfer.bytes.length)
-    transfer.sent = Math.max(transfer.sent, transfer.got)
+    if (transfer === undefined || !transfer.window.confirm(Math.min(bytes, transfer.bytes.length))) return
     this.#progressed(nowMs)
     this.#sendChunks(transfer)
   }
@@ -255,9 +250,9 @@ export class StandbyShard implements StandbyState {
     if (this.state === 'leaving') this.#sendDrop()
     else if (transfer !== undefined) {
       // If all chunks have arrived, but the answer was lost, the last chunk makes the standby answer again.
-      transfer.sent = transfer.got < transfer.bytes.length ? transfer.got : Math.max(0, transfer.got - CHUNK_BYTES)
-      this.#sendChunk(transfer)
-      this.#sendChunks(transfer)
+      const { window, bytes } = transfer
+      window.sent = window.confirmed < bytes.length ? window.confirmed : Math.max(0, bytes.length - CHUNK_BYTES)
+      this.#sendChunks(transfer, true)
     } else if (this.#phase === 'open' && this.tick < this.#sentTo) {
       this.#sentTo = this.tick
       if (this.#sentTo < this.#log.first - 1) {
@@ -301,19 +296,15 @@ export class StandbyShard implements StandbyState {
     this.#send({ ...message, ...(stillTicks && { stillTicks }), ...(restsUntil && { restsUntil }) })
   }
 
-  /** Sends as many chunks as may be unacknowledged. */
-  #sendChunks(transfer: Transfer): void {
-    const until = Math.min(transfer.bytes.length, transfer.got + WINDOW_CHUNKS * CHUNK_BYTES)
-    while (transfer.sent < until) this.#sendChunk(transfer)
-  }
-
-  #sendChunk(transfer: Transfer): void {
-    const { tick, sizes, sent: offset } = transfer
-    const bytes = transfer.bytes.subarray(offset, offset + CHUNK_BYTES)
-    transfer.sent += bytes.length
-    this.#context.counts.bytesSent += bytes.length
-    const { build } = this.#context.options
-    this.#send({ t: 'hold', ...this.#room, line: this.line, build, tick, sizes, offset, bytes })
+  /** Sends as many chunks as may be unacknowledged. `atLeastOne`: also an empty keyframe needs a chunk. */
+  #sendChunks({ tick, sizes, bytes: all, window }: Transfer, atLeastOne = false): void {
+    const { options, counts } = this.#context
+    for (let isDue = atLeastOne; isDue || window.isOpen(all.length); isDue = false) {
+      const offset = window.take(all.length)
+      const bytes = all.subarray(offset, window.sent)
+      counts.bytesSent += bytes.length
+      this.#send({ t: 'hold', ...this.#room, line: this.line, build: options.build, tick, sizes, offset, bytes })
+    }
   }
 
   #sendDrop(): void {

@@ -3,7 +3,7 @@
  * on its way at a time. So no message is too large for a link or a proxy, no buffer overflows, and the client hears from
  * the server all the time. "Frames in pieces" in PROTOCOL.md describes the messages.
  */
-import { FRAME_PIECE, PIECE_CONFIRM, PIECE_HEAD_BYTES, PIECE_LAST } from '@tickmesh/shared/internal'
+import { FRAME_PIECE, PIECE_CONFIRM, PIECE_HEAD_BYTES, PIECE_LAST, PieceWindow } from '@tickmesh/shared/internal'
 
 /** Small enough that a slow connection does not seem silent while one piece is on its way. */
 const PIECE_BYTES = 16_384
@@ -55,8 +55,7 @@ export class FramePieces {
   private readonly asked: number[] = []
   /** Bytes of frames since the connection began. */
   private added = 0
-  private sent = 0
-  private confirmed = 0
+  private readonly window = new PieceWindow(PIECE_BYTES, WINDOW_BYTES)
   private largest = 0
   private freeMs = Number.NEGATIVE_INFINITY
   private readonly piece = new Uint8Array(PIECE_HEAD_BYTES + PIECE_BYTES)
@@ -72,18 +71,18 @@ export class FramePieces {
 
   /** True if all is sent, and the client has all large frames. */
   get isThrough(): boolean {
-    return this.sent === this.added && !this.frames.some(({ isLarge }) => isLarge)
+    return this.window.sent === this.added && !this.frames.some(({ isLarge }) => isLarge)
   }
 
   /** True if so much waits that the client will never catch up. */
   get isHopeless(): boolean {
-    return this.added - this.sent > 2 * this.largest + SPARE_BYTES
+    return this.added - this.window.sent > 2 * this.largest + SPARE_BYTES
   }
 
   add(frame: PiecedFrame): void {
     if (this.isConfirmed) this.progressMs = frame.madeMs
     const bytes = frame.parts.reduce((sum, { length }) => sum + length, 0)
-    const wasNext = this.added - this.confirmed < FEW_BYTES
+    const wasNext = this.added - this.window.confirmed < FEW_BYTES
     this.isInUse = true
     this.newestTick = frame.tick
     this.added += bytes
@@ -94,19 +93,17 @@ export class FramePieces {
 
   /** Sends the pieces that are due. `isLast`: the connection is about to close. */
   send(link: Outlet, nowMs: number, isLast = false): void {
-    const window = isLast ? LAST_WINDOW_BYTES : WINDOW_BYTES
+    const windowBytes = isLast ? LAST_WINDOW_BYTES : WINDOW_BYTES
     this.freeMs = Math.max(this.freeMs, nowMs - SAVED_MS)
-    for (const { end } of this.frames) {
-      while (this.sent < end) {
-        if (this.sent - this.confirmed >= window || (this.freeMs > nowMs && !isLast)) return
+    for (const { end } of this.frames)
+      while (this.window.isOpen(end, windowBytes) && (isLast || this.freeMs <= nowMs))
         link.send('reliable', this.nextPiece(end))
-      }
-    }
   }
 
   private nextPiece(frameEnd: number): Uint8Array {
-    const { piece, unsent, asked } = this
-    const bytes = Math.min(PIECE_BYTES, frameEnd - this.sent)
+    const { piece, unsent, asked, window } = this
+    const at = window.take(frameEnd)
+    const bytes = window.sent - at
     for (let filled = 0, part = unsent[0]; filled < bytes && part !== undefined; part = unsent[0]) {
       const taken = part.subarray(0, bytes - filled)
       piece.set(taken, PIECE_HEAD_BYTES + filled)
@@ -114,11 +111,10 @@ export class FramePieces {
       if (taken.length === part.length) unsent.shift()
       else unsent[0] = part.subarray(taken.length)
     }
-    this.sent += bytes
     this.freeMs += bytes / BYTES_PER_MS
-    const isLast = this.sent === frameEnd
-    const asks = isLast || this.sent - (asked.at(-1) ?? this.confirmed) >= CONFIRM_BYTES
-    if (asks) asked.push(this.sent)
+    const isLast = window.sent === frameEnd
+    const asks = isLast || window.sent - (asked.at(-1) ?? window.confirmed) >= CONFIRM_BYTES
+    if (asks) asked.push(window.sent)
     piece[0] = FRAME_PIECE
     piece[1] = (isLast ? PIECE_LAST : 0) | (asks ? PIECE_CONFIRM : 0)
     return piece.subarray(0, PIECE_HEAD_BYTES + bytes)
@@ -131,7 +127,7 @@ export class FramePieces {
   confirm(nowMs: number): { readonly tick: number; readonly tripMs: number } | undefined {
     const bytes = this.asked.shift()
     if (bytes === undefined) return undefined
-    this.confirmed = bytes
+    this.window.confirm(bytes)
     this.progressMs = nowMs
     const [frame] = this.frames
     if (frame?.end !== bytes) return undefined

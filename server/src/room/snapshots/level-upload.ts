@@ -9,6 +9,7 @@ import {
   LEVEL_PIECE,
   LEVEL_PIECE_BYTES,
   type PackedLevel,
+  PieceWindow,
 } from '@tickmesh/shared/internal'
 
 /** The part of a `PlayerConnection` that is needed here. */
@@ -17,17 +18,13 @@ interface Connection {
   end(reason: CloseReason): void
 }
 
-/** The most bytes that were sent, but not acknowledged. */
-const WINDOW_BYTES = 4 * LEVEL_ACK_BYTES
-
 export class LevelUpload {
   /** True once frames may follow. */
   isDone = false
   /** What the client's hello says that it has. Undefined once this was compared with the level. */
   private held: readonly [hash: number, have: number] | undefined
-  private sent = 0
-  private acknowledged = 0
-  /** When `acknowledged` last grew; NaN if that was since the last `send`. */
+  private readonly window = new PieceWindow(LEVEL_PIECE_BYTES, 4 * LEVEL_ACK_BYTES)
+  /** When the client last confirmed more; NaN if that was since the last `send`. */
   private progressMs = Number.NaN
 
   constructor(held: readonly [hash: number, have: number] = [0, 0]) {
@@ -36,20 +33,16 @@ export class LevelUpload {
 
   /** Sends the pieces that are due. Ends the connection if the client has acknowledged nothing for `stuckMs`. */
   send({ bytes, hash }: PackedLevel, connection: Connection, nowMs: number, stuckMs: number): void {
+    const { window } = this
     if (this.held !== undefined) {
       const [heldHash, have] = this.held
-      if (heldHash === hash) this.sent = have >= bytes.length ? bytes.length : have - (have % LEVEL_PIECE_BYTES)
-      this.acknowledged = this.sent
+      if (heldHash === hash) window.confirm(have >= bytes.length ? bytes.length : have - (have % LEVEL_PIECE_BYTES))
       this.held = undefined
     }
     if (Number.isNaN(this.progressMs)) this.progressMs = nowMs
-    while (this.sent < bytes.length && this.sent - this.acknowledged < WINDOW_BYTES) {
-      const at = this.sent
-      this.sent = Math.min(bytes.length, at + LEVEL_PIECE_BYTES)
-      connection.sendNow(pieceOf(bytes, hash, at, this.sent))
-    }
+    while (window.isOpen(bytes.length)) connection.sendNow(pieceOf(bytes, hash, window.take(bytes.length), window.sent))
     // A frame behind many pieces would be old when it arrives.
-    this.isDone = bytes.length - this.acknowledged < LEVEL_ACK_BYTES
+    this.isDone = bytes.length - window.confirmed < LEVEL_ACK_BYTES
     if (this.isDone || nowMs - this.progressMs <= stuckMs) return
     const message = `The client received less than ${LEVEL_ACK_BYTES} bytes of the level in ${stuckMs} ms. It reconnects by itself.`
     connection.end({ code: 'TOO_SLOW', message })
@@ -57,9 +50,8 @@ export class LevelUpload {
 
   /** Call this when the client says how many bytes it has. */
   acknowledge(have: number): void {
-    if (have <= this.acknowledged || have > this.sent || have % LEVEL_ACK_BYTES !== 0) return
-    this.acknowledged = have
-    this.progressMs = Number.NaN
+    const { window } = this
+    if (have <= window.sent && have % LEVEL_ACK_BYTES === 0 && window.confirm(have)) this.progressMs = Number.NaN
   }
 }
 

@@ -1,4 +1,5 @@
 /** The messages in which a large frame travels. "Frames in pieces" in PROTOCOL.md describes them. */
+import { ArrivingPieces } from '../bytes/pieces.ts'
 import { FRAME_PIECE } from '../messages/message-kind.ts'
 
 /** About twice what the largest world that `defineGame` accepts takes if it is full of noise. */
@@ -12,22 +13,17 @@ export const PIECE_CONFIRM = 2
 
 /** Joins the pieces that arrive over one link. */
 export class PieceJoiner {
-  #pieces: Uint8Array[] = []
-  #bytes = 0
+  #pieces = new ArrivingPieces()
 
   /** Returns the frame if this piece ends it. A frame that cannot be right is returned empty, and so is malformed. */
   add(piece: Uint8Array): Uint8Array | undefined {
     // A copy, also of a Buffer of Node, whose `slice` makes none.
     const data = new Uint8Array(piece.subarray(PIECE_HEAD_BYTES))
-    this.#bytes += data.length
-    if (this.#bytes > MAX_FRAME_BYTES || data.length === 0) return data.subarray(0, 0)
-    this.#pieces.push(data)
+    if (this.#pieces.have + data.length > MAX_FRAME_BYTES || data.length === 0) return data.subarray(0, 0)
+    this.#pieces.add(data)
     if (!((piece[1] ?? 0) & PIECE_LAST)) return undefined
-    const frame = new Uint8Array(this.#bytes)
-    for (let part = this.#pieces.pop(); part; part = this.#pieces.pop()) {
-      this.#bytes -= part.length
-      frame.set(part, this.#bytes)
-    }
+    const frame = this.#pieces.join()
+    this.#pieces = new ArrivingPieces()
     return frame[0] === FRAME_PIECE ? frame.subarray(0, 0) : frame
   }
 }

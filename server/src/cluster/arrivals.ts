@@ -1,0 +1,42 @@
+/**
+ * What arrives from other shards in pieces, at most one thing for each room: keyframes for a standby, or the levels of
+ * upgrades. Their total size is limited, and one is given up when its sender is silent for 30 seconds.
+ */
+import { ArrivingPieces } from '@tickmesh/shared/internal'
+import { firstDue } from './retry.ts'
+
+const MAX_BYTES = 256 * 1024 * 1024
+const SILENT_MS = 30_000
+
+export type Arriving<About> = About & {
+  /** The size that the sender has announced. */
+  readonly size: number
+  readonly pieces: ArrivingPieces
+  dueMs: number
+}
+
+export class Arrivals<About> extends Map<string, Arriving<About>> {
+  get nextMs(): number {
+    return firstDue(this)
+  }
+
+  /** Replaces what was arriving for the room. Returns undefined if there is no space. */
+  begin(room: string, about: About, size: number): Arriving<About> | undefined {
+    this.delete(room)
+    if ([...this.values()].reduce((sum, other) => sum + other.size, size) > MAX_BYTES) return undefined
+    const arriving = { ...about, size, pieces: new ArrivingPieces(), dueMs: 0 }
+    this.set(room, arriving)
+    return arriving
+  }
+
+  /** Returns how many bytes are here now. */
+  add(arriving: Arriving<About>, piece: Uint8Array, at: number, nowMs: number): number {
+    arriving.dueMs = nowMs + SILENT_MS
+    if (at + piece.length <= arriving.size) arriving.pieces.add(piece, at)
+    return arriving.pieces.have
+  }
+
+  deleteSilent(nowMs: number): void {
+    for (const [room, { dueMs }] of this) if (nowMs >= dueMs) this.delete(room)
+  }
+}

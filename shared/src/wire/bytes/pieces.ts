@@ -1,0 +1,61 @@
+/**
+ * Sends something large in pieces, and joins them again: levels, large frames, and keyframes for standbys. Each of these
+ * has messages of its own, which released pages and shards know.
+ */
+
+/** Cuts pieces, and lets only a part be on its way at a time, so that no buffer overflows. It counts in bytes. */
+export class PieceWindow {
+  sent = 0
+  confirmed = 0
+  readonly #pieceBytes: number
+  readonly #windowBytes: number
+
+  constructor(pieceBytes: number, windowBytes: number) {
+    this.#pieceBytes = pieceBytes
+    this.#windowBytes = windowBytes
+  }
+
+  /** Whether a piece before `end` may be sent now. */
+  isOpen(end: number, windowBytes = this.#windowBytes): boolean {
+    return this.sent < end && this.sent - this.confirmed < windowBytes
+  }
+
+  /** Counts the next piece before `end` as sent, and returns where it begins. It ends at `sent`. */
+  take(end: number): number {
+    const at = this.sent
+    this.sent = Math.min(end, at + this.#pieceBytes)
+    return at
+  }
+
+  /** Call this when the receiver says how much it has. Returns whether that is news. */
+  confirm(have: number): boolean {
+    if (have <= this.confirmed) return false
+    this.confirmed = have
+    this.sent = Math.max(this.sent, have)
+    return true
+  }
+}
+
+/** Collects pieces in their order. It takes memory only for what has arrived. */
+export class ArrivingPieces {
+  /** How many bytes are here. */
+  have = 0
+  #pieces: Uint8Array[] = []
+
+  /** Keeps the new part of a piece that begins at `at`, without copying it. Ignores one that would leave a gap. */
+  add(piece: Uint8Array, at = this.have): void {
+    if (at > this.have || at + piece.length <= this.have) return
+    this.#pieces.push(piece.subarray(this.have - at))
+    this.have = at + piece.length
+  }
+
+  join(): Uint8Array {
+    const bytes = new Uint8Array(this.have)
+    let at = 0
+    for (const piece of this.#pieces) {
+      bytes.set(piece, at)
+      at += piece.length
+    }
+    return bytes
+  }
+}
