@@ -12,6 +12,7 @@ const PACKAGES = ['tickmesh', 'shared', 'server', 'client-sdk']
 /** Only the packages themselves use these entries. Games cannot rely on them. */
 const INNER_ENTRIES = [
   '@tickmesh/shared/internal',
+  '@tickmesh/client/internal',
   '@tickmesh/client/journey',
   '@tickmesh/server/host',
   '@tickmesh/server/internal',

@@ -27,8 +27,8 @@ export function realHost(): ClientHost {
   }
 }
 
-/** A page without the focus sends no input. An iframe does not get the focus by a touch whose default the game prevents. */
-function takeFocus(): void {
+/** Without the focus, a page gets no keys and sends no input. An iframe does not get the focus by a touch whose default the game prevents. */
+export function takeFocus(): void {
   if (!document.hasFocus()) window.focus()
 }
 

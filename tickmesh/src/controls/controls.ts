@@ -1,6 +1,6 @@
 /** `controls`: one set of directions and buttons for keyboard, mouse, touch screen and gamepad. */
+import { takeFocus } from '@tickmesh/client/internal'
 import { addUp, type Direction } from './direction.ts'
-import { takeFocus } from './frame-focus.ts'
 import { GameButton } from './game-button.ts'
 import { Gamepads } from './gamepads.ts'
 import { Keyboard, type KeyCodes, type MoveKeys } from './keyboard.ts'

@@ -1,4 +1,5 @@
 /** Sticks and buttons for touch screens. They appear on phones from the start, and elsewhere with the first touch. */
+import { addStyle } from '@tickmesh/client/internal'
 import type { GameButton } from './game-button.ts'
 import { isPointerOfPage, leaveTextField } from './page-elements.ts'
 import { TouchStick } from './touch-stick.ts'
@@ -95,16 +96,9 @@ export class TouchControls {
     root.className = 'tickmesh-controls'
     root.toggleAttribute('data-page', this.#area === document.documentElement)
     root.toggleAttribute('data-both', stick === 'both')
-    // The page's style does not reach in here, and a strict content security policy allows this kind of style sheet.
+    // The page's style does not reach in here.
     const inside = root.attachShadow({ mode: 'open' })
-    if (inside.adoptedStyleSheets === undefined) {
-      // Safari before 16.4.
-      inside.append(Object.assign(document.createElement('style'), { textContent: TOUCH_STYLE }))
-    } else {
-      const style = new CSSStyleSheet()
-      style.replaceSync(TOUCH_STYLE)
-      inside.adoptedStyleSheets = [style]
-    }
+    addStyle(inside, TOUCH_STYLE)
     if (stick !== 'none') inside.append(this.left.root)
     if (stick === 'both') inside.append(this.right.root)
     const drawn = buttons.map(({ label, button }) => drawButton(label, button))

@@ -1,5 +1,5 @@
 import type { ClientHost } from '@tickmesh/client'
-import { takeFocus } from '../controls/frame-focus.ts'
+import { realHost } from '@tickmesh/client/internal'
 import { realTime } from './real-time.ts'
 
 /**
@@ -7,17 +7,5 @@ import { realTime } from './real-time.ts'
  * page is left: the room ends with the page, or continues when the browser brings the page back.
  */
 export function pageHost(): ClientHost {
-  const page = typeof document === 'undefined' ? undefined : document
-  page?.defaultView?.addEventListener('pointerdown', takeFocus, true)
-  return {
-    ...realTime,
-    requestFrame: typeof requestAnimationFrame === 'undefined' ? undefined : nextFrame,
-    isAway: () => page !== undefined && (page.hidden || !page.hasFocus()),
-    random: Math.random,
-  }
-}
-
-function nextFrame(run: () => void): () => void {
-  const frame = requestAnimationFrame(run)
-  return () => cancelAnimationFrame(frame)
+  return { ...realHost(), ...realTime, page: undefined }
 }

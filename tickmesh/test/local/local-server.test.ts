@@ -145,3 +145,16 @@ it('the game stands still while the page is hidden, and then goes on', async () 
   await shows(room, (xOf) => xOf(room.seat) > 130)
   server.close()
 })
+
+it('a page that plays locally gets the warnings of its client in the console', async () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+  const warning = defineRules(game, {
+    onTick(room) {
+      for (const player of room.players.values())
+        for (let count = 0; count < 100; count++) room.warn(player, 'Mind the gap.')
+    },
+  })
+  const room = await playLocally(game, warning)
+  await vi.waitFor(() => expect(warn).toHaveBeenCalledWith(expect.stringContaining('notices get lost')), 10_000)
+  await room.leave()
+})
