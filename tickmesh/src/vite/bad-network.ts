@@ -4,9 +4,10 @@
  */
 import type { ServeOptions } from '@tickmesh/server/authors'
 import { Impairment } from '@tickmesh/shared'
-import { impairLink, type Scheduler } from '@tickmesh/shared/internal'
+import { impairLink } from '@tickmesh/shared/internal'
 import type { Plugin } from 'vite'
 import { type Condition, directionOf } from '../bench/conditions.ts'
+import { realTime } from '../local/real-time.ts'
 
 /** The values mean the same as in `tickmesh bench`. */
 export type DevNetwork = Omit<Condition, 'link'>
@@ -15,16 +16,8 @@ type NetworkOptions = Pick<ServeOptions, 'wrapLink'>
 
 const NAME = 'tickmesh:bad-network'
 
-const REAL_TIME: Scheduler = {
-  now: () => performance.now(),
-  at(timeMs, run) {
-    const timer = setTimeout(run, Math.max(0, Math.ceil(timeMs - performance.now())))
-    return () => clearTimeout(timer)
-  },
-}
-
 /** A plugin of its own, because the project's configuration may have the plugin of Tickmesh already. */
-export function badNetworkPlugin(network: DevNetwork, scheduler = REAL_TIME): Plugin<NetworkOptions> {
+export function badNetworkPlugin(network: DevNetwork, scheduler = realTime): Plugin<NetworkOptions> {
   const direction = directionOf(network, 'uniform')
   let seed = 1
   // Each direction of each player has a model of its own, so that one player's loss does not delay another.

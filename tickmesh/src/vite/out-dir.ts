@@ -1,18 +1,19 @@
 /** Follows Vite's `build.outDir`. It is the folder of the page alone, because authors publish all that is in it. */
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
-import { join, relative, resolve, sep } from 'node:path'
+import { join, relative, resolve } from 'node:path'
 import { type BuildEnvironmentOptions, normalizePath, type Plugin, type UserConfig } from 'vite'
 import { BUILT_PAGE, BUILT_SERVER, COPY_OF } from '../project/built-files.ts'
 import { ProjectError } from '../project/project-error.ts'
+import { isWithin } from './named-files.ts'
 
 /** The options for the build of the page. Throws if the author's folder would mix the page with other files. */
 export function pageOutput(config: UserConfig, command: 'build' | 'serve'): BuildEnvironmentOptions {
   const outDir = config.environments?.client?.build?.outDir ?? config.build?.outDir ?? BUILT_PAGE
   const [folder = '', dist, page = '', server = ''] = [outDir, 'dist', BUILT_PAGE, BUILT_SERVER].map((path) =>
-    resolve(config.root ?? '.', path),
+    normalizePath(resolve(config.root ?? '.', path)),
   )
   if (folder === page || folder === dist) return { outDir: BUILT_PAGE, emptyOutDir: true }
-  const overlaps = isWithin(folder, server) || isWithin(server, folder) || isWithin(page, folder)
+  const overlaps = isWithin(folder, server) || isWithin(server, folder) || isWithin(folder, page)
   if (overlaps && command === 'build')
     throw new ProjectError(
       `build.outDir is "${outDir}", which overlaps with ${BUILT_SERVER} or ${BUILT_PAGE}. Give the page a folder of its own, such as "build".`,
@@ -46,8 +47,4 @@ export function copyToDist(own: UserConfig): Plugin {
       },
     },
   }
-}
-
-function isWithin(outer: string, inner: string): boolean {
-  return join(inner, sep).startsWith(join(outer, sep))
 }
