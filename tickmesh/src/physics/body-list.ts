@@ -1,11 +1,11 @@
 /** The bodies of a world at the start of a step, numbered from 0, with the pairs that may touch or are joined. */
-import { COLUMN_ID, COLUMN_OWNER, FLAG_ASLEEP, hashStep, type World } from '@tickmesh/shared/internal'
+import { COLUMN_OWNER, FLAG_ASLEEP, hashStep, type World } from '@tickmesh/shared/internal'
 import { lengthAt, newState, SPIN, VELOCITY } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet, putBox, widenBox } from './bounds.ts'
 import { DYNAMIC, FIXED, KINEMATIC } from './engine.ts'
 import { groupsMeet } from './groups.ts'
 import { IntList } from './int-list.ts'
-import { type BodyType, flagsOf, groupsOf, isDespawned, type Model } from './model.ts'
+import { type BodyType, flagsOf, groupsOf, idOf, isDespawned, type Model } from './model.ts'
 import { mayNeedSlices, Slices } from './slices.ts'
 
 /** Bodies are neighbours if the boxes around them meet. Each box is wider by this much, or by one tick's way. */
@@ -85,7 +85,7 @@ export class BodyList {
     const { entity, offsets } = type
     const state = this.#state
     const body = this.count++
-    const id = ints[entity.base + COLUMN_ID * entity.rows + row] ?? 0
+    const id = idOf(type, ints, row)
     const mode = this.#modeOf(type, row)
     this.types[body] = type
     this.rows[body] = row

@@ -1,6 +1,7 @@
 /** The bodies and the scenery of a game, or of one of its levels, in the form that the runtime uses. It never changes. */
 import {
   COLUMN_FLAGS,
+  COLUMN_ID,
   type CompiledBody,
   type CompiledEntity,
   type CompiledField,
@@ -75,6 +76,10 @@ export function groupsOf({ groups, ignoresWhile }: BodyType, ints: Int32Array, r
     if (rule !== undefined && ints[rule.field.offset + row] !== 0) now &= ~rule.bits
   }
   return now
+}
+
+export function idOf({ entity }: BodyType, ints: Int32Array, row: number): number {
+  return ints[entity.base + COLUMN_ID * entity.rows + row] ?? 0
 }
 
 export function flagsOf({ entity }: BodyType, ints: Int32Array, row: number): number {

@@ -5,8 +5,9 @@
 import { cos, sin } from '@tickmesh/shared/authors'
 import { lengthAt, POSITION, rotate } from './body-state.ts'
 import { placementOf } from './bounds.ts'
-import type { AnyShape, AnyVector } from './declarations.ts'
+import type { AnyShape } from './declarations.ts'
 import type { Engine, Solid } from './engine.ts'
+import { type Vector, vectorOf } from './poses.ts'
 
 /** The rim of a cylinder counts as this many corners. */
 const RIM_CORNERS = 16
@@ -22,8 +23,6 @@ export interface Part {
   /** One for each flat face. They point outwards. */
   readonly normals: Float64Array
 }
-
-type Vector = readonly [x: number, y: number, z: number]
 
 interface Outline {
   readonly corners: readonly Vector[]
@@ -88,7 +87,6 @@ const ALONG_Y: Vector = [0, 1, 0]
 const ALONG_Z: Vector = [0, 0, 1]
 const SIGNS = [-1, 1]
 
-const vectorOf = ({ x, y, z = 0 }: AnyVector): Vector => [x, y, z]
 const minus = (a: Vector, b: Vector): Vector => [a[0] - b[0], a[1] - b[1], a[2] - b[2]]
 const bothWays = (vector: Vector) => [vector, minus(ZERO, vector)]
 
@@ -100,7 +98,7 @@ function normalOf([a = ZERO, b = ZERO, c]: readonly Vector[]): Vector {
 
 function outlineOf(shape: AnyShape): Outline {
   if ('points' in shape) {
-    const corners = shape.points.map(vectorOf)
+    const corners = shape.points.map((point) => vectorOf(point))
     return { corners, normals: bothWays(normalOf(corners)) }
   }
   if (shape.kind === 'box') {

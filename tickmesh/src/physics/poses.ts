@@ -2,7 +2,7 @@
 import { atan2, clamp, cos, sin } from '@tickmesh/shared/authors'
 import type { AnyVector, Joint2, Joint3 } from './declarations.ts'
 
-type Vector = readonly [x: number, y: number, z: number]
+export type Vector = readonly [x: number, y: number, z: number]
 /** A quaternion of length 1. */
 type Turn = readonly [x: number, y: number, z: number, w: number]
 
@@ -14,7 +14,7 @@ export interface Pose {
 const NO_TURN: Turn = [0, 0, 0, 1]
 const NO_LIMITS = [-Infinity, Infinity] as const
 
-const vectorOf = ({ x, y, z = 0 }: AnyVector = { x: 0, y: 0 }): Vector => [x, y, z]
+export const vectorOf = ({ x, y, z = 0 }: AnyVector = { x: 0, y: 0 }): Vector => [x, y, z]
 const plus = (a: Vector, b: Vector, times = 1): Vector => [
   a[0] + times * b[0],
   a[1] + times * b[1],

@@ -1,5 +1,5 @@
 /** Tells about the bodies and the pieces of scenery in the scene of a job, by their numbers in the scene. */
-import { newState, turnByAngle } from './body-state.ts'
+import { newState, turnByAngle, VELOCITY } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet } from './bounds.ts'
 import { DYNAMIC, FIXED } from './engine.ts'
 import { IntList } from './int-list.ts'
@@ -9,11 +9,12 @@ import type { BodyType, Model, Piece, Thing } from './model.ts'
 const AT_ORIGIN = newState()
 
 export class SceneThings {
+  /** The state of each body before the current step. */
+  readonly states: Float64Array[] = []
   readonly #model: Model
   readonly #pieces: IntList
   readonly #boxes: Float64Array
   #job: Int32Array = new Int32Array(JOB_HEAD)
-  #states: readonly Float64Array[] = []
   /** The bodies that are not dynamic. */
   readonly #unpushed = new IntList()
   readonly #near = new IntList()
@@ -25,12 +26,16 @@ export class SceneThings {
     this.#boxes = boxes
   }
 
-  /** `states` are those of the bodies before the step. */
-  use(job: Int32Array, states: readonly Float64Array[]): void {
-    this.#states = states
+  use(job: Int32Array): void {
+    const { codec } = this.#model
     this.#job = job
     this.#unpushed.length = 0
-    for (let body = 0; this.isBody(body); body++) if (this.#modeOf(body) !== DYNAMIC) this.#unpushed.push(body)
+    for (let body = 0; this.isBody(body); body++) {
+      this.states[body] ??= newState()
+      codec.read(job, codec.packed, this.#startOf(body) + BODY_HEAD, this.stateOf(body))
+      if (this.modeOf(body) === FIXED) this.stateOf(body).fill(0, VELOCITY, VELOCITY + 6)
+      if (this.modeOf(body) !== DYNAMIC) this.#unpushed.push(body)
+    }
   }
 
   isBody(number: number): boolean {
@@ -38,12 +43,19 @@ export class SceneThings {
   }
 
   moves(number: number): boolean {
-    return this.isBody(number) && this.#modeOf(number) !== FIXED
+    return this.isBody(number) && this.modeOf(number) !== FIXED
   }
 
   thingOf(number: number): Thing {
-    if (this.isBody(number)) return this.#model.bodies[this.#job[this.#startOf(number)] ?? 0] as BodyType
-    return this.#pieceAt(number - (this.#job[0] ?? 0))
+    return this.isBody(number) ? this.typeOf(number) : this.#pieceAt(number - (this.#job[0] ?? 0))
+  }
+
+  typeOf(body: number): BodyType {
+    return this.#model.bodies[this.#job[this.#startOf(body)] ?? 0] as BodyType
+  }
+
+  stateOf(body: number): Float64Array {
+    return this.states[body] as Float64Array
   }
 
   groupsOf(number: number): number {
@@ -52,7 +64,7 @@ export class SceneThings {
 
   /** Reads the state from before the step. Scenery counts as a body that rests at the origin. */
   read(number: number, state: Float64Array): void {
-    state.set(this.isBody(number) ? (this.#states[number] as Float64Array) : AT_ORIGIN)
+    state.set(this.isBody(number) ? this.stateOf(number) : AT_ORIGIN)
     if (this.#model.engine.dimensions === 2) turnByAngle(state)
   }
 
@@ -61,7 +73,7 @@ export class SceneThings {
     const near = this.#near
     const boxes = this.#boxes
     near.length = 0
-    if (this.#modeOf(body) !== DYNAMIC) return near
+    if (this.modeOf(body) !== DYNAMIC) return near
     for (let at = 0; at < this.#unpushed.length; at++) {
       const other = this.#unpushed.ints[at] ?? 0
       if (boxesMeet(boxes, body * BOX_LENGTH, boxes, other * BOX_LENGTH)) near.push(other)
@@ -79,7 +91,7 @@ export class SceneThings {
     return JOB_HEAD + body * (BODY_HEAD + this.#model.codec.width)
   }
 
-  #modeOf(body: number): number {
+  modeOf(body: number): number {
     return this.#job[this.#startOf(body) + 1] ?? 0
   }
 }

@@ -5,7 +5,7 @@ import { DYNAMIC, FIXED, type Scene, type Settings } from './engine.ts'
 import type { IntList } from './int-list.ts'
 import { JOB_SLICES } from './job.ts'
 import { JobContacts } from './job-contacts.ts'
-import type { BodyType, Model, Piece } from './model.ts'
+import type { Model, Piece } from './model.ts'
 import { isMendedJob } from './revision.ts'
 import type { SceneThings } from './scene-things.ts'
 import { Seams } from './seams.ts'
@@ -29,7 +29,7 @@ function stepWithClock(scene: { step(): void }): void {
   }
 }
 
-type Refill = (job: Int32Array, states: readonly Float64Array[]) => void
+type Fill = (job: Int32Array) => void
 
 export class SlicedStep {
   readonly #model: Model
@@ -39,44 +39,26 @@ export class SlicedStep {
   readonly #walls: Walls
   readonly #things: SceneThings
   readonly #seams: Seams
-  readonly #refill: Refill
-  readonly #types: BodyType[] = []
-  readonly #modes: Int8Array
-  readonly #groups: Int32Array
-  /** The state of each body before the current slice. */
-  readonly #states: Float64Array[] = []
+  readonly #fill: Fill
   readonly #next = newState()
   /** By the number of slices. */
   readonly #settings = new Map<number, Settings>()
 
-  /** `pieces` has the numbers of the pieces of scenery in the scene. `refill` makes the scene anew. */
-  constructor(model: Model, scene: Scene<unknown, unknown>, pieces: IntList, things: SceneThings, refill: Refill) {
+  /** `pieces` has the numbers of the pieces of scenery in the scene. `fill` fills the empty scene. */
+  constructor(model: Model, scene: Scene<unknown, unknown>, pieces: IntList, things: SceneThings, fill: Fill) {
     this.#things = things
     this.#seams = new Seams(model, scene, things)
-    this.#refill = refill
+    this.#fill = fill
     this.#model = model
     this.#scene = scene
     this.#pieces = pieces
     this.#contacts = new JobContacts(scene, pieces, model.most, new ClusteredPushes(model, scene, things))
     this.#walls = new Walls(model.engine)
-    this.#modes = new Int8Array(model.most)
-    this.#groups = new Int32Array(model.most)
-  }
-
-  /** Call this for each body of the scene. */
-  note(body: number, type: BodyType, mode: number, groups: number, state: Float64Array): void {
-    const kept = this.#states[body] ?? newState()
-    kept.set(state)
-    this.#states[body] = kept
-    this.#types[body] = type
-    this.#modes[body] = mode
-    this.#groups[body] = groups
   }
 
   /** Returns the contacts, as in the result of a job. */
   run(job: Int32Array): IntList {
     const slices = job[JOB_SLICES] ?? 1
-    this.#things.use(job, this.#states)
     this.#contacts.begin(job[0] ?? 0)
     if (slices === 1) this.#step(job, this.#model.settings.dt)
     else this.#runSlices(job, slices)
@@ -92,19 +74,21 @@ export class SlicedStep {
       this.#seams.mend()
       stepWithClock(this.#scene)
     }
-    for (let body = 0; body < (job[0] ?? 0); body++)
-      if (this.#types[body]?.onContact !== undefined) this.#contacts.add(body, this.#states, dt, isMendedJob(job))
+    const things = this.#things
+    for (let body = 0; things.isBody(body); body++)
+      if (things.typeOf(body).onContact !== undefined) this.#contacts.add(body, things.states, dt, isMendedJob(job))
     return hitSeam
   }
 
   #startAgain(job: Int32Array): void {
-    this.#refill(job, this.#states)
+    this.#scene.clear()
+    this.#fill(job)
     if (job[JOB_SLICES] !== 1) this.#lookFarAhead(job[0] ?? 0)
   }
 
   /** Any dynamic body may be hit, and then be fast. */
   #lookFarAhead(bodies: number): void {
-    for (let body = 0; body < bodies; body++) if (this.#modes[body] === DYNAMIC) this.#scene.lookFarAhead(body)
+    for (let body = 0; body < bodies; body++) if (this.#things.modeOf(body) === DYNAMIC) this.#scene.lookFarAhead(body)
   }
 
   #runSlices(job: Int32Array, slices: number): void {
@@ -117,7 +101,7 @@ export class SlicedStep {
     try {
       for (let slice = 0; slice < slices; slice++) {
         const hitSeam = this.#step(job, settings.dt)
-        for (let body = 0; body < bodies; body++) if (this.#modes[body] !== FIXED) this.#follow(body)
+        for (let body = 0; body < bodies; body++) if (this.#things.modeOf(body) !== FIXED) this.#follow(body)
         if (hitSeam && slice + 1 < slices) this.#startAgain(job)
       }
     } finally {
@@ -129,9 +113,9 @@ export class SlicedStep {
     const walls = this.#walls
     walls.clear()
     for (let body = 0; body < bodies; body++) {
-      const type = this.#types[body] as BodyType
+      const type = this.#things.typeOf(body)
       if (type.mode === FIXED && type.joints.length === 0)
-        walls.add(type, this.#groups[body] ?? 0, this.#states[body] as Float64Array)
+        walls.add(type, this.#things.groupsOf(body), this.#things.stateOf(body))
     }
     for (let index = 0; index < this.#pieces.length; index++) {
       const piece = this.#model.scenery[this.#pieces.ints[index] ?? 0] as Piece
@@ -141,11 +125,11 @@ export class SlicedStep {
 
   /** Keeps the body's new state, or takes its move back. A joint may allow a body to be inside of a fixed one. */
   #follow(body: number): void {
-    const type = this.#types[body] as BodyType
-    const state = this.#states[body] as Float64Array
-    const isFree = this.#modes[body] === DYNAMIC && type.isCentred && type.joints.length === 0
+    const type = this.#things.typeOf(body)
+    const state = this.#things.stateOf(body)
+    const isFree = this.#things.modeOf(body) === DYNAMIC && type.isCentred && type.joints.length === 0
     this.#scene.read(body, this.#next)
-    if (isFree && this.#walls.block(type, this.#groups[body] ?? 0, state, this.#next)) {
+    if (isFree && this.#walls.block(type, this.#things.groupsOf(body), state, this.#next)) {
       this.#scene.stopAt(body, state)
       this.#scene.read(body, state)
     } else state.set(this.#next)

@@ -3,11 +3,11 @@
  * has, and a client could not get the server's result again after a rollback (docs/decisions/028).
  */
 import { lengthAt, newState, SPIN, VELOCITY } from './body-state.ts'
-import { BOX_LENGTH, boxesMeet, putBox } from './bounds.ts'
-import { FIXED, KINEMATIC, SCENERY, type Scene } from './engine.ts'
+import { BOX_LENGTH, boxesMeet, putBox, widenBox } from './bounds.ts'
+import { KINEMATIC, SCENERY, type Scene } from './engine.ts'
 import { IntList } from './int-list.ts'
 import { BODY_HEAD, JOB_HEAD, JOB_SLICES, JOINT_LENGTH } from './job.ts'
-import type { BodyType, Model, Piece } from './model.ts'
+import type { Model, Piece } from './model.ts'
 import { isMendedJob } from './revision.ts'
 import { SceneThings } from './scene-things.ts'
 import { SlicedStep } from './sliced-step.ts'
@@ -24,7 +24,7 @@ export interface JobSolver {
 export class Solver implements JobSolver {
   readonly #model: Model
   readonly #scene: Scene<unknown, unknown>
-  readonly #stride: number
+  readonly #things: SceneThings
   readonly #boxes: Float64Array
   readonly #allBoxes = new Float64Array(BOX_LENGTH)
   /** The numbers of the pieces of scenery in the scene. They come after the bodies. */
@@ -36,10 +36,9 @@ export class Solver implements JobSolver {
   constructor(model: Model, scene: Scene<unknown, unknown>) {
     this.#model = model
     this.#scene = scene
-    this.#stride = BODY_HEAD + model.codec.width
     this.#boxes = new Float64Array(model.most * BOX_LENGTH)
-    const things = new SceneThings(model, this.#pieces, this.#boxes)
-    this.#step = new SlicedStep(model, scene, this.#pieces, things, (job, states) => this.#refill(job, states))
+    this.#things = new SceneThings(model, this.#pieces, this.#boxes)
+    this.#step = new SlicedStep(model, scene, this.#pieces, this.#things, (job) => this.#fill(job))
   }
 
   solve({ ints: job }: IntList, result: IntList): void {
@@ -47,9 +46,9 @@ export class Solver implements JobSolver {
     const scene = this.#scene
     const bodies = job[0] ?? 0
     try {
-      this.#addBodies(job)
-      this.#addScenery(bodies)
-      this.#addJoints(job)
+      this.#things.use(job)
+      this.#findReach(job)
+      this.#fill(job)
       const contacts = this.#step.run(job)
       result.length = 0
       result.extend(bodies * codec.width)
@@ -64,47 +63,29 @@ export class Solver implements JobSolver {
     }
   }
 
-  #typeOf(job: Int32Array, body: number): BodyType {
-    return this.#model.bodies[job[JOB_HEAD + body * this.#stride] ?? 0] as BodyType
-  }
-
-  /** Reads the state from before the step. */
-  #read(job: Int32Array, body: number, state: Float64Array): Float64Array {
-    const at = JOB_HEAD + body * this.#stride
-    this.#model.codec.read(job, this.#model.codec.packed, at + BODY_HEAD, state)
-    if (job[at + 1] === FIXED) state.fill(0, VELOCITY, VELOCITY + 6)
-    return state
-  }
-
-  /** Makes the scene anew, with the bodies in these states. */
-  #refill(job: Int32Array, states: readonly Float64Array[]): void {
-    this.#scene.clear()
-    for (let body = 0; body < (job[0] ?? 0); body++) this.#addBody(job, body, states[body] as Float64Array)
+  /** Fills the empty scene, with the bodies in their current states. */
+  #fill(job: Int32Array): void {
+    const things = this.#things
+    for (let body = 0; things.isBody(body); body++) {
+      const { mode, pivoted, solid } = things.typeOf(body)
+      const isDriven = mode === KINEMATIC && isMendedJob(job)
+      this.#scene.add(isDriven ? pivoted : solid, things.groupsOf(body), things.modeOf(body), things.stateOf(body))
+      if (isDriven) this.#scene.lookFarAhead(body)
+    }
     this.#addScenery(job[0] ?? 0)
     this.#addJoints(job)
   }
 
-  #addBody(job: Int32Array, body: number, state: Float64Array): void {
-    const at = JOB_HEAD + body * this.#stride
-    const type = this.#typeOf(job, body)
-    const isDriven = type.mode === KINEMATIC && isMendedJob(job)
-    this.#scene.add(isDriven ? type.pivoted : type.solid, job[at + 2] ?? 0, job[at + 1] ?? 0, state)
-    if (isDriven) this.#scene.lookFarAhead(body)
-  }
-
-  #addBodies(job: Int32Array): void {
+  /** Puts a box around all that each body can reach in the tick, and one around these. */
+  #findReach(job: Int32Array): void {
     const { dt, unitsPerMetre } = this.#model.settings
     const bodies = job[0] ?? 0
     const boxes = this.#boxes
     const all = this.#allBoxes
     let fastest = 0
     for (let body = 0; body < bodies; body++) {
-      const at = JOB_HEAD + body * this.#stride
-      const type = this.#typeOf(job, body)
-      const { extent } = type
-      const state = this.#read(job, body, this.#state)
-      this.#addBody(job, body, state)
-      this.#step.note(body, type, job[at + 1] ?? 0, job[at + 2] ?? 0, state)
+      const { extent } = this.#things.typeOf(body)
+      const state = this.#things.stateOf(body)
       putBox(extent, state, 0, boxes, body * BOX_LENGTH)
       const bySpin = job[JOB_SLICES] === 1 ? 0 : lengthAt(state, SPIN) * extent.radius
       fastest = Math.max(fastest, lengthAt(state, VELOCITY) + bySpin)
@@ -112,9 +93,8 @@ export class Solver implements JobSolver {
     const margin = (GAIN * fastest + GAINED_SPEED * unitsPerMetre) * dt
     all.fill(Number.POSITIVE_INFINITY, 0, 3).fill(Number.NEGATIVE_INFINITY, 3)
     for (let at = 0; at < bodies * BOX_LENGTH; at += BOX_LENGTH) {
+      widenBox(boxes, at, margin)
       for (let axis = 0; axis < 3; axis++) {
-        boxes[at + axis] = (boxes[at + axis] ?? 0) - margin
-        boxes[at + 3 + axis] = (boxes[at + 3 + axis] ?? 0) + margin
         all[axis] = Math.min(all[axis] ?? 0, boxes[at + axis] ?? 0)
         all[3 + axis] = Math.max(all[3 + axis] ?? 0, boxes[at + 3 + axis] ?? 0)
       }
@@ -137,10 +117,10 @@ export class Solver implements JobSolver {
   }
 
   #addJoints(job: Int32Array): void {
-    const first = JOB_HEAD + (job[0] ?? 0) * this.#stride
+    const first = JOB_HEAD + (job[0] ?? 0) * (BODY_HEAD + this.#model.codec.width)
     for (let at = first; at < first + (job[1] ?? 0) * JOINT_LENGTH; at += JOINT_LENGTH) {
       const body = job[at] ?? 0
-      this.#scene.join(this.#typeOf(job, body).joints[job[at + 2] ?? 0]?.joint, body, job[at + 1] ?? 0)
+      this.#scene.join(this.#things.typeOf(body).joints[job[at + 2] ?? 0]?.joint, body, job[at + 1] ?? 0)
     }
   }
 }

@@ -17,7 +17,7 @@ import {
 import { ANGLE, newState, POSITION, ROTATION } from './body-state.ts'
 import { Carry, type JoinedBody, type Tie } from './carry.ts'
 import { DYNAMIC } from './engine.ts'
-import { type BodyType, flagsOf, isDespawned, type Model } from './model.ts'
+import { type BodyType, flagsOf, idOf, isDespawned, type Model } from './model.ts'
 import type { Pose } from './poses.ts'
 import { isMended } from './revision.ts'
 
@@ -29,8 +29,6 @@ interface Found extends JoinedBody {
 }
 
 const countOf = ({ entity }: BodyType, ints: Int32Array) => ints[HEADER_COUNTS + entity.index] ?? 0
-const idOf = ({ entity }: BodyType, ints: Int32Array, row: number) =>
-  ints[entity.base + COLUMN_ID * entity.rows + row] ?? 0
 
 export class Teleports {
   readonly #model: Model

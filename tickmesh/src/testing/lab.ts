@@ -127,7 +127,8 @@ export class Lab<S extends Shape> {
 
   /** Advances virtual time until `isDone` returns true, but by `mostMs` at most. */
   async runUntil(isDone: () => boolean, mostMs: number): Promise<void> {
-    for (const loading of physicsLoading(this.games)) await loading
+    const loading = physicsLoading(this.games)
+    if (loading.length > 0) await Promise.all(loading)
     const end = this.scheduler.now() + mostMs
     while (this.scheduler.now() < end && !isDone()) {
       this.scheduler.runUntil(Math.min(end, this.scheduler.now() + STEP_MS))
@@ -152,7 +153,8 @@ export class Lab<S extends Shape> {
       tapTimer,
       ...rest
     } = options
-    for (const loading of physicsLoading([game, ...this.games])) await loading
+    const loading = physicsLoading([game, ...this.games])
+    if (loading.length > 0) await Promise.all(loading)
     const connect = (path: Path): Link => this.connect(path, tapClient, tapServer)
     let room: Room<S> | undefined
     let failure: unknown
@@ -224,10 +226,9 @@ export class Lab<S extends Shape> {
   }
 }
 
-/** Rapier loads in real time, so virtual time must wait for it. Empty once it has loaded, so that no `await` changes a run. */
+/** Rapier loads in real time, so virtual time must wait for it. A needless `await` would change the run of a seed. */
 export function physicsLoading(games: readonly Pick<Game, 'physics'>[]): Promise<unknown>[] {
-  const loading = games.flatMap(({ physics }) => physics?.loading() ?? [])
-  return loading.length === 0 ? [] : [Promise.all(loading)]
+  return games.flatMap(({ physics }) => physics?.loading() ?? [])
 }
 
 function downwards(path: Path): Path {
