@@ -1,4 +1,5 @@
 /** Requests between real clients and a real server: answers, errors, and what happens while links break or shards die. */
+
 import { type ClientHost, joinThrough } from '@tickmesh/client'
 import { type LogLine, RoomHost } from '@tickmesh/server/host'
 import { bytes, defineGame, int, NetError, request, SeededRandom } from '@tickmesh/shared'
@@ -8,6 +9,7 @@ import { Lab, type Path } from '../../bench/src/lab/lab.ts'
 import { TestHost } from '../../client-sdk/test/pond-lab.ts'
 import type { TickRecord } from '../../server/src/room/backup/standby-stream.ts'
 import { upgradeReplica } from '../../server/src/room/backup/upgrade-room.ts'
+import { SESSIONS } from '../../server/src/room/players/sessions.ts'
 import { line, SECOND } from '../../server/test/host/two-shards.ts'
 import { TestServer } from '../../server/test/raw-client.ts'
 import { buy, type Handlers, type Shop, shop, shopRules } from './shop-game.ts'
@@ -377,7 +379,9 @@ it('an upgrade keeps answers that may not have arrived only if the new pages can
   const keptFor = (toServer: Parameters<typeof request>[0]) => {
     const messages = { toServer: { ring: toServer }, toClient: { news: { data: bytes(16_384) }, added: {} } }
     const game = defineGame({ id: 'shop', input: {}, entities: {}, messages })
-    return upgradeReplica({ game, rules: { upgrade: true } }, describeGame(shop), replica).ledger.seats.get(1)?.said
+    return upgradeReplica({ game, rules: { upgrade: true } }, describeGame(shop), replica)
+      .ledger.of(SESSIONS)
+      .get(1)?.said
   }
   expect(keptFor(request({}))).toHaveLength(1)
   expect(keptFor({})).toHaveLength(0)

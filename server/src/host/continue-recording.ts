@@ -1,9 +1,9 @@
 /** Continues a recorded match of another version of the game in a room, as an upgrade would. For authors' tests. */
 import { type GameDescription, packedLevelOf, packValuesBack, type Replica } from '@tickmesh/shared/internal'
-import { SessionLedger } from '../room/backup/session-ledger.ts'
 import { levelFor, type NextVersion, upgradeReplica } from '../room/backup/upgrade-room.ts'
 import { wayBackOf } from '../room/rules/rules.ts'
 import type { Definition } from '../room/saves/character-data.ts'
+import { Ledger } from '../room/state/ledger.ts'
 import type { MemoryStore } from '../store/memory-store.ts'
 import type { RoomRunner } from './room-runner.ts'
 
@@ -29,7 +29,7 @@ export function continueRecording(
   { room: id, from, match, secretSeed, fromRules = {}, database }: RecordedMatch,
 ): string[] {
   const { game, world } = match.sim
-  const ledger = new SessionLedger(game.maxPlayers)
+  const ledger = new Ledger()
   const { character }: { character?: { definition: Definition } } = rules
   const players = [...match.book.players.values()]
   for (const { seat, id } of players)
@@ -49,7 +49,7 @@ export function continueRecording(
 }
 
 function giveCharacters(
-  ledger: SessionLedger,
+  ledger: Ledger,
   database: MemoryStore,
   definition: Definition,
   players: readonly { readonly id: string }[],

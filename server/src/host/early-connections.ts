@@ -5,6 +5,7 @@
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import type { HelloMessage } from '@tickmesh/shared/internal'
 import type { RoomReplica } from '../room/backup/room-replica.ts'
+import { SESSIONS } from '../room/players/sessions.ts'
 import { playerOf, ResumeTokens } from './resume-tokens.ts'
 
 export interface EarlyConnection {
@@ -92,7 +93,7 @@ export class EarlyConnections {
 
 function knows(replica: RoomReplica, id: string, resume: string): boolean {
   replica.replay(REPLAY_MS)
-  for (const { who, secrets } of replica.ledger.seats.values())
+  for (const { who, secrets } of replica.ledger.of(SESSIONS).values())
     if (who.id === id) return ResumeTokens.fits(resume, id, secrets)
   return false
 }

@@ -5,7 +5,7 @@
 import { type Game, NetError } from '@tickmesh/shared'
 import { type CompiledGame, versionsFit, versionText } from '@tickmesh/shared/internal'
 import { makeInterestGame } from '../interest/interest-game.ts'
-import { unpackHead } from '../room/backup/session-notes.ts'
+import { unpackHead } from '../room/backup/keyframe-head.ts'
 import type { Keyframe } from '../room/backup/standby-stream.ts'
 import { type Upgrader, upgraderOf } from '../room/backup/upgrade-room.ts'
 import { checkedRules, type UntypedRules } from '../room/rules/rules.ts'

@@ -8,20 +8,20 @@ import type { EpochTriple } from '@tickmesh/shared/internal'
 import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
 import { noPlayCounts } from '../log/play-counts.ts'
-import type { TokenMaker } from '../room/backup/restore-room.ts'
 import { roomOffsetMs } from '../room/backup/restored-time.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
 import type { Keyframe } from '../room/backup/standby-stream.ts'
 import { EffectKeys } from '../room/effects/effect-keys.ts'
 import type { TravelDesk } from '../room/players/departures.ts'
+import type { TokenMaker } from '../room/players/kept-players.ts'
 import { packToClient } from '../room/players/player-connection.ts'
 import { RELOAD_WAIT_MS } from '../room/players/returning-players.ts'
 import { rosterIn } from '../room/ranked/roster.ts'
 import { ServerRoom } from '../room/room.ts'
 import { addRoom } from '../room/room-counts.ts'
 import type { RoomOptions } from '../room/room-options.ts'
-import { savesProblem } from '../room/rules/rules.ts'
 import type { Room } from '../room/rules/rules-api.ts'
+import { refuseUnfit } from '../room/state/continue-room.ts'
 import { lossText } from '../tick/lost-ticks.ts'
 import { StallWatch } from '../tick/stall-watch.ts'
 import { STRAINED_LOAD } from '../tick/strained-load.ts'
@@ -71,6 +71,10 @@ export class RoomRunner {
   private readonly options: HostOptions
   private readonly maxRooms: number
   private readonly effectKeys = new EffectKeys()
+  private readonly timersOf = (id: string) => {
+    const room = this.rooms.get(id)
+    return room?.backup.saves?.isWaking === true ? undefined : room?.core.timers
+  }
   private readonly settings: ReturnType<typeof roomSettings>
 
   constructor(parts: RunnerParts, options: HostOptions) {
@@ -186,6 +190,7 @@ export class RoomRunner {
         `the room "${id}" is ranked, but this shard has no queue.`,
         'Give all shards `lobby.queues`.',
       )
+    const makeToken: TokenMaker = (...given) => this.parts.tokensOf(room)(...given)
     // If the object began with a spread, V8 would give each room's a shape of its own, and read all of them slowly.
     const options = {
       id,
@@ -197,6 +202,8 @@ export class RoomRunner {
       ...cluster,
       travels,
       effectKeys: this.effectKeys,
+      timersOf: this.timersOf,
+      makeToken,
       onEnd: (reason: CloseReason) => this.end(room, reason),
     }
     const room: ServerRoom = new ServerRoom(game, rules, tools, options, schedule)
@@ -215,14 +222,8 @@ export class RoomRunner {
   openReplica(keyframe: Keyframe): RoomReplica {
     const { game, rules } = this.parts.games.ofCopy(keyframe)
     const replica = new RoomReplica(game, keyframe, this.options.timer)
-    const { buildName, saves } = replica.head
-    const unfit = savesProblem(rules, saves)
-    if (unfit !== undefined)
-      throw new NetError(
-        'SCHEMA_MISMATCH',
-        `this shard cannot save the room: ${unfit}.`,
-        'Run the same rules on both shards.',
-      )
+    refuseUnfit(replica, { game, rules })
+    const { buildName } = replica.head
     if (!buildName || !game.build || buildName === game.build) return replica
     const problem = `the room runs the build "${buildName}", but this shard runs "${game.build}".`
     throw new NetError('SCHEMA_MISMATCH', problem, 'Run the same version of the game on both shards.')
@@ -256,7 +257,7 @@ export class RoomRunner {
     const room = this.makeRoom(id, hosted, { secretSeed, publicSeed, clusterOffsetMs }, cluster, (made) =>
       this.loop.addPaused(made, hosted.game.tickRate, timeline),
     )
-    room.restore(replica, this.parts.tokensOf(room), late)
+    room.restore(replica, late)
     this.keep(room)
     const goesOn = late !== undefined && (room.seats.returning.missing.size === 0 || this.early.count(id) > 0)
     if (!goesOn) room.lifecycle.waitForPlayers(replica.isUpgraded ? RELOAD_WAIT_MS : undefined)

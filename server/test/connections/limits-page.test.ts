@@ -22,7 +22,7 @@ const FIXED: readonly (readonly [row: string, path: string, constant: string, un
   ['notices that wait', 'client-sdk/src/session/notices.ts', 'MAX_UNHEARD ='],
   ['messages that the server keeps', 'server/src/room/messages/message-log.ts', 'MAX_KEPT ='],
   ['messages that the server keeps', 'server/src/room/messages/message-log.ts', 'MAX_KEPT_BYTES =', 1024],
-  ['messages that the server keeps', 'server/src/room/backup/session-ledger.ts', 'MAX_SAID_BYTES =', 1024],
+  ['messages that the server keeps', 'server/src/room/players/sessions.ts', 'MAX_SAID_BYTES =', 1024],
   ['time for the last messages', 'client-sdk/src/session/room-ending.ts', 'FAREWELL_MS =', 1000],
   ['attributes of the room', 'server/src/room/attributes/attribute-set.ts', 'MAX_ROOM_BYTES ='],
   ['attributes of one player', 'server/src/room/attributes/attribute-set.ts', 'MAX_PLAYER_BYTES ='],

@@ -2,9 +2,11 @@
  * Tests that a room continues on another shard from its copy there, after a failure or a planned move. Runs in virtual
  * time, without a cluster.
  */
+
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rounds.ts'
+import { SESSIONS } from '../../src/room/players/sessions.ts'
 import type { ServerRoom } from '../../src/room/room.ts'
 import type { RawClient } from '../raw-client.ts'
 import { line, play, SECOND, type TwoShards, twoShards } from './two-shards.ts'
@@ -318,8 +320,8 @@ describe('a room whose shard died', () => {
     shards.first.join()
     shards.run(0)
     const { second, replica } = shards
-    const [seat] = [...replica.ledger.seats.keys()]
-    replica.ledger.seats.delete(seat ?? 0)
+    const [seat] = [...replica.ledger.of(SESSIONS).keys()]
+    replica.ledger.of(SESSIONS).delete(seat ?? 0)
     expect(() => takeOver(shards)).toThrow('cannot restore the room from its copy')
     expect(second.host.rooms.size).toBe(0)
     expect(second.host.stats.players).toBe(0)

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Player, Rules } from '../../src/index.ts'
-import { packNotes, unpackNotes } from '../../src/room/backup/session-notes.ts'
+import { SESSIONS } from '../../src/room/players/sessions.ts'
+import { packNotes, unpackNotes } from '../../src/room/state/pack-notes.ts'
 import { line, play, SECOND, twoShards } from '../host/two-shards.ts'
 import type { Walkers } from '../test-game.ts'
 
@@ -94,7 +95,7 @@ describe('player.awayMs', () => {
 
   it('starts at 0 after a takeover from an older shard, whose note lacks the tick', () => {
     const { second, replica, run, awayMs, continueOnSecond } = setUp()
-    const { untilMs = 0 } = replica.ledger.seats.get(1)?.away ?? {}
+    const { untilMs = 0 } = replica.ledger.of(SESSIONS).get(1)?.away ?? {}
     replica.ledger.apply([['away', 1, { ...LOST, untilMs }]])
     continueOnSecond(400)
     expect(awayMs(second)).toBe(0)

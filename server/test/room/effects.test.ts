@@ -1,13 +1,13 @@
 /** Tests effects, named timers, and messages that are sent again after a player has reconnected. */
 import { describe, expect, it } from 'vitest'
 import type { LogLine } from '../../src/log/log-line.ts'
-import { unpackNotes } from '../../src/room/backup/session-notes.ts'
 import { Effects } from '../../src/room/effects/effects.ts'
+import { unpackNotes } from '../../src/room/state/pack-notes.ts'
 import { later, settled } from '../later.ts'
 import { TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
 import { LOST, protectedRoom } from './backup/standby-rig.ts'
-import { partsOf } from './parts-rig.ts'
+import { carry, partsOf } from './parts-rig.ts'
 
 const NO_DATA = { data: null, bytes: 1 }
 
@@ -290,13 +290,24 @@ describe('an effect', () => {
     const effects = () => new Effects({ a: ({ id }) => void done.push(id) }, { id: 'r', publicSeed: 1, log: () => {} })
     const [before, after] = [effects(), effects()]
     before.add(7, 'a', NO_DATA)
-    for (const effect of before.pending) after.restore(effect)
+    carry(before, after)
     before.stop()
     before.run(100, 0)
     after.run(6, 0)
     expect(done).toEqual([])
     after.run(7, 0)
     expect(done).toEqual(['r/00000001/7/0'])
+  })
+
+  it('does not take the id of an effect that the room before has started for the same tick', () => {
+    const done: string[] = []
+    const effects = () => new Effects({ a: ({ id }) => void done.push(id) }, { id: 'r', publicSeed: 1, log: () => {} })
+    const [before, after] = [effects(), effects()]
+    before.add(7, 'a', NO_DATA)
+    carry(before, after)
+    after.add(7, 'a', NO_DATA)
+    after.run(7, 0)
+    expect(done).toEqual(['r/00000001/7/0', 'r/00000001/7/1'])
   })
 })
 
@@ -326,13 +337,14 @@ describe('a named timer', () => {
     every.cancel()
     tick(20)
     expect(ran).toHaveLength(3)
+    const [once, again] = stream.notes(from).map(([, id]) => id)
     expect(stream.notes(from)).toEqual([
-      ['timer', 1, now + 3, 0, 'note', 'once'],
-      ['timer', 2, now + 6, 6, 'note', { every: 1 }],
-      ['timer-off', 1],
-      ['timer', 2, now + 12, 6, 'note', { every: 1 }],
-      ['timer', 2, now + 18, 6, 'note', { every: 1 }],
-      ['timer-off', 2],
+      ['timer', once, now + 3, 0, 'note', 'once'],
+      ['timer', again, now + 6, 6, 'note', { every: 1 }],
+      ['timer-off', once],
+      ['timer', again, now + 12, 6, 'note', { every: 1 }],
+      ['timer', again, now + 18, 6, 'note', { every: 1 }],
+      ['timer-off', again],
     ])
   })
 
@@ -345,7 +357,7 @@ describe('a named timer', () => {
     for (const name of ['b', 'a', 'd', 'c']) before.schedule(0, 100, false, name, null)
     before.schedule(0, 50, false, 'first', null)
     const after = make()
-    for (const timer of before.named()) after.restore(timer)
+    carry(before, after)
     after.schedule(0, 100, false, 'last', null)
     after.run(10)
     expect(ran).toEqual(names)

@@ -16,6 +16,9 @@ import { GameChecks } from '../../src/room/rules/game-checks.ts'
 import { Hooks } from '../../src/room/rules/hooks.ts'
 import type { UntypedRules } from '../../src/room/rules/rules.ts'
 import { TickTimers } from '../../src/room/rules/tick-timers.ts'
+import { Ledger } from '../../src/room/state/ledger.ts'
+import type { Note, RoomPart } from '../../src/room/state/room-part.ts'
+import { RoomParts } from '../../src/room/state/room-parts.ts'
 import type { TickHandle } from '../../src/tick/tick-loop.ts'
 import { type Walkers, walkers } from '../test-game.ts'
 
@@ -37,6 +40,15 @@ export class KeptLink implements Link {
   close(): void {
     this.closed = true
   }
+}
+
+/** Gives `to` the state of `from`, as a copy of their room would. */
+export function carry(from: RoomPart, to: RoomPart): void {
+  const notes: Note[] = []
+  const ledger = new Ledger()
+  from.note(notes, 'all')
+  ledger.apply(notes)
+  to.adopt({ ledger } as never)
 }
 
 export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomOptions> = {}) {
@@ -80,9 +92,10 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   const news = new RoomNews({ match, time, players, changes, feed: undefined }, options)
   const arrived = new ArrivedInputs(4, options.clock)
   const seats = new Seats(players, { match, time, hooks, arrived, inbox, news, commit: undefined }, options)
-  const effects = new Effects({}, options)
-  const timers = new TickTimers(60, hooks, handle)
+  const kept = new RoomParts()
+  const effects = kept.add(new Effects({}, options))
+  const timers = kept.add(new TickTimers(60, hooks, handle, options))
   const end = new RoomEnd(options)
-  const copied = { match, time, seats, timers, effects, hooks, end, options }
+  const copied = { match, time, seats, kept, timers, effects, hooks, end, options }
   return { ...copied, inbox, news, scheduler, timer, calls, copied }
 }

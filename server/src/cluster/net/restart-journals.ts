@@ -25,7 +25,7 @@ import {
   RECORD_TICK,
 } from '@tickmesh/shared/internal'
 import { describeDiskError } from '../../log/disk-error.ts'
-import { unpackHead } from '../../room/backup/session-notes.ts'
+import { unpackHead } from '../../room/backup/keyframe-head.ts'
 import type { Keyframe, TickRecord } from '../../room/backup/standby-stream.ts'
 import type { NoteEvent } from '../cluster-events.ts'
 import type { JournalStore, StoredJournal } from '../hosting/journal-store.ts'

@@ -1,10 +1,52 @@
 /** Describes a room at the beginning of its complete copy. */
-import { describeGame, revisionNote } from '@tickmesh/shared/internal'
+import {
+  decodeControl,
+  describeGame,
+  encodeControl,
+  GAME_DESCRIPTION,
+  type GameDescription,
+  is,
+  isPlainObject,
+  optional,
+  type PlainObject,
+  readerOf,
+  record,
+  revisionNote,
+  SERVER_CONTROL_LIMITS,
+} from '@tickmesh/shared/internal'
 import type { Match } from '../match.ts'
 import type { RoomOptions } from '../room-options.ts'
 import { type UntypedRules, wayBackOf } from '../rules/rules.ts'
-import type { StandbyHead } from './session-notes.ts'
+import { SAVES_HEAD, type SavesHead } from '../saves/run-state.ts'
+import { COUNT, NAME, WORD } from '../state/note-values.ts'
 import type { KeyframeUse } from './standby-stream.ts'
+
+/** The part of a room's complete copy (keyframe) that describes the room. Only `restsUntil` changes over time. */
+export interface StandbyHead {
+  readonly game: string
+  readonly schema: number
+  /** Identifies the build of the game's code. A shard with another build cannot compute the room's ticks. */
+  readonly build: string
+  /** The game's build name, if it has one. With the schema, it is the version of the match. */
+  readonly buildName?: string
+  readonly tickRate: number
+  readonly worldInts: number
+  readonly historyTicks: number
+  readonly secretSeed: number
+  readonly publicSeed: number
+  /** Plain data from the client that created the room in the lobby. */
+  readonly created: PlainObject
+  /** What another version of the game needs to read the copy. Standbys do not get it. */
+  readonly definition?: GameDescription
+  /** The build for which the rules have `upgrade.back`. It must not take the match without the values of those functions. */
+  readonly backTo?: string
+  /** Only in a game with bodies: the revision of the physics that the room uses; 1 if left out. */
+  readonly physicsRevision?: number
+  /** Only if the room rests: the next tick that is sure to run. */
+  readonly restsUntil?: number
+  /** Only if the room saves. */
+  readonly saves?: SavesHead
+}
 
 export function headOf(
   { game, history, seeds, sim }: Match,
@@ -27,3 +69,34 @@ export function headOf(
     ...(use === 'for-standby' ? {} : { definition: describeGame(game), ...(back && { backTo: back.to }) }),
   }
 }
+
+/** Throws BAD_ARGUMENT if `head` contains something other than plain data. */
+export function packHead(head: StandbyHead): Uint8Array {
+  return encodeControl(head, SERVER_CONTROL_LIMITS)
+}
+
+export function unpackHead(bytes: Uint8Array): StandbyHead | undefined {
+  const decoded = decodeControl(bytes, SERVER_CONTROL_LIMITS)
+  return decoded.ok ? readHead(decoded.value) : undefined
+}
+
+const readHead = readerOf(
+  record<StandbyHead>({
+    game: NAME,
+    schema: COUNT,
+    build: NAME,
+    buildName: optional(NAME),
+    tickRate: COUNT,
+    worldInts: COUNT,
+    historyTicks: COUNT,
+    secretSeed: WORD,
+    publicSeed: WORD,
+    created: is(isPlainObject),
+    // The game's own version needs no description, so an unreadable one only counts as missing.
+    definition: readerOf(GAME_DESCRIPTION),
+    backTo: optional(NAME),
+    physicsRevision: optional(COUNT),
+    restsUntil: optional(COUNT),
+    saves: optional(SAVES_HEAD),
+  }),
+)

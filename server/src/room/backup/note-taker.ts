@@ -2,7 +2,7 @@
  * Finds out once per tick what has changed in a room's players, attributes and schedule, and describes it in notes for
  * a journal. Each journal has a note taker of its own, because journals begin at different times.
  *
- * These are not the session notes, such as who is away: standby-recorder.ts writes those.
+ * These are not the notes of the room's parts, such as who is away: see state/room-part.ts.
  */
 import { type AttributePatch, diffAttributes, type JournalNote, type PlainObject } from '@tickmesh/shared/internal'
 import type { RoomTime } from '../lifecycle/room-time.ts'
@@ -26,7 +26,7 @@ const NONE: Readonly<PlainObject> = Object.freeze({})
 export class NoteTaker {
   readonly notes: JournalNote[] = []
   /** The player in each seat at the last call of `look`. */
-  readonly present: (ServerPlayer | undefined)[]
+  private readonly present: (ServerPlayer | undefined)[]
   private readonly parts: NotedParts
   private readonly seats: readonly KnownSeat[]
   private roomAttributes: Readonly<PlainObject>

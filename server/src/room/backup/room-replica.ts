@@ -7,14 +7,16 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { type CompiledGame, maxSnapshots, PHYSICS_REVISION, Replica, useLevel } from '@tickmesh/shared/internal'
-import { SessionLedger } from './session-ledger.ts'
-import { type SessionNote, type StandbyHead, unpackHead, unpackNotes } from './session-notes.ts'
+import { Ledger } from '../state/ledger.ts'
+import { unpackNotes } from '../state/pack-notes.ts'
+import type { Note } from '../state/room-part.ts'
+import { type StandbyHead, unpackHead } from './keyframe-head.ts'
 import type { Keyframe, StandbyReplica, TickRecord } from './standby-stream.ts'
 
 interface Waiting {
   readonly tick: number
   readonly journal: Uint8Array
-  readonly notes: readonly SessionNote[]
+  readonly notes: readonly Note[]
   readonly bytes: number
 }
 
@@ -27,7 +29,7 @@ export class RoomReplica implements StandbyReplica {
   /** The match at the newest replayed tick. */
   readonly match: Replica
   /** The room's players, timers, effects and so on, at the newest replayed tick. */
-  readonly ledger: SessionLedger
+  readonly ledger: Ledger
   /** The first tick whose result differed from the owner's. Undefined: none did. */
   diverged: number | undefined
   /** True if a tick could not be read or computed. No room can be restored from this copy then. */
@@ -45,7 +47,7 @@ export class RoomReplica implements StandbyReplica {
   private newest: number
 
   /** Throws GAME_MISMATCH, SCHEMA_MISMATCH, MALFORMED or a JournalError if this shard cannot use the keyframe. */
-  constructor(game: CompiledGame, keyframe: Keyframe, clock: { nowMs(): number }) {
+  constructor(game: CompiledGame, keyframe: Keyframe, clock: { nowMs(): number }, ledger = new Ledger()) {
     const head = checkedHead(game, keyframe.about)
     this.head = head
     this.game = game
@@ -58,7 +60,7 @@ export class RoomReplica implements StandbyReplica {
     const level = keyframe.level && game.level?.unpack(keyframe.level)
     if (level !== undefined) useLevel(this.match.sim.world, level.data)
     else if (game.level !== undefined && keyframe.tick > 0) throw malformed('the level in a keyframe')
-    this.ledger = new SessionLedger(game.maxPlayers)
+    this.ledger = ledger
     const notes = unpackNotes(keyframe.session)
     if (notes === undefined || !this.ledger.apply(notes)) throw malformed('the list of players in a keyframe')
     if (this.match.tick !== keyframe.tick) throw malformed(`the keyframe of tick ${keyframe.tick}`)
@@ -169,7 +171,7 @@ export class RoomReplica implements StandbyReplica {
   }
 }
 
-const NO_NOTES: readonly SessionNote[] = []
+const NO_NOTES: readonly Note[] = []
 
 function malformed(what: string): NetError {
   return new NetError(

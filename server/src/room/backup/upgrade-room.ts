@@ -10,7 +10,6 @@ import {
   type GameDescription,
   PHYSICS_REVISION,
   packValuesBack,
-  refuseSeat,
   revisionNote,
   UpgradeRefusal,
   unpackValuesBack,
@@ -20,11 +19,11 @@ import {
   versionText,
 } from '@tickmesh/shared/internal'
 import { AttributeSet } from '../attributes/attribute-set.ts'
-import { RATE_EFFECT } from '../ranked/roster.ts'
+import { forgetSaid, SESSIONS } from '../players/sessions.ts'
 import { savesProblem, type UntypedRules, wayBackOf } from '../rules/rules.ts'
+import { packNotes } from '../state/pack-notes.ts'
+import { packHead, unpackHead } from './keyframe-head.ts'
 import { RoomReplica } from './room-replica.ts'
-import type { SessionLedger } from './session-ledger.ts'
-import { packHead, packNotes, type SessionNote, unpackHead } from './session-notes.ts'
 import type { Keyframe, TickRecord } from './standby-stream.ts'
 
 /** The version to which a room moves on. */
@@ -54,6 +53,14 @@ export interface Upgrader {
    * the match does not fit, and another error if the copy is damaged.
    */
   upgrade(keyframe: MovingRoom, records?: readonly TickRecord[]): RoomReplica
+}
+
+/** Returns why the match of a copy cannot go on under this version, or undefined. */
+export function refusalOf(
+  { head, ledger }: Pick<RoomReplica, 'head' | 'ledger'>,
+  next: NextVersion,
+): string | undefined {
+  return ledger.refusal(next) ?? savesProblem(next.rules, head.saves)
 }
 
 export function upgraderOf(next: NextVersion): Upgrader {
@@ -115,7 +122,7 @@ export function levelFor({ game, rules }: NextVersion, from: GameDescription, ol
   return upgradeLevel(old, from.build, game, upgrade === true ? {} : upgrade)?.bytes
 }
 
-/** Converts a match that is in memory. Only reads `old`. With `back`, its values replace the rules' own functions. `level` is what `levelFor` returned. */
+/** Converts a match that is in memory. The result takes over the ledger of `old`. With `back`, its values replace the rules' own functions. `level` is what `levelFor` returned. */
 export function upgradeReplica(
   { game, rules }: NextVersion,
   from: GameDescription,
@@ -125,8 +132,7 @@ export function upgradeReplica(
 ): RoomReplica {
   const { upgrade = Boolean(rules.lasting) } = rules
   if (upgrade === false) throw new UpgradeRefusal(NO_UPGRADE)
-  checkLedger(old.ledger, { game, rules })
-  const problem = savesProblem(rules, old.head.saves)
+  const problem = refusalOf(old, { game, rules })
   if (problem !== undefined) throw new UpgradeRefusal(problem)
   const own = upgrade === true ? {} : upgrade
   const journal = upgradeMatch(old.match, {
@@ -146,25 +152,12 @@ export function upgradeReplica(
   // All pages reload after an upgrade, so the room can change to the newest physics.
   const physics = revisionNote({ game, physicsRevision: PHYSICS_REVISION })
   const about = packHead({ ...head, ...physics, schema: game.schemaHash, worldInts: game.worldInts, historyTicks: 1 })
-  const session = packNotes(notesOf(old.ledger, readsOldMessages(from, describeGame(game))))
-  const replica = new RoomReplica(
-    game,
-    { tick: old.match.tick, about, journal, session, ...(level && { level }) },
-    NO_CLOCK,
-  )
+  if (!readsOldMessages(from, describeGame(game))) old.ledger.rowsOf(SESSIONS).forEach(forgetSaid)
+  const keyframe = { tick: old.match.tick, about, journal, session: packNotes([]), ...(level && { level }) }
+  const replica = new RoomReplica(game, keyframe, NO_CLOCK, old.ledger)
   replica.isUpgraded = true
   replica.restsUntil = old.restsUntil
   return replica
-}
-
-function checkLedger({ timers, effects, reservations }: SessionLedger, { game, rules }: NextVersion): void {
-  for (const seat of reservations.keys()) refuseSeat(seat, game)
-  for (const { name } of timers.values())
-    if (rules.timers?.[name] === undefined)
-      throw new UpgradeRefusal(`the timer "${name}" runs, but there is no rules.timers.${name} any more`)
-  for (const { name } of effects.values())
-    if (rules.effects?.[name] === undefined && name !== RATE_EFFECT)
-      throw new UpgradeRefusal(`the effect "${name}" is not done, but there is no rules.effects.${name} any more`)
 }
 
 /** Messages are packed with their number and fields. So new pages can read them if messages were at most appended. */
@@ -173,10 +166,4 @@ function readsOldMessages(from: GameDescription, to: GameDescription): boolean {
   // A page ignores the answers to the requests of another page, but only if its game has requests.
   if (hasRequests(from) && !hasRequests(to)) return false
   return from.toClient.every(({ name, hash }, at) => to.toClient[at]?.name === name && to.toClient[at]?.hash === hash)
-}
-
-/** Without `keepsSaid`, messages that a player may not have got yet are not sent again. */
-function notesOf(ledger: SessionLedger, keepsSaid: boolean): SessionNote[] {
-  const notes = ledger.notes()
-  return keepsSaid ? notes : notes.filter(([kind]) => kind !== 'said')
 }

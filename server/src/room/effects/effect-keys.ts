@@ -5,7 +5,7 @@
  */
 import { NetError } from '@tickmesh/shared'
 import type { TickTimer } from '../../tick/tick-timer.ts'
-import type { PendingEffect } from '../backup/session-notes.ts'
+import type { PendingEffect } from './effects-state.ts'
 
 export interface UnfinishedEffect extends PendingEffect {
   /** The effects of the room that has started this one. */

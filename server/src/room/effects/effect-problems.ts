@@ -1,8 +1,8 @@
 /** The texts that say which effects are lost, and which hold up the others. */
 import type { LogLine } from '../../log/log-line.ts'
-import type { PendingEffect } from '../backup/session-notes.ts'
 import { LimitError } from '../rules/limit-error.ts'
 import type { UnfinishedEffect } from './effect-keys.ts'
+import type { PendingEffect } from './effects-state.ts'
 
 /** The log never leaves out lines with this event, because each has data that exist nowhere else. */
 export const GIVEN_UP = 'effects-given-up'

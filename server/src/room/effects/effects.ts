@@ -5,11 +5,13 @@
  */
 import { isThenable } from '../../log/call-guarded.ts'
 import { failureLine } from '../../log/failure-line.ts'
-import { effectNote, type PendingEffect, type SessionNote } from '../backup/session-notes.ts'
 import type { RoomOptions } from '../room-options.ts'
 import { type CheckedData, packedBytes } from '../rules/named-data.ts'
+import type { Arrival, Note, RoomPart } from '../state/room-part.ts'
+import { KeptRows } from '../state/table.ts'
 import { EffectKeys, type UnfinishedEffect } from './effect-keys.ts'
 import { givenUpLine, tooManyEffects } from './effect-problems.ts'
+import { EFFECTS, type PendingEffect } from './effects-state.ts'
 
 /** What a function in `rules.effects` gets. */
 export interface Effect {
@@ -57,17 +59,14 @@ interface StandbyTime {
 
 type EffectsOptions = Pick<RoomOptions, 'id' | 'publicSeed' | 'log' | 'timer' | 'effectKeys'>
 
-export class Effects {
-  /** Started and finished effects that were not reported to the standbys yet. Undefined: the room has no standbys. */
-  changes: SessionNote[] | undefined
+export class Effects implements RoomPart {
+  readonly state = EFFECTS
   /** How much the data of all unfinished effects take, packed. */
   bytes = 0
-  /** Grows when an effect begins or ends. */
-  revision = 0
   private readonly rules: EffectRules
   private readonly options: EffectsOptions
   private readonly keys: EffectKeys
-  private readonly effects = new Map<string, UnfinishedEffect>()
+  private readonly effects = new KeptRows<PendingEffect, UnfinishedEffect>(EFFECTS)
   private tick = -1
   /** How many effects the newest tick has started. Makes the ids of its effects unique. */
   private count = 0
@@ -100,10 +99,10 @@ export class Effects {
     if (replaced !== undefined) this.finish(replaced)
     if (tick !== this.tick) this.count = 0
     this.tick = tick
-    const id = `${room}/${(publicSeed >>> 0).toString(16).padStart(8, '0')}/${tick}/${this.count++}`
-    const effect = { id, tick, name, data, key }
-    this.keep(effect, bytes)
-    this.changes?.push(effectNote(effect))
+    const ofTick = `${room}/${(publicSeed >>> 0).toString(16).padStart(8, '0')}/${tick}/`
+    // The room before this one may have started effects for the same tick.
+    while (this.effects.get(ofTick + this.count) !== undefined) this.count++
+    this.keep({ id: ofTick + this.count++, tick, name, data, key }, bytes)
     // An `async` function of the rules has gone on after the room's end.
     if (this.afterlife !== undefined) {
       if (this.size === 1) this.afterlife.untilMs = this.nowMs + AFTERLIFE_MS
@@ -111,8 +110,20 @@ export class Effects {
     }
   }
 
-  restore(effect: PendingEffect): void {
-    this.keep(effect, packedBytes(effect.data))
+  note(notes: Note[], which: 'all' | 'changes'): void {
+    this.effects.note(notes, which)
+  }
+
+  adopt({ ledger }: Arrival): void {
+    for (const effect of ledger.rowsOf(EFFECTS)) this.keep(effect, packedBytes(effect.data))
+  }
+
+  get revision(): number {
+    return this.effects.revision
+  }
+
+  get busyBecause(): string | undefined {
+    return this.size > 0 ? 'an effect is not done' : undefined
   }
 
   private get nowMs(): number {
@@ -141,9 +152,8 @@ export class Effects {
   private keep(pending: PendingEffect, bytes: number): void {
     const fresh = { running: false, startedMs: 0, isSlow: false, attempts: 0, failures: 0 }
     const effect = { ...pending, key: pending.key, room: this, bytes, dueMs: Number.NEGATIVE_INFINITY, ...fresh }
-    this.effects.set(effect.id, effect)
+    this.effects.set(effect)
     this.bytes += bytes
-    this.revision++
     this.keys.add(effect)
   }
 
@@ -222,7 +232,7 @@ export class Effects {
   }
 
   private done(effect: UnfinishedEffect): void {
-    if (!this.effects.has(effect.id)) return
+    if (this.effects.get(effect.id) === undefined) return
     for (const older of this.keys.like(effect)) {
       if (older === effect) break
       older.room.finish(older)
@@ -233,14 +243,12 @@ export class Effects {
   /** Forgets an effect that is done, or that a newer one has replaced. */
   finish(effect: UnfinishedEffect): void {
     this.forget(effect)
-    this.changes?.push(['effect-done', effect.id])
     this.endIfDone()
   }
 
   private forget(effect: UnfinishedEffect): void {
     if (!this.effects.delete(effect.id)) return
     this.bytes -= effect.bytes
-    this.revision++
     this.keys.delete(effect)
   }
 
@@ -250,7 +258,7 @@ export class Effects {
     effect.failures++
     const { log, id: room } = this.options
     // It may have been given up while it ran, or a newer one has replaced it.
-    const next = this.effects.has(effect.id) ? 'will run again' : 'does not run again here'
+    const next = this.effects.get(effect.id) === undefined ? 'does not run again here' : 'will run again'
     log(failureLine('effect-failed', `rules.effects.${effect.name} failed and ${next}`, error, { room }))
   }
 
@@ -285,7 +293,6 @@ export class Effects {
 
   /** Call this when the room has ended. `done` is called once the standbys need not keep its effects any more. */
   outlive(nowMs: number, committedTick: () => number, done: () => void): void {
-    this.changes = undefined
     this.afterlife = {
       untilMs: nowMs + AFTERLIFE_MS,
       standby: { sinceMs: nowMs, untilMs: nowMs + STANDBY_MS, heldTick: committedTick, done },

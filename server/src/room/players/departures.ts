@@ -1,12 +1,40 @@
 /** The players that the rules send to another room. Standbys learn of each in the tick in which it leaves. */
-import type { Travel } from '@tickmesh/shared/internal'
-import { type Departure, MAX_DEPARTURES, type SessionNote } from '../backup/session-notes.ts'
+import { is, isRecord, isTravel, type Travel } from '@tickmesh/shared/internal'
 import type { RoomOutput } from '../output/room-output.ts'
 import type { RoomOptions } from '../room-options.ts'
 import type { Destination } from '../rules/rules-api.ts'
+import { isHash, isName, isTime, NAME } from '../state/note-values.ts'
+import type { Arrival, Note, RoomPart } from '../state/room-part.ts'
+import { KeptRows, table } from '../state/table.ts'
 import type { ServerPlayer } from './player.ts'
 import { MAY_COME_BACK, travelReason } from './player-connection.ts'
-import type { Newcomer } from './resume-token.ts'
+import type { Newcomer, SecretHashes } from './resume-token.ts'
+
+/** A player who went to another room. Its resume token gets the destination until `untilMs`, in cluster time. */
+export interface Departure extends SecretHashes {
+  readonly player: string
+  readonly to: Travel
+  readonly untilMs: number
+}
+
+/** A room and its standbys keep this many of the newest departures. */
+const MAX_DEPARTURES = 1_000
+
+export const DEPARTURES = table<{ readonly departure: Departure }>({
+  kind: 'travel',
+  lasts: 'session',
+  fields: { departure: is(isDeparture) },
+  keyOf: ({ departure }) => departure.player,
+  most: MAX_DEPARTURES,
+  forgetsOldest: true,
+})
+
+export const DUE_TRAVELS = table<{ readonly player: string; readonly to: Travel }>({
+  kind: 'due-travel',
+  lasts: 'session',
+  fields: { player: NAME, to: is(isTravel) },
+  most: 1_000,
+})
 
 export interface TravelDesk {
   /** Returns what the page needs, or undefined while the database is away. Throws if there can be no such room. */
@@ -20,40 +48,48 @@ type Options = RoomOptions & { readonly travels?: TravelDesk }
 /** A page tries to resume for the grace time, and at most this much longer. */
 const SLACK_MS = 30_000
 
-export class Departures {
+export class Departures implements RoomPart {
+  readonly state = DEPARTURES
+  /** Players who leave as soon as their page has the room. Before that, `join` would only reject. */
+  readonly due = new KeptRows(DUE_TRAVELS)
+  readonly #players: readonly ServerPlayer[]
   readonly #game: string
   readonly #output: Pick<RoomOutput, 'dismiss'>
   readonly #options: Options
-  /** Players who leave as soon as their page has the room. Before that, `join` would only reject. */
-  readonly #waiting = new Map<ServerPlayer, Travel>()
   /** Only in a room with standbys. They lack the last `#unnoted` ones. */
   #recent: Departure[] = []
   #unnoted = 0
 
-  constructor(game: string, output: Pick<RoomOutput, 'dismiss'>, options: Options) {
+  constructor(game: string, players: readonly ServerPlayer[], output: Pick<RoomOutput, 'dismiss'>, options: Options) {
     this.#game = game
+    this.#players = players
     this.#output = output
     this.#options = options
   }
 
   /** See `room.travel`. */
   begin(player: ServerPlayer, destination: Destination): boolean {
-    if (!isStaying(player) || this.#waiting.has(player)) return false
+    if (!isStaying(player) || this.due.get(player.id) !== undefined) return false
     const to = this.#options.travels?.book(player.who, { game: this.#game, room: this.#options.id }, destination)
     if (to === undefined || player.who.isBot === true) return false
-    if (isArriving(player)) this.#waiting.set(player, to)
+    if (isArriving(player)) this.due.set({ player: player.id, to })
     else this.#depart(player, to)
     return true
   }
 
   /** Call this before the tick goes to the standbys. */
   endTick(): void {
-    if (this.#waiting.size === 0) return
-    for (const [player, to] of this.#waiting) {
-      if (isArriving(player)) continue
-      this.#waiting.delete(player)
-      if (isStaying(player)) this.#depart(player, to)
+    if (this.due.size === 0) return
+    for (const { player: id, to } of this.due.values()) {
+      const player = this.#playerOf(id)
+      if (player !== undefined && isArriving(player)) continue
+      this.due.delete(id)
+      if (player !== undefined && isStaying(player)) this.#depart(player, to)
     }
+  }
+
+  #playerOf(id: string): ServerPlayer | undefined {
+    return this.#players.find((player) => player.id === id)
   }
 
   #depart(player: ServerPlayer, to: Travel): void {
@@ -70,17 +106,17 @@ export class Departures {
     this.#unnoted++
   }
 
-  note(notes: SessionNote[], which: 'changes' | 'all'): void {
+  note(notes: Note[], which: 'changes' | 'all'): void {
     if (which === 'changes' && this.#unnoted === 0) return
     for (const one of which === 'all' ? this.#valid() : this.#recent.slice(-this.#unnoted)) notes.push(['travel', one])
     if (which === 'changes') this.#unnoted = 0
   }
 
-  /** Takes over the departures of another shard, and removes the players who still have their seats. */
-  restore(departures: Iterable<Departure>, players: readonly ServerPlayer[]): void {
-    for (const departure of departures) {
+  /** Also removes the players who have left, but still have their seats in the copy. */
+  adopt({ ledger }: Arrival): void {
+    for (const { departure } of ledger.rowsOf(DEPARTURES)) {
       this.#keep(departure)
-      players.find(({ id }) => id === departure.player)?.connection.end(travelReason(departure.to))
+      this.#playerOf(departure.player)?.connection.end(travelReason(departure.to))
     }
   }
 
@@ -92,6 +128,12 @@ export class Departures {
   get #clusterMs(): number {
     return this.#options.clock.nowMs() + (this.#options.clusterOffsetMs ?? 0)
   }
+}
+
+function isDeparture(value: unknown): value is Departure {
+  if (!isRecord(value)) return false
+  const { player, known, newest, to, untilMs } = value
+  return isName(player) && isHash(known) && isHash(newest) && isTravel(to) && isTime(untilMs)
 }
 
 function isStaying({ stay, connection: { endReason } }: ServerPlayer): boolean {

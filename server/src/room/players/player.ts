@@ -5,7 +5,6 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { CompiledGame, Link } from '@tickmesh/shared/internal'
 import { AttributeSet } from '../attributes/attribute-set.ts'
-import type { LedgerSeat } from '../backup/session-ledger.ts'
 import { PlayerInput, type PlayerInputOptions } from '../inputs/player-input.ts'
 import { ReceivedMessages } from '../messages/received-messages.ts'
 import type { LateCalls, Stay } from '../rules/late-call.ts'
@@ -15,6 +14,7 @@ import { RulesPlayer } from '../rules/rules-player.ts'
 import { ClientSnapshots } from '../snapshots/client-snapshots.ts'
 import { type ConnectionOptions, PlayerConnection } from './player-connection.ts'
 import type { Newcomer, Reservation } from './resume-token.ts'
+import type { KeptSession } from './sessions.ts'
 
 export interface PlayerOptions extends PlayerInputOptions, ConnectionOptions {
   /** Undefined for spectators. */
@@ -80,7 +80,7 @@ export class ServerPlayer {
   }
 
   /** Restores what another shard knew about this player. The client connects later. */
-  restore({ played, heard, said, saidCount }: LedgerSeat, nowMs: number): void {
+  restore({ played, heard, said, saidCount }: KeptSession, nowMs: number): void {
     this.seated = true
     this.hasSat = true
     this.known.isListed = true

@@ -9,7 +9,6 @@ import { isThenable } from '../../log/call-guarded.ts'
 import { turnedAway } from '../../log/failure-line.ts'
 import { noPlayCounts } from '../../log/play-counts.ts'
 import type { OutputCommit } from '../backup/output-commit.ts'
-import type { LedgerSeat } from '../backup/session-ledger.ts'
 import type { ArrivedInputs } from '../inputs/arrived-inputs.ts'
 import type { RoomTime } from '../lifecycle/room-time.ts'
 import type { Match } from '../match.ts'
@@ -30,6 +29,7 @@ import { MAY_COME_BACK, NO_LINK, packToClient } from './player-connection.ts'
 import type { Newcomer } from './resume-token.ts'
 import { ReturningPlayers } from './returning-players.ts'
 import { releaseEntities, setPresent } from './seat-columns.ts'
+import type { KeptSession } from './sessions.ts'
 
 /**
  * If a player who has never sent an input loses its connection, its seat is kept only this long, unless the player came
@@ -59,6 +59,7 @@ export class Seats {
   readonly seated = new Map<number, Player>()
   readonly free: FreeSeats
   readonly absences: Absences
+  readonly teams: PlayerTeams
   readonly returning = new ReturningPlayers()
   /** Players whose `async` `onJoin` still runs. */
   readonly awaitedJoins: AwaitedJoins
@@ -68,7 +69,6 @@ export class Seats {
   hasPlayed = false
   private readonly parts: SeatsParts
   private readonly options: RoomOptions
-  private readonly teams: PlayerTeams
   private readonly joining: ServerPlayer[] = []
   private readonly leaving: ServerPlayer[] = []
 
@@ -82,7 +82,7 @@ export class Seats {
       accept: (player) => this.accept(player),
       refuse: (player, error) => this.refuse(player, error),
     })
-    this.teams = new PlayerTeams(match.sim.world, parts.ranked, options)
+    this.teams = new PlayerTeams(match.sim.world, players, parts.ranked, options)
     this.absences = new Absences(hooks, options.clock)
     this.free = new FreeSeats(match, players, options.clock, hooks.lateCalls)
     this.free.ranked = parts.ranked
@@ -185,11 +185,10 @@ export class Seats {
    * player was connected to the other shard, and should soon connect to this one. Bots ran in the other shard's process
    * and cannot come, so they leave.
    */
-  restore(seat: number, who: Newcomer, of: LedgerSeat, absence: Absence | undefined): ServerPlayer {
+  restore(seat: number, who: Newcomer, of: KeptSession, absence: Absence | undefined): ServerPlayer {
     const player = this.add(seat, who, NO_LINK)
     player.restore(of, this.parts.time.nowMs())
     this.hasPlayed ||= of.played
-    this.teams.restore(player)
     this.seated.set(seat, player.forRules)
     if (who.isBot === true) this.leaveNextTick(player, BOT_GONE)
     else if (absence === undefined) this.returning.missing.add(player)

@@ -5,7 +5,6 @@
  */
 import { LOCKED_RESTING, UNLOCKED } from '@tickmesh/shared/internal'
 import type { Backup } from '../backup/backup.ts'
-import type { Effects } from '../effects/effects.ts'
 import type { RoomEnd } from '../lifecycle/room-end.ts'
 import type { RoomTime } from '../lifecycle/room-time.ts'
 import type { Match } from '../match.ts'
@@ -14,9 +13,8 @@ import type { RoomOutput } from '../output/room-output.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Seats } from '../players/seats.ts'
 import type { UntypedRules } from '../rules/rules.ts'
-import type { TickTimers } from '../rules/tick-timers.ts'
-import type { RoomSaves } from '../saves/room-saves.ts'
 import type { SpectatorFeed } from '../snapshots/spectator-feed.ts'
+import type { RoomParts } from '../state/room-parts.ts'
 import { assumeFrames, beginRest, endRest, mayRest } from './resting-player.ts'
 import { movementIn, WORLD_CHANGES } from './stillness.ts'
 
@@ -25,10 +23,7 @@ export interface RestParts {
   readonly time: RoomTime
   readonly rules: UntypedRules
   readonly seats: Seats
-  readonly timers: TickTimers
-  readonly effects: Effects
-  /** Undefined if the game saves nothing. */
-  readonly saves?: RoomSaves | undefined
+  readonly kept: RoomParts
   readonly news: RoomNews
   readonly output: RoomOutput
   readonly backup: Backup
@@ -136,13 +131,12 @@ export class RoomRest {
 
   /** Returns why the next tick must run although the world is still, or ''. */
   private workAhead(): string {
-    const { rules, match, time, seats, effects, feed, backup, end } = this.parts
+    const { rules, match, time, seats, kept, feed, backup, end } = this.parts
     if (rules.onTick !== undefined && rules.rests !== true) return 'the rules have onTick'
     for (let i = 0; i < seats.players.length; i++)
       if (!isIdle(seats.players[i] as ServerPlayer, match.tick)) return 'a player is awake'
     if (seats.absences.hasNews || time.groupTicks > 1) return 'a player is awake'
-    if (effects.size > 0) return 'an effect is not done'
-    if (this.parts.saves?.isBusy === true) return 'a save is not done'
+    if (kept.busyBecause !== '') return kept.busyBecause
     if ((feed?.count ?? 0) > 0) return 'a spectator watches'
     if (end.reason !== undefined) return 'the room ends'
     if (time.pace.governor.level > 0) return 'the room is overloaded'
@@ -151,13 +145,13 @@ export class RoomRest {
 
   /** Returns the next tick in which something is sure to happen. */
   private deadline(tick: number): number {
-    const { time, seats, timers, saves, end } = this.parts
+    const { time, seats, kept, end } = this.parts
     const { rate, tickZeroMs } = time.handle
     let untilMs = time.dueMs(tick) + LONGEST_REST_MS
     for (const player of seats.players) untilMs = Math.min(untilMs, seats.absences.of(player)?.untilMs ?? untilMs)
     for (const reservation of seats.free.reservations.values()) untilMs = Math.min(untilMs, reservation.untilMs)
     const byClock = Math.floor(((untilMs - tickZeroMs) * rate) / 1000)
-    return Math.max(tick + 1, Math.min(byClock, timers.nextTick, tick + end.ticksLeft, saves?.dueTick ?? byClock))
+    return Math.max(tick + 1, kept.dueBy(Math.min(byClock, tick + end.ticksLeft)))
   }
 }
 

@@ -3,8 +3,11 @@
  * also publishes the teams in a column of the world, for steps and snapshots.
  */
 import { NetError } from '@tickmesh/shared'
-import { MAX_TEAM, type World } from '@tickmesh/shared/internal'
+import { is, MAX_TEAM, type World } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
+import { isName, isSeat } from '../state/note-values.ts'
+import type { Arrival, Note, RoomPart } from '../state/room-part.ts'
+import { KeptRows, table } from '../state/table.ts'
 import type { Stay } from './late-call.ts'
 
 /** The roster of a ranked match. */
@@ -28,7 +31,26 @@ const WARNINGS = {
     'player.team was set to another team of a running ranked match, and stays as it was. If room.ranked is set, only read player.team.',
 } as const
 
-export class PlayerTeams {
+const isTeam = (team: unknown): boolean => Number.isInteger(team) && Number(team) >= 0 && Number(team) <= MAX_TEAM
+const isSimple = (team: unknown): team is number | string | boolean =>
+  Number.isFinite(team) || isName(team) || typeof team === 'boolean'
+
+/** The row of a seat stays until its next player enters. */
+export const TEAMS = table<{ readonly seat: number; readonly team: number | string | boolean }>({
+  kind: 'team',
+  lasts: 'session',
+  fields: { seat: is(isSeat), team: is(isSimple) },
+  most: 1_000,
+  refusal(rows, { game }) {
+    const odd = game.teams && rows.find(({ team }) => !isTeam(team))
+    return odd && `player.team is ${JSON.stringify(odd.team)}, but a game with teamOnly needs a whole number there`
+  },
+})
+
+export class PlayerTeams implements RoomPart {
+  readonly state = TEAMS
+  readonly #kept = new KeptRows(TEAMS)
+  readonly #players: readonly TeamMember[]
   /** By player and not by seat, because an `async` `onLeave` may ask when the seat has its next player. */
   readonly #teams = new WeakMap<TeamMember, number>()
   readonly #warned = new Set<string>()
@@ -36,8 +58,14 @@ export class PlayerTeams {
   readonly #ranked: RatedTeams | undefined
   readonly #options: { readonly id: string; readonly log: Log }
 
-  constructor(world: World, ranked: RatedTeams | undefined, options: { readonly id: string; readonly log: Log }) {
+  constructor(
+    world: World,
+    players: readonly TeamMember[],
+    ranked: RatedTeams | undefined,
+    options: { readonly id: string; readonly log: Log },
+  ) {
     this.#world = world
+    this.#players = players
     this.#ranked = ranked
     this.#options = options
   }
@@ -51,17 +79,23 @@ export class PlayerTeams {
     this.#put(player, this.#ranked?.teamOf(player.who.identity) ?? 0)
   }
 
-  /** Call this for a player of a room that another shard ran, once the world is restored. */
-  restore(player: TeamMember): void {
+  note(notes: Note[], which: 'all' | 'changes'): void {
+    this.#kept.note(notes, which)
+  }
+
+  /** Shards up to b2cfbdd0 do not note teams. The world's column or the roster has them then. */
+  adopt({ ledger }: Arrival): void {
     const { game, ints } = this.#world
-    if (game.teams === undefined) this.enter(player)
-    else this.#put(player, game.teams.of(ints, player.seat))
+    for (const player of this.#players) {
+      const noted = ledger.of(TEAMS).get(player.seat)?.team as number | undefined
+      this.#put(player, noted ?? game.teams?.of(ints, player.seat) ?? this.#ranked?.teamOf(player.who.identity) ?? 0)
+    }
   }
 
   /** A write of the rules. Without `teamOnly`, rules in JavaScript may keep any value in `player.team`. */
   set(player: TeamMember, team: number): void {
     const isShared = this.#world.game.teams !== undefined
-    if (isShared && !(Number.isInteger(team) && team >= 0 && team <= MAX_TEAM)) {
+    if (isShared && !isTeam(team)) {
       throw new NetError(
         'OUT_OF_RANGE',
         `player.team was set to ${typeof team === 'string' ? `"${team}"` : String(team)}.`,
@@ -79,7 +113,12 @@ export class PlayerTeams {
     const { game, ints } = this.#world
     this.#teams.set(player, team)
     // The seat of a player who is gone may be somebody else's.
-    if (game.teams !== undefined && player.stay.state !== 'gone') ints[game.teams.base + player.seat] = team
+    if (player.stay.state === 'gone') return
+    const { seat } = player
+    if (game.teams !== undefined) ints[game.teams.base + seat] = team
+    if (team === (this.#kept.get(seat)?.team ?? 0)) return
+    if (isSimple(team)) this.#kept.set({ seat, team })
+    else this.#kept.delete(seat)
   }
 
   #warn(event: keyof typeof WARNINGS): void {

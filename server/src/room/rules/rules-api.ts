@@ -29,7 +29,10 @@ import type { SuspicionKind } from '../inputs/plausibility.ts'
 
 /** A timer that the game's server code has started. */
 export interface Timer {
-  /** Stops the timer. This is harmless if it has already run. */
+  /**
+   * Stops the timer. This is harmless if it has already run. A named timer may go on in another process, which lacks this
+   * object: `room.unschedule` stops it there, too.
+   */
   cancel(): void
 }
 
@@ -337,13 +340,15 @@ export interface Room<S extends Shape = Shape> {
   /**
    * Runs `rules.timers[name]` with `data` once, `ms` from now. Unlike timers from `after`, this one survives if another
    * shard takes the room over. `data` is plain data of at most 1 kB, packed.
-   *
-   * For a phase that may end earlier, keep the tick at which it ends in an attribute instead, and compare it with
-   * `room.tick` in `onTick`.
    */
   schedule(name: string, ms: number, data?: unknown): Timer
   /** Like `schedule`, but runs the function every `ms`. */
   scheduleEvery(name: string, ms: number, data?: unknown): Timer
+  /**
+   * Stops the timers of this name, or only those with equal `data`: `room.unschedule('explode', bomb.id)`. Returns whether
+   * there was one. It also finds timers that were started before the room moved or slept.
+   */
+  unschedule(name: string, data?: unknown): boolean
   /**
    * Does something outside of the match, such as saving a score. Runs `rules.effects[name]` with `data` as soon as this
    * tick is final, so that not even the death of a shard can undo it. The function runs at least once, even if another

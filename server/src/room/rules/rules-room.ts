@@ -198,6 +198,12 @@ export class RulesRoom {
     return this.#schedule(name, ms, data, true)
   }
 
+  unschedule(name: string, data?: unknown): boolean {
+    const { timers, hooks } = this.#awake
+    checkedData('timers', hooks.rules.timers, name, data)
+    return timers.unschedule(name, data)
+  }
+
   effect(name: string, data?: unknown, { key }: { readonly key?: string | undefined } = {}): void {
     const { effects, hooks, match } = this.#awake
     const checked = checkedData('effects', hooks.rules.effects, name, data)

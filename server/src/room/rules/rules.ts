@@ -11,9 +11,9 @@ import {
   type UntypedWayBack,
 } from '@tickmesh/shared/internal'
 import type { UntypedInterest } from '../../interest/interest-api.ts'
-import type { SavesHead } from '../backup/save-notes.ts'
 import type { EffectRules } from '../effects/effects.ts'
 import { MATCH_ID } from '../ranked/roster.ts'
+import type { SavesHead } from '../saves/run-state.ts'
 import type { Rules, Suspicion } from './rules-api.ts'
 
 type Values = Readonly<Record<string, unknown>>

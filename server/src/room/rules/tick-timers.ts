@@ -3,91 +3,129 @@
  * steps of their tick. Timers that are due in the same tick run in the order in which they were started. A repeating
  * timer counts as started again each time it runs.
  */
-import { NetError } from '@tickmesh/shared'
-import { cutText } from '@tickmesh/shared/internal'
+import { hash32, NetError } from '@tickmesh/shared'
+import { cutText, equalPlain } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/call-guarded.ts'
-import type { NamedTimer, SessionNote } from '../backup/session-notes.ts'
+import type { RoomOptions } from '../room-options.ts'
+import { ANY_DATA, COUNT, NAME } from '../state/note-values.ts'
+import type { Arrival, Note, RoomPart } from '../state/room-part.ts'
+import { KeptRows, table } from '../state/table.ts'
 import type { Hooks } from './hooks.ts'
 import { LimitError } from './limit-error.ts'
 import type { Timer } from './rules-api.ts'
 
-interface Waiting extends Timer {
-  dueTick: number
+/** A timer that runs a function of `rules.timers`. */
+interface NamedTimer {
+  /** Differs from those of earlier timers, also of earlier rooms with this id. So a kept `Timer` cancels no other. */
+  readonly id: number
+  readonly dueTick: number
+  /** The timer runs again each time after this many ticks. 0: it runs only once. */
   readonly everyTicks: number
+  readonly name: string
+  readonly data: unknown
+}
+
+/** A function of `room.after` or `room.every` has the id 0, and no name. */
+interface Waiting extends NamedTimer {
+  dueTick: number
   readonly run: () => unknown
-  cancelled: boolean
-  /** As it was when it was started: `dueTick` may be old. */
-  readonly named: NamedTimer | undefined
+}
+
+export interface TimersOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log'> {
+  /** Returns the timers of the room that runs under this id in this process, once it has its world. */
+  readonly timersOf?: (room: string) => TickTimers | undefined
 }
 
 const MAX_TIMERS = 10_000
 /** What the log calls a function that `room.after` or `room.every` has got. */
 const UNNAMED = 'timers (a function of room.after or room.every)'
+const NO_NAME = { id: 0, name: '', data: null }
 
-export class TickTimers {
+export const TIMERS = table<NamedTimer>({
+  kind: 'timer',
+  lasts: 'world',
+  fields: { id: COUNT, dueTick: COUNT, everyTicks: COUNT, name: NAME, data: ANY_DATA },
+  most: MAX_TIMERS,
+  refusal(timers, { rules }) {
+    const name = timers.find(({ name }) => rules.timers?.[name] === undefined)?.name
+    return name && `the timer "${name}" runs, but there is no rules.timers.${name} any more`
+  },
+})
+
+export class TickTimers implements RoomPart {
+  readonly state = TIMERS
   /** All timers, sorted by when they are due. The next one is at the end. */
   private readonly waiting: Waiting[] = []
-  /** Changes of named timers that the standbys did not get yet. Undefined: the room has no standbys. */
-  changes: SessionNote[] | undefined
-  /** Grows when a named timer begins or ends. */
-  revision = 0
+  private readonly named = new KeptRows<NamedTimer, Waiting>(TIMERS)
   private readonly tickRate: number
   private readonly hooks: Hooks
   private readonly room: { wake(): void }
-  private nextId = 1
-  private isOver = false
+  private readonly options: TimersOptions
+  private draws = 0
+  /** `kept`: the room has stopped here, but its named timers go on in its copy or its saved world. */
+  private phase: 'running' | 'kept' | 'ended' = 'running'
 
-  constructor(tickRate: number, hooks: Hooks, room: { wake(): void }) {
+  constructor(tickRate: number, hooks: Hooks, room: { wake(): void }, options: TimersOptions) {
     this.room = room
     this.tickRate = tickRate
     this.hooks = hooks
+    this.options = options
   }
 
-  /** The tick in which the next timer is due. */
-  get nextTick(): number {
-    return this.waiting.at(-1)?.dueTick ?? Number.POSITIVE_INFINITY
+  get dueTick(): number | undefined {
+    return this.waiting.at(-1)?.dueTick
+  }
+
+  get revision(): number {
+    return this.named.revision
   }
 
   after(nowTick: number, ms: number, run: () => void): Timer {
-    return this.add(nowTick + this.ticksOf(ms), 0, run)
+    return this.start({ ...NO_NAME, dueTick: nowTick + this.ticksOf(ms), everyTicks: 0 }, run)
   }
 
   every(nowTick: number, ms: number, run: () => void): Timer {
-    const ticks = this.ticksOf(ms)
-    return this.add(nowTick + ticks, ticks, run)
+    const everyTicks = this.ticksOf(ms)
+    return this.start({ ...NO_NAME, dueTick: nowTick + everyTicks, everyTicks }, run)
   }
 
   schedule(nowTick: number, ms: number, again: boolean, name: string, data: unknown): Timer {
     const ticks = this.ticksOf(ms)
-    return this.addNamed({ id: this.nextId, dueTick: nowTick + ticks, everyTicks: again ? ticks : 0, name, data })
+    let id = 0
+    while (id === 0 || this.named.get(id) !== undefined)
+      id = hash32(this.options.publicSeed, nowTick, this.draws++, 0) >>> 1
+    return this.startNamed({ id, dueTick: nowTick + ticks, everyTicks: again ? ticks : 0, name, data })
   }
 
-  /** Restores a timer from another shard. Call this in the order of `named`. Overdue timers run in the next tick. */
-  restore(timer: NamedTimer): void {
-    this.addNamed(timer)
+  /** See `room.unschedule`. */
+  unschedule(name: string, data: unknown): boolean {
+    const isMeant = (timer: Waiting) => timer.name === name && (data === undefined || equalPlain(timer.data, data))
+    const meant = [...this.named.values()].filter(isMeant)
+    for (const timer of meant) this.cancel(timer)
+    return meant.length > 0
   }
 
-  /** Returns all named timers, in the order in which they will run. */
-  named(): NamedTimer[] {
-    const timers: NamedTimer[] = []
-    for (let i = this.waiting.length - 1; i >= 0; i--) {
-      const { dueTick, everyTicks, named } = this.waiting[i] ?? {}
-      if (named !== undefined && dueTick !== undefined) timers.push({ ...named, dueTick, everyTicks: everyTicks ?? 0 })
-    }
-    return timers
+  /** Copies keep the timers in the order of their notes, which must be that in which they run. */
+  note(notes: Note[], which: 'all' | 'changes'): void {
+    if (which === 'changes') return this.named.note(notes, which)
+    for (const timer of this.waiting.toReversed()) if (timer.id !== 0) notes.push(TIMERS.noteOf(timer))
+  }
+
+  /** Overdue timers run in the next tick. */
+  adopt({ ledger }: Arrival): void {
+    for (const timer of ledger.rowsOf(TIMERS)) this.startNamed(timer)
   }
 
   run(tick: number): void {
-    for (;;) {
+    while (this.phase === 'running') {
       const next = this.waiting.at(-1)
       if (next === undefined || next.dueTick > tick) return
       this.waiting.pop()
-      if (next.cancelled) continue
       if (next.everyTicks > 0) {
         next.dueTick += next.everyTicks
         this.insert(next)
-        this.noteStart(next)
-      } else this.noteEnd(next)
+        if (next.id !== 0) this.named.touch(next.id)
+      } else this.named.delete(next.id)
       this.perform(next)
     }
   }
@@ -104,10 +142,9 @@ export class TickTimers {
     }
   }
 
-  /** Stops all timers for good, because the room has ended. Later ones never run. */
-  clear(): void {
-    this.waiting.length = 0
-    this.isOver = true
+  /** Runs no more timers, because the room has stopped here. `goesOn`: the match continues elsewhere, or later. */
+  stop(goesOn: boolean): void {
+    this.phase = goesOn ? 'kept' : 'ended'
   }
 
   private ticksOf(ms: number): number {
@@ -117,17 +154,13 @@ export class TickTimers {
     return Math.max(1, Math.round((ms * this.tickRate) / 1000))
   }
 
-  private addNamed(named: NamedTimer): Timer {
-    const { id, dueTick, everyTicks, name, data } = named
+  private startNamed(timer: NamedTimer): Timer {
     const { hooks } = this
-    const timer = this.add(dueTick, everyTicks, () => hooks.rules.timers?.[name]?.(hooks.room, data), named)
-    this.revision++
-    this.nextId = Math.max(this.nextId, id + 1)
-    return timer
+    return this.start(timer, () => hooks.rules.timers?.[timer.name]?.(hooks.room, timer.data))
   }
 
-  private add(dueTick: number, everyTicks: number, run: () => unknown, named?: Waiting['named']): Timer {
-    if (this.isOver) return { cancel() {} }
+  private start({ id, dueTick, everyTicks, name, data }: NamedTimer, run: () => unknown): Timer {
+    if (this.phase !== 'running') return { cancel() {} }
     if (this.waiting.length >= MAX_TIMERS) {
       throw new LimitError(
         'BAD_STATE',
@@ -135,36 +168,32 @@ export class TickTimers {
         'Cancel timers that are not needed any more.',
       )
     }
-    const timer: Waiting = {
-      dueTick,
-      everyTicks,
-      run,
-      named,
-      cancelled: false,
-      cancel: () => {
-        timer.cancelled = true
-        const at = this.waiting.indexOf(timer)
-        if (at < 0) return
-        // Standbys learn of it with a tick.
-        this.room.wake()
-        this.waiting.splice(at, 1)
-        this.noteEnd(timer)
-      },
-    }
+    const timer = { id, dueTick, everyTicks, name, data, run }
     this.insert(timer)
-    this.noteStart(timer)
-    return timer
+    if (id !== 0) this.named.set(timer)
+    return { cancel: () => this.cancel(timer) }
   }
 
-  private noteStart({ dueTick, everyTicks, named }: Waiting): void {
-    if (named !== undefined)
-      this.changes?.push(['timer', named.id, dueTick, everyTicks, named.name, named.data ?? null])
+  private cancel(timer: Waiting): void {
+    const at = this.waiting.indexOf(timer)
+    if (at < 0 || this.phase === 'ended') return
+    if (this.phase === 'kept') return this.cancelInNextRoom(timer)
+    // Standbys learn of it with a tick.
+    this.room.wake()
+    this.waiting.splice(at, 1)
+    this.named.delete(timer.id)
   }
 
-  private noteEnd({ named }: Waiting): void {
-    if (named === undefined) return
-    this.revision++
-    this.changes?.push(['timer-off', named.id])
+  /** Rules may keep a `Timer` in a variable, while the match goes on in a new room of this process. */
+  private cancelInNextRoom({ id, name }: Waiting): void {
+    if (id === 0) return
+    const { id: room, timersOf, log } = this.options
+    const next = timersOf?.(room)
+    const timer = next?.named.get(id)
+    if (timer !== undefined) next?.cancel(timer)
+    if (next !== undefined) return
+    const message = `cancel() cannot stop the timer "${name}", because its room sleeps or runs on another shard. Call room.unschedule("${name}") in a function of the rules instead.`
+    log({ level: 'error', event: 'timer-not-cancelled', message, room })
   }
 
   private insert(timer: Waiting): void {
@@ -182,12 +211,12 @@ export class TickTimers {
   }
 }
 
-function nameOf({ named }: Waiting): string {
-  return named === undefined ? UNNAMED : `timers.${named.name}`
+function nameOf({ id, name }: Waiting): string {
+  return id === 0 ? UNNAMED : `timers.${name}`
 }
 
 /** Names the function of a timer for the log. If it has no name, returns how its code begins. */
-function functionOf({ run, named }: Waiting): string {
-  if (named !== undefined) return `rules.timers.${named.name}`
+function functionOf({ id, name, run }: Waiting): string {
+  if (id !== 0) return `rules.timers.${name}`
   return run.name === '' ? `the function of room.every that begins with "${cutText(`${run}`, 60)}"` : `${run.name}()`
 }

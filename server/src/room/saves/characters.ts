@@ -5,12 +5,12 @@ import { isThenable } from '../../log/call-guarded.ts'
 import type { Log } from '../../log/log-line.ts'
 import { accountOf, isStorableName } from '../../store/account.ts'
 import type { Content } from '../../store/store-api.ts'
-import type { SaveLedger } from '../backup/save-notes.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { LateCallError } from '../rules/late-call.ts'
 import { type CharacterData, type Definition, nameOf, packCharacter, unpackCharacter } from './character-data.ts'
 import type { RowLoads } from './row-loads.ts'
 import type { Run } from './run.ts'
+import type { SavedRow } from './run-state.ts'
 
 export interface CharacterParts {
   readonly run: Run
@@ -132,7 +132,7 @@ export class Characters implements CharacterAccess {
   }
 
   /** Gives the players of another shard their characters, and frees those whose players were still joining. */
-  restore(players: readonly ServerPlayer[], { rows }: SaveLedger): void {
+  restore(players: readonly ServerPlayer[], rows: ReadonlyMap<unknown, SavedRow>): void {
     for (const player of players) {
       const key = player.who.isBot ? undefined : this.keyOf(player.who.identity)
       const row = rows.get(key ?? '')
@@ -142,7 +142,7 @@ export class Characters implements CharacterAccess {
         if (!player.who.isBot) this.#parts.dismiss(player, NOT_LOADED)
       }
     }
-    for (const key of rows.keys())
+    for (const { key } of rows.values())
       if (key.startsWith('player:') && !this.#holders.has(key)) this.#parts.run.release(key)
   }
 

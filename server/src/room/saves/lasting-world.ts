@@ -2,22 +2,22 @@
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { isSameWorld, JournalStream, messageOf, packedLevelOf } from '@tickmesh/shared/internal'
 import type { Content } from '../../store/store-api.ts'
-import { headOf } from '../backup/keyframe-head.ts'
-import { effectNote, packHead, packNotes, type SessionNote, timerNote } from '../backup/session-notes.ts'
+import { headOf, packHead } from '../backup/keyframe-head.ts'
 import { type MovingRoom, upgraderOf } from '../backup/upgrade-room.ts'
 import type { Effects } from '../effects/effects.ts'
 import type { RoomEnd } from '../lifecycle/room-end.ts'
 import type { Match } from '../match.ts'
 import type { RoomOptions } from '../room-options.ts'
 import type { UntypedRules } from '../rules/rules.ts'
-import type { TickTimers } from '../rules/tick-timers.ts'
+import { packNotes } from '../state/pack-notes.ts'
+import type { RoomParts } from '../state/room-parts.ts'
 import { type RunWorld, WORLD_SAVE_AFTER_MS } from './run.ts'
 import { bytesOfWorld, MAX_WORLD_BYTES, packWorld } from './stored-world.ts'
 
 export interface WorldParts {
   readonly match: Match
   readonly rules: UntypedRules
-  readonly timers: TickTimers
+  readonly kept: RoomParts
   readonly effects: Effects
   readonly players: readonly unknown[]
   readonly end: RoomEnd
@@ -41,7 +41,6 @@ export class LastingWorld implements RunWorld {
   dueTick: number | undefined
   readonly #parts: WorldParts
   #attributes: object | undefined
-  #listing: object | undefined
   #revision = 0
   #hadPlayers = false
   #isAsked = false
@@ -71,22 +70,21 @@ export class LastingWorld implements RunWorld {
   }
 
   #hasChanged(tick: number): boolean {
-    const { match, timers, effects } = this.#parts
-    const { game, history, sim, attributes, listing } = match
-    if (attributes.now !== this.#attributes || listing !== this.#listing) return true
-    if (timers.revision + effects.revision !== this.#revision || game.opaque !== undefined) return true
+    const { match, kept } = this.#parts
+    const { game, history, sim, attributes } = match
+    if (attributes.now !== this.#attributes || kept.worldRevision !== this.#revision) return true
+    if (game.opaque !== undefined) return true
     const before = history.find(tick - 1)
     return before === undefined || !isSameWorld(game, before, sim.world.ints)
   }
 
   /** Call this when the world equals its row. */
   markSaved(): void {
-    const { match, timers, effects } = this.#parts
+    const { match, kept } = this.#parts
     this.dueTick = undefined
     this.#isAsked = false
     this.#attributes = match.attributes.now
-    this.#listing = match.listing
-    this.#revision = timers.revision + effects.revision
+    this.#revision = kept.worldRevision
   }
 
   /** Keeps the world as it is now for the last save. Returns false if that is not possible. */
@@ -129,8 +127,8 @@ export class LastingWorld implements RunWorld {
 
   /** The returned function leaves out the effects that are done by then. */
   #capture(): () => MovingRoom {
-    const { match, rules, timers, effects, options } = this.#parts
-    const { sim, history, attributes, listing } = match
+    const { match, rules, kept, options } = this.#parts
+    const { sim, history, attributes } = match
     const { tick } = sim.world
     if (tick > MAX_TICK)
       throw new NetError('TOO_LARGE', `it has run ${tick} ticks, which is the most.`, 'Begin a new world.')
@@ -138,9 +136,7 @@ export class LastingWorld implements RunWorld {
     const about = packHead({ ...headOf(match, rules, options, 'for-upgrade'), secretSeed: 0 })
     const journal = new JournalStream(sim, history).keyframe([['attr', 0, { set: attributes.now }]], 1)
     const level = packedLevelOf(sim.world)?.bytes
-    const notes: SessionNote[] = [['listing', listing ?? null], ...timers.named().map(timerNote)]
-    const session = () => packNotes([...notes, ...effects.pending.map(effectNote)])
-    return () => ({ tick, about, journal, session: session(), ...(level && { level }) })
+    return () => ({ tick, about, journal, session: packNotes(kept.notes('world')), ...(level && { level }) })
   }
 
   #fail(error: unknown): void {

@@ -2,19 +2,20 @@
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { worldKey } from '../../store/account.ts'
 import type { TickHandle } from '../../tick/tick-loop.ts'
-import type { RestoredParts } from '../backup/restore-room.ts'
-import type { SaveLedger, SavesHead } from '../backup/save-notes.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { RoomOptions } from '../room-options.ts'
+import type { Arrival, Note, RoomPart } from '../state/room-part.ts'
 import { nameOf } from './character-data.ts'
 import { Characters } from './characters.ts'
 import { LastingWorld, type WorldParts } from './lasting-world.ts'
 import type { RowLoads } from './row-loads.ts'
 import { type Run, WORLD_ROW } from './run.ts'
-import { Waking } from './waking.ts'
+import { RUN, SAVED_ROWS, type SavesHead } from './run-state.ts'
+import { Waking, type WakingRoom } from './waking.ts'
 
 export interface SavesParts extends WorldParts {
   readonly handle: TickHandle
+  readonly players: readonly ServerPlayer[]
   readonly feed: { readonly count: number } | undefined
   dismiss(player: ServerPlayer, reason: CloseReason): void
 }
@@ -24,7 +25,8 @@ const LOST: CloseReason = {
   message: 'The room can no longer save, so all its players go back to its last save. Join again.',
 }
 
-export class RoomSaves {
+export class RoomSaves implements RoomPart {
+  readonly state = RUN
   readonly run: Run
   readonly characters: Characters | undefined
   readonly #loads: RowLoads
@@ -56,14 +58,13 @@ export class RoomSaves {
   }
 
   /** Returns true when the room can run. */
-  wake(parts: RestoredParts): boolean {
-    if (this.#waking?.look(parts) === false) return false
+  wake(room: WakingRoom): boolean {
+    if (this.#waking?.look(room) === false) return false
     this.#waking = undefined
     this.#world?.markSaved()
     return true
   }
 
-  /** A rest must end by this tick. */
   get dueTick(): number | undefined {
     return this.#world?.dueTick
   }
@@ -76,9 +77,8 @@ export class RoomSaves {
     }
   }
 
-  /** While this is true, the room must not rest. */
-  get isBusy(): boolean {
-    return this.run.isUnsaved || this.run.state === 'lost' || this.#loads.size > 0
+  get busyBecause(): string | undefined {
+    return this.run.isUnsaved || this.run.state === 'lost' || this.#loads.size > 0 ? 'a save is not done' : undefined
   }
 
   /** Call this before the room decides whether it ends. */
@@ -98,10 +98,15 @@ export class RoomSaves {
     options.log({ level: 'error', event: 'run-lost', message, room: options.id })
   }
 
+  note(notes: Note[], which: 'all' | 'changes'): void {
+    this.run.note(notes, which)
+  }
+
   /** Throws if this server cannot read a character of the copy. */
-  restore(players: readonly ServerPlayer[], ledger: SaveLedger): void {
+  adopt({ ledger, match }: Arrival): void {
     const { characters } = this
-    if (this.#parts.match.tick > 0) this.#inheritWorld(ledger)
+    const rows = ledger.of(SAVED_ROWS)
+    if (match.tick > 0) this.#inheritWorld(rows)
     this.run.inherit(ledger, (key, saved) => {
       if (key === this.#world?.key) return WORLD_ROW
       if (characters !== undefined && characters.keyOf(key.split(':').slice(2).join(':')) === key)
@@ -112,10 +117,10 @@ export class RoomSaves {
         'Let the match end.',
       )
     })
-    characters?.restore(players, ledger)
+    characters?.restore(this.#parts.players, rows)
   }
 
-  #inheritWorld({ rows }: SaveLedger): void {
+  #inheritWorld(rows: ReadonlyMap<unknown, unknown>): void {
     this.#waking = undefined
     if (this.#world === undefined || rows.has(this.#world.key)) return
     // The database may have another world with this id.

@@ -5,7 +5,8 @@
  */
 import { NetError } from '@tickmesh/shared'
 import type { Content, Hold, RowChange, Save, Store } from '../../store/store-api.ts'
-import { SaveLedger, type SaveNote } from '../backup/save-notes.ts'
+import type { Note, Rows } from '../state/room-part.ts'
+import { RUN, SAVED_ROWS } from './run-state.ts'
 
 export interface RunHost {
   readonly database: Store
@@ -77,8 +78,8 @@ export class Run {
   readonly #rows = new Map<string, Row>()
   /** Keys of rows whose newest state the standbys lack. */
   readonly #unnoted = new Set<string>()
-  /** The rows at the end of the newest tick. A keyframe has the world of that moment, so it must lack later changes. */
-  readonly #noted = new SaveLedger()
+  /** The notes of run and rows after the newest tick. A keyframe has the world of that moment, so it must lack later changes. */
+  readonly #noted = new Map<string, Note>()
   #isRunNoted = true
   /** True if the last save only frees the rows. */
   #isDropping = false
@@ -255,7 +256,7 @@ export class Run {
 
   /** Another shard continues the room. If no copy knows this run, that shard would wait 15 s for its rows. */
   handOver(): void {
-    if (this.state === 'open' && this.#noted.run === undefined) this.finish('dropping')
+    if (this.state === 'open' && this.#noted.size === 0) this.finish('dropping')
     else this.stop('over')
   }
 
@@ -273,11 +274,13 @@ export class Run {
   }
 
   /** Continues the run of another shard, with a save that writes everything. `contentOf` may throw. */
-  inherit({ run, rows }: SaveLedger, contentOf: (key: string, saved: Content) => Content): void {
+  inherit(ledger: Rows, contentOf: (key: string, saved: Content) => Content): void {
+    const [run] = ledger.rowsOf(RUN)
     if (run === undefined) return
-    for (const [key, { hold, isLeft, ...saved }] of rows)
+    for (const { key, hold, isLeft, ...saved } of ledger.rowsOf(SAVED_ROWS)) {
       this.#rows.set(key, { key, hold, content: contentOf(key, saved), isChanged: true, isLeft, mayBeFree: isLeft })
-    for (const key of rows.keys()) this.#unnoted.add(key)
+      this.#unnoted.add(key)
+    }
     this.opened(run.id)
     this.#known = run.known
     this.state = 'inherited'
@@ -285,25 +288,28 @@ export class Run {
   }
 
   /** Adds notes for the standbys: about all, or about what has changed. Without `notes`, only forgets the changes. */
-  note(notes: { push(note: SaveNote): unknown } | undefined, what: 'all' | 'changes'): void {
-    if (what === 'all') for (const note of this.#noted.notes()) notes?.push(note)
-    if (what === 'all' || this.id === undefined) return
+  note(notes: Note[] | undefined, which: 'all' | 'changes'): void {
+    if (which === 'all') for (const note of this.#noted.values()) notes?.push(note)
+    if (which === 'all' || this.id === undefined) return
     if (this.#isRunNoted && this.#unnoted.size === 0) return
-    if (notes !== undefined)
-      for (const note of this.#changes(this.id)) {
-        notes.push(note)
-        this.#noted.apply(note)
-      }
+    if (notes !== undefined) this.#noteChanges(notes, this.id)
     this.#isRunNoted = true
     this.#unnoted.clear()
   }
 
-  *#changes(id: string): Iterable<SaveNote> {
-    yield ['run', id, this.#known]
+  #noteChanges(notes: Note[], id: string): void {
+    const add = (key: string, note: Note): void => {
+      notes.push(note)
+      this.#noted.set(key, note)
+    }
+    add('', RUN.noteOf({ id, known: this.#known }))
     for (const key of this.#unnoted) {
       const row = this.#rows.get(key)
-      if (row?.content === undefined) yield ['row-off', key]
-      else yield ['row', key, row.hold, row.content.version, row.content.data, row.isLeft]
+      if (row?.content !== undefined) add(key, SAVED_ROWS.noteOf({ ...row, ...row.content }))
+      else {
+        notes.push(SAVED_ROWS.offNoteOf(key))
+        this.#noted.delete(key)
+      }
     }
   }
 }

@@ -4,10 +4,17 @@
  */
 import { NetError } from '@tickmesh/shared'
 import type { Taken } from '../../store/store-api.ts'
-import { type RestoredParts, restoreWorld } from '../backup/restore-room.ts'
+import type { Seats } from '../players/seats.ts'
+import type { RoomOptions } from '../room-options.ts'
+import { continueRoom, type NewRoom } from '../state/continue-room.ts'
 import type { RowLoads } from './row-loads.ts'
 import { type Run, WORLD_ROW } from './run.ts'
 import { readWorld } from './stored-world.ts'
+
+export interface WakingRoom extends NewRoom {
+  readonly seats: Seats
+  readonly options: RoomOptions
+}
 
 type State =
   | { readonly name: 'new' | 'loading' }
@@ -33,7 +40,7 @@ export class Waking {
   }
 
   /** Call this in place of a tick. Returns true when the room can run. */
-  look(parts: RestoredParts): boolean {
+  look(parts: WakingRoom): boolean {
     const { seats, feed, options } = parts
     if (this.#state.name === 'new') this.#load()
     if (this.#state.name === 'loaded' && this.#wake(parts, this.#state.row)) return true
@@ -60,14 +67,14 @@ export class Waking {
     })
   }
 
-  #wake(parts: RestoredParts, { version, data }: Extract<Taken, { kind: 'taken' }>): boolean {
+  #wake(parts: WakingRoom, { version, data }: Extract<Taken, { kind: 'taken' }>): boolean {
     if (data === null) return true
     const { match, hooks, seats, options } = parts
     const { log, id: room, development, clock } = options
     const remedy = `To begin anew, ${development ? RESET_IN_DEVELOPMENT : RESET}.`
     try {
       const replica = readWorld({ game: match.game, rules: hooks.rules }, { version, data })
-      restoreWorld(parts, replica)
+      continueRoom(parts, replica, 'world')
       options.created = replica.head.created
     } catch (error) {
       if (!(error instanceof NetError) || error.code !== 'JOIN_REFUSED') throw error

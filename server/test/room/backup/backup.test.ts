@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { Backup } from '../../../src/room/backup/backup.ts'
 import { RoomReplica } from '../../../src/room/backup/room-replica.ts'
 import type { TickRecord } from '../../../src/room/backup/standby-stream.ts'
+import { TIMERS } from '../../../src/room/rules/tick-timers.ts'
 import { walkers } from '../../test-game.ts'
 import { partsOf } from '../parts-rig.ts'
 
@@ -30,7 +31,7 @@ it('a standby computes the same match from the copy and the ticks that it gets',
   replica.replay(Number.POSITIVE_INFINITY)
   expect([replica.tick, replica.diverged, replica.hash()]).toEqual([30, undefined, expect.any(Number)])
   expect(replica.match.sim.world.ints).toEqual(match.sim.world.ints)
-  expect([...replica.ledger.timers.values()]).toMatchObject([{ name: 'bell', dueTick: 69, data: { loud: true } }])
+  expect(replica.ledger.rowsOf(TIMERS)).toMatchObject([{ name: 'bell', dueTick: 69, data: { loud: true } }])
 })
 
 it('a room without standbys cannot be copied, and says why', () => {

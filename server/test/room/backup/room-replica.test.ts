@@ -1,24 +1,23 @@
 /** Tests a standby's copy of a room. */
+
 import { NetError } from '@tickmesh/shared'
 import { encodeControl } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MAX_HANDOFF_BYTES, packHandoffInputs, unpackHandoffInputs } from '../../../src/room/backup/handoff-inputs.ts'
+import { packHead, type StandbyHead, unpackHead } from '../../../src/room/backup/keyframe-head.ts'
 import { RoomReplica } from '../../../src/room/backup/room-replica.ts'
-import { SessionLedger } from '../../../src/room/backup/session-ledger.ts'
-import {
-  packHead,
-  packNotes,
-  type SessionNote,
-  type StandbyHead,
-  unpackHead,
-  unpackNotes,
-} from '../../../src/room/backup/session-notes.ts'
+import { SESSIONS } from '../../../src/room/players/sessions.ts'
+import { Ledger } from '../../../src/room/state/ledger.ts'
+import { packNotes, unpackNotes } from '../../../src/room/state/pack-notes.ts'
+import type { Note } from '../../../src/room/state/room-part.ts'
+import { ALL_STATES } from '../../../src/room/state/room-states.ts'
 import { makeWalkers } from '../../test-game.ts'
 import { LOST, protectedRoom } from './standby-rig.ts'
 
 const game = makeWalkers()
 const clock = { nowMs: () => 0 }
+const rowsOf = (ledger: Ledger) => ALL_STATES.map((state) => ledger.of(state))
 
 /** Plays a short match that contains everything that standbys must know about the players' sessions. */
 function match() {
@@ -53,10 +52,9 @@ describe('the replica of a room', () => {
     const other = new RoomReplica(game, now, clock)
     expect(replica.hash()).toBe(other.hash())
     expect(replica.hash()).toBe(core.lifecycle.stop().hash)
-    const sorted = (notes: readonly SessionNote[]) => notes.map((note) => JSON.stringify(note)).sort()
-    expect(sorted(replica.ledger.notes())).toEqual(sorted(other.ledger.notes()))
-    expect(replica.ledger.seats.get(1)?.said).toHaveLength(70)
-    expect(replica.ledger.seats.get(2)?.away).toMatchObject({ code: 'CONNECTION_LOST' })
+    expect(rowsOf(replica.ledger)).toEqual(rowsOf(other.ledger))
+    expect(replica.ledger.of(SESSIONS).get(1)?.said).toHaveLength(70)
+    expect(replica.ledger.of(SESSIONS).get(2)?.away).toMatchObject({ code: 'CONNECTION_LOST' })
   })
 
   it('refuses records out of order, and more than 600 ticks or 8 MB that wait to be replayed', () => {
@@ -107,12 +105,12 @@ describe('the replica of a room', () => {
   })
 })
 
-describe('the session ledger', () => {
+describe('the ledger', () => {
   const seat = fc.integer({ min: 1, max: 6 })
   const count = fc.integer({ min: 0, max: 9 })
   const hash = fc.option(fc.uint8Array({ minLength: 32, maxLength: 32 }))
   const id = fc.constantFrom('a', 'b')
-  const note: fc.Arbitrary<SessionNote> = fc.oneof(
+  const note: fc.Arbitrary<Note> = fc.oneof(
     fc.tuple(fc.constant('who' as const), seat, fc.record({ id })),
     fc.tuple(fc.constant('gone' as const), seat),
     fc.tuple(fc.constant('secrets' as const), seat, hash, hash),
@@ -129,26 +127,31 @@ describe('the session ledger', () => {
     fc.tuple(fc.constant('unreserve' as const), seat),
   )
 
-  it('writes notes for a keyframe from which another ledger gets the same state', () => {
+  it('gets the same state from packed notes, also if each comes twice', () => {
     fc.assert(
       fc.property(fc.array(note, { maxLength: 60 }), (notes) => {
-        const ledger = new SessionLedger(6)
+        const [ledger, again] = [new Ledger(), new Ledger()]
         expect(ledger.apply(notes)).toBe(true)
-        const again = new SessionLedger(6)
-        const told = unpackNotes(packNotes(ledger.notes()))
-        expect(told).toBeDefined()
-        expect(again.apply(told ?? [])).toBe(true)
-        // Applying the same notes twice must change nothing.
-        expect(again.apply(told ?? [])).toBe(true)
-        expect(JSON.stringify(again.notes())).toBe(JSON.stringify(ledger.notes()))
+        expect(again.apply(unpackNotes(packNotes(notes.flatMap((one) => [one, one]))) ?? [])).toBe(true)
+        expect(rowsOf(again)).toEqual(rowsOf(ledger))
       }),
     )
   })
 
-  it('refuses seats that the game does not have, and more than 10,000 timers', () => {
-    const ledger = new SessionLedger(4)
-    expect(ledger.apply([['who', 5, { id: 'x' }]])).toBe(false)
-    const timers = Array.from({ length: 10_001 }, (_, n): SessionNote => ['timer', n, 5, 0, 'ring', null])
+  it('skips the notes of a later release', () => {
+    expect(
+      unpackNotes(
+        packNotes([
+          ['weather', 'rain'],
+          ['gone', 1],
+        ]),
+      ),
+    ).toEqual([['gone', 1]])
+  })
+
+  it('refuses more than 10,000 timers', () => {
+    const ledger = new Ledger()
+    const timers = Array.from({ length: 10_001 }, (_, n): Note => ['timer', n, 5, 0, 'ring', null])
     expect(ledger.apply(timers)).toBe(false)
   })
 })

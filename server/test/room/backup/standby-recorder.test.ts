@@ -2,18 +2,13 @@
 import { Replica } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import {
-  packHead,
-  packNotes,
-  type SessionNote,
-  type StandbyHead,
-  unpackHead,
-  unpackNotes,
-} from '../../../src/room/backup/session-notes.ts'
+import { packHead, type StandbyHead, unpackHead } from '../../../src/room/backup/keyframe-head.ts'
+import { packNotes, unpackNotes } from '../../../src/room/state/pack-notes.ts'
+import type { Note } from '../../../src/room/state/room-part.ts'
 import { LOST, protectedRoom } from './standby-rig.ts'
 
-const kinds = (notes: readonly SessionNote[]): string[] => notes.map(([kind]) => kind)
-const of = (notes: readonly SessionNote[], wanted: string): SessionNote[] => notes.filter(([kind]) => kind === wanted)
+const kinds = (notes: readonly Note[]): string[] => notes.map(([kind]) => kind)
+const of = (notes: readonly Note[], wanted: string): Note[] => notes.filter(([kind]) => kind === wanted)
 
 describe('records', () => {
   it('exist for each tick, and a standby computes the same match from them', () => {
@@ -110,7 +105,7 @@ describe('records', () => {
     expect(kinds(standbyStream.notes(from)).sort()).toEqual(['heard', 'listing', 'random', 'said', 'secrets', 'timer'])
     expect(of(standbyStream.notes(from), 'random')[0]).toEqual(['random', ...core.match.random.state()])
     const all = unpackNotes(core.backup.keyframe().session) ?? []
-    expect(kinds(all)).toEqual(['who', 'secrets', 'heard', 'said', 'timer', 'random', 'listing'])
+    expect(kinds(all)).toEqual(['listing', 'random', 'timer', 'who', 'secrets', 'heard', 'said'])
     expect(of(all, 'said')).toEqual(of(standbyStream.notes(from), 'said'))
     const quiet = standbyStream.records.length
     server.run(1000)
@@ -134,7 +129,7 @@ describe('records', () => {
 
 describe('session notes', () => {
   const hash = new Uint8Array(32).fill(7)
-  const notes: SessionNote[] = [
+  const notes: Note[] = [
     ['who', 1, { id: 'a', identity: { name: 'Ada' }, options: { n: [1] }, ticketId: 't' }],
     ['gone', 2],
     ['secrets', 1, null, hash],
@@ -179,7 +174,7 @@ describe('session notes', () => {
     for (const bad of [
       ['who', 0, { id: 'a' }],
       ['secrets', 1, null, new Uint8Array(31)],
-      ['toString', 1],
+      [7, 1],
       ['heard', 1, -1],
     ])
       expect(unpackNotes(packNotes([bad as never]))).toBeUndefined()

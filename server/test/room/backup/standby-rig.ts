@@ -2,9 +2,10 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { HostOptions } from '../../../src/advanced.ts'
 import type { Rules } from '../../../src/index.ts'
-import { type SessionNote, unpackNotes } from '../../../src/room/backup/session-notes.ts'
 import type { StandbyMode, StandbyStream, TickRecord } from '../../../src/room/backup/standby-stream.ts'
 import type { ServerRoom } from '../../../src/room/room.ts'
+import { unpackNotes } from '../../../src/room/state/pack-notes.ts'
+import type { Note } from '../../../src/room/state/room-part.ts'
 import { type RawClient, TestServer } from '../../raw-client.ts'
 import { makeWalkers, type Walkers, walkerRules } from '../../test-game.ts'
 
@@ -22,7 +23,7 @@ export class FakeStream implements StandbyStream {
     this.records.push(record)
   }
 
-  notes(from = 0): SessionNote[] {
+  notes(from = 0): Note[] {
     return this.records.slice(from).flatMap(({ session }) => unpackNotes(session) ?? [])
   }
 }

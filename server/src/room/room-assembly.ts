@@ -1,0 +1,136 @@
+/** Builds the parts of a room in three groups, and gives each part the others that it uses. */
+import type { CloseReason } from '@tickmesh/shared'
+import type { CompiledGame } from '@tickmesh/shared/internal'
+import { makeInterest, staleTicksOf } from '../interest/make-interest.ts'
+import { watchSteps } from '../interest/reads/step-watch.ts'
+import { plainTypeLine } from '../log/failure-line.ts'
+import type { TickHandle } from '../tick/tick-loop.ts'
+import { AttributeBroadcast } from './attributes/attribute-broadcast.ts'
+import { OutputCommit } from './backup/output-commit.ts'
+import { Effects } from './effects/effects.ts'
+import { ArrivedInputs } from './inputs/arrived-inputs.ts'
+import { keptClosing } from './lifecycle/closing.ts'
+import { RoomEnd } from './lifecycle/room-end.ts'
+import { RoomTime } from './lifecycle/room-time.ts'
+import { groupTicksOf, TickGroups } from './lifecycle/tick-groups.ts'
+import { Match } from './match.ts'
+import { KeptLobbyEntry, KeptRandom } from './match-states.ts'
+import { MessageInbox } from './messages/message-inbox.ts'
+import { RoomNews } from './output/room-news.ts'
+import { RoomOutput } from './output/room-output.ts'
+import { Departures } from './players/departures.ts'
+import { KeptPlayers, type PlayersOptions } from './players/kept-players.ts'
+import { KeptReservations } from './players/kept-reservations.ts'
+import type { ServerPlayer } from './players/player.ts'
+import { Seats } from './players/seats.ts'
+import type { RoomOptions } from './room-options.ts'
+import { GameChecks } from './rules/game-checks.ts'
+import { Hooks } from './rules/hooks.ts'
+import { RuleEvents } from './rules/rule-events.ts'
+import type { UntypedRules } from './rules/rules.ts'
+import type { RoomStats } from './rules/rules-api.ts'
+import { RulesRoom } from './rules/rules-room.ts'
+import { TickTimers, type TimersOptions } from './rules/tick-timers.ts'
+import type { Saves } from './saves/saves.ts'
+import { Replication, type SuspectListener } from './snapshots/replication.ts'
+import { SpectatorFeed } from './snapshots/spectator-feed.ts'
+import type { WireTools } from './snapshots/wire-tools.ts'
+import { RoomParts } from './state/room-parts.ts'
+
+export type AssemblyOptions = PlayersOptions & TimersOptions & { readonly saves?: Saves | undefined }
+export type Core = ReturnType<typeof assembleCore>
+export type Traffic = ReturnType<typeof assembleTraffic>
+export type People = ReturnType<typeof assemblePlayers>
+
+/** The match, its time, and what runs the game's server code. `schedule` adds the room to the tick loop. */
+export function assembleCore(
+  game: CompiledGame,
+  rules: UntypedRules,
+  options: AssemblyOptions,
+  schedule: (groupTicks: number) => TickHandle,
+) {
+  const kept = new RoomParts()
+  const players: ServerPlayer[] = []
+  const match = new Match(game, options, rules.interest === undefined ? 0 : staleTicksOf(game, rules.interest))
+  const groupTicks = (rules.groupsTicks ?? options.groupsTicks) === true ? groupTicksOf(game) : 1
+  const time = new RoomTime(schedule(groupTicks), options)
+  const end = new RoomEnd(options)
+  const hooks = new Hooks(rules, new GameChecks(game, rules, options), options)
+  const events = new RuleEvents(match, hooks)
+  const timers = kept.add(new TickTimers(game.tickRate, hooks, time.handle, options))
+  const ranking = options.saves?.ranking
+  const effects = kept.add(new Effects(ranking ? { ...rules.effects, ...ranking.effects } : rules.effects, options))
+  kept.add(new KeptLobbyEntry(match))
+  kept.add(new KeptRandom(match))
+  kept.add(keptClosing(end))
+  return { kept, players, match, groupTicks, time, end, hooks, events, timers, effects }
+}
+
+/** What clients send, and what they get. */
+export function assembleTraffic(core: Core, tools: WireTools, options: RoomOptions) {
+  const { players, match, groupTicks, time, end, hooks } = core
+  const { game, history, sim } = match
+  const { rules } = hooks
+  const { id: room, log, standby, spectators } = options
+  const onPlainType: SuspectListener = (type, { id: player, connection }, wholeRoom) =>
+    log(plainTypeLine(type, wholeRoom, connection.client.hasOtherPage, { room, player }))
+
+  const interest = rules.interest && makeInterest(tools, rules.interest, history, sim, () => hooks.room, options)
+  const stepWatch = watchSteps(sim, interest, () => hooks.room, options)
+  const sources = { history, held: history, events: sim.events, world: sim.world, interest }
+  const replication = new Replication(game, tools, sources, options, onPlainType)
+  const feed = spectators && new SpectatorFeed(game, tools, sim, options, spectators, onPlainType)
+  const changes = new AttributeBroadcast(match, players, (bytes, change) => {
+    hooks.checks.attributesSent(change)
+    feed?.send(bytes, change)
+  })
+
+  const arrived = new ArrivedInputs(2 * game.maxPlayers, options.clock)
+  const inbox = new MessageInbox(match, hooks, time, changes, options)
+  const groups = new TickGroups(groupTicks, time, players, rules.groupsTicks === true ? undefined : inbox)
+  const news = new RoomNews({ match, time, players, changes, feed, groups }, options)
+  const commit = standby && new OutputCommit(standby, players)
+  const output = new RoomOutput({ match, time, players, inbox, news, replication, feed, commit, end }, options)
+  return { interest, stepWatch, replication, feed, changes, arrived, inbox, groups, news, commit, output }
+}
+
+/** Who plays, what is saved for them, and how they are rated. */
+export function assemblePlayers(core: Core, traffic: Traffic, options: AssemblyOptions) {
+  const { kept, players, match, time, end, hooks, timers, effects } = core
+  const { feed, arrived, inbox, news, commit, output } = traffic
+  const { handle } = time
+  const { rules } = hooks
+  /** Removes a player for good, also one whose connection is lost. */
+  const dismiss = (player: ServerPlayer, reason: CloseReason): void => {
+    handle.wake()
+    output.dismiss(player, reason)
+  }
+
+  const saves = options.saves?.forRoom({ match, rules, kept, effects, players, feed, handle, end, options, dismiss })
+  const ranked = options.saves?.ranking?.forRoom(options, { match, players, hooks, timers, effects, end, dismiss })
+  const characters = saves?.characters
+  const seats = new Seats(players, { match, time, hooks, arrived, inbox, news, commit, ranked, characters }, options)
+  const departures = kept.add(new Departures(match.game.id, players, output, options))
+  kept.add(departures.due)
+  kept.add(saves)
+  kept.add(seats.teams)
+  kept.add(new KeptPlayers({ match, time, hooks, seats }, options))
+  kept.add(new KeptReservations(seats.free.reservations, time))
+  return { saves, seats, departures }
+}
+
+/** The `room` object of the game's server code, which reaches all that rules can change. */
+export function rulesRoomOf(
+  core: Core,
+  traffic: Traffic,
+  people: People,
+  options: AssemblyOptions,
+  stats: () => RoomStats,
+) {
+  const { match, time, end, hooks, events, timers, effects } = core
+  const { interest, feed, changes, output } = traffic
+  const { saves, seats, departures } = people
+  const reached = { match, hooks, seats, departures, events, timers, effects, saves, output, changes, feed, end, stats }
+  const { onlookers } = interest ?? {}
+  return new RulesRoom({ handle: time.handle, boards: options.saves?.boards, onlookers, ...reached }, options)
+}

@@ -1,0 +1,63 @@
+/** The parts of one room that own a state. Copies, saves and rests ask them all through this, and name none. */
+import type { Arrival, Note, RoomPart } from './room-part.ts'
+import { ALL_STATES } from './room-states.ts'
+
+export class RoomParts {
+  /** In the order of `ROOM_STATES`. */
+  readonly #parts: RoomPart[] = []
+
+  /** Returns the part. Undefined stands for one that this room does not need. */
+  add<Part extends RoomPart | undefined>(part: Part): Part {
+    if (part === undefined) return part
+    if (!ALL_STATES.includes(part.state)) throw new Error("A part's state is missing in ROOM_STATES. Add it there.")
+    this.#parts.push(part)
+    this.#parts.sort((a, b) => ALL_STATES.indexOf(a.state) - ALL_STATES.indexOf(b.state))
+    return part
+  }
+
+  /** Adds notes about what has changed since the last call. */
+  noteChanges(notes: Note[]): void {
+    for (let i = 0; i < this.#parts.length; i++) this.#parts[i]?.note(notes, 'changes')
+  }
+
+  /** Describes all that lasts as long as `lasts` says, or longer. */
+  notes(lasts: 'world' | 'session'): Note[] {
+    const notes: Note[] = []
+    for (const part of this.#lasting(lasts)) part.note(notes, 'all')
+    return notes
+  }
+
+  adopt(arrival: Arrival, lasts: 'world' | 'session'): void {
+    for (const part of this.#lasting(lasts)) if (arrival.match.tick > 0 || part.state.isEarly) part.adopt(arrival)
+  }
+
+  #lasting(lasts: 'world' | 'session'): RoomPart[] {
+    return this.#parts.filter(({ state }) => lasts === 'session' || state.lasts === 'world')
+  }
+
+  /** Grows when a state changes that lasts with the world. */
+  get worldRevision(): number {
+    let sum = 0
+    for (let i = 0; i < this.#parts.length; i++) {
+      const part = this.#parts[i]
+      if (part?.state.lasts === 'world') sum += part.revision ?? 0
+    }
+    return sum
+  }
+
+  /** Why the room must not rest now; '' if it may. */
+  get busyBecause(): string {
+    for (let i = 0; i < this.#parts.length; i++) {
+      const why = this.#parts[i]?.busyBecause
+      if (why !== undefined) return why
+    }
+    return ''
+  }
+
+  /** Returns `tick`, or the earlier one by which a rest must end. */
+  dueBy(tick: number): number {
+    let due = tick
+    for (let i = 0; i < this.#parts.length; i++) due = Math.min(due, this.#parts[i]?.dueTick ?? due)
+    return due
+  }
+}
