@@ -38,6 +38,7 @@ test.each(projects)('$name plays in its page', async ({ name, players }) => {
   onTestFinished(() => page.close())
   const errors: string[] = []
   page.on('pageerror', ({ message }) => errors.push(message))
+  page.on('console', (message) => message.type() === 'error' && errors.push(message.text()))
   await page.goto(`${server.resolvedUrls?.local[0]}${name}/stage.html`)
   const [first] = await framesOf(page, players)
   if (first === undefined) throw new Error('the page has no player.')

@@ -1,8 +1,7 @@
 /** Plays a project of the guide in the page: one server, several players side by side, and a network to worsen. */
 import type { Bots, Game, Rules, Shape } from 'tickmesh'
-import type { JoinOptions, Room, SpectateOptions } from 'tickmesh/client'
-import { localServer } from 'tickmesh/local'
 import { type BadNetwork, badNetwork } from 'tickmesh/netgraph'
+import { pageServer } from '../../../tickmesh/src/local/page-server.ts'
 
 /** What `src/server.ts` or `src/game.ts` of the project exports. */
 export interface GameCode {
@@ -12,10 +11,7 @@ export interface GameCode {
 }
 
 /** What the pages of the players use instead of a connection. They are frames of the stage. */
-export interface Stage {
-  join(options?: JoinOptions<Shape>): Promise<Room<Shape>>
-  spectate(options?: SpectateOptions<Shape>): Promise<Room<Shape>>
-}
+export type Stage = Pick<ReturnType<typeof pageServer>, 'prepare' | 'connect'> & Pick<BadNetwork, 'wrapLink'>
 
 declare global {
   interface Window {
@@ -48,13 +44,8 @@ export function openStage(code: GameCode, players: number): void {
 
 /** Returns a function that ends the match. */
 function play({ game, rules, bots }: GameCode, players: number, row: HTMLElement, network: BadNetwork): () => void {
-  const server = localServer(game, rules, { bots })
-  window.tickmeshStage = {
-    // A frame's objects have prototypes of their own, so they would not count as plain data here.
-    join: ({ options, ...others } = {}) =>
-      server.join({ ...others, options: structuredClone(options ?? {}), wrapLink: network.wrapLink }),
-    spectate: (options) => server.spectate(options),
-  }
+  const server = pageServer(game, rules, { bots })
+  window.tickmeshStage = { prepare: server.prepare, connect: server.connect, wrapLink: network.wrapLink }
   for (let player = 1; player <= players; player++) {
     const frame = document.createElement('iframe')
     frame.src = 'player.html'

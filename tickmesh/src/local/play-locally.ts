@@ -1,7 +1,8 @@
 import type { JoinOptions, Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server/host'
 import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
-import { type LocalServerOptions, localServer } from './local-server.ts'
+import { localServer } from './local-server.ts'
+import type { LocalServerOptions } from './page-server.ts'
 
 /** The options of `join`, and those of the server in the page. */
 export interface PlayLocallyOptions<S extends Shape>
