@@ -4,7 +4,8 @@
  * - The target becomes a standby, and gets a live copy of the room.
  * - The room's coordinator reserves an epoch (owner number) for the target.
  * - Players connect to the target in advance.
- * - The owner waits for `async` functions of the rules. It stops the room after some tick, and asks the target to continue it. This is the handoff message.
+ * - The owner waits for `async` functions of the rules. It stops the room after some tick, and asks the target to continue
+ *   it. This is the handoff message.
  * - The target continues with the next tick, and reports that; or it refuses.
  *
  * After the handoff message, the old owner may continue the room only if the target has refused or cancelled, and only

@@ -16,6 +16,8 @@ import {
   readInputHead,
   type Simulation,
 } from '@tickmesh/shared/internal'
+import { callGuarded } from '../../log/call-guarded.ts'
+import { failureLine } from '../../log/failure-line.ts'
 import { rosterOf } from '../attributes/attribute-broadcast.ts'
 import { welcomeOf } from '../output/welcome.ts'
 import { ServerPlayer } from '../players/player.ts'
@@ -301,9 +303,19 @@ export class SpectatorFeed {
     finale.cancel = timer.wakeAt(dueMs, () => {
       finale.cancel = undefined
       this.shownTick = tick
-      this.show(tick, dueMs, 0)
+      callGuarded(
+        () => this.show(tick, dueMs, 0),
+        (error) => this.fail(error),
+      )
       this.planNext()
     })
+  }
+
+  /** The encoder runs the game's `motion`, and no tick loop catches what that throws here. */
+  private fail(error: unknown): void {
+    const { id, log } = this.options
+    log(failureLine('room-failed', 'spectators cannot see the rest of this match. The cause', error, { room: id }))
+    this.close({ code: 'INTERNAL', message: 'The game has an error. Join again.' })
   }
 
   private show(tick: number, dueMs: number, overload: number): void {

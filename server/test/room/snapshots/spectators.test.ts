@@ -283,6 +283,35 @@ describe('a spectator that', () => {
     expect([player.closed, other.closed]).toEqual([undefined, undefined])
   })
 
+  it('comes back with wrong numbers still gets frames, and harms no match', () => {
+    const server = served({})
+    const player = server.join()
+    const seed = player.welcome?.seed
+    play(server, [player], [], 200)
+    const most = Number.MAX_SAFE_INTEGER
+    const watchers = [-most, -1, 3, most].flatMap((n) =>
+      [0, most].map((heard) => {
+        const watcher = server.connect()
+        watcher.hello({ room: 'main', spectate: 100, watched: [seed, 0, n, n], heard })
+        return watcher
+      }),
+    )
+    play(server, [player], [], 20)
+    for (const { heads, closed } of [player, ...watchers]) expect([heads.length > 0, closed]).toEqual([true, undefined])
+  })
+
+  it('watches the end of a match is sent away if encoding fails, and the server goes on', () => {
+    const server = served({})
+    const player = server.join()
+    const watcher = watch(server, 500)
+    play(server, [player], [watcher], 60)
+    const { feed } = server.host.runner.roomNamed('main') ?? {}
+    server.host.runner.closeRoom('main', { code: 'ROOM_CLOSED', message: '' })
+    Object.assign(feed?.replication ?? {}, { send: () => JSON.parse('{') })
+    server.run(100)
+    expect(watcher.closed?.code).toBe('INTERNAL')
+  })
+
   it('acknowledges nothing gets few frames and is dropped in the end, while players notice nothing', () => {
     const server = served({})
     const player = server.join()
