@@ -180,8 +180,6 @@ export interface CompiledGame {
     | undefined
   /** Undefined unless each room has a level, such as a map. It has nothing to do with `levels`, which are inputs. */
   readonly level?: LevelDeclaration | undefined
-  /** Only to replay old recordings: `{ ...rock }` and `{ ...input }` have no fields, as when they were made. */
-  readonly spreadsNoFields?: true
   /** Undefined if no entity has a body. */
   readonly physics?: CompiledPhysics | undefined
   /** Undefined if the world has no lists, records, texts or grids. */

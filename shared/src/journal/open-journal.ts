@@ -9,6 +9,7 @@ import { decodeControl } from '../wire/messages/control-codec.ts'
 import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-scan.ts'
 import { isObject } from '../wire/messages/plain-data.ts'
 import { maxSnapshots } from '../world/history.ts'
+import { gamesThatShowNoFields } from '../world/own-properties.ts'
 import { crc32 } from './crc32.ts'
 import {
   JOURNAL_MAGIC,
@@ -173,7 +174,10 @@ export function recordAt({ bytes }: { readonly bytes: Uint8Array }, { kind, offs
  * no fields, and steps may have computed with such a copy. Restart files, which have an `epoch`, still have format 2.
  */
 export function gameAsRecorded({ game, bytes, head }: Journal): CompiledGame {
-  return versionOf(bytes) === JOURNAL_VERSION || 'epoch' in head ? game : { ...game, spreadsNoFields: true }
+  if (versionOf(bytes) > VERSION_WITHOUT_RESTS || 'epoch' in head) return game
+  const old = { ...game }
+  gamesThatShowNoFields.add(old)
+  return old
 }
 
 function versionOf(bytes: Uint8Array): number {

@@ -184,7 +184,7 @@ class FlagSet {
   declare readonly _source: FieldSource
   constructor(source: FieldSource) {
     addHidden(this, { _source: source })
-    if (!source.view.world.game.spreadsNoFields) showFields(this)
+    showFields(this, source.view.world.game)
   }
 }
 

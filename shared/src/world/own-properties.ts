@@ -5,13 +5,17 @@ export function addHidden(object: object, values: Readonly<Record<string, unknow
   for (const name in values) Object.defineProperty(object, name, { value: values[name], writable: true })
 }
 
+/** For replays of old recordings: in these games, `{ ...rock }` and `{ ...input }` have no fields. */
+export const gamesThatShowNoFields = new WeakSet<object>()
+
 const shownOf = new WeakMap<object, [string, PropertyDescriptor][]>()
 
 /**
  * Gives an object the enumerable getters and setters of its prototype as its own. All objects of a class get the same
  * functions, so they keep one shape, and V8 inlines the functions as it does those of a prototype.
  */
-export function showFields(object: object): void {
+export function showFields(object: object, game: object): void {
+  if (gamesThatShowNoFields.has(game)) return
   const prototype: object = Object.getPrototypeOf(object)
   let shown = shownOf.get(prototype)
   if (shown === undefined) {
