@@ -21,7 +21,7 @@ import { type TestFile, testFilesIn } from './scripts/test-files.ts'
  */
 const WAITING = /\/(doctor|drain|draining-match|etcd|outlive|postgres|prometheus|proxies|rolling-restart|serf)\.sockets/
 /** Long tests that only compute or build, and have no cluster in real time. They run beside those in virtual time. */
-const COMPUTING = /\/(missing-rapier\.sockets|same-bits\.browser|simulate\.sockets)\./
+const COMPUTING = /\/(missing-rapier\.sockets|readme\.sockets|same-bits\.browser|simulate\.sockets)\./
 
 const cores = availableParallelism()
 const CORES_PER_CLUSTER = 2

@@ -28,6 +28,10 @@ jobs:
           # The oldest supported version, and the only one on which the tests of uWebSockets.js run.
           node-version: 20
           cache: npm
+          # A test runs `npm run docs`, which has packages of its own.
+          cache-dependency-path: |
+            package-lock.json
+            docs/package-lock.json
       - name: Install the npm that package.json names
         run: npm install --global "$(node --print 'require("./package.json").packageManager')"
       - run: .ci/run

@@ -2,40 +2,29 @@
  * Carries out the Dockerfile of docs/guide/deploying.md for a new game, and starts it with the variables of the
  * Compose files: alone, and on three machines as in docs/operations/cluster.md. Docker is not needed.
  */
-import { type ChildProcess, execFile } from 'node:child_process'
-import { mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import type { ChildProcess } from 'node:child_process'
+import { mkdir, mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { promisify } from 'node:util'
 import type { Browser } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { type CarriedOutImage, carryOut } from '../../../scripts/carried-out-dockerfile.ts'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { freeRow } from '../shards/cluster-command.ts'
+import { repository, run } from './commands.ts'
+import { PackedPackage } from './packed-package.ts'
 
-const repository = fileURLToPath(new URL('../../..', import.meta.url))
 const SLOW = 900_000
 const PAGES = ['docs/guide/deploying.md', 'docs/operations/cluster.md']
 const MACHINES = ['a', 'b', 'c']
 
+let packed: PackedPackage
 let folder: string
 let guide: string
 let image: CarriedOutImage
 let browser: Browser
 const servers: ChildProcess[] = []
 let printed = ''
-
-/** npm reads settings of the npm that runs the tests from variables, such as the folder of the project. */
-const environment = Object.fromEntries(
-  Object.entries(process.env).filter(([name]) => !/^(npm_|NODE_ENV$|NODE_OPTIONS$|VITE|VITEST|TICKMESH_)/i.test(name)),
-)
-
-async function run(cwd: string, program: string, ...args: readonly string[]): Promise<string> {
-  const { stdout } = await promisify(execFile)(program, args, { cwd, env: environment, maxBuffer: 64_000_000 })
-  return stdout
-}
 
 /** Returns the block of the guide that has this file. */
 function fileOfGuide(name: string): string {
@@ -74,14 +63,12 @@ async function expectToPlay(port: number): Promise<void> {
 }
 
 beforeAll(async () => {
-  folder = await realpath(await mkdtemp(join(tmpdir(), 'deploying-')))
+  packed = await PackedPackage.install('deploying-')
+  folder = packed.folder
   guide = (await Promise.all(PAGES.map((page) => readFile(join(repository, page), 'utf8')))).join('\n')
-  const packed = await run(repository, 'npm', 'pack', '--json', '--pack-destination', folder)
-  await writeFile(join(folder, 'package.json'), '{ "private": true }')
-  await run(folder, 'npm', 'install', join(folder, /"filename": "([^"]+)"/.exec(packed)?.[1] ?? ''))
-  await run(folder, 'npx', 'tickmesh', 'new', 'boats', '--starter', 'dots')
+  await run(folder, ['npx', 'tickmesh', 'new', 'boats', '--starter', 'dots'])
   const game = join(folder, 'boats')
-  await run(game, 'npm', 'install', '--package-lock-only')
+  await run(game, ['npm', 'install', '--package-lock-only'])
   for (const name of ['Dockerfile', '.dockerignore']) await writeFile(join(game, name), fileOfGuide(name))
   const stages = join(folder, 'stages')
   await mkdir(stages)
@@ -95,7 +82,7 @@ afterEach(() => {
 
 afterAll(async () => {
   await browser?.close()
-  await rm(folder, { recursive: true, force: true })
+  await packed?.remove()
 }, SLOW)
 
 it('a game in a container plays, as the guide says', async () => {

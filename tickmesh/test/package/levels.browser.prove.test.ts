@@ -7,7 +7,8 @@ import { SeededRandom } from 'tickmesh'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { freePort } from '../../../scripts/free-ports.ts'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
-import { PackedPackage, run } from './packed-package.ts'
+import { run } from './commands.ts'
+import { PackedPackage } from './packed-package.ts'
 
 const SLOW = 600_000
 const SIDE = 1_000
@@ -106,7 +107,7 @@ beforeAll(async () => {
   browser = await launchChromium()
 }, SLOW)
 
-afterEach(() => packed.stopServers())
+afterEach(() => packed.stop())
 
 afterAll(async () => {
   await browser?.close()

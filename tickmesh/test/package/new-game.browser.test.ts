@@ -1,9 +1,10 @@
 // @module-tag long
 /**
- * What a new user does: installs the packed package outside of this repository, creates a game from each starter, tests
- * it, and plays it on two pages.
+ * What a new user does: runs the README's commands for a new game, outside of this repository, with each starter. A command
+ * without a row in `checks` must end by itself, without an error.
  */
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Browser, Frame, Page } from 'playwright-core'
 import type { ReadonlyGrid } from 'tickmesh'
@@ -12,22 +13,23 @@ import { keepScreenshot } from '../../../examples/arena/test/browser.ts'
 import { freePort } from '../../../scripts/free-ports.ts'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { PORTAL_HOSTS, Portal } from '../../../scripts/portal.ts'
+import { readmeCommands, withArguments } from '../../../scripts/readme-commands.ts'
 import { rounds } from '../../../scripts/rounds.ts'
-import { PackedPackage, repository, run } from './packed-package.ts'
+import { repository, run, Servers } from './commands.ts'
 
 const STARTERS = ['dots', 'crates', 'football', 'land', 'party', 'quest', 'racers']
 const ENTRIES = ['', '/client', '/server', '/netgraph', '/testing', '/local', '/controls', '/vite']
 const SLOW = 600_000
 
-let packed: PackedPackage
+const servers = new Servers()
 let folder: string
 let browser: Browser
 let portal: Portal
 
-/** Starts an npm script that serves the game, and resolves to its address. */
-async function serve(game: string, script: string): Promise<string> {
+/** Starts a command that serves the game, and resolves to its address. */
+async function serve(game: string, command: string): Promise<string> {
   const port = await freePort()
-  return packed.serve(game, port, ['npm', 'run', script, '--', '--port', String(port)])
+  return servers.serve(game, port, withArguments(command, '--port', String(port)))
 }
 
 interface Opened {
@@ -105,48 +107,40 @@ function compareParts(first: Record<string, string>, second: Record<string, stri
 const hasRoom = (page: Page) => page.evaluate(() => (globalThis as { tickmesh?: { rooms: [] } }).tickmesh?.rooms.length)
 
 beforeAll(async () => {
-  packed = await PackedPackage.install('new games ')
-  folder = packed.folder
+  folder = await realpath(await mkdtemp(join(tmpdir(), 'new games ')))
   portal = await Portal.start()
   browser = await launchChromium(PORTAL_HOSTS, '--enable-unsafe-swiftshader', '--use-angle=swiftshader')
 }, SLOW)
 
 afterEach(async () => {
   for (const context of browser.contexts()) await context.close()
-  packed.stopServers()
+  servers.stop()
 })
 
 afterAll(async () => {
   await browser?.close()
   portal?.close()
-  await packed?.remove()
+  await rm(folder, { recursive: true, force: true })
 }, SLOW)
 
 describe.each(STARTERS.slice(0, rounds(1, STARTERS.length)))('a new game from the starter %s', (starter) => {
   /** The party has many rooms. The address names one, as in an invitation. */
   const room = starter === 'party' ? '/#kitten' : ''
-  let game: string
+  const gameFolder = () => join(folder, starter)
 
-  it(
-    'is created, installed, checked, tested and built',
-    async () => {
-      game = join(folder, starter)
+  const checks: Readonly<Record<string, (command: string, game: string) => Promise<unknown>>> = {
+    async 'npm run new -- ../my-game'(command, game) {
       await rm(game, { recursive: true, force: true })
-      await run(folder, ['npx', 'tickmesh', 'new', starter, '--starter', starter])
-      await run(game, ['npm', 'install'])
-      await run(game, ['npx', 'tsc', '--noEmit', '-p', '.'])
-      const { problems } = JSON.parse(await run(game, ['npx', 'tickmesh', 'check', '--json']))
-      expect(problems.filter(({ level }: { level: string }) => level !== 'note')).toEqual([])
-      await run(game, ['npm', 'test'])
-      await run(game, ['npm', 'run', 'build'])
+      const words = withArguments(command, '--starter', starter)
+      await run(
+        repository,
+        words.map((word) => (word === '../my-game' ? game : word)),
+      )
     },
-    SLOW,
-  )
-
-  it(
-    'plays on two pages, which have the same match',
-    async () => {
-      const url = await serve(game, 'dev')
+    'cd ../my-game': async (_command, game) =>
+      expect(await readFile(join(game, 'package.json'), 'utf8')).toContain('tickmesh'),
+    async 'npm run dev'(command, game) {
+      const url = await serve(game, command)
       const problems: string[] = []
       const opened = [await open(url + room, problems), await open(url + room, problems)]
       const pages = opened.map(({ page }) => page)
@@ -168,28 +162,41 @@ describe.each(STARTERS.slice(0, rounds(1, STARTERS.length)))('a new game from th
       for (const [index, page] of pages.entries()) await keepScreenshot(page, `starter-${starter}-${index + 1}`)
       expect(problems).toEqual([])
     },
-    SLOW,
-  )
-
-  it(
-    'is served for production',
-    async () => {
-      const url = await serve(game, 'start')
+    async 'npm run bench'(command, game) {
+      const printed = await run(game, withArguments(command, '--only', 'websocket 50 5 0', '--seconds', '2', '--json'))
+      expect(printed).toContain('"kind":"game"')
+    },
+    async 'npm start -- --shards auto'(command, game) {
+      const url = await serve(game, command)
       const problems: string[] = []
       const { page, sockets } = await open(url + room, problems)
       await expect.poll(() => sockets, { timeout: 60_000 }).toContain(`${url.replace('http', 'ws')}/tickmesh`)
       await keepScreenshot(page, `starter-${starter}-production`)
       expect(problems).toEqual([])
     },
-    SLOW,
-  )
+  }
+
+  it.for(readmeCommands().ofNewGame)('works with %s', { timeout: SLOW }, async (command) => {
+    await (checks[command]?.(command, gameFolder()) ?? run(gameFolder(), withArguments(command)))
+  })
+
+  it('passes its checks and tests, and can create further games', { timeout: SLOW }, async () => {
+    const game = gameFolder()
+    await run(game, ['npx', 'tsc', '--noEmit', '-p', '.'])
+    const { problems } = JSON.parse(await run(game, ['npx', 'tickmesh', 'check', '--json']))
+    expect(problems.filter(({ level }: { level: string }) => level !== 'note')).toEqual([])
+    await run(game, ['npm', 'test'])
+    const further = await mkdtemp(join(folder, 'further-'))
+    await run(game, ['npx', 'tickmesh', 'new', join(further, 'game'), '--starter', starter])
+  })
 
   it(
     'plays on a portal, in an iframe without storage',
     async () => {
+      const game = gameFolder()
       const port = await freePort()
       await run(game, ['npm', 'run', 'build'], { VITE_SERVER_URL: `ws://game.test:${port}` })
-      const url = await packed.serve(game, port, ['npm', 'start', '--', '--port', String(port), '--origins', '*'])
+      const url = await servers.serve(game, port, ['npm', 'start', '--', '--port', String(port), '--origins', '*'])
       const problems: string[] = []
       const players = async () =>
         /^tickmesh_players(?:\{.*\})? (\d+)/m.exec(await (await fetch(`${url}/metrics`)).text())?.[1]
@@ -209,19 +216,21 @@ describe.each(STARTERS.slice(0, rounds(1, STARTERS.length)))('a new game from th
   )
 })
 
-it(
-  'a git URL gives the same package as the tarball',
-  async () => {
-    const project = join(folder, 'from git')
-    await rm(project, { recursive: true, force: true })
-    await mkdir(project)
-    await writeFile(join(project, 'package.json'), '{ "private": true, "type": "module" }')
-    await run(project, ['npm', 'install', `git+file://${repository}`])
-    const program = ENTRIES.filter((entry) => entry !== '/vite').map((entry) => `import 'tickmesh${entry}'`)
-    await writeFile(join(project, 'all.js'), program.join('\n'))
-    await run(project, ['node', 'all.js'])
-    const files = async (of: string) => readFile(join(of, 'node_modules/tickmesh/lib/tickmesh/dist/index.js'), 'utf8')
-    expect(await files(project)).toBe(await files(folder))
-  },
-  SLOW,
-)
+// This installs all packages of the repository once more, so only `npm run prove` runs it.
+if (rounds(0, 1) > 0)
+  it(
+    'a git URL gives the same package as the tarball',
+    async () => {
+      const project = join(folder, 'from git')
+      await rm(project, { recursive: true, force: true })
+      await mkdir(project)
+      await writeFile(join(project, 'package.json'), '{ "private": true, "type": "module" }')
+      await run(project, ['npm', 'install', `git+file://${repository}`])
+      const program = ENTRIES.filter((entry) => entry !== '/vite').map((entry) => `import 'tickmesh${entry}'`)
+      await writeFile(join(project, 'all.js'), program.join('\n'))
+      await run(project, ['node', 'all.js'])
+      const files = async (of: string) => readFile(join(of, 'node_modules/tickmesh/lib/tickmesh/dist/index.js'), 'utf8')
+      expect(await files(project)).toBe(await files(join(folder, 'dots')))
+    },
+    SLOW,
+  )

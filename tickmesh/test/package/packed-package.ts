@@ -1,48 +1,16 @@
-/** The package as authors get it, and their commands, in a temporary folder outside of this repository. */
-import { type ChildProcess, execFile, spawn } from 'node:child_process'
+/** The package as authors get it, in a temporary folder outside of this repository. */
 import { mkdtemp, realpath, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { promisify } from 'node:util'
-import { expect } from 'vitest'
+import { repository, run, Servers } from './commands.ts'
 
-export const repository = fileURLToPath(new URL('../../..', import.meta.url))
-
-type Variables = Readonly<Record<string, string>>
-
-/** npm reads settings of the npm that runs the tests from variables, such as the folder of the project. */
-const environment = {
-  ...Object.fromEntries(
-    Object.entries(process.env).filter(
-      ([name]) => !/^(npm_|NODE_ENV$|NODE_OPTIONS$|VITE|VITEST|TICKMESH_)/i.test(name),
-    ),
-  ),
-  NEXT_TELEMETRY_DISABLED: '1',
-}
-
-/** Runs a command, and returns all that it has printed. If it fails, the error has that text. */
-export async function run(
-  cwd: string,
-  [program = '', ...args]: readonly string[],
-  variables: Variables = {},
-): Promise<string> {
-  const options = { cwd, env: { ...environment, ...variables }, maxBuffer: 64_000_000 }
-  const { stdout, stderr } = await promisify(execFile)(program, args, options).catch(
-    (error: { stdout: string; stderr: string; message: string }) => {
-      throw new Error(`${error.message}\n${error.stdout}\n${error.stderr}`)
-    },
-  )
-  return stdout + stderr
-}
-
-export class PackedPackage {
+export class PackedPackage extends Servers {
   /** A project that has the package, so `npx tickmesh new` works there. */
   readonly folder: string
   readonly tarball: string
-  readonly #servers: ChildProcess[] = []
 
   private constructor(folder: string, tarball: string) {
+    super()
     this.folder = folder
     this.tarball = tarball
   }
@@ -57,27 +25,8 @@ export class PackedPackage {
     return new PackedPackage(folder, tarball)
   }
 
-  /** Starts a command that serves at this port, and resolves to its address when it answers. */
-  async serve(cwd: string, port: number, [program = '', ...args]: readonly string[]): Promise<string> {
-    const child = spawn(program, args, { cwd, env: environment, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
-    this.#servers.push(child)
-    let output = ''
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (output += data))
-    const url = `http://localhost:${port}`
-    const answers = async () => (child.exitCode === null && (await fetch(url).catch(() => undefined))?.ok) || output
-    await expect.poll(answers, { timeout: 60_000 }).toBe(true)
-    return url
-  }
-
-  /** Ends all that `serve` has started, with their child processes. */
-  stopServers(): void {
-    for (const { pid, exitCode } of this.#servers.splice(0)) {
-      if (pid !== undefined && exitCode === null) process.kill(-pid, 'SIGKILL')
-    }
-  }
-
   async remove(): Promise<void> {
-    this.stopServers()
+    this.stop()
     await rm(this.folder, { recursive: true, force: true })
   }
 }

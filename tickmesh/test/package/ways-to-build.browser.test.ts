@@ -12,7 +12,8 @@ import { freePort } from '../../../scripts/free-ports.ts'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { PORTAL_HOSTS, Portal } from '../../../scripts/portal.ts'
 import { rounds } from '../../../scripts/rounds.ts'
-import { PackedPackage, run } from './packed-package.ts'
+import { run } from './commands.ts'
+import { PackedPackage } from './packed-package.ts'
 
 const SLOW = 600_000
 const VITE = 'vite@8.3.8'
@@ -165,7 +166,7 @@ beforeAll(async () => {
 
 afterEach(async () => {
   for (const context of browser.contexts()) await context.close()
-  packed.stopServers()
+  packed.stop()
   await rm(join(game, '..'), { recursive: true, force: true })
 }, SLOW)
 

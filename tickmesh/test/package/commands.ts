@@ -1,0 +1,57 @@
+/** Runs commands as a user does in a terminal. */
+import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
+import { expect } from 'vitest'
+
+export const repository = fileURLToPath(new URL('../../..', import.meta.url))
+
+type Variables = Readonly<Record<string, string>>
+
+/** npm reads settings of the npm that runs the tests from variables, such as the folder of the project. */
+const environment = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(
+      ([name]) => !/^(npm_|NODE_ENV$|NODE_OPTIONS$|VITE|VITEST|TICKMESH_)/i.test(name),
+    ),
+  ),
+  NEXT_TELEMETRY_DISABLED: '1',
+}
+
+/** Runs a command, and returns all that it has printed. If it fails, the error has that text. */
+export async function run(
+  cwd: string,
+  [program = '', ...args]: readonly string[],
+  variables: Variables = {},
+): Promise<string> {
+  const options = { cwd, env: { ...environment, ...variables }, maxBuffer: 64_000_000 }
+  const { stdout, stderr } = await promisify(execFile)(program, args, options).catch(
+    (error: { stdout: string; stderr: string; message: string }) => {
+      throw new Error(`${error.message}\n${error.stdout}\n${error.stderr}`)
+    },
+  )
+  return stdout + stderr
+}
+
+export class Servers {
+  readonly #servers: ChildProcess[] = []
+
+  /** Starts a command that serves at this port, and resolves to its address when it answers. */
+  async serve(cwd: string, port: number, [program = '', ...args]: readonly string[]): Promise<string> {
+    const child = spawn(program, args, { cwd, env: environment, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
+    this.#servers.push(child)
+    let output = ''
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (output += data))
+    const url = `http://localhost:${port}`
+    const answers = async () => (child.exitCode === null && (await fetch(url).catch(() => undefined))?.ok) || output
+    await expect.poll(answers, { timeout: 60_000 }).toBe(true)
+    return url
+  }
+
+  /** Ends all that `serve` has started, with their child processes. */
+  stop(): void {
+    for (const { pid, exitCode } of this.#servers.splice(0)) {
+      if (pid !== undefined && exitCode === null) process.kill(-pid, 'SIGKILL')
+    }
+  }
+}
