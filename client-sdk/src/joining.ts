@@ -96,6 +96,7 @@ export function helloOf<S extends Shape>(
     game: id,
     schema: schemaHash >>> 0,
     holdsInputs: true,
+    countsOn: true,
     countsWarnings: true,
     takesPriors: true,
     takesPieces: true,

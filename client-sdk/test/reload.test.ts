@@ -201,6 +201,7 @@ describe('the hello of a client', () => {
     expect(lab.server.hellos[0]).not.toHaveProperty('room')
     expect(Object.keys(lab.server.hellos[1] ?? {}).sort()).toEqual(
       [
+        'countsOn',
         'countsWarnings',
         'create',
         'followsQueries',

@@ -281,6 +281,7 @@ export class Admission {
     const hasOtherPage = script !== undefined && this.options.handleRequest?.hasFile?.(script) === false
     return {
       holdsInputs: holdsInputs === true,
+      countsOn: hello.countsOn === true,
       countsWarnings: countsWarnings === true,
       hasOtherPage,
       takesPriors: takesPriors === true,

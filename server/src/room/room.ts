@@ -35,6 +35,7 @@ import {
 import type { RoomOptions } from './room-options.ts'
 import { statsOf } from './room-stats.ts'
 import type { Hooks } from './rules/hooks.ts'
+import { ReferredIds } from './rules/referred-ids.ts'
 import { levelOf } from './rules/room-level.ts'
 import type { UntypedRules } from './rules/rules.ts'
 import type { Room, RoomStats } from './rules/rules-api.ts'
@@ -109,6 +110,7 @@ export class ServerRoom implements TickedRoom {
     this.feed = feed
     hooks.room = rulesRoomOf(this.core, this.traffic, this.people, options, () => this.stats)
     this.forRules = hooks.room as Room
+    match.sim.context.referred = new ReferredIds(match, seats.players, kept)
   }
 
   /** Called by the tick loop when a tick is due. `lateMs` is how long ago that was. */

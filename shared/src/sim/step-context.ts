@@ -52,6 +52,8 @@ export class Context {
   unsteady = ''
   /** The snapshots that each player's client received, for `seenBy`. Undefined if all players receive the same ones. */
   views: SeatViews | undefined
+  /** On a server: the keys that new entities must not get, because something refers to an earlier entity by them. */
+  declare referred: { has(key: number): boolean } | undefined
   readonly commands: QueuedCommand[] = []
   droppedCommands = 0
   readonly game: CompiledGame
@@ -192,7 +194,7 @@ export class Context {
     const table = this.#live.byName[name]
     if (table?.type === undefined) throw unknown('entity type', name, Object.keys(this.#live.byName))
     const key = this.#nextKey(this.spawned, 0)
-    const id = key !== 0 && !this.#live.has(key) ? key : this.#live.takeId()
+    const id = key !== 0 && !this.#live.has(key) && !this.referred?.has(key) ? key : this.#live.takeId()
     const owner = (fields.owner ?? this.seat) as number
     const view = this.#live.spawn(table.type.index, id, owner)
     this.#live.assign(view, fields)

@@ -57,6 +57,12 @@ function nameOf({ name, part }: CompiledLevel): string {
 /** A held input that does not carry over is neutral until the player's page sends the next one. */
 function upgradeSeat(old: World, next: World, seat: number): void {
   const [from, to] = [old.game, next.game]
+  // An empty seat keeps its press counters, too, so that its next player spawns entities with new ids.
+  for (const { name, index } of to.presses) {
+    const before = from.presses.find((other) => other.name === name)
+    if (before !== undefined && seat <= to.maxPlayers)
+      next.ints[pressOffset(to, index) + seat] = old.ints[pressOffset(from, before.index) + seat] ?? 0
+  }
   if (old.ints[from.seatBase + SEAT_PRESENT * from.seatRows + seat] !== 1) return
   refuseSeat(seat, to)
   next.ints[to.seatBase + SEAT_PRESENT * to.seatRows + seat] = 1
@@ -66,11 +72,6 @@ function upgradeSeat(old: World, next: World, seat: number): void {
     if (before === undefined) continue
     const raw = carryValue(before.field, level.field, old.ints[levelOffset(from, before.index) + seat] ?? 0)
     next.ints[levelOffset(to, level.index) + seat] = raw ?? level.field.initial
-  }
-  for (const { name, index } of to.presses) {
-    const before = from.presses.find((other) => other.name === name)
-    if (before !== undefined)
-      next.ints[pressOffset(to, index) + seat] = old.ints[pressOffset(from, before.index) + seat] ?? 0
   }
 }
 

@@ -22,11 +22,13 @@ export class JournalRecorder implements Stepper {
   private readonly taker: NoteTaker
   private readonly sink: JournalSink
   private readonly hasInterest: boolean
+  private readonly match: RecordedParts['match']
   private writer: JournalWriter | undefined
 
   constructor(parts: RecordedParts, { sink, startedAt }: Recording) {
     this.options = parts.options
     this.hasInterest = parts.hooks.rules.interest !== undefined
+    this.match = parts.match
     this.sink = sink
     this.inner = parts.match.stepper
     this.taker = new NoteTaker(parts)
@@ -48,7 +50,7 @@ export class JournalRecorder implements Stepper {
     try {
       this.taker.look()
       // With interest management, shots are judged by what each client was sent. Replays do not know that.
-      this.writer.endTick(this.taker.notes, this.hasInterest ? 'states' : 'inputs')
+      this.writer.endTick(this.taker.notes, this.hasInterest || !this.match.isRepeatable ? 'states' : 'inputs')
       if (restsNow) this.writer.flush()
     } catch (error) {
       this.fail(error)

@@ -22,6 +22,8 @@ export interface ConnectionOptions {
 interface Client {
   /** It would like to send only the inputs that change. */
   holdsInputs?: boolean
+  /** Its press counters begin with those of its seat. */
+  countsOn?: boolean
   countsWarnings: boolean
   hasOtherPage: boolean
   /** The address from which the client connected last, for bans. */

@@ -1,14 +1,37 @@
-import { type CompiledGame, SEAT_LEVELS, SEAT_PRESENT, type Simulation } from '@tickmesh/shared/internal'
+import {
+  type CompiledGame,
+  type InputRing,
+  SEAT_LEVELS,
+  SEAT_PRESENT,
+  type Simulation,
+} from '@tickmesh/shared/internal'
 
-/** Marks a seat as taken or free. Also sets its held buttons and directions to neutral, and its press counters and team to 0. */
+interface Presser {
+  readonly seat: number
+  readonly connection: { readonly client: { readonly countsOn?: boolean } }
+  readonly input: { readonly buffer: { readonly counters: Int32Array; readonly ring: InputRing } }
+}
+
+/**
+ * Marks a seat as taken or free. Also sets its held buttons and directions to neutral, and its team to 0. Its press
+ * counters stay: the ids of what steps spawn come from them, and must not repeat for the seat's next player.
+ */
 export function setPresent(sim: Simulation, seat: number, present: boolean): void {
   const { game, world } = sim
-  for (let column = 0; column <= game.inputWidth; column++)
-    world.ints[game.seatBase + column * game.seatRows + seat] = 0
   if (game.teams !== undefined) world.ints[game.teams.base + seat] = 0
   sim.setNeutral(seat)
   sim.inputs.pressTotals[seat] = 0
   world.ints[game.seatBase + SEAT_PRESENT * game.seatRows + seat] = present ? 1 : 0
+}
+
+/** Lets a new player's presses count on from those of its seat. If its client cannot do that, they begin at 0. */
+export function continuePresses({ game, world }: Simulation, { seat, connection, input }: Presser): void {
+  for (let press = 0; press < game.presses.length; press++) {
+    const at = game.seatBase + (SEAT_LEVELS + game.levels.length + press) * game.seatRows + seat
+    if (connection.client.countsOn !== true) world.ints[at] = 0
+    input.buffer.counters[press] = world.ints[at] ?? 0
+  }
+  input.buffer.ring.baseCounters.set(input.buffer.counters)
 }
 
 export function isPresent({ game, world }: Simulation, seat: number): boolean {

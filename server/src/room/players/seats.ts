@@ -28,7 +28,7 @@ import { ServerPlayer } from './player.ts'
 import { MAY_COME_BACK, NO_LINK, packToClient } from './player-connection.ts'
 import type { Newcomer } from './resume-token.ts'
 import { ReturningPlayers } from './returning-players.ts'
-import { releaseEntities, setPresent } from './seat-columns.ts'
+import { continuePresses, releaseEntities, setPresent } from './seat-columns.ts'
 import type { KeptSession } from './sessions.ts'
 
 /**
@@ -262,6 +262,7 @@ export class Seats {
       return player.connection.end(noSeat(this.options.id, match.seats).reason)
     }
     setPresent(match.sim, player.seat, true)
+    continuePresses(match.sim, player)
     this.teams.enter(player)
     this.showToRules(player)
     const before = hooks.enter(player)

@@ -46,6 +46,8 @@ export interface HelloMessage {
    * at once, and sends the welcome when the room has arrived.
    */
   readonly prepare?: boolean
+  /** True if the client's press counters begin with those of its seat in the first frame, and not at 0. */
+  readonly countsOn?: boolean
   /** True if the client counts warnings in `heard`, too. The server then sends those again that were lost. */
   readonly countsWarnings?: boolean
   /** True if the client understands `prior` messages. */

@@ -190,7 +190,8 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
     return refuse(`hello.build must be a text of up to ${MAX_BUILD_NAME} characters`)
   if (!isOptional(created, isPlainObject)) return refuse('hello.created must be a plain object')
   if (!isOptional(takesPieces, isBoolean)) return refuse('hello.takesPieces must be a boolean')
-  const { holdsInputs, takesGroups, followsQueries, watched } = value
+  const { holdsInputs, takesGroups, followsQueries, watched, countsOn } = value
+  if (!isOptional(countsOn, isBoolean)) return refuse('hello.countsOn must be a boolean')
   if (!isOptional(watched, isWatched)) return refuse('hello.watched must be four whole numbers')
   if (!isOptional(followsQueries, isBoolean)) return refuse('hello.followsQueries must be a boolean')
   if (!isOptional(takesGroups, isBoolean)) return refuse('hello.takesGroups must be a boolean')
@@ -200,6 +201,7 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
   const optional = given({ room, create, resume, ticket, auth, guest, options, spectate, epoch, heard, prepare })
   const page = given({
     holdsInputs,
+    countsOn,
     countsWarnings,
     takesPriors,
     takesPieces,

@@ -1,0 +1,74 @@
+/**
+ * Keeps steps from giving a new entity an id that something still refers to. Such an id is a key (see spawn-key.ts), and
+ * keys repeat: after 16,384 ticks or presses, and for a client whose press counters begin at 0. So it is enough to look
+ * for references now and then, and after a join. An entity whose key is in use gets a counted id.
+ */
+import { COLUMN_ID, describeGame, isRecord, type World } from '@tickmesh/shared/internal'
+import type { Match } from '../match.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import type { RoomParts } from '../state/room-parts.ts'
+
+const FIRST_KEY = 2 ** 30
+const LOOK_EVERY_TICKS = 4_096
+
+export class ReferredIds {
+  readonly #match: Match
+  readonly #players: readonly ServerPlayer[]
+  readonly #kept: RoomParts
+  readonly #keys = new Set<number>()
+  #lookedTick = -LOOK_EVERY_TICKS
+  #askedTick = -1
+
+  constructor(match: Match, players: readonly ServerPlayer[], kept: RoomParts) {
+    this.#match = match
+    this.#players = players
+    this.#kept = kept
+  }
+
+  has(key: number): boolean {
+    const { tick } = this.#match
+    if (tick !== this.#askedTick && this.#isOutdated(tick)) this.#look(tick)
+    this.#askedTick = tick
+    if (!this.#keys.has(key)) return false
+    this.#match.isRepeatable = false
+    return true
+  }
+
+  #isOutdated(tick: number): boolean {
+    for (let i = 0; i < this.#players.length; i++)
+      if ((this.#players[i]?.snapshots.firstTick ?? 0) > this.#lookedTick) return true
+    return tick >= this.#lookedTick + LOOK_EVERY_TICKS
+  }
+
+  #look(tick: number): void {
+    const { attributes, sim } = this.#match
+    this.#lookedTick = tick
+    this.#keys.clear()
+    this.#add([this.#kept.notes('world'), attributes.now, this.#players.map((player) => player.attributes.now)])
+    this.#addWorld(sim.world)
+  }
+
+  /** Living entities count, too: references to them may be made before the next look, and outlive them. */
+  #addWorld({ game, tables, ints, blocks }: World): void {
+    const { entities } = describeGame(game)
+    for (const { type, count } of tables) {
+      const column = (offset: number) => ints.subarray(offset, offset + count)
+      const described = entities.find(({ name }) => name === type.name)?.fields
+      this.#add(column(type.base + COLUMN_ID * type.rows))
+      for (const [at, { field, offset }] of type.fields.entries()) {
+        if (field.kind === 'entityRef') this.#add(column(offset))
+        if (!field.block || !described?.[at]?.field.parts?.some((part) => part.field.kind === 'entityRef')) continue
+        for (const handle of column(offset)) {
+          const block = blocks?.read(handle, field.block)
+          this.#add(block?.words.subarray(0, block.length))
+        }
+      }
+    }
+  }
+
+  #add(value: unknown): void {
+    if (typeof value === 'number' && value >= FIRST_KEY && value < 2 * FIRST_KEY) this.#keys.add(value)
+    else if (value instanceof Int32Array || Array.isArray(value)) for (const item of value) this.#add(item)
+    else if (isRecord(value)) this.#add([Object.keys(value).map(Number), Object.values(value)])
+  }
+}
