@@ -32,6 +32,7 @@ export {
   defineCharacter,
 } from './game/character.ts'
 export {
+  BUILT_IN_COLUMNS,
   COLUMN_FLAGS,
   COLUMN_ID,
   COLUMN_OWNER,
@@ -45,6 +46,7 @@ export {
   FLAG_ASLEEP,
   FLAG_DEAD,
   HEADER_COUNTS,
+  HEADER_SEED,
   HEADER_TICK,
   predictsAll,
   SEAT_LEVELS,
@@ -259,7 +261,7 @@ export {
   parseClientMessage,
   parseServerMessage,
 } from './wire/messages/parse-control.ts'
-export { copyPlain, equalPlain, isPlainObject, type PlainObject } from './wire/messages/plain-data.ts'
+export { copyPlain, equalPlain, isPlainObject, type PlainObject, plainProblem } from './wire/messages/plain-data.ts'
 export { type EpochTriple, epochTag, isEpochTriple, isStaleEpoch, NO_TAG } from './wire/messages/room-epoch.ts'
 export { cutText, wellFormed } from './wire/messages/well-formed.ts'
 export type { BodyInput, BodyPart } from './wire/snapshots/body-input.ts'
@@ -285,10 +287,12 @@ export type { EventSource } from './wire/snapshots/snapshot-events.ts'
 export { Extrapolator, goesOnByItself } from './wire/snapshots/snapshot-extrapolator.ts'
 export {
   type FieldPlan,
+  layoutOf,
   MAX_WINDOW_TICKS,
   type SnapshotLayout,
   type TypePlan,
 } from './wire/snapshots/snapshot-layout.ts'
+export { hasNews } from './wire/snapshots/snapshot-tail.ts'
 export { linearTick } from './wire/snapshots/snapshot-values.ts'
 export { advanceByMotion } from './world/advance.ts'
 export { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from './world/event-log.ts'

@@ -1,6 +1,7 @@
 /** What a game tells the cluster's lobby about a room, so that players can find and filter it. */
 import { NetError } from '@tickmesh/shared'
 import { encodeControl } from '@tickmesh/shared/internal'
+import { LimitError } from '../rules/limit-error.ts'
 
 type ListedValue = string | number | boolean
 
@@ -39,7 +40,8 @@ export function checkedListing(before: KeptListing | undefined, change: RoomList
   const entries = Object.entries(attributes)
   const bad = entries.find(([name, value]) => !isListed(name, value))
   if (bad !== undefined) {
-    throw new NetError(
+    // A text that is too long may be what a player has typed.
+    throw new (typeof bad[1] === 'string' ? LimitError : NetError)(
       'BAD_ARGUMENT',
       `the listing attribute "${bad[0]}" is not allowed.`,
       `Use a name of 1 to ${MAX_NAME_LENGTH} characters, and as value a boolean, a finite number, or a text of up to ${MAX_TEXT_LENGTH} characters.`,
@@ -48,7 +50,7 @@ export function checkedListing(before: KeptListing | undefined, change: RoomList
   const bytes = encodeControl(attributes).length
   if (entries.length > MAX_ATTRIBUTES || bytes > MAX_BYTES) {
     const problem = `the room's listing has ${entries.length} attributes and takes ${bytes} bytes.`
-    throw new NetError(
+    throw new LimitError(
       'BAD_ARGUMENT',
       problem,
       `List at most ${MAX_ATTRIBUTES} attributes that take ${MAX_BYTES} bytes together.`,

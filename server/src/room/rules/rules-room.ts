@@ -22,6 +22,7 @@ import type { RoomSaves } from '../saves/room-saves.ts'
 import type { SpectatorFeed } from '../snapshots/spectator-feed.ts'
 import { checkOwnEntity, typeOfLive } from './given-entity.ts'
 import type { Hooks } from './hooks.ts'
+import { withinLimits } from './limit-error.ts'
 import { checkedData, checkedKey } from './named-data.ts'
 import { levelOf, setLevel } from './room-level.ts'
 import type { RuleEvents } from './rule-events.ts'
@@ -312,6 +313,6 @@ export class RulesRoom {
         `Use a message that the game declares under \`toClient\`: ${names}.`,
       )
     }
-    return packToClient({ t: 'msg', i: declared.index, v: encodeMessage(declared, values) })
+    return withinLimits(() => packToClient({ t: 'msg', i: declared.index, v: encodeMessage(declared, values) }))
   }
 }

@@ -3,6 +3,7 @@ import { NetError } from '@tickmesh/shared'
 import { type CharacterDefinition, isRecord, messageOf } from '@tickmesh/shared/internal'
 import { isStorableName } from '../../store/account.ts'
 import type { Content } from '../../store/store-api.ts'
+import { LimitError } from '../rules/limit-error.ts'
 
 export type Definition = CharacterDefinition<object>
 
@@ -36,7 +37,7 @@ export function packCharacter(definition: Definition, data: object): CharacterDa
   const text = JSON.stringify(data)
   // A UTF-16 unit takes at most three bytes.
   if (text.length * 3 > MAX_BYTES && bytesOf(text) > MAX_BYTES)
-    throw new NetError('TOO_LARGE', `the character has ${bytesOf(text)} bytes as JSON.`, `Save at most ${MAX_BYTES}.`)
+    throw new LimitError('TOO_LARGE', `the character has ${bytesOf(text)} bytes as JSON.`, `Save at most ${MAX_BYTES}.`)
   const value: object = frozen(JSON.parse(text))
   return {
     value,
@@ -76,6 +77,10 @@ function wrong(problem: string, remedy: string): never {
   throw new NetError('BAD_ARGUMENT', problem, remedy)
 }
 
+function tooMany(problem: string, remedy: string): never {
+  throw new LimitError('BAD_ARGUMENT', problem, remedy)
+}
+
 function parsed(text: string): unknown {
   try {
     return JSON.parse(text)
@@ -94,7 +99,7 @@ function isPlain(value: unknown): value is object {
 function checkJson(value: unknown, path: (string | number)[]): void {
   if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return
   if (path.length > MAX_DEPTH)
-    wrong(`the character's ${path[0]} is more than ${MAX_DEPTH} levels deep.`, 'Does it contain itself?')
+    tooMany(`the character's ${path[0]} is more than ${MAX_DEPTH} levels deep.`, 'Does it contain itself?')
   if (!Array.isArray(value) && !isPlain(value)) {
     const what = typeof value === 'number' || value === undefined ? value : `a ${Object(value).constructor?.name}`
     wrong(
@@ -125,7 +130,7 @@ function boardsOf(definition: Definition, value: object): Content['boards'] {
   if (boards === undefined) return undefined
   const scores = Object.entries(boards.scores)
   if (scores.length > MAX_BOARDS)
-    wrong(`the character is in ${scores.length} leaderboards.`, `Name at most ${MAX_BOARDS}.`)
+    tooMany(`the character is in ${scores.length} leaderboards.`, `Name at most ${MAX_BOARDS}.`)
   for (const [board, score] of scores)
     if (!isStorableName(board) || !Number.isFinite(score))
       wrong(

@@ -1,0 +1,80 @@
+/** What one player owns or types can reach a limit in code that runs for all. The others play on. */
+import { defineCharacter, defineGame, defineRules, int, list, textField } from 'tickmesh'
+import { Lab } from 'tickmesh/testing/advanced'
+import { describe, expect, it } from 'vitest'
+
+const game = defineGame({
+  id: 'loot',
+  input: {},
+  entities: { chest: { fields: { items: list(int(0, 9), 2) } } },
+  commands: { loot: {} },
+  messages: {
+    toServer: { loot: {} },
+    toClient: { bag: { gold: int(0, 99), items: list(int(0, 9), 2), notes: list(textField(4_096), 60) } },
+  },
+  attributes: { room: { scores: {} }, player: { title: '' } },
+  step: (world, ctx) => void (world.chest.count > 0 && ctx.command('loot')),
+})
+const hero = defineCharacter({
+  initial: { bag: [] as unknown[] },
+  boards: ({ bag }) => ({ name: '', scores: Object.fromEntries(bag.slice(0, 17).map((_, n) => [`b${n}`, n])) }),
+})
+const nested = (levels: number): unknown => (levels === 0 ? 1 : [nested(levels - 1)])
+const pick =
+  (...items: unknown[]) =>
+  (_, player) =>
+    hero.change(player, ({ bag }) => void bag.push(...items))
+
+const LIMITS = {
+  'the size of a character': [pick('a'.repeat(70_000)), 'Save at most 65536'],
+  'the depth of a character': [pick(nested(40)), 'levels deep'],
+  'the leaderboards of a character': [pick(...Array(17).fill(1)), 'Name at most 16'],
+  'the range of a number in a message': [(room, player) => room.send(player, 'bag', { gold: 100 }), 'allows 0 to 99'],
+  'the length of a list in a message': [(room) => room.broadcast('bag', { items: [1, 2, 3] }), 'at most 2'],
+  'the size of a message': [(room) => room.broadcast('bag', { notes: Array(60).fill('ä'.repeat(4_096)) }), 'too large'],
+  'the size of its attributes': [(_, player) => player.setAttributes({ title: 'a'.repeat(7_000) }), 'too large'],
+  'the depth of attributes': [(room) => room.setAttributes({ scores: nested(8) }), 'too deeply'],
+  'the keys of attributes': [(room) => room.setAttributes({ scores: { constructor: 1 } }), 'constructor'],
+  'a text in the listing': [(room) => room.list({ attributes: { host: 'a'.repeat(121) } }), 'up to 120'],
+}
+
+const PLACES = {
+  onTick: (reach) => ({ onTick: reach }),
+  'a timer': (reach) => ({ onCreate: (room) => void room.every(50, () => reach(room)) }),
+  'a command': (reach) => ({ onCreate: (room) => void room.spawn('chest'), commands: { loot: reach } }),
+  'a message': (reach) => ({ messages: { loot: reach } }),
+}
+
+async function play(more: object) {
+  const lines: string[] = []
+  const rules = defineRules(game, { character: hero, messages: { loot() {} }, commands: { loot() {} }, ...more })
+  const log = ({ event, message }) => void lines.push(`${event}: ${message}`)
+  const lab = new Lab({ seed: 1, game, rules, log, development: false, authenticate: ({ auth }) => auth })
+  const join = (auth: string) => lab.join({ auth, path: { rttMs: 10 }, displayHz: 0 })
+  const pages = [await join('ann'), await join('bob')]
+  pages[1].send('loot')
+  await lab.run(120)
+  return { lines, areOpen: pages.map(({ open }) => open), bob: lab.host.rooms.get('main')?.players.get(2) }
+}
+
+describe.each(Object.keys(PLACES))('in %s, a player reaches', (place) => {
+  it.each(Object.keys(LIMITS))('%s: nothing changes, all play on, and the log says so once', async (limit) => {
+    const [reach, text] = LIMITS[limit]
+    const { lines, areOpen, bob } = await play(
+      PLACES[place]((room) => room.players.has(2) && reach(room, room.players.get(2))),
+    )
+    expect(areOpen).toEqual([true, true])
+    expect(lines).toEqual([expect.stringMatching(new RegExp(`^limit-reached.*${text}`))])
+    expect(hero.of(bob).bag).toEqual([])
+  })
+})
+
+it('a list that loses a write in production is named in the log, once', async () => {
+  const onTick = (room) => (room.world.chest.ownedBy(0) ?? room.spawn('chest')).items.assign([1, 2, 3])
+  expect((await play({ onTick })).lines).toEqual([expect.stringMatching(/^write-not-whole: chest\.items/)])
+})
+
+it('a mistake that no player has caused still ends the room', async () => {
+  const onTick = (room) => room.players.has(2) && room.setAttributes({ scores: new Date(0) })
+  await expect(play({ onTick })).rejects.toThrow('The match is over')
+})
