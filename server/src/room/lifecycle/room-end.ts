@@ -30,6 +30,12 @@ const NOBODY_LEFT: CloseReason = {
   code: 'ROOM_CLOSED',
   message: 'The room closed because it was empty. Join again to open a new one.',
 }
+/** Worlds, journals and the wire keep a tick in 31 bits. What is left is for inputs and timers that lie ahead. */
+export const LAST_TICK = 2 ** 31 - 2 ** 21
+const OUT_OF_TICKS: CloseReason = {
+  code: 'ROOM_CLOSED',
+  message: `The room has run ${LAST_TICK} ticks, which is the most. Join again.`,
+}
 
 export class RoomEnd {
   /** Why the room ends. Setting this ends it after the tick that is running, or between two ticks after the next one. */
@@ -63,6 +69,7 @@ export class RoomEnd {
 
   /** Decides whether this tick is the last. Call this before the tick goes to the standbys, so that they learn it. */
   endTick(tick: number, seats: Seats, handle: TickHandle, isWatched: boolean): void {
+    if (tick >= LAST_TICK) this.reason ??= OUT_OF_TICKS
     if (this.reason === undefined) this.endIfIdle(seats, handle, isWatched)
     if (this.reason !== undefined) this.lastTick = tick
   }

@@ -14,10 +14,10 @@ const MEASURED_MS = 2_000
 const WAKING_MS = 250
 /** Clients keep the snapshots of this many ticks. */
 const KEPT_TICKS = 128
-/** A small integer, so that V8 need not allocate it. */
-const NEVER = 2 ** 30 - 1
+/** Later than any tick. */
+const NEVER = 0x7fff_ffff
 
-/** `stillTick` is the first tick with the present world. */
+/** `stillTick` is the first tick with what the player sees now. */
 export function mayRest(
   { seated, connection, snapshots, input }: ServerPlayer,
   { game }: Match,
