@@ -32,6 +32,7 @@ import type { RoomStats } from './rules/rules-api.ts'
 import { RulesRoom } from './rules/rules-room.ts'
 import { TickTimers, type TimersOptions } from './rules/tick-timers.ts'
 import type { Saves } from './saves/saves.ts'
+import { hasSecrets } from './snapshots/public-part.ts'
 import { Replication, type SuspectListener } from './snapshots/replication.ts'
 import { SpectatorFeed } from './snapshots/spectator-feed.ts'
 import type { WireTools } from './snapshots/wire-tools.ts'
@@ -87,10 +88,12 @@ export function assembleTraffic(core: Core, tools: WireTools, options: RoomOptio
 
   const arrived = new ArrivedInputs(2 * game.maxPlayers, options.clock)
   const inbox = new MessageInbox(match, hooks, time, changes, options)
-  const groups = new TickGroups(groupTicks, time, players, rules.groupsTicks === true ? undefined : inbox)
+  // All pages learn when groups end. In a game with secrets, that must not tell how many messages the others send.
+  const ignoresMessages = rules.groupsTicks === true || rules.interest !== undefined || hasSecrets(game)
+  const groups = new TickGroups(groupTicks, time, players, ignoresMessages ? undefined : inbox)
   const news = new RoomNews({ match, time, players, changes, feed, groups }, options)
   const commit = standby && new OutputCommit(standby, players)
-  const output = new RoomOutput({ match, time, players, inbox, news, replication, feed, commit, end }, options)
+  const output = new RoomOutput({ match, time, players, news, replication, feed, commit, end }, options)
   return { interest, stepWatch, replication, feed, changes, arrived, inbox, groups, news, commit, output }
 }
 

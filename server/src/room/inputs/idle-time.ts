@@ -3,7 +3,7 @@ import type { CompiledGame, Simulation } from '@tickmesh/shared/internal'
 import { seatInput } from '../players/seat-columns.ts'
 
 export class IdleTime {
-  /** True if the player has changed or pressed something in the newest tick. */
+  /** True if the player has changed or pressed something in the newest tick. Private inputs do not count. */
   hasChanged = false
   /** Counts ticks, not clock time, so it does not grow while the room is paused. */
   private ticks = 0
@@ -31,12 +31,13 @@ export class IdleTime {
   update({ game, world }: Simulation, seat: number, isReleased: boolean): void {
     const { known } = this
     this.ticks++
+    this.hasChanged = false
     for (let column = isReleased ? game.levels.length : 0; column < known.length; column++) {
       const value = seatInput(game, world.ints, seat, column)
       if (value === known[column]) continue
       known[column] = value
       this.ticks = 0
+      if (column >= game.levels.length || game.levels[column]?.private === false) this.hasChanged = true
     }
-    this.hasChanged = this.ticks === 0
   }
 }

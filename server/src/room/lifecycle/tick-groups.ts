@@ -55,7 +55,7 @@ export class TickGroups {
   private readonly tickRate: number
   private readonly time: RoomTime
   private readonly players: readonly ServerPlayer[]
-  /** Counts the game's messages. Undefined if the rules want groups however many there are. */
+  /** Counts the game's messages. Undefined if the room has groups however many there are. */
   private readonly inbox: { readonly applied: number } | undefined
 
   /** `size` is the number of ticks in a group. With 1, the room never groups its ticks. */

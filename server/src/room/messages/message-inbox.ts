@@ -46,15 +46,12 @@ const NO_MEMORY: CloseReason = {
   message: 'The server has too many messages to apply. The client reconnects and sends the rest again.',
 }
 
-/** A client waits for confirmations before it sends more. So after this much, it gets one at once. */
-const CONFIRMED_COST = 4_096
+/** What each message adds to `unconfirmed` beside its bytes. */
 const MESSAGE_COST = 64
 
 export class MessageInbox {
   /** How many messages of all players were applied. */
   applied = 0
-  /** How much was applied since clients last got a confirmation: bytes, and something for each message. */
-  private unconfirmed = 0
   private readonly match: Match
   private readonly hooks: Hooks
   private readonly answers: Answers
@@ -142,13 +139,6 @@ export class MessageInbox {
     return others
   }
 
-  /** Returns whether clients should get a confirmation now, because they may wait for it. */
-  shouldConfirm(): boolean {
-    if (this.unconfirmed < CONFIRMED_COST) return false
-    this.unconfirmed = 0
-    return true
-  }
-
   /** Applies everything that a player has sent. Call this before the player leaves. */
   finish(player: ServerPlayer): void {
     if (player.messages.waiting === 0) return
@@ -209,7 +199,7 @@ export class MessageInbox {
     this.release(message)
     player.messages.applied++
     this.applied++
-    this.unconfirmed += message.byteLength + MESSAGE_COST
+    player.messages.unconfirmed += message.byteLength + MESSAGE_COST
     if (!player.seated || player.messages.areIgnored) return
     const { running } = this.hooks.calls
     this.call(player, index, values)

@@ -13,6 +13,8 @@ export class ReceivedMessages {
   inherited = 0
   /** The value of `applied` that was last sent over the present connection; 0 if none was. */
   reported = 0
+  /** How much was applied since then: bytes, and something for each message. */
+  unconfirmed = 0
   /**
    * True once the server has dropped a message from this connection. It then drops all later ones, too, and the client
    * sends them again in order.

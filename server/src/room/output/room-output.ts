@@ -10,7 +10,6 @@ import { type EpochTriple, MAX_WINDOW_TICKS } from '@tickmesh/shared/internal'
 import type { OutputCommit } from '../backup/output-commit.ts'
 import type { RoomTime } from '../lifecycle/room-time.ts'
 import type { Match } from '../match.ts'
-import type { MessageInbox } from '../messages/message-inbox.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { packToClient } from '../players/player-connection.ts'
 import type { RoomOptions } from '../room-options.ts'
@@ -22,7 +21,6 @@ export interface OutputParts {
   readonly match: Match
   readonly time: RoomTime
   readonly players: readonly ServerPlayer[]
-  readonly inbox: MessageInbox
   readonly news: RoomNews
   readonly replication: Replication
   /** Sends the delayed match to spectators. Undefined if the server allows none. */
@@ -35,6 +33,8 @@ export interface OutputParts {
 
 /** How often clients learn how many of their messages were handled. They learn it sooner if they may wait for it. */
 const GOT_MS = 250
+/** A client waits for confirmations before it sends more. So after this much, it gets one at once. */
+const CONFIRMED_COST = 4_096
 const NO_TICK = -1
 /** If the standbys are more than this many ticks behind, frames do not wait for them at all. */
 const SOON_HELD_TICKS = 8
@@ -59,7 +59,6 @@ export class RoomOutput {
   /** The newest tick that was passed on to spectators. */
   private shownTick = 0
   private isOver = false
-  private mustConfirm = false
   /** Players who were removed in this tick, and why. */
   private readonly dismissed: { readonly player: ServerPlayer; readonly reason: CloseReason }[] = []
 
@@ -158,13 +157,13 @@ export class RoomOutput {
 
   /** Call this after each tick, once the tick is in the history and was sent to the standbys. */
   endTick(tick: number): void {
-    const { news, inbox, feed, commit, time } = this.parts
+    const { news, feed, commit, time } = this.parts
     this.tick = tick
     // If this shard has lost its lease during this tick, it sends nothing now.
     const speaks = this.mayAct()
     if (speaks) {
       news.changes.tellAll()
-      if (inbox.shouldConfirm() || tick % this.gotTicks === 0 || this.mustConfirm) this.sendApplied()
+      this.sendApplied(tick % this.gotTicks === 0)
       if (this.dismissed.length > 0) this.sendAway()
     }
     feed?.keep(tick)
@@ -227,20 +226,17 @@ export class RoomOutput {
     replication.send(players, tick, time.nowMs(), time.dueMs(tick), level, everyTicks)
   }
 
-  /** Lets the running tick confirm all handled messages, because no tick may follow soon. */
-  confirmMessages(): void {
-    this.mustConfirm = true
-  }
-
   /** Tells clients how many of their messages were handled, so that they need not keep these messages any longer. */
-  private sendApplied(): void {
+  private sendApplied(isDue: boolean): void {
     const { players } = this.parts
-    this.mustConfirm = false
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
       if (player === undefined || !player.connection.isOpen) continue
       const { messages, connection } = player
       if (messages.applied === messages.reported) continue
+      // While a player rests, the room may rest, too. Whether it does must not show.
+      if (!isDue && player.snapshots.rest.tick < 0 && messages.unconfirmed < CONFIRMED_COST) continue
+      messages.unconfirmed = 0
       const { applied, inherited, reported } = messages
       messages.reported = applied
       connection.send(packToClient({ t: 'got', heard: applied, ...(reported === 0 && inherited > 0 && { inherited }) }))

@@ -16,7 +16,7 @@ import type { UntypedRules } from '../rules/rules.ts'
 import type { SpectatorFeed } from '../snapshots/spectator-feed.ts'
 import type { RoomParts } from '../state/room-parts.ts'
 import { assumeFrames, beginRest, endRest, mayRest } from './resting-player.ts'
-import { movementIn, WORLD_CHANGES } from './stillness.ts'
+import { Stillness, WORLD_CHANGES } from './stillness.ts'
 
 export interface RestParts {
   readonly match: Match
@@ -40,8 +40,7 @@ export class RoomRest {
   /** Why the room could not rest after its newest tick; '' if it could. */
   awakeBecause = WORLD_CHANGES
   private readonly parts: RestParts
-  /** The first tick with the present world, after which all ticks were still. */
-  private stillTick = 0
+  private readonly stillness: Stillness
   private untilTick = 0
   private readonly onWoken = (tick: number): void => this.end(tick)
   /** The room's attributes after the last tick. `onTick` may react to their change in the next one. */
@@ -49,20 +48,20 @@ export class RoomRest {
 
   constructor(parts: RestParts) {
     this.parts = parts
+    this.stillness = new Stillness(parts.match)
     parts.match.sim.world.wake = () => parts.time.handle.wake()
   }
 
   /** Call this when the tick's snapshot is stored, before the tick goes to standbys and players. */
   endTick(tick: number): void {
     const { match, seats, output, backup } = this.parts
-    const movement = this.forbidden() || movementIn(match)
-    if (movement !== '') this.stillTick = tick
-    // A takeover must not undo the world that a resting client has.
-    const isCommitted = output.committedTick >= this.stillTick
+    const movement = this.stillness.look(this.forbidden())
     for (let i = 0; i < seats.players.length; i++) {
       const player = seats.players[i] as ServerPlayer
-      if (movement !== '') endRest(player, match)
-      else if (player.snapshots.rest.tick < 0 && isCommitted && mayRest(player, match, this.stillTick))
+      const stillTick = this.stillness.sinceFor(player.seat)
+      if (stillTick === tick) endRest(player, match)
+      // A takeover must not undo the world that a resting client has.
+      else if (player.snapshots.rest.tick < 0 && output.committedTick >= stillTick && mayRest(player, match, stillTick))
         beginRest(player)
       if (player.snapshots.rest.tick >= 0) assumeFrames(player, match)
     }
@@ -72,7 +71,6 @@ export class RoomRest {
     this.awakeBecause = movement || this.workAhead() || (mayReact ? 'the attributes change' : '')
     if (this.awakeBecause !== '') return
     this.untilTick = this.deadline(tick)
-    output.confirmMessages()
     backup.rest(this.untilTick)
   }
 

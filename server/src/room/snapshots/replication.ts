@@ -29,6 +29,7 @@ import { BODY_AT, type FrameMemory } from './frame-memory.ts'
 import { FramePieces, type PiecedFrame } from './frame-pieces.ts'
 import { FramePlan } from './frame-plan.ts'
 import type { PriorLearner } from './prior-learner.ts'
+import { differInPublic, hasSecrets } from './public-part.ts'
 import type { WireTools } from './wire-tools.ts'
 
 /** Called when a client reports that it computes the movement of some entities differently than the server. */
@@ -51,6 +52,8 @@ const LAST_TICKS = 2
 const LARGE_FULL_BYTES = 32_768
 /** The same for other frames. It is higher, because a game may send such frames all the time over fast links. */
 const LARGE_BYTES = 131_072
+/** After a rest, this many frames of a client differ from those of one that a secret has kept awake. */
+const WAKING_FRAMES = 3
 
 export class Replication {
   readonly counts: ReplicationCounts = { framesSent: 0, framesSkipped: 0, bytesSent: 0, bodiesEncoded: 0 }
@@ -66,6 +69,11 @@ export class Replication {
   private readonly plan: FramePlan
   /** Not used with interest management: a prior would tell a client about the entities that are hidden from it. */
   private readonly learner: PriorLearner | undefined
+  /**
+   * In a game with secrets: for how many frames in a row the public world has changed. Only then does the learner see
+   * them, because frames in a still world go only to the players whose secrets change.
+   */
+  private movingFrames: number | undefined
   private readonly onPlainType: SuspectListener
   private readonly body: FrameBody
   private readonly head = createFrameHead()
@@ -107,6 +115,7 @@ export class Replication {
     if (sources.interest !== undefined) this.batch = new FrameBatch(this.memory, game.maxPlayers)
     this.plan = new FramePlan(game, sources.history, options)
     this.learner = sources.interest === undefined ? tools.learner : undefined
+    if (this.learner !== undefined && hasSecrets(game)) this.movingFrames = 0
     this.onPlainType = onPlainType
     this.tag = epochTag(options.epoch)
     this.plainTypes = sources.interest?.plainTypes ?? new Uint8Array(game.entities.length)
@@ -154,6 +163,10 @@ export class Replication {
     const extra = overload === 0 && tick % this.extraTicks === 0
     const spread = this.interest === undefined ? 0 : this.groupTicks
     const prior = this.learner?.priorAt(dueMs, this.delayMs)
+    if (this.movingFrames !== undefined && tick % everyTicks === 0) {
+      const moves = differInPublic(this.game, this.history.find(tick - everyTicks) ?? current, current)
+      this.movingFrames = moves ? this.movingFrames + 1 : 0
+    }
     this.plan.begin()
     this.someLosePackets = false
     for (let i = 0; i < players.length; i++) {
@@ -251,7 +264,8 @@ export class Replication {
     body.baselineTick = baselineTick === FULL ? body.tick : baselineTick
     body.plainTypes = plainTypes
     const prior = model.snapshots.prior.entries
-    if (this.head.overload === 0 && model.connection.client.takesPriors) this.learner?.see(body, nowMs)
+    const mayTeach = this.head.overload === 0 && (this.movingFrames === undefined || this.movingFrames > WAKING_FRAMES)
+    if (mayTeach && model.connection.client.takesPriors) this.learner?.see(body, nowMs)
     const end = this.writeBody(prior)
     for (let i = first; i < players.length; i++) {
       const player = players[i]
