@@ -326,16 +326,16 @@ describe('when the shard dies', () => {
     expect([asked.outcome, coins()]).toEqual([{ coins: 900 }, 900])
   })
 
-  it('a request whose function still waits ends by its time limit', async () => {
+  it('a request whose function still waits fails at once, and is not applied again', async () => {
     const { opened, open: go } = gate()
     const { run, join, failOver, coins } = shards({ buy: slowBuy(opened) })
     const room = await join()
-    const asked = follow(room.request('buy', { price: 100 }, { timeoutMs: 2_000 }))
+    const asked = follow(room.request('buy', { price: 100 }))
     await run(200)
     failOver()
     go()
-    await run(2_000)
-    expect([asked.outcome, coins(), room.open]).toEqual(['TIMED_OUT', 1_000, true])
+    await run(1_000)
+    expect([asked.outcome, coins(), room.open]).toEqual(['MOVED', 1_000, true])
   })
 })
 

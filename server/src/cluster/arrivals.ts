@@ -29,10 +29,10 @@ export class Arrivals<About> extends Map<string, Arriving<About>> {
     return arriving
   }
 
-  /** Returns how many bytes are here now. */
+  /** Ignores a piece that is not the next one. Returns how many bytes are here now. */
   add(arriving: Arriving<About>, piece: Uint8Array, at: number, nowMs: number): number {
     arriving.dueMs = nowMs + SILENT_MS
-    if (at + piece.length <= arriving.size) arriving.pieces.add(piece, at)
+    if (at === arriving.pieces.have && at + piece.length <= arriving.size) arriving.pieces.add(piece)
     return arriving.pieces.have
   }
 

@@ -5,10 +5,12 @@
  * The first key signs, and all keys verify. To change keys without downtime, add the new key at the end of the list on
  * all servers, then put it first on all of them, and remove the old key after MAX_TICKET_MS.
  */
+
 import { createHmac, randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
 import { assertPlain, copyPlain, isRoomId } from '@tickmesh/shared/internal'
 import { errors, jwtVerify } from 'jose'
+import { checkRoomId } from './check-room-id.ts'
 
 export interface TicketKey {
   /** Identifies the key in the tickets that it has signed. This id is not secret. */
@@ -121,7 +123,7 @@ function issue(
   secrets: ReadonlyMap<string, Uint8Array>,
   nowMs: number,
 ): string {
-  if (!isRoomId(room)) refuse(`"${room}" is not a valid room id.`, 'Use 1 to 64 letters, digits, "_" and "-".')
+  checkRoomId(room)
   if (seat !== undefined && !isSeat(seat))
     refuse(`"${seat}" is not a valid seat.`, 'Use a whole number from 1, or leave it out.')
   if (identity !== undefined) assertPlain(identity, 'the identity')

@@ -1,6 +1,8 @@
 /** The lasting rooms that sleep in the database. They count as existing for clients who would never create a room. */
+
 import { NetError } from '@tickmesh/shared'
 import { isRoomId } from '@tickmesh/shared/internal'
+import { checkRoomId } from '../connections/check-room-id.ts'
 import { isLasting } from '../room/rules/rules.ts'
 import { worldKey } from '../store/account.ts'
 import type { HostOptions } from './host-options.ts'
@@ -37,8 +39,7 @@ export class SleepingRooms {
     const { saves, timer } = this.#options
     if (saves === undefined)
       throw new NetError('BAD_STATE', 'this server saves no worlds.', 'Give the rules `lasting`.')
-    if (!isRoomId(id))
-      throw new NetError('BAD_ARGUMENT', `"${id}" is not a valid room id.`, 'Use 1 to 64 letters, digits, "_" and "-".')
+    checkRoomId(id)
     const { game } = gameId === undefined ? (this.#games.ownerOf(id) ?? this.#games.first) : this.#games.need(gameId)
     const key = worldKey(game.id, id)
     for (const untilMs = timer.nowMs() + DELETE_MS; timer.nowMs() < untilMs; ) {

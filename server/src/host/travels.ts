@@ -2,13 +2,16 @@
  * What travel needs of the whole server: checks destinations, signs tickets, and remembers where players went. A page that
  * lost its link before it heard that tries to resume, and gets its destination then, also if its room has ended.
  */
+
 import { NetError } from '@tickmesh/shared'
-import { assertPlain, copyPlain, isPlainObject, isRoomId, type Travel } from '@tickmesh/shared/internal'
+import { assertPlain, copyPlain, isPlainObject, type Travel } from '@tickmesh/shared/internal'
 import { signTicket } from '#tickets'
+import { checkRoomId } from '../connections/check-room-id.ts'
 import type { Departure, TravelDesk } from '../room/players/departures.ts'
 import type { Newcomer } from '../room/players/resume-token.ts'
 import { packedBytes } from '../room/rules/named-data.ts'
 import type { Destination } from '../room/rules/rules-api.ts'
+import { drawId } from '../store/draw-id.ts'
 import type { HostOptions } from './host-options.ts'
 import type { HostedGames } from './hosted-games.ts'
 import { playerOf, ResumeTokens } from './resume-tokens.ts'
@@ -33,7 +36,7 @@ export class Travels implements TravelDesk {
   }
 
   book(who: Newcomer, from: Travel, { game = from.game, room: name, options }: Destination): Travel | undefined {
-    if (!isRoomId(name)) throw wrong(`"${name}" is not a valid room id.`, 'Use 1 to 64 letters, digits, "_" and "-".')
+    checkRoomId(name)
     const { keepsPlayers = false, games } = this.#options
     if (keepsPlayers && games === undefined) return undefined
     this.#games.need(game)
@@ -43,7 +46,7 @@ export class Travels implements TravelDesk {
     if (keepsPlayers || saves?.database.problem !== undefined) return undefined
     if (who.ticketId === undefined || tickets === undefined) return travel
     // Both tickets have one id, so a server accepts only one of them.
-    const id = Array.from({ length: 4 }, () => this.#entropy().toString(36)).join('')
+    const id = drawId(this.#entropy)
     const sign = (room: string) => signTicket({ id, room, identity: who.identity, ms: TICKET_MS }, tickets, wallMs())
     return { ...travel, ticket: sign(room), back: sign(from.room) }
   }

@@ -53,11 +53,11 @@ export class LevelDownload {
     } else if (hash !== this.#hash || size !== this.#size) return listener.end(REPLACED)
     if (end % LEVEL_ACK_BYTES === 0) listener.send({ t: 'level', have: end })
     const pieces = this.#pieces
-    if (pieces === undefined) return
     // A server to which the room has moved may repeat pieces that came after the hello to it.
-    pieces.add(new Uint8Array(message.subarray(LEVEL_HEAD_BYTES)), at)
-    this.have = pieces.have
-    if (this.have < size) return
+    if (pieces === undefined || end <= this.have) return
+    pieces.add(new Uint8Array(message.subarray(this.have - end)))
+    this.have = end
+    if (end < size) return
     this.#pieces = undefined
     const level = unpackLevel(pieces.join())
     if (level?.hash === hash) listener.use(level.data)

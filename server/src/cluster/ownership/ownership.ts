@@ -6,8 +6,8 @@
  * has copies of. The rules that keep a room from having two owners are in `rules.ts`.
  */
 
-import { NetError } from '@tickmesh/shared'
-import { assertPlain, isRoomId } from '@tickmesh/shared/internal'
+import { assertPlain } from '@tickmesh/shared/internal'
+import { checkRoomId } from '../../connections/check-room-id.ts'
 import { compareMemberships, idOf, type Membership, memberOf, type RoomEpoch } from '../membership/membership.ts'
 import type { PeerLane, Protocol, ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
@@ -153,7 +153,7 @@ export class Ownership implements Protocol<RoomMessage> {
 
   /** Finds the shard that runs a room. The callback is called exactly once: immediately, or within about 3 seconds. */
   locate(id: string, nowMs: number, done: (answer: LocateAnswer) => void): void {
-    assertRoomId(id)
+    checkRoomId(id)
     const epoch = this.#owner.owned.get(id)
     if (epoch !== undefined) done({ kind: 'here', id, epoch })
     else if (this.#hasLeft) done(LEFT)
@@ -166,7 +166,7 @@ export class Ownership implements Protocol<RoomMessage> {
    */
   create(request: CreateRequest, nowMs: number, done: (answer: LocateAnswer) => void): void {
     const { id, attributes = {} } = request
-    if (id !== undefined) assertRoomId(id)
+    if (id !== undefined) checkRoomId(id)
     assertPlain(attributes, 'attributes')
     if (this.#hasLeft) done(LEFT)
     else this.#locations.create(request, nowMs, done)
@@ -326,9 +326,4 @@ export class Ownership implements Protocol<RoomMessage> {
 /** Messages that can be too long for a datagram are sent by stream, and so are those that are never repeated. */
 function laneOf({ t }: RoomMessageBody): PeerLane {
   return t === 'claims' || t === 'make' || t === 'open' || t === 'over' || t === 'taken' ? 'stream' : 'datagram'
-}
-
-function assertRoomId(id: string): void {
-  if (!isRoomId(id))
-    throw new NetError('BAD_ARGUMENT', `"${id}" is not a valid room id.`, 'Use 1 to 64 letters, digits, "_" and "-".')
 }

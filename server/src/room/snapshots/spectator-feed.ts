@@ -13,6 +13,7 @@ import {
   isStaleEpoch,
   type Link,
   MAX_WINDOW_TICKS,
+  type PlainObject,
   readInputHead,
   type Simulation,
 } from '@tickmesh/shared/internal'
@@ -22,6 +23,7 @@ import { rosterOf } from '../attributes/attribute-broadcast.ts'
 import { welcomeOf } from '../output/welcome.ts'
 import { ServerPlayer } from '../players/player.ts'
 import { packToClient } from '../players/player-connection.ts'
+import { joinPlayers, knownPlayer, partsOf } from '../players/player-list.ts'
 import type { Newcomer } from '../players/resume-token.ts'
 import type { RoomOptions } from '../room-options.ts'
 import { type BroadcastChange, BroadcastLog } from './broadcast-log.ts'
@@ -211,12 +213,15 @@ export class SpectatorFeed {
     return true
   }
 
-  /** Call this when a restored room continues after `tick`. Spectators see nothing from before this tick. */
-  startAfter(tick: number): void {
-    this.newestTick = tick - 1
-    if (tick !== this.world.tick) return
+  /** Call this when a restored room continues after `tick`. Of the time before, it has only the attributes and players. */
+  continueAfter(tick: number, attributes: Readonly<PlainObject>, players: readonly ServerPlayer[]): void {
     this.firstTick = tick
-    this.past.keep(tick)
+    this.keep(tick)
+    const known = players.filter(({ seated }) => seated).map((player) => [player.seat, knownPlayer(player)] as const)
+    for (const [at, part] of partsOf(known).entries()) {
+      const change = { ...(at === 0 && { room: { set: attributes } }), ...joinPlayers(part) }
+      this.log.add(tick, packToClient({ t: 'attr', tick, ...change }), change)
+    }
   }
 
   /** Call this when the room stops for a move. Then call `redial` if it stays, or else `abandon`. */

@@ -9,8 +9,6 @@ import { type NextVersion, refusalOf } from '../backup/upgrade-room.ts'
 import type { Match } from '../match.ts'
 import type { RoomOutput } from '../output/room-output.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import { packToClient } from '../players/player-connection.ts'
-import { joinPlayers, knownPlayer, partsOf } from '../players/player-list.ts'
 import type { Hooks } from '../rules/hooks.ts'
 import type { SpectatorFeed } from '../snapshots/spectator-feed.ts'
 import type { RoomParts } from './room-parts.ts'
@@ -38,8 +36,7 @@ export function continueRoom(room: NewRoom, replica: RoomReplica, lasts: 'world'
   }
   kept.adopt({ ledger: replica.ledger, match: replica.match, late }, lasts)
   output.startAfter(match.tick)
-  const seated = players.filter((player) => player.seated)
-  if (feed !== undefined) continueFeed(feed, match, seated)
+  feed?.continueAfter(match.tick, match.attributes.known, players)
 }
 
 /** Throws SCHEMA_MISMATCH. Changed rules are no new version of the game, so only the copy's state shows whether they fit. */
@@ -52,16 +49,4 @@ export function refuseUnfit(replica: RoomReplica, next: NextVersion): void {
 
 export function unfit(why: string): NetError {
   return new NetError('MALFORMED', `cannot restore the room from its copy: ${why}.`, 'Use the copy of another standby.')
-}
-
-/** Spectators see nothing from before the restored tick but the attributes and players. */
-function continueFeed(feed: SpectatorFeed, { tick, attributes }: Match, players: readonly ServerPlayer[]): void {
-  feed.startAfter(tick)
-  const known = players.map((player) => [player.seat, knownPlayer(player)] as const)
-  const room = { set: attributes.known }
-  for (const [at, part] of partsOf(known).entries()) {
-    const change = { ...(at === 0 ? { room } : {}), ...joinPlayers(part) }
-    feed.send(packToClient({ t: 'attr', tick, ...change }), change)
-  }
-  feed.startAfter(tick + 1)
 }

@@ -42,11 +42,10 @@ export class ArrivingPieces {
   have = 0
   #pieces: Uint8Array[] = []
 
-  /** Keeps the new part of a piece that begins at `at`, without copying it. Ignores one that would leave a gap. */
-  add(piece: Uint8Array, at = this.have): void {
-    if (at > this.have || at + piece.length <= this.have) return
-    this.#pieces.push(piece.subarray(this.have - at))
-    this.have = at + piece.length
+  /** Keeps the piece that begins at `have`, without copying it. */
+  add(piece: Uint8Array): void {
+    this.#pieces.push(piece)
+    this.have += piece.length
   }
 
   join(): Uint8Array {

@@ -12,7 +12,8 @@ it('pieces arrive whole although some are lost or repeated, and no more than the
         window.sent = window.confirmed
         while (window.isOpen(bytes.length)) {
           const at = window.take(bytes.length)
-          for (let n = copies.pop() ?? 1; n > 0; n--) arriving.add(bytes.subarray(at, window.sent), at)
+          for (let n = copies.pop() ?? 1; n > 0; n--)
+            if (at === arriving.have) arriving.add(bytes.subarray(at, window.sent))
         }
         expect(window.sent - window.confirmed).toBeLessThanOrEqual(3 * size)
         window.confirm(arriving.have)
