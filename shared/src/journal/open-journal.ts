@@ -9,7 +9,8 @@ import { decodeControl } from '../wire/messages/control-codec.ts'
 import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-scan.ts'
 import { isObject } from '../wire/messages/plain-data.ts'
 import { maxSnapshots } from '../world/history.ts'
-import { gamesThatShowNoFields } from '../world/own-properties.ts'
+import { stopShowingFields } from '../world/own-properties.ts'
+import { World } from '../world/world.ts'
 import { crc32 } from './crc32.ts'
 import {
   JOURNAL_MAGIC,
@@ -172,12 +173,15 @@ export function recordAt({ bytes }: { readonly bytes: Uint8Array }, { kind, offs
 /**
  * Returns the game with which to compute the ticks. In the releases that recorded formats 1 and 2, a copy of an entity had
  * no fields, and steps may have computed with such a copy. Restart files, which have an `epoch`, still have format 2.
+ * Lists and grids came later.
  */
 export function gameAsRecorded({ game, bytes, head }: Journal): CompiledGame {
-  if (versionOf(bytes) > VERSION_WITHOUT_RESTS || 'epoch' in head) return game
-  const old = { ...game }
-  gamesThatShowNoFields.add(old)
-  return old
+  if (versionOf(bytes) > VERSION_WITHOUT_RESTS || 'epoch' in head || game.blocks !== undefined) return game
+  // Each game object has classes of its own, so `game` stays as it is.
+  const world = new World({ ...game })
+  for (const view of [world.inputView(0), world.heldView(0), ...world.tables.map((table) => table.viewAt(0))])
+    stopShowingFields(view)
+  return world.game
 }
 
 function versionOf(bytes: Uint8Array): number {

@@ -32,7 +32,7 @@ export class Replay {
     this.replica = new Replica(gameAsRecorded(journal), journal.head, 'the journal')
     const { world } = this.replica.sim
     // Only the steps of an old recording get the entities of its time.
-    this.world = world.game === journal.game ? world : new World(journal.game, { blocks: world.blocks })
+    this.world = world.game === journal.game ? world : new World(journal.game)
     this.world.physicsRevision = world.physicsRevision
     this.world.level = world.level = journal.level
     this.load(this.keyframeAt(journal.firstTick))

@@ -184,7 +184,7 @@ class FlagSet {
   declare readonly _source: FieldSource
   constructor(source: FieldSource) {
     addHidden(this, { _source: source })
-    showFields(this, source.view.world.game)
+    showFields(this)
   }
 }
 

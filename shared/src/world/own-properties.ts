@@ -5,17 +5,13 @@ export function addHidden(object: object, values: Readonly<Record<string, unknow
   for (const name in values) Object.defineProperty(object, name, { value: values[name], writable: true })
 }
 
-/** For replays of old recordings: in these games, `{ ...rock }` and `{ ...input }` have no fields. */
-export const gamesThatShowNoFields = new WeakSet<object>()
-
 const shownOf = new WeakMap<object, [string, PropertyDescriptor][]>()
 
 /**
  * Gives an object the enumerable getters and setters of its prototype as its own. All objects of a class get the same
  * functions, so they keep one shape, and V8 inlines the functions as it does those of a prototype.
  */
-export function showFields(object: object, game: object): void {
-  if (gamesThatShowNoFields.has(game)) return
+export function showFields(object: object): void {
   const prototype: object = Object.getPrototypeOf(object)
   let shown = shownOf.get(prototype)
   if (shown === undefined) {
@@ -23,4 +19,10 @@ export function showFields(object: object, game: object): void {
     shownOf.set(prototype, shown)
   }
   for (const entry of shown) Object.defineProperty(object, entry[0], entry[1])
+}
+
+/** Later objects of this one's class, and of the classes of its fields, get no fields of their own. */
+export function stopShowingFields(object: object): void {
+  shownOf.set(Object.getPrototypeOf(object), [])
+  for (const value of Object.values(object)) if (typeof value === 'object' && value !== null) stopShowingFields(value)
 }

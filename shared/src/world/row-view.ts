@@ -46,7 +46,6 @@ const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> 
   : {}
 
 export interface ViewHost {
-  readonly game: object
   readonly ints: Int32Array
   readonly floats: Float32Array
   /** True in development: a value that is out of range, or a write that is not allowed, throws an error. */
@@ -87,7 +86,7 @@ export class RowView {
 
   constructor(world: ViewHost, row: number, makers: readonly PartMaker[], locked = UNLOCKED) {
     addHidden(this, { ints: world.ints, floats: world.floats, row, locked, world, _parts: [] })
-    showFields(this, world.game)
+    showFields(this)
     for (const make of makers) this._parts.push(make(this))
   }
 }

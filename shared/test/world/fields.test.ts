@@ -48,7 +48,7 @@ describe('the fields of an entity', () => {
           defineColumn(One.prototype, [], 'it', 'one.it', field, 0)
           const host = { ints: memory, floats: new Float32Array(memory.buffer), strict: false, clamping: false }
           const view = new One(
-            { ...host, game: {}, hidesServerFields: false, viewsLocked: 0, tick: 0, settles: 0, lastSeat: 0 },
+            { ...host, hidesServerFields: false, viewsLocked: 0, tick: 0, settles: 0, lastSeat: 0 },
             0,
             [],
           ) as RowView & { it: number }
