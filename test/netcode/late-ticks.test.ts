@@ -38,9 +38,9 @@ async function labAt(tick: number, more = {}) {
   const first = new Lab({ seed: 1, game, rules, log })
   await (await first.join({ path: { rttMs: 2 }, displayHz: 0 })).leave()
   await first.run(500)
-  const { lifecycle, time, forRules } = first.host.runner.roomNamed('main')
-  lifecycle.rest.end(tick)
+  const { match, time, forRules } = first.host.runner.roomNamed('main')
   time.handle.wake()
+  match.skipTo(tick, false)
   time.handle.renumber(tick)
   forRules.despawn(forRules.spawn('pawn'))
   forRules.close()
@@ -96,11 +96,38 @@ it.each([
   },
 )
 
-it('a room ends at the last tick, and says why', async () => {
-  const { lab } = await labAt(LAST_TICK - 60)
-  const page = await lab.join({ path: { rttMs: 20 }, displayHz: 0 })
+it('a room ends at the last tick, and its world wakes at the first, with its timers', async () => {
+  const rungTicks = []
+  const timers = { ring: (room) => void rungTicks.push(room.tick) }
+  const { lab, lines } = await labAt(LAST_TICK - 60, { timers, rests: false })
+  const join = () => lab.join({ path: { rttMs: 20 }, displayHz: 0, sample: () => ({ right: true }) })
   const reasons = []
-  page.onClose((reason) => reasons.push(reason))
-  await lab.run(11_000)
+  ;(await join()).onClose((reason) => reasons.push(reason))
+  const old = lab.host.rooms.get('main')
+  const ticksLeft = old.tick + 120 - LAST_TICK
+  old.schedule('ring', 2_000)
+  old.spawn('pawn', { x: 7 })
+  await lab.run(2_000)
   expect(reasons).toEqual([{ code: 'ROOM_CLOSED', message: expect.stringMatching(/which is the most\. Join again/) }])
+  const page = await join()
+  await lab.run(3_000)
+  expect([...page.debug.server.pawn].map(({ x }) => x)).toEqual([7, 150])
+  expect([rungTicks, lines]).toEqual([[1 + ticksLeft], []])
+})
+
+it('the player who wakes a world is measured for two seconds before it rests, like any newcomer', async () => {
+  const { lab } = await labAt(9_000)
+  const page = await lab.join({ path: { rttMs: 20 }, displayHz: 0 })
+  await lab.run(3_000)
+  expect(page.stats.frames).toBeGreaterThanOrEqual(40)
+})
+
+it('a resting world that has not changed also wakes at the first tick', async () => {
+  const { lab } = await labAt(LAST_TICK - 600, { onJoin() {}, onLeave() {} })
+  const join = () => lab.join({ path: { rttMs: 20 }, displayHz: 0 })
+  const page = await join()
+  await lab.run(22_000)
+  expect(page.open).toBe(false)
+  await join()
+  expect(lab.host.rooms.get('main').tick).toBeLessThan(60)
 })

@@ -25,6 +25,8 @@ const game = defineGame({
         x: int(0, 2_000),
         y: int(0, 2_000),
         trail: list(int(0, SIDE * SIDE), 30),
+        here: record({ x: int(0, 2_000) }),
+        there: record({ x: int(0, 2_000) }),
         bag: ownerOnly(list(record({ kind: int(0, 9), count: int(1, 9) }), 6)),
       },
       step(painter, _input, ctx) {
@@ -32,6 +34,9 @@ const game = defineGame({
         painter.x = (painter.x + 1) % SIDE
         painter.y = (painter.y + (ctx.tick % 3 === 0 ? 1 : 0)) % SIDE
         ctx.world.ground.set(painter.x, painter.y, (ctx.world.ground.get(painter.x, painter.y) + painter.owner) % 16)
+        const { here } = painter
+        painter.here = painter.there
+        painter.there = here
         if (trail.length === trail.max) trail.shift()
         trail.push(painter.y * SIDE + painter.x)
         if (bag.length === bag.max) bag.removeAt(ctx.tick % bag.max)

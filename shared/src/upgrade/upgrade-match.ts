@@ -37,6 +37,7 @@ export function upgradeMatch(old: Pick<Replica, 'sim' | 'book' | 'tick'>, upgrad
   const history = new SnapshotRing(1, to)
   const sim = new Simulation(to, { side: 'server', development: false, snapshots: history })
   upgradeWorld(old.sim.world, sim.world, functions, from.build)
+  sim.world.tick = old.tick
   history.put(old.tick, sim.world.ints)
   upgradeOpaque(old.sim, sim)
   const [before, progress] = [new Int32Array(progressWidth(old.sim.game)), new Int32Array(progressWidth(to))]

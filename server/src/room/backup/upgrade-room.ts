@@ -122,20 +122,25 @@ export function levelFor({ game, rules }: NextVersion, from: GameDescription, ol
   return upgradeLevel(old, from.build, game, upgrade === true ? {} : upgrade)?.bytes
 }
 
-/** Converts a match that is in memory. The result takes over the ledger of `old`. With `back`, its values replace the rules' own functions. `level` is what `levelFor` returned. */
+/**
+ * Converts a match that is in memory. The result takes over the ledger of `old`, and goes on after `tick`. With `back`, its
+ * values replace the rules' own functions. `level` is what `levelFor` returned.
+ */
 export function upgradeReplica(
   { game, rules }: NextVersion,
   from: GameDescription,
   old: Pick<RoomReplica, 'head' | 'match' | 'ledger'> & { readonly restsUntil?: number | undefined },
   back?: Uint8Array,
   level?: Uint8Array,
+  tick = old.match.tick,
 ): RoomReplica {
   const { upgrade = Boolean(rules.lasting) } = rules
   if (upgrade === false) throw new UpgradeRefusal(NO_UPGRADE)
   const problem = refusalOf(old, { game, rules })
   if (problem !== undefined) throw new UpgradeRefusal(problem)
   const own = upgrade === true ? {} : upgrade
-  const journal = upgradeMatch(old.match, {
+  const match = { sim: old.match.sim, book: old.match.book, tick }
+  const journal = upgradeMatch(match, {
     from,
     to: game,
     functions: back === undefined ? own : unpackValuesBack(back, game),
@@ -153,7 +158,7 @@ export function upgradeReplica(
   const physics = revisionNote({ game, physicsRevision: PHYSICS_REVISION })
   const about = packHead({ ...head, ...physics, schema: game.schemaHash, worldInts: game.worldInts, historyTicks: 1 })
   if (!readsOldMessages(from, describeGame(game))) old.ledger.rowsOf(SESSIONS).forEach(forgetSaid)
-  const keyframe = { tick: old.match.tick, about, journal, session: packNotes([]), ...(level && { level }) }
+  const keyframe = { tick, about, journal, session: packNotes([]), ...(level && { level }) }
   const replica = new RoomReplica(game, keyframe, NO_CLOCK, old.ledger)
   replica.isUpgraded = true
   replica.restsUntil = old.restsUntil

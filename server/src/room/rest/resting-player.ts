@@ -24,10 +24,11 @@ export function mayRest(
   stillTick: number,
 ): boolean {
   const ticksPerMs = game.tickRate / 1000
-  const { ackTick, rest, wantsFull, pieces } = snapshots
+  const { ackTick, rest, wantsFull, pieces, firstTick } = snapshots
   return (
     ackTick >= Math.max(stillTick, rest.wokenTick) + STILL_MS * ticksPerMs &&
-    ackTick >= rest.linkTick + MEASURED_MS * ticksPerMs &&
+    // A player who has woken a lasting room connected at tick 0.
+    ackTick >= Math.max(rest.linkTick, firstTick) + MEASURED_MS * ticksPerMs &&
     ackTick >= rest.answerTick &&
     connection.client.takesRests &&
     seated &&

@@ -1,11 +1,11 @@
 /** Notices when the world of a lasting room changes, and packs it for the saves of its run. */
-import { type CloseReason, NetError } from '@tickmesh/shared'
+import type { CloseReason } from '@tickmesh/shared'
 import { isSameWorld, JournalStream, messageOf, packedLevelOf } from '@tickmesh/shared/internal'
 import type { Content } from '../../store/store-api.ts'
 import { headOf, packHead } from '../backup/keyframe-head.ts'
 import { type MovingRoom, upgraderOf } from '../backup/upgrade-room.ts'
 import type { Effects } from '../effects/effects.ts'
-import type { RoomEnd } from '../lifecycle/room-end.ts'
+import { LAST_TICK, type RoomEnd } from '../lifecycle/room-end.ts'
 import type { Match } from '../match.ts'
 import type { RoomOptions } from '../room-options.ts'
 import type { UntypedRules } from '../rules/rules.ts'
@@ -24,8 +24,6 @@ export interface WorldParts {
   readonly options: RoomOptions
 }
 
-/** The world keeps its tick in 32 bits with a sign. */
-const MAX_TICK = 2 ** 31 - 2 ** 20
 /** A save waits 1 ms for this many bytes of the one before. So a small world frees a leaver's character at once. */
 const BYTES_PER_MS = 1_000
 const MAX_PAUSE_MS = 1_000
@@ -59,7 +57,8 @@ export class LastingWorld implements RunWorld {
   /** Call this when the tick's snapshot is stored. Returns true once when a save becomes due. */
   endTick(tick: number): boolean {
     const { match, players } = this.#parts
-    if (this.dueTick === undefined && this.#hasChanged(tick))
+    // At the last tick, even an unchanged world is saved, so that it wakes with a new count.
+    if (this.dueTick === undefined && (tick >= LAST_TICK || this.#hasChanged(tick)))
       this.dueTick = tick + Math.round((WORLD_SAVE_AFTER_MS * match.game.tickRate) / 1000)
     // An empty room ends soon, and then has no standbys. A new world shows at once whether it is too large.
     const isUrgent = (this.#hadPlayers && players.length === 0 && this.dueTick !== undefined) || tick === 1
@@ -130,8 +129,6 @@ export class LastingWorld implements RunWorld {
     const { match, rules, kept, options } = this.#parts
     const { sim, history, attributes } = match
     const { tick } = sim.world
-    if (tick > MAX_TICK)
-      throw new NetError('TOO_LARGE', `it has run ${tick} ticks, which is the most.`, 'Begin a new world.')
     // A woken room draws new seeds, so the database need not know the secret one.
     const about = packHead({ ...headOf(match, rules, options, 'for-upgrade'), secretSeed: 0 })
     const journal = new JournalStream(sim, history).keyframe([['attr', 0, { set: attributes.now }]], 1)
@@ -147,10 +144,10 @@ export class LastingWorld implements RunWorld {
   }
 
   #warn(bytes: number, tick: number): void {
-    if (this.#hasWarned || (bytes < MAX_WORLD_BYTES * 0.75 && tick < MAX_TICK / 2)) return
+    if (this.#hasWarned || (bytes < MAX_WORLD_BYTES * 0.75 && tick < LAST_TICK / 2)) return
     this.#hasWarned = true
     const { log, id } = this.#parts.options
-    const message = `the world has ${bytes} of at most ${MAX_WORLD_BYTES} bytes, and has run ${tick} of at most ${MAX_TICK} ticks. Beyond either limit, it cannot be saved.`
+    const message = `the world has ${bytes} of at most ${MAX_WORLD_BYTES} bytes, beyond which it cannot be saved. It has run ${tick} of ${LAST_TICK} ticks, after which its room closes once, and room.tick begins anew.`
     log({ level: 'warn', event: 'world-near-limit', message, room: id })
   }
 }

@@ -27,7 +27,10 @@ import {
   originOf,
   upgradeReplica,
 } from '../backup/upgrade-room.ts'
+import { EFFECTS } from '../effects/effects-state.ts'
+import { LAST_TICK } from '../lifecycle/room-end.ts'
 import { isPresent, releaseEntities, setPresent } from '../players/seat-columns.ts'
+import { TIMERS } from '../rules/tick-timers.ts'
 
 /** Node and browsers both have these. */
 declare function btoa(binary: string): string
@@ -112,7 +115,15 @@ function converted({ game, rules }: NextVersion, keyframe: MovingRoom): RoomRepl
   const upgrade = needsUpgrade(game, keyframe) || before !== now ? own : {}
   // An edited map is no new version, so the level's function runs each time.
   const level = levelFor({ game, rules: { upgrade: own } }, from, keyframe.level)
-  return upgradeReplica({ game, rules: { ...rules, upgrade } }, from, old, back, level)
+  return upgradeReplica({ game, rules: { ...rules, upgrade } }, from, old, back, level, countAnewIfDue(old))
+}
+
+/** A world that has used up its ticks wakes at tick 1. Its timers keep their time. Returns the tick of the world. */
+function countAnewIfDue({ tick, ledger }: RoomReplica): number {
+  if (tick < LAST_TICK) return tick
+  for (const timer of ledger.rowsOf(TIMERS)) Object.assign(timer, { dueTick: Math.max(1, timer.dueTick - tick + 1) })
+  for (const effect of ledger.rowsOf(EFFECTS)) Object.assign(effect, { tick: 1 })
+  return 1
 }
 
 function sumOf(bytes: Uint8Array): string {
