@@ -120,8 +120,8 @@ export async function connectAndJoin<S extends Shape>(
   const untilMs = host.now() + patienceMs
   // A page that stood still may find that the time is over. The server then still gets a moment to answer.
   const leftMs = () => Math.max(untilMs - host.now(), Math.min(MOMENT_MS, patienceMs))
-  const dialling = { scheduler: host, ...(iceServers === undefined ? {} : { iceServers }) }
-  const chosen = link === undefined ? {} : { link }
+  const dialling = { scheduler: host, ...(iceServers && { iceServers }) }
+  const chosen = link && { link }
   // With `auto`, every other attempt to reconnect uses only a WebSocket, because that opens faster than WebRTC.
   const second = link === 'auto' ? ({ link: 'websocket' } as const) : chosen
   const where = new RoomAddresses(url)
@@ -142,12 +142,11 @@ export async function connectAndJoin<S extends Shape>(
   let fullRooms = 0
   const attempt = async (before?: Taken): Promise<Room<S>> => {
     const created = options.created ?? saved?.created
-    const asked = { ...options, keeper, created, ...(room === undefined ? {} : { room }) }
+    const asked = { ...options, keeper, created, ...(room && { room }) }
     const hello = await helloOf(game, asked, before, true, where)
-    const aborting = signal === undefined ? {} : { signal }
     const url = where.next()
     const openMs = Math.min(leftMs(), where.hasOthers ? ONE_OF_SOME_MS : Number.POSITIVE_INFINITY)
-    const first = await open(url, { ...dialling, ...chosen, ...aborting, timeoutMs: openMs })
+    const first = await open(url, { ...dialling, ...chosen, ...(signal && { signal }), timeoutMs: openMs })
     return joinWith(game, first, host, {
       ...options,
       keeper,

@@ -21,10 +21,9 @@ import type { SavedSession, Taken } from './session/saved-session.ts'
 import type { Resume } from './session/session.ts'
 
 export interface Spectating {
-  readonly delayMs: number
   readonly prediction: typeof Prediction
-  /** Returns what a spectator who comes back adds to its hello. */
-  back(room: LiveRoom): object | undefined
+  /** Returns what a spectator adds to its hello. `from` is its room, if it comes back. */
+  hello(from: LiveRoom | undefined): object
 }
 
 export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
@@ -77,11 +76,14 @@ export function joinWith<S extends Shape>(
   })
 }
 
-/** Builds the hello message: for a new player or, with the resume token in `before`, for one who returns. */
+/**
+ * Builds the hello message: for a new player or, with the resume token in `before`, for one who returns. Packing leaves
+ * out what is undefined.
+ */
 export function helloOf<S extends Shape>(
   game: Game<S>,
   options: HandshakeOptions<S>,
-  before: (Resume & Pick<Taken, 'room'> & { readonly more?: object | undefined }) | undefined,
+  before: (Resume & Pick<Taken, 'room'> & { readonly from?: LiveRoom }) | undefined,
   isFirst: boolean,
   where: RoomAddresses | undefined,
 ): object | Promise<object> {
@@ -90,7 +92,7 @@ export function helloOf<S extends Shape>(
   // A ticket names its room, so the hello message can leave it out.
   const room = before?.room ?? options.room ?? (ticket === undefined ? 'main' : undefined)
   const { id, schemaHash, build } = game
-  const about = {
+  const who = {
     t: 'hello',
     protocol: PROTOCOL_VERSION,
     game: id,
@@ -103,29 +105,27 @@ export function helloOf<S extends Shape>(
     takesRests: true,
     takesGroups: true,
     followsQueries: true,
-    ...(build && { build }),
-    ...(USES_LEVEL && options.heldLevel && { level: options.heldLevel }),
-    ...(script === undefined ? {} : { script }),
+    build,
+    ...(USES_LEVEL && { level: options.heldLevel }),
+    script,
+    room,
+    epoch: where?.epoch,
   }
-  const { epoch } = where ?? {}
-  const who = { ...about, ...(room === undefined ? {} : { room }), ...(epoch === undefined ? {} : { epoch }) }
-  if (before !== undefined && before.secret !== '') {
+  if (before?.secret) {
     const { secret, heard, prepare } = before
-    return { ...who, create: false, resume: secret, heard, ...(prepare === true ? { prepare } : {}) }
+    return { ...who, create: false, resume: secret, heard, prepare: prepare || undefined }
   }
   const said = {
     ...who,
     create: true,
     guest: options.keeper?.secret ?? '',
-    ...(data === undefined ? {} : { options: data }),
-    ...(created === undefined ? {} : { created }),
-    ...(spectate === undefined ? {} : { spectate: spectate.delayMs }),
-    ...before?.more,
-    ...(ticket === undefined || !isFirst ? {} : { ticket }),
+    options: data,
+    created,
+    ticket: isFirst ? ticket : undefined,
+    ...spectate?.hello(before?.from),
   }
   const given = typeof auth === 'function' ? auth() : auth
-  if (given === undefined) return said
-  return typeof given === 'string' ? { ...said, auth: given } : given.then((auth) => ({ ...said, auth }))
+  return typeof given === 'object' ? given.then((auth) => ({ ...said, auth })) : { ...said, auth: given }
 }
 
 /** Joins a room over an open link, and waits for the first snapshot. */
@@ -236,11 +236,11 @@ class Joining implements HandshakeOwner {
       session: {
         redial: options.redial ?? noRedial,
         shown: shownBy(options.hello),
-        hello: (resume = { secret: '', heard: 0 }) =>
+        hello: (resume) =>
           helloOf(
             game,
             USES_LEVEL ? { ...options, heldLevel: room.protocol.download?.held } : options,
-            { ...resume, room: welcome.roomId, more: options.spectate?.back(room) },
+            { ...resume, room: welcome.roomId, from: room },
             false,
             this.#where,
           ),
@@ -278,7 +278,7 @@ class Joining implements HandshakeOwner {
       shortRooms,
       ...(created && { created }),
       ...(signal && { signal }),
-      ...(ticket === undefined ? {} : { ticket }),
+      ...(ticket && { ticket }),
     }
     if (USES_TRAVEL && this.#where.travel) {
       const back = { ...changes, carried: { ...this.#options.carried, turnedBack: true } }

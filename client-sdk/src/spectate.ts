@@ -73,7 +73,7 @@ function watching<S extends Shape>(options: SpectateOptions<S>) {
   return {
     ...options,
     timeoutMs: options.timeoutMs ?? DEFAULT_TIMEOUT_MS + delayMs,
-    spectate: { delayMs, prediction: Watching, back },
+    spectate: { prediction: Watching, hello: (from?: LiveRoom) => ({ spectate: delayMs, ...(from && back(from)) }) },
   }
 }
 

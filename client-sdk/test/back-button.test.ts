@@ -76,7 +76,7 @@ it('a page that watches the room leaves the seat to the player who may come back
   tab.followLink()
   await lab.run(500)
   const kept = [...tab.kept]
-  const watching = { spectate: { delayMs: 0, prediction: Watching }, timeoutMs: 1_000 }
+  const watching = { spectate: { hello: () => ({ spectate: 0 }), prediction: Watching }, timeoutMs: 1_000 }
   lab.joinByAddress(tab.load(), watching).joined.catch(() => {})
   await lab.run(500)
   expect(lab.server.hellos.at(-1)).toMatchObject({ spectate: 0 })

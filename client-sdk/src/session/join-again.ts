@@ -71,7 +71,7 @@ export function joinPatiently<Joined>(
   return keepJoining(host, join, {
     timeoutMs: retryMs,
     onRetry: onRetry ?? tell,
-    ...(signal === undefined ? {} : { signal }),
+    ...(signal && { signal }),
   })
 }
 

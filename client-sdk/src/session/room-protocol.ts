@@ -54,7 +54,7 @@ export class RoomProtocol implements SessionRoom {
   pieces = 0
   outdated = false
   /** What a spectator repeats when it comes back, from its newest welcome. */
-  watched: Welcome['watched']
+  declare watched: Welcome['watched']
   /** As the listeners got it last. The session's own state also changes in planned moves, which no page notices. */
   connection: ConnectionState = CONNECTED
   readonly connectionListeners = new Listeners<[state: ConnectionState]>()

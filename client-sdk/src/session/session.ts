@@ -40,8 +40,8 @@ export interface Resume {
 export interface SessionOptions extends Dialling {
   /** The resume token with which the client joined, as after a page reload. Undefined for a new player. */
   readonly shown?: string | undefined
-  /** Builds the first message on a new link. Spectators have no `resume`, because they join again instead. */
-  hello(resume: Resume | undefined): object | Promise<object>
+  /** Builds the first message on a new link. The `secret` of spectators is empty, because they join again instead. */
+  hello(resume: Resume): object | Promise<object>
   readonly kind: CarrierKind
   readonly silenceMs: number | undefined
   /** True to try WebRTC again some time after it failed during play. */
@@ -126,10 +126,7 @@ export class Session {
     onEnd: (reason) => this.#lose(reason),
   }
   readonly #attemptOwner: AttemptOwner = {
-    hello: (isPrepared) => {
-      const resume = { secret: this.#secret, heard: this.#room.messages.heard, prepare: isPrepared }
-      return this.#options.hello(this.#watches ? undefined : resume)
-    },
+    hello: (prepare) => this.#options.hello({ secret: this.#secret, heard: this.#room.messages.heard, prepare }),
     onGreeting: ({ plan }) => {
       // From now on, the room's server may close the old link. Standbys and the server to which the room will move cannot
       // do that.

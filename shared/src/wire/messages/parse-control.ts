@@ -4,7 +4,7 @@
  */
 
 import type { NetErrorCode } from '../../error.ts'
-import { USES_TRAVEL } from '../../features.ts'
+import { USES_REQUESTS, USES_TRAVEL } from '../../features.ts'
 import { MAX_BUILD_NAME } from '../../game/version.ts'
 import { isErrorCode } from '../../link/close-codes.ts'
 import { PRIOR_ENTRY_BYTES } from '../snapshots/learned-prior.ts'
@@ -279,7 +279,7 @@ const WELCOME: Checks<WelcomeMessage> = {
   holdsInputs: optional(isBoolean),
   physicsRevision: optional(isCount),
 }
-const GOT: Checks<GotMessage> = { heard: isCount, inherited: optional(isCount) }
+const GOT: Checks<GotMessage> = { heard: isCount, ...(USES_REQUESTS && { inherited: optional(isCount) }) }
 const PRIOR: Checks<PriorMessage> = {
   entries: (value): value is Uint8Array => value instanceof Uint8Array && value.length % PRIOR_ENTRY_BYTES === 0,
 }
