@@ -225,7 +225,7 @@ export {
   parseLobbyFilter,
   parseLobbyHello,
 } from './wire/messages/lobby-messages.ts'
-export { isCount, isRecord, isText, isWhole, type Parsed } from './wire/messages/message-checks.ts'
+export { isCount, isRecord, isText, isWhole, type Parsed, parseJson } from './wire/messages/message-checks.ts'
 export { decodeMessage, encodeMessage } from './wire/messages/message-codec.ts'
 export {
   type Form,

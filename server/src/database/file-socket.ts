@@ -2,6 +2,7 @@
  * The process that owns an SQLite file listens on a local socket beside it. The socket is the lock: unlike a process id, it
  * means the same in every container, and it ends with its process. Shards and commands send their requests there.
  */
+
 import { createHash, randomBytes, randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { chmodSync, existsSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
@@ -9,6 +10,7 @@ import { connect, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import { isRecord, parseJson } from '@tickmesh/shared/internal'
 
 /** macOS allows 103 bytes, and Linux 107. */
 const MAX_PATH_BYTES = 100
@@ -74,20 +76,12 @@ export function speakJson<In>(socket: Socket, receive: (message: In) => void): (
     const lines = text.split('\n')
     lines[0] = begun + lines[0]
     begun = lines.pop() ?? ''
-    for (const message of lines.map(parsed)) {
-      if (message === null) return void socket.destroy()
+    for (const message of lines.map(parseJson)) {
+      if (!isRecord(message)) return void socket.destroy()
       receive(message as In)
     }
   })
   return (message) => void socket.write(`${JSON.stringify(message)}\n`)
-}
-
-function parsed(line: string): unknown {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return null
-  }
 }
 
 function prefixOf(given: string): string {

@@ -1,6 +1,6 @@
 /** Reads the arguments of a command. */
 import { parseArgs } from 'node:util'
-import { isRecord } from '@tickmesh/shared/internal'
+import { isRecord, parseJson } from '@tickmesh/shared/internal'
 import type { RoomOptions } from '../check/side-room.ts'
 import { ProjectError } from '../project/project-error.ts'
 
@@ -51,12 +51,4 @@ export function readRoomOptions(given: string | undefined): readonly RoomOptions
   throw new ProjectError(
     `--room-options is ${given}, but must be a JSON object, or a list of them: '{"map":"desert"}'.`,
   )
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

@@ -1,7 +1,7 @@
 /** Checks what authors declare for physics. A mistake throws BAD_DEFINITION, with its place and the remedy. */
 
 import { NetError } from '@tickmesh/shared/authors'
-import { hasOwn, type UntypedEntity } from '@tickmesh/shared/internal'
+import { hasOwn, isRecord, type UntypedEntity } from '@tickmesh/shared/internal'
 import type { AnyBodyOptions, AnyPhysicsOptions } from './declarations.ts'
 
 type Check = (place: string, value: unknown) => void
@@ -37,8 +37,6 @@ const positive = is((value) => isIn(value, 1e-6, HUGE), 'Give a number above 0.'
 const notNegative = is((value) => isIn(value, 0, HUGE), 'Give 0 or more.')
 const name = is((value) => typeof value === 'string' && value !== '', 'Give a name.')
 const yesOrNo = oneOf(true, false)
-const isObject = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 function listOf(check: Check, least = 0): Check {
   return (place, value) => {
@@ -54,7 +52,7 @@ function listOf(check: Check, least = 0): Check {
 function objectOf(form: Form): Check {
   const names = Object.keys(form).map((key) => key.replace('?', ''))
   return (place, value) => {
-    if (!isObject(value)) throw wrong(`${place} is ${shown(value)}.`, `Give an object with: ${names.join(', ')}.`)
+    if (!isRecord(value)) throw wrong(`${place} is ${shown(value)}.`, `Give an object with: ${names.join(', ')}.`)
     const unknown = Object.keys(value).find((key) => !names.includes(key))
     if (unknown !== undefined)
       throw wrong(`${place} has "${unknown}", which is no option.`, `Use: ${names.join(', ')}.`)
@@ -67,7 +65,7 @@ function objectOf(form: Form): Check {
 
 function byKind(common: Form, kinds: Readonly<Record<string, Form>>): Check {
   return (place, value) => {
-    if (!isObject(value)) throw wrong(`${place} is ${shown(value)}.`, 'Give an object with a `kind`.')
+    if (!isRecord(value)) throw wrong(`${place} is ${shown(value)}.`, 'Give an object with a `kind`.')
     oneOf(...Object.keys(kinds))(`${place}.kind`, value.kind)
     objectOf({ kind: name, ...kinds[String(value.kind)], ...common })(place, value)
   }
@@ -111,7 +109,7 @@ function shapeOf(dimensions: 2 | 3, isScenery: boolean): Check {
         )
   return (place, value) => {
     check(place, value)
-    if (isObject(value)) checkProportions(place, value)
+    if (isRecord(value)) checkProportions(place, value)
   }
 }
 
@@ -187,7 +185,7 @@ export function checkBody(
     'gravity?': number,
     'turns?': dimensions === 2 ? yesOrNo : oneOf(true, false, 'y'),
     'sleeps?': yesOrNo,
-    'ignoresWhile?': is(isObject, "Give groups by the name of a field: { flying: ['player'] }."),
+    'ignoresWhile?': is(isRecord, "Give groups by the name of a field: { flying: ['player'] }."),
     'joints?': listOf(jointOf(dimensions)),
   })(`${place}.body`, options)
   for (const [field, declared] of Object.entries(needed)) {

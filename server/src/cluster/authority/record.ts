@@ -1,5 +1,5 @@
 /** The text that the shards of a cluster keep in their authority, as JSON. */
-import { is, listOf, optional, readerOf, record } from '@tickmesh/shared/internal'
+import { is, listOf, optional, parseJson, readerOf, record } from '@tickmesh/shared/internal'
 import type { SavedMembership } from '../membership/api.ts'
 import { compareMemberships, idOf, MAX_VOTERS, type Membership, type MembershipId } from '../membership/membership.ts'
 import { BALLOT, type Ballot, CHANGE, MEMORY } from '../membership/messages.ts'
@@ -74,19 +74,11 @@ const parse = readerOf(
 export function readRecord(value: string | undefined, cluster: string): AuthorityRecord | string {
   if (value === undefined)
     return { format: FORMAT, cluster, writes: 0, beat: 0, view: { generation: 0, number: 0 }, voters: [], writers: [] }
-  const found = parse(fromJson(value))
+  const found = parse(parseJson(value))
   if (found === undefined)
     return 'it holds a text that this version of Tickmesh has not written. Use another key, or update this shard'
   if (found.cluster !== cluster) return `it belongs to the cluster "${found.cluster}". Give each cluster its own key`
   return found
-}
-
-function fromJson(value: string): unknown {
-  try {
-    return JSON.parse(value)
-  } catch {
-    return undefined
-  }
 }
 
 /** Returns the record with this membership, unless it has that one already, or a newer one. */

@@ -24,7 +24,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { NetError } from '@tickmesh/shared'
-import { messageOf } from '@tickmesh/shared/internal'
+import { messageOf, parseJson } from '@tickmesh/shared/internal'
 import { describeDiskError } from '../../log/disk-error.ts'
 import type { SavedMembership } from '../membership/api.ts'
 import { parseMemory } from '../membership/messages.ts'
@@ -73,7 +73,7 @@ export class MembershipFile {
         `${describeDiskError(error).remedy} The option \`dataDir\` names the folder.`,
       )
     }
-    const memory = parseText(this.#content())
+    const memory = parseMemory(parseJson(this.#content()))
     if (memory !== undefined) {
       this.#saved = memory
       this.#reserve()
@@ -199,14 +199,6 @@ function namesSeveral({ voterNames, nextVoterNames = [] }: SavedMembership): boo
 
 function namesOnly(self: string | undefined, { voterNames, nextVoterNames = [] }: SavedMembership): boolean {
   return [...voterNames, ...nextVoterNames].every((name) => name === self)
-}
-
-function parseText(text: string): SavedMembership | undefined {
-  try {
-    return parseMemory(JSON.parse(text))
-  } catch {
-    return undefined
-  }
 }
 
 function codeOf(error: unknown): string {

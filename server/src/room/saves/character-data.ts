@@ -1,6 +1,6 @@
 /** Turns a character into the text that is saved, and back. Data that would not come back the same is refused. */
 import { NetError } from '@tickmesh/shared'
-import { type CharacterDefinition, isRecord, messageOf } from '@tickmesh/shared/internal'
+import { type CharacterDefinition, isRecord, messageOf, parseJson } from '@tickmesh/shared/internal'
 import { isStorableName } from '../../store/account.ts'
 import type { Content } from '../../store/store-api.ts'
 import { LimitError } from '../rules/limit-error.ts'
@@ -51,7 +51,7 @@ export function unpackCharacter(definition: Definition, version: number, text: s
   if (text === null) return packCharacter(definition, initial)
   if (version > migrations.length)
     refuse(`it has version ${version}, but this server knows only up to ${migrations.length}`)
-  let data = parsed(text)
+  let data = parseJson(text)
   if (!isRecord(data) || !Number.isInteger(version) || version < 0) refuse('it is damaged')
   try {
     for (const migrate of migrations.slice(version)) {
@@ -79,14 +79,6 @@ function wrong(problem: string, remedy: string): never {
 
 function tooMany(problem: string, remedy: string): never {
   throw new LimitError('BAD_ARGUMENT', problem, remedy)
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }
 
 function isPlain(value: unknown): value is object {

@@ -20,6 +20,15 @@ export function refuseType(t: unknown): { readonly ok: false; readonly problem: 
   )
 }
 
+/** Returns undefined if the text is no JSON. */
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
+
 export function isWhole(value: unknown, least: number, most: number): value is number {
   return Number.isInteger(value) && Number(value) >= least && Number(value) <= most
 }
