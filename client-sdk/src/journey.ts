@@ -94,7 +94,7 @@ export class Journey {
 
   /** Joins the room that follows one which has ended: its destination, or else the same room again. */
   async next(ended: Room<Shape>, asked: JoinAgainOptions = {}): Promise<Room<Shape>> {
-    const { destination } = ended
+    const destination = (ended as { readonly wholeDestination?: Travel }).wholeDestination ?? ended.destination
     const { signal } = asked
     if (destination !== undefined) {
       const before = this.#key && this.#host.page?.read(this.#key)

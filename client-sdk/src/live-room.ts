@@ -24,6 +24,7 @@ import { sampled } from './sampled.ts'
 import { checkDeclared, undeclared } from './session/game-messages.ts'
 import type { Handshake, Welcome } from './session/handshake.ts'
 import type { JoinAgainOptions } from './session/join-again.ts'
+import { withoutPass } from './session/join-travel.ts'
 import { RoomProtocol } from './session/room-protocol.ts'
 import type { ConnectionState, Session, SessionOptions } from './session/session.ts'
 import { type RoomStats, statsOf } from './stats.ts'
@@ -143,6 +144,10 @@ export class LiveRoom {
     return this.session.where.url
   }
   get destination(): object | undefined {
+    return USES_TRAVEL ? withoutPass(this.session.where.travel) : undefined
+  }
+  /** For `Journey`, which stores the whole travel for a reload. */
+  get wholeDestination(): object | undefined {
     return USES_TRAVEL ? this.session.where.travel : undefined
   }
   get stats(): RoomStats {

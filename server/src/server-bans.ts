@@ -2,11 +2,11 @@
 import { existsSync, unwatchFile, watchFile } from 'node:fs'
 import { resolve } from 'node:path'
 import { NetError } from '@tickmesh/shared'
-import { subjectOf } from './connections/bans.ts'
+import { subjectOf } from './connections/address.ts'
 import type { BanFile } from './database/ban-file.ts'
 import { DEFAULT_DATABASE } from './database/default-database.ts'
 import type { DatabaseOptions } from './database/server-database.ts'
-import type { BanSweep } from './host/ban-sweep.ts'
+import type { Bans } from './host/bans.ts'
 import { failureLine } from './log/failure-line.ts'
 import type { Log } from './log/log-line.ts'
 import { RealTickTimer } from './real-timer.ts'
@@ -16,49 +16,49 @@ const WATCH_MS = 500
 
 export class ServerBans {
   readonly #path: string
-  readonly #sweep: BanSweep
+  readonly #bans: Bans
   readonly #options: DatabaseOptions
   readonly #log: Log
   #file: Promise<BanFile> | undefined
   #isClosed = false
 
-  private constructor(sweep: BanSweep, options: DatabaseOptions, log: Log) {
+  private constructor(bans: Bans, options: DatabaseOptions, log: Log) {
     this.#path = resolve(options.supervisorFolder ?? '', DEFAULT_DATABASE)
-    this.#sweep = sweep
+    this.#bans = bans
     this.#options = options
     this.#log = log
   }
 
   /** Call this before the server listens. Throws BAD_STATE if the file exists, but cannot be used. */
-  static async start(sweep: BanSweep, options: DatabaseOptions, log: Log): Promise<ServerBans> {
-    const bans = new ServerBans(sweep, options, log)
-    if (sweep.stored !== undefined || !bans.#mayUseFile) return bans
-    if (existsSync(bans.#path)) await bans.#open()
+  static async start(bans: Bans, options: DatabaseOptions, log: Log): Promise<ServerBans> {
+    const made = new ServerBans(bans, options, log)
+    if (bans.stored !== undefined || !made.#mayUseFile) return made
+    if (existsSync(made.#path)) await made.#open()
     else if (options.shareDatabase !== undefined)
-      watchFile(bans.#path, { interval: WATCH_MS, persistent: false }, bans.#fileChanged)
-    return bans
+      watchFile(made.#path, { interval: WATCH_MS, persistent: false }, made.#fileChanged)
+    return made
   }
 
   async ban(subject: unknown, options: BanOptions = {}): Promise<void> {
     const { checkedBan } = await import('./store/stored-bans.ts')
     const ban = checkedBan(subjectOf(subject), options)
     await this.#open()
-    await this.#sweep.stored?.write(ban)
+    await this.#bans.stored?.write(ban)
   }
 
   async unban(subject: unknown): Promise<void> {
     const { checkedBan } = await import('./store/stored-bans.ts')
     const ban = { ...checkedBan(subjectOf(subject), {}), ms: 0 }
-    if (this.#sweep.stored === undefined && this.#file === undefined && !existsSync(this.#path)) return
+    if (this.#bans.stored === undefined && this.#file === undefined && !existsSync(this.#path)) return
     await this.#open()
-    await this.#sweep.stored?.write(ban)
+    await this.#bans.stored?.write(ban)
   }
 
   async close(): Promise<void> {
     this.#isClosed = true
     unwatchFile(this.#path, this.#fileChanged)
     const file = await this.#file?.catch(() => undefined)
-    this.#sweep.stored?.close()
+    this.#bans.stored?.close()
     await file?.close()
   }
 
@@ -76,7 +76,7 @@ export class ServerBans {
 
   async #open(): Promise<void> {
     if (this.#isClosed) throw new NetError('BAD_STATE', 'the server has stopped.', 'Change bans while it runs.')
-    if (this.#sweep.stored !== undefined) return
+    if (this.#bans.stored !== undefined) return
     if (!this.#mayUseFile)
       throw new NetError(
         'BAD_STATE',
@@ -87,7 +87,7 @@ export class ServerBans {
       openBanFile(this.#path, this.#options, new RealTickTimer({ precisionMs: 0 }), this.#log),
     )
     try {
-      this.#sweep.follow((await this.#file).bans)
+      this.#bans.follow((await this.#file).bans)
     } catch (error) {
       this.#file = undefined
       throw error

@@ -105,6 +105,10 @@ export class MovingMatch<S extends Shape> {
     return this.#replica
   }
 
+  get second() {
+    return this.#second
+  }
+
   /** The room on the first shard. */
   get first() {
     return this.#room

@@ -113,3 +113,27 @@ it('rooms of all games have standbys and move, and a release upgrades only the g
   expect(c.roomsOf(cave).get('cave-1')?.world.miner.count).toBe(1)
   await soon(() => [stays.url, stays.open, stays.outdated]).toEqual([c.url, true, false])
 })
+
+it('seats of travellers are reserved on another shard, and stay so when the destination moves', {
+  tags: ['long'],
+  timeout: 120_000,
+}, async () => {
+  const a = await addShard('a')
+  const friends = [await join(town, a.url), await join(town, a.url)]
+  const b = await addShard('b')
+  const c = await addShard('c')
+  const square = a.rooms.get('main') ?? expect.unreachable()
+  // Which shard gets a new room is not known. So the friends go to the first one that runs elsewhere.
+  let room = ''
+  for (let n = 1; room === ''; n++) {
+    await (await join(cave, a.url, { room: `cave-${n}` })).leave()
+    if (!a.roomsOf(cave).has(`cave-${n}`)) room = `cave-${n}`
+  }
+  const owner = b.roomsOf(cave).has(room) ? b : c
+  for (const player of square.players.values()) square.travel(player, { game: 'cave', room })
+  await Promise.all(friends.map(closed))
+  await soon(() => a.lobby?.room(room)?.players).toBe(2)
+  await owner.drain({ timeoutMs: 20_000 })
+  await expect(join(cave, a.url, { room })).rejects.toMatchObject({ code: 'ROOM_FULL' })
+  for (const friend of friends) expect((await friend.joinDestination(cave)).id).toBe(room)
+})

@@ -85,6 +85,51 @@ describe('a player who travels', () => {
     expect(playerOf(match.room).options).toEqual({ turnedBack: true })
   })
 
+  it.each(['new', 'running'])('has its seat in a %s room before a stranger with a quicker line', async (state) => {
+    const match = testMatch(town, townRules, { games, network: { rttMs: 300 } })
+    if (state === 'running') await (await match.join({ room: 'inn' })).leave()
+    const friends = [await match.join(), await match.join(), await match.join(), await match.join()]
+    for (const player of match.room.players.values()) match.room.travel(player, { room: 'inn' })
+    await expect(match.join({ room: 'inn', network: path })).rejects.toMatchObject({ code: 'ROOM_FULL' })
+    await match.run(2_000)
+    expect(friends.map(({ roomId }) => roomId)).toEqual(['inn', 'inn', 'inn', 'inn'])
+    expect(playerOf(match.roomOf(town, 'inn')).options).toBeUndefined()
+  })
+
+  it('is served in the order of the travels if not all fit, and bots make way', async () => {
+    const bots = defineBots(cave, { fill: 2, play: () => ({}) })
+    const match = testMatch(town, townRules, { games: [{ game: cave, rules: caveRules, bots }] })
+    const [ann, bob, cy] = [await match.join(), await match.join({ network: { rttMs: 400 } }), await match.join()]
+    match.room.travel(playerOf(match.room, ann.seat), TO_CAVE)
+    await match.run(2_000)
+    for (const { seat } of [bob, cy]) match.room.travel(playerOf(match.room, seat), TO_CAVE)
+    await match.run(3_000)
+    expect([ann, bob, cy].map(({ roomId }) => roomId)).toEqual(['cave-1', 'cave-1', 'main'])
+  })
+
+  it('keeps its seat for 30 s if it does not come', async () => {
+    const match = testMatch(town, { onCreate: (room) => room.setSeats(1) })
+    const ann = await match.join()
+    await match.run(200)
+    ann.disconnect()
+    match.room.travel(playerOf(match.room), { room: 'inn' })
+    await match.run(28_000)
+    await expect(match.join({ room: 'inn' })).rejects.toMatchObject({ code: 'ROOM_FULL' })
+    await match.run(2_000)
+    expect((await match.join({ room: 'inn' })).roomId).toBe('inn')
+  })
+
+  it('gets its seat reserved by the standby if its shard dies before it has asked for it', async () => {
+    const match = new MovingMatch({ game: town, rules: townRules, hands: () => () => ({}) }, { seed: 1, rttMs: 20 })
+    await match.join()
+    await match.run(200)
+    match.first.forRules.travel(playerOf(match.first.forRules), { room: 'inn' })
+    await match.run(50)
+    await match.fail()
+    await match.run(100)
+    expect(match.second.runner.roomNamed('inn')?.seats.free.taken).toBe(1)
+  })
+
   it('goes back if onJoin refuses it', async () => {
     const onJoin = () => {
       throw new NetError('JOIN_REFUSED', 'You need a lamp.')

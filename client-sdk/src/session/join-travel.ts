@@ -35,3 +35,10 @@ export function joinByTicket(join: Join, game: Game, asked: Asked, ticket: strin
   const { ticket: _given, ...rest } = asked
   return takeSeat({ url: '', room: asked.room, ...(ticket && { ticket }) }, (seat) => join(game, { ...rest, ...seat }))
 }
+
+/** The pass names the player's reserved seat, and concerns only the server. */
+export function withoutPass(travel: Travel | undefined): Travel | undefined {
+  if (travel === undefined) return undefined
+  const { options: { 'tickmesh:seat': _pass, ...options } = {}, ...place } = travel
+  return Object.keys(options).length === 0 ? place : { ...place, options }
+}

@@ -1,7 +1,9 @@
 /**
  * Parses IP addresses, and groups them for limits: IPv6 addresses by their /64 network, because one household has one.
  */
+
 import { NetError } from '@tickmesh/shared'
+import { accountOf } from '../store/account.ts'
 
 /** Eight groups of 16 bits. An IPv4 address is stored as ::ffff:a.b.c.d, in the last two groups. */
 type Groups = readonly number[]
@@ -146,3 +148,10 @@ export function withoutPort(text: string): string {
 
 /** Addresses that players elsewhere cannot reach: of this machine, and of private networks. */
 export const PRIVATE_ADDRESSES = new AddressSet(['loopback', 'linklocal', 'private'])
+
+/** What a ban names: the account of an identity, an address, or else ''. An IPv6 address stands for its /64 network. */
+export function subjectOf(who: unknown): string {
+  const subject = accountOf(who) ?? ''
+  const groups = parseAddress(subject.replace(/\/64$/, ''))
+  return groups === undefined ? subject : countedAs(groups)
+}

@@ -1,5 +1,5 @@
 /** `@tickmesh/server/database`: what the commands of `tickmesh` need of the database. Games cannot rely on it. */
-export { subjectOf } from '../connections/bans.ts'
+export { subjectOf } from '../connections/address.ts'
 export { Database } from '../store/database.ts'
 export { checkedBan } from '../store/stored-bans.ts'
 export { accountsOf } from './accounts.ts'

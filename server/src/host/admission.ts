@@ -8,7 +8,6 @@ import type { CompiledGame, HelloMessage, Link, LobbyHello } from '@tickmesh/sha
 import { versionText } from '@tickmesh/shared/internal'
 import { MAX_TICKET_MS, makeTickets } from '#tickets'
 import { type AddressBudget, SeatClaim } from '../connections/address-budget.ts'
-import { Bans } from '../connections/bans.ts'
 import type { Grant } from '../connections/grant.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { Ticket, Tickets, TicketsOptions } from '../connections/tickets.ts'
@@ -23,6 +22,7 @@ import type { ServerRoom } from '../room/room.ts'
 import { LevelUpload } from '../room/snapshots/level-upload.ts'
 import type { SpectatorFeed } from '../room/snapshots/spectator-feed.ts'
 import { checkDelay, type SpectatorLimits } from '../room/snapshots/spectator-limits.ts'
+import type { Bans } from './bans.ts'
 import { takeSeatOfBot } from './bot-seats.ts'
 import { DEFAULT_ROOM, noRoom } from './default-room.ts'
 import type { EarlyConnection } from './early-connections.ts'
@@ -34,6 +34,7 @@ import { ResumeTokens, refuseSecondDial } from './resume-tokens.ts'
 import { isHere, mayCreate, RoomRouting } from './room-routing.ts'
 import type { RoomRunner } from './room-runner.ts'
 import type { SleepingRooms } from './sleeping-rooms.ts'
+import { withPass } from './travel-seats.ts'
 
 /** What admission uses of the rooms of this process. */
 type Rooms = Pick<
@@ -45,6 +46,7 @@ type Rooms = Pick<
 export interface AdmissionOptions extends Omit<HostOptions, 'spectators'> {
   readonly wallMs: () => number
   readonly sleeping: SleepingRooms
+  readonly bans: Bans
   readonly entropy: () => number
   readonly log: Log
   readonly spectators: SpectatorLimits | undefined
@@ -73,13 +75,13 @@ export class Admission {
     this.limits = limits
     this.options = options
     this.resumeTokens = new ResumeTokens(options.entropy)
-    this.bans = new Bans(options.banned, options.timer)
+    this.bans = options.bans
     this.who = new IdentityCheck(this.bans, limits, options)
     const { tickets, wallMs, directory, lobby } = options
     if (directory !== undefined)
       this.finder = new RoomRouting(directory, (...asked) => this.identify(...asked), lobby !== undefined)
     if (tickets !== undefined) this.tickets = makeTickets(ticketsOf(tickets, wallMs))
-    const open = (id: string) => this.roomToReserveIn(id)
+    const open = (id: string, version?: string) => this.roomToReserveIn(id, version)
     this.reservations = new Reservations({ open, rooms: runner, tickets: this.tickets }, options)
   }
 
@@ -294,10 +296,10 @@ export class Admission {
   }
 
   /** Creates the room if needed, but not on a shard of a cluster. */
-  private roomToReserveIn(id: string): ServerRoom {
+  private roomToReserveIn(id: string, version: string | undefined): ServerRoom {
     const known = this.runner.roomNamed(id)
     if (known === undefined && this.finder !== undefined) throw this.roomGone(id)
-    return known ?? this.runner.openRoom(id)
+    return known ?? this.runner.openRoom(id, { version })
   }
 
   private roomGone(id: string): NetError {
@@ -331,7 +333,7 @@ export class Admission {
       if (!hadSat && ticket !== undefined) this.used.giveBack(ticket.id)
     }
     const of = ticket === undefined ? {} : { ticketId: ticket.id, wantedSeat: ticket.seat ?? 0 }
-    return { id, identity, options, isBot, pass: this.resumeTokens.passFor(id, claim, onGone), ...of }
+    return { id, identity, ...withPass(options), isBot, pass: this.resumeTokens.passFor(id, claim, onGone), ...of }
   }
 
   /** Returns a function that registers the players of a room from another shard. Their old resume tokens stay valid. */

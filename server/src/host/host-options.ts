@@ -110,6 +110,8 @@ export interface HostOptions {
    * server: the cluster chooses a shard, and calls `openRoom` there.
    */
   readonly directory?: RoomDirectory
+  /** On a shard of a cluster: finds or creates a room, and lets its shard reserve seats for travellers. */
+  readonly holdSeats?: (room: string, version: string, travelIds: readonly string[]) => Promise<void>
   /**
    * On a shard of a cluster: returns the banned addresses and identities. When the bans change, return a new set
    * object; until then, the same one.

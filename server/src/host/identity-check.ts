@@ -1,11 +1,11 @@
 /** Finds out who a new client is, and refuses a banned one. The order: ticket, login or guest, `authenticate`. */
 import { hashOf } from '#secret-hash'
 import { type AuthRequest, identify } from '../connections/authentication.ts'
-import type { Bans } from '../connections/bans.ts'
 import type { Grant } from '../connections/grant.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { Ticket } from '../connections/tickets.ts'
 import type { Credentials, Identities } from '../store/identities.ts'
+import type { Bans } from './bans.ts'
 import type { HostOptions } from './host-options.ts'
 
 type Options = Pick<HostOptions, 'authenticate' | 'development' | 'loginCheck' | 'saves' | 'timer'> &
@@ -31,12 +31,7 @@ export class IdentityCheck {
 
   /** False if a client without a ticket may enter at once, and has no identity. */
   get isNeeded(): boolean {
-    return this.#options.authenticate !== undefined || this.#identities !== undefined || this.#lacksBans
-  }
-
-  get #lacksBans(): boolean {
-    const { stored } = this.#bans
-    return stored !== undefined && stored.list === undefined
+    return this.#options.authenticate !== undefined || this.#identities !== undefined || this.#bans.areUnknown
   }
 
   /** Rejects with a NetError for the client. The hook gets `request`, so it never sees the guest secret. */
@@ -44,7 +39,7 @@ export class IdentityCheck {
     const { authenticate, log, timer } = this.#options
     const identities = this.#identities
     const patience = { timer, signal, untilMs: timer.nowMs() + this.#waitMs }
-    if (this.#lacksBans) await this.#bans.stored?.whenRead(patience)
+    if (this.#bans.areUnknown) await this.#bans.stored?.whenRead(patience)
     this.#bans.refuse(request.address)
     if (ticket !== undefined && (ticket.identity !== undefined || identities === undefined)) {
       if (identities !== undefined) await identities.checkTicket(ticket.identity, patience)

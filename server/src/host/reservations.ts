@@ -1,10 +1,12 @@
 /** Reserves seats, and issues the tickets with which players take them. */
+
 import { NetError } from '@tickmesh/shared'
-import { isRoomId } from '@tickmesh/shared/internal'
+import { isRoomId, versionsFit, versionText } from '@tickmesh/shared/internal'
 import { MAX_TICKET_MS } from '#tickets'
 import type { Tickets } from '../connections/tickets.ts'
 import { noSeat } from '../room/players/free-seats.ts'
 import type { ServerRoom } from '../room/room.ts'
+import { drawId } from '../store/draw-id.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { takeSeatOfBot } from './bot-seats.ts'
 import type { RoomRunner } from './room-runner.ts'
@@ -26,7 +28,7 @@ export interface ReservedSeats {
 
 interface ReservationParts {
   /** Finds or creates the room, or throws a NetError. */
-  open(id: string): ServerRoom
+  open(id: string, version?: string): ServerRoom
   readonly rooms: Pick<RoomRunner, 'roomNamed' | 'refuseIfStopping' | 'lease'>
   readonly tickets: Tickets | undefined
 }
@@ -36,6 +38,8 @@ interface ReservationOptions {
   readonly entropy: () => number
 }
 
+/** As long as a page tries to reach its destination. */
+export const TRAVEL_SEAT_MS = 30_000
 const USUAL_RESERVATION_MS = 60_000
 /**
  * How long a reservation waits for an `async` `onCreate` to set the number of seats. Other shards wait 5 s for the
@@ -77,9 +81,7 @@ export class Reservations {
     if (room.lifecycle.awaitsSeats && !isFirst) await this.awaitSeats(room)
     const known = room.lifecycle.awaitsSeats ? {} : { seats: room.match.seats }
     if (tickets === undefined || identities.length === 0) return { tickets: [], ...known }
-    const ticketIds = identities.map(() =>
-      Array.from({ length: 4 }, () => this.options.entropy().toString(36)).join(''),
-    )
+    const ticketIds = identities.map(() => drawId(this.options.entropy))
     try {
       // A roster keeps its seats by itself. With reservations, a player who asks twice would take another's seat.
       const seats = ranked === undefined ? this.take(room, ticketIds, ms).map((seat) => ({ seat })) : []
@@ -92,6 +94,31 @@ export class Reservations {
       for (const ticketId of ticketIds) room.seats.free.release(ticketId)
       throw error
     }
+  }
+
+  /**
+   * Reserves a seat for each of these travellers who has none yet, as far as seats are free. Returns false if the room
+   * does not run here.
+   */
+  hold(id: string, version: string, travelIds: readonly string[]): boolean {
+    const room = this.parts.rooms.roomNamed(id)
+    // The next shard of a room that has stopped for a move would not learn of the seats.
+    if (room === undefined || room.time.state === 'stopped') return false
+    const { seats, match } = room
+    if (seats.free.ranked !== undefined || !versionsFit(versionText(match.game.schemaHash), version)) return true
+    for (const travelId of travelIds) {
+      const hasSeat = seats.free.has(travelId) || seats.players.some(({ who }) => who.travelId === travelId)
+      if (!hasSeat && takeSeatOfBot(seats)) this.take(room, [travelId], TRAVEL_SEAT_MS)
+    }
+    return true
+  }
+
+  /** Like `hold`, but creates the room if needed. Throws a NetError. */
+  openAndHold(id: string, version: string, travelIds: readonly string[]): void {
+    this.refuseIfClosed()
+    this.parts.open(id, version)
+    if (!this.hold(id, version, travelIds))
+      throw new NetError('NOT_READY', `the room "${id}" moves.`, 'Try again in a second.')
   }
 
   private refuseIfClosed(): void {

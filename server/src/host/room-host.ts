@@ -11,7 +11,7 @@ import { needsDatabase } from '../room/rules/rules.ts'
 import type { Room, Rules } from '../room/rules/rules-api.ts'
 import { spectatorLimits } from '../room/snapshots/spectator-limits.ts'
 import { Admission } from './admission.ts'
-import { BanSweep } from './ban-sweep.ts'
+import { Bans } from './bans.ts'
 import { Bots } from './bot-seats.ts'
 import type { HostCounts, HostOptions } from './host-options.ts'
 import { countsOfHost, statsOf } from './host-stats.ts'
@@ -24,6 +24,7 @@ import { Session } from './session.ts'
 import type { SessionHost } from './session-state.ts'
 import { Sessions } from './sessions.ts'
 import { SleepingRooms } from './sleeping-rooms.ts'
+import { TravelSeats } from './travel-seats.ts'
 import { Travels } from './travels.ts'
 import { MIN_WAIT_MS } from './unfinished-rooms.ts'
 
@@ -39,7 +40,7 @@ export class RoomHost<S extends Shape = Shape> {
   readonly runner: RoomRunner
   readonly bots: Bots
   readonly sleeping: SleepingRooms
-  readonly bans: BanSweep
+  readonly bans: Bans
   /** All games of this server, for the cluster and the lobby. */
   readonly games: HostedGames
   protected readonly door: SessionHost
@@ -79,12 +80,14 @@ export class RoomHost<S extends Shape = Shape> {
     const connectionLoad = () => this.sessions.clients / this.limits.maxConnections
     const { forRules } = this
     this.games = games
-    const travels = new Travels(games, options, entropy)
+    const seats = new TravelSeats(games, options, () => this.admission.reservations)
+    const travels = new Travels(games, seats, options, entropy)
     this.runner = new RoomRunner({ games, travels, forRules, log, entropy, tokensOf, connectionLoad }, options)
     this.bots = new Bots(this.runner, (link) => this.accept(link, { isBot: true, transport: 'memory' }))
     const spectators = spectatorLimits(options.spectators)
     const wallMs = options.wallMs ?? (() => timer.nowMs())
     this.sleeping = new SleepingRooms(games, this.runner, options)
+    this.bans = new Bans(options, this.sessions, this.runner.rooms)
     this.admission = new Admission(this.runner, this.limits, {
       ...options,
       log,
@@ -92,8 +95,8 @@ export class RoomHost<S extends Shape = Shape> {
       entropy,
       wallMs,
       sleeping: this.sleeping,
+      bans: this.bans,
     })
-    this.bans = new BanSweep(this.admission.bans, this.sessions, this.runner.rooms)
     if (options.saves !== undefined) this.bans.follow(options.saves.readBans())
     this.door = {
       games,
@@ -170,6 +173,11 @@ export class RoomHost<S extends Shape = Shape> {
   /** Like `reserve`, for players who stay together: all get a seat, or none. For the lobby. */
   reserveAll(room: string, identities: readonly unknown[], ms?: number): Promise<ReservedSeats> {
     return this.admission.reservations.reserve(room, identities, ms)
+  }
+
+  /** Reserves seats for travellers whom another shard sends here. Throws NOT_READY unless the room runs here. */
+  holdSeats(room: string, version: string, travelIds: readonly string[]): void {
+    this.admission.reservations.openAndHold(room, version, travelIds)
   }
 
   /**

@@ -15,6 +15,7 @@ import { drawId } from '../store/draw-id.ts'
 import type { HostOptions } from './host-options.ts'
 import type { HostedGames } from './hosted-games.ts'
 import { playerOf, ResumeTokens } from './resume-tokens.ts'
+import type { TravelSeats } from './travel-seats.ts'
 
 const MAX_OPTIONS_BYTES = 1_024
 /** Beyond this, the oldest departures are forgotten. */
@@ -24,12 +25,14 @@ const TICKET_MS = 180_000
 
 export class Travels implements TravelDesk {
   readonly #games: HostedGames
+  readonly #seats: TravelSeats
   readonly #options: HostOptions
   readonly #entropy: () => number
   /** The keys are the ids of players. The oldest entry comes first. */
   readonly #gone = new Map<string, { readonly departure: Departure; readonly untilMs: number }>()
 
-  constructor(games: HostedGames, options: HostOptions, entropy: () => number) {
+  constructor(games: HostedGames, seats: TravelSeats, options: HostOptions, entropy: () => number) {
+    this.#seats = seats
     this.#games = games
     this.#options = options
     this.#entropy = entropy
@@ -41,9 +44,10 @@ export class Travels implements TravelDesk {
     if (keepsPlayers && games === undefined) return undefined
     this.#games.need(game)
     const room = this.#games.roomFor(game, name)
-    const travel = { game, room, ...(options !== undefined && { options: checkedOptions(options) }) }
+    const to = { game, room, ...(options !== undefined && { options: checkedOptions(options) }) }
     const { saves, tickets, timer, wallMs = () => timer.nowMs() } = this.#options
-    if (keepsPlayers || saves?.database.problem !== undefined) return undefined
+    if (keepsPlayers || who.isBot === true || saves?.database.problem !== undefined) return undefined
+    const travel = this.#seats.book(who, to, drawId(this.#entropy))
     if (who.ticketId === undefined || tickets === undefined) return travel
     // Both tickets have one id, so a server accepts only one of them.
     const id = drawId(this.#entropy)
@@ -56,6 +60,7 @@ export class Travels implements TravelDesk {
       if (this.#gone.size < MAX_REMEMBERED && earlier.untilMs > this.#options.timer.nowMs()) break
       this.#gone.delete(id)
     }
+    this.#seats.reserve(departure.to)
     this.#gone.set(departure.player, { departure, untilMs })
   }
 

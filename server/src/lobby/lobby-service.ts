@@ -11,7 +11,7 @@ import type { Seeker, SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
 import { SEATS } from '../cluster/matchmaking/matchmaker.ts'
 import type { Answer } from '../cluster/matchmaking/peer-calls.ts'
 import type { Membership } from '../cluster/membership/membership.ts'
-import { ROOM_ID, UNCHECKED } from '../cluster/message-fields.ts'
+import { ROOM_ID, text, UNCHECKED } from '../cluster/message-fields.ts'
 import type { MatchmakingService } from '../cluster/node/matchmaking-service.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN } from '../cluster/ownership/api.ts'
 import { isRoomOf, type VersionOf, versionFields, versionIn } from '../cluster/ownership/versions.ts'
@@ -48,11 +48,16 @@ export interface LobbyMembers {
 }
 
 /** The parts of the cluster that the lobby server uses. */
-export type LobbyBackend = Omit<LobbyService, 'attach'>
+export type LobbyBackend = Omit<LobbyService, 'attach' | 'holdSeats'>
 
 /** Reserves a seat for each identity in a room that runs here, or rejects with a NetError. */
 export type ReserveSeats = (room: string, identities: readonly unknown[]) => Promise<ReservedSeats>
 
+/** Reserves seats for travellers in a room that runs here, or throws a NetError. */
+export type HoldSeats = (room: string, version: string, travelIds: readonly string[]) => void
+
+/** Name of the request for the seats of travellers. */
+const HOLD = 'hold'
 /** Name of the request for the identities of lobby clients on another shard. */
 const WHO = 'who'
 /** Name of the request that tells lobby clients on another shard which room to join. */
@@ -65,6 +70,8 @@ const WHO_MS = 1_500
 const PATIENCE_MS = 9_000
 const ASK_AGAIN_MS = 250
 const MAX_IDS = 64
+/** As many as a room can have players. */
+const MAX_TRAVELLERS = 1_000
 
 const ANY_TEXT = is((value): value is string => typeof value === 'string')
 const readIds = readerOf(listOf(ANY_TEXT, MAX_IDS))
@@ -73,6 +80,14 @@ const readSeatRequest = readerOf(
   record<{ readonly room: string; readonly players: readonly Pick<SeekingPlayer, 'identity'>[] }>({
     room: ROOM_ID,
     players: listOf(record({ identity: UNCHECKED }), MAX_IDS),
+  }),
+)
+
+const readHold = readerOf(
+  record<{ readonly room: string; readonly version: string; readonly ids: readonly string[] }>({
+    room: ROOM_ID,
+    version: text(200),
+    ids: listOf(text(64), MAX_TRAVELLERS),
   }),
 )
 
@@ -93,13 +108,18 @@ export class LobbyService {
   }
 
   /** Answers requests from other shards. Call this each time the shard has joined the cluster. */
-  attach(members: LobbyMembers): void {
+  attach(members: LobbyMembers, hold?: HoldSeats): void {
     const node = this.#runtime()?.node
     if (node === undefined || node.services === this.#attached) return
     const { services } = node
     this.onAttach?.(node)
     this.#attached = services
     services.calls.handle(SEATS, (body, _from, _nowMs, answer) => void this.#keepSeats(body).then(answer))
+    services.calls.handle(HOLD, (body, _from, _nowMs, answer) => {
+      const asked = readHold(body)
+      if (asked === undefined) return answer(MALFORMED)
+      void answerOf(() => hold?.(asked.room, asked.version, asked.ids) ?? null).then(answer)
+    })
     services.calls.handle(WHO, (body, _from, _nowMs, answer) => {
       const known = members.identities(readIds(body) ?? [])
       answer({ ok: true, body: [...known].map(([id, identity]) => [id, identity ?? null]) })
@@ -166,6 +186,16 @@ export class LobbyService {
         if (found?.kind !== 'none') break
       }
       return this.#seatAt(found ?? NOT_IN, seat, room, version)
+    })
+  }
+
+  /** Finds or creates a room, and lets its shard reserve seats for travellers. Rejects with a NetError. */
+  holdSeats(id: string, version: string, ids: readonly string[]): Promise<void> {
+    return this.#patiently(async () => {
+      const found = (await this.#runtime()?.create({ id, ...versionFields(version) })) ?? NOT_IN
+      const { node, nowMs } = this.#needRuntime()
+      const { room, owner } = this.#whereIs(found, node, `the room "${id}"`)
+      await this.#asked((done) => node.services.calls.ask(owner, HOLD, { room, version, ids }, nowMs, done))
     })
   }
 
@@ -301,18 +331,26 @@ export class LobbyService {
    */
   async #keepSeats(body: unknown): Promise<Answer> {
     const { room, players = [] } = readSeatRequest(body) ?? {}
-    if (room === undefined || players.length === 0)
-      return refusal('BAD_ARGUMENT', 'the request for seats is malformed. Run the same version on all shards.')
-    try {
-      const reserved = await this.#reserve(
-        room,
-        this.#encrypts ? players.map(({ identity }) => identity ?? undefined) : [],
-      )
-      return { ok: true, body: this.#encrypts ? reserved : { ...reserved, tickets: players.map(() => '') } }
-    } catch (error) {
-      if (error instanceof NetError) return refusal(error.code, error.text)
-      return refusal('INTERNAL', 'an internal error prevented the shard from reserving a seat. Try again.')
-    }
+    if (room === undefined || players.length === 0) return MALFORMED
+    return answerOf(async () => {
+      if (this.#encrypts)
+        return this.#reserve(
+          room,
+          players.map(({ identity }) => identity ?? undefined),
+        )
+      return { ...(await this.#reserve(room, [])), tickets: players.map(() => '') }
+    })
+  }
+}
+
+const MALFORMED = refusal('BAD_ARGUMENT', 'the request for seats is malformed. Run the same version on all shards.')
+
+async function answerOf(reserve: () => unknown): Promise<Answer> {
+  try {
+    return { ok: true, body: await reserve() }
+  } catch (error) {
+    if (error instanceof NetError) return refusal(error.code, error.text)
+    return refusal('INTERNAL', 'an internal error prevented the shard from reserving a seat. Try again.')
   }
 }
 

@@ -167,6 +167,7 @@ export class ServerRoom implements TickedRoom {
     timers.run(tick)
     this.reportDrain()
     hooks.onTick()
+    seats.free.ranked?.judge()
     match.sim.settle()
 
     // The game itself. Browsers run the same steps ahead of this.

@@ -178,7 +178,15 @@ export class ClusterServer {
    */
   get hostOptions(): Pick<
     HostOptions,
-    'banned' | 'clusterMs' | 'directory' | 'lobby' | 'mayAct' | 'onEffectsDone' | 'onRoomEnded' | 'tickets'
+    | 'banned'
+    | 'clusterMs'
+    | 'directory'
+    | 'holdSeats'
+    | 'lobby'
+    | 'mayAct'
+    | 'onEffectsDone'
+    | 'onRoomEnded'
+    | 'tickets'
   > {
     const keyring = this.#keyring
     const tickets = {
@@ -189,6 +197,7 @@ export class ClusterServer {
     }
     return {
       directory: this.#gate,
+      holdSeats: (...asked) => this.#lobbyService.holdSeats(...asked),
       ...(this.#parts.hasLobby !== false && { lobby: this.#lobby }),
       banned: () => this.operator.lobby?.banned(),
       mayAct: () => this.#finder.mayAct(),
@@ -313,7 +322,7 @@ export class ClusterServer {
       },
     })
     this.#listing = setInterval(() => {
-      this.#lobbyService.attach(this.#lobby.parties)
+      this.#lobbyService.attach(this.#lobby.parties, (...asked) => host.holdSeats(...asked))
       rooms.list()
       this.#runtime?.wake()
     }, LIST_EVERY_MS)

@@ -1,5 +1,5 @@
 /**
- * Chooses the seats of newcomers. Some seats are reserved for tickets. Seats for whose last player `async` functions of
+ * Chooses the seats of newcomers. Some seats are reserved for tickets or travellers. Seats for whose last player `async` functions of
  * the rules still run are given away last, because these functions may change what belongs to the seat.
  */
 import { NetError } from '@tickmesh/shared'
@@ -94,11 +94,17 @@ export class FreeSeats {
     player.reservation = undefined
   }
 
-  reservedFor({ ticketId, wantedSeat = 0 }: Newcomer): Reservation | undefined {
-    const reservation = this.reservations.get(wantedSeat)
-    return reservation !== undefined && reservation.ticketId === ticketId && this.isUnused(wantedSeat)
-      ? reservation
-      : undefined
+  has(ticketId: string): boolean {
+    return this.find(ticketId) !== undefined
+  }
+
+  reservedFor({ ticketId, travelId }: Newcomer): Reservation | undefined {
+    const reservation = this.find(travelId) ?? this.find(ticketId)
+    return reservation !== undefined && this.isUnused(reservation.seat) ? reservation : undefined
+  }
+
+  private find(id: string | undefined): Reservation | undefined {
+    return [...this.reservations.values()].find(({ ticketId }) => ticketId === id)
   }
 
   /** Returns `wanted` or the first free seat, or 0. A seat counts as free if its player leaves in the next tick. */

@@ -25,6 +25,7 @@ export interface ResumeToken {
 }
 
 export interface Reservation {
+  /** The id of a ticket, or of a travel. */
   readonly ticketId: string
   readonly seat: number
   /** Until when the seat is reserved, in ms on the room's clock. */
@@ -42,6 +43,8 @@ export interface Newcomer {
   readonly ticketId?: string
   /** The seat that the client's ticket reserves. */
   readonly wantedSeat?: number
+  /** The id under which a seat may be reserved for a player who has travelled here. */
+  readonly travelId?: string
   /** True if the client is a bot of this process. */
   readonly isBot?: boolean
 }

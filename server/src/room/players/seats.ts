@@ -243,7 +243,6 @@ export class Seats {
       if (this.isLoading(this.joining[at])) at++
       else this.callOnJoin(this.joining.splice(at, 1)[0])
     }
-    this.parts.ranked?.judge()
   }
 
   private isLoading(player: ServerPlayer | undefined): boolean {

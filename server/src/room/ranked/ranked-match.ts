@@ -157,7 +157,7 @@ export class RankedMatch {
     this.#countTeams(why)
   }
 
-  /** Call this once in each tick, after players have left and joined. Only here does the server start a match, or award one. */
+  /** Call this once in each tick, after the rules have reacted to who has left. Only here does the server start a match, or award one. */
   judge(): void {
     const { match, players } = this.#parts
     const isFull = players.length === this.#members.length

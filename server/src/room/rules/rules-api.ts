@@ -398,8 +398,8 @@ export interface Room<S extends Shape = Shape> {
   kick(player: Player<S>, message: string): void
   /**
    * Sends a player to another room, which is created if needed. The player leaves as after `kick`, with the code TRAVEL,
-   * and its page joins there. Returns false, and does nothing, while the database is away, for a bot, and for a player who
-   * is leaving already.
+   * and its page joins there. If a seat is free there, it is reserved for the player. Returns false, and does nothing,
+   * while the database is away, for a bot, and for a player who is leaving already.
    *
    *     if (!room.travel(player, { game: 'cave', room: 'cave-7' })) room.warn(player, 'The gate is stuck.')
    */
