@@ -45,6 +45,8 @@ test.each(projects)('$name plays in its page', async ({ name, players }) => {
   await enterName(first)
   await gameOf(first).click()
   const before = await pictureOf(first)
+  // Some games are steered by clicks, and the first one may have had its effect already.
+  await gameOf(first).click({ position: { x: 60, y: 60 } })
   await page.keyboard.down('ArrowLeft')
   const buttons = first.locator('main button:enabled')
   if ((await buttons.count()) > 0) await buttons.first().click()

@@ -37,6 +37,7 @@ function stageHtml(code: 'game' | 'server', players: number): string {
   <meta charset="utf-8">
   <meta name="viewport" content="width=device-width">
   <title>Play</title>
+  <link rel="icon" href="data:,">
   <link rel="stylesheet" href="${join(here, 'stage.css')}">
   <body>
     <script type="module">
