@@ -35,8 +35,7 @@ import {
   accept,
   type Check,
   type Checks,
-  given,
-  isOptional,
+  isCount,
   isText,
   isWhole,
   optional,
@@ -68,7 +67,6 @@ const NOTICE_KINDS: readonly NoticeKind[] = ['paused', 'resumed', 'stopping', 'w
 const MAX_TEXT_LENGTH = 1000
 const MAX_TICK = 0x7fff_ffff
 const MAX_MS = 2 ** 53
-const MAX_COUNT = 2 ** 53 - 1
 const ROOM_ID = /^[A-Za-z0-9_-]{1,64}$/
 const GAME_ID = /^[a-z0-9][a-z0-9-]{0,39}$/
 
@@ -148,73 +146,63 @@ function isMs(value: unknown): value is number {
 }
 
 const isResume = (value: unknown): value is string => isText(value, MAX_RESUME_LENGTH)
-const isTicket = (value: unknown): value is string => isText(value, MAX_TICKET_LENGTH)
-const isAuth = (value: unknown): value is string => isText(value, MAX_AUTH_LENGTH)
-const isScript = (value: unknown): value is string => isText(value, MAX_SCRIPT_LENGTH)
 const isBoolean = (value: unknown): value is boolean => typeof value === 'boolean'
 const isDelay = (value: unknown): value is number => isMs(value) && value >= 0 && value <= MAX_SPECTATOR_DELAY_MS
 const isDuration = (value: unknown): value is number => isMs(value) && value >= 0
-const isCount = (value: unknown): value is number => isWhole(value, 0, MAX_COUNT)
 const isHeldLevel = (value: unknown): value is [number, number] =>
   Array.isArray(value) && value.length === 2 && value.every(isCount)
 const isWatched = (value: unknown): value is [number, number, number, number] =>
   Array.isArray(value) && value.length === 4 && value.every(Number.isSafeInteger)
 const isGameId = (value: unknown): value is string => typeof value === 'string' && GAME_ID.test(value)
 
+/** A check, and what its refusal asks for. */
+type Demand = readonly [check: Check<unknown>, what: string]
+
+/** In a function, so that pages, which get no hello, do not load it. */
+function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Demand>> {
+  const flag: Demand = [optional(isBoolean), 'a boolean']
+  const object: Demand = [optional(isPlainObject), 'a plain object']
+  const textOf = (most: number): Demand => [optional(text(most)), `a text of up to ${most} characters`]
+  return {
+    protocol: [whole(0, 0xffff), 'a whole number from 0 to 65535'],
+    game: [isGameId, '1 to 40 of a-z, 0-9 and "-", and not begin with "-"'],
+    schema: [whole(0, 0xffff_ffff), 'a whole number from 0 to 4294967295'],
+    room: [optional(isRoomId), '1 to 64 letters, digits, "_" and "-"'],
+    create: flag,
+    resume: textOf(MAX_RESUME_LENGTH),
+    ticket: textOf(MAX_TICKET_LENGTH),
+    auth: textOf(MAX_AUTH_LENGTH),
+    guest: textOf(MAX_RESUME_LENGTH),
+    options: object,
+    spectate: [optional(isDelay), `a delay from 0 to ${MAX_SPECTATOR_DELAY_MS} ms`],
+    epoch: [optional(isEpochTriple), 'three whole numbers from 0 up'],
+    heard: [optional(isCount), 'a whole number from 0 up'],
+    prepare: flag,
+    holdsInputs: flag,
+    countsOn: flag,
+    countsWarnings: flag,
+    takesPriors: flag,
+    takesPieces: flag,
+    takesRests: flag,
+    takesGroups: flag,
+    followsQueries: flag,
+    script: textOf(MAX_SCRIPT_LENGTH),
+    build: textOf(MAX_BUILD_NAME),
+    created: object,
+    level: [optional(isHeldLevel), 'two whole numbers from 0 up'],
+    watched: [optional(isWatched), 'four whole numbers'],
+  }
+}
+
 function parseHello(value: Fields): Parsed<HelloMessage> {
-  const { protocol, game, schema, room, create, resume, ticket, auth, guest, options, spectate, epoch } = value
-  const { heard, prepare, countsWarnings, takesPriors, takesPieces, takesRests, script, build, created, level } = value
-  if (!isWhole(protocol, 0, 0xffff)) return refuse('hello.protocol must be a whole number from 0 to 65535')
-  if (!isGameId(game)) return refuse('hello.game must be 1 to 40 of a-z, 0-9 and "-", and not begin with "-"')
-  if (!isWhole(schema, 0, 0xffff_ffff)) return refuse('hello.schema must be a whole number from 0 to 4294967295')
-  if (!isOptional(room, isRoomId)) return refuse('hello.room must be 1 to 64 letters, digits, "_" and "-"')
-  if (!isOptional(create, isBoolean)) return refuse('hello.create must be a boolean')
-  if (!isOptional(resume, isResume))
-    return refuse(`hello.resume must be a text of up to ${MAX_RESUME_LENGTH} characters`)
-  if (!isOptional(guest, isResume)) return refuse(`hello.guest must be a text of up to ${MAX_RESUME_LENGTH} characters`)
-  if (!isOptional(ticket, isTicket))
-    return refuse(`hello.ticket must be a text of up to ${MAX_TICKET_LENGTH} characters`)
-  if (!isOptional(auth, isAuth)) return refuse(`hello.auth must be a text of up to ${MAX_AUTH_LENGTH} characters`)
-  if (!isOptional(options, isPlainObject))
-    return refuse(`hello.options ${(isObject(options) && plainProblem(options)) || 'must be a plain object'}`)
-  if (!isOptional(spectate, isDelay))
-    return refuse(`hello.spectate must be a delay from 0 to ${MAX_SPECTATOR_DELAY_MS} ms`)
-  if (!isOptional(epoch, isEpochTriple)) return refuse('hello.epoch must be three whole numbers from 0 up')
-  if (!isOptional(heard, isCount)) return refuse('hello.heard must be a whole number from 0 up')
-  if (!isOptional(prepare, isBoolean)) return refuse('hello.prepare must be a boolean')
-  if (!isOptional(countsWarnings, isBoolean)) return refuse('hello.countsWarnings must be a boolean')
-  if (!isOptional(takesPriors, isBoolean)) return refuse('hello.takesPriors must be a boolean')
-  if (!isOptional(script, isScript))
-    return refuse(`hello.script must be a text of up to ${MAX_SCRIPT_LENGTH} characters`)
-  if (build !== undefined && !isText(build, MAX_BUILD_NAME))
-    return refuse(`hello.build must be a text of up to ${MAX_BUILD_NAME} characters`)
-  if (!isOptional(created, isPlainObject)) return refuse('hello.created must be a plain object')
-  if (!isOptional(takesPieces, isBoolean)) return refuse('hello.takesPieces must be a boolean')
-  const { holdsInputs, takesGroups, followsQueries, watched, countsOn } = value
-  if (!isOptional(countsOn, isBoolean)) return refuse('hello.countsOn must be a boolean')
-  if (!isOptional(watched, isWatched)) return refuse('hello.watched must be four whole numbers')
-  if (!isOptional(followsQueries, isBoolean)) return refuse('hello.followsQueries must be a boolean')
-  if (!isOptional(takesGroups, isBoolean)) return refuse('hello.takesGroups must be a boolean')
-  if (!isOptional(holdsInputs, isBoolean)) return refuse('hello.holdsInputs must be a boolean')
-  if (!isOptional(takesRests, isBoolean)) return refuse('hello.takesRests must be a boolean')
-  if (!isOptional(level, isHeldLevel)) return refuse('hello.level must be two whole numbers from 0 up')
-  const optional = given({ room, create, resume, ticket, auth, guest, options, spectate, epoch, heard, prepare })
-  const page = given({
-    holdsInputs,
-    countsOn,
-    countsWarnings,
-    takesPriors,
-    takesPieces,
-    takesRests,
-    takesGroups,
-    followsQueries,
-    script,
-    build,
-    created,
-    level,
-    watched,
-  })
-  return accept({ t: 'hello', protocol, game, schema, ...optional, ...page })
+  const hello: Record<string, unknown> = { t: 'hello' }
+  for (const [name, [check, what]] of Object.entries(demandsOfHello())) {
+    const there = value[name]
+    const inside = name === 'options' && isObject(there) && plainProblem(there)
+    if (!check(there)) return refuse(`hello.${name} ${inside || `must be ${what}`}`)
+    if (there !== undefined) hello[name] = there
+  }
+  return accept(hello as unknown as HelloMessage)
 }
 
 function parsePing({ id }: Fields): Parsed<PingMessage> {
