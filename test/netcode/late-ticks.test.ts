@@ -70,9 +70,9 @@ async function playAround(middle: number, middleMs: number, ordered: boolean, mo
   pawn.x = 0
   await lab.run(1_000)
   const { lateInputs, clampedStamps, refusedPresses } = room.players.get(page.seat).stats
-  const { checkFailures, stalls } = page.client.counts
+  const { checkFailures, stalls, frames } = page.client.counts
   const troubles = { lateInputs, clampedStamps, refusedPresses, checkFailures, stalls, lines }
-  return { ...counts, walked, x: pawn.x, seen: pawn.seen, corrections: page.stats.ownCorrections, troubles }
+  return { ...counts, frames, walked, x: pawn.x, seen: pawn.seen, corrections: page.stats.ownCorrections, troubles }
 }
 
 it.each([

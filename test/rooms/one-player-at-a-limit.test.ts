@@ -35,6 +35,10 @@ const LIMITS = {
   'the size of its attributes': [(_, player) => player.setAttributes({ title: 'a'.repeat(7_000) }), 'too large'],
   'the depth of attributes': [(room) => room.setAttributes({ scores: nested(8) }), 'too deeply'],
   'the keys of attributes': [(room) => room.setAttributes({ scores: { constructor: 1 } }), 'constructor'],
+  'the size of the options of a travel': [
+    (room, player) => room.travel(player, { room: 'cave', options: { note: 'a'.repeat(2_000) } }),
+    'at most 1024',
+  ],
   'a text in the listing': [(room) => room.list({ attributes: { host: 'a'.repeat(121) } }), 'up to 120'],
 }
 

@@ -4,11 +4,12 @@
  */
 
 import { NetError } from '@tickmesh/shared'
-import { assertPlain, copyPlain, isPlainObject, type Travel } from '@tickmesh/shared/internal'
+import { copyPlain, isPlainObject, type Travel } from '@tickmesh/shared/internal'
 import { signTicket } from '#tickets'
 import { checkRoomId } from '../connections/check-room-id.ts'
 import type { Departure, TravelDesk } from '../room/players/departures.ts'
 import type { Newcomer } from '../room/players/resume-token.ts'
+import { assertFits, LimitError } from '../room/rules/limit-error.ts'
 import { packedBytes } from '../room/rules/named-data.ts'
 import type { Destination } from '../room/rules/rules-api.ts'
 import { drawId } from '../store/draw-id.ts'
@@ -74,13 +75,12 @@ export class Travels implements TravelDesk {
 }
 
 function checkedOptions(options: unknown): NonNullable<Travel['options']> {
-  assertPlain(options, 'the `options` of room.travel')
+  const remedy = 'Keep the rest in the character.'
+  assertFits(options, 'the `options` of room.travel', MAX_OPTIONS_BYTES, remedy)
   const copy = copyPlain(options)
   if (isPlainObject(copy) && packedBytes(copy) <= MAX_OPTIONS_BYTES) return copy
-  throw wrong(
-    `the \`options\` of room.travel must be an object of at most ${MAX_OPTIONS_BYTES} bytes.`,
-    'Keep the rest in the character.',
-  )
+  const problem = `the \`options\` of room.travel must be an object of at most ${MAX_OPTIONS_BYTES} bytes.`
+  throw isPlainObject(copy) ? new LimitError('BAD_ARGUMENT', problem, remedy) : wrong(problem, remedy)
 }
 
 function wrong(problem: string, remedy: string): NetError {
