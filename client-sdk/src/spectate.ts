@@ -78,6 +78,6 @@ function watching<S extends Shape>(options: SpectateOptions<S>) {
 }
 
 /** With this, the server goes on where the spectator was, also if the room has moved. Older servers give no `watched`. */
-function back({ protocol: { watched, messages, client } }: LiveRoom): object | undefined {
-  return watched && { watched: [...watched, client.snapshots.newestTick], heard: messages.heard }
+function back({ protocol: { watched, messages, client } }: LiveRoom): object {
+  return { watched: watched && [...watched, client.snapshots.newestTick], heard: messages.heard }
 }

@@ -66,6 +66,7 @@ it('a move waits five seconds at most, and the page then learns at once that no 
   await cluster.run(1_000)
   const later = ask(500)
   expect(await cluster.until(Promise.all([moved, asked]))).toEqual(['moved', 'MOVED'])
+  expect(cluster.nowMs - fromMs).toBeGreaterThan(4_500)
   expect(cluster.nowMs - fromMs).toBeLessThan(6_000)
   expect(await cluster.until(later)).toEqual({ coins: 999 })
   await cluster.run(4_000)

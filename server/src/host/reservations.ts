@@ -1,8 +1,9 @@
 /** Reserves seats, and issues the tickets with which players take them. */
 
 import { NetError } from '@tickmesh/shared'
-import { isRoomId, versionsFit, versionText } from '@tickmesh/shared/internal'
+import { versionsFit, versionText } from '@tickmesh/shared/internal'
 import { MAX_TICKET_MS } from '#tickets'
+import { checkRoomId } from '../connections/check-room-id.ts'
 import type { Tickets } from '../connections/tickets.ts'
 import { noSeat } from '../room/players/free-seats.ts'
 import type { ServerRoom } from '../room/room.ts'
@@ -67,8 +68,7 @@ export class Reservations {
         'Set the server option "tickets" with an audience and keys.',
       )
     }
-    if (!isRoomId(id))
-      throw new NetError('BAD_ARGUMENT', `"${id}" is not a valid room id.`, 'Use 1 to 64 letters, digits, "_" and "-".')
+    checkRoomId(id)
     if (!(ms > 0 && ms <= MAX_TICKET_MS)) {
       throw new NetError('BAD_ARGUMENT', `a seat cannot be reserved for ${ms} ms.`, `Use 1 to ${MAX_TICKET_MS} ms.`)
     }

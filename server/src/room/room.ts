@@ -115,7 +115,7 @@ export class ServerRoom implements TickedRoom {
 
   /** Called by the tick loop when a tick is due. `lateMs` is how long ago that was. */
   tick(tick: number, lateMs: number): void {
-    if (this.match.isOver) return this.showEnd(tick)
+    if (this.match.isOver) return
     const { saves } = this.people
     if (saves?.isWaking === true) return this.wake(saves, lateMs)
     this.rest.end(tick - 1)
@@ -212,12 +212,6 @@ export class ServerRoom implements TickedRoom {
     this.core.effects.run(standby?.heldTick ?? Number.POSITIVE_INFINITY, this.time.nowMs())
   }
 
-  /** Runs instead of a tick after the end. Spectators watch with a delay, so they may still have to see it. */
-  private showEnd(tick: number): void {
-    const { feed, time } = this
-    if (feed?.playOn(tick, time.dueMs(tick), time.tickZeroMs) !== true) time.handle.remove()
-  }
-
   /** Called by the tick loop when it stops all ticks, because this shard has lost its lease. */
   ticksPaused(): void {
     this.rest.wakeAll()
@@ -279,8 +273,8 @@ export class ServerRoom implements TickedRoom {
     const remains = { id, hooks: hooks.calls, effects }
     time.handle.wake()
     this.lifecycle.cancel()
-    const watched = this.feed?.roomEnds(reason, match.history.find(match.tick)) === true
-    if (!watched) time.handle.remove()
+    this.feed?.roomEnds(reason, match.history.find(match.tick))
+    time.handle.remove()
     if (match.isOver) return remains
     match.isOver = true
     match.inTick = false

@@ -167,7 +167,7 @@ export class SpectatorFeed {
     const [seed, firstTick, offset, tick] = watched
     if (seed !== this.options.publicSeed) return undefined
     const said = firstTick === this.firstTick ? Math.min(heard + offset, this.log.said) : 0
-    return { heard, said, tick: Math.min(tick, this.newestTick) }
+    return { said, tick: Math.min(tick, this.newestTick) }
   }
 
   /** Adds a spectator, who gets the welcome in the next tick. Throws JOIN_REFUSED or ROOM_FULL. */
@@ -182,7 +182,9 @@ export class SpectatorFeed {
     const { clock, id } = this.options
     const window = { oldestView: 0, oldestKept: 0 }
     const player = new ServerPlayer(this.game, 0, newcomer, link, { tick: 0, window, maxRewindMs: 0, clock })
-    const spectator = new Spectator(this, player, delayTicks, id, this.watchedBy(hello))
+    const spectator = new Spectator(this, player, delayTicks, id)
+    spectator.heard = hello.heard
+    spectator.watched = this.watchedBy(hello)
     // After a failover, the welcome has to wait for the whole delay. This keeps the client from giving up.
     if (spectator.watched !== undefined) link.send('reliable', packToClient({ t: 'ready' }))
     let audience = this.audiences.find((known) => known.delayTicks === delayTicks)
@@ -247,18 +249,13 @@ export class SpectatorFeed {
   }
 
   /** If the room has failed or the server stops, spectators are disconnected at once. `world` is the state at the end. */
-  roomEnds(reason: CloseReason, world?: Int32Array): boolean {
+  roomEnds(reason: CloseReason, world?: Int32Array): void {
     if (reason.code === 'ROOM_CLOSED' && this.finale?.reason === undefined) {
       if (world !== undefined) this.past.keepLast(this.newestTick, world)
       this.playOut()
       // What the rules send between the last tick and the end belongs to the next tick.
       this.abandon(reason, this.newestTick + 1)
     } else this.close(reason)
-    return false
-  }
-
-  playOn(_tick: number, _dueMs: number, _tickZeroMs: number): boolean {
-    return false
   }
 
   /** Disconnects all spectators at once. By default, they learn what has become of the room. */
@@ -366,7 +363,7 @@ export class SpectatorFeed {
 
   private welcome(spectator: Spectator, seen: number): void {
     const { log, options, firstTick } = this
-    const { player, delayTicks, watched } = spectator
+    const { player, delayTicks, heard, watched } = spectator
     const { connection, snapshots } = player
     const { state, next } = log.stateAt(seen)
     const said = watched?.said ?? log.saidBefore(next)
@@ -380,13 +377,12 @@ export class SpectatorFeed {
       tickZeroMs: this.shifted(this.tickZeroMs, delayTicks),
       nowMs: this.serverMs(),
     })
-    const heard = watched?.heard ?? 0
     const first = Math.max(said, log.saidBefore(log.first))
     const standby = this.finale === undefined ? options.standby?.urls : undefined
     const place = {
       ...(standby?.length && { standby }),
       said: heard,
-      watched: [options.publicSeed, firstTick, first - heard],
+      watched: [options.publicSeed, firstTick, first - (heard ?? 0)],
     }
     connection.greet(packToClient({ ...welcome, ...roster.first, ...place }), [...roster.more, ...this.withWelcome()])
     spectator.begin(log, next, first)

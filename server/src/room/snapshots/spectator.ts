@@ -6,8 +6,7 @@ import type { BroadcastLog } from './broadcast-log.ts'
 
 /** What a spectator has who comes back over a new connection, perhaps from another shard. */
 export interface Watched {
-  /** How many of the game's messages it has got in all, and how many of those in this feed. */
-  readonly heard: number
+  /** How many of the game's messages in this feed it has got. */
   readonly said: number
   /** Its newest snapshot. */
   readonly tick: number
@@ -29,18 +28,19 @@ export class Spectator implements Participant {
   readonly player: ServerPlayer
   readonly roomId: string
   readonly delayTicks: number
-  /** Undefined for a new spectator. */
-  readonly watched: Watched | undefined
+  /** How many of the game's messages it has got in all. Undefined for a new spectator, and for an older page. */
+  heard: number | undefined
+  /** Undefined also if it comes from an older server. */
+  watched: Watched | undefined
   /** Sequence number of the next entry of the log that this spectator has to get. */
   private nextEntry = 0
   private readonly feed: Feed
 
-  constructor(feed: Feed, player: ServerPlayer, delayTicks: number, roomId: string, watched?: Watched) {
+  constructor(feed: Feed, player: ServerPlayer, delayTicks: number, roomId: string) {
     this.feed = feed
     this.player = player
     this.delayTicks = delayTicks
     this.roomId = roomId
-    this.watched = watched
   }
 
   get ended(): boolean {
