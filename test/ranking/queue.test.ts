@@ -185,6 +185,20 @@ it.each(['before', 'after'])('a result counts once if the shard dies %s it, and 
   expect((await net.get((await visit('ann')).board('duel'))).own?.score).toBeCloseTo(3.44, 1)
 })
 
+it('the teams that the rules have dealt out reach the next shard', async () => {
+  const { net, join } = start(2)
+  const [from, to] = [net.server(0).host.runner, net.server(1).host.runner]
+  const old = from.openRoom('main', { epoch: [1, 1, 1], created, standby: { ...line(), heldTick: Infinity } })
+  await join({ room: 'main', auth: 'bob' })
+  const [bob] = old.forRules.players.values()
+  Object.assign(bob ?? {}, { team: 1 })
+  await net.run(100)
+  const replica = to.openReplica(old.backup.keyframe())
+  from.dropRoom('main', { code: 'CONNECTION_LOST', message: 'the shard died.' })
+  const room = to.restoreRoom('main', { epoch: SECOND, created: replica.head.created }, replica)
+  expect(room.seats.free.ranked?.teamOf('bob')).toBe(1)
+})
+
 it('a board is bounded, shared for a moment, and has no accounts', async () => {
   const { net, visit, give, database } = start(1)
   for (let n = 1; n <= 120; n++) give(`p${n}`, Math.min(n, 119))

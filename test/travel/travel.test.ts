@@ -7,6 +7,7 @@ import { checkGame, testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { NO_LINK } from '../../server/src/room/players/player-connection.ts'
+import { line, SECOND } from '../../server/test/host/two-shards.ts'
 import { MovingMatch } from '../cluster/moving-match.ts'
 import { savingLab } from '../saves/saving-lab.ts'
 import { cave, caveRules, games, playerOf, TO_CAVE, town, townRules } from './town-and-cave.ts'
@@ -128,6 +129,26 @@ describe('a player who travels', () => {
     await match.fail()
     await match.run(100)
     expect(match.second.runner.roomNamed('inn')?.seats.free.taken).toBe(1)
+  })
+
+  it('gets no second seat if both of its rooms move to another shard', async () => {
+    const [from, to] = [
+      new Lab({ game: town, rules: townRules, seed: 1 }),
+      new Lab({ game: town, rules: townRules, seed: 2 }),
+    ]
+    const standby = { ...line(), heldTick: Number.POSITIVE_INFINITY }
+    const rooms = ['inn', 'main'].map((id) => from.host.runner.openRoom(id, { epoch: [1, 1, 1], created: {}, standby }))
+    const page = await from.join({ path, redials: () => path })
+    await from.run(200)
+    from.host.rooms.get('main')?.travel(playerOf(from.host.rooms.get('main')), { room: 'inn' })
+    await from.run(200)
+    void page.joinDestination(town)
+    await from.run(500)
+    const { runner } = to.host
+    for (const { id, backup } of rooms)
+      runner.restoreRoom(id, { epoch: SECOND, created: {} }, runner.openReplica(backup.keyframe()))
+    const { players, free } = runner.roomNamed('inn')?.seats ?? expect.unreachable()
+    expect([players.length, free.taken]).toEqual([1, 1])
   })
 
   it('goes back if onJoin refuses it', async () => {

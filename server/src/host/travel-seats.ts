@@ -8,9 +8,12 @@ import { isRecord, type Travel } from '@tickmesh/shared/internal'
 import type { Newcomer } from '../room/players/resume-token.ts'
 import type { HostOptions } from './host-options.ts'
 import type { HostedGames } from './hosted-games.ts'
-import { type Reservations, TRAVEL_SEAT_MS } from './reservations.ts'
+import type { Reservations } from './reservations.ts'
 
 const PASS = 'tickmesh:seat'
+/** A takeover comes within this time. Later, a traveller without a seat has most likely been there and left again. */
+const ASK_AGAIN_MS = 10_000
+const PASS_ID = /^[0-9a-f]{32}$/
 
 /** `isBare`: without the pass, the player would have no options. */
 type Pass = [id: string, issuedWallMs: number, isBare: boolean]
@@ -40,7 +43,7 @@ export class TravelSeats {
   reserve({ game, room, options }: Travel): void {
     const [id, issuedMs = 0] = passIn(options) ?? []
     const version = this.#games.named(game)?.version
-    if (id === undefined || version === undefined || this.#wallMs > issuedMs + TRAVEL_SEAT_MS) return
+    if (id === undefined || version === undefined || this.#wallMs > issuedMs + ASK_AGAIN_MS) return
     if (this.#reservations().hold(room, version, [id])) return
     const wanted = this.#wanted.get(room)
     if (wanted !== undefined) return void wanted.add(id)
@@ -78,7 +81,8 @@ export function withPass(options: unknown): Pick<Newcomer, 'options' | 'travelId
   return { travelId, options: isBare === true && rest.length === 0 ? undefined : Object.fromEntries(rest) }
 }
 
-function passIn(options: unknown): Partial<Pass> | undefined {
+function passIn(options: unknown): Pass | undefined {
   const pass = isRecord(options) ? options[PASS] : undefined
-  return Array.isArray(pass) && typeof pass[0] === 'string' ? [pass[0], Number(pass[1]), pass[2] === true] : undefined
+  const [id, issuedMs, isBare]: unknown[] = Array.isArray(pass) ? pass : []
+  return typeof id === 'string' && PASS_ID.test(id) ? [id, Number(issuedMs), isBare === true] : undefined
 }

@@ -176,7 +176,7 @@ export class KeptPlayers implements RoomPart {
 
 /** Data that cannot be packed are left out, and are lost if another shard takes the room over. */
 function whoIs({ id, who }: ServerPlayer, log: Log): WhoNote {
-  const { identity, options, ticketId, isBot } = who
+  const { identity, options, ticketId, travelId, isBot } = who
   const isTold = isPackable([identity ?? null])
   if (!isTold) {
     const message =
@@ -188,6 +188,7 @@ function whoIs({ id, who }: ServerPlayer, log: Log): WhoNote {
     ...(isTold && identity !== undefined ? { identity } : {}),
     ...(options === undefined || !isPackable(options) ? {} : { options }),
     ...(ticketId === undefined ? {} : { ticketId }),
+    ...(travelId === undefined ? {} : { travelId }),
     ...(isBot === true ? { isBot } : {}),
   }
 }

@@ -10,6 +10,7 @@ export interface WhoNote {
   readonly identity?: unknown
   readonly options?: unknown
   readonly ticketId?: string
+  readonly travelId?: string
   /** True for a bot of the room's shard. Older shards do not say it. */
   readonly isBot?: boolean
 }
@@ -117,7 +118,11 @@ function keepSaid(session: KeptSession, count: number, bytes: Uint8Array): void 
 }
 
 function isWho(value: unknown): boolean {
-  return isRecord(value) && isName(value.id) && (value.ticketId === undefined || isName(value.ticketId))
+  return (
+    isRecord(value) &&
+    isName(value.id) &&
+    [value.ticketId, value.travelId].every((id) => id === undefined || isName(id))
+  )
 }
 
 function isAway(value: unknown): boolean {
