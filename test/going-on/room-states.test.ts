@@ -54,6 +54,10 @@ const CASES: Record<keyof typeof ROOM_STATES, Case> = {
     player.team = 7
     return (isKept) => expect(yard.room.players.get(player.seat)?.team).toBe(isKept ? 7 : undefined)
   },
+  async IDLE_TIMES(yard) {
+    yard.rig.run(2_000)
+    return (isKept) => expect(yard.room.players.get(1).idleMs > 2_000).toBe(isKept)
+  },
   async RUN(yard) {
     const runOf = () => yard.core.backup.saves?.run.id
     const before = runOf()

@@ -48,6 +48,7 @@ export class KeptLobbyEntry implements RoomPart {
 export const RANDOM = table<Record<'a' | 'b' | 'c' | 'd', number>>({
   kind: 'random',
   lasts: 'session',
+  mayWait: true,
   fields: { a: WORD, b: WORD, c: WORD, d: WORD },
   most: 1,
 })

@@ -19,6 +19,7 @@ import { MessageInbox } from './messages/message-inbox.ts'
 import { RoomNews } from './output/room-news.ts'
 import { RoomOutput } from './output/room-output.ts'
 import { Departures } from './players/departures.ts'
+import { keptIdleTimes } from './players/kept-idle-times.ts'
 import { KeptPlayers, type PlayersOptions } from './players/kept-players.ts'
 import { KeptReservations } from './players/kept-reservations.ts'
 import type { ServerPlayer } from './players/player.ts'
@@ -118,6 +119,7 @@ export function assemblePlayers(core: Core, traffic: Traffic, options: AssemblyO
   kept.add(saves)
   kept.add(seats.teams)
   kept.add(new KeptPlayers({ match, time, hooks, seats }, options))
+  kept.add(keptIdleTimes(match, players))
   kept.add(new KeptReservations(seats.free.reservations, time))
   return { saves, seats, departures }
 }

@@ -9,6 +9,7 @@ import type { RoomSaves } from '../saves/room-saves.ts'
 import { packNotes } from '../state/pack-notes.ts'
 import type { Note } from '../state/room-part.ts'
 import type { RoomParts } from '../state/room-parts.ts'
+import { STATE_OF_KIND } from '../state/room-states.ts'
 import { headOf, packHead } from './keyframe-head.ts'
 import { type NotedParts, NoteTaker } from './note-taker.ts'
 import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream } from './standby-stream.ts'
@@ -75,7 +76,7 @@ export class StandbyRecorder implements Stepper {
     const { match, hooks, seats } = this.parts
     if (tick % groupTicksOf(match.game) === 0 || this.restsUntil !== undefined) return false
     if (this.taker.notes.length > 0) return false
-    for (let i = 0; i < this.notes.length; i++) if (this.notes[i]?.[0] !== 'random') return false
+    for (let i = 0; i < this.notes.length; i++) if (!STATE_OF_KIND.get(this.notes[i]?.[0] ?? '')?.mayWait) return false
     // With datagrams or interest management, any tick may have snapshots.
     for (let i = 0; i < seats.players.length; i++) if (seats.players[i]?.connection.link.ordered === false) return false
     return hooks.rules.interest === undefined

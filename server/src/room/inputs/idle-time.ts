@@ -6,7 +6,7 @@ export class IdleTime {
   /** True if the player has changed or pressed something in the newest tick. Private inputs do not count. */
   hasChanged = false
   /** Counts ticks, not clock time, so it does not grow while the room is paused. */
-  private ticks = 0
+  ticks = 0
   private readonly tickRate: number
   /** What the player held at its last change, then how often it had pressed each button. */
   private readonly known: Int32Array

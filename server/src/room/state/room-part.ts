@@ -20,6 +20,8 @@ export interface RoomState<Row = unknown> {
   readonly lasts: 'world' | 'session'
   /** True if it also goes on before the first tick. Other states do not, because `onCreate` then runs again. */
   readonly isEarly?: boolean
+  /** True if nothing that leaves the room depends on its changes. Their tick then need not hurry to the standbys. */
+  readonly mayWait?: boolean
   /** For each kind of note: whether its values are valid. */
   readonly checks: Readonly<Record<string, (values: readonly unknown[]) => boolean>>
   /** Applies a valid note. Returns false if no room can have so many rows. */

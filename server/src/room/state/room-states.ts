@@ -3,6 +3,7 @@ import { EFFECTS } from '../effects/effects-state.ts'
 import { CLOSING } from '../lifecycle/closing.ts'
 import { LISTING, RANDOM } from '../match-states.ts'
 import { DEPARTURES, DUE_TRAVELS } from '../players/departures.ts'
+import { IDLE_TIMES } from '../players/kept-idle-times.ts'
 import { RESERVATIONS } from '../players/kept-reservations.ts'
 import { SESSIONS } from '../players/sessions.ts'
 import { TEAMS } from '../rules/player-team.ts'
@@ -17,6 +18,7 @@ export const ROOM_STATES = {
   EFFECTS,
   SESSIONS,
   TEAMS,
+  IDLE_TIMES,
   RUN,
   SAVED_ROWS,
   RESERVATIONS,

@@ -2,7 +2,7 @@
 import { readerOf, record } from '@tickmesh/shared/internal'
 import type { Arrival, Note, RoomPart, RoomState } from './room-part.ts'
 
-interface TableOptions<Row extends object> extends Pick<RoomState<Row>, 'lasts' | 'isEarly' | 'refusal'> {
+interface TableOptions<Row extends object> extends Pick<RoomState<Row>, 'lasts' | 'isEarly' | 'mayWait' | 'refusal'> {
   /** The kind of the note that sets a row. The row's values follow, in the order of `fields`. */
   readonly kind: string
   /** The kind of the note that removes a row. The row's key follows. Default: `kind` with `-off`. */

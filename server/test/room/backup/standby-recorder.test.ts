@@ -109,7 +109,7 @@ describe('records', () => {
     expect(of(all, 'said')).toEqual(of(standbyStream.notes(from), 'said'))
     const quiet = standbyStream.records.length
     server.run(1000)
-    expect(standbyStream.notes(quiet)).toEqual([])
+    expect(kinds(standbyStream.notes(quiet))).toEqual(['idle'])
   })
 
   it('contain seat reservations, in cluster time', () => {
