@@ -21,6 +21,7 @@ import { ServerRoom } from '../room/room.ts'
 import { addRoom } from '../room/room-counts.ts'
 import type { RoomOptions } from '../room/room-options.ts'
 import type { Room } from '../room/rules/rules-api.ts'
+import type { TickTimers } from '../room/rules/tick-timers.ts'
 import { refuseUnfit } from '../room/state/continue-room.ts'
 import { lossText } from '../tick/lost-ticks.ts'
 import { StallWatch } from '../tick/stall-watch.ts'
@@ -71,10 +72,7 @@ export class RoomRunner {
   private readonly options: HostOptions
   private readonly maxRooms: number
   private readonly effectKeys = new EffectKeys()
-  private readonly timersOf = (id: string) => {
-    const room = this.rooms.get(id)
-    return room?.backup.saves?.isWaking === true ? undefined : room?.core.timers
-  }
+  private readonly adoptedTimers = new Map<string, TickTimers>()
   private readonly settings: ReturnType<typeof roomSettings>
 
   constructor(parts: RunnerParts, options: HostOptions) {
@@ -202,7 +200,7 @@ export class RoomRunner {
       ...cluster,
       travels,
       effectKeys: this.effectKeys,
-      timersOf: this.timersOf,
+      adoptedTimers: this.adoptedTimers,
       makeToken,
       onEnd: (reason: CloseReason) => this.end(room, reason),
     }

@@ -27,6 +27,8 @@ import { Seats } from './players/seats.ts'
 import type { RoomOptions } from './room-options.ts'
 import { GameChecks } from './rules/game-checks.ts'
 import { Hooks } from './rules/hooks.ts'
+import { PlayerTeams } from './rules/player-team.ts'
+import { ReferredIds } from './rules/referred-ids.ts'
 import { RuleEvents } from './rules/rule-events.ts'
 import type { UntypedRules } from './rules/rules.ts'
 import type { RoomStats } from './rules/rules-api.ts'
@@ -65,6 +67,7 @@ export function assembleCore(
   kept.add(new KeptLobbyEntry(match))
   kept.add(new KeptRandom(match))
   kept.add(keptClosing(end))
+  match.sim.context.referred = new ReferredIds(match, players, kept)
   return { kept, players, match, groupTicks, time, end, hooks, events, timers, effects }
 }
 
@@ -113,15 +116,16 @@ export function assemblePlayers(core: Core, traffic: Traffic, options: AssemblyO
   const saves = options.saves?.forRoom({ match, rules, kept, effects, players, feed, handle, end, options, dismiss })
   const ranked = options.saves?.ranking?.forRoom(options, { match, players, hooks, timers, effects, end, dismiss })
   const characters = saves?.characters
-  const seats = new Seats(players, { match, time, hooks, arrived, inbox, news, commit, ranked, characters }, options)
+  const teams = kept.add(new PlayerTeams(match.sim.world, players, ranked, options))
+  const seated = { match, time, hooks, arrived, inbox, news, commit, ranked, teams, characters }
+  const seats = new Seats(players, seated, options)
   const departures = kept.add(new Departures(match.game.id, players, output, options))
   kept.add(departures.due)
   kept.add(saves)
-  kept.add(seats.teams)
   kept.add(new KeptPlayers({ match, time, hooks, seats }, options))
   kept.add(keptIdleTimes(match, players))
   kept.add(new KeptReservations(seats.free.reservations, time))
-  return { saves, seats, departures }
+  return { saves, ranked, seats, departures }
 }
 
 /** The `room` object of the game's server code, which reaches all that rules can change. */

@@ -35,7 +35,6 @@ import {
 import type { RoomOptions } from './room-options.ts'
 import { statsOf } from './room-stats.ts'
 import type { Hooks } from './rules/hooks.ts'
-import { ReferredIds } from './rules/referred-ids.ts'
 import { levelOf } from './rules/room-level.ts'
 import type { UntypedRules } from './rules/rules.ts'
 import type { Room, RoomStats } from './rules/rules-api.ts'
@@ -67,7 +66,7 @@ export class ServerRoom implements TickedRoom {
   readonly forRules: Room
   /** Sends the delayed match to spectators. Undefined if the server allows none. */
   readonly feed: SpectatorFeed | undefined
-  readonly core: Core
+  private readonly core: Core
   private readonly traffic: Traffic
   private readonly people: People
   private readonly rest: RoomRest
@@ -110,7 +109,6 @@ export class ServerRoom implements TickedRoom {
     this.feed = feed
     hooks.room = rulesRoomOf(this.core, this.traffic, this.people, options, () => this.stats)
     this.forRules = hooks.room as Room
-    match.sim.context.referred = new ReferredIds(match, seats.players, kept)
   }
 
   /** Called by the tick loop when a tick is due. `lateMs` is how long ago that was. */
@@ -147,7 +145,7 @@ export class ServerRoom implements TickedRoom {
   private run(tick: number, lateMs: number): void {
     const { match, time, hooks, timers, events, end } = this.core
     const { arrived, inbox, stepWatch, groups, feed, output } = this.traffic
-    const { seats, departures, saves } = this.people
+    const { seats, ranked, departures, saves } = this.people
     const { rest, backup } = this
     const startMs = time.nowMs()
     // A function for one player may have woken this room, and Node would take the tick for a part of it.
@@ -167,7 +165,7 @@ export class ServerRoom implements TickedRoom {
     timers.run(tick)
     this.reportDrain()
     hooks.onTick()
-    seats.free.ranked?.judge()
+    ranked?.judge()
     match.sim.settle()
 
     // The game itself. Browsers run the same steps ahead of this.

@@ -14,6 +14,7 @@ import { Seats } from '../../src/room/players/seats.ts'
 import type { RoomOptions } from '../../src/room/room-options.ts'
 import { GameChecks } from '../../src/room/rules/game-checks.ts'
 import { Hooks } from '../../src/room/rules/hooks.ts'
+import { PlayerTeams } from '../../src/room/rules/player-team.ts'
 import type { UntypedRules } from '../../src/room/rules/rules.ts'
 import { TickTimers } from '../../src/room/rules/tick-timers.ts'
 import { Ledger } from '../../src/room/state/ledger.ts'
@@ -91,7 +92,8 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   const inbox = new MessageInbox(match, hooks, time, changes, options)
   const news = new RoomNews({ match, time, players, changes, feed: undefined }, options)
   const arrived = new ArrivedInputs(4, options.clock)
-  const seats = new Seats(players, { match, time, hooks, arrived, inbox, news, commit: undefined }, options)
+  const teams = new PlayerTeams(match.sim.world, players, undefined, options)
+  const seats = new Seats(players, { match, time, hooks, arrived, inbox, news, teams, commit: undefined }, options)
   const kept = new RoomParts()
   const effects = kept.add(new Effects({}, options))
   const timers = kept.add(new TickTimers(60, hooks, handle, options))

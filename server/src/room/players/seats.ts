@@ -18,7 +18,7 @@ import type { RankedMatch } from '../ranked/ranked-match.ts'
 import { addPlayer } from '../room-counts.ts'
 import type { RoomOptions } from '../room-options.ts'
 import type { Hooks } from '../rules/hooks.ts'
-import { PlayerTeams } from '../rules/player-team.ts'
+import type { PlayerTeams } from '../rules/player-team.ts'
 import type { Player } from '../rules/rules-api.ts'
 import type { Characters } from '../saves/characters.ts'
 import { type Absence, Absences } from './absences.ts'
@@ -45,6 +45,7 @@ export interface SeatsParts {
   readonly arrived: ArrivedInputs
   readonly inbox: MessageInbox
   readonly news: RoomNews
+  readonly teams: PlayerTeams
   /** Undefined in a room without standbys. */
   readonly commit: OutputCommit | undefined
   /** Undefined if the game has no characters. */
@@ -59,7 +60,6 @@ export class Seats {
   readonly seated = new Map<number, Player>()
   readonly free: FreeSeats
   readonly absences: Absences
-  readonly teams: PlayerTeams
   readonly returning = new ReturningPlayers()
   /** Players whose `async` `onJoin` still runs. */
   readonly awaitedJoins: AwaitedJoins
@@ -82,7 +82,6 @@ export class Seats {
       accept: (player) => this.accept(player),
       refuse: (player, error) => this.refuse(player, error),
     })
-    this.teams = new PlayerTeams(match.sim.world, players, parts.ranked, options)
     this.absences = new Absences(hooks, options.clock)
     this.free = new FreeSeats(match, players, options.clock, hooks.lateCalls)
     this.free.ranked = parts.ranked
@@ -106,7 +105,15 @@ export class Seats {
     const { match, hooks, commit } = this.parts
     const { game, window, tick } = match
     const wakeRoom = () => this.parts.time.handle.wake()
-    const options = { ...this.options, tick, window, commit, lateCalls: hooks.lateCalls, teams: this.teams, wakeRoom }
+    const options = {
+      ...this.options,
+      tick,
+      window,
+      commit,
+      lateCalls: hooks.lateCalls,
+      teams: this.parts.teams,
+      wakeRoom,
+    }
     const player = new ServerPlayer(game, seat, who, link, options)
     this.players.push(player)
     this.players.sort((a, b) => a.seat - b.seat)
@@ -262,7 +269,7 @@ export class Seats {
     }
     setPresent(match.sim, player.seat, true)
     continuePresses(match.sim, player)
-    this.teams.enter(player)
+    this.parts.teams.enter(player)
     this.showToRules(player)
     const before = hooks.enter(player)
     try {

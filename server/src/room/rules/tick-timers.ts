@@ -32,8 +32,8 @@ interface Waiting extends NamedTimer {
 }
 
 export interface TimersOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log'> {
-  /** Returns the timers of the room that runs under this id in this process, once it has its world. */
-  readonly timersOf?: (room: string) => TickTimers | undefined
+  /** By room: the timers that rooms of this process have taken over, and still run. */
+  readonly adoptedTimers?: Map<string, TickTimers>
 }
 
 const MAX_TIMERS = 10_000
@@ -114,6 +114,7 @@ export class TickTimers implements RoomPart {
   /** Overdue timers run in the next tick. */
   adopt({ ledger }: Arrival): void {
     for (const timer of ledger.rowsOf(TIMERS)) this.startNamed(timer)
+    this.options.adoptedTimers?.set(this.options.id, this)
   }
 
   run(tick: number): void {
@@ -145,6 +146,8 @@ export class TickTimers implements RoomPart {
   /** Runs no more timers, because the room has stopped here. `goesOn`: the match continues elsewhere, or later. */
   stop(goesOn: boolean): void {
     this.phase = goesOn ? 'kept' : 'ended'
+    const { id, adoptedTimers } = this.options
+    if (adoptedTimers?.get(id) === this) adoptedTimers.delete(id)
   }
 
   private ticksOf(ms: number): number {
@@ -187,8 +190,8 @@ export class TickTimers implements RoomPart {
   /** Rules may keep a `Timer` in a variable, while the match goes on in a new room of this process. */
   private cancelInNextRoom({ id, name }: Waiting): void {
     if (id === 0) return
-    const { id: room, timersOf, log } = this.options
-    const next = timersOf?.(room)
+    const { id: room, adoptedTimers, log } = this.options
+    const next = adoptedTimers?.get(room)
     const timer = next?.named.get(id)
     if (timer !== undefined) next?.cancel(timer)
     if (next !== undefined) return
