@@ -7,8 +7,16 @@ import type { SourceFile } from './source-file.ts'
 
 const MAX_LINES = 600
 const MAX_PUBLIC_MEMBERS = 20
-/** The objects that game authors get: a world, a step's context, rooms and the lobby. */
-const FOR_AUTHORS: ReadonlySet<string> = new Set(['World', 'Context', 'RulesRoom', 'LiveRoom', 'Lobby', 'LiveLobby'])
+/** The objects that game authors get: a world, a list, a step's context, rooms and the lobby. */
+const FOR_AUTHORS: ReadonlySet<string> = new Set([
+  'World',
+  'ListView',
+  'Context',
+  'RulesRoom',
+  'LiveRoom',
+  'Lobby',
+  'LiveLobby',
+])
 
 interface ClassMember {
   readonly type: string

@@ -66,14 +66,6 @@ export class ClientSnapshots {
     this.pathDueMs = 0
   }
 
-  /** Call this before the first frame if the client has the snapshot of `tick` from an earlier connection. */
-  startFrom(tick: number): void {
-    this.sent.push(tick, Number.NaN, FULL)
-    this.ackTick = tick
-    this.lastFrameTick = tick
-    this.wantsFull = false
-  }
-
   /** Learns which snapshot the client has. Returns by how many ticks it is too new: above 0, it was never sent. */
   acknowledge(head: InputMessageHead, { receivedAtMs }: { readonly receivedAtMs: number }, ordered: boolean): number {
     const { ackTick } = head
@@ -105,6 +97,14 @@ export class ClientSnapshots {
     this.lastFullTick = tick
     this.wantsFull = false
   }
+}
+
+/** Call this before the first frame if the client has the snapshot of `tick` from an earlier connection. */
+export function startFrom(snapshots: ClientSnapshots, tick: number): void {
+  snapshots.sent.push(tick, Number.NaN, FULL)
+  snapshots.ackTick = tick
+  snapshots.lastFrameTick = tick
+  snapshots.wantsFull = false
 }
 
 /** Call this when a client confirms a piece of a frame. Sends further pieces over `link`. */

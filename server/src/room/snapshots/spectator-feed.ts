@@ -27,6 +27,7 @@ import { joinPlayers, knownPlayer, partsOf } from '../players/player-list.ts'
 import type { Newcomer } from '../players/resume-token.ts'
 import type { RoomOptions } from '../room-options.ts'
 import { type BroadcastChange, BroadcastLog } from './broadcast-log.ts'
+import { startFrom } from './client-snapshots.ts'
 import { DelayedPast } from './delayed-past.ts'
 import { TREND_TICKS } from './frame-plan.ts'
 import { Replication, type SuspectListener } from './replication.ts'
@@ -389,7 +390,7 @@ export class SpectatorFeed {
     snapshots.lastFrameTick = before
     player.seated = true
     // A full frame has no events. One that builds on the spectator's snapshot has all since then.
-    if (watched !== undefined && this.past.find(watched.tick) !== undefined) snapshots.startFrom(watched.tick)
+    if (watched !== undefined && this.past.find(watched.tick) !== undefined) startFrom(snapshots, watched.tick)
   }
 
   private shifted(tickZeroMs: number, delayTicks: number): number {

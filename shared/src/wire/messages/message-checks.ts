@@ -55,13 +55,6 @@ export function given<Optional extends object>(
   }
 }
 
-export function isOptional<Value>(
-  value: unknown,
-  check: (there: unknown) => there is Value,
-): value is Value | undefined {
-  return value === undefined || check(value)
-}
-
 export type Check<Value> = (value: unknown) => value is Value
 export type Checks<Message> = {
   readonly [K in Exclude<keyof Message, 't'>]-?: Check<
@@ -79,8 +72,8 @@ export const text =
     isText(value, most)
 export const optional =
   <Value>(check: Check<Value>): Check<Value | undefined> =>
-  (value) =>
-    isOptional(value, check)
+  (value): value is Value | undefined =>
+    value === undefined || check(value)
 
 /** Returns a new message with those properties that `checks` names, or a refusal if one of them is invalid. */
 export function take<Message extends { readonly t: string }>(
