@@ -78,6 +78,7 @@ function watching<S extends Shape>(options: SpectateOptions<S>) {
 }
 
 /** With this, the server goes on where the spectator was, also if the room has moved. Older servers give no `watched`. */
-function back({ protocol: { watched, messages, client } }: LiveRoom): object {
-  return { watched: watched && [...watched, client.snapshots.newestTick], heard: messages.heard }
+function back({ protocol: { messages, client } }: LiveRoom): object {
+  const { watched, heard } = messages
+  return { watched: watched && [...watched, client.snapshots.newestTick], heard }
 }

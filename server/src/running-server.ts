@@ -118,7 +118,7 @@ export function serverOf<S extends Shape>(made: Made<S>): Server<S> {
     get peerConnections() {
       return rtc.peerCount
     },
-    resetLateness: () => host.resetLateness(),
+    resetLateness: () => host.runner.loop.resetLateness(),
     reserve: (seat) => host.reserve(seat),
     ban: (subject, options) => made.bans.ban(subject, options),
     unban: (subject) => made.bans.unban(subject),

@@ -31,6 +31,8 @@ export class GameMessages {
   /** True once a message was dropped. */
   #isFull = false
   heard: number
+  /** Tells the server what `heard` means, when a spectator comes back. Its newest welcome has said it. */
+  declare watched: readonly number[] | undefined
   /** How many of the next messages to skip, because the server repeats them on a new link. */
   #again = 0
   /** Set when the page makes its first request. */

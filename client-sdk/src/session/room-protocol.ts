@@ -53,8 +53,6 @@ export class RoomProtocol implements SessionRoom {
   /** How many pieces of large frames have arrived. */
   pieces = 0
   outdated = false
-  /** What a spectator repeats when it comes back, from its newest welcome. */
-  declare watched: Welcome['watched']
   /** As the listeners got it last. The session's own state also changes in planned moves, which no page notices. */
   connection: ConnectionState = CONNECTED
   readonly connectionListeners = new Listeners<[state: ConnectionState]>()
@@ -228,7 +226,7 @@ export class RoomProtocol implements SessionRoom {
 
   /** Takes the settings of the server that has sent `welcome`. They can change when another server takes the room over. */
   #adaptTo({ holdsInputs, physicsRevision = 1, watched }: Welcome): void {
-    this.watched = watched
+    this.messages.watched = watched
     this.#protect()
     this.client.sender.changes.isAllowed = holdsInputs === true
     if (USES_PHYSICS) for (const world of this.client.prediction.worlds) world.physicsRevision = physicsRevision

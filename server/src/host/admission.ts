@@ -25,7 +25,7 @@ import { checkDelay, type SpectatorLimits } from '../room/snapshots/spectator-li
 import type { Bans } from './bans.ts'
 import { takeSeatOfBot } from './bot-seats.ts'
 import { DEFAULT_ROOM, noRoom } from './default-room.ts'
-import type { EarlyConnection } from './early-connections.ts'
+import type { EarlyConnection, EarlyConnections } from './early-connections.ts'
 import type { HostOptions, TicketSettings } from './host-options.ts'
 import { refuseOtherGame } from './hosted-games.ts'
 import { IdentityCheck } from './identity-check.ts'
@@ -37,15 +37,13 @@ import type { SleepingRooms } from './sleeping-rooms.ts'
 import { withPass } from './travel-seats.ts'
 
 /** What admission uses of the rooms of this process. */
-type Rooms = Pick<
-  RoomRunner,
-  'roomNamed' | 'openRoom' | 'refuseIfStopping' | 'lease' | 'early' | 'unfinished' | 'formerFeeds'
->
+type Rooms = Pick<RoomRunner, 'roomNamed' | 'openRoom' | 'refuseIfStopping' | 'lease' | 'unfinished' | 'formerFeeds'>
 
 /** The options of the host, with defaults, and with checked limits for spectators. */
 export interface AdmissionOptions extends Omit<HostOptions, 'spectators'> {
   readonly wallMs: () => number
   readonly sleeping: SleepingRooms
+  readonly early: EarlyConnections
   readonly bans: Bans
   readonly entropy: () => number
   readonly log: Log
@@ -365,7 +363,7 @@ export class Admission {
   prepare(hello: HelloMessage, address: string, arrival: EarlyConnection): () => void {
     this.runner.refuseIfStopping(false)
     this.bans.refuse(address)
-    return this.runner.early.arrive(hello, arrival)
+    return this.options.early.arrive(hello, arrival)
   }
 
   private playerId(): string {

@@ -102,6 +102,8 @@ export class RoomHost<S extends Shape = Shape> extends CurrentRoomHost<S> {
   readonly freeze = (): void => this.runner.lease.freeze()
   /** @deprecated Use `runner.lease.thaw`. */
   readonly thaw = (): void => this.runner.lease.thaw()
+  /** @deprecated Use `runner.loop.resetLateness`. */
+  readonly resetLateness = (): void => this.runner.loop.resetLateness()
   /** @deprecated Use `bots.sendAway`. */
   readonly sendBotsAway = (): void => this.bots.sendAway()
   /** @deprecated Use `runner.unfinished.makeWay`. */

@@ -13,6 +13,7 @@ import { spectatorLimits } from '../room/snapshots/spectator-limits.ts'
 import { Admission } from './admission.ts'
 import { Bans } from './bans.ts'
 import { Bots } from './bot-seats.ts'
+import { EarlyConnections } from './early-connections.ts'
 import type { HostCounts, HostOptions } from './host-options.ts'
 import { countsOfHost, statsOf } from './host-stats.ts'
 import { HostedGames } from './hosted-games.ts'
@@ -82,7 +83,8 @@ export class RoomHost<S extends Shape = Shape> {
     this.games = games
     const seats = new TravelSeats(games, options, () => this.admission.reservations)
     const travels = new Travels(games, seats, options, entropy)
-    this.runner = new RoomRunner({ games, travels, forRules, log, entropy, tokensOf, connectionLoad }, options)
+    const early = new EarlyConnections()
+    this.runner = new RoomRunner({ games, early, travels, forRules, log, entropy, tokensOf, connectionLoad }, options)
     this.bots = new Bots(this.runner, (link) => this.accept(link, { isBot: true, transport: 'memory' }))
     const spectators = spectatorLimits(options.spectators)
     const wallMs = options.wallMs ?? (() => timer.nowMs())
@@ -96,6 +98,7 @@ export class RoomHost<S extends Shape = Shape> {
       wallMs,
       sleeping: this.sleeping,
       bans: this.bans,
+      early,
     })
     if (options.saves !== undefined) this.bans.follow(options.saves.readBans())
     this.door = {
@@ -141,11 +144,6 @@ export class RoomHost<S extends Shape = Shape> {
   /** Figures for the metrics, in addition to those in `stats`. Totals never decrease, not even when rooms end. */
   get counts(): HostCounts {
     return countsOfHost(this.runner, this.sessions, this.dropped)
-  }
-
-  /** Clears the statistics of how late ticks began, to start a new measurement. */
-  resetLateness(): void {
-    this.runner.loop.resetLateness()
   }
 
   /** Accepts a new connection. The session receives the messages of `link` as soon as this returns. */

@@ -27,7 +27,7 @@ import { lossText } from '../tick/lost-ticks.ts'
 import { StallWatch } from '../tick/stall-watch.ts'
 import { STRAINED_LOAD } from '../tick/strained-load.ts'
 import { type TickedRoom, type TickHandle, TickLoop } from '../tick/tick-loop.ts'
-import { EarlyConnections } from './early-connections.ts'
+import type { EarlyConnections } from './early-connections.ts'
 import { FormerFeeds } from './former-feeds.ts'
 import { type ClusterRoom, DEFAULT_MAX_ROOMS, type HostOptions, roomSettings } from './host-options.ts'
 import type { HostedGame, HostedGames } from './hosted-games.ts'
@@ -37,6 +37,8 @@ import { UnfinishedRooms } from './unfinished-rooms.ts'
 
 export interface RunnerParts {
   readonly games: HostedGames
+  /** Players who connect before their room moves here. */
+  readonly early: EarlyConnections
   readonly travels: TravelDesk
   /** The runner keeps this list of the `room` objects that the first game's server code gets. */
   readonly forRules: Map<string, Room>
@@ -51,8 +53,6 @@ export interface RunnerParts {
 
 export class RoomRunner {
   readonly rooms = new Map<string, ServerRoom>()
-  /** Players who connect before their room moves here. */
-  readonly early = new EarlyConnections()
   readonly unfinished: UnfinishedRooms
   readonly formerFeeds: FormerFeeds
   readonly loop: TickLoop
@@ -257,21 +257,21 @@ export class RoomRunner {
     )
     room.restore(replica, late)
     this.keep(room)
-    const goesOn = late !== undefined && (room.seats.returning.missing.size === 0 || this.early.count(id) > 0)
+    const goesOn = late !== undefined && (room.seats.returning.missing.size === 0 || this.parts.early.count(id) > 0)
     if (!goesOn) room.lifecycle.waitForPlayers(replica.isUpgraded ? RELOAD_WAIT_MS : undefined)
-    this.early.enter(id)
+    this.parts.early.enter(id)
     if (goesOn) room.lifecycle.goOn()
     return room
   }
 
   /** Lets players connect before their room moves here. Without a `replica`, the move is cancelled. */
   expectRoom(id: string, replica: RoomReplica | undefined): void {
-    this.early.expect(id, replica)
+    this.parts.early.expect(id, replica)
   }
 
   /** Returns how many players have connected in advance, and send their inputs here. */
   arrived(id: string): number {
-    return this.early.countSending(id)
+    return this.parts.early.countSending(id)
   }
 
   /** Removes a room that now runs on another shard, and sends its clients there, without calling the rules. */

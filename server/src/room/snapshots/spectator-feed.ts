@@ -14,7 +14,6 @@ import {
   type Link,
   MAX_WINDOW_TICKS,
   type PlainObject,
-  readInputHead,
   type Simulation,
 } from '@tickmesh/shared/internal'
 import { callGuarded } from '../../log/call-guarded.ts'
@@ -31,7 +30,7 @@ import { startFrom } from './client-snapshots.ts'
 import { DelayedPast } from './delayed-past.ts'
 import { TREND_TICKS } from './frame-plan.ts'
 import { Replication, type SuspectListener } from './replication.ts'
-import { Spectator, type Watched } from './spectator.ts'
+import { type FeedParts, Spectator, type Watched } from './spectator.ts'
 import { checkDelay, type SpectatorLimits } from './spectator-limits.ts'
 import type { WireTools } from './wire-tools.ts'
 
@@ -71,10 +70,9 @@ export class SpectatorFeed {
   withWelcome: () => readonly Uint8Array[] = () => []
   /** The message that names the room's next shard, if spectators can connect to it directly. */
   movedTo: Uint8Array | undefined
-  readonly replication: Replication
-  ignoredMessages = 0
   readonly game: CompiledGame
-  private readonly tools: WireTools
+  private readonly replication: Replication
+  private readonly parts: FeedParts
   private readonly options: RoomOptions
   private readonly world: Simulation['world']
   private readonly limits: SpectatorLimits
@@ -100,7 +98,6 @@ export class SpectatorFeed {
   ) {
     this.game = game
     this.world = sim.world
-    this.tools = tools
     this.options = options
     this.limits = limits
     this.maxDelayTicks = this.ticksOf(limits.maxDelayMs)
@@ -116,10 +113,14 @@ export class SpectatorFeed {
       },
     }
     this.replication = new Replication(game, tools, { history: this.past, held, events, world }, options, onPlainType)
-  }
-
-  serverMs(): number {
-    return this.options.clock.nowMs() + (this.options.clusterOffsetMs ?? 0)
+    const serverMs = () => options.clock.nowMs() + (options.clusterOffsetMs ?? 0)
+    this.parts = {
+      ignoredMessages: 0,
+      replication: this.replication,
+      tools,
+      serverMs,
+      newestTick: () => this.newestTick,
+    }
   }
 
   /** Converts a delay to ticks, rounded up to whole snapshots, so that spectators see nothing newer than intended. */
@@ -129,7 +130,7 @@ export class SpectatorFeed {
   }
 
   get stats() {
-    return { spectators: this.count, spectatorMessagesIgnored: this.ignoredMessages }
+    return { spectators: this.count, spectatorMessagesIgnored: this.parts.ignoredMessages }
   }
 
   get count(): number {
@@ -183,7 +184,7 @@ export class SpectatorFeed {
     const { clock, id } = this.options
     const window = { oldestView: 0, oldestKept: 0 }
     const player = new ServerPlayer(this.game, 0, newcomer, link, { tick: 0, window, maxRewindMs: 0, clock })
-    const spectator = new Spectator(this, player, delayTicks, id)
+    const spectator = new Spectator(this.parts, player, delayTicks, id)
     spectator.heard = hello.heard
     spectator.watched = this.watchedBy(hello)
     // After a failover, the welcome has to wait for the whole delay. This keeps the client from giving up.
@@ -202,18 +203,6 @@ export class SpectatorFeed {
   /** Keeps a message that was sent to all players, so that spectators get it after their delay. */
   send(bytes: Uint8Array, change?: BroadcastChange, isMessage?: boolean): void {
     this.log.add(this.newestTick + 1, bytes, change, isMessage)
-  }
-
-  /** Reads which snapshots a spectator has. Returns false if the message is malformed. */
-  receiveAck(spectator: Spectator, bytes: Uint8Array): boolean {
-    const { inputHead: head, reader: readers } = this.tools
-    const { player } = spectator
-    const reader = readers.start(bytes, 1)
-    const near = Math.max(0, this.newestTick - spectator.delayTicks)
-    if (!readInputHead(reader, head, near) || !reader.ok) return false
-    player.input.readHead(head, player.connection.link.ordered)
-    this.replication.readHead(player, head)
-    return true
   }
 
   /** Call this when a restored room continues after `tick`. Of the time before, it has only the attributes and players. */
@@ -376,7 +365,7 @@ export class SpectatorFeed {
       attributes: state.room,
       tick: before + 1,
       tickZeroMs: this.shifted(this.tickZeroMs, delayTicks),
-      nowMs: this.serverMs(),
+      nowMs: this.parts.serverMs(),
     })
     const first = Math.max(said, log.saidBefore(log.first))
     const standby = this.finale === undefined ? options.standby?.urls : undefined

@@ -1,8 +1,11 @@
 /** The connection of one spectator, and how far it has come in its room's broadcasts. */
 import type { CloseReason } from '@tickmesh/shared'
+import { readInputHead } from '@tickmesh/shared/internal'
 import type { Participant } from '../players/participant.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { BroadcastLog } from './broadcast-log.ts'
+import type { Replication } from './replication.ts'
+import type { WireTools } from './wire-tools.ts'
 
 /** What a spectator has who comes back over a new connection, perhaps from another shard. */
 export interface Watched {
@@ -12,11 +15,14 @@ export interface Watched {
   readonly tick: number
 }
 
-interface Feed {
+/** What all spectators of a feed share. */
+export interface FeedParts {
+  /** How many of the game's messages they have sent. */
   ignoredMessages: number
-  readonly replication: { requestFull(player: ServerPlayer, nowMs: number): void }
+  readonly replication: Replication
+  readonly tools: WireTools
   serverMs(): number
-  receiveAck(spectator: Spectator, bytes: Uint8Array): boolean
+  newestTick(): number
 }
 
 const MISSED: CloseReason = {
@@ -34,9 +40,9 @@ export class Spectator implements Participant {
   watched: Watched | undefined
   /** Sequence number of the next entry of the log that this spectator has to get. */
   private nextEntry = 0
-  private readonly feed: Feed
+  private readonly feed: FeedParts
 
-  constructor(feed: Feed, player: ServerPlayer, delayTicks: number, roomId: string) {
+  constructor(feed: FeedParts, player: ServerPlayer, delayTicks: number, roomId: string) {
     this.feed = feed
     this.player = player
     this.delayTicks = delayTicks
@@ -67,8 +73,16 @@ export class Spectator implements Participant {
     return this.feed.serverMs()
   }
 
+  /** Reads which snapshots the spectator has. Returns false if the message is malformed. */
   receiveInput(bytes: Uint8Array): boolean {
-    return !this.player.seated || this.feed.receiveAck(this, bytes)
+    const { player, feed } = this
+    if (!player.seated) return true
+    const { inputHead: head, reader: readers } = feed.tools
+    const reader = readers.start(bytes, 1)
+    if (!readInputHead(reader, head, Math.max(0, feed.newestTick() - this.delayTicks)) || !reader.ok) return false
+    player.input.readHead(head, player.connection.link.ordered)
+    feed.replication.readHead(player, head)
+    return true
   }
 
   /** Spectators only watch, so their messages are counted and ignored. */

@@ -316,7 +316,7 @@ describe('a spectator that', () => {
     play(server, [player], [watcher], 60)
     const { feed } = server.host.runner.roomNamed('main') ?? {}
     server.host.runner.closeRoom('main', { code: 'ROOM_CLOSED', message: '' })
-    Object.assign(feed?.replication ?? {}, { send: () => JSON.parse('{') })
+    Object.assign(Reflect.get(feed ?? {}, 'replication'), { send: () => JSON.parse('{') })
     server.run(100)
     expect(watcher.closed?.code).toBe('INTERNAL')
   })
