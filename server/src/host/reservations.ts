@@ -40,7 +40,7 @@ interface ReservationOptions {
 }
 
 /** As long as a page tries to reach its destination. */
-export const TRAVEL_SEAT_MS = 30_000
+const TRAVEL_SEAT_MS = 30_000
 const USUAL_RESERVATION_MS = 60_000
 /**
  * How long a reservation waits for an `async` `onCreate` to set the number of seats. Other shards wait 5 s for the
