@@ -4,7 +4,13 @@ import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
 
-const anything = { shards: undefined, minutes: undefined, faults: FAULTS, hasAuthority: true }
+const anything = {
+  shards: undefined,
+  minutes: undefined,
+  faults: FAULTS,
+  hasAuthority: true,
+  features: ['timers', 'effects'],
+} as const
 
 describe('a simulated cluster with an authority', () => {
   it.each([1, 2, 6])(
@@ -32,7 +38,7 @@ describe('a simulated cluster with an authority', () => {
 
   it('prints the command that repeats a seed', () => {
     expect(replayCommand(settingsOf(4, anything))).toBe(
-      'npm run simulate -- --seed 4 --shards 2 --minutes 0.65 --faults all --authority',
+      'npm run simulate -- --seed 4 --shards 2 --minutes 0.65 --faults all --features timers,effects --authority',
     )
   })
 })

@@ -6,7 +6,7 @@ import { findMistake, violationsWithout } from '../../bench/src/simulate/seeded-
 import { SAVE_MISTAKES } from '../../bench/src/simulate/seeded-save-bugs.ts'
 import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
 
-const withSaves = { shards: undefined, minutes: undefined, faults: FAULTS, hasSaves: true }
+const withSaves = { shards: undefined, minutes: undefined, faults: FAULTS, features: [], hasSaves: true }
 const LONG = { tags: ['long'] }
 
 describe('a simulated cluster with a database', () => {

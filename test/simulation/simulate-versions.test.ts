@@ -5,7 +5,7 @@ import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
 
-const choice = { shards: 3, minutes: 0.4, faults: FAULTS, hasVersions: true }
+const choice = { shards: 3, minutes: 0.4, faults: FAULTS, features: ['lists', 'timers'], hasVersions: true } as const
 
 it.each([
   ['nothing fails', 3, { faults: [] }],
@@ -23,5 +23,5 @@ it.each([
 })
 
 it('the command that repeats a seed names the releases', () => {
-  expect(replayCommand(settingsOf(4, choice))).toMatch(/--faults all --versions$/)
+  expect(replayCommand(settingsOf(4, choice))).toMatch(/--faults all .* --versions$/)
 })

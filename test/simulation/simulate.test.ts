@@ -9,7 +9,12 @@ import { findMistake, PLANTED, violationsWithout } from '../../bench/src/simulat
 import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
 import { rounds } from '../../scripts/rounds.ts'
 
-const anything = { shards: undefined, minutes: undefined, faults: FAULTS }
+const anything = {
+  shards: undefined,
+  minutes: undefined,
+  faults: FAULTS,
+  features: ['lists', 'timers', 'effects', 'spawns'],
+} as const
 
 describe('a simulated cluster', () => {
   it.each([2, 1, 3].slice(0, rounds(1, 3)))(
@@ -25,7 +30,7 @@ describe('a simulated cluster', () => {
   )
 
   it('keeps all invariants with rooms that rest, and takes a resting room over', { tags: ['long'] }, async () => {
-    const result = await runSimulation(settingsOf(51, anything))
+    const result = await runSimulation(settingsOf(51, { ...anything, features: ['timers', 'rest'] }))
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
     expect(result.ticksSkipped).toBeGreaterThan(100)
     expect(result.restsTakenOver, 'no resting room was taken over: choose another seed').toBeGreaterThan(0)
@@ -51,7 +56,7 @@ describe('a simulated cluster', () => {
     tags: ['long'],
   }, async () => {
     const result = await runSimulation({
-      ...settingsOf(1, { shards: 3, minutes: undefined, faults: ['duplicate'] }),
+      ...settingsOf(1, { ...anything, shards: 3, faults: ['duplicate'] }),
       script: ({ time, network, machines, play }) =>
         time.at(6_000, () => {
           const owner = machines.findIndex(({ process }) => process?.played.running.has('match-1'))
@@ -93,7 +98,7 @@ describe('a simulated cluster', () => {
 
   it('prints the command that repeats a seed, and refuses unknown faults', () => {
     expect(replayCommand(settingsOf(4, anything))).toBe(
-      'npm run simulate -- --seed 4 --shards 7 --minutes 0.65 --faults all',
+      'npm run simulate -- --seed 4 --shards 7 --minutes 0.65 --faults all --features lists,timers,effects,spawns',
     )
     expect(replayCommand(settingsOf(5, { ...anything, faults: parseFaults('hang,drift') }))).toContain(
       '--faults hang,drift',

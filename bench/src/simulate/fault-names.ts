@@ -23,13 +23,15 @@ export const FAULTS = [
 export type FaultName = (typeof FAULTS)[number]
 
 /** Parses `all`, `none`, or names separated by commas. Throws for an unknown name. */
-export function parseFaults(text: string): readonly FaultName[] {
-  if (text === 'all') return FAULTS
+export function parseNames<Name extends string>(flag: string, all: readonly Name[], text: string): readonly Name[] {
+  if (text === 'all') return all
   if (text === 'none' || text === '') return []
   return text.split(',').map((name) => {
-    const found = FAULTS.find((fault) => fault === name)
+    const found = all.find((known) => known === name)
     if (found === undefined)
-      throw new Error(`--faults has the unknown name "${name}". Choose all, none, or some of ${FAULTS.join(', ')}.`)
+      throw new Error(`--${flag} has the unknown name "${name}". Choose all, none, or some of ${all.join(', ')}.`)
     return found
   })
 }
+
+export const parseFaults = (text: string) => parseNames('faults', FAULTS, text)

@@ -7,7 +7,8 @@ import { type Membership, majorityOf } from '@tickmesh/server/cluster'
 import type { SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import { LAN, type SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
-import type { FaultName } from './fault-names.ts'
+import { FAULTS, type FaultName } from './fault-names.ts'
+import type { FeatureName } from './game/feature-names.ts'
 import type { Machine } from './machine.ts'
 import type { PlayGround } from './play/play-ground.ts'
 import { STEPS, StepFaults, type StepGround, type StepWhat, stepName, UPGRADE_STEPS } from './step-faults.ts'
@@ -21,8 +22,7 @@ export interface FaultField {
   /** This many machines form the cluster at the start. The others join and leave during the run. */
   readonly shards: number
   readonly hasAuthority: boolean
-  readonly hasVersions: boolean
-  readonly hasSaves: boolean
+  readonly features: readonly FeatureName[]
   /** Returns the newest two lists of the cluster's members. Some shards may still use the older one. */
   newestViews(): readonly Membership[]
   play(): PlayGround
@@ -34,7 +34,7 @@ export interface FaultField {
 }
 
 const MEAN_GAP_MS = 800
-/** A run with releases or saves draws one of these. A cluster that hardly recovers has few upgrades or trades. */
+/** A cluster that hardly recovers has few upgrades, trades or ratings. So runs with these draw one of three gaps. */
 const MEAN_GAPS_MS = [MEAN_GAP_MS, 2_000, 5_000]
 const STEP_REST_MS = 1_500
 /** Longer, so that the next attempt to upgrade the match may succeed. */
@@ -45,8 +45,14 @@ const WORST_RATE = 0.08
 /** These faults happen twice as often as the others. */
 const OFTEN: ReadonlySet<FaultName> = new Set(['crash', 'hang', 'partition', 'oneway', 'reject', 'move'])
 
+/** No player may notice these. Some runs have no others, so that they can check that. */
+const GENTLE: ReadonlySet<FaultName> = new Set(['move', 'duplicate', 'reorder', 'wall'])
+const GENTLE_SHARE = 0.1
+
 export class Faults {
   count = 0
+  readonly struck = new Set<FaultName>()
+  readonly isGentle: boolean
   readonly steps: StepFaults
   readonly upgradeSteps: StepFaults
   readonly #field: FaultField
@@ -58,16 +64,20 @@ export class Faults {
   readonly #meanGapMs: number
   #stopped = false
 
-  constructor(field: FaultField, random: SeededRandom, names: readonly FaultName[]) {
+  constructor(field: FaultField, random: SeededRandom, given: readonly FaultName[]) {
     this.#field = field
     this.#random = random
-    // Restarts of the whole cluster happen only in a quarter of the runs.
-    const rare = random.next() < 0.25
+    const { features } = field
+    // Without journals, restarts of the whole cluster happen only in a quarter of the runs.
+    const rare = random.next() < 0.25 || features.includes('journals')
+    const allowed = random.next() < GENTLE_SHARE && given.length === FAULTS.length ? [...GENTLE] : given
+    this.isGentle = allowed.every((name) => GENTLE.has(name))
+    const needsCalm = features.some((name) => name === 'versions' || name === 'saves' || name === 'ranked')
     this.#wildClocks = random.next() < 0.3
-    this.#meanGapMs = MEAN_GAPS_MS[field.hasVersions || field.hasSaves ? random.int(0, 2) : 0] ?? MEAN_GAP_MS
+    this.#meanGapMs = MEAN_GAPS_MS[needsCalm && !this.isGentle ? random.int(0, 2) : 0] ?? MEAN_GAP_MS
     // `StepFaults` causes the fault `step`, so it is not chosen here.
-    const drawn = names.filter((name) => name !== 'step' && (name !== 'restart-all' || rare))
-    this.#strikesSteps = names.includes('step')
+    const drawn = allowed.filter((name) => name !== 'step' && (name !== 'restart-all' || rare))
+    this.#strikesSteps = allowed.includes('step')
     this.#names = [...drawn, ...drawn.filter((name) => OFTEN.has(name))]
     const ground: StepGround = {
       time: field.time,
@@ -77,6 +87,7 @@ export class Faults {
       strike: (what, at, from, to) => this.#strikeAt(what, at, from, to),
       struck: (step) => {
         this.count++
+        this.struck.add('step')
         field.trace.add(field.time.now(), 'step fault:', -1, stepName(step))
       },
     }
@@ -104,7 +115,7 @@ export class Faults {
   start(): void {
     if (this.#names.length > 0) this.#later()
     if (this.#strikesSteps) this.steps.start()
-    if (this.#strikesSteps && this.#field.hasVersions) this.upgradeSteps.start()
+    if (this.#strikesSteps && this.#field.features.includes('versions')) this.upgradeSteps.start()
   }
 
   /** Ends all faults, lets no new ones begin, and restarts the machines that are down. */
@@ -137,6 +148,7 @@ export class Faults {
     const name = this.#names[this.#random.int(0, this.#names.length - 1)]
     if (name === undefined) return
     this.count++
+    this.struck.add(name)
     const { trace, time } = this.#field
     trace.add(time.now(), `fault: ${name}`, -1)
     switch (name) {
@@ -218,17 +230,16 @@ export class Faults {
   /** Moves a room with a real match to another shard, as an operator would. */
   #move(): void {
     const { machines, play } = this.#field
-    const { rooms, moves } = play()
-    const room = rooms[this.#random.int(0, rooms.length - 1)] ?? ''
+    const { moves } = play()
+    const rooms = machines.flatMap(({ process }) => [...(process?.played.running.keys() ?? [])])
+    const room = rooms[this.#random.int(0, Math.max(0, rooms.length - 1))] ?? ''
     const machine = machines.find(({ process }) => process?.played.running.has(room) === true)
     const members =
       machine?.process?.node.view?.members.filter(({ life: shardId }) => shardId !== machine.process?.life) ?? []
     const to = members[this.#random.int(0, Math.max(0, members.length - 1))]
     if (machine === undefined || to === undefined) return
     machine.accept((process, nowMs) =>
-      process.node.moves.move(room, to.life, nowMs, (outcome) => {
-        if (moves !== undefined) moves[outcome]++
-      }),
+      process.node.moves.move(room, to.life, nowMs, (outcome) => void moves[outcome]++),
     )
   }
 

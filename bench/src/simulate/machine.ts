@@ -22,6 +22,7 @@ export class Machine implements ProcessHome {
    * answers a vote on a new list of members.
    */
   disk: SavedMembership | undefined
+  readonly journals: ProcessHome['journals'] = new Map()
   build: ProcessHome['build']
   process: Process | undefined
   boot = 0
@@ -93,6 +94,7 @@ export class Machine implements ProcessHome {
     const { boot, index } = this
     this.crash('dies for good')
     this.disk = undefined
+    this.journals.clear()
     byAddress.delete(this.self.address)
     this.self = { ...this.self, name: `fresh-${boot}-shard-${index}`, address: `10.1.${boot}.${index + 1}:7946` }
     byAddress.set(this.self.address, this)

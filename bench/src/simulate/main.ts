@@ -2,16 +2,18 @@
  * `npm run simulate [-- --seed 1 --shards 5 --minutes 2 --faults all|none|crash,hang,… --json]` simulates a whole
  * cluster in virtual time, causes faults, and checks that its guarantees hold. `-- --runs 1000` plays that many seeds
  * on up to 16 processors. If a guarantee is violated, the exit code is 1 and the output says how to repeat the run.
- * With `--authority`, the cluster has a simulated store as one more vote. With `--versions`, new versions of the game
- * are released and rolled back meanwhile. With `--saves`, players trade coins that a failing database saves.
+ * With `--authority`, the cluster has a simulated store as one more vote. The seed chooses the features of the game,
+ * unless `--features` names them. `--versions` and `--saves` each add one.
  */
 import { parseArgs, styleText } from 'node:util'
 import { problemText } from '../command-line.ts'
 import { round, sum, sumEach } from '../figures.ts'
 import { figuresTable, finish, heading, progress, table } from '../report.ts'
-import { parseFaults } from './fault-names.ts'
+import { parseFaults, parseNames } from './fault-names.ts'
+import { FEATURES } from './game/feature-names.ts'
 import { foldHashes, type Played, playSeeds } from './many-runs.ts'
-import type { PlayCounts } from './play/play.ts'
+import { pairsOf, showPairs } from './pairs.ts'
+import { PLAY_COUNTS, type PlayCounts } from './play/play-counts.ts'
 import { type RunResult, type RunSettings, runSimulation, type VersionCounts } from './run.ts'
 import { type Choice, replayCommand, settingsOf } from './seeds.ts'
 import { STEPS, stepName } from './step-faults.ts'
@@ -70,8 +72,9 @@ async function playOne(settings: RunSettings, json: boolean): Promise<void> {
       counts.healedMs === undefined ? 'never' : `${counts.healedMs} ms`,
     ],
   ])
-  if (counts.saves === undefined) showMatches(counts)
-  else figuresTable({ count: counts.saves })
+  console.log(`  features: ${counts.met.features.join(', ') || 'none'}`)
+  showMatches(counts)
+  if (counts.saves !== undefined) figuresTable({ count: counts.saves })
   showVersions(counts.versions)
   console.log(
     `  ${round(counts.virtualSeconds)} virtual seconds in ${round(seconds, 2)} s, ${round(counts.events / seconds)} events/s, trace ${counts.traceHash}`,
@@ -125,8 +128,10 @@ function finishMany(played: readonly Played[], seconds: number, json: boolean): 
   const violations = sum(failing.map(({ result }) => result.violations.length))
   const events = sum(played.map(({ result }) => result.events))
   showVersions(versionCounts(played).versions)
-  const saves = played[0]?.result.saves && sumEach(played.flatMap(({ result }) => result.saves ?? []))
-  if (saves !== undefined) figuresTable({ count: saves })
+  const ofFeatures = featureCounts(played)
+  for (const [name, counts] of Object.entries(ofFeatures)) figuresTable({ [name]: counts })
+  const pairs = pairsOf(played.map(({ result }) => result.met))
+  showPairs(pairs)
   const colour = violations === 0 ? 'green' : 'red'
   const virtualHours = round(sum(played.map(({ result }) => result.virtualSeconds)) / 3600, 1)
   console.log(
@@ -148,11 +153,23 @@ function finishMany(played: readonly Played[], seconds: number, json: boolean): 
     faults: sum(played.map(({ result }) => result.faults)),
     views: sum(played.map(({ result }) => result.views)),
     roomTicks: sum(played.map(({ result }) => result.roomTicks)),
-    ...(saves === undefined ? playedCounts(played) : { saves }),
+    ...playedCounts(played),
+    ...ofFeatures,
+    pairs,
+    twins: sum(played.map(({ result }) => result.twins)),
     ...coverageOf(played),
     ...authorityCounts(played),
     ...versionCounts(played),
   })
+}
+
+function featureCounts(played: readonly Played[]): Record<string, Record<string, number>> {
+  return Object.fromEntries(
+    (['saves', 'ranked', 'requests'] as const).flatMap((name) => {
+      const all = played.map(({ result }) => result[name]).filter((counts) => counts !== undefined)
+      return all.length === 0 ? [] : [[name, sumEach(all)]]
+    }),
+  )
 }
 
 function authorityCounts(played: readonly Played[]): { authority?: Record<string, number> } {
@@ -183,29 +200,8 @@ function showVersions(counts: VersionCounts | undefined): void {
 }
 
 function playedCounts(played: readonly Played[]): Record<keyof PlayCounts, number> {
-  const total = (of: (counts: PlayCounts) => number): number => sum(played.map(({ result }) => of(result)))
-  return {
-    playedRooms: total(({ playedRooms }) => playedRooms),
-    matches: total(({ matches }) => matches),
-    matchesLost: total(({ matchesLost }) => matchesLost),
-    ticksHeld: total(({ ticksHeld }) => ticksHeld),
-    inputsAccepted: total(({ inputsAccepted }) => inputsAccepted),
-    inputsLost: total(({ inputsLost }) => inputsLost),
-    inputsTwice: total(({ inputsTwice }) => inputsTwice),
-    hashMismatches: total(({ hashMismatches }) => hashMismatches),
-    failovers: total(({ failovers }) => failovers),
-    setBacks: total(({ setBacks }) => setBacks),
-    moves: total(({ moves }) => moves),
-    movesReturned: total(({ movesReturned }) => movesReturned),
-    movesNotDone: total(({ movesNotDone }) => movesNotDone),
-    effects: total(({ effects }) => effects),
-    effectsRepeated: total(({ effectsRepeated }) => effectsRepeated),
-    rests: total(({ rests }) => rests),
-    ticksSkipped: total(({ ticksSkipped }) => ticksSkipped),
-    restsTakenOver: total(({ restsTakenOver }) => restsTakenOver),
-    joins: total(({ joins }) => joins),
-    reconnects: total(({ reconnects }) => reconnects),
-  }
+  const totals = PLAY_COUNTS.map((name) => [name, sum(played.map(({ result }) => result[name]))])
+  return Object.fromEntries(totals)
 }
 
 /**
@@ -235,6 +231,7 @@ async function main(): Promise<void> {
       shards: { type: 'string' },
       minutes: { type: 'string' },
       faults: { type: 'string', default: 'all' },
+      features: { type: 'string' },
       runs: { type: 'string' },
       authority: { type: 'boolean', default: false },
       versions: { type: 'boolean', default: false },
@@ -246,12 +243,11 @@ async function main(): Promise<void> {
     shards: numberOf('shards', values.shards, 1, MAX_SHARDS),
     minutes: numberOf('minutes', values.minutes, 0.1, MAX_MINUTES, false),
     faults: parseFaults(values.faults),
+    features: values.features === undefined ? undefined : parseNames('features', FEATURES, values.features),
     hasAuthority: values.authority,
     hasVersions: values.versions,
     hasSaves: values.saves,
   }
-  if (values.saves && (values.authority || values.versions))
-    throw new Error('--saves plays a game of its own. Leave out --authority and --versions.')
   const seed = numberOf('seed', values.seed, 0, 0xffff_ffff) ?? 1
   const runs = numberOf('runs', values.runs, 1, MAX_RUNS)
   if (runs === undefined) await playOne(settingsOf(seed, choice), values.json)

@@ -1,7 +1,8 @@
 import type { ClusterNode, ClusterNodeOptions, SavedMembership } from '@tickmesh/server/cluster'
 import type { Endpoint } from '../../../shared/test/network/simulated-network.ts'
+import type { BuildName } from './game/builds.ts'
 import type { MachineClock } from './machine-clock.ts'
-import type { BuildName } from './play/builds.ts'
+import type { JournalFile } from './play/journal-disk.ts'
 
 /** What a simulated machine offers to its own process and to other machines. */
 export interface ProcessHome extends Endpoint {
@@ -13,6 +14,8 @@ export interface ProcessHome extends Endpoint {
   /** The version of the game with which the next process starts. Undefined in a run without releases. */
   readonly build: BuildName | undefined
   disk: SavedMembership | undefined
+  /** The journals on its disk, by room. */
+  readonly journals: Map<string, JournalFile>
   /** Runs `what` in the machine's process: now, or when the process is no longer frozen. */
   accept(what: (process: { readonly node: ClusterNode }, nowMs: number) => void): void
   /** Starts to call the ticks of the light rooms, until none is left. */

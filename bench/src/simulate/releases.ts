@@ -4,9 +4,9 @@
  */
 import type { SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
+import { BUILDS, type BuildName, buildOf, FIRST_BUILD } from './game/builds.ts'
 import type { Invariants } from './invariants.ts'
 import type { Machine } from './machine.ts'
-import { BUILDS, type BuildName, buildOf, FIRST_BUILD } from './play/builds.ts'
 import type { Process } from './process.ts'
 import type { Trace } from './trace.ts'
 

@@ -7,7 +7,7 @@ import { compareMemberships, type Membership } from '@tickmesh/server/cluster'
 import { hash32, SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import { loadSqlite } from '../../../server/src/database/sqlite-driver.ts'
-import { SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
+import { LAN, SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
 import { sum } from '../figures.ts'
 import { SimStore } from './authority/sim-store.ts'
 import { runTrials, type Trial } from './authority/trials.ts'
@@ -15,22 +15,27 @@ import { SimClient } from './client.ts'
 import { ClientGate } from './client-gate.ts'
 import type { FaultName } from './fault-names.ts'
 import { Faults } from './faults.ts'
+import { FIRST_BUILD } from './game/builds.ts'
+import { merge } from './game/feature.ts'
+import { type FeatureChoice, type FeatureName, featuresOf } from './game/feature-names.ts'
 import { whatIsWrong } from './healed.ts'
 import { Invariants, type Violation } from './invariants.ts'
 import { Machine } from './machine.ts'
 import { MachineClock } from './machine-clock.ts'
-import { FIRST_BUILD } from './play/builds.ts'
-import { Play, type PlayCounts } from './play/play.ts'
+import type { Met } from './pairs.ts'
+import { Play } from './play/play.ts'
+import { countsOf, type PlayCounts, waysOf } from './play/play-counts.ts'
 import { GRACE_MS } from './play/played-rooms.ts'
+import { waitingForSeats, wrongInPlay } from './play/recovered.ts'
 import { Releases } from './releases.ts'
-import { CoinPlay } from './saves/coin-play.ts'
-import type { OpenSqlite } from './saves/sim-database.ts'
+import type { OpenSqlite } from './sim-database.ts'
 import { type SimRules, TRUE_RULES } from './sim-rules.ts'
 import { AUTHORITY_FAULTS, DATABASE_FAULTS, StoreFaults } from './store-faults.ts'
 import type { Surroundings } from './surroundings.ts'
 import { Trace } from './trace.ts'
+import { type Secrets, Twin } from './twin.ts'
 
-export interface RunSettings {
+export interface RunSettings extends FeatureChoice {
   readonly seed: number
   readonly shards: number
   /**
@@ -41,10 +46,6 @@ export interface RunSettings {
   readonly faults: readonly FaultName[]
   /** Whether the cluster has an authority. Unless `faults` is empty, that has faults of its own. */
   readonly hasAuthority?: boolean
-  /** Whether new versions of the game are released during the run, and rolled back. */
-  readonly hasVersions?: boolean
-  /** Whether players trade coins that a database saves, instead of playing the usual matches. */
-  readonly hasSaves?: boolean
   readonly rules?: SimRules
   /**
    * On how many other shards each room with a real match has a live copy. If left out, the number depends on the seed.
@@ -52,6 +53,8 @@ export interface RunSettings {
   readonly holders?: number
   /** Whether to play real matches as well, true by default. A run without them is much faster. */
   readonly isPlayed?: boolean
+  /** If true, the network has no jitter, players send only messages, and the run ends without its last checks. */
+  readonly isQuiet?: boolean
   /** Causes faults by hand, for a case that few seeds reach. It is called when the random faults begin. */
   readonly script?: (run: Pick<Run, 'time' | 'network' | 'machines' | 'play'>) => void
 }
@@ -78,7 +81,12 @@ export interface RunResult extends PlayCounts {
   readonly lastEvents: readonly string[]
   readonly authority?: AuthorityCounts
   readonly versions?: VersionCounts
-  readonly saves?: CoinPlay['counts'] & { readonly databaseFaults: number }
+  readonly saves?: Readonly<Record<string, number>>
+  readonly ranked?: Readonly<Record<string, number>>
+  readonly requests?: Readonly<Record<string, number>>
+  readonly met: Met
+  /** How many pairs of twins were compared. */
+  readonly twins: number
 }
 
 export interface VersionCounts {
@@ -113,8 +121,16 @@ const STORE_FAULT_GAPS_MS = [1_500, 4_000, 12_000]
 /** A restored database may lose much, which would hide other losses. So only every fifth seed has restores. */
 const RESTORES_EVERY = 5
 const CLIENTS = 4
-/** Releases concern the played matches, so such runs spend less time on light rooms. */
-const CLIENTS_WITH_VERSIONS = 1
+/** Releases and the database concern the played matches, so such runs spend less time on light rooms. */
+const FEW_CLIENTS = 1
+/** A twin takes as long as its run, so only every fourth seed has one. */
+const TWIN_EVERY = 4
+/**
+ * A page whose secret is not written gets fewer packets, and that would change all later random numbers of the run. So
+ * these twins have one shard, and nothing that such numbers decide.
+ */
+const QUIET = { shards: 1, minutes: 0.4, faults: [], isQuiet: true } as const
+const NOT_QUIET: ReadonlySet<FeatureName> = new Set(['versions', 'saves', 'ranked', 'journals'])
 const CALM_MS = 2_500
 /**
  * The cluster must recover within this time after the faults. All shards must find each other again, and those that
@@ -147,7 +163,8 @@ class Run {
   readonly faults: Faults
   readonly play: Play
   readonly authority: { readonly store: SimStore; readonly faults: StoreFaults } | undefined
-  readonly saves: { readonly play: CoinPlay; readonly faults: StoreFaults } | undefined
+  readonly databaseFaults: StoreFaults | undefined
+  readonly features: readonly FeatureName[]
   readonly releases: Releases | undefined
   healedMs: number | undefined
   trial: Trial | undefined
@@ -155,14 +172,18 @@ class Run {
   #isCalm = false
   #newest: Membership[] = []
 
-  constructor(settings: RunSettings, openSqlite: OpenSqlite | undefined) {
+  constructor(settings: RunSettings, openSqlite: OpenSqlite, secrets: Secrets) {
     this.settings = settings
-    const { seed, shards, faults, hasAuthority = false, hasVersions = false, hasSaves = false } = settings
+    const { seed, shards, faults, hasAuthority = false } = settings
+    const features = featuresOf(seed, settings)
+    const hasVersions = features.includes('versions')
+    this.features = features
     const hasFaults = faults.length > 0
     this.#random = new SeededRandom(hash32(seed, shards, 0x5eed, 0))
     this.invariants = new Invariants(this.trace, () => this.time.now())
     this.network = new SimulatedNetwork({ seed: this.#random.uint32(), maxPending: 500_000 })
     this.time = this.network.time
+    if (settings.isQuiet === true) this.network.weather = { delayMs: LAN.delayMs }
     this.faults = new Faults(
       {
         time: this.time,
@@ -171,10 +192,9 @@ class Run {
         machines: this.machines,
         shards,
         hasAuthority,
-        hasVersions,
-        hasSaves,
+        features,
         newestViews: () => this.#newest,
-        play: () => this.saves?.play ?? this.play,
+        play: () => this.play,
         // A run causes about 5 faults of the list `STEPS`. So each seed begins 5 faults after the seed before it.
         firstStep: seed * 5,
       },
@@ -199,47 +219,46 @@ class Run {
         new SeededRandom(this.#random.uint32()),
       )
     }
-    const { isPlayed = !hasSaves, rules = TRUE_RULES } = settings
-    const { wildClocks } = this.faults
-    const isCalm = seed % 3 === 0
-    const ground = { time, trace, network, invariants, machines, shards, isPlayed, hasFaults, isCalm, wildClocks }
-    this.play = new Play(ground, new SeededRandom(this.#random.uint32()))
-    if (openSqlite !== undefined) {
-      const play = new CoinPlay({ ...ground, rules, openSqlite }, new SeededRandom(this.#random.uint32()))
+    const { isPlayed = true, isQuiet = false, rules = TRUE_RULES } = settings
+    const { wildClocks, isGentle } = this.faults
+    const around = { time, trace, network, invariants, machines, shards, rules, openSqlite, twin: new Twin(secrets) }
+    const how = { features, isPlayed, isQuiet, hasFaults, isGentle, wildClocks }
+    this.play = new Play({ ...around, ...how }, new SeededRandom(this.#random.uint32()))
+    const { database } = this.play
+    if (database !== undefined) {
       const names = seed % RESTORES_EVERY === 0 ? ([...DATABASE_FAULTS, 'backup', 'backup'] as const) : DATABASE_FAULTS
-      const field = { time, trace, machines, store: play.database, names }
-      this.saves = { play, faults: new StoreFaults(field, new SeededRandom(this.#random.uint32())) }
+      const field = { time, trace, machines, store: database, names }
+      this.databaseFaults = new StoreFaults(field, new SeededRandom(this.#random.uint32()))
     }
     const gate = new ClientGate(time, network, machines)
-    for (let index = 0; index < (hasSaves ? 0 : hasVersions ? CLIENTS_WITH_VERSIONS : CLIENTS); index++)
+    for (let index = 0; index < (hasVersions || database !== undefined ? FEW_CLIENTS : CLIENTS); index++)
       this.clients.push(new SimClient(time, new SeededRandom(this.#random.uint32()), gate, invariants))
   }
 
   async run(): Promise<void> {
-    const storeFaults = (this.authority ?? this.saves)?.faults
+    const storeFaults = [this.authority?.faults, this.databaseFaults].flatMap((faults) => faults ?? [])
     const faultsEndMs = Math.max(CALM_MS, this.settings.minutes * 60_000 - 10_000)
     for (const machine of this.machines.slice(0, this.settings.shards)) {
       this.time.at(500 * this.#random.next(), () => machine.start())
     }
     for (const client of this.clients) client.start()
-    if (this.settings.faults.length > 0)
-      storeFaults?.start(STORE_FAULT_GAPS_MS[this.#random.int(0, 2)] ?? 0, faultsEndMs)
+    for (const faults of this.faults.isGentle ? [] : storeFaults)
+      faults.start(STORE_FAULT_GAPS_MS[this.#random.int(0, 2)] ?? 0, faultsEndMs)
     await this.#passUntil(CALM_MS)
     this.faults.start()
     this.settings.script?.(this)
     this.releases?.start(faultsEndMs)
     await this.#passUntil(faultsEndMs)
+    if (this.settings.isQuiet === true) return
     this.faults.heal()
-    storeFaults?.heal()
+    for (const faults of storeFaults) faults.heal()
     await this.#finishRelease()
     for (const client of this.clients) client.stop()
     this.#isCalm = true
-    this.play.rest()
-    this.saves?.play.rest()
+    this.play.isResting = true
     await this.#awaitHealth(this.time.now())
     await this.#tryAuthority()
     this.play.finish()
-    this.saves?.play.finish()
   }
 
   async #finishRelease(): Promise<void> {
@@ -269,13 +288,15 @@ class Run {
   }
 
   #buildMachines(): void {
-    const { shards, rules, seed, hasSaves } = this.settings
+    const { shards, rules, seed } = this.settings
     const byAddress = new Map<string, Machine>()
     const store = this.authority?.store
     // With an authority, shards are not told who starts the cluster, or where the others are.
     const named = store === undefined ? shards : 0
     const spares =
-      store === undefined && hasSaves !== true ? SPARE_MACHINES : Number(this.#random.next() < ONE_SPARE_SHARE)
+      store === undefined && !this.features.includes('saves')
+        ? SPARE_MACHINES
+        : Number(this.#random.next() < ONE_SPARE_SHARE)
     const around: Surroundings = {
       time: this.time,
       network: this.network,
@@ -289,7 +310,7 @@ class Run {
       store,
       steps: [this.faults.steps, this.faults.upgradeSteps],
       holders: this.settings.holders ?? (this.#random.next() < 0.7 ? 1 : 2),
-      play: () => this.saves?.play ?? this.play,
+      play: () => this.play,
       onView: (membership) => this.#onView(membership),
       isCalm: () => this.#isCalm,
     }
@@ -328,9 +349,9 @@ class Run {
       await this.#passUntil(atMs)
       wrong = whatIsWrong({ machines: this.machines, network: this.network, wildClocks: this.faults.wildClocks })
       if (wrong.length === 0) {
-        wrong = (this.saves?.play ?? this.play).whatIsWrong()
+        wrong = wrongInPlay(this.play)
         // The grace time is longer than `HEAL_MS`. If only kept seats are in the way, the run waits until they are free.
-        const isOnlySeats = wrong.length > 0 && wrong.length === this.play.waitingForSeats()
+        const isOnlySeats = wrong.length > 0 && wrong.length === waitingForSeats(this.play)
         if (isOnlySeats && atMs < fromMs + HEAL_MS + GRACE_MS) untilMs = Math.max(untilMs, atMs + REJOIN_MS)
       }
       if (wrong.length > 0) this.healedMs = undefined
@@ -341,19 +362,49 @@ class Run {
   }
 }
 
-export async function runSimulation(settings: RunSettings): Promise<RunResult> {
-  const run = new Run(settings, settings.hasSaves === true ? await loadSqlite() : undefined)
+async function play(settings: RunSettings, secrets: Secrets): Promise<Run> {
+  const run = new Run(settings, await loadSqlite(), secrets)
   try {
     await run.run()
   } catch (error) {
     run.invariants.accuse('threw', error instanceof Error ? (error.stack ?? error.message) : String(error))
   }
+  run.play.database?.close()
+  return run
+}
+
+/** Plays the twins of a run, and accuses it if an outsider can tell two apart. Returns how many pairs it has compared. */
+async function playTwins({ settings, features, invariants, play: { twin } }: Run): Promise<number> {
+  if (invariants.violations.length > 0) return 0
+  const pairs: [Twin, Twin][] = []
+  const twinOf = async (of: RunSettings, secrets: Secrets) => (await play(of, secrets)).play.twin
+  if (settings.seed % TWIN_EVERY === 0 && features.some((name) => name === 'secrets' || name === 'interest'))
+    pairs.push([twin, await twinOf(settings, 'other')])
+  if (features.includes('secrets') && features.includes('rest')) {
+    const quiet = { ...QUIET, seed: settings.seed, features: features.filter((name) => !NOT_QUIET.has(name)) }
+    pairs.push([await twinOf(quiet, 'usual'), await twinOf(quiet, 'unwritten')])
+  }
+  for (const [first, second] of pairs) {
+    const difference = first.differenceTo(second)
+    if (difference !== undefined) invariants.accuse('bytes depend on a secret', difference)
+  }
+  return pairs.length
+}
+
+export async function runSimulation(settings: RunSettings): Promise<RunResult> {
+  const run = await play(settings, 'usual')
+  const twins = await playTwins(run)
   const answers: Record<string, number> = {}
   for (const client of run.clients) {
     for (const [kind, count] of Object.entries(client.answers)) answers[kind] = (answers[kind] ?? 0) + count
   }
-  const { invariants, trace, time, network, authority, trial, releases, saves } = run
-  saves?.play.database.close()
+  const { invariants, trace, time, network, authority, trial, releases, features } = run
+  const counts = countsOf(run.play)
+  const [saves, ranked, requests] = (['saves', 'ranked', 'requests'] as const).map(
+    (name) => merge(run.play.byName.get(name)?.map(({ counts }) => counts?.()) ?? []) as RunResult['saves'],
+  )
+  const { joins, failovers: takeovers, moves, matchesLost: roomsLost, setBacks } = counts
+  const databaseFaults = run.databaseFaults?.count ?? 0
   return {
     seed: settings.seed,
     shards: settings.shards,
@@ -370,11 +421,15 @@ export async function runSimulation(settings: RunSettings): Promise<RunResult> {
     frames: sum(run.clients.map(({ frames }) => frames)),
     framesRefused: sum(run.clients.map(({ refused }) => refused)),
     answers,
-    ...run.play.counts,
+    ...counts,
     stepsHit: run.faults.steps.hit,
     lastEvents: invariants.lastEvents,
     ...(authority && { authority: { requests: authority.store.requests, faults: authority.faults.count, trial } }),
-    ...(saves && { saves: { ...saves.play.counts, databaseFaults: saves.faults.count } }),
+    ...(saves && { saves: { ...saves, joins, takeovers, moves, roomsLost, setBacks, databaseFaults } }),
+    ...(ranked && { ranked }),
+    ...(requests && { requests }),
+    met: { features, faults: [...run.faults.struck], ...waysOf(run.play) },
+    twins,
     ...(releases && { versions: versionCountsOf(run, releases) }),
   }
 }

@@ -1,12 +1,15 @@
 /** A seeded bug: a mistake that is put into the code on purpose, to check that the simulation finds it. */
 import type { FaultName } from './fault-names.ts'
+import type { FeatureName } from './game/feature-names.ts'
 import type { SimRules } from './sim-rules.ts'
 
 export interface SeededBug {
   readonly name: string
   /** Explains why this is a bug. */
   readonly what: string
-  readonly rules: SimRules
+  readonly rules?: SimRules
+  /** Changes the product, for a bug that no rule can express. Returns a function that undoes the change. */
+  plant?(): (() => void) | Promise<() => void>
   /** Only violations of this rule count. If left out, all do. */
   readonly breaks?: string
   readonly withinSeeds: number
@@ -16,8 +19,6 @@ export interface SeededBug {
   /** Number of standby shards per room. Depends on the seed if left out. */
   readonly holders?: number
   readonly firstSeed?: number
-  /** Whether the bug shows only in a run with releases. */
-  readonly hasVersions?: boolean
-  /** Whether it shows only in a run with a database. */
-  readonly hasSaves?: boolean
+  /** The features of the game with which the bug shows. */
+  readonly features?: readonly FeatureName[]
 }

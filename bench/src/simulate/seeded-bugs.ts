@@ -4,6 +4,7 @@
  */
 import { compareMemberships } from '@tickmesh/server/cluster'
 import { FAULTS } from './fault-names.ts'
+import type { FeatureName } from './game/feature-names.ts'
 import type { Violation } from './invariants.ts'
 import { type RunSettings, runSimulation } from './run.ts'
 import type { SeededBug } from './seeded-bug.ts'
@@ -189,24 +190,31 @@ export async function violationsWithout(mistake: SeededBug, seed: number): Promi
  * violation.
  */
 export async function findMistake(mistake: SeededBug): Promise<Found | undefined> {
-  const { rules, withinSeeds, firstSeed = 1 } = mistake
-  for (let seed = firstSeed; seed < firstSeed + withinSeeds; seed++) {
-    const { violations } = await runSimulation({ ...settingsFor(mistake, seed), rules })
-    const violation = violations.find(({ rule }) => rule === (mistake.breaks ?? rule))
-    if (violation !== undefined) return { seed, violation }
+  const { rules = TRUE_RULES, withinSeeds, firstSeed = 1 } = mistake
+  const undo = await mistake.plant?.()
+  try {
+    for (let seed = firstSeed; seed < firstSeed + withinSeeds; seed++) {
+      const { violations } = await runSimulation({ ...settingsFor(mistake, seed), rules })
+      const violation = violations.find(({ rule }) => rule === (mistake.breaks ?? rule))
+      if (violation !== undefined) return { seed, violation }
+    }
+    return undefined
+  } finally {
+    undo?.()
   }
-  return undefined
 }
 
 /** Faults that only make sense while matches are played. Runs without matches leave them out. */
 const OF_PLAY: ReadonlySet<string> = new Set(['move', 'cut-client', 'step'])
 
+/** What the played matches have, unless a bug names its features. */
+const USUAL: readonly FeatureName[] = ['lists', 'timers', 'effects', 'spawns']
+
 function settingsFor(mistake: SeededBug, seed: number): RunSettings {
-  const { faults, shards, holders: standbys, hasVersions = false } = mistake
-  if (mistake.hasSaves === true)
-    return settingsOf(seed, { shards, minutes: 0.65, faults: faults ?? FAULTS, hasSaves: true })
-  const isPlayed = PLAY_MISTAKES.some(({ name }) => name === mistake.name)
+  const { faults, shards, holders: standbys, features } = mistake
+  const isPlayed = features !== undefined || PLAY_MISTAKES.some(({ name }) => name === mistake.name)
   const all = isPlayed ? FAULTS : FAULTS.filter((name) => !OF_PLAY.has(name))
-  const settings = { ...settingsOf(seed, { shards, minutes: 0.5, faults: faults ?? all, hasVersions }), isPlayed }
-  return standbys === undefined ? settings : { ...settings, holders: standbys }
+  const minutes = features?.includes('saves') === true ? 0.65 : 0.5
+  const choice = { shards, minutes, faults: faults ?? all, features: features ?? USUAL }
+  return { ...settingsOf(seed, choice), isPlayed, ...(standbys !== undefined && { holders: standbys }) }
 }

@@ -2,6 +2,8 @@
  * Seeded bugs (mistakes that the test puts in on purpose) in the code that keeps a match running when its shard fails
  * or the match moves to another shard.
  */
+import { SESSIONS } from '../../../server/src/room/players/sessions.ts'
+import { TIMERS } from '../../../server/src/room/rules/tick-timers.ts'
 import type { SeededBug } from './seeded-bug.ts'
 import { mistaken, TRUE_RULES } from './sim-rules.ts'
 
@@ -52,7 +54,13 @@ const SHELL_MISTAKES: readonly SeededBug[] = [
   },
 ]
 
-const DURING_RELEASES = { hasVersions: true, faults: [], shards: 3, firstSeed: 3, withinSeeds: 20 }
+const DURING_RELEASES = {
+  features: ['timers', 'versions'],
+  faults: [],
+  shards: 3,
+  firstSeed: 3,
+  withinSeeds: 20,
+} as const
 
 const UPGRADE_MISTAKES: readonly SeededBug[] = [
   {
@@ -60,7 +68,7 @@ const UPGRADE_MISTAKES: readonly SeededBug[] = [
     what: 'reloaded pages do not get their seats back',
     rules: mistaken('play', {
       converted: ({ ledger }) => {
-        for (const seat of ledger.seats.values()) seat.secrets = { known: null, newest: null }
+        for (const seat of ledger.of(SESSIONS).values()) seat.secrets = { known: null, newest: null }
       },
     }),
     ...DURING_RELEASES,
@@ -68,7 +76,7 @@ const UPGRADE_MISTAKES: readonly SeededBug[] = [
   {
     name: 'an upgrade forgets the timers',
     what: 'the match goes on, but what it has scheduled never happens',
-    rules: mistaken('play', { converted: ({ ledger }) => ledger.timers.clear() }),
+    rules: mistaken('play', { converted: ({ ledger }) => ledger.of(TIMERS).clear() }),
     ...DURING_RELEASES,
   },
   {

@@ -35,8 +35,8 @@ function withoutHolds(save: Save): Save {
 }
 
 /** If only the database has grave faults, players trade the most. */
-const DOUBLES = { hasSaves: true, breaks: 'coin doubled', faults: ['reorder'], withinSeeds: 100 } as const
-const CLOSES = { hasSaves: true, breaks: 'fence closed a sound match', withinSeeds: 100 }
+const DOUBLES = { features: ['saves'], breaks: 'coin doubled', faults: ['reorder'], withinSeeds: 100 } as const
+const CLOSES = { features: ['saves'], breaks: 'fence closed a sound match', withinSeeds: 100 } as const
 
 export const SAVE_MISTAKES: readonly SeededBug[] = [
   {

@@ -1,7 +1,6 @@
 /** Counts the coins in the rows of a database. */
-import type { ReadonlyWorldView } from '@tickmesh/shared'
 import { readWorld } from '../../../../server/src/room/saves/stored-world.ts'
-import { type Coins, coinGame, type Purse, purse } from './coin-game.ts'
+import { coinGame, type Purse, purse } from './coin-game.ts'
 
 export interface SavedRow {
   readonly key: string
@@ -13,6 +12,11 @@ export interface SavedRow {
 /** One statement, so it sees the database between two transactions. */
 export const READ_ROWS = 'SELECT * FROM tickmesh_saved ORDER BY key'
 
+type Version = Parameters<typeof readWorld>[0]
+interface WithCoins {
+  readonly coin: Iterable<{ readonly number: number }>
+}
+
 const COINS_EACH = 6
 const keyOf = (account: string) => `player:main:${account}`
 
@@ -20,8 +24,11 @@ export class CoinCensus {
   readonly accounts: readonly string[]
   /** Reading a world takes long, and most transactions do not change it. */
   #world = { data: '', coins: [] as number[] }
+  readonly #version: () => Version
 
-  constructor(players: number) {
+  /** `version` returns a game that can read the saved worlds. */
+  constructor(players: number, version = (): Version => ({ game: coinGame, rules: { upgrade: true } })) {
+    this.#version = version
     this.accounts = Array.from({ length: players }, (_, at) => `trader-${at}`)
   }
 
@@ -48,14 +55,14 @@ export class CoinCensus {
     if (data === null) return []
     if (key.startsWith('player:')) return (JSON.parse(data) as Purse).coins
     if (data !== this.#world.data) {
-      const { world } = readWorld({ game: coinGame, rules: { upgrade: true } }, { version, data }).match.sim
-      this.#world = { data, coins: coinsOn(world.byName as unknown as ReadonlyWorldView<Coins>) }
+      const { world } = readWorld(this.#version(), { version, data }).match.sim
+      this.#world = { data, coins: coinsOn(world.byName as unknown as WithCoins) }
     }
     return this.#world.coins
   }
 }
 
-export function coinsOn(world: ReadonlyWorldView<Coins>): number[] {
+export function coinsOn(world: WithCoins): number[] {
   return [...world.coin].map(({ number }) => number).sort((a, b) => a - b)
 }
 

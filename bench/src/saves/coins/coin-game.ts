@@ -32,12 +32,8 @@ export function hasAct({ lastAct, gaps }: Purse, act: number): boolean {
   return act <= lastAct && !gaps.some(([first, last]) => act >= first && act <= last)
 }
 
-export const coinGame = defineGame({
-  id: 'coins',
-  tickRate: 10,
-  snapshotRate: 10,
-  maxPlayers: 16,
-  input: {},
+/** The simulation adds these to its own game. */
+export const COIN_PARTS = {
   messages: {
     toServer: {
       /** With `isDurable`, the answer waits for `room.save()`. */
@@ -46,6 +42,15 @@ export const coinGame = defineGame({
     },
   },
   entities: { coin: { max: MAX_ON_GROUND, fields: { number: int(0, 65_535) } } },
+}
+
+export const coinGame = defineGame({
+  id: 'coins',
+  tickRate: 10,
+  snapshotRate: 10,
+  maxPlayers: 16,
+  input: {},
+  ...COIN_PARTS,
 })
 
 export type Coins = ShapeOf<typeof coinGame>

@@ -23,6 +23,8 @@ export interface ConnectionGround {
   readonly network: SimulatedNetwork
   readonly time: Scheduler
   machineAt(url: string): DialledMachine | undefined
+  /** Called for each message, when it is sent. */
+  onSend(to: number, bytes: Uint8Array): void
 }
 
 const DEFAULT_TIMEOUT_MS = 10_000
@@ -46,8 +48,10 @@ class ConnectionEnd implements Link {
   readonly #from: number
   readonly #to: number
   readonly #here: Deliver
+  readonly #onSend: ConnectionGround['onSend']
 
-  constructor({ network, time }: ConnectionGround, from: number, to: number, here: Deliver) {
+  constructor({ network, time, onSend }: ConnectionGround, from: number, to: number, here: Deliver) {
+    this.#onSend = onSend
     this.#network = network
     this.#time = time
     this.#from = from
@@ -73,6 +77,7 @@ class ConnectionEnd implements Link {
   send(_lane: Lane, bytes: Uint8Array): void {
     if (this.#ended) return
     const copy = bytes.slice()
+    this.#onSend(this.#to, copy)
     this.bufferedBytes += copy.length
     if (this.bufferedBytes > MAX_BUFFERED_BYTES)
       return this.close({ code: 'TOO_SLOW', message: 'more than 1 MB waits to be sent. Send less, or read faster.' })

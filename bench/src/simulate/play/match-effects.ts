@@ -10,11 +10,14 @@ export class MatchEffects {
   /** The ids of all effects of this match begin with this text. The tick follows. */
   readonly prefix: string
   readonly #invariants: Invariants
+  readonly #earlier: number
   readonly #ids = new Map<number, string>()
   /** Effects of ticks that the match has lost. The next owner may compute other ones. */
   readonly #undone = new Set<string>()
 
-  constructor(room: string, publicSeed: number, invariants: Invariants) {
+  /** `earlier`: how many effects the world had when the match began. They belong to other matches. */
+  constructor(room: string, publicSeed: number, invariants: Invariants, earlier = 0) {
+    this.#earlier = earlier
     this.prefix = `${room}/${(publicSeed >>> 0).toString(16).padStart(8, '0')}/`
     this.#invariants = invariants
   }
@@ -25,7 +28,7 @@ export class MatchEffects {
 
   /** Call this when the service has stored an effect. `sentTick` is the newest tick whose effects may be sent. */
   stored(id: string, number: number, sentTick: number): void {
-    if (this.#undone.has(id)) return
+    if (this.#undone.has(id) || number <= this.#earlier) return
     if (this.#tickOf(id) > sentTick)
       this.#invariants.accuse(
         'effect of a tick that is not committed',
@@ -46,11 +49,12 @@ export class MatchEffects {
     }
   }
 
-  /** Returns what is wrong if the service has not stored exactly the effects 1 to `count`. */
+  /** Returns what is wrong if the service has not stored exactly the effects up to `count`. */
   problem(count: number): string | undefined {
-    for (let number = 1; number <= count; number++)
+    for (let number = this.#earlier + 1; number <= count; number++)
       if (!this.#ids.has(number)) return `effect ${number} of ${count} was never carried out`
-    return this.count > count ? `${this.count} effects were carried out, but the match had only ${count}` : undefined
+    const stored = this.#earlier + this.count
+    return stored > count ? `${stored} effects were carried out, but the match had only ${count}` : undefined
   }
 
   #tickOf(id: string): number {

@@ -2,9 +2,9 @@
  * The versions of the game on which one simulated match has run. Each upgrade begins a stage, with the state that the new
  * version has converted. If that version's shards die before it has committed a tick, the stage before may continue.
  */
-import { type CompiledGame, Replica } from '@tickmesh/shared/internal'
+import { type CompiledGame, Replica, useLevel } from '@tickmesh/shared/internal'
+import { rowsOf, textOf, worldOf } from '../game/world-rows.ts'
 import type { Invariants } from '../invariants.ts'
-import { tallyText, tallyWorld } from './tally-game.ts'
 
 /**
  * What a shard recorded about one tick: the inputs of all players, or a snapshot from which another shard can continue.
@@ -25,11 +25,15 @@ export interface Beginning {
   readonly game: CompiledGame
   readonly base: TickOutcome
   readonly head: MatchHead
+  /** How many effects the world has had before. */
+  readonly effects: number
+  /** A lasting room has its level only when it has woken, or knows that it is new. */
+  level(): object | undefined
 }
 
 interface Stage extends Beginning {
   readonly before: Stage | undefined
-  /** The converted state, as `tallyText` writes it. Undefined in the first stage. */
+  /** The converted state, as `textOf` writes it. Undefined in the first stage. */
   readonly converted: string | undefined
 }
 
@@ -76,10 +80,12 @@ export class MatchVersions {
       const { game, head, base } = stage
       const replica = new Replica(game, head)
       replica.load(base.journal)
+      const level = stage.level()
+      if (level !== undefined) useLevel(replica.sim.world, level)
       const untilTick = next?.base.tick ?? lastTick
       while (replica.tick < untilTick && apply(replica, replica.tick + 1));
       ticks += replica.tick - base.tick
-      const before = tallyText(tallyWorld(replica.sim.world))
+      const before = textOf(rowsOf(worldOf(replica.sim.world)))
       if (next !== undefined && next.converted !== before) {
         const what = `${this.#room} after tick ${untilTick}: ${before} became ${next.converted}`
         this.#invariants.accuse('upgrade changed the state', what)

@@ -1,28 +1,41 @@
-/** Writes what happens to the rooms of the tally game into the records of their matches. */
+/** Writes what happens to the played rooms into the records of their matches. */
+import { scoresOf } from '../game/features/effects.ts'
+import { rowsOf, textOf, worldOf } from '../game/world-rows.ts'
 import type { Beginning } from './match-versions.ts'
 import type { Matches } from './matches.ts'
 import type { KeptRoom, RoomWitness } from './play-ground.ts'
-import { tallyText, tallyWorld } from './tally-game.ts'
 
-export function matchWitness(matches: Matches): RoomWitness {
+export function matchWitness(matches: Matches, ticked: (room: KeptRoom) => void): RoomWitness {
   return {
     opened: (room, epoch) => matches.opened(room.id, epoch, beginningOf(room)),
-    restore({ epoch, replica, isMove }, restore) {
+    restore({ epoch, replica, how }, restore) {
       const { tick, isUpgraded } = replica
-      const converted = isUpgraded ? tallyText(tallyWorld(replica.match.sim.world)) : undefined
+      const converted = isUpgraded ? textOf(rowsOf(worldOf(replica.match.sim.world))) : undefined
       const room = restore()
-      const { id, match } = room
-      matches.restored(id, epoch, match.game, tick, isUpgraded ? 'upgrade' : isMove ? 'move' : 'failover')
-      const stillTicks = match.tick - tick
-      if (stillTicks > 0) matches.of(id)?.record(epoch, { tick: match.tick, stillTicks })
-      if (converted !== undefined) matches.of(id)?.versions.upgraded(beginningOf(room), converted)
+      const { id, match, backup } = room
+      const way = isUpgraded && how !== 'restart' ? 'upgrade' : how
+      const setBacks = matches.setBacks
+      // After a crash, another version computes the last ticks of a journal with its own steps.
+      if ((isUpgraded && how === 'restart') || matches.isBeyondRecord(id, match.seeds.publicSeed, tick, way)) {
+        matches.beginAnew(id, epoch, beginningOf(room), way)
+      } else {
+        matches.restored(id, epoch, isUpgraded ? undefined : match.game, tick, way)
+        const stillTicks = match.tick - tick
+        if (stillTicks > 0) matches.of(id)?.record(epoch, { tick: match.tick, stillTicks })
+        if (converted !== undefined) matches.of(id)?.versions.upgraded(beginningOf(room), converted)
+      }
+      if (matches.setBacks > setBacks) matches.runsSetBack.add(backup.saves?.run.id ?? '')
       return room
     },
     returned: ({ id, match }, epoch) => matches.restored(id, epoch, match.game, match.tick, 'return'),
-    recorded({ id, forRules }, epoch, record) {
+    recorded(room, epoch, record) {
+      const { id, forRules } = room
       const match = matches.of(id)
-      match?.record(epoch, record)
-      for (const [seat, { stats }] of forRules.players) match?.refused(epoch, seat, stats.refusedPresses)
+      const hasWoken = match?.newestTick === 0 && record.tick > 1 && record.stillTicks === undefined
+      if (hasWoken) matches.beginAnew(id, epoch, beginningOf(room), 'wake')
+      else match?.record(epoch, record)
+      for (const { id: player, stats } of forRules.players.values()) match?.refused(epoch, player, stats.refusedPresses)
+      ticked(room)
     },
     committed: (id, epoch, tick, hasStandby) => matches.of(id)?.committed(epoch, tick, hasStandby),
     ended: (id) => matches.ended(id, 'ended'),
@@ -33,8 +46,13 @@ export function matchWitness(matches: Matches): RoomWitness {
   }
 }
 
-function beginningOf({ match, backup }: KeptRoom): Beginning {
+function beginningOf({ match, backup, forRules }: KeptRoom): Beginning {
   const { tick, journal } = backup.keyframe()
-  const head = { historyTicks: match.history.capacity, ...match.seeds }
-  return { game: match.game, base: { tick, journal: journal.slice() }, head }
+  return {
+    game: match.game,
+    base: { tick, journal: journal.slice() },
+    head: { historyTicks: match.history.capacity, ...match.seeds },
+    effects: scoresOf(Number(forRules.attributes.presses)),
+    level: () => match.sim.world.level as object | undefined,
+  }
 }

@@ -11,8 +11,9 @@ import { type Beginning, MatchVersions, type TickOutcome } from './match-version
 /**
  * `failover`: the match's shard died, and another one continued the match. `move`: the match was moved to another
  * shard. `return`: a move failed, and the old shard continued. `upgrade`: it moved on to another version.
+ * `restart`: it came back from a journal on disk. `wake`: it came back from the database.
  */
-export type Continued = 'failover' | 'move' | 'return' | 'upgrade'
+export type Continued = 'failover' | 'move' | 'return' | 'upgrade' | 'restart' | 'wake'
 
 /** One tick, or all ticks that a resting room has skipped. `tick` is then the last of them. */
 interface Recorded extends Partial<TickOutcome> {
@@ -27,11 +28,15 @@ interface Kept extends Recorded {
 export class Match {
   readonly room: string
   readonly versions: MatchVersions
+  /** The match's record begins after this tick. */
+  readonly firstTick: number
+  readonly publicSeed: number
+  newestTick: number
   /** The newest tick that every standby has received. A standby is a shard with a live copy of the match. */
   committedTick = -1
   /** Identifies the match's owner. Each new owner gets a greater epoch than the one before. */
   epoch: RoomEpoch
-  readonly continued: Record<Continued, number> = { failover: 0, move: 0, return: 0, upgrade: 0 }
+  readonly continued: Record<Continued, number> = { failover: 0, move: 0, return: 0, upgrade: 0, restart: 0, wake: 0 }
   /** How often the match lost ticks because its shard died and no other shard had a complete copy. */
   setBacks = 0
   /** How often the room has skipped ticks because it rested, how many, and how often a new owner has done that. */
@@ -44,7 +49,6 @@ export class Match {
   /** The key is the tick of the record. For a rest, it is the first skipped tick. */
   readonly #records = new Map<number, Kept>()
   readonly #refused = new Map<string, number>()
-  #newestTick: number
   /** False while the room may run without standbys. Every tick is then final at once. */
   #isProtected = true
   #finalTick = -1
@@ -59,8 +63,10 @@ export class Match {
     this.room = room
     this.epoch = epoch
     this.versions = new MatchVersions(room, first, invariants)
-    this.#newestTick = first.base.tick
-    this.effects = new MatchEffects(room, first.head.publicSeed, invariants)
+    this.publicSeed = first.head.publicSeed
+    this.firstTick = first.base.tick
+    this.newestTick = first.base.tick
+    this.effects = new MatchEffects(room, first.head.publicSeed, invariants, first.effects)
     this.#invariants = invariants
     this.#onSetBack = onSetBack
   }
@@ -70,10 +76,10 @@ export class Match {
     if (tick < this.committedTick) {
       const what = `continues after tick ${tick} in ${epochText(epoch)}, but tick ${this.committedTick} was committed`
       this.#invariants.accuse('committed ticks lost', `${this.room} ${what}`)
-    } else if (tick > this.#newestTick) {
+    } else if (tick > this.newestTick) {
       this.#invariants.accuse(
         'continues after a tick that never ran',
-        `${this.room}: ${tick}, but the newest is ${this.#newestTick}`,
+        `${this.room}: ${tick}, but the newest is ${this.newestTick}`,
       )
     }
     if (tick < this.#finalTick) {
@@ -82,12 +88,26 @@ export class Match {
       this.effects.undoAfter(tick)
       this.#onSetBack()
     }
+    // An owner waits only a second for its standbys to get the end. A copy without it continues an empty room.
+    if (this.over === 'ended' && tick < this.newestTick) this.over = undefined
     if (this.over !== undefined) this.#closingTick = tick + 1
     this.continued[how]++
     this.#isProtected = true
     this.#sentTick = Math.max(this.#sentTick, tick)
     this.epoch = epoch
-    this.#newestTick = tick
+    this.newestTick = tick
+  }
+
+  /** Whether players have seen ticks after this one as final. */
+  hasFinalTicksAfter(tick: number): boolean {
+    return tick < Math.max(this.committedTick, this.#finalTick)
+  }
+
+  /** Call this if the room has come to its first tick in one of these ways, after the record `before`. */
+  follow(before: Match, how: Continued): void {
+    this.continued[how]++
+    this.#sentTick = this.firstTick
+    if (how === 'wake') this.#isProtected = before.#isProtected
   }
 
   /** A rest that a new owner has skipped has no `journal`. */
@@ -102,11 +122,11 @@ export class Match {
     if (tick <= this.committedTick) {
       const what = `tick ${tick} runs in ${epochText(epoch)}, but tick ${this.committedTick} was committed`
       this.#invariants.accuse('committed tick runs again', `${this.room}: ${what}`)
-    } else if (tick !== this.#newestTick + 1) {
-      this.#invariants.accuse('tick left out', `${this.room}: ${tick} after ${this.#newestTick} in ${epochText(epoch)}`)
+    } else if (tick !== this.newestTick + 1) {
+      this.#invariants.accuse('tick left out', `${this.room}: ${tick} after ${this.newestTick} in ${epochText(epoch)}`)
     }
     if (tick > this.#closingTick) this.#invariants.accuse('continues after its end', `${this.room}: ${this.over}`)
-    this.#newestTick = last
+    this.newestTick = last
     if (!this.#isProtected && stillTicks === undefined) this.#finalTick = tick
     this.#records.set(tick, { tick: last, epoch, ...(journal && { journal: journal.slice() }) })
   }
@@ -119,12 +139,12 @@ export class Match {
     if (compareEpochs(epoch, this.epoch) !== 0) return
     this.#isProtected = Number.isFinite(tick)
     if (!this.#isProtected) {
-      this.#finalTick = this.#newestTick
+      this.#finalTick = this.newestTick
       return
     }
     this.#sentTick = Math.max(this.#sentTick, tick)
     if (!isByAnybody) return
-    if (tick > this.#newestTick)
+    if (tick > this.newestTick)
       this.#invariants.accuse('tick committed that never ran', `${this.room}: ${tick} in ${epochText(epoch)}`)
     this.committedTick = Math.max(this.committedTick, tick)
   }
@@ -135,17 +155,17 @@ export class Match {
   }
 
   /** Notes how many presses of this player the owner has refused so far, because they came too late. */
-  refused(epoch: RoomEpoch, seat: number, count: number): void {
-    if (count > 0) this.#refused.set(`${seat} ${epochText(epoch)}`, count)
+  refused(epoch: RoomEpoch, player: string, count: number): void {
+    if (count > 0) this.#refused.set(`${player} ${epochText(epoch)}`, count)
   }
 
   /**
    * Returns how many of this player's presses were refused. The number may be too high if another shard took the match
    * over.
    */
-  refusedIn(seat: number): number {
+  refusedTo(player: string): number {
     let sum = 0
-    for (const [key, count] of this.#refused) if (key.startsWith(`${seat} `)) sum += count
+    for (const [key, count] of this.#refused) if (key.startsWith(`${player} `)) sum += count
     return sum
   }
 

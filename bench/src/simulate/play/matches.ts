@@ -10,6 +10,9 @@ import type { Beginning } from './match-versions.ts'
 
 export class Matches {
   readonly all: Match[] = []
+  /** How often a match has lost ticks that were final, and the ids that those matches had in the database. */
+  setBacks = 0
+  readonly runsSetBack = new Set<string>()
   readonly #invariants: Invariants
   readonly #isHeldByAnybody: (room: string, match: Match) => string | undefined
 
@@ -20,7 +23,10 @@ export class Matches {
     isHeldByAnybody: (room: string, match: Match) => string | undefined,
     onSetBack: (room: string) => void,
   ) {
-    this.#onSetBack = onSetBack
+    this.#onSetBack = (room) => {
+      this.setBacks++
+      onSetBack(room)
+    }
     this.#invariants = invariants
     this.#isHeldByAnybody = isHeldByAnybody
   }
@@ -32,14 +38,50 @@ export class Matches {
   opened(room: string, epoch: RoomEpoch, first: Beginning): void {
     const before = this.of(room)
     if (before !== undefined && before.over === undefined) this.lost(room, epoch)
-    this.all.push(new Match(room, epoch, first, this.#invariants, () => this.#onSetBack(room)))
+    this.#add(room, epoch, first)
   }
 
-  restored(room: string, epoch: RoomEpoch, game: CompiledGame, tick: number, how: Continued): void {
+  /** Ask this in `onRestore`: whether the room comes from the database. */
+  isWaking(room: string): boolean {
+    return this.of(room)?.newestTick === 0
+  }
+
+  #add(room: string, epoch: RoomEpoch, first: Beginning): Match {
+    const match = new Match(room, epoch, first, this.#invariants, () => this.#onSetBack(room))
+    this.all.push(match)
+    return match
+  }
+
+  /**
+   * Whether a copy may rightly have a state to which the room's record does not lead. A journal on disk may lack ticks, or
+   * be of an earlier match. A standby may have its copy from before the room woke.
+   */
+  isBeyondRecord(room: string, publicSeed: number, tick: number, how: Continued): boolean {
+    const match = this.of(room)
+    if (match === undefined) return false
+    if (how !== 'restart') return tick < match.firstTick && match.committedTick <= tick
+    const isSame = match.publicSeed === publicSeed && match.over === undefined
+    return !isSame || match.hasFinalTicksAfter(tick) || tick < match.firstTick || tick > match.newestTick
+  }
+
+  /** Ends the room's record, and begins another with the state that the room has now. */
+  beginAnew(room: string, epoch: RoomEpoch, first: Beginning, how: Continued): void {
+    const before = this.of(room)
+    const match = this.#add(room, epoch, first)
+    if (before === undefined) return
+    match.follow(before, how)
+    before.over ??= 'followed'
+    if (how === 'wake' || (how !== 'restart' && !before.hasFinalTicksAfter(first.base.tick))) return
+    match.setBacks++
+    this.#onSetBack(room)
+  }
+
+  /** `game` is undefined if the copy was converted from another version. */
+  restored(room: string, epoch: RoomEpoch, game: CompiledGame | undefined, tick: number, how: Continued): void {
     const match = this.of(room)
     if (match === undefined) return this.#invariants.accuse('restored a match that never began', room)
     if (match.over === 'lost') this.#invariants.accuse('continues after its end', `${room}: lost`)
-    if (how !== 'upgrade') match.versions.continued(game, tick)
+    if (game !== undefined) match.versions.continued(game, tick)
     match.restored(epoch, tick, how)
   }
 

@@ -5,7 +5,12 @@
  */
 import type { TickTimer } from '@tickmesh/server/advanced'
 import type { SeededRandom } from '@tickmesh/shared'
-import type { TallyEffect } from './tally-game.ts'
+
+interface Effect {
+  readonly id: string
+  readonly room: string
+  readonly data: unknown
+}
 
 const MOST_MS = 150
 const FAILS = 0.08
@@ -22,7 +27,7 @@ export class Outside {
   /**
    * Stores an effect, such as a score. Resolves when the shard gets the answer. A shard that has died never gets it.
    */
-  carryOut({ room, id, data }: TallyEffect, timer: TickTimer): Promise<void> {
+  carryOut({ room, id, data }: Effect, timer: TickTimer): Promise<void> {
     const { number } = data as { readonly number: number }
     const [wayMs, backMs, fate] = [MOST_MS * this.#random.next(), MOST_MS * this.#random.next(), this.#random.next()]
     return new Promise((resolve, reject) => {

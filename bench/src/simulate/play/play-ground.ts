@@ -2,12 +2,13 @@
 import type { RoomHost } from '@tickmesh/server/advanced'
 import type { HostedRoom, KeptHost, MoveOutcome, RoomEpoch } from '@tickmesh/server/cluster'
 import type { HostOptions } from '../../../../server/src/host/host-options.ts'
+import type { FeatureName } from '../game/feature-names.ts'
 import type { ProcessHome } from '../process-home.ts'
 
 export type KeptRoom = ReturnType<RoomHost['runner']['openRoom']>
 export type TickRecord = Parameters<HostedRoom['standby']['append']>[0]
 /** The host of any game. */
-export type PlayedHost = Pick<RoomHost, 'runner' | 'accept' | 'playOn' | 'load' | 'game' | 'games'> & {
+export type PlayedHost = Pick<RoomHost, 'runner' | 'accept' | 'playOn' | 'holdSeats' | 'load' | 'game' | 'games'> & {
   readonly rooms: ReadonlyMap<string, { readonly tick: number }>
 }
 
@@ -17,25 +18,26 @@ export interface HostGround {
   readonly options: HostOptions & Required<Pick<HostOptions, 'entropy' | 'log'>>
   /** The rules must call this in each tick. */
   onTick(room: string): void
+  roomNamed(id: string): KeptRoom | undefined
 }
 
 export interface Restoring {
   readonly epoch: RoomEpoch
   readonly replica: Parameters<KeptHost['restoreRoom']>[2]
-  readonly isMove: boolean
+  readonly how: 'move' | 'failover' | 'restart'
 }
 
 /** Learns of each tick and each change of owner. */
 export interface RoomWitness {
-  opened?(room: KeptRoom, epoch: RoomEpoch): void
+  opened(room: KeptRoom, epoch: RoomEpoch): void
   /** Must call `restore`, which continues the room from the copy, and return its result. */
   restore(restoring: Restoring, restore: () => KeptRoom): KeptRoom
   /** A move has failed, and the old owner continues. */
-  returned?(room: KeptRoom, epoch: RoomEpoch): void
+  returned(room: KeptRoom, epoch: RoomEpoch): void
   recorded(room: KeptRoom, epoch: RoomEpoch, record: TickRecord): void
-  /** An infinite `tick` means that the room may run without standbys. `room` is undefined after its end. */
-  committed(id: string, epoch: RoomEpoch, tick: number, hasStandby: boolean, room: KeptRoom | undefined): void
-  ended?(id: string): void
+  /** An infinite `tick` means that the room may run without standbys. */
+  committed(id: string, epoch: RoomEpoch, tick: number, hasStandby: boolean): void
+  ended(id: string): void
   lost(id: string): void
 }
 
@@ -45,8 +47,13 @@ export interface PlayGround {
   /** The players' addresses in the network. */
   readonly places: readonly number[]
   /** Counts what became of the moves that an operator asked for. */
-  readonly moves?: Record<MoveOutcome, number>
+  readonly moves: Record<MoveOutcome, number>
+  /** The events that shards may log as errors. */
+  readonly expectedErrors: readonly string[]
+  has(feature: FeatureName): boolean
   readonly witness: RoomWitness
   readonly lines: { processDied(machine: number): void }
+  /** Lets the shard on this machine reserve seats for travellers, if it can. */
+  holdSeats(machine: number, room: string, version: string, travelIds: readonly string[]): void
   openHost(ground: HostGround): PlayedHost
 }

@@ -15,10 +15,12 @@ import {
   type ShardCallbacks,
 } from '@tickmesh/server/cluster'
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
+import { versionFields } from '../../../../server/src/cluster/ownership/versions.ts'
+import type { BuildName } from '../game/builds.ts'
 import { type Accused, epochText } from '../invariants.ts'
 import type { ProcessHome } from '../process-home.ts'
 import type { Surroundings } from '../surroundings.ts'
-import type { BuildName } from './builds.ts'
+import { isFromDisk, JournalDisk } from './journal-disk.ts'
 import { MachineTimer } from './machine-timer.ts'
 import type { HostGround, KeptRoom, PlayedHost, RoomWitness } from './play-ground.ts'
 
@@ -49,6 +51,7 @@ export class PlayedRooms {
   readonly #hosted: HostedRooms
   /** For each room on this shard: on how many other shards it has a live copy. */
   readonly #standbys = new Map<string, number>()
+  readonly #fromDisk = new WeakSet<object>()
   #drains: 'moving' | 'playing on' | undefined
 
   constructor(machine: ProcessHome, around: Surroundings, shard: PlayedShard, entropy: () => number) {
@@ -76,6 +79,8 @@ export class PlayedRooms {
       roomIdleMs: ROOM_IDLE_MS,
       maxRooms: MAX_ROOMS,
       directory: this.#gate,
+      holdSeats: (...asked) => this.#holdSeats(...asked),
+      wallMs: () => machine.clock.wallMs,
       mayAct: () => rules.play.mayAct(shard.node.mayAct(machine.clock.localMs)),
       build: 'simulated',
       clusterMs: () => shard.node.clusterMs(machine.clock.localMs),
@@ -83,12 +88,17 @@ export class PlayedRooms {
       onEffectsDone: (room) => this.#ended(room),
       log: (line: LogLine) => {
         note(line.event, line.message)
-        // The simulated external service sometimes fails on purpose. That is not an error of the room.
-        if (line.level === 'error' && line.event !== 'effect-failed')
+        if (line.level === 'error' && !ground.expectedErrors.includes(line.event))
           invariants.accuse('error in a room', `${line.message} ${JSON.stringify(line).slice(0, 400)}`)
       },
     }
-    this.host = ground.openHost({ machine, options, onTick: (room) => this.#ticks(room) })
+    this.host = ground.openHost({
+      machine,
+      options,
+      onTick: (room) => this.#ticks(room),
+      roomNamed: (id) => this.host.runner.roomNamed(id),
+    })
+    const store = ground.has('journals') ? new JournalDisk(machine.journals, this.#timer, entropy) : undefined
     this.#hosted = new HostedRooms({
       host: this.#kept(),
       upgrader: this.#upgrader(),
@@ -97,6 +107,7 @@ export class PlayedRooms {
       mode: 'inputs',
       wake: () => {},
       note,
+      ...(store && { store }),
       onOpened: (room) => this.#gate.opened(room),
       onLost: (room) => this.#witness.lost(room),
     })
@@ -153,8 +164,7 @@ export class PlayedRooms {
       heldTo: (room, tick) => {
         const epoch = this.running.get(room)
         const hasStandby = (this.#standbys.get(room) ?? 0) > 0
-        if (epoch !== undefined)
-          this.#witness.committed(room, epoch, tick, hasStandby, this.host.runner.roomNamed(room))
+        if (epoch !== undefined) this.#witness.committed(room, epoch, tick, hasStandby)
         callbacks.heldTo(room, rules.play.heldTick(tick))
       },
       holdersChanged: (room, standbys, mode) => {
@@ -191,7 +201,8 @@ export class PlayedRooms {
   #upgrades(real: Upgrades): Upgrades {
     return {
       stateOf: (room) => real.stateOf(room),
-      problemOf: (state) => real.problemOf(state),
+      levelOf: (room) => real.levelOf?.(room),
+      problemOf: (state, level) => real.problemOf(state, level),
       declined: (room, why) => real.declined(room, why),
       closeInputs: (room, nowMs) => this.#around.rules.play.stopMs(real.closeInputs(room, nowMs), nowMs),
       openInputs: (room) => real.openInputs(room),
@@ -205,6 +216,7 @@ export class PlayedRooms {
       ...upgrader,
       upgrade: (keyframe, records) => {
         const replica = upgrader.upgrade(keyframe, records)
+        if (isFromDisk(keyframe)) this.#fromDisk.add(replica)
         this.#around.rules.play.converted(replica)
         return replica
       },
@@ -214,7 +226,7 @@ export class PlayedRooms {
   #returns(room: string, epoch: RoomEpoch): void {
     this.#runs(room, epoch)
     const core = this.host.runner.roomNamed(room)
-    if (core !== undefined) this.#witness.returned?.(core, epoch)
+    if (core !== undefined) this.#witness.returned(core, epoch)
   }
 
   #stops(room: string): void {
@@ -235,13 +247,24 @@ export class PlayedRooms {
   #ended(room: string): void {
     if (!this.#hosted.over(room)) return
     this.#stops(room)
-    this.#witness.ended?.(room)
+    this.#witness.ended(room)
     this.#shard.node.roomEnded(room, this.#timer.nowMs())
   }
 
   #ticks(id: string): void {
     const epoch = this.running.get(id)
     if (epoch !== undefined) this.#around.invariants.acted(this.#shard, id, epoch)
+  }
+
+  /** Does what the lobby's service does in a real shard. */
+  async #holdSeats(id: string, version: string, travelIds: readonly string[]): Promise<void> {
+    const found = await this.#source()?.create({ id, ...versionFields(version) })
+    if (found?.kind !== 'here' && found?.kind !== 'there') return
+    const { byAddress, network, play } = this.#around
+    const url = found.kind === 'there' ? found.place.url : this.#machine.self.url
+    const owner = [...byAddress.values()].find(({ self }) => self.url === url)
+    const hold = () => owner?.accept(() => play().holdSeats(owner.index, id, version, travelIds))
+    if (owner !== undefined) network.stream(this.#machine.index, owner.index, hold, () => {})
   }
 
   #source(): ConstructorParameters<typeof RoomGate>[0] extends () => infer Source ? Source : never {
@@ -297,19 +320,26 @@ export class PlayedRooms {
     return {
       openRoom: (id, room) => {
         const core = runs(room, host.runner.openRoom(id, tapped(id, room)))
-        witness.opened?.(core, epochOf(room.epoch))
+        witness.opened(core, epochOf(room.epoch))
         return core
       },
-      openReplica: (keyframe) => host.runner.openReplica(keyframe),
-      restoreRoom: (id, room, replica, late) =>
-        witness.restore({ epoch: epochOf(room.epoch), replica, isMove: late !== undefined }, () =>
+      openReplica: (keyframe) => {
+        const replica = host.runner.openReplica(keyframe)
+        if (isFromDisk(keyframe)) this.#fromDisk.add(replica)
+        return replica
+      },
+      restoreRoom: (id, room, replica, late) => {
+        const how = this.#fromDisk.has(replica) ? 'restart' : late === undefined ? 'failover' : 'move'
+        return witness.restore({ epoch: epochOf(room.epoch), replica, how }, () =>
           runs(room, host.runner.restoreRoom(id, tapped(id, room), replica, late)),
-        ),
+        )
+      },
       expectRoom: (id, replica) => host.runner.expectRoom(id, replica),
       arrived: (id) => host.runner.arrived(id),
       dropRoom: (id, reason) => host.runner.dropRoom(id, reason),
       handOver: (id, place) => host.runner.handOver(id, place),
       roomNamed: (id) => host.runner.roomNamed(id),
+      formerFeeds: host.runner.formerFeeds,
       get load() {
         return host.load
       },

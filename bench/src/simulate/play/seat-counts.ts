@@ -3,7 +3,7 @@
  * reloaded cannot send its last presses and messages again, so only those that the room has confirmed must count.
  */
 import type { Room } from '@tickmesh/client'
-import type { Tally } from './tally-game.ts'
+import type { Sim } from '../game/schema.ts'
 
 export class SeatCounts {
   /** Presses, without those that earlier pages have dropped. */
@@ -23,6 +23,8 @@ export class SeatCounts {
   /** Messages that change only an attribute. */
   waves = 0
   isReloaded = false
+  /** True once the match has lost ticks that were final. The counts then prove nothing. */
+  wasSetBack = false
 
   /** Returns the next message of the player. */
   say(): { readonly number: number; readonly after: number } {
@@ -32,7 +34,7 @@ export class SeatCounts {
   }
 
   /** Call this when a page ends, and the next one will resume. `mayLose`: faults may have kept inputs from the room. */
-  pageEnded({ droppedPresses, refusedPresses }: Room<Tally>['stats'], mayLose: boolean): void {
+  pageEnded({ droppedPresses, refusedPresses }: Room<Sim>['stats'], mayLose: boolean): void {
     this.isReloaded = true
     this.presses -= droppedPresses
     this.refused += refusedPresses

@@ -7,6 +7,8 @@ export interface Build {
   readonly hasMana?: true
   /** The lists are longer, and the grid is larger and has another range of values. */
   readonly hasMoreRoom?: true
+  /** With the feature `secrets`, players have a `teamOnly` field. */
+  readonly hasPlans?: true
   /** The snapshot rate is part of the schema. */
   readonly hasOtherRate?: true
   /** Which matches of other versions its rules let in. `some`: they refuse half of the time, so also after a trial. */
@@ -16,8 +18,8 @@ export interface Build {
 const BY_NAME = {
   first: { speed: 7, takes: 'all' },
   'changed-step': { speed: 9, takes: 'all' },
-  'added-field': { speed: 7, hasMana: true, hasMoreRoom: true, takes: 'all' },
-  choosy: { speed: 5, hasMana: true, hasOtherRate: true, takes: 'some' },
+  'added-field': { speed: 7, hasMana: true, hasMoreRoom: true, hasPlans: true, takes: 'all' },
+  choosy: { speed: 5, hasMana: true, hasPlans: true, hasOtherRate: true, takes: 'some' },
   incompatible: { speed: 7, hasOtherRate: true, takes: 'none' },
 } as const satisfies Record<string, Build>
 
@@ -26,9 +28,9 @@ export type BuildName = keyof typeof BY_NAME
 export const FIRST_BUILD: BuildName = 'first'
 export const BUILDS = Object.keys(BY_NAME) as readonly BuildName[]
 
-/** A run without releases has no build name, and plays the first build. */
-export function buildOf(name: BuildName | undefined): Build {
-  return BY_NAME[name ?? FIRST_BUILD]
+/** A run without releases has no build name, and plays the first build with a `teamOnly` field. */
+export function buildOf(name: string | undefined): Build {
+  return name === undefined ? { ...BY_NAME[FIRST_BUILD], hasPlans: true } : BY_NAME[name as BuildName]
 }
 
 /** The number with which a build marks the state of the matches that it has made or converted. 0 without a name. */

@@ -1,13 +1,13 @@
 /** The database of a simulated cluster: the real SQL on SQLite in memory. It counts the coins after each transaction. */
 import type { SeededRandom } from '@tickmesh/shared'
-import type { loadSqlite } from '../../../../server/src/database/sqlite-driver.ts'
-import { SqliteStore } from '../../../../server/src/database/sqlite-store.ts'
-import { SILENT_MS } from '../../../../server/src/room/saves/saves.ts'
-import type { Answer, Given, Operation, Store } from '../../../../server/src/store/store-api.ts'
-import { type CoinCensus, READ_ROWS, type SavedRow } from '../../saves/coins/coin-census.ts'
-import type { ProcessHome } from '../process-home.ts'
-import { StoreLine } from '../store-line.ts'
-import type { Surroundings } from '../surroundings.ts'
+import type { loadSqlite } from '../../../server/src/database/sqlite-driver.ts'
+import { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
+import { SILENT_MS } from '../../../server/src/room/saves/saves.ts'
+import type { Answer, Given, Operation, Store } from '../../../server/src/store/store-api.ts'
+import { type CoinCensus, READ_ROWS, type SavedRow } from '../saves/coins/coin-census.ts'
+import type { ProcessHome } from './process-home.ts'
+import { StoreLine } from './store-line.ts'
+import type { Surroundings } from './surroundings.ts'
 
 export type OpenSqlite = Awaited<ReturnType<typeof loadSqlite>>
 type Around = Pick<Surroundings, 'time' | 'trace' | 'invariants' | 'rules'>
@@ -21,6 +21,9 @@ const BROKEN = { ok: false, problem: 'the connection broke' } as const
 
 export class SimDatabase {
   readonly line: StoreLine
+  readonly census: CoinCensus
+  /** The results of ranked matches that have changed ratings. */
+  readonly results: Given<'rate'>[] = []
   readonly counts = { transactions: 0, saves: 0, savesFenced: 0, runsDeleted: 0, restores: 0 }
   /** The rows after each transaction that has changed them. */
   readonly versions: Backup[] = []
@@ -31,13 +34,12 @@ export class SimDatabase {
   /** For each run: when it has last been sent a save. */
   readonly #savedMs = new Map<string, number>()
   readonly #sqlite: SqliteStore
-  readonly #census: CoinCensus
   readonly #around: Around
   readonly #random: SeededRandom
   #clockAheadMs = 0
 
   constructor(open: OpenSqlite, census: CoinCensus, around: Around, random: SeededRandom) {
-    this.#census = census
+    this.census = census
     this.#around = around
     this.#random = random
     this.line = new StoreLine(around.time, random)
@@ -84,6 +86,10 @@ export class SimDatabase {
     this.#countCoins()
   }
 
+  resultsOf(room: string): Given<'rate'>[] {
+    return this.results.filter(({ match }) => match === room)
+  }
+
   close(): void {
     this.#sqlite.close()
   }
@@ -93,6 +99,7 @@ export class SimDatabase {
     if (this.#random.next() < this.line.weather.clockJumps) this.#clockAheadMs += SILENT_MS
     const mayDelete = name === 'take' && (given as Given<'take'>).silentMs !== undefined
     const runs = mayDelete ? this.#runs() : []
+    const scores = name === 'rate' ? this.#scores() : ''
     let answer = BROKEN as Answer<Name>
     store.ask(name, given, (said) => {
       answer = said
@@ -103,11 +110,16 @@ export class SimDatabase {
       this.counts[answer.result === 'lost' ? 'savesFenced' : 'saves']++
       this.#savedMs.set((given as Given<'save'>).run, time.now())
     }
+    if (name === 'rate' && scores !== this.#scores()) this.results.push(given as Given<'rate'>)
     const left = mayDelete ? this.#runs() : []
     for (const run of runs) if (!left.includes(run)) this.counts.runsDeleted = this.deleted.add(run).size
     trace.add(time.now(), `database, ${name}:`, machine, JSON.stringify([given, answer], withoutData))
     this.#countCoins()
     return answer
+  }
+
+  #scores(): string {
+    return JSON.stringify(this.#sqlite.query('SELECT * FROM tickmesh_scores'))
   }
 
   #runs(): string[] {
@@ -120,7 +132,7 @@ export class SimDatabase {
     const before = this.rows
     if (rows.length === before.length && rows.every(({ data }, at) => data === before[at]?.data)) return
     this.versions.push({ atMs: time.now(), rows })
-    const { doubled, missing } = this.#census.count(rows)
+    const { doubled, missing } = this.census.count(rows)
     if (doubled.length > 0) invariants.accuse('coin doubled', doubled.join(', '))
     if (missing.length > 0) invariants.accuse('coin missing', missing.join(', '))
   }

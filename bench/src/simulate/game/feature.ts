@@ -1,0 +1,65 @@
+/** What a feature adds to the simulated game, and how the additions of all features become one game. */
+import type { Rules } from '@tickmesh/server'
+import type { StepContext, ViewOf } from '@tickmesh/shared'
+import type { InputView } from '../../../../shared/src/game/shape.ts'
+import type { Page, Visitor } from '../play/page.ts'
+import type { HostGround, KeptRoom } from '../play/play-ground.ts'
+import type { Sim, SimWorld } from './schema.ts'
+import type { Stage } from './stage.ts'
+import type { Row } from './world-rows.ts'
+
+/** The simulation has one for each run. Its rules keep no state of the match in variables: they may only observe. */
+export interface Feature {
+  readonly steps?: Steps
+  rules?(shard: HostGround): Omit<Rules<Sim>, 'commands'> & { readonly commands?: Partial<Rules<Sim>['commands']> }
+  /** Further options of a shard's host. */
+  host?(shard: HostGround): Partial<HostGround['options']>
+  /** Events that the feature causes on purpose. Any other error in a shard's log is a violation. */
+  readonly expectedErrors?: readonly string[]
+  /** Called when a player or spectator has got into a room. */
+  play?(page: Page): void
+  /** Called when a join has failed. */
+  refused?(player: Visitor, code: string): void
+  /** Called after each tick of a room. */
+  ticked?(room: KeptRoom): void
+  /** Lists what is wrong with a world. It is asked a few times a second in pages, and at the end in rooms. */
+  checkWorld?(world: SimWorld, page: Page | undefined): string[]
+  /** Changes a row of the server's world into what the page must have of it. */
+  project?(row: Row, page: Page, world: SimWorld): void
+  /** Lists what is not well yet. It is asked after the faults, until the list stays empty. */
+  whatIsWrong?(): string[]
+  /** Called once, at the end of the run. */
+  finish?(): void
+  /** Figures for the JSON, under the name of the feature. */
+  counts?(): Record<string, number>
+}
+
+export type MakeFeature = (stage: Stage) => Feature
+
+type Steps = {
+  readonly [Name in keyof Sim['entities'] & string]?: {
+    step(entity: ViewOf<Sim, Name>, input: InputView<Sim['inputs']>, ctx: StepContext<Sim>): void
+  }
+}
+
+/** Merges objects at all depths. Functions with the same name are called one after the other. */
+export function merge(parts: readonly unknown[]): unknown {
+  return parts.reduce((first, next) => {
+    if (first === undefined || next === undefined) return first ?? next
+    if (typeof first === 'function' && typeof next === 'function')
+      return (...given: unknown[]) => {
+        first(...given)
+        return next(...given)
+      }
+    if (Array.isArray(first) && Array.isArray(next)) return first.concat(next)
+    if (typeof first !== 'object' || typeof next !== 'object') return next
+    const [a, b] = [first, next] as Record<string, unknown>[]
+    return Object.fromEntries(Object.keys({ ...a, ...b }).map((name) => [name, merge([a?.[name], b?.[name]])]))
+  }, undefined)
+}
+
+/** Describes a difference, or returns nothing. */
+export function differs(what: string, found: unknown, expected: unknown): string[] {
+  const [a, b] = [JSON.stringify(found), JSON.stringify(expected)]
+  return a === b ? [] : [`${what} is ${a}, but must be ${b}`]
+}

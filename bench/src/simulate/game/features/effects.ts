@@ -1,0 +1,27 @@
+/** Every third press scores, and an effect saves the score in an external service. `MatchEffects` checks them. */
+import { Outside } from '../../play/outside.ts'
+import type { MakeFeature } from '../feature.ts'
+
+const PRESSES_PER_SCORE = 3
+
+export const scoresOf = (presses: number): number => Math.floor(presses / PRESSES_PER_SCORE)
+
+export const effects: MakeFeature = (stage) => {
+  const outside = new Outside(stage.fork(), (room, id, number) => stage.matches.tookEffect(room, id, number))
+  return {
+    rules: ({ options }) => ({
+      commands: {
+        pressed(room) {
+          const { presses } = room.attributes
+          if (presses % PRESSES_PER_SCORE === 0) room.effect('score', { number: scoresOf(presses) })
+        },
+      },
+      effects: { score: (effect) => outside.carryOut(effect, options.timer) },
+    }),
+    whatIsWrong: () =>
+      stage.running().flatMap(({ id, attributes }) => {
+        const problem = stage.matches.of(id)?.effects.problem(scoresOf(attributes.presses))
+        return problem === undefined ? [] : `${id}: ${problem}`
+      }),
+  }
+}

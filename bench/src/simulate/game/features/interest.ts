@@ -1,0 +1,27 @@
+import type { MakeFeature } from '../feature.ts'
+import { teamOf } from '../schema.ts'
+
+const GRID = { x: 'x', y: 'y', radius: 250, leaveRadius: 300 } as const
+
+export const interest: MakeFeature = (stage) => ({
+  rules: () => ({
+    interest: { grid: GRID, always: ['table'], visible: (_room, _viewer, { type }) => type !== 'ghost' },
+    onCreate: (room) => void room.spawn('ghost', { x: 200 }),
+    commands: {
+      pressed(room, { number }) {
+        for (const ghost of room.world.ghost) ghost.mood = stage.twin.secret(number) ?? ghost.mood
+      },
+    },
+  }),
+  checkWorld: ({ ghost }, page) => (page?.isSpectator === false && ghost.count > 0 ? ['it sees the ghost'] : []),
+  project(row, { room, isSpectator, index, build }, { hero }) {
+    const own = hero.ownedBy(room.seat)
+    if (isSpectator || own === undefined) return
+    if (row.type === 'ghost') row.shown = 'no'
+    if (row.type !== 'hero') return
+    const sharesPlans = stage.has('secrets') && stage.has('teams') && build.hasPlans === true
+    if (sharesPlans && teamOf(Number(row.index)) === teamOf(index)) return
+    const distance = Math.hypot(Number(row.x) - own.x, Number(row.y) - own.y)
+    if (distance >= GRID.radius) row.shown = distance > GRID.leaveRadius ? 'no' : 'either'
+  },
+})

@@ -1,0 +1,60 @@
+import { sum } from '../../../figures.ts'
+import { differs, type MakeFeature } from '../feature.ts'
+import { CELLS, KEPT } from '../schema.ts'
+import { cellsOf } from '../world-rows.ts'
+import { pressesOf } from './core.ts'
+
+const upTo = (last: number) => Array.from({ length: KEPT }, (_, n) => last - KEPT + 1 + n).filter((n) => n > 0)
+
+interface Cards {
+  hand: number[]
+  pile: number[]
+}
+
+/** Treats lists as arrays, as a game in JavaScript does. */
+function deal(cards: Cards, card: number): void {
+  while (cards.hand.length > KEPT - 2) cards.hand.shift()
+  cards.hand.push(card, card + 1)
+  cards.hand[0] = card + 2
+  ;[cards.hand, cards.pile] = [cards.pile, cards.hand]
+}
+
+export const lists: MakeFeature = (stage) => ({
+  steps: {
+    hero: {
+      step(hero, { fire }, { world: { marks } }) {
+        for (const number of pressesOf(hero, fire)) {
+          if (hero.recent.length === KEPT) hero.recent.shift()
+          hero.recent.push(number)
+          const x = (number + 13 * hero.owner) % CELLS
+          marks.set(x, 0, marks.get(x, 0) + 1)
+        }
+      },
+    },
+  },
+  rules: () => ({
+    ...(stage.has('interest') && { interest: { always: ['marks'] } }),
+    commands: {
+      pressed({ world: { table, marks }, tick }) {
+        for (const cards of table) {
+          const { log, presses } = cards
+          const plain = { hand: [...cards.hand], pile: [...cards.pile] }
+          for (const one of [plain, cards as unknown as Cards]) deal(one, presses)
+          for (const problem of differs('the cards', [cards.hand, cards.pile], [plain.hand, plain.pile]))
+            stage.accuse('list is unlike an array', problem)
+          if (log.length === KEPT) log.shift()
+          log.push({ press: presses, tick })
+          const x = (7 * presses) % CELLS
+          marks.set(x, 1, marks.get(x, 1) + 1)
+        }
+      },
+    },
+  }),
+  checkWorld: ({ hero, table, marks }) => [
+    ...[...hero].flatMap(({ owner, recent, fires }) => differs(`the list of seat ${owner}`, recent, upTo(fires))),
+    ...[...table].flatMap(({ log, presses }) => {
+      const logged = log.toArray().map(({ press }) => press)
+      return differs('the log and the grid', [logged, cellsOf(marks).map(sum)], [upTo(presses), [presses, presses]])
+    }),
+  ],
+})

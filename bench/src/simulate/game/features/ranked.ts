@@ -1,0 +1,93 @@
+/**
+ * Calls all players to one ranked match after the other. The rules end each in one of three ways, and the database must
+ * count the right result, once.
+ */
+import type { Room } from '@tickmesh/server'
+import { drawMatchId } from '../../../../../server/src/room/ranked/ranking.ts'
+import { MATCH_ID, ROSTER, type Roster } from '../../../../../server/src/room/ranked/roster.ts'
+import type { MakeFeature } from '../feature.ts'
+import { type Sim, teamOf } from '../schema.ts'
+import { indexOf } from './core.ts'
+
+const ENDINGS = ['rate', 'kick one team', 'kick all'] as const
+const LOOK_MS = 2_500
+const PLAY_MS = 3_000
+const CLOSE_MS = 1_500
+
+export const isRanked = (room: string): boolean => MATCH_ID.test(room)
+
+export const ranked: MakeFeature = (stage) => {
+  const { time, machines } = stage
+  const { database } = stage
+  if (database === undefined) throw new Error('this feature needs a database.')
+  const random = stage.fork()
+  const players = stage.players.filter(({ isSpectator }) => !isSpectator)
+  // Rules that deal out teams then disagree with the roster.
+  const teams = (stage.has('teams') ? [2, 1] : [1, 2]).map((team) =>
+    players.filter(({ index }) => teamOf(index) === team).map(({ account }) => ({ account, name: account })),
+  )
+  /** How the rules have ended each match, if all its players were there. An owner that dies may be overruled. */
+  const endings = new Map<string, (typeof ENDINGS)[number] | 'by itself'>()
+  const forfeited = new Set<string>()
+  const counts = { called: 0, rated: 0 }
+
+  function call(): void {
+    if (stage.isResting) return
+    time.at(time.now() + LOOK_MS * (0.5 + random.next()), call)
+    if (players.some(({ roomId }) => isRanked(roomId))) return
+    const roster: Roster = { id: drawMatchId(() => random.uint32()), queue: 'duel', teams }
+    stage.rooms.push(roster.id)
+    machines[random.int(0, machines.length - 1)]?.accept(({ node }, nowMs) =>
+      node.call(nowMs, () =>
+        node.rooms.create({ id: roster.id, attributes: { [ROSTER]: roster } }, nowMs, ({ kind }) => {
+          if (stage.isResting || (kind !== 'here' && kind !== 'there')) return
+          counts.called++
+          time.at(time.now(), () => {
+            for (const player of stage.players) player.goTo(roster.id)
+          })
+        }),
+      ),
+    )
+  }
+  time.at(LOOK_MS, call)
+
+  function end(room: Room<Sim>): void {
+    const seated = [...room.players.values()]
+    const ending = ENDINGS[Math.floor(room.random() * ENDINGS.length)] ?? 'rate'
+    const isWhole = room.ranked?.state === 'playing' && seated.length === players.length
+    endings.set(room.id, isWhole ? ending : 'by itself')
+    room.schedule('close', CLOSE_MS)
+    // Player 0 always wins, in whichever team the rules find it.
+    const winner = seated.find((player) => indexOf(player) === 0)?.team
+    if (ending === 'rate') return void room.rate(winner === 1 ? [1, 2] : [2, 1])
+    for (const player of seated) {
+      if (ending !== 'kick all' && player.team === winner) continue
+      room.kick(player, 'Go home.')
+      stage.dismissed.add(player.id)
+    }
+  }
+
+  return {
+    rules: () => ({
+      onRankedStart: (room) => void room.schedule('end', PLAY_MS),
+      onForfeit: ({ id }) => void forfeited.add(id),
+      timers: { end, close: (room) => room.close() },
+    }),
+    whatIsWrong: () => stage.running().flatMap(({ id }) => (isRanked(id) ? `${id} has not ended` : [])),
+    finish() {
+      for (const { room, over, setBacks } of stage.matches.all) {
+        const [ending = 'by itself', results] = [endings.get(room), database.resultsOf(room)]
+        if (results.length > 1) stage.accuse('match rated twice', room)
+        const isOnly = stage.matches.all.filter((other) => other.room === room && other.committedTick > 100).length < 2
+        if (ending === 'by itself' || over !== 'ended' || setBacks > 0 || !isOnly) continue
+        endings.delete(room)
+        const gain = results[0]?.changes.find(({ account }) => account === players[0]?.account)?.mu
+        // Faults can hold a kick back until the room closes, or cut the last team off.
+        if (ending === 'kick one team' && !forfeited.has(room) && !stage.isGentle) continue
+        if (ending === 'kick all' ? gain !== undefined : gain === undefined || gain <= 0)
+          stage.accuse('wrong rating', `${room} ended by "${ending}", and player 0 has gained ${gain}`)
+      }
+    },
+    counts: () => ({ ...counts, rated: database.results.length }),
+  }
+}

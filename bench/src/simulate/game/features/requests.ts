@@ -1,0 +1,47 @@
+/** Players send numbered requests, whose handler waits before it changes the world and answers. */
+import { NetError } from '@tickmesh/shared'
+import type { MakeFeature } from '../feature.ts'
+import { isSmooth } from '../stage.ts'
+
+const ASK_MS = { usual: 600, calm: 9_000 }
+const HANDLER_MS = 100
+
+export const requests: MakeFeature = (stage) => {
+  const counts = { asked: 0, answered: 0 }
+  return {
+    rules: ({ options: { timer } }) => ({
+      messages: {
+        async ask(room, player, { number }) {
+          await new Promise<void>((resolve) => timer.wakeAt(timer.nowMs() + HANDLER_MS, resolve))
+          const hero = player.hasLeft ? undefined : room.world.hero.ownedBy(player.seat)
+          if (hero?.alive !== true) return { number: 0 }
+          if (hero.asked === number) stage.accuse('request ran twice', `${room.id} ${player.id}: ${number}`)
+          hero.asked = number
+          return { number }
+        },
+      },
+    }),
+    play(page) {
+      const { room } = page
+      if (page.isSpectator) return
+      page.every(ASK_MS[stage.has('rest') ? 'calm' : 'usual'], () => {
+        const number = ++counts.asked
+        room.request('ask', { number }).then(
+          (answer) => {
+            counts.answered++
+            if (answer.number === 0 || !room.open) return
+            const asked = room.debug.server.hero.ownedBy(room.seat)?.asked ?? number
+            if (answer.number !== number || asked < number)
+              page.accuse('wrong answer', `${answer.number} to request ${number}, with the effect of ${asked}`)
+          },
+          (error: unknown) => {
+            if (!(error instanceof NetError)) throw error
+            if (room.open && (error.code === 'MOVED' || error.code === 'TIMED_OUT') && isSmooth(stage, page))
+              page.accuse('planned move lost a request', `${number}: ${error.code}`)
+          },
+        )
+      })
+    },
+    counts: () => counts,
+  }
+}

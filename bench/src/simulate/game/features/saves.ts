@@ -1,0 +1,112 @@
+/**
+ * Players trade the numbered coins of the bench in a lasting town and two caves. An accepted act may be missing in the database only for a reason that the promise names.
+ */
+import type { Room, Rules } from '@tickmesh/server'
+import { NetError } from '@tickmesh/shared'
+import { coinsOn, purseIn } from '../../../saves/coins/coin-census.ts'
+import { coinRules, hasAct, OUTCOMES, purse, TOWN } from '../../../saves/coins/coin-game.ts'
+import type { Page } from '../../play/page.ts'
+import { differs, type MakeFeature } from '../feature.ts'
+import type { Sim } from '../schema.ts'
+
+const ACT_MS = { usual: 400, calm: 3_000 }
+const SHARES = { durable: 0.1, pause: 0.03 } as const
+/** Without pauses, each save would write all characters of its room, and would hide a lost or late one. */
+const PAUSE_ACTS = 10
+/** Short, so that the town often falls asleep. */
+const ROOM_IDLE_MS = 500
+
+export const saves: MakeFeature = (stage) => {
+  const { database } = stage
+  if (database === undefined) throw new Error('this feature needs a database.')
+  const counts = { trades: 0, drops: 0, pickUps: 0, durableActs: 0, townSleeps: 0 }
+  const losses = { roomsFenced: 0, actsUndone: 0 }
+  const accepted: { readonly account: string; readonly act: number; readonly isDurable: boolean }[] = []
+  const lastActs = new Map<string, number>()
+  /** By account and number: the run in which an act was applied. */
+  const runOfAct = new Map<string, string>()
+  /** Runs whose room has ended. A standby may end it once more, and only one of the last saves counts. */
+  const ended = new Set<string>()
+  const runs = new WeakMap<object, { readonly id: string | undefined; readonly state: string }>()
+  const mayGoBack = (run: string) =>
+    database.deleted.has(run) || database.undone.has(run) || stage.matches.runsSetBack.has(run)
+
+  function act({ room, account }: Page, isDurable: boolean): void {
+    const act = (lastActs.get(account) ?? 0) + 1
+    lastActs.set(account, act)
+    room.request('act', { act, isDurable }).then(
+      (answer) => {
+        const outcome = OUTCOMES[answer.outcome] ?? 'refusals'
+        if (outcome === 'refusals') return
+        accepted.push({ account, act, isDurable })
+        if (isDurable) counts.durableActs++
+        if (outcome !== 'passes') counts[outcome]++
+      },
+      (error: unknown) => {
+        if (!(error instanceof NetError)) throw error
+      },
+    )
+  }
+
+  return {
+    expectedErrors: ['run-lost'],
+    host: ({ options, roomNamed }) => ({
+      roomIdleMs: ROOM_IDLE_MS,
+      log(line) {
+        options.log(line)
+        if (line.event !== 'run-lost') return
+        const run = roomNamed(line.room ?? '')?.backup.saves?.run.id ?? ''
+        losses.roomsFenced++
+        if (!mayGoBack(run) && !ended.has(run))
+          stage.accuse('fence closed a sound match', `${line.room}: ${run} was neither deleted nor set back`)
+      },
+    }),
+    rules({ roomNamed }) {
+      const noteRun = (room: Room<Sim>) => {
+        const run = roomNamed(room.id)?.backup.saves?.run
+        if (run !== undefined) runs.set(room, run)
+      }
+      const coins = coinRules((room, account, act) => runOfAct.set(`${account} ${act}`, runs.get(room)?.id ?? ''))
+      return {
+        ...(coins as unknown as Rules<Sim>),
+        ...(stage.has('interest') && { interest: { always: ['coin'] } }),
+        onTick: noteRun,
+        onRestore: noteRun,
+        onDispose(room) {
+          const run = runs.get(room)
+          if (run?.id === undefined || run.state === 'lost') return
+          ended.add(run.id)
+          if (room.id === TOWN) counts.townSleeps++
+        },
+      }
+    },
+    play(page) {
+      let pause = 0
+      if (page.isSpectator) return
+      page.every(ACT_MS[stage.has('rest') ? 'calm' : 'usual'], () => {
+        if (page.random.next() < SHARES.pause) pause = PAUSE_ACTS
+        if (pause-- <= 0) act(page, page.random.next() < SHARES.durable)
+      })
+    },
+    whatIsWrong() {
+      const { rows } = database
+      const rooms = stage.running()
+      const seated = rooms.flatMap(({ players }) => [...players.values()])
+      const ground = rows.filter(({ key }) => key.startsWith('room:')).flatMap((row) => database.census.coinsIn(row))
+      return [
+        ...seated.flatMap((one) => differs(`${one.identity}`, purse.of(one), purseIn(rows, `${one.identity}`))),
+        ...rooms.flatMap(({ id, world }) => (id === TOWN ? differs('the ground', coinsOn(world), ground) : [])),
+        ...differs('the list of seats', seated.map(({ identity }) => identity).sort(), database.census.accounts),
+      ]
+    },
+    finish() {
+      for (const { account, act, isDurable } of accepted) {
+        if (hasAct(purseIn(database.rows, account), act)) continue
+        const run = runOfAct.get(`${account} ${act}`) ?? ''
+        if (isDurable ? database.undone.has(run) : mayGoBack(run)) losses.actsUndone++
+        else stage.accuse(`${isDurable ? 'durable' : 'accepted'} act lost`, `${act} of ${account} in ${run}`)
+      }
+    },
+    counts: () => ({ ...counts, ...database.counts, ...losses, actsAccepted: accepted.length }),
+  }
+}

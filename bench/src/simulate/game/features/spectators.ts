@@ -1,0 +1,32 @@
+/** A spectator watches with a delay, and gets a numbered broadcast for each press. */
+import type { MakeFeature } from '../feature.ts'
+import { TICK_RATE } from '../schema.ts'
+import { isSmooth } from '../stage.ts'
+
+export const DELAY_MS = 1_000
+
+export const spectators: MakeFeature = (stage) => ({
+  host: () => ({ spectators: {} }),
+  rules: () => ({ commands: { pressed: (room) => room.broadcast('news', { number: room.attributes.presses }) } }),
+  play(page) {
+    let last: number | undefined
+    page.room.onMessage('news', ({ number }) => {
+      // After a failure, a spectator misses what was within its delay.
+      const mayMiss = page.isSpectator && !isSmooth(stage, page)
+      if (last !== undefined && !page.counts.wasSetBack && (mayMiss ? number <= last : number !== last + 1))
+        page.accuse('broadcast missed or repeated', `${number} after ${last}`)
+      last = number
+    })
+  },
+  checkWorld(_world, page) {
+    const { match, room, isSpectator } = page ?? {}
+    if (isSpectator !== true || room === undefined || match === undefined || match.over !== undefined) return []
+    const owner = stage.roomOf(room.id)
+    // Only the owner that is still running knows the newest tick.
+    if (owner === undefined || stage.matches.of(room.id) !== match || !stage.isGentle || stage.has('versions'))
+      return []
+    const lateMs = ((owner.tick - room.stats.serverTick) * 1_000) / TICK_RATE
+    // After a move, the old shard plays on for spectators while the new one waits for its players.
+    return lateMs < DELAY_MS / 2 ? [`it watches only ${lateMs} ms late`] : []
+  },
+})

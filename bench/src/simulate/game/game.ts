@@ -1,0 +1,62 @@
+/** Puts the simulated game together from the features that a run has. */
+import { defineGame, type Game } from '@tickmesh/shared'
+import { type BuildName, buildOf } from './builds.ts'
+import { type Feature, type MakeFeature, merge } from './feature.ts'
+import type { FeatureName } from './feature-names.ts'
+import { bodies } from './features/bodies.ts'
+import { core } from './features/core.ts'
+import { effects } from './features/effects.ts'
+import { interest } from './features/interest.ts'
+import { lasting } from './features/lasting.ts'
+import { levels } from './features/levels.ts'
+import { limits } from './features/limits.ts'
+import { lists } from './features/lists.ts'
+import { ranked } from './features/ranked.ts'
+import { requests } from './features/requests.ts'
+import { saves } from './features/saves.ts'
+import { secrets } from './features/secrets.ts'
+import { spawns } from './features/spawns.ts'
+import { spectators } from './features/spectators.ts'
+import { teams } from './features/teams.ts'
+import { timers } from './features/timers.ts'
+import { travel } from './features/travel.ts'
+import { versions } from './features/versions.ts'
+import { declarationsOf, type Sim, TICK_RATE } from './schema.ts'
+
+export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]>> = {
+  core: [core],
+  interest: [interest],
+  secrets: [secrets],
+  teams: [teams],
+  levels: [levels],
+  bodies: [bodies],
+  lists: [lists],
+  spectators: [spectators],
+  ranked: [ranked],
+  requests: [requests],
+  timers: [timers],
+  effects: [effects],
+  spawns: [spawns],
+  // Players then mostly wait, and timers are slow. `Match` checks the skipped ticks.
+  rest: [() => ({ rules: () => ({ rests: true }) })],
+  saves: [saves, lasting, travel, limits],
+  versions: [versions],
+  // Shards then have a `JournalDisk`, and all restart at once more often.
+  journals: [],
+}
+
+export function makeGame(
+  features: ReadonlyMap<string, readonly Feature[]>,
+  usualRate: 10 | 20,
+  name: BuildName | undefined,
+): Game<Sim> {
+  const build = buildOf(name)
+  const snapshotRate = build.hasOtherRate ? (usualRate === 10 ? 20 : 10) : usualRate
+  const declared: Record<string, object> = declarationsOf(build, features.has('levels'))
+  const parts = [...features].flatMap(([feature, made]) => [
+    declared[feature],
+    ...made.map(({ steps }) => ({ entities: steps })),
+  ])
+  const definition = merge([{ id: 'simulated', build: name, tickRate: TICK_RATE, snapshotRate }, ...parts])
+  return defineGame(definition as never) as unknown as Game<Sim>
+}

@@ -1,0 +1,170 @@
+/** What each feature declares in the simulated game. Its steps, rules, players and checks are in `features`. */
+import {
+  axis2,
+  clamp,
+  entityRef,
+  grid,
+  int,
+  level,
+  list,
+  ownerOnly,
+  press,
+  type ReadonlyWorldView,
+  record,
+  request,
+  teamOnly,
+} from '@tickmesh/shared'
+import { physics2d } from 'tickmesh/physics2d'
+import type { GameShape } from '../../../../shared/src/game/define-game.ts'
+import { COIN_PARTS } from '../../saves/coins/coin-game.ts'
+import type { Build } from './builds.ts'
+
+export interface Level {
+  readonly room: string
+  readonly floor: number
+  readonly tiles: readonly number[]
+}
+
+export const TICK_RATE = 20
+/** Two more than the players, because a failure can leave a seat kept for a player who never comes. */
+const SEATS = 6
+export const SIZE = 600
+export const FUSE = 14
+/** The lists keep this many of the newest presses. */
+export const KEPT = 5
+/** Steps count presses in line 0 of the grid, and the rules in line 1. The lines cross a border between chunks. */
+export const CELLS = 40
+
+/** The team of a player, wherever there are teams. */
+export const teamOf = (index: number): number => 1 + (index % 2)
+
+const count = () => int(0, 1_000_000)
+const place = () => int(-SIZE, SIZE)
+const secret = () => int(0, 1_023)
+/** `joined` tells the events of a seat's players apart. */
+const EVENT = { seat: int(0, SEATS), joined: count(), number: count() }
+/** Nothing reads this field, so all builds have one type. */
+const addedBy = ({ hasMana }: Build): object => (hasMana ? { mana: int(0, 9, { initial: 3 }) } : {})
+const floorAt = (y: number) => [{ shape: { kind: 'box', width: 400, height: 1, at: { x: 0, y: y - 0.5 } } as const }]
+
+const coreOf = (build: Build) => ({
+  maxPlayers: SEATS,
+  input: { move: axis2(), fire: press() },
+  events: { fired: EVENT },
+  commands: { pressed: { by: int(0, SEATS), number: count() } },
+  messages: {
+    /** `after`: the message that the room must have applied before. After a reload, those in between may be lost. */
+    toServer: { say: { number: count(), after: count() }, wave: {} },
+    toClient: { told: { number: count(), said: count() } },
+  },
+  attributes: { room: { presses: 0 }, player: { fires: 0, waves: 0 } },
+  entities: {
+    hero: {
+      max: SEATS,
+      fields: {
+        ...addedBy(build),
+        x: place(),
+        y: place(),
+        luck: int(0, 9_999),
+        /** See `indexOf`. */
+        index: int(0, 9),
+        /** The tick in which the player got its seat. */
+        joined: count(),
+        fires: count(),
+        /** The last of this player's messages that the room has applied. */
+        said: count(),
+        /** The number of messages that the room has sent to this player. */
+        told: count(),
+      },
+      motion(hero: { x: number; y: number }, { move }: { readonly move: { x: number; y: number } }) {
+        hero.x = clamp(hero.x + move.x * build.speed, -SIZE, SIZE)
+        hero.y = clamp(hero.y + move.y * build.speed, -SIZE, SIZE)
+      },
+    },
+    table: {
+      max: 1,
+      fields: {
+        /** The presses of all players, also of those who have left. */
+        presses: count(),
+        dice: int(0, 9_999),
+        /** Which build has made or converted this state: see `markOf`. */
+        mark: int(0, 9),
+      },
+    },
+  },
+})
+
+export function declarationsOf(build: Build, hasLevels: boolean) {
+  const kept = build.hasMoreRoom ? 2 * KEPT : KEPT
+  const plan = { plan: teamOnly(secret()) }
+  const physics = physics2d({
+    gravity: { x: 0, y: -10 },
+    substeps: 4,
+    scenery: hasLevels ? ({ floor }: Level) => floorAt(floor) : floorAt(0),
+  })
+  const body = physics.body({ shape: { kind: 'box', width: 1, height: 1 }, turns: false })
+  return {
+    core: coreOf(build),
+    interest: { entities: { ghost: { max: 1, fields: { x: place(), y: place(), mood: secret() } } } },
+    secrets: {
+      entities: { hero: { fields: { secret: ownerOnly(secret()), ...((build.hasPlans ? plan : {}) as typeof plan) } } },
+      messages: { toServer: { whisper: { number: count() } } },
+    },
+    levels: { level: level<Level>() },
+    bodies: { entities: { crate: { max: 1, fields: physics.fields, body } } },
+    lists: {
+      grids: { marks: build.hasMoreRoom ? grid(2 * CELLS, 40, int(-9, 65_000)) : grid(CELLS, 2, int(0, 60_000)) },
+      entities: {
+        hero: { fields: { recent: list(count(), kept) } },
+        table: {
+          fields: {
+            log: list(record({ ...addedBy(build), press: count(), tick: count() }), kept),
+            hand: list(count(), kept),
+            pile: list(count(), kept),
+          },
+        },
+      },
+    },
+    spectators: { messages: { toClient: { news: { number: count() } } } },
+    requests: {
+      entities: { hero: { fields: { asked: count() } } },
+      messages: { toServer: { ask: request({ number: count() }, { number: count() }) } },
+    },
+    timers: { entities: { table: { fields: { beats: count(), beatTick: count() } } } },
+    spawns: {
+      events: { faded: EVENT },
+      commands: { spawned: { id: entityRef() } },
+      attributes: { room: { sparks: [] as number[] } },
+      entities: {
+        spark: { max: 64, fields: { x: place(), y: place(), fuse: int(0, FUSE), joined: count(), number: count() } },
+      },
+    },
+    saves: COIN_PARTS,
+  }
+}
+
+type Declarations = ReturnType<typeof declarationsOf>
+/** The intersection of all declarations. */
+type All = { [Name in keyof Declarations]: (one: Declarations[Name]) => void }[keyof Declarations] extends (
+  all: infer Both,
+) => void
+  ? Both
+  : never
+type Flat<Parts> = { [Name in keyof Parts]: Parts[Name] }
+
+/** The game with all features. A feature must ask whether the run has another one, before it uses what that declares. */
+export type Sim = GameShape<
+  All['input'],
+  { [Name in keyof All['entities']]: Flat<All['entities'][Name]['fields']> },
+  Flat<All['events']>,
+  Flat<All['commands']>,
+  Flat<All['messages']['toServer']>,
+  Flat<All['messages']['toClient']>,
+  Flat<All['attributes']['room']>,
+  Flat<All['attributes']['player']>,
+  undefined,
+  Level,
+  All['grids']
+>
+
+export type SimWorld = ReadonlyWorldView<Sim>

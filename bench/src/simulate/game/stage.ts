@@ -1,0 +1,38 @@
+/** What the features of the simulated game know of their run. */
+import type { Room } from '@tickmesh/server'
+import type { SeededRandom } from '@tickmesh/shared'
+import type { Machine } from '../machine.ts'
+import type { Matches } from '../play/matches.ts'
+import type { Page, PageGround, Visitor } from '../play/page.ts'
+import type { SimDatabase } from '../sim-database.ts'
+import type { Twin } from '../twin.ts'
+import type { FeatureName } from './feature-names.ts'
+import type { Sim } from './schema.ts'
+
+export interface Stage extends PageGround {
+  readonly machines: readonly Machine[]
+  readonly matches: Matches
+  readonly twin: Twin
+  /** Only a run with saves or ranked matches has one. */
+  readonly database: SimDatabase | undefined
+  /** True if the run has only faults that no player may notice, such as planned moves. */
+  readonly isGentle: boolean
+  /** The spectator, if there is one, is the last. */
+  readonly players: readonly Visitor[]
+  /** The ids of all played rooms, also of those that do not run. */
+  readonly rooms: string[]
+  /** The ids of players whom the rules or another tab have removed. Their pages may learn only that the seat is gone. */
+  readonly dismissed: Set<string>
+  has(feature: FeatureName): boolean
+  fork(): SeededRandom
+  /** The pages that the players steer, without that of the spectator. */
+  pages(): Page[]
+  /** The `room` that the rules of its owner have. */
+  roomOf(id: string): Room<Sim> | undefined
+  running(): Room<Sim>[]
+}
+
+/** Whether the page's match has only moved by plan. The page must then have noticed nothing. */
+export function isSmooth({ isGentle }: Stage, { match }: Page): boolean {
+  return isGentle && match !== undefined && match.over === undefined && match.continued.failover === 0
+}

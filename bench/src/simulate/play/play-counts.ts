@@ -1,0 +1,53 @@
+/** The figures about the played matches of a run. */
+import { sum } from '../../figures.ts'
+import { isRanked } from '../game/features/ranked.ts'
+import { type Met, WAYS } from '../pairs.ts'
+import type { Match } from './match.ts'
+import type { Play } from './play.ts'
+
+const ofMatches = (of: (match: Match) => number) => (play: Play) => sum(play.matches.all.map(of))
+const ofPresses = (name: 'applied' | 'lost' | 'twice') => (play: Play) =>
+  sum(play.pages().map(({ presses, counts }) => (counts.wasSetBack ? 0 : presses[name])))
+
+const FIGURES = {
+  playedRooms: ({ rooms }) => rooms.length,
+  matches: ofMatches(({ over, newestTick }) => Number(over !== 'followed' || newestTick > 0)),
+  matchesLost: ofMatches(({ over }) => Number(over === 'lost')),
+  ticksHeld: ({ replayed }) => replayed.ticks,
+  inputsAccepted: ofPresses('applied'),
+  inputsLost: ofPresses('lost'),
+  inputsTwice: ofPresses('twice'),
+  hashMismatches: ({ replayed }) => replayed.mismatches,
+  failovers: ofMatches(({ continued }) => continued.failover),
+  /** How often a match came back from a journal on disk, and a world from the database. */
+  restarts: ofMatches(({ continued }) => continued.restart),
+  wakings: ofMatches(({ continued }) => continued.wake),
+  effects: ofMatches(({ effects }) => effects.count),
+  effectsRepeated: ofMatches(({ effects }) => effects.repeated),
+  /** How often a match lost ticks because its shard died and no other shard had a complete copy. */
+  setBacks: ({ matches }) => matches.setBacks,
+  moves: ofMatches(({ continued }) => continued.move),
+  /** How often a move to another shard failed, so that the old owner continued the match. */
+  movesReturned: ofMatches(({ continued }) => continued.return),
+  /** How often an operator asked for a move that then did not happen. */
+  movesNotDone: ({ moves }) => moves.refused + moves.aborted + moves.unknown,
+  /** How often a room has skipped ticks because it rested, and how many. */
+  rests: ofMatches(({ rests }) => rests.count),
+  ticksSkipped: ofMatches(({ rests }) => rests.ticks),
+  /** How often another shard has continued a resting room. */
+  restsTakenOver: ofMatches(({ rests }) => rests.takenOver),
+  joins: ({ players }) => sum(players.map(({ joins }) => joins)),
+  reconnects: ({ players }) => sum(players.map(({ reconnects }) => reconnects)),
+} satisfies Record<string, (play: Play) => number>
+
+export type PlayCounts = Readonly<Record<keyof typeof FIGURES, number>>
+export const PLAY_COUNTS = Object.keys(FIGURES) as readonly (keyof PlayCounts)[]
+
+export function countsOf(play: Play): PlayCounts {
+  return Object.fromEntries(PLAY_COUNTS.map((name) => [name, FIGURES[name](play)])) as PlayCounts
+}
+
+export function waysOf({ matches: { all } }: Play): Pick<Met, 'ways' | 'rankedWays'> {
+  const of = (matches: readonly Match[]) => WAYS.filter((way) => matches.some(({ continued }) => continued[way] > 0))
+  return { ways: of(all), rankedWays: of(all.filter(({ room }) => isRanked(room))) }
+}

@@ -1,0 +1,159 @@
+/** Seeded bugs where two features meet. The product has had each of them. Each replaces a method while its seeds run. */
+import { defineGame, int, list, NetError } from '@tickmesh/shared'
+import { testMatch } from 'tickmesh/testing'
+import { Reservations } from '../../../server/src/host/reservations.ts'
+import { Lifecycle } from '../../../server/src/room/lifecycle/lifecycle.ts'
+import { RankedMatch } from '../../../server/src/room/ranked/ranked-match.ts'
+import { Stillness } from '../../../server/src/room/rest/stillness.ts'
+import { GameChecks } from '../../../server/src/room/rules/game-checks.ts'
+import { PlayerTeams } from '../../../server/src/room/rules/player-team.ts'
+import { TickTimers } from '../../../server/src/room/rules/tick-timers.ts'
+import { SpectatorFeed } from '../../../server/src/room/snapshots/spectator-feed.ts'
+import type { SeededBug } from './seeded-bug.ts'
+
+/** Returns a function that replaces the method. That returns one which undoes this. */
+function replacing<Owner, Name extends keyof Owner>(
+  owner: Owner,
+  name: Name,
+  wrong: (real: Owner[Name]) => Owner[Name],
+): () => () => void {
+  return () => {
+    const real = owner[name]
+    owner[name] = wrong(real)
+    return () => {
+      owner[name] = real
+    }
+  }
+}
+
+async function listPrototype(): Promise<{ push(...items: unknown[]): boolean }> {
+  const game = defineGame({ id: 'list', input: {}, entities: { one: { fields: { items: list(int(0, 1), 1) } } } })
+  const match = testMatch(game, {})
+  await match.join()
+  return Object.getPrototypeOf(match.room.spawn('one').items)
+}
+
+const SMALL = { shards: 3, withinSeeds: 20 } as const
+
+export const FEATURE_MISTAKES: readonly SeededBug[] = [
+  {
+    name: 'a ranked match is judged when the first of a batch of players leaves',
+    what: 'players who are all removed together get a winner',
+    plant: replacing(
+      RankedMatch.prototype,
+      'leaves',
+      () =>
+        function (this: RankedMatch) {
+          this.rate([1, 2])
+        },
+    ),
+    features: ['ranked'],
+    faults: [],
+    breaks: 'wrong rating',
+    ...SMALL,
+  },
+  {
+    name: 'a roster ignores the teams that the rules deal out',
+    what: 'the winner is rated as the loser',
+    plant: replacing(RankedMatch.prototype, 'changeTeam', () => () => undefined),
+    features: ['ranked', 'teams'],
+    faults: [],
+    breaks: 'wrong rating',
+    ...SMALL,
+  },
+  {
+    name: 'copies of a room lack its teams',
+    what: 'all players are in team 0 after a move',
+    plant: replacing(PlayerTeams.prototype, 'note', () => () => {}),
+    features: ['teams'],
+    faults: ['move'],
+    breaks: 'player changed its team',
+    ...SMALL,
+  },
+  {
+    name: 'a named timer cannot be stopped',
+    what: 'a defused bomb explodes',
+    plant: replacing(TickTimers.prototype, 'unschedule', () => () => false),
+    features: ['timers'],
+    faults: ['move'],
+    breaks: 'stopped timer ran',
+    ...SMALL,
+  },
+  {
+    name: 'a move does not wait for the handlers of requests',
+    what: 'what they do after their `await` is lost',
+    plant: replacing(Lifecycle.prototype, 'awaitsCalls', () => () => false),
+    features: ['requests'],
+    faults: ['move'],
+    breaks: 'planned move lost a request',
+    ...SMALL,
+  },
+  {
+    name: 'the old owner drops what spectators have not seen yet',
+    what: 'they miss the broadcasts of their delay',
+    plant: replacing(SpectatorFeed.prototype, 'playOut', () => () => {}),
+    features: ['spectators'],
+    faults: ['move'],
+    breaks: 'broadcast missed or repeated',
+    ...SMALL,
+  },
+  {
+    name: "a change of one player's secret wakes all players",
+    what: 'their snapshots tell them when it was written',
+    plant: replacing(
+      Stillness.prototype,
+      'sinceFor',
+      (real) =>
+        function (this: Stillness, seat) {
+          return Math.max(...[1, 2, 3, 4, seat].map((any) => real.call(this, any)))
+        },
+    ),
+    features: ['secrets', 'rest'],
+    faults: [],
+    breaks: 'bytes depend on a secret',
+    ...SMALL,
+  },
+  {
+    name: 'a full character is an error of the game',
+    what: 'it ends the room for all players',
+    plant: replacing(
+      GameChecks.prototype,
+      'caught',
+      (real) =>
+        function (this: GameChecks, name, error, player) {
+          if (error instanceof NetError && error.code === 'TOO_LARGE') throw error
+          real.call(this, name, error, player)
+        },
+    ),
+    features: ['saves'],
+    faults: [],
+    breaks: 'error in a room',
+    ...SMALL,
+  },
+  {
+    name: 'a travel reserves no seat',
+    what: 'a stranger takes it',
+    plant: replacing(Reservations.prototype, 'hold', () => () => true),
+    features: ['saves'],
+    faults: [],
+    breaks: 'traveller lost its seat',
+    ...SMALL,
+  },
+  {
+    name: '`push` of a list adds only its first item',
+    what: 'cards are lost without a word',
+    plant: async () =>
+      replacing(
+        await listPrototype(),
+        'push',
+        (real) =>
+          function (this: object, item) {
+            return real.call(this, item)
+          },
+      )(),
+    features: ['lists'],
+    faults: [],
+    breaks: 'list is unlike an array',
+    ...SMALL,
+  },
+]

@@ -1,0 +1,52 @@
+/** Tests the features of the simulated game, and that the simulation finds bugs where two of them meet. */
+import { describe, expect, it } from 'vitest'
+import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
+import { FEATURES, featuresOf } from '../../bench/src/simulate/game/feature-names.ts'
+import { pairsOf, WAYS } from '../../bench/src/simulate/pairs.ts'
+import { runSimulation } from '../../bench/src/simulate/run.ts'
+import { findMistake, violationsWithout } from '../../bench/src/simulate/seeded-bugs.ts'
+import { FEATURE_MISTAKES } from '../../bench/src/simulate/seeded-feature-bugs.ts'
+import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
+
+const anything = { shards: undefined, minutes: undefined, faults: FAULTS }
+const LONG = { tags: ['long'] }
+
+describe('the features of the simulated game', () => {
+  it('come in every pair within a thousand seeds, also together with each that a way of going on needs', () => {
+    const seeds = Array.from({ length: 1_000 }, (_, at) => featuresOf(1 + at, {}))
+    for (const needed of ['versions', 'journals', 'saves'] as const) {
+      const runs = seeds.filter((features) => features.includes(needed))
+      const { played } = pairsOf(runs.map((features) => ({ features, faults: [], ways: [], rankedWays: [] })))
+      expect(Math.min(...Object.values(played)), needed).toBeGreaterThan(10)
+    }
+  })
+
+  it('are added to by --saves and --versions, and named in the command that repeats a seed', () => {
+    const choice = { ...anything, features: ['teams'], hasSaves: true, hasVersions: true } as const
+    expect(featuresOf(1, choice)).toEqual(['teams', 'saves', 'versions'])
+    expect(replayCommand(settingsOf(1, choice))).toMatch(/--features teams --versions --saves$/)
+  })
+
+  it('are reported with the faults and ways that a pair has never met', () => {
+    const all = { features: ['teams', 'ranked', 'saves'], faults: FAULTS, ways: WAYS } as const
+    const { played, neverMet } = pairsOf([{ ...all, rankedWays: ['move', 'failover', 'upgrade'] }])
+    expect(played).toMatchObject({ 'teams+saves': 1, 'teams+lists': 0 })
+    expect(neverMet['teams+saves']).toBeUndefined()
+    expect(neverMet['teams+ranked']).toEqual(['way restart'])
+    expect(neverMet['teams+lists']).toHaveLength(FAULTS.length + WAYS.length)
+  })
+
+  it('keep all promises when one match has all of them, during faults', LONG, async () => {
+    const result = await runSimulation(settingsOf(4, { ...anything, features: FEATURES }))
+    expect(result.violations, result.lastEvents.join('\n')).toEqual([])
+    expect(result.twins).toBe(2)
+    expect(result.ticksHeld).toBeGreaterThan(100)
+  })
+
+  for (const mistake of FEATURE_MISTAKES)
+    it(`reveal the seeded bug that ${mistake.name}`, LONG, async () => {
+      const found = await findMistake(mistake)
+      expect(found, `not found in ${mistake.withinSeeds} seeds`).toBeDefined()
+      if (found !== undefined) expect(await violationsWithout(mistake, found.seed)).toEqual([])
+    })
+})
