@@ -3,14 +3,14 @@
  * and `--json`, whose line must be the last one printed.
  */
 import { writeFile } from 'node:fs/promises'
-import { compareResults } from '../../tickmesh/src/bench/compare.ts'
 import { showComparison } from '../../tickmesh/src/bench/comparison-text.ts'
-import type { LatencyResult } from '../../tickmesh/src/bench/latency-result.ts'
-import type { QualityResult } from '../../tickmesh/src/bench/quality-result.ts'
 import { readJson } from '../../tickmesh/src/bench/read-result.ts'
-import type { ReportInput } from '../../tickmesh/src/bench/report-page/render-report.ts'
+import type { LatencyResult } from './latency/latency-result.ts'
 import { option } from './options.ts'
+import type { QualityResult } from './quality/quality-result.ts'
 import { finish, progress } from './report.ts'
+import type { ReportInput } from './report-page/head-section.ts'
+import { compareResults } from './saved-results.ts'
 
 /**
  * Reads the file of `--compare`. Call it before the measurement, so that a wrong file name does not cost a whole run.
@@ -39,7 +39,7 @@ export async function deliver(
 }
 
 export async function writeReport(file: string, input: ReportInput): Promise<void> {
-  const { renderReport } = await import('../../tickmesh/src/bench/report-page/render-report.ts')
+  const { renderReport } = await import('./report-page/render-report.ts')
   const page = await renderReport(input)
   await writeFile(file, page)
   progress(`${file}: ${Math.round(page.length / 1000)} kB, works offline`)

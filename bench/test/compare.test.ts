@@ -4,10 +4,9 @@ import { stripVTControlCharacters } from 'node:util'
 import { NetError } from '@tickmesh/shared'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { compareResults } from '../../tickmesh/src/bench/compare.ts'
 import { formatComparison } from '../../tickmesh/src/bench/comparison-text.ts'
-import type { QualityCell, QualityResult } from '../../tickmesh/src/bench/quality-result.ts'
-import { readResult } from '../../tickmesh/src/bench/read-result.ts'
+import type { QualityCell, QualityResult } from '../src/quality/quality-result.ts'
+import { compareResults, readResult } from '../src/saved-results.ts'
 import { latencyFixture, qualityFixture } from './report-fixture.ts'
 
 const base = qualityFixture()

@@ -5,8 +5,9 @@
 
 import { SeededRandom } from '@tickmesh/shared'
 import type { LinkKind } from '../../tickmesh/src/bench/conditions.ts'
-import type { LatencyCell, LatencyDistribution, LatencyResult } from '../../tickmesh/src/bench/latency-result.ts'
-import type { Histogram, QualityCell, QualityResult, QualitySeries } from '../../tickmesh/src/bench/quality-result.ts'
+import type { Histogram, QualitySeries } from '../../tickmesh/src/bench/plot-data.ts'
+import type { LatencyCell, LatencyDistribution, LatencyResult } from '../src/latency/latency-result.ts'
+import type { QualityCell, QualityResult } from '../src/quality/quality-result.ts'
 
 const RTTS = [40, 100, 200, 300]
 const JITTERS = [0, 20, 50]

@@ -9,8 +9,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { Browser, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { launchChromium } from '../../scripts/launch-chromium.ts'
-import { compareResults } from '../../tickmesh/src/bench/compare.ts'
-import { renderReport } from '../../tickmesh/src/bench/report-page/render-report.ts'
+import { renderReport } from '../src/report-page/render-report.ts'
+import { compareResults } from '../src/saved-results.ts'
 import { latencyFixture, qualityFixture } from './report-fixture.ts'
 
 const repository = new URL('../../', import.meta.url)

@@ -4,8 +4,8 @@
  */
 import { build, type Histogram } from 'hdr-histogram-js'
 import type { Condition } from '../../../tickmesh/src/bench/conditions.ts'
-import type { LatencyCell, LatencyDistribution, LatencyStage } from '../../../tickmesh/src/bench/latency-result.ts'
 import { mean, percentile, round } from '../figures.ts'
+import type { LatencyCell, LatencyDistribution, LatencyStage } from './latency-result.ts'
 import { type PressRecord, STAGES, stagesOf } from './press-log.ts'
 
 const MICROS = 1000

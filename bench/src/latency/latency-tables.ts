@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
-import type { LatencyCell, LatencyDistribution } from '../../../tickmesh/src/bench/latency-result.ts'
 import { heading, table } from '../report.ts'
+import type { LatencyCell, LatencyDistribution } from './latency-result.ts'
 import { STAGES } from './press-log.ts'
 
 const STAGE_HEADS: Readonly<Record<(typeof STAGES)[number], string>> = {

@@ -30,7 +30,6 @@ import {
   nameOf,
   networkModelText,
 } from '../../../tickmesh/src/bench/conditions.ts'
-import type { LatencyCell, LatencyResult } from '../../../tickmesh/src/bench/latency-result.ts'
 import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
 import { deliver, readOld } from '../deliver.ts'
 import { round } from '../figures.ts'
@@ -39,6 +38,7 @@ import { playAll } from '../play-all.ts'
 import { heading, progress } from '../report.ts'
 import { cellOf } from './distribution.ts'
 import { SNAPSHOT_RATE, TICK_RATE } from './latency-game.ts'
+import type { LatencyCell, LatencyResult } from './latency-result.ts'
 import { showAgreement, showCells } from './latency-tables.ts'
 import type { PlayReal, RealReport } from './real-process.ts'
 import { type CellPlan, DRAIN_MS, playVirtual } from './virtual-cell.ts'

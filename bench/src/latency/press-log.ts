@@ -1,5 +1,5 @@
 /** Records when each press of one player reaches the server and the screens. */
-import type { LatencyStageName } from '../../../tickmesh/src/bench/latency-result.ts'
+import type { LatencyStageName } from './latency-result.ts'
 
 /** The times of one press, in ms. A time is NaN as long as the press has not reached that stage. */
 export interface PressRecord {

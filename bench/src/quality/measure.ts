@@ -1,11 +1,12 @@
 /** Computes the figures of one network condition from what was recorded while the bots played under it. */
 
 import type { Condition } from '../../../tickmesh/src/bench/conditions.ts'
+import type { QualitySeries } from '../../../tickmesh/src/bench/plot-data.ts'
 import { histograms, tidy } from '../../../tickmesh/src/bench/plot-data.ts'
-import type { QualityCell, QualitySeries } from '../../../tickmesh/src/bench/quality-result.ts'
 import { mean, percentile, round, sum } from '../figures.ts'
 import type { CellTraces } from './play-cell.ts'
 import type { CorrectionNote, PlayerTrace } from './player-trace.ts'
+import type { QualityCell } from './quality-result.ts'
 
 export const PIXELS_PER_UNIT = 1
 const LATE_SHARE = 0.01

@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
-import type { QualityCell, QualityResult } from '../../../tickmesh/src/bench/quality-result.ts'
 import { heading, table } from '../report.ts'
+import type { QualityCell, QualityResult } from './quality-result.ts'
 
 export function showQuality({ cells, targets }: QualityResult): void {
   for (const link of ['datagram', 'ordered'] as const) {

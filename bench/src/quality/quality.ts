@@ -26,12 +26,12 @@ import {
   networkModelText,
 } from '../../../tickmesh/src/bench/conditions.ts'
 import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
-import type { QualityResult } from '../../../tickmesh/src/bench/quality-result.ts'
 import { deliver, readOld } from '../deliver.ts'
 import { choiceOption, numberOption, option } from '../options.ts'
 import { playAll } from '../play-all.ts'
 import { heading, progress } from '../report.ts'
 import { PIXELS_PER_UNIT } from './measure.ts'
+import type { QualityResult } from './quality-result.ts'
 import { showQuality } from './quality-tables.ts'
 import { targetsOf } from './targets.ts'
 import type { CellTask, PlayCell } from './worker.ts'

@@ -1,11 +1,8 @@
 /** Checks whether the results meet the targets of the quality bench. */
 import { nameOf } from '../../../tickmesh/src/bench/conditions.ts'
-import type { QualityCell, QualityTarget } from '../../../tickmesh/src/bench/quality-result.ts'
-import {
-  keepsLimit,
-  QUALITY_FIGURES,
-  type QualityFigure,
-} from '../../../tickmesh/src/bench/report-page/quality-figures.ts'
+import { keepsLimit } from '../../../tickmesh/src/bench/report-page/figure.ts'
+import { QUALITY_FIGURES, type QualityFigure } from '../report-page/quality-figures.ts'
+import type { QualityCell, QualityTarget } from './quality-result.ts'
 
 /**
  * Returns the targets and whether they were met. A target is left out if it applies to none of the measured network

@@ -4,14 +4,15 @@
  */
 import { resolve } from 'node:path'
 import { NetError } from '@tickmesh/shared'
-import { type Comparison, compareResults } from '../../../tickmesh/src/bench/compare.ts'
+import type { Comparison } from '../../../tickmesh/src/bench/compare.ts'
 import { formatComparison } from '../../../tickmesh/src/bench/comparison-text.ts'
-import type { LatencyResult } from '../../../tickmesh/src/bench/latency-result.ts'
-import type { QualityResult } from '../../../tickmesh/src/bench/quality-result.ts'
-import { readJson, readResult } from '../../../tickmesh/src/bench/read-result.ts'
+import { readJson } from '../../../tickmesh/src/bench/read-result.ts'
 import { writeReport } from '../deliver.ts'
+import type { LatencyResult } from '../latency/latency-result.ts'
 import { option } from '../options.ts'
+import type { QualityResult } from '../quality/quality-result.ts'
 import { finish, heading, progress } from '../report.ts'
+import { compareResults, readResult } from '../saved-results.ts'
 import { takePicture } from './picture.ts'
 
 const USAGE =

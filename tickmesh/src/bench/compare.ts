@@ -7,21 +7,16 @@
 import { isRecord } from '@tickmesh/shared/internal'
 import { COST_FIGURES, GAME_FIGURES, networkName } from './grid/game-figures.ts'
 import type { GameResult } from './grid/game-result.ts'
-import type { LatencyResult } from './latency-result.ts'
 import { LOAD_FIGURES, type LoadResult } from './load/load-result.ts'
-import type { QualityResult } from './quality-result.ts'
 import { cellsOf, validated } from './read-result.ts'
 import { type CellCondition, conditionKey, conditionLabel } from './report-page/condition.ts'
-import { LATENCY_FIGURES } from './report-page/latency-figures.ts'
-import { type Figure, QUALITY_FIGURES } from './report-page/quality-figures.ts'
+import type { Figure } from './report-page/figure.ts'
 
 /**
  * Results over real sockets vary between runs. To be listed, a change in them must be this many times as large as
  * usual.
  */
 const REAL_NOISE = 3
-
-type Result = QualityResult | LatencyResult | GameResult | LoadResult
 
 export interface Change {
   readonly figure: string
@@ -36,7 +31,7 @@ export interface Change {
 }
 
 export interface Comparison {
-  readonly kind: Result['kind']
+  readonly kind: string
   /** Sorted by `weight`, largest first. */
   readonly changes: readonly Change[]
   /** The number of compared values that changed too little to be listed. */
@@ -53,43 +48,23 @@ export interface Comparison {
 }
 
 const OF_GAME = ['game', 'playedBy', 'roomSize', 'tickRate', 'snapshotRate']
-const SETTINGS: Readonly<Record<Comparison['kind'], readonly string[]>> = {
-  quality: [
-    'seed',
-    'players',
-    'secondsPerCell',
-    'warmUpSeconds',
-    'tickRate',
-    'snapshotRate',
-    'displayHz',
-    'pixelsPerUnit',
-    'networkModel',
-  ],
-  latency: ['seed', 'secondsPerCell', 'tickRate', 'snapshotRate', 'displayHz', 'networkModel'],
+const SETTINGS = {
   game: [...OF_GAME, 'seed', 'secondsPerCell', 'roomOptions', 'networkModel'],
   load: [...OF_GAME, 'url', 'secondsPerStep', 'endedBy'],
 }
 
 /** Throws a NetError (`MALFORMED`) if `old` is not a result of the same bench and version. */
-export function compareResults(old: unknown, now: Result): Comparison {
+export function compareResults(old: unknown, now: GameResult | LoadResult): Comparison {
   const before = validated(old, now.kind, now.version)
-  const settings = SETTINGS[now.kind].flatMap((name) => differingSetting(name, before, now))
-  return { kind: now.kind, ...compareFigures(before, now), settings }
-}
-
-function compareFigures(old: Record<string, unknown>, now: Result): Compared {
-  switch (now.kind) {
-    case 'quality':
-      return compareCells(cellsOf(old), now.cells, QUALITY_FIGURES)
-    case 'latency':
-      return compareCells(cellsOf(old), now.cells, LATENCY_FIGURES)
-    case 'game': {
-      const cells = compareCells(cellsOf(old), now.cells, GAME_FIGURES, networkName)
-      return withTotals(cells, old.costs, now.costs, COST_FIGURES, 'all networks')
+  const settings = differingSettings(SETTINGS[now.kind], before, now)
+  if (now.kind === 'load')
+    return {
+      kind: now.kind,
+      ...withTotals(compareCells([], [], []), before, now, LOAD_FIGURES, 'the whole search'),
+      settings,
     }
-    case 'load':
-      return withTotals(compareCells([], [], []), old, now, LOAD_FIGURES, 'the whole search')
-  }
+  const cells = compareCells(cellsOf(before), now.cells, GAME_FIGURES, networkName)
+  return { kind: now.kind, ...withTotals(cells, before.costs, now.costs, COST_FIGURES, 'all networks'), settings }
 }
 
 /** Adds the figures that a result has once, and not for each network. */
@@ -114,7 +89,7 @@ function withTotals<Totals>(
 
 type Compared = Pick<Comparison, 'changes' | 'unchanged' | 'missing' | 'added' | 'notCompared'>
 
-function compareCells<Cell extends CellCondition>(
+export function compareCells<Cell extends CellCondition>(
   old: readonly CellCondition[],
   now: readonly Cell[],
   figures: readonly Figure<Cell>[],
@@ -172,10 +147,10 @@ function numberOf<Cell>(figure: Figure<Cell>, cell: Cell): number | undefined {
   return typeof value === 'number' && Number.isFinite(value) ? value : undefined
 }
 
-function differingSetting(name: string, old: Record<string, unknown>, now: object): string[] {
-  const [from, to] = [old[name], (now as Record<string, unknown>)[name]].map(
-    (value) => JSON.stringify(value) ?? 'missing',
-  )
-  if (from === to) return []
-  return [name === 'networkModel' ? 'the network model' : `${name} ${from} → ${to}`]
+export function differingSettings(names: readonly string[], old: object, now: object): string[] {
+  return names.flatMap((name) => {
+    const [from, to] = [old, now].map((result) => JSON.stringify(Reflect.get(result, name)) ?? 'missing')
+    if (from === to) return []
+    return name === 'networkModel' ? 'the network model' : `${name} ${from} → ${to}`
+  })
 }

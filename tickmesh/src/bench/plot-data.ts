@@ -1,10 +1,34 @@
 /** Prepares measured values for the plots of the report. */
-import type { Histogram, QualityCell } from './quality-result.ts'
+import type { Condition } from './conditions.ts'
 import { round } from './statistics.ts'
+
+/**
+ * Counts values by size. The first bin starts at `fromMs`, and each bin is `binMs` wide. Smaller values are counted in
+ * the first bin, and larger ones in the last.
+ */
+export interface Histogram {
+  readonly binMs: number
+  readonly fromMs: number
+  readonly counts: readonly number[]
+}
+
+export type Histograms = Readonly<Record<'inputMargin' | 'snapshotLateness' | 'clockError', Histogram>>
+
+/** How one player's figures changed over time, for charts. All arrays have the same length. */
+export interface QualitySeries {
+  readonly cell: Condition
+  readonly timeS: readonly number[]
+  readonly leadMs: readonly number[]
+  readonly marginMs: readonly number[]
+  readonly interpolationDelayMs: readonly number[]
+  readonly snapshotLatenessMs: readonly number[]
+  readonly clockErrorMs: readonly number[]
+  readonly correction: readonly number[]
+}
 
 type Samples = Readonly<Record<'marginsMs' | 'latenessMs' | 'clockErrorsMs', readonly number[]>>
 
-export function histograms({ marginsMs, latenessMs, clockErrorsMs }: Samples): QualityCell['histograms'] {
+export function histograms({ marginsMs, latenessMs, clockErrorsMs }: Samples): Histograms {
   return {
     inputMargin: histogram(marginsMs, 5, -200, 500),
     snapshotLateness: histogram(latenessMs, 5, 0, 600),

@@ -3,9 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { NetError } from '@tickmesh/shared'
 import { isRecord } from '@tickmesh/shared/internal'
 import type { GameResult } from './grid/game-result.ts'
-import type { LatencyResult } from './latency-result.ts'
 import type { LoadResult } from './load/load-result.ts'
-import type { QualityResult } from './quality-result.ts'
 import type { CellCondition } from './report-page/condition.ts'
 
 /** Parses a JSON file. If the file is the whole output of a bench, parses its last line. */
@@ -32,22 +30,6 @@ export function readOwnResult(value: unknown, kind: 'game' | 'load', file: strin
   if (kind === 'game' && ![result.seed, result.secondsPerCell, cellsOf(result).length].every(isPlayable))
     throw new NetError('MALFORMED', `${file} lacks its seed, seconds or networks.`, remedyFor(kind))
   return result as unknown as GameResult | LoadResult
-}
-
-/**
- * Checks that a parsed JSON file is a result of the quality or latency bench, in version 1. Otherwise throws a NetError
- * (`MALFORMED`). `what` names the file in the error's text.
- */
-export function readResult(value: unknown, what: string): QualityResult | LatencyResult {
-  const kind = isRecord(value) ? value.kind : undefined
-  if (kind !== 'quality' && kind !== 'latency')
-    throw new NetError(
-      'MALFORMED',
-      `${what} is not a bench result: its \`kind\` is ${JSON.stringify(kind) ?? 'missing'}.`,
-      'Pass the JSON that `npm run bench -- quality` or `latency` wrote.',
-    )
-  const result: unknown = validated(value, kind, 1, what)
-  return result as QualityResult | LatencyResult
 }
 
 export function validated(

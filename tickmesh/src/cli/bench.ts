@@ -91,7 +91,6 @@ async function deliver(result: Result, old: Result | undefined, { json, out, htm
   if (out !== undefined) writeFileSync(out, text)
   if (html === undefined) return
   const { renderReport } = await import('../bench/report-page/render-report.ts')
-  const measured = result.kind === 'game' ? { game: result } : { load: result }
-  writeFileSync(html, await renderReport({ ...measured, comparison }))
+  writeFileSync(html, await renderReport(result, comparison))
   console.error(`\nThe report is in ${html}.`)
 }

@@ -1,6 +1,6 @@
 /** Names and explains the figures of an author's game, for the terminal, the report and `--compare`. */
 import type { Condition } from '../conditions.ts'
-import type { Figure, MappedFigure } from '../report-page/quality-figures.ts'
+import type { Figure, MappedFigure } from '../report-page/figure.ts'
 import type { GameCell, GameCosts, GameResult } from './game-result.ts'
 
 export interface GameFigure extends MappedFigure<GameCell> {

@@ -1,7 +1,7 @@
 /** The result of `tickmesh bench` as JSON. The report and `--compare` read it. A figure without a value is null. */
 import type { GameFacts } from '../bench-player.ts'
 import type { Condition } from '../conditions.ts'
-import type { QualityCell, QualitySeries } from '../quality-result.ts'
+import type { Histograms, QualitySeries } from '../plot-data.ts'
 
 /** The figures of one network, for the two measured players together. Rates are per player. */
 export interface GameCell extends Condition {
@@ -27,7 +27,7 @@ export interface GameCell extends Condition {
   readonly clientCpuPct: number
   /** Less than `secondsPerCell` if the match ended early. */
   readonly seconds: number
-  readonly histograms: QualityCell['histograms']
+  readonly histograms: Histograms
 }
 
 /** Of all networks, bytes are the median, and CPU the lower quartile. */

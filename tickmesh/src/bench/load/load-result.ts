@@ -1,8 +1,8 @@
 /** The result of `tickmesh bench --players` as JSON, and how its figures are named. */
 import type { GameFacts } from '../bench-player.ts'
 import type { RampStep } from '../ramp.ts'
+import type { Figure } from '../report-page/figure.ts'
 import { formatValue } from '../report-page/format.ts'
-import type { Figure } from '../report-page/quality-figures.ts'
 
 /** One measurement. Figures of the server are null if its `/metrics` cannot be read. */
 export interface LoadStep extends Pick<RampStep, 'rooms' | 'players' | 'tickLatenessP99Ms'> {

@@ -1,11 +1,11 @@
 /** The report on an author's game: advice, costs, a heat map for each figure, and the details of one network. */
 import { COST_FIGURES, GAME_FIGURES, NO_ADVICE, notesOn } from '../grid/game-figures.ts'
 import type { GameResult } from '../grid/game-result.ts'
+import { isMeasured } from './figure.ts'
 import { formatValue, withUnit } from './format.ts'
-import { fact } from './head-section.ts'
 import { heatMap } from './heat-map.ts'
-import { type Html, html } from './html.ts'
-import { isMeasured, runSection } from './quality-section.ts'
+import { fact, type Html, html } from './html.ts'
+import { runSection } from './run-section.ts'
 
 export function gameHead(result: GameResult): Html {
   const { game, roomSize, playedBy, secondsPerCell, tickRate, snapshotRate, seed, costs, advice } = result
@@ -32,6 +32,6 @@ export function gameSection(result: GameResult): Html {
   const maps = GAME_FIGURES.filter((figure) => isMeasured(figure, cells)).map((figure) => heatMap(figure, cells))
   return html`<section id="quality"><h2>What players feel</h2>
 <p class="lead">An <i>ordered</i> link is a WebSocket, and a <i>datagram</i> link is WebRTC. Rows: round trip in ms. Columns: loss, grouped by jitter. <span class="hint">Point at a cell to see all its figures, click it for plots.</span></p>
-${maps}</section>${runSection(result)}
+${maps}</section>${runSection(cells, result.series)}
 <section><h2>The network</h2><ul>${networkModel.map((line) => html`<li>${line}</li>`)}</ul></section>`
 }

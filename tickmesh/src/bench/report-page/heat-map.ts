@@ -8,9 +8,9 @@ import type { Condition } from '../conditions.ts'
 import { LINKS } from '../conditions.ts'
 import { median } from '../statistics.ts'
 import { conditionKey, conditionLabel, levels } from './condition.ts'
+import { figureText, keepsLimit, type MappedFigure, type TargetScope } from './figure.ts'
 import { formatShort, formatValue, withUnit } from './format.ts'
 import { type Html, html } from './html.ts'
-import { figureText, keepsLimit, type MappedFigure, type TargetScope } from './quality-figures.ts'
 
 type Shade = 'within' | 'miss' | 'beyond'
 

@@ -56,3 +56,7 @@ export function scriptBlock(code: string): Html {
 export function styleBlock(css: string): Html {
   return new Html(`<style>${css.replaceAll(/<\/(style)/gi, '<\\/$1')}</style>`)
 }
+
+export function fact(name: string, value: string): Html {
+  return html`<div><dt>${name}</dt><dd>${value}</dd></div>`
+}

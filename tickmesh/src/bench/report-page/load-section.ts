@@ -1,7 +1,6 @@
 /** The report on a load test: the verdict, and each step with a bar for the server's CPU time. */
 import { type LoadResult, STEP_COLUMNS, verdictOf } from '../load/load-result.ts'
-import { fact } from './head-section.ts'
-import { type Html, html } from './html.ts'
+import { fact, type Html, html } from './html.ts'
 
 export function loadSection(result: LoadResult): Html {
   const { game, url, roomSize, playedBy, secondsPerStep, steps, end } = result

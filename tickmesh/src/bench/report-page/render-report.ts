@@ -9,36 +9,34 @@ import { build, type Rolldown } from 'vite'
 import { RUNS_FROM_SOURCES } from '../../project/runs-from-sources.ts'
 import type { Comparison } from '../compare.ts'
 import type { GameResult } from '../grid/game-result.ts'
-import type { LatencyResult } from '../latency-result.ts'
 import type { LoadResult } from '../load/load-result.ts'
-import type { QualityResult } from '../quality-result.ts'
 import { comparisonSection } from './comparison-section.ts'
 import { gameHead, gameSection } from './game-section.ts'
-import { headSection, targetsSection } from './head-section.ts'
-import { dataBlock, html, scriptBlock, styleBlock } from './html.ts'
-import { latencySection } from './latency-section.ts'
+import { dataBlock, type Html, html, scriptBlock, styleBlock } from './html.ts'
 import { loadSection } from './load-section.ts'
-import { qualitySection } from './quality-section.ts'
-
-export interface ReportInput {
-  readonly quality?: QualityResult | undefined
-  readonly latency?: LatencyResult | undefined
-  /** A report has one of these two results of an author's game, or those of Tickmesh's own benches above. */
-  readonly game?: GameResult
-  readonly load?: LoadResult
-  readonly comparison?: Comparison | undefined
-  /** When the results were measured, as free text. Not shown if left out. */
-  readonly date?: string | undefined
-}
 
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:"
 
 /** Later style sheets override earlier ones, so the order matters. */
-const STYLES = ['colours', 'page', 'heat-maps', 'details', 'latency', 'media']
+const STYLES = ['colours', 'page', 'heat-maps', 'details', 'media']
 
-export async function renderReport(input: ReportInput): Promise<string> {
-  const [script, styles] = await Promise.all([pageScript(), pageStyles()])
-  const { quality, latency, game, load, comparison } = input
+interface Report {
+  readonly sections: readonly (Html | undefined)[]
+  /** What the script reads. */
+  readonly data: object
+  readonly script: URL
+  readonly moreStyles?: readonly URL[]
+}
+
+export function renderReport(result: GameResult | LoadResult, comparison: Comparison | undefined): Promise<string> {
+  const script = new URL(`page/main.${RUNS_FROM_SOURCES ? 'ts' : 'js'}`, import.meta.url)
+  const compared = comparisonSection(comparison)
+  if (result.kind === 'load') return renderPage({ sections: [loadSection(result), compared], data: {}, script })
+  return renderPage({ sections: [gameHead(result), compared, gameSection(result)], data: { quality: result }, script })
+}
+
+export async function renderPage({ sections, data, script, moreStyles = [] }: Report): Promise<string> {
+  const [code, styles] = await Promise.all([pageScript(script), pageStyles(moreStyles)])
   const page = html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${POLICY}">
@@ -47,31 +45,27 @@ export async function renderReport(input: ReportInput): Promise<string> {
 <link rel="icon" href="data:,">
 <title>Tickmesh bench report</title>
 ${styleBlock(styles)}</head><body><main>
-${(game && gameHead(game)) ?? (load && loadSection(load)) ?? headSection(input)}
-${targetsSection(quality)}
-${comparisonSection(comparison)}
-${game && gameSection(game)}${qualitySection(quality)}
-${latencySection(latency)}
+${sections.filter((section) => section !== undefined)}
 </main>
 <div id="tooltip" role="status" hidden></div>
 <dialog id="closely" aria-label="One condition in detail"></dialog>
-${dataBlock('data', { quality: quality ?? game, latency })}
-${scriptBlock(script)}
+${dataBlock('data', data)}
+${scriptBlock(code)}
 </body></html>`
   return page.text
 }
 
-async function pageStyles(): Promise<string> {
+async function pageStyles(more: readonly URL[]): Promise<string> {
   const plots = createRequire(import.meta.url).resolve('uplot/dist/uPlot.min.css')
   const own = STYLES.map((name) => new URL(`page/${name}.css`, import.meta.url))
-  const sheets = await Promise.all([plots, ...own].map((file) => readFile(file, 'utf8')))
+  const sheets = await Promise.all([plots, ...own, ...more].map((file) => readFile(file, 'utf8')))
   return sheets.join('\n')
 }
 
-async function pageScript(): Promise<string> {
+async function pageScript(entry: URL): Promise<string> {
   const result = await build({
     configFile: false,
-    root: fileURLToPath(new URL('page/', import.meta.url)),
+    root: fileURLToPath(new URL('.', entry)),
     logLevel: 'error',
     mode: 'production',
     publicDir: false,
@@ -81,7 +75,7 @@ async function pageScript(): Promise<string> {
       modulePreload: false,
       reportCompressedSize: false,
       rolldownOptions: {
-        input: fileURLToPath(new URL(`page/main.${RUNS_FROM_SOURCES ? 'ts' : 'js'}`, import.meta.url)),
+        input: fileURLToPath(entry),
         output: { format: 'iife' },
       },
     },

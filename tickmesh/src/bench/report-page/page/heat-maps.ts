@@ -1,8 +1,8 @@
 /** Makes the heat maps interactive: tooltips, clicks and arrow keys. */
 
 import { conditionLabel } from '../condition.ts'
-import type { DetailedCell } from './cell-facts.ts'
 import { element } from './dom.ts'
+import type { DetailedCell } from './quality-detail.ts'
 import { factList } from './quality-detail.ts'
 
 const GAP_PX = 12

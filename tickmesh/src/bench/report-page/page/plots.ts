@@ -1,12 +1,11 @@
 /**
- * The charts of the report, drawn with uPlot: lines over time, histograms and percentile curves. They adapt to the
+ * The charts of the report, drawn with uPlot: lines over time, and histograms. They adapt to the
  * window's width and to dark mode.
  */
 import uPlot from 'uplot'
-import type { Histogram } from '../../quality-result.ts'
+import type { Histogram } from '../../plot-data.ts'
 import { formatValue, withUnit } from '../format.ts'
 import { element } from './dom.ts'
-import { percentileCurve, type Step } from './percentile-curve.ts'
 
 /** A colour variable of the stylesheet, such as `--line-1`. */
 export type Colour = `--${string}`
@@ -30,9 +29,14 @@ function colourOf(name: Colour): string {
 }
 
 /** Draws the chart, and draws it again whenever the colours or the width change. */
-function mount(host: HTMLElement, make: (width: number) => uPlot): Destroy {
+export function mount(
+  host: HTMLElement,
+  data: uPlot.AlignedData,
+  options: () => Omit<uPlot.Options, 'width'>,
+): Destroy {
   const widthOf = () => Math.max(LEAST_WIDTH, Math.floor(host.clientWidth))
-  let plot = make(widthOf())
+  const make = () => new uPlot({ ...options(), width: widthOf() }, data, host)
+  let plot = make()
   const resized = new ResizeObserver(() => {
     if (Math.abs(widthOf() - plot.width) >= 1) plot.setSize({ width: widthOf(), height: plot.height })
   })
@@ -40,7 +44,7 @@ function mount(host: HTMLElement, make: (width: number) => uPlot): Destroy {
   const dark = matchMedia('(prefers-color-scheme: dark)')
   const recolour = () => {
     plot.destroy()
-    plot = make(widthOf())
+    plot = make()
   }
   dark.addEventListener('change', recolour)
   return () => {
@@ -50,12 +54,12 @@ function mount(host: HTMLElement, make: (width: number) => uPlot): Destroy {
   }
 }
 
-function axis(options: uPlot.Axis): uPlot.Axis {
+export function axis(options: uPlot.Axis): uPlot.Axis {
   const grid = { stroke: colourOf('--grid'), width: 1 }
   return { stroke: colourOf('--axis'), font: FONT, grid, ticks: { ...grid, size: 4 }, gap: 4, ...options }
 }
 
-function framed(host: HTMLElement, title: string, note: string): HTMLElement {
+export function framed(host: HTMLElement, title: string, note: string): HTMLElement {
   const frame = element('figure', { class: 'plot' }, element('figcaption', {}, element('b', {}, title), ` ${note}`))
   host.append(frame)
   return frame
@@ -75,29 +79,24 @@ export interface TimePlot {
 export function timePlot(host: HTMLElement, of: TimePlot): Destroy {
   const frame = framed(host, of.title, of.note)
   const data: uPlot.AlignedData = [[...of.timeS], ...of.lines.map(({ values }) => [...values])]
-  return mount(frame, (width) => {
+  return mount(frame, data, () => {
     const series = of.lines.map((line) => seriesOf(line, of.unit))
     const stems = of.lines.every(({ kind }) => kind === 'stems')
     const y: uPlot.Scale = stems ? { range: (_, __, most) => [0, most > 0 ? most * 1.1 : 1] } : {}
-    return new uPlot(
-      {
-        width,
-        height: of.height,
-        cursor: { sync: { key: of.sync, setSeries: false }, points: { size: 6 }, y: false },
-        scales: { x: { time: false }, y },
-        axes: [
-          axis({ values: (_, splits) => splits.map((at) => `${at} s`), size: 26 }),
-          axis({ size: 60, space: 20, values: (_, splits) => splits.map((at) => withUnit(shortest(at), of.unit)) }),
-        ],
-        series: [{ label: 'time', value: (_, at) => (at === null ? '–' : `${formatValue(at, 2)} s`) }, ...series],
-      },
-      data,
-      frame,
-    )
+    return {
+      height: of.height,
+      cursor: { sync: { key: of.sync, setSeries: false }, points: { size: 6 }, y: false },
+      scales: { x: { time: false }, y },
+      axes: [
+        axis({ values: (_, splits) => splits.map((at) => `${at} s`), size: 26 }),
+        axis({ size: 60, space: 20, values: (_, splits) => splits.map((at) => withUnit(shortest(at), of.unit)) }),
+      ],
+      series: [{ label: 'time', value: (_, at) => (at === null ? '–' : `${formatValue(at, 2)} s`) }, ...series],
+    }
   })
 }
 
-function seriesOf(line: Line, unit: string): uPlot.Series {
+export function seriesOf(line: Line, unit: string): uPlot.Series {
   const stroke = colourOf(line.colour)
   const value = (_: uPlot, at: number | null) => withUnit(formatValue(at, line.digits), unit)
   const base = { label: line.name, stroke, value, points: { show: false } }
@@ -151,98 +150,36 @@ export function histogramPlot(host: HTMLElement, of: HistogramPlot): Destroy {
     : [{ name: of.name, colour: of.colour, values: shares }]
   const least = from[0] ?? 0
   const most = (from.at(-1) ?? 0) + binMs
-  return mount(frame, (width) => {
+  return mount(frame, [from, ...parts.map(({ values }) => values)], () => {
     const bars = uPlot.paths.bars?.({ size: [1, 1000, 1], align: 1, gap: 1 })
-    return new uPlot(
-      {
-        width,
-        height: of.height,
-        cursor: { y: false, points: { show: false }, drag: { x: false, y: false } },
-        scales: {
-          x: { time: false, range: [least, most] },
-          y: { distr: 3, log: 10, range: [LEAST_SHARE, 100] },
-        },
-        axes: [
-          axis({ size: 26, values: (_, splits) => splits.map((at) => `${shortest(at)} ms`), space: 60 }),
-          axis({
-            size: 60,
-            splits: () => [0.001, 0.01, 0.1, 1, 10, 100],
-            filter: (_, splits) => splits,
-            values: (_, splits) => splits.map((at) => `${at} %`),
-          }),
-        ],
-        series: [
-          { label: 'bin', value: (_, at) => (at === null ? '–' : `${shortest(at)} to ${shortest(at + binMs)} ms`) },
-          ...parts.map(({ name, colour }) => ({
-            label: name,
-            fill: colourOf(colour),
-            stroke: colourOf(colour),
-            width: 0,
-            points: { show: false },
-            value: (_: uPlot, share: number | null) => (share === null ? '–' : `${formatValue(share, 3)} %`),
-            ...(bars && { paths: bars }),
-          })),
-        ],
+    return {
+      height: of.height,
+      cursor: { y: false, points: { show: false }, drag: { x: false, y: false } },
+      scales: {
+        x: { time: false, range: [least, most] },
+        y: { distr: 3, log: 10, range: [LEAST_SHARE, 100] },
       },
-      [from, ...parts.map(({ values }) => values)],
-      frame,
-    )
+      axes: [
+        axis({ size: 26, values: (_, splits) => splits.map((at) => `${shortest(at)} ms`), space: 60 }),
+        axis({
+          size: 60,
+          splits: () => [0.001, 0.01, 0.1, 1, 10, 100],
+          filter: (_, splits) => splits,
+          values: (_, splits) => splits.map((at) => `${at} %`),
+        }),
+      ],
+      series: [
+        { label: 'bin', value: (_, at) => (at === null ? '–' : `${shortest(at)} to ${shortest(at + binMs)} ms`) },
+        ...parts.map(({ name, colour }) => ({
+          label: name,
+          fill: colourOf(colour),
+          stroke: colourOf(colour),
+          width: 0,
+          points: { show: false },
+          value: (_: uPlot, share: number | null) => (share === null ? '–' : `${formatValue(share, 3)} %`),
+          ...(bars && { paths: bars }),
+        })),
+      ],
+    }
   })
-}
-
-export interface PercentileLine {
-  readonly name: string
-  readonly colour: Colour
-  readonly dashed: boolean
-  readonly count: number
-  readonly steps: readonly Step[]
-}
-
-const POINTS_PER_DECADE = 60
-
-const NOTE = 'logarithmic in the nines; a flat curve has no tail'
-
-export function percentilePlot(
-  host: HTMLElement,
-  title: string,
-  lines: readonly PercentileLine[],
-  height: number,
-): Destroy {
-  const frame = framed(host, title, lines.some(({ dashed }) => dashed) ? `${NOTE}; dashed: real sockets` : NOTE)
-  const decades = Math.max(1, ...lines.map(({ count }) => Math.log10(Math.max(10, count))))
-  const nines = Array.from({ length: Math.floor(decades * POINTS_PER_DECADE) + 1 }, (_, at) => at / POINTS_PER_DECADE)
-  const data: uPlot.AlignedData = [nines, ...lines.map((line) => percentileCurve(line, nines))]
-  return mount(
-    frame,
-    (width) =>
-      new uPlot(
-        {
-          width,
-          height,
-          cursor: { y: false, points: { size: 6 }, drag: { x: false, y: false } },
-          scales: { x: { time: false }, y: { range: (_, __, most) => [0, most * 1.05] } },
-          axes: [
-            axis({
-              size: 26,
-              splits: () => Array.from({ length: Math.floor(decades) + 1 }, (_, at) => at),
-              values: (_, splits) => splits.map((at) => percentLabel(at)),
-            }),
-            axis({ size: 52, values: (_, splits) => splits.map((at) => `${at} ms`) }),
-          ],
-          series: [
-            { label: 'percentile', value: (_, at) => (at === null ? '–' : percentLabel(at)) },
-            ...lines.map(({ name, colour, dashed }) =>
-              seriesOf({ name, colour, values: [], digits: 1, kind: dashed ? 'dashed' : 'line' }, 'ms'),
-            ),
-          ],
-        },
-        data,
-        frame,
-      ),
-  )
-}
-
-function percentLabel(nines: number): string {
-  const percent = 100 * (1 - 10 ** -nines)
-  return `${Number(percent.toFixed(Math.max(0, Math.ceil(nines) - 1)))} %`
 }

@@ -1,18 +1,31 @@
 /**
- * Shows one network condition of the quality bench in detail: all figures, histograms, and one player over time if that
+ * Shows one network condition in detail: all figures, histograms, and one player over time if that
  * was recorded.
  */
-import type { QualitySeries } from '../../quality-result.ts'
+
+import type { Condition } from '../../conditions.ts'
+import type { Histograms, QualitySeries } from '../../plot-data.ts'
 import { conditionLabel } from '../condition.ts'
-import { cellFacts, type DetailedCell } from './cell-facts.ts'
 import { element } from './dom.ts'
 import { type Colour, type Destroy, histogramPlot, timePlot } from './plots.ts'
 
 const HISTOGRAM_HEIGHT = 150
 const TIME_HEIGHT = 130
 
+export interface CellFact {
+  readonly name: string
+  readonly text: string
+  readonly verdict: 'met' | 'missed' | 'none'
+}
+
+export interface DetailedCell extends Condition {
+  readonly histograms: Histograms
+  /** All figures as text. */
+  readonly facts: readonly CellFact[]
+}
+
 export function factList(cell: DetailedCell): HTMLElement {
-  const items = cellFacts(cell).map(({ name, text, verdict }) =>
+  const items = cell.facts.map(({ name, text, verdict }) =>
     element('div', { class: verdict }, element('dt', {}, name), element('dd', {}, text)),
   )
   return element('dl', { class: 'cell-facts' }, ...items)

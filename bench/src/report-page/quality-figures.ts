@@ -3,39 +3,10 @@
  * that a comparison lists. Report and comparison both use this list.
  */
 
-import type { QualityCell } from '../quality-result.ts'
-import { formatValue, withUnit } from './format.ts'
-
-/**
- * Describes one figure of a result. Comparisons ignore changes below `leastChange`, or below `leastRatio` times the old
- * value.
- */
-export interface Figure<Cell> {
-  readonly id: string
-  readonly name: string
-  readonly unit: string
-  readonly better: 'lower' | 'higher'
-  readonly digits: number
-  readonly leastChange: number
-  readonly leastRatio: number
-  read(cell: Cell): number | undefined
-}
-
-export interface TargetScope<Cell> {
-  readonly limit: number
-  readonly where: string
-  covers(cell: Cell): boolean
-}
+import type { MappedFigure } from '../../../tickmesh/src/bench/report-page/figure.ts'
+import type { QualityCell } from '../quality/quality-result.ts'
 
 export type QualityGroup = 'Time' | 'Inputs' | 'Snapshots' | 'Prediction' | 'Hits' | 'Bytes'
-
-/** A figure that has a heat map. */
-export interface MappedFigure<Cell> extends Figure<Cell> {
-  readonly about: string
-  readonly target?: TargetScope<Cell>
-  /** The best possible value, such as 100 %. Set only if higher values are better. */
-  readonly best?: number
-}
 
 export interface QualityFigure extends MappedFigure<QualityCell> {
   readonly group: QualityGroup
@@ -261,19 +232,3 @@ export const QUALITY_FIGURES: readonly QualityFigure[] = [
     read: (cell) => cell.bytesUpPerSecond / 1000,
   },
 ]
-
-export function keepsLimit<Cell>(figure: Figure<Cell>, value: number, limit: number): boolean {
-  return figure.better === 'lower' ? value <= limit : value >= limit
-}
-
-/**
- * Formats a value with its unit. It rounds down if higher values are better, so that 99.99 % never looks like a perfect
- * 100 %.
- */
-export function figureText<Cell>(figure: MappedFigure<Cell>, value: number | undefined): string {
-  const { best, digits, unit } = figure
-  if (typeof value !== 'number' || best === undefined || value >= best)
-    return withUnit(formatValue(value, digits), unit)
-  const scale = 10 ** digits
-  return withUnit(formatValue(Math.floor(value * scale) / scale, digits), unit)
-}

@@ -1,28 +1,12 @@
 /** Lists all figures of a network condition as text, for its tooltip and its details. */
-import { GAME_FIGURES } from '../../grid/game-figures.ts'
-import type { GameCell } from '../../grid/game-result.ts'
-import type { QualityCell } from '../../quality-result.ts'
-import { formatValue } from '../format.ts'
-import { figureText, keepsLimit, QUALITY_FIGURES } from '../quality-figures.ts'
 
-export interface CellFact {
-  readonly name: string
-  readonly text: string
-  readonly verdict: 'met' | 'missed' | 'none'
-}
+import { figureText, keepsLimit } from '../../../../tickmesh/src/bench/report-page/figure.ts'
+import { formatValue } from '../../../../tickmesh/src/bench/report-page/format.ts'
+import type { CellFact } from '../../../../tickmesh/src/bench/report-page/page/quality-detail.ts'
+import type { QualityCell } from '../../quality/quality-result.ts'
+import { QUALITY_FIGURES } from '../quality-figures.ts'
 
-export type DetailedCell = QualityCell | GameCell
-
-export function cellFacts(cell: DetailedCell): CellFact[] {
-  if ('hitAgreementPct' in cell) return qualityFacts(cell)
-  return GAME_FIGURES.map((figure) => ({
-    name: figure.name,
-    text: figureText(figure, figure.read(cell)),
-    verdict: 'none',
-  }))
-}
-
-function qualityFacts(cell: QualityCell): CellFact[] {
+export function qualityFacts(cell: QualityCell): CellFact[] {
   const judged = QUALITY_FIGURES.map((figure): CellFact => {
     const value = figure.read(cell)
     const text = figureText(figure, value)

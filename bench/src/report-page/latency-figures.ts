@@ -2,8 +2,9 @@
  * The stages and figures of the latency bench, with their names and units, and the smallest change that a comparison
  * lists.
  */
-import type { LatencyCell, LatencyDistribution, LatencyStageName } from '../latency-result.ts'
-import type { Figure } from './quality-figures.ts'
+
+import type { Figure } from '../../../tickmesh/src/bench/report-page/figure.ts'
+import type { LatencyCell, LatencyDistribution, LatencyStageName } from '../latency/latency-result.ts'
 
 export const STAGES: readonly { readonly id: LatencyStageName; readonly name: string; readonly about: string }[] = [
   { id: 'sampling', name: 'sampling', about: 'from the key event until the client sends the input of its next tick' },

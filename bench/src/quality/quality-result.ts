@@ -3,17 +3,8 @@
  * cell has the figures of one network condition, for all players together.
  */
 
-import type { Condition } from './conditions.ts'
-
-/**
- * Counts values by size. The first bin starts at `fromMs`, and each bin is `binMs` wide. Smaller values are counted in
- * the first bin, and larger ones in the last.
- */
-export interface Histogram {
-  readonly binMs: number
-  readonly fromMs: number
-  readonly counts: readonly number[]
-}
+import type { Condition } from '../../../tickmesh/src/bench/conditions.ts'
+import type { Histograms, QualitySeries } from '../../../tickmesh/src/bench/plot-data.ts'
 
 export interface QualityCell extends Condition {
   /** Clients estimate the server's clock. This is the median error of their estimates. */
@@ -73,11 +64,7 @@ export interface QualityCell extends Condition {
   /** The longest time that a client went without a new snapshot. */
   readonly longestGapMs: number
   readonly stalls: number
-  readonly histograms: {
-    readonly inputMargin: Histogram
-    readonly snapshotLateness: Histogram
-    readonly clockError: Histogram
-  }
+  readonly histograms: Histograms
 }
 
 /**
@@ -91,18 +78,6 @@ export interface QualityTarget {
   readonly worst: number
   readonly worstCell: string
   readonly passed: boolean
-}
-
-/** How one player's figures changed over time, for charts. All arrays have the same length. */
-export interface QualitySeries {
-  readonly cell: Condition
-  readonly timeS: readonly number[]
-  readonly leadMs: readonly number[]
-  readonly marginMs: readonly number[]
-  readonly interpolationDelayMs: readonly number[]
-  readonly snapshotLatenessMs: readonly number[]
-  readonly clockErrorMs: readonly number[]
-  readonly correction: readonly number[]
 }
 
 export interface QualityResult {

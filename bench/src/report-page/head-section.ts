@@ -1,9 +1,10 @@
 /** The top of the report: what was measured, on which networks, and whether the targets were met. */
-import type { Comparison } from '../compare.ts'
-import type { LatencyResult } from '../latency-result.ts'
-import type { QualityResult, QualityTarget } from '../quality-result.ts'
-import { formatValue, withUnit } from './format.ts'
-import { type Html, html } from './html.ts'
+
+import type { Comparison } from '../../../tickmesh/src/bench/compare.ts'
+import { formatValue, withUnit } from '../../../tickmesh/src/bench/report-page/format.ts'
+import { fact, type Html, html } from '../../../tickmesh/src/bench/report-page/html.ts'
+import type { LatencyResult } from '../latency/latency-result.ts'
+import type { QualityResult, QualityTarget } from '../quality/quality-result.ts'
 
 const SECTIONS: readonly (readonly [id: string, name: string, of: 'quality' | 'latency' | 'comparison'])[] = [
   ['targets', 'Targets', 'quality'],
@@ -15,14 +16,15 @@ const SECTIONS: readonly (readonly [id: string, name: string, of: 'quality' | 'l
   ['percentiles', 'Percentiles', 'latency'],
 ]
 
-interface Measured {
-  readonly comparison?: Comparison | undefined
+export interface ReportInput {
   readonly quality?: QualityResult | undefined
   readonly latency?: LatencyResult | undefined
+  readonly comparison?: Comparison | undefined
+  /** When the results were measured, as free text. Not shown if left out. */
   readonly date?: string | undefined
 }
 
-export function headSection(measured: Measured): Html {
+export function headSection(measured: ReportInput): Html {
   const { quality, latency, date } = measured
   const links = SECTIONS.filter(([, , of]) => measured[of] !== undefined).map(
     ([id, name]) => html`<a href="#${id}">${name}</a>`,
@@ -56,10 +58,6 @@ function facts(quality: QualityResult | undefined, latency: LatencyResult | unde
 
 function seconds(played: number, warmUp: number): string {
   return warmUp > 0 ? `${played} s after ${warmUp} s of warm-up` : `${played} s`
-}
-
-export function fact(name: string, value: string): Html {
-  return html`<div><dt>${name}</dt><dd>${value}</dd></div>`
 }
 
 function networkModel(quality: QualityResult | undefined, latency: LatencyResult | undefined): Html | undefined {

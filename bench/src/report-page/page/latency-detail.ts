@@ -1,10 +1,12 @@
 /** Shows the latency of one network condition in detail: percentile curves and tables. */
-import type { LatencyCell } from '../../latency-result.ts'
-import { type CellCondition, conditionLabel } from '../condition.ts'
-import { formatValue } from '../format.ts'
+
+import { type CellCondition, conditionLabel } from '../../../../tickmesh/src/bench/report-page/condition.ts'
+import { formatValue } from '../../../../tickmesh/src/bench/report-page/format.ts'
+import { element } from '../../../../tickmesh/src/bench/report-page/page/dom.ts'
+import type { Colour, Destroy } from '../../../../tickmesh/src/bench/report-page/page/plots.ts'
+import type { LatencyCell } from '../../latency/latency-result.ts'
 import { DESTINATIONS, PERCENTILES, STAGES } from '../latency-figures.ts'
-import { element } from './dom.ts'
-import { type Colour, type Destroy, percentilePlot } from './plots.ts'
+import { percentilePlot } from './percentile-plot.ts'
 
 const CURVE_HEIGHT = 280
 const COLOURS: Readonly<Record<string, Colour>> = { own: '--line-3', server: '--line-2', other: '--line-1' }
