@@ -28,7 +28,7 @@ export function mayRest(
   return (
     ackTick >= Math.max(stillTick, rest.wokenTick) + STILL_MS * ticksPerMs &&
     // A player who has woken a lasting room connected at tick 0.
-    ackTick >= Math.max(rest.linkTick, firstTick) + MEASURED_MS * ticksPerMs &&
+    ackTick >= Math.max(rest.linkTick, firstTick - 1) + MEASURED_MS * ticksPerMs &&
     ackTick >= rest.answerTick &&
     connection.client.takesRests &&
     seated &&
