@@ -10,9 +10,8 @@ import type { Game, Shape } from '@tickmesh/shared'
 import { asyncCaller } from './async-caller.ts'
 import { ConnectionGuard, type ConnectionGuardOptions, type Visit } from './connections/connection-guard.ts'
 import { directUrl } from './connections/direct-url.ts'
-import type { HttpRoute } from './connections/http-route.ts'
 import { DEFAULT_LIMITS, type Limits, limitsAddresses } from './connections/limits.ts'
-import { OriginRoute } from './connections/origin-route.ts'
+import { originRoute } from './connections/origin-route.ts'
 import { uselessOrigins } from './connections/origins.ts'
 import type { ServerDatabase } from './database/server-database.ts'
 import { VisitRoute } from './doctor/visit-route.ts'
@@ -125,8 +124,7 @@ async function assemble<S extends Shape>(
     accept: (link, entry) => host.accept(wrapLink(link), { transport: 'webrtc', ...entry }),
   })
   /** These routes are tried in this order, before the game's own request handler. */
-  const routes: HttpRoute[] = [...operations.routes, rtc, new OriginRoute(path, guard)]
-  routes.push(new VisitRoute(path, options))
+  const routes = [...operations.routes, rtc.take, originRoute(path, guard), new VisitRoute(path, options).take]
   if (dashboard !== undefined) routes.push(dashboard.route)
   const knock = (visit: Visit) => guard.knock(visit, performance.now())
   let carrier = 'other'

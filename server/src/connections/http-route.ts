@@ -1,7 +1,13 @@
 /** Answers some HTTP requests on the players' port, such as health checks. The game gets those that no route takes. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 
-export interface HttpRoute {
-  /** Returns true if this route answers the request, now or later. `path` has no query. Must not throw. */
-  take(request: IncomingMessage, response: ServerResponse, path: string): boolean
+/** Returns true if this route answers the request, now or later. `path` has no query. Must not throw. */
+export type HttpRoute = (request: IncomingMessage, response: ServerResponse, path: string) => boolean
+
+/** Ignores the body of the request. */
+export function answerJson(response: ServerResponse, status: number, body: object): void {
+  response.req.resume()
+  response.on('error', () => response.destroy())
+  response.writeHead(status, { 'Content-Type': 'application/json', 'Cache-Control': 'no-store' })
+  response.end(JSON.stringify(body))
 }

@@ -6,8 +6,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { ConnectionGuard } from '../connections/connection-guard.ts'
 import { DEFAULT_LIMITS, limitsAddresses } from '../connections/limits.ts'
 import { makeTickets } from '../connections/tickets.ts'
-import { HealthRoute } from '../operations/health-route.ts'
-import { MetricsRoute } from '../operations/metrics-route.ts'
+import { healthRoute } from '../operations/health-route.ts'
+import { metricsRoute } from '../operations/metrics-route.ts'
 import { PrivateRoute } from '../operations/private-route.ts'
 import { spectatorLimits } from '../room/snapshots/spectator-limits.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
@@ -38,7 +38,7 @@ export async function startStandIn(options: ServeOptions, ownPage: string | unde
   })
   const token = typeof ops?.metrics === 'object' ? ops.metrics.token : undefined
   const visits = new VisitRoute(path, options)
-  const metrics = new MetricsRoute({ contentType: 'text/plain', render: async () => 'tickmesh_doctor 1\n' }, token)
+  const metrics = metricsRoute(async () => 'tickmesh_doctor 1\n', token)
   // Proxies send nothing to a server that is not ready.
   const calm = { playedRooms: 0, overloadedRooms: 0, lostShare: 0, emptyLostShare: 0, stalls: 0 }
   const ready = { ...calm, phase: 'serving', connections: 0, maxConnections: 1 } as const
@@ -58,7 +58,7 @@ export async function startStandIn(options: ServeOptions, ownPage: string | unde
       link.attach({ onMessage: () => {}, onClose: () => {} })
       link.close(COME_BACK)
     },
-    handleRequest: guardedHandler([visits, metrics, new HealthRoute(() => ready)], comeBack, () => {}),
+    handleRequest: guardedHandler([visits.take, metrics, healthRoute(() => ready)], comeBack, () => {}),
     onDefect: () => {},
   })
   return {

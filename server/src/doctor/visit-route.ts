@@ -3,10 +3,12 @@
  * public URL, so the request passes all proxies. Then it asks the server itself, with `GET` and the same mark, what
  * arrived. Only programs on this machine get an answer to that, or those that have the metrics token.
  */
+
 import { randomBytes } from 'node:crypto'
-import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { IncomingMessage } from 'node:http'
+import { remember } from '../cluster/bounded-map.ts'
 import { AddressSet, originalAddress, parseAddress } from '../connections/address.ts'
-import type { HttpRoute } from '../connections/http-route.ts'
+import { answerJson, type HttpRoute } from '../connections/http-route.ts'
 import { asksFor } from '../connections/player-paths.ts'
 import { visitorOf } from '../connections/visitor.ts'
 import { PrivateRoute } from '../operations/private-route.ts'
@@ -36,7 +38,7 @@ export interface VisitAnswer {
 const MARK = /^[0-9a-f]{32}$/
 const MAX_VISITS = 32
 
-export class VisitRoute implements HttpRoute {
+export class VisitRoute {
   readonly #path: string
   readonly #trusted: AddressSet
   readonly #access: PrivateRoute
@@ -52,18 +54,17 @@ export class VisitRoute implements HttpRoute {
     this.#access = new PrivateRoute('ops.metrics.token', token)
   }
 
-  take(request: IncomingMessage, response: ServerResponse): boolean {
+  readonly take: HttpRoute = (request, response) => {
     if (!asksFor('visit', this.#path, request)) return false
-    request.resume()
-    response.on('error', () => response.destroy())
+
     const mark = /[?&]mark=([^&]*)/.exec(request.url ?? '')?.[1] ?? ''
-    if (!MARK.test(mark)) answer(response, 400, { message: 'A mark has 32 hexadecimal digits.' })
+    if (!MARK.test(mark)) answerJson(response, 400, { message: 'A mark has 32 hexadecimal digits.' })
     else if (request.method === 'POST') {
       this.#remember(mark, request)
-      answer(response, 200, this.#answer)
+      answerJson(response, 200, this.#answer)
     } else if (this.#access.refusal(request) !== undefined)
-      answer(response, 403, { message: 'Only programs on this machine may ask, or those with the metrics token.' })
-    else answer(response, 200, { ...this.#answer, visit: this.arrived(mark) })
+      answerJson(response, 403, { message: 'Only programs on this machine may ask, or those with the metrics token.' })
+    else answerJson(response, 200, { ...this.#answer, visit: this.arrived(mark) })
     return true
   }
 
@@ -74,21 +75,13 @@ export class VisitRoute implements HttpRoute {
 
   #remember(mark: string, request: IncomingMessage): void {
     const { peer, forwardedFor, host } = visitorOf(request)
-    this.#visits.set(mark, {
+    const visit = {
       peer,
       forwardedFor,
       host,
       isTrusted: this.#trusted.has(parseAddress(peer) ?? []),
       countedAs: originalAddress(peer, forwardedFor, this.#trusted),
-    })
-    for (const oldest of this.#visits.keys()) {
-      if (this.#visits.size <= MAX_VISITS) break
-      this.#visits.delete(oldest)
     }
+    remember(this.#visits, mark, visit, MAX_VISITS)
   }
-}
-
-function answer(response: ServerResponse, status: number, body: object): void {
-  response.writeHead(status, { 'Content-Type': 'application/json', 'Cache-Control': 'no-store' })
-  response.end(JSON.stringify(body))
 }

@@ -1,5 +1,5 @@
 /** Answers `/healthz` (is the process alive?) and `/readyz` (may new players be sent here?), for load balancers. */
-import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { IncomingMessage } from 'node:http'
 import type { AuthorityStatus } from '../cluster/authority/authority.ts'
 import type { HttpRoute } from '../connections/http-route.ts'
 import { isOverloaded, type TickHealth } from '../host/tick-health.ts'
@@ -75,17 +75,11 @@ function authorityTrouble(authority: AuthorityStatus | undefined, withDetails: b
   return `the authority ${state} (${problem === undefined ? name : `${name}: ${problem}`})`
 }
 
-export class HealthRoute implements HttpRoute {
-  private readonly source: () => ReadinessSource
-
-  constructor(source: () => ReadinessSource) {
-    this.source = source
-  }
-
-  take(request: IncomingMessage, response: ServerResponse, path: string): boolean {
+export function healthRoute(readiness: () => ReadinessSource): HttpRoute {
+  return (request, response, path) => {
     if (path === '/healthz') answerPlainly(request, response, 200, 'ok')
     else if (path === '/readyz' || isDefaultCheck(request, path)) {
-      const { waitsFor, ...source } = this.source()
+      const { waitsFor, ...source } = readiness()
       // `waitsFor` names other shards, often by their addresses inside the cluster.
       const isOperator = isDirectRequest(request)
       const reason = notReady(isOperator ? { ...source, waitsFor } : source)

@@ -9,8 +9,8 @@ import type { ClusterServer } from '../shard/cluster-server.ts'
 import type { SharedPort } from '../transport/shared-port.ts'
 import type { Agones } from './agones/agones.ts'
 import type { Occupancy } from './agones/allocation.ts'
-import { HealthRoute, notReady, type ReadinessSource } from './health-route.ts'
-import { MetricsRoute } from './metrics-route.ts'
+import { healthRoute, notReady, type ReadinessSource } from './health-route.ts'
+import { metricsRoute } from './metrics-route.ts'
 import { type MetricsSource, ServerMetrics } from './server-metrics.ts'
 
 export const OPERATIONS_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz', '/metrics'])
@@ -82,13 +82,14 @@ export class Operations {
     this.server = server
     this.log = log
     const routes: HttpRoute[] = []
-    if (health) routes.push(new HealthRoute(() => this.readiness))
+    if (health) routes.push(healthRoute(() => this.readiness()))
     if (metrics !== false) {
       const own = new ServerMetrics(() => this.measured)
-      const render = server.sharedPort?.shareMetrics(() => own.render())
+      const render = () => own.render()
       this.metrics = own
-      const shown = render === undefined ? own : { contentType: own.contentType, render }
-      routes.push(new MetricsRoute(shown, metrics === true ? undefined : metrics.token))
+      routes.push(
+        metricsRoute(server.sharedPort?.shareMetrics(render) ?? render, metrics === true ? undefined : metrics.token),
+      )
     }
     this.routes = routes
   }
@@ -185,14 +186,10 @@ export class Operations {
     // An empty room waits for players. Rooms in which only bots play do not count.
     const isWaiting = stats.rooms > 0 && stats.players === 0
     const isInUse = bots.people > 0 || stats.spectators > 0 || isWaiting
-    return { isReady: notReady(this.readiness) === undefined, isInUse }
+    return { isReady: notReady(this.readiness()) === undefined, isInUse }
   }
 
-  private get readiness(): ReadinessSource {
-    return this.readinessWith(this.server.cluster?.figures)
-  }
-
-  private readinessWith(figures: OperatedShard['figures'] | undefined): ReadinessSource {
+  private readiness(figures = this.server.cluster?.figures): ReadinessSource {
     const { host, maxConnections } = this.server
     const { leaseLeftMs, waitsFor, hasCalmOthers, authority } = figures ?? {}
     const own = { ...tickHealthOf(host.runner), phase: this.phase, connections: host.stats.connections, maxConnections }
@@ -210,7 +207,7 @@ export class Operations {
   private get measured(): MetricsSource {
     const { host, guard, lines, cluster, saves } = this.server
     const figures = cluster?.figures
-    const isReady = notReady(this.readinessWith(figures)) === undefined
+    const isReady = notReady(this.readiness(figures)) === undefined
     const { refused } = guard.counts
     return { stats: host.stats, counts: host.counts, refused, lines, cluster: figures, saves, isReady }
   }

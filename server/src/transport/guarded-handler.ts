@@ -39,7 +39,7 @@ export function guardedHandler(
     // Without a listener, a write after the end of the answer would end the process.
     response.on('error', fail)
     callGuarded(() => {
-      if (routes.some((route) => route.take(request, response, path))) return undefined
+      if (routes.some((route) => route(request, response, path))) return undefined
       isGames = true
       if (findFile === undefined) return handleRequest(request, response)
       return handleRequest(request, response, (error) => {

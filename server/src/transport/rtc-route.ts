@@ -5,9 +5,9 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { NetErrorCode } from '@tickmesh/shared'
-import type { Link } from '@tickmesh/shared/internal'
+import { isRecord, type Link, parseJson } from '@tickmesh/shared/internal'
 import type { ConnectionGuard, Entry } from '../connections/connection-guard.ts'
-import type { HttpRoute } from '../connections/http-route.ts'
+
 import { asksFor } from '../connections/player-paths.ts'
 import { visitorOf } from '../connections/visitor.ts'
 import { playerAddress } from './rtc-reach.ts'
@@ -29,7 +29,7 @@ export interface RtcRouteOptions {
 
 const MAX_BODY_BYTES = 16_384
 
-export class RtcRoute implements HttpRoute {
+export class RtcRoute {
   readonly #options: RtcRouteOptions
 
   constructor(options: RtcRouteOptions) {
@@ -46,7 +46,7 @@ export class RtcRoute implements HttpRoute {
     await this.#options.transport?.close()
   }
 
-  take(request: IncomingMessage, response: ServerResponse): boolean {
+  readonly take = (request: IncomingMessage, response: ServerResponse): boolean => {
     if (!asksFor('rtc', this.#options.path, request)) return false
     const { origin } = request.headers
     response.setHeader('Vary', 'Origin')
@@ -136,12 +136,8 @@ function readBody(request: IncomingMessage, timeoutMs: number): Promise<string |
 }
 
 function offerIn(body = ''): string | undefined {
-  try {
-    const { sdp } = JSON.parse(body) as { sdp?: unknown }
-    return typeof sdp === 'string' ? sdp : undefined
-  } catch {
-    return undefined
-  }
+  const read = parseJson(body)
+  return isRecord(read) && typeof read.sdp === 'string' ? read.sdp : undefined
 }
 
 function refuse(response: ServerResponse, status: number, code: string, message: string): void {

@@ -30,7 +30,7 @@ async function shard() {
   )
   operations.started()
   const http = createServer((request, response) =>
-    operations.routes.some((route) => route.take(request, response, request.url ?? '')),
+    operations.routes.some((route) => route(request, response, request.url ?? '')),
   )
   await once(http.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(async () => {

@@ -6,18 +6,18 @@ import type { AddressInfo } from 'node:net'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
-import { DashboardRoute } from '../../src/operations/dashboard/dashboard-route.ts'
+import { dashboardRoute } from '../../src/operations/dashboard/dashboard-route.ts'
 import { exampleState } from './dashboard-example.ts'
 
 const output = new URL('../../../test-output/', import.meta.url)
 const TOKEN = 'a-token-of-more-than-sixteen'
 
 function listen(token: string | undefined): Promise<Server> {
-  const route = new DashboardRoute(exampleState, token)
+  const route = dashboardRoute(exampleState, token)
   const server = createServer((request, response) => {
     // As a proxy does that serves the shard under a path.
     const path = (request.url ?? '').replace(/^\/boats/, '').replace(/\?.*/, '')
-    if (!route.take(request, response, path)) response.writeHead(404).end()
+    if (!route(request, response, path)) response.writeHead(404).end()
   })
   return new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve(server)))
 }

@@ -23,7 +23,7 @@ it.each([
   ['/page?x', 'the option handleRequest failed for GET /page. Fix it.'],
 ])('a request for %s that fails gets 500, and the log says whose error it is', (url, message) => {
   const lines: LogLine[] = []
-  const own = { take: (_request: unknown, _response: unknown, path: string) => path === '/own' && fail() }
+  const own = (_request: unknown, _response: unknown, path: string) => path === '/own' && fail()
   const handle = guardedHandler([own], fail, (line) => lines.push(line))
   expect(ask(url, handle)).toBe(500)
   expect(lines).toMatchObject([{ level: 'error', event: 'request-failed', message: expect.stringContaining(message) }])

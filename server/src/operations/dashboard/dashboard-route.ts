@@ -40,47 +40,41 @@ interface PageFile {
   readonly bytes: Buffer
 }
 
-export class DashboardRoute implements HttpRoute {
-  private readonly state: () => DashboardState | undefined
-  private readonly access: PrivateRoute
-  private readonly labelKey = randomBytes(32)
-  private files: ReadonlyMap<string, PageFile> | undefined
+/** Throws BAD_ARGUMENT if the token is too short. */
+export function dashboardRoute(stateNow: () => DashboardState | undefined, token: string | undefined): HttpRoute {
+  const access = new PrivateRoute('the dashboard token', token)
+  const labelKey = randomBytes(32)
+  let files: ReadonlyMap<string, PageFile> | undefined
 
-  /** Throws BAD_ARGUMENT if the token is too short. */
-  constructor(state: () => DashboardState | undefined, token: string | undefined) {
-    this.state = state
-    this.access = new PrivateRoute('the dashboard token', token)
-  }
-
-  take(request: IncomingMessage, response: ServerResponse, path: string): boolean {
-    if (path === STATE_PATH) this.answer(request, response)
-    else if (path === '/dashboard' || path.startsWith('/dashboard/')) this.serve(request, response, path)
-    else return false
-    return true
-  }
-
-  private answer(request: IncomingMessage, response: ServerResponse): void {
-    if (this.access.refuses(request, response, REFUSALS)) return
+  function answer(request: IncomingMessage, response: ServerResponse): void {
+    if (access.refuses(request, response, REFUSALS)) return
     if (request.method !== 'GET') return answerPlainly(request, response, 405, '')
-    const state = this.state()
+    const state = stateNow()
     if (state === undefined) {
       const text = 'This shard is not in the cluster at the moment. Try again in a few seconds.'
       return answerPlainly(request, response, 503, text)
     }
-    const bytes = Buffer.from(JSON.stringify(this.access.needsToken ? state : withoutSecrets(state, this.labelKey)))
+    const bytes = Buffer.from(JSON.stringify(access.needsToken ? state : withoutSecrets(state, labelKey)))
     const headers = { 'Content-Type': 'application/json', 'Content-Length': bytes.length, 'Cache-Control': 'no-store' }
     response.writeHead(200, { ...headers, 'X-Content-Type-Options': 'nosniff' })
     response.end(bytes)
   }
 
-  private serve(request: IncomingMessage, response: ServerResponse, path: string): void {
-    this.files ??= pageFiles()
-    const file = this.files.get(path)
+  function serve(request: IncomingMessage, response: ServerResponse, path: string): void {
+    files ??= pageFiles()
+    const file = files.get(path)
     if (file === undefined)
       return answerPlainly(request, response, 404, 'There is no such page. The dashboard is at /dashboard.')
     if (request.method !== 'GET' && request.method !== 'HEAD') return answerPlainly(request, response, 405, '')
     response.writeHead(200, { ...PAGE_HEADERS, 'Content-Type': file.type, 'Content-Length': file.bytes.length })
     response.end(request.method === 'HEAD' ? undefined : file.bytes)
+  }
+
+  return (request, response, path) => {
+    if (path === STATE_PATH) answer(request, response)
+    else if (path === '/dashboard' || path.startsWith('/dashboard/')) serve(request, response, path)
+    else return false
+    return true
   }
 }
 

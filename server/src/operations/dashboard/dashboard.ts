@@ -6,7 +6,7 @@ import type { ServerStats } from '../../host/server-stats.ts'
 import type { Log } from '../../log/log-line.ts'
 import type { DashboardOptions, ServerCluster } from '../../shard/options.ts'
 import { DashboardMemory } from './dashboard-memory.ts'
-import { DashboardRoute } from './dashboard-route.ts'
+import { dashboardRoute } from './dashboard-route.ts'
 import type { DashboardState, RoomEntry } from './dashboard-state.ts'
 
 export interface DashboardSource {
@@ -28,7 +28,7 @@ export class Dashboard {
 
   /** Throws BAD_ARGUMENT if the token is too short. */
   constructor(options: Exclude<DashboardOptions, false>) {
-    this.route = new DashboardRoute(() => this.state(), options === true ? undefined : options.token)
+    this.route = dashboardRoute(() => this.state(), options === true ? undefined : options.token)
   }
 
   /** Returns a log that passes each line to `log`, and also shows the newest ones on the dashboard. */

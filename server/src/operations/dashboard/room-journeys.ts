@@ -1,4 +1,5 @@
 /** Records which rooms moved from one shard to another: compares the lobby's list of rooms with the previous one. */
+import { remember } from '../../cluster/bounded-map.ts'
 import type { Membership } from '../../cluster/membership/membership.ts'
 import type { JourneyEntry } from './dashboard-state.ts'
 
@@ -19,7 +20,7 @@ export class RoomJourneys {
   readonly #names = new Map<string, string>()
 
   follow(atMs: number, rooms: Iterable<TravellingRoom>, membership: Membership): void {
-    for (const { life: shardId, name } of membership.members) this.#name(shardId, name)
+    for (const { life: shardId, name } of membership.members) remember(this.#names, shardId, name, MAX_NAMES)
     const shardIds = new Set(membership.members.map(({ life: shardId }) => shardId))
     const there = new Set<string>()
     for (const { id, owner, state } of rooms) {
@@ -45,15 +46,6 @@ export class RoomJourneys {
   #add(entry: JourneyEntry): void {
     this.entries.push(entry)
     if (this.entries.length > MAX_JOURNEYS) this.entries.shift()
-  }
-
-  #name(shardId: string, name: string): void {
-    this.#names.delete(shardId)
-    this.#names.set(shardId, name)
-    for (const oldest of this.#names.keys()) {
-      if (this.#names.size <= MAX_NAMES) break
-      this.#names.delete(oldest)
-    }
   }
 
   #nameOf(shardId: string): string {
