@@ -33,29 +33,12 @@ function parseIPv4(text: string): [number, number] | undefined {
 }
 
 function parseIPv6(text: string): Groups | undefined {
-  const halves = text.split('::')
-  if (halves.length > 2) return undefined
-  const head = parseGroups(halves[0] ?? '')
-  const tail = parseGroups(halves[1] ?? '')
-  if (head === undefined || tail === undefined) return undefined
-  const missing = GROUPS - head.length - tail.length
-  if (halves.length === 1 ? missing !== 0 : missing < 1) return undefined
-  return [...head, ...new Array<number>(missing).fill(0), ...tail]
-}
-
-function parseGroups(text: string): number[] | undefined {
-  if (text === '') return []
-  const groups: number[] = []
-  const parts = text.split(':')
-  for (const [index, part] of parts.entries()) {
-    if (index === parts.length - 1 && part.includes('.')) {
-      const low = parseIPv4(part)
-      if (low === undefined) return undefined
-      groups.push(...low)
-    } else if (/^[0-9a-f]{1,4}$/i.test(part)) groups.push(Number.parseInt(part, 16))
-    else return undefined
-  }
-  return groups
+  const url = `http://[${text}]`
+  if (!/^[\da-f:.]+$/i.test(text) || !URL.canParse(url)) return undefined
+  // `URL` writes all groups as hexadecimal numbers, also those of an IPv4 address at the end.
+  const halves = new URL(url).hostname.split('::').map((half) => half.match(/\w+/g) ?? [])
+  const [head = [], tail = []] = halves.map((half) => half.map((group) => Number.parseInt(group, 16)))
+  return [...head, ...new Array<number>(GROUPS - head.length - tail.length).fill(0), ...tail]
 }
 
 function isIPv4(groups: Groups): boolean {
@@ -148,6 +131,7 @@ export function withoutPort(text: string): string {
 
 /** Addresses that players elsewhere cannot reach: of this machine, and of private networks. */
 export const PRIVATE_ADDRESSES = new AddressSet(['loopback', 'linklocal', 'private'])
+export const LOOPBACK = new AddressSet(['loopback'])
 
 /** What a ban names: the account of an identity, an address, or else ''. An IPv6 address stands for its /64 network. */
 export function subjectOf(who: unknown): string {

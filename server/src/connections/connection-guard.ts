@@ -8,7 +8,7 @@ import { AddressBudget, requestBucket } from './address-budget.ts'
 import { type Limits, pendingPerAddress } from './limits.ts'
 import { type AllowedOrigins, type IsOurs, isOriginAllowed, readOrigins } from './origins.ts'
 import { isThisMachine, OwnMachine } from './own-machine.ts'
-import { type RefusalReason, type RefusedVisit, refusalOf } from './refusals.ts'
+import { type RefusedVisit, refusalOf } from './refusals.ts'
 import type { TokenBucket } from './token-bucket.ts'
 import { WaitingMessages } from './waiting-messages.ts'
 
@@ -57,15 +57,6 @@ export type ConnectionAttempt = Refused | { readonly ok: true; readonly entry: E
  * machine, which have their own limit.
  */
 export type Asking = Refused | { readonly ok: true; readonly address: string | undefined }
-
-export interface ConnectionGuardCounts {
-  readonly connections: number
-  /** Connections on which the client's first message (the hello) is not accepted yet. */
-  readonly pending: number
-  readonly addresses: number
-  /** Refused connections and requests since the start, by reason. */
-  readonly refused: Readonly<Record<RefusalReason, number>>
-}
 
 /** Why the last connection was refused, and when. */
 interface LastRefusal {
@@ -122,10 +113,12 @@ export class ConnectionGuard {
   /** For all visitors that are not in `guests`. */
   private readonly others: LastRefusal = {}
   private readonly waiting = new WaitingMessages()
+  /** Refused connections and requests since the start, by reason. */
   private readonly refused = { origin: 0, perAddress: 0, rate: 0, pending: 0, full: 0, requests: 0 }
   /** Limits health and metrics requests from this machine, so that requests from clients cannot block them. */
   private readonly watchers: TokenBucket
   private connections = 0
+  /** Connections on which the client's first message (the hello) is not accepted yet. */
   private pending = 0
   private sweptMs = Number.NEGATIVE_INFINITY
   private sweepAt = LEAST_SWEPT
@@ -142,7 +135,7 @@ export class ConnectionGuard {
     this.watchers = requestBucket(limits, 0)
   }
 
-  get counts(): ConnectionGuardCounts {
+  get counts() {
     const { connections, pending, guests, refused } = this
     return { connections, pending, addresses: guests.size, refused: { ...refused } }
   }

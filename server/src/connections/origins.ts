@@ -33,12 +33,8 @@ export function isOriginAllowed(
 ): boolean | undefined {
   if (origin === undefined || allowed === '*') return true
   if (allowed.some((entry) => matches(entry, origin))) return true
-  let page: URL
-  try {
-    page = new URL(origin)
-  } catch {
-    return false
-  }
+  if (!URL.canParse(origin)) return false
+  const page = new URL(origin)
   if (anyPort && page.hostname !== '' && page.hostname === host?.replace(/:\d+$/, '')) return true
   return page.host === host || LOCAL.has(page.hostname) || isOurs(page.host)
 }

@@ -3,7 +3,7 @@
  * not concern them. Players who come through a proxy on this machine look almost the same. But as soon as a proxy header
  * or a page from elsewhere shows that there is one, all connections from this machine are limited.
  */
-import { AddressSet, countedAs, PRIVATE_ADDRESSES, parseAddress } from './address.ts'
+import { countedAs, LOOPBACK, PRIVATE_ADDRESSES, parseAddress } from './address.ts'
 
 /** Headers with which a proxy says that it passes a request on. */
 export const PROXY_HEADERS = ['x-forwarded-for', 'forwarded', 'x-real-ip', 'via'] as const
@@ -20,21 +20,19 @@ interface Arrival {
   readonly origin?: string | undefined
 }
 
-const THIS_MACHINE = new AddressSet(['loopback'])
 /** The address `::1` as limits count it. It is a network, which `parseAddress` does not read. */
 const COUNTED_LOOPBACK = countedAs(parseAddress('::1') ?? [])
 const REMEDY = "set the server option trustedProxies: ['loopback']"
 
 /** `address` is that of a peer, or one as limits count it. */
 export function isThisMachine(address: string): boolean {
-  return address === COUNTED_LOOPBACK || THIS_MACHINE.has(parseAddress(address) ?? [])
+  return address === COUNTED_LOOPBACK || LOOPBACK.has(parseAddress(address) ?? [])
 }
 
 export class OwnMachine {
   private readonly trustsProxy: boolean
   private readonly onHiddenPlayers: (message: string) => void
   private hasProxy = false
-  private isReported = false
 
   /**
    * `trustsProxy` is true if the server believes the `X-Forwarded-For` of a proxy on this machine. `onHiddenPlayers` is
@@ -51,18 +49,13 @@ export class OwnMachine {
     if (of.forwardedFor === undefined && !isFromElsewhere(of.origin)) return !this.hasProxy
     const names = of.forwardedFor !== undefined && of.forwardedFor !== ''
     if (names && this.trustsProxy) return false
+    if (this.hasProxy) return false
     this.hasProxy = true
-    this.report(names)
-    return false
-  }
-
-  private report(names: boolean): void {
-    if (this.isReported) return
-    this.isReported = true
     const remedy = names ? `To count them singly, ${REMEDY}` : `Let it send X-Forwarded-For, and ${REMEDY}`
     this.onHiddenPlayers(
       `players come through a proxy on this machine, so all of them together count as one address. ${remedy}.`,
     )
+    return false
   }
 }
 

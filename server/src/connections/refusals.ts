@@ -35,6 +35,17 @@ const ANSWERS = {
   maxAddresses: ['full', 503, 'TOO_MANY_CONNECTIONS', 'Try again later'],
 } as const
 
+/** What has reached each limit. `who` stands for the address. */
+const PROBLEMS: Record<RefusedVisit['limit'], (count: number, who: string) => string> = {
+  handshakesPerSecond: (count, who) => `${who} opens more than ${count} connections per second`,
+  httpRequestsPerSecond: (count, who) => `${who} sends more than ${count} HTTP requests per second`,
+  connectionsPerAddress: (count, who) => `${who} already has ${count} connections`,
+  pendingShare: (count) => `${count} of its connections are still joining`,
+  maxPending: (count) => `${count} connections are still joining`,
+  maxConnections: (count) => `the server has ${count} connections`,
+  maxAddresses: (count) => `the server tracks ${count} client addresses`,
+}
+
 /** `connections` is how many the address has. It can have more than the limit if its players came back. */
 export function refusalOf(
   { limit, address, isUntrustedProxy }: RefusedVisit,
@@ -48,31 +59,12 @@ export function refusalOf(
   const message =
     reason === 'pending'
       ? `too many clients are connecting at the moment. ${wait}.`
-      : `${problemOf(limit, 'your address', counted)}${isOfServer ? ', its maximum' : ''}. ${wait}, or raise limits.${limit} of the server.`
+      : `${PROBLEMS[limit](counted, 'your address')}${isOfServer ? ', its maximum' : ''}. ${wait}, or raise limits.${limit} of the server.`
   const advice = isOfServer
     ? 'Raise it, or start more servers.'
     : isUntrustedProxy
       ? 'It says that it is a proxy. If it is yours, add it to the option trustedProxies, because all of its players count as one address.'
       : 'If it is a proxy, let it send X-Forwarded-For, and add it to the option trustedProxies. If many players share this address, raise the limit.'
-  const problem = `refused ${address ?? 'a program on this machine'}: ${problemOf(limit, 'it', most)}`
+  const problem = `refused ${address ?? 'a program on this machine'}: ${PROBLEMS[limit](most, 'it')}`
   return { reason, status, code, message, report: `${problem}, the most that limits.${limit} allows. ${advice}` }
-}
-
-function problemOf(limit: RefusedVisit['limit'], who: string, count: number): string {
-  switch (limit) {
-    case 'handshakesPerSecond':
-      return `${who} opens more than ${count} connections per second`
-    case 'httpRequestsPerSecond':
-      return `${who} sends more than ${count} HTTP requests per second`
-    case 'connectionsPerAddress':
-      return `${who} already has ${count} connections`
-    case 'pendingShare':
-      return `${count} of its connections are still joining`
-    case 'maxPending':
-      return `${count} connections are still joining`
-    case 'maxConnections':
-      return `the server has ${count} connections`
-    case 'maxAddresses':
-      return `the server tracks ${count} client addresses`
-  }
 }

@@ -74,32 +74,18 @@ const MAX_TOKEN_LENGTH = 2048
  * the server runs. Throws BAD_ARGUMENT for missing or short keys.
  */
 export function makeTickets(options: TicketsOptions): Tickets {
-  const { audience, nowMs } = options
-  let { keys } = options
-  let secrets = checkedKeys(audience, keys)
-  const newest = () => {
-    if (options.keys !== keys) {
-      secrets = checkedKeys(audience, options.keys)
-      keys = options.keys
-    }
-    return secrets
-  }
+  checkedKeys(options)
   return {
-    issue: async (request) => issue(request, audience, newest(), nowMs()),
-    verify: (token) => verify(token, audience, newest(), nowMs()),
+    issue: async (request) => signTicket(request, options, options.nowMs()),
+    verify: (token) => verify(token, options.audience, checkedKeys(options), options.nowMs()),
   }
-}
-
-/** Like `issue`, but returns the ticket at once. */
-export function signTicket(request: TicketRequest, { audience, keys }: TicketKeys, nowMs: number): string {
-  return issue(request, audience, checkedKeys(audience, keys), nowMs)
 }
 
 function refuse(problem: string, remedy: string): never {
   throw new NetError('BAD_ARGUMENT', problem, remedy)
 }
 
-function checkedKeys(audience: string, keys: readonly TicketKey[]): ReadonlyMap<string, Uint8Array> {
+function checkedKeys({ audience, keys }: TicketKeys): ReadonlyMap<string, Uint8Array> {
   if (audience === '')
     refuse('tickets.audience is empty.', 'Name the servers for which tickets are valid, such as "arena".')
   if (keys.length === 0) refuse('tickets.keys is empty.', 'Give at least one key.')
@@ -117,12 +103,13 @@ function checkedKeys(audience: string, keys: readonly TicketKey[]): ReadonlyMap<
   return secrets
 }
 
-function issue(
+/** Like `Tickets.issue`, but returns the ticket at once. */
+export function signTicket(
   { room, identity, ms = USUAL_TICKET_MS, seat, id = randomUUID() }: TicketRequest,
-  audience: string,
-  secrets: ReadonlyMap<string, Uint8Array>,
+  keys: TicketKeys,
   nowMs: number,
 ): string {
+  const secrets = checkedKeys(keys)
   checkRoomId(room)
   if (seat !== undefined && !isSeat(seat))
     refuse(`"${seat}" is not a valid seat.`, 'Use a whole number from 1, or leave it out.')
@@ -136,7 +123,7 @@ function issue(
   // `jose` signs only asynchronously, but `room.travel` needs its tickets within the tick.
   const signed = [
     { alg: 'HS256', kid: keyId },
-    { ...claims, aud: audience, exp: (nowMs + ms) / 1000 },
+    { ...claims, aud: keys.audience, exp: (nowMs + ms) / 1000 },
   ]
     .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
     .join('.')

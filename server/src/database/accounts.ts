@@ -1,5 +1,7 @@
 /** `server.accounts`: what an operator can do with all data of one account. */
+
 import { NetError } from '@tickmesh/shared'
+import { parseJson } from '@tickmesh/shared/internal'
 import { SILENT_MS } from '../room/saves/saves.ts'
 import { isStorableName } from '../store/account.ts'
 import type { Database } from '../store/database.ts'
@@ -30,7 +32,7 @@ export function accountsOf(database: Pick<Database, 'request'>, timer: TickTimer
       const read = characters.map(({ key, version, data }) => ({
         name: key.split(':')[1] ?? '',
         version,
-        data: parsed(data),
+        data: parseJson(data) ?? data,
       }))
       return { account, characters: read, ...rest }
     },
@@ -54,12 +56,4 @@ export function accountsOf(database: Pick<Database, 'request'>, timer: TickTimer
 function checked(account: string): string {
   if (typeof account === 'string' && isStorableName(account)) return account
   throw new NetError('BAD_ARGUMENT', `the account is ${JSON.stringify(account)}.`, 'Pass a text of 1 to 200 letters.')
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return text
-  }
 }

@@ -2,12 +2,14 @@
  * Checks the players' port, and how players get there. If the server does not run, a small one is started on its port for
  * the time of the checks.
  */
+
 import { NetError } from '@tickmesh/shared'
 import { isThisMachine } from '../connections/own-machine.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
+import { ownAddresses } from '../transport/rtc-reach.ts'
 import type { ClockReading } from './clock.ts'
 import { type Findings, ok, problem, problemOf, warning } from './finding.ts'
-import { type Answer, askByHttp, ownAddresses } from './network.ts'
+import { type Answer, askByHttp } from './network.ts'
 import { checkMetrics, checkProxyTrust, checkTrustedRanges } from './proxies.ts'
 import { checkPublicUrl } from './public-url.ts'
 import { checkReadiness, findRunningServer } from './running-server.ts'

@@ -5,7 +5,7 @@
  */
 
 import { randomBytes } from 'node:crypto'
-import { messageOf } from '@tickmesh/shared/internal'
+import { messageOf, parseJson } from '@tickmesh/shared/internal'
 import { type ClockReading, clockIn } from './clock.ts'
 import { type Finding, problem, warning } from './finding.ts'
 import type { Answer, Ask, Network } from './network.ts'
@@ -103,10 +103,6 @@ export function visitUrl(url: URL, mark: string): URL {
 
 /** Returns undefined if the answer does not come from a Tickmesh server. */
 export function readVisit({ body }: Answer): VisitAnswer | undefined {
-  try {
-    const read: Partial<VisitAnswer> | null = JSON.parse(body)
-    return read?.tickmesh === 'visit' && typeof read.server === 'string' ? (read as VisitAnswer) : undefined
-  } catch {
-    return undefined
-  }
+  const read = parseJson(body) as Partial<VisitAnswer> | null | undefined
+  return read?.tickmesh === 'visit' && typeof read.server === 'string' ? (read as VisitAnswer) : undefined
 }

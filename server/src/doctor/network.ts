@@ -3,9 +3,9 @@
 import { lookup } from 'node:dns/promises'
 import { type RequestOptions, request as requestHttp } from 'node:http'
 import { request as requestHttps } from 'node:https'
-import { networkInterfaces } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
 import { messageOf } from '@tickmesh/shared/internal'
+import { ownAddresses } from '../transport/rtc-reach.ts'
 import { type SeenCertificate, seeCertificate } from './certificate.ts'
 
 export interface Question {
@@ -51,12 +51,6 @@ export const NETWORK: Network = {
 
 const TIMEOUT_MS = 5_000
 const MAX_BODY_BYTES = 65_536
-
-/** Returns the addresses of this machine. */
-export function ownAddresses(withLoopback: boolean): readonly string[] {
-  const all = Object.values(networkInterfaces()).flatMap((entries) => entries ?? [])
-  return all.filter(({ internal }) => withLoopback || !internal).map(({ address }) => address)
-}
 
 /** Returns the address at which programs on this machine reach a server that listens at `host`. */
 export function localHost(host: string): string {

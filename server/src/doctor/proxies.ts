@@ -2,6 +2,7 @@
 import {
   AddressSet,
   countedAs as countedOf,
+  LOOPBACK,
   PRIVATE_ADDRESSES,
   parseAddress,
   withoutPort,
@@ -16,7 +17,7 @@ const ANYWHERE = [
   ['8.8.8.8', '203.0.113.7'],
   ['2001:4860::8888', '2a00:1450::1'],
 ] as const
-const LOOPBACK = new AddressSet(['loopback'])
+
 const TOGETHER =
   'All players count as one address, so the server refuses the 129th, and all of them if one sends too much.'
 

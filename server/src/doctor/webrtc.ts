@@ -3,10 +3,10 @@ import { messageOf } from '@tickmesh/shared/internal'
 import { PRIVATE_ADDRESSES, parseAddress } from '../connections/address.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
 import { loadRtcNative } from '../transport/rtc-native.ts'
-import { publicAddresses, type WebRtcOptions } from '../transport/rtc-options.ts'
+import { boundTo, type WebRtcOptions } from '../transport/rtc-options.ts'
+import { namedAddresses, ownAddresses } from '../transport/rtc-reach.ts'
 import { tryToBind } from '../transport/udp-problem.ts'
 import { type Finding, ok, problem, warning } from './finding.ts'
-import { ownAddresses } from './network.ts'
 
 export interface SeenWebRtc {
   /** Why `node-datachannel` cannot be loaded. */
@@ -21,8 +21,7 @@ const MAX_TRIES = 64
 const BY_WEBSOCKET = 'Players connect by WebSocket instead, where each lost packet delays all later ones.'
 
 export async function lookAtWebRtc({ webrtc, host = '0.0.0.0' }: ServeOptions, isRunning: boolean): Promise<Finding> {
-  const bound = ['0.0.0.0', '::'].includes(host) || parseAddress(host) === undefined ? {} : { bindAddress: host }
-  const options: WebRtcOptions = { ...bound, ...(webrtc === true ? {} : webrtc) }
+  const options = boundTo(host, webrtc ?? true)
   const libraryFault = await loadRtcNative().then((native) => native.release(), messageOf)
   // A running server may have taken all ports itself.
   const portFault = isRunning ? undefined : await findPortFault(options)
@@ -42,7 +41,7 @@ export async function findPortFault({ portRange, bindAddress }: WebRtcOptions): 
 
 export function checkWebRtc(options: WebRtcOptions, seen: SeenWebRtc): Finding {
   const { libraryFault, portFault, ownAddresses } = seen
-  const { iceServers = [], portRange, bindAddress } = options
+  const { iceServers = [], portRange } = options
   if (libraryFault !== undefined)
     return problem(
       'WEBRTC_LIBRARY',
@@ -55,8 +54,7 @@ export function checkWebRtc(options: WebRtcOptions, seen: SeenWebRtc): Finding {
       'Set --webrtc-port-range to ports that are free, and --webrtc-bind-address to an address of this machine.'
     return problem('WEBRTC_PORTS', `No UDP port is free for WebRTC: ${portFault}.`, BY_WEBSOCKET, remedy)
   }
-  const named = publicAddresses(options)
-  const addresses = named.length > 0 ? named : bindAddress !== undefined ? [bindAddress] : ownAddresses
+  const addresses = namedAddresses(options, ownAddresses)
   const isPublic = addresses.some((address) => !PRIVATE_ADDRESSES.has(parseAddress(address) ?? []))
   const ports = portRange === undefined ? 'all UDP ports' : `UDP ports ${portRange.begin} to ${portRange.end}`
   if (isPublic || typeof iceServers === 'function' || iceServers.length > 0)

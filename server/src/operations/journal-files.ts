@@ -6,7 +6,7 @@ import { createWriteStream, existsSync, mkdirSync, type WriteStream } from 'node
 import { join } from 'node:path'
 import { NetError } from '@tickmesh/shared'
 import type { JournalSink } from '@tickmesh/shared/internal'
-import { describeDiskError } from '../log/disk-error.ts'
+import { type DiskError, describeDiskError } from '../log/disk-error.ts'
 import type { Log } from '../log/log-line.ts'
 import type { Recording } from '../room/backup/journal-recorder.ts'
 
@@ -39,10 +39,11 @@ export class JournalFiles {
     const stem = `${room.replaceAll(/[^A-Za-z0-9_-]/g, '_').slice(0, MAX_ROOM_LENGTH)}-${startedAt.replaceAll(/[:.]/g, '-')}`
     let path = join(this.dir, `${stem}.tickmesh`)
     for (let n = 2; existsSync(path); n++) path = join(this.dir, `${stem}-${n}.tickmesh`)
-    const file = new JournalFile(path, room, this.log)
-    this.open.add(file.closed)
-    void file.closed.then(() => this.open.delete(file.closed))
-    return { sink: file, startedAt }
+    const stream = createWriteStream(path, { flags: 'wx', mode: OWNER_ONLY })
+    const closed = new Promise<void>((resolve) => stream.once('close', resolve))
+    this.open.add(closed)
+    void closed.then(() => this.open.delete(closed))
+    return { sink: sinkOf(stream, room, this.log), startedAt }
   }
 
   async close(): Promise<void> {
@@ -50,50 +51,27 @@ export class JournalFiles {
   }
 }
 
-class JournalFile implements JournalSink {
-  /** Resolves when the file is closed, also after an error. */
-  readonly closed: Promise<void>
-  private readonly stream: WriteStream
-  private readonly path: string
-  private readonly room: string
-  private readonly log: Log
-  private stopped = false
-  private largest = 0
-
-  constructor(path: string, room: string, log: Log) {
-    this.path = path
-    this.room = room
-    this.log = log
-    this.stream = createWriteStream(path, { flags: 'wx', mode: OWNER_ONLY })
-    this.stream.on('error', (error) => {
-      const { cause, remedy } = describeDiskError(error)
-      this.stop(cause, remedy)
-    })
-    this.closed = new Promise((resolve) => this.stream.once('close', resolve))
+function sinkOf(stream: WriteStream, room: string, log: Log): JournalSink {
+  let isStopped = false
+  let largest = 0
+  const end = (): void => {
+    if (!isStopped) stream.end()
+    isStopped = true
   }
-
-  write(bytes: Uint8Array): void {
-    if (this.stopped) return
+  const fail = ({ cause, remedy }: DiskError): void => {
+    if (isStopped) return
+    end()
+    const message = `the recording "${stream.path}" stopped: ${cause}. The match continues. ${remedy} The part written so far can be replayed with allowTruncated.`
+    log({ level: 'error', event: 'recording-failed', message, room })
+  }
+  const write = (bytes: Uint8Array): void => {
+    if (isStopped) return
     // One keyframe of a large world can be more than the limit.
-    this.largest = Math.max(this.largest, bytes.length)
-    if (this.stream.writableLength + bytes.length <= MAX_WAITING_BYTES + 2 * this.largest) this.stream.write(bytes)
-    else
-      this.stop(
-        `the disk is too slow: ${this.stream.writableLength} bytes wait to be written`,
-        'Use a faster disk, or record fewer rooms.',
-      )
+    largest = Math.max(largest, bytes.length)
+    if (stream.writableLength + bytes.length <= MAX_WAITING_BYTES + 2 * largest) return void stream.write(bytes)
+    const cause = `the disk is too slow: ${stream.writableLength} bytes wait to be written`
+    fail({ cause, remedy: 'Use a faster disk, or record fewer rooms.' })
   }
-
-  end(): void {
-    if (!this.stopped) this.stream.end()
-    this.stopped = true
-  }
-
-  private stop(problem: string, remedy: string): void {
-    if (this.stopped) return
-    this.stopped = true
-    this.stream.end()
-    const message = `the recording "${this.path}" stopped: ${problem}. The match continues. ${remedy} The part written so far can be replayed with allowTruncated.`
-    this.log({ level: 'error', event: 'recording-failed', message, room: this.room })
-  }
+  stream.on('error', (error) => fail(describeDiskError(error)))
+  return { write, end }
 }

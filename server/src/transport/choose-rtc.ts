@@ -1,8 +1,6 @@
-/** Sets up WebRTC for one server: the HTTP route for signalling and, if the option `webrtc` is set, the peers. */
-import { isIP } from 'node:net'
 import type { Limits } from '../connections/limits.ts'
 import type { Log } from '../log/log-line.ts'
-import type { WebRtcOptions } from './rtc-options.ts'
+import { boundTo, type WebRtcOptions } from './rtc-options.ts'
 import { RtcRoute, type RtcRouteOptions } from './rtc-route.ts'
 import { RtcTransport } from './rtc-transport.ts'
 
@@ -22,13 +20,12 @@ export interface RtcSettings extends Omit<RtcRouteOptions, 'bodyTimeoutMs' | 'tr
 export async function setUpRtc(options: RtcOptions, settings: RtcSettings): Promise<RtcRoute> {
   const { webrtc, host = '' } = options
   const { limits, onDefect, log } = settings
-  // If the server listens on one address only, WebRTC must not open ports on others.
-  const bound = isIP(host) === 0 || host === '0.0.0.0' || host === '::' ? {} : { bindAddress: host }
+
   const transport =
     webrtc === undefined
       ? undefined
       : await RtcTransport.load({
-          webrtc: { ...bound, ...(webrtc === true ? {} : webrtc) },
+          webrtc: boundTo(host, webrtc),
           maxMessageBytes: limits.maxMessageBytes,
           maxBufferedBytes: limits.maxBufferedBytes,
           openTimeoutMs: limits.handshakeMs,

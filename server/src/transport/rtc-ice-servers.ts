@@ -22,17 +22,13 @@ export function checkedIceServers(servers: IceServers): readonly (string | Nativ
 export class RtcIceServers {
   readonly #option: IceServersOption
   readonly #onFailure: (error: unknown) => unknown
-  #current: readonly (string | NativeIceServer)[] = []
+  current: readonly (string | NativeIceServer)[] = []
 
   /** `onFailure` gets errors of the function. */
   constructor(option: IceServersOption, onFailure: (error: unknown) => unknown) {
     this.#option = option
     this.#onFailure = onFailure
-    if (typeof option !== 'function') this.#current = checkedIceServers(option)
-  }
-
-  get current(): readonly (string | NativeIceServer)[] {
-    return this.#current
+    if (typeof option !== 'function') this.current = checkedIceServers(option)
   }
 
   /** Asks the function again. If it fails or takes too long, the servers that it named before are kept. */
@@ -44,7 +40,7 @@ export class RtcIceServers {
       timer = setTimeout(() => reject(new Error(`it took longer than ${PATIENCE_MS} ms`)), PATIENCE_MS)
     })
     try {
-      this.#current = checkedIceServers(await Promise.race([option(), patience]))
+      this.current = checkedIceServers(await Promise.race([option(), patience]))
     } catch (error) {
       this.#onFailure(error)
     } finally {

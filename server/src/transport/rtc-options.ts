@@ -37,6 +37,12 @@ export interface WebRtcOptions {
   readonly maxPeers?: number
 }
 
+/** If the server listens on one address only, WebRTC must not open ports on others. */
+export function boundTo(host: string, webrtc: true | WebRtcOptions): WebRtcOptions {
+  const bound = isIP(host) === 0 || host === '0.0.0.0' || host === '::' ? {} : { bindAddress: host }
+  return { ...bound, ...(webrtc === true ? {} : webrtc) }
+}
+
 /** Throws BAD_ARGUMENT for options that cannot work. */
 export function checkRtcOptions(options: WebRtcOptions): void {
   const { iceServers = [], portRange, publicPort, bindAddress, maxPeers } = options

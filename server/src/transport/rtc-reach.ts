@@ -3,25 +3,23 @@
  * ones, and every player would wait three seconds for a connection that cannot open.
  */
 import { networkInterfaces } from 'node:os'
-import { AddressSet, PRIVATE_ADDRESSES, parseAddress } from '../connections/address.ts'
+import { LOOPBACK, PRIVATE_ADDRESSES, parseAddress } from '../connections/address.ts'
 import type { Visit } from '../connections/connection-guard.ts'
 import { publicAddresses, type WebRtcOptions } from './rtc-options.ts'
 
-const LOOPBACK = new AddressSet(['loopback'])
-
 /** Returns the addresses that players get. With ICE servers there are more, which only the library knows. */
-export function namedAddresses(options: WebRtcOptions): readonly string[] {
+export function namedAddresses(options: WebRtcOptions, own?: readonly string[]): readonly string[] {
   const chosen = publicAddresses(options)
   if (chosen.length > 0) return chosen
   if (options.bindAddress !== undefined) return [options.bindAddress]
-  return ownAddresses()
+  return own ?? ownAddresses(false)
 }
 
 /** Empty if the system does not tell them, as with `RestrictAddressFamilies` of systemd. Node throws in that case. */
-function ownAddresses(): readonly string[] {
+export function ownAddresses(withLoopback: boolean): readonly string[] {
   try {
     const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses)
-    return own.filter(({ internal }) => !internal).map(({ address }) => address)
+    return own.filter(({ internal }) => withLoopback || !internal).map(({ address }) => address)
   } catch {
     return []
   }

@@ -1,8 +1,3 @@
-/**
- * Listens on the players' port with uWebSockets.js, and passes plain HTTP requests to a Node request handler. All data
- * of a request must be read before its callback returns, because uWebSockets.js then discards it.
- */
-import type { Entry } from '../connections/connection-guard.ts'
 import { forwardedForOf } from '../connections/own-machine.ts'
 import { takesWebSockets } from '../connections/player-paths.ts'
 import { type Front, type FrontOptions, portInUse, refusalOf, VOUCHER_HEADER, wrongPath } from './front.ts'
@@ -13,10 +8,6 @@ import { joined, remoteAddressOf, UwsHttp } from './uws-http.ts'
 import { UwsLink } from './uws-link.ts'
 import type { UwsApp, UwsBehaviour, UwsModule, UwsRequest, UwsResponse, UwsSocket } from './uws-module.ts'
 import { UwsOutbox } from './uws-outbox.ts'
-
-interface Connection {
-  readonly entry: Entry
-}
 
 /** The link is a property of its socket, because `getUserData` would be a native call for each message. */
 interface LinkedSocket extends UwsSocket {
@@ -73,19 +64,15 @@ function behaviour(uws: UwsModule, options: FrontOptions): UwsBehaviour {
         : refuse(response, wrongPath(options.path)),
     open: (socket: LinkedSocket) => {
       socket.link = new UwsLink(socket, outbox, limits)
-      options.accept(socket.link, connectionOf(socket).entry)
+      options.accept(socket.link, socket.getUserData().entry)
     },
     message: (socket: LinkedSocket, message, isBinary) => socket.link?.arrived(message, isBinary),
-    pong: (socket: LinkedSocket) => socket.link?.ponged(),
+    pong: (socket: LinkedSocket) => socket.link?.onPong(),
     close: (socket: LinkedSocket, code, text) => {
-      connectionOf(socket).entry.left()
+      socket.getUserData().entry.left()
       socket.link?.ended(code, Buffer.from(text).toString())
     },
   }
-}
-
-function connectionOf(socket: UwsSocket): Connection {
-  return socket.getUserData() as Connection
 }
 
 /** In seconds, from 8 to 960. It is longer than `idleMs`, so that the server closes first and tells the client why. */
@@ -108,10 +95,10 @@ function takeUpgrade(options: FrontOptions, response: UwsResponse, request: UwsR
     voucher: request.getHeader(VOUCHER_HEADER) || undefined,
   })
   if (!knock.ok) return refuse(response, refusalOf(knock))
-  const connection: Connection = { entry: knock.entry }
+
   const key = request.getHeader('sec-websocket-key')
   const [protocol = ''] = request.getHeader('sec-websocket-protocol').split(',')
-  response.upgrade(connection, key, protocol.trim(), '', context)
+  response.upgrade({ entry: knock.entry }, key, protocol.trim(), '', context)
 }
 
 /**

@@ -74,10 +74,6 @@ export class UwsLink extends WebSocketLink implements Link, Sender {
     this.#socket?.ping()
   }
 
-  ponged(): void {
-    this.onPong()
-  }
-
   close(reason: CloseReason): void {
     const socket = this.#socket
     if (socket === undefined) return

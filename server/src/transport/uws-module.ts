@@ -3,7 +3,9 @@
  * programs compile without the package. Some packages of that name contain a slower JavaScript substitute that behaves
  * differently, so only the native module is used.
  */
+
 import { messageOf } from '@tickmesh/shared/internal'
+import type { Entry } from '../connections/connection-guard.ts'
 import { MAX_HEADER_BYTES } from './front.ts'
 
 /** A WebSocket of uWebSockets.js. Its methods throw after the `close` callback. */
@@ -16,7 +18,8 @@ export interface UwsSocket {
   end(code: number, text: string): void
   close(): void
   cork(run: () => void): unknown
-  getUserData(): unknown
+  /** What the server has passed to `upgrade`. */
+  getUserData(): { readonly entry: Entry }
 }
 
 /** An HTTP request of uWebSockets.js. It is only valid until its callback returns. */
@@ -44,7 +47,7 @@ export interface UwsResponse {
   cork(run: () => void): UwsResponse
   close(): UwsResponse
   getRemoteAddress(): ArrayBuffer
-  getRemoteAddressAsText(): ArrayBuffer
+
   upgrade(userData: unknown, key: string, protocol: string, extensions: string, context: unknown): void
 }
 

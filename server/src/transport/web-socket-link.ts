@@ -44,7 +44,7 @@ export abstract class WebSocketLink<Options extends WebSocketLinkOptions = WebSo
     this.close({ code: 'MALFORMED', message: 'A text message arrived. Send only binary ones.' })
   }
 
-  protected onPong(): void {
+  onPong(): void {
     if (!this.isEnded) this.receiver?.onPong?.()
   }
 

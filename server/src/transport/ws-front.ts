@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { createServer, type Server as HttpServer, type IncomingMessage, STATUS_CODES } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
-import type { AddressInfo, Socket } from 'node:net'
+import type { AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { takesWebSockets } from '../connections/player-paths.ts'
 import { visitorOf } from '../connections/visitor.ts'
@@ -54,28 +54,24 @@ export async function listenWs(options: FrontOptions, shared?: SharedPort): Prom
     onRequest(request, response)
   })
   http.on('upgrade', upgradeListener(options))
-  if (shared !== undefined) return takeConnections(http, shared, connections.sockets)
-  await listen(http, options)
-  const { port } = http.address() as AddressInfo
-  return { name: 'ws', port, close: () => close(http, connections.sockets) }
-}
-
-function takeConnections(http: HttpServer, shared: SharedPort, sockets: ReadonlySet<Socket>): Front {
-  // This event starts Node's checks of the time limits for requests.
-  http.emit('listening')
-  shared.onConnection((socket) => http.emit('connection', socket))
+  if (shared === undefined) await listen(http, options)
+  else {
+    // This event starts Node's checks of the time limits for requests.
+    http.emit('listening')
+    shared.onConnection((socket) => http.emit('connection', socket))
+  }
   return {
     name: 'ws',
-    port: shared.port,
+    port: (shared ?? (http.address() as AddressInfo)).port,
     close() {
-      shared.onConnection((socket) => socket.destroy())
+      shared?.onConnection((socket) => socket.destroy())
       http.close()
-      return closed([...sockets])
+      return closed([...connections.sockets])
     },
   }
 }
 
-/** Waits for the players' connections, which are closing, and cuts those that take too long. */
+/** Waits for connections to close. Cuts those that take too long, such as slow requests and unfinished handshakes. */
 export async function closed(sockets: readonly Duplex[]): Promise<void> {
   const cut = setTimeout(() => {
     for (const socket of sockets) socket.destroy()
@@ -133,19 +129,5 @@ async function listen(http: HttpServer, { port, host }: FrontOptions): Promise<v
   http.listen({ port, ...(host === undefined ? {} : { host }) })
   await once(http, 'listening').catch((error: NodeJS.ErrnoException) => {
     throw error.code === 'EADDRINUSE' ? portInUse(port, 'is used by another program') : error
-  })
-}
-
-function close(http: HttpServer, sockets: ReadonlySet<Socket>): Promise<void> {
-  return new Promise((resolve) => {
-    // Cut everything that is still open after a while, such as slow requests and unfinished handshakes.
-    const cut = setTimeout(() => {
-      for (const socket of sockets) socket.destroy()
-    }, CUT_AFTER_MS)
-    http.close(() => {
-      clearTimeout(cut)
-      resolve()
-    })
-    http.closeIdleConnections()
   })
 }

@@ -43,11 +43,8 @@ export class DashboardMemory {
 
   /** Limits how many entries with the same event name are kept, so that they do not push out all others. */
   private thin(event: string): void {
-    let count = 0
-    for (const entry of this.events) if (entry.event === event) count++
-    if (count <= MAX_OF_A_KIND) return
-    const oldest = this.events.findIndex((entry) => entry.event === event)
-    this.events.splice(oldest, 1)
+    const alike = this.events.flatMap((entry, at) => (entry.event === event ? [at] : []))
+    if (alike.length > MAX_OF_A_KIND) this.events.splice(alike[0] ?? 0, 1)
   }
 
   sample(atMs: number, stats: ServerStats, { views, gossip, clock }: ClusterStatus): void {
