@@ -15,7 +15,7 @@ import { originRoute } from './connections/origin-route.ts'
 import { uselessOrigins } from './connections/origins.ts'
 import type { ServerDatabase } from './database/server-database.ts'
 import { VisitRoute } from './doctor/visit-route.ts'
-import { GapWork } from './host/gap-work.ts'
+import { gapWorkOf } from './host/gap-work.ts'
 import { RoomHost } from './host/room-host.ts'
 import { chatOf, queuesOf } from './lobby/lobby-options.ts'
 import type { LobbyRanks } from './lobby/lobby-server.ts'
@@ -41,10 +41,9 @@ import type { ServeClusterOptions } from './shard/options.ts'
 import { attachFront, checkAttachTo } from './transport/attached-front.ts'
 import { listenOn } from './transport/choose-front.ts'
 import { setUpRtc } from './transport/choose-rtc.ts'
-import { answerPlainly, type Front, type FrontOptions } from './transport/front.ts'
+import { answerPlainly, type FrontOptions } from './transport/front.ts'
 import { guardedHandler } from './transport/guarded-handler.ts'
 import { pageInApp } from './transport/page-in-app.ts'
-import type { RtcRoute } from './transport/rtc-route.ts'
 import { listenWs } from './transport/ws-front.ts'
 import { processVariable } from './typed/as-typed.ts'
 import { watchStalls } from './watch-stalls.ts'
@@ -90,6 +89,15 @@ async function assemble<S extends Shape>(
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
   let isClosed = false
+  const end = async (effectsMs?: number): Promise<void> => {
+    isClosed = true
+    ownLobby?.close()
+    cluster?.stopping()
+    host.close()
+    await host.finished(effectsMs)
+    await Promise.all([files?.close(), cluster?.close()])
+    await Promise.all([front.close(), rtc.close()])
+  }
   const watched = {
     host,
     guard,
@@ -100,20 +108,17 @@ async function assemble<S extends Shape>(
     saves: database?.saves,
     sharedPort,
     watch: () => watchStalls(host.runner, log, cluster !== undefined),
-    close: (effectsMs?: number) => {
-      isClosed = true
-      ownLobby?.close()
-      return close({ front, rtc, host, effectsMs }, cluster, files)
+    close: (effectsMs?: number) =>
+      end(effectsMs)
         .finally(onClosed)
         .finally(() => bans.close())
         .finally(database?.close)
-        .finally(flush)
-    },
+        .finally(flush),
   }
   ownLobby?.start(host as unknown as RoomHost)
   const operations = new Operations(watched, options.ops ?? {}, log)
   const onDefect = (error: unknown): void => logLinkFailure(log, error)
-  const { chores, pages } = new GapWork(host.runner, new RealTickTimer({ precisionMs: 0 }))
+  const { chores, pages } = gapWorkOf(host.runner, new RealTickTimer({ precisionMs: 0 }))
   const rtc = await setUpRtc(options, {
     path,
     limits,
@@ -376,23 +381,4 @@ function turnedOff(_request: unknown, response: ServerResponse): void {
 
 function nameOf(host: string | undefined): string {
   return host === undefined || host === '0.0.0.0' || host === '::' ? 'localhost' : host
-}
-
-interface Closing {
-  readonly front: Front
-  readonly rtc: RtcRoute
-  readonly host: { close(): void; finished(effectsMs?: number): Promise<void> }
-  readonly effectsMs: number | undefined
-}
-
-async function close(
-  { front, rtc, host, effectsMs }: Closing,
-  cluster: ClusterServer | undefined,
-  files: JournalFiles | undefined,
-): Promise<void> {
-  cluster?.stopping()
-  host.close()
-  await host.finished(effectsMs)
-  await Promise.all([files?.close(), cluster?.close()])
-  await Promise.all([front.close(), rtc.close()])
 }

@@ -36,7 +36,7 @@ export interface Entry {
    * Set if the address has as many connections as it may have. Then let in only a player who returns to its seat. Call
    * this for other clients: it returns what to tell them.
    */
-  readonly refuseNew?: () => CloseReason
+  refuseNew?(): CloseReason
   /** Call this when the connection has ended. Further calls do nothing. */
   left(): void
 }

@@ -2,13 +2,15 @@
  * `RoomHost` and its rooms with the members that they had in earlier releases. Programs that run rooms with their own
  * sockets use some of them.
  */
+
 import type { CloseReason, NetErrorCode, Shape } from '@tickmesh/shared'
 import type { EpochTriple, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
+import type { BackgroundWork } from '../connections/background-work.ts'
 import type { Grant } from '../connections/grant.ts'
 import type { Elsewhere, ProxiedFrom, ProxyConnection } from '../connections/room-directory.ts'
 import type { ServerRoom } from '../room/room.ts'
 import type { TickHandle } from '../tick/tick-loop.ts'
-import { GapWork } from './gap-work.ts'
+import { gapWorkOf } from './gap-work.ts'
 import { type LobbyConnection, noLobby } from './lobby-door.ts'
 import { RoomHost as CurrentRoomHost } from './room-host.ts'
 import type { RoomRunner } from './room-runner.ts'
@@ -64,12 +66,12 @@ function withOldNames(room: ServerRoom): OldRoom {
 
 /** The members with a `@deprecated` note are for programs of earlier releases. */
 export class RoomHost<S extends Shape = Shape> extends CurrentRoomHost<S> {
-  readonly chores: GapWork['chores']
-  readonly pages: GapWork['pages']
+  readonly chores: BackgroundWork
+  readonly pages: BackgroundWork
 
   constructor(...[game, rules, options]: ConstructorParameters<typeof CurrentRoomHost<S>>) {
     super(game, rules, options)
-    const { chores, pages } = new GapWork(this.runner, options.choreTimer ?? options.timer)
+    const { chores, pages } = gapWorkOf(this.runner, options.choreTimer ?? options.timer)
     this.chores = chores
     this.pages = pages
   }
@@ -148,24 +150,16 @@ export class RoomHost<S extends Shape = Shape> extends CurrentRoomHost<S> {
   }
 
   /** @deprecated */
-  get log() {
-    return this.door.log
-  }
+  readonly log = this.door.log
 
   /** @deprecated */
-  get clock() {
-    return this.door.clock
-  }
+  readonly clock = this.door.clock
 
   /** @deprecated Use `runner.lease`. */
-  get lease() {
-    return this.runner.lease
-  }
+  readonly lease = this.runner.lease
 
   /** @deprecated Use `runner.stalls`. */
-  get stalls() {
-    return this.runner.stalls
-  }
+  readonly stalls = this.runner.stalls
 
   /** @deprecated Use `runner.load`. */
   get load() {
@@ -173,9 +167,7 @@ export class RoomHost<S extends Shape = Shape> extends CurrentRoomHost<S> {
   }
 
   /** @deprecated Use `bots`. */
-  get botDoor() {
-    return this.bots
-  }
+  readonly botDoor = this.bots
 
   /** @deprecated Use `bots.people`. */
   get people() {

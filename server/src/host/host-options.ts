@@ -173,19 +173,9 @@ export interface HostCounts {
 const MAX_REWIND_MS = 1000
 const MAX_GRACE_MS = 600_000
 
-/** Throws BAD_ARGUMENT if `graceMs` or `maxRewindMs` is out of range. */
-function checkedGraceMs({ maxRewindMs = 500, graceMs = 15_000 }: HostOptions): number {
-  if (!(maxRewindMs >= 0 && maxRewindMs <= MAX_REWIND_MS)) {
-    throw new NetError(
-      'BAD_ARGUMENT',
-      `maxRewindMs is ${maxRewindMs}, which is out of range.`,
-      `Use 0 to ${MAX_REWIND_MS} ms.`,
-    )
-  }
-  if (!(graceMs >= 0 && graceMs <= MAX_GRACE_MS)) {
-    throw new NetError('BAD_ARGUMENT', `graceMs is ${graceMs}, which is out of range.`, `Use 0 to ${MAX_GRACE_MS} ms.`)
-  }
-  return graceMs
+function checkedMs(name: string, ms: number, most: number): number {
+  if (ms >= 0 && ms <= most) return ms
+  throw new NetError('BAD_ARGUMENT', `${name} is ${ms}, which is out of range.`, `Use 0 to ${most} ms.`)
 }
 
 /**
@@ -200,11 +190,12 @@ export function roomSettings(options: HostOptions) {
   return {
     clock: options.timer,
     timer: options.timer,
-    graceMs: checkedGraceMs(options),
+    maxRewindMs: checkedMs('maxRewindMs', options.maxRewindMs ?? 500, MAX_REWIND_MS),
+    graceMs: checkedMs('graceMs', options.graceMs ?? 15_000, MAX_GRACE_MS),
     spectators: spectatorLimits(options.spectators),
     development: options.development ?? false,
     syncTest: options.syncTest ?? false,
-    maxRewindMs: options.maxRewindMs ?? 500,
+
     idleMs: options.roomIdleMs ?? 5000,
     groupsTicks: options.groupsTicks ?? true,
     build: options.build,

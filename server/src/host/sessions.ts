@@ -19,10 +19,6 @@ export class Sessions {
     this.timer = timer
   }
 
-  get size(): number {
-    return this.all.size
-  }
-
   /** How many sessions belong to clients that are no bots of this process. */
   get clients(): number {
     return this.all.size - this.bots

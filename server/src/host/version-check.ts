@@ -1,27 +1,19 @@
 /** Decides whether this server, or another shard of its cluster, runs a client's version of the game. */
+
 import type { CloseReason } from '@tickmesh/shared'
 import type { HelloMessage, LobbyHello } from '@tickmesh/shared/internal'
 import { mismatchOf, otherVersion } from '../connections/mismatch.ts'
-import type { RoomDirectory } from '../connections/room-directory.ts'
-import type { Admission } from './admission.ts'
-import type { HostedGames } from './hosted-games.ts'
-
-interface Host {
-  readonly games: HostedGames
-  readonly directory: RoomDirectory | undefined
-  readonly admission: Admission
-}
+import type { SessionHost } from './session-state.ts'
 
 /**
  * Returns why the client cannot play here. `orElsewhere`: another shard may run the client's version of the game, so
  * that pages can use any shard during a release.
  */
 export function versionMismatch(
-  host: Host,
+  { games, directory, admission }: SessionHost,
   hello: HelloMessage | LobbyHello,
   orElsewhere: boolean,
 ): CloseReason | undefined {
-  const { games, directory, admission } = host
   const { game, upgrader } = games.named(hello.game) ?? games.first
   const mismatch = mismatchOf(hello, game)
   // A release may have added the game.

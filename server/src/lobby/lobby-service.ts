@@ -281,11 +281,7 @@ export class LobbyService {
     }
   }
 
-  #whereIs(
-    answer: LocateAnswer,
-    node: LobbyNode,
-    what: string,
-  ): { readonly room: string; readonly owner: ShardId; readonly url: string } {
+  #whereIs(answer: LocateAnswer, node: LobbyNode, what: string) {
     switch (answer.kind) {
       case 'there':
         return { room: answer.place.id, owner: answer.place.owner, url: answer.place.url }

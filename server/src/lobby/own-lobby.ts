@@ -18,19 +18,10 @@ import { drawShardId } from '../cluster/shard-id.ts'
 import type { HostOptions } from '../host/host-options.ts'
 import type { LobbyDoor } from '../host/lobby-door.ts'
 import type { RoomHost } from '../host/room-host.ts'
-import type { Log } from '../log/log-line.ts'
-import type { TickTimer } from '../tick/tick-timer.ts'
-import type { LobbyOptions } from './lobby-options.ts'
-import { type LobbyRanks, LobbyServer } from './lobby-server.ts'
+import { LobbyServer, type LobbyServerOptions } from './lobby-server.ts'
 import { type LobbyRuntime, LobbyService, type ReserveSeats } from './lobby-service.ts'
 
-export interface OwnLobbyOptions {
-  readonly log: Log
-  readonly chat?: LobbyOptions['chat']
-  readonly ranks?: LobbyRanks | undefined
-  readonly timer: TickTimer
-  /** Returns 32 unpredictable random bits. */
-  readonly entropy: () => number
+export interface OwnLobbyOptions extends Omit<LobbyServerOptions, 'backend' | 'hidesUrls'> {
   readonly wallMs: () => number
   readonly hash: TextHash
   readonly maxPlayers: number
@@ -79,14 +70,7 @@ export class OwnLobby implements LobbyRuntime {
     )
     const reserve: ReserveSeats = (room, identities) => this.#needHost().reserveAll(room, identities, SEAT_MS)
     const service = new LobbyService(() => this, reserve, true)
-    this.#server = new LobbyServer({
-      timer,
-      entropy: random,
-      backend: service,
-      ranks: options.ranks,
-      chat: options.chat,
-      log,
-    })
+    this.#server = new LobbyServer({ ...options, backend: service })
     service.attach(this.#server.parties)
   }
 

@@ -1,24 +1,12 @@
 /** Totals of what happened in rooms. They include players who left and rooms that ended, so metrics never decrease. */
-export interface PlayCounts {
-  framesSent: number
-  framesSkipped: number
-  /** Bytes of all snapshot messages that were sent. */
-  bytesSent: number
-  bodiesEncoded: number
-  skippedTicks: number
-  lateInputs: number
-  ignoredInputs: number
-  refusedPresses: number
-  clampedStamps: number
-  droppedEvents: number
-  droppedCommands: number
-  overflows: number
-}
 
-export function noPlayCounts(): PlayCounts {
+export type PlayCounts = ReturnType<typeof noPlayCounts>
+
+export function noPlayCounts() {
   return {
     framesSent: 0,
     framesSkipped: 0,
+    /** Bytes of all snapshot messages that were sent. */
     bytesSent: 0,
     bodiesEncoded: 0,
     skippedTicks: 0,

@@ -3,18 +3,16 @@
 import type { Server as NetServer } from 'node:net'
 import type { Link } from '@tickmesh/shared/internal'
 import type { Authenticate } from '../connections/authentication.ts'
-import type { Limits } from '../connections/limits.ts'
 import type { LoginOptions } from '../connections/login-options.ts'
 import type { AllowedOrigins } from '../connections/origins.ts'
 import type { DatabaseOptions } from '../database/server-database.ts'
-import type { TicketSettings } from '../host/host-options.ts'
+import type { HostOptions, TicketSettings } from '../host/host-options.ts'
 import type { GameWithRules } from '../host/hosted-games.ts'
 import type { LobbyOptions } from '../lobby/lobby-options.ts'
 import type { Log } from '../log/log-line.ts'
 import type { AgonesOptions } from '../operations/agones/agones.ts'
 import type { OpsOptions } from '../operations/operations.ts'
 import type { LogLevel } from '../operations/pino-log.ts'
-import type { SpectatorLimits } from '../room/snapshots/spectator-limits.ts'
 import type { ServeClusterOptions } from '../shard/options.ts'
 import type { FrontName, PageHandler, TlsFiles } from '../transport/front.ts'
 import type { WebRtcOptions } from '../transport/rtc-options.ts'
@@ -31,7 +29,9 @@ export interface InnerOptions extends ServeOptions, Pick<DatabaseOptions, 'share
   readonly onClosed?: () => Promise<void>
 }
 
-export interface ServeOptions {
+type RoomSetting = 'maxRooms' | 'maxRewindMs' | 'roomIdleMs' | 'graceMs' | 'spectators' | 'limits'
+
+export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
   /** The TCP port to listen on. 0, the default, takes any free port. */
   readonly port?: number
   /** The address to listen on. By default the server listens on all addresses of the machine. */
@@ -87,13 +87,6 @@ export interface ServeOptions {
    * stops. A game that saves uses `data/tickmesh.db` by default. Other games have a database only if this is set.
    */
   readonly database?: string
-  /** The most rooms at a time; 1,000 by default. */
-  readonly maxRooms?: number
-  /**
-   * How far back in time, in ms, the server may rewind to judge a shot, and how late a button press may arrive; 500 by
-   * default, 1,000 at most.
-   */
-  readonly maxRewindMs?: number
   /**
    * Runs extra checks that find mistakes in the game's code, such as values out of range and forbidden functions. They
    * cost time. On by default, unless NODE_ENV is `production`.
@@ -109,8 +102,6 @@ export interface ServeOptions {
    * `tickmesh dev --rtt` simulates its bad network with it. Bots have no such link.
    */
   readonly wrapLink?: (link: Link) => Link
-  /** Limits for clients, such as messages per second. Each has a default that suits a public server. */
-  readonly limits?: Partial<Limits>
   /**
    * Receives the server's log lines. By default they go to stderr, as JSON or, on a terminal, as coloured text. Lines
    * contain no secrets, and at most five of a kind are logged per second.
@@ -125,18 +116,6 @@ export interface ServeOptions {
    * and done. `true` uses the default settings. Off by default.
    */
   readonly agones?: boolean | AgonesOptions
-  /**
-   * How long a room without players is kept, in ms; 5,000 by default. A room in which nobody ever played ends after 1 s
-   * at most, or after 5 minutes if it was made with attributes. A private one for friends also waits 5 minutes for
-   * players who have lost the connection.
-   */
-  readonly roomIdleMs?: number
-  /**
-   * How long a player who lost the connection keeps its seat and may come back, in ms; 15,000 by default, 600,000 at
-   * most. A player who never sent an input keeps it for 1 s at most, unless it joined with a ticket. 0: the player
-   * leaves at once.
-   */
-  readonly graceMs?: number
   /**
    * Identifies each new player, or refuses it. Not called for players who come back or who join with a ticket. By
    * default everyone may join: as a guest if the server has a database, and otherwise without an identity.
@@ -160,8 +139,6 @@ export interface ServeOptions {
    * secrets, such as hidden fields and random seeds, so only the owner may read the files. Off by default.
    */
   readonly record?: { readonly dir: string }
-  /** Lets clients watch rooms, each with a delay that it chooses. `{}` uses the default settings. Off by default. */
-  readonly spectators?: Partial<SpectatorLimits>
   /**
    * Opens the lobby: a list of all rooms, quick match, parties and chat, for `lobby(game, url)`. Everyone who may connect
    * may use it, and gets tickets for rooms there. Off by default. A cluster always has a lobby.

@@ -187,39 +187,26 @@ const webrtc = {
   ),
 } satisfies Settings
 
+/** A setting for servers that accept logins. */
+function login(flag: string, kind: ValueKind, about: string, more: More = {}): Setting {
+  return setting(`logins-${flag}`, kind, about, { needs: 'logins.issuer', ...more })
+}
+
 const tickets = {
-  'logins.issuer': setting(
-    'logins-issuer',
-    text('URL'),
-    'accepts logins of this issuer, whose keys OIDC discovery finds',
-    { needs: 'logins.audience' },
-  ),
-  'logins.audience': setting('logins-audience', text('NAME'), 'the audience that their tokens must name', {
-    needs: 'logins.issuer',
+  'logins.issuer': login('issuer', text('URL'), 'accepts logins of this issuer, whose keys OIDC discovery finds', {
+    needs: 'logins.audience',
   }),
-  'logins.jwksUrl': setting('logins-jwks-url', text('URL'), 'where the keys are, for an issuer without discovery', {
-    needs: 'logins.issuer',
-  }),
-  'logins.secret': setting('logins-secret', token, 'or the secret that signs the tokens, at least 32 bytes', {
+  'logins.audience': login('audience', text('NAME'), 'the audience that their tokens must name'),
+  'logins.jwksUrl': login('jwks-url', text('URL'), 'where the keys are, for an issuer without discovery'),
+  'logins.secret': login('secret', token, 'or the secret that signs the tokens, at least 32 bytes', {
     file: 'logins-secret-file',
-    needs: 'logins.issuer',
   }),
-  'logins.publicKey': setting('logins-public-key', text('PEM'), 'or the public key of the issuer', {
+  'logins.publicKey': login('public-key', text('PEM'), 'or the public key of the issuer', {
     file: 'logins-public-key-file',
-    needs: 'logins.issuer',
   }),
-  'logins.algorithms': setting(
-    'logins-algorithms',
-    list('NAME,...'),
-    'the allowed algorithms; by default all that fit the key',
-    { needs: 'logins.issuer' },
-  ),
-  'logins.claims': setting('logins-claims', list('NAME,...'), 'the claims that rules get; by default sub and name', {
-    needs: 'logins.issuer',
-  }),
-  'logins.guests': setting('logins-guests', onOrOff, 'lets players in without a login; on by default', {
-    needs: 'logins.issuer',
-  }),
+  'logins.algorithms': login('algorithms', list('NAME,...'), 'the allowed algorithms; by default all that fit the key'),
+  'logins.claims': login('claims', list('NAME,...'), 'the claims that rules get; by default sub and name'),
+  'logins.guests': login('guests', onOrOff, 'lets players in without a login; on by default'),
   'tickets.audience': setting('tickets-audience', text('NAME'), 'accepts tickets for servers of this name', {
     needs: 'tickets.keys',
   }),

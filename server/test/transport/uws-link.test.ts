@@ -45,8 +45,8 @@ class MemorySocket implements UwsSocket {
     run()
     this.calls.push('uncork')
   }
-  getUserData(): unknown {
-    return undefined
+  getUserData(): never {
+    throw new Error('a link needs no user data.')
   }
   #touch(call?: string): void {
     if (this.#isOver) throw new Error('Invalid access of closed uWS.WebSocket/SSLWebSocket.')
