@@ -235,8 +235,10 @@ export {
   listOf,
   oneOf,
   optional,
+  type Read,
   readerOf,
   record,
+  shape,
   where,
 } from './wire/messages/message-form.ts'
 export {

@@ -1,74 +1,46 @@
 /** The text that the shards of a cluster keep in their authority, as JSON. */
-import { is, listOf, optional, parseJson, readerOf, record } from '@tickmesh/shared/internal'
+import { flag, listOf, oneOf, optional, parseJson, type Read, readerOf, shape } from '@tickmesh/shared/internal'
 import type { SavedMembership } from '../membership/api.ts'
-import { compareMemberships, idOf, MAX_VOTERS, type Membership, type MembershipId } from '../membership/membership.ts'
-import { BALLOT, type Ballot, CHANGE, MEMORY } from '../membership/messages.ts'
-import type { MembershipChange } from '../membership/next-membership.ts'
+import { compareMemberships, idOf, MAX_VOTERS, type Membership } from '../membership/membership.ts'
+import { ACCEPTED, BALLOT, MEMORY } from '../membership/messages.ts'
 import { COUNT, MEMBERSHIP_ID, SHARD_ID, text } from '../message-fields.ts'
-import type { ClusterAddress, ShardId } from '../shard-id.ts'
 
-export interface StoredVoter {
-  readonly life: ShardId
-  readonly name: string
-  readonly address: ClusterAddress
-}
-
-export interface Writer {
-  readonly life: ShardId
-  readonly name: string
-  /** The record's `writes` after this shard's newest write. */
-  readonly write: number
-  /** True if the shard is in no cluster. */
-  readonly waits: boolean
-  /** The membership that the shard had saved when it started; generation 0 if none. */
-  readonly knows: MembershipId
-}
-
-export interface AuthorityRecord {
-  readonly format: typeof FORMAT
-  readonly cluster: string
-  /** Grows with each write. If it ever falls, the store has lost data. */
-  readonly writes: number
-  /** `writes` after the newest write of a member. While it grows, the cluster runs. */
-  readonly beat: number
-  /** The newest membership that a member has written, and its voters. There are none before the first start. */
-  readonly view: MembershipId
-  readonly voters: readonly StoredVoter[]
-  /** The shards that have written last, the newest one first. */
-  readonly writers: readonly Writer[]
-  /** The newest membership that a waiting shard has saved or read, if the authority has missed or lost that one. */
-  readonly remembered?: SavedMembership | undefined
-  /** The authority's part in the ballot for the membership after `view`. */
-  readonly promised?: Ballot | undefined
-  readonly accepted?: { readonly ballot: Ballot; readonly change: MembershipChange } | undefined
-}
+export type AuthorityRecord = Read<typeof RECORD>
 
 const FORMAT = 1
 const MAX_WRITERS = 16
 
-const parse = readerOf(
-  record<AuthorityRecord>({
-    format: is((value): value is typeof FORMAT => value === FORMAT),
-    cluster: text(128),
-    writes: COUNT,
-    beat: COUNT,
-    view: MEMBERSHIP_ID,
-    voters: listOf(record<StoredVoter>({ life: SHARD_ID, name: text(128), address: text(128) }), MAX_VOTERS),
-    writers: listOf(
-      record<Writer>({
-        life: SHARD_ID,
-        name: text(128),
-        write: COUNT,
-        knows: MEMBERSHIP_ID,
-        waits: is((value): value is boolean => typeof value === 'boolean'),
-      }),
-      MAX_WRITERS,
-    ),
-    remembered: optional(MEMORY),
-    promised: optional(BALLOT),
-    accepted: optional(record<{ ballot: Ballot; change: MembershipChange }>({ ballot: BALLOT, change: CHANGE })),
-  }),
-)
+const WRITER = shape({
+  life: SHARD_ID,
+  name: text(128),
+  /** The record's `writes` after this shard's newest write. */
+  write: COUNT,
+  /** The membership that the shard had saved when it started; generation 0 if none. */
+  knows: MEMBERSHIP_ID,
+  /** True if the shard is in no cluster. */
+  waits: flag,
+})
+
+const RECORD = shape({
+  format: oneOf(FORMAT),
+  cluster: text(128),
+  /** Grows with each write. If it ever falls, the store has lost data. */
+  writes: COUNT,
+  /** `writes` after the newest write of a member. While it grows, the cluster runs. */
+  beat: COUNT,
+  /** The newest membership that a member has written, and its voters. There are none before the first start. */
+  view: MEMBERSHIP_ID,
+  voters: listOf(shape({ life: SHARD_ID, name: text(128), address: text(128) }), MAX_VOTERS),
+  /** The shards that have written last, the newest one first. */
+  writers: listOf(WRITER, MAX_WRITERS),
+  /** The newest membership that a waiting shard has saved or read, if the authority has missed or lost that one. */
+  remembered: optional(MEMORY),
+  /** The authority's part in the ballot for the membership after `view`. */
+  promised: optional(BALLOT),
+  accepted: ACCEPTED,
+})
+
+const parse = readerOf(RECORD)
 
 /** Returns the record, or why this cluster must not use the text. */
 export function readRecord(value: string | undefined, cluster: string): AuthorityRecord | string {
@@ -97,7 +69,7 @@ export function withMemory(before: AuthorityRecord, memory: SavedMembership | un
 }
 
 /** Returns the record as this shard writes it. */
-export function signed(next: AuthorityRecord, writer: Writer): AuthorityRecord {
+export function signed(next: AuthorityRecord, writer: Read<typeof WRITER>): AuthorityRecord {
   const others = next.writers.filter(({ life }) => life !== writer.life)
   const writers = [writer, ...others].slice(0, MAX_WRITERS)
   return { ...next, writes: writer.write, beat: writer.waits ? next.beat : writer.write, writers }

@@ -1,47 +1,30 @@
 /** The messages with which shards compare their clocks: one question and one answer, each a datagram. */
-import { is, isWhole, kindsOf, listOf, readerOf, where } from '@tickmesh/shared/internal'
-import { SHARD_ID } from '../message-fields.ts'
-import type { ShardId } from '../shard-id.ts'
+import { kindsOf, listOf, type Read, readerOf, where } from '@tickmesh/shared/internal'
+import { FINITE, SHARD_ID, whole } from '../message-fields.ts'
 
-export interface ClockAsk {
-  readonly kind: 'ask'
-  /** The answer has the same id. */
-  readonly id: number
-}
-
-export interface ClockAnswer {
-  readonly kind: 'answer'
-  readonly id: number
-  /** The answering shard's cluster time when the question arrived. */
-  readonly receivedMs: number
-  readonly sentMs: number
-  /** 1 for the shard whose time all others follow, 2 for its direct followers. `UNSYNCHRONISED`: has no time yet. */
-  readonly stratum: number
-  /** How far the answering shard's time may be from that of the oldest shard, in ms. */
-  readonly rootErrorMs: number
-  /** The shards whose time the sender follows. They must not follow it: two such clocks drift away together. */
-  readonly follows: readonly ShardId[]
-}
-
-export type ClockMessage = ClockAsk | ClockAnswer
+export type ClockMessage = Read<typeof MESSAGE>
+export type ClockAnswer = Extract<ClockMessage, { readonly kind: 'answer' }>
 
 /** The stratum of a shard that has no cluster time yet. NTP uses the same number. */
 export const UNSYNCHRONISED = 16
 export const MAX_FOLLOWED = 4
 
-const ID = is((value): value is number => isWhole(value, 0, 0xffff_ffff))
-const MS = is((value): value is number => Number.isFinite(value))
+const ID = whole(0, 0xffff_ffff)
+const MESSAGE = kindsOf('kind', {
+  /** The answer has the same id. */
+  ask: { id: ID },
+  answer: {
+    id: ID,
+    /** The answering shard's cluster time when the question arrived. */
+    receivedMs: FINITE,
+    sentMs: FINITE,
+    /** 1 for the shard whose time all others follow, 2 for its direct followers. `UNSYNCHRONISED`: has no time yet. */
+    stratum: whole(1, UNSYNCHRONISED),
+    /** How far the answering shard's time may be from that of the oldest shard, in ms. */
+    rootErrorMs: where(FINITE, (errorMs) => errorMs >= 0),
+    /** The shards whose time the sender follows. They must not follow it: two such clocks drift away together. */
+    follows: listOf(SHARD_ID, MAX_FOLLOWED),
+  },
+})
 
-export const parseClockMessage = readerOf(
-  kindsOf<ClockMessage, 'kind'>('kind', {
-    ask: { id: ID },
-    answer: {
-      id: ID,
-      receivedMs: MS,
-      sentMs: MS,
-      stratum: is((value): value is number => isWhole(value, 1, UNSYNCHRONISED)),
-      rootErrorMs: where(MS, (errorMs) => errorMs >= 0),
-      follows: listOf(SHARD_ID, MAX_FOLLOWED),
-    },
-  }),
-)
+export const parseClockMessage = readerOf(MESSAGE)

@@ -2,102 +2,24 @@
  * The messages between the lobbies of two shards, and their parser. A message seldom has more than 48 kB. The parser
  * accepts only messages whose fields all have the right form.
  */
-import { flag, is, kindsOf, listOf, oneOf, readerOf, record, where } from '@tickmesh/shared/internal'
-import type { MembershipId } from '../membership/membership.ts'
-import { COUNT, MEMBERSHIP_ID, SHARD_ID, text } from '../message-fields.ts'
-import type { ShardId } from '../shard-id.ts'
+import { flag, is, kindsOf, listOf, oneOf, type Read, readerOf, record, shape, where } from '@tickmesh/shared/internal'
+import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../message-fields.ts'
 import type { MapDigest } from './all-shard-entries.ts'
 import type { StampedLine } from './chat.ts'
 import type { DotEntry } from './dot-store.ts'
 import type { Stamp } from './hybrid-clock.ts'
 import { LEAVES } from './merkle.ts'
-import type { Operation, OperationBody } from './operation.ts'
+import type { Operation } from './operation.ts'
 import { isPlain } from './plain.ts'
 import type { MapChunk, MapEntry } from './shard-entries.ts'
 import type { Dot } from './version-vector.ts'
 
-/**
- * Tells which operations of one shard the sender has. An operation is a change to data that all shards may write, such
- * as settings and chat. Each shard numbers its own operations from 1.
- */
-export interface KnownDigest {
-  readonly life: ShardId
-  /** The sequence number of the last operation of the shard `life` that the sender has applied. */
-  readonly counter: number
-  /**
-   * Only for a removed shard: the sequence numbers of operations that the sender has received, but cannot apply yet,
-   * because earlier ones are missing. At most `MAX_WAITING`.
-   */
-  readonly waiting: readonly number[]
-  /** Whether the sender still has data from the shard `life`. Always true if that shard is a member. */
-  readonly used: boolean
-}
-
-/** Tells another shard which data the sender has. It also acknowledges a `delta` message. */
-export interface DigestMessage {
-  readonly type: 'digest'
-  readonly view: MembershipId
-  /**
-   * Which answer the sender wants.
-   * - `both`: the changes that the sender lacks, and a digest from the receiver
-   * - `mine`: only the changes that the sender lacks
-   * - `whole`: a complete copy of the shared data
-   * - `nothing`: no answer
-   */
-  readonly asks: 'both' | 'mine' | 'whole' | 'nothing'
-  readonly maps: readonly MapDigest[]
-  readonly held: readonly KnownDigest[]
-  /**
-   * A hash of the sender's settings, bans, parties and chat lines. It is empty while the sender waits for missing
-   * operations.
-   */
-  readonly root: string
-}
-
-export interface DeltaMessage {
-  readonly type: 'delta'
-  readonly maps: readonly MapChunk[]
-  readonly operations: readonly Operation[]
-  /**
-   * Which answer the sender wants.
-   * - `push`: a digest only if the receiver lacks earlier changes
-   * - `more`: a digest, so that the sender can send the rest
-   * - `end`: a digest, as acknowledgement
-   */
-  readonly goal: 'push' | 'more' | 'end'
-}
-
-/** One part of a copy of all settings, bans, parties and chat lines. The parts are sent in order. */
-export interface WholeMessage {
-  readonly type: 'whole'
-  readonly view: MembershipId
-  readonly id: number
-  readonly part: number
-  readonly parts: number
-  readonly vector: readonly Dot[]
-  readonly entries: readonly DotEntry[]
-  readonly lines: readonly StampedLine[]
-}
-
-/**
- * Asks a shard to repair the sender's copy of its entries. The entries are divided into buckets. `leaves` has their
- * hashes, which show the receiver where the copy is wrong.
- */
-export interface MendMessage {
-  readonly type: 'mend'
-  readonly version: number
-  readonly leaves: readonly number[]
-}
-
-/** The answer to `mend`: the correct entries of the buckets that were wrong, as far as they fit into one message. */
-export interface MendedMessage {
-  readonly type: 'mended'
-  readonly version: number
-  readonly buckets: readonly number[]
-  readonly entries: readonly MapEntry[]
-}
-
-export type LobbyMessage = DigestMessage | DeltaMessage | WholeMessage | MendMessage | MendedMessage
+export type LobbyMessage = Read<typeof MESSAGE>
+export type DigestMessage = Extract<LobbyMessage, { readonly type: 'digest' }>
+export type DeltaMessage = Extract<LobbyMessage, { readonly type: 'delta' }>
+export type WholeMessage = Extract<LobbyMessage, { readonly type: 'whole' }>
+export type MendMessage = Extract<LobbyMessage, { readonly type: 'mend' }>
+export type KnownDigest = Read<typeof KNOWN_DIGEST>
 
 const MAX_ITEMS = 4096
 /** The most operations in `KnownDigest.waiting`. */
@@ -129,11 +51,81 @@ const OPERATION = record<Operation>({
   stamp: STAMP,
   view: MEMBERSHIP_ID,
   needs: DOTS,
-  body: kindsOf<OperationBody, 'kind'>('kind', {
+  body: kindsOf('kind', {
     line: { channel: KEY, from: KEY, text: TEXT },
     store: { store: STORE, adds: flag, key: KEY, value: VALUE, removes: DOTS },
     waived: {},
   }),
+})
+
+/**
+ * Tells which operations of one shard the sender has. An operation is a change to data that all shards may write, such
+ * as settings and chat. Each shard numbers its own operations from 1.
+ */
+const KNOWN_DIGEST = shape({
+  life: SHARD_ID,
+  /** The sequence number of the last operation of the shard `life` that the sender has applied. */
+  counter: COUNT,
+  /**
+   * Only for a removed shard: the sequence numbers of operations that the sender has received, but cannot apply yet,
+   * because earlier ones are missing. At most `MAX_WAITING`.
+   */
+  waiting: listOf(COUNT, MAX_WAITING),
+  /** Whether the sender still has data from the shard `life`. Always true if that shard is a member. */
+  used: flag,
+})
+
+const MESSAGE = kindsOf('type', {
+  /** Tells another shard which data the sender has. It also acknowledges a `delta` message. */
+  digest: {
+    view: MEMBERSHIP_ID,
+    /**
+     * Which answer the sender wants.
+     * - `both`: the changes that the sender lacks, and a digest from the receiver
+     * - `mine`: only the changes that the sender lacks
+     * - `whole`: a complete copy of the shared data
+     * - `nothing`: no answer
+     */
+    asks: oneOf('both', 'mine', 'whole', 'nothing'),
+    maps: listOf(record<MapDigest>({ life: SHARD_ID, version: COUNT, asOf: COUNT, root: ROOT }), MAX_ITEMS),
+    held: listOf(KNOWN_DIGEST, MAX_ITEMS),
+    /**
+     * A hash of the sender's settings, bans, parties and chat lines. It is empty while the sender waits for missing
+     * operations.
+     */
+    root: ROOT,
+  },
+  delta: {
+    maps: listOf(MAP_CHUNK, MAX_ITEMS),
+    operations: listOf(OPERATION, MAX_ITEMS),
+    /**
+     * Which answer the sender wants.
+     * - `push`: a digest only if the receiver lacks earlier changes
+     * - `more`: a digest, so that the sender can send the rest
+     * - `end`: a digest, as acknowledgement
+     */
+    goal: oneOf('push', 'more', 'end'),
+  },
+  /** One part of a copy of all settings, bans, parties and chat lines. The parts are sent in order. */
+  whole: {
+    view: MEMBERSHIP_ID,
+    id: COUNT,
+    part: COUNT,
+    parts: COUNT,
+    vector: DOTS,
+    entries: listOf(record<DotEntry>({ store: STORE, dot: DOT, stamp: STAMP, key: KEY, value: VALUE }), MAX_ITEMS),
+    lines: listOf(
+      record<StampedLine>({ id: text(40), channel: KEY, from: KEY, text: TEXT, atMs: COUNT, stamp: STAMP }),
+      MAX_ITEMS,
+    ),
+  },
+  /**
+   * Asks a shard to repair the sender's copy of its entries. The entries are divided into buckets. `leaves` has their
+   * hashes, which show the receiver where the copy is wrong.
+   */
+  mend: { version: COUNT, leaves: where(listOf(COUNT, LEAVES * 2), ({ length }) => length === LEAVES * 2) },
+  /** The answer to `mend`: the correct entries of the buckets that were wrong, as far as they fit into one message. */
+  mended: { version: COUNT, buckets: listOf(whole(0, LEAVES - 1), LEAVES), entries: MAP_ENTRIES },
 })
 
 /**
@@ -143,47 +135,7 @@ const OPERATION = record<Operation>({
  * `value`, which every version keeps, passes on and hashes as it is.
  */
 export const parseLobbyMessage = readerOf(
-  where(
-    kindsOf<LobbyMessage, 'type'>('type', {
-      digest: {
-        view: MEMBERSHIP_ID,
-        asks: oneOf('both', 'mine', 'whole', 'nothing'),
-        maps: listOf(record<MapDigest>({ life: SHARD_ID, version: COUNT, asOf: COUNT, root: ROOT }), MAX_ITEMS),
-        held: listOf(
-          record<KnownDigest>({ life: SHARD_ID, counter: COUNT, waiting: listOf(COUNT, MAX_WAITING), used: flag }),
-          MAX_ITEMS,
-        ),
-        root: ROOT,
-      },
-      delta: {
-        maps: listOf(MAP_CHUNK, MAX_ITEMS),
-        operations: listOf(OPERATION, MAX_ITEMS),
-        goal: oneOf('push', 'more', 'end'),
-      },
-      whole: {
-        view: MEMBERSHIP_ID,
-        id: COUNT,
-        part: COUNT,
-        parts: COUNT,
-        vector: DOTS,
-        entries: listOf(record<DotEntry>({ store: STORE, dot: DOT, stamp: STAMP, key: KEY, value: VALUE }), MAX_ITEMS),
-        lines: listOf(
-          record<StampedLine>({ id: text(40), channel: KEY, from: KEY, text: TEXT, atMs: COUNT, stamp: STAMP }),
-          MAX_ITEMS,
-        ),
-      },
-      mend: { version: COUNT, leaves: where(listOf(COUNT, LEAVES * 2), ({ length }) => length === LEAVES * 2) },
-      mended: {
-        version: COUNT,
-        buckets: listOf(
-          where(COUNT, (bucket) => bucket < LEAVES),
-          LEAVES,
-        ),
-        entries: MAP_ENTRIES,
-      },
-    }),
-    (message) => message.type !== 'whole' || message.part < message.parts,
-  ),
+  where(MESSAGE, (message) => message.type !== 'whole' || message.part < message.parts),
 )
 
 function isInOrder({ from, upTo, target, entries }: MapChunk): boolean {

@@ -2,83 +2,25 @@
  * The messages between a room's owner and its standbys, and their parser. Each message names the room and the owner's
  * epoch. Keyframes have sequence numbers, so that an owner can ignore answers about an older keyframe.
  */
-import { type Form, is, isWhole, kindsOf, listOf, oneOf, optional, readerOf, where } from '@tickmesh/shared/internal'
+import {
+  type Form,
+  is,
+  isWhole,
+  kindsOf,
+  listOf,
+  oneOf,
+  optional,
+  type Read,
+  readerOf,
+  where,
+} from '@tickmesh/shared/internal'
 import type { Keyframe } from '../../room/backup/standby-stream.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
-import { bytes, EPOCH, ROOM_ID, text } from '../message-fields.ts'
+import { bytes, EPOCH, ROOM_ID, text, whole } from '../message-fields.ts'
 
-interface OfRoom {
-  readonly room: string
-  readonly epoch: RoomEpoch
-}
-
-interface OfStream extends OfRoom {
-  /** Sequence number of the keyframe that the message is about. */
-  readonly line: number
-}
-
-/**
- * Owner to standby: a piece of a keyframe, which starts at `offset`. A keyframe is a full snapshot of the room. `sizes`
- * has the lengths of its three parts, and then that of the level if there is one.
- */
-export interface ReplicateMessage extends OfStream {
-  readonly t: 'hold'
-  readonly build: string
-  readonly tick: number
-  readonly sizes: readonly [about: number, journal: number, session: number, level?: number]
-  readonly offset: number
-  readonly bytes: Uint8Array
-}
-
-/**
- * Owner to standby: consecutive ticks, starting with tick `from`.
- * - `records`: two items for each tick, the `journal` and the `session` of its `TickRecord`. If it is empty, the
- * message only shows that the owner still runs the room.
- * - `counts`: whether the standby's copy is complete, so that the standby may be chosen as the next owner.
- * - `stillTicks`: the number of skipped ticks that the first record stands for. Only for standbys that have said `takesRests`.
- * - `restsUntil`: the room rests after the last record, and this is the next tick that is sure to run.
- */
-export interface RecordsMessage extends OfStream {
-  readonly t: 'records'
-  readonly from: number
-  readonly records: readonly Uint8Array[]
-  readonly counts: boolean
-  readonly stillTicks?: number
-  readonly restsUntil?: number
-}
-
-export type StandbyMessage =
-  | ReplicateMessage
-  /** Standby to owner: how many bytes of the keyframe have arrived. */
-  | (OfStream & { readonly t: 'got'; readonly bytes: number; readonly build: string })
-  | RecordsMessage
-  /**
-   * Standby to owner: it has all ticks up to `tick`. `counts`: whether it knows that its copy is complete. `takesRests`:
-   * it can follow a room that rests. Older shards leave that out.
-   */
-  | (OfStream & { readonly t: 'held'; readonly tick: number; readonly counts: boolean; readonly takesRests?: boolean })
-  /**
-   * Standby to owner: send the ticks after `tick`. If `line` is 0, the standby has no usable copy and needs a new
-   * keyframe.
-   */
-  | (OfStream & { readonly t: 'need'; readonly tick: number })
-  /** Standby to owner: it cannot keep a copy of this room. */
-  | (OfStream & { readonly t: 'refused'; readonly why: 'full' | 'unreadable' })
-  /** Owner to standby: delete the copy if it began with keyframe number `line` or an earlier one. */
-  | (OfStream & { readonly t: 'drop' })
-  | (OfStream & { readonly t: 'dropped' })
-  /** Standby to owner: it computed a different result for this tick. */
-  | (OfStream & { readonly t: 'diverged'; readonly tick: number })
-  /** Owner to standby: the owner's result for a tick that the standby has computed differently. */
-  | (OfStream & { readonly t: 'state'; readonly tick: number; readonly bytes: Uint8Array })
-  /** Standby to owner: what differed, as text for people. */
-  | (OfStream & { readonly t: 'explained'; readonly tick: number; readonly what: string })
-  /**
-   * New owner to all other shards: accept nothing from earlier owners of this room. If `drops` is true, also delete the
-   * copies from earlier owners, because the new owner has a standby now.
-   */
-  | (OfRoom & { readonly t: 'fence'; readonly drops: boolean })
-  | (OfRoom & { readonly t: 'fenced'; readonly drops: boolean })
+export type StandbyMessage = Read<typeof MESSAGE>
+export type ReplicateMessage = Extract<StandbyMessage, { readonly t: 'hold' }>
+export type RecordsMessage = Extract<StandbyMessage, { readonly t: 'records' }>
+type Sizes = readonly [about: number, journal: number, session: number, level?: number]
 
 /** A keyframe is sent in pieces of at most this many bytes. */
 export const CHUNK_BYTES = 256 * 1024
@@ -94,20 +36,33 @@ export const MAX_WHAT = 2_000
 /** The greatest safe integer is refused, because the receiver may add 1 to the value. */
 const isCount = (value: unknown): value is number => isWhole(value, 0, Number.MAX_SAFE_INTEGER - 1)
 const COUNT = is(isCount)
-const TICK = is((value): value is number => isWhole(value, 1, 0x7fff_ffff))
+const TICK = whole(1, 0x7fff_ffff)
 const BUILD = text(128)
 /** Anything but `true` counts as false. */
 const MARK: Form<boolean> = (value) => value === true
 const SIZES = is(
-  (value): value is ReplicateMessage['sizes'] =>
-    Array.isArray(value) && (value.length === 3 || value.length === 4) && value.every(isCount),
+  (value): value is Sizes => Array.isArray(value) && (value.length === 3 || value.length === 4) && value.every(isCount),
 )
 const RECORDS = where(listOf(bytes(MAX_RECORD_BYTES), 2 * RUN_RECORDS), ({ length }) => length % 2 === 0)
 const OF_ROOM = { room: ROOM_ID, epoch: EPOCH }
+/** `line`: the sequence number of the keyframe that the message is about. */
 const OF_STREAM = { ...OF_ROOM, line: COUNT }
-const MESSAGE = kindsOf<StandbyMessage, 't'>('t', {
+const MESSAGE = kindsOf('t', {
+  /**
+   * Owner to standby: a piece of a keyframe, which starts at `offset`. A keyframe is a full snapshot of the room. `sizes`
+   * has the lengths of its three parts, and then that of the level if there is one.
+   */
   hold: { ...OF_STREAM, build: BUILD, tick: COUNT, sizes: SIZES, offset: COUNT, bytes: bytes(CHUNK_BYTES) },
+  /** Standby to owner: how many bytes of the keyframe have arrived. */
   got: { ...OF_STREAM, bytes: COUNT, build: BUILD },
+  /**
+   * Owner to standby: consecutive ticks, starting with tick `from`.
+   * - `records`: two items for each tick, the `journal` and the `session` of its `TickRecord`. If it is empty, the
+   * message only shows that the owner still runs the room.
+   * - `counts`: whether the standby's copy is complete, so that the standby may be chosen as the next owner.
+   * - `stillTicks`: the number of skipped ticks that the first record stands for. Only for standbys that have said `takesRests`.
+   * - `restsUntil`: the room rests after the last record, and this is the next tick that is sure to run.
+   */
   records: {
     ...OF_STREAM,
     from: COUNT,
@@ -116,14 +71,31 @@ const MESSAGE = kindsOf<StandbyMessage, 't'>('t', {
     stillTicks: optional(TICK),
     restsUntil: optional(TICK),
   },
+  /**
+   * Standby to owner: it has all ticks up to `tick`. `counts`: whether it knows that its copy is complete. `takesRests`:
+   * it can follow a room that rests. Older shards leave that out.
+   */
   held: { ...OF_STREAM, tick: COUNT, counts: MARK, takesRests: optional(MARK) },
+  /**
+   * Standby to owner: send the ticks after `tick`. If `line` is 0, the standby has no usable copy and needs a new
+   * keyframe.
+   */
   need: { ...OF_STREAM, tick: COUNT },
+  /** Standby to owner: it cannot keep a copy of this room. */
   refused: { ...OF_STREAM, why: oneOf('full', 'unreadable') },
+  /** Owner to standby: delete the copy if it began with keyframe number `line` or an earlier one. */
   drop: OF_STREAM,
   dropped: OF_STREAM,
+  /** Standby to owner: it computed a different result for this tick. */
   diverged: { ...OF_STREAM, tick: COUNT },
+  /** Owner to standby: the owner's result for a tick that the standby has computed differently. */
   state: { ...OF_STREAM, tick: COUNT, bytes: bytes(MAX_STATE_BYTES) },
+  /** Standby to owner: what differed, as text for people. */
   explained: { ...OF_STREAM, tick: COUNT, what: text(MAX_WHAT) },
+  /**
+   * New owner to all other shards: accept nothing from earlier owners of this room. If `drops` is true, also delete the
+   * copies from earlier owners, because the new owner has a standby now.
+   */
   fence: { ...OF_ROOM, drops: MARK },
   fenced: { ...OF_ROOM, drops: MARK },
 })
@@ -131,11 +103,7 @@ const MESSAGE = kindsOf<StandbyMessage, 't'>('t', {
 /** Returns undefined for anything that is not a valid message, such as one from an incompatible version. */
 export const parseStandbyMessage = readerOf(where(MESSAGE, (message) => message.t !== 'hold' || isChunk(message)))
 
-export function keyframeOf(
-  tick: number,
-  [about, journal, session, level]: ReplicateMessage['sizes'],
-  bytes: Uint8Array,
-): Keyframe {
+export function keyframeOf(tick: number, [about, journal, session, level]: Sizes, bytes: Uint8Array): Keyframe {
   return {
     tick,
     about: bytes.subarray(0, about),
@@ -145,7 +113,7 @@ export function keyframeOf(
   }
 }
 
-export function totalOf([about, journal, session, level = 0]: ReplicateMessage['sizes']): number {
+export function totalOf([about, journal, session, level = 0]: Sizes): number {
   return about + journal + session + level
 }
 

@@ -13,7 +13,15 @@ const INVALID = Symbol('invalid')
 /** Returns the value, a copy of it, or INVALID. Never throws. */
 export type Form<Value> = (value: unknown) => Value | typeof INVALID
 
-type Fields = Readonly<Record<string, unknown>>
+/** What a form returns for a valid value. */
+export type Read<Of> = Of extends Form<infer Value> ? Value : never
+
+type Fields = Readonly<Record<string, Form<unknown>>>
+type OptionalIn<Of> = { [Key in keyof Of]: undefined extends Read<Of[Key]> ? Key : never }[keyof Of]
+type ReadAll<Of> = { readonly [Key in keyof Of]: Read<Of[Key]> }
+/** Makes one object type of several, so that editors show its fields. */
+type Flat<Value> = { [Key in keyof Value]: Value[Key] }
+type RecordOf<Of> = Flat<Omit<ReadAll<Of>, OptionalIn<Of>> & Partial<Pick<ReadAll<Of>, OptionalIn<Of>>>>
 type FormOf<Value, Key extends keyof Value> =
   Record<never, never> extends Pick<Value, Key> ? Form<Value[Key] | undefined> : Form<Value[Key]>
 /** One form for each field of `Value`. */
@@ -62,20 +70,19 @@ export function record<Value extends object>(forms: Forms<Value>): Form<Value> {
   }
 }
 
-/** The forms of several kinds of messages. The field `tag` names the kind. */
-export function kindsOf<Message extends object, Tag extends keyof Message & string>(
-  tag: Tag,
-  kinds: {
-    readonly [Kind in Message[Tag] & string]: Forms<Omit<Extract<Message, Readonly<Record<Tag, Kind>>>, Tag>>
-  },
-): Form<Message> {
+/** Like `record`, for data without a type of its own: `Read` gives the type. */
+export function shape<Of extends Fields>(forms: Of): Form<RecordOf<Of>> {
+  return record<object>(forms) as Form<RecordOf<Of>>
+}
+
+/** The forms of several kinds of messages. The field `tag` names the kind. `Read` gives their type. */
+export function kindsOf<Tag extends string, Kinds extends Readonly<Record<string, Fields>>>(tag: Tag, kinds: Kinds) {
+  type Message = { [Kind in keyof Kinds]: Flat<Readonly<Record<Tag, Kind>> & RecordOf<Kinds[Kind]>> }[keyof Kinds]
   const forms = new Map<unknown, Form<object>>(
-    Object.entries<Forms<Fields>>(kinds).map(([kind, fields]) => [kind, record({ [tag]: oneOf(kind), ...fields })]),
+    Object.entries(kinds).map(([kind, fields]) => [kind, shape({ [tag]: oneOf(kind), ...fields })]),
   )
-  return (value) => {
-    const form = isRecord(value) ? forms.get(value[tag]) : undefined
-    return form === undefined ? INVALID : (form(value) as Message | typeof INVALID)
-  }
+  const read: Form<object> = (value) => (isRecord(value) ? (forms.get(value[tag])?.(value) ?? INVALID) : INVALID)
+  return read as Form<Message>
 }
 
 /** Adds a condition to a form, for example one about two fields. */

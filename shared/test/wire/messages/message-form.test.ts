@@ -39,7 +39,7 @@ describe('the form of a message', () => {
   })
 
   it('reads each kind by its own fields, and refuses unknown kinds', () => {
-    const either = readerOf(kindsOf<{ t: 'a'; x: number } | { t: 'b' }, 't'>('t', { a: { x: COUNT }, b: {} }))
+    const either = readerOf(kindsOf('t', { a: { x: COUNT }, b: {} }))
     expect(either({ t: 'a', x: 1 })).toEqual({ t: 'a', x: 1 })
     expect(either({ t: 'b', x: 1 })).toEqual({ t: 'b' })
     for (const t of ['c', 'constructor', '__proto__', undefined]) expect(either({ t, x: 1 })).toBeUndefined()
