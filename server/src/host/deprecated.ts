@@ -78,6 +78,10 @@ export class RoomHost<S extends Shape = Shape> extends CurrentRoomHost<S> {
 
   /** @deprecated Use `games.upgrader`. */
   readonly upgrader = this.games.upgrader
+  /** @deprecated Use `runner.playOn`. */
+  playOn(ms: number): void {
+    this.runner.playOn(ms)
+  }
   /** @deprecated Use `runner.roomNamed`. */
   readonly roomNamed = (id: string): OldRoom | undefined => {
     const room = this.runner.roomNamed(id)

@@ -190,14 +190,6 @@ export class RoomHost<S extends Shape = Shape> {
     for (const { news } of [...runner.rooms.values()]) news.serverStops(ms)
   }
 
-  /**
-   * Like `drain`, on the last shard of a version: players and rules hear that there is a new version. Until the server stops,
-   * new players may still join the rooms that exist, and bots stay.
-   */
-  playOn(ms: number): void {
-    this.runner.playOn(ms)
-  }
-
   /** Ends all rooms and closes all connections. Players get `reason`, and the game's `onLeave` and `onDispose` run. */
   close(reason: CloseReason = STOPPING): void {
     const { runner } = this

@@ -120,7 +120,10 @@ export class RoomRunner {
     if (this.state === 'stopped' || (this.state === 'draining' && isNew)) this.refuseAsStopping()
   }
 
-  /** See `RoomHost.playOn`. */
+  /**
+   * Like `RoomHost.drain`, on the last shard of a version: players and rules hear that there is a new version. Until the server stops,
+   * new players may still join the rooms that exist, and bots stay.
+   */
   playOn(ms: number): void {
     if (this.state !== 'open') return
     this.state = 'outdated'

@@ -33,7 +33,7 @@ export interface OpsOptions {
 type OperatedShard = Pick<ClusterServer, 'figures' | 'moveAway' | 'drain' | 'isLastOfVersion' | 'keepsRooms'>
 
 export interface OperatedServer {
-  readonly host: Pick<RoomHost, 'stats' | 'counts' | 'runner' | 'bots' | 'drain' | 'playOn'>
+  readonly host: Pick<RoomHost, 'stats' | 'counts' | 'runner' | 'bots' | 'drain'>
   /** Counts refused connections and requests since the start, by reason. */
   readonly guard: { readonly counts: { readonly refused: Readonly<Record<string, number>> } }
   readonly maxConnections: number
@@ -146,7 +146,7 @@ export class Operations {
   private async playOn(cluster: OperatedShard, timeoutMs: number): Promise<void> {
     const { host } = this.server
     const isInUse = (): boolean => host.bots.seatsOfPeople > 0
-    host.playOn(timeoutMs)
+    host.runner.playOn(timeoutMs)
     cluster.drain(true)
     if (!isInUse()) return
     const told = `${playersWere(host.bots.people)} told that there is a new version`
