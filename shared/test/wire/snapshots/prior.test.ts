@@ -3,8 +3,9 @@ import { freshModels, modelProbability } from '../../../src/wire/bytes/bit-model
 import { hashInts, hashText } from '../../../src/wire/bytes/hash.ts'
 import { RangeEncoder } from '../../../src/wire/bytes/range-coder.ts'
 import { encodeResidual, RESIDUAL_CONTEXTS } from '../../../src/wire/bytes/residual-coder.ts'
-import { blankPrior, type Prior, PriorTrainer, parsePrior } from '../../../src/wire/snapshots/prior.ts'
+import { blankPrior, type Prior, parsePrior } from '../../../src/wire/snapshots/prior.ts'
 import { FIELDS, residualFrame, seeded } from '../seeded.ts'
+import { PriorTrainer } from './prior-trainer.ts'
 
 const MODELS = FIELDS * RESIDUAL_CONTEXTS
 

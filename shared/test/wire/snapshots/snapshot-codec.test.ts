@@ -7,11 +7,11 @@ import { SeededRandom } from '../../../src/math/random.ts'
 import type { BodyInput } from '../../../src/wire/snapshots/body-input.ts'
 import { SnapshotDecoder } from '../../../src/wire/snapshots/snapshot-decoder.ts'
 import { SnapshotEncoder } from '../../../src/wire/snapshots/snapshot-encoder.ts'
-import { SnapshotTrainer } from '../../../src/wire/snapshots/snapshot-trainer.ts'
 import { advanceByMotion } from '../../../src/world/advance.ts'
 import { EventLog } from '../../../src/world/event-log.ts'
 import { World } from '../../../src/world/world.ts'
 import { drifting, steered, still, teamed } from './snapshot-games.ts'
+import { SnapshotTrainer } from './snapshot-trainer.ts'
 import { listEvents, ownDifference, publicDifference, randomBody } from './snapshot-worlds.ts'
 
 const games = [steered(), drifting(), still(), teamed()]

@@ -2,13 +2,13 @@
  * Trains a game's prior, which makes its snapshots smaller. Give it the frames of a test match, and commit the result
  * of `build()` as the game's `prior`.
  */
-import type { BlockStore } from '../../blocks/block-store.ts'
-import type { CompiledGame } from '../../game/compiled.ts'
-import type { BodyInput } from './body-input.ts'
-import { PriorTrainer } from './prior.ts'
-import { makeLayout, type SnapshotLayout } from './snapshot-layout.ts'
-import { encodeTailFields } from './snapshot-tail.ts'
-import { SnapshotWriter } from './snapshot-writer.ts'
+import type { BlockStore } from '../../../src/blocks/block-store.ts'
+import type { CompiledGame } from '../../../src/game/compiled.ts'
+import type { BodyInput } from '../../../src/wire/snapshots/body-input.ts'
+import { makeLayout, type SnapshotLayout } from '../../../src/wire/snapshots/snapshot-layout.ts'
+import { encodeTailFields } from '../../../src/wire/snapshots/snapshot-tail.ts'
+import { SnapshotWriter } from '../../../src/wire/snapshots/snapshot-writer.ts'
+import { PriorTrainer } from './prior-trainer.ts'
 
 export class SnapshotTrainer {
   private readonly layout: SnapshotLayout
