@@ -101,7 +101,7 @@ function usualSnapshotRate(tickRate: number): number {
   return tickRate
 }
 
-function compileEntities(
+export function compileEntities(
   types: readonly [string, UntypedEntity][],
   tablesAt: number,
 ): { entities: CompiledEntity[]; worldInts: number } {

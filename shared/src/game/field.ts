@@ -90,6 +90,15 @@ function checkNumeric(kind: 'int' | 'fixed', min: number, max: number, step: num
     throw wrong([`${place}: the initial value ${initial} is out of range.`, `Choose a value from ${min} to ${max}.`])
 }
 
+function publicField<Value>(
+  kind: FieldKind,
+  rawMin: number,
+  rawMax: number,
+  others?: Partial<Pick<AnyField, 'step' | 'initial' | 'smooth' | 'names'>>,
+): Field<Value, 'public'> {
+  return { kind, visibility: 'public', rawMin, rawMax, step: 1, initial: 0, smooth: false, names: [], ...others }
+}
+
 function numeric(
   kind: 'int' | 'fixed',
   min: number,
@@ -102,7 +111,7 @@ function numeric(
   const rawMin = Math.round(min / step)
   const rawMax = Math.round(max / step)
   const smooth = options.smooth ?? kind === 'fixed'
-  return { kind, visibility: 'public', rawMin, rawMax, step, initial: Math.round(initial / step), smooth, names: [] }
+  return publicField(kind, rawMin, rawMax, { step, initial: Math.round(initial / step), smooth })
 }
 
 /** A whole number from `min` to `max`, both included. Both must be within ±2,147,483,647. */
@@ -131,30 +140,12 @@ export function angle(bits: number, options: { readonly smooth?: boolean } = {})
     throw wrong([`angle(${bits}) has an unusable number of bits.`, 'Choose 4 to 24 bits.'])
   const half = 2 ** (bits - 1)
   const step = (2 * Math.PI) / 2 ** bits
-  return {
-    kind: 'angle',
-    visibility: 'public',
-    rawMin: -half,
-    rawMax: half - 1,
-    step,
-    initial: 0,
-    smooth: options.smooth ?? true,
-    names: [],
-  }
+  return publicField('angle', -half, half - 1, { step, smooth: options.smooth ?? true })
 }
 
 /** True or false; false in a new entity unless `initial` says otherwise. */
 export function bool(initial = false): Field<boolean, 'public'> {
-  return {
-    kind: 'bool',
-    visibility: 'public',
-    rawMin: 0,
-    rawMax: 1,
-    step: 1,
-    initial: initial ? 1 : 0,
-    smooth: false,
-    names: [],
-  }
+  return publicField('bool', 0, 1, { initial: initial ? 1 : 0 })
 }
 
 function checkNames(place: string, names: readonly string[], least: number, most: number): void {
@@ -175,59 +166,23 @@ export function flags<const Names extends readonly string[]>(
 ): Field<{ [K in Names[number]]: boolean }, 'public'> {
   if (CHECKS_DEFINITIONS) checkNames('flags(...)', names, 1, 30)
   if (CHECKS_DEFINITIONS) for (const name of names) checkName('flags(...)', name)
-  return {
-    kind: 'flags',
-    visibility: 'public',
-    rawMin: 0,
-    rawMax: 2 ** names.length - 1,
-    step: 1,
-    initial: 0,
-    smooth: false,
-    names,
-  }
+  return publicField('flags', 0, 2 ** names.length - 1, { names })
 }
 
 /** One of 2 to 256 names, such as `enumeration('idle', 'running')`. New entities start with the first name. */
 export function enumeration<const Names extends readonly string[]>(...names: Names): Field<Names[number], 'public'> {
   if (CHECKS_DEFINITIONS) checkNames('enumeration(...)', names, 2, 256)
-  return {
-    kind: 'enumeration',
-    visibility: 'public',
-    rawMin: 0,
-    rawMax: names.length - 1,
-    step: 1,
-    initial: 0,
-    smooth: false,
-    names,
-  }
+  return publicField('enumeration', 0, names.length - 1, { names })
 }
 
 /** A reference to another entity: its id, or `NO_ENTITY` for none. */
 export function entityRef(): Field<EntityId, 'public'> {
-  return {
-    kind: 'entityRef',
-    visibility: 'public',
-    rawMin: 0,
-    rawMax: INT32_MAX,
-    step: 1,
-    initial: 0,
-    smooth: false,
-    names: [],
-  }
+  return publicField('entityRef', 0, INT32_MAX)
 }
 
 /** A 32-bit float. Prefer `fixed`, which takes far fewer bytes in snapshots. */
 export function float32(options: { readonly smooth?: boolean } = {}): Field<number, 'public'> {
-  return {
-    kind: 'float32',
-    visibility: 'public',
-    rawMin: -INT32_MAX - 1,
-    rawMax: INT32_MAX,
-    step: 1,
-    initial: 0,
-    smooth: options.smooth ?? true,
-    names: [],
-  }
+  return publicField('float32', -INT32_MAX - 1, INT32_MAX, { smooth: options.smooth ?? true })
 }
 
 /**

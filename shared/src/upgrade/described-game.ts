@@ -3,8 +3,9 @@
 import { checkWorldSize } from '#check-definition'
 import { list, record, textField } from '../blocks/block-fields.ts'
 import { grid } from '../blocks/grid.ts'
-import { compileBlocks, compileEntity } from '../game/compile-entity.ts'
-import { type CompiledEntity, type CompiledGame, HEADER_COUNTS, SEAT_LEVELS } from '../game/compiled.ts'
+import { compileEntities } from '../game/compile.ts'
+import { compileBlocks } from '../game/compile-entity.ts'
+import { type CompiledGame, HEADER_COUNTS, SEAT_LEVELS } from '../game/compiled.ts'
 import { type AnyField, type Field, int } from '../game/field.ts'
 import { PRESS_VALUES } from '../game/press-values.ts'
 import { Teams } from '../game/teams.ts'
@@ -31,16 +32,10 @@ export function describedGame(description: GameDescription): CompiledGame {
   const inputWidth = levels.length + presses.length
   const types = typesOf(description)
   const seatBase = HEADER_COUNTS + types.length
-  let worldInts = seatBase + (SEAT_LEVELS + inputWidth) * seatRows
+  const inputsEnd = seatBase + (SEAT_LEVELS + inputWidth) * seatRows
   const hasTeams = description.entities.some(({ fields }) => fields.some(({ field }) => field.visibility === 'team'))
-  const teams = hasTeams ? new Teams(worldInts, seatRows) : undefined
-  if (hasTeams) worldInts += seatRows
-  const entities: CompiledEntity[] = []
-  for (const [name, type] of types) {
-    const entity = compileEntity(name, type, entities.length, worldInts)
-    entities.push(entity)
-    worldInts += entity.columns * entity.rows
-  }
+  const teams = hasTeams ? new Teams(inputsEnd, seatRows) : undefined
+  const { entities, worldInts } = compileEntities(types, hasTeams ? inputsEnd + seatRows : inputsEnd)
   checkWorldSize(id, worldInts)
   return {
     ...{

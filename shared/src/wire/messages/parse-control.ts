@@ -6,27 +6,16 @@
 import type { NetErrorCode } from '../../error.ts'
 import { USES_REQUESTS, USES_TRAVEL } from '../../features.ts'
 import { MAX_BUILD_NAME } from '../../game/version.ts'
+import { hasOwn } from '../../has-own.ts'
 import { isErrorCode } from '../../link/close-codes.ts'
 import { PRIOR_ENTRY_BYTES } from '../snapshots/learned-prior.ts'
 import { isAttributePatch } from './attribute-patch.ts'
 import type {
-  AttributesMessage,
   ClientMessage,
-  GotMessage,
-  GroupMessage,
-  GuestMessage,
   HelloMessage,
-  LevelMessage,
-  MovedMessage,
-  MovingMessage,
   NoticeKind,
-  NoticeMessage,
   PingMessage,
-  PongMessage,
-  PriorMessage,
-  RestMessage,
   ServerMessage,
-  StandbyMessage,
   Travel,
   TypedMessage,
   WelcomeMessage,
@@ -81,22 +70,18 @@ export function parseClientMessage(value: unknown): Parsed<ClientMessage> {
   switch (value.t) {
     case 'hello':
       return parseHello(value)
-    case 'leave':
-      return accept({ t: 'leave' })
-    case 'stopped':
-      return accept({ t: 'stopped' })
-    case 'full':
-      return accept({ t: 'full' })
     case 'msg':
       return parseTyped(value)
     case 'ping':
       return parsePing(value)
+    case 'leave':
+    case 'stopped':
+    case 'full':
     case 'wake':
-      return accept({ t: 'wake' })
     case 'took':
-      return accept({ t: 'took' })
+      return accept({ t: value.t })
     case 'level':
-      return take<LevelMessage>('level', value, { have: isCount })
+      return take<ClientMessage>('level', value, { have: isCount })
     default:
       return refuseType(value.t)
   }
@@ -104,41 +89,11 @@ export function parseClientMessage(value: unknown): Parsed<ClientMessage> {
 
 export function parseServerMessage(value: unknown): Parsed<ServerMessage> {
   if (!isObject(value)) return refuse('it must be a map')
-  switch (value.t) {
-    case 'welcome':
-      return parseWelcome(value)
-    case 'moved':
-      return take<MovedMessage>('moved', value, MOVED)
-    case 'refused':
-    case 'bye':
-      return parseEnd(value, value.t)
-    case 'attr':
-      return take<AttributesMessage>('attr', value, ATTRIBUTES)
-    case 'msg':
-      return parseTyped(value)
-    case 'notice':
-      return take<NoticeMessage>('notice', value, NOTICE)
-    case 'pong':
-      return take<PongMessage>('pong', value, PONG)
-    case 'got':
-      return take<GotMessage>('got', value, GOT)
-    case 'standby':
-      return take<StandbyMessage>('standby', value, STANDBY)
-    case 'moving':
-      return take<MovingMessage>('moving', value, MOVING)
-    case 'prior':
-      return take<PriorMessage>('prior', value, PRIOR)
-    case 'rest':
-      return take<RestMessage>('rest', value, { tick: whole(0, MAX_TICK) })
-    case 'group':
-      return take<GroupMessage>('group', value, { ticks: whole(1, MAX_GROUP_TICKS) })
-    case 'guest':
-      return take<GuestMessage>('guest', value, { secret: text(MAX_RESUME_LENGTH) })
-    case 'ready':
-      return accept({ t: 'ready' })
-    default:
-      return refuseType(value.t)
-  }
+  const { t } = value
+  if (t === 'welcome') return parseWelcome(value)
+  if (t === 'refused' || t === 'bye') return parseEnd(value, t)
+  if (t === 'msg') return parseTyped(value)
+  return isSimple(t) ? take<ServerMessage>(t, value, SIMPLE[t]) : refuseType(t)
 }
 
 function isMs(value: unknown): value is number {
@@ -238,7 +193,6 @@ function isUrls(value: unknown): value is readonly string[] {
 
 const IDS = optional(seats(text(MAX_PLAYER_ID_LENGTH)))
 const LINKS = optional(seats(isBoolean))
-const PONG: Checks<PongMessage> = { id: whole(0, 0xffff), serverMs: isMs }
 const WELCOME: Checks<WelcomeMessage> = {
   seat: whole(0, MAX_SEAT),
   roomId: isRoomId,
@@ -267,29 +221,40 @@ const WELCOME: Checks<WelcomeMessage> = {
   holdsInputs: optional(isBoolean),
   physicsRevision: optional(isCount),
 }
-const GOT: Checks<GotMessage> = { heard: isCount, ...(USES_REQUESTS && { inherited: optional(isCount) }) }
-const PRIOR: Checks<PriorMessage> = {
-  entries: (value): value is Uint8Array => value instanceof Uint8Array && value.length % PRIOR_ENTRY_BYTES === 0,
+type SimpleMessage = Exclude<ServerMessage, { t: 'welcome' | 'refused' | 'bye' | 'msg' }>
+/** The messages of the server that need only a check of each property. */
+const SIMPLE: { readonly [Message in SimpleMessage as Message['t']]: Checks<Message> } = {
+  moved: { url: text(MAX_URL_LENGTH), room: isRoomId, epoch: optional(isEpochTriple) },
+  attr: {
+    tick: whole(0, MAX_TICK),
+    room: optional(isAttributePatch),
+    players: optional(seats((value) => value === null || isAttributePatch(value))),
+    ids: IDS,
+    connected: LINKS,
+  },
+  notice: {
+    kind: (value): value is NoticeKind => NOTICE_KINDS.includes(value as NoticeKind),
+    message: optional(text(MAX_TEXT_LENGTH)),
+    ms: optional(isMs),
+    newVersion: optional(isBoolean),
+    confirm: optional(isBoolean),
+    epochMs: optional(isMs),
+    counted: optional(isBoolean),
+  },
+  pong: { id: whole(0, 0xffff), serverMs: isMs },
+  got: { heard: isCount, ...(USES_REQUESTS && { inherited: optional(isCount) }) },
+  standby: { urls: isUrls },
+  moving: { url: text(MAX_URL_LENGTH) },
+  prior: {
+    entries: (value): value is Uint8Array => value instanceof Uint8Array && value.length % PRIOR_ENTRY_BYTES === 0,
+  },
+  rest: { tick: whole(0, MAX_TICK) },
+  group: { ticks: whole(1, MAX_GROUP_TICKS) },
+  guest: { secret: isResume },
+  ready: {},
 }
-const STANDBY: Checks<StandbyMessage> = { urls: isUrls }
-const MOVING: Checks<MovingMessage> = { url: text(MAX_URL_LENGTH) }
-const MOVED: Checks<MovedMessage> = { url: text(MAX_URL_LENGTH), room: isRoomId, epoch: optional(isEpochTriple) }
-const ATTRIBUTES: Checks<AttributesMessage> = {
-  tick: whole(0, MAX_TICK),
-  room: optional(isAttributePatch),
-  players: optional(seats((value) => value === null || isAttributePatch(value))),
-  ids: IDS,
-  connected: LINKS,
-}
-const NOTICE: Checks<NoticeMessage> = {
-  kind: (value): value is NoticeKind => NOTICE_KINDS.includes(value as NoticeKind),
-  message: optional(text(MAX_TEXT_LENGTH)),
-  ms: optional(isMs),
-  newVersion: optional(isBoolean),
-  confirm: optional(isBoolean),
-  epochMs: optional(isMs),
-  counted: optional(isBoolean),
-}
+const isSimple = (t: unknown): t is SimpleMessage['t'] => typeof t === 'string' && hasOwn(SIMPLE, t)
+
 /** The server checks the other properties when they come back in a hello. */
 export const isTravel = (value: unknown): value is Travel =>
   !USES_TRAVEL || (isObject(value) && isGameId(value.game) && isRoomId(value.room))
