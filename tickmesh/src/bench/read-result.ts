@@ -1,7 +1,7 @@
 /** Reads a result that a bench has written, for `--compare` and the report. */
 import { readFile } from 'node:fs/promises'
 import { NetError } from '@tickmesh/shared'
-import { isRecord } from '@tickmesh/shared/internal'
+import { isRecord, parseJson } from '@tickmesh/shared/internal'
 import type { GameResult } from './grid/game-result.ts'
 import type { LoadResult } from './load/load-result.ts'
 import type { CellCondition } from './report-page/condition.ts'
@@ -9,13 +9,8 @@ import type { CellCondition } from './report-page/condition.ts'
 /** Parses a JSON file. If the file is the whole output of a bench, parses its last line. */
 export async function readJson(file: string): Promise<unknown> {
   const text = await readFile(file, 'utf8')
-  for (const candidate of [text, text.trimEnd().split('\n').at(-1) ?? '']) {
-    try {
-      return JSON.parse(candidate)
-    } catch {
-      // The file as a whole is not JSON. The loop tries its last line next.
-    }
-  }
+  const value = parseJson(text) ?? parseJson(text.trimEnd().split('\n').at(-1) ?? '')
+  if (value !== undefined) return value
   throw new NetError(
     'MALFORMED',
     `${file} is not JSON, and neither is its last line.`,

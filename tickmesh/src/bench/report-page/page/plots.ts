@@ -17,12 +17,14 @@ export interface Line {
   readonly name: string
   readonly colour: Colour
   readonly values: readonly (number | null)[]
-  readonly digits: number
+  readonly digits?: number
   readonly kind?: 'line' | 'dashed' | 'stems'
 }
 
 const FONT = '11px system-ui, sans-serif'
 const LEAST_WIDTH = 120
+const HISTOGRAM_HEIGHT = 150
+const TIME_HEIGHT = 130
 
 function colourOf(name: Colour): string {
   return getComputedStyle(document.documentElement).getPropertyValue(name).trim()
@@ -69,23 +71,20 @@ export interface TimePlot {
   readonly title: string
   readonly note: string
   readonly unit: string
-  readonly timeS: readonly number[]
   readonly lines: readonly Line[]
-  /** Charts with the same key zoom together and show their cursor at the same time. */
-  readonly sync: string
-  readonly height: number
 }
 
-export function timePlot(host: HTMLElement, of: TimePlot): Destroy {
+/** Charts with the same `key` zoom together and show their cursor at the same time. */
+export function timePlot(host: HTMLElement, of: TimePlot, timeS: readonly number[], key: string): Destroy {
   const frame = framed(host, of.title, of.note)
-  const data: uPlot.AlignedData = [[...of.timeS], ...of.lines.map(({ values }) => [...values])]
+  const data: uPlot.AlignedData = [[...timeS], ...of.lines.map(({ values }) => [...values])]
   return mount(frame, data, () => {
     const series = of.lines.map((line) => seriesOf(line, of.unit))
     const stems = of.lines.every(({ kind }) => kind === 'stems')
     const y: uPlot.Scale = stems ? { range: (_, __, most) => [0, most > 0 ? most * 1.1 : 1] } : {}
     return {
-      height: of.height,
-      cursor: { sync: { key: of.sync, setSeries: false }, points: { size: 6 }, y: false },
+      height: TIME_HEIGHT,
+      cursor: { sync: { key, setSeries: false }, points: { size: 6 }, y: false },
       scales: { x: { time: false }, y },
       axes: [
         axis({ values: (_, splits) => splits.map((at) => `${at} s`), size: 26 }),
@@ -98,7 +97,7 @@ export function timePlot(host: HTMLElement, of: TimePlot): Destroy {
 
 export function seriesOf(line: Line, unit: string): uPlot.Series {
   const stroke = colourOf(line.colour)
-  const value = (_: uPlot, at: number | null) => withUnit(formatValue(at, line.digits), unit)
+  const value = (_: uPlot, at: number | null) => withUnit(formatValue(at, line.digits ?? 1), unit)
   const base = { label: line.name, stroke, value, points: { show: false } }
   if (line.kind === 'stems') {
     const paths = uPlot.paths.bars?.({ size: [0.6, 4, 2] })
@@ -121,7 +120,6 @@ export interface HistogramPlot {
   readonly below?: { readonly name: string; readonly colour: Colour }
   readonly name: string
   readonly colour: Colour
-  readonly height: number
 }
 
 const LEAST_SHARE = 0.001
@@ -153,7 +151,7 @@ export function histogramPlot(host: HTMLElement, of: HistogramPlot): Destroy {
   return mount(frame, [from, ...parts.map(({ values }) => values)], () => {
     const bars = uPlot.paths.bars?.({ size: [1, 1000, 1], align: 1, gap: 1 })
     return {
-      height: of.height,
+      height: HISTOGRAM_HEIGHT,
       cursor: { y: false, points: { show: false }, drag: { x: false, y: false } },
       scales: {
         x: { time: false, range: [least, most] },

@@ -7,10 +7,7 @@ import type { Condition } from '../../conditions.ts'
 import type { Histograms, QualitySeries } from '../../plot-data.ts'
 import { conditionLabel } from '../condition.ts'
 import { element } from './dom.ts'
-import { type Colour, type Destroy, histogramPlot, timePlot } from './plots.ts'
-
-const HISTOGRAM_HEIGHT = 150
-const TIME_HEIGHT = 130
+import { type Destroy, histogramPlot, type TimePlot, timePlot } from './plots.ts'
 
 export interface CellFact {
   readonly name: string
@@ -57,39 +54,25 @@ function drawHistograms(host: HTMLElement, { histograms }: DetailedCell): Destro
       name: 'in time',
       colour: '--line-1',
       below: { name: 'too late', colour: '--miss-line' },
-      height: HISTOGRAM_HEIGHT,
     }),
     histogramPlot(host, {
       title: 'Snapshot lateness',
       histogram: histograms.snapshotLateness,
       name: 'share',
       colour: '--line-2',
-      height: HISTOGRAM_HEIGHT,
     }),
     histogramPlot(host, {
       title: 'Clock error',
       histogram: histograms.clockError,
       name: 'share',
       colour: '--line-3',
-      height: HISTOGRAM_HEIGHT,
     }),
   ]
 }
 
-interface Shown {
-  readonly title: string
-  readonly note: string
-  readonly unit: string
-  readonly lines: readonly {
-    readonly name: string
-    readonly values: readonly number[]
-    readonly colour: Colour
-    readonly stems?: boolean
-  }[]
-}
-
 function drawSeries(host: HTMLElement, series: QualitySeries, key: string): Destroy[] {
-  const shown: readonly Shown[] = [
+  const corrections = series.correction.map((size) => (size === 0 ? null : size))
+  const plots: readonly TimePlot[] = [
     {
       title: 'Lead and margin',
       note: 'of inputs; with a margin below 0 they are late',
@@ -117,25 +100,9 @@ function drawSeries(host: HTMLElement, series: QualitySeries, key: string): Dest
     {
       title: 'Corrections',
       note: series.correction.some((size) => size !== 0) ? 'of the player’s predictions' : 'none in this run',
-      unit: 'units',
-      lines: [{ name: 'size', values: series.correction, colour: '--miss-line', stems: true }],
+      unit: '',
+      lines: [{ name: 'size', values: corrections, colour: '--miss-line', kind: 'stems', digits: 3 }],
     },
   ]
-  return shown.map(({ title, note, unit, lines }) =>
-    timePlot(host, {
-      title,
-      note,
-      unit: unit === 'units' ? '' : unit,
-      timeS: series.timeS,
-      sync: key,
-      height: TIME_HEIGHT,
-      lines: lines.map(({ name, values, colour, stems }) => ({
-        name,
-        colour,
-        values: stems ? values.map((size) => (size === 0 ? null : size)) : values,
-        digits: unit === 'ms' ? 1 : 3,
-        ...(stems && { kind: 'stems' as const }),
-      })),
-    }),
-  )
+  return plots.map((plot) => timePlot(host, plot, series.timeS, key))
 }
