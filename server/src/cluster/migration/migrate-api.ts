@@ -125,3 +125,11 @@ export interface MoveStatus {
   readonly step: 'holding' | 'naming' | 'gathering' | 'halted' | 'opened'
   readonly sinceMs: number
 }
+
+export interface MovesStatus {
+  readonly moving: readonly MoveStatus[]
+  readonly inLine: number
+  /** Number of rooms that were stopped here for a move, and may run on another shard now. */
+  readonly stranded: number
+  readonly counts: Readonly<Record<MoveOutcome | 'taken', number>>
+}

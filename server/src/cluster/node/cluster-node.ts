@@ -13,7 +13,6 @@ import type { Membership } from '../membership/membership.ts'
 import { MembershipProtocol } from '../membership/protocol.ts'
 import { ASK_EVERY_MS, EVIDENCE_MS } from '../membership/times.ts'
 import type { Migrations } from '../migration/migrations.ts'
-import type { Mover } from '../migration/mover.ts'
 import { Jobs } from '../ownership/jobs.ts'
 import { Ownership } from '../ownership/ownership.ts'
 import { type Protocol, type ProtocolHost, SLACK_MS } from '../protocol.ts'
@@ -29,8 +28,9 @@ import {
 } from './cluster-node-api.ts'
 import { statusOf } from './cluster-status.ts'
 import { MatchmakingService } from './matchmaking-service.ts'
+import { Mover } from './mover.ts'
 import { NodeNetwork, type Protocols } from './network.ts'
-import { listingCallbacks, makeMover, makeSwim, tagsOf } from './node-parts.ts'
+import { listingCallbacks, makeSwim, tagsOf } from './node-parts.ts'
 import { NODE_RULES } from './node-rules.ts'
 import { RecoveringRooms } from './recovering-rooms.ts'
 import { ShardAddresses } from './shard-addresses.ts'
@@ -158,7 +158,7 @@ export class ClusterNode {
       options.standbyRules,
     )
     this.standby = standby
-    this.#mover = makeMover(options, { rooms, standby, lobby, versions, mayAct }, host, this.#peers('moves'))
+    this.#mover = new Mover(options, this, host, this.#peers('moves'))
     this.moves = this.#mover.migrations
     const { jobRules: rules, maxPlayers = Number.POSITIVE_INFINITY } = options
     const jobs = new Jobs({ life: shardId, mayAct, leaseEndMs: () => this.leaseEndMs, ...(rules && { rules }) })

@@ -21,25 +21,15 @@ export function statusOf(
 ): ClusterStatus {
   const views = membership.status(nowMs)
   const { lives, entries, tombstones, root, alarms } = lobby.status()
-  const { packetsSent, packetsReceived, bytesSent, bytesReceived } = swim.counts
   return {
     cluster,
     life,
     name: self.name,
     views: { ...views, waitsFor: views.waitsFor && (otherKey ?? views.waitsFor) },
     gossip: {
-      members: [...swim.members.values()].map(({ name, address, state, incarnation, tags }) => ({
-        name,
-        address,
-        state,
-        incarnation,
-        tags,
-      })),
+      members: Array.from(swim.members.values(), (member) => member.snapshot()),
       awareness: swim.awareness,
-      packetsSent,
-      packetsReceived,
-      bytesSent,
-      bytesReceived,
+      ...swim.counts,
       refused: { ...Object.fromEntries(swim.refused), ...(dropped > 0 && { peer: dropped }) },
     },
     rooms: { owned: rooms.owned.size, homed: rooms.homed.size, waiting: rooms.waiting },

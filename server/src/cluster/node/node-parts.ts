@@ -5,16 +5,10 @@ import type { SwimHost } from '../gossip/swim-api.ts'
 import { ALL_OF_LIFEGUARD, GAME_TIMES } from '../gossip/swim-times.ts'
 import { encodeTags, tagsFit } from '../gossip/tags.ts'
 import type { Lobby } from '../lobby/lobby.ts'
-import type { MoveParts } from '../migration/migrate-api.ts'
-import type { MoveMessage } from '../migration/move-messages.ts'
-import { Mover } from '../migration/mover.ts'
 import type { OwnershipCallbacks } from '../ownership/api.ts'
-import type { ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
-import type { Standby } from '../standby/standby.ts'
 import type { ClusterNodeHost, ClusterNodeOptions } from './cluster-node-api.ts'
 import type { RecoveringRooms } from './recovering-rooms.ts'
-import type { ShardVersions } from './shard-versions.ts'
 
 /** The state of a shard, as it tells others by gossip. */
 export type TagStatus = 'joining' | 'ready' | 'draining' | 'leaving'
@@ -32,53 +26,6 @@ export function tagsOf(options: ClusterNodeOptions, status: TagStatus): Record<s
   const shown = { ...named, build: (options.build ?? '').slice(0, MAX_BUILD_LENGTH) }
   // Only operators read these two, so a long URL is no reason to refuse the start.
   return [shown, named].find((more) => tagsFit({ ...more, status: 'draining' })) ?? tags
-}
-
-export interface MoverParts {
-  readonly rooms: MoveParts['rooms'] & { candidatesFor(room: string): readonly ShardId[] }
-  readonly standby: Standby
-  readonly lobby: Lobby
-  readonly versions: ShardVersions
-  readonly mayAct: (nowMs: number) => boolean
-}
-
-export function makeMover(
-  { life: shardId, random, holders: standbys, moveRules, rebalance }: ClusterNodeOptions,
-  { rooms, standby, lobby, versions, mayAct }: MoverParts,
-  callbacks: ClusterNodeHost,
-  host: ProtocolHost<MoveMessage>,
-): Mover {
-  const isHeld = (room: string) => {
-    const others = rooms.candidatesFor(room)
-    return standbys === 0 || others.length === 0 || others.some((other) => standby.isHolding(room, other))
-  }
-  const parts: MoveParts = {
-    rooms,
-    standby: {
-      addHolder: (room, to, nowMs) => standby.addHolder(room, to, nowMs),
-      isHolding: (room, to) => standby.isHolding(room, to),
-      releaseHolder: (room, to, nowMs) => standby.releaseHolder(room, to, nowMs),
-      isHeld,
-      get held() {
-        return standby.held
-      },
-    },
-    mayAct,
-  }
-  const loadOf = (of: ShardId) => (of === shardId ? callbacks.load() : lobby.loadOf(of))
-  const roomsOf = (of: ShardId): number => {
-    let count = 0
-    for (const { owner } of lobby.rooms()) if (owner === of) count++
-    return count
-  }
-  const targets = (isDraining: boolean) => versions.moveTargets(isDraining)
-  const kindOfMove = (to: ShardId, room?: string) => versions.kindOfMove(to, room && callbacks.versionOfRoom?.(room))
-  const rules = moveRules && { rules: moveRules }
-  return new Mover(
-    { life: shardId, random, parts, loadOf, roomsOf, targets, kindOfMove, rebalance: rebalance ?? true, ...rules },
-    callbacks,
-    host,
-  )
 }
 
 export function makeSwim(
