@@ -71,24 +71,10 @@ const ID = /^[A-Za-z0-9._-]{1,64}$/
 const NAME = /^[A-Za-z0-9._:[\]-]{1,128}$/
 
 /** The checked options, with their defaults, except for those that depend on the port, which is not open yet. */
-export interface CheckedClusterOptions {
-  readonly cluster: string
-  readonly name: string | undefined
-  readonly host: string
-  readonly port: number
-  readonly advertise: { readonly host: string | undefined; readonly port: number | undefined }
-  readonly join: readonly string[]
-  readonly founding: Bootstrap
-  readonly authority?: string | Authority | undefined
-  readonly keys: readonly string[]
-  readonly dataDir: string | undefined
-  readonly zone: string
-  readonly weight: number
-  readonly capacity: number | undefined
-}
+export type CheckedClusterOptions = Readonly<ReturnType<typeof checkClusterOptions>>
 
 /** Throws BAD_ARGUMENT if an option is invalid. */
-export function checkClusterOptions(options: ClusterOptions): CheckedClusterOptions {
+export function checkClusterOptions(options: ClusterOptions) {
   const { cluster, name, host = '127.0.0.1', port = CLUSTER_PORT, join = [], keys = [], zone = '' } = options
   const { weight = DEFAULT_WEIGHT, capacity } = options
   if (!ID.test(cluster))
@@ -113,24 +99,10 @@ export function checkClusterOptions(options: ClusterOptions): CheckedClusterOpti
   if (capacity !== undefined && !(Number.isInteger(capacity) && capacity >= 0))
     refuse(`capacity is ${capacity}.`, 'Give a number of players, 0 or more.')
   if (!Number.isInteger(weight) || weight < 1 || weight > 100) refuse(`weight is ${weight}.`, 'Take 1 to 100.')
-  const bootstrap = bootstrapOf(options)
+  const founding = bootstrapOf(options)
   const { dataDir, authority } = options
   const advertise = parseAdvertise(options.advertise)
-  return {
-    cluster,
-    name,
-    host,
-    port,
-    advertise,
-    join,
-    founding: bootstrap,
-    authority,
-    keys,
-    dataDir,
-    zone,
-    weight,
-    capacity,
-  }
+  return { cluster, name, host, port, advertise, join, founding, authority, keys, dataDir, zone, weight, capacity }
 }
 
 /** The IP address at which other shards reach this one. */
@@ -166,7 +138,7 @@ function bootstrapOf({ found, join = [], authority }: ClusterOptions): Bootstrap
   return { kind: 'list', names: found }
 }
 
-function parseAdvertise(text: string | undefined): CheckedClusterOptions['advertise'] {
+function parseAdvertise(text: string | undefined): { host: string | undefined; port: number | undefined } {
   if (text === undefined) return { host: undefined, port: undefined }
   if (isIP(text) !== 0) return { host: text, port: undefined }
   const { host, port } = splitHostPort(text)

@@ -7,23 +7,13 @@
 
 import { firstDue } from '../retry.ts'
 import type { ShardId } from '../shard-id.ts'
-import type { CopyClaim } from './api.ts'
 import { MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
-import { CHUNK_ROOMS, type RoomClaim } from './messages.ts'
+import { CHUNK_ROOMS, type RoomMessageBody } from './messages.ts'
 
 /** How many parts of a report may be on their way to one coordinator, without an acknowledgement. */
 const WINDOW = 8
 
-export interface ClaimChunk {
-  /** Rooms that the sender runs. */
-  readonly rooms: readonly RoomClaim[]
-  /** Rooms of which the sender has copies. */
-  readonly held: readonly CopyClaim[]
-  /** Rooms that count as lost, because their owners were removed. */
-  readonly gone: readonly RoomClaim[]
-  /** Rooms that have ended. */
-  readonly over: readonly RoomClaim[]
-}
+export type ClaimChunk = Pick<Extract<RoomMessageBody, { readonly t: 'claims' }>, 'rooms' | 'held' | 'gone' | 'over'>
 
 /** A report to which rooms can be added. */
 type GrowingClaims = { readonly [List in keyof ClaimChunk]: ClaimChunk[List][number][] }

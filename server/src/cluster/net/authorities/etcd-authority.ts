@@ -1,5 +1,7 @@
 /** Keeps the authority's text under one key of etcd, through the JSON gateway of etcd 3.4 and newer. */
+
 import { NetError } from '@tickmesh/shared'
+import { parseJson } from '@tickmesh/shared/internal'
 import type { Stored } from '../../authority/authority.ts'
 import type { Authority } from './store-api.ts'
 import { type StoreAnswer, StoreHttp } from './store-http.ts'
@@ -101,20 +103,12 @@ class EtcdAuthority implements Authority {
 }
 
 function parseAnswer(member: StoreHost, { status, text }: StoreAnswer): EtcdAnswer {
-  const answer = parseObject(text)
+  const answer: EtcdAnswer = parseJson(text) ?? {}
   if (status === 200 && answer.header !== undefined) return answer
   // Only etcd's own words are quoted. Another server may echo the request, and the password with it.
   const said = /etcdserver: [\w ,;-]+|CommonName of client[\w ]+|HTTP request to an HTTPS server/.exec(text)?.[0]
   const problem = `${formatHost(member)} answered with status ${status}${said === undefined ? '' : ` (${said})`}.`
   throw new NetError('CONNECT_FAILED', problem, remedyFor(said))
-}
-
-function parseObject(text: string): EtcdAnswer {
-  try {
-    return JSON.parse(text) ?? {}
-  } catch {
-    return {}
-  }
 }
 
 function remedyFor(said: string | undefined): string {

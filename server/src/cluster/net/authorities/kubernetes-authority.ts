@@ -1,6 +1,8 @@
 /** Keeps the authority's text in an annotation of a Kubernetes Lease. The Lease has no holder, and never expires. */
+
 import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
+import { parseJson } from '@tickmesh/shared/internal'
 import type { Stored } from '../../authority/authority.ts'
 import { type KubernetesAccess, kubernetesAccessOf, type Pod } from './kubernetes-access.ts'
 import type { Authority } from './store-api.ts'
@@ -125,12 +127,8 @@ function isLease({ status, object }: ApiAnswer): boolean {
 
 /** Ignores what other servers send: a proxy's 404 does not mean that the Lease is missing, and it may echo the token. */
 function parseApiObject(text: string): ApiObject {
-  try {
-    const object: ApiObject = JSON.parse(text)
-    return object.kind === 'Lease' || object.kind === 'Status' ? object : {}
-  } catch {
-    return {}
-  }
+  const object: ApiObject = parseJson(text) ?? {}
+  return object.kind === 'Lease' || object.kind === 'Status' ? object : {}
 }
 
 function remedyFor(status: number, isFromKubernetes: boolean, namespace: string): string {
