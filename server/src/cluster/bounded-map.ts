@@ -2,6 +2,11 @@
 export function remember<Key, Value>(map: Map<Key, Value>, key: Key, value: Value, most: number): void {
   map.delete(key)
   map.set(key, value)
-  const [oldest] = map.keys()
-  if (map.size > most && oldest !== undefined) map.delete(oldest)
+  dropOldest(map, most)
+}
+
+/** Call this after adding an entry. Deletes the oldest one if there are more than `most`. */
+export function dropOldest<Key>(entries: Map<Key, unknown> | Set<Key>, most: number): void {
+  const [oldest] = entries.keys()
+  if (entries.size > most && oldest !== undefined) entries.delete(oldest)
 }

@@ -2,6 +2,7 @@
  * Gossip over TCP: regular exchanges of the whole member list with a random member, joining through seed addresses,
  * finding lost members again after a partition, and pings when no UDP packet is answered.
  */
+import { dropOldest } from '../bounded-map.ts'
 import type { ClusterAddress } from '../shard-id.ts'
 import { type MemberRecord, type MemberTable, randomBelow } from './member-table.ts'
 import type { Ping, PushPull } from './messages.ts'
@@ -80,8 +81,7 @@ export class Exchanges {
   /** Call this when a dead member was deleted from the member table. */
   lost({ name, address }: MemberRecord, nowMs: number): void {
     this.#lost.set(name, { address, sinceMs: nowMs })
-    const [oldest] = this.#lost.keys()
-    if (this.#lost.size > MAX_LOST && oldest !== undefined) this.#lost.delete(oldest)
+    dropOldest(this.#lost, MAX_LOST)
   }
 
   tick(nowMs: number): void {
@@ -214,10 +214,9 @@ export class Exchanges {
   }
 
   #exchange(to: ClusterAddress, request: Uint8Array, purpose: number | 'state'): void {
-    const [oldest] = this.#outstanding.keys()
-    if (this.#outstanding.size >= MAX_OUTSTANDING && oldest !== undefined) this.#outstanding.delete(oldest)
     const id = this.#nextId++
     this.#outstanding.set(id, { to, purpose })
+    dropOldest(this.#outstanding, MAX_OUTSTANDING)
     this.#host.exchange(to, request, id)
   }
 

@@ -3,86 +3,61 @@
  * 12 bits. There is no encoder, because peers accept uncompressed messages. The decoder never throws, and limits its
  * output, because a few bytes can expand to thousands of times their size.
  */
+import type { LegacyMap } from './msgpack-serf.ts'
 
 const CLEAR = 256
 const END = 257
 const FIRST_FREE = 258
 const MAX_WIDTH = 12
 const MAX_CODES = 1 << MAX_WIDTH
-const MAX_KEPT_BYTES = 65_536
 
-export class LzwDecoder {
-  readonly #prefix = new Uint16Array(MAX_CODES)
-  readonly #suffix = new Uint8Array(MAX_CODES)
-  readonly #first = new Uint8Array(MAX_CODES)
-  readonly #length = new Uint16Array(MAX_CODES)
-  #out: Uint8Array = new Uint8Array(4096)
+/** Returns the content of a compressed message, or the reason why it is refused. */
+export function decompress(message: LegacyMap | undefined, maxBytes: number): Uint8Array | string {
+  const packed = message?.get('Buf')
+  if (!(packed instanceof Uint8Array) || (message?.get('Algo') ?? 0) !== 0) return 'malformed'
+  return decodeLzw(packed, maxBytes) ?? 'lzw'
+}
 
-  constructor() {
-    for (let literal = 0; literal < 256; literal++) {
-      this.#suffix[literal] = literal
-      this.#first[literal] = literal
-      this.#length[literal] = 1
+/** Undefined if the input is malformed, truncated, or expands to more than `maxBytes`. */
+export function decodeLzw(bytes: Uint8Array, maxBytes: number): Uint8Array | undefined {
+  let out = new Uint8Array(bytes.length)
+  // Where the text of each code begins in `out`. This is also the code table: its entry n is text n, plus the first byte
+  // of text n + 1.
+  let starts: number[] = []
+  let bits = 0
+  let bitCount = 0
+  let at = 0
+  let width = 9
+  let written = 0
+  for (;;) {
+    while (bitCount < width) {
+      if (at >= bytes.length) return undefined
+      bits |= (bytes[at++] ?? 0) << bitCount
+      bitCount += 8
     }
-  }
-
-  /** Returns a new array. Undefined if the input is malformed, truncated, or expands to more than `maxBytes`. */
-  decode(bytes: Uint8Array, maxBytes: number): Uint8Array | undefined {
-    let bits = 0
-    let bitCount = 0
-    let at = 0
-    let width = 9
-    let next = FIRST_FREE
-    let before = -1
-    let written = 0
-    for (;;) {
-      while (bitCount < width) {
-        if (at >= bytes.length) return undefined
-        bits |= (bytes[at++] ?? 0) << bitCount
-        bitCount += 8
-      }
-      const code = bits & ((1 << width) - 1)
-      bits >>>= width
-      bitCount -= width
-      if (code === END) break
-      if (code === CLEAR) {
-        width = 9
-        next = FIRST_FREE
-        before = -1
-        continue
-      }
-      if (before < 0 ? code > 255 : code > next || (code === next && next === MAX_CODES)) return undefined
-      if (before >= 0 && next < MAX_CODES) {
-        // Adds an entry to the code table: the text of the previous code, plus the first byte of the current code's
-        // text. If the current code is this new entry, that byte is the first one of the previous text.
-        this.#prefix[next] = before
-        this.#suffix[next] = this.#first[code === next ? before : code] ?? 0
-        this.#first[next] = this.#first[before] ?? 0
-        this.#length[next] = (this.#length[before] ?? 0) + 1
-        next++
-        if (next === 1 << width && width < MAX_WIDTH) width++
-      }
-      const end = written + (this.#length[code] ?? 0)
-      if (end > maxBytes) return undefined
-      this.#write(code, written, end)
-      written = end
-      before = code
+    const code = bits & ((1 << width) - 1)
+    bits >>>= width
+    bitCount -= width
+    if (code === END) return out.slice(0, written)
+    if (code === CLEAR) {
+      width = 9
+      starts = []
+      continue
     }
-    const text = this.#out.slice(0, written)
-    if (this.#out.length > MAX_KEPT_BYTES) this.#out = new Uint8Array(MAX_KEPT_BYTES)
-    return text
-  }
-
-  #write(code: number, from: number, end: number): void {
-    if (end > this.#out.length) {
-      const grown = new Uint8Array(Math.max(end, this.#out.length * 2))
-      grown.set(this.#out.subarray(0, from))
-      this.#out = grown
+    if (FIRST_FREE + starts.length === 1 << width && width < MAX_WIDTH) width++
+    if (FIRST_FREE + starts.length <= MAX_CODES) starts.push(written)
+    const from = code < CLEAR ? written : starts[code - FIRST_FREE]
+    const last = code < CLEAR ? written : starts[code - FIRST_FREE + 1]
+    if (from === undefined || last === undefined) return undefined
+    const end = written + last - from + 1
+    if (end > maxBytes) return undefined
+    if (end > out.length) {
+      const grown = new Uint8Array(2 * end)
+      grown.set(out)
+      out = grown
     }
-    let rest = code
-    for (let at = end - 1; at >= from; at--) {
-      this.#out[at] = this.#suffix[rest] ?? 0
-      rest = this.#prefix[rest] ?? 0
-    }
+    if (code < CLEAR) out[written] = code
+    // Byte by byte, because the newest entry ends with the first byte that is written here.
+    for (let next = from; next <= last; next++) out[written++] = out[next] ?? 0
   }
 }

@@ -12,7 +12,7 @@
  *     others      type, map
  */
 import { assert, crc32 } from '@tickmesh/shared/internal'
-import { LzwDecoder } from './lzw.ts'
+import { decompress } from './lzw.ts'
 import { fieldsOf, readMessage, TYPE } from './message-codec.ts'
 import type { Message } from './messages.ts'
 import { LegacyReader, PACKET_LIMITS, writeLegacy } from './msgpack-serf.ts'
@@ -29,13 +29,11 @@ const CRC_BYTES = 5
 
 type Refused = (reason: string) => void
 
-/** Each member needs its own, because the decoder reuses its buffers. */
 export class Packets {
   /** How many bytes a packet needs for each message, in addition to the message itself. */
   readonly perMessageBytes = 2
   /** Bytes for the header and the checksum of a packet. */
   readonly perPacketBytes = 2 + CRC_BYTES
-  readonly #lzw = new LzwDecoder()
   /** How many more decompressed bytes the current packet may have. */
   #budget = 0
 
@@ -63,8 +61,10 @@ export class Packets {
     if (type === TYPE.compound || type === TYPE.compress) {
       if (nesting >= MAX_NESTING) return refused('nesting')
       if (type === TYPE.compound) return this.#compound(part, nesting, into, refused)
-      const text = this.#decompress(part)
-      return typeof text === 'string' ? refused(text) : this.#part(text, nesting + 1, into, refused)
+      const text = decompress(new LegacyReader(part, 1, PACKET_LIMITS).map(), this.#budget)
+      if (typeof text === 'string') return refused(text)
+      this.#budget -= text.length
+      return this.#part(text, nesting + 1, into, refused)
     }
     if (type === TYPE.user) {
       into.push({ kind: 'user', bytes: part.slice(1) })
@@ -88,16 +88,6 @@ export class Packets {
       this.#part(part.subarray(at, at + length), nesting + 1, into, refused)
       at += length
     }
-  }
-
-  #decompress(part: Uint8Array): Uint8Array | string {
-    const map = new LegacyReader(part, 1, PACKET_LIMITS).map()
-    const packed = map?.get('Buf')
-    if (!(packed instanceof Uint8Array) || (map?.get('Algo') ?? 0) !== 0) return 'malformed'
-    const text = this.#lzw.decode(packed, this.#budget)
-    if (text === undefined) return 'lzw'
-    this.#budget -= text.length
-    return text
   }
 
   /** Encodes one message with its type byte, ready for `pack`. */

@@ -2,6 +2,7 @@
  * The few Serf messages that a shard needs. Serf agents exchange them over memberlist. Each join, leave, event and query
  * is passed on once. A shard that leaves announces that, so that `serf members` shows it as `left` and not as `failed`.
  */
+import { dropOldest } from '../bounded-map.ts'
 import { Fields } from './fields.ts'
 import { LegacyReader, PACKET_LIMITS, writeLegacy } from './msgpack-serf.ts'
 import type { Outbox } from './outbox.ts'
@@ -52,7 +53,7 @@ export class SerfGossip {
     const message = decodeSerfMessage(bytes)
     if (message === undefined || message.kind === 'other') return
     if (message.kind === 'leave' || message.kind === 'join') this.#lTime = Math.max(this.#lTime, message.lTime)
-    if (!this.#seen.has(fingerprint(bytes))) this.#broadcast(bytes, nowMs)
+    if (!this.#seen.has(String.fromCharCode(...bytes))) this.#broadcast(bytes, nowMs)
   }
 
   receiveState(userState: Uint8Array): void {
@@ -65,9 +66,8 @@ export class SerfGossip {
   }
 
   #broadcast(bytes: Uint8Array, nowMs: number): void {
-    this.#seen.add(fingerprint(bytes))
-    const [oldest] = this.#seen
-    if (this.#seen.size > MAX_SEEN && oldest !== undefined) this.#seen.delete(oldest)
+    this.#seen.add(String.fromCharCode(...bytes))
+    dropOldest(this.#seen, MAX_SEEN)
     this.#outbox.broadcastUser(bytes, nowMs)
   }
 }
@@ -105,15 +105,4 @@ export function decodeSerfState(bytes: Uint8Array): SerfState | undefined {
     queryLTime: fields.uint('QueryLTime', MAX_L_TIME),
   }
   return fields.sound ? state : undefined
-}
-
-/** Identifies a message by its length and two hashes: FNV-1a, and a variant with another multiplier. */
-function fingerprint(bytes: Uint8Array): string {
-  let a = 0x811c9dc5
-  let b = 0x9e3779b9
-  for (let i = 0; i < bytes.length; i++) {
-    a = Math.imul(a ^ (bytes[i] ?? 0), 0x01000193)
-    b = Math.imul(b ^ (bytes[i] ?? 0), 0x85ebca6b)
-  }
-  return `${bytes.length}.${a >>> 0}.${b >>> 0}`
 }

@@ -11,7 +11,7 @@
  *     error       0d, map { Error }
  */
 import { Fields } from './fields.ts'
-import { LzwDecoder } from './lzw.ts'
+import { decompress } from './lzw.ts'
 import { fieldsOf, fieldsOfState, readMessage, readState, TYPE } from './message-codec.ts'
 import type { NodeState, StreamMessage } from './messages.ts'
 import { type LegacyLimits, LegacyReader, writeLegacy } from './msgpack-serf.ts'
@@ -42,11 +42,9 @@ function no(reason: string): StreamRead {
   return { kind: 'refused', reason }
 }
 
-/** Each member needs its own, because the decoder reuses its buffers. */
 export class Streams {
   readonly #limits: StreamLimits
   readonly #items: LegacyLimits
-  readonly #lzw = new LzwDecoder()
 
   constructor(limits = STREAM_LIMITS) {
     this.#limits = limits
@@ -85,12 +83,8 @@ export class Streams {
     if (bytes.length > this.#limits.maxBytes) return no('size')
     if (bytes[0] !== TYPE.compress) return this.#message(bytes, refused)
     const reader = new LegacyReader(bytes, 1, this.#items)
-    const map = reader.map()
-    if (map === undefined) return reader.problem === 'more' ? MORE : no('malformed')
-    const packed = map.get('Buf')
-    if (!(packed instanceof Uint8Array) || (map.get('Algo') ?? 0) !== 0) return no('malformed')
-    const text = this.#lzw.decode(packed, this.#limits.maxBytes)
-    if (text === undefined) return no('lzw')
+    const text = decompress(reader.map(), this.#limits.maxBytes)
+    if (typeof text === 'string') return reader.problem === 'more' ? MORE : no(text)
     const read = this.#message(text, refused)
     // A compressed message arrives as a whole. If its content ends too early, the rest will never come.
     return read.kind === 'more' ? no('truncated') : read

@@ -22,16 +22,10 @@ export const LAN_TIMES: SwimTimes = {
 
 /** The default for shards. A dead shard is suspected within a second, and reported as dead two seconds later. */
 export const GAME_TIMES: SwimTimes = {
+  ...LAN_TIMES,
   probeIntervalMs: 500,
   probeTimeoutMs: 200,
-  indirectChecks: 3,
-  suspicionMult: 4,
-  suspicionMaxTimeoutMult: 6,
-  awarenessMax: 8,
   gossipIntervalMs: 100,
-  gossipNodes: 3,
-  gossipToTheDeadMs: 30_000,
-  retransmitMult: 4,
   pushPullIntervalMs: 5_000,
 }
 

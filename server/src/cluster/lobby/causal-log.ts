@@ -3,6 +3,7 @@
  * operation that no member has any more is skipped, or later ones would wait for it forever.
  */
 
+import { dropOldest } from '../bounded-map.ts'
 import type { MembershipId } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { Stamp } from './hybrid-clock.ts'
@@ -201,8 +202,7 @@ export class CausalLog {
     this.#sentWith.delete(shardId)
     if (counter === undefined) return
     this.#forgotten.set(shardId, counter)
-    const [oldest] = this.#forgotten.keys()
-    if (this.#forgotten.size > MAX_FORGOTTEN && oldest !== undefined) this.#forgotten.delete(oldest)
+    dropOldest(this.#forgotten, MAX_FORGOTTEN)
   }
 
   #isDeliverable({ dot, needs, view: membership }: Operation): boolean {

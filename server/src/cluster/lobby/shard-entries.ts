@@ -5,6 +5,7 @@
  * A deleted entry stays as a tombstone until all members know of the deletion, so that it cannot come back. If there
  * are too many tombstones, the oldest are dropped sooner.
  */
+import { firstNotBefore } from '../binary-search.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { LobbyRules } from './lobby-rules.ts'
 import { HashTree, type Leaf, type TextHash } from './merkle.ts'
@@ -124,7 +125,8 @@ export class ShardEntries {
     const entries: MapEntry[] = []
     let bytes = ENTRY_OVERHEAD
     let upTo = this.version
-    for (let i = this.#indexAfter(from); i < this.#order.length; i++) {
+    const first = firstNotBefore(this.#order, ({ sequence }) => sequence <= from)
+    for (let i = first; i < this.#order.length; i++) {
       const entry = this.#order[i]
       if (entry === undefined || !this.#isCurrent(entry)) continue
       if (entries.length > 0 && bytes + entry.size > budget) {
@@ -206,16 +208,5 @@ export class ShardEntries {
 
   #isCurrent(entry: Kept): boolean {
     return this.#entries.get(entry.key) === entry
-  }
-
-  #indexAfter(sequence: number): number {
-    let low = 0
-    let high = this.#order.length
-    while (low < high) {
-      const middle = (low + high) >> 1
-      if ((this.#order[middle]?.sequence ?? 0) <= sequence) low = middle + 1
-      else high = middle
-    }
-    return low
   }
 }

@@ -2,6 +2,7 @@
  * The decided memberships as one shard knows them: the newest one, the latest changes that led to it, and the ids of
  * removed shards. Brings other shards up to date, and asks them for what this one lacks.
  */
+import { dropOldest } from '../bounded-map.ts'
 import type { ShardId } from '../shard-id.ts'
 import { compareMemberships, idOf, type Membership, type MembershipId, memberOf } from './membership.ts'
 import { type ChainMessage, MAX_CHAIN, MAX_REMOVED } from './messages.ts'
@@ -83,7 +84,6 @@ export class MembershipHistory {
   #noteRemoval(shardId: ShardId): void {
     this.#removed.delete(shardId)
     this.#removed.add(shardId)
-    const [oldest] = this.#removed
-    if (this.#removed.size > MAX_REMOVED && oldest !== undefined) this.#removed.delete(oldest)
+    dropOldest(this.#removed, MAX_REMOVED)
   }
 }

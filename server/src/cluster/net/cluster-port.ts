@@ -10,12 +10,14 @@
  * Nothing that arrives can make this code throw, or use more memory than its limits allow. Gossip is encrypted if the
  * cluster has a key. Data that no key decrypts is counted and dropped.
  */
+
 import { createSocket, type RemoteInfo, type SocketOptions, type Socket as UdpSocket } from 'node:dgram'
 import { lookup as lookUpName } from 'node:dns'
 import { once } from 'node:events'
 import { createServer, isIP, isIPv4, isIPv6, type Server, type Socket } from 'node:net'
 import { NetError } from '@tickmesh/shared'
 import { countedAs, parseAddress } from '../../connections/address.ts'
+import { dropOldest } from '../bounded-map.ts'
 import type { NoteEvent } from '../cluster-events.ts'
 import { joinAddress } from '../gossip/addresses.ts'
 import type { ClusterAddress } from '../shard-id.ts'
@@ -285,8 +287,7 @@ export class ClusterPort {
     this.#inbound.delete(socket)
     this.#provedHosts.delete(host)
     this.#provedHosts.add(host)
-    const [oldest = host] = this.#provedHosts
-    if (this.#provedHosts.size > MAX_PROVED_HOSTS) this.#provedHosts.delete(oldest)
+    dropOldest(this.#provedHosts, MAX_PROVED_HOSTS)
   }
 
   #remember(socket: Socket): void {

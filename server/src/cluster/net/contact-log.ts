@@ -2,6 +2,7 @@
  * Tells operators why shards do not find each other: another key, or a closed port. Each host is named at most every
  * five minutes, and at most `MAX_HOSTS` of them in that time, so that strangers cannot fill the log.
  */
+import { dropOldest } from '../bounded-map.ts'
 import type { NoteEvent } from '../cluster-events.ts'
 import type { ClusterAddress } from '../shard-id.ts'
 
@@ -79,17 +80,15 @@ export class ContactLog {
       this.#failingMs.delete(to)
       this.#answered.delete(to)
       this.#answered.add(to)
-      const [oldest = to] = this.#answered
-      if (this.#answered.size > MAX_HOSTS) this.#answered.delete(oldest)
+      dropOldest(this.#answered, MAX_HOSTS)
       return
     }
     if (contact !== 'unanswered') this.#refusedMs.delete(to)
     else if (this.#refusedMs.has(to) || this.#refusedMs.size < MAX_HOSTS) this.#refusedMs.set(to, nowMs)
     const sinceMs = this.#failingMs.get(to)
     if (sinceMs === undefined) {
-      const [oldest] = this.#failingMs.keys()
-      if (this.#failingMs.size >= MAX_HOSTS && oldest !== undefined) this.#failingMs.delete(oldest)
       this.#failingMs.set(to, nowMs)
+      dropOldest(this.#failingMs, MAX_HOSTS)
       return
     }
     const isLasting = nowMs - sinceMs >= PATIENCE_MS

@@ -10,8 +10,10 @@
  * Bytes from the network never make this code throw. A sender is remembered only after it has proved that it has the
  * key.
  */
+
 import { createCipheriv, randomBytes } from 'node:crypto'
 import { assert } from '@tickmesh/shared/internal'
+import { remember } from '../bounded-map.ts'
 import { PEER_DATAGRAM } from './cluster-port.ts'
 import { decrypt, type Keyring, TAG_BYTES } from './keyring.ts'
 import { ReplayWindow } from './replay-window.ts'
@@ -77,9 +79,7 @@ export class DatagramSeal {
     if (opened === undefined) return 'undecryptable'
     const sender = known ?? { key: opened.key, window: new ReplayWindow() }
     sender.key = opened.key
-    this.#senders.delete(id)
-    this.#senders.set(id, sender)
-    if (this.#senders.size > MAX_SENDERS) this.#senders.delete(this.#senders.keys().next().value ?? id)
+    remember(this.#senders, id, sender, MAX_SENDERS)
     return sender.window.take(head.readUIntBE(10, 6)) ? opened.plain : 'replayed'
   }
 

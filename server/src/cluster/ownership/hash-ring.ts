@@ -10,7 +10,10 @@
  * Source: Karger et al., "Consistent hashing and random trees" (1997), with virtual nodes. The weights work by
  * rejection sampling.
  */
+
 import { hash32, NetError } from '@tickmesh/shared'
+import { assert } from '@tickmesh/shared/internal'
+import { firstNotBefore } from '../binary-search.ts'
 import type { Member, Membership } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 
@@ -108,25 +111,12 @@ class PointRing implements Ring {
 
   /** Index of the first point at or after the position `at`. After the last point comes the first one again. */
   #pointFrom(at: number): number {
-    const points = this.#points
-    let low = 0
-    let high = points.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if ((points[middle] ?? 0) < at) low = middle + 1
-      else high = middle
-    }
-    return low === points.length ? 0 : low
+    return firstNotBefore(this.#points, (point) => point < at) % this.#points.length
   }
 
   #memberAt(place: number): Member {
     const member = this.#members[this.#ranks[place] ?? 0]
-    if (member === undefined)
-      throw new NetError(
-        'INTERNAL',
-        `the hash ring has no member for point ${place}.`,
-        'This is a bug in Tickmesh: please report it.',
-      )
+    assert(member !== undefined, 'each point of the hash ring has a member')
     return member
   }
 

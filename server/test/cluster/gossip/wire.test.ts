@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { formatAddress, isReachable, joinAddress, parseAddress } from '../../../src/cluster/gossip/addresses.ts'
-import { LzwDecoder } from '../../../src/cluster/gossip/lzw.ts'
+import { decodeLzw } from '../../../src/cluster/gossip/lzw.ts'
 import type { Alive, Message, NodeState } from '../../../src/cluster/gossip/messages.ts'
 import { writeLegacy } from '../../../src/cluster/gossip/msgpack-serf.ts'
 import { Packets } from '../../../src/cluster/gossip/packets.ts'
@@ -263,7 +263,7 @@ test('random and damaged bytes never make a decoder throw or exceed the message 
 })
 
 test('decodes LZW data whose code table is full without a clear code, as GIF decoders do', () => {
-  const bomb = new LzwDecoder().decode(lzwBomb(4000), 2 ** 24)
+  const bomb = decodeLzw(lzwBomb(4000), 2 ** 24)
   expect(bomb?.every((byte) => byte === 65)).toBe(true)
   expect(bomb?.length).toBeGreaterThan(7_000_000)
 })
