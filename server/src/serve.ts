@@ -57,19 +57,15 @@ export async function serve<S extends Shape>(
   rules: Rules<S>,
   options: ServeOptions = {},
 ): Promise<Server<S>> {
-  const opened: Opened = {}
+  const opened: Opened = []
   return assemble(game, rules, options, opened).catch(async (error: unknown) => {
-    await opened.bans?.close()
-    await opened.database?.close()
+    for (const part of opened.reverse()) await part?.close()
     throw error
   })
 }
 
 /** What must be closed again if the server does not start. */
-interface Opened {
-  bans?: ServerBans
-  database?: ServerDatabase | undefined
-}
+type Opened = ({ close(): Promise<void> } | undefined)[]
 
 async function assemble<S extends Shape>(
   game: Game<S>,
@@ -180,7 +176,7 @@ async function openRooms<S extends Shape>(
   const allRules = [rules, ...(rest.games ?? []).map(({ rules }) => rules)]
   const loginCheck = options.logins && (await import('./connections/logins.ts')).loginCheckOf(options.logins, log)
   const database = serverNeedsDatabase(allRules, options) ? await databaseOf(options, log, mayAct) : undefined
-  opened.database = database
+  opened.push(database)
   const ranks = database && (await ranksOf(options, games, database))
   const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, log, ranks))
   shardMayAct = cluster?.hostOptions.mayAct
@@ -201,7 +197,7 @@ async function openRooms<S extends Shape>(
     log,
   })
   const bans = await ServerBans.start(host.bans, options, log)
-  opened.bans = bans
+  opened.push(bans)
   return { host, cluster, ownLobby, database, bans, files }
 }
 

@@ -6,7 +6,7 @@ import { request as requestHttps } from 'node:https'
 import { setTimeout as pause } from 'node:timers/promises'
 import { messageOf } from '@tickmesh/shared/internal'
 import { ownAddresses } from '../transport/rtc-reach.ts'
-import { type SeenCertificate, seeCertificate } from './certificate.ts'
+import { seeCertificate } from './certificate.ts'
 
 export interface Question {
   readonly method?: 'GET' | 'POST'
@@ -29,24 +29,17 @@ export interface Answer {
 export type Ask = (url: URL, question?: Question) => Promise<Answer>
 
 /** Tests pass their own. */
-export interface Network {
-  /** Never rejects. */
-  readonly ask: Ask
-  /** Returns all addresses of a host. Rejects if there are none. An address stays as it is. */
-  readonly lookUp: (host: string) => Promise<readonly string[]>
-  /** Rejects if there is no TLS connection. */
-  readonly seeCertificate: (host: string, port: number) => Promise<SeenCertificate>
-  /** Whether an IP address is one of this machine. */
-  readonly isHere: (address: string) => boolean
-  readonly pause: (ms: number) => Promise<unknown>
-}
+export type Network = typeof NETWORK
 
-export const NETWORK: Network = {
+export const NETWORK = {
   ask: askByHttp,
-  lookUp: async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
+  /** Returns all addresses of a host. Rejects if there are none. An address stays as it is. */
+  lookUp: async (host: string): Promise<readonly string[]> =>
+    (await lookup(host, { all: true })).map(({ address }) => address),
   seeCertificate,
-  isHere: (address) => address.startsWith('127.') || ownAddresses(true).includes(address),
-  pause,
+  /** Whether an IP address is one of this machine. */
+  isHere: (address: string) => address.startsWith('127.') || ownAddresses(true).includes(address),
+  pause: (ms: number): Promise<unknown> => pause(ms),
 }
 
 const TIMEOUT_MS = 5_000
@@ -57,7 +50,7 @@ export function localHost(host: string): string {
   return host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host
 }
 
-/** Sends one HTTP request. Follows no redirects, and accepts any certificate: checks judge it. */
+/** Sends one HTTP request. Never rejects, follows no redirects, and accepts any certificate: checks judge it. */
 export function askByHttp(url: URL, { method = 'GET', headers = {} }: Question = {}): Promise<Answer> {
   return new Promise((resolve) => {
     const isEncrypted = url.protocol === 'https:' || url.protocol === 'wss:'

@@ -55,14 +55,16 @@ export class LobbyRequests {
 
   /** If the client's address has created too many rooms, the search leads only to rooms that exist. */
   private async match(client: LobbyClient, request: Asked<'match'>): Promise<LobbyPlace> {
-    const refusal = refusalOf(() => client.about.opens())
-    if (refusal === undefined) return counted(client, (onMade) => this.seek(client, request, true, onMade))
     try {
-      return await this.seek(client, request, false, () => {})
-    } catch (error) {
-      // This shard knows the limit. The one that makes the matches does not.
-      throw error instanceof NetError && error.code === 'TOO_FAST' ? refusal : error
+      client.about.opens()
+    } catch (refusal) {
+      if (!(refusal instanceof NetError)) throw refusal
+      return this.seek(client, request, false, () => {}).catch((error: unknown) => {
+        // This shard knows the limit. The one that makes the matches does not.
+        throw error instanceof NetError && error.code === 'TOO_FAST' ? refusal : error
+      })
     }
+    return counted(client, (onMade) => this.seek(client, request, true, onMade))
   }
 
   /** Finds a room for the client. If it leads a party, the whole party gets seats there. */
@@ -116,15 +118,5 @@ async function counted({ about }: LobbyClient, find: (onMade: () => void) => Pro
     })
   } finally {
     if (!isMade) about.opensNone()
-  }
-}
-
-function refusalOf(act: () => void): NetError | undefined {
-  try {
-    act()
-    return undefined
-  } catch (error) {
-    if (error instanceof NetError) return error
-    throw error
   }
 }

@@ -207,7 +207,7 @@ function read(request: UwsRequest, peer: string): Asked {
 /** Adds to a stream the properties of a socket that request handlers use. */
 function dressAsSocket(stream: Duplex, remoteAddress: string, localPort: number, encrypted: boolean): void {
   const same = (): Duplex => stream
-  const ofSocket = {
+  Object.assign(stream, {
     remoteAddress,
     localPort,
     encrypted,
@@ -216,9 +216,7 @@ function dressAsSocket(stream: Duplex, remoteAddress: string, localPort: number,
     setKeepAlive: same,
     ref: same,
     unref: same,
-  }
-  for (const [name, value] of Object.entries(ofSocket))
-    Object.defineProperty(stream, name, { value, configurable: true })
+  })
 }
 
 /** The client's address as Node writes it: `127.0.0.1`, `::1`, `::ffff:127.0.0.1`. */

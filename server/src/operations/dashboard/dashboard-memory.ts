@@ -11,20 +11,13 @@ const MAX_VIEWS = 100
 const MAX_EVENTS = 200
 const MAX_OF_A_KIND = 40
 
-/** Totals of the previous sample, from which rates are computed. */
-interface Totals {
-  readonly atMs: number
-  readonly ticks: number
-  readonly packets: number
-  readonly bytes: number
-}
-
 export class DashboardMemory {
   readonly samples: Sample[] = []
   readonly views: MembershipEntry[] = []
   readonly events: EventEntry[] = []
   readonly journeys = new RoomJourneys()
-  private last: Totals | undefined
+  /** Totals of the previous sample, from which rates are computed. */
+  private last: Record<'atMs' | 'ticks' | 'packets' | 'bytes', number> | undefined
 
   /** Returns a log that passes each line to `log`, and also remembers the newest ones. */
   listening(log: Log, wallMs: () => number): Log {

@@ -1,13 +1,7 @@
 /** Records which rooms moved from one shard to another: compares the lobby's list of rooms with the previous one. */
 import { remember } from '../../cluster/bounded-map.ts'
 import type { Membership } from '../../cluster/membership/membership.ts'
-import type { JourneyEntry } from './dashboard-state.ts'
-
-export interface TravellingRoom {
-  readonly id: string
-  readonly owner: string
-  readonly state: string
-}
+import type { JourneyEntry, RoomEntry } from './dashboard-state.ts'
 
 const MAX_JOURNEYS = 100
 const MAX_ROOMS = 10_000
@@ -19,7 +13,7 @@ export class RoomJourneys {
   readonly #owners = new Map<string, string>()
   readonly #names = new Map<string, string>()
 
-  follow(atMs: number, rooms: Iterable<TravellingRoom>, membership: Membership): void {
+  follow(atMs: number, rooms: Iterable<Pick<RoomEntry, 'id' | 'owner' | 'state'>>, membership: Membership): void {
     for (const { life: shardId, name } of membership.members) remember(this.#names, shardId, name, MAX_NAMES)
     const shardIds = new Set(membership.members.map(({ life: shardId }) => shardId))
     const there = new Set<string>()
