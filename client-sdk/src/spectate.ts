@@ -68,7 +68,7 @@ export function spectateOver<S extends Shape>(
   return joinWith(game, link, host, watching(options))
 }
 
-function watching<S extends Shape>(options: SpectateOptions<S>) {
+export function watching<S extends Shape>(options: SpectateOptions<S>) {
   const { delayMs = 0 } = options
   return {
     ...options,

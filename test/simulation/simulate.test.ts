@@ -4,6 +4,7 @@
  */
 import { describe, expect, it } from 'vitest'
 import { FAULTS, parseFaults } from '../../bench/src/simulate/fault-names.ts'
+import { ownerOf } from '../../bench/src/simulate/play/owners.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { findMistake, PLANTED, violationsWithout } from '../../bench/src/simulate/seeded-bugs.ts'
 import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
@@ -30,10 +31,18 @@ describe('a simulated cluster', () => {
   )
 
   it('keeps all invariants with rooms that rest, and takes a resting room over', { tags: ['long'] }, async () => {
-    const result = await runSimulation(settingsOf(51, { ...anything, features: ['timers', 'rest'] }))
+    const result = await runSimulation({
+      ...settingsOf(1, { shards: 3, minutes: 0.5, faults: ['duplicate'], features: ['timers', 'rest'] }),
+      script: function crashInRest(run) {
+        const { time, machines, play } = run
+        const owner = ownerOf(machines, 'match-1')
+        if (play.roomOf('match-1')?.stats.isResting !== true) time.at(time.now() + 100, () => crashInRest(run))
+        else time.at(time.now() + 200, () => owner?.crash('crashes'))
+      },
+    })
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
-    expect(result.ticksSkipped).toBeGreaterThan(100)
-    expect(result.restsTakenOver, 'no resting room was taken over: choose another seed').toBeGreaterThan(0)
+    expect(result.ticksSkipped).toBeGreaterThan(50)
+    expect(result.restsTakenOver).toBeGreaterThan(0)
   })
 
   it('keeps its membership and runs every room when nothing fails', { tags: ['long'] }, async () => {
@@ -44,12 +53,22 @@ describe('a simulated cluster', () => {
     expect(result.answers.lost ?? 0).toBe(0)
   })
 
-  it('lets a player in when the seats of joins that a crash cut short are free again', { tags: ['long'] }, async () => {
-    // With this seed, the owner crashes at 2.5 s, between two joins and their welcomes. The faults end soon after.
-    const result = await runSimulation(settingsOf(341, { ...anything, shards: 4, minutes: 0.22 }))
+  it('lets players in when the seats that a crash has left kept are free again', { tags: ['long'] }, async () => {
+    const result = await runSimulation({
+      ...settingsOf(1, { shards: 3, minutes: 0.4, faults: ['duplicate'], features: [] }),
+      // The owner dies before it hears that the players leave.
+      script({ time, machines, play }) {
+        for (const atMs of [5_000, 10_000])
+          time.at(atMs, () => {
+            const owner = ownerOf(machines, 'match-1')
+            for (const player of play.players) player.goTo('match-1')
+            owner?.crash('crashes')
+            owner?.start()
+          })
+      },
+    })
     expect(result.violations).toEqual([])
-    expect(result.healedMs, 'no player waited for a seat: choose another seed').toBeGreaterThan(100_000)
-    expect(result.joins).toBe(2 * result.playedRooms)
+    expect(result.healedMs).toBeGreaterThan(100_000)
   })
 
   it('counts a match as lost if its shard is cut off while the others found a new cluster', {

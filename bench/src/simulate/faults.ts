@@ -21,6 +21,7 @@ export interface FaultField {
   readonly machines: readonly Machine[]
   /** This many machines form the cluster at the start. The others join and leave during the run. */
   readonly shards: number
+  readonly seed: number
   readonly hasAuthority: boolean
   readonly features: readonly FeatureName[]
   /** Returns the newest two lists of the cluster's members. Some shards may still use the older one. */
@@ -47,7 +48,7 @@ const OFTEN: ReadonlySet<FaultName> = new Set(['crash', 'hang', 'partition', 'on
 
 /** No player may notice these. Some runs have no others, so that they can check that. */
 const GENTLE: ReadonlySet<FaultName> = new Set(['move', 'duplicate', 'reorder', 'wall'])
-const GENTLE_SHARE = 0.1
+const GENTLE_EVERY = 11
 
 export class Faults {
   count = 0
@@ -70,8 +71,11 @@ export class Faults {
     const { features } = field
     // Without journals, restarts of the whole cluster happen only in a quarter of the runs.
     const rare = random.next() < 0.25 || features.includes('journals')
-    const allowed = random.next() < GENTLE_SHARE && given.length === FAULTS.length ? [...GENTLE] : given
-    this.isGentle = allowed.every((name) => GENTLE.has(name))
+    const isGentleSeed = field.seed % GENTLE_EVERY === 0 && given.length === FAULTS.length
+    const allowed = isGentleSeed ? [...GENTLE] : given
+    // A store has faults of its own, whichever others are given.
+    const hasStore = field.hasAuthority || features.includes('saves') || features.includes('ranked')
+    this.isGentle = isGentleSeed || given.every((name) => GENTLE.has(name) && !hasStore)
     const needsCalm = features.some((name) => name === 'versions' || name === 'saves' || name === 'ranked')
     this.#wildClocks = random.next() < 0.3
     this.#meanGapMs = MEAN_GAPS_MS[needsCalm && !this.isGentle ? random.int(0, 2) : 0] ?? MEAN_GAP_MS

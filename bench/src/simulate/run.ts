@@ -191,6 +191,7 @@ class Run {
         trace: this.trace,
         machines: this.machines,
         shards,
+        seed,
         hasAuthority,
         features,
         newestViews: () => this.#newest,

@@ -5,8 +5,7 @@
 import type { ClientHost, Room } from '@tickmesh/client'
 import { type CloseReason, type Game, NetError, type SeededRandom } from '@tickmesh/shared'
 import { connectAndJoin } from '../../../../client-sdk/src/join.ts'
-import type { Spectating } from '../../../../client-sdk/src/joining.ts'
-import { Watching } from '../../../../client-sdk/src/play/watching.ts'
+import { watching } from '../../../../client-sdk/src/spectate.ts'
 import type { BuildName } from '../game/builds.ts'
 import { isRanked } from '../game/features/ranked.ts'
 import { DELAY_MS } from '../game/features/spectators.ts'
@@ -47,15 +46,6 @@ const RELOAD_MS = 2_000
 /** This share of the pages takes so long to load that an upgraded room stops waiting for it. */
 const SLOW_PAGE = { share: 0.15, ms: 4_500 }
 const IDLE = { move: { x: 0, y: 0 }, fire: 0 }
-/** What `spectate` adds to a join. */
-const SPECTATING: Spectating = {
-  prediction: Watching,
-  hello(from) {
-    const { watched, messages, client } = from?.protocol ?? {}
-    const back = watched && { watched: [...watched, client?.snapshots.newestTick], heard: messages?.heard }
-    return { spectate: DELAY_MS, ...back }
-  },
-}
 
 export class SimPlayer implements Visitor {
   readonly index: number
@@ -133,7 +123,7 @@ export class SimPlayer implements Visitor {
     const { lines, machines, shards, database } = this.#ground
     const url = machines[this.random.int(0, shards - 1)]?.self.url ?? ''
     const who = { room: this.roomId, options: { index: this.index }, ...(database && { auth: this.account }) }
-    const role = this.isSpectator && { spectate: SPECTATING }
+    const role = this.isSpectator && watching<Sim>({ ...JOINING, delayMs: DELAY_MS })
     this.#enter(this.roomId, (steering) =>
       connectAndJoin(this.#game, url, { ...JOINING, ...who, ...(role || steering) }, this.#host, (to, how) =>
         lines.dial(this.place, to, how),
