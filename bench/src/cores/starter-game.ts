@@ -3,7 +3,8 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { PlayChoices } from '../../../tickmesh/src/bench/bench-player.ts'
-import { type PackedPackage, run } from '../../../tickmesh/test/package/packed-package.ts'
+import { run } from '../../../tickmesh/test/package/commands.ts'
+import type { PackedPackage } from '../../../tickmesh/test/package/packed-package.ts'
 
 /** For each starter: the entity that a player steers, and a change of its speed. */
 export const STARTERS = {

@@ -15,7 +15,7 @@ import { LimitError } from './limit-error.ts'
 import type { Timer } from './rules-api.ts'
 
 /** A timer that runs a function of `rules.timers`. */
-interface NamedTimer {
+export interface NamedTimer {
   /** Differs from those of earlier timers, also of earlier rooms with this id. So a kept `Timer` cancels no other. */
   readonly id: number
   readonly dueTick: number
