@@ -50,7 +50,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
         }),
     })),
     ...DOUBLES,
-    firstSeed: 2,
+    firstSeed: 14,
   },
   {
     name: 'a silent run loses only the wanted row, and saves the others',
@@ -68,7 +68,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
       save: (save) => real.save(withoutHolds(save)),
     })),
     ...DOUBLES,
-    firstSeed: 2,
+    firstSeed: 6,
   },
   {
     name: "a player who returns gets its character from the room's memory",
@@ -84,7 +84,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
       }
     }),
     ...DOUBLES,
-    firstSeed: 1,
+    firstSeed: 3,
   },
   {
     name: 'a server gives a new room the id of an earlier run',
