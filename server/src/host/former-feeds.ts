@@ -7,13 +7,17 @@ import type { HelloMessage } from '@tickmesh/shared/internal'
 import type { SpectatorFeed } from '../room/snapshots/spectator-feed.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 
+type Rooms = ReadonlyMap<string, { readonly feed: SpectatorFeed | undefined }>
+
 export class FormerFeeds {
   /** The oldest comes first. Each has a function that cancels its removal. */
   readonly #feeds = new Map<SpectatorFeed, () => void>()
   readonly #timer: TickTimer
+  readonly #rooms: Rooms
 
-  constructor(timer: TickTimer) {
+  constructor(timer: TickTimer, rooms: Rooms) {
     this.#timer = timer
+    this.#rooms = rooms
   }
 
   /** True while spectators watch here what happened before their room moved away. */
@@ -31,7 +35,9 @@ export class FormerFeeds {
 
   /** Returns the feed that has something left to show to a spectator who comes back. */
   find(hello: HelloMessage): SpectatorFeed | undefined {
-    return hello.watched && [...this.#feeds.keys()].find((feed) => feed.hasMoreFor(hello))
+    // A room that has stopped for a move is still here, but the cluster may already name its next shard.
+    const stopped = this.#rooms.get(hello.room ?? '')?.feed
+    return hello.watched && [...this.#feeds.keys(), stopped].find((feed) => feed?.hasMoreFor(hello))
   }
 
   /** Call this when the server stops. Spectators of rooms that have moved go on at the next shard. */

@@ -82,7 +82,7 @@ export class RoomRunner {
     this.maxRooms = options.maxRooms ?? DEFAULT_MAX_ROOMS
     this.settings = roomSettings(options)
     this.unfinished = new UnfinishedRooms(timer, parts.log)
-    this.formerFeeds = new FormerFeeds(timer)
+    this.formerFeeds = new FormerFeeds(timer, this.rooms)
     this.loop = new TickLoop(timer, {
       onFailure: (room, error) => {
         if (room instanceof ServerRoom) this.fail(room, error)
