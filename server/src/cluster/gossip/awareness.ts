@@ -6,12 +6,10 @@
 export class Awareness {
   #score = 0
   readonly #max: number
-  readonly #on: boolean
 
-  /** The health score stays between 0 and `max - 1`. If `on` is false, it is always 0. */
-  constructor(max: number, on: boolean) {
+  /** The health score stays between 0 and `max - 1`. */
+  constructor(max: number) {
     this.#max = max
-    this.#on = on
   }
 
   get score(): number {
@@ -19,7 +17,7 @@ export class Awareness {
   }
 
   add(delta: number): void {
-    if (this.#on) this.#score = Math.min(this.#max - 1, Math.max(0, this.#score + delta))
+    this.#score = Math.min(this.#max - 1, Math.max(0, this.#score + delta))
   }
 
   scale(ms: number): number {

@@ -58,7 +58,7 @@ export class Swim {
     const refused = new Map<string, number>()
     const refuse = (reason: string) => refused.set(reason, (refused.get(reason) ?? 0) + 1)
     const table = new MemberTable(selfOf(options), random)
-    const awareness = new Awareness(times.awarenessMax, lifeguard.awareness)
+    const awareness = new Awareness(lifeguard.awareness ? times.awarenessMax : 1)
     const suspicions = new Suspicions(times, lifeguard.dynamicSuspicion)
     const outbox = new Outbox(options, table, this.#packets, host)
     const serf = new SerfGossip(outbox)

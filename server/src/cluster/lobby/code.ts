@@ -16,8 +16,8 @@ export function isRoomCode(id: string): boolean {
 }
 
 /** `random` returns 32 random bits. */
-export function drawCode(random: () => number, length: number): string {
+export function drawCode(random: () => number, length: number, letters = LETTERS): string {
   let code = ''
-  while (code.length < length) code += LETTERS[(random() >>> 0) % LETTERS.length] ?? ''
+  while (code.length < length) code += letters[(random() >>> 0) % letters.length] ?? ''
   return code
 }

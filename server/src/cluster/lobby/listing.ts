@@ -3,7 +3,7 @@
  * the entry with the newest epoch counts. The list also remembers which rooms changed recently. Player counts are for
  * display only: a room's owner decides whether a seat is free.
  */
-import { is, isRecord, listOf, oneOf, optional, readerOf, record } from '@tickmesh/shared/internal'
+import { is, isRecord, listOf, oneOf, optional, readerOf, record, shape } from '@tickmesh/shared/internal'
 import { compareEpochs, type Member } from '../membership/membership.ts'
 import { COUNT, SHARD_ID, text } from '../message-fields.ts'
 import type { ShardId } from '../shard-id.ts'
@@ -124,15 +124,11 @@ export function roomValue({
 }
 
 type PublishedRoom = Omit<OwnRoom, 'id'>
-type RoomValue = Omit<PublishedRoom, 'epoch' | 'attributes'> & {
-  readonly epoch: readonly number[]
-  readonly attributes: Readonly<Record<string, unknown>>
-}
 
 /** The most standbys that an entry may name. A room whose entry names more is not listed. */
 const MAX_HOLDERS = 4
 const readRoom = readerOf(
-  record<RoomValue>({
+  shape({
     epoch: listOf(COUNT, 3),
     state: oneOf('open', 'full', 'closed', 'recovering', 'lost'),
     players: COUNT,
@@ -149,9 +145,10 @@ const readPresence = readerOf(
 function publishedRoom(value: Plain): PublishedRoom | undefined {
   const room = readRoom(value)
   if (room === undefined) return undefined
+  const { holders, ...rest } = room
   const [generation = 0, view = 0, k = 0] = room.epoch
   const attributes: Record<string, string | number | boolean> = {}
   for (const [name, item] of Object.entries(room.attributes))
     if (typeof item === 'string' || typeof item === 'number' || typeof item === 'boolean') attributes[name] = item
-  return { ...room, epoch: { generation, view, k }, attributes }
+  return { ...rest, epoch: { generation, view, k }, attributes, ...(holders && { holders }) }
 }

@@ -2,17 +2,14 @@
  * The messages between the lobbies of two shards, and their parser. A message seldom has more than 48 kB. The parser
  * accepts only messages whose fields all have the right form.
  */
-import { flag, is, kindsOf, listOf, oneOf, type Read, readerOf, record, shape, where } from '@tickmesh/shared/internal'
+import { flag, kindsOf, listOf, oneOf, type Read, readerOf, record, shape, where } from '@tickmesh/shared/internal'
 import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../message-fields.ts'
 import type { MapDigest } from './all-shard-entries.ts'
 import type { StampedLine } from './chat.ts'
 import type { DotEntry } from './dot-store.ts'
-import type { Stamp } from './hybrid-clock.ts'
 import { LEAVES } from './merkle.ts'
-import type { Operation } from './operation.ts'
-import { isPlain } from './plain.ts'
+import { DOT, DOTS, KEY, MAX_ITEMS, OPERATION, STAMP, STORE, TEXT, VALUE } from './operation.ts'
 import type { MapChunk, MapEntry } from './shard-entries.ts'
-import type { Dot } from './version-vector.ts'
 
 export type LobbyMessage = Read<typeof MESSAGE>
 export type DigestMessage = Extract<LobbyMessage, { readonly type: 'digest' }>
@@ -21,18 +18,10 @@ export type WholeMessage = Extract<LobbyMessage, { readonly type: 'whole' }>
 export type MendMessage = Extract<LobbyMessage, { readonly type: 'mend' }>
 export type KnownDigest = Read<typeof KNOWN_DIGEST>
 
-const MAX_ITEMS = 4096
 /** The most operations in `KnownDigest.waiting`. */
 export const MAX_WAITING = 64
 
-const KEY = text(256)
-const TEXT = text(2048)
 const ROOT = text(16)
-const VALUE = is(isPlain)
-const STORE = oneOf('settings', 'bans', 'parties')
-const DOT = record<Dot>({ life: SHARD_ID, counter: COUNT })
-const DOTS = listOf(DOT, MAX_ITEMS)
-const STAMP = record<Stamp>({ wallMs: COUNT, count: COUNT, life: SHARD_ID })
 const MAP_ENTRIES = listOf(record<MapEntry>({ key: KEY, sequence: COUNT, value: VALUE }), MAX_ITEMS)
 const MAP_CHUNK = where(
   record<MapChunk>({
@@ -46,17 +35,6 @@ const MAP_CHUNK = where(
   }),
   isInOrder,
 )
-const OPERATION = record<Operation>({
-  dot: where(DOT, ({ counter }) => counter > 0),
-  stamp: STAMP,
-  view: MEMBERSHIP_ID,
-  needs: DOTS,
-  body: kindsOf('kind', {
-    line: { channel: KEY, from: KEY, text: TEXT },
-    store: { store: STORE, adds: flag, key: KEY, value: VALUE, removes: DOTS },
-    waived: {},
-  }),
-})
 
 /**
  * Tells which operations of one shard the sender has. An operation is a change to data that all shards may write, such

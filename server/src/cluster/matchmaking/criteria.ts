@@ -13,7 +13,7 @@ import {
 } from '@tickmesh/shared/internal'
 import { isPrivate } from '../lobby/filters.ts'
 import type { ListedRoom } from '../lobby/lobby-api.ts'
-import { text, UNCHECKED } from '../message-fields.ts'
+import { FINITE, text, UNCHECKED } from '../message-fields.ts'
 
 export interface Seeker {
   /** A group of players who stay together, at most as many as a room has seats. */
@@ -65,7 +65,7 @@ const readSeeker = readerOf(
   record<Partial<Seeker> & Pick<Seeker, 'players'>>({
     players: where(PLAYERS, ({ length }) => length > 0),
     attributes: optional(is(isAttributes)),
-    skill: optional(is((value): value is number => Number.isFinite(value))),
+    skill: optional(FINITE),
     skillRange: optional(is((value): value is number => typeof value === 'number' && value >= 0)),
     mayCreate: optional(flag),
     schema: optional(text(MAX_TEXT)),

@@ -104,10 +104,8 @@ export class Migrations implements Protocol<MoveMessage> {
     const isGoing = outgoing.has(room) || line.some((waiting) => waiting.room === room)
     const isMember = membership !== undefined && memberOf(membership, to) !== undefined
     const kind = this.#kindOfMove(to, room)
-    if (this.#isOver || isGoing || kind === undefined || !isMember || !this.#context.parts.rooms.owned.has(room)) {
-      this.#ended.aborted++
-      return done('aborted')
-    }
+    if (this.#isOver || isGoing || kind === undefined || !isMember || !this.#context.parts.rooms.owned.has(room))
+      return this.#refuse(done)
     line.push({ room, to, isUpgrade: kind === 'upgrade', done })
     this.#beginNext(nowMs)
   }

@@ -6,6 +6,7 @@
  */
 
 import { STRAINED_LOAD } from '../../tick/strained-load.ts'
+import { drawCode } from '../lobby/code.ts'
 import type { Member } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { Ring } from './hash-ring.ts'
@@ -25,9 +26,7 @@ export interface Loads {
 
 /** Draws an id that people can read out to each other: without 0, o, 1, i and l. */
 export function drawRoomId(random: () => number): string {
-  let id = ''
-  for (let i = 0; i < ID_LENGTH; i++) id += ID_DIGITS[(random() >>> 0) % ID_DIGITS.length] ?? ''
-  return id
+  return drawCode(random, ID_LENGTH, ID_DIGITS)
 }
 
 /**
