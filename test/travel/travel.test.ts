@@ -97,6 +97,19 @@ describe('a player who travels', () => {
     expect(playerOf(match.roomOf(town, 'inn')).options).toBeUndefined()
   })
 
+  it.each([undefined, { gate: 2 }])('shows `authenticate` only the options %j, and not its pass', async (options) => {
+    const shown: unknown[] = []
+    const authenticate = (request: { options: unknown }) => `user ${shown.push(request.options)}`
+    const lab = new Lab({ game: town, rules: townRules, seed: 1, authenticate })
+    const ann = await lab.join({ path })
+    const room = lab.host.rooms.get('main')
+    room?.travel(playerOf(room), { room: 'inn', ...(options && { options }) })
+    await lab.run(500)
+    const { options: withPass } = Reflect.get(ann, 'wholeDestination')
+    await lab.join({ path, room: 'inn', options: withPass })
+    expect(shown).toEqual([undefined, options])
+  })
+
   it('is served in the order of the travels if not all fit, and bots make way', async () => {
     const bots = defineBots(cave, { fill: 2, play: () => ({}) })
     const match = testMatch(town, townRules, { games: [{ game: cave, rules: caveRules, bots }] })

@@ -138,7 +138,7 @@ export class Admission {
     // A returning player needs no check here: its resume token, which `admit` checks, says who it is.
     if (hello.resume !== undefined) return NOTHING_TO_CHECK
     const { auth, room = DEFAULT_ROOM, options, spectate } = hello
-    const request = { auth, room, options, address, spectate: spectate !== undefined }
+    const request = { auth, room, options: withPass(options).options, address, spectate: spectate !== undefined }
     const withTicket = (ticket: Ticket) => this.who.run(hello, { ...request, room: ticket.room }, signal(), ticket)
     if (hello.ticket !== undefined) return this.checkTicket(hello.ticket, hello.room).then(withTicket)
     if (tickets?.required === true) {
