@@ -3,6 +3,7 @@ import type { Rules } from '@tickmesh/server/host'
 import { defineGame, int, list } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
+import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { WatchedCluster } from './watched-cluster.ts'
 
 const DELAY_MS = 2_000
@@ -138,6 +139,18 @@ it('it sees the end of a match that has ended on the next shard meanwhile', LONG
     player.attributes.goals,
   ])
   expect(seen.messages).toEqual(seen.messages.map((_, at) => (seen.messages[0] ?? 0) + at))
+})
+
+it('a lasting room that only it keeps awake waits for it on the next shard, but not for ever', LONG, async () => {
+  const version = { game: show, rules: { ...rulesOf(GOAL_MS), lasting: true }, store: new MemoryStore(() => 0) }
+  const cluster = new WatchedCluster<Show>(show, [version, version, version])
+  const room = await cluster.watch(DELAY_MS)
+  expect(await cluster.move()).toBe('moved')
+  await cluster.run(2 * DELAY_MS)
+  expect([room.open, cluster.owner.server.host.rooms.get('main')?.stats.spectators]).toEqual([true, 1])
+  await cluster.until(room.leave())
+  await cluster.run(25_000)
+  expect(() => cluster.owner).toThrow('no shard runs the room')
 })
 
 it('a shard that drains stays in the cluster until its spectators have gone on', LONG, async () => {

@@ -92,7 +92,7 @@ export class WatchedCluster<S extends Shape> {
       await this.sleep(3 * RTT_MS)
       return this.#dial(to.url)
     }
-    const options = { delayMs, redial, where: new RoomAddresses(url) }
+    const options = { auth: 'watcher', delayMs, redial, where: new RoomAddresses(url) }
     return this.until(spectateOver(this.#game, this.#dial(url), this.#page(), options))
   }
 

@@ -4,6 +4,7 @@ import { worldKey } from '../../store/account.ts'
 import type { TickHandle } from '../../tick/tick-loop.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { RoomOptions } from '../room-options.ts'
+import { RETURN_MS } from '../snapshots/spectator-feed.ts'
 import type { Arrival, Note, RoomPart } from '../state/room-part.ts'
 import { nameOf } from './character-data.ts'
 import { Characters } from './characters.ts'
@@ -33,6 +34,8 @@ export class RoomSaves implements RoomPart {
   readonly #parts: SavesParts
   #world: LastingWorld | undefined
   #waking: Waking | undefined
+  /** Spectators of the shard before come only after their delay. Until this tick, the world stays awake for them. */
+  #awaitedTick = 0
 
   constructor(run: Run, loads: RowLoads, parts: SavesParts, lasts: boolean) {
     const { rules, handle, options, dismiss } = parts
@@ -89,7 +92,7 @@ export class RoomSaves implements RoomPart {
     if (world?.endTick(tick) === true) run.write(world.key, WORLD_ROW, 0)
     run.endTick(tick)
     // An ended room has no standbys, so a failure would lose what is not saved.
-    end.isHeld = run.isUnsaved || (world !== undefined && (feed?.count ?? 0) > 0)
+    end.isHeld = run.isUnsaved || (world !== undefined && ((feed?.count ?? 0) > 0 || tick < this.#awaitedTick))
     if (options.standby === undefined) run.note(undefined, 'changes')
     if (run.state !== 'lost' || end.reason === LOST) return
     end.reason = LOST
@@ -105,6 +108,9 @@ export class RoomSaves implements RoomPart {
   /** Throws if this server cannot read a character of the copy. */
   adopt({ ledger, match }: Arrival): void {
     const { characters } = this
+    const { spectators } = this.#parts.options
+    const awaitedMs = spectators === undefined ? 0 : spectators.maxDelayMs + RETURN_MS
+    this.#awaitedTick = match.tick + (awaitedMs * this.#parts.handle.rate) / 1000
     const rows = ledger.of(SAVED_ROWS)
     if (match.tick > 0) this.#inheritWorld(rows)
     this.run.inherit(ledger, (key, saved) => {

@@ -39,7 +39,7 @@ export const NOBODY_WATCHES = { stats: { spectators: 0, spectatorMessagesIgnored
 /** While the server is overloaded, spectators get only every 4th snapshot. */
 const OVERLOAD_DIVISOR = 4
 /** A spectator who is back within this time gets the messages that it has missed. */
-const RETURN_MS = 10_000
+export const RETURN_MS = 10_000
 
 const TOO_OLD: CloseReason = {
   code: 'JOIN_REFUSED',
