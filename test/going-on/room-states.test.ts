@@ -1,6 +1,9 @@
 /** Takes every state of a room through every way in which a match goes on. */
 import { SeededRandom } from 'tickmesh'
+import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
+import { PlayerTeams } from '../../server/src/room/rules/player-team.ts'
+import { Ledger } from '../../server/src/room/state/ledger.ts'
 import { ROOM_STATES } from '../../server/src/room/state/room-states.ts'
 import { purse, WAYS, Yard, yardGame } from './ways.ts'
 
@@ -167,6 +170,15 @@ describe.each(['upgrade', 'restart'] as const)('a release that adds the first te
     }
     expect((await goOn(way, give, game)).yard.log).toContain('player.team is "red"')
   })
+})
+
+it('a ranked match from a shard that notes no teams keeps those of its roster with the first teamOnly field', () => {
+  const lab = new Lab({ game: yardGame({ hasTeams: true }), rules: {}, seed: 1 })
+  const { world } = lab.host.runner.openRoom('main').match.sim
+  const player = { seat: 1, who: {}, stay: { state: 'here' } }
+  const teams = new PlayerTeams(world, [player], { teamOf: () => 2 }, { id: 'main', log: () => {} })
+  teams.adopt({ ledger: new Ledger() })
+  expect([teams.of(player), world.game.teams?.of(world.ints, 1)]).toEqual([2, 2])
 })
 
 describe('the Timer of a named timer', () => {

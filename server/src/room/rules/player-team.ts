@@ -88,7 +88,7 @@ export class PlayerTeams implements RoomPart {
     const { game, ints } = this.#world
     for (const player of this.#players) {
       const noted = ledger.of(TEAMS).get(player.seat)?.team as number | undefined
-      this.#put(player, noted ?? game.teams?.of(ints, player.seat) ?? this.#ranked?.teamOf(player.who.identity) ?? 0)
+      this.#put(player, noted ?? (game.teams?.of(ints, player.seat) || this.#ranked?.teamOf(player.who.identity)) ?? 0)
     }
   }
 
