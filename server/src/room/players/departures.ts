@@ -37,7 +37,7 @@ export const DUE_TRAVELS = table<{ readonly player: string; readonly to: Travel 
 })
 
 export interface TravelDesk {
-  /** Returns what the page needs, or undefined while the database is away. Throws if there can be no such room. */
+  /** Returns what the page needs; undefined for a bot, or while the database is away. Throws if there can be no such room. */
   book(who: Newcomer, from: Travel, to: Destination): Travel | undefined
   /** `untilMs` is on the server's own clock. */
   remember(departure: Departure, untilMs: number): void
@@ -56,9 +56,8 @@ export class Departures implements RoomPart {
   readonly #game: string
   readonly #output: Pick<RoomOutput, 'dismiss'>
   readonly #options: Options
-  /** Only in a room with standbys. They lack the last `#unnoted` ones. */
-  #recent: Departure[] = []
-  #unnoted = 0
+  /** Only in a room with standbys. The oldest comes first. */
+  readonly #recent = new KeptRows(DEPARTURES)
 
   constructor(game: string, players: readonly ServerPlayer[], output: Pick<RoomOutput, 'dismiss'>, options: Options) {
     this.#game = game
@@ -71,7 +70,7 @@ export class Departures implements RoomPart {
   begin(player: ServerPlayer, destination: Destination): boolean {
     if (!isStaying(player) || this.due.get(player.id) !== undefined) return false
     const to = this.#options.travels?.book(player.who, { game: this.#game, room: this.#options.id }, destination)
-    if (to === undefined || player.who.isBot === true) return false
+    if (to === undefined) return false
     if (isArriving(player)) this.due.set({ player: player.id, to })
     else this.#depart(player, to)
     return true
@@ -102,14 +101,15 @@ export class Departures implements RoomPart {
     const { travels, standby, clusterOffsetMs = 0 } = this.#options
     travels?.remember(departure, departure.untilMs - clusterOffsetMs)
     if (standby === undefined) return
-    this.#recent = [...this.#valid(), departure].slice(-MAX_DEPARTURES)
-    this.#unnoted++
+    for (const { departure: earlier } of this.#recent.values()) {
+      if (this.#recent.size < MAX_DEPARTURES && earlier.untilMs > this.#clusterMs) break
+      this.#recent.delete(earlier.player)
+    }
+    this.#recent.set({ departure })
   }
 
   note(notes: Note[], which: 'changes' | 'all'): void {
-    if (which === 'changes' && this.#unnoted === 0) return
-    for (const one of which === 'all' ? this.#valid() : this.#recent.slice(-this.#unnoted)) notes.push(['travel', one])
-    if (which === 'changes') this.#unnoted = 0
+    this.#recent.note(notes, which)
   }
 
   /** Also removes the players who have left, but still have their seats in the copy. */
@@ -118,11 +118,6 @@ export class Departures implements RoomPart {
       this.#keep(departure)
       this.#playerOf(departure.player)?.connection.end(travelReason(departure.to))
     }
-  }
-
-  #valid(): Departure[] {
-    const nowMs = this.#clusterMs
-    return this.#recent.filter(({ untilMs }) => untilMs > nowMs)
   }
 
   get #clusterMs(): number {

@@ -1,6 +1,6 @@
 /**
- * Chooses the seats of newcomers. Some seats are reserved for tickets or travellers. Seats for whose last player `async` functions of
- * the rules still run are given away last, because these functions may change what belongs to the seat.
+ * Chooses the seats of newcomers. Some seats are reserved for tickets or travellers. Seats for whose last player
+ * `async` functions of the rules still run are given away last, because these may change what belongs to the seat.
  */
 import { NetError } from '@tickmesh/shared'
 import type { RankedMatch } from '../ranked/ranked-match.ts'
