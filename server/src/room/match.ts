@@ -78,7 +78,7 @@ export class Match {
       throw new NetError(
         'WORLD_FULL',
         `the lists, texts and grids of this room take more than ${MAX_BLOCK_BYTES} bytes, with their recent past.`,
-        'Change fewer of them in each tick. With `interest`, a lower `maxStalenessMs` also helps.',
+        'Change fewer of them in each tick. A lower `maxStalenessMs` of `interest`, or `maxRewindMs`, may also help.',
       )
     }
   }
