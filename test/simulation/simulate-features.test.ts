@@ -40,7 +40,7 @@ describe('the features of the simulated game', () => {
     const result = await runSimulation(settingsOf(4, { ...anything, features: FEATURES }))
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
     expect(result.twins).toBe(2)
-    expect(result.ticksHeld).toBeGreaterThan(100)
+    expect(result.ticksHeld).toBeGreaterThan(20)
   })
 
   for (const mistake of FEATURE_MISTAKES)

@@ -36,7 +36,7 @@ describe('a simulated cluster', () => {
       script: function crashInRest(run) {
         const { time, machines, play } = run
         const owner = ownerOf(machines, 'match-1')
-        if (play.roomOf('match-1')?.stats.isResting !== true) time.at(time.now() + 100, () => crashInRest(run))
+        if (play.stage.roomOf('match-1')?.stats.isResting !== true) time.at(time.now() + 100, () => crashInRest(run))
         else time.at(time.now() + 200, () => owner?.crash('crashes'))
       },
     })
@@ -61,7 +61,7 @@ describe('a simulated cluster', () => {
         for (const atMs of [5_000, 10_000])
           time.at(atMs, () => {
             const owner = ownerOf(machines, 'match-1')
-            for (const player of play.players) player.goTo('match-1')
+            for (const player of play.stage.players) player.goTo('match-1')
             owner?.crash('crashes')
             owner?.start()
           })

@@ -225,7 +225,7 @@ class Run {
     const around = { time, trace, network, invariants, machines, shards, rules, openSqlite, twin: new Twin(secrets) }
     const how = { features, isPlayed, isQuiet, hasFaults, isGentle, wildClocks }
     this.play = new Play({ ...around, ...how }, new SeededRandom(this.#random.uint32()))
-    const { database } = this.play
+    const { database } = this.play.stage
     if (database !== undefined) {
       const names = seed % RESTORES_EVERY === 0 ? ([...DATABASE_FAULTS, 'backup', 'backup'] as const) : DATABASE_FAULTS
       const field = { time, trace, machines, store: database, names }
@@ -256,7 +256,7 @@ class Run {
     await this.#finishRelease()
     for (const client of this.clients) client.stop()
     this.#isCalm = true
-    this.play.isResting = true
+    this.play.stage.isResting = true
     await this.#awaitHealth(this.time.now())
     await this.#tryAuthority()
     this.play.finish()
@@ -370,17 +370,17 @@ async function play(settings: RunSettings, secrets: Secrets): Promise<Run> {
   } catch (error) {
     run.invariants.accuse('threw', error instanceof Error ? (error.stack ?? error.message) : String(error))
   }
-  run.play.database?.close()
+  run.play.stage.database?.close()
   return run
 }
 
 /** Plays the twins of a run, and accuses it if an outsider can tell two apart. Returns how many pairs it has compared. */
-async function playTwins({ settings, features, invariants, play: { twin } }: Run): Promise<number> {
+async function playTwins({ settings, features, invariants, play: { stage } }: Run): Promise<number> {
   if (invariants.violations.length > 0) return 0
   const pairs: [Twin, Twin][] = []
-  const twinOf = async (of: RunSettings, secrets: Secrets) => (await play(of, secrets)).play.twin
+  const twinOf = async (of: RunSettings, secrets: Secrets) => (await play(of, secrets)).play.stage.twin
   if (settings.seed % TWIN_EVERY === 0 && features.some((name) => name === 'secrets' || name === 'interest'))
-    pairs.push([twin, await twinOf(settings, 'other')])
+    pairs.push([stage.twin, await twinOf(settings, 'other')])
   if (features.includes('secrets') && features.includes('rest')) {
     const quiet = { ...QUIET, seed: settings.seed, features: features.filter((name) => !NOT_QUIET.has(name)) }
     pairs.push([await twinOf(quiet, 'usual'), await twinOf(quiet, 'unwritten')])
@@ -436,7 +436,7 @@ export async function runSimulation(settings: RunSettings): Promise<RunResult> {
 }
 
 function versionCountsOf({ play, faults }: Run, { counts }: Releases): VersionCounts {
-  const { players, matches } = play
+  const { players, matches } = play.stage
   return {
     ...counts,
     upgrades: sum(matches.all.map(({ continued }) => continued.upgrade)),

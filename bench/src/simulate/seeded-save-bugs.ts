@@ -115,6 +115,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
       },
     }),
     ...CLOSES,
+    faults: ['oneway', 'partition'],
     firstSeed: 5,
   },
 ]

@@ -28,9 +28,8 @@ interface Kept extends Recorded {
 export class Match {
   readonly room: string
   readonly versions: MatchVersions
-  /** The match's record begins after this tick. */
-  readonly firstTick: number
-  readonly publicSeed: number
+  /** The state with which the match's record begins. */
+  readonly first: Beginning
   newestTick: number
   /** The newest tick that every standby has received. A standby is a shard with a live copy of the match. */
   committedTick = -1
@@ -63,8 +62,7 @@ export class Match {
     this.room = room
     this.epoch = epoch
     this.versions = new MatchVersions(room, first, invariants)
-    this.publicSeed = first.head.publicSeed
-    this.firstTick = first.base.tick
+    this.first = first
     this.newestTick = first.base.tick
     this.effects = new MatchEffects(room, first.head.publicSeed, invariants, first.effects)
     this.#invariants = invariants
@@ -106,7 +104,7 @@ export class Match {
   /** Call this if the room has come to its first tick in one of these ways, after the record `before`. */
   follow(before: Match, how: Continued): void {
     this.continued[how]++
-    this.#sentTick = this.firstTick
+    this.#sentTick = this.first.base.tick
     if (how === 'wake') this.#isProtected = before.#isProtected
   }
 

@@ -59,9 +59,9 @@ export class Matches {
   isBeyondRecord(room: string, publicSeed: number, tick: number, how: Continued): boolean {
     const match = this.of(room)
     if (match === undefined) return false
-    if (how !== 'restart') return tick < match.firstTick && match.committedTick <= tick
-    const isSame = match.publicSeed === publicSeed && match.over === undefined
-    return !isSame || match.hasFinalTicksAfter(tick) || tick < match.firstTick || tick > match.newestTick
+    if (how !== 'restart') return tick < match.first.base.tick && match.committedTick <= tick
+    const isSame = match.first.head.publicSeed === publicSeed && match.over === undefined
+    return !isSame || match.hasFinalTicksAfter(tick) || tick < match.first.base.tick || tick > match.newestTick
   }
 
   /** Ends the room's record, and begins another with the state that the room has now. */

@@ -5,9 +5,9 @@ import { type Met, WAYS } from '../pairs.ts'
 import type { Match } from './match.ts'
 import type { Play } from './play.ts'
 
-const ofMatches = (of: (match: Match) => number) => (play: Play) => sum(play.matches.all.map(of))
+const ofMatches = (of: (match: Match) => number) => (play: Play) => sum(play.stage.matches.all.map(of))
 const ofPresses = (name: 'applied' | 'lost' | 'twice') => (play: Play) =>
-  sum(play.pages().map(({ presses, counts }) => (counts.wasSetBack ? 0 : presses[name])))
+  sum(play.stage.pages().map(({ presses, counts }) => (counts.wasSetBack ? 0 : presses[name])))
 
 const FIGURES = {
   playedRooms: ({ rooms }) => rooms.length,
@@ -25,7 +25,7 @@ const FIGURES = {
   effects: ofMatches(({ effects }) => effects.count),
   effectsRepeated: ofMatches(({ effects }) => effects.repeated),
   /** How often a match lost ticks because its shard died and no other shard had a complete copy. */
-  setBacks: ({ matches }) => matches.setBacks,
+  setBacks: ({ stage }) => stage.matches.setBacks,
   moves: ofMatches(({ continued }) => continued.move),
   /** How often a move to another shard failed, so that the old owner continued the match. */
   movesReturned: ofMatches(({ continued }) => continued.return),
@@ -36,8 +36,8 @@ const FIGURES = {
   ticksSkipped: ofMatches(({ rests }) => rests.ticks),
   /** How often another shard has continued a resting room. */
   restsTakenOver: ofMatches(({ rests }) => rests.takenOver),
-  joins: ({ players }) => sum(players.map(({ joins }) => joins)),
-  reconnects: ({ players }) => sum(players.map(({ reconnects }) => reconnects)),
+  joins: ({ stage }) => sum(stage.players.map(({ joins }) => joins)),
+  reconnects: ({ stage }) => sum(stage.players.map(({ reconnects }) => reconnects)),
 } satisfies Record<string, (play: Play) => number>
 
 export type PlayCounts = Readonly<Record<keyof typeof FIGURES, number>>
@@ -47,7 +47,7 @@ export function countsOf(play: Play): PlayCounts {
   return Object.fromEntries(PLAY_COUNTS.map((name) => [name, FIGURES[name](play)])) as PlayCounts
 }
 
-export function waysOf({ matches: { all } }: Play): Pick<Met, 'ways' | 'rankedWays'> {
+export function waysOf({ stage }: Play): Pick<Met, 'ways' | 'rankedWays'> {
   const of = (matches: readonly Match[]) => WAYS.filter((way) => matches.some(({ continued }) => continued[way] > 0))
-  return { ways: of(all), rankedWays: of(all.filter(({ room }) => isRanked(room))) }
+  return { ways: of(stage.matches.all), rankedWays: of(stage.matches.all.filter(({ room }) => isRanked(room))) }
 }

@@ -17,13 +17,18 @@ import { Page, type Visitor } from './page.ts'
 import { SeatCounts } from './seat-counts.ts'
 import { openTab } from './tab.ts'
 
-export interface PlayerGround extends Stage {
-  readonly lines: ClientConnections
+export interface PlayerOptions {
   readonly shards: number
   /** False in a run without faults. A reload for an upgrade must then lose no press. */
   readonly hasFaults: boolean
   /** If true, players neither walk nor press. */
   readonly isQuiet: boolean
+}
+
+export interface PlayerGround {
+  readonly options: PlayerOptions
+  readonly stage: Stage
+  readonly lines: ClientConnections
   gameOf(build: BuildName | undefined): Game<Sim>
   /** Adds a line to the run's trace. */
   note(what: string): void
@@ -66,6 +71,7 @@ export class SimPlayer implements Visitor {
   resumes = 0
   joinError = ''
   readonly #ground: PlayerGround
+  readonly #stage: Stage
   readonly #home: string
   #host: ClientHost
   /** The build of the page that is loaded. */
@@ -80,15 +86,16 @@ export class SimPlayer implements Visitor {
 
   constructor(ground: PlayerGround, index: number, account: string, home: string) {
     this.#ground = ground
+    this.#stage = ground.stage
     this.index = index
     this.account = account
     this.isSpectator = account === 'spectator'
     this.#home = home
     this.roomId = home
-    this.random = ground.fork()
+    this.random = ground.stage.fork()
     this.place = ground.lines.attach()
     this.#host = this.#newTab()
-    this.#build = ground.machines[0]?.build
+    this.#build = ground.stage.machines[0]?.build
     this.#after(FIRST_JOIN_MS * (0.5 + this.random.next()), () => this.#join())
   }
 
@@ -114,14 +121,15 @@ export class SimPlayer implements Visitor {
   }
 
   #newTab(): ClientHost {
-    const { time } = this.#ground
-    const page = this.#ground.has('versions') ? openTab(() => time.now()) : undefined
+    const { time } = this.#stage
+    const page = this.#stage.has('versions') ? openTab(() => time.now()) : undefined
     return { ...clientHost(time, this.random, FRAME_MS), page }
   }
 
   #join(): void {
-    const { lines, machines, shards, database } = this.#ground
-    const url = machines[this.random.int(0, shards - 1)]?.self.url ?? ''
+    const { lines, options } = this.#ground
+    const { machines, database } = this.#stage
+    const url = machines[this.random.int(0, options.shards - 1)]?.self.url ?? ''
     const who = { room: this.roomId, options: { index: this.index }, ...(database && { auth: this.account }) }
     const role = this.isSpectator && watching<Sim>({ ...JOINING, delayMs: DELAY_MS })
     this.#enter(this.roomId, (steering) =>
@@ -156,14 +164,15 @@ export class SimPlayer implements Visitor {
 
   /** Players go home. A spectator follows the first player, because only a room with players is sure to run. */
   #giveUp(room: string): void {
-    if (this.roomId === room) this.roomId = this.isSpectator ? (this.#ground.players[0]?.roomId ?? room) : this.#home
+    if (this.roomId === room) this.roomId = this.isSpectator ? (this.#stage.players[0]?.roomId ?? room) : this.#home
   }
 
   /** During a release, the page may come from a shard of either version. */
   #reload(): void {
     this.reloads++
-    const { machines, shards } = this.#ground
-    this.#build = machines[this.random.int(0, shards - 1)]?.build
+    const { machines } = this.#stage
+    const { options } = this.#ground
+    this.#build = machines[this.random.int(0, options.shards - 1)]?.build
   }
 
   /** Some players reload soon after they hear of a new version. The others play on until their room ends. */
@@ -181,13 +190,13 @@ export class SimPlayer implements Visitor {
   }
 
   #after(ms: number, run: () => void): void {
-    const { time } = this.#ground
+    const { time } = this.#stage
     time.at(time.now() + ms, run)
   }
 
   #joined(room: Room<Sim>): Page | undefined {
     if (!room.open) return void this.#again()
-    const page = new Page(this.#ground, this, room, this.#game, this.#countsFor(room))
+    const page = new Page(this.#stage, this, room, this.#game, this.#countsFor(room))
     this.page = page
     this.pages.add(page)
     this.joins++
@@ -244,7 +253,7 @@ export class SimPlayer implements Visitor {
       return this.#again()
     }
     this.#kept = { page, mustResume: true }
-    counts.pageEnded(room.stats, this.#ground.hasFaults)
+    counts.pageEnded(room.stats, this.#ground.options.hasFaults)
     this.#reload()
     this.#again(this.random.next() < SLOW_PAGE.share ? SLOW_PAGE.ms : 0)
   }
@@ -259,9 +268,9 @@ export class SimPlayer implements Visitor {
   }
 
   #sample({ counts }: Page): typeof IDLE {
-    const { isResting, isQuiet, hasFaults } = this.#ground
-    const isCalm = this.#ground.has('rest')
-    if (isResting || isQuiet || (isCalm && this.#waits())) return IDLE
+    const { isQuiet, hasFaults } = this.#ground.options
+    const isCalm = this.#stage.has('rest')
+    if (this.#stage.isResting || isQuiet || (isCalm && this.#waits())) return IDLE
     if (this.#steps-- <= 0) {
       this.#steps = this.random.int(4, 30)
       this.#move = { x: this.random.int(-1, 1), y: this.random.int(-1, 1) }
@@ -274,7 +283,7 @@ export class SimPlayer implements Visitor {
   }
 
   #waits(): boolean {
-    const nowMs = this.#ground.time.now()
+    const nowMs = this.#stage.time.now()
     if (nowMs > this.#actsMs + CALM.actsMs) this.#actsMs = nowMs + CALM.waitsMs * (0.3 + 0.7 * this.random.next())
     return nowMs < this.#actsMs
   }

@@ -13,10 +13,10 @@ const MAX_UNCOMMITTED_TICKS = 40
 
 export function wrongInPlay(play: Play): string[] {
   const wrong = [
-    ...play.players.flatMap((player) => wrongWithPlayer(play, player)),
-    ...play.running().flatMap(({ id }) => wrongInRoom(play, id)),
+    ...play.stage.players.flatMap((player) => wrongWithPlayer(play, player)),
+    ...play.stage.running().flatMap(({ id }) => wrongInRoom(play, id)),
   ]
-  return wrong.length > 0 ? wrong : play.features.flatMap((feature) => feature.whatIsWrong?.() ?? [])
+  return wrong.length > 0 ? wrong : play.stage.features.flatMap((feature) => feature.whatIsWrong?.() ?? [])
 }
 
 /**
@@ -24,10 +24,10 @@ export function wrongInPlay(play: Play): string[] {
  * between a join and its welcome, or does not hear that a player leaves. The next owner waits for the grace time.
  */
 export function waitingForSeats(play: Play): number {
-  return play.players.filter(({ page, roomId, joinError }) => {
+  return play.stage.players.filter(({ page, roomId, joinError }) => {
     if (page !== undefined || !joinError.startsWith('ROOM_FULL')) return false
-    const seated = [...(play.roomOf(roomId)?.players.values() ?? [])]
-    return seated.some(({ connected, id }) => !connected && !play.pages().some((other) => other.id === id))
+    const seated = [...(play.stage.roomOf(roomId)?.players.values() ?? [])]
+    return seated.some(({ connected, id }) => !connected && !play.stage.pages().some((other) => other.id === id))
   }).length
 }
 
@@ -54,7 +54,7 @@ function wrongOnPage(play: Play, page: Page): string[] {
   if (ints === undefined) return [`${name} is at tick ${serverTick}, which ${room.id} does not have`]
   const [world, seen] = [worldOf(core.match.sim.world, ints), rowsOf(room.debug.server)]
   const expected = rowsOf(world).flatMap((row) => {
-    for (const feature of play.features) feature.project?.(row, page, world)
+    for (const feature of play.stage.features) feature.project?.(row, page, world)
     const { shown, ...fields } = row
     return shown === 'no' || (shown === 'either' && !seen.some(({ id }) => id === row.id)) ? [] : fields
   })
@@ -63,10 +63,10 @@ function wrongOnPage(play: Play, page: Page): string[] {
 
 function wrongInRoom(play: Play, id: string): string[] {
   const { node, played } = ownerOf(play.options.machines, id)?.process ?? {}
-  const [match, core] = [play.matches.of(id), played?.host.runner.roomNamed(id)]
+  const [match, core] = [play.stage.matches.of(id), played?.host.runner.roomNamed(id)]
   if (match === undefined || core === undefined) return [`${id} is not running`]
   const { tick, sim } = core.match
-  const wrong = play.checkWorld(worldOf(sim.world)).map((problem) => `${id}: ${problem}`)
+  const wrong = play.stage.checkWorld(worldOf(sim.world)).map((problem) => `${id}: ${problem}`)
   const hasOthers = (node?.view?.members.filter(({ draining }) => !draining).length ?? 0) > 1
   if (hasOthers && tick - match.committedTick > MAX_UNCOMMITTED_TICKS)
     wrong.push(`${id} is at tick ${tick}, but only ticks up to ${match.committedTick} are committed`)
