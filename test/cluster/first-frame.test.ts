@@ -1,6 +1,10 @@
 /** What a client gets first from the shard that has taken over its room. */
-import { expect, it } from 'vitest'
+import type { Room } from '@tickmesh/server'
+import { defineGame, int } from '@tickmesh/shared'
+import type { ShapeOf } from '@tickmesh/shared/internal'
+import { describe, expect, it } from 'vitest'
 import { BATTERY, MovingMatch } from './moving-match.ts'
+import { WatchedCluster } from './watched-cluster.ts'
 
 /** Returns for each player whether it got a full frame. Such a frame lacks events, which the client counts. */
 async function fullFramesAfter(ticksAfterSnapshot: number, played = BATTERY) {
@@ -20,15 +24,62 @@ async function fullFramesAfter(ticksAfterSnapshot: number, played = BATTERY) {
   return match.players.map(({ stats }) => stats.eventTicksUntold > 0)
 }
 
-it('a client that has the snapshot of the last tick gets only changes, and loses no events', async () => {
-  expect(await fullFramesAfter(0)).toEqual([false, false, false, false])
-})
-
-it('a client gets a full frame if the last tick had no snapshot', async () => {
-  expect(await fullFramesAfter(1)).toEqual([true, true, true, true])
+it.each([0, 1])('a client gets only changes if the owner dies %d ticks after a snapshot', async (ticks) => {
+  expect(await fullFramesAfter(ticks)).toEqual([false, false, false, false])
 })
 
 it('a client gets a full frame if it sees only a part of the world', async () => {
   const rules = { ...BATTERY.rules, interest: { visible: () => true } }
   expect(await fullFramesAfter(0, { ...BATTERY, rules })).toEqual([true, true, true, true])
+})
+
+describe('a player gets each event once', () => {
+  const drum = defineGame({ id: 'drum', input: {}, events: { beat: { n: int(0, 9_999) } }, entities: {} })
+
+  async function listening(everyMs: number) {
+    const rules = {
+      onCreate: (room: Room<ShapeOf<typeof drum>>) => void room.scheduleEvery('beat', everyMs),
+      timers: {
+        beat: (room: Room<ShapeOf<typeof drum>>) =>
+          room.emit('beat', { n: Math.round((room.tick * 1000) / 60 / everyMs) }),
+      },
+    }
+    const version = { game: drum, rules }
+    const cluster = new WatchedCluster(drum, [version, version, version])
+    const beats: number[] = []
+    ;(await cluster.join()).onEvent('beat', ({ n }) => beats.push(n))
+    await cluster.run(2_000)
+    const expectAll = async () => {
+      const before = beats.length
+      await cluster.run(5_000)
+      expect(beats.length).toBeGreaterThan(before)
+      expect(beats).toEqual(beats.map((_, at) => (beats[0] ?? 0) + at))
+    }
+    return { cluster, expectAll }
+  }
+
+  it('through planned moves', async () => {
+    const { cluster, expectAll } = await listening(1000 / 60)
+    for (let n = 0; n < 2; n++) {
+      expect(await cluster.move()).toBe('moved')
+      await cluster.run(500)
+    }
+    await expectAll()
+  })
+
+  it.each([0, 15, 35])('through a failover, %d ms after a snapshot', async (ms) => {
+    const { cluster, expectAll } = await listening(1000 / 60)
+    await cluster.run(ms)
+    cluster.kill(cluster.owner)
+    await expectAll()
+  })
+
+  it.each([20, 150])('if a resting room is taken over %d ms before a timer is due', async (ms) => {
+    const { cluster, expectAll } = await listening(2_000)
+    const room = cluster.owner.server.host.runner.roomNamed('main')
+    await cluster.run((room?.time.dueMs(240) ?? 0) - cluster.owner.nowMs - ms)
+    expect(room?.lifecycle.rest.isOn).toBe(true)
+    cluster.kill(cluster.owner)
+    await expectAll()
+  })
 })

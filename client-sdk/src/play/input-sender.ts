@@ -98,15 +98,15 @@ export class InputSender {
   /**
    * Continues on a new link. Sends inputs again that the server may not have, except those before tick `oldest`, which
    * would be too late. If another server took over, `committedTick` is the newest tick that it knows.
-   * `isFinal`: the client's newest snapshot was not provisional.
+   * `keptTick` is the newest snapshot that the client has kept then.
    */
-  linkReplaced(nowMs: number, oldest: number, committedTick?: number, isFinal?: boolean): void {
+  linkReplaced(nowMs: number, oldest: number, committedTick?: number, keptTick = -1): void {
     const { newestTick } = this.#sources.prediction.inputs
     const known = committedTick ?? Math.min(this.#knownTick, this.#receivedTick)
     this.#knownTick = committedTick ?? this.#knownTick
     this.gotFull()
-    // A new link begins with a full snapshot, unless the client has the final snapshot of `committedTick`.
-    if (!isFinal || this.#watches || this.#receivedTick !== committedTick) this.#receivedTick = -1
+    // A new link begins with a full snapshot, unless the new owner has the acknowledged one, too.
+    this.#receivedTick = this.#watches ? -1 : keptTick
     this.#head.ackTick = -1
     this.sent.forget()
     this.repeatMs = Number.POSITIVE_INFINITY

@@ -126,8 +126,8 @@ export class RoomClient {
     }
     this.lead.follow(leadOptions(this.#link))
     this.#fullAskedMs = Number.NEGATIVE_INFINITY
-    const ownerTick = owner === 'same' ? undefined : tick
-    this.#sender.linkReplaced(nowMs, this.#oldestUseful(nowMs), ownerTick, snapshots.behind === 0)
+    const handOver = owner === 'same' ? [] : [tick, snapshots.newestTick]
+    this.#sender.linkReplaced(nowMs, this.#oldestUseful(nowMs), ...handOver)
   }
 
   /** The server refuses presses that are more than `maxRewindMs` late, so inputs before this tick are of no use to it. */

@@ -149,6 +149,7 @@ export class KeptPlayers implements RoomPart {
       sinceTick: away.sinceTick ?? match.tick + 1,
     }
     made = seats.restore(seat, newcomer, session, absence ?? undefined)
+    made.snapshots.firstTick = who.firstTick ?? match.tick
     const row = new Int32Array(match.game.inputWidth)
     readSeatRow(match.game, match.sim.world.ints, seat, row)
     made.input.buffer.restore(row)
@@ -175,7 +176,7 @@ export class KeptPlayers implements RoomPart {
 }
 
 /** Data that cannot be packed are left out, and are lost if another shard takes the room over. */
-function whoIs({ id, who }: ServerPlayer, log: Log): WhoNote {
+function whoIs({ id, who, snapshots }: ServerPlayer, log: Log): WhoNote {
   const { identity, options, ticketId, travelId, isBot } = who
   const isTold = isPackable([identity ?? null])
   if (!isTold) {
@@ -185,6 +186,7 @@ function whoIs({ id, who }: ServerPlayer, log: Log): WhoNote {
   }
   return {
     id,
+    firstTick: snapshots.firstTick,
     ...(isTold && identity !== undefined ? { identity } : {}),
     ...(options === undefined || !isPackable(options) ? {} : { options }),
     ...(ticketId === undefined ? {} : { ticketId }),

@@ -66,7 +66,7 @@ export class PlayerParticipant implements Participant {
     if (!player.seated || match.isOver || time.areInputsClosed) return true
     time.handle.wake()
     if (!player.input.receive(bytes, tools, match.tick, time, this.link.ordered)) return false
-    if (player.snapshots.wantsFull && !this.isInAdvance) replication.buildOn(player, tools.inputHead.ackTick)
+    if (player.snapshots.ackTick < 0) replication.buildOn(player, tools.inputHead.ackTick, !this.isInAdvance)
     replication.readHead(player, tools.inputHead)
     if (player.input.hasPlayed) seats.hasPlayed = true
     seats.returning.spoke(player)

@@ -13,6 +13,8 @@ export interface WhoNote {
   readonly travelId?: string
   /** True for a bot of the room's shard. Older shards do not say it. */
   readonly isBot?: boolean
+  /** The tick in which it got its seat. Older shards do not say it. */
+  readonly firstTick?: number
 }
 
 export interface AwayNote {
@@ -118,11 +120,9 @@ function keepSaid(session: KeptSession, count: number, bytes: Uint8Array): void 
 }
 
 function isWho(value: unknown): boolean {
-  return (
-    isRecord(value) &&
-    isName(value.id) &&
-    [value.ticketId, value.travelId].every((id) => id === undefined || isName(id))
-  )
+  if (!isRecord(value)) return false
+  const { id, ticketId = '', travelId = '', firstTick = 0 } = value
+  return isName(id) && isName(ticketId) && isName(travelId) && isCount(firstTick)
 }
 
 function isAway(value: unknown): boolean {

@@ -72,7 +72,9 @@ export class ClientSnapshots {
     if (ackTick <= this.ackTick || ackTick <= (this.pieces?.newestTick ?? -1)) return 0
     const sentAtMs = this.sent.sentAt(ackTick)
     if (Number.isNaN(sentAtMs)) {
-      const isInvented = this.sent.newest >= 0 && this.sent.isInvented(ackTick)
+      // Before its first frame here, a client may name a snapshot of an earlier owner that the standbys never got.
+      const isOfEarlierOwner = this.ackTick < 0 && ackTick <= this.rest.linkTick
+      const isInvented = this.sent.newest >= 0 && !isOfEarlierOwner && this.sent.isInvented(ackTick)
       return isInvented ? Math.max(1, ackTick - this.sent.newest) : 0
     }
     const rttMs = receivedAtMs - sentAtMs - head.ackHoldMs

@@ -357,15 +357,16 @@ export class Replication {
   }
 
   /**
-   * A new connection needs no full frame if its client already has the snapshot of the tick in its welcome.
-   * After a takeover most clients do, and full frames for all would make the pause longer.
+   * Lets the first frame on a new connection build on a snapshot that the client has from the room's earlier owner. A
+   * full frame would lack the events since then. `hasWelcome` is false for inputs that were sent in advance.
    */
-  buildOn({ snapshots }: ServerPlayer, ackTick: number): void {
-    const { rest, lastFrameTick, sent } = snapshots
+  buildOn({ snapshots }: ServerPlayer, ackTick: number, hasWelcome: boolean): void {
+    const { rest, firstTick, sent } = snapshots
     // With interest management, only the earlier owner knew what the client has.
-    if (this.interest !== undefined || ackTick !== rest.linkTick || ackTick !== lastFrameTick) return
-    if (snapshots.ackTick >= 0 || !sent.has(ackTick)) return
-    snapshots.ackTick = ackTick
+    if (sent.newest > rest.linkTick || this.interest !== undefined) return
+    if (ackTick < firstTick || !sent.has(ackTick)) return
+    if (hasWelcome) snapshots.ackTick = ackTick
+    snapshots.lastFrameTick = ackTick
     snapshots.wantsFull = false
   }
 
