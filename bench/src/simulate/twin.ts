@@ -12,7 +12,8 @@ export class Twin {
   /** By address in the network: the names of the pages that see none of these secrets. */
   readonly outsiders = new Map<number, string>()
   readonly #secrets: Secrets
-  readonly #sent: string[] = []
+  /** By address. No page can tell in which order the server serves the pages within one moment. */
+  readonly #sent: string[][] = []
 
   constructor(secrets: Secrets) {
     this.#secrets = secrets
@@ -26,12 +27,13 @@ export class Twin {
 
   sends(nowMs: number, to: number, bytes: Uint8Array): void {
     const name = this.outsiders.get(to)
-    if (name !== undefined)
-      this.#sent.push(`${bytes.length} bytes (${crc32(bytes, 0, bytes.length)}) to ${name} at ${nowMs} ms`)
+    if (name === undefined) return
+    this.#sent[to] ??= []
+    this.#sent[to].push(`${bytes.length} bytes (${crc32(bytes, 0, bytes.length)}) to ${name} at ${nowMs} ms`)
   }
 
   differenceTo(other: Twin): string | undefined {
-    const [own, others] = [this.#sent, other.#sent]
+    const [own, others] = [this.#sent.flat(), other.#sent.flat()]
     for (let at = 0; at < Math.max(own.length, others.length); at++)
       if (own[at] !== others[at]) return `${own[at]}, but with ${other.#secrets} secrets ${others[at]}`
     return undefined
