@@ -5,6 +5,17 @@ import { GameMessages } from '../src/session/game-messages.ts'
 import { pond } from './pond-game.ts'
 
 describe('messages from the server', () => {
+  it('do not overtake those that have waited for a listener', async () => {
+    const messages = new GameMessages(pond, 0)
+    const got: unknown[] = []
+    messages.receive(0, ['first'])
+    messages.on('told', ({ words }) => got.push(words))
+    messages.receive(0, ['second'])
+    await undefined
+    messages.receive(0, ['third'])
+    expect(got).toEqual(['first', 'second', 'third'])
+  })
+
   it('arrive once and in order, also over links that were opened in advance, even if the server has dropped some', () => {
     const step = fc.oneof(
       { weight: 8, arbitrary: fc.constant('say' as const) },

@@ -30,6 +30,8 @@ export class GameMessages {
   #unhandledBytes = 0
   /** True once a message was dropped. */
   #isFull = false
+  /** True while a new listener has not got the kept messages yet. Newer ones must not overtake those. */
+  #isReportDue = false
   heard: number
   /** Tells the server what `heard` means, when a spectator comes back. Its newest welcome has said it. */
   declare watched: readonly number[] | undefined
@@ -56,10 +58,14 @@ export class GameMessages {
     const values = declared === undefined ? undefined : decodeMessage(declared, sent)
     if (declared === undefined || values === undefined) return false
     if (!this.count()) return true
-    const listeners = this.#listeners.get(declared.name)
-    if (listeners !== undefined && listeners.size > 0) listeners.call(values)
-    else this.#keep(declared.name, values, byteLength)
+    this.#tell(declared.name, values, byteLength)
     return true
+  }
+
+  #tell(name: string, values: Values, byteLength: number): void {
+    const listeners = this.#listeners.get(name)
+    if (listeners?.size && !this.#isReportDue) listeners.call(values)
+    else this.#keep(name, values, byteLength)
   }
 
   /** Counts a message from the server. Returns false if the server repeats one that this client has. */
@@ -84,18 +90,17 @@ export class GameMessages {
   on(name: string, listener: (values: Values) => void): Unsubscribe {
     checkDeclared('message to the client', name, this.#game.toClient)
     const unsubscribe = listenersOf(this.#listeners, name).add(listener)
-    if (USES_MESSAGES) queueMicrotask(() => this.#reportUnhandled(name))
+    this.#isReportDue ||= this.#unhandled.length > 0
+    if (USES_MESSAGES) queueMicrotask(() => this.#reportUnhandled())
     return unsubscribe
   }
 
-  #reportUnhandled(name: string): void {
-    const told = this.#unhandled.filter((message) => message.name === name)
-    if (told.length === 0) return
-    this.#unhandled = this.#unhandled.filter((message) => message.name !== name)
-    for (const { values, byteLength } of told) {
-      this.#unhandledBytes -= byteLength
-      this.#listeners.get(name)?.call(values)
-    }
+  #reportUnhandled(): void {
+    const messages = this.#unhandled
+    this.#isReportDue = false
+    this.#unhandled = []
+    this.#unhandledBytes = 0
+    for (const { name, values, byteLength } of messages) this.#tell(name, values, byteLength)
   }
 
   /** Encodes a message to the server. Throws BAD_ARGUMENT for a name that the game does not declare. */
