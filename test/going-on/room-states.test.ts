@@ -215,3 +215,17 @@ describe('the Timer of a named timer', () => {
     expect(yard.log).toContain('Call room.unschedule("ring")')
   })
 })
+
+it('a move does not reserve the seat of an earlier traveller again', async () => {
+  const yard = new Yard()
+  await yard.join('ann')
+  yard.room.travel((await yard.join('bob')).player, { room: 'main' })
+  const { reservations } = yard.core.seats.free
+  expect(reservations.size).toBe(1)
+  // This stands for a traveller who has come, and left again.
+  reservations.clear()
+  yard.rig.run(2_000)
+  yard.move()
+  yard.rig.run(100)
+  expect(yard.core.seats.free.reservations.size).toBe(0)
+})

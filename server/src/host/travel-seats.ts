@@ -11,12 +11,10 @@ import type { HostedGames } from './hosted-games.ts'
 import type { Reservations } from './reservations.ts'
 
 const PASS = 'tickmesh:seat'
-/** A takeover comes within this time. Later, a traveller without a seat has most likely been there and left again. */
-const ASK_AGAIN_MS = 10_000
 const PASS_ID = /^[0-9a-f]{32}$/
 
 /** `isBare`: without the pass, the player would have no options. */
-type Pass = [id: string, issuedWallMs: number, isBare: boolean]
+type Pass = [id: string, isBare: boolean]
 
 export class TravelSeats {
   readonly #games: HostedGames
@@ -33,7 +31,7 @@ export class TravelSeats {
 
   /** Returns the travel with a pass. `id` must be unpredictable. */
   book(who: Newcomer, to: Travel, id: string): Travel {
-    const pass: Pass = [id, Math.round(this.#wallMs), who.options === undefined && to.options === undefined]
+    const pass: Pass = [id, who.options === undefined && to.options === undefined]
     const booked = { ...to, options: { ...to.options, [PASS]: pass } }
     this.reserve(booked)
     return booked
@@ -41,9 +39,9 @@ export class TravelSeats {
 
   /** Does nothing if the seat is reserved or taken already. So a shard that takes a departure over can ask again. */
   reserve({ game, room, options }: Travel): void {
-    const [id, issuedMs = 0] = passIn(options) ?? []
+    const [id] = passIn(options) ?? []
     const version = this.#games.named(game)?.version
-    if (id === undefined || version === undefined || this.#wallMs > issuedMs + ASK_AGAIN_MS) return
+    if (id === undefined || version === undefined) return
     if (this.#reservations().hold(room, version, [id])) return
     const wanted = this.#wanted.get(room)
     if (wanted !== undefined) return void wanted.add(id)
@@ -66,16 +64,11 @@ export class TravelSeats {
       log?.({ level: 'info', event: 'travel-not-reserved', message, room })
     }
   }
-
-  get #wallMs(): number {
-    const { wallMs, timer } = this.#options
-    return wallMs?.() ?? timer.nowMs()
-  }
 }
 
 /** Takes the pass out of the options of a hello. */
 export function withPass(options: unknown): Pick<Newcomer, 'options' | 'travelId'> {
-  const [travelId, , isBare] = passIn(options) ?? []
+  const [travelId, isBare] = passIn(options) ?? []
   if (travelId === undefined || !isRecord(options)) return { options }
   const rest = Object.entries(options).filter(([name]) => name !== PASS)
   return { travelId, options: isBare === true && rest.length === 0 ? undefined : Object.fromEntries(rest) }
@@ -83,6 +76,6 @@ export function withPass(options: unknown): Pick<Newcomer, 'options' | 'travelId
 
 function passIn(options: unknown): Pass | undefined {
   const pass = isRecord(options) ? options[PASS] : undefined
-  const [id, issuedMs, isBare]: unknown[] = Array.isArray(pass) ? pass : []
-  return typeof id === 'string' && PASS_ID.test(id) ? [id, Number(issuedMs), isBare === true] : undefined
+  const [id, isBare]: unknown[] = Array.isArray(pass) ? pass : []
+  return typeof id === 'string' && PASS_ID.test(id) ? [id, isBare === true] : undefined
 }

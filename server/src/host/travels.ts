@@ -56,12 +56,12 @@ export class Travels implements TravelDesk {
     return { ...travel, ticket: sign(room), back: sign(from.room) }
   }
 
-  remember(departure: Departure, untilMs: number): void {
+  remember(departure: Departure, untilMs: number, isNew: boolean): void {
     for (const [id, earlier] of this.#gone) {
       if (this.#gone.size < MAX_REMEMBERED && earlier.untilMs > this.#options.timer.nowMs()) break
       this.#gone.delete(id)
     }
-    this.#seats.reserve(departure.to)
+    if (isNew) this.#seats.reserve(departure.to)
     this.#gone.set(departure.player, { departure, untilMs })
   }
 

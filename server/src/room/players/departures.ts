@@ -39,14 +39,16 @@ export const DUE_TRAVELS = table<{ readonly player: string; readonly to: Travel 
 export interface TravelDesk {
   /** Returns what the page needs; undefined for a bot, or while the database is away. Throws if there can be no such room. */
   book(who: Newcomer, from: Travel, to: Destination): Travel | undefined
-  /** `untilMs` is on the server's own clock. */
-  remember(departure: Departure, untilMs: number): void
+  /** `untilMs` is on the server's own clock. If the departure `isNew`, its seat may not be reserved yet. */
+  remember(departure: Departure, untilMs: number, isNew: boolean): void
 }
 
 type Options = RoomOptions & { readonly travels?: TravelDesk }
 
 /** A page tries to resume for the grace time, and at most this much longer. */
 const SLACK_MS = 30_000
+/** An owner that ran this long after a departure has asked for the seat. To ask again could reserve a used one anew. */
+const ASKED_MS = 1_000
 
 export class Departures implements RoomPart {
   readonly state = DEPARTURES
@@ -97,9 +99,9 @@ export class Departures implements RoomPart {
     this.#output.dismiss(player, travelReason(to))
   }
 
-  #keep(departure: Departure): void {
+  #keep(departure: Departure, isNew = true): void {
     const { travels, standby, clusterOffsetMs = 0 } = this.#options
-    travels?.remember(departure, departure.untilMs - clusterOffsetMs)
+    travels?.remember(departure, departure.untilMs - clusterOffsetMs, isNew)
     if (standby === undefined) return
     for (const { departure: earlier } of this.#recent.values()) {
       if (this.#recent.size < MAX_DEPARTURES && earlier.untilMs > this.#clusterMs) break
@@ -113,9 +115,11 @@ export class Departures implements RoomPart {
   }
 
   /** Also removes the players who have left, but still have their seats in the copy. */
-  adopt({ ledger }: Arrival): void {
+  adopt({ ledger, match }: Arrival): void {
+    const lastTickMs = match.book.epochMs + (match.tick * 1000) / match.sim.game.tickRate
     for (const { departure } of ledger.rowsOf(DEPARTURES)) {
-      this.#keep(departure)
+      const leftMs = departure.untilMs - this.#options.graceMs - SLACK_MS
+      this.#keep(departure, leftMs > lastTickMs - ASKED_MS)
       this.#playerOf(departure.player)?.connection.end(travelReason(departure.to))
     }
   }
