@@ -78,6 +78,8 @@ export class SimPlayer implements Visitor {
   #build: BuildName | undefined
   /** A page that was refused for its version. The next page must get its seat back, unless it was leaving. */
   #kept: { readonly page: Page; readonly mustResume: boolean } | undefined
+  /** By the player's id: a tab may get back a seat that it had before it went elsewhere. */
+  readonly #counts = new Map<string | undefined, SeatCounts>()
   #isPaused = false
   /** In a calm match: when the player acts next. */
   #actsMs = 0
@@ -220,14 +222,13 @@ export class SimPlayer implements Visitor {
     const { page, mustResume } = this.#kept ?? {}
     const id = room.players.get(room.seat)?.id
     this.#kept = undefined
-    if (page === undefined || this.isSpectator) return new SeatCounts()
-    if (id === page.id) {
-      this.resumes++
-      return page.counts
-    }
-    if (mustResume === true && page.match?.over === undefined && !page.counts.wasSetBack)
+    if (this.isSpectator) return new SeatCounts()
+    if (page !== undefined && id === page.id) this.resumes++
+    else if (mustResume === true && page !== undefined && page.match?.over === undefined && !page.counts.wasSetBack)
       page.accuse('reloaded page lost its seat', `it was ${page.id}, and has joined as ${id}`)
-    return new SeatCounts()
+    const counts = this.#counts.get(id) ?? new SeatCounts()
+    this.#counts.set(id, counts)
+    return counts
   }
 
   #closed(page: Page, reason: CloseReason): void {
