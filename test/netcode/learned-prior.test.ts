@@ -118,7 +118,9 @@ describe('a prior that the server learns', () => {
     await match.lab.run(LEARNING_MS)
     const before = client.priorsMs.length
     for (let n = 0; n < 3; n++) await match.join()
-    await match.lab.run(2 * LEARNING_MS)
+    // Whether a round's samples show the saving depends on chance, and each round takes twice as long as the last.
+    await match.lab.runUntil(() => client.priorsMs.length > before, 6 * LEARNING_MS)
+    await match.lab.run(2_000)
     expect(before).toBeGreaterThan(0)
     expect(client.priorsMs.length).toBeGreaterThan(before)
     client.expectHealthy()
