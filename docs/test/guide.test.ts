@@ -10,7 +10,8 @@ import { describe, expect, test } from 'vitest'
 import { allProjects, projectsOf, writeProjects } from '../.vitepress/projects.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const folder = join(root, 'docs/.vitepress/cache/tested')
+/** Not below docs/, where `npm run docs` installs another version of Vite. */
+const folder = join(root, 'test-output/docs-projects')
 const projects = [...projectsOf('readme.md', readFileSync(join(root, 'README.md'), 'utf8')), ...allProjects()]
 writeProjects(folder, projects)
 
