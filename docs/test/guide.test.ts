@@ -14,6 +14,8 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 const folder = join(root, 'test-output/docs-projects')
 const projects = [...projectsOf('readme.md', readFileSync(join(root, 'README.md'), 'utf8')), ...allProjects()]
 writeProjects(folder, projects)
+// Without this, `tickmesh` would be the packed root package, and not the workspace.
+writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
 
 test('the types of all code blocks are right', () => {
   const starter = JSON.parse(readFileSync(join(root, 'examples/starters/dots/tsconfig.json'), 'utf8'))
