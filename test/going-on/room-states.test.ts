@@ -229,3 +229,32 @@ it('a move does not reserve the seat of an earlier traveller again', async () =>
   yard.rig.run(100)
   expect(yard.core.seats.free.reservations.size).toBe(0)
 })
+
+it.each(['move', 'failover', 'restart'] as const)(
+  'a player who is kicked in the last tick before a %s stays out',
+  async (way) => {
+    const yard = new Yard()
+    await yard.join('ann')
+    const { player } = await yard.join('bob')
+    // The seat becomes free in the tick after the kick, which this shard never runs.
+    yard.core.seats.enterAndLeave = () => {}
+    yard.room.kick(player, 'Go home.')
+    yard.rig.run(100)
+    await WAYS[way].go(yard)
+    yard.rig.run(1_000)
+    expect([...yard.room.players.keys()]).toEqual([1])
+  },
+)
+
+it('a match that is upgraded twice between two ticks keeps its players', async () => {
+  const yard = new Yard(yardGame({ build: 'two' }))
+  const { client } = await yard.join('ann')
+  yard.move()
+  const { tick } = yard.core.match
+  yard.move(yard.rig.shards[0])
+  expect([yard.owner, yard.core.match.tick, yard.room.players.size]).toEqual([yard.rig.shards[0], tick, 1])
+  const again = yard.owner.server.connect()
+  again.hello({ room: 'main', resume: client.welcome.resume, epoch: client.welcome.epoch })
+  yard.rig.run(100)
+  expect([again.closed, again.welcome?.playerId]).toEqual([undefined, client.welcome.playerId])
+})

@@ -100,6 +100,8 @@ export class KeptPlayers implements RoomPart {
       known.awayUntilMs = untilMs
       notes.push(['away', seat, absence === undefined ? null : this.#awayNote(absence)])
     }
+    const reason = player.leaveReason ?? connection.endReason
+    if (reason?.code === 'KICKED') notes.push(['kicked', seat, String(reason.message).slice(0, 1000)])
     if (input.hasPlayed !== known.played) notes.push(['played', seat])
     known.played = input.hasPlayed
     if (messages.applied !== known.applied) notes.push(['heard', seat, messages.applied])
@@ -127,6 +129,7 @@ export class KeptPlayers implements RoomPart {
       const player = this.#seat(session)
       player.attributes.adopt(attributes)
       player.who.pass?.away(true)
+      if (session.kicked !== undefined) player.connection.end({ code: 'KICKED', message: session.kicked })
     }
     // `onRestore` runs before the first tick has counted.
     seats.absences.countUpTo(match.tick)

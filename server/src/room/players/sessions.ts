@@ -33,6 +33,8 @@ export type SessionNote =
   | readonly ['secrets', seat: number, known: Uint8Array | null, newest: Uint8Array | null]
   /** The player's connection was lost. If the last value is null, the player is back. */
   | readonly ['away', seat: number, AwayNote | null]
+  /** The rules have kicked the player, but it has its seat until the next tick. */
+  | readonly ['kicked', seat: number, message: string]
   /** The player has sent its first usable input. */
   | readonly ['played', seat: number]
   /** How many of this client's messages the game has handled in total. */
@@ -45,6 +47,7 @@ export interface KeptSession {
   readonly who: WhoNote
   secrets: SecretHashes
   away: AwayNote | null
+  kicked?: string
   played: boolean
   /** How many of this client's messages the game has handled. */
   heard: number
@@ -67,6 +70,7 @@ export const SESSIONS: RoomState<KeptSession> = {
     gone: ([seat]) => isSeat(seat),
     secrets: ([seat, known, newest]) => isSeat(seat) && isHash(known) && isHash(newest),
     away: ([seat, away]) => isSeat(seat) && (away === null || isAway(away)),
+    kicked: ([seat, message]) => isSeat(seat) && isName(message),
     played: ([seat]) => isSeat(seat),
     heard: ([seat, count]) => isSeat(seat) && isCount(count),
     said: ([seat, count, bytes]) => isSeat(seat) && isCount(count) && bytes instanceof Uint8Array,
@@ -102,6 +106,7 @@ function apply(sessions: Map<unknown, KeptSession>, note: SessionNote): void {
   if (note[0] === 'gone') sessions.delete(seat)
   if (note[0] === 'secrets') session.secrets = { known: note[2], newest: note[3] }
   if (note[0] === 'away') session.away = note[2]
+  if (note[0] === 'kicked') session.kicked = note[2]
   if (note[0] === 'played') session.played = true
   if (note[0] === 'heard') session.heard = Math.max(session.heard, note[2])
   if (note[0] === 'said') keepSaid(session, note[2], note[3])
