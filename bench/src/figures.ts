@@ -20,7 +20,7 @@ export function sumEach<Name extends string>(all: readonly Readonly<Record<Name,
   return sums
 }
 
-/** By how much each count has grown. */
+/** Returns `after` minus `before`, for each counter. */
 export function grown<Name extends string>(
   before: Readonly<Record<Name, number>>,
   after: Readonly<Record<Name, number>>,

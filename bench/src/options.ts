@@ -32,7 +32,7 @@ export function choiceOption<const Name extends string>(
   return oneOf(all, name, option(args, name) ?? all[0])
 }
 
-/** Returns those of `all` that an option names, with commas between, in the order of `all`. By default it returns all. */
+/** Reads an option such as `--only a,b`. Returns its names in the order of `all`, or `all` if the option is missing. */
 export function listOption<const Name extends string>(
   args: readonly string[],
   name: string,

@@ -55,7 +55,7 @@ function figures() {
     rssMb: round(process.memoryUsage.rss() / 1e6),
     latenessP99Ms: round(tickLatenessP99Ms, 2),
     latenessMaxMs: round(tickLatenessMaxMs, 2),
-    /** Of the first played room, minus the time in which other programs had the server's core. */
+    /** How late the ticks of the first played room ran, without the time that other programs took from the core. */
     ownLatenessP99Ms: round(percentile(ownLatenessMs, 0.99), 2),
   }
 }

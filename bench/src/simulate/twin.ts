@@ -9,10 +9,10 @@ import { teamOf } from './game/schema.ts'
 export type Secrets = 'usual' | 'other' | 'unwritten'
 
 export class Twin {
-  /** By address in the network: the names of the pages that see none of these secrets. */
+  /** The names of the pages that must not see the secrets. The key is a page's network address. */
   readonly outsiders = new Map<number, string>()
   readonly #secrets: Secrets
-  /** By address. No page can tell in which order the server serves the pages within one moment. */
+  /** What the server has sent, in one list for each page: a page cannot see whether others were served before it. */
   readonly #sent: string[][] = []
 
   constructor(secrets: Secrets) {

@@ -21,7 +21,7 @@ export interface Stage extends PageGround {
   readonly players: readonly Visitor[]
   /** The ids of all played rooms, also of those that do not run. */
   readonly rooms: string[]
-  /** The ids of players whom the rules or another tab have removed. Their pages may learn only that the seat is gone. */
+  /** The ids of players who were kicked, or replaced by another tab. A fault can keep that reason from their page. */
   readonly dismissed: Set<string>
   has(feature: FeatureName): boolean
   fork(): SeededRandom

@@ -78,7 +78,7 @@ export class SimPlayer implements Visitor {
   #build: BuildName | undefined
   /** A page that was refused for its version. The next page must get its seat back, unless it was leaving. */
   #kept: { readonly page: Page; readonly mustResume: boolean } | undefined
-  /** By the player's id: a tab may get back a seat that it had before it went elsewhere. */
+  /** The counts for each player id. A tab that returns from another room can resume its seat, and counts on. */
   readonly #counts = new Map<string | undefined, SeatCounts>()
   #isPaused = false
   /** In a calm match: when the player acts next. */

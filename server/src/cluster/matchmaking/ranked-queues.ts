@@ -48,7 +48,7 @@ export class RankedQueues {
   /** Both are by account. An account with a call gets no other match, so one who never comes spoils only one at a time. */
   readonly #entries = new Map<string, Entry>()
   readonly #calls = new Map<string, Call>()
-  /** By account. The oldest comes first. */
+  /** Players whose opponent did not come, and who keep their waiting time. The key is the account, the oldest first. */
   readonly #stoodUp = new Map<string, StoodUp & { readonly untilMs: number }>()
   #pools = new Map<string, Entry[]>()
   #dueMs = Number.NEGATIVE_INFINITY

@@ -23,7 +23,7 @@ export const saves: MakeFeature = (stage) => {
   const losses = { roomsFenced: 0, actsUndone: 0 }
   const accepted: { readonly account: string; readonly act: number; readonly isDurable: boolean }[] = []
   const lastActs = new Map<string, number>()
-  /** By account and number: the run in which an act was applied. */
+  /** Says which run has applied each act. The key is the player's account and the act's number. */
   const runOfAct = new Map<string, string>()
   /** Runs whose room has ended. A standby may end it once more, and only one of the last saves counts. */
   const ended = new Set<string>()

@@ -12,14 +12,14 @@ const SHARES = { travel: 0.65, secondTab: 0.25 } as const
 const NARROW = 'cave-2'
 /** Without faults, the cave's shard has heard of a travel by then. The traveller's page is slower. */
 const HEARD_MS = 300
-/** The seat was free for a traveller if nobody else had it, or set out for it, in this time before and after. */
+/** The check counts a travel only if no other player has used or wanted the seat this recently. */
 const APART_MS = 2_000
 
 export const travel: MakeFeature = (stage) => {
   const { time } = stage
   const counts = { travels: 0, tabsReplaced: 0, seatsContested: 0 }
   let wantedMs = Number.NEGATIVE_INFINITY
-  /** The traveller for whom the seat must be kept. */
+  /** The cave must keep its seat for this traveller. If it answers ROOM_FULL, that is a violation. */
   let promised: Visitor | undefined
 
   function setsOut({ player }: Page): void {
