@@ -52,7 +52,7 @@ export class Bans {
     if (reason !== undefined) throw new NetError('JOIN_REFUSED', reason.message, '')
   }
 
-  /** A room from another shard may have players who were banned on its way. The next `check` removes them. */
+  /** Players may have been banned while their room moved here. The next `check` removes them. */
   roomArrives(): void {
     this.#mustSweep = true
   }

@@ -18,7 +18,7 @@ interface Entry extends Search {
   readonly poolKey: string
   /** When the search has begun. */
   readonly beganMs: number
-  /** The same, but earlier by `keptMs`. */
+  /** `beganMs` minus `keptMs`, the waiting time that the player has kept from a match that was called off. */
   sinceMs: number
   keptMs?: number
   heardMs: number
