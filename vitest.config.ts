@@ -88,8 +88,9 @@ const inRealTime: TestUserConfig = {
   retry: process.env.CI === undefined ? 0 : 1,
   // By default `expect.poll` gives up after a second, which a busy machine can lose at any time.
   expect: { poll: { timeout: 10_000 } },
-  testTimeout: 30_000,
-  hookTimeout: 30_000,
+  // These limits only end a test that hangs. On a slow machine, a test that starts four programs takes half a minute.
+  testTimeout: 120_000,
+  hookTimeout: 120_000,
 }
 
 /** The projects of one step run at the same time. */
@@ -101,7 +102,6 @@ function stepsOf(mode: string): Record<string, TestUserConfig>[] {
   // Vitest would take long to transform the hundreds of quick files, so Node loads those, too.
   const unit = isQuick ? sharingAProcess(flags, /\.ts$/) : sharing
   const setupFiles = mode.startsWith('prove') ? [EQUAL_BYTES] : [EQUAL_BYTES, './scripts/fixed-seed.ts']
-  const slowly = { testTimeout: 120_000, hookTimeout: 120_000 }
   return [
     {
       unit: { ...inVirtualTime, ...unit, setupFiles },
@@ -113,7 +113,7 @@ function stepsOf(mode: string): Record<string, TestUserConfig>[] {
     // A long one may run a whole cluster, whose shards lose their leases if they get no core.
     { 'long-sockets': { ...inRealTime, maxWorkers: Math.ceil(cores / CORES_PER_CLUSTER) } },
     { waiting: inRealTime },
-    { browser: { ...inRealTime, ...slowly, maxWorkers: isQuick ? cores : 1 } },
+    { browser: { ...inRealTime, maxWorkers: isQuick ? cores : 1 } },
   ]
 }
 
