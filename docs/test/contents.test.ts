@@ -56,3 +56,11 @@ test('llms.txt names each page once, with a link to its Markdown', () => {
   const links = [...text.matchAll(/\]\(([^)]+)\)/g)].map(([, file]) => file)
   expect(links.slice().sort()).toEqual([...pages.map(({ file }) => file), 'reference/tickmesh-client.md'].sort())
 })
+
+// If this fails after an update, move `vite` and `@vitejs/plugin-vue` below `node_modules/vitepress/` in the lock file.
+test("the older Vite of VitePress does not hide the project's Vite from the files in docs/", () => {
+  const { packages } = JSON.parse(readFileSync(new URL('../package-lock.json', import.meta.url), 'utf8'))
+  expect(Object.keys(packages).filter((path) => path.endsWith('node_modules/vite'))).toEqual([
+    'node_modules/vitepress/node_modules/vite',
+  ])
+})

@@ -11,7 +11,6 @@ import { allProjects, type Project, projectsOf, writeProjects } from '../.vitepr
 import { commentExamples } from './comment-examples.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-/** Not below docs/, where `npm run docs` installs another version of Vite. */
 const folder = join(root, 'test-output/docs-projects')
 const shown = [...projectsOf('readme.md', readFileSync(join(root, 'README.md'), 'utf8')), ...allProjects()]
 /** `recipes/NAME.txt` is a test that the recipe NAME does not show. It compiles only within the recipe's project. */
