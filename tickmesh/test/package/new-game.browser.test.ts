@@ -41,6 +41,16 @@ interface Opened {
   readonly sockets: readonly string[]
 }
 
+/** Runs in a page: the window gets an event before the game gets a message of a WebSocket. */
+function announceMessages(): void {
+  globalThis.WebSocket = class extends WebSocket {
+    constructor(url: string | URL, protocols?: string | string[]) {
+      super(url, protocols)
+      this.addEventListener('message', () => dispatchEvent(new Event('socket-message')))
+    }
+  }
+}
+
 /** Opens a page and, if it asks for a name, gives one. `problems` collects what the page reports as an error. */
 async function open(url: string, problems: string[], isOnPortal = false): Promise<Opened> {
   const page = await (await browser.newContext({ viewport: { width: 640, height: 360 } })).newPage()
@@ -48,6 +58,7 @@ async function open(url: string, problems: string[], isOnPortal = false): Promis
   page.on('websocket', (socket) => sockets.push(socket.url()))
   page.on('pageerror', (error) => problems.push(String(error)))
   page.on('console', (message) => message.type() === 'error' && problems.push(message.text()))
+  await page.addInitScript(announceMessages)
   if (!isOnPortal) await page.goto(url, { timeout: 120_000 })
   const frame = isOnPortal ? await portal.show(page, url, 'sandboxed') : page.mainFrame()
   const name = frame.getByPlaceholder('Your name')
@@ -58,7 +69,10 @@ async function open(url: string, problems: string[], isOnPortal = false): Promis
   return { page, frame, sockets }
 }
 
-/** Records the snapshots that this page gets for some seconds, by tick. For a grid, it records one row. */
+/**
+ * Records the snapshots that this page gets for some seconds, by tick. For a grid, it records one row. A timer would miss
+ * most snapshots: without a graphics card, a page in 3D gets many messages between two timers.
+ */
 const snapshots = (page: Page): Promise<Record<string, string>> =>
   page.evaluate(async () => {
     const { tickmesh } = globalThis as unknown as { tickmesh: { rooms: { stats: never; debug: never }[] } }
@@ -67,8 +81,7 @@ const snapshots = (page: Page): Promise<Record<string, string>> =>
       debug: { server: Record<string, Iterable<Record<string, unknown>> | ReadonlyGrid<unknown>> }
     }
     const seen: Record<string, string> = {}
-    const until = performance.now() + 2_000
-    while (performance.now() < until) {
+    const record = () => {
       const types = Object.entries(room.debug.server).map(([name, table]) => [
         name,
         'cellSize' in table
@@ -76,9 +89,10 @@ const snapshots = (page: Page): Promise<Record<string, string>> =>
           : [...table].map((entity) => [entity.id, entity.owner, entity.x, entity.y]),
       ])
       seen[room.stats.serverTick] = JSON.stringify(types)
-      // Lets the page receive the next message.
-      await new Promise((resolve) => setTimeout(resolve))
     }
+    addEventListener('socket-message', record)
+    await new Promise((resolve) => setTimeout(resolve, 2_000))
+    removeEventListener('socket-message', record)
     return seen
   })
 
@@ -148,7 +162,6 @@ describe.each(STARTERS.slice(0, rounds(1, STARTERS.length)))('a new game from th
       const pages = opened.map(({ page }) => page)
       for (const page of pages) await expect.poll(() => hasRoom(page), { timeout: 60_000 }).toBe(1)
       for (const page of pages) await page.keyboard.down('ArrowRight')
-      // Without a graphics card, a page in 3D looks at few snapshots a second.
       const first: Record<string, string> = {}
       const second: Record<string, string> = {}
       const common = async () => {
