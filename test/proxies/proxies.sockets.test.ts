@@ -135,7 +135,13 @@ class Service {
 
 async function plays(room: Room<Crowd>): Promise<void> {
   const { frames } = room.stats
-  await eventually('a player to get frames', () => room.stats.frames > frames + 3)
+  let closed: string | undefined
+  const stop = room.onClose(({ code, message }) => {
+    closed = `${code}: ${message}`
+  })
+  await eventually('a player to get frames', () => closed !== undefined || room.stats.frames > frames + 3)
+  stop()
+  expect(closed).toBeUndefined()
 }
 
 async function isReady(port: number): Promise<boolean> {
