@@ -41,7 +41,7 @@ interface Opened {
   readonly sockets: readonly string[]
 }
 
-/** Runs in a page: the window gets an event before the game gets a message of a WebSocket. */
+/** Runs in a page. Sends the event `socket-message` to the window just before the game gets each WebSocket message. */
 function announceMessages(): void {
   globalThis.WebSocket = class extends WebSocket {
     constructor(url: string | URL, protocols?: string | string[]) {
@@ -70,8 +70,8 @@ async function open(url: string, problems: string[], isOnPortal = false): Promis
 }
 
 /**
- * Records the snapshots that this page gets for some seconds, by tick. For a grid, it records one row. A timer would miss
- * most snapshots: without a graphics card, a page in 3D gets many messages between two timers.
+ * Records the snapshots that this page gets for some seconds, by tick. For a grid, it records one row. It records at each
+ * message, because a 3D page without a graphics card runs its timers too rarely to see most snapshots.
  */
 const snapshots = (page: Page): Promise<Record<string, string>> =>
   page.evaluate(async () => {

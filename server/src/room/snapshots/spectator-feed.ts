@@ -286,7 +286,7 @@ export class SpectatorFeed {
     const { timer, clusterOffsetMs = 0 } = this.options
     if (finale === undefined || finale.cancel !== undefined || timer === undefined || this.count === 0) return
     const zeroMs = this.tickZeroMs - clusterOffsetMs
-    // If nobody has watched for a while, the feed skips the ticks of that time.
+    // The timer stops while there are no spectators. When a spectator comes, the feed jumps to the tick that is due now.
     const tick = Math.max(
       this.shownTick + 1,
       Math.floor(((timer.nowMs() - zeroMs) * game.tickRate) / 1000) - game.ticksPerSnapshot,
