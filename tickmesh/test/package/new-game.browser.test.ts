@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Browser, Frame, Page } from 'playwright-core'
+import type { Browser, Frame, JSHandle, Page } from 'playwright-core'
 import type { ReadonlyGrid } from 'tickmesh'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { keepScreenshot } from '../../../examples/arena/test/browser.ts'
@@ -70,18 +70,18 @@ async function open(url: string, problems: string[], isOnPortal = false): Promis
 }
 
 /**
- * Records the snapshots that this page gets for some seconds, by tick. For a grid, it records one row. It records at each
+ * Records the snapshots that this page gets from now on, by tick. For a grid, it records one row. It records at each
  * message, because a 3D page without a graphics card runs its timers too rarely to see most snapshots.
  */
-const snapshots = (page: Page): Promise<Record<string, string>> =>
-  page.evaluate(async () => {
+const recordSnapshots = (page: Page): Promise<JSHandle<Record<string, string>>> =>
+  page.evaluateHandle(() => {
     const { tickmesh } = globalThis as unknown as { tickmesh: { rooms: { stats: never; debug: never }[] } }
     const room = tickmesh.rooms.at(-1) as unknown as {
       stats: { serverTick: number }
       debug: { server: Record<string, Iterable<Record<string, unknown>> | ReadonlyGrid<unknown>> }
     }
     const seen: Record<string, string> = {}
-    const record = () => {
+    addEventListener('socket-message', () => {
       const types = Object.entries(room.debug.server).map(([name, table]) => [
         name,
         'cellSize' in table
@@ -89,10 +89,7 @@ const snapshots = (page: Page): Promise<Record<string, string>> =>
           : [...table].map((entity) => [entity.id, entity.owner, entity.x, entity.y]),
       ])
       seen[room.stats.serverTick] = JSON.stringify(types)
-    }
-    addEventListener('socket-message', record)
-    await new Promise((resolve) => setTimeout(resolve, 2_000))
-    removeEventListener('socket-message', record)
+    })
     return seen
   })
 
@@ -162,12 +159,13 @@ describe.each(STARTERS.slice(0, rounds(1, STARTERS.length)))('a new game from th
       const pages = opened.map(({ page }) => page)
       for (const page of pages) await expect.poll(() => hasRoom(page), { timeout: 60_000 }).toBe(1)
       for (const page of pages) await page.keyboard.down('ArrowRight')
-      const first: Record<string, string> = {}
-      const second: Record<string, string> = {}
+      const recordings = await Promise.all(pages.map(recordSnapshots))
+      for (const recording of recordings) {
+        const count = () => recording.evaluate((seen) => Object.keys(seen).length)
+        await expect.poll(count, { timeout: 120_000 }).toBeGreaterThanOrEqual(40)
+      }
       const common = async () => {
-        const [one, other] = await Promise.all(pages.map(snapshots))
-        Object.assign(first, one)
-        Object.assign(second, other)
+        const [first = {}, second = {}] = await Promise.all(recordings.map((recording) => recording.jsonValue()))
         if (starter === 'quest') return compareParts(first, second)
         const ticks = Object.keys(first).filter((tick) => tick in second)
         for (const tick of ticks) expect(first[tick]).toBe(second[tick])
