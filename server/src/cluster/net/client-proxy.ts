@@ -112,6 +112,8 @@ export class ClientProxy implements ProxyConnection {
   keep(members: readonly { readonly life: ShardId; readonly url: string }[]): void {
     const { shard, url } = this.#place
     if (members.some((member) => (shard === undefined ? member.url === url : member.life === shard))) return
+    // A new player has no seat to reconnect to. After a refusal, `join` tries again.
+    if (this.isEntering && !this.#ended) return this.#refuse('it has left the cluster')
     this.#end({ code: 'CONNECTION_LOST', message: 'the server that ran the room is gone. Connect again.' })
     this.#hangUp(GOING_AWAY, '')
   }

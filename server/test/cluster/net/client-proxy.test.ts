@@ -6,13 +6,16 @@ const HELLO: HelloMessage = { t: 'hello', protocol: 4, game: 'walkers', schema: 
 const [OURS, OTHER] = ['0000000000000001', '0000000000000002'] as const
 const URL = 'ws://game.example/tickmesh'
 
-it('a player is let go when the shard of its room is removed, although the others have the same URL', () => {
+it.each([
+  ['new', 'NOT_READY', HELLO],
+  ['returning', 'CONNECTION_LOST', { ...HELLO, resume: 'token' }],
+])("a %s player gets %s when the room's shard is removed, although the others have the same URL", (_, code, hello) => {
   const scheduler = new VirtualScheduler()
   const [near, far] = createLinkPair(scheduler, { delayMs: 1 }, { delayMs: 1 })
   const codes: string[] = []
   near.attach({ onMessage: () => {}, onClose: ({ code }) => codes.push(code) })
   const proxy = new ClientProxy(
-    HELLO,
+    hello,
     far,
     { room: 'den', url: URL, shard: OURS, epoch: [1, 1, 1] },
     { voucher: () => '', reach: () => new Promise(() => {}) },
@@ -22,7 +25,7 @@ it('a player is let go when the shard of its room is removed, although the other
   expect(codes).toEqual([])
   proxy.keep([{ life: OTHER, url: URL }])
   scheduler.runUntil(20)
-  expect(codes).toEqual(['CONNECTION_LOST'])
+  expect(codes).toEqual([code])
 })
 
 it('a player whose shard cannot be reached may try again, and does not hear the address of that shard', async () => {
