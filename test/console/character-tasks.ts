@@ -6,7 +6,8 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { game } from '../../examples/starters/quest/src/game.ts'
 import type { ConsoleRig } from './rig.ts'
 
-const PATIENCE = { timeout: 20_000 }
+/** This includes the start of a command, which first compiles the game. */
+const PATIENCE = { timeout: 60_000 }
 
 export function characterTasks(rig: ConsoleRig): void {
   // A suite without any test would fail, and start its rig even if a filter leaves it out.

@@ -42,7 +42,8 @@ const server = await serve(
   {
     host: '127.0.0.1',
     roomIdleMs: 60_000,
-    limits: { connectionsPerAddress: 1000 },
+    // On a slow machine, a burst of joins would otherwise be refused as overload.
+    limits: { connectionsPerAddress: 1000, maxBusyShare: 1 },
     logLevel: 'warn',
     // Never answers.
     handleRequest: () => say('asked'),
