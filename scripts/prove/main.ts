@@ -32,12 +32,15 @@ function count({ passed = 0, failures = [], skips = [] }: Partial<FileResult>): 
 async function run(files: readonly TestFile[], onResult?: (result: FileResult) => void, signal?: AbortSignal) {
   const ended = new Map<string, FileResult>()
   const running = new Set<string>()
+  /** Files that ran while the checkout changed. A resumed run must not take them as passed. */
+  const suspects = new Set<string>()
   const changes = watchCheckout(root)
 
   function checkCheckout(): void {
     const paths = changes()
     if (paths.length === 0) return
     const what = `${paths.slice(0, 3).join(', ')}${paths.length > 3 ? ` and ${paths.length - 3} more` : ''}`
+    for (const path of running) suspects.add(path)
     count({
       failures: [`✗ the checkout changed (${what}) during or shortly before: ${[...running].join(', ') || 'the end'}`],
     })
@@ -61,6 +64,7 @@ async function run(files: readonly TestFile[], onResult?: (result: FileResult) =
     if (details !== '') print(details.replaceAll(/^/gm, '    '))
     // To look at all files takes longer than most tests do.
     if (seconds > 3) checkCheckout()
+    if (onResult !== undefined && suspects.has(path)) results.forget([path])
     running.delete(path)
   }
 
