@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { canUseKernel } from '../src/links/kernel-path.ts'
 import { figuresOf, type PlayerTally } from '../src/links/link-figures.ts'
 import { compareLinks } from '../src/links/links.ts'
 import { withoutCandidates } from '../src/links/signal-relay.ts'
-import { TickTimes } from '../src/links/tick-times.ts'
 
 const TALLY: PlayerTally = {
   lateInputs: 3,
@@ -34,6 +34,14 @@ describe('the links bench', () => {
     }
   })
 
+  it.skipIf(!canUseKernel())('loses real packets between network namespaces', { timeout: 90_000 }, async () => {
+    const plan = { rttMs: 60, jitterMs: 0, lossPct: 3, lossBurst: 1, players: 1, seconds: 4, warmUpSeconds: 2, seed: 1 }
+    const { links, droppedPct } = await compareLinks({ ...plan, kernel: true })
+    expect(droppedPct).toBeGreaterThan(0)
+    expect(links.websocket.snapshotsLostShare).toBe(0)
+    for (const { rttMs } of [links.websocket, links.webrtc]) expect(rttMs).toBeGreaterThan(59)
+  })
+
   it('computes shares from the sums over all players', () => {
     const quiet = { ...TALLY, lateInputs: 0, starvedFrames: 0, framesLost: 0, rttMs: 50 }
     const figures = figuresOf([30, 10, 20, 40], [TALLY, quiet])
@@ -41,19 +49,6 @@ describe('the links bench', () => {
     expect(figures.lateInputShare).toBeCloseTo(3 / 1200, 5)
     expect(figures.starvedShare).toBeCloseTo(6 / 1200, 5)
     expect(figures.snapshotsLostShare).toBeCloseTo(10 / 390, 5)
-  })
-
-  it('knows when recent ticks ended, per room', () => {
-    const times = new TickTimes()
-    for (let tick = 0; tick <= 600; tick++) times.note('a', tick, tick * 10)
-    times.note('b', 7, 1)
-    expect([times.at('a', 600), times.at('a', 200), times.at('a', 20), times.at('a', -1)]).toEqual([
-      6000,
-      2000,
-      undefined,
-      undefined,
-    ])
-    expect([times.at('b', 7), times.at('c', 7)]).toEqual([1, undefined])
   })
 
   it('removes the addresses from an offer, and nothing else', () => {

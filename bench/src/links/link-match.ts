@@ -1,19 +1,19 @@
 /**
- * Plays one room of bots over one kind of link, WebSocket or WebRTC, in real time through a relay. The rooms of both
+ * Plays one room of bots over one kind of link, WebSocket or WebRTC, in real time. The rooms of both
  * kinds run at the same time on the same server, so that other load on the machine affects both.
  */
 import { join, type LinkChoice, type Room } from '@tickmesh/client'
-import type { Player, Room as ServerRoom } from '@tickmesh/server'
+import type { Player } from '@tickmesh/server'
 import { type Duel, duel } from '../lab/duel.ts'
 import { pilot } from '../lab/pilot.ts'
+import { machineMs } from '../shards/machine-ms.ts'
 import { figuresOf, type LinkFigures, type PlayerTally } from './link-figures.ts'
-import type { TickTimes } from './tick-times.ts'
+import type { RoomReport } from './server-process.ts'
 
 const LOOK_EVERY_MS = 1000 / 60
 
 export interface MatchPlan {
   readonly kind: Exclude<LinkChoice, 'auto'>
-  readonly url: string
   readonly players: number
   readonly seed: number
 }
@@ -26,35 +26,34 @@ interface Counted {
 
 export class LinkMatch {
   readonly #plan: MatchPlan
-  readonly #times: TickTimes
   readonly #rooms: Room<Duel>[] = []
-  readonly #agesMs: number[] = []
+  /** Which snapshot each client had at which time. */
+  readonly #looks: { readonly tick: number; readonly atMs: number }[] = []
   #timer: NodeJS.Timeout | undefined
   #before: Counted[] = []
 
-  constructor(plan: MatchPlan, times: TickTimes) {
+  constructor(plan: MatchPlan) {
     this.#plan = plan
-    this.#times = times
   }
 
-  async join(): Promise<void> {
-    const { kind, url, players, seed } = this.#plan
+  async join(url: string): Promise<void> {
+    const { kind, players, seed } = this.#plan
     for (let index = 0; index < players; index++) {
       const { sample } = pilot(seed + index, { fire: 0.02, rocket: 0.005 })
       this.#rooms.push(await join(duel, url, { room: kind, link: kind, sample, development: false }))
     }
   }
 
-  begin(server: ServerRoom<Duel> | undefined, nowMs: number): void {
-    this.#before = this.#countAll(server, nowMs)
+  begin(server: RoomReport): void {
+    this.#before = this.#countAll(server)
     this.#timer = setInterval(() => this.#look(), LOOK_EVERY_MS)
   }
 
-  end(server: ServerRoom<Duel> | undefined, nowMs: number): LinkFigures {
+  end(server: RoomReport): LinkFigures {
     clearInterval(this.#timer)
-    const after = this.#countAll(server, nowMs)
+    const after = this.#countAll(server)
     return figuresOf(
-      this.#agesMs,
+      this.#looks.map(({ tick, atMs }) => atMs - (server.ticksMs[tick] ?? Number.NaN)).filter(Number.isFinite),
       after.flatMap((now, index) => {
         const before = this.#before[index]
         return before === undefined ? [] : [tallyOf(before, now)]
@@ -68,17 +67,15 @@ export class LinkMatch {
   }
 
   #look(): void {
-    const nowMs = performance.now()
-    for (const room of this.#rooms) {
-      const endedMs = this.#times.at(this.#plan.kind, room.stats.serverTick)
-      if (endedMs !== undefined) this.#agesMs.push(nowMs - endedMs)
-    }
+    const atMs = machineMs()
+    for (const room of this.#rooms) this.#looks.push({ tick: room.stats.serverTick, atMs })
   }
 
-  #countAll(server: ServerRoom<Duel> | undefined, atMs: number): Counted[] {
+  #countAll(server: RoomReport): Counted[] {
+    const atMs = machineMs()
     return this.#rooms.flatMap((room) => {
-      const player = server?.players.get(room.seat)
-      return player === undefined ? [] : [{ client: room.stats, server: player.stats, atMs }]
+      const player = server.players.get(room.seat)
+      return player === undefined ? [] : [{ client: room.stats, server: player, atMs }]
     })
   }
 }

@@ -1,11 +1,12 @@
 /**
- * `npm run bench -- links` compares WebSocket and WebRTC: the same game on one server, over real sockets and relays
- * that simulate the same bad network.
+ * `npm run bench -- links` compares WebSocket and WebRTC: the same game on one server, over real sockets and the
+ * same bad network.
  *
  *     --rtt 100       round trip of the network, in ms
  *     --jitter 0      average additional delay in each direction, in ms
  *     --loss 5        percent of packets lost in each direction
  *     --burst 3       how many packets are lost in a row, on average
+ *     --kernel        nftables drops single packets between network namespaces. Needs Linux, root, nft, ip and socat
  *     --players 4     bots per kind of link. Each kind has its own room
  *     --warm-up 10    seconds before the measurement
  *     --seconds 30    seconds that are measured
@@ -14,35 +15,24 @@
  *
  * The numbers are the defaults.
  *
- * With TCP, a lost packet delays everything behind it, as if it were sent again. With UDP it is gone. Server, relays
- * and bots run in one process, so that they share a clock and other load affects both kinds equally.
+ * Only `--kernel` measures how real TCP recovers from a loss; the seed does not choose its losses. Without it, a relay
+ * holds the stream back by a model. Both transports play at the same time, so other load affects them equally.
  */
 
+import { loadavg } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
-import { type Server, serve } from '@tickmesh/server'
 import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
-import { type Duel, duel, duelRules } from '../lab/duel.ts'
+import { Child } from '../child.ts'
 import { option, readOptions, SEED } from '../options.ts'
-import { startTcpRelay } from '../relay/tcp-relay.ts'
 import { finish, heading, table } from '../report.ts'
+import { canUseKernel, OWN_NAMESPACE, openKernelPath } from './kernel-path.ts'
 import type { LinkFigures } from './link-figures.ts'
-import { LinkMatch } from './link-match.ts'
-import { startSignalRelay } from './signal-relay.ts'
-import { TickTimes } from './tick-times.ts'
+import type { LinksPath, LinksPlan } from './links-plan.ts'
+import type { LinksPlayers } from './players-process.ts'
+import { openRelayPath } from './relay-path.ts'
+import type { LinksServer } from './server-process.ts'
 
 const SECOND = 1000
-const LOCAL = '127.0.0.1'
-
-export interface LinksPlan {
-  readonly rttMs: number
-  readonly jitterMs: number
-  readonly lossPct: number
-  readonly lossBurst: number
-  readonly players: number
-  readonly seconds: number
-  readonly warmUpSeconds: number
-  readonly seed: number
-}
 
 export interface LinksResult extends LinksPlan {
   readonly kind: 'links'
@@ -51,6 +41,10 @@ export interface LinksResult extends LinksPlan {
    * busy for reliable figures.
    */
   readonly tickLatenessP99Ms: number
+  /** The machine's load average over the last minute of the run. */
+  readonly loadAverage: number
+  /** The share of IP packets that nftables dropped, in both directions together. */
+  readonly droppedPct: number | undefined
   readonly links: { readonly websocket: LinkFigures; readonly webrtc: LinkFigures }
 }
 
@@ -59,13 +53,19 @@ export async function run(args: readonly string[]): Promise<void> {
     rtt: option.number(100, 0, 1000),
     jitter: option.number(0, 0, 500),
     loss: option.number(5, 0, 50),
-    burst: option.number(3, 1, 50),
+    burst: option.number(undefined, 1, 50),
+    kernel: option.flag,
     players: option.number(4, 1, 16),
     seconds: option.number(30, 1, 600),
     warmUp: option.number(10, 0, 600),
     seed: SEED,
   })
-  const plan = { rttMs: rtt, jitterMs: jitter, lossPct: loss, lossBurst: burst, warmUpSeconds: warmUp, ...given }
+  if (given.kernel && burst !== undefined)
+    throw new Error('--kernel drops each packet independently. Leave out --burst.')
+  if (given.kernel && !canUseKernel())
+    throw new Error('--kernel needs Linux with TUN devices, root, and the packages nftables, iproute2 and socat.')
+  const lossBurst = burst ?? (given.kernel ? 1 : 3)
+  const plan = { rttMs: rtt, jitterMs: jitter, lossPct: loss, lossBurst, warmUpSeconds: warmUp, ...given }
   const result = await compareLinks(plan, new ProgressMeter(1))
   show(result)
   finish(args, result)
@@ -76,58 +76,30 @@ export async function run(args: readonly string[]): Promise<void> {
  * warm-up and the measured seconds together.
  */
 export async function compareLinks(plan: LinksPlan, meter?: ProgressMeter): Promise<LinksResult> {
-  const times = new TickTimes()
-  const rules = {
-    ...duelRules,
-    onTick: (room: { readonly id: string; readonly tick: number }) => times.note(room.id, room.tick, performance.now()),
-  }
-  const server = await serve<Duel>(duel, rules, { host: LOCAL, webrtc: true, development: false, log: () => {} })
-  const way = {
-    delayMs: plan.rttMs / 2,
-    jitterMs: plan.jitterMs,
-    jitterShape: 'uniform',
-    loss: plan.lossPct / 100,
-    lossBurst: plan.lossBurst,
-  } as const
-  const out = { ...way, seed: plan.seed }
-  const back = { ...way, seed: plan.seed + 1 }
-  const tcp = await startTcpRelay({ listenPort: 0, toHost: LOCAL, toPort: server.port, out, in: back })
-  const udp = await startSignalRelay({ toPort: server.port, out, in: back })
-  const { players, seed } = plan
-  const path = new URL(server.url).pathname
-  const matches = [
-    new LinkMatch({ kind: 'websocket', url: `ws://${LOCAL}:${tcp.port}${path}`, players, seed }, times),
-    new LinkMatch({ kind: 'webrtc', url: `ws://${LOCAL}:${udp.port}${path}`, players, seed }, times),
-  ] as const
+  const options = plan.kernel ? OWN_NAMESPACE : {}
+  const server = new Child<LinksServer>('server', new URL('./server-process.ts', import.meta.url), {}, options)
+  const bots = new Child<LinksPlayers>('players', new URL('./players-process.ts', import.meta.url), plan, options)
+  let path: LinksPath | undefined
   try {
-    return await play(plan, server, matches, meter)
+    // Only a process that answers is sure to have entered its namespace.
+    await Promise.all([server.ask('ready'), bots.ask('ready')])
+    const open = plan.kernel ? openKernelPath : openRelayPath
+    path = await open(plan, (host) => server.ask('listen', host), { server: server.pid, players: bots.pid })
+    meter?.begin(`${plan.players} bots over each kind of link, for ${plan.warmUpSeconds + plan.seconds} s`)
+    await bots.ask('join', path.urls)
+    await wait(plan.warmUpSeconds * SECOND)
+    await bots.ask('begin', await server.ask('report'))
+    await wait(plan.seconds * SECOND)
+    const report = await server.ask('report')
+    const links = await bots.ask('end', report)
+    const [loadAverage = 0] = loadavg()
+    const { tickLatenessP99Ms } = report
+    return { kind: 'links', ...plan, droppedPct: path.droppedPct?.(), tickLatenessP99Ms, loadAverage, links }
   } finally {
-    await Promise.allSettled(matches.map((match) => match.leave()))
-    await Promise.allSettled([tcp.close(), udp.close()])
-    await server.close()
+    meter?.end()
+    await bots.stop()
+    await Promise.all([path?.close(), server.stop()])
   }
-}
-
-async function play(
-  plan: LinksPlan,
-  server: Server<Duel>,
-  [websocket, webrtc]: readonly [LinkMatch, LinkMatch],
-  meter: ProgressMeter | undefined,
-): Promise<LinksResult> {
-  meter?.begin(`${plan.players} bots over each kind of link, for ${plan.warmUpSeconds + plan.seconds} s`)
-  await Promise.all([websocket.join(), webrtc.join()])
-  await wait(plan.warmUpSeconds * SECOND)
-  server.resetLateness()
-  const room = (kind: string) => server.rooms.get(kind)
-  websocket.begin(room('websocket'), performance.now())
-  webrtc.begin(room('webrtc'), performance.now())
-  await wait(plan.seconds * SECOND)
-  const links = {
-    websocket: websocket.end(room('websocket'), performance.now()),
-    webrtc: webrtc.end(room('webrtc'), performance.now()),
-  }
-  meter?.end()
-  return { kind: 'links', ...plan, tickLatenessP99Ms: server.stats.tickLatenessP99Ms, links }
 }
 
 const ROWS: readonly (readonly [string, (figures: LinkFigures) => string])[] = [
@@ -149,8 +121,12 @@ function percent(share: number): string {
   return `${(share * 100).toFixed(2)} %`
 }
 
-function show({ links, rttMs, lossPct, lossBurst, tickLatenessP99Ms }: LinksResult): void {
-  heading(`WebSocket and WebRTC compared: round trip ${rttMs} ms, ${lossPct} % loss in bursts of ${lossBurst}`)
+function show(result: LinksResult): void {
+  const { links, rttMs, lossPct, lossBurst, tickLatenessP99Ms, kernel, loadAverage } = result
+  const how = kernel ? 'by nftables' : `in bursts of ${lossBurst}, with modelled TCP`
+  heading(`WebSocket and WebRTC compared: round trip ${rttMs} ms, ${lossPct} % loss ${how}`)
   table([['', 'WebSocket', 'WebRTC'], ...ROWS.map(([name, read]) => [name, read(links.websocket), read(links.webrtc)])])
   console.log(`  the server's ticks started up to ${tickLatenessP99Ms.toFixed(1)} ms late (p99)`)
+  console.log(`  the load average was ${loadAverage.toFixed(1)}`)
+  if (kernel) console.log(`  nftables dropped ${result.droppedPct} % of the packets`)
 }

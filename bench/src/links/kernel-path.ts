@@ -1,0 +1,53 @@
+/**
+ * A path between two network namespaces. In each, nftables drops arriving IP packets at random, so the kernel's own TCP
+ * has to recover them. The namespaces end with their processes, and the machine's own network is never changed.
+ */
+import { execFileSync, spawnSync } from 'node:child_process'
+import { Child } from '../child.ts'
+import { round, sum } from '../figures.ts'
+import type { Ends, LinksPath, LinksPlan, Listen } from './links-plan.ts'
+import type { Wire } from './wire-process.ts'
+
+export const OWN_NAMESPACE = { command: ['unshare', '--net'] }
+const ADDRESSES = { server: '10.77.0.1', players: '10.77.0.2' }
+const LOSS_STEPS = 100_000
+
+export function canUseKernel(): boolean {
+  const probe = 'ip tuntap add probe mode tun && nft add table inet probe && socat -V && setpriv --version'
+  return spawnSync('unshare', ['--net', 'sh', '-c', probe]).status === 0
+}
+
+export async function openKernelPath(plan: LinksPlan, listen: Listen, pids: Ends): Promise<LinksPath> {
+  const wire = new Child<Wire>('wire', new URL('./wire-process.ts', import.meta.url), plan, OWN_NAMESPACE)
+  try {
+    await wire.ask('connect', pids)
+    for (const end of ['server', 'players'] as const) {
+      inside(pids[end], 'ip', 'address', 'add', ADDRESSES[end], 'dev', end)
+      inside(pids[end], 'ip', 'link', 'set', end, 'up')
+      // Linux's usual congestion control, whatever this machine has chosen.
+      inside(pids[end], 'ip', 'route', 'add', 'default', 'dev', end, 'congctl', 'cubic')
+      inside(pids[end], 'nft', lossRules(plan.lossPct))
+    }
+    const url = await listen(ADDRESSES.server)
+    return { urls: { websocket: url, webrtc: url }, droppedPct: () => droppedPct(pids), close: () => wire.stop() }
+  } catch (error) {
+    await wire.stop()
+    throw error
+  }
+}
+
+/** The receiver drops, because a sender's TCP would learn of a local drop at once. */
+function lossRules(lossPct: number): string {
+  const drop = `numgen random mod ${LOSS_STEPS} < ${Math.round((lossPct / 100) * LOSS_STEPS)} counter drop`
+  return `table inet loss { chain arriving { type filter hook input priority 0; counter; ${drop}; }; }`
+}
+
+function droppedPct(pids: Ends): number {
+  const counters = Object.values(pids).map((pid) => inside(pid, 'nft', 'list ruleset').match(/(?<=packets )\d+/g))
+  const total = (index: number) => sum(counters.map((found) => Number(found?.[index])))
+  return round((100 * total(1)) / total(0), 2)
+}
+
+function inside(pid: number, ...command: string[]): string {
+  return execFileSync('nsenter', ['--target', String(pid), '--net', ...command], { encoding: 'utf8' })
+}
