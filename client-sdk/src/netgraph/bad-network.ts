@@ -1,16 +1,33 @@
 /** A simulated bad network for development, between a room and its link. */
-import { Impairment, type ImpairmentOptions } from '@tickmesh/shared'
-import { type ImpairmentChange, impairLink, type Link, type Scheduler } from '@tickmesh/shared/internal'
+import { Impairment, type ImpairmentOptions, NetError } from '@tickmesh/shared'
+import {
+  checkOptions,
+  type ImpairmentChange,
+  impairLink,
+  isSlowDevice,
+  type Link,
+  type NetworkProfile,
+  profileTrace,
+  type Scheduler,
+} from '@tickmesh/shared/internal'
+import { startSlowFrames } from './slow-frames.ts'
+
+interface Presets {
+  /** A realistic network with stalls, such as `'wifi'`, `'lte'` or `'starlink'`. The other values add to it. */
+  readonly profile?: NetworkProfile | undefined
+  /** `'slow'`: each display frame takes 30 ms longer. Only in browsers. */
+  readonly device?: 'slow' | undefined
+}
 
 export interface BadNetwork {
   /** The current values. Each applies to both directions. */
-  readonly options: ImpairmentChange
+  readonly options: ImpairmentChange & Presets
   /** True if the wrapped connection is an ordered stream (a WebSocket). Undefined until the client connects. */
   readonly ordered: boolean | undefined
   /** Pass this to `join` as `wrapLink`. All connections that it wraps share this network. */
   readonly wrapLink: (link: Link, scheduler: Scheduler) => Link
   /** Changes the given values from now on. If a value is out of range, it throws BAD_ARGUMENT and changes nothing. */
-  change(options: ImpairmentChange): void
+  change(options: ImpairmentChange & Presets): void
   /** Removes all impairments: messages pass as on the real network. */
   reset(): void
   /** Blocks all messages in both directions for this long. Does nothing until the client connects. */
@@ -23,12 +40,12 @@ export interface BadNetwork {
  *
  *     const network = badNetwork({ delayMs: 50, jitterMs: 10, loss: 0.02 })
  *     const room = await join(game, url, { wrapLink: network.wrapLink })
- *     network.change({ loss: 0.1 })
+ *     network.change({ profile: 'lte', device: 'slow' })
  *
  * Its values count for each direction, and `jitterMs` is the mean of the added delay. In `testMatch` and `--jitter`, it
  * is the greatest added delay.
  */
-export function badNetwork(options: ImpairmentOptions = {}): BadNetwork {
+export function badNetwork(options: ImpairmentOptions & Presets = {}): BadNetwork {
   return new ChangeableNetwork(options)
 }
 
@@ -37,15 +54,20 @@ class ChangeableNetwork implements BadNetwork {
   private readonly out: Impairment
   private readonly in: Impairment
   private scheduler: Scheduler | undefined
+  private readonly seed: number
+  private presets: Presets = {}
+  private stopSlowFrames: (() => void) | undefined
 
-  constructor(options: ImpairmentOptions) {
-    this.out = new Impairment(options)
+  constructor({ seed = 1, ...options }: ImpairmentOptions & Presets) {
+    this.seed = seed
+    this.out = new Impairment({ seed })
     // Each direction has its own seed, so that their losses are independent.
-    this.in = new Impairment({ ...options, seed: (options.seed ?? 1) + 1 })
+    this.in = new Impairment({ seed: seed + 1 })
+    this.change(options)
   }
 
-  get options(): ImpairmentChange {
-    return this.out.options
+  get options(): ImpairmentChange & Presets {
+    return { ...this.out.options, ...this.presets }
   }
 
   readonly wrapLink = (link: Link, scheduler: Scheduler): Link => {
@@ -54,10 +76,23 @@ class ChangeableNetwork implements BadNetwork {
     return impairLink(link, scheduler, { out: this.out, in: this.in })
   }
 
-  change(options: ImpairmentChange): void {
+  change(options: ImpairmentChange & Presets): void {
+    checkOptions('badNetwork', options)
+    const { profile, device, ...values } = { ...this.presets, ...options }
+    const trace = profile === undefined ? undefined : profileTrace(profile)
+    if (isSlowDevice(device) && typeof requestAnimationFrame === 'undefined')
+      throw new NetError('BAD_ARGUMENT', 'A slow device needs a browser.', 'In tests, pass `device` to testMatch.')
     const nowMs = this.scheduler?.now()
-    this.out.change(options, nowMs)
-    this.in.change(options, nowMs)
+    this.out.change(values, nowMs)
+    this.in.change(values, nowMs)
+    if (profile !== this.presets.profile) {
+      const { up, down } = trace?.(this.seed, nowMs ?? 0) ?? {}
+      this.out.follow(up)
+      this.in.follow(down)
+    }
+    this.stopSlowFrames?.()
+    this.stopSlowFrames = device && startSlowFrames()
+    this.presets = { ...(profile && { profile }), ...(device && { device }) }
   }
 
   reset(): void {

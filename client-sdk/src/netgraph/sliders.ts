@@ -1,5 +1,5 @@
 /** The net graph's sliders, which make the network worse while you play. Shown only if the graph got a `badNetwork`. */
-import type { ImpairmentChange } from '@tickmesh/shared/internal'
+import { NETWORK_PROFILES, SLOW_FRAME_MS } from '@tickmesh/shared/internal'
 import type { BadNetwork } from './bad-network.ts'
 import { byteRate, milliseconds, percentage } from './scale.ts'
 
@@ -10,8 +10,8 @@ interface Dial {
   readonly steps: number
   /** True if the slider has no effect on ordered links. */
   readonly datagramsOnly?: boolean
-  read(options: ImpairmentChange): number
-  write(step: number): ImpairmentChange
+  read(options: BadNetwork['options']): number
+  write(step: number): BadNetwork['options']
   text(step: number): string
 }
 
@@ -71,6 +71,22 @@ const dials: readonly Dial[] = [
       bandwidth === undefined ? 0 : bandwidths.filter((known) => known * 1000 >= bandwidth).length,
     write: (step) => ({ bandwidth: step === 0 ? undefined : (bandwidths[step - 1] ?? 1) * 1000 }),
     text: (step) => (step === 0 ? 'no limit' : byteRate((bandwidths[step - 1] ?? 1) * 1000).replace('.0', '')),
+  },
+  {
+    label: 'profile',
+    title: `A realistic network with stalls: ${NETWORK_PROFILES.join(', ')}`,
+    steps: NETWORK_PROFILES.length,
+    read: ({ profile }) => (profile === undefined ? 0 : NETWORK_PROFILES.indexOf(profile) + 1),
+    write: (step) => ({ profile: NETWORK_PROFILES[step - 1] }),
+    text: (step) => NETWORK_PROFILES[step - 1] ?? 'none',
+  },
+  {
+    label: 'device',
+    title: `On a slow device, each display frame takes ${SLOW_FRAME_MS} ms longer`,
+    steps: 1,
+    read: ({ device }) => (device === undefined ? 0 : 1),
+    write: (step) => ({ device: step === 0 ? undefined : 'slow' }),
+    text: (step) => (step === 0 ? 'normal' : 'slow'),
   },
 ]
 

@@ -39,7 +39,7 @@ fieldset {
 p { display: flex; align-items: center; gap: 6px; margin: 0 0 3px; color: #93a0ba; }
 p span { flex: 1; }
 label { display: grid; grid-template-columns: 74px 1fr 66px; align-items: center; gap: 8px; height: 19px; color: #93a0ba; }
-output { text-align: right; font-weight: 600; color: #e9eef8; }
+output { text-align: right; white-space: nowrap; font-weight: 600; color: #e9eef8; }
 label[data-set] output { color: #f0ba6c; }
 button {
   all: unset;

@@ -46,6 +46,20 @@ describe('a bad network', () => {
     expect(nearGot).toEqual([{ atMs: 0, first: 2 }])
   })
 
+  it('adds a profile to its values, until it is reset', () => {
+    const network = badNetwork({ profile: '5g' })
+    network.change({ delayMs: 100 })
+    expect(() => network.change({ device: 'slow', delayMs: 0 })).toThrow('needs a browser')
+    const { scheduler, near, farGot } = wrapped(network, true)
+    send(near, 1)
+    scheduler.runUntil(1_000)
+    network.reset()
+    send(near, 2)
+    scheduler.runUntil(2_000)
+    expect(farGot[0]?.atMs).toBeGreaterThan(122)
+    expect(farGot[1]?.atMs).toBe(1_000)
+  })
+
   it('adds its delay in each direction, and a new delay only to what is sent after that', () => {
     const network = badNetwork({ delayMs: 50 })
     const { scheduler, near, farGot, far, nearGot } = wrapped(network, false)

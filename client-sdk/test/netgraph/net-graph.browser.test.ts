@@ -117,7 +117,7 @@ describe('the net graph on a page', () => {
   })
 
   it('has the sliders of an ordered link, set to the current values', async () => {
-    expect(await page.locator(`${GRAPH} label:visible`).allInnerTexts()).toHaveLength(4)
+    expect(await page.locator(`${GRAPH} label:visible`).allInnerTexts()).toHaveLength(6)
     expect(await page.locator(`${GRAPH} output`).first().textContent()).toBe('+80 ms')
     expect(await page.locator(`${GRAPH} p`).textContent()).toContain('WebSocket: a loss is a stall')
     await page.locator(`${GRAPH} input[name="loss"]`).fill('10')
@@ -129,6 +129,14 @@ describe('the net graph on a page', () => {
     await page.locator(`${GRAPH} input[name="jitter"]`).click()
     const focused = await page.evaluate(() => document.activeElement?.tagName)
     expect(focused).toBe('BODY')
+  })
+
+  it('chooses a profile and a slow device', async () => {
+    await page.locator(`${GRAPH} input[name="profile"]`).fill('4')
+    await page.locator(`${GRAPH} input[name="device"]`).fill('1')
+    const options = await page.evaluate(() => (window as unknown as Demo).network.options)
+    expect(options).toMatchObject({ profile: 'lte-driving', device: 'slow' })
+    await keepScreenshot(page, 'net-graph-profile')
   })
 
   it('removes all impairments when reset is clicked', async () => {
@@ -160,7 +168,7 @@ describe('the net graph on a page', () => {
   it('has more sliders if the link has datagrams', async () => {
     await page.goto(`${url}/?datagrams`)
     await page.locator(`${GRAPH} canvas`).waitFor()
-    expect(await page.locator(`${GRAPH} label:visible`).allInnerTexts()).toHaveLength(6)
+    expect(await page.locator(`${GRAPH} label:visible`).allInnerTexts()).toHaveLength(8)
   })
 
   it('has no sliders without a bad network, and can be removed from the page', async () => {

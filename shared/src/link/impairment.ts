@@ -6,6 +6,7 @@
 import { checkOptions } from '#check-options'
 import { NetError } from '../error.ts'
 import { FreezePlan } from './freeze-plan.ts'
+import type { DelayTrace } from './network-trace.ts'
 
 /** How bad the network is in one direction. By default, it is perfect. */
 export interface ImpairmentOptions {
@@ -68,6 +69,8 @@ export const NEVER = Number.POSITIVE_INFINITY
 const HEADER_BYTES = 48
 const JITTER_CUT = 6
 const MAX_RETRANSMITS = 6
+/** With the default wait, these outlast an outage of three minutes. */
+const MAX_TRACE_RETRANSMITS = 10
 const DEFAULT_QUEUE_BYTES = 65_536
 const DEFAULT_RETRANSMIT_MS = 200
 const DEFAULT_FREEZE_MS = 500
@@ -100,6 +103,8 @@ export class Impairment {
   /** Bytes that wait for a freeze to end. `#heldUntilMs` is when it ends. */
   #heldBytes = 0
   #heldUntilMs = 0
+  #trace: DelayTrace | undefined
+  #lastTracedMs = 0
 
   constructor(options: ImpairmentOptions = {}) {
     checkOptions('Impairment', options)
@@ -122,6 +127,15 @@ export class Impairment {
     const backlogBytes = nowMs === undefined ? 0 : this.#backlogBytes(nowMs)
     this.#set({ ...this.#options, ...options })
     if (nowMs !== undefined) this.#freeAtMs = nowMs + backlogBytes / this.#bytesPerMs
+  }
+
+  /**
+   * Adds the delays and losses of a trace to those of the options. Undefined removes the trace.
+   * @internal
+   */
+  follow(trace: DelayTrace | undefined): this {
+    this.#trace = trace
+    return this
   }
 
   /** Freezes the network for `durationMs` from now. If it is frozen already, the later end counts. */
@@ -156,7 +170,8 @@ export class Impairment {
    * earlier one.
    */
   orderedArrival(nowMs: number, byteLength: number): number {
-    let arrivalMs = this.#leaveQueue(nowMs, byteLength) + this.#delayMs + this.#jitter()
+    let arrivalMs =
+      this.#crossTraceReliably(this.#leaveQueue(nowMs, byteLength), byteLength) + this.#delayMs + this.#jitter()
     if (this.#isLost()) {
       let waitMs = this.#retransmitMs
       arrivalMs += waitMs
@@ -180,8 +195,8 @@ export class Impairment {
     const lost = this.#isLost()
     const queuedBytes = this.#backlogBytes(nowMs)
     if (queuedBytes > 0 && queuedBytes + byteLength + HEADER_BYTES > this.#queueBytes) return NEVER
-    let arrivalMs = this.#leaveQueue(nowMs, byteLength) + this.#delayMs + this.#jitter()
-    if (lost) return NEVER
+    let arrivalMs = this.#crossTrace(this.#leaveQueue(nowMs, byteLength), byteLength) + this.#delayMs + this.#jitter()
+    if (lost || arrivalMs === NEVER) return NEVER
     if (this.#reorder > 0 && this.#draw() < this.#reorder) arrivalMs += this.#reorderMs
     const thawMs = this.frozenUntil(arrivalMs)
     return thawMs === arrivalMs || this.#isHeld(thawMs, byteLength, this.#queueBytes) ? thawMs : NEVER
@@ -227,6 +242,26 @@ export class Impairment {
   #leaveQueue(nowMs: number, byteLength: number): number {
     this.#freeAtMs = Math.max(nowMs, this.#freeAtMs) + (byteLength + HEADER_BYTES) / this.#bytesPerMs
     return this.#freeAtMs
+  }
+
+  /** When a datagram leaves the traced part of the path, or NEVER. A radio link keeps packets in order. */
+  #crossTrace(sentMs: number, byteLength: number): number {
+    if (this.#trace === undefined) return sentMs
+    const delayMs = this.#trace(sentMs, byteLength + HEADER_BYTES)
+    if (delayMs === NEVER) return NEVER
+    this.#lastTracedMs = Math.max(this.#lastTracedMs, sentMs + delayMs)
+    return this.#lastTracedMs
+  }
+
+  /** The same for a message of an ordered stream, which is sent again while the trace loses it. */
+  #crossTraceReliably(firstMs: number, byteLength: number): number {
+    let sentMs = firstMs
+    for (let n = 0; this.#trace !== undefined && n < MAX_TRACE_RETRANSMITS; n++) {
+      const delayMs = this.#trace(sentMs, byteLength + HEADER_BYTES)
+      if (delayMs !== NEVER) return sentMs + delayMs
+      sentMs += this.#retransmitMs * 2 ** n
+    }
+    return sentMs
   }
 
   #isLost(): boolean {

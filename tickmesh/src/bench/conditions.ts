@@ -7,6 +7,7 @@
  * by at least 200 ms, and delays everything behind it.
  */
 import type { ImpairmentOptions } from '@tickmesh/shared'
+import { loadTrace } from '../traces/load-trace.ts'
 
 export type LinkKind = 'datagram' | 'ordered'
 
@@ -15,6 +16,9 @@ export interface Condition {
   readonly jitterMs: number
   readonly lossPct: number
   readonly link: LinkKind
+  /** The name of a network profile, or a trace file. The other values add to it. */
+  readonly profile?: string
+  readonly device?: 'slow'
 }
 
 export type JitterShape = 'uniform' | 'exponential'
@@ -39,6 +43,14 @@ export function gridOf(name: string): readonly Condition[] {
   if (name === 'small')
     return [...product(['datagram'], [40, 200], [0, 50], [0, 5]), ...product(['ordered'], [100], [0, 50], [0, 5])]
   throw new Error(`--grid is ${name}, but must be full or small.`)
+}
+
+/** Each profile on top of each condition: by default, on both transports with nothing added. */
+export function withProfiles(
+  profiles: readonly string[],
+  conditions: readonly Condition[] = product(['ordered', 'datagram'], [0], [0], [0]),
+): Condition[] {
+  return profiles.flatMap((profile) => conditions.map((condition) => ({ ...condition, profile })))
 }
 
 function product(
@@ -68,7 +80,14 @@ export function directionOf(condition: Omit<Condition, 'link'>, shape: JitterSha
 
 /** The network of a player of a `Lab`. */
 export function pathOf(condition: Condition, shape: JitterShape) {
-  return { rttMs: condition.rttMs, ordered: condition.link === 'ordered', direction: directionOf(condition, shape) }
+  const { rttMs, link, profile, device } = condition
+  return {
+    rttMs,
+    ordered: link === 'ordered',
+    direction: directionOf(condition, shape),
+    ...(profile !== undefined && { trace: loadTrace(profile) }),
+    ...(device && { device }),
+  }
 }
 
 /**

@@ -1,10 +1,12 @@
 /** The options of `tickmesh bench`. All are checked before it starts, because a run takes a minute. */
 import { accessSync, constants, readFileSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { isSlowDevice, NETWORK_PROFILES } from '@tickmesh/shared/internal'
 import type { PlayChoices } from '../bench/bench-player.ts'
-import { type Condition, conditionOf, gridOf, USUAL_GRID } from '../bench/conditions.ts'
+import { type Condition, conditionOf, gridOf, USUAL_GRID, withProfiles } from '../bench/conditions.ts'
 import type { LoadPlan } from '../bench/load/run-load.ts'
 import { ProjectError } from '../project/project-error.ts'
+import { readNetworkNames } from '../traces/load-trace.ts'
 import { readArguments, readCount, readRoomOptions } from './command-line.ts'
 
 export const BENCH_HELP = `  tickmesh bench [options]
@@ -13,6 +15,8 @@ export const BENCH_HELP = `  tickmesh bench [options]
     --seconds 20                  the measured time of each network; by default as much as fits into a minute
     --only "websocket 150 20 2"   these networks, with commas between: link, round trip, jitter, loss in percent
     --grid full                   96 networks in place of 12
+    --network lte,trace.txt       trace files, or profiles: all, ${NETWORK_PROFILES.join(', ')}
+    --device slow                 each display frame blocks the client for 30 ms
 
   With --players or --url, it loads a server over real sockets, step by step.
     --players 2000                at most this many; 100 with --url. Without --url, it starts the built server
@@ -40,6 +44,7 @@ export interface BenchOptions {
   readonly seconds: number | undefined
   /** Undefined: the usual grid. */
   readonly conditions: readonly Condition[] | undefined
+  readonly device: 'slow' | undefined
   /** Undefined: the bench plays in virtual time. */
   readonly load: Omit<LoadPlan, 'choices'> | undefined
   readonly json: boolean
@@ -51,7 +56,7 @@ export interface BenchOptions {
 type Texts = Readonly<Record<string, string | undefined>>
 
 const FLAGS = ['json', 'random', 'no-messages']
-const OF_GRID = ['only', 'grid']
+const OF_GRID = ['only', 'grid', 'network', 'device']
 const OF_LOAD = ['players', 'url', 'max-seconds', 'metrics-token-file']
 const OF_BOTH = ['seconds', 'room-size', 'room-options', 'auth', 'seed', 'html', 'out', 'compare']
 const MOST_PLAYERS = 20_000
@@ -89,7 +94,11 @@ export function readBenchOptions(args: readonly string[]): BenchOptions {
     },
     seed: count('seed', 1_000_000),
     seconds,
-    conditions: conditionsOf(texts),
+    conditions:
+      texts.network === undefined
+        ? conditionsOf(texts)
+        : withProfiles(readNetworkNames(texts.network), conditionsOf(texts)),
+    device: isSlowDevice(texts.device) ? texts.device : undefined,
     load: isLoad ? loadOf(texts, seconds) : undefined,
     json: values.json === true,
     html: writable(texts.html, '--html'),
@@ -124,7 +133,7 @@ function readNetwork(text: string): Condition {
   const network = /^(ordered|datagram)(\s+\d+(\.\d+)?){3}$/.test(words) ? conditionOf(words) : undefined
   if (network && network.rttMs <= 1_000 && network.jitterMs <= 500 && network.lossPct <= 30) return network
   throw new ProjectError(
-    `--only has "${text.trim()}", but a network is websocket or webrtc, a round trip of up to 1000 ms, jitter of up to 500 ms, and loss of up to 30 percent: "websocket 150 20 2".`,
+    `--only has "${text.trim()}", but a network is websocket or webrtc, a round trip of up to 1000 ms, jitter of up to 500 ms, and loss of up to 30 percent: "websocket 150 20 2". For a profile or a trace file, use --network.`,
   )
 }
 

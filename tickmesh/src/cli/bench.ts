@@ -48,14 +48,14 @@ async function readOld({ compare, load }: BenchOptions): Promise<Result | undefi
 }
 
 async function measure(options: BenchOptions, old: Result | undefined): Promise<Result> {
-  const { load, conditions } = options
+  const { load, conditions, device } = options
   // A comparison plays the same match as the old result.
   const before = old?.kind === 'game' ? old : undefined
   const seed = options.seed ?? before?.seed ?? 1
   const choices = { ...options.choices, seed, file: await gameFile(options) }
   if (load !== undefined) return await runLoad({ ...load, choices })
   const seconds = options.seconds ?? before?.secondsPerCell
-  const networks = conditions ?? before?.cells ?? USUAL_GRID
+  const networks = (conditions ?? before?.cells ?? USUAL_GRID).map((one) => ({ ...one, ...(device && { device }) }))
   const untilMs = seconds === undefined && conditions === undefined ? GRID_UNTIL_MS : Number.POSITIVE_INFINITY
   return await runGrid({ choices, conditions: networks, seconds, untilMs })
 }

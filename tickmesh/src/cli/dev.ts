@@ -1,12 +1,15 @@
 /** `tickmesh dev`: plays the game of this folder while you write it. */
 import { stopOnSignals } from '@tickmesh/server/authors'
+import { isSlowDevice, SLOW_FRAME_MS } from '@tickmesh/shared/internal'
 import { renderUnicodeCompact } from 'uqr'
 import { createServer, type Plugin, type ViteDevServer } from 'vite'
+import { labelParts } from '../bench/report-page/condition.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { DevPage } from '../share/dev-page.ts'
 import { type SharedGame, startSharing } from '../share/share.ts'
 import { badNetworkPlugin, type DevNetwork } from '../vite/bad-network.ts'
 import { devGameOf, tickmesh } from '../vite/plugin.ts'
+import { slowDevicePlugin } from '../vite/slow-device.ts'
 import { FLAG, readArguments, readPort, TEXT } from './command-line.ts'
 import { stopWithNpm } from './stop-with-npm.ts'
 
@@ -25,6 +28,8 @@ export async function run(args: readonly string[]): Promise<number> {
     rtt: TEXT,
     jitter: TEXT,
     loss: TEXT,
+    network: TEXT,
+    device: TEXT,
     record: TEXT,
     share: FLAG,
   })
@@ -32,10 +37,12 @@ export async function run(args: readonly string[]): Promise<number> {
   // The game's server reads its settings from the variables.
   if (values.record !== undefined) process.env.TICKMESH_RECORD = values.record
   const network = readNetwork(values)
+  const isSlow = isSlowDevice(values.device)
+  const simulated = [network && badNetworkPlugin(network), isSlow && slowDevicePlugin]
   const share = values.share ? await startSharing() : undefined
   const page = share && new DevPage()
   const vite = await createServer({
-    plugins: [tickmesh(), listenOnAllAddresses, network && badNetworkPlugin(network), page?.plugin],
+    plugins: [tickmesh(), listenOnAllAddresses, simulated, page?.plugin],
     clearScreen: false,
     server: {
       ...(host === undefined ? {} : { host }),
@@ -50,6 +57,7 @@ export async function run(args: readonly string[]): Promise<number> {
   const [phone] = vite.resolvedUrls?.network ?? []
   if (phone !== undefined && process.stdout.isTTY) console.log(renderUnicodeCompact(phone))
   if (network !== undefined) console.log(networkText(network))
+  if (isSlow) console.log(`  Slow device: each display frame takes ${SLOW_FRAME_MS} ms longer.\n`)
   stopOnSignals({ drain: () => vite.close() }, { timeoutMs: CLOSE_MS })
   stopWithNpm()
   // The game's own timers and promises run in this process.
@@ -78,12 +86,18 @@ function sharedGame(vite: ViteDevServer, page: DevPage): SharedGame {
 }
 
 /** Returns undefined if no option asks for a bad network. */
-export function readNetwork({ rtt, jitter, loss }: Readonly<Record<string, unknown>>): DevNetwork | undefined {
+export function readNetwork({
+  rtt,
+  jitter,
+  loss,
+  network: profile,
+}: Readonly<Record<string, unknown>>): DevNetwork | undefined {
   const network = {
     rttMs: readAmount(rtt, '--rtt', 2_000, 'ms'),
     jitterMs: readAmount(jitter, '--jitter', 1_000, 'ms'),
     lossPct: readAmount(loss, '--loss', 50, '%'),
   }
+  if (profile !== undefined) return { ...network, profile: String(profile) }
   return Object.values(network).some((value) => value > 0) ? network : undefined
 }
 
@@ -95,8 +109,10 @@ function readAmount(given: unknown, option: string, most: number, unit: string):
   throw new ProjectError(`${option} is "${given}", but must be a number from 0 to ${most}, in ${unit}.`)
 }
 
-function networkText({ rttMs, jitterMs, lossPct }: DevNetwork): string {
-  const lines = [`  Bad network: ${rttMs} ms round trip; each way up to ${jitterMs} ms jitter and ${lossPct} % loss.`]
+function networkText(network: DevNetwork): string {
+  const { rttMs, jitterMs, lossPct } = network
+  const values = `${rttMs} ms round trip; each way up to ${jitterMs} ms jitter and ${lossPct} % loss`
+  const lines = [`  Bad network: ${labelParts(network, values).join(', ')}.`]
   if (lossPct > 0) lines.push('  Over a WebSocket, a lost packet comes 200 ms late. Over WebRTC, it is gone.')
   return [...lines, '  It slows all players of the game, but not bots or the files of the page.', ''].join('\n')
 }

@@ -35,6 +35,8 @@ const HELP = `Tickmesh makes multiplayer browser games.
   tickmesh new [name] [--starter name]      creates a game that you can play and change
   tickmesh dev [--port 5173] [--host ip]    plays the game of this folder, and reloads it on changes
       [--rtt 150] [--jitter 20] [--loss 2]  on a bad network: round trip and jitter in ms, loss in percent
+      [--network lte|FILE]                  on wifi, wifi-poor, lte, lte-driving, 5g or starlink, or on a trace file
+      [--device slow]                       on a slow device: each display frame takes 30 ms longer
       [--share]                             prints a link for friends, by cloudflared or ngrok; also for start
       [--record folder]                     records each match, for tickmesh replay
   tickmesh check [--json] [--seconds 15]    finds mistakes in the game's definition and rules

@@ -1,5 +1,7 @@
 /** Turns what authors have of a .glb or .gltf file into its JSON and its buffers. It reads no file and no URL. */
+
 import { BufferUtils, type GLTF } from '@gltf-transform/core'
+import { encodingOf } from '../text-encoding.ts'
 import { damaged, EXPORT_AGAIN, refuse, shown } from './gltf-error.ts'
 
 export type Bytes = ArrayBuffer | ArrayBufferView
@@ -51,10 +53,7 @@ function openGlb(bytes: Uint8Array, view: DataView): GltfFile {
 }
 
 function parseBytes(bytes: Uint8Array): GLTF.IGLTF {
-  const [first, second] = bytes
-  let encoding = 'utf-8'
-  if (first === 0xff || second === 0) encoding = 'utf-16le'
-  if (first === 0xfe || first === 0) encoding = 'utf-16be'
+  const encoding = encodingOf(bytes)
   const json = parseText(new TextDecoder(encoding).decode(bytes))
   try {
     new TextDecoder(encoding, { fatal: true }).decode(bytes)

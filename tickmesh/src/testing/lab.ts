@@ -15,7 +15,16 @@ import {
 import { type HostOptions, needsDatabase, RoomHost, type Rules } from '@tickmesh/server/host'
 import { accountFromAuth, MemoryStore, Saves, type Store } from '@tickmesh/server/memory-saves'
 import { type Game, Impairment, type ImpairmentOptions, NetError, SeededRandom, type Shape } from '@tickmesh/shared'
-import { createLinkPair, type Link, VirtualScheduler } from '@tickmesh/shared/internal'
+import {
+  createLinkPair,
+  impairLink,
+  type Link,
+  type NetworkTrace,
+  type Scheduler,
+  SLOW_DISPLAY_HZ,
+  slowScheduler,
+  VirtualScheduler,
+} from '@tickmesh/shared/internal'
 import { RealTime } from './real-time.ts'
 
 /** The simulated network path between a client and the server. */
@@ -35,6 +44,13 @@ export interface Path {
   readonly direction?: ImpairmentOptions
   /** Describes what the network does to packets on the way to the client, if that differs from `direction`. */
   readonly toClient?: ImpairmentOptions
+  /**
+   * Delays that change over time, on top of the other values. The trace continues across a player's reconnects.
+   * @internal
+   */
+  readonly trace?: NetworkTrace
+  /** `'slow'`: each display frame blocks the client for 30 ms. Only the path of the join counts. */
+  readonly device?: 'slow'
 }
 
 type TimerTap = (run: () => void) => () => void
@@ -155,7 +171,14 @@ export class Lab<S extends Shape> {
     } = options
     const loading = physicsLoading([game, ...this.games])
     if (loading.length > 0) await Promise.all(loading)
-    const connect = (path: Path): Link => this.connect(path, tapClient, tapServer)
+    const slow = path.device === 'slow' ? slowScheduler(this.scheduler) : undefined
+    const [traceSeed, joinedMs] = [this.linkSeed, this.scheduler.now()]
+    const connect = (path: Path): Link => {
+      const near = this.connect(path, path.trace?.(traceSeed, joinedMs), tapServer)
+      // On a slow device's timers, even a perfect network holds messages until the frame ends.
+      const link = slow ? impairLink(near, slow, { out: new Impairment(), in: new Impairment() }) : near
+      return tapClient === undefined ? link : tapClient(link)
+    }
     let room: Room<S> | undefined
     let failure: unknown
     const redial: Redial = async (dial) => {
@@ -170,7 +193,7 @@ export class Lab<S extends Shape> {
       return connect(next)
     }
     const link = connect(path)
-    const host = this.clientHost(displayHz, clockOffsetMs, tapTimer)
+    const host = this.clientHost(slow ? Math.min(displayHz, SLOW_DISPLAY_HZ) : displayHz, clockOffsetMs, tapTimer, slow)
     const { development } = this
     // Inputs out of range are clamped, as in a page.
     const strictInputs = rest.development === true
@@ -199,18 +222,21 @@ export class Lab<S extends Shape> {
     return room
   }
 
-  private connect(path: Path, tapClient?: (link: Link) => Link, tapServer?: (link: Link) => Link): Link {
-    const seed = this.seed * 1000 + this.links++ * 2
-    const [near, far] = createLinkPair(this.scheduler, direction(path, seed), direction(downwards(path), seed + 1), {
-      ordered: path.ordered ?? true,
-    })
+  private get linkSeed(): number {
+    return this.seed * 1000 + this.links * 2
+  }
+
+  private connect(path: Path, trace?: ReturnType<NetworkTrace>, tapServer?: (link: Link) => Link): Link {
+    const up = direction(path, this.linkSeed).follow(trace?.up)
+    const down = direction(downwards(path), this.linkSeed + 1).follow(trace?.down)
+    this.links++
+    const [near, far] = createLinkPair(this.scheduler, up, down, { ordered: path.ordered ?? true })
     this.host.accept(tapServer === undefined ? far : tapServer(far))
-    return tapClient === undefined ? near : tapClient(near)
+    return near
   }
 
   /** The clock and timers of a client in this lab. */
-  clientHost(displayHz = 0, clockOffsetMs = 0, tapTimer = UNTAPPED): ClientHost {
-    const { scheduler } = this
+  clientHost(displayHz = 0, clockOffsetMs = 0, tapTimer = UNTAPPED, scheduler: Scheduler = this.scheduler): ClientHost {
     const frameMs = 1000 / displayHz
     const numbers = new SeededRandom(this.seed)
     return {

@@ -18,29 +18,18 @@ import { gamesWithBots, type ServedGame } from '../bots/served-game.ts'
 import { CuttablePath } from './cuttable-path.ts'
 import { type EntityState, entityStates } from './entity-state.ts'
 import { GameErrors } from './game-errors.ts'
-import { Lab, type Path } from './lab.ts'
+import { Lab } from './lab.ts'
 import { loadRanking, type RankedTest, rosterOf } from './ranked-test.ts'
 import { TestBot } from './test-bot.ts'
+import { pathOf, type TestNetwork } from './test-network.ts'
 import { type Play, TestPlayer, type TestPlayerOptions } from './test-player.ts'
 import { TestTraveller } from './test-traveller.ts'
-
-/** The network between a player and the server. */
-export interface TestNetwork {
-  /** Round trip time in ms; 50 by default. */
-  readonly rttMs?: number
-  /** Each packet takes up to this much longer, in ms; 0 by default. */
-  readonly jitterMs?: number
-  /** Share of packets that get lost, 0 to 1; 0 by default. Over a WebSocket they are only late. */
-  readonly loss?: number
-  /** The transport; `'websocket'` by default. */
-  readonly link?: 'websocket' | 'webrtc'
-}
 
 export interface TestMatchOptions<S extends Shape> {
   /** The same seed gives exactly the same match; 1 by default. */
   readonly seed?: number
-  /** The network of players that join without one of their own. */
-  readonly network?: TestNetwork
+  /** The network of players that join without one of their own. `'lte'` is short for `{ profile: 'lte' }`. */
+  readonly network?: TestNetwork | string
   readonly bots?: Bots<S>
   /** Further games, as `src/server.ts` exports them. Players follow `room.travel` by themselves. */
   readonly games?: readonly ServedGame[]
@@ -86,7 +75,7 @@ export class TestMatch<S extends Shape> implements Play {
   readonly #game: Game<S>
   readonly #others: readonly Game[]
   readonly #lab: Lab<S>
-  readonly #network: TestNetwork
+  readonly #network: TestNetwork | string
   readonly #errors = new GameErrors()
   /** The parts of the recording so far. Undefined if the match is not recorded. */
   readonly #recorded: Uint8Array[] | undefined
@@ -158,11 +147,11 @@ export class TestMatch<S extends Shape> implements Play {
   }
 
   /** Lets a player join, and runs the match until it has. Rejects with a NetError if the server refuses the player. */
-  async join(options: TestPlayerOptions<S> & { readonly network?: TestNetwork } = {}): Promise<TestPlayer<S>> {
+  async join(options: TestPlayerOptions<S> & { readonly network?: TestNetwork | string } = {}): Promise<TestPlayer<S>> {
     checkOptions('testMatch.join', options)
     const { network, sample, ...rest } = options
     if (this.#isRanked) await loadRanking(this.#lab.saves)
-    const path = new CuttablePath(pathOf({ ...this.#network, ...network }))
+    const path = new CuttablePath(pathOf(this.#network, network))
     const read = (): object => ({ ...this.#sampled(sample), ...person.held })
     const person = new TestTraveller([this.#game, ...this.#others], this.#lab.clientHost(), read, this.#errors.add)
     const { tapClient, redials } = path
@@ -267,8 +256,4 @@ export class TestMatch<S extends Shape> implements Play {
   hasPlayer(room: string, seat: Seat): boolean {
     return this.#lab.host.runner.roomNamed(room)?.forRules.players.has(seat) === true
   }
-}
-
-function pathOf({ rttMs = 50, jitterMs = 0, loss = 0, link = 'websocket' }: TestNetwork): Path {
-  return { rttMs, jitterMs, ordered: link === 'websocket', ...(loss === 0 ? {} : { loss }) }
 }

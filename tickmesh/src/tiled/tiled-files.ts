@@ -1,4 +1,5 @@
 /** Turns what authors have of a file (text, bytes or parsed JSON) into JSON, and finds the files that a map names. */
+import { encodingOf } from '../text-encoding.ts'
 import { isObject, JsonPart, mapError, SAVE_AGAIN, shown } from './json-part.ts'
 
 /**
@@ -26,13 +27,8 @@ function decode(data: ArrayBuffer | ArrayBufferView, place: string): string {
   const bytes = ArrayBuffer.isView(data)
     ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength)
     : new Uint8Array(data)
-  // JSON begins with an ASCII character, so a zero byte shows UTF-16 also without a byte order mark.
-  const [first, second] = bytes
-  let encoding = 'utf-8'
-  if (first === 0xff || second === 0) encoding = 'utf-16le'
-  if (first === 0xfe || first === 0) encoding = 'utf-16be'
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes)
+    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes)
   } catch {
     throw mapError(`The bytes of ${place} are no text in UTF-8 or UTF-16.`, 'Save the file as UTF-8, as Tiled does.')
   }

@@ -3,6 +3,7 @@
  * advice only if the trial shows the gain.
  */
 import type { Condition } from '../conditions.ts'
+import { conditionKey } from '../report-page/condition.ts'
 import { isWarm, networkName } from './game-figures.ts'
 import type { Advice, GameCell, GameCosts } from './game-result.ts'
 import type { Changes } from './virtual-match.ts'
@@ -134,8 +135,9 @@ export function adviceFrom(settings: Settings, cells: readonly GameCell[], costs
 function linkAdvice(cells: readonly GameCell[]): Advice[] {
   const troubleOf = (cell: GameCell) => cell.lateInputsPct + cell.starvationPct
   for (const socket of cells.toSorted(byHowUsual)) {
-    if (socket.link !== 'ordered' || socket.lossPct === 0 || troubleOf(socket) < FELT_PCT) continue
-    const rtc = cells.find((cell) => cell.link === 'datagram' && isSameNetwork(cell, socket))
+    const mayLose = socket.lossPct > 0 || socket.profile !== undefined
+    if (socket.link !== 'ordered' || !mayLose || troubleOf(socket) < FELT_PCT) continue
+    const rtc = cells.find((cell) => conditionKey(cell) === conditionKey({ ...socket, link: 'datagram' }))
     if (rtc === undefined || troubleOf(rtc) > troubleOf(socket) / 2) continue
     const text =
       `With WebRTC, late inputs go ${fromTo(socket.lateInputsPct, rtc.lateInputsPct, 1)} %, and starved frames ` +
@@ -143,10 +145,6 @@ function linkAdvice(cells: readonly GameCell[]): Advice[] {
     return [{ setting: "link: 'auto'", text: `${text}Compared with ${networkName(socket)}.` }]
   }
   return []
-}
-
-function isSameNetwork(one: Condition, other: Condition): boolean {
-  return one.rttMs === other.rttMs && one.jitterMs === other.jitterMs && one.lossPct === other.lossPct
 }
 
 function fromTo(before: number | null, after: number | null, digits = 0): string {

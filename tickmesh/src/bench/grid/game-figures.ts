@@ -1,5 +1,6 @@
 /** Names and explains the figures of an author's game, for the terminal, the report and `--compare`. */
 import type { Condition } from '../conditions.ts'
+import { labelParts } from '../report-page/condition.ts'
 import type { Figure, MappedFigure } from '../report-page/figure.ts'
 import type { GameCell, GameCosts, GameResult } from './game-result.ts'
 
@@ -79,8 +80,10 @@ export const COST_FIGURES: readonly Figure<GameCosts>[] = [
 ]
 
 /** Names a network as authors know its link. */
-export function networkName({ link, rttMs, jitterMs, lossPct }: Condition): string {
-  return `${link === 'ordered' ? 'WebSocket' : 'WebRTC'} ${rttMs} ms, jitter ${jitterMs}, loss ${lossPct} %`
+export function networkName(condition: Condition): string {
+  const { link, rttMs, jitterMs, lossPct } = condition
+  const parts = labelParts(condition, `${rttMs} ms, jitter ${jitterMs}, loss ${lossPct} %`)
+  return `${link === 'ordered' ? 'WebSocket' : 'WebRTC'} ${parts.join(', ')}`
 }
 
 export const NO_ADVICE = 'The bench found no setting that would clearly help.'
@@ -95,6 +98,8 @@ export function notesOn({ cells, skipped, secondsPerCell }: GameResult): string[
   const notes: string[] = []
   if (skipped > 0)
     notes.push(`${skipped} networks were left out to finish within a minute. To play all: --seconds ${secondsPerCell}`)
+  if (secondsPerCell < 60 && cells.some(({ profile }) => profile !== undefined))
+    notes.push('Long stalls are rare, so a short run may have none. Pass --seconds 120.')
   if (!isWarm(cells)) notes.push('CPU times are too high after so short a run. Pass more --seconds.')
   if (cells.some(({ seconds }) => seconds < secondsPerCell)) notes.push('A match ended early. It counts until its end.')
   if (cells.every(({ pressToScreenMs }) => pressToScreenMs === null))

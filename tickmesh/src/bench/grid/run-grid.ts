@@ -76,8 +76,9 @@ async function playGrid(
     const [changed] = Object.keys(changes)
     meter.begin(changed === undefined ? networkName(condition) : `trying ${changed}`)
     const startMs = performance.now()
-    const { link, rttMs, jitterMs, lossPct } = condition
-    const task = { choices, condition: { link, rttMs, jitterMs, lossPct }, changes, seconds }
+    const { link, rttMs, jitterMs, lossPct, profile, device } = condition
+    const network = { link, rttMs, jitterMs, lossPct, ...(profile && { profile }), ...(device && { device }) }
+    const task = { choices, condition: network, changes, seconds }
     const played = await worker.ask('play', task, LOOK_TIMEOUT_MS + 10 * expectedMs)
     matchMs = performance.now() - startMs
     meter.advance()

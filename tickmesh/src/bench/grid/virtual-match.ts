@@ -70,7 +70,12 @@ export class VirtualMatch {
     const { choices, condition, changes } = this.#settings
     const { roomSize } = factsOf(this.server, choices)
     const path = { ...condition, ...pathOf(condition, 'uniform') }
-    const measured = { path, tapTimer: (run: () => void) => () => this.cpu.as('client', run) }
+    const measured = {
+      path,
+      tapTimer: (run: () => void) => () => this.cpu.as('client', run),
+      // A trace may have an outage that ends the connection.
+      ...(path.trace && { redials: () => path }),
+    }
     for (let index = 0; index < Math.min(roomSize, this.serverRoom?.seats ?? roomSize); index++) {
       const isMeasured = index < MEASURED_PLAYERS
       // Clients of one copy would share the results of physics, and seem cheaper than they are.

@@ -6,14 +6,24 @@ export interface CellCondition extends Condition {
   readonly where?: 'virtual' | 'real'
 }
 
-export function conditionLabel({ rttMs, jitterMs, lossPct, link, where }: CellCondition): string {
-  const network = `${rttMs} ms · jitter ${jitterMs} ms · loss ${lossPct} % · ${link}`
-  return where === undefined ? network : `${network} · ${where}`
+export function conditionLabel(condition: CellCondition): string {
+  const { rttMs, jitterMs, lossPct, link, where } = condition
+  const parts = labelParts(condition, `${rttMs} ms · jitter ${jitterMs} ms · loss ${lossPct} %`)
+  return [...parts, link, ...(where ? [where] : [])].join(' · ')
+}
+
+/** Adds the profile and the device to the text of the `values`. Leaves out values that add nothing to a profile. */
+export function labelParts(
+  { rttMs, jitterMs, lossPct, profile, device }: Omit<Condition, 'link'>,
+  values: string,
+): string[] {
+  const added = rttMs + jitterMs + lossPct > 0 ? ` + ${values}` : ''
+  return [profile === undefined ? values : profile + added, ...(device ? [`${device} device`] : [])]
 }
 
 /** Returns a text that is the same for equal network conditions, so that results can be looked up by it. */
-export function conditionKey({ rttMs, jitterMs, lossPct, link, where }: CellCondition): string {
-  return [link, rttMs, jitterMs, lossPct, where ?? ''].join('/')
+export function conditionKey({ rttMs, jitterMs, lossPct, link, where, profile, device }: CellCondition): string {
+  return [link, rttMs, jitterMs, lossPct, where ?? '', ...[profile, device].filter(Boolean)].join('/')
 }
 
 /** Returns the distinct values in ascending order. */

@@ -13,6 +13,7 @@ export function gameHead(result: GameResult): Html {
     fact('players', `${roomSize} ${playedBy}`),
     fact('networks', `${result.cells.length}, ${secondsPerCell} s each`),
     fact('ticks · snapshots', `${tickRate} · ${snapshotRate} Hz`),
+    ...(result.cells.some(({ device }) => device) ? [fact('device', 'slow')] : []),
     fact('seed', String(seed)),
     ...(result.roomOptions === null ? [] : [fact('room options', JSON.stringify(result.roomOptions))]),
   ]
@@ -31,7 +32,7 @@ export function gameSection(result: GameResult): Html {
   const { cells, networkModel } = result
   const maps = GAME_FIGURES.filter((figure) => isMeasured(figure, cells)).map((figure) => heatMap(figure, cells))
   return html`<section id="quality"><h2>What players feel</h2>
-<p class="lead">An <i>ordered</i> link is a WebSocket, and a <i>datagram</i> link is WebRTC. Rows: round trip in ms. Columns: loss, grouped by jitter. <span class="hint">Point at a cell to see all its figures, click it for plots.</span></p>
+<p class="lead">An <i>ordered</i> link is a WebSocket, and a <i>datagram</i> link is WebRTC. Rows: round trip in ms, or profile. Columns: loss, grouped by jitter. <span class="hint">Point at a cell to see all its figures, click it for plots.</span></p>
 ${maps}</section>${runSection(cells, result.series)}
 <section><h2>The network</h2><ul>${networkModel.map((line) => html`<li>${line}</li>`)}</ul></section>`
 }

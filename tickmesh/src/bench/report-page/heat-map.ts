@@ -102,12 +102,13 @@ function panel<Cell extends Condition>(figure: MappedFigure<Cell>, cells: readon
   const link = cells[0]?.link ?? ''
   const jitters = levels(cells.map((cell) => cell.jitterMs))
   const losses = levels(cells.map((cell) => cell.lossPct))
-  const byKey = new Map(cells.map((cell) => [conditionKey(cell), cell]))
   const columns = jitters.flatMap((jitterMs) => losses.map((lossPct) => ({ jitterMs, lossPct })))
-  const rows = levels(cells.map((cell) => cell.rttMs)).map((rttMs) => {
-    const found = columns.map(({ jitterMs, lossPct }) => byKey.get([link, rttMs, jitterMs, lossPct, ''].join('/')))
+  const rows = [...new Set(cells.toSorted((a, b) => a.rttMs - b.rttMs).map(rowName))].map((name) => {
+    const found = columns.map(({ jitterMs, lossPct }) =>
+      cells.find((cell) => rowName(cell) === name && cell.jitterMs === jitterMs && cell.lossPct === lossPct),
+    )
     const drawn = found.map((cell, at) => heatCell(figure, cell, scale, at % losses.length === 0))
-    return html`<tr><th scope="row">${rttMs}</th>${drawn}</tr>`
+    return html`<tr><th scope="row">${name}</th>${drawn}</tr>`
   })
   return html`<table class="heat" role="grid" aria-label="${figure.name}, ${link} links">
 <caption>${link}</caption>
@@ -118,6 +119,11 @@ function panel<Cell extends Condition>(figure: MappedFigure<Cell>, cells: readon
     ({ lossPct }, at) =>
       html`<th scope="col"${at % losses.length === 0 ? html` class="group"` : undefined}>${lossPct} %</th>`,
   )}</tr></thead><tbody>${rows}</tbody></table>`
+}
+
+function rowName({ profile, rttMs }: Condition): string {
+  if (profile === undefined) return String(rttMs)
+  return rttMs === 0 ? profile : `${profile} + ${rttMs}`
 }
 
 function heatCell<Cell extends Condition>(
