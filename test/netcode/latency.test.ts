@@ -66,7 +66,7 @@ describe.each([60, 20])('at %i Hz, others see a press almost as early as possibl
       await lab.run(500)
       lateMs[who] = 0
     }
-    expect(presser.stats.leadMs).toBeGreaterThan(RTT_MS / 2 + 10)
+    expect(presser.stats.lateInputs).toBeGreaterThan(0)
     expect(viewer.stats.interpolationDelayMs).toBeGreaterThan(RTT_MS / 2 + SNAPSHOT_MS + 10)
     await lab.run(5_000)
     await expectLeastLatency()

@@ -31,6 +31,7 @@ export class ClockSync {
   /** How many messages in a row seemed to come from the future, and by how much at least. */
   #impossible = 0
   #aheadMs = 0
+  #takenSlewMs = 0
 
   /** Takes the four timestamps of a request and its answer, in the order in which they were made. */
   onSample(sentMs: number, serverReceivedMs: number, serverSentMs: number, receivedMs: number): void {
@@ -42,7 +43,10 @@ export class ClockSync {
     if (estimate === undefined) return
     this.delayMs = estimate.delayMs
     this.jitterMs = estimate.jitterMs
-    if (this.#coarse) this.#discipline = new ClockDiscipline()
+    if (this.#coarse) {
+      this.#discipline = new ClockDiscipline()
+      this.#takenSlewMs = 0
+    }
     this.#coarse = false
     const stepped = this.#discipline.update(receivedMs, estimate.offsetMs, estimate.driftPpm) === 'stepped'
     if (stepped) this.steps++
@@ -91,6 +95,13 @@ export class ClockSync {
   /** True if a message may have waited while the page was suspended, so that it says nothing about the network. */
   fellIntoGap(serverMs: number): boolean {
     return this.#impossible > 0 || serverMs <= this.#gapEndServerMs
+  }
+
+  /** Returns how far the clock was slewed forward since the last call. */
+  takeSlewMs(nowMs: number): number {
+    const slewMs = this.#discipline.totalSlewMs(nowMs) - this.#takenSlewMs
+    this.#takenSlewMs += slewMs
+    return slewMs
   }
 
   get ready(): boolean {

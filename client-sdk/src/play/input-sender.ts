@@ -159,10 +159,10 @@ export class InputSender {
   /** Sends the input of `tick`, unless it is left out or waits. It was made `leadMs` ahead of the server's clock. */
   sendTick(tick: number, nowMs: number, leadMs: number): void {
     if (this.origins.keep(tick)) this.changes.sentTick = tick
-    if (this.changes.holds && this.changes.sentTick < tick) return this.sent.leaveOut()
+    if (this.changes.holds && this.changes.sentTick < tick) return
     if (tick % this.groupTicks !== 0) {
       if (this.#waitingTick < 0) this.#waitingTick = tick
-      return this.sent.leaveOut()
+      return
     }
     this.#send(tick, nowMs)
     this.sent.add(tick, nowMs, leadMs)

@@ -1,10 +1,9 @@
 /**
- * Decides how far in the past a client draws the entities that it does not predict. This time is the *delay*. If it is
- * too short, the next snapshot often arrives too late, and movement stutters. The client uses the shortest delay with
- * which that rarely happens.
+ * Decides the interpolation delay: how far in the past a client draws the entities that it does not predict. Each
+ * snapshot must arrive before the screen passes the one before it.
  */
-import { FRACTION_ONE, type Origin, WindowedQuantile } from '@tickmesh/shared/internal'
-import { RoughTime } from './rough-time.ts'
+import { FRACTION_ONE, type Origin } from '@tickmesh/shared/internal'
+import { DelayModel, SAFETY_MS } from './delay-model.ts'
 
 /**
  * Which moment the screen showed: `fraction` / 256 of the way from the snapshot of tick `older` to that of tick
@@ -19,27 +18,12 @@ export interface ViewStamp {
   origin?: Origin | undefined
 }
 
-/** How fast the playback delay can grow, in ms per ms. `FALL_RATE` is how fast it can shrink. */
-const RISE_RATE = 0.1
-const FALL_RATE = 0.05
-/** At most this many snapshots are remembered. This is enough for 30 s with 60 snapshots a second. */
-const ARRIVALS = 2048
-const WINDOW_MS = 30_000
-/** At first, the client counts as having played for this long: one late snapshot must not exceed `STARVED_SHARE`. */
-const FIRST_WINDOW_MS = 15_000
-/** The delay is long enough that at least this share of the snapshots arrives in time. */
-const USUAL_QUANTILE = 0.9
 /** Snapshots right after joining are ignored, because full snapshots and bursts of messages delay them. */
 const SETTLING_MS = 1_000
-/** A snapshot's lateness counts up to this much above the smallest lateness, so that one very late snapshot does little. */
-const MAX_EXCESS_MS = 200
-/** The screen may run out of snapshots for at most this share of the time. */
-const STARVED_SHARE = 0.003
-const SAFETY_MS = 2
-/** To keep to the limit of `limitTo`, the screen may run out of snapshots for this many times `STARVED_SHARE`. */
-const LIMIT_COST = 1.8
 /** If no new snapshot arrives, entities keep moving for this long. Then they stand still. */
 const MAX_EXTRAPOLATION_MS = 150
+/** A longer gap between snapshots is a stall, or the server only probes the link. Extrapolation bridges the rest. */
+const MAX_GAP_MS = 250
 const KNOWN = 64
 
 export class Playback {
@@ -54,11 +38,9 @@ export class Playback {
   lastTick = Number.POSITIVE_INFINITY
   readonly #tickMs: number
   readonly #intervalMs: number
-  readonly #needs = new WindowedQuantile(ARRIVALS, WINDOW_MS)
-  readonly #roughTime = new RoughTime(this.#needs, WINDOW_MS)
+  readonly #downlink = new DelayModel()
   readonly #ticks: number[] = []
   #wanted: number
-  #limit = Number.POSITIVE_INFINITY
   #updatedMs = Number.NaN
   #firstMs = Number.NaN
 
@@ -73,23 +55,26 @@ export class Playback {
     return this.#ticks[this.#ticks.length - 1] ?? -1
   }
 
-  /** `latenessMs` is how long after its tick the snapshot arrived; NaN if that is not known. `isOrdered` describes the link. */
-  onSnapshot(tick: number, latenessMs: number, nowMs: number, isOrdered = false): void {
-    if (this.#ticks.length === 0 && latenessMs > 0) this.delayMs = latenessMs + this.#intervalMs + SAFETY_MS
+  /** `latenessMs` is how long after its tick the snapshot arrived; NaN if that is not known. */
+  onSnapshot(tick: number, latenessMs: number, nowMs: number): void {
+    if (this.#ticks.length === 0 && latenessMs > 0)
+      this.#wanted = this.delayMs = latenessMs + this.#intervalMs + SAFETY_MS
     if (tick <= this.newestTick) return
     const gapMs = this.#ticks.length === 0 ? this.#intervalMs : (tick - this.newestTick) * this.#tickMs
     this.assume(tick)
     if (Number.isNaN(this.#firstMs)) this.#firstMs = nowMs
-    // A snapshot cannot arrive before its tick has ended. If one seems to, the clock is wrong, and the lateness counts
-    // as 0.
-    const needMs = Math.max(0, latenessMs) + gapMs
-    if (nowMs - this.#firstMs < SETTLING_MS) return
-    this.#needs.add(nowMs, Math.min(needMs, this.#needs.min(needMs) + MAX_EXCESS_MS))
-    if (isOrdered) this.#roughTime.follow(nowMs, needMs, this.#wanted, this.#intervalMs)
-    const budgetMs = STARVED_SHARE * Math.min(WINDOW_MS, Math.max(FIRST_WINDOW_MS, nowMs - this.#firstMs))
-    const wishedMs = Math.max(this.#needs.quantile(USUAL_QUANTILE), this.#leastDelay(budgetMs))
-    const isLimited = wishedMs > this.#limit && this.#leastDelay(LIMIT_COST * budgetMs) <= this.#limit
-    this.#wanted = (isLimited ? this.#limit : wishedMs) + SAFETY_MS
+    // If a snapshot seems to arrive well before its tick, the clock is wrong.
+    if (nowMs - this.#firstMs < SETTLING_MS || !(latenessMs > -MAX_GAP_MS)) return
+    // The extra snapshots of a lossy path can stop at any time, so they shorten no gap below the usual one.
+    this.#downlink.add(nowMs, Math.max(0, latenessMs) + Math.max(Math.min(gapMs, MAX_GAP_MS), this.#intervalMs))
+    this.#wanted = this.#downlink.targetMs
+  }
+
+  /** Call this when a correction of the clock makes the downlink seem longer by `byMs`. */
+  shift(byMs: number): void {
+    if (!this.#downlink.shift(byMs)) return
+    this.delayMs = Math.max(this.#intervalMs, this.delayMs + byMs)
+    this.#wanted = this.#downlink.targetMs
   }
 
   /** Adds a snapshot without measuring the network by it. */
@@ -102,30 +87,16 @@ export class Playback {
     while (this.newestTick > tick) this.#ticks.pop()
   }
 
-  /** Sets the longest delay with which shots can be judged. The client exceeds it only if the screen would run out. */
+  /** Sets the longest delay with which lag compensation works. Only a path whose usual delay is too long exceeds it. */
   limitTo(delayMs: number): void {
-    this.#limit = delayMs
-  }
-
-  /** Returns the shortest delay with which, in the last 30 s, the screen had run out for at most `budgetMs`. */
-  #leastDelay(budgetMs: number): number {
-    let sum = 0
-    for (let rank = 0; ; rank++) {
-      const need = this.#needs.fromTop(rank)
-      // The snapshots are sorted by the delay that each needed, longest first. A delay between `need` and `next` is too
-      // short for the first `rank + 1` of them.
-      const next = this.#needs.fromTop(rank + 1)
-      if (Number.isNaN(need)) return this.delayMs
-      sum += need
-      if (Number.isNaN(next) || sum - (rank + 1) * next > budgetMs) return Math.max(0, (sum - budgetMs) / (rank + 1))
-    }
+    this.#downlink.limitMs = delayMs
   }
 
   /** Moves playback forward to local time `nowMs`. Returns false if there is no snapshot yet. */
   advance(serverTick: number, nowMs: number): boolean {
     const elapsed = Number.isNaN(this.#updatedMs) ? 0 : Math.max(0, nowMs - this.#updatedMs)
     this.#updatedMs = nowMs
-    this.delayMs += Math.min(elapsed * RISE_RATE, Math.max(-elapsed * FALL_RATE, this.#wanted - this.delayMs))
+    this.delayMs = this.#downlink.approach(this.delayMs, this.#wanted, elapsed)
     if (this.#ticks.length === 0) return false
     // The moment never goes back. So it must not run far ahead of a silent server, which may be standing still.
     const mostTick = Math.min(this.lastTick, this.newestTick + 1000 / this.#tickMs)

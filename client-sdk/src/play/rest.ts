@@ -21,15 +21,12 @@ export class Rest {
   isOn = false
   /** The newest input tick that the last rest has covered. The client never gives up presses of this tick or earlier ones. */
   inputTick = -1
-  /** The length of all rests. What was measured about the network does not get older in this time. */
-  totalMs = 0
   readonly #every: number
   readonly #maxDelayMs: number
   readonly #link: Outlet
   readonly #snapshots: ReceivedSnapshots
   readonly #playback: Playback
   readonly #inputs: InputRing
-  #followedMs = 0
   /** The last tick before the player's input changed. After it, the client must wait for real snapshots. */
   #lastTick = 0
 
@@ -43,14 +40,13 @@ export class Rest {
   }
 
   /** Returns false if the client must go on: its input has changed since the server decided, or its delay is long. */
-  begin(tick: number, nowMs: number): boolean {
+  begin(tick: number): boolean {
     const inputs = this.#inputs
     const { newestTick, head } = this.#snapshots
     // Over datagrams, the snapshots after a rest can overtake its announcement.
     if (newestTick > tick) return true
     this.tick = tick
     this.isOn = true
-    this.#followedMs = nowMs
     this.#lastTick = Number.POSITIVE_INFINITY
     const from = Math.min(newestTick, head.newestInputTick)
     for (let at = from; at < inputs.newestTick; at++) {
@@ -79,9 +75,7 @@ export class Rest {
   }
 
   /** Adds the snapshots that the screen needs to show `viewTick`. Returns true if there is a new one. */
-  follow(viewTick: number, nowMs: number): boolean {
-    this.totalMs += nowMs - this.#followedMs
-    this.#followedMs = nowMs
+  follow(viewTick: number): boolean {
     return this.#assumeUpTo(Math.min(this.#lastTick, Math.floor(viewTick) + this.#every))
   }
 

@@ -86,7 +86,7 @@ export class RoomClient {
     this.#stall = new StallWatch(options.onStall)
     this.latch = new InputLatch(game, options.strictInputs ?? options.development)
     const firstLeadMs = options.seat === 0 ? 0 : clock.delayMs / 2 + this.#tickMs
-    this.lead = new LeadController(firstLeadMs, this.#tickMs, link)
+    this.lead = new LeadController(firstLeadMs)
     this.rest = new Rest(game, link, this.snapshots, this.display.playback, this.prediction.inputs)
     this.#sender = new InputSender(game, link, options.seat, this.display, this.counts)
   }
@@ -191,7 +191,7 @@ export class RoomClient {
 
   #followRest(nowMs: number): void {
     const { rest, snapshots, timeline } = this
-    const isNew = rest.follow(timeline.tickAt(nowMs) - this.display.playback.delayMs / this.#tickMs, nowMs)
+    const isNew = rest.follow(timeline.tickAt(nowMs) - this.display.playback.delayMs / this.#tickMs)
     if (!rest.isOn) return
     // If the player wakes now, the first snapshot needs a round trip. The server is not silent until then.
     timeline.linkReplaced(nowMs + this.#clock.delayMs)
@@ -230,13 +230,7 @@ export class RoomClient {
       counts.marginMs = head.marginMs
       const leadMs = sender.sent.leadUpTo(head.newestInputTick, this.#clock)
       if (this.#lateTick < 0 || head.newestInputTick < this.#lateTick)
-        this.lead.onMargin(
-          nowMs - this.rest.totalMs,
-          head.marginMs,
-          leadMs,
-          sender.sent.sentInputs,
-          sender.sent.coveredTicks,
-        )
+        this.lead.onMargin(nowMs, head.marginMs, leadMs, sender.sent.sentInputs)
       else this.#lateTick = -1
     }
   }
@@ -257,7 +251,7 @@ export class RoomClient {
     // Do not simulate further ahead than the client can predict from the newest snapshot.
     const aheadMs = (prediction.maxAheadTicks + prediction.inputDelayTicks) * this.#tickMs
     lead.boundTo(Math.max(aheadMs / 2, aheadMs - clock.delayMs / 2 - 2000 / this.#game.snapshotRate))
-    playback.onSnapshot(tick, latenessMs, nowMs - this.rest.totalMs, this.#link.ordered)
+    playback.onSnapshot(tick, latenessMs, nowMs)
     events?.onServer(snapshots.events, tick, events.committedTick)
     if (this.inStep(nowMs)) prediction.onSnapshot(tick, snapshots.newest)
     events?.withdraw(tick, prediction.isLate)
@@ -276,6 +270,10 @@ export class RoomClient {
   runTicks(nowMs: number): number {
     if (this.#isOver) return nowMs + this.#tickMs
     this.#clock.observe(nowMs)
+    // Lead and delay count from the estimated clock. A correction of that clock changes nothing about the path.
+    const slewMs = this.#clock.takeSlewMs(nowMs)
+    this.lead.shift(-slewMs)
+    this.display.playback.shift(slewMs)
     this.timeline.look(nowMs)
     if (this.rest.tick >= 0) this.#followRest(nowMs)
     const reserveMs = this.rest.isOn ? Math.min(MAX_REST_RESERVE_MS, this.#clock.jitterMs / 2) : 0
@@ -364,7 +362,7 @@ export class RoomClient {
       this.latch.dropOld(this.#matchMs(nowMs) - this.snapshots.head.sendOffsetMs)
     this.#giveUpOldPresses(nowMs)
     prediction.advance(this.latch, this.display.playback.stamp, this.#sender)
-    this.#sender.sendTick(prediction.inputTick, nowMs, this.#leadOf(prediction.inputTick, nowMs))
+    this.#sender.sendTick(prediction.inputTick, nowMs, this.lead.leadMs)
   }
 
   /** After a stall, lets the server refuse the presses that it may have missed. Otherwise it would apply them now. */
@@ -384,12 +382,6 @@ export class RoomClient {
     if (this.#isOver) return
     if (this.#host.isAway()) this.latch.release()
     else this.latch.take(this.#options.sample(), this.display.playback.stamp, this.#matchMs(nowMs))
-  }
-
-  /** How far ahead of the server's clock an input was made. Timers may fire up to a tick late; that does not count. */
-  #leadOf(tick: number, nowMs: number): number {
-    const actualMs = (tick - this.timeline.tickAt(nowMs)) * this.#tickMs
-    return Math.min(this.lead.leadMs, actualMs + this.#tickMs)
   }
 
   /** Moves the display forward to local time `nowMs` without drawing. Returns false until there is something to draw. */

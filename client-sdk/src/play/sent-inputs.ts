@@ -13,22 +13,12 @@ export class SentInputs {
   #sentTick = -1
   /** How many inputs the last call of `leadUpTo` looked at. */
   sentInputs = 0
-  /** For how many ticks these inputs stand: their own, and those that were left out before them. */
-  coveredTicks = 0
-  readonly #covered = new Uint8Array(KEPT)
-  #leftOut = 0
-
-  leaveOut(): void {
-    this.#leftOut++
-  }
 
   add(tick: number, nowMs: number, leadMs: number): void {
     const slot = tick & (KEPT - 1)
     this.#ticks[slot] = tick
     this.#timesMs[slot] = nowMs
     this.#leadsMs[slot] = leadMs
-    this.#covered[slot] = 1 + this.#leftOut
-    this.#leftOut = 0
   }
 
   /** Forgets when inputs were sent. Those times were measured on the old link and say nothing about the new one. */
@@ -48,14 +38,12 @@ export class SentInputs {
   leadUpTo(newestTick: number, clock: ClockSync): number {
     let least = Number.POSITIVE_INFINITY
     this.sentInputs = 0
-    this.coveredTicks = 0
     for (let tick = Math.max(this.#sentTick + 1, newestTick - MAX_TOLD); tick <= newestTick; tick++) {
       const slot = tick & (KEPT - 1)
       if (this.#ticks[slot] !== tick) continue
       const leadMs = clock.isSettled(this.#timesMs[slot] ?? 0) ? (this.#leadsMs[slot] ?? 0) : Number.NaN
       least = Math.min(least, leadMs)
       this.sentInputs++
-      this.coveredTicks += this.#covered[slot] ?? 1
     }
     if (newestTick > this.#sentTick) this.#sentTick = newestTick
     return Number.isFinite(least) ? least : Number.NaN

@@ -201,7 +201,7 @@ export class RoomProtocol implements SessionRoom {
       case 'notice':
         return this.#onNotice(message, nowMs)
       case 'rest':
-        return this.#onRest(message.tick, nowMs)
+        return this.#onRest(message.tick)
       case 'group':
         this.client.sender.groupTicks = message.ticks
         return
@@ -231,9 +231,9 @@ export class RoomProtocol implements SessionRoom {
   }
 
   /** The server sends no snapshot after that of `tick`, because the world is still. */
-  #onRest(tick: number, nowMs: number): void {
+  #onRest(tick: number): void {
     const { rest, sender } = this.client
-    if (!rest.begin(tick, nowMs) || sender.needsFull) rest.end(tick)
+    if (!rest.begin(tick) || sender.needsFull) rest.end(tick)
     this.client.events?.committed(tick)
   }
 

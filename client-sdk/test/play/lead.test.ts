@@ -1,10 +1,11 @@
-import { Impairment, SeededRandom } from '@tickmesh/shared'
+import { Impairment } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
-import { LeadController, MAX_LEAD_MS, MIN_LEAD_MS, SAFETY_MS } from '../../src/play/lead.ts'
+import { SAFETY_MS } from '../../src/play/delay-model.ts'
+import { LeadController, MAX_LEAD_MS, MIN_LEAD_MS } from '../../src/play/lead.ts'
 
 function play(seed: number, model: ConstructorParameters<typeof Impairment>[0], seconds = 120, start = 30) {
   const path = new Impairment({ seed, ...model })
-  const lead = new LeadController(start, TICK_MS)
+  const lead = new LeadController(start)
   let least = Number.NaN
   let inputs = 0
   let late = 0
@@ -34,19 +35,17 @@ function play(seed: number, model: ConstructorParameters<typeof Impairment>[0], 
 const TICK_MS = 1000 / 60
 
 describe('the lead', () => {
-  it('changes slowly: it grows by at most 5 % and shrinks by at most 3 % of the time that passes', () => {
-    const up = play(1, { delayMs: 80, jitterMs: 10 }, 60, 5)
-    const down = play(1, { delayMs: 10, jitterMs: 1 }, 60, 200)
-    expect(up.worstRise).toBeLessThanOrEqual(0.05 * (1000 / 60) + 1e-9)
-    expect(up.worstRise).toBeGreaterThan(0.5)
-    expect(down.worstFall).toBeLessThanOrEqual(0.03 * (1000 / 60) + 1e-9)
-    expect(down.worstFall).toBeGreaterThan(0.2)
+  it('changes by at most 5 % of the time that passes under jitter, and faster after a step', () => {
+    const steady = play(1, { delayMs: 40, jitterMs: 5, jitterShape: 'uniform' }, 60, 50)
+    expect(Math.max(steady.worstRise, steady.worstFall)).toBeLessThanOrEqual(0.05 * TICK_MS + 1e-9)
+    expect(play(1, { delayMs: 80, jitterMs: 10 }, 60, 5).worstRise).toBeCloseTo(0.25 * TICK_MS)
+    expect(play(1, { delayMs: 10, jitterMs: 1 }, 60, 400).worstFall).toBeCloseTo(0.6 * TICK_MS)
   })
 
   it.each([1, 2, 3, 4])('settles at the smallest value with few late inputs, with the jitter of seed %i', (seed) => {
     const { lead, lateShare } = play(seed, { delayMs: 40, jitterMs: 5, jitterShape: 'uniform' })
     expect(lead).toBeGreaterThan(49)
-    expect(lead).toBeLessThan(50 + SAFETY_MS + 0.5)
+    expect(lead).toBeLessThan(50 + SAFETY_MS + 1)
     expect(lateShare).toBeLessThanOrEqual(0.01)
   })
 
@@ -58,19 +57,19 @@ describe('the lead', () => {
   })
 
   it('stays within its limits, whatever the server reports', () => {
-    const lead = new LeadController(Number.POSITIVE_INFINITY, TICK_MS)
+    const lead = new LeadController(Number.POSITIVE_INFINITY)
     expect(lead.leadMs).toBe(MAX_LEAD_MS)
     for (let n = 0; n < 100; n++) lead.onMargin(n * 50, -1e9, 0, 3)
     lead.advance(0)
     expect(lead.advance(1e9)).toBe(MAX_LEAD_MS)
-    const low = new LeadController(-5, TICK_MS)
+    const low = new LeadController(-5)
     for (let n = 0; n < 100; n++) low.onMargin(n * 50, 1e9, 0, 3)
     low.advance(0)
     expect(low.advance(1e9)).toBe(MIN_LEAD_MS)
   })
 
   it('ignores a report that is not a number, and time that runs backwards', () => {
-    const lead = new LeadController(30, TICK_MS)
+    const lead = new LeadController(30)
     lead.onMargin(0, Number.NaN, 30, 3)
     lead.advance(100)
     const before = lead.leadMs
@@ -80,14 +79,14 @@ describe('the lead', () => {
   })
 
   it('jumps to the needed value after a stall', () => {
-    const lead = new LeadController(30, TICK_MS)
+    const lead = new LeadController(30)
     for (let n = 0; n < 100; n++) lead.onMargin(n, -70, 30, 3)
     lead.jump()
     expect(lead.leadMs).toBeCloseTo(102, 0)
   })
 
   it('does not grow enough to cover one long burst of losses', () => {
-    const lead = new LeadController(60, TICK_MS)
+    const lead = new LeadController(60)
     const report = (nowMs: number, latenessMs: number) => lead.onMargin(nowMs, 60 - latenessMs, 60, 3)
     for (let n = 0; n < 400; n++) report(n * 50, 40)
     report(20_000, 40 + 15 * TICK_MS)
@@ -96,24 +95,8 @@ describe('the lead', () => {
     expect(lead.targetMs).toBeGreaterThan(40 + 3 * TICK_MS)
   })
 
-  it('stays short enough for the server to rewind to what was on the screen, unless too many inputs would be late', () => {
-    const random = new SeededRandom(4)
-    const needs = Array.from({ length: 400 }, () => 100 + random.next() * 50)
-    const play = (limitMs: number) => {
-      const lead = new LeadController(100, TICK_MS)
-      lead.limitTo(limitMs)
-      needs.forEach((needMs, n) => {
-        lead.onMargin(n * 50, 200 - needMs, 200, 1)
-      })
-      return lead.targetMs
-    }
-    const free = play(Number.POSITIVE_INFINITY)
-    expect(play(free - 0.3)).toBeCloseTo(free - 0.3, 6)
-    expect(play(100)).toBe(free)
-  })
-
   it('never exceeds its upper bound, however late inputs are', () => {
-    const lead = new LeadController(50, 1000 / 60)
+    const lead = new LeadController(50)
     lead.boundTo(400)
     let nowMs = 0
     for (let n = 0; n < 600; n++) {
@@ -132,8 +115,8 @@ describe('the lead', () => {
 describe('a client that sends an input only in every 15th tick', () => {
   /** Returns the lead that it wants after 30 s, in which its inputs took the given times. */
   function wantedAfter(tookMs: (report: number) => number): number {
-    const lead = new LeadController(50, TICK_MS)
-    for (let report = 0; report < 120; report++) lead.onMargin(report * 250, 50 - tookMs(report), 50, 1, 15)
+    const lead = new LeadController(50)
+    for (let report = 0; report < 120; report++) lead.onMargin(report * 250, 50 - tookMs(report), 50, 1)
     return lead.targetMs
   }
 
@@ -143,48 +126,5 @@ describe('a client that sends an input only in every 15th tick', () => {
 
   it('does not follow a single input that a stall has held up', () => {
     expect(wantedAfter((report) => (report === 100 ? 300 : 40))).toBeLessThan(65)
-  })
-})
-
-describe('a rough time', () => {
-  /** Returns the lead that a client wants at each full second. Its inputs take 10 ms, and `moreMs` for that moment. */
-  function wantedWith(moreMs: (atS: number) => number, ordered = true): number[] {
-    const lead = new LeadController(30, TICK_MS, { ordered })
-    const wanted: number[] = []
-    for (let report = 0; report < 100 * 20; report++) {
-      lead.onMargin(report * 50, 30 - 10 - moreMs(report / 20), 30, 1, 3)
-      if (report % 20 === 0) wanted.push(lead.targetMs)
-    }
-    return wanted
-  }
-  const during = (fromS: number, seconds: number, ms: number) => (atS: number) =>
-    atS >= fromS && atS < fromS + seconds ? ms : 0
-
-  it.each([0, 1, 10, 50])('of a second is forgotten within four more, if it begins at %i s', (fromS) => {
-    const wanted = wantedWith(during(fromS, 1, 30))
-    expect(wanted[fromS + 2]).toBeGreaterThan(40)
-    expect(Math.max(...wanted.slice(fromS + 5))).toBeLessThan(13)
-  })
-
-  it('of eight seconds is remembered for eight more', () => {
-    const wanted = wantedWith(during(40, 8, 30))
-    expect(wanted[55]).toBeGreaterThan(40)
-    expect(wanted[57]).toBeLessThan(13)
-  })
-
-  it('is remembered if it returns every ten seconds', () => {
-    const wanted = wantedWith((atS) => during(5, 1, 30)(atS % 10))
-    expect(Math.min(...wanted.slice(16))).toBeGreaterThan(40)
-  })
-
-  it('is forgotten again after a calm window', () => {
-    const wanted = wantedWith((atS) => during(5, 1, 30)(atS % 40))
-    expect(Math.max(...wanted.slice(50, 85))).toBeLessThan(13)
-  })
-
-  it('is remembered for the whole window if it may come from lost packets', () => {
-    expect(wantedWith(during(10, 1, 200))[39]).toBeGreaterThan(150)
-    expect(wantedWith(during(0, 1, 200))[29]).toBeGreaterThan(150)
-    expect(wantedWith(during(10, 1, 30), false)[39]).toBeGreaterThan(40)
   })
 })

@@ -240,9 +240,15 @@ describe('the view stamp of a press', () => {
     expect(back).toBeLessThan(12)
   })
 
-  it('that lies in the future is clamped', () => {
+  it('that is newer than expected is believed, because the client was sent those snapshots', () => {
     const { server, client, room } = warm()
     step(server, client, [1], 4.5)
+    expect(room()?.players.get(1)?.stats.clampedStamps).toBe(0)
+  })
+
+  it('that lies in the future is clamped', () => {
+    const { server, client, room } = warm()
+    step(server, client, [1], 9)
     expect(room()?.players.get(1)?.stats.clampedStamps).toBeGreaterThan(0)
   })
 

@@ -4,7 +4,7 @@ import { SentTicks } from '../../src/room/connection/sent-ticks.ts'
 import { ViewStamps } from '../../src/room/inputs/view-stamp.ts'
 
 const TICK_MS = 1000 / 60
-const timing = { marginMs: 10, rttMs: 80, jitterMs: 2, delayMs: 100 }
+const timing = { lagMs: 0, marginMs: 10, rttMs: 80, jitterMs: 2, delayMs: 100 }
 
 function setUp(ticks: readonly number[], window = { oldestView: 0, oldestKept: 0 }) {
   const sent = new SentTicks()
@@ -47,15 +47,16 @@ describe('view stamps', () => {
     )
   })
 
-  it('are unchanged within the tolerance, and clamped to its edge outside', () => {
+  it('are clamped if they are older than the connection explains, or from the future', () => {
     const { stamps } = setUp(every3)
     // The server expects that the client saw tick 91 when it sent the input of tick 100.
     expect(stamps.resolve(90, 93, 85, 100, false, timing)).toBe(true)
     expect([stamps.older, stamps.newer, stamps.fraction]).toEqual([90, 93, 85])
     expect(stamps.resolve(60, 63, 0, 101, false, timing)).toBe(false)
     expect(viewOf(stamps)).toBeGreaterThan(90)
-    expect(stamps.resolve(99, 102, 0, 102, false, timing)).toBe(false)
-    expect(viewOf(stamps)).toBeLessThan(95)
+    expect(stamps.resolve(99, 102, 0, 102, false, timing)).toBe(true)
+    expect(stamps.resolve(102, 102, 9, 103, false, timing)).toBe(false)
+    expect(viewOf(stamps)).toBeCloseTo(103, 1)
   })
 
   it('are clamped if they name a snapshot that was not sent', () => {

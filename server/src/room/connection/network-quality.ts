@@ -1,9 +1,12 @@
 /**
  * Judges the connection to one client: does it lose packets, and do packets wait in a queue? The server then sends
- * snapshots more often if packets are lost, and less often if they wait.
+ * snapshots more often if packets are lost, and less often if they cause a queue.
  *
  * The time that packets wait is estimated from round trips: the lowest of the latest ones minus the lowest of the last
  * ten seconds. BBR and LEDBAT use the same idea.
+ *
+ * A stream that exceeds the bandwidth makes its queue grow, until that overflows and drops snapshots. A queue that does
+ * neither passes all that we send. It comes from other traffic, and fewer snapshots would not shorten it.
  */
 
 /** The current round trip is the lowest of this many measurements. Jitter hardly affects the lowest one. */
@@ -16,6 +19,12 @@ const SLOTS = 5
 /** If packets wait in a queue for longer than this, the connection is congested. */
 const QUEUE_MS = 80
 const CLEAR_MS = 30
+/** A new queue gets this long to reach its height. Further growth by `GROWTH_MS` is ours. */
+const SETTLE_MS = 600
+const GROWTH_MS = 40
+/** A queue overflows if this share of the last few snapshots is lost. */
+const OVERFLOW = 0.25
+const OVERFLOW_PACKETS = 16
 /** Congestion makes snapshots rarer in steps. After this time, a step has taken effect. */
 const THIN_AFTER_MS = 250
 /** After the congestion, snapshots become more frequent again, by one step each time this many ms have passed. */
@@ -66,6 +75,10 @@ export class NetworkQuality {
   private slotEndMs = 0
   private changedMs = Number.NEGATIVE_INFINITY
   private congestedSinceMs = Number.NaN
+  /** The least height of the present queue since it has settled. */
+  private settledMs = Number.POSITIVE_INFINITY
+  /** The share of the snapshots that were lost since then. */
+  private overflow = 0
   private lossyUntilMs = Number.NaN
   /** Lost snapshots are not counted before this time, because acknowledgements of extra snapshots may still arrive. */
   private usualAgainMs = Number.NEGATIVE_INFINITY
@@ -107,12 +120,24 @@ export class NetworkQuality {
     if (queueMs <= QUEUE_MS) this.congestedSinceMs = Number.NaN
     if (queueMs > QUEUE_MS) {
       if (Number.isNaN(this.congestedSinceMs)) this.congestedSinceMs = nowMs
-      if (nowMs - this.congestedSinceMs > GIVE_UP_MS && this.thinning === MAX_LEVEL) this.startAfresh(nowMs)
+      if (this.thinning === 0 && !this.isOurQueue()) return
+      if (nowMs - Math.max(this.congestedSinceMs, this.changedMs) > GIVE_UP_MS && this.thinning === MAX_LEVEL)
+        this.startAfresh(nowMs)
       else if (this.thinning < MAX_LEVEL && nowMs - this.changedMs > THIN_AFTER_MS)
         this.setThinning(this.thinning + 1, nowMs)
     } else if (queueMs < CLEAR_MS && this.thinning > 0 && nowMs - this.changedMs > RELAX_AFTER_MS) {
       this.setThinning(this.thinning - 1, nowMs)
     }
+  }
+
+  private isOurQueue(): boolean {
+    const { queueMs } = this
+    // It has come back as soon as we returned to the full rate.
+    if (this.congestedSinceMs - this.changedMs < RELAX_AFTER_MS) return true
+    const isNew = measured.nowMs - this.congestedSinceMs <= SETTLE_MS
+    if (isNew) this.overflow = 0
+    if (isNew || queueMs < this.settledMs) this.settledMs = queueMs
+    return queueMs > this.settledMs + GROWTH_MS || this.overflow > OVERFLOW
   }
 
   private setThinning(level: number, nowMs: number): void {
@@ -150,6 +175,7 @@ export class NetworkQuality {
    * as lost: if two arrive together, the client acknowledges only the newer one.
    */
   onAcknowledged(nowMs: number, skipped: number): void {
+    this.overflow += (Math.min(1, skipped) - this.overflow) / OVERFLOW_PACKETS
     if (skipped > MAX_IN_A_ROW || this.lossy || nowMs < this.usualAgainMs) return
     for (let lost = 1; lost < skipped; lost++) this.downlinkLoss += (1 - this.downlinkLoss) / DOWNLINK_PACKETS
     this.downlinkLoss -= this.downlinkLoss / DOWNLINK_PACKETS

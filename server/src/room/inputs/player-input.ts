@@ -28,7 +28,7 @@ export class PlayerInput {
   readonly plausibility: Plausibility
   /** Which moment of the match the player's screen showed at each input. */
   readonly stamps: ViewStamps
-  readonly timing: ViewTiming = { marginMs: 0, rttMs: 0, jitterMs: 0, delayMs: 0 }
+  readonly timing: ViewTiming = { lagMs: 0, marginMs: 0, rttMs: 0, jitterMs: 0, delayMs: 0 }
   /** When the message has arrived. Set this before `receive`: as an argument, a fraction would allocate memory. */
   receivedAtMs = 0
   /** True once the player has sent a usable input, or has acknowledged a snapshot by a ping. */
@@ -60,6 +60,7 @@ export class PlayerInput {
   /** Call this when the player has a new connection. With `goesOn`, its client still has its inputs for later ticks. */
   newLink(nowMs: number, goesOn: boolean): void {
     if (!goesOn) this.buffer.newLink()
+    this.timing.lagMs = 0
     this.receivedTick = -1
     this.isReported = true
     this.receivedAtMs = nowMs
@@ -79,6 +80,8 @@ export class PlayerInput {
       return true
     }
     this.hasPlayed = true
+    const { ackTick, trip } = this.snapshots
+    if (ackTick >= 0 && head.ackTick === ackTick) this.stamps.followLag(head, this.timing, trip)
     if (!ordered) {
       const advance = head.newestTick - newestBefore
       // The gap of a rest is neither a loss nor an outage.

@@ -3,22 +3,20 @@
  * server judges shots by that moment. If the player cannot have seen it, the server uses the nearest possible moment
  * instead.
  *
- * For the input of tick T, the player should have seen this moment:
- *
- *     due(T) - margin - rtt / 2 - delay
- *
- * - `margin`: how early the player's inputs usually arrive
- * - `delay`: how far in the past the client draws other players
- *
- * The arrival time of a single input does not matter, so a network stall does not make honest players suspicious. If
- * one direction of the connection is slower than the other, `rtt / 2` is wrong. But the client's clock is then wrong by
- * the same amount, so the two errors cancel out.
+ * Only an older view gives a cheat an advantage, so a newer one is believed if the client was sent its snapshots. The
+ * view lag, from the view to the input's tick, is the client's input lead plus its interpolation delay. Each input
+ * message shows the lead: the distance from the acknowledged snapshot to the input's tick, less the time for which the
+ * client has had that snapshot, less the snapshot's transit. That needs no clock and no average, so it is right in the
+ * first message after a stall or a step.
  */
-import { FRACTION_ONE, MAX_EXTRAPOLATED_TICKS } from '@tickmesh/shared/internal'
+import { FRACTION_ONE, type InputMessageHead, MAX_EXTRAPOLATED_TICKS } from '@tickmesh/shared/internal'
+import type { RoundTrip } from '../connection/round-trip.ts'
 import type { SentTicks } from '../connection/sent-ticks.ts'
 import type { ViewWindow } from '../match/match.ts'
 
 export interface ViewTiming {
+  /** The longest view lag that the client's recent messages explain, in ms. 0: none has acknowledged a snapshot. */
+  lagMs: number
   /** How early the client's inputs usually arrive, in ms before their tick is due. */
   marginMs: number
   rttMs: number
@@ -37,6 +35,9 @@ const DISPLAY_FRAME_MS = 34
 /** A client may draw other players this much further in the past than its connection requires, in ms. */
 const MAX_EXTRA_DELAY_MS = 150
 
+/** Without new snapshots, a client's screen freezes this long after the last one. */
+const EXTRAPOLATED_MS = 150
+const LAG_FADE = 0.25
 /** The connection is steady if inputs usually arrive between these margins, in ms. */
 const LEAST_STEADY_MARGIN_MS = -50
 const MOST_STEADY_MARGIN_MS = 150
@@ -86,6 +87,8 @@ export class ViewStamps {
   private untimedTo = -1
   /** `lastView` comes from another shard and may be wrong, so the next input may show an earlier moment. */
   private isGuessed = false
+  /** The newest input that `followLag` has seen. */
+  private lagTick = 0
 
   constructor(sent: SentTicks, window: ViewWindow, tickMs: number, snapshotMs: number) {
     this.sent = sent
@@ -102,6 +105,17 @@ export class ViewStamps {
     const over = Math.ceil(timing.delayMs - most)
     timing.delayMs = most
     return over
+  }
+
+  /** Updates `timing.lagMs` from a message with the newest acknowledgement. */
+  followLag({ newestTick, ackTick, ackHoldMs }: InputMessageHead, timing: ViewTiming, trip: RoundTrip): void {
+    const { tickMs } = this
+    const sinceAckMs = (newestTick - ackTick) * tickMs
+    const playingMs = sinceAckMs - ackHoldMs - trip.baseMs / 2 + timing.delayMs
+    // Inputs wait for their ticks, or arrive in a burst, so a longer lag fades only gradually.
+    const fadedMs = timing.lagMs - Math.max(0, newestTick - this.lagTick) * tickMs * LAG_FADE
+    timing.lagMs = Math.max(1, playingMs, sinceAckMs - EXTRAPOLATED_MS, fadedMs)
+    if (newestTick > this.lagTick) this.lagTick = newestTick
   }
 
   /**
@@ -121,13 +135,10 @@ export class ViewStamps {
     const { tickMs, window } = this
     const expected = inputTick - (timing.marginMs + timing.rttMs / 2 + timing.delayMs) / tickMs
     const tolerance = Math.max(LEAST_TOLERANCE_MS, tickMs + 3 * timing.jitterMs) / tickMs
-    if (inputTick <= this.untimedTo) {
-      moments.earliest = 0
-      moments.latest = inputTick
-    } else {
-      moments.earliest = expected - tolerance - (ofPress ? 1 + DISPLAY_FRAME_MS / tickMs : 0)
-      moments.latest = expected + tolerance
-    }
+    const explained = timing.lagMs > 0 ? inputTick - timing.lagMs / tickMs : expected
+    moments.earliest = explained - tolerance - (ofPress ? 1 + DISPLAY_FRAME_MS / tickMs : 0)
+    if (inputTick <= this.untimedTo) moments.earliest = 0
+    moments.latest = inputTick
     const low = Math.max(
       moments.earliest,
       window.oldestView,

@@ -12,8 +12,13 @@ type FramePlanOptions = Pick<RoomOptions, 'stuckMs' | 'fullFramesPerSecond'>
 
 /** A client with a WebSocket gets a snapshot at least this often, in ms, even if it acknowledges none. */
 const PROBE_MS = 500
-/** If a client that gets datagrams acknowledges nothing for this long, the server sends it fewer snapshots. */
-const DATAGRAM_SILENCE_MS = 1_000
+/** If a client acknowledges nothing for this long, the server sends it fewer snapshots. */
+const SILENCE_MS = 1_000
+/**
+ * On a WebSocket, old snapshots delay new ones. So there, the server already slows down after this many further bytes.
+ * They fit into one TCP segment, and keep the screen moving if only the uplink has stalled.
+ */
+const SILENCE_BYTES = 1_200
 /** A client that gets datagrams but acknowledges none gets at most one snapshot in this time. */
 const DATAGRAM_PROBE_MS = 200
 /**
@@ -61,11 +66,14 @@ export class FramePlan {
     const { ordered } = connection.link
     const { ackTick, sent, path, lastFrameTick } = snapshots
     const sinceFrameMs = nowMs - snapshots.lastFrameAtMs
-    if (ackTick < sent.newest) {
+    if (ackTick >= sent.newest) snapshots.onTimeBytes = connection.bytesSent
+    else {
       const outstandingMs = nowMs - sent.firstSentAfter(ackTick)
       const quietTicks = Math.max(player.input.quietTicks, (connection.client.groupTicks ?? 1) - 1)
       const expectedMs = snapshots.trip.p95Ms + quietTicks * this.tickMs
-      if (outstandingMs > expectedMs + (ordered ? 2 * this.snapshotMs : DATAGRAM_SILENCE_MS)) {
+      if (outstandingMs <= expectedMs) snapshots.onTimeBytes = connection.bytesSent
+      const isFull = ordered && connection.bytesSent - snapshots.onTimeBytes > SILENCE_BYTES
+      if (outstandingMs > expectedMs + (isFull ? 2 * this.snapshotMs : SILENCE_MS)) {
         // Ticks do not run while the server stands still, and cannot read acknowledgements.
         const ranMs = (tick - sent.after(ackTick)) * this.tickMs
         if (Math.min(outstandingMs, ranMs) > this.options.stuckMs) {

@@ -35,7 +35,7 @@ describe('the queue on a path', () => {
   it('makes snapshots rarer step by step while it grows, and more frequent again once it is gone', () => {
     const path = new NetworkQuality()
     let nowMs = roundTrips(path, 0, 5, () => 60)
-    nowMs = roundTrips(path, nowMs, 0.9, (ms) => 60 + ms / 4)
+    nowMs = roundTrips(path, nowMs, 1.6, (ms) => 60 + ms / 4)
     expect(path.thinning).toBeGreaterThan(0)
     expect(path.queueMs).toBeGreaterThan(80)
     nowMs = roundTrips(path, nowMs, 1, () => 300)
@@ -46,12 +46,25 @@ describe('the queue on a path', () => {
     expect(path.thinning).toBe(0)
   })
 
+  it.each([
+    ['passes all snapshots', 0, 0],
+    ['drops every other snapshot', 1, 3],
+  ])('that stands still and %s', (_, skipped, thinning) => {
+    const path = new NetworkQuality()
+    const nowMs = roundTrips(path, 0, 5, () => 40)
+    roundTrips(path, nowMs, 2.5, (ms) => {
+      path.onAcknowledged(nowMs + ms, skipped)
+      return 40 + Math.min(200, ms / 2)
+    })
+    expect(path.thinning).toBe(thinning)
+  })
+
   it('is taken for a longer path if rarer snapshots do not shorten it', () => {
     const path = new NetworkQuality()
     const nowMs = roundTrips(path, 0, 5, () => 20)
-    roundTrips(path, nowMs, 2, () => 200)
+    roundTrips(path, nowMs, 2.5, (ms) => 20 + ms / 5)
     expect(path.thinning).toBe(3)
-    roundTrips(path, nowMs + 2000, 4, () => 200)
+    roundTrips(path, nowMs + 2500, 4, () => 520)
     expect(path.thinning).toBe(0)
     expect(path.queueMs).toBe(0)
   })
@@ -118,7 +131,7 @@ describe('packet loss on a path', () => {
     const path = new NetworkQuality()
     let nowMs = roundTrips(path, 0, 1, () => 60)
     expect(path.wantsExtra(nowMs)).toBe(true)
-    nowMs = roundTrips(path, nowMs, 1, () => 300)
+    nowMs = roundTrips(path, nowMs, 1.5, (ms) => 200 + ms / 4)
     expect(path.wantsExtra(nowMs)).toBe(false)
     nowMs = roundTrips(path, nowMs, 6, () => 60)
     expect(path.thinning).toBe(0)

@@ -76,7 +76,8 @@ describe('replication', () => {
     const quickGot = quick.heads.length - quickBefore
     const sentToSlow = (server.host.rooms.get('main')?.stats.framesSent ?? 0) - framesBefore - quickGot
     expect(quickGot).toBeGreaterThan(90)
-    expect(sentToSlow).toBeLessThan(20)
+    // These small snapshots keep coming for a second. After that, two a second probe the link.
+    expect(sentToSlow).toBeLessThan(20 + 10)
     expect(slow.heads.length).toBe(sentBefore)
     server.play([slow, quick], 60)
     expect(slow.closed).toBeUndefined()
@@ -203,9 +204,12 @@ describe('replication', () => {
     client.hello()
     server.run(300)
     server.play([client], 600)
-    const from = client.heads.length
-    back.change({ delayMs: 220 })
-    server.play([client], 240)
+    let from = 0
+    for (let step = 0; step < 12; step++) {
+      if (step === 4) from = client.heads.length
+      back.change({ delayMs: 120 + 40 * step })
+      server.play([client], 30)
+    }
     const late = client.heads.slice(from)
     // A client without congestion gets 24 snapshots in this time.
     expect(late.length).toBeLessThan(18)

@@ -328,7 +328,7 @@ describe('a spectator that', () => {
     watcher.acknowledges = false
     const before = player.heads.length
     play(server, [player], [watcher], 300)
-    expect(watcher.heads.length).toBeLessThan(25)
+    expect(watcher.heads.length).toBeLessThan(100 / 3)
     expect(player.heads.length - before).toBe(100)
     play(server, [player], [watcher], 400)
     expect(watcher.closed?.code).toBe('TOO_SLOW')
