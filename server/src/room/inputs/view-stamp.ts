@@ -136,7 +136,8 @@ export class ViewStamps {
     const expected = inputTick - (timing.marginMs + timing.rttMs / 2 + timing.delayMs) / tickMs
     const tolerance = Math.max(LEAST_TOLERANCE_MS, tickMs + 3 * timing.jitterMs) / tickMs
     const explained = timing.lagMs > 0 ? inputTick - timing.lagMs / tickMs : expected
-    moments.earliest = explained - tolerance - (ofPress ? 1 + DISPLAY_FRAME_MS / tickMs : 0)
+    // Each stamp is that of the last display frame. A press also waits for its tick.
+    moments.earliest = explained - tolerance - DISPLAY_FRAME_MS / tickMs - (ofPress ? 1 : 0)
     if (inputTick <= this.untimedTo) moments.earliest = 0
     moments.latest = inputTick
     const low = Math.max(
