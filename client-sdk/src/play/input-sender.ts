@@ -156,7 +156,7 @@ export class InputSender {
     this.changes.decide(tick, this.needsFull || this.#link.also !== undefined, mayShoot || this.#waitingTick >= 0)
   }
 
-  /** Sends the input of `tick`, unless it is left out or waits. It was made `leadMs` ahead of the server's clock. */
+  /** Sends the input of `tick`, unless it is left out or waits. It was due `leadMs` ahead of the server's clock. */
   sendTick(tick: number, nowMs: number, leadMs: number): void {
     if (this.origins.keep(tick)) this.changes.sentTick = tick
     if (this.changes.holds && this.changes.sentTick < tick) return

@@ -57,7 +57,7 @@ export type StampOrder = readonly [lastView: number, lastTick: number, lastPress
 const moments = {
   /** What the client says that its screen showed. */
   claimed: 0,
-  /** The earliest and the latest moment that the player's connection explains. */
+  /** The earliest moment that the player's messages explain, and the latest possible one. */
   earliest: 0,
   latest: 0,
   /** What the server believes that the screen showed. */
