@@ -2,6 +2,7 @@
  * `npm run bench -- quality` measures how well a game plays on many kinds of bad networks, in virtual time.
  *
  *     --game arena          a shooter (default), or football: see football/football.ts
+ *     --network all         profiles or trace files, against a fixed buffer: see networks/networks.ts
  *     --grid full           96 network conditions (default), or small: 12
  *     --only "datagram 100 50 5, ordered 40 0 0"   only these: link, round trip, jitter, loss
  *     --jitter-shape        uniform (default) or exponential
@@ -41,6 +42,7 @@ const TICK_RATE = 60
 const SNAPSHOT_RATE = 20
 
 export async function run(args: readonly string[]): Promise<void> {
+  if (peekOption(args, 'network', option.flag)) return (await import('./networks/networks.ts')).run(args)
   const game = peekOption(args, 'game', option.choice(['arena', 'football']))
   if (game === 'football') return (await import('./football/football.ts')).run(args)
   if (peekOption(args, 'predict', option.flag)) throw new Error('--predict works only with --game football. Add that.')
@@ -75,6 +77,7 @@ export async function run(args: readonly string[]): Promise<void> {
     series: reports.flatMap(({ series }) => (series === undefined ? [] : [series])),
   }
   showQuality(result)
+  progress('For networks that stall, such as Wi-Fi and LTE, pass --network all.')
   await deliver(result)
   finish(args, result)
 }
@@ -92,6 +95,7 @@ function planOf(args: readonly string[]) {
     displayHz: option.number(60, 20, 360),
     only: option.text,
     grid: option.text,
+    network: option.text,
   })
   const { only, grid = 'full', jitterShape, seed, players, displayHz } = given
   const conditions = only === undefined ? gridOf(grid) : only.split(',').map(conditionOf)

@@ -17,7 +17,8 @@ export class LeadController {
   leadMs = 0
   /** The lead that `leadMs` approaches. */
   targetMs = 0
-  readonly #uplink = new DelayModel()
+  /** The quality bench puts a constant model here, as its baseline. */
+  uplink = new DelayModel()
   #most = MAX_LEAD_MS
   #updatedMs = Number.NaN
 
@@ -37,20 +38,20 @@ export class LeadController {
    */
   onMargin(nowMs: number, marginMs: number, leadThenMs: number, inputs: number): void {
     if (Number.isNaN(leadThenMs - marginMs)) return
-    this.#uplink.add(nowMs, leadThenMs - marginMs, inputs)
-    this.targetMs = this.#bounded(this.#uplink.targetMs)
+    this.uplink.add(nowMs, leadThenMs - marginMs, inputs)
+    this.targetMs = this.#bounded(this.uplink.targetMs)
   }
 
   /** Call this when a correction of the clock makes the uplink seem longer by `byMs`. */
   shift(byMs: number): void {
-    if (!this.#uplink.shift(byMs)) return
+    if (!this.uplink.shift(byMs)) return
     this.leadMs = Math.max(MIN_LEAD_MS, this.leadMs + byMs)
-    this.targetMs = this.#bounded(this.#uplink.targetMs)
+    this.targetMs = this.#bounded(this.uplink.targetMs)
   }
 
   /** Sets the longest lead with which lag compensation works. Only a path whose usual delay is too long exceeds it. */
   limitTo(leadMs: number): void {
-    this.#uplink.limitMs = leadMs
+    this.uplink.limitMs = leadMs
   }
 
   /** Sets the longest possible lead. If the lead is longer now, it shrinks gradually, even if inputs are late then. */
@@ -63,9 +64,9 @@ export class LeadController {
   advance(nowMs: number, movingMs = Number.NEGATIVE_INFINITY, extraMs = 0): number {
     const elapsed = Number.isNaN(this.#updatedMs) ? 0 : Math.max(0, nowMs - this.#updatedMs)
     this.#updatedMs = nowMs
-    const spareMs = Math.max(0, this.#uplink.limitMs - this.targetMs)
+    const spareMs = Math.max(0, this.uplink.limitMs - this.targetMs)
     const reserveMs = nowMs < movingMs + MOVE_MS ? Math.min(MOVE_RESERVE_MS, spareMs) : extraMs
-    this.leadMs = this.#uplink.approach(this.leadMs, this.#bounded(this.targetMs + reserveMs), elapsed)
+    this.leadMs = this.uplink.approach(this.leadMs, this.#bounded(this.targetMs + reserveMs), elapsed)
     return this.leadMs
   }
 

@@ -36,9 +36,10 @@ export class Playback {
   starved = false
   /** Nothing later than this tick is shown, because the match has ended with it. */
   lastTick = Number.POSITIVE_INFINITY
+  /** The quality bench puts a constant model here, as its baseline. */
+  downlink = new DelayModel()
   readonly #tickMs: number
   readonly #intervalMs: number
-  readonly #downlink = new DelayModel()
   readonly #ticks: number[] = []
   #wanted: number
   #updatedMs = Number.NaN
@@ -66,15 +67,15 @@ export class Playback {
     // If a snapshot seems to arrive well before its tick, the clock is wrong.
     if (nowMs - this.#firstMs < SETTLING_MS || !(latenessMs > -MAX_GAP_MS)) return
     // The extra snapshots of a lossy path can stop at any time, so they shorten no gap below the usual one.
-    this.#downlink.add(nowMs, Math.max(0, latenessMs) + Math.max(Math.min(gapMs, MAX_GAP_MS), this.#intervalMs))
-    this.#wanted = this.#downlink.targetMs
+    this.downlink.add(nowMs, Math.max(0, latenessMs) + Math.max(Math.min(gapMs, MAX_GAP_MS), this.#intervalMs))
+    this.#wanted = this.downlink.targetMs
   }
 
   /** Call this when a correction of the clock makes the downlink seem longer by `byMs`. */
   shift(byMs: number): void {
-    if (!this.#downlink.shift(byMs)) return
+    if (!this.downlink.shift(byMs)) return
     this.delayMs = Math.max(this.#intervalMs, this.delayMs + byMs)
-    this.#wanted = this.#downlink.targetMs
+    this.#wanted = this.downlink.targetMs
   }
 
   /** Adds a snapshot without measuring the network by it. */
@@ -89,14 +90,14 @@ export class Playback {
 
   /** Sets the longest delay with which lag compensation works. Only a path whose usual delay is too long exceeds it. */
   limitTo(delayMs: number): void {
-    this.#downlink.limitMs = delayMs
+    this.downlink.limitMs = delayMs
   }
 
   /** Moves playback forward to local time `nowMs`. Returns false if there is no snapshot yet. */
   advance(serverTick: number, nowMs: number): boolean {
     const elapsed = Number.isNaN(this.#updatedMs) ? 0 : Math.max(0, nowMs - this.#updatedMs)
     this.#updatedMs = nowMs
-    this.delayMs = this.#downlink.approach(this.delayMs, this.#wanted, elapsed)
+    this.delayMs = this.downlink.approach(this.delayMs, this.#wanted, elapsed)
     if (this.#ticks.length === 0) return false
     // The moment never goes back. So it must not run far ahead of a silent server, which may be standing still.
     const mostTick = Math.min(this.lastTick, this.newestTick + 1000 / this.#tickMs)
