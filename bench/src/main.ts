@@ -32,6 +32,7 @@ const commands: Readonly<Record<string, () => Promise<{ run(args: readonly strin
   soak: () => import('./soak/soak.ts'),
   train: () => import('./codec/train.ts'),
   upload: () => import('./upload/upload.ts'),
+  webrtc: () => import('./soak/webrtc.ts'),
   world: () => import('./world/world.ts'),
 }
 

@@ -66,8 +66,8 @@ describe('the TCP relay', () => {
     const relay = await relayTo(server.port, { onProblem: (problem) => problems.push(problem) })
     const room = await join(duel, `ws://${host}:${relay.port}/tickmesh`, { link: 'auto' })
     ends.push(() => room.leave())
+    await expect.poll(() => problems[0], { timeout: 10_000 }).toContain('WebRTC')
     expect(room.stats.link).toBe('websocket')
-    expect(problems).toEqual([expect.stringContaining('WebRTC')])
   })
 
   it('passes on all bytes in order over a bad network, and the end of each direction', async () => {

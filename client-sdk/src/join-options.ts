@@ -62,8 +62,8 @@ export interface JoinOptions<S extends Shape> {
   /** Called when an attempt has failed and another one follows. Show the player `error.text`. */
   readonly onRetry?: (error: NetError) => void
   /**
-   * The transport; `'websocket'` by default. `'auto'` uses WebRTC, and a WebSocket where WebRTC does not work or fails
-   * during play.
+   * The transport; `'websocket'` by default. `'auto'` joins by WebSocket, and switches to WebRTC in the background. If
+   * WebRTC fails, the client falls back to a WebSocket, and tries again later.
    */
   readonly link?: LinkChoice
   /**
@@ -101,8 +101,8 @@ export interface JoinOptions<S extends Shape> {
    */
   readonly resumeAfterReload?: boolean
   /**
-   * After this much silence, in ms, a connection counts as lost; 4,000 by default. In a room with standby servers, the
-   * client asks those after one second whether they have taken over. It keeps its connection meanwhile.
+   * After this much silence, in ms, a connection counts as lost; 4,000 by default. After one second, the client
+   * already dials a second connection, and continues on the one that answers first.
    */
   readonly silenceMs?: number
 }

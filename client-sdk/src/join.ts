@@ -2,7 +2,7 @@
 import { type Game, type LobbyPlace, NetError, type NetErrorCode, type Shape } from '@tickmesh/shared'
 import { checkOptions, IN_DEVELOPMENT, type Link } from '@tickmesh/shared/internal'
 import { waitUntil } from './at-or-abort.ts'
-import type { DialOptions, LinkChoice } from './connection/dial.ts'
+import type { DialOptions } from './connection/dial.ts'
 import { withReason } from './connection/refused-page.ts'
 import { serverUrl } from './connection/server-url.ts'
 import type { JoinOptions, PlaceOptions } from './join-options.ts'
@@ -22,7 +22,7 @@ import type { ClientHost } from './play/client-host.ts'
 import { reportToConsole, watchedPrediction } from './play/watched-prediction.ts'
 import { realHost } from './real-host.ts'
 import type { Room } from './room.ts'
-import type { Redial, RedialOptions } from './session/attempt.ts'
+import type { Redial } from './session/attempt.ts'
 import { keeperOf } from './session/guest-keeper.ts'
 import { joinPatiently } from './session/join-again.ts'
 import { MAX_FULL_ROOMS, roomAfter } from './session/next-room.ts'
@@ -142,7 +142,8 @@ export async function connectAndJoin<S extends Shape>(
   const dialling = { scheduler: host, ...(link && { link }), ...(iceServers && { iceServers }) }
   const where = new RoomAddresses(url)
   where.seek(options.urls ?? [])
-  const redial: Redial = (asked) => open(asked.url, { ...dialling, ...otherLink(link, asked), signal: asked.signal })
+  const redial: Redial = ({ url, better, signal }) =>
+    open(url, { ...dialling, ...(better && { link: 'webrtc' }), signal })
   // A spectator must not take the seat of a player whose page was left in the same tab.
   const role = options.spectate ? 'spectator ' : ''
   const key = `${game.id} ${options.room ?? 'main'}`
@@ -212,13 +213,6 @@ export async function connectAndJoin<S extends Shape>(
     stopReturn?.()
   }
   return connectAnew()
-}
-
-/** The link for an attempt to reconnect, if that is not the link which the page has chosen. */
-function otherLink(chosen: LinkChoice | undefined, { attempt, better }: RedialOptions): Pick<DialOptions, 'link'> {
-  if (better) return { link: 'webrtc' }
-  // With `auto`, every other attempt uses only a WebSocket, because that opens faster than WebRTC.
-  return chosen === 'auto' && attempt % 2 === 0 ? { link: 'websocket' } : {}
 }
 
 function codeOf(error: unknown): NetErrorCode {

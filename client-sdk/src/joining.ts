@@ -95,6 +95,7 @@ export function helloOf<S extends Shape>(
     takesGroups: true,
     ...(game.watch && { takesWatch: true }),
     followsQueries: true,
+    maySwitch: options.link === 'auto' || undefined,
     build,
     level: options.heldLevel,
     script,
@@ -102,7 +103,7 @@ export function helloOf<S extends Shape>(
     epoch: where.epoch,
   }
   if (before?.secret) {
-    const { secret, heard, prepare, keepsOld } = before
+    const { secret, heard, prepare, keepsOld, probes, switches } = before
     return {
       ...who,
       create: false,
@@ -110,6 +111,8 @@ export function helloOf<S extends Shape>(
       heard,
       prepare: prepare || undefined,
       keepsOld: keepsOld || undefined,
+      probes: probes || undefined,
+      switches: switches || undefined,
     }
   }
   const said = {

@@ -10,7 +10,7 @@ import type { Session } from './session/session.ts'
 export interface RoomStats {
   /** What carries the messages now: a WebSocket, WebRTC, or a link of your own. */
   readonly link: CarrierKind
-  /** How often the room changed to another connection, because the old one was lost or the new one was better. */
+  /** How often the client replaced a lost connection, or followed its room. A switch to WebRTC does not count. */
   readonly reconnects: number
   /**
    * How many of the reconnects followed a planned move of the room. `failovers` counts those that followed a takeover

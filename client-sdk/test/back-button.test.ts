@@ -87,7 +87,7 @@ describe('a machine that changes its network', () => {
   it('dials at once, and does not wait until the silence is long enough', async () => {
     const { lab, tab, links, states } = await playing()
     if (links[0] !== undefined) links[0].dead = true
-    await lab.run(1_000)
+    await lab.run(600)
     expect(states).toEqual([])
     tab.findNetwork()
     await lab.run(300)

@@ -7,11 +7,11 @@ const webSocket = { kind: 'websocket' }
 // Other test files run in the same process, before and after this one, and need the real files.
 vi.resetModules()
 vi.doMock('../src/connection/websocket-link.ts', () => ({ connectWebSocket: async () => webSocket }))
-vi.doMock('../src/connection/dial-webrtc.ts', () => Promise.reject(new Error('no such file')))
+vi.doMock('../src/connection/webrtc-link.ts', () => Promise.reject(new Error('no such file')))
 const { dial } = await import('../src/connection/dial.ts')
 afterAll(() => {
   vi.doUnmock('../src/connection/websocket-link.ts')
-  vi.doUnmock('../src/connection/dial-webrtc.ts')
+  vi.doUnmock('../src/connection/webrtc-link.ts')
   vi.resetModules()
 })
 
@@ -29,22 +29,21 @@ it('fails with `webrtc`', async () => {
 
 describe('the time limit includes the time in which the file loads', () => {
   /** Dials with a limit of 4 s. Each kind of link reports its own limit at once. */
-  async function dialWhile(link: 'auto' | 'webrtc', loaded: Promise<void>) {
+  async function dialWhile(loaded: Promise<void>) {
     const opened =
       (kind: string) =>
       async (_url: string, { timeoutMs }: DialOptions) => ({ kind, timeoutMs })
     vi.resetModules()
     vi.doMock('../src/connection/websocket-link.ts', () => ({ connectWebSocket: opened('websocket') }))
-    vi.doMock('../src/connection/dial-webrtc.ts', () => loaded.then(() => ({ dialWebRtc: opened('webrtc') })))
+    vi.doMock('../src/connection/webrtc-link.ts', () => loaded.then(() => ({ connectWebRtc: opened('webrtc') })))
     const { dial } = await import('../src/connection/dial.ts')
     const scheduler = new VirtualScheduler()
-    return { scheduler, dialled: dial('ws://game.example', { scheduler, link, timeoutMs: 4_000 }) }
+    return { scheduler, dialled: dial('ws://game.example', { scheduler, link: 'webrtc', timeoutMs: 4_000 }) }
   }
 
   it('WebRTC gets only the rest', async () => {
     let load = () => {}
     const { scheduler, dialled } = await dialWhile(
-      'auto',
       new Promise((resolve) => {
         load = resolve
       }),
@@ -54,14 +53,8 @@ describe('the time limit includes the time in which the file loads', () => {
     expect(await dialled).toEqual({ kind: 'webrtc', timeoutMs: 2_500 })
   })
 
-  it('`auto` leaves half of it to a WebSocket if the file never comes', async () => {
-    const { scheduler, dialled } = await dialWhile('auto', new Promise(() => {}))
-    scheduler.runUntil(2_000)
-    expect(await dialled).toEqual({ kind: 'websocket', timeoutMs: 2_000 })
-  })
-
   it('`webrtc` fails at its end if the file never comes', async () => {
-    const { scheduler, dialled } = await dialWhile('webrtc', new Promise(() => {}))
+    const { scheduler, dialled } = await dialWhile(new Promise(() => {}))
     scheduler.runUntil(4_000)
     await expect(dialled).rejects.toMatchObject({ code: 'CONNECT_FAILED' })
   })
@@ -69,7 +62,7 @@ describe('the time limit includes the time in which the file loads', () => {
 
 it('does not wait for a file that never comes, once `signal` cancels', async () => {
   vi.resetModules()
-  vi.doMock('../src/connection/dial-webrtc.ts', () => new Promise(() => {}))
+  vi.doMock('../src/connection/webrtc-link.ts', () => new Promise(() => {}))
   vi.doUnmock('../src/connection/websocket-link.ts')
   const waiting = await import('../src/connection/dial.ts')
   const stop = new AbortController()

@@ -144,14 +144,14 @@ describe('a room whose shard dies', () => {
     await lab.run(600)
     expect({ states: lab.states, dials: lab.dials.length }).toEqual({ states: [], dials: 1 })
     await lab.run(300)
-    expect(lab.dials.slice(1).map(({ url }) => url)).toEqual([B])
+    expect(lab.dials.slice(1).map(({ url }) => url)).toEqual([A, B])
     lab.b.goOnFrom(lab.a, tick, SECOND, 50)
     await lab.run(200)
     old.dead = false
     await lab.run(2_000)
     expect({ url: room.url, failovers: room.stats.failovers }).toEqual({ url: B, failovers: 1 })
     expect(lab.steps().most).toBeLessThan(STEP)
-    expect(lab.dials).toHaveLength(2)
+    expect(lab.dials).toHaveLength(3)
   })
 
   it('stays on its shard if that was only unreachable for a moment', async () => {
@@ -166,7 +166,7 @@ describe('a room whose shard dies', () => {
     await lab.run(4_000)
     expect({ url: room.url, reconnects: room.stats.reconnects }).toEqual({ url: A, reconnects: 0 })
     expect(lab.states).toEqual([])
-    expect(lab.dials.map(({ link }) => link.closedWith)).toEqual([undefined, 'CONNECTION_LOST'])
+    expect(lab.dials.map(({ link }) => link.closedWith)).toEqual([undefined, undefined, 'CONNECTION_LOST'])
   })
 
   it.each([
@@ -179,20 +179,21 @@ describe('a room whose shard dies', () => {
     lab.unreachable.add(A)
     for (const { link } of lab.dials) link.dead = true
     await lab.run(silenceMs - 100)
-    expect([lab.states, dialsToA()]).toEqual([[], 1])
+    expect([lab.states, dialsToA()]).toEqual([[], 2])
     await lab.run(200)
-    expect([lab.states, dialsToA()]).toMatchObject([[{ state: 'reconnecting', attempt: 1, waitMs: 0 }], 2])
+    expect([lab.states, dialsToA()]).toMatchObject([[{ state: 'reconnecting', waitMs: 0 }], 3])
   })
 
   it('is dialled at once if its link closes while the standby is asked', async () => {
     const lab = new PondShards()
     await lab.play()
+    lab.unreachable.add(A)
     const old = lab.dials[0]?.link
     for (const { link } of lab.dials) link.dead = true
     await lab.run(1_300)
     old?.breakOff()
     await lab.run(20)
-    expect(lab.dials.map(({ url }) => url)).toEqual([A, B, A])
+    expect(lab.dials.map(({ url }) => url)).toEqual([A, A, B, A])
     expect(lab.states[0]?.state).toBe('reconnecting')
   })
 

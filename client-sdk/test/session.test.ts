@@ -184,16 +184,14 @@ describe('a lost link', () => {
 })
 
 describe('a silent link', () => {
-  it('is replaced after four seconds, and what arrives over it later is ignored', async () => {
+  it('is replaced after a second, and what arrives over it later is ignored', async () => {
     const { lab, room, player, link, states, closed, dials } = await resumable(always('ordered'))
     const old = player.link
     link.dead = true
-    await lab.run(3_900)
-    expect(states).toEqual([])
-    await lab.run(300)
-    expect(states[0]).toMatchObject({ state: 'reconnecting', reason: { code: 'TIMED_OUT' } })
-    await lab.run(500)
-    expect(states.at(-1)?.state).toBe('connected')
+    await lab.run(900)
+    expect(dials).toEqual([])
+    await lab.run(400)
+    expect({ states, reconnects: room.stats.reconnects }).toEqual({ states: [], reconnects: 1 })
     link.dead = false
     old.send('reliable', Uint8Array.from([9]))
     await lab.run(5_000)
@@ -203,6 +201,16 @@ describe('a silent link', () => {
       players: 1,
     })
     expect(room.stats.serverTick).toBeGreaterThan(lab.server.tick - 10)
+  })
+
+  it('ends the room only after four seconds if the second connection is refused', async () => {
+    const { lab, player, link, closed } = await resumable(always('ordered'))
+    player.secret = 'another'
+    link.dead = true
+    await lab.run(3_800)
+    expect(closed).toEqual([])
+    await lab.run(500)
+    expect(closed).toEqual(['RESUME_REFUSED'])
   })
 
   it('is kept if it works again before another one is open', async () => {
@@ -258,7 +266,7 @@ describe('a silent link', () => {
     await lab.run(10_700)
     expect(states).toEqual([])
     await lab.run(1_000)
-    expect(states.map(({ state }) => state)).toEqual(['reconnecting', 'connected'])
+    expect(room.stats.reconnects).toBe(1)
     await lab.run(1_000)
     expect(Math.abs(room.debug.serverNowMs - lab.server.now())).toBeLessThan(2)
   })
@@ -295,46 +303,12 @@ describe('a client that is replaced', () => {
   })
 })
 
-describe('a room that prefers WebRTC', () => {
-  it('falls back to a WebSocket if WebRTC fails, tries WebRTC again later, and switches back without a pause', {
-    tags: ['long'],
-  }, async () => {
-    let rtc: DialFate = 'fails'
-    const { lab, room, states, dials, breakLink, client } = await resumable(
-      ({ better }) => (better ? rtc : 'ordered'),
-      {
-        ordered: false,
-        link: 'auto',
-        sample: () => ({ move: { x: 1, y: 0 } }),
-      },
-    )
-    expect(room.stats.link).toBe('webrtc')
-    breakLink()
-    await lab.run(2_000)
-    expect(room.stats.link).toBe('websocket')
-    const { length } = dials
-    await lab.run(28_500)
-    expect(dials.slice(length).map(({ better }) => better)).toEqual([true])
-    rtc = 'datagrams'
-    await lab.run(119_000)
-    const before = { states: states.length, tick: client.prediction.inputTick, now: lab.scheduler.now() }
-    const { ownCorrections, lateInputs } = room.stats
-    const most = lateInputs + 6
-    await lab.run(4_000)
-    expect(room.stats).toMatchObject({ link: 'webrtc', reconnects: 2, ownCorrections, stalls: 0 })
-    expect(room.stats.lateInputs).toBeLessThanOrEqual(most)
-    expect(states.slice(before.states).map(({ state }) => state)).toEqual(['connected'])
-    expect(client.prediction.inputTick - before.tick).toBeGreaterThan(235)
-    await lab.run(600_000)
-    expect(dials).toHaveLength(length + 2)
-    // After another failure, the client tries WebRTC again only after five minutes.
-    dials.at(-1)?.link?.breakOff()
-    await lab.run(290_000)
-    expect(room.stats.link).toBe('websocket')
-    expect(dials).toHaveLength(length + 3)
-    await lab.run(15_000)
-    expect(room.stats.link).toBe('webrtc')
-  })
+it('a client switches to WebRTC by a plain resume if the server is of an earlier release', async () => {
+  const { lab, room, player, states } = await resumable(always('datagrams'), { link: 'auto' })
+  room.press('fire')
+  await lab.run(500)
+  expect(lab.server.hellos[1]).not.toHaveProperty('switches')
+  expect({ states, link: room.stats.link, shots: player.applied[0] }).toEqual({ states: [], link: 'webrtc', shots: 1 })
 })
 
 it('a client keeps trying to reconnect, whatever error an attempt fails with', async () => {

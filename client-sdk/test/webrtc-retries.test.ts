@@ -12,26 +12,18 @@ function build() {
   return { scheduler, retries, triesMs }
 }
 
-it('a client whose WebRTC has not failed does not try it again', () => {
+it('the first try comes at once, and the waits grow until they are reset', () => {
   const { scheduler, retries, triesMs } = build()
   retries.start()
-  scheduler.runUntil(1_000_000)
-  expect(triesMs).toEqual([])
-})
-
-it('the waits grow with each try, even if WebRTC worked in between', () => {
-  const { scheduler, retries, triesMs } = build()
-  retries.failed()
+  scheduler.runUntil(300_000)
+  retries.reset()
   retries.start()
-  scheduler.runUntil(40_000)
-  retries.failed()
-  scheduler.runUntil(800_000)
-  expect(triesMs).toEqual([30_000, 150_000, 450_000, 750_000])
+  scheduler.runUntil(302_000)
+  expect(triesMs).toEqual([0, 1_000, 11_000, 41_000, 161_000, 281_000, 300_000, 301_000])
 })
 
 it('a stopped wait does not end in a try', () => {
   const { scheduler, retries, triesMs } = build()
-  retries.failed()
   retries.start()
   retries.stop()
   scheduler.runUntil(100_000)

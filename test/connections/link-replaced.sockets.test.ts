@@ -37,8 +37,8 @@ describe('a WebRTC link that dies in play', () => {
     const url = `ws://127.0.0.1:${relay.port}${new URL(server.url).pathname}`
     const { sample } = pilot(3)
     room = await join(duel, url, { link: 'auto', silenceMs: 600, sample, development: false })
-    const { seat, stats } = room
-    expect(stats.link).toBe('webrtc')
+    const { seat } = room
+    await until(() => room.stats.link === 'webrtc')
     const closed: string[] = []
     room.onClose(({ code }) => closed.push(code))
 

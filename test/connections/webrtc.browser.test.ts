@@ -11,6 +11,7 @@ import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { freePort } from '../../scripts/free-ports.ts'
 import { launchChromium } from '../../scripts/launch-chromium.ts'
 import { findServer } from '../../scripts/servers.mjs'
+import { blockedUdp } from '../../server/test/transport/blocked-udp.ts'
 import { PortMapping } from '../../server/test/transport/port-mapping.ts'
 import { startTurnServer } from './turn-server.ts'
 
@@ -50,7 +51,6 @@ async function served(options: ServeOptions): Promise<Server<Duel>> {
 
 interface Playing {
   readonly page: Page
-  readonly tookMs: number
   stats(): Promise<RoomStats>
 }
 
@@ -62,7 +62,6 @@ async function play(server: Server<Duel>, query = '', script = ''): Promise<Play
   await page.waitForFunction(() => document.body.dataset.stats !== undefined, undefined, PATIENCE)
   return {
     page,
-    tookMs: Number(await page.evaluate(() => document.body.dataset.tookMs)),
     stats: async () => JSON.parse((await page.evaluate(() => document.body.dataset.stats)) ?? '{}') as RoomStats,
   }
 }
@@ -96,7 +95,7 @@ describe('WebRTC in Chromium', () => {
   it('carries a game, and tells the page why the server ends it', async () => {
     const server = await served({ webrtc: { bindAddress: '127.0.0.1' } })
     const playing = await play(server)
-    expect((await playing.stats()).link).toBe('webrtc')
+    await expect.poll(playing.stats, PATIENCE).toMatchObject({ link: 'webrtc', reconnects: 0 })
     await expectPlay(server, playing)
     expect(server.stats.connections).toBe(1)
     await server.close()
@@ -108,24 +107,21 @@ describe('WebRTC in Chromium', () => {
     const page = await served({})
     const server = await served({ webrtc: { bindAddress: '127.0.0.1', portRange: await freeRange() } })
     const playing = await play(page, `url=${encodeURIComponent(server.url)}`)
-    expect((await playing.stats()).link).toBe('webrtc')
+    await expect.poll(playing.stats, PATIENCE).toMatchObject({ link: 'webrtc', reconnects: 0 })
     await expectPlay(server, playing)
   })
 
-  it('is replaced by a WebSocket at once if the server has no WebRTC', async () => {
+  it('leaves the game on its WebSocket if the server has no WebRTC', async () => {
     const server = await served({})
     const playing = await play(server)
     expect((await playing.stats()).link).toBe('websocket')
-    expect(playing.tookMs).toBeLessThan(2_900)
     await expectPlay(server, playing)
   })
 
-  it('is replaced by a WebSocket after about three seconds if UDP does not get through', async () => {
-    const server = await served({ webrtc: { bindAddress: '127.0.0.1', publicAddress: '192.0.2.254' } })
+  it('leaves the game on its WebSocket if UDP does not get through', async () => {
+    const server = await served({ webrtc: await blockedUdp() })
     const playing = await play(server)
     expect((await playing.stats()).link).toBe('websocket')
-    expect(playing.tookMs).toBeGreaterThan(2_900)
-    expect(playing.tookMs).toBeLessThan(6_000)
     await expectPlay(server, playing)
   })
 
@@ -151,12 +147,13 @@ describe('WebRTC in Chromium', () => {
     await expectPlay(server, playing)
     credentials = () => turnCredentials({ secret, urls, ttlSeconds: 60 }, Date.now() - 120_000)
     const late = await play(server, 'turn', ONLY_RELAYED)
+    await expectPlay(server, late)
     expect((await late.stats()).link).toBe('websocket')
   })
 
   it('is closed on the server when its page closes', async () => {
     const server = await served({ webrtc: { bindAddress: '127.0.0.1' }, graceMs: 0 })
-    const { page } = await play(server)
+    const { page } = await play(server, 'link=webrtc')
     await page.close()
     await expect.poll(() => server.stats.connections, PATIENCE).toBe(0)
   })

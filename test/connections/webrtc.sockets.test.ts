@@ -16,7 +16,8 @@ it('a match runs over WebRTC, and ends with the reason that the server gives', a
   server = await serve(duel, duelRules, { host: '127.0.0.1', log: () => {}, webrtc: true })
   const room = await join(duel, server.url, { link: 'auto' })
   const ended = new Promise((resolve) => room.onClose(({ code }) => resolve(code)))
-  expect(room.stats.link).toBe('webrtc')
+  expect(room.stats.link).toBe('websocket')
+  await expect.poll(() => room.stats.link, { timeout: 10_000 }).toBe('webrtc')
   const from = room.stats.serverTick
   await expect.poll(() => room.stats.serverTick - from, { timeout: 10_000 }).toBeGreaterThan(60)
   expect(server.stats).toMatchObject({ connections: 1, players: 1 })

@@ -129,7 +129,7 @@ describe.each([undefined, 'waits', 'passes on'] as const)('a player whose server
   it('keeps its link and all presses through a stall of 3 s, and its page is told of no lost link', async () => {
     const { states, dials } = await pressThrough([3_000], 0, setting)
     expect(states).toEqual([])
-    expect(dials).toEqual(standby === undefined ? [] : [STANDBY])
+    expect(dials).toEqual(standby === undefined ? [''] : ['', STANDBY])
   })
 
   it.each([600, 1_200, 2_000, 4_500, 7_000, 10_500])(
@@ -206,7 +206,7 @@ describe('the time for which the server stands still', () => {
     const rooms = [await join(), await join({ spectateMs: 0 })]
     await stall(3_000)
     await lab.run(2_000)
-    expect([rooms.map(({ open }) => open), got.troubles, dials]).toEqual([[true, true], [], []])
+    expect([rooms.map(({ open }) => open), got.troubles, dials]).toEqual([[true, true], [], ['']])
   })
 
   it('costs a distant spectator who has just joined no snapshots afterwards', async () => {

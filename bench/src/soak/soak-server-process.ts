@@ -12,7 +12,7 @@ import { idleFigures, keepCompiled } from './idle-figures.ts'
 import { GRACE_MS, type ServerHoldings, type SoakServerSetup } from './messages.ts'
 
 const LOOK_EVERY_MS = 50
-const PATIENCE_MS = 12_000
+const PATIENCE_MS = 20_000
 const ROOM_IDLE_MS = 200
 
 keepCompiled()
@@ -64,6 +64,12 @@ function atRest(): boolean {
 }
 
 const address = () => ({ port: server.port, path: new URL(server.url).pathname, transport: server.transport })
-const calls = answerParent({ address, idle }, () => server.close())
+/** The CPU time of all threads, including those of the WebRTC library. */
+function usage() {
+  const { user, system } = process.cpuUsage()
+  return { cpuMs: (user + system) / 1000, atMs: performance.now() }
+}
+
+const calls = answerParent({ address, idle, usage }, () => server.close())
 
 export type SoakServer = typeof calls

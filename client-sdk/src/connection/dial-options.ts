@@ -1,7 +1,7 @@
 /** What a client may ask for when it opens a link, and what it gets. */
 import type { IceServersOption, Link, Scheduler } from '@tickmesh/shared/internal'
 
-/** `auto` tries WebRTC and falls back to a WebSocket. */
+/** `auto` connects by WebSocket, and switches to WebRTC in the background. */
 export type LinkChoice = 'auto' | 'websocket' | 'webrtc'
 
 /** @internal The transport of an open link. */
@@ -25,6 +25,6 @@ export interface DialOptions {
    * by default. A function is called again for each connection.
    */
   readonly iceServers?: IceServersOption
-  /** Only for `auto`: how long WebRTC may take to open before a WebSocket is used instead, in ms; 3,000 by default. */
+  /** @deprecated Has no effect, because `auto` does not wait for WebRTC. */
   readonly webrtcTimeoutMs?: number
 }

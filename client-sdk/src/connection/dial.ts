@@ -1,4 +1,4 @@
-/** Opens a link: a WebSocket, WebRTC, or whichever works. WebRTC's code is loaded only when it is needed. */
+/** Opens a link: a WebSocket or WebRTC. WebRTC's code is loaded only when it is needed. */
 
 import { NetError } from '@tickmesh/shared'
 import { atOrAbort } from '../at-or-abort.ts'
@@ -8,35 +8,28 @@ import { connectWebSocket } from './websocket-link.ts'
 export type { DialOptions, LinkChoice, LinkKind } from './dial-options.ts'
 
 const DEFAULT_TIMEOUT_MS = 10_000
-/** With `auto`, loading may take this long, and at most half of the time limit. The rest is for the WebSocket. */
-const MAX_LOADING_MS = 3_000
 
 /**
  * Resolves with an open link. Call the link's `attach` before your next `await`. Rejects with a NetError:
  * CONNECT_FAILED, BAD_ARGUMENT if `url` is not valid, or LEFT if `signal` cancelled the attempt.
  */
 export function dial(url: string, options: DialOptions): Promise<DialledLink> {
-  const { link } = options
-  if (link === 'webrtc' || link === 'auto') return loadAndDial(url, options)
-  return connectWebSocket(url, options)
+  return options.link === 'webrtc' ? loadAndDial(url, options) : connectWebSocket(url, options)
 }
 
-/** The time limit includes loading the code for WebRTC. With `auto`, a WebSocket is used if that fails or is slow. */
+/** The time limit includes loading the code for WebRTC. */
 function loadAndDial(url: string, options: DialOptions): Promise<DialledLink> {
-  const { link, scheduler, signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options
-  const startMs = scheduler.now()
-  const withRest = () => ({ ...options, timeoutMs: Math.max(0, timeoutMs - (scheduler.now() - startMs)) })
-  const loading = loadWebRtc(options, startMs + (link === 'auto' ? Math.min(MAX_LOADING_MS, timeoutMs / 2) : timeoutMs))
-  return loading.then(
-    ({ dialWebRtc }) => dialWebRtc(url, withRest(), connectWebSocket),
+  const { scheduler, signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options
+  const untilMs = scheduler.now() + timeoutMs
+  return loadWebRtc(options, untilMs).then<DialledLink, DialledLink>(
+    ({ connectWebRtc }) => connectWebRtc(url, { ...options, timeoutMs: Math.max(0, untilMs - scheduler.now()) }),
     // After a cancel, the WebSocket's code rejects at once, with the usual error.
-    (error: unknown) =>
-      link === 'auto' || signal?.aborted === true ? connectWebSocket(url, withRest()) : Promise.reject(error),
+    (error: unknown) => (signal?.aborted === true ? connectWebSocket(url, options) : Promise.reject(error)),
   )
 }
 
 /** Rejects at `untilMs`, or when `signal` cancels. */
-function loadWebRtc({ scheduler, signal }: DialOptions, untilMs: number): Promise<typeof import('./dial-webrtc.ts')> {
+function loadWebRtc({ scheduler, signal }: DialOptions, untilMs: number): Promise<typeof import('./webrtc-link.ts')> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) return reject()
     const stop = atOrAbort(scheduler, untilMs, signal, () =>
@@ -48,6 +41,6 @@ function loadWebRtc({ scheduler, signal }: DialOptions, untilMs: number): Promis
         ),
       ),
     )
-    import('./dial-webrtc.ts').finally(stop).then(resolve, reject)
+    import('./webrtc-link.ts').finally(stop).then(resolve, reject)
   })
 }

@@ -20,8 +20,9 @@ export class CurrentLink implements Outlet {
   ordered: boolean
   kind: CarrierKind
   #link: Link | undefined
-  /** A link to the server that the room will move to. Inputs are sent over this link as well. */
+  /** The link that will replace this one, after a move or a switch of transports. It gets the inputs as well. */
   also: Link | undefined
+  #alsoLane: Lane = 'datagram'
   /** Local time at which the server last announced a move of the room. */
   movingMs: number | undefined
 
@@ -38,6 +39,22 @@ export class CurrentLink implements Outlet {
     if (link === this.also) this.also = undefined
   }
 
+  /**
+   * The client has said hello on `link`, and the server stops reading the old link when that arrives. So input messages
+   * repeat earlier inputs from now on, and their copies must not overtake the hello.
+   */
+  switchTo(link: Link): void {
+    this.also = link
+    this.#alsoLane = 'reliable'
+    this.ordered = false
+  }
+
+  dropSecond(): void {
+    this.also = undefined
+    this.#alsoLane = 'datagram'
+    this.ordered = this.#link?.ordered ?? this.ordered
+  }
+
   /** The link has ended, and there is no other one yet. */
   drop(): void {
     this.#link = undefined
@@ -45,6 +62,6 @@ export class CurrentLink implements Outlet {
 
   send(lane: Lane, bytes: Uint8Array): void {
     this.#link?.send(lane, bytes)
-    if (lane === 'datagram') this.also?.send(lane, bytes)
+    if (lane === 'datagram') this.also?.send(this.#alsoLane, bytes)
   }
 }

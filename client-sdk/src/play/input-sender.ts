@@ -193,6 +193,13 @@ export class InputSender {
     if (this.#head.ackTick !== this.#receivedTick) this.#sendAgain(nowMs)
   }
 
+  /** Sends the newest inputs for a second link, and stops grouping them, as the server will on that link. */
+  repeat(nowMs: number): void {
+    this.groupTicks = 1
+    if (this.#waitingTick < 0) this.#sendAgain(nowMs)
+    else this.flush(nowMs)
+  }
+
   #sendAgain(nowMs: number): void {
     // The newest ticks may have no input, if the client skipped them. So send the newest input that was sent.
     const { holds, sentTick } = this.changes

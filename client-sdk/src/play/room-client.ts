@@ -92,7 +92,7 @@ export class RoomClient {
   }
 
   /** The welcome and later messages of the server say which inputs may be left out, and which may wait. */
-  get sender(): Pick<InputSender, 'changes' | 'takesOrigins' | 'groupTicks' | 'flush' | 'needsFull'> {
+  get sender(): Pick<InputSender, 'changes' | 'takesOrigins' | 'groupTicks' | 'flush' | 'repeat' | 'needsFull'> {
     return this.#sender
   }
 

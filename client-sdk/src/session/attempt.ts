@@ -39,10 +39,10 @@ export interface Dialling extends LinkOptions {
 }
 
 export interface AttemptOwner {
-  /** Builds the first message. `isPrepared` is true if the room is about to move to the server that gets it. */
-  hello(isPrepared: boolean): object | Promise<object>
-  /** Called before the client says hello on the new link. After that, the server may drop the old link. */
-  onGreeting(attempt: Attempt): void
+  /** Builds the first message. */
+  hello(purpose: Purpose): object | Promise<object>
+  /** Called when the client has said hello on the new link. From now on, the server may drop the old link. */
+  onGreeted(attempt: Attempt, link: Link): void
   /** Called when the server to which the room will move is ready for inputs. */
   onReady(attempt: Attempt, link: Link): void
   onWelcome(attempt: Attempt, handshake: Handshake, welcome: Welcome): void
@@ -83,16 +83,18 @@ export class Attempt implements HandshakeOwner {
   async #run(): Promise<void> {
     const { attempt, url, purpose } = this.plan
     try {
-      const hello = await this.#owner.hello(purpose === 'prepare')
+      const hello = await this.#owner.hello(purpose)
       if (this.#ended) return
       const { signal } = this.#controller
       const link = await this.#dialling.redial({ attempt, better: purpose === 'better', url, signal })
       if (this.#ended) return link.close({ code: 'LEFT', message: '' })
       this.#cancelLimit()
       this.#link = link
+      // A `redial` function may know only one transport.
+      if (purpose === 'better' && link.ordered) return this.onEnd({ code: 'CONNECT_FAILED', message: '' })
       this.#handshake = new Handshake(link, this.#host, this, this.#dialling, url, LIMIT_MS)
-      this.#owner.onGreeting(this)
       this.#handshake.greet(hello)
+      this.#owner.onGreeted(this, this.#handshake.link)
     } catch (error) {
       this.onEnd(error instanceof NetError ? error.reason : { code: 'CONNECT_FAILED', message: String(error) })
     }

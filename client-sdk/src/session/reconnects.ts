@@ -18,11 +18,14 @@ export class Reconnects {
     this.#url = url
   }
 
-  /** The server at `url` has accepted the client. `isMoved` is true if the room was to move, or has moved. */
-  add(epoch: EpochTriple | undefined, url: string, isMoved: boolean): OwnerChange {
-    this.count++
+  /**
+   * The server at `url` has accepted the client. `isMoved` is true if the room was to move, or has moved. `isSwitch` is
+   * true if the client only wanted a better transport.
+   */
+  add(epoch: EpochTriple | undefined, url: string, isMoved: boolean, isSwitch = false): OwnerChange {
     const newEpoch = `${epoch}`
     const isOtherOwner = this.#epoch !== newEpoch
+    if (isOtherOwner || !isSwitch) this.count++
     // The epoch also changes if a planned move fails and the room stays on its server.
     const isElsewhere = isOtherOwner && (url !== this.#url || url === '')
     this.#epoch = newEpoch

@@ -50,9 +50,9 @@ export class Redials {
 
   /**
    * Dials until a server accepts the client, all refuse it, or `deadlineMs` passes. `tries` is the number of recent
-   * attempts: the more there were, the longer is the first wait. For `patienceMs`, only standbys are dialled.
+   * attempts: the more there were, the longer is the first wait.
    */
-  start(tries: number, deadlineMs: number, waitMs = this.#backoffMs(tries), patienceMs = 0): void {
+  start(tries: number, deadlineMs: number, waitMs = this.#backoffMs(tries)): void {
     const where = this.#where
     this.#deadlineMs = deadlineMs
     this.#refusal = undefined
@@ -65,8 +65,7 @@ export class Redials {
       attempt: undefined,
       cancel: NOTHING,
     }))
-    for (const slot of this.#slots)
-      this.#again(slot, where.standbys.includes(slot.url ?? where.newest) ? waitMs : Math.max(waitMs, patienceMs))
+    for (const slot of this.#slots) this.#again(slot, waitMs)
   }
 
   #backoffMs(tries: number): number {

@@ -128,6 +128,11 @@ export class RoomProtocol implements SessionRoom {
     this.#exchange.ping()
   }
 
+  repeatInputs(): void {
+    this.loop.wake()
+    this.client.sender.repeat(this.#host.now())
+  }
+
   end(reason: CloseReason): void {
     this.ending.end(reason)
   }
@@ -180,8 +185,9 @@ export class RoomProtocol implements SessionRoom {
   }
 
   #reportReady(): void {
-    if (!this.client.ready) return
-    this.#resolveReady?.()
+    if (!this.client.ready || this.#resolveReady === undefined) return
+    this.session.tryWebRtc()
+    this.#resolveReady()
     this.#resolveReady = undefined
   }
 

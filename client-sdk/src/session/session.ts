@@ -4,12 +4,12 @@
  * (docs/decisions/015-one-mechanism-resume.md).
  */
 import type { CloseReason } from '@tickmesh/shared'
-import { FULL_TEXTS, type ServerMessage } from '@tickmesh/shared/internal'
+import { FRAME_PIECE, FULL_TEXTS, LEVEL_PIECE, type ServerMessage } from '@tickmesh/shared/internal'
 import type { LinkChoice } from '../connection/dial-options.ts'
 import type { ClientHost } from '../play/client-host.ts'
 import { CurrentLink } from '../play/current-link.ts'
 import { Attempt, type AttemptOwner, type Dialling, type Plan } from './attempt.ts'
-import type { Handshake, HandshakeOwner, Welcome } from './handshake.ts'
+import { type Handshake, type HandshakeOwner, isSnapshot, type Welcome } from './handshake.ts'
 import { type OwnerChange, Reconnects } from './reconnects.ts'
 import { Redials } from './redials.ts'
 import { retryResumeOf } from './retry-resume.ts'
@@ -38,6 +38,10 @@ export interface Resume {
   readonly prepare?: boolean
   /** True if the old link is silent, but open. A server that was only busy then leaves the client on that link. */
   readonly keepsOld?: boolean
+  /** True if the silence may still be a stall. A server that hears the client on the old link then leaves it there. */
+  readonly probes?: boolean
+  /** True if the old link works, and the client only changes its transport. */
+  readonly switches?: boolean
 }
 
 export interface SessionOptions extends Dialling {
@@ -48,7 +52,7 @@ export interface SessionOptions extends Dialling {
   /** True if `redial` cannot open another link. A lost link then ends the room. */
   readonly isOnlyLink?: boolean
   readonly silenceMs?: number
-  /** With `auto`, the client tries WebRTC again some time after it failed during play. */
+  /** With `auto`, the client tries to switch to WebRTC whenever it is on a WebSocket. */
   readonly link?: LinkChoice
 }
 
@@ -58,6 +62,8 @@ export interface SessionRoom {
   /** Handles a message from the server. `bytes` is valid only during the call. */
   receive(bytes: Uint8Array): void
   ping(): void
+  /** Sends the inputs again that the server has not confirmed. */
+  repeatInputs(): void
   /** Called when a new link is in use. Returns false if this is another room or seat. */
   continueWith(welcome: Welcome, sentMs: number, owner: OwnerChange): boolean
   connectionChanged(state: ConnectionState): void
@@ -73,8 +79,10 @@ const SLACK_MS = 20_000
 const SPECTATOR_MS = 30_000
 /** If a link worked for longer than this, the waits between attempts to reconnect start small again. */
 const STABLE_MS = 5_000
-/** After this much silence, the client asks the room's standbys whether any of them has taken over. It keeps its link. */
-const PROTECTED_SILENCE_MS = 1_000
+/** The same for the waits between tries of WebRTC. So a client does not keep returning to a path that soon fails. */
+const STABLE_WEBRTC_MS = 30_000
+/** After this much silence, the client dials again. It keeps its link meanwhile, because radio stalls last that long. */
+const SUSPECT_MS = 1_000
 /** If the old link ends during a planned move, the new server has this long to accept the client before it dials. */
 const HANDOVER_MS = 300
 /** The same if the old server has said that the room moved. The new one may be busy, as all clients come at once. */
@@ -86,6 +94,7 @@ const NOT_NEEDED: CloseReason = {
 }
 /** Why the client closes its links when the browser keeps the page for later. The server then keeps the seat. */
 const PAGE_LEFT: CloseReason = { code: 'CONNECTION_LOST', message: 'the page was left. Join again.' }
+const NO_WELCOME: CloseReason = { code: 'TIMED_OUT', message: '' }
 export const CONNECTED: ConnectionState = { state: 'connected', attempt: 0, waitMs: 0 }
 
 export class Session {
@@ -106,6 +115,10 @@ export class Session {
   #aside: Attempt | undefined
   #secret: string
   #graceMs: number
+  /** True if the server takes inputs on a second link before its welcome there. */
+  #takesSwitch: boolean
+  /** True until a snapshot has arrived whole. On a slow path, the pieces of a level or of a large snapshot come seconds apart. */
+  #isDownloading = true
   readonly #watches: boolean
   #attempts = 0
   #connectedMs: number
@@ -120,7 +133,7 @@ export class Session {
   #replaced: CloseReason | undefined
   /** True during a planned move. The page then gets no connection events. */
   #isQuiet = false
-  /** True while the client asks the standbys, but its silent link does not count as lost yet. The page is not told. */
+  /** True while the client dials beside a silent link that does not count as lost yet. The page is not told. */
   #isTrying = false
   /** True if the page knows that the link is lost. It must learn when the link is back, even after a planned move. */
   #pageWaits = false
@@ -128,6 +141,8 @@ export class Session {
   readonly #linkOwner: HandshakeOwner = {
     onBytes: (bytes) => {
       this.#silence.receivedMs = this.#host.now()
+      if (isSnapshot(bytes[0])) this.#isDownloading = false
+      else if (bytes[0] === FRAME_PIECE || bytes[0] === LEVEL_PIECE) this.#isDownloading = true
       if (this.#reconnecting && Number.isNaN(this.#heardAgainMs)) {
         this.#heardAgainMs = this.#host.now()
         this.#room.ping()
@@ -137,16 +152,21 @@ export class Session {
     onEnd: (reason) => this.#lose(reason),
   }
   readonly #attemptOwner: AttemptOwner = {
-    hello: (prepare) =>
+    hello: (purpose) =>
       this.#options.hello({
         secret: this.#secret,
         heard: this.#room.messages.heard,
-        prepare,
+        prepare: purpose === 'prepare',
+        switches: purpose === 'better' && this.#takesSwitch,
+        probes: this.#isTrying,
         keepsOld: this.#reconnecting && this.#handshake !== undefined,
       }),
-    onGreeting: ({ plan }) => {
+    onGreeted: ({ plan }, link) => {
       // From now on, the room's server may close the old link. A standby may pass the hello on to it.
       if (plan.purpose !== 'prepare') this.#greeted = true
+      if (plan.purpose !== 'better' || !this.#takesSwitch) return
+      this.link.switchTo(link)
+      this.#room.repeatInputs()
     },
     onReady: (attempt, link) => {
       if (attempt === this.#aside) this.link.also = link
@@ -166,9 +186,10 @@ export class Session {
     this.#secret = secretAfter(welcome, options.shown ?? '')
     this.#watches = welcome.seat === 0
     this.#graceMs = welcome.graceMs ?? 0
+    this.#takesSwitch = welcome.takesSwitch === true
     this.#connectedMs = host.now()
     this.#silenceMs = options.silenceMs ?? DEFAULT_SILENCE_MS
-    this.#silence = new SilenceWatch(host.now())
+    this.#silence = new SilenceWatch(host.now(), this.#silenceMs)
     this.#redials = new Redials(host, this.where, {
       dial: (plan) => this.#dial(plan),
       onWait: (attempt, waitMs) => this.#waits(attempt, waitMs),
@@ -176,23 +197,29 @@ export class Session {
     })
     if (options.link === 'auto')
       this.#webRtc = new WebRtcRetries(host, () => {
-        this.#aside ??= this.#dial({ attempt: 0, url: this.where.url, purpose: 'better' })
+        this.where.rest()
+        this.#dialWebRtc(this.where.url)
       })
     this.reconnects = new Reconnects(welcome.epoch, handshake.url)
-    this.#setSilence()
   }
 
   /** What a reloaded page needs to continue as this player. Undefined if this seat cannot be resumed. */
   get resumable(): { readonly secret: string; readonly graceMs: number } | undefined {
-    return this.#secret === '' ? undefined : { secret: this.#secret, graceMs: this.#graceMs }
+    return this.#secret === '' || this.#graceMs === 0 ? undefined : { secret: this.#secret, graceMs: this.#graceMs }
   }
 
+  /** Without a grace period, the token serves only to switch the transport. */
   get #canRetry(): boolean {
+    return this.#canDial && (this.#watches || this.#graceMs > 0)
+  }
+
+  get #canDial(): boolean {
     return !this.#options.isOnlyLink && (this.#watches || this.#secret !== '')
   }
 
+  /** True if the server reads what the client sends now. */
   get isLinked(): boolean {
-    return this.#handshake !== undefined && !this.#reconnecting
+    return this.#handshake !== undefined && !this.#reconnecting && !this.#isChangingToWebRtc
   }
 
   get #reconnecting(): boolean {
@@ -204,6 +231,20 @@ export class Session {
     return this.#aside?.plan.purpose === 'better' && this.#aside.greeted
   }
 
+  /** True if the server that the room moves to has the client's inputs already. */
+  get #isPrepared(): boolean {
+    return this.#aside?.plan.purpose === 'prepare' && this.link.also !== undefined
+  }
+
+  /** How much longer the link may be silent before it counts as lost. */
+  get #patienceMs(): number {
+    return this.#silence.receivedMs + this.#silenceMs - this.#host.now()
+  }
+
+  #dialWebRtc(url: string): void {
+    this.#aside ??= this.#dial({ attempt: 0, url, purpose: 'better' })
+  }
+
   #dial(plan: Plan): Attempt {
     return new Attempt(this.#host, plan, this.#options, this.#attemptOwner)
   }
@@ -211,20 +252,18 @@ export class Session {
   /** The server has answered a ping that was sent at `sentMs`. If the old link works again, stops reconnecting. */
   answered(sentMs: number): void {
     if (!this.#reconnecting || !(sentMs >= this.#heardAgainMs)) return
-    // The server is only slow. If it falls silent again soon, the client waits longer before it asks the standbys.
+    // The server is only slow. If it falls silent again soon, the client waits longer before it dials.
     if (this.#isTrying) this.#connectedMs = this.#host.now()
     this.where.seek([this.where.url])
     this.#stopTrying(NOT_NEEDED)
     this.#report(CONNECTED)
-    this.#tryWebRtcLater()
+    this.tryWebRtc()
   }
 
   /** Handles the messages by which a server says where the room is, or that the link ends. Ignores all others. */
   onMessage(message: ServerMessage): void {
-    if (message.t === 'standby') {
-      this.where.stand(message.urls)
-      this.#setSilence()
-    } else if (message.t === 'moving') this.#moving(this.where.whole(message.url))
+    if (message.t === 'standby') this.where.stand(message.urls)
+    else if (message.t === 'moving') this.#moving(this.where.whole(message.url))
     else if (message.t === 'moved') this.#moved(message)
     else if (message.t === 'bye') {
       this.where.travel = message.to
@@ -243,14 +282,18 @@ export class Session {
     const cause = reason.code === 'LEFT' ? ({ ...reason, code: 'CONNECTION_LOST' } as const) : reason
     // If the client has asked to continue on a new link, the server closes the old one with REPLACED.
     const byUs = cause.code === 'REPLACED' && this.#greeted
-    const isExpected =
-      this.link.also !== undefined && retryResumeOf(cause.code) !== 'never' && cause.code !== 'STALE_EPOCH'
+    if (byUs && this.#isChangingToWebRtc) {
+      this.#replaced = cause
+      // The server has sent its welcome. If that does not arrive, UDP has stopped.
+      this.#cancelHandover = this.#host.at(this.#host.now() + SUSPECT_MS, () => this.#aside?.onEnd(NO_WELCOME))
+      return
+    }
+    const isExpected = this.#isPrepared && retryResumeOf(cause.code) !== 'never' && cause.code !== 'STALE_EPOCH'
     if (!this.#canRetry || (retryResumeOf(cause.code) !== 'now' && !byUs && !isExpected)) return this.#room.end(reason)
     // STALE_EPOCH here means that the planned move has failed. The room continues on the old server, but all clients
     // must reconnect. The page is not told about that.
     if (cause.code === 'STALE_EPOCH' && this.#aside?.plan.purpose === 'prepare') this.#isQuiet = true
     if (isExpected) this.#awaitHandover(cause)
-    else if (byUs && this.#aside !== undefined) this.#replaced = cause
     else if (!this.#reconnecting) this.#begin(cause)
     else if (wasTrying || !Number.isNaN(this.#heardAgainMs)) this.#redials.hurry(NOT_NEEDED)
   }
@@ -267,16 +310,16 @@ export class Session {
     // message.
     if (this.#isChangingToWebRtc) return
     this.#stopAside(NOT_NEEDED)
-    if (url === '') return this.#tryWebRtcLater()
+    if (url === '') return this.tryWebRtc()
     if (!this.where.leads(this.where.url, url)) return
     this.link.movingMs = this.#host.now()
-    this.#aside = this.#dial({ attempt: this.link.kind === 'webrtc' ? 1 : 0, url, purpose: 'prepare' })
+    this.#aside = this.#dial({ attempt: 0, url, purpose: 'prepare' })
   }
 
   /** The room has moved, and this client is still connected to its old server. */
   #moved(message: Extract<ServerMessage, { t: 'moved' }>): void {
     // Nothing to do: the client is already connected to the new server.
-    if (this.link.also !== undefined) return
+    if (this.#isPrepared) return
     const reason = { code: 'MOVED', message: `the room is at ${message.url}. Connect there.` } as const
     if (this.where.follow(this.where.url, message)) {
       this.#isQuiet = true
@@ -285,9 +328,9 @@ export class Session {
     this.#lose(reason)
   }
 
-  /** For `patienceMs`, the link does not count as lost, and only standbys are dialled. */
-  #begin(reason: CloseReason, patienceMs = 0): void {
-    this.#isTrying = patienceMs > 0
+  #begin(reason: CloseReason, isTrying = false): void {
+    if (!this.#canRetry) return this.#room.end(reason)
+    this.#isTrying = isTrying
     this.#cancelHandover()
     const nowMs = this.#host.now()
     if (nowMs - this.#connectedMs > STABLE_MS) this.#attempts = 0
@@ -298,12 +341,12 @@ export class Session {
     // again.
     if (this.#isChangingToWebRtc) return this.#report({ ...this.#state, attempt: ++this.#attempts })
     this.#stopAside(reason)
-    this.#redial(undefined, patienceMs)
+    this.#redial()
   }
 
-  #redial(waitMs?: number, patienceMs?: number): void {
+  #redial(waitMs?: number): void {
     const graceMs = this.#watches ? SPECTATOR_MS : this.#graceMs + SLACK_MS
-    this.#redials.start(this.#attempts, this.#host.now() + graceMs, waitMs, patienceMs)
+    this.#redials.start(this.#attempts, this.#host.now() + (waitMs ?? 0) + graceMs, waitMs)
   }
 
   #waits(attempt: number, waitMs: number): void {
@@ -313,6 +356,8 @@ export class Session {
   }
 
   #giveUp(refusal: CloseReason | undefined): void {
+    // The old link may still recover. During a deploy, its URL can lead to a new server that does not know the player.
+    if (this.#isTrying) return this.#redial(Math.max(0, this.#patienceMs) + LOOK_MS)
     const cause = this.#state.reason ?? refusal ?? { code: 'CONNECTION_LOST', message: '' }
     // If the link was lost with REPLACED or INTERNAL, report that instead of a later refusal.
     this.#room.end(cause.code === 'REPLACED' || cause.code === 'INTERNAL' ? cause : (refusal ?? cause))
@@ -321,36 +366,37 @@ export class Session {
   #attemptFailed(attempt: Attempt, reason: CloseReason): void {
     if (reason.code === 'TRAVEL') return this.#room.end(reason)
     if (attempt !== this.#aside) return this.#redials.failed(attempt, reason)
-    this.#aside = undefined
-    this.link.also = undefined
+    this.#stopAside(reason)
     // Only a change to WebRTC goes on after the old link is lost.
     if (this.#reconnecting) {
       if (retryResumeOf(reason.code) === 'never') this.#giveUp(reason)
       else this.#redial(reason.code === 'MOVED' ? 0 : undefined)
     } else if (this.#handshake === undefined) this.#begin(this.#replaced ?? reason)
-    else this.#tryWebRtcLater()
+    // Behind a shared port or a load balancer, the offer may have reached another shard.
+    else if (reason.code === 'MOVED' && attempt.plan.purpose === 'better') this.#dialWebRtc(this.where.newest)
+    else this.tryWebRtc()
   }
 
   #changeLink(attempt: Attempt, handshake: Handshake, welcome: Welcome): void {
     const isMoved = attempt.plan.purpose === 'prepare' || this.#state.reason?.code === 'MOVED'
-    const owner = this.reconnects.add(welcome.epoch, handshake.url, isMoved)
+    const owner = this.reconnects.add(welcome.epoch, handshake.url, isMoved, attempt.plan.purpose === 'better')
     // The failures of an earlier server are no reason to wait when this server fails.
     if (owner !== 'same') this.#attempts = 0
-    if (attempt.plan.purpose === 'prepare') this.#isQuiet = true
+    if (attempt.plan.purpose !== 'again') this.#isQuiet = true
     if (attempt === this.#aside) this.#aside = undefined
     this.#stopTrying(NOT_NEEDED)
     const old = this.#handshake
-    if (this.link.kind === 'webrtc') this.#webRtc?.failed()
+    if (owner !== 'same' || this.#host.now() - this.#connectedMs > STABLE_WEBRTC_MS) this.#webRtc?.reset()
     this.#handshake = handshake
     handshake.owner = this.#linkOwner
     old?.drop(NOT_NEEDED)
     this.#secret = secretAfter(welcome, this.#secret)
     this.#graceMs = welcome.graceMs ?? this.#graceMs
+    this.#takesSwitch = welcome.takesSwitch === true
     this.link.use(handshake.link, handshake.kind)
     this.#greeted = false
     this.#connectedMs = this.#host.now()
     this.#silence.receivedMs = this.#connectedMs
-    this.#setSilence()
     if (!this.#room.continueWith(welcome, handshake.sentMs, owner))
       return this.#room.end({
         code: 'RESUME_REFUSED',
@@ -358,26 +404,33 @@ export class Session {
       })
     // A listener that was just called may have left the room.
     if (this.#handshake !== handshake) return
-    this.#tryWebRtcLater()
     this.#report(CONNECTED)
     this.#isQuiet = false
+    this.tryWebRtc()
   }
 
-  #tryWebRtcLater(): void {
-    if (this.link.kind === 'webrtc') this.#webRtc?.stop()
-    else this.#webRtc?.start()
+  /** With `link: 'auto'`, plans the next try of WebRTC, unless the client has datagrams already. */
+  tryWebRtc(): void {
+    if (this.link.ordered && this.#canDial && this.isLinked) this.#webRtc?.start()
   }
 
   /** Checks whether the link is silent. Returns when to call this again at the latest. */
   watch(nowMs: number, rests = false): number {
     if (this.#handshake === undefined || !this.#canRetry) return nowMs + LOOK_MS
+    // An idle room without standbys sends a heartbeat only every two seconds. A spectator has no seat, so the server
+    // could not tell it that its old link works.
+    const isSteady = this.where.isProtected || !(rests || this.#watches || this.#isDownloading)
+    if (!this.#reconnecting)
+      this.#silence.limitTo(isSteady ? Math.min(this.#silenceMs, SUSPECT_MS) : this.#silenceMs, nowMs)
     const verdict = this.#silence.look(nowMs, rests)
     if (verdict === 'ask') this.#room.ping()
     else if (verdict === 'lost') {
-      const patienceMs = this.#silence.receivedMs + this.#silenceMs - nowMs
+      const isPatient = this.#patienceMs > 0
       if (!this.#reconnecting)
-        this.#begin({ code: 'TIMED_OUT', message: `the server sent nothing for ${this.#silenceMs} ms.` }, patienceMs)
-      else if (this.#isTrying && patienceMs < 0) {
+        this.#begin({ code: 'TIMED_OUT', message: `the server sent nothing for ${this.#silenceMs} ms.` }, isPatient)
+      else if (this.#isTrying && !isPatient) {
+        // The early attempts may hang in a network that is gone.
+        this.#redials.hurry(NOT_NEEDED)
         this.#isTrying = false
         this.#report({ ...this.#state, waitMs: 0 })
       }
@@ -387,6 +440,8 @@ export class Session {
 
   /** The machine has a network again, perhaps a different network. Dials at once, unless the link still works. */
   networkChanged(): void {
+    this.#webRtc?.reset()
+    this.tryWebRtc()
     if (this.#reconnecting) return this.#redials.hurry(NOT_NEEDED)
     if (this.#handshake === undefined || !this.#canRetry) return
     if (this.#silence.doubt(this.#host.now()) === 'ask') return this.#room.ping()
@@ -400,14 +455,8 @@ export class Session {
 
   /** The browser shows the page again. */
   wake(): void {
-    if (!this.#canRetry) return this.#room.end(PAGE_LEFT)
     this.#attempts = 0
     this.#begin(PAGE_LEFT)
-  }
-
-  #setSilence(): void {
-    const silenceMs = this.#silenceMs
-    this.#silence.limitMs = this.where.isProtected ? Math.min(silenceMs, PROTECTED_SILENCE_MS) : silenceMs
   }
 
   #report(state: ConnectionState): void {
@@ -421,7 +470,7 @@ export class Session {
 
   #stopAside(reason: CloseReason): void {
     this.#cancelHandover()
-    this.link.also = undefined
+    this.link.dropSecond()
     this.#aside?.cancel(reason)
     this.#aside = undefined
   }

@@ -12,24 +12,30 @@ const DOUBT_MS = 500
 const UNASKED_SHARE = 0.8
 
 export class SilenceWatch {
-  limitMs: number
   /** When to call `look` again at the latest. */
   nextMs = 0
   /** Since when the link counts as silent. */
   receivedMs: number
+  #limitMs: number
   #lookedMs: number
   #askedMs = Number.NEGATIVE_INFINITY
 
-  constructor(nowMs: number, limitMs = DEFAULT_SILENCE_MS) {
-    this.limitMs = limitMs
+  constructor(nowMs: number, limitMs: number) {
+    this.#limitMs = limitMs
     this.receivedMs = nowMs
     this.#lookedMs = nowMs
+  }
+
+  /** A shorter limit counts from now, because the server had no reason to meet it before. */
+  limitTo(limitMs: number, nowMs: number): void {
+    if (limitMs < this.#limitMs) this.receivedMs = nowMs
+    this.#limitMs = limitMs
   }
 
   /** Call this when the network may have changed. Works like `look`, but with less patience. */
   doubt(nowMs: number): 'ask' | 'lost' {
     if (nowMs - this.receivedMs > DOUBT_MS) return 'lost'
-    this.receivedMs = Math.min(this.receivedMs, nowMs - this.limitMs + WAKE_MS)
+    this.receivedMs = Math.min(this.receivedMs, nowMs - this.#limitMs + WAKE_MS)
     this.#askedMs = nowMs
     return 'ask'
   }
@@ -38,14 +44,14 @@ export class SilenceWatch {
   look(nowMs: number, rests = false): 'fine' | 'ask' | 'lost' {
     const slept = nowMs - this.#lookedMs > SLEPT_MS
     this.#lookedMs = nowMs
-    if (slept) this.receivedMs = Math.max(this.receivedMs, nowMs - this.limitMs + WAKE_MS)
+    if (slept) this.receivedMs = Math.max(this.receivedMs, nowMs - this.#limitMs + WAKE_MS)
     else if (this.#askedMs < this.receivedMs)
-      this.receivedMs = Math.max(this.receivedMs, nowMs - this.limitMs * UNASKED_SHARE)
+      this.receivedMs = Math.max(this.receivedMs, nowMs - this.#limitMs * UNASKED_SHARE)
     const silentMs = nowMs - this.receivedMs
-    const askMs = this.limitMs * (rests ? 0.75 : 0.5)
-    this.nextMs = Math.min(nowMs + LOOK_MS, this.receivedMs + (silentMs > askMs ? this.limitMs : askMs) + 1)
-    if (silentMs > this.limitMs) return 'lost'
-    const asks = slept || (silentMs > askMs && nowMs - this.#askedMs > this.limitMs / 2)
+    const askMs = this.#limitMs * (rests ? 0.75 : 0.5)
+    this.nextMs = Math.min(nowMs + LOOK_MS, this.receivedMs + (silentMs > askMs ? this.#limitMs : askMs) + 1)
+    if (silentMs > this.#limitMs) return 'lost'
+    const asks = slept || (silentMs > askMs && nowMs - this.#askedMs > this.#limitMs / 2)
     if (asks) this.#askedMs = nowMs
     return asks ? 'ask' : 'fine'
   }

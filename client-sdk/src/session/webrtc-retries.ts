@@ -1,17 +1,13 @@
-/**
- * Decides when a client that lost WebRTC during play tries it again, while another link carries the room. The waits grow
- * with each try, even if WebRTC worked in between.
- */
+/** Decides when a client on a WebSocket tries to switch to WebRTC: at once, and then with growing waits. */
 import type { Scheduler } from '@tickmesh/shared/internal'
 
 /** The last wait repeats. */
-const WAITS_MS = [30_000, 120_000, 300_000] as const
+const WAITS_MS = [0, 1_000, 10_000, 30_000, 120_000] as const
 
 export class WebRtcRetries {
   readonly #scheduler: Scheduler
   readonly #retry: () => void
-  /** -1 if WebRTC has not failed. */
-  #tries = -1
+  #tries = 0
   #cancel = () => {}
 
   constructor(scheduler: Scheduler, retry: () => void) {
@@ -19,14 +15,14 @@ export class WebRtcRetries {
     this.#retry = retry
   }
 
-  failed(): void {
-    this.#tries = Math.max(0, this.#tries)
+  /** Forgets earlier tries, because the network or the server may be a different one now. */
+  reset(): void {
+    this.#tries = 0
   }
 
-  /** Calls `retry` after the next wait, if WebRTC has failed. */
+  /** Calls `retry` after the next wait. */
   start(): void {
     this.stop()
-    if (this.#tries < 0) return
     const waitMs = WAITS_MS[Math.min(this.#tries, WAITS_MS.length - 1)] ?? 0
     this.#cancel = this.#scheduler.at(this.#scheduler.now() + waitMs, () => {
       this.#tries++

@@ -41,7 +41,7 @@ interface Settings {
   readonly duel: boolean
 }
 
-async function readCommandLine(args: readonly string[]): Promise<Settings> {
+function readCommandLine(args: readonly string[]): Settings {
   const { values, rest } = takeFlags(args, {
     bots: { type: 'string' },
     dev: { type: 'boolean', default: false },
@@ -52,21 +52,13 @@ async function readCommandLine(args: readonly string[]): Promise<Settings> {
     development: values.dev,
     ...ownOptions,
     ...(process.env.LOG_LEVEL === undefined ? { logLevel: 'warn' } : {}),
-    ...(await rtcIfInstalled()),
+    webrtc: 'auto',
   }
   return {
     options: readSettings(rest, process.env, own),
     bots: readCount(values.bots, '--bots', DEFAULT_BOTS, MAX_PLAYERS - 1, 0),
     duel: values.duel,
   }
-}
-
-/** Some platforms have no build of node-datachannel. Players then use WebSockets only. */
-function rtcIfInstalled(): Promise<{ webrtc?: true }> {
-  return import('node-datachannel').then(
-    () => ({ webrtc: true }),
-    () => ({}),
-  )
 }
 
 async function pageHandler({ development, cluster, frameAncestors }: ServeOptions) {
@@ -90,7 +82,7 @@ async function start({ options, bots, duel }: Settings): Promise<void> {
   const botProcess = startBots(fileURLToPath(new URL('server.ts', import.meta.url)), server.url, bots, options)
   const pageUrl = new URL(server.url.replace(/^ws/, 'http')).origin
   console.log(`\n  Arena: ${pageUrl}\n`)
-  console.log(`  WebSockets (${server.transport})${webrtc === undefined ? '' : ' and WebRTC'}\n`)
+  console.log(`  WebSockets (${server.transport})${webrtc === undefined ? '' : ' and WebRTC, where it works'}\n`)
   if (record !== undefined) console.log(`  Recording to ${record.dir}. Watch replays at ${pageUrl}/replay.html\n`)
   console.log(`  ${bots === 0 ? 'No bots' : `${bots} bot${bots === 1 ? '' : 's'}`}. Press Ctrl-C to stop the server.\n`)
 
@@ -110,7 +102,7 @@ async function start({ options, bots, duel }: Settings): Promise<void> {
 try {
   const args = process.argv.slice(2)
   if (args.includes('--help')) console.log(USAGE)
-  else await start(await readCommandLine(args))
+  else await start(readCommandLine(args))
 } catch (error) {
   console.error(`\n  ${problemOf(error)}`)
   if (error instanceof NetError && error.code === 'PORT_IN_USE')

@@ -26,7 +26,8 @@ export async function lookAtWebRtc({ webrtc, host = '0.0.0.0' }: ServeOptions, i
   const libraryFault = await loadRtcNative().then((native) => native.release(), messageOf)
   // A running server may have taken all ports itself.
   const portFault = isRunning ? undefined : await findPortFault(options)
-  return checkWebRtc(options, { libraryFault: libraryFault ?? undefined, portFault, ownAddresses: ownAddresses(false) })
+  const seen = { libraryFault: libraryFault ?? undefined, portFault, ownAddresses: ownAddresses(false) }
+  return checkWebRtc(options, seen, webrtc === 'auto')
 }
 
 /** Opens one UDP port of the range for a moment. Returns the code of the error if that is impossible. */
@@ -40,11 +41,12 @@ export async function findPortFault({ portRange, bindAddress }: WebRtcOptions): 
   return fault
 }
 
-export function checkWebRtc(options: WebRtcOptions, seen: SeenWebRtc): Finding {
+export function checkWebRtc(options: WebRtcOptions, seen: SeenWebRtc, isOptional = false): Finding {
+  const fault = isOptional ? warning : problem
   const { libraryFault, portFault, ownAddresses } = seen
   const { iceServers = [], portRange } = options
   if (libraryFault !== undefined)
-    return problem(
+    return fault(
       'WEBRTC_LIBRARY',
       `--webrtc is on, but node-datachannel cannot be loaded: ${libraryFault}.`,
       BY_WEBSOCKET,
@@ -53,7 +55,7 @@ export function checkWebRtc(options: WebRtcOptions, seen: SeenWebRtc): Finding {
   if (portFault !== undefined) {
     const remedy =
       'Set --webrtc-port-range to ports that are free, and --webrtc-bind-address to an address of this machine.'
-    return problem('WEBRTC_PORTS', `No UDP port is free for WebRTC: ${portFault}.`, BY_WEBSOCKET, remedy)
+    return fault('WEBRTC_PORTS', `No UDP port is free for WebRTC: ${portFault}.`, BY_WEBSOCKET, remedy)
   }
   const addresses = namedAddresses(options, ownAddresses)
   const isPublic = addresses.some((address) => !PRIVATE_ADDRESSES.has(parseAddress(address) ?? []))

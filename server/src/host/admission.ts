@@ -23,6 +23,7 @@ import { noSeat } from '../room/seats/free-seats.ts'
 import type { TokenMaker } from '../room/seats/kept-players.ts'
 import type { Participant } from '../room/seats/participant.ts'
 import { PlayerParticipant } from '../room/seats/player-participant.ts'
+import { switchLink } from '../room/seats/switch-link.ts'
 import type { Bans } from './bans.ts'
 import { takeSeatOfBot } from './bot-seats.ts'
 import { DEFAULT_ROOM, noRoom } from './default-room.ts'
@@ -244,7 +245,7 @@ export class Admission {
 
   private resume(hello: HelloMessage, secret: string, link: Link, grant: Grant, budget?: AddressBudget): Participant {
     this.resumeTokens.refuseIfBarred(secret, this.options.timer.nowMs())
-    const place = this.resumeTokens.find(secret, hello.keepsOld)
+    const place = this.resumeTokens.find(secret, hello, this.options.timer.nowMs())
     const { room, player, claim } = place
     refuseOtherGame(hello.game, room.id, room.match.game.id)
     this.bans.refuse(player.who.identity)
@@ -252,11 +253,13 @@ export class Admission {
     const { askedMs = this.options.timer.nowMs() } = grant
     if (askedMs < (place.resumedMs ?? askedMs) && player.connection.isOpen)
       throw new NetError('NOT_READY', 'this player has come back over a newer connection.', 'Use that one.')
-    if (this.finder !== undefined && hello.prepare !== true) refuseSecondDial(place, secret, this.options.timer.nowMs())
+    const isInAdvance = hello.prepare === true || hello.switches === true
+    if (this.finder !== undefined && !isInAdvance) refuseSecondDial(place, secret, this.options.timer.nowMs())
     place.resumedMs = askedMs
     player.connection.client = this.clientOf(hello, room.match.game)
     try {
-      room.seats.resume(player, link, hello.heard, hello.prepare === true)
+      if (hello.switches === true && !player.connection.isEnding) switchLink(room, player, link, hello.heard)
+      else room.seats.resume(player, link, hello.heard, hello.prepare === true)
       claim.returned(budget, this.options.timer.nowMs())
     } catch (error) {
       // Free the seat here: no connection belongs to it now, so no later disconnect would free it.
@@ -266,7 +269,7 @@ export class Admission {
       })
       throw error
     }
-    return new PlayerParticipant(room.parts, player, room.id, hello.prepare === true)
+    return new PlayerParticipant(room.parts, player, room.id, isInAdvance)
   }
 
   /** Gives a new player a seat, or lets a spectator in. With a ticket, no limits of its address (`budget`) apply. */
@@ -320,6 +323,7 @@ export class Admission {
       takesRests: takesRests === true,
       takesGroups: takesGroups === true,
       takesWatch: hello.takesWatch === true,
+      maySwitch: hello.maySwitch === true,
       groupTicks: 1,
       level: game.level && new LevelUpload(hello.level),
     }

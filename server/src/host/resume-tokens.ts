@@ -5,6 +5,7 @@
  */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
+import type { HelloMessage } from '@tickmesh/shared/internal'
 import { hashOf, isSameHash } from '#secret-hash'
 import type { SeatClaim } from '../connections/address-budget.ts'
 import type { ServerRoom } from '../features/server-room.ts'
@@ -23,6 +24,8 @@ export interface Place {
 }
 
 const SECOND_DIAL_MS = 2_000
+/** A waiting client pings every 500 ms, and probes after 1,000 ms of silence. */
+const ALIVE_MS = 750
 /** Beyond this many barred tokens, the oldest is forgotten. */
 const MAX_BARS = 1_000
 
@@ -162,9 +165,10 @@ export class ResumeTokens {
 
   /**
    * Finds the player for a resume token, `<player id>.<secret>`. Throws RESUME_REFUSED if it is not valid. A client that
-   * `keepsOld` has only heard nothing over its connection. It gets NOT_READY if this server was the reason.
+   * `keepsOld` has only heard nothing over its connection. It gets NOT_READY if this server was the reason, or
+   * if it only `probes`, and that connection still delivers.
    */
-  find(resume: string, keepsOld = false): Place {
+  find(resume: string, { keepsOld, probes, switches }: Partial<HelloMessage> = {}, nowMs = 0): Place {
     const dot = resume.indexOf('.')
     const secrets = this.players.get(playerOf(resume))
     const fits = secrets?.fits(hashOf(resume.slice(dot + 1))) === true
@@ -178,7 +182,10 @@ export class ResumeTokens {
     const { isOpen, client } = place.player.connection
     if (keepsOld && isOpen && client.mayDoubt === true)
       throw new NetError('NOT_READY', 'the server was busy, but your earlier connection works.', 'Use that one.')
-    this.resumes++
+    const heardMs = Math.max(place.player.input.receivedAtMs, client.pingedMs ?? 0)
+    if (probes && isOpen && nowMs - heardMs < ALIVE_MS)
+      throw new NetError('NOT_READY', 'your earlier connection works.', 'Use that one.')
+    if (!(switches && isOpen)) this.resumes++
     return place
   }
 

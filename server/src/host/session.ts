@@ -294,6 +294,7 @@ export class Session implements LinkReceiver, InputReader {
         // Leave the room now, not only when the connection has closed, so that another player can take the seat.
         return participant.leave({ code: 'LEFT', message: 'The player left.' })
       case 'ping':
+        participant.player.connection.client.pingedMs = this.silence.heardMs
         if (message.ack !== undefined) participant.acknowledge(message.ack)
         return participant.player.connection.sendNow(
           packToClient({ t: 'pong', id: message.id, serverMs: participant.serverMs() }),

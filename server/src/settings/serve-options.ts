@@ -30,6 +30,8 @@ export interface InnerOptions extends ServeOptions, Pick<DatabaseOptions, 'share
   readonly needsDatabase?: boolean
   /** `tickmesh dev` runs the server, on a loopback port. The author may use the console on that port without a token. */
   readonly isUnderDev?: boolean
+  /** Replaces `host` for WebRTC. Under `tickmesh dev --host`, Vite forwards only TCP to the loopback port. */
+  readonly udpHost?: string
   /** Runs as the last step of `close` and `drain`. */
   readonly onClosed?: () => Promise<void>
 }
@@ -41,6 +43,7 @@ export const NOT_THE_AUTHORS: Record<Exclude<keyof InnerOptions, keyof ServeOpti
   isOneMachine: undefined,
   needsDatabase: undefined,
   isUnderDev: undefined,
+  udpHost: undefined,
   onClosed: undefined,
   shareDatabase: undefined,
   supervisorFolder: undefined,
@@ -77,8 +80,10 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
   /**
    * Accepts WebRTC data channels as well as WebSockets, for clients with `link: 'auto'` or `'webrtc'`. `true` uses the
    * default settings. Needs the package `node-datachannel`, and UDP ports that players can reach. Off by default.
+   *
+   * `'auto'` is like `true`, but the server also starts without the package. It warns once, and players use WebSockets.
    */
-  readonly webrtc?: true | WebRtcOptions
+  readonly webrtc?: true | 'auto' | WebRtcOptions
   /**
    * Certificate and key files for HTTPS and `wss:`. Without them the server speaks plain HTTP and `ws:`, so a public
    * server needs a proxy with a certificate in front of it.

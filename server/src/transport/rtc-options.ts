@@ -38,9 +38,9 @@ export interface WebRtcOptions {
 }
 
 /** If the server listens on one address only, WebRTC must not open ports on others. */
-export function boundTo(host: string, webrtc: true | WebRtcOptions): WebRtcOptions {
+export function boundTo(host: string, webrtc: true | 'auto' | WebRtcOptions): WebRtcOptions {
   const bound = isIP(host) === 0 || host === '0.0.0.0' || host === '::' ? {} : { bindAddress: host }
-  return { ...bound, ...(webrtc === true ? {} : webrtc) }
+  return { ...bound, ...(typeof webrtc === 'object' ? webrtc : {}) }
 }
 
 /** Throws BAD_ARGUMENT for options that cannot work. */

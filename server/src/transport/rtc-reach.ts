@@ -1,6 +1,6 @@
 /**
  * Whether a player can reach the addresses that it would get for WebRTC. On a rented machine these are often private
- * addresses, and every player would wait three seconds for a connection that cannot open.
+ * addresses, and every player would keep trying a connection that cannot open.
  */
 import { networkInterfaces } from 'node:os'
 import { LOOPBACK, PRIVATE_ADDRESSES, parseAddress } from '../connections/address.ts'

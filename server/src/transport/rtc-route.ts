@@ -21,6 +21,8 @@ export interface RtcRouteOptions {
   readonly doorkeeper: Pick<ConnectionGuard, 'knock' | 'originProblem'>
   /** Undefined if WebRTC is off. */
   readonly transport: RtcTransport | undefined
+  /** If WebRTC is unavailable, answers as if it were off. Browsers would print an error status in their console. */
+  readonly isOptional?: boolean
   /** Calls `go` in a gap between ticks, because creating a peer may take long. Returns false if too many requests wait. */
   readonly whenTime: (address: string, go: () => void) => boolean
   /** Receives each open link. The callback must call `link.attach` before it returns, so that no message is lost. */
@@ -89,9 +91,13 @@ export class RtcRoute {
       return refuse(response, knock.status, knock.code, knock.message)
     }
     const { entry } = knock
+    const decline = (status: number, code: NetErrorCode, message: string): void => {
+      if (status === 503 && this.#options.isOptional) answer(response, 200, { webrtc: false })
+      else refuse(response, status, code, message)
+    }
     const leave = (status: number, code: NetErrorCode, message: string): void => {
       entry.left()
-      refuse(response, status, code, message)
+      decline(status, code, message)
     }
     const sdp = offerIn(await readBody(request, bodyTimeoutMs))
     if (sdp === undefined || response.destroyed) {
@@ -112,7 +118,7 @@ export class RtcRoute {
       () => entry.left(),
     )
     if (result.ok) answer(response, 200, { sdp: result.answer })
-    else refuse(response, result.status, result.code, result.message)
+    else decline(result.status, result.code, result.message)
   }
 }
 

@@ -27,6 +27,10 @@ export interface RtcTransportOptions {
   readonly onDefect: (error: unknown) => void
   /** Gets the reason, for operators, why players cannot use WebRTC: each kind of trouble at most once a minute. */
   readonly onTrouble?: (message: string) => void
+  /** Reports each kind of trouble only once. */
+  readonly reportsOnce?: boolean
+  /** Called once, if several peers have timed out and none has ever opened. */
+  readonly onUnreached?: (message: string) => void
 }
 
 interface Refusal {
@@ -53,6 +57,8 @@ const MALFORMED = refusal(
 type Trouble = 'port' | 'address' | 'iceServers'
 
 const REPORT_AGAIN_MS = 60_000
+/** A single peer may time out because its player has left. */
+const UNREACHED_PEERS = 2
 const DEFAULT_MAX_PEERS = 1_000
 const GATHER_TIMEOUT_MS = 1_000
 /** The native library says this if it can open no UDP port. */
@@ -74,6 +80,8 @@ export class RtcTransport {
   readonly #reportedMs = new Map<Trouble, number>()
   readonly #peers = new Set<RtcPeer>()
   #closed = false
+  #hasOpened = false
+  #timedOut = 0
 
   /**
    * Rejects with BAD_STATE if the native library cannot be loaded, and with BAD_ARGUMENT for options that cannot work. If
@@ -120,6 +128,7 @@ export class RtcTransport {
 
   /** Calls `describe` only if it is time to report this again. */
   async #report(trouble: Trouble, describe: () => string | Promise<string>): Promise<void> {
+    if (this.#options.reportsOnce && this.#reportedMs.has(trouble)) return
     const nowMs = performance.now()
     if (nowMs - (this.#reportedMs.get(trouble) ?? Number.NEGATIVE_INFINITY) < REPORT_AGAIN_MS) return
     this.#reportedMs.set(trouble, nowMs)
@@ -196,9 +205,10 @@ export class RtcTransport {
   #openPeer(offer: string, accept: (link: Link) => void, onGone: () => void): RtcPeer {
     const { openTimeoutMs, onDefect, webrtc } = this.#options
     // Free the peer if it does not open in time. The library does not report that a peer has failed to connect.
-    const tooLate = setTimeout(() => peer.link.onGone(), openTimeoutMs)
+    const tooLate = setTimeout(() => this.#timeOut(peer), openTimeoutMs)
     const onOpen = (link: Link): void => {
       clearTimeout(tooLate)
+      this.#hasOpened = true
       try {
         accept(link)
       } catch (error) {
@@ -221,6 +231,14 @@ export class RtcTransport {
     }
     this.#peers.add(peer)
     return peer
+  }
+
+  #timeOut(peer: RtcPeer): void {
+    peer.link.onGone()
+    if (this.#hasOpened || ++this.#timedOut !== UNREACHED_PEERS) return
+    this.#options.onUnreached?.(
+      'No player has reached this server over UDP yet, so they stay on WebSockets. If a firewall drops UDP, choose ports with --webrtc-port-range, and open them.',
+    )
   }
 
   /** Closes all links, waits up to `graceMs` until their clients have received the reason, then frees everything. */

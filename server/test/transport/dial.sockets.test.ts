@@ -1,4 +1,4 @@
-/** Tests the client's `dial` with real servers. It uses WebRTC if that works, and otherwise a WebSocket. */
+/** Tests the client's `dial` with real servers. */
 import { createServer } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Link } from '@tickmesh/shared/internal'
@@ -7,6 +7,7 @@ import { type DialOptions, dial } from '../../../client-sdk/src/connection/dial.
 import { type ServeOptions, type Server, serve } from '../../src/index.ts'
 import { stepUntil } from '../link-conformance.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
+import { blockedUdp } from './blocked-udp.ts'
 import { skipWithout } from './native-uws.ts'
 import { scheduler } from './rtc-server.ts'
 
@@ -23,10 +24,9 @@ async function start(options: ServeOptions = {}): Promise<Server<Walkers>> {
 }
 
 async function dialled(url: string, options: Partial<DialOptions> = {}) {
-  const startedMs = performance.now()
-  const link = await dial(url, { scheduler, link: 'auto', ...options })
+  const link = await dial(url, { scheduler, link: 'webrtc', ...options })
   links.push(link)
-  return { kind: link.kind, tookMs: performance.now() - startedMs }
+  return link
 }
 
 afterEach(async () => {
@@ -35,36 +35,30 @@ afterEach(async () => {
 })
 
 describe('dial()', () => {
-  it('uses WebRTC if the server offers it, and leaves no WebSocket open', async () => {
+  it('opens a WebSocket for `auto`, even if the server offers WebRTC', async () => {
     const server = await start({ webrtc })
-    expect((await dialled(server.url)).kind).toBe('webrtc')
-    await wait(300)
-    await until(() => server.stats.connections === 1)
+    expect((await dialled(server.url, { link: 'auto' })).kind).toBe('websocket')
+    expect(server.peerConnections).toBe(0)
   })
 
-  it.each(['ws', 'uWebSockets.js'] as const)(
-    'uses a WebSocket at once if the server, on %s, says that it has no WebRTC',
-    async (transport) => {
-      const server = await start({ transport })
-      const { kind, tookMs } = await dialled(server.url, { webrtcTimeoutMs: 5_000 })
-      expect(kind).toBe('websocket')
-      expect(tookMs).toBeLessThan(4_000)
-    },
-  )
+  it.each(['ws', 'uWebSockets.js'] as const)('learns from a server on %s that it has no WebRTC', async (transport) => {
+    const server = await start({ transport })
+    await expect(dialled(server.url)).rejects.toThrow('does not offer WebRTC')
+  })
 
   it('also works for WebRTC on a server with uWebSockets.js', async () => {
     const server = await start({ webrtc, transport: 'uWebSockets.js' })
     expect((await dialled(server.url, { link: 'webrtc' })).kind).toBe('webrtc')
   })
 
-  it('falls back to the open WebSocket if UDP packets do not arrive, and the server frees the WebRTC peer', async () => {
-    // This address is reserved for documentation, so no host answers there.
-    const server = await start({ webrtc: { ...webrtc, publicAddress: '192.0.2.254' }, limits: { handshakeMs: 1_500 } })
-    const { kind, tookMs } = await dialled(server.url, { webrtcTimeoutMs: 700 })
-    expect(kind).toBe('websocket')
-    expect(tookMs).toBeGreaterThan(690)
-    expect(tookMs).toBeLessThan(2_500)
-    await until(() => server.stats.connections === 1)
+  it('fails if UDP packets do not arrive, and the server frees the peers and warns once', async () => {
+    const events: string[] = []
+    const log: ServeOptions['log'] = ({ event }) => void events.push(event)
+    const server = await start({ webrtc: await blockedUdp(), limits: { handshakeMs: 1_000 }, log })
+    const fails = () => expect(dialled(server.url, { timeoutMs: 1_500 })).rejects.toThrow('opened no channel')
+    await Promise.all([fails(), fails(), fails()])
+    await until(() => server.peerConnections === 0)
+    expect(events.filter((event) => event === 'webrtc-failed')).toHaveLength(1)
   })
 
   it.each(['websocket', 'webrtc', 'auto'] as const)(
@@ -77,7 +71,7 @@ describe('dial()', () => {
     },
   )
 
-  it('fails if neither works', async () => {
+  it('fails without a server', async () => {
     const none = createServer()
     await new Promise<void>((resolve) => none.listen(0, '127.0.0.1', resolve))
     const address = none.address() as { port: number }
@@ -94,7 +88,7 @@ describe('dial()', () => {
   })
 
   it('can be cancelled at any moment', { tags: ['long'] }, async () => {
-    const server = await start({ webrtc: { ...webrtc, publicAddress: '192.0.2.254' }, limits: { handshakeMs: 300 } })
+    const server = await start({ webrtc: await blockedUdp(), limits: { handshakeMs: 300 } })
     for (const afterMs of [0, 5, 400]) {
       const stop = new AbortController()
       const failing = expect(dialled(server.url, { signal: stop.signal })).rejects.toMatchObject({ code: 'LEFT' })

@@ -7,7 +7,6 @@ import { join, type LinkChoice } from '@tickmesh/client'
 import { duel } from '../../../bench/src/lab/duel.ts'
 
 const query = new URLSearchParams(location.search)
-const startedMs = performance.now()
 const url = query.get('url') ?? `ws://${location.host}/tickmesh`
 const room = await join(duel, url, {
   link: (query.get('link') ?? 'auto') as LinkChoice,
@@ -17,7 +16,6 @@ const room = await join(duel, url, {
 room.onClose(({ code }) => {
   document.body.dataset.closed = code
 })
-document.body.dataset.tookMs = String(performance.now() - startedMs)
 setInterval(() => {
   document.body.dataset.stats = JSON.stringify(room.stats)
 }, 50)

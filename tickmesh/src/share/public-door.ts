@@ -45,7 +45,7 @@ export async function openDoor(behind: Behind): Promise<string> {
 
 async function answer(behind: Behind, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const path = pathOf(request.url) ?? ''
-  // A tunnel carries no UDP. With this answer, `link: 'auto'` takes the WebSocket at once.
+  // A tunnel carries no UDP. With this answer, `link: 'auto'` stays on its WebSocket.
   if (request.method === 'POST' && path.endsWith('/rtc')) return sendText(response, 200, '{"webrtc":false}')
   if (request.method === 'POST' && path.endsWith('/origin')) {
     const server = await behind.server()

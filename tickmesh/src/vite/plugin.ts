@@ -3,7 +3,7 @@
  * the server's code changes, it starts the server anew and reloads the pages.
  */
 
-import type { Log, ServeOptions } from '@tickmesh/server/authors'
+import type { Log } from '@tickmesh/server/authors'
 import type { InnerOptions } from '@tickmesh/server/internal'
 import { NetError } from '@tickmesh/shared/authors'
 import { checkOptions } from '@tickmesh/shared/internal'
@@ -158,7 +158,9 @@ function isTickmesh(plugin: unknown): boolean {
 }
 
 function gameIn(vite: ViteDevServer, inner: { port: number }): DevGame {
-  const { logger, root, plugins } = vite.config
+  const { logger, root, plugins, server } = vite.config
+  const { host = false } = server
+  const exposed = host !== false && host !== 'localhost' && { udpHost: host === true ? '0.0.0.0' : host }
   let failure: ExplainedError | undefined
   const pages = new PageConsole(vite, () => reloader.running().then(() => (reloader.hasFailed ? failure : undefined)))
   const print = serverLog(logger, root)
@@ -174,7 +176,7 @@ function gameIn(vite: ViteDevServer, inner: { port: number }): DevGame {
       // The old server has stopped, and may have logged errors on the way.
       pages.forget()
       const startAt = (port: number) =>
-        startBehindVite(module, logTo(module.options.log ?? print), { ...networkOptions(plugins), port })
+        startBehindVite(module, logTo(module.options.log ?? print), { ...networkOptions(plugins), ...exposed, port })
       const game = await startAt(inner.port).catch((error: unknown) => {
         if (inner.port !== 0 && error instanceof NetError && error.code === 'PORT_IN_USE') return startAt(0)
         throw error
@@ -220,7 +222,7 @@ function importAnew(environment: DevEnvironment): Promise<GameModule> {
   return importGame(environment)
 }
 
-async function startBehindVite(module: GameModule, log: Log, network: ServeOptions): Promise<RunningGame> {
+async function startBehindVite(module: GameModule, log: Log, network: InnerOptions): Promise<RunningGame> {
   // If the pages use TLS, they speak it with Vite.
   const { tls: _tls, trustedProxies = [], path = '/tickmesh', ...options } = devOptions(module.options)
   const inner: InnerOptions = {

@@ -16,10 +16,12 @@ import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { ownCheckout } from '../../../scripts/own-checkout.ts'
 import { PORTAL_HOSTS, Portal } from '../../../scripts/portal.ts'
 import { readmeCommands, withArguments } from '../../../scripts/readme-commands.ts'
+import { ownAddresses } from '../../../server/src/transport/rtc-reach.ts'
 import { run, Servers } from './commands.ts'
 import { putTarball } from './packed-package.ts'
 
 const SLOW = 600_000
+const WITH_WEBRTC = ['crates', 'football', 'land', 'racers', 'strike']
 
 const clone = ownCheckout()
 const servers = new Servers()
@@ -40,12 +42,22 @@ interface Opened {
   readonly sockets: readonly string[]
 }
 
-/** Runs in a page. Sends the event `socket-message` to the window just before the game gets each WebSocket message. */
+/** Runs in a page. Sends the event `socket-message` to the window just before the game gets each message from the server. */
 function announceMessages(): void {
   globalThis.WebSocket = class extends WebSocket {
     constructor(url: string | URL, protocols?: string | string[]) {
       super(url, protocols)
       this.addEventListener('message', () => dispatchEvent(new Event('socket-message')))
+    }
+  }
+  globalThis.RTCPeerConnection = class extends RTCPeerConnection {
+    override createDataChannel(label: string, options?: RTCDataChannelInit): RTCDataChannel {
+      const channel = super.createDataChannel(label, options)
+      channel.addEventListener('message', () => {
+        document.body.dataset.hasWebRtc = ''
+        dispatchEvent(new Event('socket-message'))
+      })
+      return channel
     }
   }
 }
@@ -138,6 +150,11 @@ afterAll(async () => {
 export function newGameSuite(starter: string): void {
   /** The party has many rooms. The address names one, as in an invitation. */
   const room = starter === 'party' ? '/#kitten' : ''
+  const expectTransport = async (page: Page) => {
+    // Without a network interface, neither side has an address to offer.
+    if (WITH_WEBRTC.includes(starter) && ownAddresses(false).length > 0)
+      await page.locator('body[data-has-web-rtc]').waitFor({ state: 'attached', timeout: 180_000 })
+  }
   const gameFolder = () => join(folder, starter)
 
   const checks: Readonly<Record<string, (command: string, game: string) => Promise<unknown>>> = {
@@ -172,6 +189,7 @@ export function newGameSuite(starter: string): void {
         return ticks.length
       }
       await expect.poll(common, { timeout: 120_000 }).toBeGreaterThan(0)
+      for (const page of pages) await expectTransport(page)
       for (const [index, page] of pages.entries()) await keepScreenshot(page, `starter-${starter}-${index + 1}`)
       expect(problems).toEqual([])
     },
@@ -184,6 +202,7 @@ export function newGameSuite(starter: string): void {
       const problems: string[] = []
       const { page, sockets } = await open(url + room, problems)
       await expect.poll(() => sockets, { timeout: 60_000 }).toContain(`${url.replace('http', 'ws')}/tickmesh`)
+      await expectTransport(page)
       await keepScreenshot(page, `starter-${starter}-production`)
       expect(problems).toEqual([])
     },

@@ -7,6 +7,9 @@ import { pads, piles, TEAMS, type Team } from './yard.ts'
 export { bots } from './bots.ts'
 export { game }
 
+/** Offers UDP through WebRTC, so that a lost packet delays no others. Where that fails, players use a WebSocket. */
+export const options = { webrtc: 'auto' as const }
+
 const ROUND_SECONDS = 90
 const STILL = { vx: 0, vy: 0, vz: 0, spinX: 0, spinY: 0, spinZ: 0, qx: 0, qy: 0, qz: 0, qw: 1 }
 

@@ -22,6 +22,7 @@ keepPlaying(
   game,
   server,
   {
+    link: 'auto',
     resumeAfterReload: true,
     reloadWhen: 'ended',
     room: rankedRoom ?? 'main',

@@ -6,8 +6,12 @@ import { pitch } from './pitch.ts'
 export { bots } from './bots.ts'
 export { game }
 
-/** Beside the open matches, players can queue for a ranked one. With `size: 3`, it is three against three. */
-export const options = { lobby: { queues: { ranked: { teams: 2, size: 1 } } } }
+export const options = {
+  // Offers UDP through WebRTC, so that a lost packet delays no others. Where that fails, players use a WebSocket.
+  webrtc: 'auto' as const,
+  // Beside the open matches, players can queue for a ranked one. With `size: 3`, it is three against three.
+  lobby: { queues: { ranked: { teams: 2, size: 1 } } },
+}
 
 const MATCH_SECONDS = 180
 /** Where the players of a team stand at a kick-off: how far from the middle line, and how far to the side. */

@@ -6,6 +6,9 @@ import { around, eachCellOf, type Point, SIZE } from './ground.ts'
 export { bots } from './bots.ts'
 export { game }
 
+/** Offers UDP through WebRTC, so that a lost packet delays no others. Where that fails, players use a WebSocket. */
+export const options = { webrtc: 'auto' as const }
+
 type Room = RulesRoomOf<typeof game>
 type Runner = ViewOf<ShapeOf<typeof game>, 'runner'>
 

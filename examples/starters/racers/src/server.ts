@@ -6,6 +6,9 @@ import { PIECES, pieceAt } from './track.ts'
 export { bots } from './bots.ts'
 export { game }
 
+/** Offers UDP through WebRTC, so that a lost packet delays no others. Where that fails, players use a WebSocket. */
+export const options = { webrtc: 'auto' as const }
+
 type Room = RulesRoomOf<typeof game>
 
 export const rules = defineRules(game, {

@@ -6,6 +6,9 @@ import { game, knock, type Place, type Soldier } from './game.ts'
 export { bots } from './bots.ts'
 export { game }
 
+/** Offers UDP through WebRTC, so that a lost packet delays no others. Where that fails, players use a WebSocket. */
+export const options = { webrtc: 'auto' as const }
+
 type Room = RulesRoomOf<typeof game>
 
 export const KILLS_TO_WIN = 40

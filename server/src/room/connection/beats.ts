@@ -2,7 +2,7 @@
 import { BEAT } from '@tickmesh/shared/internal'
 import type { PlayerConnection } from './player-connection.ts'
 
-/** Clients give a link up after 4 s of silence, and ask the room's standbys after 1 s. */
+/** Idle clients give a link up after 4 s of silence, and ask the room's standbys after 1 s. */
 const BEAT_MS = 2_000
 const PROTECTED_BEAT_MS = 500
 /** Checks do not come at exact intervals. */

@@ -37,9 +37,13 @@ interface Client {
   groupTicks?: number
   /** The client can show the screen of another player. */
   takesWatch?: boolean
+  /** The client may switch its transport during play. */
+  maySwitch?: boolean
   level?: LevelUpload | undefined
   /** The connection works, but the client may doubt that, because this server has just stood still. */
   mayDoubt?: boolean
+  /** When the client's last ping arrived. */
+  pingedMs?: number
 }
 
 /** After these codes, a player may return to its seat: the connection was lost by accident. */

@@ -207,7 +207,8 @@ export class InputBuffer {
   /** True if `tick` has run with the same input. On a new link, a client also sends the inputs that it had left out. */
   private wasHeld(tick: number): boolean {
     const age = this.computed - tick
-    return age < 32 && ((this.usedMask >>> age) & 1) === 1 && isSameInput(this.ring, tick, this.levelsTick)
+    const wasUsed = age < 32 && ((this.usedMask >>> age) & 1) === 1
+    return wasUsed && (tick < this.levelsTick || isSameInput(this.ring, tick, this.levelsTick))
   }
 
   private noteLate(tick: number): void {

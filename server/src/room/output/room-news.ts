@@ -77,7 +77,8 @@ export class RoomNews {
     const roster = this.changes.roster(tick, player)
     const keeps = back?.keepsToken === true
     if (keeps) who.pass?.keepSecret()
-    const resume = graceMs > 0 && !keeps ? (who.pass?.nextSecret() ?? '') : ''
+    const { maySwitch = false } = connection.client
+    const resume = (graceMs > 0 || maySwitch) && !keeps ? (who.pass?.nextSecret() ?? '') : ''
     const welcome: WelcomeMessage = {
       ...welcomeOf(this.options, match.sim.world, player, {
         attributes: match.attributes.known,
@@ -90,6 +91,7 @@ export class RoomNews {
       resume,
       ...(connection.client.holdsInputs && connection.link.ordered && { holdsInputs: true }),
       takesOrigins: true,
+      ...(maySwitch && { takesSwitch: true }),
       ...(resume === '' && !keeps ? {} : { graceMs }),
       ...(urls.length === 0 ? {} : { standby: urls }),
       // `heard` is how many of the client's messages have arrived. The client sends only later ones again.

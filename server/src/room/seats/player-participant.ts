@@ -32,13 +32,16 @@ export class PlayerParticipant implements Participant {
   private readonly parts: SeatParts
   private readonly link: ServerPlayer['connection']['link']
   private readonly isInAdvance: boolean
+  /** What the client had acknowledged on its earlier connection, if that still counts; otherwise -1. */
+  private readonly earlierAckTick: number
   private isKnownToHear = false
 
-  /** `isInAdvance`: the client connected before the room moved here. It sends inputs before it has a welcome. */
+  /** `isInAdvance`: the client sends inputs before it has a welcome, as in a migration or a switch of transports. */
   constructor(parts: SeatParts, player: ServerPlayer, roomId: string, isInAdvance: boolean) {
     this.parts = parts
     this.player = player
     this.isInAdvance = isInAdvance
+    this.earlierAckTick = player.snapshots.ackTick
     this.link = player.connection.link
     this.roomId = roomId
   }
@@ -56,7 +59,7 @@ export class PlayerParticipant implements Participant {
     const { connection, snapshots, who } = this.player
     if (this.isKnownToHear || connection.welcome !== 'sent') return
     // An input proves that the client has the welcome. But a client that connected in advance must acknowledge a frame.
-    if (this.isInAdvance && snapshots.ackTick < 0) return
+    if (this.isInAdvance && snapshots.ackTick <= this.earlierAckTick) return
     this.isKnownToHear = true
     who.pass?.secretArrived()
   }

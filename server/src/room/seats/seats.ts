@@ -433,7 +433,7 @@ const BOT_GONE: CloseReason = {
   code: 'LEFT',
   message: 'The bot left, because its server does not run the room any more.',
 }
-const REPLACED: CloseReason = {
+export const REPLACED: CloseReason = {
   code: 'REPLACED',
   message: 'The same player has connected again, perhaps in another tab. Continue there, or join again here.',
 }

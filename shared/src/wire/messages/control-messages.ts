@@ -48,6 +48,12 @@ export interface HelloMessage {
   readonly prepare?: boolean
   /** With `resume`: the client's connection is silent, but open. The server may tell it to stay on that connection. */
   readonly keepsOld?: boolean
+  /** With `keepsOld`: the silence is still short. The server refuses if it hears the client on the old connection. */
+  readonly probes?: boolean
+  /** True if the client may switch its transport later. It then needs a resume token, even without a grace period. */
+  readonly maySwitch?: boolean
+  /** With `resume`: the client's connection works, and this one replaces it. Inputs follow before the welcome. */
+  readonly switches?: boolean
   /** True if the client's press counters begin with those of its seat in the first frame, and not at 0. */
   readonly countsOn?: boolean
   /** True if the client counts warnings in `heard`, too. The server then sends those again that were lost. */
@@ -209,6 +215,8 @@ export interface WelcomeMessage {
   readonly mixesKeys?: boolean
   /** True if inputs may say where the screen drew the player. */
   readonly takesOrigins?: boolean
+  /** The answer to `maySwitch`: the server understands a hello with `switches`. */
+  readonly takesSwitch?: boolean
 }
 
 /** Tells the client that its first `heard` messages were applied for good, so it never has to send them again. */

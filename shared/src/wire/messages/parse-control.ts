@@ -147,6 +147,9 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     heard: [optional(isCount), 'a whole number from 0 up'],
     prepare: flag,
     keepsOld: flag,
+    probes: flag,
+    maySwitch: flag,
+    switches: flag,
     holdsInputs: flag,
     countsOn: flag,
     countsWarnings: flag,
@@ -240,6 +243,7 @@ const WELCOME: Checks<WelcomeMessage> = {
   physicsRevision: optional(isCount),
   mixesKeys: optional(isBoolean),
   takesOrigins: optional(isBoolean),
+  takesSwitch: optional(isBoolean),
 }
 /** The server checks the other properties when they come back in a hello. */
 export const isTravel = (value: unknown): value is Travel =>

@@ -1,0 +1,29 @@
+import type { Link } from '@tickmesh/shared/internal'
+import type { ServerPlayer } from '../players/player.ts'
+import { endRest } from '../players/resting-player.ts'
+import { REPLACED, type SeatsParts } from './seats.ts'
+
+/**
+ * Moves a connected player to another transport. The rules are not told, and buffered inputs stay. The next snapshot is
+ * a delta against the acknowledged one, because a full snapshot would lack the events in between.
+ */
+export function switchLink(
+  { time, match, news }: Pick<SeatsParts, 'time' | 'match' | 'news'>,
+  player: ServerPlayer,
+  link: Link,
+  heard?: number,
+): void {
+  const { snapshots } = player
+  time.handle.rouse()
+  endRest(player, match)
+  const { ackTick, lastFrameTick, wantsFull } = snapshots
+  player.connection.end(REPLACED, true)
+  player.reconnect(link, match.tick, time.nowMs(), true)
+  // The snapshots of an idle time count as acknowledged, but were never sent.
+  if (!wantsFull && ackTick > snapshots.rest.wokenTick) {
+    snapshots.ackTick = ackTick
+    snapshots.lastFrameTick = link.ordered ? ackTick : lastFrameTick
+    snapshots.wantsFull = false
+  }
+  news.greet(player, match.tick + 1, { heard, keepsToken: false })
+}
