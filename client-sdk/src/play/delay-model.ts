@@ -13,9 +13,8 @@
 const SLOT_MS = 250
 /** 30 s of play. A time without messages takes no slots. */
 const SLOTS = 120
-/** One peak in this many slots stays uncovered, but at most one in `MESSAGES_A_PEAK` messages. */
+/** One peak in this many slots stays uncovered. */
 const SLOTS_A_PEAK = 18
-const MESSAGES_A_PEAK = 90
 /** While no peak may stay uncovered, the highest still adds at most this to the second highest, in ms. */
 const LONE_PEAK_MS = 16
 /** A peak this far above the base is a stall, however often it recurs. */
@@ -26,6 +25,8 @@ const CALM_SLOTS = 14
 const CALM_MESSAGES = 60
 /** A slot belongs to a time of a higher base if even its least delay exceeds today's usual delay by this much. */
 const STEP_MS = 10
+/** It takes two slots with this many messages to tell such a time from jitter. */
+const BASE_MESSAGES = 5
 /** A limit leaves at least this much buffer above the usual delay. */
 const LEAST_LIMITED_MS = 60
 /** A reserve on top of the covered delay. */
@@ -58,6 +59,12 @@ export class DelayModel {
   #coveredMs = Number.NaN
   /** The slots hold their delays less this. */
   #shiftMs = 0
+  readonly #messagesAPeak: number
+
+  /** However few messages there are, at most one in `messagesAPeak` has a peak that stays uncovered. */
+  constructor(messagesAPeak = 90) {
+    this.#messagesAPeak = messagesAPeak
+  }
 
   /** The buffer that the path calls for, base delay included. NaN before the first message. */
   get targetMs(): number {
@@ -110,20 +117,29 @@ export class DelayModel {
     let messages = 0
     let recentMs = baseMs
     for (let age = 0; age < count; age++) {
-      // Only a floor that has lasted was a base. A slot may have just one message.
-      const olderMs = this.#floorMs(age + 1 < count ? age + 1 : age)
-      const floorMs = Math.min(this.#floorMs(age), Math.max(olderMs, this.#floorMs(Math.max(0, age - 1))))
+      const floorMs = Math.max(this.#lastingFloorMs(age, 1, count), this.#lastingFloorMs(age, -1, count))
       const peakMs = this.#peakMs(age) - (floorMs > usualMs + STEP_MS ? floorMs - baseMs : 0)
       sorted[age] = peakMs > baseMs + STALL_MS ? baseMs : peakMs
       if (age < CALM_SLOTS || messages < CALM_MESSAGES) recentMs = Math.max(recentMs, sorted[age] ?? 0)
       messages += this.#messages[this.#slotAt(age)] ?? 0
     }
-    const uncovered = Math.floor(Math.min(count / SLOTS_A_PEAK, messages / MESSAGES_A_PEAK))
+    const uncovered = Math.floor(Math.min(count / SLOTS_A_PEAK, messages / this.#messagesAPeak))
     const recurringMs = sorted.sort()[count - 1 - uncovered] ?? 0
     const loneMs = (sorted[Math.max(0, count - 2)] ?? 0) + LONE_PEAK_MS
     this.#baseMs = baseMs
     this.#usualMs = usualMs
     this.#coveredMs = Math.max(usualMs, Math.min(recurringMs, loneMs, 2 * recentMs - baseMs))
+  }
+
+  /** The least delay from a slot on, towards older (1) or newer (-1) ones. Only a floor that has lasted was a base. */
+  #lastingFloorMs(from: number, step: 1 | -1, count: number): number {
+    let leastMs = Number.POSITIVE_INFINITY
+    for (let age = from, messages = 0; age >= 0 && age < count; age += step) {
+      leastMs = Math.min(leastMs, this.#floorMs(age))
+      messages += this.#messages[this.#slotAt(age)] ?? 0
+      if (age !== from && messages >= BASE_MESSAGES) break
+    }
+    return leastMs
   }
 
   #slotAt(age: number): number {

@@ -12,13 +12,15 @@ export const MAX_LEAD_MS = 1000
  */
 const MOVE_RESERVE_MS = 20
 const MOVE_MS = 3_000
+/** A client that sends few inputs sends mostly changes, and each late change causes a correction. */
+const INPUTS_A_PEAK = 200
 
 export class LeadController {
   leadMs = 0
   /** The lead that `leadMs` approaches. */
   targetMs = 0
   /** The quality bench puts a constant model here, as its baseline. */
-  uplink = new DelayModel()
+  uplink = new DelayModel(INPUTS_A_PEAK)
   #most = MAX_LEAD_MS
   #updatedMs = Number.NaN
 

@@ -67,7 +67,8 @@ export class Playback {
     // If a snapshot seems to arrive well before its tick, the clock is wrong.
     if (nowMs - this.#firstMs < SETTLING_MS || !(latenessMs > -MAX_GAP_MS)) return
     // The extra snapshots of a lossy path can stop at any time, so they shorten no gap below the usual one.
-    this.downlink.add(nowMs, Math.max(0, latenessMs) + Math.max(Math.min(gapMs, MAX_GAP_MS), this.#intervalMs))
+    const coveredGapMs = Math.max(this.#intervalMs, Math.min(gapMs, Math.max(MAX_GAP_MS, 4 * this.#intervalMs)))
+    this.downlink.add(nowMs, Math.max(0, latenessMs) + coveredGapMs)
     this.#wanted = this.downlink.targetMs
   }
 

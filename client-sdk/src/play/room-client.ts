@@ -272,8 +272,11 @@ export class RoomClient {
     this.#clock.observe(nowMs)
     // Lead and delay count from the estimated clock. A correction of that clock changes nothing about the path.
     const slewMs = this.#clock.takeSlewMs(nowMs)
-    this.lead.shift(-slewMs)
-    this.display.playback.shift(slewMs)
+    // During a rest nothing measures the path, and corrections mostly make up for drift.
+    if (!this.rest.isOn) {
+      this.lead.shift(-slewMs)
+      this.display.playback.shift(slewMs)
+    }
     this.timeline.look(nowMs)
     if (this.rest.tick >= 0) this.#followRest(nowMs)
     const reserveMs = this.rest.isOn ? Math.min(MAX_REST_RESERVE_MS, this.#clock.jitterMs / 2) : 0

@@ -59,6 +59,13 @@ describe('view stamps', () => {
     expect(viewOf(stamps)).toBeCloseTo(103, 1)
   })
 
+  it('may extrapolate a snapshot only as far as a screen does', () => {
+    const { stamps } = setUp(every3)
+    expect(stamps.resolve(84, 84, 9, 100, false, timing)).toBe(true)
+    expect(stamps.resolve(45, 45, 49, 101, false, timing)).toBe(false)
+    expect([stamps.older, stamps.newer]).toEqual([93, 96])
+  })
+
   it('are clamped if they name a snapshot that was not sent', () => {
     const { stamps } = setUp([84, 90, 96])
     expect(stamps.resolve(87, 93, 170, 100, false, timing)).toBe(false)

@@ -23,7 +23,7 @@ const CLEAR_MS = 30
 const SETTLE_MS = 600
 const GROWTH_MS = 40
 /** A queue overflows if this share of the last few snapshots is lost. */
-const OVERFLOW = 0.25
+const OVERFLOW = 0.15
 const OVERFLOW_PACKETS = 16
 /** Congestion makes snapshots rarer in steps. After this time, a step has taken effect. */
 const THIN_AFTER_MS = 250

@@ -149,7 +149,9 @@ export class ViewStamps {
     const silent = older < 0
     moments.claimed = silent ? expected : viewOf(older, newer, fraction)
     moments.view = Math.max(low, Math.min(moments.claimed, high))
-    const believed = !silent && moments.view === moments.claimed && this.isKnown(older, newer)
+    // Further extrapolation would put a target on a course that it has long left.
+    const isDrawable = older !== newer || fraction <= Math.ceil(EXTRAPOLATED_MS / tickMs)
+    const believed = !silent && isDrawable && moments.view === moments.claimed && this.isKnown(older, newer)
     if (believed) this.keep(older, newer, fraction)
     else this.keepNearest()
     if (!believed && !silent) this.measure(older, newer, timing)
