@@ -74,7 +74,7 @@ describe('the heat maps', () => {
       starvationPct: at === 0 ? Number.NaN : cell.lossPct / 100,
     }))
     const map = figure && heatMap(figure, cells).text
-    expect(map).toContain('✓ all 35 meet ≤ 0.5 %')
+    expect(map).toContain('✓ all 35 meet ≤ 1 %')
     expect(map).toContain('1 without a value')
   })
 

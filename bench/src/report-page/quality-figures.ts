@@ -96,7 +96,7 @@ export const QUALITY_FIGURES: readonly QualityFigure[] = [
     leastChange: 0.1,
     leastRatio: 0.15,
     read: (cell) => cell.starvationPct,
-    target: { limit: 0.5, where: DATAGRAMS, covers: onDatagrams },
+    target: { limit: 1, where: DATAGRAMS, covers: onDatagrams },
   },
   {
     id: 'longestGap',
