@@ -31,7 +31,9 @@ export class ClockSync {
   /** How many messages in a row seemed to come from the future, and by how much at least. */
   #impossible = 0
   #aheadMs = 0
-  #takenSlewMs = 0
+  #driftPpm = 0
+  /** Both clocks at the last `takeSlewMs`. The server's is NaN if a clock has jumped since. */
+  readonly #taken = { localMs: 0, serverMs: Number.NaN }
 
   /** Takes the four timestamps of a request and its answer, in the order in which they were made. */
   onSample(sentMs: number, serverReceivedMs: number, serverSentMs: number, receivedMs: number): void {
@@ -43,13 +45,14 @@ export class ClockSync {
     if (estimate === undefined) return
     this.delayMs = estimate.delayMs
     this.jitterMs = estimate.jitterMs
-    if (this.#coarse) {
-      this.#discipline = new ClockDiscipline()
-      this.#takenSlewMs = 0
-    }
+    this.#driftPpm = estimate.driftPpm ?? 0
+    if (this.#coarse) this.#discipline = new ClockDiscipline()
     this.#coarse = false
     const stepped = this.#discipline.update(receivedMs, estimate.offsetMs, estimate.driftPpm) === 'stepped'
-    if (stepped) this.steps++
+    if (stepped) {
+      this.steps++
+      this.#taken.serverMs = Number.NaN
+    }
     if (stepped || this.#unsettledMs === Number.POSITIVE_INFINITY) this.#unsettledMs = receivedMs + SETTLING_MS
   }
 
@@ -83,6 +86,7 @@ export class ClockSync {
   /** The page runs again. The clock is uncertain until the server's next answer has corrected it. */
   #endGap(nowMs: number): void {
     this.#gapEndMs = nowMs
+    this.#taken.serverMs = Number.NaN
     this.#gapEndServerMs = this.serverNow(nowMs)
     this.#unsettledMs = Number.POSITIVE_INFINITY
   }
@@ -99,9 +103,12 @@ export class ClockSync {
 
   /** Returns how far the clock was slewed forward since the last call. */
   takeSlewMs(nowMs: number): number {
-    const slewMs = this.#discipline.totalSlewMs(nowMs) - this.#takenSlewMs
-    this.#takenSlewMs += slewMs
-    return slewMs
+    const taken = this.#taken
+    const serverMs = this.serverNow(nowMs)
+    const slewMs = serverMs - taken.serverMs - (nowMs - taken.localMs) * (1 + this.#driftPpm * 1e-6)
+    taken.localMs = nowMs
+    taken.serverMs = serverMs
+    return Number.isNaN(slewMs) ? 0 : slewMs
   }
 
   get ready(): boolean {

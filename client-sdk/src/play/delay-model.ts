@@ -14,7 +14,7 @@ const SLOT_MS = 250
 /** 30 s of play. A time without messages takes no slots. */
 const SLOTS = 120
 /** One peak in this many slots stays uncovered. */
-const SLOTS_A_PEAK = 18
+const SLOTS_A_PEAK = 22
 /** While no peak may stay uncovered, the highest still adds at most this to the second highest, in ms. */
 const LONE_PEAK_MS = 16
 /** A peak this far above the base is a stall, however often it recurs. */
@@ -29,8 +29,9 @@ const STEP_MS = 10
 const BASE_MESSAGES = 5
 /** A limit leaves at least this much buffer above the usual delay. */
 const LEAST_LIMITED_MS = 60
-/** A reserve on top of the covered delay. */
+/** The reserves above the base delay, and above the highest covered peak. */
 export const SAFETY_MS = 2
+const PEAK_SAFETY_MS = 1
 
 /** How fast a buffer changes, in ms per ms. Players notice a change of speed from about 5 %. */
 const RISE_RATE = 0.05
@@ -68,7 +69,8 @@ export class DelayModel {
 
   /** The buffer that the path calls for, base delay included. NaN before the first message. */
   get targetMs(): number {
-    return Math.min(this.#coveredMs + SAFETY_MS, Math.max(this.limitMs, this.#usualMs + LEAST_LIMITED_MS))
+    const wantedMs = Math.max(this.#baseMs + SAFETY_MS, this.#coveredMs + PEAK_SAFETY_MS)
+    return Math.min(wantedMs, Math.max(this.limitMs, this.#usualMs + LEAST_LIMITED_MS))
   }
 
   /** Adds the longest delay among `messages` messages. Ignores NaN. */
@@ -117,7 +119,9 @@ export class DelayModel {
     let messages = 0
     let recentMs = baseMs
     for (let age = 0; age < count; age++) {
-      const floorMs = Math.max(this.#lastingFloorMs(age, 1, count), this.#lastingFloorMs(age, -1, count))
+      // The slots in which a step begins and ends belong to it, too.
+      const olderMs = Math.max(this.#lastingFloorMs(age, 1, count), this.#lastingFloorMs(age + 1, 1, count))
+      const floorMs = Math.max(olderMs, this.#lastingFloorMs(age, -1, count), this.#lastingFloorMs(age - 1, -1, count))
       const peakMs = this.#peakMs(age) - (floorMs > usualMs + STEP_MS ? floorMs - baseMs : 0)
       sorted[age] = peakMs > baseMs + STALL_MS ? baseMs : peakMs
       if (age < CALM_SLOTS || messages < CALM_MESSAGES) recentMs = Math.max(recentMs, sorted[age] ?? 0)
@@ -137,9 +141,9 @@ export class DelayModel {
     for (let age = from, messages = 0; age >= 0 && age < count; age += step) {
       leastMs = Math.min(leastMs, this.#floorMs(age))
       messages += this.#messages[this.#slotAt(age)] ?? 0
-      if (age !== from && messages >= BASE_MESSAGES) break
+      if (age !== from && messages >= BASE_MESSAGES) return leastMs
     }
-    return leastMs
+    return Number.NEGATIVE_INFINITY
   }
 
   #slotAt(age: number): number {

@@ -272,8 +272,8 @@ export class RoomClient {
     this.#clock.observe(nowMs)
     // Lead and delay count from the estimated clock. A correction of that clock changes nothing about the path.
     const slewMs = this.#clock.takeSlewMs(nowMs)
-    // During a rest nothing measures the path, and corrections mostly make up for drift.
-    if (!this.rest.isOn) {
+    // During a rest or a pause nothing measures the path, and corrections mostly make up for drift.
+    if (!this.rest.isOn && !this.timeline.stands) {
       this.lead.shift(-slewMs)
       this.display.playback.shift(slewMs)
     }

@@ -31,7 +31,7 @@ it.each([
 
 it('covers short stalls that recur, and forgets them 4 s after the last one', () => {
   const between = buffers((atMs) => (atMs <= 30_000 ? stalls(120, 1_000)(atMs) : 0))
-  expect([between(10, 31), between(34.2)]).toEqual([[120], [0]])
+  expect([between(10, 31), between(34.2)]).toEqual([[119], [0]])
 })
 
 it.each([30, 150, 400])('follows a step of %i ms in either direction', (ms) => {

@@ -5,6 +5,7 @@
 import { NetError } from '../error.ts'
 import { SeededRandom } from '../math/random.ts'
 import { loopDelays, type NetworkTrace, TRACE_STEP_MS } from './network-trace.ts'
+import { hasOwn } from '../has-own.ts'
 
 export const NETWORK_PROFILES = ['wifi', 'wifi-poor', 'lte', 'lte-driving', '5g', 'starlink'] as const
 
@@ -60,7 +61,7 @@ const MINUTES = 10
 const STEPS = (MINUTES * 60_000) / TRACE_STEP_MS
 
 export function isNetworkProfile(name: string): name is NetworkProfile {
-  return Object.hasOwn(PROFILES, name)
+  return hasOwn(PROFILES, name)
 }
 
 /** Throws BAD_ARGUMENT if there is no such profile. */

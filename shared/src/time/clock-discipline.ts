@@ -31,8 +31,6 @@ export class ClockDiscipline {
   #slew = 0
   #errorMs = 0
   #steps = 0
-  /** What was slewed before the last update. */
-  #earlierSlewMs = 0
 
   constructor(maxSlew = MAX_SLEW, slewTimeMs = SLEW_TIME_MS) {
     this.#maxSlew = maxSlew
@@ -66,11 +64,6 @@ export class ClockDiscipline {
     return this.#serverMs + passedMs * this.#rate + this.#slewedMs(passedMs)
   }
 
-  /** @internal The sum of all gradual corrections until `localMs`. */
-  totalSlewMs(localMs: number): number {
-    return this.#earlierSlewMs + this.#slewedMs(Math.max(0, localMs - this.#localMs))
-  }
-
   /**
    * Corrects the clock. `offsetMs` says how far the server's clock is ahead, and `driftPpm` how much faster it runs.
    * Call this several times within the time over which it corrects an error.
@@ -83,7 +76,6 @@ export class ClockDiscipline {
     // Before the first update the error is NaN, so the clock jumps.
     const slews = Math.abs(errorMs) <= STEP_MS
     if (!slews && this.ready) this.#steps++
-    this.#earlierSlewMs = this.totalSlewMs(localMs)
     this.#localMs = localMs
     this.#serverMs = slews ? nowMs : truthMs
     this.#rate = 1 + driftPpm * 1e-6
@@ -98,7 +90,6 @@ export class ClockDiscipline {
   onLocalStep(fromMs: number, toMs: number): void {
     const passedMs = Math.max(0, fromMs - this.#localMs)
     this.#serverMs = this.serverNow(fromMs)
-    this.#earlierSlewMs = this.totalSlewMs(fromMs)
     this.#errorMs -= this.#slewedMs(passedMs)
     this.#localMs = toMs
   }

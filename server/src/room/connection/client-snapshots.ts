@@ -52,8 +52,6 @@ export class ClientSnapshots {
   /** Undefined unless the client has asked for inputs of other players on this connection. */
   asked: AskedInputs | undefined
   framesSkipped = 0
-  /** How many bytes the client had been sent when its acknowledgements were last on time. */
-  onTimeBytes = 0
   private pathDueMs = 0
 
   constructor(tick: number, nowMs: number) {

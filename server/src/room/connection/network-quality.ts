@@ -66,6 +66,8 @@ export class NetworkQuality {
   uplinkLoss = 0
   /** The share of the snapshots to the client that are lost, from 0 to 1. */
   downlinkLoss = 0
+  /** How many bytes the client had been sent when its acknowledgements were last on time. */
+  onTimeBytes = 0
   private readonly recentMs = new Float64Array(RECENT).fill(Number.POSITIVE_INFINITY)
   private recentAt = 0
   /** Which of the latest input messages have arrived: bit 0 is the newest tick, bit 1 the tick before it. */

@@ -66,13 +66,13 @@ export class FramePlan {
     const { ordered } = connection.link
     const { ackTick, sent, path, lastFrameTick } = snapshots
     const sinceFrameMs = nowMs - snapshots.lastFrameAtMs
-    if (ackTick >= sent.newest) snapshots.onTimeBytes = connection.bytesSent
+    if (ackTick >= sent.newest) path.onTimeBytes = connection.bytesSent
     else {
       const outstandingMs = nowMs - sent.firstSentAfter(ackTick)
       const quietTicks = Math.max(player.input.quietTicks, (connection.client.groupTicks ?? 1) - 1)
       const expectedMs = snapshots.trip.p95Ms + quietTicks * this.tickMs
-      if (outstandingMs <= expectedMs) snapshots.onTimeBytes = connection.bytesSent
-      const isFull = ordered && connection.bytesSent - snapshots.onTimeBytes > SILENCE_BYTES
+      if (outstandingMs <= expectedMs) path.onTimeBytes = connection.bytesSent
+      const isFull = ordered && connection.bytesSent - path.onTimeBytes > SILENCE_BYTES
       if (outstandingMs > expectedMs + (isFull ? 2 * this.snapshotMs : SILENCE_MS)) {
         // Ticks do not run while the server stands still, and cannot read acknowledgements.
         const ranMs = (tick - sent.after(ackTick)) * this.tickMs
