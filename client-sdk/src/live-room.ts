@@ -120,7 +120,7 @@ export class LiveRoom {
     return this.protocol.loop.open
   }
   get outdated(): boolean {
-    return this.protocol.outdated
+    return this.protocol.notices.outdated
   }
   get connection(): ConnectionState {
     return this.protocol.connection
@@ -168,9 +168,7 @@ export class LiveRoom {
     for (const observer of this.observers) observer.onCall?.('press', name)
     this.#mustPlay()
     this.protocol.loop.wake()
-    const { client } = this
-    const matchMs = client.timeline.matchMs(this.#host.now(), client.prediction.inputTick)
-    if (this.open) client.latch.press(name, given, client.display.playback.stamp, matchMs)
+    if (this.open) this.client.press(name, given, this.#host.now())
   }
 
   send = (name: string, values: Values = NOTHING): void => {

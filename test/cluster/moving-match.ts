@@ -5,6 +5,7 @@ import { type Game, Impairment, type InputSample, NetError, SeededRandom, type S
 import { createLinkPair, type EpochTriple, type Link, VirtualScheduler } from '@tickmesh/shared/internal'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 import { type Battery, batteryRules, makeBattery } from '../games/battery-game.ts'
+import type { LateServer } from '../netcode/late-server.ts'
 
 export interface MoveConditions {
   readonly seed: number
@@ -13,6 +14,14 @@ export interface MoveConditions {
   readonly fartherMs?: number
   /** How far the second shard believes cluster time to be ahead. Its ticks are due this much earlier. */
   readonly clockErrorMs?: number
+  /** False: datagrams instead of a WebSocket. */
+  readonly ordered?: boolean
+  readonly loss?: number
+  readonly players?: number
+  /** False: clients do not know of the second shard, as with a single server. */
+  readonly hasStandby?: boolean
+  /** Lets a test stall the shards, and the process of the clients. */
+  readonly processes?: Readonly<Record<'first' | 'second' | 'client', LateServer>>
 }
 
 /** What is played. `hands` returns the `sample` of one player. */
@@ -60,30 +69,32 @@ export class MovingMatch<S extends Shape> {
   constructor(played: Played<S>, conditions: MoveConditions) {
     this.#played = played
     this.#conditions = conditions
-    this.#first = this.#shard(0)
-    this.#second = this.#shard(conditions.clockErrorMs ?? 0)
-    const standby = standbyStream((record) => this.isStandbyCutOff || this.#records.push(record), [SECOND_URL])
+    this.#first = this.#shard(0, conditions.processes?.first)
+    this.#second = this.#shard(conditions.clockErrorMs ?? 0, conditions.processes?.second)
+    const urls = conditions.hasStandby === false ? [] : [SECOND_URL]
+    const standby = standbyStream((record) => this.isStandbyCutOff || this.#records.push(record), urls)
     this.#room = this.#first.runner.openRoom(ROOM, { epoch: [1, 1, 1], created: {}, standby })
     this.#replica = this.#second.runner.openReplica(this.#room.backup.keyframe())
   }
 
   async join(): Promise<void> {
-    const { seed } = this.#conditions
-    for (let n = 0; n < PLAYERS; n++) {
+    const { seed, players = PLAYERS } = this.#conditions
+    for (let n = 0; n < players; n++) {
       const options = { room: ROOM, sample: this.#played.hands(seed * PLAYERS + n) }
       void joinThrough(this.#played.game, FIRST_URL, this.#page(), (url) => this.#dial(url), options).then((room) =>
         this.players.push(room),
       )
     }
-    await this.#runUntil(() => this.players.length === PLAYERS)
+    await this.#runUntil(() => this.players.length === players)
   }
 
-  /** Lets the players connect to the second shard, and hands the room over right after a snapshot. */
-  async move(): Promise<void> {
+  /** Lets the players connect to the second shard, and hands the room over right after a snapshot. It waits `patienceMs` for them. */
+  async move(patienceMs = Number.POSITIVE_INFINITY): Promise<void> {
     const [from, to, room] = [this.#first.runner, this.#second.runner, this.#room]
     to.expectRoom(ROOM, this.#replica)
     room.news.announceMove(SECOND_URL)
-    await this.#runUntil(() => to.arrived(ROOM) === PLAYERS)
+    const untilMs = this.nowMs + patienceMs
+    await this.#runUntil(() => to.arrived(ROOM) === this.players.length || this.nowMs > untilMs)
     await this.#runUntil(() => room.lifecycle.bestStopMs(this.#time.now()) <= this.#time.now())
     const { late } = room.lifecycle.stop()
     await this.run(1)
@@ -95,12 +106,21 @@ export class MovingMatch<S extends Shape> {
   /** Ends the first shard without a word. After `afterMs`, the second one continues from its copy. */
   async fail(afterMs = 100): Promise<void> {
     this.#hasFailed = true
-    for (const link of this.#firstLinks) link.close({ code: 'CONNECTION_LOST', message: 'the shard has died.' })
+    this.cut()
     this.#first.close()
     this.#records.length = 0
     await this.run(afterMs)
     this.#replica.skipRest(this.nowMs)
     this.#second.runner.restoreRoom(ROOM, { epoch: SECOND_EPOCH, created: {}, standby: standbyStream() }, this.#replica)
+  }
+
+  /** Breaks all connections to the first shard. */
+  cut(): void {
+    for (const link of this.#firstLinks) link.close({ code: 'CONNECTION_LOST', message: 'the connection broke.' })
+  }
+
+  at(timeMs: number, run: () => void): void {
+    this.#time.at(timeMs, run)
   }
 
   /** The second shard's copy of the room. */
@@ -139,14 +159,17 @@ export class MovingMatch<S extends Shape> {
 
   async #runUntil(isDone: () => boolean): Promise<void> {
     for (let waitedMs = 0; !isDone(); waitedMs++) {
-      if (waitedMs > 5_000) throw new Error(`this did not happen within 5 s of virtual time: ${isDone}`)
+      if (waitedMs > 20_000) throw new Error(`this did not happen within 20 s of virtual time: ${isDone}`)
       await this.run(1)
     }
   }
 
-  #shard(clockErrorMs: number): RoomHost<S> {
+  #shard(clockErrorMs: number, process?: LateServer): RoomHost<S> {
     const time = this.#time
-    const timer = { nowMs: () => time.now(), wakeAt: (timeMs: number, run: () => void) => time.at(timeMs, run) }
+    const timer = {
+      nowMs: () => time.now(),
+      wakeAt: (timeMs: number, run: () => void) => time.at(timeMs, process?.tapTimer(run) ?? run),
+    }
     const clusterMs = () => time.now() + clockErrorMs
     return new RoomHost(this.#played.game, this.#played.rules, {
       timer,
@@ -161,7 +184,7 @@ export class MovingMatch<S extends Shape> {
     const random = new SeededRandom(this.#conditions.seed)
     return {
       now: () => time.now(),
-      at: (timeMs, run) => time.at(timeMs, run),
+      at: (timeMs, run) => time.at(timeMs, this.#conditions.processes?.client.tapTimer(run) ?? run),
       requestFrame: undefined,
       isAway: () => false,
       random: () => random.next(),
@@ -169,18 +192,30 @@ export class MovingMatch<S extends Shape> {
   }
 
   async #dial(url: string): Promise<Link> {
-    const { seed, rttMs, fartherMs = 0 } = this.#conditions
+    const { seed, rttMs, fartherMs = 0, ordered = true, loss = 0, processes } = this.#conditions
     const isSecond = url === SECOND_URL
     const tripMs = rttMs + (isSecond ? fartherMs : 0)
     await new Promise<void>((resolve) => this.#time.at(this.#time.now() + DIAL_TRIPS * tripMs, resolve))
+    // Like a real standby, the second shard lets a client wait until it has the room.
+    while (processes && isSecond && !this.room && !this.#room.news.isMoving)
+      await new Promise<void>((resolve) => this.at(this.nowMs + 10, resolve))
+    const server = isSecond ? processes?.second : processes?.first
+    for (const process of [server, processes?.client])
+      if (process !== undefined) await new Promise<void>((resolve) => process.tapTimer(resolve)())
     if (this.#hasFailed && !(isSecond && this.room)) throw new NetError('CONNECT_FAILED', `${url} has no room.`, '')
     const way = () =>
-      new Impairment({ seed: seed * 1_000 + this.#links++, delayMs: tripMs / 2, jitterMs: 1, jitterShape: 'uniform' })
-    const [near, far] = createLinkPair(this.#time, way(), way(), { ordered: true })
+      new Impairment({
+        seed: seed * 1_000 + this.#links++,
+        delayMs: tripMs / 2,
+        jitterMs: 1,
+        jitterShape: 'uniform',
+        loss,
+      })
+    const [near, far] = createLinkPair(this.#time, way(), way(), { ordered })
     const shard = isSecond ? this.#second : this.#first
-    shard.accept(far)
+    shard.accept(server?.tapLink(far) ?? far)
     if (!isSecond) this.#firstLinks.push(far)
-    return near
+    return processes?.client.tapLink(near) ?? near
   }
 }
 

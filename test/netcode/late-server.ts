@@ -1,4 +1,4 @@
-/** Lets the server of a lab stand still, like a busy process: afterwards its overdue timers run, and then it reads. */
+/** Stalls a server or a client in virtual time, like a busy process: its timers and its reads wait until it resumes. */
 import type { Link } from '@tickmesh/shared/internal'
 
 export class LateServer {
@@ -28,10 +28,19 @@ export class LateServer {
 
   /** The server stands still until `meanwhile` has resolved. */
   async standsStill(meanwhile: () => Promise<void>): Promise<void> {
-    this.#isStill = true
+    this.stall()
     await meanwhile()
+    this.resume()
+  }
+
+  stall(): void {
+    this.#isStill = true
+  }
+
+  resume(first: 'timers' | 'reads' = 'timers'): void {
     this.#isStill = false
-    for (const run of [...this.#timers.splice(0), ...this.#reads.splice(0)]) run()
+    const queues = first === 'timers' ? [this.#timers, this.#reads] : [this.#reads, this.#timers]
+    for (const run of queues.flatMap((queue) => queue.splice(0))) run()
   }
 
   #when(queue: (() => void)[], run: () => void): void {

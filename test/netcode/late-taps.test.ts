@@ -4,6 +4,7 @@ import type { Link, ShapeOf } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
 import { FrozenLink } from './frozen-link.ts'
+import { LateServer } from './late-server.ts'
 
 const game = defineGame({
   id: 'shouts',
@@ -23,7 +24,8 @@ type Shouts = ShapeOf<typeof game>
 
 const ORDERED: Path = { rttMs: 60, jitterMs: 5, ordered: true }
 
-async function tunnel(silentMs: number, tapEveryMs: number, isCut: boolean) {
+async function tunnel(silentMs: number, tapEveryMs: number, isCut: boolean, clientStallMs = 0) {
+  const client = new LateServer()
   let shouts = 0
   const lab = new Lab<Shouts>({
     game: game as Game<Shouts>,
@@ -51,6 +53,7 @@ async function tunnel(silentMs: number, tapEveryMs: number, isCut: boolean) {
     redials: () => (isOver ? ORDERED : undefined),
     tapClient: tap,
     tapServer: tap,
+    tapTimer: client.tapTimer,
   })
   const run = async (ms: number, tapMs = Number.POSITIVE_INFINITY) => {
     for (let at = 0; at < ms; at += 10) {
@@ -64,6 +67,7 @@ async function tunnel(silentMs: number, tapEveryMs: number, isCut: boolean) {
   await run(2_000)
   for (const end of ends) end.freeze()
   await run(silentMs, tapEveryMs)
+  if (clientStallMs > 0) await client.standsStill(() => lab.run(clientStallMs))
   isOver = true
   if (!isCut) for (const end of ends) end.thaw()
   const inTime = shouts
@@ -84,6 +88,12 @@ describe.each([
     // The last tap may be less than half a second old.
     expect(late).toBeLessThanOrEqual(1)
     expect(afterwards).toBe(1)
+    expect(refusedPresses + droppedPresses).toBe(lost)
+  })
+
+  it.each([1_300, 3_000])('for %i ms shouts nothing late either if its client then stalls', async (silentMs) => {
+    const { late, lost, refusedPresses, droppedPresses } = await tunnel(silentMs, 400, isCut, 600)
+    expect(late).toBeLessThanOrEqual(1)
     expect(refusedPresses + droppedPresses).toBe(lost)
   })
 })

@@ -75,7 +75,7 @@ describe('a simulated cluster', () => {
       })
       expect(result.violations, result.lastEvents.join('\n')).toEqual([])
       // A run with an authority ends with a trial, which kills a shard.
-      expect(result).toMatchObject({ matchesLost: 0, inputsLost: 0, failovers: hasAuthority ? 1 : 0 })
+      expect(result).toMatchObject({ matchesLost: 0, pressesLost: 0, failovers: hasAuthority ? 1 : 0 })
     },
   )
 

@@ -106,6 +106,10 @@ function showMatches(counts: PlayCounts): void {
     ].map(String),
   ])
   table([
+    ['presses not applied', 'dropped by clients', 'refused as late'],
+    [counts.pressesLost, counts.pressesDropped, counts.pressesRefused].map(String),
+  ])
+  table([
     ['rests', 'skipped ticks', 'taken over in a rest'],
     [counts.rests, counts.ticksSkipped, counts.restsTakenOver].map(String),
   ])

@@ -47,6 +47,11 @@ export class Display {
     }
   }
 
+  /** Call this before the first snapshot, if the game has a level. */
+  useLevel(level: object): void {
+    for (const world of [...this.screen.worlds, ...this.prediction.worlds]) world.level = level
+  }
+
   /** Moves on to local time `nowMs` without drawing. Returns false until there is something to draw. */
   advance(serverTick: number, nowMs: number): boolean {
     if (!this.playback.advance(serverTick, nowMs)) return false

@@ -1,7 +1,7 @@
 /**
  * Collects the player's input until the next tick: the current value of each held input, and the number of presses. For
- * each kind of press it also remembers what the screen showed at the last one. Times are those of the match, which
- * stands still while its server does.
+ * each kind of press it also remembers what the screen showed at the last one. Times do not include stalls of the
+ * server or the client (press-clock.ts).
  */
 import { type CompiledGame, FULL_TEXTS, mistake, type PressQueues, toRaw } from '@tickmesh/shared/internal'
 import type { ViewStamp } from './playback.ts'
@@ -128,9 +128,17 @@ export class InputLatch {
     this.#tickMs = nowMs
   }
 
+  hasOld(nowMs: number): boolean {
+    for (let press = 0; press < this.presses.length; press++) if (this.#isOld(press, nowMs)) return true
+    return false
+  }
+
+  #isOld(press: number, nowMs: number): boolean {
+    return nowMs - Math.max(this.#tickMs, this.#madeMs[press]?.[0] ?? nowMs) > MAX_AGE_MS
+  }
+
   #dropOld(press: number, nowMs: number): void {
-    if (nowMs - this.#tickMs <= MAX_AGE_MS) return
-    for (; nowMs - (this.#madeMs[press]?.[0] ?? nowMs) > MAX_AGE_MS; this.dropped++) this.#removeOldest(press)
+    for (; this.#isOld(press, nowMs); this.dropped++) this.#removeOldest(press)
   }
 
   #removeOldest(press: number): void {

@@ -130,6 +130,7 @@ export class InputSender {
     this.#head.confirmedTick = -1
     if (newestTick < 0 || this.#watches) return
     let from = Math.max(known + 1, oldest, this.#sources.prediction.firstInputTick)
+    if (from <= this.sent.withheldTick && this.sent.expiredTick > known) this.#send(this.sent.expiredTick, nowMs, 1)
     for (; from <= newestTick; from += MAX_INPUTS_A_MESSAGE) {
       const tick = Math.min(newestTick, from + MAX_INPUTS_A_MESSAGE - 1)
       // A client that has slept through a rest has no inputs for some ticks.
@@ -221,6 +222,8 @@ export class InputSender {
     const fromTick = isOrdered || watches ? waitingTick : Math.max(this.#knownTick + 1, prediction.firstInputTick)
     head.count = count > 0 ? count : Math.max(1, Math.min(MAX_INPUTS_A_MESSAGE, tick - fromTick + 1))
     this.#waitingTick = -1
+    if (!watches && tick !== this.sent.expiredTick) head.count = Math.min(head.count, tick - this.sent.withheldTick)
+    if (head.count < 1) return this.changes.mustSend(prediction.inputs.newestTick)
     head.ackTick = this.#receivedTick
     head.ackHoldMs = nowMs - this.#receivedMs
     head.interpolationDelayMs = playback.delayMs

@@ -61,6 +61,11 @@ export class ReceivedSnapshots extends SnapshotRing {
     this.blocks?.keepFor(KEPT_TICKS + game.ticksPerSnapshot)
   }
 
+  /** False until the first snapshot has arrived. */
+  get ready(): boolean {
+    return this.newestTick >= 0
+  }
+
   /** Keeps a prior that the server has learned, until the head of a frame announces it. */
   addPrior(entries: Uint8Array): void {
     this.#lastPrior = entries

@@ -15,6 +15,7 @@ import { LeadController } from './lead.ts'
 import { countHead, createCounts, type PlayCounts } from './play-counts.ts'
 import type { PlayOptions } from './play-options.ts'
 import { Prediction } from './prediction.ts'
+import { PressClock } from './press-clock.ts'
 import { ReceivedSnapshots } from './received-snapshots.ts'
 import { Rest } from './rest.ts'
 import { Smoothing } from './smoothing.ts'
@@ -33,6 +34,8 @@ const UNKNOWN_BEHIND = 255
 const LOOK_MS = 35
 /** A resting client seldom measures the clock. So it adds half of the clock's jitter to its lead, but at most this. */
 const MAX_REST_RESERVE_MS = 5
+/** Long enough for one retransmission of a lost notice. */
+const NOTICE_MS = 300
 
 export class RoomClient {
   readonly snapshots: ReceivedSnapshots
@@ -41,6 +44,7 @@ export class RoomClient {
   /** Undefined if the game has no events. */
   readonly events: EventTracker | undefined
   readonly latch: InputLatch
+  readonly pressClock: PressClock
   readonly lead: LeadController
   readonly timeline: Timeline
   readonly rest: Rest
@@ -56,6 +60,7 @@ export class RoomClient {
   #fullAskedMs = Number.NEGATIVE_INFINITY
   /** The last input that was late on purpose. It says nothing about the lead, so the first report of it is ignored. */
   #lateTick = -1
+  #noticeDueMs = Number.POSITIVE_INFINITY
   #isOver = false
 
   constructor(game: CompiledGame, link: Outlet, host: ClientHost, clock: ClockSync, options: PlayOptions) {
@@ -84,6 +89,7 @@ export class RoomClient {
     this.display.watched = watched
     if (this.events !== undefined) this.events.near = this.display.near
     this.#stall = new StallWatch(options.onStall)
+    this.pressClock = new PressClock(this.prediction.inputs, host, this.#tickMs)
     this.latch = new InputLatch(game, options.strictInputs ?? options.development)
     const firstLeadMs = options.seat === 0 ? 0 : clock.delayMs / 2 + this.#tickMs
     this.lead = new LeadController(firstLeadMs)
@@ -103,8 +109,8 @@ export class RoomClient {
   continueWith(tick: number, tickZeroMs: number, owner: OwnerChange, nowMs: number): void {
     const { timeline, snapshots, counts } = this
     if (this.rest.isOn) this.runTicks(nowMs)
-    // A new owner has skipped the ticks of presses that were made since the rest. They count with the next input.
-    if (this.rest.tick >= 0 && owner !== 'same') this.rest.inputTick = this.prediction.inputs.newestTick
+    // An idle room skips the time of a failover, instead of postponing its ticks.
+    if (this.rest.tick >= 0 && owner !== 'same') this.pressClock.addStall((tick - snapshots.newestTick) * this.#tickMs)
     this.rest.forget()
     timeline.look(nowMs)
     timeline.shift(tickZeroMs, nowMs, this.prediction.inputTick)
@@ -119,7 +125,10 @@ export class RoomClient {
     }
     this.#fullAskedMs = Number.NEGATIVE_INFINITY
     const handOver = owner === 'same' ? [] : [tick, snapshots.newestTick]
-    this.#sender.linkReplaced(nowMs, this.#oldestUseful(nowMs), ...handOver)
+    this.#noteStall(nowMs)
+    const oldest = this.#oldestUseful(nowMs)
+    this.#sender.sent.expiredTick = this.pressClock.expiredTick(oldest)
+    this.#sender.linkReplaced(nowMs, oldest, ...handOver)
   }
 
   /** The server refuses presses that are more than `maxRewindMs` late, so inputs before this tick are of no use to it. */
@@ -132,7 +141,7 @@ export class RoomClient {
    * not shown the end yet. Returns how long that takes, in ms.
    */
   finish(nowMs: number): number {
-    if (!this.ready) return 0
+    if (!this.snapshots.ready) return 0
     this.#isOver = true
     this.rest.forget()
     this.timeline.goOn()
@@ -142,16 +151,6 @@ export class RoomClient {
     this.events?.finish(newestTick)
     playback.lastTick = newestTick
     return Math.max(0, Math.min(playback.delayMs, (newestTick - playback.viewTick) * this.#tickMs))
-  }
-
-  /** Call this before the first snapshot, if the game has a level. */
-  useLevel(level: object): void {
-    this.snapshots.decoder.level = level
-    for (const world of [...this.display.screen.worlds, ...this.prediction.worlds]) world.level = level
-  }
-
-  get ready(): boolean {
-    return this.snapshots.newestTick >= 0
   }
 
   /** Handles a snapshot message. Returns false if it is malformed. */
@@ -278,19 +277,20 @@ export class RoomClient {
       this.display.playback.shift(slewMs)
     }
     this.timeline.look(nowMs)
+    this.#noteStall(nowMs)
     if (this.rest.tick >= 0) this.#followRest(nowMs)
     const reserveMs = this.rest.isOn ? Math.min(MAX_REST_RESERVE_MS, this.#clock.jitterMs / 2) : 0
     this.lead.advance(nowMs, this.#link.movingMs, reserveMs)
-    if (!this.ready) return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
+    if (!this.snapshots.ready) return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
     const { prediction } = this
     const sender = this.#sender
     const first = prediction.inputs.newestTick < 0
-    if (!this.inStep(nowMs)) {
+    if (this.#awaitsNotice(nowMs) || !this.inStep(nowMs)) {
       sender.flush(nowMs)
       if (!first) this.#waits(nowMs)
       return nowMs + this.#tickMs
     }
-    const due = Math.floor(this.#playerTickAt(nowMs))
+    const due = this.#dueTick(nowMs)
     // A resting client may leave out any number of ticks. That is no stall.
     if (this.rest.isOn && due - prediction.inputTick > CATCH_UP_MS / this.#tickMs) prediction.skipTo(due - 1)
     const behind = due - prediction.inputTick
@@ -308,13 +308,41 @@ export class RoomClient {
     return Math.max(nowMs + 1, Math.min(nowMs + waitMs, sender.repeatMs))
   }
 
+  /**
+   * A datagram can overtake the notice that the server has stalled, and then looks like the end of an outage. So before
+   * presses expire on a late snapshot, play waits a moment for that notice, or for a snapshot that is on time.
+   */
+  #awaitsNotice(nowMs: number): boolean {
+    const { latch } = this
+    if (this.#link.ordered || !latch.isHeldUp || !this.inStep(nowMs) || !latch.hasOld(this.#pressMs(nowMs, 0))) {
+      this.#noticeDueMs = Number.POSITIVE_INFINITY
+      return false
+    }
+    this.#noticeDueMs = Math.min(this.#noticeDueMs, nowMs + NOTICE_MS)
+    const lateMs = (this.timeline.tickAt(nowMs) - this.snapshots.newestTick) * this.#tickMs
+    return nowMs < this.#noticeDueMs && lateMs > this.#clock.delayMs + this.#tickMs
+  }
+
   #waits(nowMs: number): void {
     this.latch.isHeldUp = true
     this.#stall.waits(nowMs)
   }
 
-  #matchMs(nowMs: number): number {
-    return this.timeline.matchMs(nowMs, this.prediction.inputTick)
+  /** After a stall of the client, its key events come all at once, and its unsent inputs may be too late. */
+  #noteStall(nowMs: number): void {
+    if (this.pressClock.observe(this.#clock.serverNow(nowMs))) this.latch.isHeldUp = true
+    const lateTick = Math.ceil(this.#playerTickAt(nowMs) - this.#options.maxRewindMs / 2 / this.#tickMs)
+    this.#sender.sent.withheldTick = Math.min(this.pressClock.stallTick, lateTick)
+  }
+
+  /** The time by which presses age. A new press counts from `inputTick`, but the lead adds nothing to its age. */
+  #pressMs(nowMs: number, inputTick = this.prediction.inputTick): number {
+    return this.timeline.matchMs(nowMs, inputTick) - this.pressClock.stalledMs
+  }
+
+  press(name: string, given: unknown, nowMs: number): void {
+    this.#noteStall(nowMs)
+    this.latch.press(name, given, this.display.playback.stamp, this.#pressMs(nowMs))
   }
 
   /** Stops play. Presses that wait get their tick first, because the screen has shown them already. */
@@ -331,12 +359,21 @@ export class RoomClient {
   /** False while play stands still, because the server is paused or silent. No inputs are made then. */
   inStep(nowMs: number): boolean {
     if (this.timeline.stands) return false
-    return this.ready && this.timeline.tickAt(nowMs) - this.snapshots.newestTick < this.prediction.maxAheadTicks
+    return (
+      this.snapshots.ready && this.timeline.tickAt(nowMs) - this.snapshots.newestTick < this.prediction.maxAheadTicks
+    )
   }
 
   /** The tick whose input is due: ahead of the server's current tick, so that the input arrives in time. */
   #playerTickAt(nowMs: number): number {
     return this.timeline.tickAt(nowMs) + this.lead.leadMs / this.#tickMs
+  }
+
+  /** Stalls can leave the clock estimate behind the snapshots. Without this bound, no tick would get an input then. */
+  #dueTick(nowMs: number): number {
+    const due = Math.floor(this.#playerTickAt(nowMs))
+    const { newestTick } = this.snapshots
+    return due < newestTick && this.#options.seat !== 0 && this.rest.tick < 0 ? newestTick + 1 : due
   }
 
   /** Continues play at tick `due`. The ticks before it get no inputs, because these would arrive too late. */
@@ -362,19 +399,21 @@ export class RoomClient {
     rest.end(prediction.inputTick)
     // A snapshot that has left late may come before the notice that the match has stood still for that long.
     if (this.latch.isHeldUp || this.latch.pressStamp())
-      this.latch.dropOld(this.#matchMs(nowMs) - this.snapshots.head.sendOffsetMs)
+      this.latch.dropOld(this.#pressMs(nowMs, 0) - this.snapshots.head.sendOffsetMs)
     this.#giveUpOldPresses(nowMs)
     prediction.advance(this.latch, this.display.playback.stamp, this.#sender)
+    this.pressClock.inputMade(prediction.inputTick)
     this.#sender.sendTick(prediction.inputTick, nowMs, this.lead.leadMs)
   }
 
-  /** After a stall, lets the server refuse the presses that it may have missed. Otherwise it would apply them now. */
+  /** After an outage, lets the server refuse the presses that it may have missed. Otherwise it would apply them now. */
   #giveUpOldPresses(nowMs: number): void {
     const { prediction } = this
     const { newestTick } = prediction.inputs
     // Fill in only a skipped tick. The server drops a client that sends new presses for a tick before its newest one.
     const tooLate = Math.min(this.#oldestUseful(nowMs) - 1, prediction.inputTick)
     if (newestTick <= this.rest.inputTick || newestTick >= tooLate) return
+    if (newestTick > this.pressClock.expiredTick(tooLate)) return
     prediction.fillIn(tooLate, this.latch.levels)
     this.#sender.sendOne(tooLate, nowMs)
     this.#lateTick = tooLate
@@ -384,13 +423,13 @@ export class RoomClient {
   #sample(nowMs: number): void {
     if (this.#isOver) return
     if (this.#host.isAway()) this.latch.release()
-    else this.latch.take(this.#options.sample(), this.display.playback.stamp, this.#matchMs(nowMs))
+    else this.latch.take(this.#options.sample(), this.display.playback.stamp, this.#pressMs(nowMs))
   }
 
   /** Moves the display forward to local time `nowMs` without drawing. Returns false until there is something to draw. */
   look(nowMs: number): boolean {
     this.runTicks(nowMs)
-    if (!this.ready) return false
+    if (!this.snapshots.ready) return false
     this.#sample(nowMs)
     if (!this.display.advance(this.timeline.tickAt(nowMs), nowMs)) return false
     const { playback } = this.display

@@ -13,6 +13,13 @@ export class SentInputs {
   #sentTick = -1
   /** How many inputs the last call of `leadUpTo` looked at. */
   sentInputs = 0
+  /**
+   * Inputs up to this tick are not sent any more: a stall has made them so late that the server might
+   * refuse their presses. Press counters are totals, so the next input carries these presses.
+   */
+  withheldTick = -1
+  /** Set this before a change of links. This input is sent even if it is withheld, so that the server refuses its presses. */
+  expiredTick = -1
 
   add(tick: number, nowMs: number, leadMs: number): void {
     const slot = tick & (KEPT - 1)

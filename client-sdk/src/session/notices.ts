@@ -11,6 +11,8 @@ type NoticeMessage = Extract<ServerMessage, { t: 'notice' }>
 const MAX_UNHEARD = 1_024
 
 export class Notices {
+  /** True once a notice has announced a new version of the game. */
+  outdated = false
   readonly #listeners = new Listeners<[notice: Notice]>()
   readonly #warn: (problem: string) => void
   #unheard: Notice[] = []
@@ -21,6 +23,7 @@ export class Notices {
   }
 
   receive(message: NoticeMessage): void {
+    if (message.newVersion) this.outdated = true
     const notice = noticeOf(message)
     if (notice === undefined) return
     if (this.#listeners.size > 0) this.#listeners.call(notice)

@@ -53,7 +53,6 @@ export class RoomProtocol implements SessionRoom {
   readonly download: LevelDownload | undefined
   /** How many pieces of large frames have arrived. */
   pieces = 0
-  outdated = false
   /** As the listeners got it last. The session's own state also changes in planned moves, which no page notices. */
   connection: ConnectionState = CONNECTED
   readonly connectionListeners = new Listeners<[state: ConnectionState]>()
@@ -97,7 +96,8 @@ export class RoomProtocol implements SessionRoom {
       send,
       end: (reason) => this.end(reason),
       use: (level) => {
-        this.client.useLevel(level)
+        this.client.snapshots.decoder.level = level
+        this.client.display.useLevel(level)
         this.#hasLevel = true
         options.onLevel(level)
       },
@@ -116,7 +116,7 @@ export class RoomProtocol implements SessionRoom {
   watch(nowMs: number, sleeps: boolean): number {
     const { client } = this
     if (!sleeps && !client.inStep(nowMs) && nowMs - this.#exchange.lastMs > LOST_PING_MS)
-      this.#exchange.ping(client.ready ? client.snapshots.newestTick : undefined)
+      this.#exchange.ping(client.snapshots.ready ? client.snapshots.newestTick : undefined)
     const request = client.snapshots.othersInputs?.request()
     if (request) this.#sendControl(request)
     const nextMs = this.session.watch(nowMs, client.rest.isOn)
@@ -185,7 +185,7 @@ export class RoomProtocol implements SessionRoom {
   }
 
   #reportReady(): void {
-    if (!this.client.ready || this.#resolveReady === undefined) return
+    if (!this.client.snapshots.ready || this.#resolveReady === undefined) return
     this.session.tryWebRtc()
     this.#resolveReady()
     this.#resolveReady = undefined
@@ -228,10 +228,10 @@ export class RoomProtocol implements SessionRoom {
     const { kind, epochMs: tickZeroMs } = notice
     const { timeline } = this.client
     this.loop.wake()
-    if (notice.newVersion) this.outdated = true
     if (kind === 'paused') this.client.pause(nowMs)
     if (notice.confirm) this.#sendControl({ t: 'stopped' })
     if (tickZeroMs !== undefined) timeline.shift(tickZeroMs, nowMs, this.client.prediction.inputTick)
+    if (kind === 'timeline' && notice.ms) this.client.pressClock.addStall(notice.ms)
     if (kind === 'resumed') timeline.goOn()
     if (notice.counted !== true || this.messages.count()) this.notices.receive(notice)
   }

@@ -7,6 +7,7 @@ import type { Link } from '@tickmesh/shared/internal'
 import { CheckTimeout } from '../connections/authentication.ts'
 import type { Limits } from '../connections/limits.ts'
 import { Beats } from '../room/connection/beats.ts'
+import { packToClient } from '../room/connection/player-connection.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import type { Phase } from './session-state.ts'
 
@@ -35,6 +36,8 @@ export class Silence {
   private lateMs = 0
   private stalledMs = Number.NEGATIVE_INFINITY
   private pingedMs = 0
+  /** When the player had last stopped being idle, as of the previous check. */
+  private wokenTick = 0
   private beats: Beats | undefined
 
   constructor(nowMs: number) {
@@ -48,6 +51,7 @@ export class Silence {
     const player = phase.name === 'playing' ? phase.participant.player : undefined
     if (nowMs - this.checkedMs > CHECK_MS) this.excuse(nowMs - this.checkedMs - CHECK_MS, nowMs, player)
     this.checkedMs = nowMs
+    this.wokenTick = player?.snapshots.rest.wokenTick ?? 0
     if (phase.name === 'early') return phase.inputs.isOver(nowMs - this.lateMs) ? NOT_MOVED : undefined
     if (phase.name === 'new' || phase.name === 'checked')
       return nowMs - this.lateMs - this.openedMs > handshakeMs ? endHandshake(phase, handshakeMs) : undefined
@@ -75,7 +79,12 @@ export class Silence {
     if (lateMs < STALL_MS) return
     this.stalledMs = nowMs
     // An excuse ends with the ticks of a seat. For a spectator it would never end, nor would its round trip be measured.
-    if (player !== undefined && player.seat > 0) player.input.plausibility.excuse()
+    if (player === undefined || player.seat === 0) return
+    player.input.plausibility.excuse()
+    // A stall does not postpone an idle room. Without this notice, the client would take it for a network outage.
+    const { rest } = player.snapshots
+    if (rest.tick >= 0 || rest.wokenTick > this.wokenTick)
+      player.connection.sendNow(packToClient({ t: 'notice', kind: 'timeline', ms: Math.ceil(lateMs + CHECK_MS) }))
   }
 
   /** Browsers run timers of hidden pages once a minute. So without a ping, a lobby client could seem silent. */

@@ -5,6 +5,7 @@
 import type { Room } from '@tickmesh/client'
 import type { Game, SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
+import { countInputs } from '../../players/lost-inputs.ts'
 import { type Build, buildOf } from '../game/builds.ts'
 import type { Sim, SimWorld } from '../game/schema.ts'
 import type { Match } from './match.ts'
@@ -91,12 +92,14 @@ export class Page {
     )
   }
 
-  get presses(): { readonly applied: number; readonly lost: number; readonly twice: number } {
-    const { room, counts } = this
+  /** Counted as in the benches. But a reload explains a loss, too, and a failover can undo a refusal. */
+  get presses() {
+    const { room, counts, refused } = this
     const applied = room.debug.server.hero.ownedBy(room.seat)?.fires ?? 0
-    const most = counts.presses - room.stats.droppedPresses
-    const lost = Math.max(0, most - this.refused - counts.unconfirmed - applied)
-    return { applied, lost, twice: Math.max(0, applied - most) }
+    const [made, dropped] = [counts.presses, counts.dropped + room.stats.droppedPresses]
+    const all = countInputs({ made, dropped, refused }, applied)
+    const unexplained = Math.max(0, all.unexplained - counts.unconfirmed)
+    return { ...all, applied, unexplained, twice: Math.max(0, applied + dropped - made) }
   }
 
   /** Calls `act` every `meanMs` on average, until the room closes or the players stop. */

@@ -3,10 +3,11 @@ import { sum } from '../../figures.ts'
 import { isRanked } from '../game/features/ranked.ts'
 import { type Met, WAYS } from '../pairs.ts'
 import type { Match } from './match.ts'
+import type { Page } from './page.ts'
 import type { Play } from './play.ts'
 
 const ofMatches = (of: (match: Match) => number) => (play: Play) => sum(play.stage.matches.all.map(of))
-const ofPresses = (name: 'applied' | 'lost' | 'twice') => (play: Play) =>
+const ofPresses = (name: keyof Page['presses']) => (play: Play) =>
   sum(play.stage.pages().map(({ presses, counts }) => (counts.wasSetBack ? 0 : presses[name])))
 
 const FIGURES = {
@@ -15,7 +16,12 @@ const FIGURES = {
   matchesLost: ofMatches(({ over }) => Number(over === 'lost')),
   ticksHeld: ({ replayed }) => replayed.ticks,
   inputsAccepted: ofPresses('applied'),
-  inputsLost: ofPresses('lost'),
+  /** Made, but not applied. Network faults cause such losses, which the next two figures explain. */
+  pressesLost: ofPresses('lost'),
+  pressesDropped: ofPresses('dropped'),
+  pressesRefused: ofPresses('refused'),
+  /** Lost without an explanation, which violates an invariant. */
+  inputsLost: ofPresses('unexplained'),
   inputsTwice: ofPresses('twice'),
   hashMismatches: ({ replayed }) => replayed.mismatches,
   failovers: ofMatches(({ continued }) => continued.failover),

@@ -6,8 +6,9 @@ import type { Room } from '@tickmesh/client'
 import type { Sim } from '../game/schema.ts'
 
 export class SeatCounts {
-  /** Presses, without those that earlier pages have dropped. */
   presses = 0
+  /** The presses that earlier pages have dropped. */
+  dropped = 0
   /** At most this many presses may have been lost with earlier pages. */
   unconfirmed = 0
   /** The presses that the room has refused to earlier pages. */
@@ -36,9 +37,9 @@ export class SeatCounts {
   /** Call this when a page ends, and the next one will resume. `mayLose`: faults may have kept inputs from the room. */
   pageEnded({ droppedPresses, refusedPresses }: Room<Sim>['stats'], mayLose: boolean): void {
     this.isReloaded = true
-    this.presses -= droppedPresses
+    this.dropped += droppedPresses
     this.refused += refusedPresses
-    if (mayLose) this.unconfirmed = Math.max(0, this.presses - this.told)
+    if (mayLose) this.unconfirmed = Math.max(0, this.presses - this.dropped - this.told)
     this.surelySent = this.toldSaid
   }
 }

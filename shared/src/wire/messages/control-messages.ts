@@ -329,7 +329,10 @@ export interface NoticeMessage {
   readonly t: 'notice'
   readonly kind: NoticeKind
   readonly message?: string
-  /** With `stopping`: the server stops within this many ms. With `warning`: the operators' notice holds this long. */
+  /**
+   * With `stopping`: the server stops within this many ms. With `warning`: the operators' notice holds this long. With
+   * `timeline`: the server has stalled for at most this long while the player was idle.
+   */
   readonly ms?: number
   /** Only for the kind `stopping`: other servers run a new version of the game, which the page gets by a reload. */
   readonly newVersion?: boolean

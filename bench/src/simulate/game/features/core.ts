@@ -91,7 +91,8 @@ export const core: MakeFeature = (stage) => ({
   checkWorld({ hero }, page) {
     if (page === undefined || page.isSpectator) return []
     const { fires = 0 } = hero.ownedBy(page.room.seat) ?? {}
-    return fires > page.counts.presses ? [`${fires} presses were applied, but it made ${page.counts.presses}`] : []
+    const most = page.counts.presses - page.counts.dropped
+    return fires > most ? [`${fires} presses were applied, but it sent at most ${most}`] : []
   },
   whatIsWrong: () => [
     ...stage.pages().flatMap((page) => miscounted(page).map((what) => `${page.name}: ${what}`)),
@@ -109,10 +110,10 @@ function miscounted(page: Page): string[] {
   if (own === undefined) return ['it has no hero']
   if (counts.wasSetBack) return []
   const wrong: string[] = []
-  const { droppedPresses, eventTicksUntold, lateInputs, reconnects } = room.stats
-  if (page.presses.lost + page.presses.twice > 0)
+  const { eventTicksUntold, lateInputs, reconnects } = room.stats
+  if (page.presses.unexplained + page.presses.twice > 0)
     wrong.push(
-      `${own.fires} of ${presses} presses were applied, ${refused} refused, ${droppedPresses} dropped, ${unconfirmed} unconfirmed at a reload`,
+      `${own.fires} of ${presses} presses were applied, ${refused} refused, ${page.presses.dropped} dropped, ${unconfirmed} unconfirmed at a reload`,
     )
   if (own.said > sent || own.said < surelySent) wrong.push(`${own.said} of ${sent} messages were applied`)
   if (own.told !== told) wrong.push(`it received ${told} of ${own.told} messages`)
