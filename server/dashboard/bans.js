@@ -38,7 +38,7 @@ export function bansView() {
 
 /** @param {Ban} ban */
 export function banText({ ms, reason, isOfLobby }) {
-  const time = ms === null ? 'for ever' : `for ${count(Math.max(0.1, ms / HOUR_MS))} more hours`
+  const time = ms === null ? 'permanently' : `for ${count(Math.max(0.1, ms / HOUR_MS))} more hours`
   return html`${isOfLobby ? 'by the lobby, until the server or cluster stops' : time}${reason && html`: ${text(reason)}`}`
 }
 
@@ -50,11 +50,11 @@ export function unbanButton({ subject, isOfLobby }) {
 /** @param {string} [account] Without it, the form asks whom to ban. */
 export function banForm(account) {
   const fields = html`${account ? nothing : html`<label>Account or address <input name="subject" required maxlength="200" /></label>`}
-    <label>Hours <input name="hours" type="number" min="0.01" step="any" placeholder="for ever" /></label>
-    <label>Reason, which the player reads <input name="reason" maxlength="200" /></label>`
+    <label>Hours <input name="hours" type="number" min="0.01" step="any" placeholder="permanent" /></label>
+    <label>Reason (shown to the player) <input name="reason" maxlength="200" /></label>`
   const ban = async (/** @type {Record<string, string>} */ { subject = '', hours, reason }) => {
     const args = { subject: account ?? subject.trim(), reason, ms: hours ? Number(hours) * HOUR_MS : undefined }
-    const question = html`Ban ${text(args.subject)} ${hours ? `for ${hours} h` : 'for ever'}? Its players are removed at once.`
+    const question = html`Ban ${text(args.subject)} ${hours ? `for ${hours} h` : 'permanently'}? Online players are kicked immediately.`
     if (await ask(question, 'Ban')) await act('ban', args, 'Banned.')
   }
   return form('Ban', fields, ban, { needs: 'change', danger: true })

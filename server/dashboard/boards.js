@@ -15,7 +15,7 @@ export function boardsView([chosen]) {
   if (!all) return all === null ? noDatabase('Leaderboards', 'leaderboards') : LOADING
   const rows = all.map(({ board, season, countsGain, isPast }) => [
     html`<a href=${href('boards', board)}>${text(board)}</a>`,
-    isPast ? 'over' : `${season}${countsGain ? ', counts gains' : ''}`,
+    isPast ? 'ended' : `${season}${countsGain ? ', counts gains' : ''}`,
   ])
   const shown = all.find(({ board }) => board === chosen)
   return [
@@ -29,16 +29,16 @@ export function boardsView([chosen]) {
 function seasonPanel({ board, season, countsGain, isUnfinished }) {
   const next = isUnfinished ? season : season + 1
   const begin = async (/** @type {Record<string, string>} */ { gain }) => {
-    const question = html`Begin season ${next} of ${text(board)}? This cannot be undone.`
-    if (await ask(question, 'Begin'))
-      await act('board.newSeason', { board, season: next, countsGain: gain === 'on' }, `Season ${next} has begun.`)
+    const question = html`Start season ${next} of ${text(board)}? This cannot be undone.`
+    if (await ask(question, 'Start'))
+      await act('board.newSeason', { board, season: next, countsGain: gain === 'on' }, `Season ${next} has started.`)
   }
-  const field = html`<label>A character counts with <select name="gain">
-    <option value="">its whole score, as for a record</option>
-    <option value="on" ?selected=${countsGain}>what it gains from now on, as for kills</option></select></label>`
-  const content = html`<p>All entries move into ${text(`${board}@${next - 1}`)}. Ratings begin anew. A character returns when its score changes.</p>
-    ${isUnfinished ? html`<p class="warn">Some have yet to move. If this stays, begin the season again.</p>` : nothing}
-    ${form(`Begin season ${next}`, field, begin, { needs: 'change', danger: true })}`
+  const field = html`<label>Rank by <select name="gain">
+    <option value="">total score, such as a high score</option>
+    <option value="on" ?selected=${countsGain}>gain during the season, such as kills</option></select></label>`
+  const content = html`<p>All entries move into ${text(`${board}@${next - 1}`)}. Ratings are reset. A character returns when its score changes.</p>
+    ${isUnfinished ? html`<p class="warn">Some entries are not archived yet. If this persists, start the season again.</p>` : nothing}
+    ${form(`Start season ${next}`, field, begin, { needs: 'change', danger: true })}`
   return panel('New season', content)
 }
 
@@ -57,8 +57,8 @@ function entriesPanel(board) {
       accountLink(account),
     ]
   })
-  const note = 'The best 100. Banned accounts are left out.'
-  return panel(text(board), table(['Place', 'Name', 'Score', '', 'Account'], rows, { id: 'entries' }), {
+  const note = 'Top 100. Banned accounts are left out.'
+  return panel(text(board), table(['Rank', 'Name', 'Score', '', 'Account'], rows, { id: 'entries' }), {
     wide: true,
     note,
   })
@@ -67,8 +67,8 @@ function entriesPanel(board) {
 /** @param {string} board @param {string} account @param {boolean} isRemoved */
 export function scoreButton(board, account, isRemoved) {
   const args = { board, account }
-  if (isRemoved) return button('Restore', () => act('board.restore', args, 'The entry is back.'), { needs: 'change' })
-  const question = html`Remove ${text(account)} from ${text(board)}? It stays out until you restore it.`
+  if (isRemoved) return button('Restore', () => act('board.restore', args, 'Restored.'), { needs: 'change' })
+  const question = html`Remove ${text(account)} from ${text(board)}? It stays hidden until you restore it.`
   const remove = async () => (await ask(question, 'Remove')) && act('board.remove', args, 'Removed.')
   return button('Remove', remove, { needs: 'change', danger: true })
 }

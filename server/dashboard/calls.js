@@ -15,7 +15,6 @@ import { redraw } from './redraw.js'
  * @property {ReturnType<typeof setTimeout>} [timer]
  */
 
-const TOKEN_KEY = 'tickmesh-dashboard-token'
 const POLL_TIMEOUT_MS = 8_000
 const CALL_TIMEOUT_MS = 60_000
 const RETRY_MS = 1_000
@@ -24,6 +23,7 @@ const RETRY_MS = 1_000
 const polls = new Map()
 
 export const access = {
+  /** Kept only in memory. The game's page has the same origin, so its scripts can read all browser storage. */
   token: '',
   /** Set while the server wants another token. @type {{ why: string, wasTried: boolean } | undefined} */
   refusal: undefined,
@@ -31,19 +31,15 @@ export const access = {
   session: undefined,
 }
 try {
-  access.token = sessionStorage.getItem(TOKEN_KEY) ?? ''
+  // Earlier releases stored the token.
+  sessionStorage.removeItem('tickmesh-dashboard-token')
 } catch {
-  // The browser blocks storage, so each load of the page asks for the token.
+  // The browser blocks storage, so it has no token.
 }
 
-/** Remembers the token for this browser tab. @param {string} token */
+/** @param {string} token */
 export function useToken(token) {
   Object.assign(access, { token, refusal: undefined })
-  try {
-    sessionStorage.setItem(TOKEN_KEY, token)
-  } catch {
-    // The token then lasts until the page is reloaded.
-  }
   redraw()
 }
 
@@ -68,13 +64,12 @@ export async function call(name, args = {}, timeoutMs = CALL_TIMEOUT_MS) {
   }).catch(() => undefined)
   if (answer === undefined) {
     const isPoll = timeoutMs === POLL_TIMEOUT_MS
-    throw new Error(`The server does not answer. ${isPoll ? 'The page keeps trying.' : 'Look whether it has acted.'}`)
+    throw new Error(`The server does not answer. ${isPoll ? 'Retrying.' : 'Check whether the action took effect.'}`)
   }
   if (answer.ok) return answer.json()
   const type = answer.headers.get('Content-Type') ?? ''
   const said = type.includes('json') ? (await answer.json()).message : type.includes('plain') && (await answer.text())
-  const why =
-    (said && said[0].toUpperCase() + said.slice(1)) || `The server, or a proxy before it, answered ${answer.status}.`
+  const why = (said && said[0].toUpperCase() + said.slice(1)) || `The server, or its proxy, answered ${answer.status}.`
   if (answer.status === 401 && token === access.token) {
     // The server slows wrong tokens down, so the page never sends one twice.
     useToken('')

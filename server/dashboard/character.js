@@ -3,42 +3,45 @@
 import { watch } from './calls.js'
 import { act, ask, button, form, report } from './controls.js'
 import { html, nothing } from './lit-html.js'
-import { date, LOADING, panel, table, text, visible } from './parts.js'
+import { date, LOADING, panel, table, text } from './parts.js'
 import { afterDraw, redraw } from './redraw.js'
+import { defaultOf, fieldLike, itemOf, resetInputs, valueInput } from './value-input.js'
 
 /**
  * @typedef {{ path: string[], from?: unknown, to?: unknown, add?: unknown, remove?: unknown }} Change
  * @typedef {{ serial: number, atMs: number, cause: string, differences: Change[] }} Save
  * @typedef {{ differences: Change[], isRepeated: boolean }} Result
  * @typedef {{ account: string, character: string }} Whose
+ * @typedef {import('./value-input.js').Field} Field
+ * @typedef {{ data: unknown, problem?: string, saves: Save[], fields?: Field['parts'] }} History
  */
 
 const POLL_MS = 3_000
 const MOST_SHOWN = 20
-const LEAVES = 'A player who is online leaves its room, and joins again.'
-const DOUBLES = 'All progress since then is lost. What the player has traded or dropped since then can be doubled.'
+const LEAVES = 'An online player is disconnected, and rejoins.'
+const DOUBLES = 'All progress since then is lost. Items traded or dropped since then can be duplicated.'
 
 /**
  * The open form. `from` is the value that the operator saw on opening it, and all its attempts have one id.
- * @type {Whose & { path: string[], from: unknown, id: string } | undefined}
+ * @type {Whose & { path: string[], from: unknown, id: string, modes: ReturnType<typeof modesOf>, chosen: number } | undefined}
  */
 let editing
 
 /** @param {string} account @param {string} character */
 export function characterPanels(account, character) {
   const whose = { account, character }
-  /** @type {{ data: unknown, problem?: string, saves: Save[] } | undefined} */
+  /** @type {History | undefined} */
   const history = watch('character.history', whose, POLL_MS)
   if (history === undefined) return LOADING
   const { data, problem, saves } = history
   const open = (/** @type {string[]} */ path, /** @type {unknown} */ from) => {
-    editing = { ...whose, path, from, id: newId() }
+    editing = { ...whose, path, from, id: newId(), modes: modesOf(history, path, from), chosen: 0 }
+    resetInputs()
     afterDraw(() => {
-      const input = /** @type {HTMLInputElement | null} */ (document.getElementById('new-value'))
-      input?.form?.reset()
-      input?.focus()
+      const first = document.querySelector('.value')
+      if (first instanceof HTMLElement) first.focus()
+      if (first instanceof HTMLInputElement) first.select()
     })
-    redraw()
   }
   const values = partsOf(data, []).map(({ path, value }) => [
     path.join('.'),
@@ -48,7 +51,7 @@ export function characterPanels(account, character) {
   const earlier = saves.map((save) => [
     html`${date(save.atMs)} ${save.cause === 'save' ? nothing : html`<span class="badge">${text(save.cause)}</span>`}`,
     list(save.differences),
-    button('Go back', () => goBack(whose, save), { needs: 'change', danger: true }),
+    button('Restore', () => goBack(whose, save), { needs: 'change', danger: true }),
   ])
   const warning = problem && html`<p class="bad">The game cannot load this character: ${text(problem)}.</p>`
   const present = html`${warning}${editor(whose)}${table(['Property', 'Value', ''], values, { id: 'character' })}`
@@ -67,40 +70,63 @@ function partsOf(data, above) {
   })
 }
 
+/**
+ * How a property can be edited, each with its input type and its draft value. `key` is that of a `Change`.
+ * @param {History} history @param {string[]} path @param {unknown} from
+ * @returns {{ label: string, key: string, field: Field, value: unknown }[]}
+ */
+function modesOf({ fields, saves }, path, from) {
+  /** @type {Field | undefined} */
+  let declared = { kind: 'record', parts: fields }
+  for (const key of path) declared = declared?.parts?.find(({ name }) => name === key)?.field
+  const set = [
+    { label: 'set', key: 'to', field: declared ?? fieldLike(from), value: structuredClone(from) },
+    { label: 'set as JSON', key: 'to', field: { kind: 'json' }, value: from },
+  ]
+  if (typeof from === 'number') return [{ label: 'add', key: 'add', field: fieldLike(0), value: 0 }, ...set]
+  if (!Array.isArray(from)) return set
+  const lost = saves.flatMap((save) => save.differences).find((one) => one.remove && `${one.path}` === `${path}`)
+  const item = declared ? itemOf(declared) : fieldLike(lost?.remove ?? from[0])
+  const names = from.map((one) => JSON.stringify(one))
+  const remove = { label: 'remove', key: 'remove', field: { kind: 'enumeration', names }, value: names[0] }
+  return [
+    { label: 'add', key: 'add', field: item, value: defaultOf(item) },
+    ...(from.length > 0 ? [remove] : []),
+    ...set,
+  ]
+}
+
 /** @param {Whose} whose */
 function editor({ account, character }) {
   const own = editing
-  if (own?.account !== account || own.character !== character) return nothing
+  const mode = own?.modes[own.chosen]
+  if (own?.account !== account || own.character !== character || mode === undefined) return nothing
   const { path, from, id } = own
-  const ways = Array.isArray(from) ? ['add', 'remove', 'set'] : typeof from === 'number' ? ['add', 'set'] : ['set']
+  const choose = (/** @type {{ target: HTMLSelectElement }} */ { target }) => {
+    own.chosen = target.selectedIndex
+    resetInputs()
+  }
   const close = () => {
     if (editing === own) editing = undefined
     redraw()
   }
-  const submit = async (/** @type {Record<string, string>} */ { way = '', value = '', force }) => {
-    const change = way === 'set' ? { path, from, to: parsed(value, from) } : { path, [way]: parsed(value, undefined) }
+  const submit = async (/** @type {Record<string, string>} */ { force }) => {
+    const { key, value } = mode
+    const change = { path, [key]: key === 'remove' ? JSON.parse(String(value)) : value, ...(key === 'to' && { from }) }
     const args = { account, character, id, changes: [change], force: force !== undefined }
     if (await confirmed('character.change', args, 'Change this character?', 'Change')) close()
   }
-  const fields = html`<select name="way" aria-label="How">${ways.map((way) => html`<option>${way}</option>`)}</select>
-    <label>${text(path.join('.'))} <input id="new-value" name="value" class="mono" placeholder=${visible(JSON.stringify(from))} /></label>
+  const options = own.modes.map((one) => html`<option ?selected=${one === mode}>${one.label}</option>`)
+  const fields = html`<label>${text(path.join('.'))} <select id="edit-mode" @change=${choose}>${options}</select></label>
+    ${valueInput('value', mode.field, mode, 'value')}
     <label><input type="checkbox" name="force" /> force</label>${button('Cancel', close)}`
   return form('Preview', fields, submit, { needs: 'change' })
 }
 
-/** A text needs no quotes. @param {string} typed @param {unknown} from */
-function parsed(typed, from) {
-  try {
-    return typeof from === 'string' && !typed.startsWith('"') ? typed : JSON.parse(typed)
-  } catch {
-    return typed
-  }
-}
-
 /** @param {Whose} whose @param {Save} save */
 function goBack(whose, { serial, atMs }) {
-  const question = html`Go back to the save of ${date(atMs)}? <b class="bad">${DOUBLES}</b>`
-  return confirmed('character.goBack', { ...whose, serial, id: newId() }, question, 'Go back')
+  const question = html`Restore the save from ${date(atMs)}? <b class="bad">${DOUBLES}</b>`
+  return confirmed('character.goBack', { ...whose, serial, id: newId() }, question, 'Restore')
 }
 
 /**
@@ -115,10 +141,7 @@ async function confirmed(action, args, question, yes) {
     result = await act(action, args)
   }
   if (result !== undefined)
-    report(
-      result.isRepeated ? 'An earlier attempt has counted already.' : html`Saved. ${list(result.differences)}`,
-      'good',
-    )
+    report(result.isRepeated ? 'This change was already applied.' : html`Saved. ${list(result.differences)}`, 'good')
   return result !== undefined
 }
 

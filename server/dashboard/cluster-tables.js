@@ -205,7 +205,7 @@ export function standbyRows(state) {
     { text: '' },
   ])
   return {
-    heads: ['room', 'owner', 'standby', 'lag', 'uncommitted ticks', 'receives', 'move'],
+    heads: ['room', 'owner', 'standby', 'lag', 'uncommitted ticks', 'receives', 'migration'],
     rows: [...own, ...held],
   }
 }

@@ -30,11 +30,11 @@ export function clusterView() {
   return [
     html`<div class="title"><h1>${text(cluster.cluster)} · ${text(cluster.name)}</h1><p id="badges" class="row">${badges(state)}</p></div>`,
     panel('Members', tableOf('members', rows.memberRows(state, colour)), { wide }),
-    panel('Versions of the game', tableOf('versions', rows.versionRows(state)), { wide }),
-    panel('Coordinators of rooms', html`<canvas id="ring" width="640" height="640"></canvas>`),
+    panel('Game versions', tableOf('versions', rows.versionRows(state)), { wide }),
+    panel('Room coordinators', html`<canvas id="ring" width="640" height="640"></canvas>`),
     panel('Last ten minutes', plotsOf(state.samples)),
     panel('Rooms', tableOf('rooms', rows.roomRows(state)), { note: `${state.roomCount} in the cluster` }),
-    panel('Failovers and moves', tableOf('journeys', rows.journeyRows(state)), { note: hosting }),
+    panel('Failovers and live migrations', tableOf('journeys', rows.journeyRows(state)), { note: hosting }),
     panel('Standbys', tableOf('standby', rows.standbyRows(state)), { wide, note: standby }),
     panel('Membership changes', tableOf('views', rows.viewRows(state))),
     panel('Clocks', tableOf('clock', rows.clockRows(state))),
@@ -93,8 +93,8 @@ function outdatedBadge({ name, players }) {
  */
 function authorityBadge({ name, awayMs, problem }) {
   const why = problem === undefined ? '' : `: ${problem}`
-  if (awayMs > 0) return [`authority ${name} away for ${Math.ceil(awayMs / 1000)} s${why}`, 'bad']
+  if (awayMs > 0) return [`tie-breaker ${name} unreachable for ${Math.ceil(awayMs / 1000)} s${why}`, 'bad']
   return problem === undefined
-    ? [`authority ${name} can vote`, 'good']
-    : [`authority ${name} cannot vote${why}`, 'warn']
+    ? [`tie-breaker ${name} can vote`, 'good']
+    : [`tie-breaker ${name} cannot vote${why}`, 'warn']
 }

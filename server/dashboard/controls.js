@@ -75,7 +75,7 @@ export function ask(question, yes) {
 export function button(label, onClick, { needs = 'read', danger = false, disabled = false } = {}) {
   if (needs === 'dev' && !may('dev')) return nothing
   return html`<button type=${onClick ? 'button' : 'submit'} class=${danger ? 'danger' : ''} @click=${onClick}
-    ?disabled=${disabled || !may(needs)} title=${may(needs) ? nothing : 'Your token only reads.'}>${label}</button>`
+    ?disabled=${disabled || !may(needs)} title=${may(needs) ? nothing : 'Your token is read-only.'}>${label}</button>`
 }
 
 /**

@@ -56,16 +56,12 @@ function turnTo(subject) {
 /** @param {import('./calls.js').Session} session */
 function operator({ name }) {
   if (may('dev')) return html`<span class="badge warn">development</span>`
-  const leave = () => {
-    useToken('')
-    location.reload()
-  }
   const enter = () => {
-    access.refusal = { why: 'Enter a token of --console-read-tokens or --console-change-tokens.', wasTried: false }
+    access.refusal = { why: 'Enter a token from --console-read-tokens or --console-change-tokens.', wasTried: false }
     redraw()
   }
   if (!may('read')) return html`<button type="button" @click=${enter}>Sign in for rooms and players</button>`
-  return html`<span class="row dim"><span>${text(name)}${may('change') ? '' : ', reads only'}</span>${button('Sign out', leave)}</span>`
+  return html`<span class="row dim"><span>${text(name)}${may('change') ? '' : ', read-only'}</span>${button('Sign out', () => location.reload())}</span>`
 }
 
 /** @param {NonNullable<typeof access.refusal>} refusal */

@@ -9,10 +9,10 @@ import { noticePanel } from './room-controls.js'
 
 const VERDICTS = {
   fine: ['good', 'Players are fine'],
-  warn: ['warn', 'Something needs a look'],
-  bad: ['bad', 'Players have trouble'],
+  warn: ['warn', 'Something needs attention'],
+  bad: ['bad', 'Players are affected'],
 }
-const DATABASES = { none: ['dim', 'none'], ok: ['good', 'answers'], away: ['bad', 'away'] }
+const DATABASES = { none: ['dim', 'none'], ok: ['good', 'connected'], away: ['bad', 'unreachable'] }
 
 export function overviewView() {
   /** @type {Overview | undefined} */
@@ -21,10 +21,14 @@ export function overviewView() {
   const [style, verdict] = VERDICTS[all.verdict]
   const [databaseStyle, database] = DATABASES[all.database]
   const figures = [
-    ['players', count(all.players), `${all.away}\u00a0away, ${all.bots}\u00a0bots, ${all.spectators}\u00a0spectators`],
-    ['rooms', count(all.rooms), html`<a href="#/rooms">Show them</a>`],
+    [
+      'players',
+      count(all.players),
+      `${all.away}\u00a0disconnected, ${all.bots}\u00a0bots, ${all.spectators}\u00a0spectators`,
+    ],
+    ['rooms', count(all.rooms), html`<a href="#/rooms">View rooms</a>`],
     ['late inputs', count(all.lateInputs), 'in the last minute'],
-    ['corrections', count(all.corrections), 'late inputs that differed from the guess'],
+    ['corrections', count(all.corrections), 'late inputs that differed from the predicted input'],
     ['errors', count(all.errors), 'in the last minute', all.errors > 0 ? 'bad' : ''],
     ['database', database, '', databaseStyle],
   ].map(
@@ -47,6 +51,6 @@ export function overviewView() {
     html`<div id="figures" class="wide">${figures}</div>`,
     shards.length > 1 ? panel('Shards', table(['shard', 'players', 'rooms', ''], shards), { wide }) : nothing,
     noticePanel(),
-    panel('Newest warnings and errors', table(['time', 'event'], events), { wide }),
+    panel('Recent warnings and errors', table(['time', 'event'], events), { wide }),
   ]
 }

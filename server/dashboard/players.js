@@ -32,7 +32,7 @@ function searchView() {
     if (search !== '') refresh()
   })
   const list = rows && table(['Name', 'Account', 'Found by'], rows, { id: 'found', empty: 'No account was found.' })
-  const note = "The beginning of a name is enough. A login is the user's id at its provider."
+  const note = "A name prefix is enough. A login is the user's id at its provider."
   return panel('Players', html`${find}${list ?? (search === '' ? nothing : LOADING)}`, { wide: true, note })
 }
 
@@ -47,10 +47,7 @@ function accountView(account) {
   const about = facts([
     ['Id', account],
     ['Names', allNames.map((name) => html`<div>${text(name)}</div>`)],
-    [
-      'Room',
-      rooms.length === 0 ? 'in no room' : rooms.map((id) => html`<a href=${href('rooms', id)}>${text(id)}</a> `),
-    ],
+    ['Room', rooms.length === 0 ? 'none' : rooms.map((id) => html`<a href=${href('rooms', id)}>${text(id)}</a> `)],
     [
       'Logins',
       logins.length === 0 ? 'none' : logins.map((one) => html`<div>${text(one.subject)} at ${text(one.issuer)}</div>`),
@@ -69,7 +66,7 @@ function accountView(account) {
     panel('Ban', ban ? html`<p class="bad">Banned ${banText(ban)}</p>${unbanButton(ban)}` : banForm(account)),
     panel('Scores', table(['Leaderboard', 'Score', ''], scoreRows, { id: 'scores' }), { wide: true }),
     characters.map(({ name }) => characterPanels(account, name)),
-    panel('Record', recordTable({ account }), { wide: true }),
+    panel('Audit log', recordTable({ account }), { wide: true }),
   ]
 }
 

@@ -1,5 +1,5 @@
 // @ts-check
-/** The tab Record, and what all tabs about players share. */
+/** The audit log tab, and what all tabs about players share. */
 import { watch } from './calls.js'
 import { button } from './controls.js'
 import { html } from './lit-html.js'
@@ -11,14 +11,15 @@ const PAGE_ENTRIES = 100
 export function recordView([skipped]) {
   const skip = Number(skipped) || 0
   const entries = watch('record', { skip }, 3_000)
-  if (entries === null) return noDatabase('Record', 'record. Its log has a line "operator-action" for each action')
+  if (entries === null)
+    return noDatabase('Audit log', 'audit log. The server log has a line "operator-action" for each action')
   const turn = (/** @type {string} */ label, /** @type {number} */ to, /** @type {boolean} */ disabled) =>
     button(label, () => location.assign(href('record', Math.max(0, to))), { disabled })
   const isLast = !Array.isArray(entries) || entries.length < PAGE_ENTRIES
   const pages = html`<p class="row">${turn('Newer', skip - PAGE_ENTRIES, skip === 0)}${turn('Older', skip + PAGE_ENTRIES, isLast)}</p>`
-  return panel('Record', html`${recordTable({ skip })}${pages}`, {
+  return panel('Audit log', html`${recordTable({ skip })}${pages}`, {
     wide: true,
-    note: 'The newest 10,000 actions of operators.',
+    note: 'The last 10,000 operator actions.',
   })
 }
 

@@ -4,6 +4,7 @@ import { may } from './calls.js'
 import { act, ask, button, form, report } from './controls.js'
 import { html, nothing } from './lit-html.js'
 import { count, panel, text, visible } from './parts.js'
+import { resetInputs, valueInput } from './value-input.js'
 
 /** @typedef {import('../src/features/console/room-report.ts').RoomReport} RoomReport */
 /** @typedef {import('../src/operations/dashboard/action.ts').ShardAnswer<{ rooms: number }>} NoticeAnswer */
@@ -21,34 +22,42 @@ export function roomButtons({ id: room, state }) {
     if (answer) report(answer.waits ? 'The bot joins when `mayChange` of the bots allows it.' : 'A bot joins.', 'good')
   }
   const close = async () => {
-    const reason = await askReason(html`Close ${text(room)}? It is saved, and all its players have to leave.`, 'Close')
+    const reason = await askReason(
+      html`Close ${text(room)}? It is saved, and all its players are disconnected.`,
+      'Close',
+    )
     if (reason !== undefined && (await act('room.close', { room, reason }, 'The room is closed.')) !== undefined)
       location.hash = '#/rooms'
   }
   const isPaused = state === 'paused'
   return [
-    button(isPaused ? 'Go on' : 'Pause', () => act(isPaused ? 'room.go-on' : 'room.pause', { room }), DEV),
+    button(isPaused ? 'Resume' : 'Pause', () => act(isPaused ? 'room.go-on' : 'room.pause', { room }), DEV),
     button('Step', () => act('room.step', { room }), DEV),
     button('Add a bot', addBot, DEV),
     button('Close room', close, { ...CHANGE, danger: true }),
   ]
 }
 
+/** @param {RoomReport['players'][number]} player */
+export function playerName({ id, name, isNameUnverified }) {
+  const badge = html` <span class="badge warn" title="The client chose this name.">unverified</span>`
+  return [text(name ?? id), name && isNameUnverified ? badge : nothing]
+}
+
 /**
  * @param {string} room
- * @param {RoomReport['players'][number]} player
+ * @param {RoomReport['players'][number]} target
  */
-export function playerButtons(room, { id: player, name, isBot, state }) {
+export function playerButtons(room, target) {
+  const { id: player, seat, account = 'none', isBot, state } = target
   const kick = async () => {
-    const reason = await askReason(
-      html`Kick ${text(name ?? player)}? Unless banned, the player can join again.`,
-      'Kick',
-    )
-    if (reason !== undefined) await act('room.kick', { room, player, reason }, 'The player is out.')
+    const question = html`Kick ${playerName(target)} (seat ${seat}, account ${text(account)})? Unless banned, the player can rejoin.`
+    const reason = await askReason(question, 'Kick')
+    if (reason !== undefined) await act('room.kick', { room, player, reason }, 'Kicked.')
   }
-  const drop = () => act('room.drop-link', { room, player }, 'The link is down for two seconds.')
+  const drop = () => act('room.drop-link', { room, player }, 'Disconnected for two seconds.')
   return html`<span>${button('Kick', kick, CHANGE)}
-    ${isBot ? nothing : button('Drop link', drop, { ...DEV, disabled: state === 'away' })}</span>`
+    ${isBot ? nothing : button('Disconnect', drop, { ...DEV, disabled: state === 'away' })}</span>`
 }
 
 /**
@@ -57,7 +66,7 @@ export function playerButtons(room, { id: player, name, isBot, state }) {
  * @param {string} yes
  */
 async function askReason(question, yes) {
-  const field = html`<label>Reason, which players read <input id="reason" size="28" maxlength="300" /></label>`
+  const field = html`<label>Reason (shown to players) <input id="reason" size="28" maxlength="300" /></label>`
   const isYes = await ask(html`<p>${question}</p><p>${field}</p>`, yes)
   const input = document.querySelector('#reason')
   if (!(input instanceof HTMLInputElement)) return undefined
@@ -66,38 +75,35 @@ async function askReason(question, yes) {
   return isYes ? value : undefined
 }
 
+/** The field that is being edited, and its new value. @type {{ subject: string, at: number, value?: unknown }} */
+let draft = { subject: '', at: 0 }
+
 /**
  * @param {string} room
  * @param {number} entity
- * @param {readonly string[]} names
+ * @param {readonly ({ name: string } & import('./value-input.js').Field)[]} fields
  * @param {readonly unknown[]} values
  */
-export function fieldForm(room, entity, names, values) {
-  if (!may('dev') || names.length === 0) return nothing
-  const fields = html`<label>Field <select name="at">${names.map((name, at) => html`<option value=${at}>${visible(name)}</option>`)}</select></label>
-    <label>New value <input name="typed" /></label>`
-  const change = async (/** @type {Record<string, string>} */ { at, typed = '' }) => {
-    const field = names[Number(at)]
-    const value = parsed(typed, typeof values[Number(at)] === 'string')
+export function fieldForm(room, entity, fields, values) {
+  if (!may('dev')) return nothing
+  const subject = `${room} ${entity} ${fields.map(({ name }) => name)}`
+  const choose = (/** @type {number} */ at) => {
+    draft = { subject, at, value: structuredClone(values[at]) }
+    resetInputs()
+  }
+  if (draft.subject !== subject) choose(0)
+  const field = fields[draft.at]
+  if (field === undefined) return nothing
+  const pick = (/** @type {{ target: HTMLSelectElement }} */ { target }) => choose(target.selectedIndex)
+  const options = fields.map((one) => html`<option ?selected=${one === field}>${visible(one.name)}</option>`)
+  const inputs = html`<label>Field <select class="value" @change=${pick}>${options}</select></label>
+    ${valueInput('New value', field, draft, 'value')}`
+  const change = async () => {
     /** @type {{ value: unknown } | undefined} */
-    const answer = await act('room.set-field', { room, entity, field, value })
-    if (answer) report(`${field} is now ${JSON.stringify(answer.value)}.`, 'good')
+    const answer = await act('room.set-field', { room, entity, field: field.name, value: draft.value })
+    if (answer) report(`${field.name} is now ${JSON.stringify(answer.value)}.`, 'good')
   }
-  return form('Change', fields, change, DEV)
-}
-
-/**
- * Reads JSON. A text needs no quotes. Anything else goes to the server as a text, which answers what the field takes.
- * @param {string} typed
- * @param {boolean} isText
- */
-function parsed(typed, isText) {
-  try {
-    const value = JSON.parse(typed)
-    return isText && typeof value !== 'string' ? typed : value
-  } catch {
-    return typed
-  }
+  return form('Change', inputs, change, DEV)
 }
 
 /** Without a room, the notice goes to all rooms. @param {RoomReport} [live] */
@@ -106,7 +112,7 @@ export function noticePanel(live) {
     <label>Minutes <input name="minutes" type="number" value="1" min="0.1" max="1440" step="any" required /></label>`
   const send = async (/** @type {Record<string, string>} */ values) => {
     const notice = { text: values.text, minutes: Number(values.minutes ?? 1) }
-    const done = notice.text === '' ? 'The notice is taken back' : 'The notice is shown'
+    const done = notice.text === '' ? 'The notice is cleared' : 'The notice is shown'
     if (live !== undefined) return act('room.notice', { room: live.id, ...notice }, `${done}.`)
     /** @type {NoticeAnswer[] | undefined} */
     const answers = await act('notice.all', notice)
@@ -116,9 +122,9 @@ export function noticePanel(live) {
     report([`${done}. Rooms: ${rooms}.`, ...errors].join(' '), errors.length > 0 ? 'bad' : 'good')
   }
   const now = live?.notice
-  const takeBack = button('Take back', () => send({ text: '' }), { ...CHANGE, disabled: live !== undefined && !now })
+  const clear = button('Clear', () => send({ text: '' }), { ...CHANGE, disabled: live !== undefined && !now })
   const content = html`${now && html`<p id="notice">For ${count(Math.ceil(now.ms / 1000))} s more: ${text(now.message)}</p>`}
-    <div class="row bottom">${form('Send', fields, send, CHANGE)}${takeBack}</div>`
-  const note = 'The status line shows it, also to players who come later.'
+    <div class="row bottom">${form('Send', fields, send, CHANGE)}${clear}</div>`
+  const note = 'The status line shows it, also to late joiners.'
   return panel(live === undefined ? 'Notice to all rooms' : 'Notice', content, { note, wide: true })
 }

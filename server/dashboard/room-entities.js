@@ -38,7 +38,7 @@ export function entitiesPanel({ types, table: page }, { from, seat }, choose) {
   const paging = html`<div class="row">${button('First', () => choose({ from: 0 }), { disabled: !from })}
     ${button('Next', () => choose({ from: page.next ?? 0 }), { disabled: !page.next })}</div>`
   const content = [html`<div class="row">${tabs}</div>`, table(heads, rows, { id: 'room-entities' })]
-  const note = seat ? `Seat ${seat} does not get what is struck out.` : ''
+  const note = seat ? `Struck-out values are not replicated to seat ${seat}.` : ''
   return panel('Entities', [content, from || page.next ? paging : nothing], { wide: true, note })
 }
 
@@ -53,9 +53,8 @@ export function pickedPanel({ picked }, room) {
     name + WHO_GETS[visibility],
     marked(JSON.stringify(row.values[at]), row.gets[at]),
   ])
-  const note = `${row.owner ? `of seat ${row.owner}` : 'without owner'}${row.asleep ? ', asleep' : ''}`
-  const names = picked.fields.map(({ name }) => name)
-  const content = html`<div id="room-picked" class="scroll">${facts(values)}</div>${room && fieldForm(room, row.id, names, row.values)}`
+  const note = `${row.owner ? `owned by seat ${row.owner}` : 'no owner'}${row.asleep ? ', asleep' : ''}`
+  const content = html`<div id="room-picked" class="scroll">${facts(values)}</div>${room && fieldForm(room, row.id, picked.fields, row.values)}`
   return panel(html`${text(picked.type)} ${row.id}`, content, { note })
 }
 

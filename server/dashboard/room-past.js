@@ -14,12 +14,12 @@ import { redraw } from './redraw.js'
 /** Asking again tells the server that the held past is still in use. */
 const KEEP_MS = 20_000
 const SHORTER = {
-  young: 'The match is not older.',
-  arrived: 'The room then came to this server: by a move, after a failure, or by waking.',
-  unwatched: 'The room keeps its past only while this page shows it. --console-past keeps it always.',
-  memory: 'More does not fit into memory.',
-  'too-large': 'This world is too large for one.',
-  failed: 'Keeping it has failed. The log says why.',
+  young: 'The match started then.',
+  arrived: 'The buffer was reset by a live migration, a failover or a wake-up.',
+  unwatched: 'The room records only while you inspect it. Use --console-past to always record.',
+  memory: 'The buffer has reached its memory limit.',
+  'too-large': 'The world is too large to record.',
+  failed: 'Recording failed. See the server log.',
 }
 
 /**
@@ -60,21 +60,21 @@ export function pastPanel(past, { room, seat }) {
     state = { room }
     redraw()
   }
-  const content = html`<input id="past-slider" type="range" aria-label="Go back in time" min=${-ticks} max="0"
+  const content = html`<input id="past-slider" type="range" aria-label="Replay position" min=${-ticks} max="0"
       .value=${String(-(ago ?? 0))} ?disabled=${ticks === 0} @input=${drag} />
     <div class="row">
-      ${ago === undefined ? button('Hold', () => goBack(0), { disabled: ticks === 0 }) : button('Back to live', toLive)}
+      ${ago === undefined ? button('Freeze', () => goBack(0), { disabled: ticks === 0 }) : button('Back to live', toLive)}
       ${button('Download', save, { disabled: ticks === 0 || state.isSaving === true })}
       ${held && shotButtons(held, seat)}
       <span id="past-time" class=${past ? 'warn' : 'dim'}>${
         past
-          ? `The map and the entities show tick ${past.moment.tick}, ${seconds(lastTick - past.moment.tick)} before you held the match.`
-          : 'Drag, or hold the match to see its shots.'
+          ? `The map and the entities show tick ${past.moment.tick}, ${seconds(lastTick - past.moment.tick)} before the end of the buffer.`
+          : 'Drag the slider, or freeze the buffer to inspect shots.'
       }</span>
     </div>
-    ${past && html`<details><summary>Attributes then</summary>${attributeFacts(past)}</details>`}`
-  const note = `${ticks > 0 ? `The last ${seconds(ticks)}.` : 'No past.'} ${shorter ? SHORTER[shorter] : ''}`
-  return panel('Past', content, { wide: true, note: html`<span id="past-span">${note}</span>` })
+    ${past && html`<details><summary>Attributes at this tick</summary>${attributeFacts(past)}</details>`}`
+  const note = `${ticks > 0 ? `The last ${seconds(ticks)}.` : 'Empty.'} ${shorter ? SHORTER[shorter] : ''}`
+  return panel('Replay buffer', content, { wide: true, note: html`<span id="past-span">${note}</span>` })
 }
 
 /**
@@ -154,11 +154,11 @@ export function shotPanel(past) {
     `${type} ${id}`,
     hit === undefined ? '' : html`<span class="badge bad">hit ${text(hit)}</span>`,
     place(seen),
-    real ? place(real) : 'gone',
+    real ? place(real) : 'despawned',
     real ? short(Math.hypot(...seen.map((value, axis) => value - (real[axis] ?? 0)))) : '',
   ])
   const lag = milliseconds((1000 * (tick - seenTick)) / tickRate)
-  const heads = ['target', '', 'seen at', 'really at', 'apart']
+  const heads = ['target', '', 'seen at', 'server position', 'distance']
   const content = html`<p id="past-shot">Seat ${seat} shot with ${text(by.type)} ${by.id} in tick ${tick}. Its screen showed the
       others ${lag} earlier. On the map, <span class="warn">dashes</span> show where it saw them.</p>
     ${table(heads, rows, { id: 'past-targets', empty: 'No entity was near the shot.' })}`

@@ -5,13 +5,15 @@ import { button } from './controls.js'
 import { html, nothing } from './lit-html.js'
 import { bytes, count, facts, href, LOADING, milliseconds, panel, table, text } from './parts.js'
 import { redraw } from './redraw.js'
-import { noticePanel, playerButtons, roomButtons } from './room-controls.js'
+import { noticePanel, playerButtons, playerName, roomButtons } from './room-controls.js'
 import { entitiesPanel, pickedPanel } from './room-entities.js'
 import { roomMap } from './room-map.js'
 import { pastMoment, pastPanel, shotPanel } from './room-past.js'
 
 /** @typedef {import('../src/features/console/room-report.ts').RoomReport} RoomReport */
 
+/** @type {Record<string, string>} */
+const STATES = { resting: 'idle', away: 'disconnected' }
 const POLL_MS = 250
 /** Less would show as 0. */
 const LEAST_BYTES = 0.05
@@ -37,9 +39,9 @@ export function roomView(room) {
   const shown = { ...query, seat: past ? 0 : (chosen?.seat ?? 0) }
   const onPick = (/** @type {number} */ entity) => choose({ entity })
   const map = roomMap(moment, { room, levelKey, seat: chosen?.seat, onPick, ...past?.onMap })
-  const note = shown.seat ? `Seat ${shown.seat} does not get what is pale.` : ''
+  const note = shown.seat ? `Dimmed entities are not replicated to seat ${shown.seat}.` : ''
   return html`<div class="title"><h1>${text(room)}</h1>
-      <span id="room-state" class="badge ${state === 'running' ? 'good' : 'dim'}">${state}</span>
+      <span id="room-state" class="badge ${state === 'running' ? 'good' : 'dim'}">${STATES[state] ?? state}</span>
       <small>${text(live.game)}, tick <span id="room-tick">${live.tick}</span></small>
       ${roomButtons(live)}
     </div>
@@ -54,21 +56,21 @@ function roomPanel({ stats, tickRate, awake, state }) {
   const late = milliseconds(stats.tickLatenessP99Ms)
   const awakeText = awake && html`Because ${text(awake.because)}.<br /><small>${awake.remedy}</small>`
   const content = facts([
-    ['players', `${stats.players}, with ${stats.away} away; ${stats.spectators} spectators`],
-    ['ticks', `${tickRate} a second. One takes ${milliseconds(stats.tickDurationMeanMs)}. 99 % begin within ${late}.`],
-    ['awake', html`<span id="room-awake">${awakeText ?? (state === 'resting' ? 'No, the room rests.' : '')}</span>`],
+    ['players', `${stats.players}, with ${stats.away} disconnected; ${stats.spectators} spectators`],
+    ['ticks', `${tickRate} Hz, mean duration ${milliseconds(stats.tickDurationMeanMs)}, p99 lateness ${late}`],
+    ['awake', html`<span id="room-awake">${awakeText ?? (state === 'resting' ? 'No, the room is idle.' : '')}</span>`],
   ])
   return panel('Room', content)
 }
 
 /** @param {RoomReport} live */
 function playersPanel(live) {
-  const heads = ['seat', 'name', '', 'account', 'team', 'state', 'link', 'round trip', 'jitter', 'loss', 'inputs early']
+  const heads = ['seat', 'name', '', 'account', 'team', 'state', 'transport', 'RTT', 'jitter', 'loss', 'input margin']
   const rows = live.players.map((player) => playerRow(live, player))
   const paging = html`<div class="row">${button('First', () => choose({ firstSeat: 0 }), { disabled: !query.firstSeat })}
     ${button('Next', () => choose({ firstSeat: live.nextSeat ?? 0 }), { disabled: !live.nextSeat })}</div>`
-  const content = table([...heads, 'late inputs', 'down', 'attributes'], rows, { id: 'room-players' })
-  const note = 'Choose a seat to mark what its player gets.'
+  const content = table([...heads, 'late inputs', 'downstream', 'attributes'], rows, { id: 'room-players' })
+  const note = 'Choose a seat to see what is replicated to it.'
   return panel('Players', [content, query.firstSeat || live.nextSeat ? paging : nothing], { wide: true, note })
 }
 
@@ -77,15 +79,15 @@ function playersPanel(live) {
  * @param {RoomReport['players'][number]} player
  */
 function playerRow({ id: room, chosen }, player) {
-  const { seat, id, name, account, team, state, link, loss, stats, attributes } = player
+  const { seat, account, team, state, link, loss, stats, attributes } = player
   const isChosen = seat === chosen?.seat
   return [
     html`<button aria-pressed=${isChosen} @click=${() => choose({ seat: isChosen ? 0 : seat })}>${seat}</button>`,
-    name ?? id,
+    playerName(player),
     playerButtons(room, player),
     account === undefined ? '' : html`<a href=${href('players', account)}>${text(account)}</a>`,
     team || '',
-    html`<span class="badge ${state === 'away' ? 'warn' : state === 'playing' ? 'good' : 'dim'}">${state}</span>`,
+    html`<span class="badge ${state === 'away' ? 'warn' : state === 'playing' ? 'good' : 'dim'}">${STATES[state] ?? state}</span>`,
     link,
     milliseconds(stats.rttMs),
     milliseconds(stats.jitterMs),
@@ -111,15 +113,15 @@ function bytesPanel({ bytes: all, chosen }) {
       const meter = html`<meter max=${total} value=${sumOf(own)}></meter>`
       return [type, meter, bytes(sumOf(own)), own.some(({ name }) => name !== type) ? fields.join(', ') : '']
     })
-  const note = total > 0 ? `${bytes(total)} in a snapshot${chosen ? ` for seat ${chosen.seat}` : ''}, by samples` : ''
-  const empty = 'No snapshot was measured yet. Resting players get none.'
-  return panel('Bytes', table(['type', '', 'bytes', 'by field'], rows, { id: 'room-bytes', empty }), { note })
+  const note = total > 0 ? `${bytes(total)} per snapshot${chosen ? ` for seat ${chosen.seat}` : ''}, sampled` : ''
+  const empty = 'No snapshot was measured yet. Idle players get none.'
+  return panel('Bandwidth', table(['type', '', 'bytes', 'by field'], rows, { id: 'room-bytes', empty }), { note })
 }
 
 /** @param {RoomReport} live */
 function messagesPanel({ messages }) {
   const rows = messages.map((one) => [one.tick, `${one.way} ${one.who}`, one.name, one.text])
-  const empty = 'None since you began to look.'
+  const empty = 'None since you opened this room.'
   return panel('Messages', table(['tick', 'seat', 'name', 'values'], rows, { id: 'room-messages', empty }))
 }
 
@@ -128,7 +130,7 @@ function attributesPanel({ attributes, chosen }) {
   /** @type {(values: object, owner: string) => string[][]} */
   const rowsOf = (values, owner) => Object.entries(values).map(([name, value]) => [owner, name, JSON.stringify(value)])
   const rows = [...rowsOf(attributes, 'room'), ...rowsOf(chosen?.allAttributes ?? {}, `seat ${chosen?.seat}`)]
-  return panel('Attributes', table(['of', 'name', 'value'], rows, { id: 'room-attributes' }))
+  return panel('Attributes', table(['owner', 'name', 'value'], rows, { id: 'room-attributes' }))
 }
 
 /** @param {RoomReport} live */

@@ -35,16 +35,16 @@ function roomPanel({ count: all, rooms, missing }) {
       room.bots,
       room.seats,
       room.spectators,
-      room.isResting ? html`<span class="badge dim">rests</span>` : html`<span class="badge good">runs</span>`,
+      room.isResting ? html`<span class="badge dim">idle</span>` : html`<span class="badge good">running</span>`,
       room.game,
       room.shard,
     ])
   const heads = ['room', 'players', 'bots', 'seats', 'spectators', 'state', 'game', 'shard']
-  const empty = search === '' ? 'No room is open. One opens when a player joins.' : 'No room has this in its id.'
+  const empty = search === '' ? 'No room is open. One opens when a player joins.' : 'No room id matches.'
   const gaps = missing.map(
     ({ shard, error }) => html`<p class="bad">The rooms of ${text(shard)} are missing: ${text(error)}</p>`,
   )
   const title = `${count(all)} ${all === 1 ? 'room' : 'rooms'}`
-  const note = rooms.length < all ? `The list has the ${rooms.length} fullest.` : ''
+  const note = rooms.length < all ? `Showing the ${rooms.length} fullest.` : ''
   return panel(title, [gaps, table(heads, rows, { id: 'room-list', empty })], { wide: true, note })
 }

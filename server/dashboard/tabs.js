@@ -16,6 +16,6 @@ export const TABS = [
   { path: 'players', title: 'Players', view: playersView },
   { path: 'bans', title: 'Bans', view: bansView },
   { path: 'boards', title: 'Leaderboards', view: boardsView },
-  { path: 'record', title: 'Record', view: recordView },
+  { path: 'record', title: 'Audit log', view: recordView },
   { path: 'cluster', title: 'Cluster', view: clusterView },
 ]

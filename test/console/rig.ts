@@ -15,7 +15,8 @@ export type Way = 'one server' | 'two shards' | 'dev'
 export const TOKENS = { change: 'a-token-that-may-change', read: 'a-token-that-only-reads' }
 /** A player's name with markup, and a character that reverses the writing direction. */
 const NAME = '<i>Eve</i>\u202eabc'
-export const SHOWN_NAME = '<i>Eve</i>[U+202E]abc'
+/** Saving a character's name removes the invisible character. */
+export const SHOWN_NAME = /<i>Eve<\/i>(\[U\+202E\])?abc/
 export const CHAT = '<img src=x onerror=alert(1)>\u2067\u202eolleh'
 export const SHOWN_CHAT = '<img src=x onerror=alert(1)>[U+2067][U+202E]olleh'
 

@@ -182,11 +182,12 @@ describe('a changed field', () => {
     const before = JSON.stringify(room().forRules.find(1))
     for (const [field, value, why, entity = 1] of [
       ['hp', 10, '0 to 9'],
-      ['hp', '3', 'Give a number'],
-      ['hp', null, 'Give a number'],
-      ['hp', undefined, 'Give a number'],
-      ['isLit', 'false', 'Give a boolean'],
-      ['is', { wet: true, dry: true }, 'no such part'],
+      ['hp', '3', 'no usable number'],
+      ['hp', null, 'no usable number'],
+      ['hp', undefined, 'no usable number'],
+      ['isLit', 'false', 'no boolean'],
+      ['is', { wet: true, dry: true }, 'no flag "dry"'],
+      ['bag', ['1'], 'no usable number'],
       ['bag', [1, 2, 3], 'dot.bag'],
       ['bag', [1, 99], 'dot.bag'],
       ['__proto__', {}, 'Its fields: x, hp'],
@@ -290,7 +291,8 @@ it.each(['plays', 'is paused', 'has lost its link'])('a kicked page that %s lear
     act('room.drop-link', { player })
     await lab.run(200)
   }
-  act('room.kick', { player, reason: 'Be kind.' })
+  const account = room().forRules.players.get(1).identity.id
+  expect(act('room.kick', { player, reason: 'Be kind.' })).toEqual({ account })
   await lab.run(200)
   net.isUp = true
   await lab.run(3_000)

@@ -4,6 +4,7 @@ import {
   box3,
   capsule,
   circle,
+  defineCharacter,
   defineGame,
   defineRules,
   fixed,
@@ -43,6 +44,21 @@ async function roomWith(definition: object, rules: object, players = 1) {
 }
 
 describe('the report of a room', () => {
+  it('prefers the names that the server has assigned, and marks one that only the client claims', async () => {
+    const character = defineCharacter({ initial: { name: '' } })
+    const onJoin = (_room, player) => {
+      if (player.seat === 1) character.change(player, (data) => void Object.assign(data, { name: 'Saved' }))
+      if (player.seat <= 2) player.setAttributes({ name: 'Attribute' })
+    }
+    const { lab, look } = await roomWith({ attributes: { player: { name: '' } } }, { character, onJoin }, 2)
+    await lab.join({ path: { rttMs: 20 }, displayHz: 0, options: { name: 'Saved' } })
+    expect(look().players.map((one) => `${one.name} ${one.isNameUnverified}`)).toEqual([
+      'Saved false',
+      'Attribute false',
+      'Saved true',
+    ])
+  })
+
   it('has all fields, and marks those that a chosen player gets', async () => {
     const fields = {
       name: textField(8),

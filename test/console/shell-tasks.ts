@@ -13,7 +13,7 @@ export function shellTasks(rig: ConsoleRig): void {
     for (const room of ['first-a', 'first-a', 'first-b', 'first-c']) await rig.join(room)
     const page = await rig.open()
     await expect.poll(() => page.locator('#figures .players b').textContent()).toBe('4')
-    expect(await page.locator('#figures .database b').textContent()).toBe('answers')
+    expect(await page.locator('#figures .database b').textContent()).toBe('connected')
     await rig.shoot(page, 'overview')
     await page.locator('nav').getByText('Rooms').click()
     const row = page.locator('#room-list tr', { hasText: 'first-a' })
@@ -63,7 +63,7 @@ export function shellTasks(rig: ConsoleRig): void {
 
   if (rig.way === 'dev') return
 
-  it('a wrong token is refused, a right one lasts through a reload, and signing out forgets it', async () => {
+  it('a wrong token is refused, a right one is never stored, and signing out forgets it', async () => {
     const page = await rig.open('rooms', '')
     const signIn = page.getByRole('button', { name: 'Sign in' })
     if (rig.way === 'two shards') await signIn.click()
@@ -73,12 +73,11 @@ export function shellTasks(rig: ConsoleRig): void {
     await rig.shoot(page, 'sign-in')
     await page.getByLabel('Token').fill(TOKENS.read)
     await page.keyboard.press('Enter')
-    await page.locator('header').getByText('bob, reads only').waitFor()
-    await page.reload()
+    await page.locator('header').getByText('bob, read-only').waitFor()
     await page.locator('h1', { hasText: 'Rooms' }).waitFor()
     expect(page.url() + rig.log()).not.toContain(TOKENS.read)
+    expect(await page.evaluate(() => JSON.stringify([sessionStorage, localStorage]))).not.toContain(TOKENS.read)
     await page.getByRole('button', { name: 'Sign out' }).click()
     await signIn.waitFor()
-    expect(await page.evaluate(() => JSON.stringify([sessionStorage, localStorage]))).not.toContain(TOKENS.read)
   })
 }

@@ -27,12 +27,18 @@ function operatorLab(rules = declared, database = withAnn(NEW), game = knights()
   }
   const timer = { nowMs: () => scheduler.now(), wakeAt: (ms: number, run: () => void) => scheduler.at(ms, run) }
   const record: OperatorAction[] = []
+  const audited: unknown[] = []
   const edits = characterEdits(
     {
       database: new Database(far, timer, () => {}),
       timer,
       games: () => [{ game, rules } as SavingGame],
-      record: { add: async (done) => void record.push(done) },
+      record: {
+        async add(done, kept) {
+          record.push(done)
+          audited.push(kept?.detail)
+        },
+      },
     },
     'olga',
   )
@@ -45,13 +51,13 @@ function operatorLab(rules = declared, database = withAnn(NEW), game = knights()
     return work
   }
   const change = (changes: readonly CharacterChange[], options = {}) => done(edits.change('ann', changes, options))
-  return { ...rig, line, record, edits, done, change, saved: () => stored(database, 'ann') }
+  return { ...rig, line, record, audited, edits, done, change, saved: () => stored(database, 'ann') }
 }
 
 describe('a change of a character', () => {
-  it('sets, adds and removes in one save, moves its scores, and leaves a record without its values', async () => {
+  it('sets, adds and removes in one save, moves its scores, and gives its values only to the audit log', async () => {
     const character = defineCharacter({ initial: NEW, boards: ({ name, gold }) => ({ name, scores: { rich: gold } }) })
-    const { change, saved, record, database } = operatorLab({ ...declared, character }, withAnn(RICH))
+    const { change, saved, record, audited, database } = operatorLab({ ...declared, character }, withAnn(RICH))
     const [potions, gem] = RICH.bag
     const changes = [
       { path: 'home.x', from: 3, to: 7 },
@@ -71,6 +77,9 @@ describe('a change of a character', () => {
     )
     expect(top).toMatchObject({ result: { top: [{ account: 'ann', score: 1_100 }] } })
     expect(record).toEqual([{ by: 'olga', action: 'change', account: 'ann', detail: 'id one: gold, home, bag' }])
+    expect(audited).toEqual([
+      expect.stringMatching(/of main; home.x: from 3 to 7; gold: from 1000 to 1100; bag: add .*sword.*remove/),
+    ])
   })
 
   it.each([
@@ -179,6 +188,35 @@ describe('a change of a character', () => {
     expect(saved()).toEqual(RICH)
     await expect(done(edits.change('Annabel', GIFT))).rejects.toThrow('"Annabel" has no saved character')
     await expect(change(GIFT, { character: 'pilot' })).rejects.toThrow('Name one of: main')
+  })
+
+  it('compares a new item with the present and the lost ones, at every depth', async () => {
+    const ring = { id: 'ring', runes: [{ power: 1 }] }
+    const chest = [ring, { ...ring, owner: 'Ann' }]
+    const { change, saved } = operatorLab(declared, withAnn({ ...NEW, chest }))
+    await change([{ path: 'chest', from: chest, to: [] }])
+    for (const [add, cause] of [
+      [{ ...ring, id: 1 }, 'chest.id has a text so far'],
+      [{ ...ring, Owner: 'Bob' }, 'no property "Owner"'],
+      [{ id: 'ring' }, 'chest.runes has a list so far, and would get nothing'],
+      [{ ...ring, runes: [{ power: '1' }] }, 'chest.runes.power has a number'],
+    ] as const) {
+      await expect(change([{ path: 'chest', add }])).rejects.toThrow(cause)
+      await expect(change([{ path: 'chest', from: [], to: [add] }])).rejects.toThrow(cause)
+    }
+    await change(chest.map((add) => ({ path: 'chest', add })))
+    expect(saved()).toEqual({ ...NEW, chest })
+  })
+
+  it('never saves broken JSON from the command line as a string', async () => {
+    const { edits, done, saved } = operatorLab(declared, withAnn({ ...NEW, chest: [] }))
+    const run = (second: string, flags: object) =>
+      done(CHARACTER_VERBS.change.run({ accounts: edits as never, id: 'ann', second, flags }))
+    for (const flags of [{ add: '{id:1}' }, { add: "'{id:1}'" }, { add: '"a' }, { from: '[]', to: '[a]', force: true }])
+      expect(() => run('chest', flags)).toThrow('not valid JSON')
+    for (const add of ['ring', '"[a]"']) await run('chest', { add })
+    await run('name', { from: '', to: '[GM] Ann' })
+    expect(saved()).toMatchObject({ name: '[GM] Ann', chest: ['ring', '[a]'] })
   })
 
   it('migrates an old character as a conversion that `undo` finds, and refuses one of a newer release', async () => {

@@ -61,7 +61,7 @@ export class GoldWatch {
       store.ask(name, given, (answer) => {
         if (answer.ok && answer.result === 'saved' && given !== null && 'known' in given) {
           for (const { key, content } of given.rows) {
-            if (content !== undefined) this.rows.set(key, content)
+            if (content?.data) this.rows.set(key, { ...content, data: content.data })
             if (content !== undefined && key.startsWith('room:')) this.worldWrites++
           }
           this.#states.push(new Map(this.rows))

@@ -67,6 +67,20 @@ it('after a bad migration and a rollback, the operator sees the plan, undoes it,
   await expect(undo('main@1', '--before', 'monday')).rejects.toThrow('a time with its zone')
 }, 60_000)
 
+it('an undo names the players who first joined the bad build, and --reset lets them into the old one', async () => {
+  const { file, undo } = newDatabase()
+  const bad = await release(file, [tenth])
+  for (const account of ['cy', 'di']) await bad.visit(account)
+  await bad.server.close()
+  expect(await undo('main@1', '--yes')).toMatch(/"player:main:cy".*"player:main:di".*locks their players out.*--reset/s)
+  const { visit } = await release(file, [])
+  await undo('main@1', '--reset', '--yes', '--account', 'cy')
+  expect(await visit('cy')).toBe(1_000)
+  await expect(visit('di')).rejects.toThrow('JOIN_REFUSED')
+  expect(await undo('main@1', '--reset', '--yes')).toContain('Undid the conversion of 1.')
+  expect(await visit('di')).toBe(1_000)
+}, 60_000)
+
 it('a world that a release has converted badly wakes as it was before', async () => {
   const { file, undo } = newDatabase()
   /** Returns the gold in the chest. A build with another `max` is another version. */

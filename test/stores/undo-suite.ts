@@ -64,6 +64,19 @@ export function undoSuite(store: () => Store): void {
     expect([(await visit(ned)).data, (await visit(oli)).data]).toEqual(['50', '8'])
   })
 
+  it('a reset empties only a character without an earlier state, and is reversed once', async () => {
+    const keys = ['player:imp:new', 'player:imp:old', 'player:imp:absent'] as const
+    await visit(keys[0], [purse(1, 7)])
+    await visit(keys[1], [purse(0, 50), purse(1, 5)])
+    await visit(keys[2], [purse(0, 9)])
+    const timer = { nowMs: () => 0, wakeAt: () => () => {} }
+    await undoRows(database, timer, keys, { cause: 'imp@1', beforeMs: Number.POSITIVE_INFINITY, resets: true })
+    const rows = await Promise.all(keys.map((key) => visit(key)))
+    expect(rows.map(({ data, scores }) => `${data} ${scores?.length ?? 0}`)).toEqual(['null 0', '50 1', '9 1'])
+    expect([(await undo('undo:imp@1')).keys, (await undo('undo:imp@1')).keys]).toEqual([keys.slice(0, 2), []])
+    expect(await visit(keys[0])).toMatchObject({ version: 1, data: '7', scores: [{ score: 7 }] })
+  })
+
   it('an undo waits until the room has saved and freed a character, and keeps that save', async () => {
     const key = 'player:orc:pia'
     const { run, leave } = await visit(key, [purse(0, 1), purse(1, 2)], true)

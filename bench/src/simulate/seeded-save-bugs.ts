@@ -119,7 +119,8 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
       const memory = new Map<string, Content>()
       return {
         save(save) {
-          for (const { key, content } of save.rows) if (content !== undefined) memory.set(`${save.run} ${key}`, content)
+          for (const { key, content } of save.rows)
+            if (content?.data) memory.set(`${save.run} ${key}`, { ...content, data: content.data })
           return real.save(save)
         },
         take: (take) => ({ ...real.take(take), ...memory.get(`${take.run} ${take.key}`) }),

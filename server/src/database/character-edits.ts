@@ -4,9 +4,9 @@
  */
 import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
-import { checkOptions } from '@tickmesh/shared/internal'
-import { type CharacterChange, differences } from '../features/saves/character-changes.ts'
-import { characterKey } from '../features/saves/character-data.ts'
+import { checkOptions, describeField, type NamedField } from '@tickmesh/shared/internal'
+import { type CharacterChange, changeText, differences } from '../features/saves/character-changes.ts'
+import { characterKey, nameOf } from '../features/saves/character-data.ts'
 import { CharacterKind, type Edited } from '../features/saves/character-kind.ts'
 import type { ActionRecord } from '../store/action-record.ts'
 import type { History } from '../store/store-api.ts'
@@ -18,6 +18,8 @@ export interface CharacterHistory {
   readonly data: unknown
   /** Why the game cannot load it, if that is so. */
   readonly problem?: string
+  /** @internal The types of the saved fields, for the console's forms. */
+  readonly fields?: readonly NamedField[]
   /** The newest comes first. Each is what the character had until `atMs`, since 1970. */
   readonly saves: readonly {
     readonly serial: number
@@ -34,7 +36,7 @@ export interface EditOptions {
   readonly character?: string | undefined
   /** Requests with the same id count once, as long as the first is among the character's 20 newest edits. */
   readonly id?: string | undefined
-  /** Also saves what looks like a slip, such as a text in place of a number. What the game refuses is still refused. */
+  /** Also saves what looks like a typo, such as a string in place of a number. What the game refuses is still refused. */
   readonly force?: boolean | undefined
   /** Only says what would change in the last save. */
   readonly dryRun?: boolean | undefined
@@ -68,6 +70,8 @@ type Parts = Pick<AccountParts, 'database' | 'timer' | 'games' | 'onScores'> & {
 
 /** Between saves of this length, ticks may run. */
 const LONG_TEXT = 4_096
+/** A new list item is compared with those in this many earlier saves. */
+const EXAMPLE_SAVES = 5
 
 export function characterEdits({ database, timer, games, record, onScores }: Parts, by: string): CharacterEdits {
   async function find(account: string, name: string | undefined) {
@@ -107,7 +111,11 @@ export function characterEdits({ database, timer, games, record, onScores }: Par
     if (dryRun === true || result.isRepeated) return result
     const note = (outcome: string) => {
       const names = new Set(result.differences.map(({ path }) => path[0]))
-      return record.add({ by, action, account, detail: `${outcome}id ${id}: ${[...names].join(', ')}` })
+      const entry = { by, action, account, detail: `${outcome}id ${id}: ${[...names].join(', ')}` }
+      // Only the database gets values, because the log outlasts an erasure. Short ones come first, as the entry may be truncated.
+      const values = result.differences.map(changeText).sort((a, b) => a.length - b.length)
+      const scope = `${entry.detail} of ${nameOf(kind.definition)}${force === true ? ', forced' : ''}`
+      return record.add(entry, { ...entry, detail: [scope, ...values].join('; ') })
     }
     const held = await rewriteRows(database, timer, [key], {
       isEdit: true,
@@ -148,11 +156,13 @@ export function characterEdits({ database, timer, games, record, onScores }: Par
         newer = data
         if (state.data.length > LONG_TEXT) await new Promise<void>((resolve) => timer.wakeAt(timer.nowMs(), resolve))
       }
-      return { ...present, saves }
+      return { ...present, saves, fields: kind.fields.map(({ name, field }) => describeField(name, field)) }
     },
     async change(account, changes, options = {}) {
       checkOptions('accounts.change', options)
-      return edit('change', account, options, (kind, { now }) => kind.change(now, changes))
+      return edit('change', account, options, (kind, { now, states }) =>
+        kind.change(now, changes, states.slice(-EXAMPLE_SAVES)),
+      )
     },
     async goBack(account, serial, options = {}) {
       checkOptions('accounts.goBack', options)

@@ -1,4 +1,5 @@
 /** `@tickmesh/server/database`: what the commands of `tickmesh` need of the database. Games cannot rely on it. */
+export { changeText } from '../features/saves/character-changes.ts'
 export { ActionRecord } from '../store/action-record.ts'
 export { Database } from '../store/database.ts'
 export type { EarlierState } from '../store/store-api.ts'
@@ -12,4 +13,5 @@ export { accountsOf, checkedBan, subjectOf } from './deprecated.ts'
 export { openStore, placeOf, visitStore } from './open-store.ts'
 export { isUrl } from './requests.ts'
 export { type Replaces, restore } from './restore.ts'
-export { stateBefore, statesByRow, type Undo, undoOf, undoRows } from './undo.ts'
+export { savedRows } from './saved-rows.ts'
+export { needsMigration, stateBefore, statesByRow, type Undo, undoOf, undoRows } from './undo.ts'

@@ -1,7 +1,7 @@
 /** Writes rows for an operator. It takes and saves them as a room does, so it never overwrites what a room has. */
 import type { Requests } from '../store/database.ts'
 import { isPlayerKey, splitKey } from '../store/row-key.ts'
-import type { Content, RowChange } from '../store/store-api.ts'
+import type { RowChange, Written } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { retryWhileHeld } from './retry-while-held.ts'
 
@@ -9,7 +9,7 @@ export interface Rewrite {
   /** As in `take`. */
   readonly isEdit?: boolean
   /** Called while the row is held, so that it cannot change. If the save is lost, it is called again. Undefined leaves the row as it is. */
-  contentOf(key: string): Promise<Content | undefined>
+  contentOf(key: string, now: Written): Promise<Written | undefined>
 }
 
 const BATCH_ROWS = 32
@@ -46,7 +46,7 @@ async function rewriteTogether(database: Requests, keys: string[], rewrite: Rewr
     const account = isPlayerKey(key) ? splitKey(key).id : undefined
     const taken = await database.request('take', { run, key, account, silentMs, isEdit: rewrite.isEdit })
     if (taken.kind !== 'taken') return
-    rows.push({ key, hold: taken.hold, content: await rewrite.contentOf(key), frees: true, mayBeFree: false })
+    rows.push({ key, hold: taken.hold, content: await rewrite.contentOf(key, taken), frees: true, mayBeFree: false })
   }
   try {
     await Promise.all(keys.map(take))

@@ -65,7 +65,7 @@ export async function trySaves(
       trial.ok &&= isKnown || !loaded.harms
       add(isPlayerKey(key) ? trial.characters : trial.worlds, key, isKnown ? 'alreadyUnfit' : loaded.verdict, loaded)
     }
-    const loaded = load(next, key, row)
+    const loaded = load(next, key, row, old)
     count(release, loaded, true)
     // The new build may run already. A row that only the new build loads whole is then lost to its player in a rollback.
     if (loaded.content !== undefined) count(rollback, load(old, key, loaded.content), loaded.harms)
@@ -74,20 +74,21 @@ export async function trySaves(
 }
 
 /** Several games may load one character. The worst result counts. */
-function load(games: readonly TriedGame[], key: string, row: Content): Loaded {
+function load(games: readonly TriedGame[], key: string, row: Content, replaced: readonly TriedGame[] = []): Loaded {
   const all = games.flatMap((one) => {
     const { game, rules } = one
     const worlds = worldKey(game.id, '')
     if (key.startsWith(worlds) && isLasting(rules, key.slice(worlds.length))) return loadWorld(one, row)
+    const previous = replaced.find((old) => old.game.id === game.id || (replaced.length === 1 && games.length === 1))
     return rules.character && key.startsWith(playerKey(nameOf(rules.character.definition), ''))
-      ? loadCharacter(one, row)
+      ? loadCharacter(one, row, previous)
       : []
   })
   return all.sort((a, b) => VERDICTS.indexOf(b.verdict) - VERDICTS.indexOf(a.verdict))[0] ?? IGNORED
 }
 
-function loadCharacter(game: TriedGame, row: Content): Loaded {
-  const { outcome, cause = '', cuts, content } = tryCharacter(game, row)
+function loadCharacter(game: TriedGame, row: Content, previous?: TriedGame): Loaded {
+  const { outcome, cause = '', cuts, content } = tryCharacter(game, row, previous)
   if (content === undefined) return { verdict: 'refused', causes: [{ cause }], harms: true }
   if (outcome === 'same') return { verdict: 'unchanged', causes: [], harms: false, content }
   if (outcome === 'cut') return { verdict: 'cut', causes: cuts.map((cause) => ({ cause })), harms: true, content }

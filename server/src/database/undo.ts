@@ -1,18 +1,21 @@
 /** Puts characters and worlds back to the state before a conversion. */
 import type { Requests } from '../store/database.ts'
-import { isPlayerKey, splitKey, WORLD_PREFIX } from '../store/row-key.ts'
+import { isPlayerKey, playerKey, splitKey, WORLD_PREFIX } from '../store/row-key.ts'
 import type { EarlierState } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import { rewriteRows } from './rewrite-rows.ts'
+import { type Rewrite, rewriteRows } from './rewrite-rows.ts'
 
 export interface Undo {
   /** The conversion's name, such as `main@2`. */
   readonly cause: string
   /** Conversions from this time on stay. */
   readonly beforeMs: number
+  /** Also empties the characters that have no state from before the migration. */
+  readonly resets?: boolean | undefined
 }
 
 const PAGE_ROWS = 500
+const MIGRATION = /^([\w.-]+)@(\d+)$/
 
 /** An undo is a conversion, too, so it can be undone. */
 export const undoOf = (cause: string): string => `undo:${cause}`
@@ -51,29 +54,41 @@ export function stateBefore(states: readonly EarlierState[], { cause, beforeMs }
 
 /** A character that went from version 0 to 3 in one step has passed `main@2`, too. */
 function includes(state: EarlierState, cause: string): boolean {
-  const [asked, made] = [cause, state.cause].map((name) => /^([\w.-]+)@(\d+)$/.exec(name))
+  const [asked, made] = [cause, state.cause].map((name) => MIGRATION.exec(name))
   if (!isPlayerKey(state.key) || !asked || !made || asked[1] !== made[1]) return state.cause === cause
   return state.cause === cause || (state.version < Number(asked[2]) && Number(asked[2]) < Number(made[2]))
 }
 
+/** Whether a build without the migration `cause` rejects this row. */
+export function needsMigration(key: string, version: number, cause: string): boolean {
+  const [, name = '', number] = MIGRATION.exec(cause) ?? []
+  return key.startsWith(playerKey(name, '')) && Number(number) > 0 && version >= Number(number)
+}
+
 /** A player whose character is in a room is removed first. Returns the keys of the rows that rooms did not give up. */
-export function undoRows(
+export async function undoRows(
   database: Requests,
   timer: TickTimer,
   keys: readonly string[],
   undo: Undo,
 ): Promise<readonly string[]> {
-  return rewriteRows(database, timer, keys, {
-    async contentOf(key) {
-      // The row may have changed since the plan was made. Now it cannot.
-      const state = stateBefore(await statesOf(database, key), undo)
-      const earlier = state && (await database.request('earlierContent', { key, serial: state.serial }))
-      if (!earlier) return undefined
-      const scores = Object.fromEntries(earlier.scores.map(({ board, score }) => [board, score]))
-      const boards = { name: earlier.scores[0]?.name ?? '', scores }
-      return { version: earlier.version, data: earlier.data, conversion: undoOf(undo.cause), boards }
-    },
-  })
+  const conversion = undoOf(undo.cause)
+  const refilled = new Set<string>()
+  const contentOf: Rewrite['contentOf'] = async (key, now) => {
+    // The row may have changed since the plan was made. Now it cannot.
+    const state = stateBefore(await statesOf(database, key), undo)
+    if (state === undefined && undo.resets && needsMigration(key, now.version, undo.cause))
+      return { version: 0, data: null, conversion, boards: { name: '', scores: {} } }
+    const earlier = state && (await database.request('earlierContent', { key, serial: state.serial }))
+    if (!earlier) return undefined
+    if (now.data === null) refilled.add(key)
+    const scores = Object.fromEntries(earlier.scores.map(({ board, score }) => [board, score]))
+    const boards = { name: earlier.scores[0]?.name ?? '', scores }
+    return { version: earlier.version, data: earlier.data, conversion, boards }
+  }
+  const held = await rewriteRows(database, timer, keys, { contentOf })
+  // The replaced state marks an undo as done, but an empty row leaves none. A second write does.
+  return [...new Set([...held, ...(await rewriteRows(database, timer, [...refilled], { contentOf }))])]
 }
 
 async function statesOf(database: Requests, key: string): Promise<readonly EarlierState[]> {

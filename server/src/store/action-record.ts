@@ -13,7 +13,7 @@ export interface OperatorAction {
   readonly by: string
   readonly action: string
   readonly account?: string | undefined
-  /** Must have no saved data, because a log outlasts an erasure. */
+  /** For the log, this must have no saved data, because a log outlasts an erasure. */
   readonly detail?: string | undefined
 }
 
@@ -30,17 +30,15 @@ export class ActionRecord {
     this.#entropy = entropy
   }
 
-  /** Never rejects, because the action has happened. `stored` replaces what only the log may know. */
+  /** Never rejects, because the action has happened. The log gets `done`, and the database gets `stored`. */
   async add(done: OperatorAction, stored = done): Promise<void> {
-    const about = [done.account, done.detail?.slice(0, MAX_DETAIL)].flatMap((text) =>
-      text ? JSON.stringify(text) : [],
-    )
+    const about = [done.account, truncated(done.detail)].flatMap((text) => (text ? JSON.stringify(text) : []))
     const message = `${[`${done.by} did`, done.action, ...about].join(' ')}.`
     this.#log({ level: 'info', event: OPERATOR_ACTION, message })
-    const { by, action, account = null, detail = '' } = stored
+    const { by, action, account = null, detail } = stored
     const id = `${String(++this.#count).padStart(10, '0')}-${drawId(this.#entropy, 2)}`
     try {
-      await this.database?.request('addRecord', { id, by, action, account, detail: detail.slice(0, MAX_DETAIL) })
+      await this.database?.request('addRecord', { id, by, action, account, detail: truncated(detail) })
     } catch (error) {
       const lacks = `the database's record may lack this action, so keep this line: ${message} The cause: ${error}`
       this.#log({ level: 'warn', event: OPERATOR_ACTION, message: lacks })
@@ -65,4 +63,8 @@ export class ActionRecord {
       this.#lobbyOperator = SERVER_CODE
     }
   }
+}
+
+function truncated(detail = ''): string {
+  return detail.length > MAX_DETAIL ? `${detail.slice(0, MAX_DETAIL - 1)}…` : detail
 }

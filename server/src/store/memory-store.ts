@@ -7,7 +7,6 @@ import {
   type Answer,
   type Ban,
   type BoardEntry,
-  type Content,
   type EarlierState,
   EDIT_WAIT_MS,
   type Given,
@@ -20,6 +19,7 @@ import {
   type Result,
   type Score,
   type Store,
+  type Written,
 } from './store-api.ts'
 
 interface Row {
@@ -279,7 +279,7 @@ export class MemoryStore implements Store {
     return [...this.#rows].filter(([, row]) => row.account === account)
   }
 
-  #write(key: string, row: Row, content: Content): void {
+  #write(key: string, row: Row, content: Written): void {
     const { account = '', hold, version, data, earlier = [] } = row
     const [atMs, newest, before] = [this.#nowMs(), earlier.at(-1), this.#scoresOf(row)]
     const { conversion, edit = '' } = content

@@ -1,5 +1,5 @@
 /** The keys of saved rows: `player:CHARACTER:ACCOUNT` and `room:GAME:ROOM`. Only the last part may contain colons. */
-import type { Content } from './store-api.ts'
+import type { Written } from './store-api.ts'
 
 export const WORLD_PREFIX = 'room:'
 const CHARACTER_PREFIX = 'player:'
@@ -24,6 +24,6 @@ export function splitKey(key: string): { readonly name: string; readonly id: str
 }
 
 /** The name of the conversion that this content is, or would be if its row had another version. A world must name its own. */
-export function causeOf(key: string, { conversion, version }: Content): string | undefined {
+export function causeOf(key: string, { conversion, version }: Written): string | undefined {
   return conversion ?? (isPlayerKey(key) ? `${splitKey(key).name}@${version}` : undefined)
 }

@@ -36,8 +36,11 @@ export interface Score {
   readonly score: number
 }
 
+/** With `data: null`, a save empties the row, so that its player starts from scratch. */
+export type Written = Omit<Content, 'data'> & { readonly data: string | null }
+
 export interface RowChange extends Hold {
-  readonly content?: Content | undefined
+  readonly content?: Written | undefined
   readonly frees: boolean
   /** True if an earlier save may have freed the row. If the run does not have this hold, the change is skipped. */
   readonly mayBeFree: boolean

@@ -19,6 +19,7 @@ const tokens = new ConsoleTokens({
 const ACTIONS: Actions = {
   ...OVERVIEW_ACTIONS,
   poke: { needs: 'change', at: 'room', run: (_, { room, who }) => `${who} in ${room.id}` },
+  kick: { needs: 'change', at: 'room', run: () => ({ account: 'eve' }) },
   shout: { needs: 'change', at: 'all', run: () => {} },
   pause: { needs: 'dev', run: () => {} },
   broken: { needs: 'read', at: 'room', run: () => Promise.reject(new Error('a secret')) },
@@ -32,7 +33,8 @@ function twoShards() {
     const server = new TestServer(walkers, walkerRules)
     server.join(`room-${name}`)
     const health = { lateInputs: 0, corrections: 0, errors: 0, seconds: 60, events: [], outsideCluster: false }
-    const add = async (entry: Args) => void recorded.push(`${name}: ${entry.by} ${entry.action} ${entry.detail}`)
+    const add = async (entry: Args) =>
+      void recorded.push(`${name}: ${entry.by} ${entry.action} ${entry.account ?? entry.detail}`)
     const parts = {
       host: server.host,
       log: server.lines.push.bind(server.lines),
@@ -128,4 +130,10 @@ it('troubles count for a minute', () => {
   expect(minute.read(59_000)).toEqual({ lateInputs: 3, corrections: 2, errors: 1, seconds: 59 })
   minute.note(60_000)
   expect(minute.read(60_000)).toEqual({ lateInputs: 0, corrections: 0, errors: 0, seconds: 50 })
+})
+
+it('the audit log names the account that an action on another shard has affected', async () => {
+  const { run, recorded } = twoShards()
+  await run('kick', { room: 'room-b' })
+  expect(recorded).toEqual(['a: bob kick eve'])
 })

@@ -26,7 +26,8 @@ function listen(token: string | undefined): Promise<Server> {
   const server = createServer((request, response) => {
     // As a proxy does that serves the shard under a path.
     const path = (request.url ?? '').replace(/^\/boats/, '').replace(/\?.*/, '')
-    if (!route(request, response, path)) response.writeHead(404).end()
+    if (path === '/game') response.writeHead(200, { 'Content-Type': 'text/html' }).end('<p>A game</p>')
+    else if (!route(request, response, path)) response.writeHead(404).end()
   })
   return new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve(server)))
 }
@@ -82,7 +83,7 @@ describe('the dashboard', () => {
     ])
       expect(members).toContain(name)
     expect(await page.locator('#badges .bad').allTextContents()).toContain(
-      'authority etcd://store:2379/arena away for 5 s: no answer',
+      'tie-breaker etcd://store:2379/arena unreachable for 5 s: no answer',
     )
     expect(await page.locator('#versions tr').nth(2).textContent()).toBe('v15c4e3a00outdatedshard-5216')
     expect(await page.locator('#badges .warn').allTextContents()).toContain(
@@ -119,6 +120,24 @@ describe('the dashboard', () => {
     await page.getByText('--console-change-tokens').waitFor()
     expect(await page.locator('#all').isVisible()).toBe(false)
     await page.screenshot({ path: new URL('dashboard-refused.png', output).pathname })
+    await page.close()
+  })
+
+  it('leaves no token for another page of its origin, which also gets no handle on a console that it opens', async () => {
+    const page = await pageAt(addressOf(closed))
+    await page.locator('#token').fill(TOKEN)
+    await page.locator('#ask button').click()
+    await page.locator('#members tr').nth(5).waitFor()
+    await page.goto(addressOf(closed).replace('dashboard', 'game'))
+    expect(await page.evaluate('JSON.stringify([sessionStorage, localStorage, document.cookie, name])')).toBe(
+      '[{},{},"",""]',
+    )
+    const [popup] = await Promise.all([
+      page.waitForEvent('popup'),
+      page.evaluate('void (window.opened = open("/dashboard"))'),
+    ])
+    await popup.locator('#ask').waitFor()
+    await expect.poll(() => page.evaluate('opened.closed')).toBe(true)
     await page.close()
   })
 

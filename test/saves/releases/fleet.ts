@@ -89,7 +89,7 @@ export class Fleet {
         memory.ask(name, given, (answer) => {
           if (answer.ok && answer.result === 'saved' && given !== null && 'rows' in given)
             for (const { key, content } of given.rows)
-              if (content !== undefined) this.rows.set(key, { version: content.version, data: content.data })
+              if (content?.data) this.rows.set(key, { version: content.version, data: content.data })
           done(answer)
         }),
     }

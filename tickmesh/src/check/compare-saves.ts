@@ -79,7 +79,7 @@ function characterChanges(way: Way): SaveChange[] {
     return said('changed', 'character.name', 'all', `Players lose sight of their "${before}". ${STAY} that name.`)
   return [
     ...migrationChanges(way, name),
-    ...initialChanges(old.initial, next.initial, 'character.initial', migrates(way)),
+    ...initialChanges(old.initial, next.initial, 'character.initial', way),
     ...savedFieldChanges(way),
     ...fieldChanges(way, next.initial),
     ...(codeOf(old.boards) === codeOf(next.boards)
@@ -91,7 +91,7 @@ function characterChanges(way: Way): SaveChange[] {
 function migrationChanges({ from, to, isRollback }: Way, name: string): SaveChange[] {
   const [old, next] = [migrationsOf(from), migrationsOf(to)]
   const remedy = isRollback
-    ? `Release the old code with this migration and one that undoes it, or give up their progress with "tickmesh undo ${name}@${old.length}".`
+    ? `Release the old code with this migration and one that undoes it, or give up their progress with "tickmesh undo ${name}@${old.length} --reset".`
     : 'Keep the migration, and add one that undoes it.'
   const copies = to.rules.savedFields
     ? ''
@@ -111,35 +111,36 @@ function migrationChanges({ from, to, isRollback }: Way, name: string): SaveChan
 }
 
 /** Only properties at the top level are filled in. A new migration is taken to do the rest. */
-function initialChanges(old: unknown, next: unknown, place: string, isMigrated: boolean, depth = 0): SaveChange[] {
+function initialChanges(old: unknown, next: unknown, place: string, way: Way, depth = 0): SaveChange[] {
   if (JSON.stringify(old) === JSON.stringify(next)) return []
   if (isRecord(old) && isRecord(next))
     return Object.keys({ ...old, ...next }).flatMap((key) =>
-      initialChanges(old[key], next[key], `${place}.${key}`, isMigrated, depth + 1),
+      initialChanges(old[key], next[key], `${place}.${key}`, way, depth + 1),
     )
   const kind = old === undefined ? 'added' : next === undefined ? 'removed' : 'changed'
   const [before, now] = [attributeKindOf(old), attributeKindOf(next)]
   const unless = (effect: string) =>
-    isMigrated
-      ? said(kind, place, 'none', `${effect}, unless a migration sets it.`)
+    migrates(way)
+      ? said(kind, place, 'none', `${effect}, unless a migration converts it.`)
       : said(kind, place, 'some', `${effect}. Add a migration.`)
-  if (kind === 'removed') return said(kind, place, 'none', 'Saved characters keep it, unless a migration removes it.')
+  if (kind === 'removed' && way.isRollback) return said(kind, place, 'aside', 'It stays stored for a later build.')
+  if (kind === 'removed') return unless('It stays stored, but players lose it')
   if (kind === 'added' && depth > 1) return unless('Saved characters lack it')
   if (kind === 'added') return said(kind, place, 'none', 'Characters that lack it get the initial value.')
   if (isOtherKind(before, now)) return unless(`Saved characters have the type ${before} here, not ${now}`)
   return said(kind, place, 'none', 'Saved characters keep their own value.')
 }
 
-function savedFieldChanges({ from, to }: Way): SaveChange[] {
+function savedFieldChanges({ from, to, isRollback }: Way): SaveChange[] {
   const [had, has] = [savedPlacesOf(from), savedPlacesOf(to)]
   return [...new Set([...has, ...had])].flatMap((field) => {
+    if (had.includes(field) && has.includes(field)) return []
+    const [kind, others] = has.includes(field) ? (['added', had] as const) : (['removed', has] as const)
     const place = field.replace('entities', 'savedFields')
-    if (!has.includes(field))
-      return said('removed', place, 'none', 'It is no longer filled or saved, unless the rules copy it.')
-    // The fields of a renamed type only move.
-    const isNew = !had.some((other) => other.split('.')[2] === field.split('.')[2])
-    if (isNew) return said('added', place, 'some', 'A character whose value does not fit is refused.')
-    return had.includes(field) ? [] : said('added', place, 'none', 'It gets the saved value of its name.')
+    if (others.some((other) => other.split('.')[2] === field.split('.')[2]))
+      return said(kind, place, 'none', 'The saved value moves between entity types.')
+    if (kind === 'added') return said(kind, place, 'some', 'A character whose value does not fit is refused.')
+    return said(kind, place, isRollback ? 'aside' : 'some', 'Players lose its value, unless the rules copy it.')
   })
 }
 

@@ -1,6 +1,6 @@
 /** The verbs of `tickmesh account` that show and change a character. */
 import { randomUUID } from 'node:crypto'
-import type { Accounts, EditOptions, EditResult } from '@tickmesh/server/database'
+import { type Accounts, changeText, type EditOptions, type EditResult } from '@tickmesh/server/database'
 import { NetError } from '@tickmesh/shared'
 import { parseJson } from '@tickmesh/shared/internal'
 import { untyped } from '../check/compare-versions.ts'
@@ -50,6 +50,12 @@ export const CHARACTER_VERBS = {
       const [from, to, add, remove] = [flags.from, flags.to, flags.add, flags.remove].map(valueOfFlag)
       if ([to, add, remove].filter((value) => value !== undefined).length !== 1)
         throw new ProjectError('Give one of: --add VALUE, --remove ITEM, or --from OLD --to NEW.')
+      // A string that replaces a string, such as the name "[GM] Ann", needs no quotes.
+      const written = flags.add ?? (typeof from === 'string' ? '' : flags.to) ?? ''
+      if (/^[\s']*[[{"]/.test(written) && parseJson(written) === undefined)
+        throw new ProjectError(
+          `${written} is not valid JSON. Your shell may have removed its quotes. Write an object as '{"item":"sword"}', and a string as '"[text]"'.`,
+        )
       return edit(flags, (options) => accounts.change(id, [{ path, from, to, add, remove }], options))
     },
   },
@@ -83,13 +89,12 @@ async function edit(
   return isRepeated ? `The change "${id}" has counted already.` : ['Saved.', ...differences.map(lineOf)].join('\n')
 }
 
-/** What is no JSON is a text. */
+/** A plain string needs no quotes. */
 function valueOfFlag(text: string | undefined): unknown {
   const value = text === undefined ? undefined : parseJson(text)
   return value === undefined ? text : value
 }
 
-function lineOf({ path, ...values }: EditResult['differences'][number]): string {
-  const words = Object.entries(values).map(([name, value]) => `${name} ${JSON.stringify(value) ?? 'nothing'}`)
-  return `  ${JSON.stringify([path].flat().join('.')).slice(1, -1)}: ${words.join(' ')}`
+function lineOf(change: EditResult['differences'][number]): string {
+  return `  ${changeText(change)}`
 }

@@ -67,7 +67,7 @@ const HELP = `Tickmesh makes multiplayer browser games.
   tickmesh account bans|boards              lists the bans, or the leaderboards
   tickmesh account record [ID] [--skip 100] lists what operators have done
   tickmesh undo [NAME] [--yes]              lists the conversions of saves, shows what undoing one would do, or does it
-      [--account ID] [--world ROOM] [--before 2030-01-31T18:00Z]
+      [--account ID] [--world ROOM] [--before 2030-01-31T18:00Z] [--reset]
   tickmesh backup FILE                      copies the game's database into an SQLite file, also while the server runs
   tickmesh restore FILE [--replace]         puts a backup in place of the game's database
   tickmesh move-database [FILE]             copies the game's SQLite file into an empty PostgreSQL

@@ -25,12 +25,13 @@ export function recordIn(database: Database): ActionRecord {
 
 export async function withDatabase(
   flags: Parameters<typeof findDatabase>[0],
-  work: (database: Database) => Promise<void>,
+  work: (database: Database, where: string) => Promise<void>,
 ): Promise<void> {
-  const store = await visitStore(await findDatabase(flags))
+  const where = await findDatabase(flags)
+  const store = await visitStore(where)
   const database = new Database(store, timer, () => {})
   try {
-    await work(database)
+    await work(database, where)
   } catch (error) {
     const { problem } = database
     if (problem === UNKNOWN_OPERATION)

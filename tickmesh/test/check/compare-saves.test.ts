@@ -89,6 +89,10 @@ const chest = (more: object, upgrade?: object) => ({
 const box = (upgrade?: object) => ({ chest: { box: { fields: CHEST } }, rules: { upgrade } })
 const SOIL = { grids: { ground: grid(4, 4, enumeration('grass', 'soil')) } }
 
+const { skills: talents, ...UNSKILLED } = INITIAL
+const RENAMED = { initial: { ...UNSKILLED, talents } }
+const toTalents = ({ skills, ...rest }: typeof INITIAL) => ({ ...rest, talents: skills })
+
 const EDITS: Record<string, Edit> = {
   nothing: {},
   'a new migration': migration((data) => ({ ...data, gold: 1 })),
@@ -103,6 +107,12 @@ const EDITS: Record<string, Edit> = {
   'a property of another type': initial({ skills: [] }),
   'a new leaderboard': { character: { boards: () => ({ name: '', scores: {} }) } },
   'a saved field less': { rules: { savedFields: { hero: ['gold'] } } },
+  'a dropped saved field': { rules: { savedFields: { hero: ['gold'] }, upgrade: { dropped: ['character.item'] } } },
+  'a renamed property': { character: RENAMED },
+  'a migrated rename': { character: { ...RENAMED, migrations: [same, toTalents] } },
+  'a rename that its migration forgets': { character: { ...RENAMED, migrations: [same, same] } },
+  'a renamed inner property': initial({ skills: { flame: 1 } }),
+  'a starting entry less': initial({ skills: {} }),
   'a new item': { hero: { item: enumeration('potion', 'sword', 'gem') } },
   'a narrower saved field': { hero: { gold: int(0, 999) }, ...initial({ gold: 0 }) },
   'no lasting rooms': { rules: { lasting: false } },
@@ -137,7 +147,16 @@ const EXPECTED: Record<string, string> = {
   'a new inner property': 'character.initial.skills.ice some | unchanged unchanged | ok safe',
   'a property of another type': 'character.initial.skills some | unchanged unchanged | ok unsafe',
   'a new leaderboard': 'character.boards none | unchanged unchanged | ok safe',
-  'a saved field less': 'savedFields.hero.item none | unchanged unchanged | ok unsafe',
+  'a saved field less': 'savedFields.hero.item some | cut unchanged | stop unsafe',
+  'a dropped saved field': 'savedFields.hero.item some, upgrade.dropped some | unchanged unchanged | ok unsafe',
+  'a renamed property': 'character.initial.skills some, character.initial.talents none | cut unchanged | stop safe',
+  'a migrated rename':
+    'character.migrations[1] none, character.initial.skills none, character.initial.talents none | converted unchanged | ok unsafe',
+  'a rename that its migration forgets':
+    'character.migrations[1] none, character.initial.skills none, character.initial.talents none | cut unchanged | stop unsafe',
+  'a renamed inner property':
+    'character.initial.skills.fire some, character.initial.skills.flame some | cut unchanged | stop unsafe',
+  'a starting entry less': 'character.initial.skills.fire some | unchanged unchanged | ok unsafe',
   'a new item': 'entities.hero.item none | unchanged converted | ok unsafe',
   'a narrower saved field': 'character.initial.gold none, entities.hero.gold some | refused converted | stop safe',
   'no lasting rooms': 'lasting all | unchanged ignored | stop safe',

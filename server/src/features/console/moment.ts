@@ -35,9 +35,6 @@ export interface MomentQuery {
 }
 
 type Figure = [id: number, owner: number, isGot: number, ...Outline]
-export interface Column extends Pick<NamedField['field'], 'kind' | 'visibility'> {
-  readonly name: string
-}
 export type Moment = ReturnType<typeof momentOf>
 
 /** The map leaves out further figures and grids. Each type gets an equal share of what the smaller ones have left. */
@@ -147,7 +144,7 @@ function pageOf(world: Source, type: CompiledEntity, found: readonly number[], {
   const next = found[rows.length]
   return {
     type: type.name,
-    fields: fields.map(({ name, field: { kind, visibility } }): Column => ({ name, kind, visibility })),
+    fields: fields.map(({ name, field }) => ({ name, ...field })),
     rows,
     /** The id with which the next page begins. */
     next: next === undefined ? undefined : cell(type, ints, COLUMN_ID, next),

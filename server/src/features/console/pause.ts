@@ -52,7 +52,7 @@ export class Pause {
   /** Only a tick can let a newcomer in. Its page tries again by itself. */
   refuseNewcomer(): never {
     const room = this.#room.id
-    const message = `the room "${room}" is paused, so no one can join it. Press "Go on" in the console.`
+    const message = `the room "${room}" is paused, so no one can join it. Press "Resume" in the console.`
     if (!this.#hasWarned) this.#log({ level: 'warn', event: 'room-paused', message, room })
     this.#hasWarned = true
     throw new NetError('NOT_READY', message)

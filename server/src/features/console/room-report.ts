@@ -42,9 +42,9 @@ export function reportOf(room: ServerRoom, query: MomentQuery = {}, firstSeat = 
     /** Differs between two rooms of one name, which may have different levels. */
     levelKey: match.sim.world.level === undefined ? 0 : match.seeds.publicSeed,
     attributes: match.attributes.now,
-    players: listed.slice(0, MOST_PLAYERS).map(playerReport),
+    players: listed.slice(0, MOST_PLAYERS).map((player) => playerReport(room, player)),
     nextSeat: listed[MOST_PLAYERS]?.seat,
-    chosen: chosen && { ...playerReport(chosen), allAttributes: chosen.attributes.now },
+    chosen: chosen && { ...playerReport(room, chosen), allAttributes: chosen.attributes.now },
     timerCount: timers.count,
     timers: timers.next.map(({ name, dueTick, everyTicks, data }) => ({
       name: name.slice(0, SHORT),
@@ -58,13 +58,20 @@ export function reportOf(room: ServerRoom, query: MomentQuery = {}, firstSeat = 
   }
 }
 
-function playerReport({ seat, id, who, attributes, connection, snapshots, forRules, away }: ServerPlayer) {
-  const names = [attributes.now, who.identity, who.options].map((one) => (isRecord(one) ? one.name : undefined))
+function nameIn(holder: unknown): string | undefined {
+  return isRecord(holder) && typeof holder.name === 'string' && holder.name !== '' ? holder.name : undefined
+}
+
+function playerReport({ saves }: ServerRoom, player: ServerPlayer) {
+  const { seat, id, who, attributes, connection, snapshots, forRules, away } = player
+  const assigned = saves?.characters?.savedName(player) || nameIn(attributes.now) || nameIn(who.identity)
   const { ordered } = connection.link
   return {
     seat,
     id,
-    name: names.find((name): name is string => typeof name === 'string' && name !== '')?.slice(0, SHORT),
+    name: (assigned ?? nameIn(who.options))?.slice(0, SHORT),
+    /** Only the client vouches for the name, so it may be another player's. */
+    isNameUnverified: assigned === undefined && !forRules.isBot,
     account: accountOf(who.identity),
     isBot: forRules.isBot,
     team: forRules.team,

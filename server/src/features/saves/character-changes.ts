@@ -109,27 +109,57 @@ function without(items: readonly unknown[], others: readonly unknown[]): unknown
   return items.filter((item) => count(item, -1) < 0)
 }
 
-/** Says why a difference looks like a slip of the operator. The types of a game are gone when it runs, so this goes by examples. */
-export function slipsOf(difference: CharacterChange, before: Values, initial: object): string[] {
+/**
+ * Says why a difference looks like a typo. A game's TypeScript types are gone at run time, so this compares with
+ * examples: `initial`, and the list items in the character's `saves`.
+ */
+export function typosOf(difference: CharacterChange, saves: readonly unknown[], initial: object): string[] {
   const { from, to, add, remove } = difference
   const path = pathOf(difference)
   const [usual, place] = [path.reduce(own, initial), path.join('.')]
   const isNew = from === undefined && to !== undefined
   if (isNew && path.length === 1 && usual === undefined) return [`the character has no property "${place}" so far`]
-  const value = add === undefined ? to : add
+  if (add !== undefined && add !== null)
+    return mismatches(
+      add,
+      [initial, ...saves].flatMap((data) => path.reduce(own, data)),
+      place,
+    )
   // A property for which `initial` has no value may go, or become null.
-  if (remove !== undefined || add === null || (value ?? usual ?? null) === null) return []
-  const examples = add === undefined ? [usual, from] : [usual, path.reduce(own, before)].flat()
-  const [kind, kinds] = [kindOf(value), examples.filter((one) => (one ?? null) !== null).map(kindOf)]
-  return kinds.length === 0 || kinds.includes(kind) ? [] : [`${place} has ${kinds[0]} so far, and would get ${kind}`]
+  if (remove !== undefined || add === null || (to ?? usual ?? null) === null) return []
+  return mismatches(to, [usual ?? from, from ?? usual], place)
+}
+
+/** An object must have the keys that all examples have, and no key that all examples lack. */
+function mismatches(value: unknown, examples: readonly unknown[], place: string): string[] {
+  const alike = examples.filter((one) => kindOf(one) === kindOf(value))
+  const usual = examples.find((one) => one !== undefined && one !== null)
+  if (usual === undefined) return []
+  if (alike.length === 0) return [`${place} has ${kindOf(usual)} so far, and would get ${kindOf(value)}`]
+  if (Array.isArray(value)) return value.flatMap((item) => mismatches(item, alike.flat(), place))
+  if (!isRecord(value)) return []
+  const keys = new Set(alike.flatMap((one) => Object.keys(Object(one))))
+  return [...new Set([...Object.keys(value), ...keys])].flatMap((key) => {
+    if (keys.size > 0 && !keys.has(key)) return `${place} has no property "${key}" so far`
+    return mismatches(
+      own(value, key),
+      alike.map((one) => own(one, key)),
+      `${place}.${key}`,
+    )
+  })
+}
+
+/** Such as `gold: from 10 to 110`. */
+export function changeText({ path, ...values }: CharacterChange): string {
+  const words = Object.entries(values).map(([name, value]) => `${name} ${JSON.stringify(value) ?? 'nothing'}`)
+  return `${JSON.stringify([path].flat().join('.')).slice(1, -1)}: ${words.join(' ')}`
 }
 
 function own(data: unknown, name: string): unknown {
   return isRecord(data) && Object.hasOwn(data, name) ? data[name] : undefined
 }
 
-/** Names the kind of a value, for errors that the console shows. */
-export function kindOf(value: unknown): string {
+function kindOf(value: unknown): string {
   if (value === undefined || value === null) return value === null ? 'null' : 'nothing'
   if (typeof value === 'object') return Array.isArray(value) ? 'a list' : 'an object'
   return typeof value === 'string' ? 'a text' : `a ${typeof value}`

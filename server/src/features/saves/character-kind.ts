@@ -1,7 +1,7 @@
 /** Loads a stored character for an operator, and checks what the operator makes of it, with the code of joins and of `change`. */
 import { NetError } from '@tickmesh/shared'
 import type { Content } from '../../store/store-api.ts'
-import { type CharacterChange, differences, slipsOf, withChanges } from './character-changes.ts'
+import { type CharacterChange, differences, typosOf, withChanges } from './character-changes.ts'
 import { type CharacterData, type Definition, nameOf, packChange, Refusal, unpackCharacter } from './character-data.ts'
 import { type SavedField, type SavingGame, savedFieldsOf } from './saved-fields.ts'
 import { readStored } from './stored-character.ts'
@@ -18,7 +18,7 @@ export interface Edited {
 export class CharacterKind {
   readonly definition: Definition
   readonly #games: readonly SavingGame[]
-  readonly #fields: readonly SavedField[]
+  readonly fields: readonly SavedField[]
 
   /** Without a name, the games must have only one kind. Throws BAD_ARGUMENT. */
   constructor(games: readonly SavingGame[], name: string | undefined) {
@@ -35,30 +35,35 @@ export class CharacterKind {
       )
     this.definition = own[0].definition
     this.#games = own.map(({ game }) => game)
-    this.#fields = this.#games.flatMap(savedFieldsOf)
+    this.fields = this.#games.flatMap(savedFieldsOf)
   }
 
   /** The data in today's format. What the game cannot load is given as it is stored, with the cause. */
   read(stored: Content): { readonly data: unknown; readonly problem?: string } {
-    const loaded = this.#load(stored, this.#fields)
+    const loaded = this.#load(stored, this.fields)
     if (!(loaded instanceof Refusal)) return { data: loaded.value }
     const data = this.#mendable(stored)?.value ?? readStored(stored.data)?.data ?? stored.data
     return { data, problem: loaded.why }
   }
 
-  change(stored: Content, changes: readonly CharacterChange[]): Edited {
-    const loaded = this.#load(stored, this.#fields)
+  /** `earlier` saves show what the items of a list look like, even if the list is empty now. */
+  change(stored: Content, changes: readonly CharacterChange[], earlier: readonly Content[] = []): Edited {
+    const loaded = this.#load(stored, this.fields)
     const before = loaded instanceof Refusal ? (this.#mendable(stored) ?? refuse(loaded)) : loaded
-    const after = packChange(this.definition, this.#fields, before, withChanges(before.value, changes))
+    const after = packChange(this.definition, this.fields, before, withChanges(before.value, changes))
     const edited = this.replace(stored, after.content)
-    const slips = edited.differences.flatMap((one) => slipsOf(one, before.value, this.definition.initial))
+    const saves = [before.value, ...earlier.map((save) => this.read(save).data)]
+    const typos = edited.differences.flatMap((one) => typosOf(one, saves, this.definition.initial))
     const cutsOf = (content: Content) => this.#games.flatMap((game) => tryCharacter(game, content).cuts)
     const known = cutsOf(stored)
-    return { ...edited, doubts: [...slips, ...new Set(cutsOf(edited.content).filter((cut) => !known.includes(cut)))] }
+    return {
+      ...edited,
+      doubts: [...new Set(typos), ...new Set(cutsOf(edited.content).filter((cut) => !known.includes(cut)))],
+    }
   }
 
   replace(stored: Content, next: Content): Edited {
-    const after = this.#load(next, this.#fields)
+    const after = this.#load(next, this.fields)
     if (after instanceof Refusal) return refuse(after)
     return { content: after.content, differences: differences(this.read(stored).data, after.value), doubts: [] }
   }
@@ -67,7 +72,7 @@ export class CharacterKind {
   #mendable(stored: Content): CharacterData | undefined {
     const loaded = this.#load(stored, [])
     if (loaded instanceof Refusal) return undefined
-    const earlierNames = this.#fields.flatMap((field) => field.earlierNames)
+    const earlierNames = this.fields.flatMap((field) => field.earlierNames)
     return earlierNames.some((name) => Object.hasOwn(loaded.value, name)) ? undefined : loaded
   }
 

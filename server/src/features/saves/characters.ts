@@ -72,6 +72,11 @@ export class Characters implements CharacterAccess, RoomFeature {
     return characterKey(this.definition, identity)
   }
 
+  /** The name under which the character is saved, and which operators search for. */
+  savedName({ forRules }: ServerPlayer): string | undefined {
+    return this.#slots.get(forRules)?.data.content.boards?.name
+  }
+
   /** Throws UNAUTHENTICATED if a person cannot have a character. */
   checkAccount(identity: unknown): void {
     if (this.keyOf(identity) === undefined) throw new NetError(NO_ACCOUNT.code, NO_ACCOUNT.message, '')

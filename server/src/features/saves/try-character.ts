@@ -1,5 +1,6 @@
 /** Tries a stored character against a build, as a join would load it. Runs only its migrations and `boards`. */
-import { equalPlain } from '@tickmesh/shared/internal'
+import { equalPlain, isRecord } from '@tickmesh/shared/internal'
+import { functionsOf } from '../../room/api/rules.ts'
 import type { Content } from '../../store/store-api.ts'
 import { Refusal, unpackCharacter } from './character-data.ts'
 import { misfitOf } from './field-values.ts'
@@ -16,8 +17,8 @@ export interface CharacterTrial {
   readonly content?: Content
 }
 
-/** Throws BAD_ARGUMENT if `rules.savedFields` is wrong. */
-export function tryCharacter(build: SavingGame, { version, data }: Content): CharacterTrial {
+/** `previous` is the build that `build` replaces. Throws BAD_ARGUMENT if `rules.savedFields` is wrong. */
+export function tryCharacter(build: SavingGame, { version, data }: Content, previous = build): CharacterTrial {
   const fields = savedFieldsOf(build)
   const definition = build.rules.character?.definition
   if (definition === undefined) return { outcome: 'same', cuts: [], content: { version, data } }
@@ -31,7 +32,7 @@ export function tryCharacter(build: SavingGame, { version, data }: Content): Cha
           .filter(({ name, field }) => Object.hasOwn(value, name) && misfitOf(field, name, value[name], true))
           .map(({ name }) => `${type.name}.${name} cannot hold the character's ${name}, if the rules copy it there`),
       )
-    const cuts = [...rounded.map((place) => `${place} is rounded`), ...copies]
+    const cuts = [...rounded.map((place) => `${place} is rounded`), ...copies, ...orphans(value, previous, build)]
     if (boardProblem !== undefined) cuts.push('a leaderboard is left out')
     if (cuts.length > 0) return { outcome: 'cut', cause: cuts.join('; '), cuts, content }
     const isSame = content.version === version && equalPlain(value, readStored(data)?.data)
@@ -40,4 +41,29 @@ export function tryCharacter(build: SavingGame, { version, data }: Content): Cha
     if (!(error instanceof Refusal)) throw error
     return { outcome: 'refused', cause: error.why, cuts: [] }
   }
+}
+
+/** Describes the values that stay in the save, but that the new build no longer gives to the player. */
+function orphans(data: object, ...builds: [previous: SavingGame, next: SavingGame]): string[] {
+  const [had = [], has = []] = builds.map(({ rules }) =>
+    Object.values(rules.savedFields ?? {}).flatMap((names = []) => names),
+  )
+  const [old, next] = builds.map(({ rules }) => rules.character?.definition.initial)
+  const unsaved = had.filter((name) => !has.includes(name) && Object.hasOwn(data, name))
+  return [...new Set([...unsaved, ...undeclared(data, old, next)])]
+    .map((path) => `character.${path}`)
+    .filter((path) => !functionsOf(builds[1].rules).dropped?.includes(path))
+    .map((path) => `${path} has left \`initial\` or \`savedFields\`. Migrate it, or list it in rules.upgrade.dropped`)
+}
+
+/** The paths in `data` that only the old `initial` has. */
+function undeclared(data: unknown, old: unknown, next: unknown, prefix = ''): string[] {
+  if (!isRecord(data) || !isRecord(old) || !isRecord(next)) return []
+  // A nested object may be a dictionary with fewer starting entries. Only a new key there suggests a rename.
+  const isLoss = prefix === '' || Object.keys(next).some((key) => !(key in old || key in data))
+  return Object.keys(old).flatMap((key) =>
+    isLoss && key in data && !(key in next)
+      ? prefix + key
+      : undeclared(data[key], old[key], next[key], `${prefix}${key}.`),
+  )
 }

@@ -37,7 +37,7 @@ export class ActionRunner {
     const action = this.#allowed(asked)
     try {
       const result = await this.#route(action, asked)
-      await this.#record(action, asked, action.at === 'all' ? errorsOf(result as ShardAnswer[]) : '')
+      await this.#record(action, asked, action.at === 'all' ? errorsOf(result as ShardAnswer[]) : '', result)
       return result
     } catch (thrown) {
       const error = this.#explained(asked.name, thrown)
@@ -124,10 +124,11 @@ export class ActionRunner {
     throw new NetError(reply.code, reply.message)
   }
 
-  async #record(action: Action, { name, args, operator }: Asked, failure: string): Promise<void> {
+  async #record(action: Action, { name, args, operator }: Asked, failure: string, result?: unknown): Promise<void> {
     if (action.needs === 'read' || action.isRecorded) return
     const detail = `${failure === '' ? '' : `failed: ${failure} `}${JSON.stringify(args)}`
-    await this.#parts.record.add({ by: operator.name, action: name, detail })
+    const account = isRecord(result) && typeof result.account === 'string' ? result.account : undefined
+    await this.#parts.record.add({ by: operator.name, action: name, account, detail })
   }
 
   #explained(name: string, error: unknown): NetError {

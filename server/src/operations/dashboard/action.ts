@@ -48,7 +48,10 @@ export interface RoomContext extends ActionContext {
   readonly room: ServerRoom
 }
 
-/** `run` returns JSON or a promise of it. The operator reads the text of a `NetError` that it throws. */
+/**
+ * `run` returns JSON or a promise of it. If that has an `account`, the audit log files the action under that account.
+ * The operator reads the text of a `NetError` that it throws.
+ */
 export type Action = {
   readonly needs: Right
   /** The action writes its own entry into the record, as those of `accounts` do. */

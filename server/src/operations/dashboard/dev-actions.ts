@@ -1,7 +1,7 @@
 /** What an author does to a room under `tickmesh dev`: pause it, step it, change a field, add a bot, drop a link. */
 import { NetError, toPlain } from '@tickmesh/shared'
 import { Pause } from '../../features/console/pause.ts'
-import { kindOf } from '../../features/saves/character-changes.ts'
+import { misfitOf } from '../../features/saves/field-values.ts'
 import type { Action, Actions, Args, RoomContext } from './action.ts'
 import { playerOf, refuseUnlessSteady } from './operator-actions.ts'
 
@@ -40,25 +40,16 @@ function setField({ entity: id, field, value }: Args, { room }: RoomContext): { 
   const entity = typeof id === 'number' ? world.find(id) : undefined
   if (entity === undefined)
     throw new NetError('BAD_ARGUMENT', `there is no entity ${JSON.stringify(id)}.`, 'It may have been despawned.')
-  const names = world.byName[entity.type]?.type.fields.map(({ name }) => name) ?? []
-  if (typeof field !== 'string' || !names.includes(field))
-    throw new NetError('BAD_ARGUMENT', `${entity.type} has no field "${field}".`, `Its fields: ${names.join(', ')}.`)
-  const read = (): unknown => toPlain(Reflect.get(entity, field))
-  checkKind(`${entity.type}.${field}`, read(), value)
+  const fields = world.byName[entity.type]?.type.fields ?? []
+  const found = fields.find(({ name }) => name === field)
+  const names = fields.map(({ name }) => name).join(', ')
+  if (found === undefined)
+    throw new NetError('BAD_ARGUMENT', `${entity.type} has no field "${field}".`, `Its fields: ${names}.`)
+  const misfit = misfitOf(found.field, found.name, value, true)
+  if (misfit !== undefined) throw new NetError('BAD_ARGUMENT', `${entity.type}.${field} ${misfit.problem}.`)
   room.time.handle.wake()
-  world.assign(entity, { [field]: value })
-  return { value: read() }
-}
-
-/** Checks what TypeScript checks in the rules. Without this, "false" would set a flag, and a misspelt flag do nothing. */
-function checkKind(place: string, now: unknown, value: unknown): void {
-  if (kindOf(now) !== kindOf(value)) {
-    const problem = `${place} cannot be ${JSON.stringify(value)}.`
-    throw new NetError('BAD_ARGUMENT', problem, now === undefined ? 'It has no such part.' : `Give ${kindOf(now)}.`)
-  }
-  if (kindOf(now) !== 'an object') return
-  const parts = new Map(Object.entries(Object(now)))
-  for (const [name, part] of Object.entries(Object(value))) checkKind(`${place}.${name}`, parts.get(name), part)
+  world.assign(entity, { [found.name]: value })
+  return { value: toPlain(Reflect.get(entity, found.name)) }
 }
 
 function addBot(_: Args, { room, host: { bots } }: RoomContext): { readonly waits: boolean } {
@@ -72,7 +63,7 @@ function addBot(_: Args, { room, host: { bots } }: RoomContext): { readonly wait
       'Export `bots`, made by `defineBots`, from src/server.ts.',
     )
   if (room.lifecycle.pause !== undefined)
-    throw new NetError('BAD_STATE', 'no one can join a paused room.', 'Press "Go on" first.')
+    throw new NetError('BAD_STATE', 'no one can join a paused room.', 'Press "Resume" first.')
   if (people === 0) throw new NetError('BAD_STATE', 'bots play only beside a person.', 'Join the room first.')
   if (people + seated + reserved >= bots.seats(id))
     throw new NetError('ROOM_FULL', `the room "${id}" has no seat for a bot: it is full, or ranked.`)
@@ -81,7 +72,7 @@ function addBot(_: Args, { room, host: { bots } }: RoomContext): { readonly wait
 
 function dropLink(args: Args, { room }: RoomContext): void {
   const { who, connection } = playerOf(room, args)
-  if (who.isBot === true) throw new NetError('BAD_ARGUMENT', 'a bot cannot reconnect.', "Drop a person's link.")
+  if (who.isBot === true) throw new NetError('BAD_ARGUMENT', 'a bot cannot reconnect.', 'Disconnect a human player.')
   if (connection.isEnding) throw new NetError('BAD_STATE', 'this player has no link at the moment.')
   who.pass?.bar({ code: 'NOT_READY', message: DROPPED }, room.time.nowMs() + OUTAGE_MS)
   connection.end({ code: 'CONNECTION_LOST', message: DROPPED }, true)

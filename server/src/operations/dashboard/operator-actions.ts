@@ -2,6 +2,7 @@
 import { NetError } from '@tickmesh/shared'
 import type { ServerRoom } from '../../features/server-room.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
+import { accountOf } from '../../store/account.ts'
 import type { Actions, Args } from './action.ts'
 
 /** The status line is small, and covers the game. */
@@ -40,6 +41,7 @@ export const OPERATOR_ACTIONS: Actions = {
       who.pass?.bar(reason, Number.POSITIVE_INFINITY)
       room.forRules.kick(forRules, message)
       if (room.lifecycle.pause !== undefined) connection.end(reason)
+      return { account: accountOf(who.identity) }
     },
   },
   'room.close': {
