@@ -348,7 +348,16 @@ export { maxSnapshots, SnapshotRing } from './world/history.ts'
 export { levelOffset, pressOffset } from './world/input-view.ts'
 export { FRACTION_ONE, interpolate, mergeTable, mixRow } from './world/interpolate.ts'
 export { copyWorld, firstDifference, isSameWorld, saveWorld, tablesBase } from './world/live-rows.ts'
-export { LOCKED_GONE, LOCKED_RESTING, LOCKED_SHOWN, refuse, UNLOCKED, type WriteWatch } from './world/row-view.ts'
+export {
+  LOCKED_GONE,
+  LOCKED_RESTING,
+  LOCKED_SHOWN,
+  OBSERVED,
+  refuse,
+  UNLOCKED,
+  type WorldObserver,
+  type WriteWatch,
+} from './world/row-view.ts'
 export { copyRow, findRow, teleportsOf } from './world/rows.ts'
 export { seatOfKey } from './world/spawn-key.ts'
 export { printAsPlain } from './world/to-plain.ts'

@@ -1,4 +1,4 @@
-import { defineCharacter, int } from 'tickmesh'
+import { defineCharacter, int, list } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { knights, MENDABLE, NARROWED, NEW, RICH, stored, storedRow } from './knights.ts'
 import { byHand, character, copyBack, type KnightRules, knightsLab, withAnn } from './knights-lab.ts'
@@ -32,15 +32,36 @@ it('a later copy removes the player, and is not written back', async () => {
   expect([ann.closed, stored(database, 'ann')]).toEqual([['JOIN_REFUSED'], RICH])
 })
 
-it('a number of another name, or a full list, counts only when it is copied back', async () => {
-  const { lab, join } = knightsLab(empty, withAnn(RICH), knights({ ...NARROWED['a shorter list'], luck: int(0, 1) }))
+it('values that may be equal by chance are logged once, and neither remove the player nor stop a change', async () => {
+  const game = knights({ ...NARROWED['a shorter list'], ...NARROWED['a smaller range'] })
+  const { lab, join, events } = knightsLab(empty, withAnn(RICH), game)
   const { player, knight, closed } = await join('ann')
-  knight().hp = 1_000
-  knight().gold = 9_999
-  for (const { count } of RICH.bag) knight().bag.push({ count })
-  character.change(player, (data) => Object.assign(data, { name: 'Ann' }))
+  const { gold, name } = character.of(player)
+  Object.assign(knight(), { hp: gold, gold, weapon: name, bag: [{ count: 1 }, { count: 2 }] })
+  knight().bag.push({ count: 3 })
+  const next = { gold: knight().hp, bag: knight().bag.toArray() }
+  character.change(player, (data) => Object.assign(data, next))
   await lab.run(200)
-  expect([knight().hp, knight().gold, closed]).toEqual([100, 5_000, []])
-  for (const copy of [{ gold: knight().hp }, { bag: knight().bag.toArray() }])
-    expect(() => character.change(player, (data) => Object.assign(data, copy))).toThrow('stays as it is')
+  expect([character.of(player), closed, events()]).toEqual([
+    { ...RICH, ...next },
+    [],
+    ['character-may-be-cut', 'write-not-whole'],
+  ])
+})
+
+it('an onJoin that has not read the character has not copied it', async () => {
+  const rules: KnightRules = {
+    character,
+    onJoin: (room, { seat }) => room.spawn('knight', { owner: seat, gold: 1_000 }),
+  }
+  const { join } = knightsLab(rules, withAnn(RICH), knights(NARROWED['a smaller range']))
+  expect((await join('ann')).knight().gold).toBe(999)
+})
+
+it("the character's own array is a copy under any name, and at any time", async () => {
+  const { lab, join } = knightsLab(empty, withAnn({ ...NEW, rolls: [3, 12] }), knights({ dice: list(int(0, 9), 2) }))
+  const { player, knight, closed } = await join('ann')
+  Object.assign(knight(), { dice: Reflect.get(character.of(player), 'rolls') })
+  await lab.run(200)
+  expect(closed).toEqual(['JOIN_REFUSED'])
 })

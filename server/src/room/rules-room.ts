@@ -150,10 +150,7 @@ export class RulesRoom {
     }
     const owner = (fields.owner ?? 0) as number
     if (owner > 0 && !match.inTick && !match.isOver) seats.free.refuseLateOwner(owner)
-    const view = world.spawnByRules(table.type.index, world.takeId(), owner)
-    world.assign(view, fields)
-    this.#parts.features.emit('spawned', view, fields)
-    return view
+    return world.initialize(world.spawnByRules(table.type.index, world.takeId(), owner), fields)
   }
 
   despawn(entity: View): void {

@@ -102,6 +102,12 @@ export class BlockStore {
     return draft
   }
 
+  /** Lets a second field show a draft, until that field is written itself. */
+  share(draft: Block, ints: Int32Array, at: number): void {
+    draft.mirror = { ints, at }
+    ints[at] = draft.handle
+  }
+
   /** Makes a draft that belongs to no world. End it with `finish` or `drop`. */
   copy(block: Block): Block {
     const draft = this.#unused ?? this.#addSlot()
@@ -137,10 +143,12 @@ export class BlockStore {
   seal(): void {
     for (let n = 0; n < this.#draftCount; n++) {
       const draft = this.#drafts[n] as Block
-      const { home, at } = draft
+      const { home, at, handle, mirror } = draft
       // Otherwise the world was loaded anew, or another entity has taken the row.
-      if (home?.[at] === draft.handle) home[at] = this.finish(draft)
+      if (home?.[at] === handle) home[at] = this.finish(draft)
       else this.drop(draft)
+      if (mirror?.ints[mirror.at] === handle) mirror.ints[mirror.at] = home?.[at] ?? 0
+      draft.mirror = undefined
     }
     this.#draftCount = 0
   }
@@ -215,15 +223,17 @@ export class BlockStore {
     }
   }
 
+  /** Keeps a block as if the newest world had it. */
+  keep(handle: number): void {
+    const block = this.slots[handle & SLOT_MASK]
+    if (block !== undefined) block.seenAt = this.#clock
+  }
+
   #touch(ints: Int32Array): void {
-    const slots = this.slots
     for (let c = 0; c < this.#columns.length; c++) {
       const { countAt, offset } = this.#columns[c] as BlockColumn
       const end = offset + (ints[countAt] ?? 0)
-      for (let at = offset; at < end; at++) {
-        const block = slots[(ints[at] ?? 0) & SLOT_MASK]
-        if (block !== undefined) block.seenAt = this.#clock
-      }
+      for (let at = offset; at < end; at++) this.keep(ints[at] ?? 0)
     }
   }
 

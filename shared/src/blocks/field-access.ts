@@ -1,7 +1,7 @@
 /** Finds the block of an entity's field, for the objects through which game code reaches lists, records and texts. */
 import { FULL_TEXTS } from '#texts'
 import { type Explanation, mistake } from '../mistake.ts'
-import { type RowView, refuse, type ViewHost } from '../world/row-view.ts'
+import { mirrorOf, type RowView, refuse, type ViewHost } from '../world/row-view.ts'
 import type { Block } from './block.ts'
 import type { ListColumn } from './list-type.ts'
 
@@ -15,9 +15,10 @@ export function blockOf(view: RowView, { offset, type }: ListColumn): Block {
 /** Returns the field's draft with room for `count` items. Undefined if the entity is read-only. */
 export function draftOf(view: RowView, { offset, type, place }: ListColumn, count: number): Block | undefined {
   const { blocks } = view.world
-  if (view.locked) refuse(view, place, 'changed')
-  if (view.locked || blocks === undefined) return undefined
+  if ((view.locked && refuse(view, place, 'changed')) || blocks === undefined) return undefined
+  const mirror = mirrorOf(view, offset)
   const draft = blocks.write(view.ints, offset + view.row, type)
+  if (mirror !== undefined) blocks.share(draft, mirror.ints, offset + mirror.row)
   blocks.resize(draft, count * type.width)
   return draft
 }

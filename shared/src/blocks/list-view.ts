@@ -124,7 +124,7 @@ class ListView implements List<unknown> {
     const removed = items.splice(...change)
     if (items.length > this.max) tooLong(this.#view, this.#column, items.length, 'items')
     else this.assign(items)
-    return items.length > this.max || this.#view.locked ? [] : removed
+    return items.length > this.max || this.#view.locked > 0 ? [] : removed
   }
 
   set(index: number, item: unknown): void {
@@ -165,7 +165,9 @@ class ListView implements List<unknown> {
     if (items === this) return
     const { type } = this.#column
     const all = Array.isArray(items) ? items : this.#arrayOf(items)
-    if (FULL_TEXTS && all.length > type.max) this.#view.world.watchWrite?.(this.#view, this.#column.place, all)
+    // The arrays of a character are frozen.
+    if (FULL_TEXTS && (all.length > type.max || Object.isFrozen(all)))
+      this.#view.world.watchWrite?.(this.#view, this.#column.place, all)
     if (all.length > type.max) tooLong(this.#view, this.#column, all.length, 'items')
     const count = Math.min(all.length, type.max)
     // In development, a wrong item throws before the list has changed.

@@ -169,7 +169,7 @@ export class Context {
   move(entity: View): void {
     const table = this.#live.byName[entity.type]
     if (table === undefined) return
-    if (entity.locked !== UNLOCKED) refuse(entity, entity.type, 'moved')
+    if (entity.locked > UNLOCKED) refuse(entity, entity.type, 'moved')
     else moveEntity(this.#live, table.type, entity, this.dt)
   }
 
@@ -235,13 +235,11 @@ export class Context {
     if (this.#live.mixesKeys) key = mixKey(key)
     const id = key !== 0 && !this.#live.has(key) && !this.referred?.has(key) ? key : this.#live.takeId()
     const owner = (fields.owner ?? this.seat) as number
-    const view = this.#live.spawn(table.type.index, id, owner)
-    this.#live.assign(view, fields)
-    return view
+    return this.#live.initialize(this.#live.spawn(table.type.index, id, owner), fields)
   }
 
   despawn(entity: View): void {
-    if (entity.locked !== UNLOCKED) refuse(entity, entity.type, 'despawned')
+    if (entity.locked > UNLOCKED) refuse(entity, entity.type, 'despawned')
     else this.#live.despawn(entity)
   }
 

@@ -15,7 +15,7 @@ export function moveEntity(world: World, type: CompiledEntity, view: View, dt: n
   const { motion } = type
   if (motion === undefined) return
   const { locked } = view
-  if (locked !== UNLOCKED) view.locked = UNLOCKED
+  if (locked > UNLOCKED) view.locked = UNLOCKED
   world.clamping = true
   try {
     motion(view, world.heldView(world.ints[type.base + COLUMN_OWNER * type.rows + view.row] ?? 0), dt, world.level)
@@ -23,7 +23,7 @@ export function moveEntity(world: World, type: CompiledEntity, view: View, dt: n
     world.clamping = false
     // A `linear` motion does not use the setters.
     if (type.placeIndex !== undefined) world.tables[type.index]?.places?.moved(view.row)
-    if (locked !== UNLOCKED) view.locked = locked
+    if (locked > UNLOCKED) view.locked = locked
   }
 }
 

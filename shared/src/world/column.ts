@@ -12,7 +12,7 @@ import { angleShift, fitsFloat, ROUNDING, rangeError } from '../game/quantize.ts
 import { mistake } from '../mistake.ts'
 import { defineObjectField, type FieldSource } from './field-object.ts'
 import { addHidden, showFields } from './own-properties.ts'
-import { LOCKED_SHOWN, type PartMaker, type RowView, refuse } from './row-view.ts'
+import { LOCKED_SHOWN, mirrorOf, type PartMaker, type RowView, refuse } from './row-view.ts'
 import { printAsPlain } from './to-plain.ts'
 
 interface Column {
@@ -42,17 +42,20 @@ function numberColumn({ place, field, offset }: Column, shift: number): NumberCo
   return { place, field, offset, step, rawMin, rawMax, shift, written: new Float64Array(1) }
 }
 
+function store(view: RowView, offset: number, raw: number): void {
+  const mirror = mirrorOf(view, offset)
+  if (mirror !== undefined) mirror.ints[offset + mirror.row] = raw
+  view.ints[offset + view.row] = raw
+}
+
 /** Handles the rare cases of a write: the entity is read-only, or the value is out of range or not a number. */
 function writeRarely(view: RowView, { place, field, offset }: Column, raw: number): void {
   if (view.locked && refuse(view, place)) return
-  if (raw >= field.rawMin && raw <= field.rawMax) {
-    view.ints[offset + view.row] = raw
-    return
-  }
+  if (raw >= field.rawMin && raw <= field.rawMax) return store(view, offset, raw)
   if (view.world.strict && !(view.world.clamping && !Number.isNaN(raw)))
     throw rangeError(field, place, 'was set to', raw * field.step)
-  if (raw < field.rawMin) view.ints[offset + view.row] = field.rawMin
-  else if (raw > field.rawMax) view.ints[offset + view.row] = field.rawMax
+  if (raw < field.rawMin) store(view, offset, field.rawMin)
+  else if (raw > field.rawMax) store(view, offset, field.rawMax)
 }
 
 function writeNumber(view: RowView, column: NumberColumn): void {
@@ -101,12 +104,11 @@ function accessors(
 }
 
 function writeAngleRarely(view: RowView, column: NumberColumn, value: number): void {
-  const { place, field } = column
-  if (view.locked) {
-    if (refuse(view, place)) return
-    column.written[0] = value
-    writeAngle(view, column)
-  } else if (view.world.strict) throw rangeError(field, place, 'was set to', value)
+  const { place, field, offset, step, shift } = column
+  if (view.locked && refuse(view, place)) return
+  const raw = value / step + ROUNDING - ROUNDING
+  if (raw - raw === 0) store(view, offset, (raw << shift) >> shift)
+  else if (view.world.strict) throw rangeError(field, place, 'was set to', value)
 }
 
 function writeAngle(view: RowView, column: NumberColumn): void {
@@ -128,10 +130,15 @@ function defineBool(proto: object, name: string, { place, offset }: Column): voi
       return this.ints[offset + this.row] === 1
     },
     set(this: RowView, value: boolean) {
-      if (this.locked && refuse(this, place)) return
-      this.ints[offset + this.row] = value ? 1 : 0
+      if (!this.locked) this.ints[offset + this.row] = value ? 1 : 0
+      else if (!refuse(this, place)) store(this, offset, value ? 1 : 0)
     },
   })
+}
+
+function mirrorFloat(view: RowView, offset: number, value: number): void {
+  const mirror = mirrorOf(view, offset)
+  if (mirror !== undefined && fitsFloat(value)) mirror.floats[offset + mirror.row] = value
 }
 
 function defineFloat(proto: object, name: string, { place, field, offset, onWrite }: Column): void {
@@ -142,6 +149,7 @@ function defineFloat(proto: object, name: string, { place, field, offset, onWrit
     },
     set(this: RowView, value: number) {
       if (this.locked && refuse(this, place)) return
+      if (this.locked) mirrorFloat(this, offset, value)
       if (fitsFloat(value)) this.floats[offset + this.row] = value
       else if (this.world.strict) throw rangeError(field, place, 'was set to', value)
       onWrite?.(this)
@@ -161,7 +169,7 @@ function defineEnumeration(proto: object, name: string, { place, field, offset }
       if (this.locked && refuse(this, place)) return
       const raw = rawOf.get(value)
       if (FULL_TEXTS && raw === undefined) this.world.watchWrite?.(this, place, value)
-      if (raw !== undefined) this.ints[offset + this.row] = raw
+      if (raw !== undefined) store(this, offset, raw)
       else if (this.world.strict) {
         throw mistake(
           'OUT_OF_RANGE',
@@ -198,7 +206,7 @@ function defineFlags(proto: object, name: string, { place, field, offset }: Colu
         const { view } = this._source
         if (view.locked && refuse(view, `${place}.${flag}`)) return
         const bits = view.ints[offset + view.row] ?? 0
-        view.ints[offset + view.row] = value ? bits | mask : bits & ~mask
+        store(view, offset, value ? bits | mask : bits & ~mask)
       },
     })
   })
@@ -208,13 +216,12 @@ function defineFlags(proto: object, name: string, { place, field, offset }: Colu
     make: (source) => new Flags(source),
     assign(_, value: Readonly<Record<string, boolean | undefined>>, view) {
       if (FULL_TEXTS) view.world.watchWrite?.(view, place, value)
-      const { ints, row } = view
-      let bits = ints[offset + row] ?? 0
+      let bits = view.ints[offset + view.row] ?? 0
       for (let bit = 0; bit < field.names.length; bit++) {
         const wanted = value[field.names[bit] ?? '']
         if (wanted !== undefined) bits = wanted ? bits | (1 << bit) : bits & ~(1 << bit)
       }
-      ints[offset + row] = bits
+      store(view, offset, bits)
     },
   })
 }

@@ -67,6 +67,13 @@ export class EntityObjects {
     return view
   }
 
+  /** Makes an object that has this type's fields, but is no entity of the world. */
+  makeDetached(): View {
+    const view = new this.#viewClass(this.#world, 0)
+    this.#takeFreeRow(view)
+    return view
+  }
+
   #put(view: View): void {
     const { views } = this
     while (views.length < view.row) views.push(undefined)

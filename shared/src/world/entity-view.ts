@@ -70,9 +70,11 @@ function defineIdentity(proto: object, entity: CompiledEntity): void {
       get(this: RowView) {
         return this.ints[ownerOffset + this.row]
       },
-      set(this: RowView, seat: number) {
+      set(this: View, seat: number) {
         if (this.locked && refuse(this, `${entity.name}.owner`)) return
+        const before = this.owner
         this.ints[ownerOffset + this.row] = checkedSeat(this.world, seat, `${entity.name}.owner`)
+        if (seat !== before) this.world.observer?.lost(this, before)
       },
     },
   })

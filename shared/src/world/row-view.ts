@@ -21,6 +21,8 @@ export const LOCKED_SHOWN = 4
 export const LOCKED_GONE = 5
 /** The room rests. A write wakes it, and is then carried out. */
 export const LOCKED_RESTING = 6
+/** The row is writable, but its writes take the slow path of locked rows, and the world's observer sees them. */
+export const OBSERVED = -1
 
 /** Production builds leave out the reasons, because only the checks of development need them. */
 const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> = FULL_TEXTS
@@ -48,6 +50,20 @@ const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> 
 /** `value` is for the field at `place`, or one `item` of it. `full`: the list has no room for an item. */
 export type WriteWatch = (view: RowView, place: string, value: unknown, how?: 'item' | 'full') => void
 
+/** Lets the server follow a world's entities at the moment of each change, in rules and in steps. */
+export interface WorldObserver {
+  /** A new entity has got the values that were given to `spawn`. */
+  spawned(entity: RowView, given: Readonly<Record<string, unknown>>): void
+  /** An entity of `seat` was despawned, or has another owner now. */
+  lost(entity: RowView, seat: number): void
+  /** A field of an `OBSERVED` entity is about to be written. Returns another entity that gets the same write, if any. */
+  writing(entity: RowView, offset: number): RowView | undefined
+  /** Despawned entities are gone, and the others are sorted by id. */
+  settled(): void
+  /** A snapshot has replaced the world. */
+  loaded(): void
+}
+
 export interface ViewHost {
   readonly ints: Int32Array
   readonly floats: Float32Array
@@ -71,6 +87,8 @@ export interface ViewHost {
   hasPlatforms?: boolean | undefined
   /** Only on servers, so calls stand behind FULL_TEXTS. It gets the writes that may be clamped, cut or replaced. */
   readonly watchWrite?: WriteWatch | undefined
+  /** @internal */
+  readonly observer?: WorldObserver | undefined
   /** The contents of lists, texts and grids. Undefined if the game has none, or if only motions use this world. */
   readonly blocks?: BlockStore | undefined
 }
@@ -99,6 +117,11 @@ export class RowView {
 }
 if (FULL_TEXTS) printAsPlain(RowView.prototype)
 
+/** Call this before a field is written. Returns the row that must get the same write, if there is one. */
+export function mirrorOf(view: RowView, offset: number): RowView | undefined {
+  return view.locked === OBSERVED ? view.world.observer?.writing(view, offset) : undefined
+}
+
 /**
  * Handles an attempt to write to a read-only entity or input: throws READ_ONLY in development, and does nothing in
  * production. `place` is a name such as `player.x`. Returns false if the write may happen after all.
@@ -111,7 +134,7 @@ export function refuse(view: RowView, place: string, action = 'written'): boolea
       'Get the entity itself by its `id`.',
     )
   if (view.locked === LOCKED_RESTING) view.world.wake?.()
-  if (!(view.locked && view.world.strict)) return view.locked !== UNLOCKED
+  if (!(view.locked > UNLOCKED && view.world.strict)) return view.locked > UNLOCKED
   const [why, remedy] = REASONS[view.locked] ?? ['it is read-only', '']
   throw new NetError('READ_ONLY', `${place} was ${action}, but ${why}.`, remedy)
 }

@@ -27,7 +27,7 @@ import { makeMemory } from './entity-objects.ts'
 import { checkedSeat, makeViewClass, type View, type ViewClass } from './entity-view.ts'
 import { levelOffset, makeHeldClass, makeInputClass, type SeatView, type SeatViewClass } from './input-view.ts'
 import { copyWorld } from './live-rows.ts'
-import { UNLOCKED, type WriteWatch } from './row-view.ts'
+import { UNLOCKED, type WorldObserver, type WriteWatch } from './row-view.ts'
 import { settleTable } from './settle.ts'
 import { Table, type TableHost } from './table.ts'
 
@@ -97,6 +97,8 @@ export class World implements TableHost {
   watchWrite: WriteWatch | undefined
   /** @internal If set, steps get these views of the inputs, by seat, which note what is read. */
   observedInputs: readonly SeatView[] | undefined
+  /** @internal */
+  observer: WorldObserver | undefined
   misused: string | undefined
   hasPlatforms: boolean | undefined
   /** @deprecated Objects follow their entities by themselves. Called before and after entities get other rows. */
@@ -266,6 +268,16 @@ export class World implements TableHost {
     }
   }
 
+  /** @internal Completes a spawn of game code. The entity exists even if a wrong value throws. */
+  initialize(view: View, values: Values): View {
+    try {
+      this.assign(view, values)
+    } finally {
+      this.observer?.spawned(view, values)
+    }
+    return view
+  }
+
   /** Marks an entity as despawned. The next `settle` removes its row. */
   despawn(view: View): void {
     const table = this.byName[view.type]
@@ -273,6 +285,7 @@ export class World implements TableHost {
     const at = table.type.base + COLUMN_FLAGS * table.type.rows + view.row
     this.ints[at] = (this.ints[at] ?? 0) | FLAG_DEAD
     this.#dirty[table.type.index] = 1
+    this.observer?.lost(view, view.owner)
   }
 
   /** Makes the handles of changed lists, texts and grids final. Call this before you copy `ints` within a tick. */
@@ -297,6 +310,7 @@ export class World implements TableHost {
       this.#dirty[index] = 0
       this.#settled[index] = this.ints[HEADER_COUNTS + index] ?? 0
     }
+    this.observer?.settled()
   }
 
   /** Copies the whole world into a snapshot of `game.worldInts` integers. Call `settle` first. */
@@ -309,6 +323,7 @@ export class World implements TableHost {
       this.tables[index]?.objects.follow(this.ints, snapshot, this.settledCount(index))
     copyWorld(this.game, snapshot, this.ints)
     this.adopt()
+    this.observer?.loaded()
   }
 
   /**

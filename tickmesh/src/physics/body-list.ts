@@ -113,7 +113,7 @@ export class BodyList {
   /** On a client, a body that it does not predict goes on at its speed, and nothing pushes it. */
   #modeOf(type: BodyType, row: number): number {
     if ((flagsOf(type, this.#world.ints, row) & FLAG_ASLEEP) !== 0) return FIXED
-    const isLocked = this.#world.table(type.entity.index).viewAt(row).locked !== 0
+    const isLocked = this.#world.table(type.entity.index).viewAt(row).locked > 0
     return type.mode === DYNAMIC && isLocked ? KINEMATIC : type.mode
   }
 

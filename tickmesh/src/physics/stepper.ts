@@ -152,7 +152,7 @@ export class Stepper {
 
   #tell(body: number, contact: ContactRecord): void {
     const view = this.#viewOf(body)
-    if (!view.alive || view.asleep || view.locked !== 0) return
+    if (!view.alive || view.asleep || view.locked > 0) return
     this.#calls[body] = (this.#calls[body] ?? 0) + 1
     this.#context.actFor(view.owner, view.id)
     this.#context.draws = DRAWS_PER_CALL * (this.#calls[body] ?? 0)

@@ -22,6 +22,7 @@ export class CharacterSlot implements Owner, Copier {
   readonly cuts = new Map<string, Cut>()
   data: CharacterData
   isLeft = false
+  wasRead = false
   /** Set until the player is in, or the character changes. Before that, even a migrated row is not written. */
   loaded: (Hold & { readonly isChanged: boolean }) | undefined
   /** Undefined for a bot, whose character is not saved. */
@@ -76,6 +77,15 @@ export class CharacterSlot implements Owner, Copier {
     if (this.loaded?.isChanged === true) this.#write()
     this.loaded = undefined
     return undefined
+  }
+
+  get isReadInJoin(): boolean {
+    return this.wasRead && !this.player.hasSat
+  }
+
+  suspect(cause: string): void {
+    if (this.#key === undefined) return
+    this.#parts.warn('character-may-be-cut', `the row "${this.#key}" can lose data if ${cause}.`)
   }
 
   refuse(cause: string): void {

@@ -1,6 +1,6 @@
 /** The characters of a room's players: loads each before `onJoin`, lets the rules change it, and frees it after `onLeave`. */
-import { type CloseReason, NetError, toPlain } from '@tickmesh/shared'
-import { CHARACTERS, type CharacterAccess, equalPlain, type View, type WriteWatch } from '@tickmesh/shared/internal'
+import { type CloseReason, NetError } from '@tickmesh/shared'
+import { CHARACTERS, type CharacterAccess, equalPlain, type WriteWatch } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/call-guarded.ts'
 import type { Log } from '../../log/log-line.ts'
 import { LateCallError } from '../../room/api/late-call.ts'
@@ -62,7 +62,8 @@ export class Characters implements CharacterAccess, RoomFeature {
     const { match, fields, log } = parts
     this.definition = definition
     this.#parts = { ...parts, definition, warn: onceInRoom(log) }
-    this.belongings = fields.length === 0 ? undefined : new Belongings(match, fields)
+    const warn = (message: string) => this.#parts.warn('saved-field-given', message)
+    this.belongings = fields.length === 0 ? undefined : new Belongings(match, fields, warn)
     this.#watch = watchCopies(match.game, (seat) => this.#bySeat[seat])
     match.sim.world.watchWrite = this.#watch
   }
@@ -130,14 +131,14 @@ export class Characters implements CharacterAccess, RoomFeature {
     const slot = new CharacterSlot(player, key, data, this.#parts)
     this.#slots.set(forRules, slot)
     this.#bySeat[seat] = slot
-    this.belongings?.add(seat, slot)
     Object.defineProperty(forRules, CHARACTERS, { value: this })
     if (key !== undefined) this.#holders.set(key, player)
     return slot
   }
 
-  beforeJoin(): void {
-    this.belongings?.follow()
+  beforeJoin({ seat, forRules }: ServerPlayer): void {
+    const slot = this.#slots.get(forRules)
+    if (slot !== undefined) this.belongings?.add(seat, slot)
   }
 
   confirmJoin({ forRules }: ServerPlayer): NetError | undefined {
@@ -166,47 +167,32 @@ export class Characters implements CharacterAccess, RoomFeature {
   ): void {
     for (const player of players) {
       const key = player.who.isBot ? undefined : this.keyOf(player.who.identity)
-      if (rows.get(key ?? '')?.isLeft === false) this.#give(player, key, characters.get(key ?? ''))
-      else {
-        this.#give(player)
+      if (rows.get(key ?? '')?.isLeft === false) {
+        const slot = this.#give(player, key, characters.get(key ?? ''))
+        this.belongings?.add(player.seat, slot)
+      } else {
         // This character begins anew, and its player leaves soon. Until then, the entity keeps its values.
-        this.belongings?.remove(player.seat, false)
+        this.#give(player)
         if (!player.who.isBot) this.#parts.dismiss(player, NOT_LOADED)
       }
     }
     for (const key of characters.keys()) if (!this.#holders.has(key)) this.#parts.run.release(key)
-    this.belongings?.follow()
     findMendable(this.#parts.match.sim.world, (seat) => this.#bySeat[seat])
   }
 
   /** Steps cannot read characters, so what they clamp is no copy. */
   beforeSteps(): void {
-    this.belongings?.follow()
+    this.belongings?.beforeSteps()
     this.#parts.match.sim.world.watchWrite = undefined
   }
 
   afterSteps(): void {
-    this.belongings?.follow()
+    this.belongings?.afterSteps()
     this.#parts.match.sim.world.watchWrite = this.#watch
   }
 
   beforeStore(): void {
     this.belongings?.endTick()
-  }
-
-  spawned(entity: View, given: Values): void {
-    const { fields, warn } = this.#parts
-    const slot = this.#bySeat[entity.owner]
-    for (let at = 0; slot !== undefined && at < fields.length; at++) {
-      const { type, name } = fields[at] as SavedField
-      if (type.name !== entity.type) continue
-      this.belongings?.refresh(entity.owner)
-      if (given[name] === undefined || equalPlain(toPlain(given[name]), toPlain(Reflect.get(entity, name)))) continue
-      warn(
-        'saved-field-given',
-        `room.spawn got a value for ${type.name}.${name}, but a saved field gets the character's. Set it after the spawn, or in \`initial\`.`,
-      )
-    }
   }
 
   read(player: object): object {
@@ -250,7 +236,6 @@ export class Characters implements CharacterAccess, RoomFeature {
     }
     const cut = mendCopy(slot, copy)
     if (cut === undefined) return packChange(this.definition, fields, slot.data, copy)
-    slot.refuse(cut.cause)
     throw new LimitError('OUT_OF_RANGE', `the character stays as it is, because ${cut.cause}.`)
   }
 
@@ -258,6 +243,7 @@ export class Characters implements CharacterAccess, RoomFeature {
     const slot =
       this.#slots.get(player) ??
       wrong('change got something that is no player of this room.', 'Pass only players of one room.')
+    slot.wasRead = true
     if (!slot.isLeft) this.belongings?.refresh(slot.player.seat)
     return slot
   }

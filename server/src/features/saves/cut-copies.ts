@@ -1,6 +1,7 @@
 /**
  * Protects characters that the rules copy into fields by hand. In production, a field clamps, cuts or replaces what it
  * cannot hold, and the rules would copy that back. So each such value is looked for in the character of the entity's owner.
+ * Values can be equal by chance, so finding one is only a reason to warn. `isCopy` says when the player is refused.
  */
 import { toPlain } from '@tickmesh/shared'
 import {
@@ -23,10 +24,9 @@ interface Part {
 export interface Cut extends Part {
   /**
    * - `refuse`: the player must not play with the field's value.
-   * - `watch`: the cut may be meant, or the number equal by chance. The player is refused only if it is copied back.
    * - `mend`: the end of a text, or a flag. It is put back if the field is copied back.
    */
-  readonly action: 'refuse' | 'watch' | 'mend'
+  readonly action: 'refuse' | 'mend'
   readonly isFlag: boolean
   readonly cause: string
   /** What the field has now. */
@@ -37,6 +37,9 @@ export interface Copier {
   readonly value: Values
   /** By path. */
   readonly cuts: Map<string, Cut>
+  /** True while the player joins, once the rules have read the character. */
+  readonly isReadInJoin: boolean
+  suspect(cause: string): void
   refuse(cause: string): void
 }
 
@@ -59,10 +62,10 @@ export function watchCopies(game: CompiledGame, copierOf: (seat: number) => Copi
     const { name, field } = written
     const list = listTypeOf(field)
     // Rules may clamp, or push into a full list, in each tick. That must not allocate.
-    if (how === 'full') return noteFull(copier, row, place, list?.max ?? 0)
+    if (how === 'full') return noteFull(copier, place, list?.max ?? 0)
     if (typeof value !== 'object' && !indexOf(copier.value).values.has(value)) return
     const misfit = how === 'item' && list ? misfitOfItem(list, name, value, true) : misfitOf(field, name, value, true)
-    if (misfit !== undefined) noteMisfit(copier, row, place, misfit, how === 'item')
+    if (misfit !== undefined) noteMisfit(copier, row, place, misfit, value)
   }
 }
 
@@ -74,44 +77,52 @@ export function findMendable(world: World, copierOf: (seat: number) => Copier | 
         const copier = copierOf(entity.owner)
         const misfit = copier && misfitOf(field, name, copier.value[name], true)
         if (copier && misfit && misfit.kind !== 'value')
-          noteMisfit(copier, entity, `${entity.type}.${name}`, misfit, false)
+          noteMisfit(copier, entity, `${entity.type}.${name}`, misfit, undefined)
       }
 }
 
-function noteFull(copier: Copier, view: object, place: string, max: number): void {
+function noteFull(copier: Copier, place: string, max: number): void {
   const { parts, longest } = indexOf(copier.value)
   if (longest <= max) return
   for (const part of parts)
     if (Array.isArray(part.value) && part.value.length > max)
-      note(copier, cutOf(part, view, place, `holds at most ${max} items`), 'watch')
+      copier.suspect(causeOf(part, place, `holds at most ${max} items`))
 }
 
-function noteMisfit(copier: Copier, view: object, place: string, misfit: Misfit, isItem: boolean): void {
+function noteMisfit(copier: Copier, view: object, place: string, misfit: Misfit, written: unknown): void {
   const { name, kind, value, problem } = misfit
   for (const part of indexOf(copier.value).parts) {
     const hasName = part.path.at(-1) === name
     // The rules may have mapped the items of an array.
     const isArray = kind === 'length' && Array.isArray(value) && Array.isArray(part.value)
     const isFound = equalPlain(part.value, value) || (isArray && hasName && Object(part.value).length === value.length)
-    if (!isFound || (!hasName && (kind === 'part' || kind === 'flag'))) continue
-    const isInArray = isItem && part.path.some((key) => /^\d+$/.test(key))
-    const isChance = typeof value === 'number' && !hasName && !isInArray
-    const isMendable = kind === 'flag' || (kind === 'length' && typeof value === 'string')
-    const cut = { ...cutOf(part, view, place, problem), isFlag: kind === 'flag' }
-    note(copier, cut, isMendable ? 'mend' : isChance ? 'watch' : 'refuse')
+    const key = part.path.join('.')
+    if (!isFound || (!hasName && (kind === 'part' || kind === 'flag')) || copier.cuts.get(key)?.action === 'refuse')
+      continue
+    const held = () => toPlain(valueAt(view, place.split('.').slice(1)))
+    const cut = { ...part, cause: causeOf(part, place, problem), isFlag: kind === 'flag', held }
+    if (cut.isFlag || (kind === 'length' && typeof value === 'string')) copier.cuts.set(key, { ...cut, action: 'mend' })
+    else if (isCopy(copier, part, misfit, written)) {
+      copier.cuts.set(key, { ...cut, action: 'refuse' })
+      copier.refuse(cut.cause)
+    } else copier.suspect(cut.cause)
   }
 }
 
-function cutOf(part: Part, view: object, place: string, problem: string): Omit<Cut, 'action'> {
-  const remedy = 'Let the field hold that, convert it in a migration, or cut it in the rules'
-  const cause = `the rules copy its ${part.path.join('.')} into ${place}, which ${problem}. ${remedy}`
-  return { ...part, cause, isFlag: false, held: () => toPlain(valueAt(view, place.split('.').slice(1))) }
+/**
+ * True if the rules have written the character's own array or object. Anything else must have the property's name as
+ * well as its value, and must be no result of play: a name that this build lacks, or what `onJoin` has just read.
+ */
+function isCopy(copier: Copier, { path }: Part, { name, value }: Misfit, written: unknown): boolean {
+  if (isRecord(written) || Array.isArray(written))
+    for (let depth = 0; depth <= path.length; depth++)
+      if (valueAt(copier.value, path.slice(0, depth)) === written) return true
+  return path.findLast((key) => !/^\d+$/.test(key)) === name && (typeof value === 'string' || copier.isReadInJoin)
 }
 
-function note(copier: Copier, cut: Omit<Cut, 'action'>, action: Cut['action']): void {
-  const key = cut.path.join('.')
-  if (copier.cuts.get(key)?.action !== 'refuse') copier.cuts.set(key, { ...cut, action })
-  if (action === 'refuse') copier.refuse(cut.cause)
+function causeOf({ path }: Part, place: string, problem: string): string {
+  const remedy = 'Let the field hold that, convert it in a migration, or cut it in the rules'
+  return `the rules copy its ${path.join('.')} into ${place}, which ${problem}. ${remedy}`
 }
 
 /** Call this with the copy that `change` has edited. Mends it, and returns the cut that it would make final, if any. */
@@ -122,7 +133,6 @@ export function mendCopy({ cuts, value: before }: Copier, copy: Values): Cut | u
     if (action === 'refuse' && !equalPlain(before[top], copy[top])) return cut
     if (!equalPlain(valueAt(before, path), value)) cuts.delete(key)
     else if (action === 'refuse' || !equalPlain(isFlag ? parent : valueAt(copy, path), cut.held())) continue
-    else if (action === 'watch') return cut
     else if (isRecord(parent) && (isFlag || isStartOf(value, parent[name]))) Reflect.set(parent, name, value)
   }
   return undefined

@@ -606,16 +606,15 @@ export type Rules<S extends Shape = Shape> = {
    *
    * If your rules copy a character into fields or attributes by hand, the server guards only what it can see:
    *
-   * - If a field of the player's entity clamps or replaces a value of the character, the player is refused. If you
+   * - If a field of the player's entity cannot hold a copy, the player is refused. A copy is the character's own array
+   *   or object, or a property of the field's name that is read in `onJoin` or is an unknown enumeration value. If you
    *   intend to clamp it, do so yourself, for example with `Math.min`.
+   * - Any other clamped value that equals a part of the character only logs `character-may-be-cut`.
    * - If such a field drops a flag, or truncates a string, the character keeps the dropped part.
    * - If a deploy would make a property differ from a field or attribute with the same name or value, the match ends on
    *   the old version.
    *
    * It does not see rounding, or values that you compute from the character.
-   *
-   * An entity that a player gets without `room.spawn` is filled before the next steps or commands, or by `of` of the
-   * character.
    */
   readonly savedFields?: { readonly [Name in EntityName<S>]?: readonly (keyof S['entities'][Name] & string)[] }
   /**

@@ -1,6 +1,6 @@
 /** How an optional feature, such as saves or spectators, plugs into a room. This interface is internal. Types only. */
 import type { CloseReason, NetError } from '@tickmesh/shared'
-import type { EpochTriple, View } from '@tickmesh/shared/internal'
+import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Ranked } from '../api/rules-api.ts'
 import type { BroadcastChange } from '../players/attribute-changes.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -40,8 +40,6 @@ interface PlayerEvents {
 }
 
 interface MatchEvents {
-  /** The rules have called `room.spawn`. */
-  spawned(entity: View, given: Readonly<Record<string, unknown>>): void
   /** All players were sent this, as a part of the match. `isMessage` is false if the game does not define it. */
   broadcast(bytes: Uint8Array, change?: BroadcastChange, isMessage?: boolean): void
   /** All players were sent a notice about the server. `tickZeroMs` is set if the tick schedule has changed. */

@@ -51,7 +51,8 @@ export function readSeatRow(game: CompiledGame, ints: Int32Array, seat: number, 
 /** Removes the entities that a seat owns. With `keep`, they stay without an owner. */
 export function releaseEntities(sim: Simulation, seat: number, keep: boolean): void {
   for (const table of sim.world.tables) {
-    for (let row = 0; row < table.count; row++) {
+    // Backwards, so that the player's saved fields do not pass through its other entities, and replace their values.
+    for (let row = table.count - 1; row >= 0; row--) {
       const view = table.viewAt(row)
       if (view.owner !== seat || !view.alive) continue
       if (keep) view.owner = 0

@@ -1,0 +1,214 @@
+/** Saved fields move at the moment of a spawn, despawn or change of owner. Each write counts once, or throws. */
+import fc from 'fast-check'
+import { angle, defineCharacter, defineGame, defineRules, float32, int, list, toPlain } from 'tickmesh'
+import { Lab } from 'tickmesh/testing/advanced'
+import { expect, it } from 'vitest'
+import { searchRounds } from '../../scripts/rounds.ts'
+import { Yard } from '../going-on/ways.ts'
+import { ALL, knights, NEW, RICH, stored } from './knights.ts'
+import { character, declared, knightsLab, withAnn } from './knights-lab.ts'
+
+const SEATS = [1, 2]
+const fields = { gold: int(0, 999), bag: list(int(0, 9), 99) }
+const savedFields = { hero: ['gold', 'bag'] } as const
+const purse = defineCharacter({ initial: { gold: 1, bag: [1] } })
+
+const action = fc.record({
+  kind: fc.constantFrom('spawn', 'spawn', 'despawn', 'despawn', 'give', 'earn', 'earn', 'earn', 'change'),
+  seat: fc.constantFrom(1, 1, 1, 2, 0),
+  pick: fc.nat(11),
+})
+type Action = typeof action extends fc.Arbitrary<infer Value> ? Value : never
+
+interface Hero {
+  owner: number
+  gold: number
+  readonly alive: boolean
+  readonly bag: { readonly length: number; push(item: number): unknown }
+}
+
+interface Actor {
+  readonly world: { readonly hero: Iterable<Hero> & { ownedBy(seat: number): Hero | undefined } }
+  spawn(type: 'hero', values: { owner: number }): Hero
+  despawn(hero: object): void
+}
+
+function earn(to: Pick<Hero, 'gold' | 'bag'>): void {
+  to.gold += 1
+  to.bag.push(1)
+}
+
+/** Runs actions, and returns what each seat must own afterwards. `met` collects the kinds of writes. */
+function act(by: Actor, actions: Action[], before: number[], met: Set<string>, change?: (seat: number) => void) {
+  const [owned, heroes, diedFor] = [[...before], [...by.world.hero], new Map<Hero, number>()]
+  const seatOf = (hero: Hero) => diedFor.get(hero) ?? (by.world.hero.ownedBy(hero.owner) === hero ? hero.owner : 0)
+  const count = (seat: number) => owned.splice(seat, 1, (owned[seat] ?? 0) + 1)
+  function write(hero: Hero, seat: number): void {
+    const isStale = hero.gold !== owned[seat]
+    met.add(`${change ? 'rules' : 'steps'}, alive: ${hero.alive}, stale: ${isStale}`)
+    if (isStale) {
+      expect(() => hero.gold++).toThrow('before the despawn')
+      expect(() => hero.bag.push(1)).toThrow('before the despawn')
+    } else {
+      earn(hero)
+      count(seat)
+    }
+  }
+  for (const { kind, seat, pick } of actions) {
+    const hero = heroes[pick % heroes.length]
+    if (kind === 'spawn') heroes.push(by.spawn('hero', { owner: seat }))
+    else if (kind === 'change' && change && seat > 0) {
+      change(seat)
+      count(seat)
+    } else if (hero && kind === 'despawn') {
+      diedFor.set(hero, seatOf(hero))
+      by.despawn(hero)
+    } else if (hero && kind === 'give') hero.owner = seat
+    else if (hero && seatOf(hero) > 0) write(hero, seatOf(hero))
+    for (const one of by.world.hero) expect([one.gold, one.bag.length]).toEqual(Array(2).fill(owned[seatOf(one)]))
+  }
+  return owned
+}
+
+it('each write counts once or throws, in any order of spawns, despawns and changes of owner', async () => {
+  const met = new Set<string>()
+  const actions = fc.array(action, { maxLength: 10 })
+  const ticks = fc.array(fc.record({ rules: actions, steps: actions, commands: actions }), {
+    minLength: 3,
+    maxLength: 3,
+  })
+  async function play(script: Record<'rules' | 'steps' | 'commands', Action[]>[], max: number, development: boolean) {
+    const [queue, errors]: [typeof script, string[]] = [[], []]
+    let [now, owned, stepped] = [queue.shift(), [0, 1, 1], [0]]
+    const game = defineGame({
+      id: 'handovers',
+      tickRate: 20,
+      input: {},
+      commands: { next: {} },
+      entities: { hero: { max, fields } },
+      step(_world, ctx) {
+        if (ctx.predicting) return
+        stepped = act(ctx, now?.steps ?? [], owned, met)
+        ctx.command('next', {})
+      },
+    })
+    const players: Parameters<typeof purse.of>[0][] = []
+    const change = (seat: number) => purse.change(players[seat - 1] ?? expect.fail(), earn)
+    const rules = defineRules(game, {
+      character: purse,
+      savedFields,
+      rests: false,
+      onJoin(room, player) {
+        players.push(player)
+        room.spawn('hero', { owner: player.seat })
+      },
+      onTick(room) {
+        now = queue.shift()
+        owned = act(room, now?.rules ?? [], owned, met, change)
+      },
+      commands: {
+        next(room) {
+          owned = act(room, now?.commands ?? [], stepped, met, change)
+        },
+      },
+    })
+    const lab = new Lab({
+      game,
+      rules,
+      seed: 1,
+      development,
+      syncTest: development,
+      authenticate: ({ auth }) => auth,
+      log: ({ level, message }) => void (level === 'error' && errors.push(message)),
+    })
+    for (const seat of SEATS) await lab.join({ auth: `p${seat}`, path: { rttMs: 2 }, displayHz: 0 })
+    queue.push(...script)
+    await lab.run(250)
+    lab.host.close()
+    await lab.run(100)
+    expect([errors, queue]).toEqual([[], []])
+    for (const seat of SEATS)
+      expect(stored(lab.database, `p${seat}`)).toEqual({ gold: owned[seat], bag: Array(owned[seat]).fill(1) })
+  }
+  // In the small tables, spawns fail, or take the rows of despawned entities.
+  await fc.assert(fc.asyncProperty(ticks, fc.constantFrom(2, 4, 64), fc.boolean(), play), {
+    numRuns: searchRounds(15, 150, 4_000),
+    unbiased: true,
+  })
+  expect([...met].filter((kind) => kind.endsWith('stale: false'))).toHaveLength(4)
+})
+
+it('a despawned entity passes on writes to fields of all kinds, and keeps its own last values', async () => {
+  const more = { yaw: -Math.PI / 2, weight: 1.5 }
+  const hero = defineCharacter({ initial: { ...NEW, yaw: 0, weight: 0 } })
+  const rules = { ...declared, character: hero, savedFields: { knight: [...ALL, 'yaw', 'weight'] as never } }
+  const { lab, room, join } = knightsLab(rules, undefined, knights({ yaw: angle(8), weight: float32() }))
+  const { knight, player } = await join('ann')
+  await lab.run(5_000)
+  expect(room().stats.isResting).toBe(true)
+  const old = knight()
+  room().despawn(old)
+  const fresh = room().spawn('knight', { owner: player.seat })
+  Object.assign(old, RICH, more, { hp: 5, marks: { brave: true } })
+  old.marks.cursed = true
+  expect(toPlain(fresh)).toMatchObject({ ...RICH, ...more, hp: 0 })
+  fresh.bag.clear()
+  expect(() => old.bag.pop()).toThrow('knight.bag was written on a despawned entity')
+  expect([old.bag.length, hero.of(player)]).toEqual([2, { ...RICH, ...more, bag: [] }])
+})
+
+it('a player keeps its lists and strings through a long time without an entity', async () => {
+  const { lab, room, join } = knightsLab({ ...declared, rests: false }, withAnn(RICH))
+  const { knight, player } = await join('ann')
+  room().despawn(knight())
+  await lab.run(10_000)
+  expect(toPlain(room().spawn('knight', { owner: player.seat }))).toMatchObject(RICH)
+})
+
+it('a write to a new entity that a handover replaces is logged, and throws in development', async () => {
+  const { lab, room, join, events } = knightsLab()
+  const { knight, player } = await join('ann')
+  function respawn() {
+    room().spawn('knight', { owner: player.seat }).gold = 0
+    room().despawn(knight())
+  }
+  respawn()
+  expect([events(), character.of(player).gold]).toEqual([['saved-field-given'], 10])
+  Object.assign(lab.host.runner.roomNamed('main')?.match.sim.world ?? {}, { strict: true })
+  expect(respawn).toThrow("Despawn the player's old entity first")
+})
+
+it("a player's other entities keep their own values when they stay behind", async () => {
+  const { lab, room, join } = knightsLab({ ...declared, keepEntities: true })
+  const [ann] = [await join('ann'), await join('bob')]
+  const kept = [ann.knight(), room().spawn('knight', { owner: ann.player.seat, gold: 3 })]
+  void ann.page.leave()
+  await lab.run(200)
+  expect(kept.map(({ gold }) => gold)).toEqual([0, 3])
+})
+
+it.each(['move', 'kill'] as const)('respawns and a death in steps survive a %s', async (way) => {
+  const game = defineGame({
+    id: 'cats',
+    tickRate: 20,
+    input: {},
+    entities: {
+      hero: {
+        fields,
+        step(hero, _input, ctx) {
+          ctx.despawn(hero)
+          if (hero.gold < 8) ctx.spawn('hero')
+          earn(hero)
+        },
+      },
+    },
+  })
+  const rules: object = { character: purse, savedFields }
+  const yard = new Yard(game, rules, { game, rules })
+  const { player } = await yard.join('ann')
+  yard.room.spawn('hero', { owner: player.seat })
+  yard.rig.run(600)
+  yard[way]()
+  expect(toPlain(yard.room.spawn('hero', { owner: player.seat }))).toMatchObject({ gold: 9, bag: { length: 9 } })
+  expect(yard.log).not.toMatch(/differ|determin/)
+})
