@@ -20,6 +20,8 @@ const SHARES = {
   versions: 0.35,
   journals: 0.3,
   operator: 0.5,
+  deaths: 0.6,
+  watch: 0.35,
 } as const
 
 export type FeatureName = keyof typeof SHARES

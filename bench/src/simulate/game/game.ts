@@ -6,6 +6,7 @@ import type { FeatureName } from './feature-names.ts'
 import { belongings } from './features/belongings.ts'
 import { bodies } from './features/bodies.ts'
 import { core } from './features/core.ts'
+import { deaths } from './features/deaths.ts'
 import { effects } from './features/effects.ts'
 import { interest } from './features/interest.ts'
 import { lasting } from './features/lasting.ts'
@@ -23,6 +24,7 @@ import { teams } from './features/teams.ts'
 import { timers } from './features/timers.ts'
 import { travel } from './features/travel.ts'
 import { versions } from './features/versions.ts'
+import { watch } from './features/watch.ts'
 import { declarationsOf, type Sim, TICK_RATE } from './schema.ts'
 
 export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]>> = {
@@ -47,6 +49,9 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   // Shards then have a `JournalDisk`, and all restart at once more often.
   journals: [],
   operator: [operator],
+  // The other features' steps must be done with a hero before it is replaced.
+  deaths: [deaths],
+  watch: [watch],
 }
 
 export function makeGame(

@@ -14,6 +14,7 @@ import {
   record,
   request,
   teamOnly,
+  watchable,
 } from '@tickmesh/shared'
 import { physics2d } from 'tickmesh/physics2d'
 import type { GameShape } from '../../../../shared/src/game/define-game.ts'
@@ -31,6 +32,7 @@ export const TICK_RATE = 20
 const SEATS = 6
 export const SIZE = 600
 export const FUSE = 14
+export const WATCH_MS = 600
 /** The lists keep this many of the newest presses. */
 export const KEPT = 5
 /** Steps count presses in line 0 of the grid, and the rules in line 1. The lines cross a border between chunks. */
@@ -158,6 +160,9 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
       },
     },
     saves: savesOf(build),
+    // A hero may be replaced twice in a tick, and despawned entities keep their rows until it ends.
+    deaths: { entities: { hero: { max: 3 * SEATS } } },
+    watch: { watch: watchable({ maxMsAgo: WATCH_MS }) },
   }
 }
 

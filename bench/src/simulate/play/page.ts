@@ -119,7 +119,8 @@ export class Page {
   }
 
   watchEvents(name: 'fired' | 'faded'): void {
-    this.room.onEvent(name, ({ seat, joined, number }, { own, predicted }) => {
+    this.room.onEvent(name, ({ seat, joined, number }, { own, predicted, watched }) => {
+      if (watched) return
       const event = `${name} ${seat} ${joined} ${number}`
       this.#shown.set(event, this.timesShown(event) + 1)
       if (predicted) this.#predicted.set(event, (this.#predicted.get(event) ?? 0) + 1)
@@ -146,7 +147,8 @@ export class Page {
   #watchFrames(): void {
     let frames = 0
     let before = { tick: Number.NEGATIVE_INFINITY, view: Number.NEGATIVE_INFINITY }
-    this.room.onFrame((_view, { tick, viewTick }) => {
+    this.room.onFrame((_view, { tick, viewTick, watching }) => {
+      if (watching) return
       // The client may correct its time by a fraction of a tick, so only whole ticks are compared.
       const now = { tick: Math.floor(tick), view: viewTick }
       for (const what of ['tick', 'view'] as const)
