@@ -129,6 +129,7 @@ describe('anonymous users', () => {
     [false, { firebase: { sign_in_provider: 'custom', identities: {} } }],
   ])('isAnonymous is %s for %j', async (isAnonymous, claims) => {
     expect(await checking(JWT).verify(token(claims))).toMatchObject({ isAnonymous })
+    expect((await checking({ ...JWT, anonymousAsGuests: false }).verify(token(claims))).isAnonymous).toBe(false)
   })
 
   it.each([

@@ -52,10 +52,11 @@ type Context = StepContext<Bushes>
 type Step<Name extends 'hero' | 'bullet'> = (entity: ReturnType<Context['world'][Name]['at']>, ctx: Context) => unknown
 type Animal = { readonly x: number; readonly vx?: number; readonly hides?: boolean }
 
-const VIEW: Interest<Bushes> = {
+const UNDECIDED: Interest<Bushes> = {
   grid: { radius: 100, around: ['hero'] },
   visible: (_room, _viewer, entity) => !('hides' in entity && entity.hides),
 }
+const VIEW = { ...UNDECIDED, hitsHidden: true }
 const IN_BUSH = { x: 40, hides: true }
 const FAR = { x: 300 }
 const launch: Step<'hero'> = (_, ctx) => ctx.spawn('bullet', { x: 1, vx: 600 })
@@ -85,7 +86,7 @@ async function hunt({ animals, onFire = launch, onFlight = () => {}, interest = 
     },
   }
   const log = ({ event, message }: { event: string; message: string }) =>
-    void (event === 'hidden-read' && warnings.push(message))
+    void (event.startsWith('hidden-') && warnings.push(message))
   const lab = new Lab({ game: define(onFire, onFlight), rules, seed: 1, development: true, log })
   const ann = await lab.join({ path: { rttMs: 100 }, sample: () => ({}) })
   ann.onFrame((view) => {
@@ -123,6 +124,25 @@ describe.each([
     ['by a bullet that uses ctx.world', { onFlight: hitIn((_, ctx) => ctx.world) }],
   ])('%s', async (_, shot) => {
     expect(await hunt({ animals: [animal], ...shot })).toEqual({ hits: [animal.x], warnings: [], drawn: [] })
+  })
+})
+
+const blast: Step<'hero'> = (hero, ctx) => ctx.seenBy(hero).within(0, 0, 90, (target) => ctx.command('hit', { target }))
+
+describe.each<[string, Partial<Hunt>]>([
+  ['a ray', { onFire: ray }],
+  ['a blast', { onFire: blast }],
+  ['a bullet', { onFlight: hitIn((bullet, ctx) => ctx.seenBy(bullet).world) }],
+])('%s', (_, shot) => {
+  it('passes through a hidden animal with hitsHidden: false', async () => {
+    const interest = { ...VIEW, hitsHidden: false }
+    expect(await hunt({ animals: [IN_BUSH, { x: 80 }], interest, ...shot })).toMatchObject({ hits: [80], warnings: [] })
+  })
+
+  it('warns a game without hitsHidden once, and only if it hits a hidden animal', async () => {
+    const warningsOf = async (...animals: Animal[]) => (await hunt({ animals, interest: UNDECIDED, ...shot })).warnings
+    expect(await warningsOf(IN_BUSH, IN_BUSH)).toEqual([expect.stringContaining('hitsHidden')])
+    expect(await warningsOf({ x: 20 }, { x: 200, hides: true })).toEqual([])
   })
 })
 

@@ -192,3 +192,15 @@ it('a migration that renames a removed property does not bring it back', () => {
   const { value, content } = unpackCharacter({ initial: { hand: 'sword' }, migrations }, 0, text)
   expect([value, unpackCharacter({ initial: { hand: 'sword' }, migrations }, 1, content.data).value]).toEqual([{}, {}])
 })
+
+it.each([
+  ['stops returning', {}, ['score-kept']],
+  ['deletes', { level1: null, level2: null }, []],
+])('the log explains at most once that a score stays, if `boards` %s it', async (_, deleted, logged) => {
+  const boards = ({ gold }: { gold: number }) => ({ name: '', scores: { ...deleted, [`level${gold}`]: 1 } })
+  const ranked = defineCharacter({ initial: { gold: 1 }, boards })
+  const { join, events } = savingLab(ranked)
+  const { player } = await join('ann')
+  for (const gold of [2, 3]) ranked.change(player, (data) => (data.gold = gold))
+  expect(events()).toEqual(logged)
+})

@@ -43,10 +43,11 @@ it('a ban and its end show in the leaderboards at once', async () => {
 })
 
 it.each([
-  ['returns another board', ({ name }: typeof initial) => ({ name, scores: { other: 1 } }), 0],
-  ['is removed', undefined, 0],
+  ['returns another board', ({ name }: typeof initial) => ({ name, scores: { other: 1 } }), 1],
+  ['returns null', ({ name }: typeof initial) => ({ name, scores: { best: null } }), 0],
+  ['is removed', undefined, 1],
   ['is the same', boards, 1],
-])('after a release whose `boards` %s, a join brings the old leaderboard up to date', async (_how, next, entries) => {
+])('after a release whose `boards` %s, a join deletes the old entry only for null', async (_how, next, entries) => {
   const before = testMatch(game, defineRules(game, { character: defineCharacter({ initial, boards }) }))
   await before.join({ auth: 'ann' })
   await before.stop()

@@ -2,6 +2,9 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { defineCharacter, defineGame } from 'tickmesh'
+import { join as joinRoom } from 'tickmesh/client'
+import { serve } from 'tickmesh/server'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { findServer } from '../../scripts/servers.mjs'
 import { openPostgresStore } from '../../server/src/database/postgres-store.ts'
@@ -37,6 +40,21 @@ async function connect(open: Open, where: string) {
   const top = async (board: string) =>
     (await asker.ask('board', { board, limit: 9, account: null })).top.map(({ name }) => name)
   return { ...asker, play, top, close: () => backend.close() }
+}
+
+const game = defineGame({ id: 'upgraded', input: {}, entities: {} })
+
+async function serveOn(database: string) {
+  const events: string[] = []
+  const character = defineCharacter({ initial: { gold: 7 }, boards: (scores) => ({ name: 'new', scores }) })
+  const logins = { issuer: 'i', audience: 'a', secret: 's'.repeat(40) }
+  const server = await serve(
+    game,
+    { character },
+    { host: '127.0.0.1', port: 0, database, logins, log: ({ event }) => void events.push(event) },
+  )
+  onTestFinished(() => server.close())
+  return { server, events }
 }
 
 async function updateAndRollBack(release: string, old: Open, today: Open, where: string): Promise<void> {
@@ -151,11 +169,61 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
       const grant = () => postgres.sql('GRANT ALL ON ALL TABLES IN SCHEMA public TO second', 'shared')
       await postgres.sql('ALTER DEFAULT PRIVILEGES FOR ROLE game GRANT ALL ON TABLES TO second', 'shared').then(grant)
       const old = await kept(open, urlOf('shared', 'second'))
-      await expect(connect(openPostgresStore, urlOf('shared', 'second'))).rejects.toThrow('owns the tables')
       await kept(openPostgresStore, url)
       const today = await kept(openPostgresStore, urlOf('shared', 'second'))
       expect([await old.play('ann', 0, {}), await today.play('ann', 1, {})]).toEqual(['saved', 'saved'])
       expect(await openToPublic('shared')).toEqual([])
+    })
+
+    it.each([
+      ['may create procedures', FIRST_RELEASE, 'creates'],
+      ['may create nothing', FIRST_RELEASE, 'uses'],
+      ['may create nothing', LAST_RELEASE, 'uses'],
+      ['has no rights on the added tables', FIRST_RELEASE, 'migrated'],
+    ])('a user that owns no table and %s saves after an upgrade from %s', async (_, release, kind) => {
+      const name = `${kind}_${release}`
+      const [owner, second] = [await newDatabase(name), urlOf(name, 'second')]
+      const grants = 'ALTER DEFAULT PRIVILEGES FOR ROLE game'
+      await postgres.sql(`${grants} GRANT ALL ON TABLES TO second`, name)
+      await (await kept(await openOld(release), owner)).play('ann', 0, { gold: 1 })
+      if (kind === 'uses') await postgres.sql('REVOKE CREATE ON SCHEMA public FROM second', name)
+      if (kind === 'migrated') {
+        await postgres.sql(`${grants} REVOKE ALL ON TABLES FROM second`, name)
+        await kept(openPostgresStore, owner)
+      }
+      const { events, server } = await serveOn(second)
+      const client = await joinRoom(game, server.url)
+      await server.rooms.get('main')?.save()
+      const { top } = (await server.rooms.get('main')?.board('gold')) ?? {}
+      expect(top?.map(({ score }) => score)).toEqual([7, 1])
+      await client.leave()
+      await server.accounts?.delete('ann')
+      expect((await server.accounts?.export('ann'))?.characters).toEqual([])
+      expect(events).not.toContain('database-away')
+      if (release !== FIRST_RELEASE) return
+      expect(events).toContain('database-not-migrated')
+      await expect(server.accounts?.boards()).rejects.toThrow(/owns the tables|tables' owner/)
+
+      await kept(openPostgresStore, owner)
+      await postgres.sql('GRANT ALL ON ALL TABLES IN SCHEMA public TO second', name)
+      if (kind === 'migrated')
+        for (const table of ['earlier', 'decisions', 'seasons', 'record'])
+          await postgres.sql(`ALTER TABLE tickmesh_${table} DISABLE ROW LEVEL SECURITY`, name)
+      const restarted = await serveOn(second)
+      expect(await restarted.server.accounts?.boards()).toMatchObject([{ board: 'gold' }])
+      expect(restarted.events).not.toContain('database-not-migrated')
+    })
+
+    it('the migration of large tables may take more than 10 s', async () => {
+      const url = await newDatabase('large')
+      await kept(await openOld(), url)
+      await postgres.sql(
+        `INSERT INTO tickmesh_scores SELECT 'gold', n, repeat('x', 1000), n FROM generate_series(1, 20000) AS n;
+        CREATE FUNCTION slowly() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(5.5); RETURN NEW; END';
+        CREATE TRIGGER slowly BEFORE INSERT ON tickmesh_meta FOR EACH ROW EXECUTE FUNCTION slowly()`,
+        'large',
+      )
+      expect(await (await kept(openPostgresStore, url)).ask('boards', { limit: 9 })).toMatchObject([{ board: 'gold' }])
     })
 
     it('a server whose rows are hidden by row security gets errors, and does not start', async () => {

@@ -94,11 +94,37 @@ export function operatorSuite(store: () => Store): void {
     expect([await top('arena'), await top('loot@1')]).toEqual([[], []])
     expect(await accounts.board('loot')).toEqual({ top: [], removed: [{ account: 'rogue', name: 'Rogue', score: 10 }] })
     expect((await ask('board', { board: 'loot', limit: 1, account: 'rogue' })).own).toBeNull()
-    expect((await accounts.export('rogue')).scores).toMatchObject([{ isRemoved: true }])
+    expect((await accounts.export('rogue')).scores).toMatchObject([{ isRemoved: true }, { isRemoved: true }])
     await accounts.restoreScore('loot', 'rogue')
     expect(await top('loot')).toEqual(['Rogue 10'])
     await expect(accounts.removeScore('loot', 'Rogue')).rejects.toThrow('has no entry')
   })
+
+  it.each([true, false])(
+    'an entry restored two seasons later equals one never removed; gains: %s',
+    async (countsGain) => {
+      const [board, duel] = [`fish-${countsGain}`, `pond-${countsGain}`]
+      const playBoth = async (score: number) => {
+        for (const name of ['Eve', 'Kim']) await play(`${name}-${board}`, name, { [board]: score })
+      }
+      await playBoth(700)
+      await rate(duel, 'Eve')
+      const afterOneMatch = await top(duel)
+      await accounts.removeScore(board, `Eve-${board}`)
+      await accounts.removeScore(duel, 'Eve-id')
+      for (const name of [board, board, duel]) await accounts.newSeason(name, { countsGain })
+      await playBoth(700)
+      await rate(duel, 'Eve')
+      expect(await top(duel)).toEqual([])
+      await accounts.restoreScore(board, `Eve-${board}`)
+      await accounts.restoreScore(duel, 'Eve-id')
+      expect([await top(board), await top(`${board}@1`), await top(duel)]).toEqual([[], ['Kim 700'], afterOneMatch])
+      await playBoth(703)
+      expect(await top(board)).toEqual(countsGain ? ['Eve 3', 'Kim 3'] : ['Eve 703', 'Kim 703'])
+      await accounts.restoreScore(`${board}@1`, `Eve-${board}`)
+      expect(await top(`${board}@1`)).toEqual(['Eve 700', 'Kim 700'])
+    },
+  )
 
   it('a character enters a new season when its score changes, with that score or only with its gain', async () => {
     await play('sue', 'Sue', { kills: 50, other: 1 })

@@ -140,7 +140,23 @@ export function storeSuite(store: () => Store): void {
     }
   })
 
-  it("a score that a character no longer has goes, but not a rating, nor a score of the account's other character", async () => {
+  it('a save with a list of deleted scores deletes only those', async () => {
+    const { hold, save } = await room()
+    const row = await hold('weekly')
+    const change = (scores: Record<string, number>, deleted: string[]) => ({
+      ...row,
+      content: { version: 0, data: '1', boards: { name: 'W', scores, deleted } },
+    })
+    await save('a', [''], change({ week1: 9, 2: 8 }, []))
+    await save('b', ['a'], change({ week3: 1 }, []))
+    await save('c', ['b'], change({}, ['2', 'unknown']))
+    expect((await ask('exportAccount', { account: 'weekly' })).scores.map(({ board }) => board)).toEqual([
+      'week1',
+      'week3',
+    ])
+  })
+
+  it("without that list, all other scores go, but not a rating, nor a score of the account's other character", async () => {
     const { run, take, hold, save } = await room()
     const [account, key] = ['kim', 'player:pilot:kim']
     const taken = await ask('take', { run, key, account })

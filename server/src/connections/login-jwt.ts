@@ -19,7 +19,7 @@ export function spellingsOf(issuer: string): readonly string[] {
 
 /** Throws BAD_ARGUMENT. */
 export function jwtCheckOf(provider: JwtProvider, log: Log): (token: string) => Promise<User> {
-  const { issuer, audienceClaim = 'aud', claims = ['sub', 'name'] } = provider
+  const { issuer, audienceClaim = 'aud', claims = ['sub', 'name'], anonymousAsGuests = true } = provider
   const audiences: unknown[] = [provider.audience].flat()
   if (audiences.length === 0 || !audiences.every((name) => typeof name === 'string' && isStorableName(name)))
     throw badOption(
@@ -51,7 +51,11 @@ export function jwtCheckOf(provider: JwtProvider, log: Log): (token: string) => 
     const subject = subjectOf(sub)
     if (subject === undefined) throw misfit('has no valid "sub"', 'sub', sub, OWN_CHECK)
     const chosen = claims.filter((name) => Object.hasOwn(payload, name)).map((name) => [name, payload[name]])
-    return { subject, claims: Object.fromEntries(chosen), isAnonymous: isAnonymous(payload) }
+    return {
+      subject,
+      claims: Object.fromEntries(chosen),
+      isAnonymous: anonymousAsGuests && isAnonymous(payload),
+    }
   }
 }
 

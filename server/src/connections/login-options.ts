@@ -38,6 +38,8 @@ export interface JwtProvider extends AnyProvider {
   readonly algorithms?: readonly string[]
   /** The claims that `identity.claims` gets, up to 800 bytes of them; `['sub', 'name']` by default. */
   readonly claims?: readonly string[]
+  /** Whether anonymous users of Firebase and Supabase are guests; true by default. With false, they count as logged in. */
+  readonly anonymousAsGuests?: boolean
 }
 
 /** Gives tokens of any kind, which your function checks. */

@@ -1,16 +1,14 @@
 /** Reads where the database is. Servers, the doctor and all commands ask here, so they agree. */
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { NetError } from '@tickmesh/shared'
 import { bare, processVariable, withHome } from '../typed/as-typed.ts'
-import { bySource } from '../typed/env-files.ts'
 import { A_VARIABLE, whyNoPath } from '../typed/typed-path.ts'
 import { DEFAULT_DATABASE } from './default-database.ts'
 import { isUrl } from './requests.ts'
 
 export interface PlaceOptions {
   readonly database?: string | undefined
-  readonly development?: boolean
   /** Where the supervisor of a shard runs, and so looks for the file. A new build may lie in another folder. */
   readonly supervisorFolder?: string
 }
@@ -48,26 +46,23 @@ export function readDatabase(given: unknown): string {
   if (text === 'memory') return text
   const isKind = /^:?(?:memory|postgres(?:ql)?|sqlite3?):?$/i.test(text)
   const wrong = isKind ? 'only the name of a kind of database' : whyNoPath(text)?.is
-  if (wrong === undefined) return text
+  // An earlier release may have saved under such a name. The log shows the name, so it must have no password.
+  if (wrong === undefined || (existsSync(text) && statSync(text).isFile() && !/@|password|pwd/i.test(text))) return text
   const hint = wrong === A_VARIABLE ? 'To use a variable, write env://DATABASE_URL.' : 'A path may begin with ./'
   return refuse(`is ${wrong}`, `${FORMS} ${hint}`)
 }
 
 /**
  * Where a server saves. Hosts set DATABASE_URL, but it is never used unasked: it may belong to another program, and an
- * earlier Tickmesh would go back to the file. Such hosts erase their disks, so in production the server refuses to create the file.
+ * earlier Tickmesh would go back to the file.
  */
-export function serverPlace(options: PlaceOptions): { readonly where: string; readonly doubt?: Doubt } {
-  const { database, supervisorFolder = '', development = processVariable('NODE_ENV') !== 'production' } = options
+export function serverPlace({ database }: PlaceOptions): { readonly where: string; readonly doubt?: Doubt } {
   if (database !== undefined) return { where: readDatabase(database) }
   const name = UNUSED_VARIABLES.find((one) => /postgres/i.test(processVariable(one)))
   if (name === undefined) return { where: DEFAULT_DATABASE }
-  const problem = `${name} is set, but the game would save in the file ${DEFAULT_DATABASE}, which many hosts erase at each release.`
+  const problem = `${name} is set, but the game saves in the file ${DEFAULT_DATABASE}, which many hosts erase at each release.`
   const remedy = `To save in PostgreSQL, set TICKMESH_DATABASE=env://${name} on the host, or in .env.production. To use the file, set TICKMESH_DATABASE=${DEFAULT_DATABASE}.`
-  const isOfHost = !development && bySource(process.env).real[name] !== undefined
-  if (isOfHost && !existsSync(resolve(supervisorFolder, DEFAULT_DATABASE)))
-    throw new NetError('BAD_ARGUMENT', problem, remedy)
-  return { where: DEFAULT_DATABASE, doubt: { problem: problem.replace('would save', 'saves'), remedy } }
+  return { where: DEFAULT_DATABASE, doubt: { problem, remedy } }
 }
 
 /** Makes a path absolute. */

@@ -5,9 +5,10 @@ import { type Backend, failure, isUrl, OPENED, type Opening, type Outcome, type 
 const SWEEP_MS = 600_000
 
 const reply = (id: number, outcome: Outcome) => parentPort?.postMessage({ id, outcome })
+const warn = (message: string) => parentPort?.postMessage(message)
 
 async function open(opening: Opening): Promise<Backend> {
-  if (isUrl(opening.where)) return (await import('./postgres-store.ts')).openPostgresStore(opening)
+  if (isUrl(opening.where)) return (await import('./postgres-store.ts')).openPostgresStore(opening, warn)
   return (await import('./sqlite-file.ts')).openSqliteFile(opening)
 }
 

@@ -7,7 +7,7 @@ import { NetError } from '@tickmesh/shared'
 import { placeOf } from './database-place.ts'
 import { dialOwner, speakJson } from './file-socket.ts'
 import { RemoteStore } from './remote-store.ts'
-import { failure, isUrl, OPENED, type Opening, type Reply, UNKNOWN_OPERATION } from './requests.ts'
+import { failure, isUrl, OPENED, type Opening, type Reply, UNKNOWN_OPERATION, type Warn } from './requests.ts'
 
 export { placeOf }
 
@@ -18,15 +18,20 @@ export function unusable(where: string, cause: unknown): NetError {
 }
 
 /** Creates what is missing. This process then owns the database, if it is a file. Throws BAD_STATE. */
-export function openStore(given: string, opening: Omit<Opening, 'where'>): Promise<RemoteStore> {
+export function openStore(
+  given: string,
+  opening: Omit<Opening, 'where'>,
+  warn: Warn = (message) => process.stderr.write(`Warning: ${message}\n`),
+): Promise<RemoteStore> {
   const where = placeOf(given)
   let starts = 0
   const store = new RemoteStore(async (receive, broken) => {
     const thread = startThread({ ...opening, where, endsRuns: opening.endsRuns && starts++ === 0 })
     const ended = new Promise((resolve) => thread.once('exit', resolve))
     await new Promise<void>((resolve, reject) => {
-      thread.on('error', reject).on('message', (reply: Reply) => {
-        if (reply.id !== OPENED) receive(reply)
+      thread.on('error', reject).on('message', (reply: Reply | string) => {
+        if (typeof reply === 'string') warn(reply)
+        else if (reply.id !== OPENED) receive(reply)
         else if (reply.outcome.ok) resolve()
         else reject(new Error(reply.outcome.problem))
       })

@@ -9,7 +9,7 @@ import {
 import { NOTED } from '../store/store-api.ts'
 import { ISSUERS } from './account-sql.ts'
 import { IN_BOARD } from './board-sql.ts'
-import { LAST_SEASON_OF } from './run-sql.ts'
+import { IS_PLACEHOLDER, LAST_SEASON_OF, PLACEHOLDER } from './run-sql.ts'
 import { type Transactions, typed } from './transaction.ts'
 
 const LIMIT = 'LIMIT CAST(:limit AS integer)'
@@ -18,7 +18,7 @@ const NEWEST_FIRST = 'ORDER BY at_ms DESC, id DESC'
 const MOVING = 'FROM tickmesh_seasons WHERE board = :board AND season = :season + 1 AND moved_to IS NOT NULL'
 const UNMOVED = `account > (SELECT moved_to ${MOVING})`
 const STEP = `account > (SELECT moved_to ${MOVING}) AND account <= (SELECT step_to ${MOVING})`
-const IS_MOVED = `${IN_BOARD} AND is_removed = 0`
+const IS_MOVED = `${IN_BOARD} AND NOT ${IS_PLACEHOLDER}`
 
 const NAME_OF_FOUND = `COALESCE((SELECT MAX(player_name) FROM tickmesh_saved WHERE account = hit.account COLLATE "C"),
   (SELECT MAX(name) FROM tickmesh_scores WHERE account = hit.account COLLATE "C"), '')`
@@ -99,6 +99,7 @@ export const OPERATOR_SQL: Transactions<keyof OperatorOperations> = {
         as: 'entries',
         sql: `UPDATE tickmesh_scores SET is_removed = :removed WHERE account = :account AND ${IN_BOARD} RETURNING account`,
       },
+      `DELETE FROM tickmesh_scores WHERE account = :account AND ${IN_BOARD} AND is_removed = 0 AND ${IS_PLACEHOLDER}`,
     ],
     result: ({ entries }) => entries?.length === 1,
   },
@@ -117,6 +118,9 @@ export const OPERATOR_SQL: Transactions<keyof OperatorOperations> = {
       `UPDATE tickmesh_scores AS past SET source = '' WHERE ${STEP} AND source = ${LAST_SEASON_OF} :board
        AND EXISTS (SELECT 1 FROM tickmesh_scores WHERE account = past.account AND ${IS_MOVED})`,
       `UPDATE tickmesh_scores SET board = :past, source = ${LAST_SEASON_OF} :board WHERE ${STEP} AND ${IS_MOVED}`,
+      `INSERT INTO tickmesh_scores (board, account, name, score, source, is_removed)
+       SELECT :board, account, name, 0, ${PLACEHOLDER}, 1 FROM tickmesh_scores
+       WHERE ${STEP} AND COALESCE(board, '') = :past AND is_removed = 1 ON CONFLICT DO NOTHING`,
       { as: 'moving', sql: 'UPDATE tickmesh_seasons SET moved_to = step_to WHERE board = :board RETURNING moved_to' },
     ],
     result: ({ moving }) => (moving?.[0]?.moved_to ?? null) === null,

@@ -1,7 +1,7 @@
 /** The statements with which each server brings PostgreSQL's tables and procedures up to date, in one transaction. */
 import { closeToPublic } from '../cluster/net/authorities/postgres-grants.ts'
 import { SWEEP, TRANSACTIONS } from './all-sql.ts'
-import { procedureOf } from './procedures.ts'
+import { procedureOf, type StoredProcedure } from './procedures.ts'
 import { ADDITIONS, CREATE_META, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './tables.ts'
 
 export const SET_UP_MS = 10_000
@@ -30,3 +30,22 @@ export const SET_UP = [
   closeToPublic('tickmesh_'),
   READ_FORMAT,
 ]
+
+/** The tables that the user cannot both read and write. */
+export const DENIED_TABLES = `SELECT relname::text FROM pg_class, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) AS needed
+  WHERE relname ~ '^tickmesh_' AND relkind = 'r' AND pg_table_is_visible(oid)
+  AND (row_security_active(oid) OR NOT has_table_privilege(oid, needed))`
+
+/** Returns each `StoredProcedure`, the newest first. One of another release counts only if its creator may write saves. */
+export const STORED_PROCEDURES = `SELECT proname::text AS name, array_remove(proargnames, 'answer') AS inputs,
+    has_function_privilege(oid, 'EXECUTE') AND NOT prosrc ~ ANY (ARRAY(${DENIED_TABLES})) AS usable
+  FROM pg_proc WHERE proname ~ '^tickmesh_[a-z]+_[0-9a-f]{8}$' AND pg_function_is_visible(oid)
+  AND (proname = ANY ('{${[...PROCEDURES.values()].map(({ name }) => name)}}') OR has_table_privilege(proowner, 'tickmesh_saved', 'UPDATE'))
+  ORDER BY oid DESC`
+
+/** A user that cannot migrate the tables, or use the added ones, gets the procedure that an earlier release has left. */
+export function chooseProcedure(operation: string, stored: readonly StoredProcedure[]): StoredProcedure | undefined {
+  const current = stored.find(({ name }) => name === PROCEDURES.get(operation)?.name)
+  if (current?.usable) return current
+  return stored.find(({ name, usable }) => usable && name.startsWith(`tickmesh_${operation.toLowerCase()}_`)) ?? current
+}

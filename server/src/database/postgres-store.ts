@@ -4,9 +4,10 @@ import { NetError } from '@tickmesh/shared'
 import { isLasting, postgresAt, postgresProblem, sqlStateOf } from '../cluster/net/authorities/postgres-url.ts'
 import type { Given, Operation } from '../store/store-api.ts'
 import { TRANSACTIONS } from './all-sql.ts'
-import { PROCEDURES, SET_UP, SET_UP_MS } from './postgres-set-up.ts'
-import { type Backend, failure, type Opening, type Outcome, type Request } from './requests.ts'
-import { CREATE_META, checkFormat, READ_FORMAT } from './tables.ts'
+import { chooseProcedure, DENIED_TABLES, PROCEDURES, SET_UP, SET_UP_MS, STORED_PROCEDURES } from './postgres-set-up.ts'
+import { callOf, type StoredProcedure } from './procedures.ts'
+import { type Backend, failure, NOT_MIGRATED, type Opening, type Outcome, type Request, type Warn } from './requests.ts'
+import { CREATE_META, checkFormat, MIGRATIONS, READ_FORMAT } from './tables.ts'
 import { type Found, type Value, valuesOf } from './transaction.ts'
 
 const CONNECTIONS = 4
@@ -14,18 +15,27 @@ const CONNECTIONS = 4
 const ANSWER_MS = 3_000
 const DEADLOCK = '40P01'
 const UNDEFINED_TABLE = '42P01'
+const NO_PRIVILEGE = '42501'
 const GRANT = 'Connect as the user that owns the tables tickmesh_*, or as a member of it, with CREATE on its schema.'
+const LIMITED = `${NOT_MIGRATED}, so saves work as in the earlier Tickmesh. Later features are off, which can include save history, undo, seasons, score deletion and the audit log. Start once as the owner of the tables tickmesh_*, grant this user all rights on them, and restart.`
 
-const TABLES = [...new Set(JSON.stringify(TRANSACTIONS).match(/tickmesh_\w+/g))]
+/** A migration builds indexes, so it gets another second for each megabyte of its tables. */
+const READ_EXTRA_MS = `SELECT (pg_relation_size(to_regclass('tickmesh_scores')) + pg_relation_size(to_regclass('tickmesh_saved'))) / 1000 AS ms`
+const READ_SET_UP = [
+  'SET LOCAL row_security = off',
+  `SELECT (${READ_FORMAT}), COALESCE(json_agg(found), '[]') AS stored FROM (${STORED_PROCEDURES}) AS found`,
+]
+
+const tablesIn = (sql: unknown) => `ANY ('{${[...new Set(JSON.stringify(sql).match(/tickmesh_\w+/g))]}}')`
 /** Fails as a save would, if the database is read-only or the user lacks a right. Changes nothing. */
 const TRY_WRITING = [
   'SET LOCAL row_security = off',
   `SET LOCAL lock_timeout = ${ANSWER_MS}`,
-  `DO $try$ DECLARE name text; BEGIN
+  `DO $try$ DECLARE denied text; BEGIN
     UPDATE tickmesh_meta SET value = '' WHERE false;
-    SELECT listed INTO name FROM unnest('{${TABLES}}'::text[]) AS listed, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) AS needed
-    WHERE NOT has_table_privilege(to_regclass(listed), needed);
-    IF name IS NOT NULL THEN RAISE insufficient_privilege USING MESSAGE = 'permission denied for table ' || name; END IF;
+    SELECT relname INTO denied FROM (${DENIED_TABLES}) AS tables WHERE relname = ${tablesIn(MIGRATIONS)} OR relname = ${tablesIn(TRANSACTIONS)}
+      AND NOT EXISTS (SELECT FROM (${STORED_PROCEDURES}) AS stored WHERE usable AND name ~ '^tickmesh_save_');
+    IF denied IS NOT NULL THEN RAISE insufficient_privilege USING MESSAGE = 'permission denied for table ' || denied; END IF;
   END $try$`,
   READ_FORMAT,
 ]
@@ -33,9 +43,9 @@ const TRY_WRITING = [
 type Postgres = Awaited<ReturnType<typeof postgresAt>>
 
 /** Throws if a setting is wrong. If PostgreSQL is only away, the server starts, and later requests set it up. */
-export async function openPostgresStore({ where, mustWrite }: Opening): Promise<Backend> {
+export async function openPostgresStore({ where, mustWrite }: Opening, warn?: Warn): Promise<Backend> {
   const postgres = await connectionsTo(where)
-  const store = new PostgresStore(postgres)
+  const store = new PostgresStore(postgres, warn)
   try {
     await store.setUp()
     if (mustWrite) await run(postgres, TRY_WRITING, ANSWER_MS)
@@ -66,20 +76,36 @@ class PostgresStore implements Backend {
   /** The sender bounds how many requests can wait here. */
   readonly #queue: (() => Promise<void>)[] = []
   #running = 0
-  #setUp: Promise<void> | undefined
+  readonly #warn: Warn | undefined
+  #setUp: Promise<readonly StoredProcedure[]> | undefined
 
-  constructor(postgres: Postgres) {
+  constructor(postgres: Postgres, warn: Warn | undefined) {
     this.#postgres = postgres
+    this.#warn = warn
   }
 
-  setUp(): Promise<void> {
-    this.#setUp ??= run(this.#postgres, SET_UP, SET_UP_MS)
-      .then(({ format }) => checkFormat(format))
-      .catch((error: unknown) => {
-        this.#setUp = undefined
-        throw error
-      })
+  setUp(): Promise<readonly StoredProcedure[]> {
+    this.#setUp ??= this.#migrate().catch((error: unknown) => {
+      this.#setUp = undefined
+      throw error
+    })
     return this.#setUp
+  }
+
+  async #migrate(): Promise<readonly StoredProcedure[]> {
+    const { ms } = await run(this.#postgres, [READ_EXTRA_MS], SET_UP_MS)
+    let refusal: RequestError | undefined
+    await run(this.#postgres, SET_UP, SET_UP_MS + Number(ms)).catch((error: RequestError) => {
+      // Without tables, there is no earlier release to fall back on.
+      if (error.state !== NO_PRIVILEGE || ms === null) throw error
+      refusal = error
+    })
+    const { format, stored } = await run(this.#postgres, READ_SET_UP, SET_UP_MS)
+    checkFormat(format)
+    if (refusal !== undefined && chooseProcedure('save', stored) === undefined) throw refusal
+    if ([...PROCEDURES].some(([operation, { name }]) => chooseProcedure(operation, stored)?.name !== name))
+      this.#warn?.(LIMITED)
+    return stored
   }
 
   handle({ name, given }: Request, done: (outcome: Outcome) => void): void {
@@ -96,7 +122,7 @@ class PostgresStore implements Backend {
   }
 
   async sweep(): Promise<void> {
-    await this.#call('sweep', [])
+    await this.#call('sweep', {})
   }
 
   async close(): Promise<void> {
@@ -112,7 +138,7 @@ class PostgresStore implements Backend {
 
   async #ask<Name extends Operation>(name: Name, given: Given<Name>): Promise<Outcome> {
     const transaction = TRANSACTIONS[name]
-    const values = Object.values(valuesOf(transaction, given))
+    const values = valuesOf(transaction, given)
     const found = await this.#call(name, values).catch((error: unknown) => {
       if (error instanceof RequestError && error.state === DEADLOCK) return this.#call(name, values)
       throw error
@@ -120,9 +146,11 @@ class PostgresStore implements Backend {
     return { ok: true, result: transaction.result(found, given) }
   }
 
-  async #call(name: string, values: readonly Value[]): Promise<Found> {
-    await this.setUp()
-    return (await run(this.#postgres, [PROCEDURES.get(name)?.call ?? ''], ANSWER_MS, [randomUUID(), ...values])).answer
+  async #call(name: string, given: Readonly<Record<string, Value>>): Promise<Found> {
+    const procedure = chooseProcedure(name, await this.setUp())
+    if (procedure === undefined) throw new Error(NOT_MIGRATED)
+    const { sql, values } = callOf(procedure, { ...given, drawn: randomUUID() })
+    return (await run(this.#postgres, [sql], ANSWER_MS, values)).answer
   }
 }
 

@@ -3,13 +3,11 @@
  * it answers. So a server that freezes or is cut off, at any byte, holds no lock.
  */
 import { createHash } from 'node:crypto'
-import { PARAMETER, type Statements } from './transaction.ts'
+import { PARAMETER, type Statements, type Value } from './transaction.ts'
 
 export interface Procedure {
   readonly name: string
   readonly create: string
-  /** Takes `:drawn`, and then the parameters. Returns a `Found` in the column `answer`. */
-  readonly call: string
 }
 
 const TYPES = { text: 'text', number: 'double precision', list: 'jsonb' }
@@ -46,8 +44,22 @@ export function procedureOf(operation: string, { parameters, isDurable, steps }:
     END $body$`
   // Shards of two releases may run side by side, each with its own procedures.
   const name = `tickmesh_${operation.toLowerCase()}_${createHash('sha256').update(definition).digest('hex').slice(0, 8)}`
-  const call = `CALL ${name}(${inputs.map((_, at) => `$${at + 1}`).join(', ')}, '{}')`
-  return { name, call, create: `CREATE PROCEDURE ${name}${definition}` }
+  return { name, create: `CREATE PROCEDURE ${name}${definition}` }
+}
+
+/** A procedure as the database has it, which may be that of an earlier release. */
+export interface StoredProcedure {
+  readonly name: string
+  readonly inputs: readonly string[]
+  /** Whether the user may call it, and may read and write all its tables. */
+  readonly usable: boolean
+}
+
+/** The call returns a `Found` in the column `answer`. `given` needs `drawn`. */
+export function callOf({ name, inputs }: StoredProcedure, given: Readonly<Record<string, Value>>) {
+  const byInput = new Map(Object.entries(given).map(([key, value]) => [`_${key.toLowerCase()}`, value]))
+  const sql = `CALL ${name}(${inputs.map((_, at) => `$${at + 1}`).join(', ')}, '{}')`
+  return { sql, values: inputs.map((input) => byInput.get(input) ?? null) }
 }
 
 function stepText(step: Statements['steps'][number]): string {

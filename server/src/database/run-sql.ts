@@ -26,7 +26,7 @@ const SCORES = tableOf(':scores', {
   score: 'float',
   late: 'float',
 })
-const BOARDS = tableOf(':written', { key: 'text', hold: 'bigint', boards: 'jsonb' })
+const BOARDS = tableOf(':written', { key: 'text', hold: 'bigint', boards: 'jsonb', deleted: 'jsonb' })
 /** A row that has the version `unless` is not converted. */
 const CAUSES = tableOf(':written', { key: 'text', hold: 'bigint', cause: 'text', unless: 'integer', edit: 'text' })
 /** `COALESCE` keeps the database from searching by the run, which would compare each of its rows with the whole list. */
@@ -47,6 +47,9 @@ const NEWEST = 'SELECT MAX(serial) FROM tickmesh_earlier WHERE key = saved.key'
 const JUST_KEPT = `SELECT key FROM ${CAUSES} AS saved WHERE (${KEPT_MS}) = :now`
 /** With the name of a leaderboard behind it, this is the `source` of the score with which an account has ended its last season. */
 export const LAST_SEASON_OF = `'last season of ' ||`
+/** The `source` of a row that keeps a removed account hidden in a new season, until it has a score or a rating there. */
+export const PLACEHOLDER = `'placeholder'`
+export const IS_PLACEHOLDER = `(COALESCE(source, '') = ${PLACEHOLDER} AND mu IS NULL)`
 const BASE = 'COALESCE((past.score + past.base) * seasons.counts_gain, 0)'
 const RUNS = '(SELECT value FROM jsonb_array_elements_text(:runs))'
 const HOLDER = '(SELECT run FROM tickmesh_saved WHERE key = :key)'
@@ -134,9 +137,10 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
       ),
       written: rows.flatMap(({ key, hold, content }) => {
         if (content === undefined) return []
-        const boards = content.boards && Object.keys(content.boards.scores)
+        const { scores, deleted } = content.boards ?? {}
+        const boards = deleted === undefined ? scores && Object.keys(scores) : undefined
         const unless = content.conversion === undefined ? content.version : -1
-        return { key, hold, unless, cause: causeOf(key, content), boards, edit: content.edit }
+        return { key, hold, unless, cause: causeOf(key, content), boards, deleted, edit: content.edit }
       }),
       scores: rows.flatMap(({ key, hold, content }, at) => {
         const { name, scores = {} } = content?.boards ?? {}
@@ -176,14 +180,15 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
        LEFT JOIN tickmesh_seasons AS seasons ON seasons.board = given.board
        LEFT JOIN tickmesh_scores AS past ON past.account = saved.account AND past.source = ${LAST_SEASON_OF} seasons.board
        WHERE ${IS_HELD} AND (past.score IS NULL OR past.score <> given.score - past.base OR EXISTS (
-         SELECT 1 FROM tickmesh_scores WHERE account = saved.account AND COALESCE(board, '') = given.board)) ORDER BY 2, 1
+         SELECT 1 FROM tickmesh_scores WHERE account = saved.account AND COALESCE(board, '') = given.board AND NOT ${IS_PLACEHOLDER}))
+       ORDER BY 2, 1
        ON CONFLICT (account, board) DO UPDATE SET name = excluded.name, score = excluded.score, source = excluded.source,
          base = excluded.base, reached_ms = CASE WHEN scores.score = excluded.score THEN scores.reached_ms ELSE excluded.reached_ms END
        WHERE scores.name <> excluded.name OR scores.score <> excluded.score OR COALESCE(scores.source, '') <> excluded.source`,
       `DELETE FROM tickmesh_scores WHERE (account, board) IN (
          SELECT scores.account, board FROM ${BOARDS} AS given CROSS JOIN tickmesh_saved AS saved CROSS JOIN tickmesh_scores AS scores
-         WHERE ${IS_HELD} AND ${IS_OWN_SCORE} AND given.boards IS NOT NULL AND is_removed = 0
-         AND board NOT IN (SELECT value FROM jsonb_array_elements_text(given.boards)))`,
+         WHERE ${IS_HELD} AND ${IS_OWN_SCORE} AND is_removed = 0 AND (board IN (SELECT value FROM jsonb_array_elements_text(given.deleted))
+           OR given.boards IS NOT NULL AND board NOT IN (SELECT value FROM jsonb_array_elements_text(given.boards))))`,
       `UPDATE tickmesh_saved AS saved SET run = NULL FROM ${FREED} AS given WHERE ${IS_HELD}`,
     ],
     result: ({ before, fenced }, { id }) => (fenced?.length === 1 || before?.[0]?.save === id ? 'saved' : 'lost'),
@@ -210,7 +215,7 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
       const ids = new Set(alive.map(({ id }) => id))
       return {
         missing: runs.filter((run) => !ids.has(run)),
-        wanted: typed<Wanted & { edit_ms: number | null }>(wanted).map(({ edit_ms, ...row }) =>
+        wanted: typed<Wanted & { edit_ms?: number | null }>(wanted).map(({ edit_ms = null, ...row }) =>
           edit_ms === null ? row : { ...row, isEdit: true },
         ),
         ...(held.length > 0 && { othersHold: true }),

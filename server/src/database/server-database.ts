@@ -13,7 +13,7 @@ import { type Accounts, accountsFor } from './accounts.ts'
 import { databaseName, type PlaceOptions, serverPlace } from './database-place.ts'
 import { dialStore, openStore } from './open-store.ts'
 import { operatorRequests } from './operator-requests.ts'
-import { isUrl, UNKNOWN_OPERATION } from './requests.ts'
+import { isUrl, NOT_MIGRATED, UNKNOWN_OPERATION, type Warn } from './requests.ts'
 
 export interface DatabaseOptions extends PlaceOptions {
   readonly cluster?: object
@@ -35,7 +35,9 @@ export async function openDatabase(
   parts: Omit<SavesOptions, 'store'>,
 ): Promise<ServerDatabase> {
   const { where, doubt } = serverPlace(options)
-  const store = await storeOf(where, options)
+  const store = await storeOf(where, options, (message) =>
+    parts.log({ level: 'warn', event: 'database-not-migrated', message }),
+  )
   const name = databaseName(where, options.supervisorFolder)
   parts.log({ level: 'info', event: 'database', message: `the game saves in ${name}.` })
   if (doubt !== undefined)
@@ -63,19 +65,23 @@ export async function openDatabase(
       )
     },
     issuers() {
-      // This fails under a supervisor of an earlier release. The server must not take its database for away then.
+      // This fails with the supervisor or the tables of an earlier release. The server must not take its database for away then.
       const apart = new Database(store, parts.timer, () => {})
       const unlessUnknown = (error: unknown) =>
-        apart.problem === UNKNOWN_OPERATION ? undefined : Promise.reject(error)
+        apart.problem === UNKNOWN_OPERATION || apart.problem === NOT_MIGRATED ? undefined : Promise.reject(error)
       return apart.request('issuers', null).catch(unlessUnknown)
     },
     close: () => saves.close(0).then(() => store.close?.()),
   }
 }
 
-async function storeOf(where: string, options: DatabaseOptions): Promise<Store & { close?(): Promise<void> }> {
+async function storeOf(
+  where: string,
+  options: DatabaseOptions,
+  warn: Warn,
+): Promise<Store & { close?(): Promise<void> }> {
   const { cluster, shareDatabase } = options
-  if (isUrl(where)) return openStore(where, { endsRuns: false, mustWrite: true })
+  if (isUrl(where)) return openStore(where, { endsRuns: false, mustWrite: true }, warn)
   if (shareDatabase !== undefined) return dialStore(await shareDatabase(where))
   if (cluster !== undefined) throw clusterNeedsPostgres(where)
   return where === 'memory' ? new MemoryStore(Date.now, operatorsInMemory) : openStore(where, { endsRuns: true })

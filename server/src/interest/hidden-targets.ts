@@ -40,11 +40,20 @@ export class HiddenTargets implements SeatViews {
   /** One table of the whole world at the moment of `stamp`. Empty until the first shot. */
   private whole = new Int32Array(0)
   private readonly stamp = new Int32Array(3)
+  private readonly addedIds: Int32Array
+  private addedCount = 0
 
   constructor(setup: InterestGame, pages: SeatViews, history: SnapshotSource) {
     this.setup = setup
     this.pages = pages
     this.history = history
+    this.addedIds = new Int32Array(setup.total)
+  }
+
+  /** Whether this entity of the last rewound world was hidden from the shooter. */
+  wasHidden(id: unknown): boolean {
+    for (let n = 0; n < this.addedCount; n++) if (this.addedIds[n] === id) return true
+    return false
   }
 
   of(seat: number): SnapshotSource {
@@ -53,6 +62,7 @@ export class HiddenTargets implements SeatViews {
 
   addHidden(past: World, stamp: Int32Array): void {
     if (this.whole.length === 0) this.prepare(past)
+    this.addedCount = 0
     for (let n = 0; n < this.stamp.length; n++) this.stamp[n] = stamp[n] ?? 0
     for (let n = 0; n < this.used.length; n++) this.add(this.used[n] as CompiledEntity, past)
     past.adopt()
@@ -103,6 +113,7 @@ export class HiddenTargets implements SeatViews {
       if (ahead >= 0) copyRow(type, ints, row--, ints, to)
       else {
         copyRow(type, whole, from, ints, to)
+        this.addedIds[this.addedCount++] = ints[ids + to] ?? 0
         if (older === newer) goOn(past, type, to, Math.min(fraction, MAX_EXTRAPOLATED_TICKS))
       }
       if (ahead <= 0) from--

@@ -121,6 +121,11 @@ export interface InterestOf<S extends Shape, Room, Player> {
    */
   visible?(room: Room, viewer: Player, entity: AnyView<S>): boolean
   /**
+   * Whether `ctx.seenBy` on the server includes entities that are hidden from the shooter, so that shots hit them. Default:
+   * true, as for a player in a bush. Set it to false if `visible` separates floors or instances.
+   */
+  readonly hitsHidden?: boolean
+  /**
    * Returns how important updates of this entity are to a player: a number above 0. Without this function the
    * importance is 1, and up to 2 for near entities. The longer an update has to wait, the more important it becomes.
    * The server asks only if the player's budget is too small for all updates.

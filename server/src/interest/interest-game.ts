@@ -215,6 +215,8 @@ function checkRule({ game, rule, ground }: Declared, tables: readonly InterestTa
       `Use the names of declared types: ${names}.`,
     )
   }
+  if (typeof (rule.hitsHidden ?? true) !== 'boolean')
+    throw refuse('.hitsHidden is not a boolean.', 'Set it to true or false.')
   if (rule.budgetBytesPerSecond !== Infinity) positive(rule.budgetBytesPerSecond, 'budgetBytesPerSecond', 100)
   checkStaleness(game, rule.maxStalenessMs)
   if (grid === undefined || ground === undefined) return

@@ -4,6 +4,7 @@
  */
 import type { CompiledGame, Simulation, SnapshotEncoder, SnapshotRing } from '@tickmesh/shared/internal'
 import type { Log } from '../log/log-line.ts'
+import { hiddenHitWarning } from './hidden-hit-warning.ts'
 import { HiddenTargets } from './hidden-targets.ts'
 import { Interest } from './interest.ts'
 import type { UntypedInterest } from './interest-api.ts'
@@ -46,6 +47,11 @@ export function makeInterest(
     warnOfEyes,
     watchedTicks,
   })
-  sim.context.views = new HiddenTargets(interest.setup, interest, history)
+  const targets = new HiddenTargets(interest.setup, interest, history)
+  sim.context.views = rule.hitsHidden === false ? interest : targets
+  if (rule.hitsHidden === undefined && rule.visible !== undefined)
+    sim.context.observers.push(
+      hiddenHitWarning(world, targets, (message) => log({ level: 'warn', event: 'hidden-hit', message, room: id })),
+    )
   return interest
 }

@@ -214,6 +214,7 @@ const tickets = {
   'logins.algorithms': login('algorithms', list('NAME,...'), 'the allowed algorithms; by default all that fit the key'),
   'logins.claims': login('claims', list('NAME,...'), 'the claims that rules get; by default sub and name'),
   'logins.guests': login('guests', onOrOff, 'lets players in without a login; on by default'),
+  'logins.anonymousAsGuests': login('anonymous-as-guests', onOrOff, 'counts anonymous users as guests; on by default'),
   'logins.storedAs': login('stored-as', text('URL'), 'the former issuer, whose accounts the users keep'),
   'logins.ignoredIssuers': login('ignored-issuers', list('URL,...'), 'former issuers whose users cannot log in'),
   'tickets.audience': setting('tickets-audience', text('NAME'), 'accepts tickets for servers of this name', {

@@ -66,9 +66,10 @@ export class Boards {
   }
 }
 
-/** Whether the stored scores are those of this content. They differ after a release has changed the function `boards`. */
+/** Whether saving this content would leave the stored scores as they are. A deploy may have changed the function `boards`. */
 export function hasScores({ boards }: Content, stored: readonly Score[] = []): boolean {
   if (boards === undefined) return true
   const isSame = ({ board, name, score }: Score) => name === boards.name && score === boards.scores[board]
-  return stored.length === Object.keys(boards.scores).length && stored.every(isSame)
+  const isDeleted = ({ board }: Score) => boards.deleted?.includes(board)
+  return stored.filter(isSame).length === Object.keys(boards.scores).length && !stored.some(isDeleted)
 }

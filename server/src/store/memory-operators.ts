@@ -3,6 +3,10 @@ import type { MemoryOperators } from './memory-store.ts'
 import { type FoundAccount, folded, RECORD_ENTRIES, type RecordEntry } from './operator-api.ts'
 import { NOTED } from './store-api.ts'
 
+/** A placeholder has come from neither a save nor a match. It keeps a removed account hidden in a new season. */
+const isScore = (entry?: { readonly source?: unknown; readonly mu?: number }) =>
+  (entry?.source ?? entry?.mu) !== undefined
+
 export const operatorsInMemory: MemoryOperators = (tables) => {
   const { rows, boards } = tables
   const seasons = new Map<string, { readonly season: number; readonly countsGain: boolean }>()
@@ -12,7 +16,7 @@ export const operatorsInMemory: MemoryOperators = (tables) => {
     baseOf(board, account, score) {
       const past = [...boards.values()].map((entries) => entries.get(account)).find((one) => one?.source === board)
       if (past === undefined) return 0
-      if (past.score === score - (past.base ?? 0) && !boards.get(board)?.has(account)) return undefined
+      if (past.score === score - (past.base ?? 0) && !isScore(boards.get(board)?.get(account))) return undefined
       return seasonOf(board).countsGain ? past.score + (past.base ?? 0) : 0
     },
     erased(account) {
@@ -51,20 +55,23 @@ export const operatorsInMemory: MemoryOperators = (tables) => {
     removeScore({ board, account, isRemoved }) {
       const entry = boards.get(board)?.get(account)
       if (entry !== undefined) boards.get(board)?.set(account, { ...entry, isRemoved })
+      if (!isRemoved && !isScore(entry)) boards.get(board)?.delete(account)
       return entry !== undefined
     },
     endSeason({ board, season, countsGain }) {
       if (seasonOf(board).season !== season) return true
       seasons.set(board, { season: season + 1, countsGain })
       const entries = [...(boards.get(board) ?? [])]
-      const moved = entries.filter(([, { isRemoved }]) => !isRemoved)
+      const moved = entries.filter(([, entry]) => isScore(entry))
       for (const past of boards.values())
         for (const [account] of moved) {
           const entry = past.get(account)
           if (entry?.source === board) past.set(account, { ...entry, source: '' })
         }
       boards.set(`${board}@${season}`, new Map(moved.map(([account, entry]) => [account, { ...entry, source: board }])))
-      boards.set(board, new Map(entries.filter(([, { isRemoved }]) => isRemoved)))
+      boards.set(board, new Map())
+      for (const [account, { name, isRemoved }] of entries)
+        if (isRemoved) boards.get(board)?.set(account, { account, name, score: 0, reached: 0, isRemoved })
       return true
     },
     addRecord(entry) {

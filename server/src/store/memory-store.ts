@@ -292,11 +292,12 @@ export class MemoryStore implements Store {
     }
     Object.assign(row, { version: content.version, data: content.data })
     if (content.boards === undefined) return
-    const { name, scores } = content.boards
+    const { name, scores, deleted } = content.boards
     row.name = name || row.name
     for (const { board } of before) {
       const entries = this.#boards.get(board)
-      if (!Object.hasOwn(scores, board) && !entries?.get(account)?.isRemoved) entries?.delete(account)
+      const isDeleted = deleted?.includes(board) ?? !Object.hasOwn(scores, board)
+      if (isDeleted && !entries?.get(account)?.isRemoved) entries?.delete(account)
     }
     for (const [board, value] of Object.entries(scores)) {
       const base = this.#operators ? this.#operators.baseOf(board, account, value) : 0

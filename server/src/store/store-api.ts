@@ -13,14 +13,18 @@ export interface Hold {
   readonly hold: number
 }
 
+interface BoardChanges {
+  readonly name: string
+  readonly scores: Readonly<Record<string, number>>
+  /** The leaderboards whose entries are deleted. Without this list, `scores` replaces all entries, as an undo needs. */
+  readonly deleted?: readonly string[]
+}
+
 export interface Content {
   readonly version: number
   readonly data: string
-  /**
-   * For a character: its name, if any, and all its entries in leaderboards. Entries that the character lacks now are
-   * deleted. Undefined leaves all as they are.
-   */
-  readonly boards?: { readonly name: string; readonly scores: Readonly<Record<string, number>> } | undefined
+  /** Only for a character. Undefined leaves its name and scores as they are. */
+  readonly boards?: BoardChanges | undefined
   /**
    * The name of a conversion that has led to this content. The save then keeps what the row had before, unless the newest
    * kept state has this name and this hold. A character with a new version needs none: its name is like `main@2`.

@@ -115,37 +115,25 @@ describe('the setting of the database', () => {
   })
 })
 
-describe('DATABASE_URL', () => {
-  const production = { development: false, supervisorFolder: folder }
-  const unused = { where: 'data/tickmesh.db', doubt: { remedy: expect.stringContaining('env://DATABASE_URL') } }
+it.each(['DATABASE_URL', 'TICKMESH_DATABASE_URL'])(
+  'an unused %s causes a warning, also in production',
+  async (name) => {
+    vi.stubEnv('NODE_ENV', 'production').stubEnv('DATABASE_URL', undefined).stubEnv(name, URL)
+    const where = 'data/tickmesh.db'
+    expect(serverPlace({})).toMatchObject({ where, doubt: { remedy: expect.stringContaining(`env://${name}`) } })
+    expect((await checkDatabase({}, false).next()).value).toMatchObject({ code: 'DATABASE_URL_UNUSED' })
+    expect(serverPlace({ database: `env://${name}` })).toEqual({ where: URL })
+    expect(serverPlace({ database: where })).toEqual({ where })
+  },
+)
 
-  it('keeps a server in production from beginning a new file, and the doctor says so', async () => {
-    vi.stubEnv('DATABASE_URL', URL)
-    expect(() => serverPlace(production)).toThrow('TICKMESH_DATABASE=env://DATABASE_URL')
-    expect((await checkDatabase(production, false).next()).value).toMatchObject({ level: 'problem' })
-    expect(serverPlace({ ...production, database: 'env://DATABASE_URL' })).toEqual({ where: URL })
-    expect(serverPlace({ ...production, database: 'data/tickmesh.db' })).toEqual({ where: 'data/tickmesh.db' })
-  })
-
-  it('is also noticed under a name that people guess', () => {
-    vi.stubEnv('DATABASE_URL', undefined).stubEnv('TICKMESH_DATABASE_URL', URL)
-    expect(() => serverPlace(production)).toThrow('env://TICKMESH_DATABASE_URL')
-  })
-
-  it('causes a warning, and never takes the place of a file that exists', async () => {
-    vi.stubEnv('DATABASE_URL', URL)
-    const old = { ...production, supervisorFolder: join(folder, 'old') }
-    mkdirSync(join(folder, 'old/data'), { recursive: true })
-    writeFileSync(join(folder, 'old/data/tickmesh.db'), '')
-    expect(serverPlace(old)).toMatchObject(unused)
-    expect((await checkDatabase(old, false).next()).value).toMatchObject({ code: 'DATABASE_URL_UNUSED' })
-  })
-
-  it('only causes a warning in development, and from a .env file', () => {
-    vi.stubEnv('DATABASE_URL', undefined)
-    loadEnv(`DATABASE_URL=${URL}`)
-    expect(serverPlace(production)).toMatchObject(unused)
-    vi.stubEnv('DATABASE_URL', `${URL}2`)
-    expect(serverPlace({ ...production, development: true })).toMatchObject(unused)
-  })
+it('an existing database keeps its odd name, unless the name has a password', () => {
+  const before = process.cwd()
+  process.chdir(folder)
+  onTestFinished(() => process.chdir(before))
+  for (const name of ['sqlite', 'region=eu.db', 'user=game password=s3cret']) {
+    expect(() => readDatabase(name)).toThrow('BAD_ARGUMENT')
+    writeFileSync(name, '')
+    expect(refusalOf(() => readDatabase(name))).toContain(name.includes('s3cret') ? 'BAD_ARGUMENT' : 'not refused')
+  }
 })

@@ -14,8 +14,11 @@ export interface CharacterDefinition<Data extends object> {
    * add to the end: `[({ coins, ...rest }: { coins: number }) => ({ ...rest, gold: coins })]`.
    */
   readonly migrations?: readonly ((old: never) => object)[]
-  /** The character's entries in leaderboards: `({ name, gold }) => ({ name, scores: { richest: gold } })`. */
-  boards?(data: Frozen<Data>): { readonly name: string; readonly scores: Readonly<Record<string, number>> }
+  /**
+   * The character's entries in leaderboards: `({ name, gold }) => ({ name, scores: { richest: gold } })`. A score of `null`
+   * deletes the entry. Entries in other leaderboards stay.
+   */
+  boards?(data: Frozen<Data>): { readonly name: string; readonly scores: Readonly<Record<string, number | null>> }
 }
 
 /** A `player` of the rules. */

@@ -107,6 +107,8 @@ export class SeenWorld {
   readonly #finder: HitFinder | undefined
   readonly #drawn: (entity: View) => View
   readonly #observers: readonly QueryObserver[]
+  /** The callback of the innermost running `within`. */
+  #visit: Visit | undefined
 
   constructor(
     moment: World,
@@ -155,13 +157,17 @@ export class SeenWorld {
 
   within(x: number, y: number, radius: number, visit: Visit, z = 0): void {
     for (let i = 0; i < this.#observers.length; i++) this.#observers[i]?.searched?.(x, y, z, radius)
-    this.#finder?.within(this.moment, x, y, radius, this.#observers.length === 0 ? visit : this.#observed(visit), z)
+    const outer = this.#visit
+    this.#visit = visit
+    try {
+      this.#finder?.within(this.moment, x, y, radius, this.#observers.length === 0 ? visit : this.#observe, z)
+    } finally {
+      this.#visit = outer
+    }
   }
 
-  #observed(visit: Visit): Visit {
-    return (...found) => {
-      for (const observer of this.#observers) observer.found?.(found[0], found[2])
-      visit(...found)
-    }
+  readonly #observe: Visit = (id, type, part) => {
+    for (let i = 0; i < this.#observers.length; i++) this.#observers[i]?.found?.(id, part)
+    this.#visit?.(id, type, part)
   }
 }

@@ -215,7 +215,7 @@ export class Context {
   command(name: string, values: Values = NO_VALUES): void {
     const command = this.#commandIndex.get(name)
     if (command === undefined) throw unknown('command', name, this.game.commands)
-    for (let i = 0; i < this.observers.length; i++) this.observers[i]?.commanded?.()
+    for (let i = 0; i < this.observers.length; i++) this.observers[i]?.commanded?.(command.fields, values)
     if (this.predicting) return
     if (this.commands.length >= MAX_COMMANDS) {
       this.droppedCommands++

@@ -1,3 +1,4 @@
+import type { CompiledGame } from '../game/compiled.ts'
 import type { View } from '../world/entity-view.ts'
 import type { QueryObserver, SeenWorld } from './seen-world.ts'
 
@@ -6,7 +7,7 @@ export interface StepObserver extends QueryObserver {
   /** The running step is over. */
   stepEnded?(): void
   /** A step has called `ctx.command`. Also on a client, which drops the command. */
-  commanded?(): void
+  commanded?(fields: CompiledGame['commands'][number]['fields'], values: Readonly<Record<string, unknown>>): void
   /** A step calls `ctx.seenBy`. The result of the previous call is still valid. */
   rewinding?(viewer: View): void
   /** Returns what the step gets from `ctx.seenBy`: `seen`, or a proxy of it. */

@@ -37,17 +37,29 @@ export function unpackLastRelease(program = 'peer.mjs'): string {
   return path
 }
 
-function unpack(commit: string): string {
+/** Returns a folder with these paths of the last release. Without its packages, their names resolve to today's. */
+export function unpackPrograms(paths: readonly string[]): string {
+  const release = extract(LAST_RELEASE, paths)
+  unpacked.set(release, release)
+  symlinkSync(join(root, 'node_modules'), join(release, 'node_modules'))
+  return release
+}
+
+function extract(commit: string, paths: readonly string[]): string {
   const folder = mkdtempSync(join(tmpdir(), 'tickmesh-release-'))
-  const release = join(folder, 'release')
-  mkdirSync(join(release, 'node_modules/@tickmesh'), { recursive: true })
-  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
-  const archive = join(folder, 'release.tar')
-  const paths = [...Object.values(PACKAGES), 'tickmesh', 'scripts', 'tsconfig.base.json']
-  execFileSync('git', ['archive', '--output', archive, commit, ...paths], {
+  const [release, archive] = [join(folder, 'release'), join(folder, 'release.tar')]
+  mkdirSync(release)
+  execFileSync('git', ['archive', '--output', archive, commit, ...paths, 'scripts', 'tsconfig.base.json'], {
     cwd: root,
   })
   execFileSync('tar', ['-xf', archive, '-C', release])
+  return release
+}
+
+function unpack(commit: string): string {
+  const release = extract(commit, [...Object.values(PACKAGES), 'tickmesh'])
+  mkdirSync(join(release, 'node_modules/@tickmesh'), { recursive: true })
+  symlinkSync(join(root, 'node_modules'), join(release, '../node_modules'))
   for (const [name, path] of Object.entries(PACKAGES))
     symlinkSync(join(release, path), join(release, 'node_modules/@tickmesh', name))
   symlinkSync(join(release, 'tickmesh'), join(release, 'node_modules/tickmesh'))

@@ -84,7 +84,7 @@ function characterChanges(way: Way): SaveChange[] {
     ...fieldChanges(way, next.initial),
     ...(codeOf(old.boards) === codeOf(next.boards)
       ? []
-      : said('changed', 'character.boards', 'none', "A player's scores are replaced at the next join.")),
+      : said('changed', 'character.boards', 'none', "A player's scores are updated at the next join.")),
   ]
 }
 

@@ -212,15 +212,17 @@ export function nameAtJoin({ boards, initial }: Definition, who: { identity?: un
 
 function boardsOf(definition: Definition, value: object): { boards?: Content['boards']; boardProblem?: string } {
   try {
-    const boards = definition.boards?.(value)
-    if (boards === undefined) return { boards: { name: storedName(Reflect.get(value, 'name')), scores: {} } }
-    const all = Object.entries(boards.scores)
+    const { name, scores: given } = definition.boards?.(value) ?? {
+      name: storedName(Reflect.get(value, 'name')),
+      scores: {},
+    }
+    const deleted = Object.keys(given).filter((board) => given[board] === null)
+    const all = Object.entries(given).filter((entry): entry is [string, number] => entry[1] !== null)
     const scores = all.filter(([board, score]) => isStorableName(board) && Number.isFinite(score)).slice(0, MAX_BOARDS)
-    const name = storedName(String(boards.name))
     const [board, score] = all.find((one) => !scores.includes(one)) ?? []
     const remedy = `Name at most ${MAX_BOARDS} leaderboards, each with 1 to 200 letters, and a finite number.`
     return {
-      boards: { name, scores: Object.fromEntries(scores) },
+      boards: { name: storedName(String(name)), scores: Object.fromEntries(scores), deleted },
       ...(board !== undefined && {
         boardProblem: `the leaderboard "${board}" cannot get the score ${score}. ${remedy}`,
       }),

@@ -17,6 +17,9 @@ export interface SlotParts {
   dismiss(player: ServerPlayer, reason: CloseReason): void
 }
 
+/** The characters for which the log has explained that scores stay. */
+const explained = new WeakSet<Definition>()
+
 export class CharacterSlot implements Owner, Copier {
   readonly player: ServerPlayer
   readonly cuts = new Map<string, Cut>()
@@ -35,7 +38,6 @@ export class CharacterSlot implements Owner, Copier {
     this.data = data
     this.#key = key
     this.#parts = parts
-    this.#checkBoards()
   }
 
   get value(): Values {
@@ -45,8 +47,9 @@ export class CharacterSlot implements Owner, Copier {
   /** Returns false if the data is the same. */
   set(data: CharacterData): boolean {
     if (data.content.data === this.data.content.data) return false
+    const before = Object.keys(this.data.content.boards?.scores ?? {})
     this.data = data
-    this.#checkBoards()
+    this.checkBoards(before)
     this.#write()
     return true
   }
@@ -56,10 +59,18 @@ export class CharacterSlot implements Owner, Copier {
     if (this.#key !== undefined) this.#parts.run.write(this.#key, this.data.content)
   }
 
-  #checkBoards(): void {
-    const { boardProblem } = this.data
-    if (boardProblem !== undefined && this.#key !== undefined)
-      this.#parts.warn('score-left-out', `the row "${this.#key}" is saved without a score: ${boardProblem}`)
+  /** `before` names the leaderboards in which the character had a score. */
+  checkBoards(before: readonly string[]): void {
+    if (this.#key === undefined) return
+    const { boardProblem, content } = this.data
+    if (boardProblem !== undefined)
+      return this.#parts.warn('score-left-out', `the row "${this.#key}" is saved without a score: ${boardProblem}`)
+    const { scores = {}, deleted = [] } = content.boards ?? {}
+    const kept = before.find((board) => !Object.hasOwn(scores, board) && !deleted.includes(board))
+    if (kept === undefined || explained.has(this.#parts.definition)) return
+    explained.add(this.#parts.definition)
+    const message = `\`boards\` no longer returns a player's score in "${kept}", so the entry stays. To delete it, return null as the score.`
+    this.#parts.log({ level: 'warn', event: 'score-kept', message })
   }
 
   take(values: Values): void {

@@ -104,14 +104,16 @@ export class Characters implements CharacterAccess, RoomFeature {
       name: nameAtJoin(this.definition, player.who),
       room: this.#parts.room,
       failed,
-      taken: ({ hold, version, data, scores }) => {
+      taken: ({ hold, version, data, scores = [] }) => {
         try {
           const loaded = unpackCharacter(this.definition, version, data, fields)
           run.add({ key, hold }, loaded.content)
           this.#waiting.delete(key)
           const isChanged =
             loaded.content.data !== data || loaded.content.version !== version || !hasScores(loaded.content, scores)
-          this.#give(player, key, loaded).loaded = { key, hold, isChanged }
+          const slot = this.#give(player, key, loaded)
+          slot.loaded = { key, hold, isChanged }
+          slot.checkBoards(scores.map(({ board }) => board))
         } catch (error) {
           run.add({ key, hold })
           log(refusedLine(key, player, error))

@@ -56,8 +56,10 @@ export class HiddenReads {
     copyWorld(game, result, whole)
     const { commands } = rehearsal
     const isOwn: Counts = (_, owner) => owner === seat
+    // Without hidden targets, `ctx.seenBy` is the same on both sides.
+    const { hitsHidden = true } = this.interest?.rule ?? {}
     const effectOf = (from: Int32Array, isTarget = false): HiddenRead['effect'] | undefined => {
-      const other = rehearsal.run(from, from)
+      const other = rehearsal.run(from, hitsHidden ? from : before)
       if (other === undefined) return 'throws'
       if (!isTarget) return firstDifference(game, isOwn, whole, other)
       const isHit =
@@ -66,7 +68,7 @@ export class HiddenReads {
     }
     // If the same world gives two results, the step is not deterministic, which the sync test reports.
     if (effectOf(page) === undefined || effectOf(before) !== undefined) return
-    const traced = rehearsal.trace(this.targets)
+    const traced = rehearsal.trace(hitsHidden ? this.targets : [])
     for (const part of lacking) {
       copyWorld(game, before, partial)
       hide(game, part, sight, partial)
