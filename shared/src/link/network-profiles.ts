@@ -3,9 +3,9 @@
  * in a burst. The parameters are statistics of the public recordings that docs/benchmarks/networks.md lists.
  */
 import { NetError } from '../error.ts'
+import { hasOwn } from '../has-own.ts'
 import { SeededRandom } from '../math/random.ts'
 import { loopDelays, type NetworkTrace, TRACE_STEP_MS } from './network-trace.ts'
-import { hasOwn } from '../has-own.ts'
 
 export const NETWORK_PROFILES = ['wifi', 'wifi-poor', 'lte', 'lte-driving', '5g', 'starlink'] as const
 
