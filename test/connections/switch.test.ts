@@ -21,6 +21,8 @@ const game = defineGame({
   },
 })
 
+const STANDBY = 'ws://standby.test'
+
 interface Setup {
   readonly link?: 'auto' | 'websocket'
   readonly rttMs?: number
@@ -28,12 +30,13 @@ interface Setup {
   readonly hasInterest?: boolean
   readonly groupsTicks?: boolean
   readonly isIdle?: boolean
+  readonly hasStandby?: boolean
   /** The input changes only this often, so that the client leaves most inputs out. */
   readonly turnMs?: number
 }
 
 /** The first try of WebRTC opens after three seconds, when the lead has settled. */
-async function play({ link = 'auto', rttMs = 80, hasInterest, isIdle, turnMs = 1, ...server }: Setup = {}) {
+async function play({ link = 'auto', rttMs = 80, hasInterest, isIdle, hasStandby, turnMs = 1, ...server }: Setup = {}) {
   const told: string[] = []
   const lab = new Lab<ShapeOf<typeof game>>({
     ...server,
@@ -49,11 +52,14 @@ async function play({ link = 'auto', rttMs = 80, hasInterest, isIdle, turnMs = 1
     },
   })
   const { scheduler } = lab
-  const net = { hasUdp: true, deadBeforeMs: -1, stalledUntilMs: 0, dials: 0 }
-  const tap = (inner: Link): Link => {
+  const standby = { mode: 'inputs', heldTick: Infinity, urls: [STANDBY], append() {}, mayRest: true } as const
+  if (hasStandby) lab.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby })
+  const net = { hasUdp: true, hasUdpDown: true, deadBeforeMs: -1, stalledUntilMs: 0, dials: 0, standbyDials: 0 }
+  const tap = (inner: Link, isDown = false): Link => {
     const bornMs = scheduler.now()
     const pass = (run: () => void) => {
-      if (bornMs < net.deadBeforeMs || !(inner.ordered || net.hasUdp)) return
+      const hasUdp = net.hasUdp && (net.hasUdpDown || !isDown)
+      if (bornMs < net.deadBeforeMs || !(inner.ordered || hasUdp)) return
       if (scheduler.now() > net.stalledUntilMs) run()
       else scheduler.at(net.stalledUntilMs, run)
     }
@@ -70,10 +76,11 @@ async function play({ link = 'auto', rttMs = 80, hasInterest, isIdle, turnMs = 1
     link,
     sample,
     path: { rttMs },
-    tapServer: tap,
+    tapServer: (inner) => tap(inner, true),
     tapClient: (inner) => Object.assign(tap(inner), { kind: inner.ordered ? 'websocket' : 'webrtc' }),
-    redials: ({ better }) =>
+    redials: ({ better, url }) =>
       new Promise((open) => {
+        if (url === STANDBY) return void net.standbyDials++
         net.dials++
         const openMs = Math.max(3_000, scheduler.now()) + (better ? 6 : 3) * rttMs
         // UDP is a little faster, so its hello and welcome overtake messages on the WebSocket.
@@ -96,6 +103,7 @@ describe("with link: 'auto'", () => {
     { hasInterest: true },
     { groupsTicks: true },
     { graceMs: 0 },
+    { hasStandby: true },
   ])('the switch to WebRTC loses no input, event or message, and the game does not notice it: %o', async (setup) => {
     const { lab, room, told, shots } = await play(setup)
     const ticks: number[] = []
@@ -139,14 +147,72 @@ describe("with link: 'auto'", () => {
     expect(room.stats).toMatchObject({ link: 'webrtc', reconnects: 1 })
   })
 
-  it.each([10, 50])('a player keeps its seat if UDP stops %i ms into the switch', async (afterMs) => {
+  it.each([
+    ['hasUdp', 10],
+    ['hasUdp', 50],
+    ['hasUdpDown', 10],
+  ] as const)('a player keeps its seat if %s turns false %i ms into the switch', async (path, afterMs) => {
     const { lab, room, net, shots } = await play()
     await lab.run(100 + 6 * 80 + afterMs)
-    net.hasUdp = false
+    net[path] = false
     await lab.run(2_000)
     room.press('fire')
     await lab.run(500)
     expect({ link: room.stats.link, shots: shots() }).toEqual({ link: 'websocket', shots: 1 })
+  })
+
+  it('a player is back within 3 s if both connections die during the switch', async () => {
+    const { lab, room, net } = await play()
+    await lab.run(100 + 6 * 80 + 10)
+    net.deadBeforeMs = lab.scheduler.now()
+    await lab.run(3_000)
+    expect(room.stats.reconnects).toBe(1)
+  })
+
+  it.each([10, 50])('a player who leaves %i ms into the switch frees its seat', async (afterMs) => {
+    const { lab, room, told } = await play()
+    await lab.run(100 + 6 * 80 + afterMs)
+    void room.leave()
+    await lab.run(500)
+    expect({ told, players: lab.host.stats.players }).toEqual({ told: [], players: 0 })
+  })
+})
+
+describe('a client on WebRTC, in a room with a standby', () => {
+  it('dials the standby within 300 ms of a crash', async () => {
+    const { lab, net } = await play({ hasStandby: true })
+    await lab.run(2_000)
+    expect(net.standbyDials).toBe(0)
+    net.deadBeforeMs = Infinity
+    await lab.run(300)
+    expect(net.standbyDials).toBe(1)
+  })
+
+  it('keeps its connection through short stalls, and dials only at the first', async () => {
+    const { lab, room, net, told } = await play({ hasStandby: true })
+    for (let n = 0; n < 4; n++) {
+      await lab.run(2_500)
+      net.stalledUntilMs = lab.scheduler.now() + 500
+    }
+    await lab.run(1_000)
+    expect(room.stats).toMatchObject({ link: 'webrtc', reconnects: 0 })
+    expect({ told, dials: net.standbyDials }).toEqual({ told: [], dials: 1 })
+  })
+
+  it.each([20, 80])('falls back within 1.5 s when UDP stops, at a round trip of %i ms', async (rttMs) => {
+    const { lab, room, net } = await play({ hasStandby: true, rttMs })
+    await lab.run(2_000)
+    net.hasUdp = false
+    await lab.run(1_500)
+    expect(room.stats.link).toBe('websocket')
+  })
+
+  it('does not dial while it is idle, or when it wakes', async () => {
+    const { lab, room, net } = await play({ hasStandby: true, isIdle: true, rttMs: 250 })
+    await lab.run(6_000)
+    room.press('fire')
+    await lab.run(2_000)
+    expect({ link: room.stats.link, dials: net.standbyDials }).toEqual({ link: 'webrtc', dials: 0 })
   })
 })
 

@@ -45,6 +45,11 @@ export class Timeline {
     return !Number.isNaN(this.#pausedTick)
   }
 
+  /** True while snapshots are overdue in a room with standbys. */
+  get isSilent(): boolean {
+    return this.#isSilent
+  }
+
   tickAt(nowMs: number): number {
     return this.stands ? this.#pausedTick : Math.max(this.#reachedTick, this.#runningTickAt(nowMs))
   }

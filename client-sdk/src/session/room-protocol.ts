@@ -119,7 +119,7 @@ export class RoomProtocol implements SessionRoom {
       this.#exchange.ping(client.snapshots.ready ? client.snapshots.newestTick : undefined)
     const request = client.snapshots.othersInputs?.request()
     if (request) this.#sendControl(request)
-    const nextMs = this.session.watch(nowMs, client.rest.isOn)
+    const nextMs = this.session.watch(nowMs, client.rest.isOn, client.timeline.isSilent)
     this.outbox.flush()
     return nextMs
   }

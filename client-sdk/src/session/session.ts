@@ -83,6 +83,8 @@ const STABLE_MS = 5_000
 const STABLE_WEBRTC_MS = 30_000
 /** After this much silence, the client dials again. It keeps its link meanwhile, because radio stalls last that long. */
 const SUSPECT_MS = 1_000
+/** After a stall, the client does not suspect a crash for this long. So a poor network causes few dials. */
+const AFTER_STALL_MS = 10_000
 /** If the old link ends during a planned move, the new server has this long to accept the client before it dials. */
 const HANDOVER_MS = 300
 /** The same if the old server has said that the room moved. The new one may be busy, as all clients come at once. */
@@ -122,6 +124,8 @@ export class Session {
   readonly #watches: boolean
   #attempts = 0
   #connectedMs: number
+  /** When a silent link last turned out to work. */
+  #stalledMs = Number.NEGATIVE_INFINITY
   /**
    * When messages came again over a link that counts as lost; NaN before. They may be old, and the server may have closed
    * the link meanwhile. So it counts as working only when the server answers a later ping.
@@ -254,6 +258,7 @@ export class Session {
     if (!this.#reconnecting || !(sentMs >= this.#heardAgainMs)) return
     // The server is only slow. If it falls silent again soon, the client waits longer before it dials.
     if (this.#isTrying) this.#connectedMs = this.#host.now()
+    this.#stalledMs = this.#host.now()
     this.where.seek([this.where.url])
     this.#stopTrying(NOT_NEEDED)
     this.#report(CONNECTED)
@@ -284,9 +289,7 @@ export class Session {
     const byUs = cause.code === 'REPLACED' && this.#greeted
     if (byUs && this.#isChangingToWebRtc) {
       this.#replaced = cause
-      // The server has sent its welcome. If that does not arrive, UDP has stopped.
-      this.#cancelHandover = this.#host.at(this.#host.now() + SUSPECT_MS, () => this.#aside?.onEnd(NO_WELCOME))
-      return
+      return this.#awaitSwitch()
     }
     const isExpected = this.#isPrepared && retryResumeOf(cause.code) !== 'never' && cause.code !== 'STALE_EPOCH'
     if (!this.#canRetry || (retryResumeOf(cause.code) !== 'now' && !byUs && !isExpected)) return this.#room.end(reason)
@@ -296,6 +299,12 @@ export class Session {
     if (isExpected) this.#awaitHandover(cause)
     else if (!this.#reconnecting) this.#begin(cause)
     else if (wasTrying || !Number.isNaN(this.#heardAgainMs)) this.#redials.hurry(NOT_NEEDED)
+  }
+
+  /** The old link has ended or is silent during a switch. If no welcome follows, the new link is dead, too. */
+  #awaitSwitch(): void {
+    this.#cancelHandover()
+    this.#cancelHandover = this.#host.at(this.#host.now() + SUSPECT_MS, () => this.#aside?.onEnd(NO_WELCOME))
   }
 
   #awaitHandover(cause: CloseReason): void {
@@ -339,7 +348,10 @@ export class Session {
     this.#heardAgainMs = Number.NaN
     // The client may already have asked to continue over WebRTC. Then it waits for that answer instead of dialling
     // again.
-    if (this.#isChangingToWebRtc) return this.#report({ ...this.#state, attempt: ++this.#attempts })
+    if (this.#isChangingToWebRtc) {
+      this.#awaitSwitch()
+      return this.#report({ ...this.#state, attempt: ++this.#attempts })
+    }
     this.#stopAside(reason)
     this.#redial()
   }
@@ -414,8 +426,22 @@ export class Session {
     if (this.link.ordered && this.#canDial && this.isLinked) this.#webRtc?.start()
   }
 
-  /** Checks whether the link is silent. Returns when to call this again at the latest. */
-  watch(nowMs: number, rests = false): number {
+  /**
+   * A crashed shard's WebSockets close at once, but its data channels only fall silent. So overdue snapshots are reason
+   * enough to dial. A server with `takesSwitch` refuses that dial if the old link works.
+   */
+  #mayHaveCrashed(nowMs: number): boolean {
+    const isBusy = this.#reconnecting || this.#isDownloading || this.#aside !== undefined
+    // On a new link, the second snapshot can take a round trip.
+    const isSettled = nowMs > Math.max(this.#connectedMs + SUSPECT_MS, this.#stalledMs + AFTER_STALL_MS)
+    return !this.link.ordered && this.#takesSwitch && isSettled && !isBusy
+  }
+
+  /**
+   * Checks whether the link is silent. `isOverdue` is true while a room with standbys sends no snapshots. Returns when to
+   * call this again at the latest.
+   */
+  watch(nowMs: number, rests = false, isOverdue = false): number {
     if (this.#handshake === undefined || !this.#canRetry) return nowMs + LOOK_MS
     // An idle room without standbys sends a heartbeat only every two seconds. A spectator has no seat, so the server
     // could not tell it that its old link works.
@@ -424,7 +450,7 @@ export class Session {
       this.#silence.limitTo(isSteady ? Math.min(this.#silenceMs, SUSPECT_MS) : this.#silenceMs, nowMs)
     const verdict = this.#silence.look(nowMs, rests)
     if (verdict === 'ask') this.#room.ping()
-    else if (verdict === 'lost') {
+    else if (verdict === 'lost' || (isOverdue && this.#mayHaveCrashed(nowMs))) {
       const isPatient = this.#patienceMs > 0
       if (!this.#reconnecting)
         this.#begin({ code: 'TIMED_OUT', message: `the server sent nothing for ${this.#silenceMs} ms.` }, isPatient)
