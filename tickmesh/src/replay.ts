@@ -1,2 +1,2 @@
-/** `tickmesh/replay`: plays a recorded match in a page. */
+/** `tickmesh/replay`: plays back a recorded match in the client. */
 export * from '@tickmesh/client/replay'

@@ -7,19 +7,19 @@ export const RELAY_USAGE = `usage: npm run relay -- --listen [host:]port --to [h
   --to localhost:8080      the server to which the relay connects
   --udp                    relays UDP instead of TCP
   the options below apply to each direction:
-  --delay 50               least delay in ms; or --rtt 100 for both directions together
+  --delay 50               minimum one-way latency in ms; or --rtt 100 for the round trip
   --jitter 10              mean of the random additional delay, in ms
   --jitter-shape uniform   or exponential, the default
-  --loss 0.02              share of packets lost; over TCP each delays the stream by 200 ms or more
+  --loss 0.02              fraction of packets lost; over TCP, each loss stalls the stream for 200 ms or more
   --loss-burst 3           mean number of packets lost in a row
-  --reorder 0.01           share of datagrams that are delayed by --reorder-ms 30, so that others overtake them
-  --duplicate 0.01         share of datagrams that arrive twice
+  --reorder 0.01           fraction of datagrams delayed by --reorder-ms 30, so that others overtake them
+  --duplicate 0.01         fraction of datagrams that arrive twice
   --bandwidth 50000        bytes per second
-  --queue 65536            bytes that may wait for the limited bandwidth; more are lost
+  --queue 65536            queue size in bytes when bandwidth is limited; overflow is dropped
   --freeze-every 10000     mean time in ms between freezes of --freeze 500 ms
   --seed 1                 seed of the random losses and delays
 
-WebRTC would go around the relay, so clients with link: 'auto' use a WebSocket through it.`
+WebRTC would bypass the relay, so clients with link: 'auto' use a WebSocket through it.`
 
 export interface RelayPlan {
   readonly udp: boolean

@@ -1,4 +1,4 @@
-/** The public interface of `@tickmesh/client/replay`. Pages that do not import it load none of it. */
+/** The public API of `@tickmesh/client/replay`. Clients that do not import it load none of its code. */
 export { type PlayRecordingOptions, playRecording, type RecordingSource } from './play-recording.ts'
 export { replayOnJoin } from './replay-on-join.ts'
 export type { ReplayRoom } from './replay-room.ts'

@@ -12,9 +12,9 @@ export type RecordingSource = Uint8Array | ArrayBuffer | Blob | string | URL
 export interface PlayRecordingOptions extends OpenOptions, PlaybackOptions {}
 
 /**
- * Plays a recording. The room has the same `onFrame`, `onEvent`, `players` and `attributes` as a room from `join`, so the
- * drawing code does not change. It can also pause, change its speed, and seek. Rejects with a JournalError if the file is
- * damaged, or is from another game or another version of it, and with CONNECT_FAILED if a URL cannot be loaded.
+ * Plays back a recording. The room has the same `onFrame`, `onEvent`, `players` and `attributes` as a room from `join`,
+ * so your rendering code works unchanged. It can also pause, change speed and seek. Rejects with a JournalError if the
+ * file is corrupt or belongs to another game or version, and with CONNECT_FAILED if a URL cannot be loaded.
  *
  *     const room = await playRecording(game, 'goal.tickmesh')
  *     room.onFrame((view) => draw(view))

@@ -8,7 +8,7 @@ import { RecordedPlayers } from './recorded-players.ts'
 import { Tape } from './tape.ts'
 
 export interface PlaybackOptions {
-  /** The player whose page to show: see `follow` of the room. The default is the first player; 0 is a spectator. */
+  /** The player whose view to show: see `room.follow`. Defaults to the first player; 0 is a spectator. */
   readonly seat?: Seat
   /** If true, the room waits for `play()`. */
   readonly paused?: boolean

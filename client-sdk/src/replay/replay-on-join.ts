@@ -1,4 +1,4 @@
-/** `replayOnJoin`: shows a recording in a page that was written for playing. */
+/** `replayOnJoin`: plays back a recording in an unmodified game client. */
 import { type Game, JournalError, NetError, type Shape } from '@tickmesh/shared'
 import { IN_DEVELOPMENT } from '@tickmesh/shared/internal'
 import { showInConsole } from '../console-rooms.ts'
@@ -11,11 +11,11 @@ import type { ReplayRoom } from './replay-room.ts'
 import { problemText, scrubber } from './scrubber.ts'
 
 /**
- * Makes each `join` and `spectate` of this page resolve to the recording, with a scrubber. So do `keepPlaying` and
- * `useRoom`. `tickmesh replay` calls this before the page's own code; call it yourself under another dev server. A page
- * that reloads, as after a change of its code, continues at the same moment.
+ * Makes `join`, `spectate`, `keepPlaying` and `useRoom` open the recording, with a scrubber, instead of a live room.
+ * `tickmesh replay` calls this before your client code runs; with another dev server, call it yourself. The playback
+ * position survives a page reload, for example after a code change.
  *
- * Throws BAD_STATE in a built page, which has only `playRecording`.
+ * Throws BAD_STATE in a production build. Use `playRecording` there.
  */
 export function replayOnJoin(source: RecordingSource, options: PlayRecordingOptions = {}): void {
   if (!IN_DEVELOPMENT)

@@ -1,9 +1,9 @@
-/** A recorded match as a game's page uses it. */
+/** The client API of a recorded match. */
 import type { Journal, Seat, Shape } from '@tickmesh/shared'
 import type { Room } from '../room.ts'
 
 /**
- * A room that plays a recording: what `playRecording` resolves to. Drawing code cannot tell it from a joined room.
+ * The room that `playRecording` resolves to. Rendering code can treat it as a live room.
  *
  * `press` and `send` do nothing, and `request` rejects with BAD_STATE. A recording has no messages and no notices. At the
  * end of the recording, the room pauses and stays open.
@@ -14,27 +14,28 @@ export interface ReplayRoom<S extends Shape> extends Room<S> {
   /** The first tick with a player. */
   readonly firstTick: number
   readonly lastTick: number
-  /** The moment that is shown, in ticks with a fraction. */
+  /** The playback position, in fractional ticks. */
   readonly position: number
-  /** False while paused, and at the end. `onFrame` goes on, so that cameras can still move. */
+  /** False while paused, and at the end. `onFrame` keeps firing, so cameras can still move. */
   readonly playing: boolean
-  /** 1 is the speed of the match. Setting it throws BAD_ARGUMENT unless it is above 0 and at most 64. */
+  /** The playback speed; 1 is real time. Setting it throws BAD_ARGUMENT unless it is above 0 and at most 64. */
   speed: number
-  /** Why playing has stopped: a JournalError, if a tick gave another result than the recording. `seek` clears it. */
+  /** The error that stopped playback: a JournalError if a tick diverged from the recording. `seek` clears it. */
   readonly error: Error | undefined
-  /** Plays on. At the end, it begins again. */
+  /** Resumes playback, or restarts it if the recording has ended. */
   play(): void
   pause(): void
   /**
-   * Jumps to a moment, in ticks, also back. Players and attributes are those of that moment at once. Events in between are
-   * not reported. It computes at most ten seconds of the match.
+   * Jumps forward or back to a tick. Players and attributes update immediately, and skipped events do not fire. A seek
+   * resimulates at most ten seconds of the match.
    *
    *     room.seek(goalTick - 5 * game.tickRate)
    */
   seek(tick: number): void
   /**
-   * Shows the match as this player's page did: it becomes `room.seat` and `frame.own`. While that seat is empty, the first
-   * taken seat stands in, because many pages draw nothing without their own player. 0 is a spectator.
+   * Shows the match from this player's point of view, by setting `room.seat` and `frame.own`. While the seat is empty,
+   * the room follows the first occupied seat, because many clients render nothing without a local player. 0 is a
+   * spectator.
    */
   follow(seat: Seat): void
 }

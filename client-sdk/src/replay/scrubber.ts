@@ -10,22 +10,22 @@ import { TimeTrack } from './time-track.ts'
 
 export interface ScrubberOptions<S extends Shape> {
   /**
-   * Marks events on the bar. To find them, the scrubber computes the whole recording in the background, and says
-   * whether all ticks have the recorded result.
+   * Marks events on the timeline. To find them, the scrubber resimulates the whole recording in the background, and
+   * reports whether every tick matches the recording.
    *
    *     marks: { goal: ({ team }) => ({ title: `Goal for ${team}`, color: team }) }
    */
   readonly marks?: Marks<S>
-  /** False leaves out the list of players, for a page that has a camera of its own. */
+  /** False hides the player list, for a client that controls its own camera. */
   readonly seats?: boolean
 }
 
 export interface Scrubber {
   /** A `<tickmesh-scrubber>`, which the page's CSS can move. */
   readonly element: HTMLElement
-  /** With `marks`: all ticks up to this tick have the recorded result. Otherwise it is the first tick. */
+  /** With `marks`, the last tick verified against the recording so far. Without `marks`, the first tick. */
   readonly checkedTick: number
-  /** Removes the bar and its keys. That also happens when the room is left. */
+  /** Removes the bar and its keyboard shortcuts. Leaving the room does this too. */
   remove(): void
 }
 
@@ -33,8 +33,8 @@ export interface Scrubber {
 const SURVEY_MS = 5
 
 /**
- * Adds a bar to the page with which the viewer pauses, seeks, sets the speed and chooses a player. Keys: Space, the left
- * and right arrows (5 s), comma and period (one tick), `[` and `]` (speed), Home and End.
+ * Adds playback controls to the page: pause, seek, speed, and the player to follow. Keys: Space, the left and right
+ * arrows (5 s), comma and period (one tick), `[` and `]` (speed), Home and End.
  *
  *     scrubber(await playRecording(game, file))
  */

@@ -8,13 +8,13 @@ import type { RoomPlayer } from '../room.ts'
 import { RecordedPlayers } from './recorded-players.ts'
 
 export interface Mark {
-  /** Shown when the mouse rests on the mark. */
+  /** The mark's tooltip. */
   readonly title: string
-  /** A colour of CSS. */
+  /** A CSS colour. */
   readonly color?: string
 }
 
-/** For each kind of event to mark: a function that gets the event and the players of its moment. Undefined is no mark. */
+/** One function per event type. It takes the event and the players at that tick, and returns a mark or undefined. */
 export type Marks<S extends Shape> = {
   readonly [Name in keyof S['events']]?: (
     values: RecordOf<S['events'][Name]>,

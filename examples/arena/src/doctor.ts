@@ -10,7 +10,7 @@ if (args.includes('--help') || args.includes('-h')) {
   console.log(`
   npm run doctor -- [--json] [flags of npm run shard]
 
-  Says what will not work for players. --json prints the findings for programs. The exit code is 1 if there is a problem.
+  Diagnoses deployment problems. --json prints the findings as JSON. Exits with code 1 if it finds a problem.
 ${SHARD_USAGE}`)
   process.exit(0)
 }

@@ -27,10 +27,10 @@ const USAGE = `
   npm start -- [flags]
 
     --bots 6                      how many bots play
-    --dev                         rebuilds the page on changes, and turns on strict checks of the game's code
+    --dev                         rebuilds the client on changes, and turns on strict checks of the game's code
     --duel                        players start face to face
 
-  The port is 8080 by default. Matches that --record stores can be watched at /replay.html.
+  The port is 8080 by default. Watch matches recorded with --record at /replay.html.
 
 ${settingsHelp()}
 `

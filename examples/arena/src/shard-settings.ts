@@ -19,7 +19,7 @@ export const SHARD_USAGE = `
 
     --bots 0                      how many bots play on this shard
 
-  Unlike other servers, a shard of the arena is in the cluster "arena", listens on 127.0.0.1, and lets clients watch. Its
+  Unlike other servers, a shard of the arena is in the cluster "arena", listens on 127.0.0.1, and allows spectators. Its
   port is 8080 by default, and its cluster port 7946, or with --join any free one. To join a cluster of \`npm run cluster\`
   on this machine, it needs no key. It drains for 5 s by default.
 

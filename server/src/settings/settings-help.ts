@@ -10,8 +10,8 @@ export function settingsHelp(): string {
     [`  ${title}`, ...Object.entries(settings).map(describe)].join('\n'),
   )
   const variables =
-    '  Each flag is also a variable: TICKMESH_PUBLIC_URL is --public-url. Flags win. What is on by default, such as\n' +
-    '  --health, goes off with --no-health.'
+    '  Each flag has an environment variable, such as TICKMESH_PUBLIC_URL for --public-url. Flags take precedence.\n' +
+    '  To disable a setting that is on by default, prefix it with no, as in --no-health.'
   return [...groups, variables].join('\n\n')
 }
 

@@ -82,63 +82,60 @@ const folder = path('DIR')
 const token = textLike('TOKEN', /^[^\0\r\n]+$/, 'one line of text')
 
 const listening = {
-  port: setting('port', port, 'the port for players: pages, WebSockets, health, metrics; 0 takes any free port', {
+  port: setting('port', port, 'the port for HTTP, WebSockets, health checks and metrics; 0 picks a free port', {
     variable: 'PORT',
   }),
-  host: setting('host', text('ADDRESS'), 'the address to listen on; by default all of the machine'),
+  host: setting('host', text('ADDRESS'), 'the address to listen on; by default all interfaces'),
   path: setting(
     'path',
     textLike('/PATH', /^\/[^\s?#]*$/, 'a path that begins with a slash, such as /tickmesh'),
-    'where clients connect',
+    'the URL path that clients connect to',
     { usual: '/tickmesh' },
   ),
   transport: setting(
     'transport',
     choice('auto', 'ws', 'uWebSockets.js'),
-    'the WebSocket library; auto is ws. uWebSockets.js saves CPU, but must be installed, and knows no HTTP/1.0',
+    'the WebSocket library; auto is ws. uWebSockets.js saves CPU, but must be installed, and does not support HTTP/1.0',
     { usual: 'auto' },
   ),
-  'tls.certFile': setting('tls-cert-file', file, 'the certificate, for a server that speaks HTTPS itself', {
+  'tls.certFile': setting('tls-cert-file', file, 'the certificate, for a server that terminates TLS itself', {
     needs: 'tls.keyFile',
   }),
   'tls.keyFile': setting('tls-key-file', file, "the certificate's private key", { needs: 'tls.certFile' }),
   trustedProxies: setting(
     'trusted-proxies',
     proxies,
-    'proxies whose X-Forwarded-For counts: addresses, ranges, loopback, linklocal, private',
+    'proxies whose X-Forwarded-For is trusted: addresses, ranges, loopback, linklocal, private',
   ),
   trustRealIp: setting(
     'trust-real-ip',
     onOrOff,
     'reads X-Real-IP from the trusted proxies, instead of X-Forwarded-For',
   ),
-  origins: setting('origins', origins, "web pages that may connect, besides those of the server's own host; * for all"),
+  origins: setting('origins', origins, "origins that may connect, besides the server's own host; * for all"),
   frameAncestors: setting(
     'frame-ancestors',
     list('URL,...'),
-    'the only other sites that may show the page in an iframe; * for all, none for none',
+    'the only other sites that may embed the page in an iframe; * for all, none for none',
   ),
 } satisfies Settings
 
 const rooms = {
-  maxRooms: setting('max-rooms', wholeNumber(1, 1_000_000), 'rooms at a time', { usual: 1_000 }),
+  maxRooms: setting('max-rooms', wholeNumber(1, 1_000_000), 'maximum concurrent rooms', { usual: 1_000 }),
   roomIdleMs: setting('room-idle-ms', ms(86_400_000), 'how long a room without players is kept', { usual: 5_000 }),
-  graceMs: setting('grace-ms', ms(600_000), 'how long a player who lost the connection keeps its seat', {
+  graceMs: setting('grace-ms', ms(600_000), 'grace period in which a disconnected player can reconnect', {
     usual: 15_000,
   }),
-  maxRewindMs: setting('max-rewind-ms', ms(1_000), 'how far back the server goes to judge a shot', { usual: 500 }),
+  maxRewindMs: setting('max-rewind-ms', ms(1_000), 'maximum rewind for lag compensation', { usual: 500 }),
   lobby: setting('lobby', onOrOff, 'a list of rooms, quick match, parties and chat; always on in a cluster'),
   spectators: setting('spectators', onOrOff, 'lets clients watch without playing'),
-  'spectators.max': setting('spectators-max', wholeNumber(1, 1_000), 'spectators of one room', {
+  'spectators.max': setting('spectators-max', wholeNumber(1, 1_000), 'maximum spectators per room', {
     usual: DEFAULT_SPECTATORS.max,
   }),
-  'spectators.minDelayMs': setting(
-    'spectators-min-delay-ms',
-    ms(120_000),
-    'how far behind the players spectators are at least',
-    { usual: DEFAULT_SPECTATORS.minDelayMs },
-  ),
-  'spectators.maxDelayMs': setting('spectators-max-delay-ms', ms(120_000), 'and at most, which costs memory', {
+  'spectators.minDelayMs': setting('spectators-min-delay-ms', ms(120_000), 'minimum spectator delay', {
+    usual: DEFAULT_SPECTATORS.minDelayMs,
+  }),
+  'spectators.maxDelayMs': setting('spectators-max-delay-ms', ms(120_000), 'maximum delay; longer uses more memory', {
     usual: DEFAULT_SPECTATORS.maxDelayMs,
   }),
   database: setting(
@@ -147,17 +144,17 @@ const rooms = {
     'where the game saves: an SQLite file, a postgres:// URL, env://VARIABLE, or memory; by default data/tickmesh.db, if it saves',
     { file: 'database-url-file' },
   ),
-  'record.dir': setting('record', folder, 'records each match into a file there, for replays'),
+  'record.dir': setting('record', folder, 'records each match to a file in this directory, for replays'),
   development: setting(
     'development',
     onOrOff,
     "checks that find mistakes in the game's code; on unless NODE_ENV is production",
   ),
-  syncTest: setting('sync-test', onOrOff, 'computes each tick twice, and compares; on with --development'),
+  syncTest: setting('sync-test', onOrOff, 'runs each tick twice to check determinism; on with --development'),
 } satisfies Settings
 
 const webrtc = {
-  webrtc: setting('webrtc', onOrOff, 'WebRTC besides WebSockets; needs the package node-datachannel'),
+  webrtc: setting('webrtc', onOrOff, 'enables WebRTC alongside WebSockets; needs the package node-datachannel'),
   'webrtc.portRange': setting(
     'webrtc-port-range',
     portRange,
@@ -166,18 +163,18 @@ const webrtc = {
   'webrtc.publicAddress': setting(
     'webrtc-public-address',
     list('IP,...'),
-    "where players reach this machine, if that is not the machine's own address",
+    "this machine's public address, if it is behind NAT",
   ),
   'webrtc.publicPort': setting(
     'webrtc-public-port',
     wholeNumber(1, 65_535, 'PORT'),
-    'the UDP port there, if a container or router gives the one of --webrtc-port-range another number',
+    'the public UDP port, if a container or router remaps the port in --webrtc-port-range',
     { needs: 'webrtc.publicAddress' },
   ),
   'webrtc.bindAddress': setting(
     'webrtc-bind-address',
     text('IP'),
-    "this machine's address for UDP; by default that of --host",
+    'the local address to bind for UDP; by default --host',
   ),
   'webrtc.iceServers': setting(
     'webrtc-ice-servers',
@@ -188,7 +185,7 @@ const webrtc = {
   'webrtc.maxPeers': setting(
     'webrtc-max-peers',
     wholeNumber(1, 100_000),
-    'WebRTC connections at a time; further players take a WebSocket',
+    'maximum concurrent WebRTC connections; further clients use a WebSocket',
     { usual: 1_000 },
   ),
 } satisfies Settings
@@ -199,21 +196,21 @@ function login(flag: string, kind: ValueKind, about: string, more: More = {}): S
 }
 
 const tickets = {
-  'logins.issuer': login('issuer', text('URL'), 'accepts logins of this issuer, whose keys OIDC discovery finds', {
+  'logins.issuer': login('issuer', text('URL'), 'accepts logins from this issuer; finds keys by OIDC discovery', {
     needs: 'logins.audience',
   }),
-  'logins.audience': login('audience', text('NAME'), 'the audience that their tokens must name'),
+  'logins.audience': login('audience', text('NAME'), 'the required audience of login tokens'),
   'logins.audienceClaim': login('audience-claim', text('NAME'), 'the claim that has the audience; by default aud'),
-  'logins.jwksUrl': login('jwks-url', text('URL'), 'where the keys are, for an issuer without discovery'),
-  'logins.secret': login('secret', token, 'or the secret that signs the tokens, at least 32 bytes', {
+  'logins.jwksUrl': login('jwks-url', text('URL'), 'the JWKS endpoint, for an issuer without discovery'),
+  'logins.secret': login('secret', token, 'a shared signing secret instead of JWKS, at least 32 bytes', {
     file: 'logins-secret-file',
   }),
-  'logins.publicKey': login('public-key', text('PEM'), 'or the public key of the issuer', {
+  'logins.publicKey': login('public-key', text('PEM'), "the issuer's public key instead of JWKS", {
     file: 'logins-public-key-file',
   }),
   'logins.algorithms': login('algorithms', list('NAME,...'), 'the allowed algorithms; by default all that fit the key'),
-  'logins.claims': login('claims', list('NAME,...'), 'the claims that rules get; by default sub and name'),
-  'logins.guests': login('guests', onOrOff, 'lets players in without a login; on by default'),
+  'logins.claims': login('claims', list('NAME,...'), 'the claims passed to the rules; by default sub and name'),
+  'logins.guests': login('guests', onOrOff, 'admits players without a login; on by default'),
   'logins.anonymousAsGuests': login('anonymous-as-guests', onOrOff, 'counts anonymous users as guests; on by default'),
   'logins.storedAs': login('stored-as', text('URL'), 'the former issuer, whose accounts the users keep'),
   'logins.ignoredIssuers': login('ignored-issuers', list('URL,...'), 'former issuers whose users cannot log in'),
@@ -226,7 +223,7 @@ const tickets = {
     'keys that sign tickets, at least 32 bytes each; the first signs new ones',
     { file: 'tickets-keys-file', needs: 'tickets.audience' },
   ),
-  'tickets.required': setting('tickets-required', onOrOff, 'lets in only players with a ticket', {
+  'tickets.required': setting('tickets-required', onOrOff, 'admits only players with a ticket', {
     needs: 'tickets.keys',
   }),
 } satisfies Settings
@@ -235,7 +232,7 @@ const operations = {
   logLevel: setting(
     'log-level',
     logLevel,
-    'the lowest level that is logged; by default that of the variable LOG_LEVEL, or else info',
+    'the lowest level that is logged; by default the variable LOG_LEVEL, or else info',
   ),
   'ops.health': setting('health', onOrOff, '/healthz and /readyz; on by default'),
   'ops.metrics': setting('metrics', onOrOff, '/metrics for Prometheus; on by default, for this machine'),
@@ -260,18 +257,14 @@ const operations = {
     },
   ),
   'console.past': setting('console-past', onOrOff, 'rooms keep their last 30 s also while no console shows them'),
-  'ops.drainMs': setting('drain-ms', ms(86_400_000), 'how long players may finish when the server is stopped', {
+  'ops.drainMs': setting('drain-ms', ms(86_400_000), 'how long matches may run during a graceful shutdown', {
     usual: 30_000,
   }),
-  agones: setting(
-    'agones',
-    onOrOff,
-    'tells the sidecar of Agones when the server is ready, healthy, allocated and done',
-  ),
+  agones: setting('agones', onOrOff, 'tells the Agones sidecar when the server is ready, healthy, allocated and done'),
   'agones.port': setting(
     'agones-port',
     wholeNumber(1, 65_535, 'PORT'),
-    "the sidecar's HTTP port; by default that of the variable AGONES_SDK_HTTP_PORT",
+    "the sidecar's HTTP port; by default the variable AGONES_SDK_HTTP_PORT",
   ),
   'agones.idleMs': setting(
     'agones-idle-ms',
@@ -290,19 +283,19 @@ const cluster = {
   'cluster.cluster': setting(
     'cluster',
     text('NAME'),
-    'makes this server a shard of the cluster with this name; shards of others are refused',
+    'makes this server a shard of the cluster with this name; shards of other clusters are refused',
   ),
   'cluster.name': shard(
     'name',
     text('NAME'),
-    "the shard's name, the same after restarts; by default its address and port",
+    "the shard's name, stable across restarts; by default its address and port",
   ),
   'cluster.url': shard(
     'public-url',
     text('URL'),
     'where clients reach this shard, such as wss://game-1.example; by default the address it listens on',
   ),
-  'cluster.port': shard('cluster-port', port, 'the port for other shards, UDP and TCP', { usual: 7946 }),
+  'cluster.port': shard('cluster-port', port, 'the UDP and TCP port between shards', { usual: 7946 }),
   'cluster.host': shard(
     'cluster-host',
     text('IP'),
@@ -313,11 +306,11 @@ const cluster = {
     text('IP[:PORT]'),
     'where other shards reach this one, if that is not the address it listens on',
   ),
-  'cluster.join': shard('join', seeds, 'addresses or DNS names of some other shards; tried until one answers'),
+  'cluster.join': shard('join', seeds, 'addresses or DNS names of seed shards; tried until one answers'),
   'cluster.found': shard(
     'found',
     list('alone|join|NAME,...', 'alone', 'join'),
-    'who may form a new cluster: this shard (usual without --join), none (usual with it), or most of these',
+    'how to bootstrap a cluster: alone (default without --join), only join one (default with --join), or with a majority of the named shards',
   ),
   'cluster.authority': shard(
     'authority',
@@ -326,7 +319,7 @@ const cluster = {
       /^[a-z][a-z+]*:\/\/\S+$/,
       'a URL that begins with etcd://, consul://, kubernetes:// or postgres://',
     ),
-    'a store that gives one more vote, so that two shards can fail over; replaces --found and --join',
+    'a tie-breaker store that casts one extra vote, so that two shards can fail over; replaces --found and --join',
     { file: 'authority-file' },
   ),
   'cluster.keys': shard(
@@ -335,17 +328,17 @@ const cluster = {
     'keys of the cluster, base64 of 32 bytes each, one per line; the first encrypts',
     { file: 'key-file' },
   ),
-  'cluster.dataDir': shard('data-dir', folder, 'stores there what the shard must remember after a restart'),
+  'cluster.dataDir': shard('data-dir', folder, 'the directory for shard state that must survive a restart'),
   'cluster.standby.holders': shard(
     'standby',
     wholeNumber(0, 2),
-    'how many other shards keep a live copy of each match',
+    'how many other shards keep a live replica of each match',
     { usual: 1 },
   ),
   'cluster.standby.mode': shard(
     'standby-mode',
     choice('inputs', 'states'),
-    'what they get for each tick; states for games that are not deterministic',
+    'what standbys receive each tick; use states for games that are not deterministic',
     { usual: 'inputs' },
   ),
   'cluster.standby.build': shard(
@@ -356,28 +349,24 @@ const cluster = {
   'cluster.standby.journalDir': shard(
     'journal-dir',
     folder,
-    'also stores the matches there, so that they continue after all shards were restarted',
+    'persists matches in this directory, so that they resume after a full cluster restart',
   ),
   'cluster.ingress': shard(
     'ingress',
     choice('redirect', 'proxy'),
-    'sends players whose room runs elsewhere to that shard, or passes their messages on',
+    'whether to redirect or proxy a client whose room is on another shard',
     { usual: 'redirect' },
   ),
-  'cluster.zone': shard('zone', text('NAME'), 'the rack or availability zone; copies of matches go to others'),
+  'cluster.zone': shard('zone', text('NAME'), 'the rack or availability zone; standbys go to other zones'),
   'cluster.weight': shard('weight', wholeNumber(1, 100), 'how many rooms this shard gets, compared with others', {
     usual: 10,
   }),
   'cluster.capacity': shard(
     'capacity',
     wholeNumber(0, 1_000_000_000),
-    'how many players it can take, for tools to see; limits nothing',
+    'the player capacity reported to tools; not enforced',
   ),
-  'cluster.rebalance': shard(
-    'rebalance',
-    onOrOff,
-    'moves rooms to less busy shards while they are played; on by default',
-  ),
+  'cluster.rebalance': shard('rebalance', onOrOff, 'live-migrates rooms to less busy shards; on by default'),
   'cluster.dashboard': shard(
     'dashboard',
     onOrOff,
@@ -401,29 +390,29 @@ function limit(name: keyof Limits, kind: ValueKind, about: string): Setting {
 }
 
 const limits = {
-  'limits.maxConnections': limit('maxConnections', count, 'connections of all clients'),
+  'limits.maxConnections': limit('maxConnections', count, 'total client connections'),
   'limits.connectionsPerAddress': limit('connectionsPerAddress', count, 'connections from one address'),
-  'limits.handshakesPerSecond': limit('handshakesPerSecond', rate, 'new connections a second from one address'),
-  'limits.roomsPerMinute': limit('roomsPerMinute', rate, 'rooms a minute that one address may create'),
-  'limits.httpRequestsPerSecond': limit('httpRequestsPerSecond', rate, 'HTTP requests a second from one address'),
+  'limits.handshakesPerSecond': limit('handshakesPerSecond', rate, 'new connections per second from one address'),
+  'limits.roomsPerMinute': limit('roomsPerMinute', rate, 'rooms per minute that one address may create'),
+  'limits.httpRequestsPerSecond': limit('httpRequestsPerSecond', rate, 'HTTP requests per second from one address'),
   'limits.pendingShare': limit('pendingShare', share, "share of an address's connections that may still be joining"),
   'limits.addressShare': limit('addressShare', share, "share of its clients' rates that one address may use"),
   'limits.maxPending': limit('maxPending', count, 'connections that are still joining'),
-  'limits.maxAddresses': limit('maxAddresses', count, 'addresses that are counted at a time'),
+  'limits.maxAddresses': limit('maxAddresses', count, 'addresses that the rate limiter tracks'),
   'limits.pendingAuthentications': limit('pendingAuthentications', count, 'new players whose ticket is being checked'),
-  'limits.maxBusyShare': limit('maxBusyShare', share, 'a busier process turns new players away; 1: never'),
-  'limits.handshakeMs': limit('handshakeMs', ms(600_000, 1), 'time for joining'),
-  'limits.idleMs': limit('idleMs', ms(600_000, 1), 'how long a client may be silent'),
-  'limits.stuckMs': limit('stuckMs', ms(600_000, 1), 'how long a client may acknowledge nothing'),
-  'limits.messagesPerSecond': limit('messagesPerSecond', rate, 'messages a second from one client'),
-  'limits.messageBurst': limit('messageBurst', count, 'messages at once'),
-  'limits.bytesPerSecond': limit('bytesPerSecond', rate, 'bytes a second from one client'),
-  'limits.byteBurst': limit('byteBurst', count, 'bytes at once'),
-  'limits.maxMessageBytes': limit('maxMessageBytes', wholeNumber(1, 65_536), 'bytes of one message'),
-  'limits.maxBufferedBytes': limit('maxBufferedBytes', count, 'bytes that wait for a client that reads too slowly'),
-  'limits.maxWaitingMessages': limit('maxWaitingMessages', count, "the game's messages of a player that wait"),
-  'limits.maxWaitingBytes': limit('maxWaitingBytes', count, 'and their bytes'),
-  'limits.fullFramesPerSecond': limit('fullFramesPerSecond', rate, 'full snapshots a second that a client may request'),
+  'limits.maxBusyShare': limit('maxBusyShare', share, 'load threshold for admission control; 1 disables it'),
+  'limits.handshakeMs': limit('handshakeMs', ms(600_000, 1), 'handshake timeout'),
+  'limits.idleMs': limit('idleMs', ms(600_000, 1), 'timeout for a client that sends nothing'),
+  'limits.stuckMs': limit('stuckMs', ms(600_000, 1), 'timeout for a client that acknowledges nothing'),
+  'limits.messagesPerSecond': limit('messagesPerSecond', rate, 'messages per second from one client'),
+  'limits.messageBurst': limit('messageBurst', count, 'burst size in messages'),
+  'limits.bytesPerSecond': limit('bytesPerSecond', rate, 'bytes per second from one client'),
+  'limits.byteBurst': limit('byteBurst', count, 'burst size in bytes'),
+  'limits.maxMessageBytes': limit('maxMessageBytes', wholeNumber(1, 65_536), 'maximum message size in bytes'),
+  'limits.maxBufferedBytes': limit('maxBufferedBytes', count, 'bytes buffered for a slow client'),
+  'limits.maxWaitingMessages': limit('maxWaitingMessages', count, 'queued game messages per player'),
+  'limits.maxWaitingBytes': limit('maxWaitingBytes', count, 'bytes of queued game messages per player'),
+  'limits.fullFramesPerSecond': limit('fullFramesPerSecond', rate, 'full snapshot requests per client per second'),
 } satisfies Settings
 
 export interface SettingsGroup {

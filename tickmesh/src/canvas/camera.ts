@@ -5,7 +5,7 @@ export interface Size {
   readonly height: number
 }
 
-/** A place in the world. */
+/** A position in world units. */
 export interface Place {
   readonly x: number
   readonly y: number

@@ -1,40 +1,40 @@
-/** `worldCanvas`: a canvas that shows the game's world on any screen, in the game's own units. */
+/** `worldCanvas`: a canvas that scales the game's world to any screen. */
 import { checkOptions } from '@tickmesh/shared/internal'
 import { Camera, type Place, type Size } from './camera.ts'
 
 export interface WorldCanvasOptions {
-  /** The size of the world, in the game's own units. */
+  /** The size of the world, in world units. */
   readonly width: number
   readonly height: number
   /**
-   * How much of the world one sees at once, such as `{ width: 800, height: 600 }`. All of it by default. `clear()` reads
-   * this object anew, so you can change its `width` and `height`, for example when a phone is turned.
+   * The viewport size in world units, such as `{ width: 800, height: 600 }`. Defaults to the whole world. Every
+   * `clear()` reads this object, so you can change its `width` and `height`, for example when a phone rotates.
    */
   readonly view?: Size
   /**
-   * The canvas, or the element to fill. By default the game fills the window, with the page's `<canvas>`, or a new one if
-   * there is none.
+   * The canvas to draw on, or a container to fill. By default the game fills the window, using the page's `<canvas>` or
+   * creating one.
    */
   readonly element?: HTMLElement
 }
 
 export interface WorldCanvas {
-  /** Remove the canvas from the page when you are done. Nothing else needs to be closed. */
+  /** Remove the canvas from the page when you are done. No other cleanup is needed. */
   readonly canvas: HTMLCanvasElement
-  /** Draws in the units of the game: `pen.fillRect(0, 0, 10, 10)` is as large on each screen. */
+  /** The 2D context, in world units: `pen.fillRect(0, 0, 10, 10)` covers the same part of the world on any screen. */
   readonly pen: CanvasRenderingContext2D
   /**
-   * Begins a new frame: clears the canvas, and fits it to the screen. If `view` is smaller than the world, the camera
-   * goes to `follow`, such as the player's own entity. Without it, the camera stays where it is.
+   * Starts a frame: clears the canvas and fits it to the screen. If `view` is smaller than the world, the camera moves
+   * to `follow`, such as the local player's entity. Without `follow`, the camera does not move.
    */
   readonly clear: (follow?: Place) => void
-  /** The place in the world that a mouse event, a touch, or the `pointer` of `controls` points to. */
+  /** Converts a mouse event, a touch, or the `pointer` of `controls` from screen to world coordinates. */
   readonly toWorld: (pointer: { readonly clientX: number; readonly clientY: number }) => Place
 }
 
 /**
- * Shows a world of any size on any screen: as large as fits, in the middle, sharp, and not distorted. Everything else in
- * the page lies above it.
+ * Creates a canvas that fits a world of any size to the screen. The canvas is centred, keeps its aspect ratio, and
+ * renders at the display's pixel density. It sits behind the page's other elements.
  *
  *     const { pen, clear } = worldCanvas({ width: 1000, height: 1000 })
  *     room.onFrame((view) => {
@@ -49,7 +49,7 @@ export interface WorldCanvas {
  *       clear(view.hero.ownedBy(room.seat))
  *     })
  *
- * CSS gives it a colour: `canvas { background: #123 }`. What you set at the pen, such as its font, stays.
+ * Set the background in CSS: `canvas { background: #123 }`. Settings of `pen`, such as its font, persist across frames.
  */
 export function worldCanvas(options: WorldCanvasOptions): WorldCanvas {
   checkOptions('worldCanvas', options)

@@ -11,31 +11,31 @@ import { readArguments, readCount, readRoomOptions } from './command-line.ts'
 
 export const BENCH_HELP = `  tickmesh bench [options]
 
-  Plays the game on bad networks in virtual time, and says what players feel, what it costs, and what would help.
-    --seconds 20                  the measured time of each network; by default as much as fits into a minute
-    --only "websocket 150 20 2"   these networks, with commas between: link, round trip, jitter, loss in percent
-    --grid full                   96 networks in place of 12
+  Simulates the game on bad networks in virtual time. Reports netcode quality and cost, and suggests improvements.
+    --seconds 20                  time measured per network; by default, as long as fits a one-minute run
+    --only "websocket 150 20 2"   comma-separated networks, each as: transport, RTT, jitter, loss in percent
+    --grid full                   tests 96 networks instead of 12
     --network lte,trace.txt       trace files, or profiles: all, ${NETWORK_PROFILES.join(', ')}
     --device slow                 each display frame blocks the client for 30 ms
 
-  With --players or --url, it loads a server over real sockets, step by step.
-    --players 2000                at most this many; 100 with --url. Without --url, it starts the built server
-    --url wss://game.example      a server of your own that runs already
+  With --players or --url, load-tests a server over real sockets, adding players in steps.
+    --players 2000                maximum players; 100 by default with --url. Without --url, starts the built server
+    --url wss://game.example      a running server that you own
     --metrics-token-file FILE     lets the bench read the CPU time of that server
-    --seconds 5                   the measured time of each step
-    --max-seconds 180             the time of the whole search
+    --seconds 5                   time measured per step
+    --max-seconds 180             time limit for the whole load test
 
   For both:
-    --room-size 8                 players in a room; by default \`fill\` of the bots, or 8
-    --room-options '{"map":"a"}'  what the rules get as room.options; not with --url
-    --random                      random players, although the game has bots
+    --room-size 8                 players per room; by default the bots' \`fill\`, or 8
+    --room-options '{"map":"a"}'  sets room.options; not with --url
+    --random                      uses random inputs even if the game has bots
     --no-messages                 players send no random messages
-    --auth TEXT                   what players give to \`authenticate\`
-    --seed 1                      the same seed plays the same match in virtual time
+    --auth TEXT                   the credentials that players pass to \`authenticate\`
+    --seed 1                      the same seed reproduces the same match in virtual time
     --html FILE                   writes a report with plots
     --json                        prints only the result, as JSON
     --out FILE                    writes that JSON into a file
-    --compare FILE                says what has changed since the result in this file
+    --compare FILE                compares the result with an earlier one in this file
 `
 
 export interface BenchOptions {

@@ -11,8 +11,8 @@ import { framedBy } from '../static-page/page-headers.ts'
 
 const HELP = `  tickmesh doctor [--json] [flags of tickmesh start]
 
-  Says what will not work for players: addresses, ports, proxies, certificates, disks and more. If the server runs already,
-  the running one is examined. --public-url works without a cluster, too. The exit code is 1 if there is a problem.
+  Diagnoses deployment problems: addresses, ports, proxies, certificates, disks and more. If the server is running,
+  checks that server. --public-url also works without a cluster. Exits with code 1 if it finds a problem.
 
 ${settingsHelp()}
 `

@@ -30,30 +30,30 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
 /** These commands answer `--help` themselves. */
 const HAS_OWN_HELP: ReadonlySet<string> = new Set(['bench', 'start', 'cluster', 'doctor'])
 
-const HELP = `Tickmesh makes multiplayer browser games.
+const HELP = `Tickmesh is a netcode framework for multiplayer browser games.
 
-  tickmesh new [name] [--starter name]      creates a game that you can play and change
-  tickmesh dev [--port 5173] [--host ip]    plays the game of this folder, and reloads it on changes
-      [--rtt 150] [--jitter 20] [--loss 2]  on a bad network: round trip and jitter in ms, loss in percent
-      [--network lte|FILE]                  on wifi, wifi-poor, lte, lte-driving, 5g or starlink, or on a trace file
-      [--device slow]                       on a slow device: each display frame takes 30 ms longer
-      [--share]                             prints a link for friends, by cloudflared or ngrok; also for start
+  tickmesh new [name] [--starter name]      creates a playable game from a starter template
+  tickmesh dev [--port 5173] [--host ip]    runs the game in this folder, and reloads it on changes
+      [--rtt 150] [--jitter 20] [--loss 2]  simulates latency and jitter (ms) and packet loss (percent)
+      [--network lte|FILE]                  simulates wifi, wifi-poor, lte, lte-driving, 5g, starlink or a trace file
+      [--device slow]                       simulates a slow device: each display frame takes 30 ms longer
+      [--share]                             prints a public URL, via a cloudflared or ngrok tunnel; also for start
       [--record folder]                     records each match, for tickmesh replay
-  tickmesh check [--json] [--seconds 15]    finds mistakes in the game's definition and rules
-      [--room-options '{"map":"desert"}']   what its rooms get as room.options
-  tickmesh synctest                         tests that the game computes the same in pages and on the server
+  tickmesh check [--json] [--seconds 15]    finds mistakes in the game's definition and server logic (rules)
+      [--room-options '{"map":"desert"}']   sets room.options for the test rooms
+  tickmesh synctest                         tests determinism: clients and the server must compute the same state
   tickmesh bench [--players N] [--url URL]  measures the game on bad networks, or under load; see "tickmesh bench --help"
   tickmesh diff OLD [--recordings folder]   says what a release means for players; OLD is a folder or a git revision
       [--saves] [--database FILE|URL]       also tries the new build on the game's database, and only reads it
-  tickmesh replay FILE [--check] [--json]   checks a recording, and shows it in the game's page; a folder means its newest
+  tickmesh replay FILE [--check] [--json]   verifies a recording, or a folder's newest, and plays it in the client
       [--allow-truncated] [--seat 1] [--game folder] [--rank kills,-deaths] [--port 5180] [--host ip] [--no-open]
-  tickmesh build [--base ./]                builds the page and the server into dist
-  tickmesh start [flags]                    serves what was built; "tickmesh start --help" lists all flags
-      [--shards auto]                       on all cores of this machine, behind one port
-  tickmesh deploy TARGET [--domain host]    writes the files for compose, fly, railway or render, or a zip for portals
+  tickmesh build [--base ./]                builds the client and the server into dist
+  tickmesh start [flags]                    runs the production build; "tickmesh start --help" lists all flags
+      [--shards auto]                       runs one shard per CPU core, behind one port
+  tickmesh deploy TARGET [--domain host]    writes config files for compose, fly, railway or render, or a zip for portals
       [--name name] [--origins URL,...] [--postgres] [--force]
-  tickmesh cluster [--shards 3] [--bots 12] runs shards that you can kill, freeze and roll; see "tickmesh cluster --help"
-  tickmesh doctor [--json] [flags]          says what will not work for players, with the flags of start
+  tickmesh cluster [--shards 3] [--bots 12] runs a local cluster to test failover; see "tickmesh cluster --help"
+  tickmesh doctor [--json] [flags]          diagnoses deployment problems; takes the same flags as start
   tickmesh account find TEXT                finds players by id, login, or the beginning of a name
   tickmesh account show|export|delete ID    prints or deletes all that is saved about a player
   tickmesh account history ID               shows a character, and its earlier saves
@@ -68,10 +68,10 @@ const HELP = `Tickmesh makes multiplayer browser games.
   tickmesh account record [ID] [--skip 100] lists what operators have done
   tickmesh undo [NAME] [--yes]              lists the conversions of saves, shows what undoing one would do, or does it
       [--account ID] [--world ROOM] [--before 2030-01-31T18:00Z] [--reset]
-  tickmesh backup FILE                      copies the game's database into an SQLite file, also while the server runs
-  tickmesh restore FILE [--replace]         puts a backup in place of the game's database
-  tickmesh move-database [FILE]             copies the game's SQLite file into an empty PostgreSQL
-      [--database FILE|URL]                 the game's database, for all commands from account on
+  tickmesh backup FILE                      copies the game's database into an SQLite file, even while the server runs
+  tickmesh restore FILE [--replace]         replaces the game's database with a backup
+  tickmesh move-database [FILE]             copies the game's SQLite file into an empty PostgreSQL database
+      [--database FILE|URL]                 selects the database for account, undo, backup, restore and move-database
 `
 
 async function main([name = 'help', ...args]: readonly string[]): Promise<number> {

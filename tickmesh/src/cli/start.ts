@@ -11,13 +11,13 @@ import { stopWithNpm } from './stop-with-npm.ts'
 
 const HELP = `  tickmesh start [flags]
 
-  Serves what was built. The port is 8080 by default. \`options\` of src/server.ts hold where no flag or variable is given.
+  Runs the production build, by default on port 8080. Flags and environment variables override \`options\` in src/server.ts.
 
-    --share                       prints a link for friends, by a tunnel of cloudflared or ngrok
-    --shards auto|N               runs a process for each core, or N, behind the one port. They continue each other's
-                                  matches, and SIGHUP releases a new build while people play
-    --shard-url URL               with --shards: players play on a port of their shard, as uWebSockets.js needs it.
-                                  This is the first, such as ws://game.example:9001. Open twice as many as there are shards
+    --share                       prints a public URL, via a cloudflared or ngrok tunnel
+    --shards auto|N               runs one process per core, or N, behind one port. Matches fail over between
+                                  processes, and SIGHUP starts a rolling update to a new build
+    --shard-url URL               with --shards: clients connect to their shard's own port, as uWebSockets.js requires.
+                                  Give the first port's URL, such as ws://game.example:9001. Open two ports per shard
 
 ${settingsHelp()}
 `

@@ -11,7 +11,7 @@ import { MeshBuilder, rounded, triangleCount } from './mesh-builder.ts'
 import { type Change, changesOf, pathOf } from './platform-paths.ts'
 
 export interface GltfOptions {
-  /** The bytes of the .bin files that a .gltf file names, by their paths or file names. Pictures are not needed. */
+  /** The bytes of a .gltf file's external .bin buffers, by path or file name. Textures are not needed. */
   readonly files?: Files
 }
 
@@ -19,13 +19,14 @@ export interface GltfOptions {
 const MAX_TRIANGLES = 1_000_000
 
 /**
- * Reads the triangles, platforms and objects of a .glb or .gltf file. `file` is its bytes, its text, or the parsed JSON.
- * The result is plain data, so it can be a room's level. A damaged or unsupported file throws `BAD_ARGUMENT`.
+ * Loads the collision mesh, moving platforms and objects from a .glb or .gltf file. `file` is bytes, a string, or
+ * parsed JSON. The result is plain data, so it can be a room's level. Throws `BAD_ARGUMENT` if the file is corrupt or
+ * unsupported.
  *
  *     const arena = await readGltf(readFileSync(new URL('./arena.glb', import.meta.url)))
  *
- * It refuses Draco and meshopt, more than 1,000,000 triangles, and solid objects that turn, or have bones or shape
- * keys.
+ * Not supported: Draco or meshopt compression, more than 1,000,000 triangles, and solid objects with animated rotation,
+ * bones or shape keys (morph targets).
  */
 export async function readGltf(file: unknown, options: GltfOptions = {}): Promise<GltfLevel> {
   checkOptions('readGltf', options)

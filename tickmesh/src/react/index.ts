@@ -1,4 +1,4 @@
-/** `tickmesh/react`: hooks for games whose page is made with React. */
+/** `tickmesh/react`: hooks for game clients built with React. */
 export { useControls } from './use-controls.ts'
 export { type JoinedLobby, type LobbyTarget, type UseLobbyOptions, useChat, useLobby } from './use-lobby.ts'
 export { type UsedRequest, useRequest } from './use-request.ts'

@@ -2,9 +2,9 @@ import { useEffect, useReducer, useRef, useState } from 'react'
 import { type Controls, type ControlsOptions, controls } from '../controls/index.ts'
 
 /**
- * Keyboard, mouse, touch screen and gamepad while the component is there: see `controls`. Undefined before that, and
- * while `isOn` is false, for example between two rounds. With `look`, the component renders again when `look.locked` or
- * `look.needsClick` changes. Make the look once: `const [look] = useState(mouseLook)`.
+ * Reads keyboard, mouse, touch and gamepad input while the component is mounted: see `controls`. Returns undefined
+ * before mounting, and while `isOn` is false, for example between rounds. With `look`, the component re-renders when
+ * `look.locked` or `look.needsClick` changes. Create the look once: `const [look] = useState(mouseLook)`.
  *
  *     const hands = useControls({ buttons: { dash: { keys: ['Space'] } } })
  *     const { room } = useRoom(game, '/tickmesh', { sample: () => ({ move: hands?.move ?? { x: 0, y: 0 } }) })

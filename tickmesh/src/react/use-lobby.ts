@@ -10,8 +10,8 @@ export type LobbyTarget = string | readonly string[] | ((options: LobbyOptions) 
 
 export interface UseLobbyOptions extends LobbyOptions {
   /**
-   * `'now'` reloads the page as soon as there is a new version, and the player stays in the party. Change it to `'asked'`,
-   * the default, while the page also plays in a room.
+   * `'now'` reloads the page as soon as a new version is deployed, and keeps the player in the party. Switch to
+   * `'asked'`, the default, while the client is also in a room.
    */
   readonly reloadWhen?: 'now' | 'asked'
 }
@@ -21,24 +21,24 @@ export interface JoinedLobby {
   /** Undefined while `state` is `'joining'` or `'closed'`. */
   readonly lobby: Lobby | undefined
   readonly error: NetError | undefined
-  /** True if the server is stopping or full. `error` says why, and the page keeps trying for 15 s (`options.timeoutMs`). */
+  /** True if the server is stopping or full. `error` says why. The client retries for 15 s (`options.timeoutMs`). */
   readonly isRetrying: boolean
-  /** True if there is a new version of the game. Offer the player to reload the page, or set `reloadWhen`. */
+  /** True if a new version of the game is available. Offer the player a reload, or set `reloadWhen`. */
   readonly isOutdated: boolean
   /** Rooms that match the filter, those with the most players first. */
   readonly rooms: readonly LobbyRoom[]
-  /** Totals of all rooms, whatever the filter. */
+  /** Totals over all rooms, ignoring the filter. */
   readonly counts: Lobby['counts']
-  /** The people whose pages are connected to the lobby. Most pages close it when they join a room. */
+  /** The players connected to the lobby. Most clients disconnect from it when they join a room. */
   readonly present: readonly LobbyPerson[]
   readonly party: LobbyParty | undefined
-  /** Connects again, for example after an error. */
+  /** Reconnects, for example after an error. */
   joinAgain(): void
 }
 
 /**
- * Connects to the lobby while the component is mounted. Connects anew when the URLs or `options.name` change, so pass a
- * name that is complete, not a name that is being typed.
+ * Connects to the lobby while the component is mounted. Reconnects when the URLs or `options.name` change, so do not
+ * pass a name that the player is still typing.
  *
  *     function Hall({ name, onPlace }: { name: string; onPlace: (place: LobbyPlace) => void }) {
  *       const { lobby, rooms } = useLobby(game, '/tickmesh', { name })
@@ -94,7 +94,7 @@ export function useLobby<S extends Shape>(
 }
 
 /**
- * The newest lines of a chat channel. Write with `lobby.say(channel, text)`.
+ * Returns the latest messages in a chat channel. Send one with `lobby.say(channel, text)`.
  *
  *     const lines = useChat(lobby, 'all')
  */

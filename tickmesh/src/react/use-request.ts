@@ -1,4 +1,4 @@
-/** A hook that makes a request, and shows what has become of it. */
+/** A hook that sends a request (RPC) and tracks its state. */
 import type { Room } from '@tickmesh/client'
 import { type AnswerOf, NetError, type RequestOptions, type Shape } from '@tickmesh/shared/authors'
 import type { RequestName, SentValues } from '@tickmesh/shared/internal'
@@ -6,7 +6,7 @@ import { useCallback, useRef, useState } from 'react'
 import { failedState, type RequestState, WAITING } from '../request-state.ts'
 
 export interface UsedRequest<S extends Shape, Name extends RequestName<S>> extends RequestState<AnswerOf<S, Name>> {
-  /** Makes the request. Resolves to the answer, or to undefined if the request fails. Never rejects. */
+  /** Sends the request. Resolves to the response, or to undefined if the request fails. Never rejects. */
   ask(
     values?: Partial<SentValues<S['toServer'][Name]>>,
     options?: RequestOptions,
@@ -16,8 +16,8 @@ export interface UsedRequest<S extends Shape, Name extends RequestName<S>> exten
 const NOT_ASKED: RequestState<never> = { isWaiting: false, answer: undefined, error: undefined }
 
 /**
- * Makes requests of one name, like `room.request`. `isWaiting`, `answer` and `error` are those of the newest call of `ask`
- * in this room.
+ * Sends the named request (an RPC), like `room.request`. `isWaiting`, `answer` and `error` describe the latest call to
+ * `ask` in this room.
  *
  *     const buy = useRequest(room, 'buy')
  *     return <button disabled={buy.isWaiting} onClick={() => buy.ask({ item: 7 })}>{buy.error?.text ?? 'Buy'}</button>

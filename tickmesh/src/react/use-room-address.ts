@@ -5,12 +5,12 @@ import { type RoomAddressOptions, roomAddress, type RoomAddress as WholeAddress 
 
 export type { RoomAddressOptions }
 
-/** `place` is for `useRoom`. */
+/** The result of `useRoomAddress`. Pass `place` to `useRoom`. */
 export type RoomAddress = Omit<WholeAddress, 'follow'>
 
 /**
- * Keeps the room in the page's address. All who open the same address join the same room, so `location.href` is the
- * invitation, and `<a href="#kitten">` leads to a room as well as `enter('kitten')`.
+ * Keeps the room id in the URL. Players who open the same URL join the same room, so `location.href` is an invite link.
+ * `<a href="#kitten">` enters a room just as `enter('kitten')` does.
  *
  *     function Page() {
  *       const { place, enter } = useRoomAddress()

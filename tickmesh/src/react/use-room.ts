@@ -23,19 +23,19 @@ export type JoinTarget<S extends Shape> = PlayTarget<S>
 
 export type JoinedRoom<S extends Shape> = (
   | { readonly state: 'joining'; readonly room: undefined; readonly error: undefined }
-  /** While `reconnecting`, keep showing the room. It may already have ended: then another room takes its place. */
+  /** Keep rendering the room while `reconnecting`. If it has already closed, a new room will replace it. */
   | { readonly state: 'open' | 'reconnecting'; readonly room: Room<S>; readonly error: undefined }
-  /** Without an error, the player left. */
+  /** `error` is undefined if the player chose to leave. */
   | { readonly state: 'closed'; readonly room: undefined; readonly error: NetError | undefined }
 ) & {
   /**
-   * True if the room had ended for this player, as when the server was started again, and the page has joined it again
-   * as a new player. Tell players that they begin anew.
+   * True if the player lost the seat, for example in a server restart, and the client rejoined as a new player. Tell
+   * players that they are starting over.
    */
   readonly isNewPlayer: boolean
   /**
-   * True if the server restarts or is full, so that the page could not join yet. `error` says why. The page keeps trying
-   * for two minutes (`options.retryMs`), and `room` is there as soon as it gets in.
+   * True if the client cannot join yet because the server is restarting or full. `error` says why. The client retries
+   * for two minutes (`options.retryMs`), and sets `room` once it has joined.
    */
   readonly isRetrying: boolean
   /** Joins again, for example after an error. */
@@ -45,9 +45,9 @@ export type JoinedRoom<S extends Shape> = (
 const RETRY_MS = 120_000
 
 /**
- * Joins a room when the component appears, and leaves it when the component goes. Joins another room when the URL, the
- * lobby's place or `options.room` changes. `options.sample` may read the component's current props and state. If the
- * server restarts or is full, the page keeps trying by itself. It follows `room.travel` within the game.
+ * Joins a room on mount, and leaves it on unmount. Switches rooms when the URL, the lobby place or `options.room`
+ * changes. `options.sample` sees the component's latest props and state. The hook retries automatically while the
+ * server is restarting or full, and follows `room.travel` to other rooms of the same game.
  *
  *     function Match({ name }: { name: string }) {
  *       const { room, error, joinAgain } = useRoom(game, '/tickmesh', { options: { name } })
@@ -66,14 +66,14 @@ export function useRoom<S extends Shape>(
   return useRooms(game, target, options) as unknown as JoinedRoom<S>
 }
 
-/** `room` is that of any game. */
+/** The result of `useRooms`. `room` can belong to any of the games. */
 export type JoinedRooms = JoinedRoom<Shape> & {
-  /** The room with its types, while the player is in this game. */
+  /** Returns the typed room if the player is in this game, and otherwise undefined. */
   in<S extends Shape>(game: Game<S>): Room<S> | undefined
 }
 
 /**
- * Like `useRoom`, for a page whose player travels between several games.
+ * Like `useRoom`, for a client whose player travels between several games.
  *
  *     const joined = useRooms(town, '/tickmesh', { sample, games: [otherGame(cave, { sample })] })
  *     const inCave = joined.in(cave)
@@ -144,14 +144,14 @@ type AnyRoom = Pick<Room<Shape>, 'onConnection' | 'connection'>
 const followConnection = (room: AnyRoom, changed: () => void) => room.onConnection(changed)
 const readConnected = (room: AnyRoom | undefined) => room?.connection.state !== 'reconnecting'
 
-/** The room's attributes, as the game's rules set them. Undefined until the room is joined. */
+/** Returns the room's attributes, which the server logic (`rules`) sets. Undefined until the room is joined. */
 export function useAttributes<S extends Shape>(room: Room<S>): Readonly<S['roomAttributes']>
 export function useAttributes<S extends Shape>(room: Room<S> | undefined): Readonly<S['roomAttributes']> | undefined
 export function useAttributes<S extends Shape>(room: Room<S> | undefined): Readonly<S['roomAttributes']> | undefined {
   return useFollowed(room, followAttributes, readAttributes<S>)
 }
 
-/** All players with their attributes, in the order of their seats. Empty until the room is joined. */
+/** Returns all players and their attributes, in seat order. Empty until the room is joined. */
 export function usePlayers<S extends Shape>(room: Room<S> | undefined): readonly RoomPlayer<S['playerAttributes']>[] {
   const players = useFollowed(room, followAttributes, readPlayers<S>)
   return useMemo(() => [...(players?.values() ?? [])], [players])
@@ -162,8 +162,8 @@ const readAttributes = <S extends Shape>(room: Room<S> | undefined) => room?.att
 const readPlayers = <S extends Shape>(room: Room<S> | undefined) => room?.players
 
 /**
- * The newest notice of the server, such as a warning of the game or that the server stops soon: see `room.onNotice`.
- * A notice of the operators goes when its time is over.
+ * Returns the latest server notice, such as a warning from the game or a shutdown warning: see `room.onNotice`. An
+ * operator's notice is cleared when it expires.
  *
  *     const notice = useNotice(room)
  *     return notice && <p role="alert">{notice.message}</p>
@@ -195,8 +195,8 @@ export function useNotice<S extends Shape>(room: Room<S> | undefined): Notice | 
 }
 
 /**
- * Calls `draw` in each display frame, like `room.onFrame`. Draw on a canvas or move elements in `draw`: to set state sixty
- * times a second would be slow. `draw` may read the component's current props and state.
+ * Calls `draw` on every display frame, like `room.onFrame`. Draw on a canvas or move elements directly, because setting
+ * React state 60 times a second is slow. `draw` sees the component's latest props and state.
  */
 export function useFrame<S extends Shape>(
   room: Room<S> | undefined,
@@ -210,9 +210,9 @@ export function useFrame<S extends Shape>(
 }
 
 /**
- * A value that changes during play, such as a clock or the own player's health. The component renders again only when
- * the value changes, so `read` must return a number, a text or a boolean. It is `first` until the first display frame
- * of each room, and while there is no room.
+ * Selects a value from the current frame, such as a timer or the local player's health. The component re-renders only
+ * when the value changes, so `read` must return a number, string or boolean. Returns `first` while there is no room,
+ * and until each room's first display frame.
  *
  *     const health = useView(room, 100, (view, { own }) => view.player.ownedBy(own)?.health ?? 0)
  */

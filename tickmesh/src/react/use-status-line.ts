@@ -1,14 +1,14 @@
-/** `useStatusLine`: tells players about their connection, in a line above the game. */
+/** `useStatusLine`: shows the connection status in a line over the game. */
 import { type Room, type StatusLine, type StatusLineOptions, statusLine } from '@tickmesh/client'
 import type { Shape } from '@tickmesh/shared/authors'
 import { useEffect, useRef, useState } from 'react'
 import type { JoinedRoom } from './use-room.ts'
 
 /**
- * Shows what `useRoom` does while the game is not playing: joining, reconnecting, waiting for a free place or for a server
- * that restarts. Offers a button when the player is out, or when there is a new version of the page. `options` has texts in
- * another language, and `reloadWhen`, by which the page loads a new version by itself. If that is a function, it may read
- * the component's current props and state.
+ * Shows the connection status of `useRoom`: joining, reconnecting, or waiting for a free seat or a restarting server.
+ * Shows a button when the player is disconnected, or when a new client version is available. `options` takes translated
+ * strings, and `reloadWhen`, which loads a new version automatically. A `reloadWhen` function sees the component's
+ * latest props and state.
  *
  *     const joined = useRoom(game, '/tickmesh')
  *     useStatusLine(joined, { reloadWhen: (room) => room.attributes.phase === 'over' })

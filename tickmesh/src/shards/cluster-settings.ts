@@ -12,20 +12,20 @@ export const CLUSTER_HELP = `  tickmesh cluster [flags]
   Runs several shards of the built game on this machine, with bots, and shows them in a live table.
 
     --shards 3                    how many shards to start
-    --port 8080                   the port of the first shard's page; the other shards use the next ports
-    --cluster-port 7946           likewise, the port for other shards
+    --port 8080                   the first shard's HTTP port; the other shards use the next ports
+    --cluster-port 7946           the first port for traffic between shards
     --bots 12                     how many players join: the game's bots, or random players if it has none
     --no-messages                 these players send no random messages
-    --auth TEXT                   what they give to \`authenticate\`
-    --standby 1                   how many other shards keep a live copy of each match
-    --drain-ms 5000               how long matches may play on if their shard is drained, and cannot give them away
-    --journal-dir DIR             stores matches and memberships there, so that a stopped cluster can continue
-    --authority URL               a store that gives one more vote (or TICKMESH_AUTHORITY)
+    --auth TEXT                   the credentials that they pass to \`authenticate\`
+    --standby 1                   how many other shards keep a live replica of each match
+    --drain-ms 5000               how long a draining shard keeps running matches that it cannot migrate
+    --journal-dir DIR             persists matches and membership, so that a stopped cluster can resume
+    --authority URL               a tie-breaker: a store that casts one extra vote (or TICKMESH_AUTHORITY)
 
   Each shard gets all other flags: see "tickmesh start --help". Only this machine can reach the shards, unless you pass --host.
 
-  Type a shard's number, then k to kill it, f to freeze it or let it continue, d to drain it, s to start it again.
-  a adds a shard, r rolls all shards to the newest build, n to the build in another folder, q quits.
+  Type a shard's number, then k to kill it, f to freeze or resume it, d to drain it, s to restart it.
+  a adds a shard, r starts a rolling update to the newest build, n to the build in another folder, q quits.
   Without a terminal, write lines to the standard input: kill 2, freeze 2, drain 2, start 2, add, roll, roll FOLDER, show, quit.
 `
 

@@ -1,11 +1,11 @@
-/** The sounds that have names, as the numbers of ZzFX. The table at `playSound` says what each number does. */
+/** The preset sounds, as ZzFX parameters. `playSound` documents each parameter. */
 export const SOUNDS = {
-  /** A button of the page. */
+  /** A UI button. */
   click: [0.7, 0, 900, 0.002, 0.005, 0.03, 1],
-  /** Something collected. */
+  /** A pickup. */
   coin: [0.6, 0, 880, 0.003, 0.05, 0.2, 1, 1, 0, 0, 440, 0.05],
   jump: [0.8, 0.05, 260, 0.005, 0.05, 0.12, 1, 1, 9],
-  /** A foot on the ground. */
+  /** A footstep. */
   step: [0.8, 0.2, 160, 0.004, 0.01, 0.06, 0, 1, -2],
   shoot: [0.6, 0.1, 900, 0.003, 0.03, 0.12, 2, 1, -9],
   hit: [1.2, 0.1, 140, 0.003, 0.04, 0.14, 0, 1.5, -1, 0, 0, 0, 0, 2],

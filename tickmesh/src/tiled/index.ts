@@ -1,4 +1,4 @@
-/** `tickmesh/tiled`: maps from the editor Tiled, as plain data, and their walls. Runs on the server and in the page alike. */
+/** `tickmesh/tiled`: loads Tiled tilemaps as plain data and collision shapes, on the server or the client. */
 
 export type { WallOptions } from './layer-obstacles.ts'
 export { objectLayer, objectsOf, tileLayer } from './layers.ts'

@@ -16,17 +16,17 @@ import type {
 } from './tiled-map.ts'
 import { flipsAt, missingTileset, tileAt, tileOf, tilesetOf } from './tiles.ts'
 
-/** Without options, each tile or object of the layer is solid. With several, all must agree. */
+/** By default, every tile or object in the layer is solid. With several filters, it must pass all of them. */
 export interface WallOptions {
-  /** Only tiles or objects that have this custom property are solid, unless it is false, 0 or empty. */
+  /** Selects only tiles or objects that have this custom property, with a value other than false, 0 or empty. */
   readonly property?: string
-  /** Says which tiles of a tile layer are solid. It is not asked for empty cells. */
+  /** Selects the solid tiles of a tile layer. Not called for empty cells. */
   readonly tiles?: (tile: number, column: number, row: number) => boolean
-  /** Says which objects of an object layer are solid. */
+  /** Selects the solid objects of an object layer. */
   readonly objects?: (object: TiledObject) => boolean
-  /** Takes the shapes of Tiled's collision editor instead of whole tiles. A tile without shapes is then no wall. */
+  /** Uses the shapes from Tiled's collision editor instead of whole tiles. Tiles without shapes are not solid. */
   readonly shapes?: boolean
-  /** The game's units for one pixel; 1 by default. With `1 / map.tileWidth`, a tile is one unit wide. */
+  /** World units per pixel; 1 by default. With `1 / map.tileWidth`, a tile is one unit wide. */
   readonly scale?: number
 }
 

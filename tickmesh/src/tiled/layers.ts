@@ -41,7 +41,7 @@ export function objectLayer(map: TiledMap, name: string | number): TiledObjectLa
 }
 
 /**
- * Returns the objects of all layers, or those that fit `filter`.
+ * Returns the objects from all layers, or only those that match `filter`.
  *
  *     for (const { centre } of objectsOf(map, { class: 'chest' })) room.spawn('chest', centre)
  */

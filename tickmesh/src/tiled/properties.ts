@@ -67,8 +67,9 @@ interface Owner {
 const kindOf = (value: TiledValue) => (Array.isArray(value) ? 'list' : isObject(value) ? 'class' : typeof value)
 
 /**
- * Returns a custom property of a map, layer, object, tileset or tile, or `fallback` if it has none. It throws if the
- * property has another type than `fallback`. For a class, `fallback` also fills in the members that Tiled did not save.
+ * Returns a custom property of a map, layer, object, tileset or tile, or `fallback` if the property is missing. Throws
+ * if its type differs from the type of `fallback`. For a class, `fallback` also supplies the members that Tiled did not
+ * save.
  *
  *     propertyOf(chest, 'gold', 0)
  *     propertyOf(monster, 'stats', { health: 10, flies: false }).health

@@ -9,7 +9,7 @@ import { parseFile, pathFrom, type TiledFiles } from './tiled-files.ts'
 import type { LayerBase, TiledLayer, TiledMap, TiledTileset } from './tiled-map.ts'
 
 export interface TiledOptions {
-  /** Tilesets and templates in files of their own. Without its file, the tiles of a tileset are only numbers. */
+  /** External tilesets and templates. If a tileset's file is missing, only the ids of its tiles are available. */
   readonly files?: TiledFiles
 }
 
@@ -25,15 +25,15 @@ interface Reading {
 }
 
 /**
- * Reads a map that Tiled has saved as JSON (`.tmj` or `.json`). `file` is its text, its bytes, or the parsed JSON. The
- * result is plain data, so it can be a room's level. A damaged or unsupported file throws `BAD_ARGUMENT`.
+ * Parses a Tiled map in JSON format (`.tmj` or `.json`). `file` is a string, bytes, or parsed JSON. The result is plain
+ * data, so it can be a room's level. Throws `BAD_ARGUMENT` if the file is corrupt or unsupported.
  *
  *     const folder = new URL('./maps/', import.meta.url)
  *     const read = (path: string) => readFileSync(new URL(path, folder))
  *     const map = readTiled(read('cave.tmj'), { files: read })
  *
- * Layers may be CSV, or base64 with zlib, gzip or no compression. A map may have 16,777,216 cells in all its layers.
- * Bytes may be UTF-8 or UTF-16.
+ * Layers may be CSV, or base64 with zlib, gzip or no compression. A map may have up to 16,777,216 cells across all
+ * layers. Bytes may be UTF-8 or UTF-16.
  */
 export function readTiled(file: unknown, options: TiledOptions = {}): TiledMap {
   checkOptions('readTiled', options)

@@ -3,8 +3,8 @@ import { encodingOf } from '../text-encoding.ts'
 import { isObject, JsonPart, mapError, SAVE_AGAIN, shown } from './json-part.ts'
 
 /**
- * The tilesets and templates that a map names, as text, bytes or parsed JSON. Either by their paths or file names, or
- * a function that gets a path from the map's folder, and returns `undefined` if there is no such file.
+ * A map's external tilesets and templates, as strings, bytes or parsed JSON. Pass an object keyed by path or file name,
+ * or a function. The function takes a path relative to the map's folder, and returns `undefined` for a missing file.
  */
 export type TiledFiles = { readonly [path: string]: unknown } | ((path: string) => unknown)
 

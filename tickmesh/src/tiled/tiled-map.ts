@@ -1,6 +1,6 @@
 /** A map as `readTiled` returns it: plain data, which survives JSON and can be a room's level. No runtime code. */
 
-/** A colour or a file is a text, a link to an object is its id, and a class is a nested object. */
+/** Colours and file paths are strings, an object reference is the object's id, and a class is a nested object. */
 export type TiledValue = string | number | boolean | readonly TiledValue[] | TiledProperties
 
 /** Custom properties by name. `propertyOf` reads a property with its type. */
@@ -11,7 +11,7 @@ export interface TiledProperties {
 export interface TiledMap {
   readonly orientation: 'orthogonal' | 'isometric' | 'oblique' | 'staggered' | 'hexagonal'
   readonly infinite: boolean
-  /** The first column and row. They are 0, except in an infinite map, which reaches as far as its tiles do. */
+  /** The first column and row. Both are 0, except in an infinite map, whose bounds follow its tiles. */
   readonly left: number
   readonly top: number
   /** In tiles. */
@@ -20,23 +20,23 @@ export interface TiledMap {
   /** In pixels. */
   readonly tileWidth: number
   readonly tileHeight: number
-  /** What Tiled needs to draw the grid, under Tiled's names: `renderorder`, `hexsidelength`, `staggeraxis` and so on. */
+  /** Grid rendering settings, with Tiled's names: `renderorder`, `hexsidelength`, `staggeraxis` and so on. */
   readonly layout: { readonly [name: string]: string | number }
   /** `#rrggbb`, `#aarrggbb`, or empty. */
   readonly background: string
   readonly class: string
   readonly properties: TiledProperties
-  /** From back to front. A group is not listed: its layers stand in its place. */
+  /** All layers, back to front, with groups flattened. */
   readonly layers: readonly TiledLayer[]
   readonly tilesets: readonly TiledTileset[]
 }
 
-/** What all layers have. Each value includes that of the groups around the layer. */
+/** Properties common to all layers. Each value includes the effect of the layer's parent groups. */
 export interface LayerBase {
   /** 0 in maps from before Tiled 1.2. */
   readonly id: number
   readonly name: string
-  /** The names of its groups, and its own: `'cave/walls'`. */
+  /** The layer's name, prefixed with its parent groups: `'cave/walls'`. */
   readonly path: string
   readonly class: string
   readonly visible: boolean
@@ -58,7 +58,7 @@ export interface Cells {
   readonly top: number
   readonly width: number
   readonly height: number
-  /** Row by row. The four highest bits of a cell say how its tile is flipped, so read it with `tileAt` and `flipsAt`. */
+  /** In row-major order. The top four bits of a cell are flip flags, so read cells with `tileAt` and `flipsAt`. */
   readonly cells: readonly number[]
 }
 
@@ -73,7 +73,7 @@ export interface TiledObjectLayer extends LayerBase {
 
 export interface TiledImageLayer extends LayerBase {
   readonly kind: 'image'
-  /** The path of the picture from the map's folder. */
+  /** The image path, relative to the map's folder. */
   readonly image: string
   readonly repeatX: boolean
   readonly repeatY: boolean
@@ -87,7 +87,7 @@ export interface Point {
 }
 
 export interface TiledFlips {
-  /** Swaps x and y. It comes before the other two. In a hexagonal map, it turns the tile by 60° instead. */
+  /** Swaps x and y, before the other two flips apply. In a hexagonal map, rotates the tile by 60° instead. */
   readonly diagonal: boolean
   readonly horizontal: boolean
   readonly vertical: boolean
@@ -95,20 +95,20 @@ export interface TiledFlips {
   readonly turned120: boolean
 }
 
-/** Places are in pixels of the map, with the layer's offset added. In an isometric map, they are as Tiled saved them. */
+/** Positions are in map pixels, and include the layer's offset. An isometric map keeps the positions that Tiled saved. */
 export interface TiledObject {
   readonly id: number
   readonly name: string
-  /** Tiled calls it Class, or Type before 1.9. An object without a class has that of its template or its tile. */
+  /** Class in Tiled, or Type before 1.9. If unset, it is inherited from the object's template or tile. */
   readonly class: string
   readonly shape: 'rectangle' | 'ellipse' | 'capsule' | 'point' | 'polygon' | 'polyline' | 'text' | 'tile'
   /**
-   * The origin, about which the object turns: the top left corner, but for a tile the bottom left corner, or what its
-   * tileset says.
+   * The origin and rotation pivot: the top left corner. For a tile object, it is the bottom left corner, unless the
+   * tileset sets another alignment.
    */
   readonly x: number
   readonly y: number
-  /** The middle, whatever its origin and its angle are. Spawn entities here. */
+  /** The centre, regardless of origin and rotation. Spawn entities here. */
   readonly centre: Point
   readonly width: number
   readonly height: number
@@ -116,26 +116,26 @@ export interface TiledObject {
   readonly angle: number
   readonly visible: boolean
   readonly opacity: number
-  /** The object's properties, with those of its template and its tile. */
+  /** Custom properties, including those inherited from the object's template and tile. */
   readonly properties: TiledProperties
-  /** The corners of a polygon or polyline, already moved and turned. */
+  /** The vertices of a polygon or polyline, with position and rotation applied. */
   readonly points?: readonly Point[]
   readonly tile?: number
   readonly flips?: TiledFlips
   readonly text?: string
-  /** The style of a text, under Tiled's names: `pixelsize`, `color`, `halign` and so on. */
+  /** The style of a text object, with Tiled's names: `pixelsize`, `color`, `halign` and so on. */
   readonly style?: TiledProperties
 }
 
 export interface TiledTile {
-  /** The tile's number in the map, which Tiled calls the global id. */
+  /** The global tile id (GID). */
   readonly tile: number
   readonly class: string
   readonly properties: TiledProperties
-  /** What Tiled's collision editor has drawn, in pixels from the tile's top left corner. */
+  /** The shapes from Tiled's collision editor, in pixels from the tile's top left corner. */
   readonly shapes: readonly TiledObject[]
   readonly animation: readonly { readonly tile: number; readonly durationMs: number }[]
-  /** The path of its picture from the map's folder, and the part of that picture that shows the tile. */
+  /** The image path, relative to the map's folder, and the tile's source rectangle in that image. */
   readonly image: string
   readonly x: number
   readonly y: number
@@ -145,13 +145,13 @@ export interface TiledTile {
 
 export interface TiledTileset {
   readonly name: string
-  /** The number of its first tile in this map. */
+  /** The global id of the tileset's first tile in this map. */
   readonly firstTile: number
-  /** The path of its file from the map's folder. Empty if it is embedded. */
+  /** The file path, relative to the map's folder. Empty for an embedded tileset. */
   readonly source: string
-  /** False if its file was not given. Its tiles are then only numbers. */
+  /** False if the tileset's file was not supplied. Only the ids of its tiles are available then. */
   readonly loaded: boolean
-  /** Empty if each tile has a picture of its own. */
+  /** Empty for an image collection, where each tile has its own image. */
   readonly image: string
   readonly imageWidth: number
   readonly imageHeight: number
@@ -161,7 +161,7 @@ export interface TiledTileset {
   readonly count: number
   readonly margin: number
   readonly spacing: number
-  /** The tileset's tiles are drawn this many pixels from their place. */
+  /** The drawing offset of the tiles, in pixels. */
   readonly offsetX: number
   readonly offsetY: number
   /** The origin of its tile objects, such as `'center'` or `'bottomleft'`. */
@@ -169,6 +169,6 @@ export interface TiledTileset {
   /** How a tile layer scales its tiles to the map's cells. */
   readonly fit: 'none' | 'stretch' | 'contain'
   readonly properties: TiledProperties
-  /** Only the tiles about which the file says something. `tileOf` gives any tile. */
+  /** Only the tiles that have metadata in the file. Use `tileOf` to look up any tile. */
   readonly tiles: readonly TiledTile[]
 }

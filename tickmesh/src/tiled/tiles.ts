@@ -23,7 +23,7 @@ function indexOf(layer: TiledTileLayer, column: number, row: number): number {
 }
 
 /**
- * Returns the number of the tile in a cell: 0 if the cell is empty or outside the layer. Fractions are rounded down.
+ * Returns the global tile id in a cell, or 0 if the cell is empty or outside the layer. Rounds coordinates down.
  *
  *     tileAt(tileLayer(map, 'ground'), hero.x / map.tileWidth, hero.y / map.tileHeight)
  */
@@ -32,7 +32,7 @@ export function tileAt(layer: TiledTileLayer, column: number, row: number): numb
   return index < 0 ? 0 : (layer.cells[index] as number) & TILE_BITS
 }
 
-/** Returns how the tile in a cell is flipped, for drawing it. */
+/** Returns a cell's flip flags, for rendering. */
 export function flipsAt(layer: TiledTileLayer, column: number, row: number): TiledFlips {
   return flipsOf(layer.cells[indexOf(layer, column, row)] ?? 0)
 }
@@ -82,8 +82,8 @@ export function missingTileset({ source }: TiledTileset): Error {
 }
 
 /**
- * Returns what the tileset says about a tile: class, properties, collision shapes, animation, and where its picture
- * is. Returns `undefined` for 0, the empty cell. Throws if `readTiled` did not get the tileset's file.
+ * Returns a tile's metadata: class, properties, collision shapes, animation and image rectangle. Returns `undefined`
+ * for 0, the empty cell. Throws if the tileset's file was not passed to `readTiled`.
  */
 export function tileOf(map: TiledMap, tile: number): TiledTile | undefined {
   const tileset = tilesetOf(map.tilesets, tile & TILE_BITS)

@@ -13,15 +13,15 @@ const wayOf = (kind: string, points: readonly Point[]) =>
   kind === 'line' ? points : [...points, ...points.slice(0, 1)]
 
 /**
- * Returns the walls of a tile layer or an object layer, for `keepOutOfWalls`, `rayWalls` and `keepOut`. Neighbouring
- * tiles become one rectangle. Hidden layers count, too. Call it once for a map, not in each tick.
+ * Builds collision shapes from a tile or object layer, for `keepOutOfWalls`, `rayWalls` and `keepOut`. Adjacent tiles
+ * merge into rectangles. Hidden layers work too. Call it once per map, not every tick.
  *
  *     wallsOf(map, 'walls')
  *     wallsOf(map, 'ground', { property: 'solid' })
  *
- * Upright rectangles become boxes, and circles round walls. A capsule becomes a rectangle and two circles. Polygons,
- * slanted rectangles and ellipses become lines, which have no inside: they keep out what is outside, and keep in what
- * is inside. Points and texts give no wall.
+ * Axis-aligned rectangles become boxes, and circles stay circles. A capsule becomes a rectangle and two circles.
+ * Polygons, rotated rectangles and ellipses become outlines, so an entity that starts inside one stays inside. Points
+ * and text objects are ignored.
  */
 export function wallsOf(map: TiledMap, layer: string | number, options: WallOptions = {}): Wall[] {
   checkOptions('wallsOf', options)
@@ -36,17 +36,17 @@ export function wallsOf(map: TiledMap, layer: string | number, options: WallOpti
   })
 }
 
-/** The options of `wallsOf`, and the name and the surface that each piece gets. */
+/** The options of `wallsOf`, plus the name and surface properties for every collider. */
 export interface SceneryOptions extends WallOptions, Surface {
   readonly name?: string
 }
 
 /**
- * Returns the same walls as `wallsOf`, as `scenery` for `physics2d`.
+ * Returns the same walls as `wallsOf`, as static colliders (`scenery`) for `physics2d`.
  *
  *     physics2d({ unitsPerMetre: 32, scenery: sceneryOf(map, 'walls', { bounce: 0.5 }) })
  *
- * Slanted rectangles and ellipses become filled hulls.
+ * Rotated rectangles and ellipses become solid convex hulls.
  */
 export function sceneryOf(
   map: TiledMap,

@@ -1,6 +1,6 @@
 /**
- * The Vite plugin of Tickmesh. It runs the game's server in the process of Vite's dev server, behind the same port. When
- * the server's code changes, it starts the server anew and reloads the pages.
+ * The Tickmesh Vite plugin. It runs the game server in the dev server's process, on the same port. When server code
+ * changes, the plugin restarts the game server and reloads the clients.
  */
 
 import type { Log } from '@tickmesh/server/authors'
@@ -54,7 +54,7 @@ const UNCAUGHT =
 /** How long an editor may take to write a file. */
 const SAVING_MS = 200
 
-/** Runs the server of your game beside Vite's dev server. `tickmesh dev` adds this plugin by itself. */
+/** Runs your game server inside Vite's dev server. `tickmesh dev` adds this plugin automatically. */
 export function tickmesh(options: PluginOptions = {}): Plugin {
   checkOptions('tickmesh', options)
   let game: DevGame | undefined
