@@ -96,8 +96,7 @@ export async function findUws(
   try {
     module = await load()
   } catch (error) {
-    const missing = error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND'
-    if (missing) return { found: false, problem: 'uWebSockets.js is not installed' }
+    if (isMissing(error)) return { found: false, problem: 'uWebSockets.js is not installed' }
     const problem = messageOf(error)
     return { found: false, problem: `uWebSockets.js cannot be loaded: ${problem.replace(/\s+/g, ' ')}` }
   }
@@ -112,11 +111,23 @@ const HEADER_VARIABLE = 'UWS_HTTP_MAX_HEADERS_SIZE'
 
 async function loadUws(): Promise<unknown> {
   process.env[HEADER_VARIABLE] ??= String(MAX_HEADER_BYTES)
+  try {
+    // With `import`, release 20.71 fails, and a missing binary crashes Node 20. Bundlers do not follow this `require`.
+    return process.getBuiltinModule('node:module').createRequire(import.meta.url)('uWebSockets.js')
+  } catch (error) {
+    // In a bundle, `import.meta.url` may be missing or name another folder, so only `import` finds the package.
+    if (import.meta.url && !isMissing(error)) throw error
+  }
   // The package is optional. The comment tells that to webpack and Turbopack, and the `catch` to esbuild.
   const module = await import(/* webpackIgnore: true */ 'uWebSockets.js').catch((error: unknown) =>
     Promise.reject(error),
   )
   return module.default
+}
+
+/** The error's code would not do: it is the same if a file within the package is missing. */
+function isMissing(error: unknown): boolean {
+  return /^Cannot find (package|module) 'uWebSockets\.js'/.test(messageOf(error))
 }
 
 function hasGlibc(): boolean {

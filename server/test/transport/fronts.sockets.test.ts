@@ -111,7 +111,7 @@ describe('uWebSockets.js', () => {
     await front.stop()
   })
 
-  const missing = Object.assign(new Error('no such package'), { code: 'ERR_MODULE_NOT_FOUND' })
+  const missing = Object.assign(new Error("Cannot find package 'uWebSockets.js'"), { code: 'ERR_MODULE_NOT_FOUND' })
   const module = () => Promise.resolve(uWebSockets)
   it.each([
     ['not installed', () => Promise.reject(missing), true, 'is not installed'],
