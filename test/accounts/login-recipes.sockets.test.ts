@@ -1,9 +1,10 @@
 // @module-tag long
 /** Runs the code of docs/recipes/logins.md, page and server, with all providers on one server. guide.test.ts checks its types. */
 import { readFileSync } from 'node:fs'
+import { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import type { LoginProvider } from '@tickmesh/server'
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import { projectsOf, writeProjects } from '../../docs/.vitepress/projects.ts'
 import { askProvider, POKI_TOKEN, signed } from './provider-mocks.ts'
 import { served } from './served.ts'
@@ -117,6 +118,57 @@ it('the recipes refuse rubbish, old tokens, and those of other games', async () 
 it('the recipes do not take a provider that is down for a bad token', async () => {
   const { world } = await start()
   world.isDown = true
-  for (const name of ['crazyGames', 'poki', 'discord'])
+  for (const name of ['crazyGames', 'poki'])
     await expect(providers[name].verify('token', new AbortController().signal)).rejects.toThrow('answers 503')
+})
+
+describe('the Discord recipe', () => {
+  const { verify } = providers.discord
+  let days = 0
+  afterEach(() => void vi.useRealTimers())
+
+  /** Each test has a day of its own, so that the recipe has forgotten earlier refusals. */
+  function mockDiscord() {
+    vi.setSystemTime(++days * 86_400_000)
+    const ask = vi.fn((url: string, init: RequestInit) => askProvider(new Request(url, init)))
+    vi.stubEnv('DISCORD_SECRET', 'hush').stubGlobal('fetch', ask)
+    return ask
+  }
+
+  const exchange = (code: string) =>
+    new Promise<string>((end) => exchangeCode(Readable.from([code]), { end, writeHead: () => ({ end }) }))
+
+  it('refuses changed, foreign and expired tokens without asking Discord', async () => {
+    const ask = mockDiscord()
+    const token = await exchange('once')
+    ask.mockClear()
+    expect(verify(token)).toEqual({ subject: '7', claims: { name: 'Ann' } })
+    for (const bad of ['ours', '.', `f${token.slice(1)}`, token.slice(0, -1), `${token}.x`])
+      expect(verify(bad)).toBeFalsy()
+    vi.setSystemTime(Date.now() + 86_400_000)
+    expect(verify(token)).toBe(false)
+    vi.stubEnv('DISCORD_SECRET', '')
+    expect(() => verify(token)).toThrow('not set')
+    expect(ask).not.toHaveBeenCalled()
+  })
+
+  it('collects at most 500 refusals in ten minutes, also in a burst, and still accepts its tokens', async () => {
+    const ask = mockDiscord()
+    const token = await exchange('once')
+    ask.mockClear()
+    await Promise.all(Array.from({ length: 600 }, () => exchange('bad')))
+    expect(await exchange('once')).toContain('Try again later')
+    expect(ask).toHaveBeenCalledTimes(500)
+    expect(verify(token)).toBeTruthy()
+    vi.setSystemTime(Date.now() + 600_001)
+    expect(verify(await exchange('once'))).toBeTruthy()
+  })
+
+  it('waits as long as Retry-After says', async () => {
+    mockDiscord().mockResolvedValueOnce(new Response('', { status: 429, headers: { 'Retry-After': '3' } }))
+    expect(await exchange('once')).toContain('answers 429')
+    expect(await exchange('once')).toContain('Try again later')
+    vi.setSystemTime(Date.now() + 3_000)
+    expect(verify(await exchange('once'))).toBeTruthy()
+  })
 })
