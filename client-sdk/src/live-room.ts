@@ -10,10 +10,12 @@ import {
   useLevel,
   World,
 } from '@tickmesh/shared/internal'
+import { checkedSample } from './check-sample.ts'
 import { Listeners, listenersOf } from './listeners.ts'
 import type { ClientHost } from './play/client-host.ts'
 import { ClockSync } from './play/clock-sync.ts'
 import type { EventInfo } from './play/event-tracker.ts'
+import type { Report } from './play/finding.ts'
 import type { PlayChoices } from './play/play-options.ts'
 import type { RoomClient } from './play/room-client.ts'
 import type { Stall } from './play/stall.ts'
@@ -35,6 +37,7 @@ const DEFAULT_MAX_REWIND_MS = 500
 
 export interface LiveRoomOptions extends Omit<PlayChoices, 'sample'>, SessionOptions {
   readonly sample: PlayChoices['sample'] | undefined
+  readonly report?: Report | undefined
   readonly again: (options: JoinAgainOptions) => Promise<object>
   readonly joinDestination: (game: Game, options?: object) => Promise<object>
 }
@@ -71,7 +74,7 @@ export class LiveRoom {
   #next: Promise<object> | undefined
 
   constructor(game: CompiledGame, handshake: Handshake, host: ClientHost, welcome: Welcome, options: LiveRoomOptions) {
-    const { sample } = options
+    const sample = FULL_TEXTS && options.sample ? checkedSample(game, options.sample, options, host) : options.sample
     const clock = this.#clock
     this.#game = game
     this.#host = host

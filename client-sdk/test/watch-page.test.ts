@@ -30,15 +30,10 @@ async function warningsOf(
 const steer = (isDown: boolean) => ({ move: { x: isDown ? -1 : 0, y: 0 } })
 
 describe('a page in development', () => {
-  it.for<[string, object]>([
-    ['returns "mvoe", but the game has no such input', { mvoe: { x: 1 } }],
-    ['returns "fier"', { move: { x: 1 }, fier: true }],
-    ['"move" needs { x, y }', { move: [1, 0] }],
-    ['"move" needs { x, y }', { move: { left: true } }],
-    ['"fire" is a press(), but `sample` keeps returning true', { move: { x: 1 }, fire: true }],
-    ['Remove `async`', Promise.resolve({})],
-  ])('says once of a wrong sample: %s', async ([text, sample]) => {
-    expect(await warningsOf(() => sample, { ms: 200 })).toEqual([expect.stringContaining(text)])
+  it('says once that a sample keeps returning true for a press', async () => {
+    expect(await warningsOf(() => ({ move: { x: 1 }, fire: true }), { ms: 200 })).toEqual([
+      expect.stringContaining('"fire" is a press(), but `sample` keeps returning true'),
+    ])
   })
 
   it('says nothing of a sample that returns true once for each press', async () => {
@@ -58,16 +53,6 @@ describe('a page in development', () => {
     expect(warnings).toEqual([expect.stringContaining('room.players.get(seat)')])
     expect(() => live.onMessage('fired', () => {})).toThrow("room.onEvent('fired'")
     expect(() => live.onEvent('told', () => {})).toThrow("room.onMessage('told'")
-  })
-
-  it('names a sample that returns nothing, before the tick fails', async () => {
-    const { room, host } = await new PondLab().join({})
-    const warnings: string[] = []
-    Object.assign(host, { warn: (problem: string) => warnings.push(problem) })
-    const live = room as unknown as LiveRoom
-    watchPage(pond, live, true, host)
-    expect(() => Reflect.apply(live.client.latch.take, live.client.latch, [undefined])).toThrow()
-    expect(warnings).toEqual([expect.stringContaining('() => ({ move })')])
   })
 
   it.for(['joinAgain', 'joinDestination'] as const)('names a leftover listener once, after %s', async (way) => {

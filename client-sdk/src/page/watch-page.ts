@@ -1,5 +1,5 @@
 /** In a page of a dev server, says why the keys do nothing. `tickmesh check` cannot, because it never runs the page. */
-import { type CompiledGame, nearestName } from '@tickmesh/shared/internal'
+import type { CompiledGame } from '@tickmesh/shared/internal'
 import type { LiveRoom, RoomObserver } from '../live-room.ts'
 import type { ClientHost } from '../play/client-host.ts'
 import { leftoverObserver } from './watch-leftovers.ts'
@@ -27,9 +27,6 @@ export function watchPage(game: CompiledGame, room: LiveRoom, hasSample: boolean
   let firstLevels: string | undefined
   let hasInput = false
   latch.observer = {
-    beforeTake(sample) {
-      for (const problem of problemsOfSample(game, sample)) warn(problem)
-    },
     afterTake(sample) {
       watchPresses(sample, host.now())
       firstLevels ??= latch.levels.join()
@@ -117,41 +114,4 @@ function pressWatcher({ presses }: CompiledGame, warn: (problem: string) => void
         )
     }
   }
-}
-
-function problemsOfSample({ levels, presses }: CompiledGame, sample: Values): string[] {
-  if (sample instanceof Promise) return ['`sample` returns a promise, but a tick never waits. Remove `async`.']
-  const names = [...new Set([...levels, ...presses].map(({ name }) => name))]
-  if (typeof sample !== 'object' || sample === null)
-    return names.length === 0 ? [] : [`\`sample\` returns no object. Mind the brackets: () => ({ ${names[0]} }).`]
-  const missing = names.filter((name) => !(name in sample))
-  const lacksLevel = levels.some(({ name }) => !(name in sample))
-  // A page may return an object that has more than the inputs.
-  const unknown = Object.keys(sample).filter(
-    (name) => !names.includes(name) && (lacksLevel || nearestName(name, missing)),
-  )
-  const problems = unknown.map(
-    (name) => `\`sample\` returns "${name}", but the game has no such input. It has: ${names.join(', ')}.`,
-  )
-  for (const { name, part, field } of levels) {
-    const given = sample[name]
-    const isObject = typeof given === 'object' && given !== null
-    const wanted =
-      part !== ''
-        ? '{ x, y }'
-        : field.kind === 'bool'
-          ? 'true or false'
-          : field.kind === 'enumeration'
-            ? 'a name'
-            : 'a number'
-    const fits =
-      part !== ''
-        ? isObject && ('x' in given || 'y' in given || Object.keys(given).length === 0)
-        : wanted === 'a number'
-          ? typeof given === 'number'
-          : !isObject && typeof given !== 'function'
-    if (given !== undefined && given !== null && !fits)
-      problems.push(`the input "${name}" needs ${wanted}, but \`sample\` returns something else for it.`)
-  }
-  return problems
 }

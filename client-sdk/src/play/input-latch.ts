@@ -19,8 +19,6 @@ const MOST_COUNTED = 1_000
 
 /** Lets the checks of development see each result of `sample`. */
 interface SampleObserver {
-  /** The sample is unchecked, and the latch may throw on it. */
-  beforeTake(sample: Sample): void
   afterTake(sample: Sample): void
 }
 
@@ -63,7 +61,6 @@ export class InputLatch {
 
   /** Takes the result of `sample`. Inputs that it leaves out are neutral. `shown` says what is on the screen. */
   take(sample: Sample, shown: ViewStamp, nowMs: number): void {
-    this.observer?.beforeTake(sample)
     const { levels } = this
     const game = this.#game
     for (let i = 0; i < game.levels.length; i++) {

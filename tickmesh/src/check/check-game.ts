@@ -13,6 +13,9 @@ import { findWhatKeepsAwake } from './stays-awake.ts'
 import { type Copies, TwoRooms, type TwoRoomsOptions } from './two-rooms.ts'
 import { withUnknownOptions } from './unknown-options.ts'
 
+/** A game can work in spite of these, so they must not fail its tests. */
+const ONLY_IN_COMMAND = ['UNDECLARED_FIELD', 'WRONG_SAMPLE']
+
 export interface CheckedGame<S extends Shape> {
   readonly game: Game<S>
   readonly rules: Rules<S>
@@ -58,12 +61,12 @@ export function checkGame<S extends Shape>(
   )
 }
 
-/** Like `checkGame`. It finds more if `copies` runs the game's modules anew. `checkGame` passes false for `notesRest`, because users' tests expect an empty list. */
+/** Like `checkGame`. It finds more if `copies` runs the game's modules anew. `checkGame` passes false for `isCommand`, because users' tests expect an empty list. */
 export async function checkWithCopies(
   { game, rules, bots, games }: CheckedGame<Shape>,
   copies: Copies,
   options: CheckOptions,
-  notesRest = true,
+  isCommand = true,
 ): Promise<readonly Problem[]> {
   const problems = new Problems()
   adviseOnDefinition(game, rules, problems)
@@ -85,14 +88,14 @@ export async function checkWithCopies(
     const { moments } = match
     if (!isBroken && moments.length > 0)
       await findOutsideState(game, { copies, seed, roomOptions, source, moments }, problems)
-    if (notesRest && !problems.hasErrors) {
+    if (isCommand && !problems.hasErrors) {
       const note = await findWhatKeepsAwake({ game, rules, page: game, seed, id: 'idle', roomOptions: roomOptions[0] })
       if (note !== undefined) problems.add(note)
     }
   } catch (error) {
     problems.threw(where, error, { level: 'error', remedy: 'Mend the code that the stack names.' })
   }
-  return problems.list
+  return problems.list.filter(({ code }) => isCommand || !ONLY_IN_COMMAND.includes(code))
 }
 
 /** Stops at the first finding, because the later tests would find the same mistake again. */

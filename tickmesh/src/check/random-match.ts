@@ -19,6 +19,7 @@ import type { Problems, Verdict } from './problem.ts'
 import { sendRandomMessages } from './random-messages.ts'
 import { adviseOnRounding } from './rounding-advice.ts'
 import type { RoomOptions } from './side-room.ts'
+import { findUndeclaredFields } from './undeclared-fields.ts'
 import { WatchedGame } from './watched-game.ts'
 
 /** The first player has a good network, so its own entities should need no corrections. */
@@ -208,6 +209,8 @@ export class RandomMatch {
       const room = this.#lab.host.rooms.get('main')
       if (room === undefined) return
       record.look(room)
+      const world = this.#lab.host.runner.rooms.get('main')?.match.sim.world
+      if (world !== undefined) findUndeclaredFields(world, this.#problems)
       if (tick === Math.floor(ticks / 2)) this.#keepMoment(this.#samples)
     }
   }

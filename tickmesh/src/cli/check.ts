@@ -43,7 +43,9 @@ export async function run(args: readonly string[]): Promise<number> {
   if (values.json === true) console.log(JSON.stringify({ ok, problems: findings }))
   else {
     const texts = findings.map(textOf)
-    if (findings.every(({ level }) => level === 'note')) texts.push(styleText('green', 'No problem found.'))
+    if (ofTypes.some(({ code }) => code === 'NO_TYPE_CHECK'))
+      texts.push(styleText('yellow', 'The check is incomplete: types were not checked.'))
+    else if (findings.every(({ level }) => level === 'note')) texts.push(styleText('green', 'No problem found.'))
     console.log(texts.join('\n\n'))
   }
   return ok ? 0 : 1

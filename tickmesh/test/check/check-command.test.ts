@@ -62,3 +62,12 @@ it('tickmesh check reports what the game throws late or rejects, beside its othe
     { code: 'NO_TYPE_CHECK' },
   ])
 })
+
+it('tickmesh check does not give the all-clear without TypeScript', async () => {
+  const project = new SampleProject(new URL('sharing-game', import.meta.url))
+  onTestFinished(() => project.remove())
+  project.change('src/game.ts', 'speed = Number(room.options.speed ?? 1)', 'void room')
+  const { code, output } = await tickmesh(project.folder, 'check', '--seconds', '1')
+  expect([code, output]).toEqual([0, expect.stringContaining('The check is incomplete')])
+  expect(output).not.toMatch(/No problem found|warning/)
+})

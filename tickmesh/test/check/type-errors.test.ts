@@ -57,3 +57,29 @@ it('a missing TypeScript is a note, and one that cannot run is a warning', async
   const { folder } = projectWith({ 'node_modules/typescript/package.json': '{}' }, [])
   expect(await findTypeErrors(folder)).toMatchObject([{ level: 'warning', code: 'NO_TYPE_CHECK' }])
 })
+
+it('references are followed to files and folders, through comments and cycles, and each error is listed once', async () => {
+  const files = {
+    'tsconfig.json':
+      '{ "files": [], "references": [/* { "path": "./old" }, */ { "path": "./app.json" }, { "path": "./more" },] }',
+    'app.json': configOf({ include: ['src'] }),
+    'more/tsconfig.json': configOf({ files: [], references: [{ path: './tools.json' }, { path: '..' }] }),
+    'more/tools.json': configOf({ include: ['.', '../src'] }),
+    'more/tool.ts': 'export const n: number = true',
+    'src/page.ts': 'export const n: string = 1',
+  }
+  expect(await problemsOf(files)).toEqual(['error src/page.ts:1:14 TS2322', 'error more/tool.ts:1:14 TS2322'])
+})
+
+it.for<[string, Record<string, string>]>([
+  ['a missing reference', { 'tsconfig.json': configOf({ files: [], references: [{ path: './gone' }] }) }],
+  ['a missing base config', { 'tsconfig.json': configOf({ extends: './gone.json' }) }],
+  [
+    'a syntax error in a package',
+    { 'src/page.ts': "import 'odd'", 'node_modules/odd/index.d.ts': 'export type A = ;' },
+  ],
+])('%s is reported, because it can stop the check', async ([, files]) => {
+  expect((await findTypeErrors(projectWith(files).folder)).slice(0, 1)).toMatchObject([
+    { level: 'warning', remedy: expect.stringContaining('keep TypeScript from checking') },
+  ])
+})
