@@ -159,7 +159,8 @@ export class Prediction {
     this.#nextRow = new Int32Array(game.inputWidth)
     this.#pressOrder = new PressOrder(game, this.inputs, seat)
     // A tick with bodies costs too much to run many in each display frame.
-    if (game.pressValues && !game.physics) this.backlog = new PressBacklog(this.#tentativeSim, this.inputs)
+    if (game.pressValues && !game.physics)
+      this.backlog = new PressBacklog(this.#tentativeSim, this.inputs, this.#pressOrder)
     this.#events = options.events
     this.#smoothing = options.smoothing
     const syncTestTicks = options.syncTestTicks ?? (development ? 1 : 0)
@@ -322,7 +323,7 @@ export class Prediction {
       const stampAt = order.stampOf(pressSlot, sim.world.ints)
       this.#setStamp(sim, stampAt)
       if (hasOwnLevels(inputs, pressSlot, stampAt)) sim.setLevels(sim.seat, inputs.rows, inputs.rowOffset(pressSlot))
-      sim.applyPresses(sim.seat, inputs.rows, inputs.rowOffset(pressSlot), false, inputs.pressLog)
+      order.apply(sim, tick, inputs.rows, inputs.rowOffset(pressSlot))
       sim.inputs.origins = inputs.origins[pressSlot]
     }
   }
@@ -351,7 +352,7 @@ export class Prediction {
       sim.inputs.clear()
       this.#fillNextRow(latch)
       sim.setLevels(sim.seat, this.#nextRow, 0)
-      sim.applyPresses(sim.seat, this.#nextRow, 0, false, this.inputs.pressLog)
+      this.#pressOrder.apply(sim, this.tick + 1, this.#nextRow, 0)
       const seen = latch.pressStamp() ?? shown
       sim.inputs.origins = seen.origin
       this.#show(sim, seen.older, seen.newer, seen.fraction)

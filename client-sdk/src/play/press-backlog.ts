@@ -5,6 +5,7 @@
  * pen, the prediction stays behind by the length of the stall, and the newest points would vanish for that long.
  */
 import { FRACTION_ONE, type InputRing, interpolate, type Simulation, saveWorld } from '@tickmesh/shared/internal'
+import type { PressOrder } from './press-order.ts'
 
 /** A display frame simulates at most this many more ticks. The presses after them show later. */
 const MAX_TICKS = 64
@@ -12,14 +13,16 @@ const MAX_TICKS = 64
 export class PressBacklog {
   readonly #sim: Simulation
   readonly #inputs: InputRing
+  readonly #order: PressOrder
   /** The world before and after the waiting presses. Made when they are first needed. */
   #before: Int32Array | undefined
   #after: Int32Array | undefined
 
   /** `sim` is a simulation whose results are only drawn. */
-  constructor(sim: Simulation, inputs: InputRing) {
+  constructor(sim: Simulation, inputs: InputRing, order: PressOrder) {
     this.#sim = sim
     this.#inputs = inputs
+    this.#order = order
   }
 
   /** Returns `present`, the world after `tick`, with all presses up to that tick. */
@@ -36,16 +39,15 @@ export class PressBacklog {
    */
   add(row: Int32Array, at: number): void {
     const sim = this.#sim
-    const { game, world, seat } = sim
-    const { pressLog } = this.#inputs
-    if (at < 0 || sim.applyPresses(seat, row, at, false, pressLog) === 0) return
+    const { game, world } = sim
+    if (at < 0 || this.#order.apply(sim, world.tick + 1, row, at) === 0) return
     this.#before ??= new Int32Array(game.worldInts)
     this.#after ??= new Int32Array(game.worldInts)
     saveWorld(world, this.#before)
     for (let ticks = 0; ticks < MAX_TICKS; ticks++) {
       sim.step(world.tick + 1)
       sim.settle()
-      if (sim.applyPresses(seat, row, at, false, pressLog) === 0) break
+      if (this.#order.apply(sim, world.tick + 1, row, at) === 0) break
     }
     saveWorld(world, this.#after)
     interpolate(game, this.#after, this.#before, FRACTION_ONE, world)

@@ -1,5 +1,5 @@
 /** Predicts in which tick the server applies a press: if it reaches the server late, in a later one. */
-import { type CompiledGame, type InputRing, pressOffset, TICK_STAMP } from '@tickmesh/shared/internal'
+import { type CompiledGame, type InputRing, pressOffset, type Simulation, TICK_STAMP } from '@tickmesh/shared/internal'
 
 export class PressOrder {
   readonly #game: CompiledGame
@@ -23,6 +23,13 @@ export class PressOrder {
       first = at
     }
     return inputs.find(first)
+  }
+
+  /** Applies the new presses of the input at `row[at]` for `tick`, with the age of the oldest. Returns their number. */
+  apply(sim: Simulation, tick: number, row: Int32Array, at: number): number {
+    const slot = this.slotFor(tick, sim.world.ints)
+    sim.inputs.lateTicks[this.#seat] = slot < 0 ? 0 : tick - (this.#inputs.ticks[slot] ?? tick)
+    return sim.applyPresses(this.#seat, row, at, false, this.#inputs.pressLog)
   }
 
   /** Returns the first kind of press whose counter is higher in this input than in `world`, or -1. */

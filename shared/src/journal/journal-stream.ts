@@ -91,12 +91,13 @@ export class JournalStream {
 
   /**
    * Returns the record of the tick that just ended. Call it after `world.settle()`, and after the world was stored in
-   * the history. `mode` says what the record contains. If the mode was `states` until now, the first record with
+   * the history. `wanted` says what the record contains. If the mode was `states` until now, the first record with
    * `inputs` can still contain the resulting world: standbys first need the newest `opaque` state of the game.
    */
-  tick(notes: readonly JournalNote[], mode: StreamMode): Uint8Array {
+  tick(notes: readonly JournalNote[], wanted: StreamMode): Uint8Array {
     const { game, sim, ended, before, after } = this
     const { tick, ints } = sim.world
+    const mode = sim.inputs.isRepeatable ? wanted : 'states'
     const hasInputs = mode === 'inputs' && !this.opaqueIsOld
     const hasOpaque = !hasInputs && game.opaque !== undefined && (mode === 'inputs' || tick % game.tickRate === 0)
     if (!hasInputs) this.opaqueIsOld = game.opaque !== undefined && !hasOpaque

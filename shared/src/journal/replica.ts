@@ -81,6 +81,7 @@ export class Replica {
     })
     this.sim.world.physicsRevision = head.physicsRevision ?? PHYSICS_REVISION
     this.sim.world.mixesKeys = head.mixesKeys === true
+    this.sim.inputs.isReplayed = true
     this.differences = new DifferenceReader(game, this.sim.world.blocks)
     this.sim.world.blocks?.keepFor(head.historyTicks)
     this.scratch = new Int32Array(game.worldInts)

@@ -51,7 +51,7 @@ export class PastWorld {
       drawn ??= makePastWorld(live.game, options.strict, options.predicting, live.blocks)
       return drawnEntity(entity, live, inputs, drawn)
     }
-    this.#seen = new SeenWorld(this.#past, present, drawnOf, observers)
+    this.#seen = new SeenWorld(this.#past, present, drawnOf, observers, inputs)
   }
 
   /** Call this when a tick begins, because the snapshots may have changed. */

@@ -3,6 +3,7 @@
 import { checkStepOptions } from '#check-options'
 import { FULL_TEXTS } from '#texts'
 import type { BlockStore } from '../blocks/block-store.ts'
+import { NetError } from '../error.ts'
 import { COLUMN_ID, type CompiledGame } from '../game/compiled.ts'
 import type { Hit, HitFinder, Present, RayQuery, Target } from '../math/hit-finder.ts'
 import { checkRayStop } from '../math/ray-stops.ts'
@@ -11,16 +12,20 @@ import { advanceByMotion } from '../world/advance.ts'
 import type { View } from '../world/entity-view.ts'
 import { interpolate } from '../world/interpolate.ts'
 import { copyWorld } from '../world/live-rows.ts'
-import { LOCKED_PAST } from '../world/row-view.ts'
+import { LOCKED_PAST, RowView } from '../world/row-view.ts'
 import { World } from '../world/world.ts'
+import type { TickInputs } from './tick-inputs.ts'
 
 export type { Hit, Present, RayQuery }
 
 type Visit = (id: number, type: string, part?: string) => void
 
+/** The entity that casts a ray, with the ray's default origin. */
+type Shooter = { readonly id: number } & Partial<RayQuery['origin']>
+
 export interface QueryObserver {
   /** A step has cast a ray in the rewound world. The direction may have any length. */
-  cast?(from: View, dx: number, dy: number, dz: number, query: RayQuery, hit: Hit | undefined): void
+  cast?(from: Shooter, dx: number, dy: number, dz: number, query: RayQuery, hit: Hit | undefined): void
   /** A step searches a circle or sphere in the rewound world. `found` follows for each entity in it. */
   searched?(x: number, y: number, z: number, radius: number): void
   found?(id: number, part: string | undefined): void
@@ -109,16 +114,20 @@ export class SeenWorld {
   readonly #observers: readonly QueryObserver[]
   /** The callback of the innermost running `within`. */
   #visit: Visit | undefined
+  readonly #inputs: TickInputs | undefined
+  readonly #shooter = { id: 0, x: 0, y: 0, z: 0 }
 
   constructor(
     moment: World,
     present?: Present,
     drawn = (entity: View) => entity,
     observers: readonly QueryObserver[] = [],
+    inputs?: TickInputs,
   ) {
     const { game } = moment
     this.#drawn = drawn
     this.#observers = observers
+    this.#inputs = inputs
     this.moment = moment
     this.world = moment.byName
     this.#finder = game.entities.find(({ hitbox }) => hitbox !== undefined)?.hitbox?.finder(targetsOf(game), present)
@@ -138,20 +147,42 @@ export class SeenWorld {
     return from.owner === this.viewer?.owner ? this.#drawn(from) : from
   }
 
+  /** Reads the position from the fields that the entity's hitbox names. The next ray changes the result. */
+  #shooterOf(from: View, query: RayQuery, dimensions: 2 | 3): Shooter {
+    if (query.origin) return from
+    const drawn = this.originOf(from)
+    const hitbox = drawn instanceof RowView ? this.moment.byName[drawn.type]?.type.hitbox : undefined
+    const hasXY = 'x' in drawn && 'y' in drawn
+    if (FULL_TEXTS && this.moment.strict && this.#finder && !hitbox && !hasXY)
+      throw new NetError('BAD_ARGUMENT', `a ray starts at a ${from.type}, which has no x and y.`, 'Pass `origin`.')
+    if (hitbox === undefined || (hasXY && hitbox.dimensions !== dimensions)) return drawn
+    const z = hitbox.dimensions === 3 ? hitbox.z : 'z'
+    // Earlier releases always read x, y and z, so replays do. New journals have the result of a tick that reads others.
+    if ((hitbox.x === 'x' && hitbox.y === 'y' && z === 'z') || this.#inputs?.isReplayed) return drawn
+    if (this.#inputs) this.#inputs.isRepeatable = false
+    const shooter = this.#shooter
+    shooter.id = from.id
+    shooter.x = Reflect.get(drawn, hitbox.x)
+    shooter.y = Reflect.get(drawn, hitbox.y)
+    shooter.z = Reflect.get(drawn, z) ?? 0
+    return shooter
+  }
+
   raycast(from: View, angle: number, query: RayQuery = ANY_RAY): Hit | undefined {
     if (FULL_TEXTS && this.moment.strict) checkStepOptions('ctx.raycast', query)
     if (FULL_TEXTS) checkRayStop(query.stopAt, 2, this.#finder !== undefined)
-    const hit = this.#finder?.raycast(this.moment, query.origin ? from : this.originOf(from), angle, query)
+    const hit = this.#finder?.raycast(this.moment, this.#shooterOf(from, query, 2), angle, query)
     for (let i = 0; i < this.#observers.length; i++)
-      this.#observers[i]?.cast?.(from, cos(angle), sin(angle), 0, query, hit)
+      this.#observers[i]?.cast?.(this.#shooterOf(from, query, 2), cos(angle), sin(angle), 0, query, hit)
     return hit
   }
 
   raycast3(from: View, dx: number, dy: number, dz: number, query: RayQuery = ANY_RAY): Hit | undefined {
     if (FULL_TEXTS && this.moment.strict) checkStepOptions('ctx.raycast', query)
     if (FULL_TEXTS) checkRayStop(query.stopAt, 3, this.#finder !== undefined)
-    const hit = this.#finder?.raycast3(this.moment, query.origin ? from : this.originOf(from), dx, dy, dz, query)
-    for (let i = 0; i < this.#observers.length; i++) this.#observers[i]?.cast?.(from, dx, dy, dz, query, hit)
+    const hit = this.#finder?.raycast3(this.moment, this.#shooterOf(from, query, 3), dx, dy, dz, query)
+    for (let i = 0; i < this.#observers.length; i++)
+      this.#observers[i]?.cast?.(this.#shooterOf(from, query, 3), dx, dy, dz, query, hit)
     return hit
   }
 

@@ -2,7 +2,7 @@
 
 import { FULL_TEXTS } from '#texts'
 import type { NetError } from '../error.ts'
-import type { CompiledGame, CompiledRecord } from '../game/compiled.ts'
+import { type CompiledGame, type CompiledRecord, predictsAll } from '../game/compiled.ts'
 import { fromRaw, toRaw } from '../game/quantize.ts'
 import { hashRandom } from '../math/random.ts'
 import { mistake } from '../mistake.ts'
@@ -70,6 +70,8 @@ export class Context {
   /** The entity whose step runs. */
   entityId = 0
   #tick = 0
+  /** The seat whose input this step has last read by `inputOf`, if clients predict such steps. */
+  #readSeat = 0
   #unsteady = ''
   /** True if this tick has counted in `spawned` or `emitted`. On a server, other code writes to them, too. */
   #hasKeys = false
@@ -157,6 +159,7 @@ export class Context {
     if (this.observers.length > 0) this.#endStep()
     this.seat = seat
     this.entityId = entityId
+    this.#readSeat = 0
     this.draws = 0
     this.secretDraws = 0
   }
@@ -174,6 +177,7 @@ export class Context {
   }
 
   inputOf(seat: number): object {
+    if (predictsAll(this.game)) this.#readSeat = seat
     return this.#live.inputView(seat)
   }
 
@@ -254,9 +258,14 @@ export class Context {
     return seen
   }
 
+  /** A late press gets the numbers of the tick in which its client predicted it. */
   random(): number {
     this.unsteady = DRAWS
-    return hashRandom(this.#live.seed, this.#tick, this.entityId, this.draws++)
+    const inputs = this.#inputs
+    const seat = this.seat || this.#readSeat
+    const lateTicks = inputs.hasPress(seat) ? (inputs.lateTicks[seat] ?? 0) : 0
+    if (lateTicks > 0) inputs.isRepeatable = false
+    return hashRandom(this.#live.seed, this.#tick - lateTicks, this.entityId, this.draws++)
   }
 
   secretRandom(): number {

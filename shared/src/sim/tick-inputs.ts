@@ -17,6 +17,12 @@ export class TickInputs {
   readonly pressed: Int32Array
   /** For each seat, how often its player has pressed buttons since it took the seat, including this tick. */
   readonly pressTotals: Int32Array
+  /** For each seat with a press: how many ticks after the tick of its input the press is applied. */
+  readonly lateTicks: Int32Array
+  /** False if this tick's steps have used something that journals lack. Standbys and recordings then get its result. */
+  isRepeatable = true
+  /** True if these inputs come from a journal, which an earlier release may have written. */
+  isReplayed = false
   readonly stamps: Int32Array
   /** Where screens drew their own players. On a server, `onOrigin` adds what it believes of each entity that shoots. */
   origins: Origin | undefined
@@ -29,6 +35,7 @@ export class TickInputs {
     const values = game.presses.reduce((sum, { values = [], perTick = 1 }) => sum + values.length * perTick, 0)
     this.pressed = new Int32Array(game.seatRows * (this.#presses + values))
     this.pressTotals = new Int32Array(game.seatRows)
+    this.lateTicks = new Int32Array(game.seatRows)
     this.stamps = new Int32Array(game.seatRows * STAMP_WIDTH).fill(-1)
   }
 

@@ -74,8 +74,7 @@ export class ShotWatch implements StepObserver {
   cast(...[from, dx, dy, dz, query, hit]: Cast): void {
     const size = Math.sqrt(dx * dx + dy * dy + dz * dz)
     if (this.shooter === undefined || this.seen === undefined || !(size > 0)) return
-    const origin = query.origin ?? this.seen.originOf(from)
-    const { x = 0, y = 0, z = 0 } = origin as { x?: number; y?: number; z?: number }
+    const { x = 0, y = 0, z = 0 } = query.origin ?? from
     const length = Math.min(hit?.distance ?? query.maxDistance ?? Number.MAX_VALUE, Number.MAX_VALUE)
     this.addQuery({ from: [x, y, z], direction: [dx / size, dy / size, dz / size], length })
     if (hit?.type !== undefined) this.found(hit.id, hit.part)

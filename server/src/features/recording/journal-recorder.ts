@@ -56,11 +56,11 @@ export class JournalRecorder implements RoomFeature, Stepper {
   sealed(): void {
     if (this.open === undefined) return
     const { writer, taker } = this.open
-    const { hooks, match } = this.parts
+    const { hooks } = this.parts
     try {
       taker.look()
       // With interest management, shots are judged by what each client was sent. Replays do not know that.
-      writer.endTick(taker.notes, hooks.rules.interest === undefined && match.isRepeatable ? 'inputs' : 'states')
+      writer.endTick(taker.notes, hooks.rules.interest === undefined ? 'inputs' : 'states')
     } catch (error) {
       this.fail(error)
     }

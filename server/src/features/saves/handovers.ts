@@ -107,7 +107,7 @@ export class Handovers implements WorldObserver {
     const next = this.#holderFor(holding)
     if (next === holder) return
     // Standbys and replays compute steps without characters, so they need the result of this tick.
-    if (this.#isInSteps && (holder.alive || next !== vault)) this.#match.isRepeatable = false
+    if (this.#isInSteps && (holder.alive || next !== vault)) this.#match.sim.inputs.isRepeatable = false
     if (!holder.alive) this.#observe(holder, { holding })
     const observed = this.#observed.get(next)
     if (this.#observed.delete(next)) next.locked = UNLOCKED

@@ -99,6 +99,7 @@ export class Rehearsal {
     page.inputs.pressed.set(inputs.pressed)
     page.inputs.pressed.fill(0, 0, seat * presses).fill(0, (seat + 1) * presses, game.seatRows * presses)
     page.inputs.pressTotals.set(inputs.pressTotals)
+    page.inputs.lateTicks.set(inputs.lateTicks)
     page.inputs.stamps.fill(-1)
     page.inputs.setStamp(seat, world.tick - 1, world.tick - 1, 0)
     return page

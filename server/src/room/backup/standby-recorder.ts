@@ -101,8 +101,7 @@ export class StandbyRecorder implements Stepper {
 
   private get mode(): StandbyMode {
     // Shots are judged by what each client was sent, which standbys do not know with interest management.
-    const { hooks, match } = this.parts
-    return hooks.rules.interest === undefined && match.isRepeatable ? this.standbyStream.mode : 'states'
+    return this.parts.hooks.rules.interest === undefined ? this.standbyStream.mode : 'states'
   }
 
   /** Returns everything that a new standby needs to continue after the newest tick. Call this between two ticks. */

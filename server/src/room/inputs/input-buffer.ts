@@ -319,6 +319,8 @@ export class InputBuffer {
       this.useEarlierLevels(pressTick, seat, sim)
     if (this.ring.pressLog === undefined) this.keepCounters(pressSlot, true)
     else this.keepApplied(pressSlot, seat, sim)
+    // If an input's presses take several ticks, they must not all get the same random numbers.
+    sim.inputs.lateTicks[seat] = this.isFresh(pressSlot) ? 0 : tick - pressTick
     this.viewedTick = pressTick
     // For the input of this tick, `resolve` has already checked which moment of the match the screen showed.
     if (pressTick === tick && which === TICK_STAMP) return this.plausibility.stampOfPress(tickPossible)

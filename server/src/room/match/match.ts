@@ -38,8 +38,6 @@ export class Match {
   /** The tick that runs. Between two ticks: the newest that has run. */
   tick = 0
   inTick = false
-  /** False if the steps of this tick have used what only this server knows. Copies then need its result. */
-  isRepeatable = true
   /** True once the match has ended here, or runs on another shard. */
   isOver = false
   /** How many ticks the room keeps for `player.watch`; 0 if the game is not `watchable`. */
@@ -77,7 +75,7 @@ export class Match {
   begin(tick: number): void {
     this.tick = tick
     this.inTick = true
-    this.isRepeatable = true
+    this.sim.inputs.isRepeatable = true
     this.origins.forget()
     this.window.oldestView = Math.max(0, tick - this.maxRewindTicks)
     this.window.oldestKept = Math.max(0, tick - this.keptTicks)

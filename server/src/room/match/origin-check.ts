@@ -61,7 +61,6 @@ interface CheckedMatch {
   readonly game: CompiledGame
   readonly sim: Simulation
   readonly history: SnapshotSource
-  isRepeatable: boolean
 }
 
 export class OriginCheck {
@@ -114,7 +113,7 @@ export class OriginCheck {
     for (let at = 0; at < believed.length; at += 2) {
       const field = type.fields[(believed[at] ?? 0) - key]
       // Journals have no origins, so standbys and recordings get the result of this tick.
-      if (field !== undefined && ints[field.offset + row] !== believed[at + 1]) match.isRepeatable = false
+      if (field !== undefined && ints[field.offset + row] !== believed[at + 1]) match.sim.inputs.isRepeatable = false
     }
   }
 

@@ -30,7 +30,7 @@ export class ReferredIds {
     if (tick !== this.#askedTick && this.#isOutdated(tick)) this.#look(tick)
     this.#askedTick = tick
     if (!this.#keys.has(key)) return false
-    this.#match.isRepeatable = false
+    this.#match.sim.inputs.isRepeatable = false
     return true
   }
 

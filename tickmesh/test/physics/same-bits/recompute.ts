@@ -55,7 +55,7 @@ export function recompute(dimensions: 2 | 3, { head, keyframe, records }: Tape, 
     hashes.whole[replica.tick] = replica.hash()
     hashes.end[replica.tick] = hashEntities(game, sim.world.ints)
     eachTick(sim.world)
-    if (steps.length === ROLLBACK_TICKS || record === records.at(-1))
+    if (steps.length === ROLLBACK_TICKS || (record === records.at(-1) && steps.length > 0))
       rollBack(client, steps.splice(0), hashes.rolledBack)
   }
   return hashes
