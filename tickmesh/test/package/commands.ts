@@ -39,6 +39,8 @@ export async function run(
 }
 
 export class Servers {
+  /** What the newest command has printed. */
+  output = () => ''
   readonly #servers: ChildProcess[] = []
 
   /** Starts a command that serves at this port, and resolves to its address when it answers. */
@@ -47,6 +49,7 @@ export class Servers {
     this.#servers.push(child)
     let output = ''
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (output += data))
+    this.output = () => output
     const url = `http://localhost:${port}`
     const answers = async () => (child.exitCode === null && (await fetch(url).catch(() => undefined))?.ok) || output
     await expect.poll(answers, { timeout: 60_000 }).toBe(true)

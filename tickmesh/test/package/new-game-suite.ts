@@ -130,6 +130,35 @@ function compareParts(first: Record<string, string>, second: Record<string, stri
 
 const hasRoom = (page: Page) => page.evaluate(() => (globalThis as { tickmesh?: { rooms: [] } }).tickmesh?.rooms.length)
 
+async function playThroughKills(game: string): Promise<void> {
+  const patience = { timeout: 60_000, interval: 250 }
+  const url = await serve(game, 'npm start -- --shards 2 --log-level info')
+  const text = async (path: string) => (await fetch(url + path)).text()
+  const metric = async (name: string) =>
+    [...(await text('/metrics')).matchAll(new RegExp(`^\\w+_${name}(?:{.*})? (\\d+)`, 'gm'))].reduce(
+      (sum, [, value]) => sum + Number(value),
+      0,
+    )
+  const pids = () => [...servers.output().matchAll(/runs as process (\d+)/g)].map(([, pid]) => Number(pid))
+  const problems: string[] = []
+  const { page } = await open(url, problems)
+  await expect.poll(() => metric('players'), patience).toBeGreaterThan(0)
+  await page.keyboard.down('KeyW')
+  await keepScreenshot(page, 'starter-strike-before-kills')
+  for (const pid of pids()) {
+    await expect.poll(() => metric('rooms_unsafe'), patience).toBe(0)
+    const starts = pids().length
+    process.kill(pid, 'SIGKILL')
+    await expect.poll(() => pids().length, patience).toBeGreaterThan(starts)
+    await expect.poll(() => text('/readyz'), patience).toMatch(/^ready/)
+  }
+  // Both processes are new, so the match has failed over, and the player has resumed its seat.
+  await expect.poll(() => metric('resumes_total'), patience).toBeGreaterThan(0)
+  expect(await metric('resumes_refused_total')).toBe(0)
+  await keepScreenshot(page, 'starter-strike-after-kills')
+  expect(problems.filter((problem) => !problem.includes('WebSocket connection'))).toEqual([])
+}
+
 beforeAll(async () => {
   folder = await realpath(await mkdtemp(join(tmpdir(), 'new games ')))
   portal = await Portal.start()
@@ -211,6 +240,11 @@ export function newGameSuite(starter: string): void {
   it.for(readmeCommands().ofNewGame)('works with %s', { timeout: SLOW }, async (command) => {
     await (checks[command]?.(command, gameFolder()) ?? run(gameFolder(), withArguments(command)))
   })
+
+  if (starter === 'strike')
+    it('keeps its player through the kill of each of two shards', { timeout: SLOW }, () =>
+      playThroughKills(gameFolder()),
+    )
 
   it('has the pages that its AGENTS.md names, and their links lead somewhere', async () => {
     const installed = join(gameFolder(), 'node_modules/tickmesh')
