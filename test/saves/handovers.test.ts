@@ -165,17 +165,43 @@ it('a player keeps its lists and strings through a long time without an entity',
   expect(toPlain(room().spawn('knight', { owner: player.seat }))).toMatchObject(RICH)
 })
 
-it('a write to a new entity that a handover replaces is logged, and throws in development', async () => {
+it.each([false, true])('a write to a new entity that a handover replaces is logged (strict: %s)', async (strict) => {
   const { lab, room, join, events } = knightsLab()
   const { knight, player } = await join('ann')
-  function respawn() {
-    room().spawn('knight', { owner: player.seat }).gold = 0
-    room().despawn(knight())
-  }
-  respawn()
+  Object.assign(lab.host.runner.roomNamed('main')?.match.sim.world ?? expect.fail(), { strict })
+  room().spawn('knight', { owner: player.seat }).gold = 0
+  room().despawn(knight())
   expect([events(), character.of(player).gold]).toEqual([['saved-field-given'], 10])
-  Object.assign(lab.host.runner.roomNamed('main')?.match.sim.world ?? {}, { strict: true })
-  expect(respawn).toThrow("Despawn the player's old entity first")
+})
+
+it.each([false, true])('in production, looting a corpse much later counts once (respawned: %s)', async (respawns) => {
+  const { lab, room, join, events, database } = knightsLab(declared, withAnn(RICH))
+  const { knight, player } = await join('ann')
+  const corpse = knight()
+  room().despawn(corpse)
+  if (respawns) room().spawn('knight', { owner: player.seat })
+  await lab.run(5_000)
+  expect(room().stats.isResting).toBe(true)
+  corpse.gold -= 400
+  corpse.hp = 5
+  expect([corpse.bag.pop(), ...Object(corpse.bag).splice(0, 1)].reverse()).toEqual(RICH.bag)
+  await lab.run(5_000)
+  expect([stored(database, 'ann'), corpse.hp, events()]).toEqual([{ ...RICH, gold: 600, bag: [] }, 0, []])
+})
+
+it.each(['spent', 'left', 'disowned'])('a write that cannot reach the player is logged: %s', async (how) => {
+  const { lab, room, join, events } = knightsLab()
+  const [{ knight, player, page }] = [await join('ann'), await join('bob')]
+  const old = knight()
+  if (how === 'left') void page.leave()
+  if (how === 'spent') {
+    room().despawn(old)
+    room().spawn('knight', { owner: player.seat }).gold = 3
+  }
+  await lab.run(200)
+  if (how === 'disowned') old.owner = 0
+  old.gold = 0
+  expect([events(), old.gold, character.of(player).gold]).toEqual([['saved-field-moved'], 0, how === 'spent' ? 3 : 10])
 })
 
 it("a player's other entities keep their own values when they stay behind", async () => {

@@ -2,7 +2,7 @@
 import { FULL_TEXTS } from '#texts'
 import { mistake } from '../mistake.ts'
 import { defineObjectField, type FieldSource } from '../world/field-object.ts'
-import type { PartMaker, RowView } from '../world/row-view.ts'
+import { type PartMaker, type RowView, refuse } from '../world/row-view.ts'
 import { actAsArray, NOT_PLAIN } from '../world/to-plain.ts'
 import type { List } from './block-api.ts'
 import { blockOf, draftOf, misuse, tooLong } from './field-access.ts'
@@ -123,8 +123,9 @@ class ListView implements List<unknown> {
     const items = this.toArray()
     const removed = items.splice(...change)
     if (items.length > this.max) tooLong(this.#view, this.#column, items.length, 'items')
+    else if (this.#view.locked && refuse(this.#view, this.#column.place, 'changed')) return []
     else this.assign(items)
-    return items.length > this.max || this.#view.locked > 0 ? [] : removed
+    return items.length > this.max ? [] : removed
   }
 
   set(index: number, item: unknown): void {

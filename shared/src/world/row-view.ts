@@ -56,6 +56,8 @@ export interface WorldObserver {
   spawned(entity: RowView, given: Readonly<Record<string, unknown>>): void
   /** An entity of `seat` was despawned, or has another owner now. */
   lost(entity: RowView, seat: number): void
+  /** In production: true if a write to an entity that is gone still counts. `writing` is then called for it. */
+  acceptsLateWrite(entity: RowView, place: string): boolean
   /** A field of an `OBSERVED` entity is about to be written. Returns another entity that gets the same write, if any. */
   writing(entity: RowView, offset: number): RowView | undefined
   /** Despawned entities are gone, and the others are sorted by id. */
@@ -119,7 +121,7 @@ if (FULL_TEXTS) printAsPlain(RowView.prototype)
 
 /** Call this before a field is written. Returns the row that must get the same write, if there is one. */
 export function mirrorOf(view: RowView, offset: number): RowView | undefined {
-  return view.locked === OBSERVED ? view.world.observer?.writing(view, offset) : undefined
+  return view.locked ? view.world.observer?.writing(view, offset) : undefined
 }
 
 /**
@@ -134,6 +136,8 @@ export function refuse(view: RowView, place: string, action = 'written'): boolea
       'Get the entity itself by its `id`.',
     )
   if (view.locked === LOCKED_RESTING) view.world.wake?.()
+  if (FULL_TEXTS && view.locked === LOCKED_GONE && !view.world.strict)
+    return !view.world.observer?.acceptsLateWrite(view, place)
   if (!(view.locked > UNLOCKED && view.world.strict)) return view.locked > UNLOCKED
   const [why, remedy] = REASONS[view.locked] ?? ['it is read-only', '']
   throw new NetError('READ_ONLY', `${place} was ${action}, but ${why}.`, remedy)

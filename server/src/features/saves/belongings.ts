@@ -7,7 +7,7 @@ import type { Simulation } from '@tickmesh/shared/internal'
 import type { Match } from '../../room/match/match.ts'
 import { isPresent } from '../../room/match/seat-columns.ts'
 import type { Values } from './character-data.ts'
-import { Handovers } from './handovers.ts'
+import { Handovers, type Warn } from './handovers.ts'
 import { Holding } from './holding.ts'
 import type { SavedField } from './saved-fields.ts'
 
@@ -30,7 +30,7 @@ export class Belongings {
   /** By seat: the tick of the newest change that the character lacks, or 0. */
   readonly #changedTicks: Int32Array
 
-  constructor(match: Match, fields: readonly SavedField[], warn: (message: string) => void) {
+  constructor(match: Match, fields: readonly SavedField[], warn: Warn) {
     this.#sim = match.sim
     this.#fields = fields
     this.#changedTicks = new Int32Array(match.game.seatRows)

@@ -62,8 +62,7 @@ export class Characters implements CharacterAccess, RoomFeature {
     const { match, fields, log } = parts
     this.definition = definition
     this.#parts = { ...parts, definition, warn: onceInRoom(log) }
-    const warn = (message: string) => this.#parts.warn('saved-field-given', message)
-    this.belongings = fields.length === 0 ? undefined : new Belongings(match, fields, warn)
+    this.belongings = fields.length === 0 ? undefined : new Belongings(match, fields, this.#parts.warn)
     this.#watch = watchCopies(match.game, (seat) => this.#bySeat[seat])
     match.sim.world.watchWrite = this.#watch
   }

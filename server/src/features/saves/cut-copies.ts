@@ -82,9 +82,11 @@ export function findMendable(world: World, copierOf: (seat: number) => Copier | 
 }
 
 function noteFull(copier: Copier, place: string, max: number): void {
-  const { parts, longest } = indexOf(copier.value)
-  if (longest <= max) return
-  for (const part of parts)
+  const index = indexOf(copier.value)
+  if (index.longest <= max) return
+  // The warning is logged only once, so later pushes need not build it again.
+  index.longest = 0
+  for (const part of index.parts)
     if (Array.isArray(part.value) && part.value.length > max)
       copier.suspect(causeOf(part, place, `holds at most ${max} items`))
 }

@@ -10,31 +10,41 @@ import type { Values } from './character-data.ts'
 import { type Holding, rawOf } from './holding.ts'
 import type { SavedField } from './saved-fields.ts'
 
-/** A despawned holder, or a new entity that may become the holder. Observed until the world settles. */
+export type Warn = (event: keyof typeof PROBLEMS, message: string) => void
+
+/** A previous holder, or a new entity that may become the holder. Observed until the world settles. */
 interface Observed {
   readonly holding: Holding
   /** Only for a new entity: the saved fields that game code has set. */
-  readonly set?: Map<SavedField, 'given' | 'written'>
+  readonly set?: Set<SavedField>
+}
+
+const PROBLEMS = {
+  'saved-field-given':
+    "was set on a new entity, but a saved field gets the character's value. Despawn the player's old entity first, and set the field after the spawn, or in `initial`.",
+  'saved-field-moved':
+    "was written on an entity that no longer holds its player's value, so that player keeps the value, and loot taken from it is duplicated. Write it before the despawn or change of owner, in `onLeave`, or on the entity that ownedBy(seat) returns now.",
 }
 
 export class Handovers implements WorldObserver {
   /** By seat. */
   readonly holdings: (readonly Holding[] | undefined)[] = []
   readonly #match: Match
-  readonly #warn: (message: string) => void
+  readonly #warn: Warn
   readonly #observed = new Map<View, Observed>()
+  readonly #despawned = new WeakMap<View, Holding>()
   #isUnsettled = false
   #isInSteps = false
-  #warning: string | undefined
+  #warning: Parameters<Warn> | undefined
 
-  constructor(match: Match, warn: (message: string) => void) {
+  constructor(match: Match, warn: Warn) {
     this.#match = match
     this.#warn = warn
   }
 
   setInSteps(isInSteps: boolean): void {
     this.#isInSteps = isInSteps
-    if (this.#warning !== undefined) this.#warn(this.#warning)
+    if (this.#warning !== undefined) this.#warn(...this.#warning)
     this.#warning = undefined
   }
 
@@ -42,7 +52,7 @@ export class Handovers implements WorldObserver {
     const holding = this.#holdingOf(entity, entity.owner)
     if (holding === undefined) return
     const fields = holding.fields.filter(({ name }) => given[name] !== undefined)
-    this.#observe(entity, { holding, set: new Map(fields.map((field) => [field, 'given'])) })
+    this.#observe(entity, { holding, set: new Set(fields) })
     this.follow(holding)
   }
 
@@ -54,14 +64,31 @@ export class Handovers implements WorldObserver {
     }
   }
 
+  acceptsLateWrite(entity: View, place: string): boolean {
+    const holding = this.#despawned.get(entity)
+    const field = holding?.fieldAt(place)
+    if (holding === undefined || field === undefined) return false
+    const { offset } = field
+    if (this.#isCurrent(entity, holding) && rawOf(entity, offset) === rawOf(holding.holder, offset)) {
+      if (entity.world.viewsLocked) entity.world.wake?.()
+      if (this.#isInSteps) this.#match.sim.inputs.isRepeatable = false
+      return true
+    }
+    // Otherwise the outdated value could be looted again and again.
+    entity.ints[offset + entity.row] = field.field.initial
+    this.#report('saved-field-moved', field)
+    return false
+  }
+
   /** A write to a despawned holder also goes to the present holder, unless it would undo a newer write. */
   writing(entity: View, offset: number): View | undefined {
-    const { holding, set } = this.#observed.get(entity) ?? {}
+    const observed = this.#observed.get(entity)
+    const holding = observed?.holding ?? this.#despawned.get(entity)
     const field = holding?.fields.find((one) => one.offset === offset)
     if (holding === undefined || field === undefined) return undefined
-    if (set !== undefined) return void set.set(field, 'written')
-    if (this.#holdingOf(entity, holding.seat) !== holding)
-      return void this.#report(field, 'was written after its player had left. Change it in `onLeave`.', true)
+    if (observed?.set !== undefined) return void observed.set.add(field)
+    if (!this.#despawned.has(entity) || !this.#isCurrent(entity, holding))
+      return void this.#report('saved-field-moved', field)
     if (rawOf(entity, offset) !== rawOf(holding.holder, offset))
       throw new NetError(
         'READ_ONLY',
@@ -69,7 +96,14 @@ export class Handovers implements WorldObserver {
         'Write it before the despawn, or on the entity that ownedBy(seat) returns now.',
       )
     holding.table.places?.moved(holding.holder.row)
+    holding.isNewInVault = holding.holder === holding.vault
     return holding.holder
+  }
+
+  /** False once the player has left, or the match is over here. */
+  #isCurrent(entity: View, holding: Holding): boolean {
+    const hasEnded = this.#match.isOver && entity.locked === LOCKED_GONE
+    return !hasEnded && this.#holdingOf(entity, holding.seat) === holding
   }
 
   settled(): void {
@@ -108,29 +142,22 @@ export class Handovers implements WorldObserver {
     if (next === holder) return
     // Standbys and replays compute steps without characters, so they need the result of this tick.
     if (this.#isInSteps && (holder.alive || next !== vault)) this.#match.sim.inputs.isRepeatable = false
-    if (!holder.alive) this.#observe(holder, { holding })
+    if (!holder.alive) this.#despawned.set(holder, holding)
+    if (!holder.alive || (holder !== vault && holder.owner !== holding.seat)) this.#observe(holder, { holding })
     const observed = this.#observed.get(next)
     if (this.#observed.delete(next)) next.locked = UNLOCKED
-    if (observed?.set === undefined || observed.holding !== holding) holding.moveTo(next)
-    else this.#moveToNew(holding, next, observed.set)
-  }
-
-  #moveToNew(holding: Holding, next: View, set: NonNullable<Observed['set']>): void {
     this.#match.sim.world.seal()
-    const replaced = [...set].filter(([{ offset }]) => rawOf(next, offset) !== rawOf(holding.holder, offset))
+    if (observed?.holding === holding)
+      for (const field of observed.set ?? [])
+        if (rawOf(next, field.offset) !== rawOf(holder, field.offset)) this.#report('saved-field-given', field)
     holding.moveTo(next)
-    const problem =
-      "was set on a new entity, but a saved field gets the character's value. Despawn the player's old entity first, and set the field after the spawn, or in `initial`."
-    for (const [field, how] of replaced) this.#report(field, problem, how === 'written')
   }
 
-  /** Reports a value that does not count. As with any read-only field, a write throws only in development. */
-  #report({ type, name }: SavedField, problem: string, isWrite: boolean): void {
-    const message = `${type.name}.${name} ${problem}`
-    if (isWrite && this.#match.sim.world.strict) throw new NetError('READ_ONLY', message, '')
+  #report(event: keyof typeof PROBLEMS, { type, name }: SavedField): void {
+    const message = `${type.name}.${name} ${PROBLEMS[event]}`
     // A log reads the clock, which steps must not do.
-    if (this.#isInSteps) this.#warning = message
-    else this.#warn(message)
+    if (this.#isInSteps) this.#warning = [event, message]
+    else this.#warn(event, message)
   }
 
   #observe(entity: View, observed: Observed): void {

@@ -27,6 +27,12 @@ export class Holding {
     this.holder = this.vault
   }
 
+  /** `place` is a name such as `hero.gold` or `hero.marks.brave`. */
+  fieldAt(place: string): SavedField | undefined {
+    const [, wanted] = place.split('.')
+    return this.fields.find(({ name }) => name === wanted)
+  }
+
   /** A previous holder that is alive loses the values. A despawned one keeps a copy, which game code may still read. */
   moveTo(next: View): void {
     const { holder, fields, table } = this
