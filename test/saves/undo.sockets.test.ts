@@ -69,10 +69,16 @@ it('after a bad migration and a rollback, the operator sees the plan, undoes it,
 
 it('an undo names the players who first joined the bad build, and --reset lets them into the old one', async () => {
   const { file, undo } = newDatabase()
+  const good = await release(file, [])
+  await good.visit('ann')
+  await good.server.close()
   const bad = await release(file, [tenth])
-  for (const account of ['cy', 'di']) await bad.visit(account)
+  for (const account of ['ann', 'cy', 'di']) await bad.visit(account)
   await bad.server.close()
-  expect(await undo('main@1', '--yes')).toMatch(/"player:main:cy".*"player:main:di".*locks their players out.*--reset/s)
+  expect(await undo('main@1', '--yes')).toMatch(
+    /Undid.*"player:main:cy".*"player:main:di".*locks their players out.*undo main@1 --database .+ --reset --yes/s,
+  )
+  await expect(undo('main@1', '--yes')).rejects.toThrow('Nothing is left to undo')
   const { visit } = await release(file, [])
   await undo('main@1', '--reset', '--yes', '--account', 'cy')
   expect(await visit('cy')).toBe(1_000)

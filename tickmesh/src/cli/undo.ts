@@ -20,7 +20,7 @@ import { OPERATOR, recordIn, timer, withDatabase } from './with-database.ts'
 const FLAGS = { ...DATABASE_FLAGS, account: TEXT, world: TEXT, before: TEXT, reset: FLAG, yes: FLAG } as const
 const SHOWN_ROWS = 10
 const LOCKED_OUT =
-  'The old build locks their players out. Deploy a fixed migration, which keeps their progress, or add --reset to let them start from scratch.'
+  'The old build locks their players out. Deploy a fixed migration, which keeps their progress, or let them start from scratch:'
 const WARNING = `Their progress since then is lost. What they have traded or dropped since then can be doubled or lost.
 First stop all servers of the build that converted them, or it converts them again. A player who is online is removed.`
 
@@ -41,34 +41,56 @@ export async function run(args: readonly string[]): Promise<number> {
     const rows = statesByRow(database, values)
     if (cause === undefined) return console.log(await list(rows, beforeMs))
     const undo = { cause, beforeMs, resets: reset }
-    const own = account === undefined ? undefined : await database.request('exportAccount', { account, isBrief: true })
-    const isMigration = world === undefined && /^[^:]+@\d+$/.test(cause)
-    const keys = await plan(
-      rows,
-      await migratedKeys(isMigration ? (own?.characters ?? savedRows(where)) : [], undo),
-      undo,
-    )
-    if (keys.length === 0) return
-    if (!values.yes) return console.log('Nothing was changed. To do it, add --yes.')
-    const held = await undoRows(database, timer, keys, undo)
-    const flags = (['world', 'before', 'reset'] as const).flatMap((flag) =>
-      values[flag] ? `${flag}: ${values[flag]}` : [],
-    )
-    const detail = [`${cause} in ${keys.length - held.length} of ${keys.length} rows`, ...flags].join(', ')
-    await recordIn(database).add({ by: OPERATOR, action: 'undo', account, detail })
-    const scope = (['account', 'world'] as const)
-      .map((flag) => (values[flag] === undefined ? '' : ` --${flag} ${values[flag]}`))
-      .join('')
-    if (held.length < keys.length)
-      console.log(
-        `Undid the conversion of ${keys.length - held.length}. To reverse this: npx tickmesh undo ${undoOf(cause)}${scope}`,
+    const { found, undoable } = await plan(rows, undo)
+    const listStranded = async (advice: string): Promise<string[]> => {
+      if (world !== undefined || !/^[^:]+@\d+$/.test(cause)) return []
+      const own =
+        account === undefined ? undefined : await database.request('exportAccount', { account, isBrief: true })
+      const keys = (await migratedKeys(own?.characters ?? savedRows(where), undo)).filter((key) => !undoable.has(key))
+      const head = `These have no state from before ${cause}, usually because they were created since:`
+      if (keys.length > 0) console.log([head, ...keys.map((key) => `  ${quoted(key)}`), advice].join('\n'))
+      return keys
+    }
+    const keys = reset ? [...found, ...(await listStranded('They start from scratch.'))] : found
+    if (keys.length > 0) console.log(WARNING)
+    let held: readonly string[] = []
+    if (values.yes && keys.length > 0) {
+      held = await undoRows(database, timer, keys, undo)
+      const flags = (['world', 'before', 'reset'] as const).flatMap((flag) =>
+        values[flag] ? `${flag}: ${values[flag]}` : [],
       )
+      const count = keys.length - held.length
+      const detail = [`${cause} in ${count} of ${keys.length} rows`, ...flags].join(', ')
+      await recordIn(database).add({ by: OPERATOR, action: 'undo', account, detail })
+      if (count > 0)
+        console.log(`Undid the conversion of ${count}. To reverse this: ${commandFor(undoOf(cause), values)}`)
+    }
+    // A reset of all accounts would also undo the conversions that --before has spared.
+    const scope = values.before === undefined ? values : { ...values, account: account ?? 'ID' }
+    // Listing copies the database, so the undo does not wait for it.
+    if (!reset) await listStranded(`${LOCKED_OUT}\n  ${commandFor(cause, scope)} --reset --yes`)
+    if (keys.length === 0)
+      throw new ProjectError(
+        `Nothing is left to undo of "${cause}". "npx tickmesh undo" lists the conversions. --account takes an id, not a name.`,
+      )
+    if (!values.yes) console.log('Nothing was changed. To do it, add --yes.')
     if (held.length > 0)
       throw new ProjectError(
         `Running rooms still use ${held.length} of them, such as ${quoted(held[0])}. Stop their servers, and run this again.`,
       )
   })
   return 0
+}
+
+/** An undo of the same rows in the same database. A URL may contain a password, so it is left for the operator to fill in. */
+function commandFor(cause: string, values: Readonly<Record<string, unknown>>): string {
+  const flags = ['account', 'world', ...Object.keys(DATABASE_FLAGS)].flatMap((flag) => {
+    const value = values[flag]
+    if (typeof value !== 'string') return []
+    if (flag === 'database' && /:\/\//.test(value) && !value.startsWith('env:')) return '--database URL'
+    return `--${flag} ${/^[\w@:./-]+$/.test(value) ? value : quoted(value)}`
+  })
+  return ['npx tickmesh undo', cause, ...flags].join(' ')
 }
 
 async function list(rows: Rows, beforeMs: number): Promise<string> {
@@ -86,13 +108,10 @@ async function list(rows: Rows, beforeMs: number): Promise<string> {
 }
 
 /** The characters that the old build rejects. Reading all rows needs disk space, and an undo must work without that. */
-async function migratedKeys(
-  rows: AsyncIterable<Saved> | Iterable<Saved>,
-  { cause, resets }: Undo,
-): Promise<Set<string>> {
-  const keys = new Set<string>()
+async function migratedKeys(rows: AsyncIterable<Saved> | Iterable<Saved>, { cause, resets }: Undo): Promise<string[]> {
+  const keys: string[] = []
   try {
-    for await (const { key, version } of rows) if (needsMigration(key, version, cause)) keys.add(key)
+    for await (const { key, version } of rows) if (needsMigration(key, version, cause)) keys.push(key)
   } catch (error) {
     if (resets) throw error
     console.warn(`Cannot list the characters created since ${cause}, which the old build rejects: ${messageOf(error)}`)
@@ -100,29 +119,19 @@ async function migratedKeys(
   return keys
 }
 
-/** Prints what the undo would do, and returns the keys of the rows that it changes. */
-async function plan(rows: Rows, migrated: ReadonlySet<string>, undo: Undo): Promise<string[]> {
+/** Prints the rows that would go back, and returns their keys. `undoable` also has those that --before spares. */
+async function plan(rows: Rows, undo: Undo): Promise<{ found: string[]; undoable: Set<string> }> {
   const found: EarlierState[] = []
-  const stranded = new Set(migrated)
+  const undoable = new Set<string>()
   for await (const states of rows) {
     found.push(...[stateBefore(states, undo) ?? []].flat())
-    stranded.delete(stateBefore(states, { ...undo, beforeMs: Number.POSITIVE_INFINITY })?.key ?? '')
+    const state = stateBefore(states, { ...undo, beforeMs: Number.POSITIVE_INFINITY })
+    if (state !== undefined) undoable.add(state.key)
   }
-  if (found.length + stranded.size === 0)
-    throw new ProjectError(
-      `Nothing is left to undo of "${undo.cause}". "npx tickmesh undo" lists the conversions. --account takes an id, not a name.`,
-    )
   if (found.length > 0) console.log(`These go back to their state before ${undo.cause}: ${summaryOf(found)}.`)
   for (const { key, atMs } of found.slice(0, SHOWN_ROWS)) console.log(`  ${quoted(key)} to ${timeOf(atMs)}`)
   if (found.length > SHOWN_ROWS) console.log(`  and ${found.length - SHOWN_ROWS} more`)
-  if (stranded.size > 0) {
-    console.log(`These have no state from before ${undo.cause}, usually because they were created since:`)
-    for (const key of stranded) console.log(`  ${quoted(key)}`)
-    console.log(undo.resets ? 'They start from scratch.' : LOCKED_OUT)
-  }
-  const keys = [...found.map(({ key }) => key), ...(undo.resets ? stranded : [])]
-  if (keys.length > 0) console.log(WARNING)
-  return keys
+  return { found: found.map(({ key }) => key), undoable }
 }
 
 function summaryOf(states: readonly EarlierState[]): string {
