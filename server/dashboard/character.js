@@ -113,7 +113,7 @@ function editor({ account, character }) {
   const submit = async (/** @type {Record<string, string>} */ { force }) => {
     const { key, value } = mode
     const change = { path, [key]: key === 'remove' ? JSON.parse(String(value)) : value, ...(key === 'to' && { from }) }
-    const args = { account, character, id, changes: [change], force: force !== undefined }
+    const args = { account, character, id, changes: [change], strict: true, force: force !== undefined }
     if (await confirmed('character.change', args, 'Change this character?', 'Change')) close()
   }
   const options = own.modes.map((one) => html`<option ?selected=${one === mode}>${one.label}</option>`)

@@ -201,11 +201,27 @@ describe('a change of a character', () => {
       [{ id: 'ring' }, 'chest.runes has a list so far, and would get nothing'],
       [{ ...ring, runes: [{ power: '1' }] }, 'chest.runes.power has a number'],
     ] as const) {
-      await expect(change([{ path: 'chest', add }])).rejects.toThrow(cause)
-      await expect(change([{ path: 'chest', from: [], to: [add] }])).rejects.toThrow(cause)
+      await expect(change([{ path: 'chest', add }], { strict: true })).rejects.toThrow(cause)
+      await expect(change([{ path: 'chest', from: [], to: [add] }], { strict: true })).rejects.toThrow(cause)
     }
-    await change(chest.map((add) => ({ path: 'chest', add })))
+    await change(
+      chest.map((add) => ({ path: 'chest', add })),
+      { strict: true },
+    )
     expect(saved()).toEqual({ ...NEW, chest })
+  })
+
+  it('takes items of another shape from code, but not from the command line, and no misspelt ones', async () => {
+    const { change, edits, done, saved } = operatorLab(declared, withAnn({ ...NEW, chest: [SWORD] }))
+    for (const add of [{ item: 'axe', count: '1' }, { Item: 'axe' }])
+      await expect(change([{ path: 'chest', add }])).rejects.toThrow('force the change')
+    const task = { accounts: edits as never, id: 'ann', second: 'chest', flags: { add: '{"spell":"fire"}' } }
+    await expect(done(CHARACTER_VERBS.change.run(task))).rejects.toThrow('no property "spell"')
+    const items = [{ spell: 'fire' }, { item: null, count: 'many' }, { ...SWORD, runes: [] }]
+    await change(items.map((add) => ({ path: 'chest', add })))
+    await change([{ path: 'chest', from: [SWORD, ...items], to: [] }])
+    await change([{ path: 'chest', add: 'key' }])
+    expect(saved()).toMatchObject({ chest: ['key'] })
   })
 
   it('never saves broken JSON from the command line as a string', async () => {

@@ -81,7 +81,7 @@ async function edit(
   { character, id = randomUUID(), force }: Task['flags'],
   run: (options: EditOptions) => Promise<EditResult>,
 ) {
-  const { differences, isRepeated } = await run({ character, id, force }).catch((error: unknown) => {
+  const { differences, isRepeated } = await run({ character, id, force, strict: true }).catch((error: unknown) => {
     if (error instanceof NetError && error.code === 'NOT_READY')
       console.error(`To try again, add --id ${id}. The change then counts only once.`)
     throw error

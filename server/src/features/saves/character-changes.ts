@@ -111,31 +111,50 @@ function without(items: readonly unknown[], others: readonly unknown[]): unknown
 
 /**
  * Says why a difference looks like a typo. A game's TypeScript types are gone at run time, so this compares with
- * examples: `initial`, and the list items in the character's `saves`.
+ * examples: `initial`, and the list items in the character's `saves`. Valid items can differ from all examples, so
+ * only `strict`, which is for typed input, compares their whole shape.
  */
-export function typosOf(difference: CharacterChange, saves: readonly unknown[], initial: object): string[] {
+export function typosOf(
+  difference: CharacterChange,
+  saves: readonly unknown[],
+  initial: object,
+  strict: boolean,
+): string[] {
   const { from, to, add, remove } = difference
   const path = pathOf(difference)
   const [usual, place] = [path.reduce(own, initial), path.join('.')]
   const isNew = from === undefined && to !== undefined
   if (isNew && path.length === 1 && usual === undefined) return [`the character has no property "${place}" so far`]
-  if (add !== undefined && add !== null)
-    return mismatches(
-      add,
-      [initial, ...saves].flatMap((data) => path.reduce(own, data)),
-      place,
-    )
+  if (add !== undefined && add !== null) {
+    const items = [initial, ...saves].flatMap((data) => path.reduce(own, data))
+    const found = mismatches(add, items, place, strict)
+    return found.length > 0 ? found : misspellings(add, items.filter(isRecord), place)
+  }
   // A property for which `initial` has no value may go, or become null.
   if (remove !== undefined || add === null || (to ?? usual ?? null) === null) return []
-  return mismatches(to, [usual ?? from, from ?? usual], place)
+  return mismatches(to, [usual ?? from, from ?? usual], place, strict)
 }
 
-/** An object must have the keys that all examples have, and no key that all examples lack. */
-function mismatches(value: unknown, examples: readonly unknown[], place: string): string[] {
+/** Finds a property that all examples have, but that the item has with its key in another case, or its number in quotes. */
+function misspellings(item: unknown, examples: readonly unknown[], place: string): string[] {
+  return Object.keys(Object(examples[0])).flatMap((key) => {
+    const [value, usual] = [own(item, key), examples.map((one) => own(one, key))]
+    if (typeof value === 'string' && /^-?\d+(\.\d+)?$/.test(value) && usual.every((one) => typeof one === 'number'))
+      return mismatches(value, usual, `${place}.${key}`, false)
+    if (value !== undefined || usual.includes(undefined)) return []
+    return Object.keys(Object(item))
+      .filter((other) => other.toLowerCase() === key.toLowerCase() && own(examples[0], other) === undefined)
+      .map((other) => `${place} has no property "${other}" so far, only "${key}"`)
+  })
+}
+
+/** With `isDeep`, an object must have the keys that all examples have, and no key that all examples lack. */
+function mismatches(value: unknown, examples: readonly unknown[], place: string, isDeep = true): string[] {
   const alike = examples.filter((one) => kindOf(one) === kindOf(value))
   const usual = examples.find((one) => one !== undefined && one !== null)
   if (usual === undefined) return []
   if (alike.length === 0) return [`${place} has ${kindOf(usual)} so far, and would get ${kindOf(value)}`]
+  if (!isDeep) return []
   if (Array.isArray(value)) return value.flatMap((item) => mismatches(item, alike.flat(), place))
   if (!isRecord(value)) return []
   const keys = new Set(alike.flatMap((one) => Object.keys(Object(one))))

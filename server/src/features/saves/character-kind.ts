@@ -46,14 +46,16 @@ export class CharacterKind {
     return { data, problem: loaded.why }
   }
 
-  /** `earlier` saves show what the items of a list look like, even if the list is empty now. */
-  change(stored: Content, changes: readonly CharacterChange[], earlier: readonly Content[] = []): Edited {
+  /** With `earlier` saves, the check for typos is strict. They show a list's items, even if the list is empty now. */
+  change(stored: Content, changes: readonly CharacterChange[], earlier?: readonly Content[]): Edited {
     const loaded = this.#load(stored, this.fields)
     const before = loaded instanceof Refusal ? (this.#mendable(stored) ?? refuse(loaded)) : loaded
     const after = packChange(this.definition, this.fields, before, withChanges(before.value, changes))
     const edited = this.replace(stored, after.content)
-    const saves = [before.value, ...earlier.map((save) => this.read(save).data)]
-    const typos = edited.differences.flatMap((one) => typosOf(one, saves, this.definition.initial))
+    const saves = [before.value, ...(earlier ?? []).map((save) => this.read(save).data)]
+    const typos = edited.differences.flatMap((one) =>
+      typosOf(one, saves, this.definition.initial, earlier !== undefined),
+    )
     const cutsOf = (content: Content) => this.#games.flatMap((game) => tryCharacter(game, content).cuts)
     const known = cutsOf(stored)
     return {

@@ -35,11 +35,12 @@ function recorded(run: (accounts: Accounts, args: Args) => unknown): Action {
 const boardOf = ({ board }: Args) => checked(board, 'leaderboard')
 
 /** A browser may repeat a request, so each must have an id. */
-function editOptions({ character, id, force, dryRun }: Args) {
+function editOptions({ character, id, force, strict, dryRun }: Args) {
   return {
     character: checked(character, 'character'),
     id: checked(id, 'id'),
     force: force === true,
+    strict: strict === true,
     dryRun: dryRun === true,
   }
 }
