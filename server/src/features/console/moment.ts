@@ -9,6 +9,7 @@ import {
   COLUMN_OWNER,
   type CompiledEntity,
   describeField,
+  type FieldDescription,
   FLAG_ASLEEP,
   FLAG_DEAD,
   HEADER_COUNTS,
@@ -36,6 +37,10 @@ export interface MomentQuery {
 
 type Figure = [id: number, owner: number, isGot: number, ...Outline]
 export type Moment = ReturnType<typeof momentOf>
+
+export interface Column extends FieldDescription {
+  readonly name: string
+}
 
 /** The map leaves out further figures and grids. Each type gets an equal share of what the smaller ones have left. */
 const MOST_FIGURES = 2_000
@@ -144,7 +149,7 @@ function pageOf(world: Source, type: CompiledEntity, found: readonly number[], {
   const next = found[rows.length]
   return {
     type: type.name,
-    fields: fields.map(({ name, field }) => ({ name, ...field })),
+    fields: fields.map(({ name, field }): Column => ({ name, ...field })),
     rows,
     /** The id with which the next page begins. */
     next: next === undefined ? undefined : cell(type, ints, COLUMN_ID, next),
