@@ -1,4 +1,4 @@
-/** Saved fields move at the moment of a spawn, despawn or change of owner. Each write counts once, or throws. */
+/** Saved fields move at the moment of a spawn, despawn or change of owner. Each write counts once, or is reported. */
 import fc from 'fast-check'
 import { angle, defineCharacter, defineGame, defineRules, float32, int, list, toPlain } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
@@ -38,15 +38,27 @@ function earn(to: Pick<Hero, 'gold' | 'bag'>): void {
   to.bag.push(1)
 }
 
+/** Entities that have lost their owner in this tick. They may still show a copy of its values. */
+const copies = new Set<Hero>()
+
 /** Runs actions, and returns what each seat must own afterwards. `met` collects the kinds of writes. */
-function act(by: Actor, actions: Action[], before: number[], met: Set<string>, change?: (seat: number) => void) {
-  const [owned, heroes, diedFor] = [[...before], [...by.world.hero], new Map<Hero, number>()]
-  const seatOf = (hero: Hero) => diedFor.get(hero) ?? (by.world.hero.ownedBy(hero.owner) === hero ? hero.owner : 0)
+function act(
+  by: Actor,
+  actions: Action[],
+  before: number[],
+  met: Set<string>,
+  isStrict: boolean,
+  change?: (seat: number) => void,
+) {
+  const [owned, heroes, heldFor] = [[...before], [...by.world.hero], new Map<Hero, number>()]
+  const seatOf = (hero: Hero) => heldFor.get(hero) ?? (by.world.hero.ownedBy(hero.owner) === hero ? hero.owner : 0)
   const count = (seat: number) => owned.splice(seat, 1, (owned[seat] ?? 0) + 1)
   function write(hero: Hero, seat: number): void {
     const isStale = hero.gold !== owned[seat]
     met.add(`${change ? 'rules' : 'steps'}, alive: ${hero.alive}, stale: ${isStale}`)
     if (isStale) {
+      // In production such a write is logged, which a test below checks.
+      if (!isStrict) return
       expect(() => hero.gold++).toThrow('before the despawn')
       expect(() => hero.bag.push(1)).toThrow('before the despawn')
     } else {
@@ -61,11 +73,18 @@ function act(by: Actor, actions: Action[], before: number[], met: Set<string>, c
       change(seat)
       count(seat)
     } else if (hero && kind === 'despawn') {
-      diedFor.set(hero, seatOf(hero))
+      heldFor.set(hero, seatOf(hero))
       by.despawn(hero)
-    } else if (hero && kind === 'give') hero.owner = seat
-    else if (hero && seatOf(hero) > 0) write(hero, seatOf(hero))
-    for (const one of by.world.hero) expect([one.gold, one.bag.length]).toEqual(Array(2).fill(owned[seatOf(one)]))
+    } else if (hero && kind === 'give') {
+      if (seatOf(hero) > 0) heldFor.set(hero, seatOf(hero))
+      if (seatOf(hero) > 0) copies.add(hero)
+      hero.owner = seat
+    } else if (hero && seatOf(hero) > 0) write(hero, seatOf(hero))
+    for (const one of by.world.hero) {
+      if (one.owner > 0 && by.world.hero.ownedBy(one.owner) === one) heldFor.delete(one)
+      if (!heldFor.has(one) && (seatOf(one) > 0 || !copies.has(one)))
+        expect([one.gold, one.bag.length]).toEqual(Array(2).fill(owned[seatOf(one)]))
+    }
   }
   return owned
 }
@@ -88,7 +107,7 @@ it('each write counts once or throws, in any order of spawns, despawns and chang
       entities: { hero: { max, fields } },
       step(_world, ctx) {
         if (ctx.predicting) return
-        stepped = act(ctx, now?.steps ?? [], owned, met)
+        stepped = act(ctx, now?.steps ?? [], owned, met, development)
         ctx.command('next', {})
       },
     })
@@ -104,11 +123,12 @@ it('each write counts once or throws, in any order of spawns, despawns and chang
       },
       onTick(room) {
         now = queue.shift()
-        owned = act(room, now?.rules ?? [], owned, met, change)
+        copies.clear()
+        owned = act(room, now?.rules ?? [], owned, met, development, change)
       },
       commands: {
         next(room) {
-          owned = act(room, now?.commands ?? [], stepped, met, change)
+          owned = act(room, now?.commands ?? [], stepped, met, development, change)
         },
       },
     })
@@ -153,7 +173,6 @@ it('a despawned entity passes on writes to fields of all kinds, and keeps its ow
   old.marks.cursed = true
   expect(toPlain(fresh)).toMatchObject({ ...RICH, ...more, hp: 0 })
   fresh.bag.clear()
-  expect(() => old.bag.pop()).toThrow('knight.bag was written on a despawned entity')
   expect([old.bag.length, hero.of(player)]).toEqual([2, { ...RICH, ...more, bag: [] }])
 })
 
@@ -189,7 +208,7 @@ it.each([false, true])('in production, looting a corpse much later counts once (
   expect([stored(database, 'ann'), corpse.hp, events()]).toEqual([{ ...RICH, gold: 600, bag: [] }, 0, []])
 })
 
-it.each(['spent', 'left', 'disowned'])('a write that cannot reach the player is logged: %s', async (how) => {
+it.each(['spent', 'left'])('a write that cannot reach the player is logged: %s', async (how) => {
   const { lab, room, join, events } = knightsLab()
   const [{ knight, player, page }] = [await join('ann'), await join('bob')]
   const old = knight()
@@ -199,9 +218,28 @@ it.each(['spent', 'left', 'disowned'])('a write that cannot reach the player is 
     room().spawn('knight', { owner: player.seat }).gold = 3
   }
   await lab.run(200)
-  if (how === 'disowned') old.owner = 0
   old.gold = 0
   expect([events(), old.gold, character.of(player).gold]).toEqual([['saved-field-moved'], 0, how === 'spent' ? 3 : 10])
+})
+
+it.each([1, 0.5])('rules may move %d of the gold to a new entity by hand, and clear the old one', async (share) => {
+  const { room, join, events } = knightsLab()
+  const { knight, player } = await join('ann')
+  const old = knight()
+  room().despawn(old)
+  room().spawn('knight', { owner: player.seat }).gold = share * old.gold
+  old.gold = 0
+  expect([events(), character.of(player).gold]).toEqual([['saved-field-moved'], share * 10])
+})
+
+it('an entity can be looted right after it has lost its owner, and is empty from the next tick on', async () => {
+  const { lab, join, events } = knightsLab()
+  const { knight, player } = await join('ann')
+  const old = knight()
+  old.owner = 0
+  old.gold -= 4
+  await lab.run(100)
+  expect([events(), old.gold, character.of(player).gold]).toEqual([[], 0, 6])
 })
 
 it("a player's other entities keep their own values when they stay behind", async () => {

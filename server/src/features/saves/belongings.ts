@@ -3,7 +3,7 @@
  * only when it is read or saved, so a tick allocates nothing, even if they always change.
  */
 import { toPlain } from '@tickmesh/shared'
-import type { Simulation } from '@tickmesh/shared/internal'
+import { equalPlain, type Simulation } from '@tickmesh/shared/internal'
 import type { Match } from '../../room/match/match.ts'
 import { isPresent } from '../../room/match/seat-columns.ts'
 import type { Values } from './character-data.ts'
@@ -75,7 +75,8 @@ export class Belongings {
   write(seat: number): void {
     const values = this.#owners[seat]?.value ?? {}
     for (const { holder, fields } of this.#holdingsOf(seat))
-      for (const { name } of fields) Reflect.set(holder, name, values[name])
+      for (const { name } of fields)
+        if (!equalPlain(toPlain(Reflect.get(holder, name)), values[name])) Reflect.set(holder, name, values[name])
     this.#hasChanged(seat)
   }
 

@@ -12,7 +12,7 @@ import type { SavedField } from './saved-fields.ts'
 
 export type Warn = (event: keyof typeof PROBLEMS, message: string) => void
 
-/** A previous holder, or a new entity that may become the holder. Observed until the world settles. */
+/** A previous holder with a copy of the values, or a new entity. Observed until the world settles. */
 interface Observed {
   readonly holding: Holding
   /** Only for a new entity: the saved fields that game code has set. */
@@ -80,21 +80,24 @@ export class Handovers implements WorldObserver {
     return false
   }
 
-  /** A write to a despawned holder also goes to the present holder, unless it would undo a newer write. */
+  /** A write to a previous holder also goes to the present holder, unless it would undo a newer write. */
   writing(entity: View, offset: number): View | undefined {
     const observed = this.#observed.get(entity)
     const holding = observed?.holding ?? this.#despawned.get(entity)
     const field = holding?.fields.find((one) => one.offset === offset)
     if (holding === undefined || field === undefined) return undefined
     if (observed?.set !== undefined) return void observed.set.add(field)
-    if (!this.#despawned.has(entity) || !this.#isCurrent(entity, holding))
-      return void this.#report('saved-field-moved', field)
-    if (rawOf(entity, offset) !== rawOf(holding.holder, offset))
+    if (!this.#isCurrent(entity, holding)) return void this.#report('saved-field-moved', field)
+    const isStale = rawOf(entity, offset) !== rawOf(holding.holder, offset)
+    if (isStale && entity.world.strict)
       throw new NetError(
         'READ_ONLY',
-        `${entity.type}.${field.name} was written on a despawned entity, but this saved field has changed since the despawn.`,
+        `${entity.type}.${field.name} was written on a despawned or unowned entity, but this saved field has changed since.`,
         'Write it before the despawn, or on the entity that ownedBy(seat) returns now.',
       )
+    // Rules may move a value by hand, as in `fresh.gold = old.gold; old.gold = 0`.
+    if (isStale || this.#observed.get(holding.holder)?.set?.has(field))
+      return void this.#report('saved-field-moved', field)
     holding.table.places?.moved(holding.holder.row)
     holding.isNewInVault = holding.holder === holding.vault
     return holding.holder
@@ -129,7 +132,11 @@ export class Handovers implements WorldObserver {
     }
     this.#isUnsettled = false
     if (this.#observed.size === 0) return
-    for (const entity of this.#observed.keys()) entity.locked = entity.alive ? UNLOCKED : LOCKED_GONE
+    this.#match.sim.world.seal()
+    for (const [entity, { holding, set }] of this.#observed) {
+      if (set === undefined && !isUndone) holding.empty(entity)
+      entity.locked = entity.alive ? UNLOCKED : LOCKED_GONE
+    }
     this.#observed.clear()
   }
 
@@ -143,14 +150,16 @@ export class Handovers implements WorldObserver {
     // Standbys and replays compute steps without characters, so they need the result of this tick.
     if (this.#isInSteps && (holder.alive || next !== vault)) this.#match.sim.inputs.isRepeatable = false
     if (!holder.alive) this.#despawned.set(holder, holding)
-    if (!holder.alive || (holder !== vault && holder.owner !== holding.seat)) this.#observe(holder, { holding })
+    const isLost = holder !== vault && (!holder.alive || holder.owner !== holding.seat)
+    if (isLost) this.#observe(holder, { holding })
     const observed = this.#observed.get(next)
-    if (this.#observed.delete(next)) next.locked = UNLOCKED
+    const set = observed?.holding === holding ? observed.set : undefined
+    if (set === undefined && this.#observed.delete(next)) next.locked = UNLOCKED
     this.#match.sim.world.seal()
-    if (observed?.holding === holding)
-      for (const field of observed.set ?? [])
-        if (rawOf(next, field.offset) !== rawOf(holder, field.offset)) this.#report('saved-field-given', field)
-    holding.moveTo(next)
+    for (const field of set ?? [])
+      if (rawOf(next, field.offset) !== rawOf(holder, field.offset) && set?.delete(field))
+        this.#report('saved-field-given', field)
+    holding.moveTo(next, isLost)
   }
 
   #report(event: keyof typeof PROBLEMS, { type, name }: SavedField): void {

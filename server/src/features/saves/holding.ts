@@ -33,20 +33,26 @@ export class Holding {
     return this.fields.find(({ name }) => name === wanted)
   }
 
-  /** A previous holder that is alive loses the values. A despawned one keeps a copy, which game code may still read. */
-  moveTo(next: View): void {
+  /** With `leavesCopy`, game code can still read the values on the previous holder. */
+  moveTo(next: View, leavesCopy = false): void {
     const { holder, fields, table } = this
     if (next === holder) return
     this.#world.seal()
     for (let at = 0; at < fields.length; at++) {
-      const { offset, field } = fields[at] as SavedField
+      const { offset } = fields[at] as SavedField
       next.ints[offset + next.row] = rawOf(holder, offset)
-      if (holder.alive) holder.ints[offset + holder.row] = field.initial
     }
-    table.places?.moved(holder.row)
+    if (!leavesCopy) this.empty(holder)
     table.places?.moved(next.row)
     this.holder = next
     this.isNewInVault = next === this.vault
+  }
+
+  /** Resets the saved fields of an entity that stays in the world. */
+  empty(entity: View): void {
+    if (!entity.alive) return
+    for (const { offset, field } of this.fields) entity.ints[offset + entity.row] = field.initial
+    this.table.places?.moved(entity.row)
   }
 
   /** Call this in each tick: it also keeps the vault's lists and strings from being recycled. */
