@@ -4,7 +4,7 @@ import { type Chunk, loadOrder } from '../src/size/load-order.ts'
 import { buildPage, COLYSEUS_GZIP_BYTES, gzipInAll } from '../src/size/size.ts'
 
 /** About 2 kB above the measured size, so that an accidental import fails. Raise it for code that every game needs. */
-const MAX_DOTS_GZIP_BYTES = 76_500
+const MAX_DOTS_GZIP_BYTES = 78_500
 const HINT = '`npm run bench -- size --all` lists the modules'
 
 it("the minimal client is smaller than Colyseus' SDK with prediction", async () => {

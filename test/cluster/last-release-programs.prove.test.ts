@@ -12,10 +12,12 @@ const PATHS = ['README.md', 'docs', 'examples/starters', 'test', 'tickmesh/test'
 const IMPORT = /(?<=from '|import\(')[^']+/g
 /** Inner entries, and what tests use to start or bundle the repository's own files. */
 const NOT_PUBLIC = /^#|\/(internal|host)$|^@tickmesh\/(bench|example)|^(node:child_process|vite|esbuild)$/
-/** Each entry needs a reason why no user's program is affected. Empty this list after a release. */
+/** Names of tests. Each needs a reason why no user's program is affected. Empty this list after a release. */
 const OUTDATED = [
   // Its setup needs the jitter of one seed to make an input late. With today's input lead, none is late.
-  'test/rest/late-inputs.test.ts',
+  'rests although an input once came late',
+  // It holds a key for exactly 1/60 s from the edge of a tick, and expects that only one tick samples it.
+  'loses no key that crosses the announcement of its rest',
 ]
 
 const CONFIG = `export default {
@@ -24,6 +26,7 @@ const CONFIG = `export default {
   test: {
     isolate: false,
     maxWorkers: 1,
+    testNamePattern: /^(?!.*(${OUTDATED.join('|')}))/,
     execArgv: ${JSON.stringify(SOURCE_FLAGS)},
     server: { deps: { external: [${/\/(shared|server|client-sdk|tickmesh)\/src\/.*\.ts$/}] } },
     setupFiles: ['./scripts/equal-bytes.ts', './scripts/fixed-seed.ts'],

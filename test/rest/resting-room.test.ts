@@ -213,7 +213,8 @@ describe('a resting player', () => {
     await work(3_000)
     for (let tap = 1; tap <= 40; tap++) {
       held.right = true
-      await work(1000 / 60)
+      // A timer can be a millisecond late, so a fixed time could include two ticks.
+      for (const { tick } = ben; ben.tick === tick; ) await work(2)
       held.right = false
       await work(300 + 15 * tap)
     }
