@@ -80,7 +80,6 @@ describe.skipIf(!hasLastRelease)("with today's packages, the last release's", ()
           /^(tickmesh\/)?test\//.test(path) && needs === 'nothing' && tier !== 'prove' && isPublic(path, sources),
       )
       .map(({ path }) => path)
-      .filter((path) => !OUTDATED.includes(path))
     expect(files.length).toBeGreaterThanOrEqual(20)
     const failure = await failureOf(folder, files)
     if (failure !== undefined) expect.fail(failure)
