@@ -164,7 +164,9 @@ export function operatorSuite(store: () => Store): void {
   })
 
   it('ratings begin anew in a season, also if its beginning was broken off', async () => {
-    await rate('league', ...Array.from({ length: SEASON_STEP + 1 }, (_, at) => `0${at}`))
+    const names = Array.from({ length: SEASON_STEP + 1 }, (_, at) => `0${at}`)
+    // On a slow machine, one request for all of them would time out.
+    while (names.length > 0) await rate('league', ...names.splice(0, 200))
     await ask('endSeason', { board: 'league', season: 1, countsGain: false })
     await rate('league', '00')
     expect(await accounts.newSeason('league', { season: 2 })).toBe('league@1')
