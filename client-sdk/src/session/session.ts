@@ -83,6 +83,8 @@ const STABLE_MS = 5_000
 const STABLE_WEBRTC_MS = 30_000
 /** After this much silence, the client dials again. It keeps its link meanwhile, because radio stalls last that long. */
 const SUSPECT_MS = 1_000
+/** A timer that fires this late shows that the client's main thread is busy. */
+const LATE_TIMER_MS = 50
 /** After a stall, the client does not suspect a crash for this long. So a poor network causes few dials. */
 const AFTER_STALL_MS = 10_000
 /** If the old link ends during a planned move, the new server has this long to accept the client before it dials. */
@@ -304,7 +306,12 @@ export class Session {
   /** The old link has ended or is silent during a switch. If no welcome follows, the new link is dead, too. */
   #awaitSwitch(): void {
     this.#cancelHandover()
-    this.#cancelHandover = this.#host.at(this.#host.now() + SUSPECT_MS, () => this.#aside?.onEnd(NO_WELCOME))
+    const dueMs = this.#host.now() + SUSPECT_MS
+    this.#cancelHandover = this.#host.at(dueMs, () => {
+      // A busy client may not have read the welcome yet.
+      if (this.#host.now() > dueMs + LATE_TIMER_MS) this.#awaitSwitch()
+      else this.#aside?.onEnd(NO_WELCOME)
+    })
   }
 
   #awaitHandover(cause: CloseReason): void {
