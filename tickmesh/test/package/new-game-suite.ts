@@ -62,14 +62,22 @@ function announceMessages(): void {
   }
 }
 
+/** Runs in a page. Without a graphics card, a 3D frame takes a second, and WebRTC's handshake would time out. */
+function drawAfterWebRtc(): void {
+  const request = requestAnimationFrame.bind(globalThis)
+  globalThis.requestAnimationFrame = (draw) =>
+    request((ms) => (document.body?.dataset.hasWebRtc === undefined ? requestAnimationFrame(draw) : draw(ms)))
+}
+
 /** Opens a page and, if it asks for a name, gives one. `problems` collects what the page reports as an error. */
-async function open(url: string, problems: string[], isOnPortal = false): Promise<Opened> {
+async function open(url: string, problems: string[], { isOnPortal = false, usesWebRtc = false } = {}): Promise<Opened> {
   const page = await (await browser.newContext({ viewport: { width: 640, height: 360 } })).newPage()
   const sockets: string[] = []
   page.on('websocket', (socket) => sockets.push(socket.url()))
   page.on('pageerror', (error) => problems.push(String(error)))
   page.on('console', (message) => message.type() === 'error' && problems.push(message.text()))
   await page.addInitScript(announceMessages)
+  if (usesWebRtc) await page.addInitScript(drawAfterWebRtc)
   if (!isOnPortal) await page.goto(url, { timeout: 120_000 })
   const frame = isOnPortal ? await portal.show(page, url, 'sandboxed') : page.mainFrame()
   const name = frame.getByPlaceholder('Your name')
@@ -77,6 +85,7 @@ async function open(url: string, problems: string[], isOnPortal = false): Promis
     await name.fill('Ann')
     await name.press('Enter')
   }
+  if (usesWebRtc) await page.locator('body[data-has-web-rtc]').waitFor({ state: 'attached', timeout: 180_000 })
   return { page, frame, sockets }
 }
 
@@ -179,11 +188,8 @@ afterAll(async () => {
 export function newGameSuite(starter: string): void {
   /** The party has many rooms. The address names one, as in an invitation. */
   const room = starter === 'party' ? '/#kitten' : ''
-  const expectTransport = async (page: Page) => {
-    // Without a network interface, neither side has an address to offer.
-    if (WITH_WEBRTC.includes(starter) && ownAddresses(false).length > 0)
-      await page.locator('body[data-has-web-rtc]').waitFor({ state: 'attached', timeout: 180_000 })
-  }
+  // Without a network interface, neither side has an address to offer.
+  const usesWebRtc = WITH_WEBRTC.includes(starter) && ownAddresses(false).length > 0
   const gameFolder = () => join(folder, starter)
 
   const checks: Readonly<Record<string, (command: string, game: string) => Promise<unknown>>> = {
@@ -201,7 +207,10 @@ export function newGameSuite(starter: string): void {
     async 'npm run dev'(command, game) {
       const url = await serve(game, command)
       const problems: string[] = []
-      const opened = [await open(url + room, problems), await open(url + room, problems)]
+      const opened = [
+        await open(url + room, problems, { usesWebRtc }),
+        await open(url + room, problems, { usesWebRtc }),
+      ]
       const pages = opened.map(({ page }) => page)
       for (const page of pages) await expect.poll(() => hasRoom(page), { timeout: 60_000 }).toBe(1)
       for (const page of pages) await page.keyboard.down('ArrowRight')
@@ -218,7 +227,6 @@ export function newGameSuite(starter: string): void {
         return ticks.length
       }
       await expect.poll(common, { timeout: 120_000 }).toBeGreaterThan(0)
-      for (const page of pages) await expectTransport(page)
       for (const [index, page] of pages.entries()) await keepScreenshot(page, `starter-${starter}-${index + 1}`)
       expect(problems).toEqual([])
     },
@@ -229,9 +237,8 @@ export function newGameSuite(starter: string): void {
     async 'npm start -- --shards auto'(command, game) {
       const url = await serve(game, command)
       const problems: string[] = []
-      const { page, sockets } = await open(url + room, problems)
+      const { page, sockets } = await open(url + room, problems, { usesWebRtc })
       await expect.poll(() => sockets, { timeout: 60_000 }).toContain(`${url.replace('http', 'ws')}/tickmesh`)
-      await expectTransport(page)
       await keepScreenshot(page, `starter-${starter}-production`)
       expect(problems).toEqual([])
     },
@@ -282,7 +289,9 @@ export function newGameSuite(starter: string): void {
       const players = async () =>
         /^tickmesh_players(?:\{.*\})? (\d+)/m.exec(await (await fetch(`${url}/metrics`)).text())?.[1]
       expect(await players()).toBe('0')
-      const { frame } = await open(portal.upload(join(game, 'dist/page')) + room.slice(1), problems, true)
+      const { frame } = await open(portal.upload(join(game, 'dist/page')) + room.slice(1), problems, {
+        isOnPortal: true,
+      })
       await expect.poll(async () => Number(await players()), { timeout: 60_000 }).toBeGreaterThan(0)
       if (starter === 'party') {
         await frame.getByLabel('Chat').fill('Hello')
