@@ -13,9 +13,9 @@
 const SLOT_MS = 250
 /** 30 s of play. A time without messages takes no slots. */
 const SLOTS = 120
-/** One peak in this many slots stays uncovered. */
+/** The buffer ignores the highest delay spikes as outliers: one for every this many slots. */
 const SLOTS_A_PEAK = 22
-/** While no peak may stay uncovered, the highest still adds at most this to the second highest, in ms. */
+/** Until there are enough samples to drop outliers, a single spike raises the buffer by at most this many ms. */
 const LONE_PEAK_MS = 16
 /** A peak this far above the base is a stall, however often it recurs. */
 const STALL_MS = 250
@@ -58,7 +58,7 @@ export class DelayModel {
   /** The base, plus the spread of the median slot. */
   #usualMs = Number.NaN
   #coveredMs = Number.NaN
-  /** The slots hold their delays less this. */
+  /** The sum of all clock corrections. It is added when a slot is read, so that `shift` need not update every slot. */
   #shiftMs = 0
   readonly #messagesAPeak: number
 
@@ -86,10 +86,10 @@ export class DelayModel {
     }
     const slot = this.#slotAt(0)
     this.#floorsMs[slot] = Math.min(this.#floorMs(0), delayMs) - this.#shiftMs
-    const isNews = delayMs - this.#shiftMs >= (this.#peaksMs[slot] ?? 0) && !(delayMs <= this.#coveredMs)
+    const isNewPeak = delayMs - this.#shiftMs >= (this.#peaksMs[slot] ?? 0) && !(delayMs <= this.#coveredMs)
     this.#peaksMs[slot] = Math.max(this.#peakMs(0), delayMs) - this.#shiftMs
     this.#messages[slot] = (this.#messages[slot] ?? 0) + messages
-    if (isNews) this.#estimate()
+    if (isNewPeak) this.#estimate()
   }
 
   /** Adds `byMs` to all known delays. Returns false if none is known. */

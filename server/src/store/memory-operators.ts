@@ -3,7 +3,7 @@ import type { MemoryOperators } from './memory-store.ts'
 import { type FoundAccount, folded, RECORD_ENTRIES, type RecordEntry } from './operator-api.ts'
 import { NOTED } from './store-api.ts'
 
-/** A placeholder has come from neither a save nor a match. It keeps a removed account hidden in a new season. */
+/** False for an entry that no save or match has written. Such an entry only keeps a removed account hidden in a new season. */
 const isScore = (entry?: { readonly source?: unknown; readonly mu?: number }) =>
   (entry?.source ?? entry?.mu) !== undefined
 

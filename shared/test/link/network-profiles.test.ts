@@ -8,7 +8,8 @@ function delaysOf(name: string, seed: number): Float64Array {
   return new Float64Array(120_000).map((_, n) => (n % 2 === 0 ? up : down)(n * 5, 0))
 }
 
-// Of the recordings, over both directions: the median delay, and the percentage of time at more than 50 ms above it.
+// Each profile must match its recordings. A row has their median one-way delay in ms, and the percentage of time
+// in which the delay exceeds that median by more than 50 ms. Both directions count.
 it.each([
   ['wifi', 23, 1.7],
   ['wifi-poor', 20, 3.7],

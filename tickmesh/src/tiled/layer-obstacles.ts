@@ -16,7 +16,7 @@ import type {
 } from './tiled-map.ts'
 import { flipsAt, missingTileset, tileAt, tileOf, tilesetOf } from './tiles.ts'
 
-/** By default, every tile or object in the layer is solid. With several filters, it must pass all of them. */
+/** By default, every tile or object in the layer is solid. If you set filters, only those that match every filter are. */
 export interface WallOptions {
   /** Selects only tiles or objects that have this custom property, with a value other than false, 0 or empty. */
   readonly property?: string

@@ -27,7 +27,7 @@ const PROBLEMS = {
 }
 
 export class Handovers implements WorldObserver {
-  /** By seat. */
+  /** Indexed by seat: the player's saved fields, with one `Holding` for each entity type that has any. */
   readonly holdings: (readonly Holding[] | undefined)[] = []
   readonly #match: Match
   readonly #warn: Warn
@@ -57,11 +57,8 @@ export class Handovers implements WorldObserver {
   }
 
   lost(entity: View, seat: number): void {
-    try {
-      this.follow(this.#holdingOf(entity, seat))
-    } finally {
-      this.follow(this.#holdingOf(entity, entity.owner))
-    }
+    this.follow(this.#holdingOf(entity, seat))
+    this.follow(this.#holdingOf(entity, entity.owner))
   }
 
   acceptsLateWrite(entity: View, place: string): boolean {

@@ -19,7 +19,7 @@ const SLOTS = 5
 /** If packets wait in a queue for longer than this, the connection is congested. */
 const QUEUE_MS = 80
 const CLEAR_MS = 30
-/** A new queue gets this long to reach its height. Further growth by `GROWTH_MS` is ours. */
+/** Other traffic fills a queue within this time. If the delay then grows by `GROWTH_MS`, our snapshots are the cause. */
 const SETTLE_MS = 600
 const GROWTH_MS = 40
 /** A queue overflows if this share of the last few snapshots is lost. */
@@ -134,7 +134,7 @@ export class NetworkQuality {
 
   private isOurQueue(): boolean {
     const { queueMs } = this
-    // It has come back as soon as we returned to the full rate.
+    // Our snapshots cause a queue that returns right after the full snapshot rate is restored.
     if (this.congestedSinceMs - this.changedMs < RELAX_AFTER_MS) return true
     const isNew = measured.nowMs - this.congestedSinceMs <= SETTLE_MS
     if (isNew) this.overflow = 0

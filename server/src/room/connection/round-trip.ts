@@ -7,7 +7,7 @@ const MEAN_WEIGHT = 1 / 8
 const JITTER_WEIGHT = 1 / 4
 /** The 95th percentile is about this many mean deviations above the mean. */
 const P95_DEVIATIONS = 2.1
-/** For each measurement. */
+/** `baseMs` rises by at most this much per sample, so that it slowly adapts to a longer route. */
 const BASE_RISE_MS = 0.05
 /** The assumed round trip before the first measurement. */
 const UNKNOWN_MS = 100

@@ -59,8 +59,10 @@ export class PlayerInput {
 
   /** Call this when the player has a new connection. With `goesOn`, its client still has its inputs for later ticks. */
   newLink(nowMs: number, goesOn: boolean): void {
-    if (!goesOn) this.buffer.newLink()
-    if (!goesOn) this.timing.lagMs = 0
+    if (!goesOn) {
+      this.buffer.newLink()
+      this.timing.lagMs = 0
+    }
     this.receivedTick = -1
     this.isReported = true
     this.receivedAtMs = nowMs
