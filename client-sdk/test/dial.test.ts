@@ -60,6 +60,26 @@ describe('the time limit includes the time in which the file loads', () => {
   })
 })
 
+it.each(['fails', 'hangs'])('`auto` uses WebRTC if the WebSocket %s', async (how) => {
+  const signals: (AbortSignal | undefined)[] = []
+  vi.resetModules()
+  vi.doMock('../src/connection/websocket-link.ts', () => ({
+    connectWebSocket(_url: string, { signal }: DialOptions) {
+      signals.push(signal)
+      return how === 'fails' ? Promise.reject(new Error('refused')) : new Promise(() => {})
+    },
+  }))
+  vi.doMock('../src/connection/webrtc-link.ts', () => ({
+    connectWebRtc: async (_url: string, { timeoutMs }: DialOptions) => ({ kind: 'webrtc', timeoutMs }),
+  }))
+  const { dial } = await import('../src/connection/dial.ts')
+  const scheduler = new VirtualScheduler()
+  const dialled = dial('ws://game.example', { scheduler, link: 'auto', webrtcTimeoutMs: 700 })
+  if (how === 'hangs') scheduler.runUntil(2_000)
+  expect(await dialled).toEqual({ kind: 'webrtc', timeoutMs: 700 })
+  expect(signals.map((signal) => signal?.aborted)).toEqual([true])
+})
+
 it('does not wait for a file that never comes, once `signal` cancels', async () => {
   vi.resetModules()
   vi.doMock('../src/connection/webrtc-link.ts', () => new Promise(() => {}))

@@ -25,6 +25,6 @@ export interface DialOptions {
    * by default. A function is called again for each connection.
    */
   readonly iceServers?: IceServersOption
-  /** @deprecated Has no effect, because `auto` does not wait for WebRTC. */
+  /** With `auto`, the time limit of WebRTC if no WebSocket opens, in ms; 3,000 by default. */
   readonly webrtcTimeoutMs?: number
 }

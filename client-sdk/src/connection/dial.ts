@@ -8,13 +8,42 @@ import { connectWebSocket } from './websocket-link.ts'
 export type { DialOptions, LinkChoice, LinkKind } from './dial-options.ts'
 
 const DEFAULT_TIMEOUT_MS = 10_000
+const DEFAULT_WEBRTC_TIMEOUT_MS = 3_000
+/** With `auto`, a WebSocket gets this head start, and at most a third of the time limit. */
+const HEAD_START_MS = 2_000
 
 /**
  * Resolves with an open link. Call the link's `attach` before your next `await`. Rejects with a NetError:
  * CONNECT_FAILED, BAD_ARGUMENT if `url` is not valid, or LEFT if `signal` cancelled the attempt.
  */
 export function dial(url: string, options: DialOptions): Promise<DialledLink> {
+  if (options.link === 'auto' && !options.signal?.aborted) return dialEither(url, options)
   return options.link === 'webrtc' ? loadAndDial(url, options) : connectWebSocket(url, options)
+}
+
+/** Also dials WebRTC if the WebSocket fails or hangs, as behind a proxy that refuses upgrades. */
+function dialEither(url: string, options: DialOptions): Promise<DialledLink> {
+  const { scheduler, signal, timeoutMs = DEFAULT_TIMEOUT_MS, webrtcTimeoutMs = DEFAULT_WEBRTC_TIMEOUT_MS } = options
+  const startMs = scheduler.now()
+  const stop = new AbortController()
+  const abort = () => stop.abort()
+  signal?.addEventListener('abort', abort)
+  const either = { ...options, signal: stop.signal }
+  const webSocket = connectWebSocket(url, either)
+  const webRtc = new Promise<void>((start) => {
+    atOrAbort(scheduler, startMs + Math.min(HEAD_START_MS, timeoutMs / 3), stop.signal, start)
+    webSocket.catch(start)
+  }).then(() => {
+    const leftMs = startMs + timeoutMs - scheduler.now()
+    return loadAndDial(url, { ...either, timeoutMs: Math.min(webrtcTimeoutMs, leftMs) })
+  })
+  // If both fail, the WebSocket's error is the one to report. After a cancel, a new dial rejects at once with LEFT.
+  return Promise.any([webSocket, webRtc])
+    .catch(() => (signal?.aborted ? connectWebSocket(url, options) : webSocket))
+    .finally(() => {
+      signal?.removeEventListener('abort', abort)
+      abort()
+    })
 }
 
 /** The time limit includes loading the code for WebRTC. */

@@ -77,6 +77,7 @@ describe('dial()', () => {
     const address = none.address() as { port: number }
     await new Promise((resolve) => none.close(resolve))
     await expect(dialled(`ws://127.0.0.1:${address.port}/x`)).rejects.toMatchObject({ code: 'CONNECT_FAILED' })
+    await expect(dialled(`ws://127.0.0.1:${address.port}/x`, { link: 'auto' })).rejects.toThrow('ws://')
     await expect(dialled('nonsense')).rejects.toMatchObject({ code: 'BAD_ARGUMENT' })
   })
 
