@@ -211,14 +211,16 @@ describe('a change of a character', () => {
     expect(saved()).toEqual({ ...NEW, chest })
   })
 
-  it('takes items of another shape from code, but not from the command line, and no misspelt ones', async () => {
+  it('takes items of another shape, unless --strict is given, but no misspelt ones', async () => {
     const { change, edits, done, saved } = operatorLab(declared, withAnn({ ...NEW, chest: [SWORD] }))
     for (const add of [{ item: 'axe', count: '1' }, { Item: 'axe' }])
       await expect(change([{ path: 'chest', add }])).rejects.toThrow('force the change')
     const task = { accounts: edits as never, id: 'ann', second: 'chest', flags: { add: '{"spell":"fire"}' } }
-    await expect(done(CHARACTER_VERBS.change.run(task))).rejects.toThrow('no property "spell"')
+    const strictly = { ...task, flags: { ...task.flags, strict: true } }
+    await expect(done(CHARACTER_VERBS.change.run(strictly))).rejects.toThrow('no property "spell"')
+    await done(CHARACTER_VERBS.change.run(task))
     const items = [{ spell: 'fire' }, { item: null, count: 'many' }, { ...SWORD, runes: [] }]
-    await change(items.map((add) => ({ path: 'chest', add })))
+    await change(items.slice(1).map((add) => ({ path: 'chest', add })))
     await change([{ path: 'chest', from: [SWORD, ...items], to: [] }])
     await change([{ path: 'chest', add: 'key' }])
     expect(saved()).toMatchObject({ chest: ['key'] })

@@ -42,14 +42,7 @@ function earn(to: Pick<Hero, 'gold' | 'bag'>): void {
 const copies = new Set<Hero>()
 
 /** Runs actions, and returns what each seat must own afterwards. `met` collects the kinds of writes. */
-function act(
-  by: Actor,
-  actions: Action[],
-  before: number[],
-  met: Set<string>,
-  isStrict: boolean,
-  change?: (seat: number) => void,
-) {
+function act(by: Actor, actions: Action[], before: number[], met: Set<string>, change?: (seat: number) => void) {
   const [owned, heroes, heldFor] = [[...before], [...by.world.hero], new Map<Hero, number>()]
   const seatOf = (hero: Hero) => heldFor.get(hero) ?? (by.world.hero.ownedBy(hero.owner) === hero ? hero.owner : 0)
   const count = (seat: number) => owned.splice(seat, 1, (owned[seat] ?? 0) + 1)
@@ -57,10 +50,8 @@ function act(
     const isStale = hero.gold !== owned[seat]
     met.add(`${change ? 'rules' : 'steps'}, alive: ${hero.alive}, stale: ${isStale}`)
     if (isStale) {
-      // In production such a write is logged, which a test below checks.
-      if (!isStrict) return
-      expect(() => hero.gold++).toThrow('before the despawn')
-      expect(() => hero.bag.push(1)).toThrow('before the despawn')
+      hero.gold = 999
+      met.add('a write that cannot count')
     } else {
       earn(hero)
       count(seat)
@@ -89,7 +80,7 @@ function act(
   return owned
 }
 
-it('each write counts once or throws, in any order of spawns, despawns and changes of owner', async () => {
+it('each write counts once or is logged, in any order of spawns, despawns and changes of owner', async () => {
   const met = new Set<string>()
   const actions = fc.array(action, { maxLength: 10 })
   const ticks = fc.array(fc.record({ rules: actions, steps: actions, commands: actions }), {
@@ -98,6 +89,8 @@ it('each write counts once or throws, in any order of spawns, despawns and chang
   })
   async function play(script: Record<'rules' | 'steps' | 'commands', Action[]>[], max: number, development: boolean) {
     const [queue, errors]: [typeof script, string[]] = [[], []]
+    let isLogged = false
+    met.delete('a write that cannot count')
     let [now, owned, stepped] = [queue.shift(), [0, 1, 1], [0]]
     const game = defineGame({
       id: 'handovers',
@@ -107,7 +100,7 @@ it('each write counts once or throws, in any order of spawns, despawns and chang
       entities: { hero: { max, fields } },
       step(_world, ctx) {
         if (ctx.predicting) return
-        stepped = act(ctx, now?.steps ?? [], owned, met, development)
+        stepped = act(ctx, now?.steps ?? [], owned, met)
         ctx.command('next', {})
       },
     })
@@ -124,11 +117,11 @@ it('each write counts once or throws, in any order of spawns, despawns and chang
       onTick(room) {
         now = queue.shift()
         copies.clear()
-        owned = act(room, now?.rules ?? [], owned, met, development, change)
+        owned = act(room, now?.rules ?? [], owned, met, change)
       },
       commands: {
         next(room) {
-          owned = act(room, now?.commands ?? [], stepped, met, development, change)
+          owned = act(room, now?.commands ?? [], stepped, met, change)
         },
       },
     })
@@ -139,7 +132,10 @@ it('each write counts once or throws, in any order of spawns, despawns and chang
       development,
       syncTest: development,
       authenticate: ({ auth }) => auth,
-      log: ({ level, message }) => void (level === 'error' && errors.push(message)),
+      log({ level, event, message }) {
+        if (level === 'error') errors.push(message)
+        isLogged ||= event === 'saved-field-moved'
+      },
     })
     for (const seat of SEATS) await lab.join({ auth: `p${seat}`, path: { rttMs: 2 }, displayHz: 0 })
     queue.push(...script)
@@ -147,6 +143,7 @@ it('each write counts once or throws, in any order of spawns, despawns and chang
     lab.host.close()
     await lab.run(100)
     expect([errors, queue]).toEqual([[], []])
+    expect(isLogged).toBe(met.has('a write that cannot count'))
     for (const seat of SEATS)
       expect(stored(lab.database, `p${seat}`)).toEqual({ gold: owned[seat], bag: Array(owned[seat]).fill(1) })
   }
@@ -223,8 +220,9 @@ it.each(['spent', 'left'])('a write that cannot reach the player is logged: %s',
 })
 
 it.each([1, 0.5])('rules may move %d of the gold to a new entity by hand, and clear the old one', async (share) => {
-  const { room, join, events } = knightsLab()
+  const { lab, room, join, events } = knightsLab()
   const { knight, player } = await join('ann')
+  Object.assign(lab.host.runner.roomNamed('main')?.match.sim.world ?? expect.fail(), { strict: true })
   const old = knight()
   room().despawn(old)
   room().spawn('knight', { owner: player.seat }).gold = share * old.gold

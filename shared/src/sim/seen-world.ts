@@ -3,7 +3,6 @@
 import { checkStepOptions } from '#check-options'
 import { FULL_TEXTS } from '#texts'
 import type { BlockStore } from '../blocks/block-store.ts'
-import { NetError } from '../error.ts'
 import { COLUMN_ID, type CompiledGame } from '../game/compiled.ts'
 import type { Hit, HitFinder, Present, RayQuery, Target } from '../math/hit-finder.ts'
 import { checkRayStop } from '../math/ray-stops.ts'
@@ -153,8 +152,6 @@ export class SeenWorld {
     const drawn = this.originOf(from)
     const hitbox = drawn instanceof RowView ? this.moment.byName[drawn.type]?.type.hitbox : undefined
     const hasXY = 'x' in drawn && 'y' in drawn
-    if (FULL_TEXTS && this.moment.strict && this.#finder && !hitbox && !hasXY)
-      throw new NetError('BAD_ARGUMENT', `a ray starts at a ${from.type}, which has no x and y.`, 'Pass `origin`.')
     if (hitbox === undefined || (hasXY && hitbox.dimensions !== dimensions)) return drawn
     const z = hitbox.dimensions === 3 ? hitbox.z : 'z'
     // Earlier releases always read x, y and z, so replays do. New journals have the result of a tick that reads others.

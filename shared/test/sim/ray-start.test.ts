@@ -44,7 +44,7 @@ it('an origin, and a plain copy of the shooter, are read as x and y', () => {
   expect(seen.raycast({ ...gun }, 0)?.distance).toBe(7)
 })
 
-it('a ray from an entity without a position throws in development', () => {
+it('a ray from an entity without a position hits nothing', () => {
   const { gun, seen } = range(undefined, { a: 2, b: 20 })
-  expect(() => seen.raycast(gun, 0)).toThrow('Pass `origin`')
+  expect(seen.raycast(gun, 0)).toBeUndefined()
 })

@@ -17,6 +17,7 @@ export const CHARACTER_FLAGS = {
   add: TEXT,
   remove: TEXT,
   force: FLAG,
+  strict: FLAG,
   yes: FLAG,
 } as const
 
@@ -45,7 +46,7 @@ export const CHARACTER_VERBS = {
   },
   change: {
     takes: 'ID PROPERTY',
-    flags: ['from', 'to', 'add', 'remove', 'force', 'character', 'id'],
+    flags: ['from', 'to', 'add', 'remove', 'force', 'strict', 'character', 'id'],
     run({ accounts, id, second: path, flags }: Task) {
       const [from, to, add, remove] = [flags.from, flags.to, flags.add, flags.remove].map(valueOfFlag)
       if ([to, add, remove].filter((value) => value !== undefined).length !== 1)
@@ -78,10 +79,10 @@ export async function gamesInFolder() {
 }
 
 async function edit(
-  { character, id = randomUUID(), force }: Task['flags'],
+  { character, id = randomUUID(), force, strict }: Task['flags'],
   run: (options: EditOptions) => Promise<EditResult>,
 ) {
-  const { differences, isRepeated } = await run({ character, id, force, strict: true }).catch((error: unknown) => {
+  const { differences, isRepeated } = await run({ character, id, force, strict }).catch((error: unknown) => {
     if (error instanceof NetError && error.code === 'NOT_READY')
       console.error(`To try again, add --id ${id}. The change then counts only once.`)
     throw error

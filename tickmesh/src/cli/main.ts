@@ -57,7 +57,7 @@ const HELP = `Tickmesh is a netcode framework for multiplayer browser games.
   tickmesh account find TEXT                finds players by id, login, or the beginning of a name
   tickmesh account show|export|delete ID    prints or deletes all that is saved about a player
   tickmesh account history ID               shows a character, and its earlier saves
-  tickmesh account change ID PROPERTY       changes it: --add VALUE, --remove ITEM, or --from OLD --to NEW [--force]
+  tickmesh account change ID PROPERTY       changes it: --add VALUE, --remove ITEM, or --from OLD --to NEW [--force] [--strict]
   tickmesh account go-back ID SAVE [--yes]  shows what going back to an earlier save would do, or does it
       [--character NAME] [--id TEXT]        one of several characters; changes with the same id count once
   tickmesh account board NAME               lists the accounts in a leaderboard

@@ -2,7 +2,6 @@
  * Keeps each player's saved fields in the entity that `ownedBy(seat)` returns, by moving them at the moment of a spawn,
  * despawn or change of owner. This never touches a character, because steps must not run the game's `boards`.
  */
-import { NetError } from '@tickmesh/shared'
 import { LOCKED_GONE, OBSERVED, UNLOCKED, type View, type WorldObserver } from '@tickmesh/shared/internal'
 import type { Match } from '../../room/match/match.ts'
 import { isPresent } from '../../room/match/seat-columns.ts'
@@ -86,12 +85,6 @@ export class Handovers implements WorldObserver {
     if (observed?.set !== undefined) return void observed.set.add(field)
     if (!this.#isCurrent(entity, holding)) return void this.#report('saved-field-moved', field)
     const isStale = rawOf(entity, offset) !== rawOf(holding.holder, offset)
-    if (isStale && entity.world.strict)
-      throw new NetError(
-        'READ_ONLY',
-        `${entity.type}.${field.name} was written on a despawned or unowned entity, but this saved field has changed since.`,
-        'Write it before the despawn, or on the entity that ownedBy(seat) returns now.',
-      )
     // Rules may move a value by hand, as in `fresh.gold = old.gold; old.gold = 0`.
     if (isStale || this.#observed.get(holding.holder)?.set?.has(field))
       return void this.#report('saved-field-moved', field)
