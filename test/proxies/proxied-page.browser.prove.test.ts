@@ -14,6 +14,7 @@ import * as football from '../../examples/starters/football/src/server.ts'
 import { freePort } from '../../scripts/free-ports.ts'
 import { launchChromium } from '../../scripts/launch-chromium.ts'
 import { findServer } from '../../scripts/servers.mjs'
+import { skipWebGl } from '../../scripts/skip-webgl.ts'
 import { crowd, crowdRules } from './crowd.ts'
 import { blockOf, Certificate, RealProxy } from './real-proxy.ts'
 
@@ -41,7 +42,7 @@ describe.skipIf(findServer('nginx') === undefined)('under the path of a proxy', 
   const ends: (() => Promise<unknown>)[] = []
 
   beforeAll(async () => {
-    browser = await launchChromium()
+    browser = skipWebGl(await launchChromium())
   })
   afterEach(async () => {
     for (const context of browser.contexts()) await context.close()

@@ -4,6 +4,7 @@ import type { Browser, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
+import { skipWebGl } from '../../../scripts/skip-webgl.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
 interface Fighter {
@@ -106,7 +107,7 @@ describe('the arena in Chromium', () => {
   shareUntilFailure(
     async () => {
       example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', '0', '--duel'])
-      browser = await launchChromium()
+      browser = skipWebGl(await launchChromium())
       ada = await openPage(browser, example.url, 'Ada')
       await waitForFighters(ada, ['Ada'])
       bob = await openPage(browser, example.url, 'Bob')
@@ -123,22 +124,11 @@ describe('the arena in Chromium', () => {
     await keepScreenshot(ada, 'arena-joined')
   })
 
-  it('shows each player how the other one moves, and both pages agree when they stand still', async () => {
-    await seeMove(ada, 'Ada', 'KeyW', bob)
-    await seeMove(bob, 'Bob', 'KeyW', ada)
-    for (const name of ['Ada', 'Bob']) {
-      const away = async () => {
-        const [left, right] = await Promise.all([fighterOn(ada, name), fighterOn(bob, name)])
-        return left === undefined || right === undefined ? Number.NaN : Math.hypot(left.x - right.x, left.y - right.y)
-      }
-      await expect.poll(away, PATIENCE).toBe(0)
-    }
-  })
-
   it('lets one player shoot the other, shows what the server judged, and changes the score on both pages', async () => {
     await ada.keyboard.press('F2')
     const isJudged = () => ada.evaluate(() => window.__arena.lastShot() !== undefined)
-    await Promise.all([seeMove(bob, 'Bob', 'KeyS', ada), shootAt(ada, 'Bob', isJudged)])
+    // Bob starts at Ada's right. On a slow machine, a walk in another direction can end behind a wall.
+    await Promise.all([seeMove(bob, 'Bob', 'KeyA', ada), shootAt(ada, 'Bob', isJudged)])
     await keepScreenshot(ada, 'arena-rewound')
     // Only the ids are compared, because the positions can differ on a slow machine.
     const shot = await ada.evaluate(() => window.__arena.lastShot())
@@ -164,6 +154,18 @@ describe('the arena in Chromium', () => {
       await expect.poll(() => page.textContent('.top'), PATIENCE).toMatch(/Ada1.*Bob0/)
     }
     await Promise.all([waitForFighters(ada, ['Bob']), waitForFighters(bob, ['Bob'])])
+  })
+
+  it('shows each player how the other one moves, and both pages agree when they stand still', async () => {
+    await seeMove(ada, 'Ada', 'KeyW', bob)
+    await seeMove(bob, 'Bob', 'KeyW', ada)
+    for (const name of ['Ada', 'Bob']) {
+      const away = async () => {
+        const [left, right] = await Promise.all([fighterOn(ada, name), fighterOn(bob, name)])
+        return left === undefined || right === undefined ? Number.NaN : Math.hypot(left.x - right.x, left.y - right.y)
+      }
+      await expect.poll(away, PATIENCE).toBe(0)
+    }
   })
 
   it('causes no violation of its content security policy, which forbids eval', async () => {

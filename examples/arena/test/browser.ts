@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { mkdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import type { Page } from 'playwright-core'
+import { renderWebGl } from '../../../scripts/skip-webgl.ts'
 import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
 
 const repository = new URL('../../../', import.meta.url)
@@ -59,5 +60,6 @@ export class Example {
 export async function keepScreenshot(page: Page, name: string): Promise<void> {
   const folder = fileURLToPath(new URL('test-output/', repository))
   mkdirSync(folder, { recursive: true })
+  await renderWebGl(page)
   await page.screenshot({ path: `${folder}${name}.png`, timeout: 120_000 })
 }

@@ -3,6 +3,7 @@ import type { Browser, Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
+import { skipWebGl } from '../../../scripts/skip-webgl.ts'
 import { ARENA, type ClusterCommand, startCluster } from '../../../tickmesh/test/shards/cluster-command.ts'
 import { keepScreenshot } from './browser.ts'
 import { type Moment, teleportsIn } from './teleports.ts'
@@ -51,7 +52,7 @@ let browser: Browser
 shareUntilFailure(
   async () => {
     cluster = await startCluster(ARENA, '--shards', '3', '--bots', '4')
-    browser = await launchChromium()
+    browser = skipWebGl(await launchChromium())
     await cluster.table('three with bots', (_, summary) => /^3 shards, one membership, .*\b4 players/.test(summary))
   },
   async () => {

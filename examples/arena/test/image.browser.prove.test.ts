@@ -13,6 +13,7 @@ import { parse } from 'yaml'
 import { type CarriedOutImage, carryOut } from '../../../scripts/carried-out-dockerfile.ts'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
+import { skipWebGl } from '../../../scripts/skip-webgl.ts'
 import { freeRow } from '../../../tickmesh/test/shards/cluster-command.ts'
 
 interface ComposeFile {
@@ -112,7 +113,7 @@ describe('with the services of compose.yaml,', () => {
   )
 
   it('the page of each shard plays', async () => {
-    const browser = await launchChromium()
+    const browser = skipWebGl(await launchChromium())
     onTestFinished(() => browser.close())
     for (const at of shards.keys()) {
       const page = await browser.newPage()

@@ -5,6 +5,7 @@ import type { Browser, Page } from 'playwright-core'
 import { expect, it, vi } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
+import { skipWebGl } from '../../../scripts/skip-webgl.ts'
 import { ARENA, type ClusterCommand, startCluster } from '../../../tickmesh/test/shards/cluster-command.ts'
 import { arena } from '../src/game.ts'
 import { keepScreenshot } from './browser.ts'
@@ -18,7 +19,7 @@ let browser: Browser
 shareUntilFailure(
   async () => {
     cluster = await startCluster(ARENA, '--shards', `${SHARDS}`, '--bots', '4')
-    browser = await launchChromium()
+    browser = skipWebGl(await launchChromium())
     await vi.waitFor(async () => expect((await listOf(SHARDS - 1)).length).toBeGreaterThan(1), {
       ...PATIENCE,
       interval: 500,

@@ -4,6 +4,7 @@ import type { Browser, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
+import { skipWebGl } from '../../../scripts/skip-webgl.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
 /** The part of `window.__arena` that this test uses: see ../src/page/hooks.ts. */
@@ -109,7 +110,7 @@ describe('a player of the arena', () => {
       example = await Example.start('arena/src/main.ts', ['--bots', '0'], { PORT: '0' })
       wire = new Wire(Number(new URL(example.url).port))
       await wire.listen()
-      browser = await launchChromium()
+      browser = skipWebGl(await launchChromium())
       page = await (await browser.newContext({ viewport: { width: 800, height: 600 } })).newPage()
       await page.goto(`http://localhost:${wire.port}/?name=Ada&auto=1&quality=low&link=websocket`)
       await playing()

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { skipWebGl } from '../../../scripts/skip-webgl.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
 interface Fighter {
@@ -50,7 +51,7 @@ describe('the replay page', () => {
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'tickmesh-replay-'))
     example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', '4', '--record', dir], { PORT: '' })
-    browser = await launchChromium()
+    browser = skipWebGl(await launchChromium())
   })
 
   afterAll(async () => {

@@ -3,6 +3,7 @@ import type { Browser, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
+import { skipWebGl } from '../../../scripts/skip-webgl.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
 /** The part of `window.__arena` that this test uses: see ../src/page/hooks.ts. */
@@ -35,7 +36,7 @@ describe('a spectator of the arena', () => {
   shareUntilFailure(
     async () => {
       example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', String(BOTS)])
-      browser = await launchChromium()
+      browser = skipWebGl(await launchChromium())
       const context = await browser.newContext({ viewport: { width: 1280, height: 720 } })
       page = await context.newPage()
       page.on('pageerror', (error) => console.error(error.stack))

@@ -3,6 +3,7 @@ import type { Browser } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
+import { skipWebGl } from '../../../scripts/skip-webgl.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
 interface OwnFighter {
@@ -16,7 +17,7 @@ let example: Example
 shareUntilFailure(
   async () => {
     example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', '0'])
-    browser = await launchChromium()
+    browser = skipWebGl(await launchChromium())
   },
   async () => {
     await browser?.close()

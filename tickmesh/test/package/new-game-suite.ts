@@ -16,6 +16,7 @@ import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { ownCheckout } from '../../../scripts/own-checkout.ts'
 import { PORTAL_HOSTS, Portal } from '../../../scripts/portal.ts'
 import { readmeCommands, withArguments } from '../../../scripts/readme-commands.ts'
+import { skipWebGl } from '../../../scripts/skip-webgl.ts'
 import { ownAddresses } from '../../../server/src/transport/rtc-reach.ts'
 import { run, Servers } from './commands.ts'
 import { putTarball } from './packed-package.ts'
@@ -62,13 +63,6 @@ function announceMessages(): void {
   }
 }
 
-/** Runs in a page. Without a graphics card, a 3D frame takes a second, and WebRTC's handshake would time out. */
-function drawAfterWebRtc(): void {
-  const request = requestAnimationFrame.bind(globalThis)
-  globalThis.requestAnimationFrame = (draw) =>
-    request((ms) => (document.body?.dataset.hasWebRtc === undefined ? requestAnimationFrame(draw) : draw(ms)))
-}
-
 /** Opens a page and, if it asks for a name, gives one. `problems` collects what the page reports as an error. */
 async function open(url: string, problems: string[], { isOnPortal = false, usesWebRtc = false } = {}): Promise<Opened> {
   const page = await (await browser.newContext({ viewport: { width: 640, height: 360 } })).newPage()
@@ -77,7 +71,6 @@ async function open(url: string, problems: string[], { isOnPortal = false, usesW
   page.on('pageerror', (error) => problems.push(String(error)))
   page.on('console', (message) => message.type() === 'error' && problems.push(message.text()))
   await page.addInitScript(announceMessages)
-  if (usesWebRtc) await page.addInitScript(drawAfterWebRtc)
   if (!isOnPortal) await page.goto(url, { timeout: 120_000 })
   const frame = isOnPortal ? await portal.show(page, url, 'sandboxed') : page.mainFrame()
   const name = frame.getByPlaceholder('Your name')
@@ -91,7 +84,7 @@ async function open(url: string, problems: string[], { isOnPortal = false, usesW
 
 /**
  * Records the snapshots that this page gets from now on, by tick. For a grid, it records one row. It records at each
- * message, because a 3D page without a graphics card runs its timers too rarely to see most snapshots.
+ * message, because a busy page runs its timers too rarely to see most snapshots.
  */
 const recordSnapshots = (page: Page): Promise<JSHandle<Record<string, string>>> =>
   page.evaluateHandle(() => {
@@ -171,7 +164,7 @@ async function playThroughKills(game: string): Promise<void> {
 beforeAll(async () => {
   folder = await realpath(await mkdtemp(join(tmpdir(), 'new games ')))
   portal = await Portal.start()
-  browser = await launchChromium(PORTAL_HOSTS, '--enable-unsafe-swiftshader', '--use-angle=swiftshader')
+  browser = skipWebGl(await launchChromium(PORTAL_HOSTS, '--enable-unsafe-swiftshader', '--use-angle=swiftshader'))
 }, SLOW)
 
 afterEach(async () => {

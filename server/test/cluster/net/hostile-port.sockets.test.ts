@@ -78,7 +78,7 @@ test('three shards keep their leases under random data, invented senders, and sl
   const endMs = performance.now() + 3_000
   const sender = randomBytes(8)
   // A busy machine needs longer for so many.
-  while (performance.now() < endMs || (a?.counts.undecryptable ?? 0) <= 1_000) {
+  while (performance.now() < endMs || (a?.counts.undecryptable ?? 0) <= 1_000 || a?.counts.limited === 0) {
     for (let i = 0; i < 24; i++) {
       const bytes = randomBytes(i % 3 === 0 ? 40 : 1_200)
       if (i % 2 === 0) bytes.set([0x54, 1])
@@ -111,7 +111,7 @@ test('three shards keep their leases under random data, invented senders, and sl
   expect(flood.back).toBe(0)
   const after = process.memoryUsage()
   expect((after.heapUsed + after.external - before.heapUsed - before.external) / 2 ** 20).toBeLessThan(100)
-}, 20_000)
+})
 
 test('packets that are recorded and sent again have no effect, and bring back fewer bytes than were sent', async () => {
   const lost: string[] = []
