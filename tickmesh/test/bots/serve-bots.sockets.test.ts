@@ -26,10 +26,11 @@ const rules = defineRules(game, {
 
 it('bots play on a real server that admits nobody without a token, and make place for people', async () => {
   const show = vi.spyOn(console, 'error').mockImplementation(() => {})
+  let calls = 0
   const bots = defineBots(game, {
     fill: 2,
-    play({ seconds }) {
-      if (seconds < 0.1) throw new TypeError('play broke')
+    play() {
+      if (calls++ < 3) throw new TypeError('play broke')
       return { move: { x: 1, y: 0 } }
     },
   })

@@ -56,7 +56,6 @@ export const rules = defineRules(game, {
 const PAGE = `
 import { join, type RoomOf } from 'tickmesh/client'
 import { game, lengthOf } from './game.ts'
-import { skipWebGl } from '../../../scripts/skip-webgl.ts'
 
 function play(room: RoomOf<typeof game>): void {
   const { name, map } = room.level
@@ -105,7 +104,7 @@ beforeAll(async () => {
   const files = { 'game.ts': GAME, 'server.ts': SERVER, 'page.ts': PAGE, 'land.tmj': tiledFile() }
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder, 'src', name), text)
   await run(folder, ['npm', 'run', 'build'])
-  browser = skipWebGl(await launchChromium())
+  browser = await launchChromium()
 }, SLOW)
 
 afterEach(() => packed.stop())
