@@ -18,7 +18,7 @@ const WAITING =
   without-files`.split(/\s+/)
 /** Long tests that mostly compute, install or build. They run beside those in virtual time. */
 const COMPUTING =
-  /\/((git-url|installers-.*|missing-rapier|node-versions|readme|runtimes|simulate|windows)\.sockets|(new-game-.*|same-bits|ways-to-build)\.browser)\./
+  /\/((git-url|installers-.*|missing-rapier|node-versions|readme|runtimes|simulate|windows)\.sockets|(new-game-.*|same-bits-.d|ways-to-build)\.browser)\./
 
 export interface TestFile {
   readonly path: string

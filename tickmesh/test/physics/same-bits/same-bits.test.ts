@@ -1,5 +1,5 @@
 // @module-tag long
-/** A short round of same-bits.browser.prove.test.ts, without the browser. */
+/** A short round of ten-minutes.ts, without the browser. */
 import { expect, it } from 'vitest'
 import { expectAtLeast, expectSameBits } from './compare.ts'
 import { playMatch } from './played-match.ts'

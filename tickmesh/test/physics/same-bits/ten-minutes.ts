@@ -48,9 +48,9 @@ async function openPage() {
   return page
 }
 
-it.each([2, 3] as const)(
-  'in %iD, each tick of ten minutes has the same bits on shards, on clients, in replays and in Chromium',
-  async (dimensions) => {
+/** 2D and 3D have a test file each, so that they fall into different tenths of CI. */
+export function testTenMinutes(dimensions: 2 | 3) {
+  it(`in ${dimensions}D, each tick of ten minutes has the same bits on shards, on clients, in replays and in Chromium`, async () => {
     const sizes = []
     const noteSize = () => sizes.push(memories.reduce((sum, { buffer }) => sum + buffer.byteLength, 0))
     const match = await playMatch(dimensions, TICKS, ROUNDS, noteSize)
@@ -90,13 +90,10 @@ it.each([2, 3] as const)(
       onTick: TICKS / 4_000,
     })
     expectAtLeast(counts, { chips: TICKS / 600, hits: TICKS / 9_000, jumps: TICKS / 1_000, sensorTouches: TICKS / 50 })
-  },
-)
+  })
 
-inOtherBrowsers((browser) => {
-  it.each([2, 3] as const)(
-    'each tick of ten minutes in %iD has the same bits as in Node, also after a rollback',
-    async (dimensions) => {
+  inOtherBrowsers((browser) => {
+    it(`each tick of ten minutes in ${dimensions}D has the same bits as in Node, also after a rollback`, async () => {
       recordings[dimensions] ??= await record(dimensions)
       const { json, reference } = recordings[dimensions]
       const call = `recomputeTape(${dimensions}, ${JSON.stringify(json)})`
@@ -104,6 +101,6 @@ inOtherBrowsers((browser) => {
       expect(inBrowser.whole.length).toBeGreaterThanOrEqual(TICKS)
       expect(firstDifference(inBrowser.whole, reference.whole)).toBeUndefined()
       expect(firstDifference(inBrowser.rolledBack, reference.stepped)).toBeUndefined()
-    },
-  )
-})
+    })
+  })
+}

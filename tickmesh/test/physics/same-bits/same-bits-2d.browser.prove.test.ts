@@ -1,0 +1,3 @@
+import { testTenMinutes } from './ten-minutes.ts'
+
+testTenMinutes(2)
