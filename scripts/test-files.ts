@@ -14,11 +14,11 @@ const SLOW_STARTERS = /^examples\/starters\/(crates|land|quest|racers|strike)\//
  */
 const WAITING =
   `doctor drain draining-match etcd lobby login-recipes one-address outdated-rooms outlive own-server page-files
-  postgres postgres-store printed-saves prometheus proxies ranked-cluster rolling-restart serf transports undo upgrade watched-drain
+  postgres postgres-store printed-saves prometheus proxies ranked-cluster transports undo upgrade watched-drain
   without-files`.split(/\s+/)
 /** Long tests that mostly compute, install or build. They run beside those in virtual time. */
 const COMPUTING =
-  /\/((git-url|installers-.*|missing-rapier|node-versions|readme|runtimes|simulate|windows)\.sockets|(new-game-.*|same-bits-.d|ways-to-build)\.browser)\./
+  /\/((git-url|installers-.*|missing-rapier|node-versions|readme|runtimes|simulate|windows)\.sockets|(new-game-(party|quest)|same-bits-.d|ways-to-build)\.browser)\./
 
 export interface TestFile {
   readonly path: string

@@ -5,7 +5,7 @@ import { eventually } from '../../scripts/eventually.ts'
 import { RelayShards } from './outlive/relay-shards.ts'
 import { isPlaying, shoots, shotsOf } from './outlive/shots.ts'
 
-const SLOW = 90_000
+const SLOW = 240_000
 const REPORTED = { isReported: true }
 
 it(

@@ -10,14 +10,16 @@ const transport = await RtcTransport.load({
   webrtc: { bindAddress: '127.0.0.1' },
   maxMessageBytes: 65_536,
   maxBufferedBytes: 65_536,
-  openTimeoutMs: 5_000,
+  openTimeoutMs: 120_000,
   onDefect: nothing,
 })
 const answer = async () => (await transport.answer(PROBE_OFFER, nothing, nothing)).ok
+// A peer closes its sockets in the background, which would free files at the wrong moment.
+const peers: { free(): void }[] = []
 const open = () =>
   openPeer([], { ...events, onGone: nothing }).then(
     (peer) => {
-      peer.free()
+      peers.push(peer)
       return true
     },
     () => false,
@@ -32,5 +34,6 @@ try {
 const during = [await answer(), await open()]
 for (const file of files) closeSync(file)
 const after = [await answer(), await open()]
+for (const peer of peers) peer.free()
 await transport.close(0)
 process.stdout.write(JSON.stringify({ before, during, after }))

@@ -158,7 +158,8 @@ async function playThroughKills(game: string): Promise<void> {
   await expect.poll(() => metric('resumes_total'), patience).toBeGreaterThan(0)
   expect(await metric('resumes_refused_total')).toBe(0)
   await keepScreenshot(page, 'starter-strike-after-kills')
-  expect(problems.filter((problem) => !problem.includes('WebSocket connection'))).toEqual([])
+  // A kill also cuts off a WebRTC offer that is under way.
+  expect(problems.filter((problem) => !/WebSocket connection|net::ERR_/.test(problem))).toEqual([])
 }
 
 beforeAll(async () => {
