@@ -25,6 +25,7 @@ const commands: Readonly<Record<string, () => Promise<{ run(args: readonly strin
   quality: () => import('./quality/quality.ts'),
   release: () => import('./release/release.ts'),
   report: () => import('./report-page/command.ts'),
+  restart: () => import('./restart/restart.ts'),
   rollback: () => import('./rollback/rollback.ts'),
   rooms: () => import('./rooms/rooms.ts'),
   saves: () => import('./saves/saves.ts'),

@@ -24,7 +24,7 @@ const SKIPS: readonly AllowedSkip[] = [
   [/\/kubernetes\.sockets.* IPv6 address/, 'This machine has no IPv6.'],
   [/\/processes\.sockets.*no network namespaces/, 'There are no network namespaces, nft or setpriv.'],
   [/\/links\.sockets.* network namespaces/, 'There are no network namespaces, nft or socat.'],
-  [/\/deploying\..* a volume of root/, 'This needs root.', process.getuid?.() !== 0],
+  [/\/deploying\..* a volume of root|\/deployed-.* (render|railway) /, 'This needs root.', process.getuid?.() !== 0],
   [/\/(image\.browser|examine\.sockets|fronts\.sockets)\./, 'This needs Linux.', process.platform !== 'linux'],
   without('postgres', /postgres|bench\/test\/saves\.|\/two-shards\./i),
   without('pgbouncer', /PgBouncer/),
@@ -36,7 +36,7 @@ const SKIPS: readonly AllowedSkip[] = [
   without('turnserver', /coturn/),
   without('nginx', /test\/proxies\//),
   without('haproxy', /test\/proxies\//),
-  without('caddy', /test\/proxies\/|\/deploying\./),
+  without('caddy', /test\/proxies\/|\/deploy(ing\.|ed-)/),
   [/\/last-release[.-]/, 'This clone has no history.', !hasHistory()],
 ]
 

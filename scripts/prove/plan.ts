@@ -3,7 +3,7 @@ import { sameInBothModes } from '../same-in-both-modes.ts'
 import { projectOf, type Sources, type TestFile, testFilesIn } from '../test-files.ts'
 
 /** The files that take minutes, roughly the longest first. */
-const LONGEST = `same-bits- installers- deploying. ways-to-build. console.browser.prove windows. image.browser
+const LONGEST = `same-bits- installers- deploying. deployed- ways-to-build. console.browser.prove windows. image.browser
   peers.sockets new-game- git-url. readme.sockets outlive. last-release simulate releases.`.split(/\s+/)
 const SEARCHES = /from 'fast-check'|\bsearch(Rounds|Seeds?)\(/
 

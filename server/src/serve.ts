@@ -34,9 +34,11 @@ import { RefusalLog } from './operations/refusal-log.ts'
 import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
 import { checkRuntime } from './platform/runtime.ts'
 import { RealTickTimer } from './real-timer.ts'
+import type { KeptMatches } from './restart/keep-matches.ts'
 import type { Rules } from './room/api/rules-api.ts'
 import { type Made, type Server, serverOf } from './running-server.ts'
 import { ServerBans } from './server-bans.ts'
+import { journalDirOf } from './settings/matches-dir.ts'
 import { serverNeedsDatabase } from './settings/needs-database.ts'
 import { type InnerOptions, NOT_THE_AUTHORS, type ServeOptions } from './settings/serve-options.ts'
 import type { ClusterServer, PlayersPort } from './shard/cluster-server.ts'
@@ -89,17 +91,13 @@ async function assemble<S extends Shape>(
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
   const { keepPast } = dashboard
   const rooms = await openRooms(game, rules, options, { log, limits, development, opened, keepPast })
-  const { host, cluster, ownLobby, database, bans, files, accounts, record } = rooms
+  const { host, cluster, kept, ownLobby, database, bans, accounts, record } = rooms
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
   let isClosed = false
   const end = async (effectsMs?: number): Promise<void> => {
     isClosed = true
-    ownLobby?.close()
-    cluster?.stopping()
-    host.close()
-    await host.finished(effectsMs)
-    await Promise.all([files?.close(), cluster?.close()])
+    await closeRooms(rooms, effectsMs)
     await Promise.all([front.close(), rtc.close()])
   }
   const watched = {
@@ -108,6 +106,7 @@ async function assemble<S extends Shape>(
     maxConnections: limits.maxConnections,
     lines,
     cluster,
+    keepsMatches: options.keepMatches === true && (kept ?? cluster) !== undefined,
     agones,
     saves: database?.saves,
     sharedPort,
@@ -196,7 +195,10 @@ async function openRooms<S extends Shape>(
   shardMayAct = cluster?.hostOptions.mayAct
   const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, ofLobby, options) : undefined
   const files = recording === undefined ? undefined : new JournalFiles(recording.dir, log)
-  const host = new RoomHost<S>(game, rules, {
+  const kept = await keptOf(options, game, { database, log, host: () => host as unknown as RoomHost })
+  opened.push(kept)
+  const host: RoomHost<S> = new RoomHost<S>(game, rules, {
+    ...kept?.hostOptions,
     ...cluster?.hostOptions,
     ...ownLobby?.hostOptions,
     ...rest,
@@ -213,7 +215,21 @@ async function openRooms<S extends Shape>(
   })
   const bans = await ServerBans.start(host.bans, options, log, record)
   opened.push(bans)
-  return { host, cluster, ownLobby, database, bans, files, accounts: database?.openAccounts(host, record), record }
+  const accounts = database?.openAccounts(host, record)
+  return { host, cluster, kept, ownLobby, database, bans, files, accounts, record }
+}
+
+async function closeRooms<S extends Shape>(
+  { host, cluster, kept, ownLobby, files }: Awaited<ReturnType<typeof openRooms<S>>>,
+  effectsMs: number | undefined,
+): Promise<void> {
+  const storing = kept?.close() ?? cluster?.stopping()
+  // If no room is stored, they all end before `server.close()` returns.
+  if (storing !== undefined) await storing
+  ownLobby?.close()
+  host.close()
+  await host.finished(effectsMs)
+  await Promise.all([files?.close(), cluster?.close()])
 }
 
 interface Starting<S extends Shape> extends Pick<Made<S>, 'url' | 'front' | 'host' | 'operations'> {
@@ -321,6 +337,18 @@ async function databaseOf(options: InnerOptions, log: Log, mayAct: () => boolean
   return openDatabase(options, { log, mayAct, ...outsideWorld() })
 }
 
+/** The code that keeps a single server's matches is loaded only here. */
+async function keptOf(
+  options: ServeOptions,
+  { id }: Pick<Game, 'id'>,
+  parts: { database: ServerDatabase | undefined; log: Log; host(): RoomHost },
+): Promise<KeptMatches | undefined> {
+  const dir = journalDirOf(options)
+  if (dir === undefined || options.cluster !== undefined) return undefined
+  const { keepMatches } = await import('./restart/keep-matches.ts')
+  return keepMatches({ ...parts, dir, name: `${id}/${options.deployment ?? ''}`, timer: outsideWorld().timer })
+}
+
 /** The code of queues and ratings is loaded only here. */
 async function ranksOf({ lobby }: ServeOptions, games: QueueGames, { saves }: ServerDatabase): Promise<LobbyRanks> {
   const queues = queuesOf(lobby)
@@ -334,17 +362,21 @@ type LobbyParts = Pick<OwnLobbyOptions, 'log' | 'ranks' | 'onBan'>
 /** Cluster code is loaded only here, because most servers run alone. */
 async function shardOf(
   options: ServeClusterOptions,
-  { sharedPort, lobby }: InnerOptions,
+  server: InnerOptions,
   limits: Limits,
   parts: LobbyParts,
 ): Promise<ClusterServer> {
   const { ClusterServer: ShardCluster } = await import('./shard/cluster-server.ts')
+  const { sharedPort, lobby, keepMatches } = server
+  const journalDir = journalDirOf(server)
   return new ShardCluster(options, {
+    journalDir,
+    keepMatches,
     chat: chatOf(lobby),
     ...parts,
     handshakeMs: limits.handshakeMs,
     query: sharedPort?.own === undefined ? sharedPort?.query : undefined,
-    areAllHere: () => sharedPort?.trouble() === '' && options.standby?.journalDir === undefined,
+    areAllHere: () => sharedPort?.trouble() === '' && journalDir === undefined,
     // Shards on one port stand in for a single server, so they open no lobby that it would not have.
     hasLobby: sharedPort === undefined || Boolean(lobby),
     ...outsideWorld(),

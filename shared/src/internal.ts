@@ -81,11 +81,12 @@ export type {
 export { MAX_TEAM, type Teams } from './game/teams.ts'
 export type { UntypedDefinition, UntypedEntity } from './game/untyped-definition.ts'
 export { groundOf } from './game/up.ts'
-export { MAX_BUILD_NAME, ROOM_OF_OTHER_VERSION, versionsFit, versionText } from './game/version.ts'
+export { MAX_BUILD_NAME, ROOM_OF_OTHER_VERSION, SERVER_UPDATING, versionsFit, versionText } from './game/version.ts'
 export { hasOwn } from './has-own.ts'
 export { crc32 } from './journal/crc32.ts'
 export {
   headRecord,
+  JOURNAL_VERSION,
   type JournalHead,
   type JournalRecord,
   packRecords,

@@ -1,7 +1,7 @@
 /** `statusLine`: a line above the game that tells players about their connection. While all is well, it is hidden. */
 
 import type { CloseReason, NetErrorCode, Shape } from '@tickmesh/shared'
-import { checkOptions } from '@tickmesh/shared/internal'
+import { checkOptions, SERVER_UPDATING } from '@tickmesh/shared/internal'
 import type { Notice, Room, Unsubscribe } from '../room.ts'
 import { isOtherVersion } from '../session/other-version.ts'
 import { addStyle } from './add-style.ts'
@@ -105,7 +105,11 @@ class Line<Joined extends FollowedRoom> implements StatusLine<Joined> {
     void this.reloads.room(room)
     const listeners = [
       room.onNotice((notice) => this.#tell(notice)),
-      room.onConnection(({ state }) => this.#connected(state === 'connected')),
+      room.onConnection(({ state, reason }) => {
+        if (reason?.message === SERVER_UPDATING) return this.#updating()
+        if (this.#text.textContent === this.#texts.updating) this.#isAnnounced = false
+        this.#connected(state === 'connected')
+      }),
       room.onStall(({ kind }) => this.#connected(kind === 'resynced', this.#isAnnounced)),
     ]
     this.#leaveRoom = () => {
@@ -174,6 +178,11 @@ class Line<Joined extends FollowedRoom> implements StatusLine<Joined> {
     const isPaused = notice.kind === 'paused'
     this.#begin(isPaused ? this.#texts.paused : notice.message, isPaused ? '' : 'briefly')
     this.#isAnnounced = isPaused
+  }
+
+  #updating(): void {
+    this.#begin(this.#texts.updating ?? this.#texts.reconnecting)
+    this.#isAnnounced = true
   }
 
   #countDown(seconds: number): void {

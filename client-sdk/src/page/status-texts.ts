@@ -9,6 +9,8 @@ import { ROOM_OF_OTHER_VERSION } from '@tickmesh/shared/internal'
 export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, string>>> {
   readonly joining: string
   readonly reconnecting: string
+  /** Replaces `reconnecting` while a deploy moves the match to the next server. */
+  readonly updating?: string
   /** Follows the text for an error, while the page keeps trying. */
   readonly waiting: string
   /** Called each second before the server stops. */
@@ -25,6 +27,7 @@ export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, strin
 export const ENGLISH: StatusTexts = {
   joining: 'Joining …',
   reconnecting: 'Reconnecting …',
+  updating: 'Updating …',
   waiting: 'Please wait …',
   stopping: (seconds) => `The server restarts in ${seconds} s.`,
   paused: 'The match is paused for a moment.',

@@ -32,6 +32,8 @@ interface Slot {
 
 /** After one server has refused the client, the others have this much time to accept it. */
 const OVERRULE_MS = 1_000
+/** A resumed match waits only briefly for its players, so the backoff stops growing here, at 400 to 800 ms. */
+const RESTART_TRIES = 4
 const NOTHING = () => {}
 
 export class Redials {
@@ -54,7 +56,7 @@ export class Redials {
    */
   start(tries: number, deadlineMs: number, waitMs = this.#backoffMs(tries)): void {
     const where = this.#where
-    this.#deadlineMs = deadlineMs
+    this.#deadlineMs = deadlineMs + where.restartMs
     this.#refusal = undefined
     where.preferStandby()
     const others = where.standbys.filter((url) => url !== where.newest)
@@ -69,7 +71,9 @@ export class Redials {
   }
 
   #backoffMs(tries: number): number {
-    return backoffMs(tries, this.#host.random(), this.#where.isProtected)
+    const { restartMs, isProtected } = this.#where
+    if (restartMs === 0) return backoffMs(tries, this.#host.random(), isProtected)
+    return backoffMs(Math.min(tries, RESTART_TRIES), this.#host.random(), true)
   }
 
   #again(slot: Slot, waitMs = this.#backoffMs(slot.tries)): void {

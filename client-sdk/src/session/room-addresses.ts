@@ -17,6 +17,8 @@ export class RoomAddresses {
   epoch: EpochTriple | undefined
   /** Servers that can take over the room if its own dies, best first. */
   standbys: readonly string[] = []
+  /** How long a restart of the server may take. 0 if the match would not survive one. */
+  restartMs = 0
   /** Where the rules have sent the player. */
   travel: Travel | undefined
   #known: readonly string[]
@@ -101,10 +103,15 @@ export class RoomAddresses {
   /** The server at `url` accepted the client. Returns false if another server has taken over the room since. */
   arrive(
     url: string,
-    { epoch, standby = [] }: Pick<Extract<ServerMessage, { t: 'welcome' }>, 'epoch' | 'standby'>,
+    {
+      epoch,
+      standby = [],
+      restartMs = 0,
+    }: Pick<Extract<ServerMessage, { t: 'welcome' }>, 'epoch' | 'standby' | 'restartMs'>,
   ): boolean {
     if (isStaleEpoch(epoch, this.epoch)) return false
     this.travel = undefined
+    this.restartMs = restartMs
     this.url = url
     this.#found(url)
     this.rest()

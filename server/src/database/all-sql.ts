@@ -2,6 +2,7 @@ import { EARLIER_DAYS, type Operation } from '../store/store-api.ts'
 import { ACCOUNT_SQL } from './account-sql.ts'
 import { BOARD_SQL } from './board-sql.ts'
 import { EARLIER_SQL } from './earlier-sql.ts'
+import { HANDOVER_SQL } from './handover-sql.ts'
 import { OPERATOR_SQL } from './operator-sql.ts'
 import { RUN_SQL } from './run-sql.ts'
 import type { Statements, Transactions } from './transaction.ts'
@@ -10,6 +11,7 @@ import { WORLD_SQL } from './world-sql.ts'
 export const TRANSACTIONS: Transactions<Operation> = {
   ...RUN_SQL,
   ...WORLD_SQL,
+  ...HANDOVER_SQL,
   ...ACCOUNT_SQL,
   ...BOARD_SQL,
   ...EARLIER_SQL,

@@ -16,17 +16,23 @@ import { isRecord, parseJson } from '@tickmesh/shared/internal'
 const MAX_PATH_BYTES = 100
 /** The owner may be a command, or a server that is just stopping. */
 const PATIENCE_MS = 2_000
+const DATABASE_IN_USE =
+  'Another server uses this file. Stop it, give each its own --database, or use PostgreSQL for both.'
 const IS_WINDOWS = process.platform === 'win32'
 
 /** Makes this process the only owner of a file that exists. Returns a function that gives it up. */
-export async function ownFile(file: string, accept: (socket: Socket) => void): Promise<() => void> {
+export async function ownFile(
+  file: string,
+  accept: (socket: Socket) => void,
+  inUse = DATABASE_IN_USE,
+): Promise<() => void> {
   const untilMs = performance.now() + PATIENCE_MS
   do {
     const release = await tryToOwn(file, accept)
     if (release !== undefined) return release
     await wait(randomInt(20, 200))
   } while (performance.now() < untilMs)
-  throw new Error('Another server uses this file. Stop it, give each its own --database, or use PostgreSQL for both.')
+  throw new Error(inUse)
 }
 
 /** Each process first listens, and then looks for others. So if two start at once, at least one sees the other. */

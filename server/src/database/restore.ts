@@ -2,10 +2,12 @@
  * Puts the tables of an SQLite file into a database: that restores a backup, or moves to PostgreSQL. All work is done on
  * copies, and the database changes in one last step.
  */
+
 import { randomUUID } from 'node:crypto'
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isOwned } from './back-up.ts'
+import { FORGET_HANDOVERS } from './handover-sql.ts'
 import { type Carried, carryDecisions } from './later-decisions.ts'
 import { failure } from './requests.ts'
 import { type Target, whileOwned, withTarget } from './restore-target.ts'
@@ -76,6 +78,7 @@ async function replace(target: Target, copy: SqliteCopy, present: string, replac
       `The database has other players than the backup. Check that both are of the same game. ${TO_REPLACE}`,
     )
   // An idle server may outlast the restore. A new revision makes it read the bans again.
+  copy.store.query(FORGET_HANDOVERS)
   copy.store.query(`UPDATE tickmesh_meta SET value = ? WHERE name = 'ban_revision'`, [randomUUID()])
   const [{ characters, worlds } = {}] = copy.store.query(COUNT)
   const kept = `${target.prefix}-before-${new Date().toISOString().replace(/[:.]/g, '-')}.db`

@@ -17,12 +17,15 @@ import { isUrl, NOT_MIGRATED, UNKNOWN_OPERATION, type Warn } from './requests.ts
 
 export interface DatabaseOptions extends PlaceOptions {
   readonly cluster?: object
+  readonly keepMatches?: boolean
   /** On a shard with a supervisor: has the supervisor open the file for all its shards. Returns the file's path. */
   readonly shareDatabase?: (where: string) => Promise<string>
 }
 
 export interface ServerDatabase {
   readonly saves: Saves
+  /** Only with PostgreSQL, which other servers can reach, too. */
+  readonly shared: Store | undefined
   /** Call this once. From then on, the record is kept in this database. */
   openAccounts(host: Pick<RoomHost, 'bans' | 'runner'>, record: ActionRecord): Accounts
   readonly issuers: ReadIssuers
@@ -42,9 +45,10 @@ export async function openDatabase(
   parts.log({ level: 'info', event: 'database', message: `the game saves in ${name}.` })
   if (doubt !== undefined)
     parts.log({ level: 'warn', event: 'database-url-unused', message: `${doubt.problem} ${doubt.remedy}` })
-  const saves = new Saves({ ...parts, store })
+  const saves = new Saves({ ...parts, store, passesWorlds: options.cluster === undefined && !options.keepMatches })
   return {
     saves,
+    shared: isUrl(where) ? store : undefined,
     openAccounts({ bans, runner }, record) {
       const { timer } = parts
       const database = operatorRequests(store, timer)
@@ -84,7 +88,9 @@ async function storeOf(
   if (isUrl(where)) return openStore(where, { endsRuns: false, mustWrite: true }, warn)
   if (shareDatabase !== undefined) return dialStore(await shareDatabase(where))
   if (cluster !== undefined) throw clusterNeedsPostgres(where)
-  return where === 'memory' ? new MemoryStore(Date.now, operatorsInMemory) : openStore(where, { endsRuns: true })
+  if (where === 'memory') return new MemoryStore(Date.now, operatorsInMemory)
+  // Matches that resume from journals continue their runs.
+  return openStore(where, { endsRuns: options.keepMatches !== true })
 }
 
 export function clusterNeedsPostgres(where: string): NetError {

@@ -245,6 +245,7 @@ export class Admission {
 
   private resume(hello: HelloMessage, secret: string, link: Link, grant: Grant, budget?: AddressBudget): Participant {
     this.resumeTokens.refuseIfBarred(secret, this.options.timer.nowMs())
+    if (!this.resumeTokens.knowsPlayerOf(secret)) this.options.keeper?.refuseIfEnded(hello)
     const place = this.resumeTokens.find(secret, hello, this.options.timer.nowMs())
     const { room, player, claim } = place
     refuseOtherGame(hello.game, room.id, room.match.game.id)

@@ -98,7 +98,8 @@ export class Entrance {
     const abort = new AbortController()
     this.session.phase = { name: 'checked', abort }
     this.orRefuse(() => {
-      const checked = check(() => abort.signal)
+      const run = () => (abort.signal.aborted ? {} : check(() => abort.signal))
+      const checked = this.host.keeper?.ready()?.then(run) ?? run()
       if (!(checked instanceof Promise)) return enter(checked)
       checked.then(
         (grant) => this.orRefuse(() => enter(grant)),

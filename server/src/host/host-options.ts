@@ -19,6 +19,7 @@ import type { LogHistogram } from '../tick/log-histogram.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { GameWithRules } from './hosted-games.ts'
 import type { LobbyDoor } from './lobby-door.ts'
+import type { RoomKeeper } from './room-keeper.ts'
 
 export const DEFAULT_MAX_ROOMS = 1000
 
@@ -153,6 +154,10 @@ export interface HostOptions {
    */
   readonly onEffectsDone?: (room: string) => void
   readonly onRoomEnded?: (room: string) => void
+  /** @internal On a single server with `keepMatches`. */
+  readonly keeper?: RoomKeeper | undefined
+  /** @internal With `keepMatches`: how long clients wait for the next server. */
+  readonly restartMs?: number | undefined
 }
 
 /** Values that a room has only in a cluster. */
@@ -163,6 +168,8 @@ export interface ClusterRoom {
   readonly created: Readonly<Record<string, unknown>>
   /** Gets each tick, and sends it to the standbys. Undefined if the room has no standby. */
   readonly standby?: StandbyStream
+  /** @internal True if the room resumes after a restart, when its clients dial less often. */
+  readonly isRestarted?: boolean
 }
 
 /** Figures that only the metrics need. All other figures of the server are in `stats`. */
@@ -210,6 +217,7 @@ export function roomSettings(options: HostOptions) {
     timer: options.timer,
     maxRewindMs: checkedMs('maxRewindMs', options.maxRewindMs ?? 500, MAX_REWIND_MS),
     graceMs: checkedMs('graceMs', options.graceMs ?? 15_000, MAX_GRACE_MS),
+    restartMs: options.restartMs,
     spectators: spectatorLimits(options.spectators),
     development: options.development ?? false,
     syncTest: options.syncTest ?? false,

@@ -32,7 +32,7 @@ import { TravelSeats } from './travel-seats.ts'
 import { Travels } from './travels.ts'
 import { MIN_WAIT_MS } from './unfinished-rooms.ts'
 
-const STOPPING: CloseReason = {
+export const STOPPING: CloseReason = {
   code: 'SERVER_STOPPING',
   message: 'The server is stopping. Connect again in a minute.',
 }
@@ -130,6 +130,7 @@ export class RoomHost<S extends Shape = Shape> {
       admission: this.admission,
       directory,
       lobby,
+      keeper: options.keeper,
       serverMs: () => options.clusterMs?.() ?? timer.nowMs(),
       sessionEnded: (session: Session) => this.sessions.delete(session),
       peerDropped: (code) => void this.dropped.set(code, (this.dropped.get(code) ?? 0) + 1),
@@ -143,7 +144,7 @@ export class RoomHost<S extends Shape = Shape> {
 
   /** Whether a client may be a player who returns to its seat, here or on another shard. */
   get expectsReturns(): boolean {
-    return this.options.directory !== undefined || !this.admission.resumeTokens.isEmpty
+    return (this.options.directory ?? this.options.keeper) !== undefined || !this.admission.resumeTokens.isEmpty
   }
 
   /** How many `async` functions of the game run at the moment, and for how many of them players wait. */
@@ -186,6 +187,7 @@ export class RoomHost<S extends Shape = Shape> {
    * `tickets`.
    */
   async reserve({ room, identity, ms }: Reserve): Promise<string> {
+    if (this.options.keeper !== undefined) await this.options.keeper.ready()
     // A backend may reserve many seats long before their players come. In line, most would be refused by an idle server.
     const { tickets } = await this.admission.reservations.reserve(room, [identity], { ms, skipsLine: true })
     return tickets[0] ?? ''
@@ -210,7 +212,17 @@ export class RoomHost<S extends Shape = Shape> {
     if (runner.state !== 'open') return
     runner.state = 'draining'
     this.bots.sendAway()
+    this.options.saves?.worlds.drain()
     for (const { news } of [...runner.rooms.values()]) news.serverStops(ms)
+  }
+
+  /** @internal Drops all rooms and clients without calling the rules, because another process resumes the matches. */
+  vacate(reason: CloseReason): void {
+    for (const id of [...this.runner.rooms.keys()]) {
+      this.runner.dropRoom(id, reason)
+      this.options.onRoomEnded?.(id)
+    }
+    for (const session of this.sessions) session.drop(reason.code, reason.message)
   }
 
   /** Ends all rooms and closes all connections. Players get `reason`, and the game's `onLeave` and `onDispose` run. */

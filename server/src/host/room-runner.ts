@@ -21,7 +21,7 @@ import type { Keyframe } from '../room/match/standby-stream.ts'
 import type { TickTimers } from '../room/rules/tick-timers.ts'
 import type { TravelDesk } from '../room/seats/departures.ts'
 import type { TokenMaker } from '../room/seats/kept-players.ts'
-import { RELOAD_WAIT_MS } from '../room/seats/returning-players.ts'
+import { RELOAD_WAIT_MS, RESTART_WAIT_MS } from '../room/seats/returning-players.ts'
 import { addRoom } from '../room/seats/room-counts.ts'
 import type { LongWork } from '../tick/long-work.ts'
 import { lossText } from '../tick/lost-ticks.ts'
@@ -82,7 +82,7 @@ export class RoomRunner {
   private readonly settings: ReturnType<typeof roomSettings>
 
   constructor(parts: RunnerParts, options: HostOptions) {
-    const { timer, mayAct } = options
+    const { timer, mayAct, keeper } = options
     this.parts = parts
     this.options = options
     this.maxRooms = options.maxRooms ?? DEFAULT_MAX_ROOMS
@@ -93,6 +93,7 @@ export class RoomRunner {
       onFailure: (room, error) => {
         if (room instanceof ServerRoom) this.fail(room, error)
       },
+      onRunning: keeper && ((room) => keeper.running(room instanceof ServerRoom ? room.id : undefined)),
       onLongTick: (room, ms) => {
         if (room instanceof ServerRoom) this.stalls.tickRan(room.id, ms)
       },
@@ -156,10 +157,13 @@ export class RoomRunner {
     }
     const secretSeed = entropy()
     const begins = { secretSeed, publicSeed: hash32(secretSeed, entropy(), 0, 0) | 0 }
-    const room = this.makeRoom(id, hosted, begins, cluster, (made, groupTicks) =>
-      loop.add(made, game.tickRate, 1, groupTicks),
-    )
-    this.keep(room)
+    const make = (kept?: Partial<ClusterRoom>) =>
+      this.keep(
+        this.makeRoom(id, hosted, begins, { ...cluster, ...kept }, (made, groupTicks) =>
+          loop.add(made, game.tickRate, 1, groupTicks),
+        ),
+      )
+    const room = this.options.keeper?.open(id, make) ?? make()
     // A room counts as played once somebody joins. So a burst of new rooms does not delay the matches.
     room.time.handle.doze(1)
     try {
@@ -220,7 +224,7 @@ export class RoomRunner {
     return room
   }
 
-  private keep(room: ServerRoom): void {
+  private keep(room: ServerRoom): ServerRoom {
     room.start(this.options.record?.(room.id))
     this.options.keepPast?.(room.backup)
     this.rooms.set(room.id, room)
@@ -230,6 +234,7 @@ export class RoomRunner {
     const { message, untilMs } = this.parts.announcement
     const leftMs = untilMs - room.time.nowMs()
     if (leftMs > 0 && room.news.announcement.now === undefined) room.news.announcement.set(message, leftMs)
+    return room
   }
 
   /** Opens a standby's copy of another shard's room, or throws an error that says why it cannot be read. */
@@ -281,7 +286,8 @@ export class RoomRunner {
     room.restore(replica, late)
     this.keep(room)
     const goesOn = late !== undefined && (room.seats.returning.missing.size === 0 || this.parts.early.count(id) > 0)
-    if (!goesOn) room.lifecycle.waitForPlayers(replica.isUpgraded ? RELOAD_WAIT_MS : undefined)
+    const waitMs = cluster.isRestarted === true ? RESTART_WAIT_MS : undefined
+    if (!goesOn) room.lifecycle.waitForPlayers(replica.isUpgraded ? RELOAD_WAIT_MS : waitMs)
     this.parts.early.enter(id)
     if (goesOn) room.lifecycle.goOn()
     return room
@@ -339,6 +345,7 @@ export class RoomRunner {
     if (this.rooms.get(room.id) === room) {
       this.takeOut(room)
       this.options.onRoomEnded?.(room.id)
+      this.options.keeper?.ended(room.id)
     }
     this.unfinished.add(room.close(reason))
     this.formerFeeds.add(room.feed)

@@ -1,4 +1,5 @@
 /** What a session uses of its server, and the phases of a connection. No runtime code. */
+
 import type { NetErrorCode } from '@tickmesh/shared'
 import type { Limits } from '../connections/limits.ts'
 import type { ProxyConnection, RoomDirectory } from '../connections/room-directory.ts'
@@ -8,9 +9,11 @@ import type { Admission } from './admission.ts'
 import type { EarlyInputs } from './early-inputs.ts'
 import type { HostedGames } from './hosted-games.ts'
 import type { LobbyDoor } from './lobby-door.ts'
+import type { RoomKeeper } from './room-keeper.ts'
 import type { Travels } from './travels.ts'
 
 export interface SessionHost {
+  readonly keeper?: RoomKeeper | undefined
   readonly games: HostedGames
   readonly travels: Travels
   readonly limits: Limits

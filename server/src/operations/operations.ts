@@ -41,6 +41,8 @@ export interface OperatedServer {
   readonly lines?: LineCounts
   /** Undefined on a server that is not part of a cluster. */
   readonly cluster?: OperatedShard | undefined
+  /** Whether the next server resumes the matches, so that a drain need not wait for them. */
+  readonly keepsMatches?: boolean
   readonly saves?: MetricsSource['saves']
   /** Undefined unless Agones runs this server. */
   readonly agones?: Pick<Agones, 'start' | 'stop'> | undefined
@@ -128,6 +130,8 @@ export class Operations {
     }
     const leftMs = Math.max(0, Math.round(endMs - performance.now()))
     if (cluster?.isLastOfVersion === true) await this.playOn(cluster, leftMs)
+    else if (this.server.keepsMatches === true && (cluster === undefined || host.stats.rooms > 0))
+      return this.close(leftMs)
     else if (cluster === undefined || host.stats.rooms > 0) await this.sendAway(leftMs)
     await this.waitWhile(() => host.runner.formerFeeds.areWatched, endMs - performance.now())
     return this.close(Math.max(0, endMs - performance.now()))

@@ -65,7 +65,7 @@ export class CoreRoom implements TickedRoom {
   /** The `room` object that the game's server code gets. */
   readonly forRules: Room
   /** What the connections of players and the console reach. */
-  readonly parts: SeatParts & Pick<Core, 'hooks' | 'timers'> & Pick<Traffic, 'interest'>
+  readonly parts: SeatParts & Pick<Core, 'hooks' | 'timers' | 'effects'> & Pick<Traffic, 'interest'>
   protected readonly core: Core
   protected readonly traffic: Traffic
   private readonly people: People
@@ -88,7 +88,7 @@ export class CoreRoom implements TickedRoom {
     this.core = assembleCore(game, rules, options, (groupTicks) => schedule(this, groupTicks))
     this.traffic = assembleTraffic(this.core, tools, options)
     this.people = assemblePlayers(this.core, this.traffic, options)
-    const { kept, features, match, time, end, hooks, timers } = this.core
+    const { kept, features, match, time, end, hooks, timers, effects } = this.core
     const { arrived, inbox, replication, interest, news, output } = this.traffic
     const { seats } = this.people
 
@@ -105,7 +105,7 @@ export class CoreRoom implements TickedRoom {
     this.end = end
     this.seats = seats
     this.news = news
-    this.parts = { match, time, seats, arrived, inbox, replication, tools, hooks, timers, interest }
+    this.parts = { match, time, seats, arrived, inbox, replication, tools, hooks, timers, effects, interest }
     hooks.room = rulesRoomOf(this.core, this.traffic, this.people, options, () => this.stats)
     this.forRules = hooks.room as Room
   }

@@ -307,13 +307,13 @@ export class RulesRoom {
     return timers.schedule(this.tick, ms, again, name, plain)
   }
 
-  /** Warns once, in development, that another shard could not continue the timers of `after` and `every`. */
+  /** Warns once that another process could not continue the timers of `after` and `every`. */
   #warnOfClosure(): void {
-    const { development, standby, log } = this.#options
-    if (this.#warned || !development || standby === undefined) return
+    const { development, standby, restartMs, log } = this.#options
+    if (this.#warned || (restartMs === undefined && (!development || standby === undefined))) return
     this.#warned = true
     const message =
-      'room.after and room.every were used in a room with standbys. Their functions are lost if another shard takes the room over. Use room.schedule with a function in rules.timers instead.'
+      'the callbacks of room.after and room.every are lost when this match resumes in another process. Use room.schedule with a function in rules.timers instead, or start them again in onRestore.'
     log({ level: 'warn', event: 'timer-does-not-survive', message, room: this.id })
   }
 

@@ -126,6 +126,18 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
    */
   readonly database?: string
   /**
+   * Lets matches survive a deploy or a crash. The server writes journals, stops without a drain, and the next server
+   * resumes the matches: from the same folder, or through a shared PostgreSQL. Off by default.
+   */
+  readonly keepMatches?: boolean
+  /** The folder for the journals of `keepMatches`; `data/journals` by default. */
+  readonly matchesDir?: string
+  /**
+   * With `keepMatches`, a new server takes over the matches of an older one with the same PostgreSQL and game. Give
+   * servers that are meant to run side by side different names here.
+   */
+  readonly deployment?: string
+  /**
    * Runs extra checks that find mistakes in the game's code, such as values out of range and forbidden functions. They
    * cost time. On by default, unless NODE_ENV is `production`.
    */

@@ -138,6 +138,9 @@ const rooms = {
   'spectators.maxDelayMs': setting('spectators-max-delay-ms', ms(120_000), 'maximum delay; longer uses more memory', {
     usual: DEFAULT_SPECTATORS.maxDelayMs,
   }),
+  keepMatches: setting('keep-matches', onOrOff, 'matches resume in the next process after a deploy or a crash'),
+  matchesDir: setting('matches-dir', folder, 'where --keep-matches writes its journals; by default data/journals'),
+  deployment: setting('deployment', text('NAME'), 'with --keep-matches: keeps servers apart that share a PostgreSQL'),
   database: setting(
     'database',
     text('FILE|URL'),

@@ -28,7 +28,9 @@ import { directUrl, type Listening } from '../connections/direct-url.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { HostOptions } from '../host/host-options.ts'
 import type { ReservedSeats } from '../host/reservations.ts'
-import type { RoomHost } from '../host/room-host.ts'
+import { type RoomHost, STOPPING } from '../host/room-host.ts'
+import { RESTART_MS } from '../host/room-keeper.ts'
+import { settleRooms, UPDATING } from '../host/settle-rooms.ts'
 import type { LobbyOptions } from '../lobby/lobby-options.ts'
 import { type LobbyRanks, LobbyServer } from '../lobby/lobby-server.ts'
 import { LobbyService } from '../lobby/lobby-service.ts'
@@ -54,6 +56,8 @@ export interface ClusterServerParts {
   readonly ranks?: LobbyRanks | undefined
   readonly onBan?: ((subject: string, isBanned: boolean) => void) | undefined
   readonly handshakeMs: number
+  readonly journalDir?: string | undefined
+  readonly keepMatches?: boolean | undefined
   /** On a port that shards share: the query that leads to this shard. It stands in place of the shard's URL. */
   readonly query?: string | undefined
   /** Whether a supervisor knows that no shard with a match is missing. */
@@ -192,6 +196,7 @@ export class ClusterServer {
     | 'mayAct'
     | 'onEffectsDone'
     | 'onRoomEnded'
+    | 'restartMs'
     | 'tickets'
   > {
     const keyring = this.#keyring
@@ -203,6 +208,7 @@ export class ClusterServer {
     }
     return {
       directory: this.#gate,
+      restartMs: this.#parts.keepMatches === true ? RESTART_MS : undefined,
       holdSeats: (...asked) => this.#lobbyService.holdSeats(...asked),
       ...(this.#parts.hasLobby !== false && { lobby: this.#lobby }),
       banned: () => this.operator.lobby?.banned(),
@@ -263,7 +269,8 @@ export class ClusterServer {
       () => performance.now(),
     )
     const { standby = {}, rebalance = true, onRoomLost } = this.#options
-    if (standby.journalDir !== undefined) this.#journals = new RestartJournals(standby.journalDir, note)
+    const { journalDir = standby.journalDir, keepMatches } = this.#parts
+    if (journalDir !== undefined) this.#journals = new RestartJournals(journalDir, note, keepMatches)
     const games = host.games.all
     const rooms = new HostedRooms({
       hasSeveralGames: games.length > 1,
@@ -409,8 +416,19 @@ export class ClusterServer {
   }
 
   /** Call this before the server ends its rooms. Rooms with a journal on disk then continue after a restart. */
-  stopping(): void {
-    this.#journals?.keep()
+  stopping(): Promise<void> | undefined {
+    const [journals, host] = [this.#journals, this.#host]
+    if (journals === undefined || host === undefined) return undefined
+    const { keepMatches, timer } = this.#parts
+    const keep = () => journals.keep(host.games.upgrader.withWayBack)
+    // A room that ends frees its saved rows, after which the database would refuse the resumed room.
+    const resuming = () =>
+      [...host.runner.rooms.values()].filter(({ saves }) => keepMatches === true || saves !== undefined)
+    if (this.isLastOfVersion || resuming().length === 0) return void keep()
+    return settleRooms(resuming(), timer).then(() => {
+      keep()
+      for (const { id } of resuming()) host.runner.dropRoom(id, keepMatches === true ? UPDATING : STOPPING)
+    })
   }
 
   /** Leaves the cluster. Call this when all rooms have ended. */

@@ -10,6 +10,7 @@ import {
   type EarlierState,
   EDIT_WAIT_MS,
   type Given,
+  type HandoverOperations,
   isConversion,
   KEEP_EVERY_MS,
   NOTED,
@@ -91,7 +92,7 @@ export class MemoryStore implements Store {
     done(run ? { ok: true, result: run(given as never) as Result<Name> } : { ok: false, problem: `it has no ${name}` })
   }
 
-  readonly #operations: Omit<Operations, keyof OperatorOperations> = {
+  readonly #operations: Omit<Operations, keyof OperatorOperations | keyof HandoverOperations> = {
     openRun: () => {
       const run = `run-${++this.#serial}`
       this.#runs.set(run, { save: '', seenMs: this.#nowMs() })

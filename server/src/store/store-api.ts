@@ -69,7 +69,7 @@ export interface Take {
   readonly room?: string | undefined
   /** If the row's run was not renewed for this long, that run is deleted first, which frees all its rows. */
   readonly silentMs?: number | undefined
-  /** An operator asks. If the row is busy, joins do not get it for `EDIT_WAIT_MS`, or its player would be back first. */
+  /** An operator asks, or for a world the next server. If the row is busy, joins do not get it for `EDIT_WAIT_MS`, or its player would be back first. */
   readonly isEdit?: boolean | undefined
 }
 
@@ -120,6 +120,22 @@ export interface WorldOperations {
   hasWorld(given: { readonly key: string }): boolean
   /** Empties the row, and deletes its earlier states, unless a run holds it. `silentMs` is as in `take`. */
   deleteWorld(given: { readonly key: string; readonly silentMs?: number | undefined }): 'deleted' | 'busy'
+}
+
+/** A small record that says which server runs a deployment's rooms, and the packed rooms on their way to the next one. */
+export interface HandoverOperations {
+  /** Both are empty at first. `rooms` is also empty without `withRooms`. */
+  readHandover(given: { readonly name: string; readonly withRooms: boolean }): {
+    readonly record: string
+    readonly rooms: string
+  }
+  /** Compare and swap. Returns whether the record is `record` now. Without `rooms`, the stored rooms stay. */
+  swapHandover(given: {
+    readonly name: string
+    readonly before: string
+    readonly record: string
+    readonly rooms?: string | undefined
+  }): boolean
 }
 
 /** A row keeps its states before this many conversions and edits. A database on disk deletes states after this many days. */
@@ -255,6 +271,7 @@ export interface BoardOperations {
 
 export type Operations = RunOperations &
   WorldOperations &
+  HandoverOperations &
   AccountOperations &
   BoardOperations &
   EarlierOperations &

@@ -46,6 +46,8 @@ export interface TickLoopOptions {
   readonly playersOf?: ((room: TickedRoom) => number) | undefined
   /** Called when a room's `tick` has thrown an error. The loop has already removed the room. */
   readonly onFailure: (room: TickedRoom, error: unknown) => void
+  /** Called with the room before each tick, and without one after it. */
+  readonly onRunning?: ((room?: TickedRoom) => void) | undefined
   /** Called after a tick that took so long that the whole process stood still. */
   readonly onLongTick?: ((room: TickedRoom, durationMs: number) => void) | undefined
   /** Called when empty rooms begin to lose ticks, because too little time is left for them. */
@@ -277,6 +279,7 @@ export class TickLoop {
     schedule.hasRun = true
     schedule.plan(tick + 1)
     this.#put(entry)
+    this.#options.onRunning?.(room)
     try {
       if (skipped > 0 && !isEmpty) room.timelineShifted(skipped)
       if (entry.state !== 'removed') room.tick(tick, lateMs)
@@ -284,6 +287,7 @@ export class TickLoop {
       entry.remove()
       this.#options.onFailure(room, error)
     }
+    this.#options.onRunning?.()
     const endMs = this.#timer.nowMs()
     entry.schedule.tickMs = endMs - nowMs
     this.durations.record(endMs - nowMs)

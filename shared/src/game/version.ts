@@ -24,3 +24,6 @@ export function versionsFit(a: string, b: string): boolean {
  * the status line tells the two apart by these words. They must not change.
  */
 export const ROOM_OF_OTHER_VERSION = 'runs another version of the game'
+
+/** The message with which a server closes connections when the next server resumes their matches. Clients compare it. */
+export const SERVER_UPDATING = 'The server is updating.'

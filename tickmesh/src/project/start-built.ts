@@ -14,11 +14,12 @@ export async function startBuilt(
   // Errors then name the author's files and lines.
   process.setSourceMapsEnabled(true)
   const module = await loadBuiltGame(build)
-  const server = await serveWithPage(module, await settings(module.options, module.page), build.page)
+  const options = await settings(module.options, module.page)
+  const server = await serveWithPage(module, options, build.page)
   stopOnSignals(server, {
     onStopping() {
       const { players, away } = server.stats
-      if (players > away) console.log(stoppingText(server.drainMs))
+      if (players > away && options.keepMatches !== true) console.log(stoppingText(server.drainMs))
     },
   })
   return server

@@ -56,7 +56,7 @@ function gameFolder(): string {
 
 function stopShards({ supervisor }: Machine): Promise<void> {
   const played = supervisor.shards.find(({ pulse }) => pulse?.players)?.pulse
-  if (played !== undefined) console.log(stoppingText(played.drainMs))
+  if (played !== undefined && played.keepsMatches !== true) console.log(stoppingText(played.drainMs))
   return supervisor.stop()
 }
 

@@ -35,6 +35,7 @@ export interface ShardPulse {
   readonly knownMembers: number
   readonly players: number
   readonly drainMs: number
+  readonly keepsMatches?: boolean
 }
 
 /** For the live table. A shard with a port of its own sends it with each pulse. */
@@ -52,7 +53,7 @@ export interface ShardReport extends Pick<ShardPulse, 'page' | 'address' | 'play
 export type ShardMessage = ShardPulse | ShardReport | { readonly t: 'failed'; readonly problem: string }
 
 export type SupervisorMessage =
-  | { readonly t: 'drain'; readonly timeoutMs: number | undefined }
+  | { readonly t: 'drain'; readonly timeoutMs: number | undefined; readonly allStop?: boolean }
   /** The process of the shard with this id has ended, so the others can take over its matches at once. */
   | { readonly t: 'ended'; readonly life: string }
   /** Comes with a socket. `head` is what the supervisor has read from it, in Latin-1. */

@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net'
 import { resolve } from 'node:path'
 import type { ServeOptions, Variables } from '@tickmesh/server/authors'
-import type { InnerOptions, SharedPort } from '@tickmesh/server/internal'
+import { type InnerOptions, journalDirOf, type SharedPort } from '@tickmesh/server/internal'
 import { startOptions } from '../project/built-game.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { behindTunnel, SHARE } from '../share/share.ts'
@@ -58,7 +58,10 @@ export async function sharePort(
   const { port = 0, host, tls, logLevel } = options
   // The supervisor remembers the members, so shards need no data folder.
   const { dataDir: _dataDir, standby, ...cluster } = options.cluster ?? { cluster: CLUSTER }
-  const journalDir = standby?.journalDir && resolve(standby.journalDir)
+  const dir = journalDirOf(options)
+  // A new build may run in another folder than the supervisor.
+  const base = standby?.journalDir === undefined && dir ? await supervisor.ask('folder', null, ANSWER_MS) : ''
+  const journalDir = dir && resolve(base, dir)
   const page = framedBy(ownPage, options.frameAncestors)
   const hasTls = tls !== undefined
   let take = (socket: Socket): void => void socket.destroy()

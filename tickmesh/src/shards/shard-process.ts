@@ -184,7 +184,7 @@ export class ShardProcess {
     if (this.#isGone || pulse === undefined) return this.kill().then(() => true)
     if (this.#isFrozen) this.toggleFreeze()
     this.#wish = wish
-    this.tell({ t: 'drain', timeoutMs })
+    this.tell({ t: 'drain', timeoutMs, allStop: wish === 'stopping' })
     let isInTime = true
     const giveUp = setTimeout(
       () => {

@@ -36,19 +36,27 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
   const own: ShardCalls = { metrics: async () => '' }
   const control = new ControlChannel(process, role.hasPipe ? new Socket({ fd: PIPE_FD }) : undefined, 'shard')
   const supervisor = new Calls<SupervisorCalls>(control, own, messageOf)
+  let keepsMatches = false
   const settings = async (given: ServeOptions, page: PageOptions) => {
     const read =
       role.sharing === undefined
         ? { log: warningsOnly(), ...startOptions(given, args, process.env) }
         : await sharePort(sharingOptions(given, args, process.env), page, role, supervisor, own)
     const hasJournals = read.cluster?.standby?.journalDir !== undefined
+    // The shards of `tickmesh cluster` get folders of their own only with --journal-dir.
+    keepsMatches = hasJournals && read.keepMatches === true
     const shareDatabase = (where: string) => supervisor.ask('shareDatabase', { where, hasJournals }, DATABASE_MS)
-    const options = { ...read, shareDatabase, supervisorFolder: await supervisor.ask('folder', null, DATABASE_MS) }
+    const options = {
+      ...read,
+      keepMatches: keepsMatches,
+      shareDatabase,
+      supervisorFolder: await supervisor.ask('folder', null, DATABASE_MS),
+    }
     if (!role.usesAuthority || options.cluster === undefined) return options
     return { ...options, cluster: { ...options.cluster, authority: authorityOf(supervisor) } }
   }
   try {
-    obey(await startBuilt(role.build, settings), role, control)
+    obey(await startBuilt(role.build, settings), role, control, keepsMatches)
   } catch (error) {
     await say({ t: 'failed', problem: explained(error) ?? ((error instanceof Error && error.stack) || String(error)) })
     return 1
@@ -56,7 +64,7 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
   return await new Promise<never>(() => {})
 }
 
-function obey(server: Server, { build, sharing }: ShardRole, control: ControlChannel): void {
+function obey(server: Server, { build, sharing }: ShardRole, control: ControlChannel, keepsMatches: boolean): void {
   const { cluster: shard, url, drainMs } = server
   if (shard === undefined) throw new Error('A supervised server needs the flag --cluster.')
   const page = pageUrl(url, build.page)
@@ -69,12 +77,14 @@ function obey(server: Server, { build, sharing }: ShardRole, control: ControlCha
       server.resetLateness()
     }
     const { shardId, hasLease, knownMembers } = glanceAt(shard)
-    void say({ t: 'pulse', ...both, life: shardId, hasLease, knownMembers, drainMs })
+    void say({ t: 'pulse', ...both, life: shardId, hasLease, knownMembers, drainMs, keepsMatches })
   }
   pulse()
   setInterval(pulse, PULSE_MS)
   control.on('message', (message: SupervisorMessage) => {
     if (message.t === 'ended') shard.endProven(message.life)
+    else if (message.t === 'drain' && message.allStop === true && keepsMatches)
+      void server.close().then(() => process.exit(0))
     else if (message.t === 'drain')
       void server.drain({ timeoutMs: message.timeoutMs ?? drainMs }).then(() => process.exit(0))
   })

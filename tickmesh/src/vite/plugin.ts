@@ -231,6 +231,8 @@ async function startBehindVite(module: GameModule, log: Log, network: InnerOptio
     trustedProxies: [...trustedProxies, 'loopback'],
     // Here Vite is the proxy. It sets X-Forwarded-For, and passes on any X-Real-IP that a client sends.
     trustRealIp: false,
+    // An edit of the rules should start a new match.
+    keepMatches: false,
     isUnderDev: true,
   }
   const page = framedBy(module.page, options.frameAncestors)

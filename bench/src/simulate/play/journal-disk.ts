@@ -22,16 +22,24 @@ interface Writing {
 
 /** A real shard writes every 250 ms. One that writes sooner loses no tick in most crashes, so more can be checked. */
 const FLUSH_MS = [250, 20]
+const MAX_SYNC_MS = 30
 const MAX_RECORDS = 100
 const written = new WeakSet<Keyframe>()
 
 export const isFromDisk = (keyframe: Keyframe): boolean => written.has(keyframe)
 
 export class JournalDisk implements JournalStore {
+  readonly sync: JournalStore['sync']
   readonly #files: Map<string, JournalFile>
   readonly #rooms = new Map<string, Writing>()
 
-  constructor(files: Map<string, JournalFile>, timer: TickTimer, entropy: () => number) {
+  constructor(files: Map<string, JournalFile>, timer: TickTimer, entropy: () => number, isSynced = false) {
+    const sync = async (room: string): Promise<void> => {
+      await new Promise<void>((resolve) => timer.wakeAt(timer.nowMs() + (entropy() % MAX_SYNC_MS), resolve))
+      const writing = this.#rooms.get(room)
+      if (writing !== undefined) this.#write(room, writing)
+    }
+    this.sync = isSynced ? sync : undefined
     this.#files = files
     let flushMs: number | undefined
     const flush = (): void => {
@@ -66,8 +74,10 @@ export class JournalDisk implements JournalStore {
     if (this.#rooms.delete(room)) this.#files.delete(room)
   }
 
-  shelved(room: string): void {
-    this.#files.get(room)?.records.push(...(this.#rooms.get(room)?.waiting ?? []))
+  shelved(room: string, last?: Keyframe): void {
+    const writing = this.#rooms.get(room)
+    this.#files.get(room)?.records.push(...(writing?.waiting ?? []))
+    if (writing && last) this.#files.set(room, { epoch: writing.epoch, keyframe: structuredClone(last), records: [] })
     this.#rooms.delete(room)
   }
 

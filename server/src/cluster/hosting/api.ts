@@ -20,6 +20,8 @@ export interface HostedRoom {
   readonly epoch: EpochTriple
   readonly created: Readonly<Record<string, unknown>>
   readonly standby: StandbyStream
+  /** @internal */
+  readonly isRestarted?: boolean
 }
 
 /** What the cluster uses of a room. */

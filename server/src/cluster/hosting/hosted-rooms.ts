@@ -89,6 +89,7 @@ export class HostedRooms {
 
   /** A room has ended. It leaves the lobby, but keeps its standbys until the game has finished its work: see `over`. */
   ended(id: string): void {
+    this.#rooms.get(id)?.stream.ended()
     this.#lister.unlist(id)
   }
 
@@ -344,7 +345,11 @@ export class HostedRooms {
       )
     this.#close(id, 'lost-ownership')
     const { created } = replica.head
-    return this.#run(id, epoch, (about) => this.#host.restoreRoom(id, { ...about, created }, replica, late))
+    const { store } = this.#options
+    const isRestarted = store?.sync !== undefined && store.load(id) !== undefined
+    return this.#run(id, epoch, (about) =>
+      this.#host.restoreRoom(id, { ...about, created, isRestarted }, replica, late),
+    )
   }
 
   #run(id: string, epoch: RoomEpoch, open: (about: Omit<HostedRoom, 'created'>) => KeptRoom): boolean {
@@ -366,7 +371,7 @@ export class HostedRooms {
       return false
     }
     this.#node?.standby.protect(id, epoch, stream, nowMs())
-    store?.began(id, epoch, () => stream.keyframe('for-restart'))
+    if (store !== undefined) stream.writeTo(store, id, epoch)
     // The lobby lists the room only now, when its listing is complete. Otherwise a private room could appear for a
     // moment, or matchmaking could miss the room's attributes.
     this.#list(id, hosted)
@@ -381,7 +386,7 @@ export class HostedRooms {
     const { nowMs, note, onOpened } = this.#options
     hosted.epoch = epoch
     hosted.stoppedAfter = undefined
-    hosted.stream.heldTick = NOT_YET
+    hosted.stream.standbyTick = NOT_YET
     room.lifecycle.stay(tripleOf(epoch))
     this.#node?.standby.unprotect(id, 'moved', nowMs())
     this.#node?.standby.protect(id, epoch, hosted.stream, nowMs())
@@ -403,7 +408,7 @@ export class HostedRooms {
   }
 
   #shelve(id: string, { epoch, stream }: Hosted): void {
-    this.#options.store?.shelved(id)
+    void this.#options.store?.shelved(id)
     try {
       this.#stored.putRoom(id, epoch, stream.keyframe(), stream.standbys.length > 0)
     } catch (error) {

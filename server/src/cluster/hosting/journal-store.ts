@@ -1,13 +1,14 @@
 /**
- * Where a shard keeps the journals of its rooms, so that they continue after all shards were restarted. After a crash,
+ * Where a server keeps the journals of its rooms, so that they resume after it, or all shards, restarted. After a crash,
  * the newest ticks may be missing.
  */
+import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
 import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import type { CopyClaim } from '../ownership/api.ts'
 
 export interface StoredJournal {
-  readonly keyframe: Keyframe
+  readonly keyframe: MovingRoom
   /** What happened in each tick after the keyframe, without gaps. */
   readonly records: readonly TickRecord[]
 }
@@ -19,13 +20,18 @@ export interface JournalStore {
    */
   began(room: string, epoch: RoomEpoch, keyframe: () => Keyframe): void
   record(room: string, record: TickRecord): void
+  /**
+   * Set if output waits for the journal. Resolves between two ticks, when the room's records so far would survive a crash
+   * of the process, or when the disk has failed.
+   */
+  readonly sync?: ((room: string) => Promise<void>) | undefined
   /** Call this when the room has ended, or when another shard runs it. */
   ended(room: string): void
   /**
    * Call this when the room is closed because this shard has left the cluster. Its journal is kept: if all shards were
-   * restarted, the room continues from it.
+   * restarted, the room continues from it. `last` is its final state, which replaces the journal's ticks.
    */
-  shelved(room: string): void
+  shelved(room: string, last?: MovingRoom): Promise<void> | void
   /** The stored rooms that do not run here: from before this shard started, or stored by `shelved` since. */
   readonly found: readonly CopyClaim[]
   load(room: string): StoredJournal | undefined

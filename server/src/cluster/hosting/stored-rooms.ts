@@ -162,7 +162,7 @@ export class StoredRooms {
         this.#restored = { journal, replica: upgraded ?? host.openReplica(keyframe) }
       }
       const { replica } = this.#restored
-      for (const record of journal.records.slice(replica.tick - journal.keyframe.tick)) {
+      for (const record of journal.records.filter(({ tick }) => tick > replica.tick)) {
         if (nowMs() >= untilMs) return 'later'
         replica.append(record)
         replica.replay(Number.POSITIVE_INFINITY)

@@ -5,7 +5,8 @@
  * to `<room>.level`.
  *
  * When a room begins to rest or wakes up, its file is replaced, too. So it never has records that earlier releases cannot
- * read, and they can continue the room after a rollback. The file of a resting room is not touched.
+ * read, and they can continue the room after a rollback. The file of a resting room is not touched. If output waits
+ * for the journal, rests are appended instead, because a new file for each message would cost too much.
  *
  * If part of a file is damaged, the rest of the file is ignored and this is logged. If a file cannot be written, the
  * match continues, and the room is saved as soon as the disk works again.
@@ -16,22 +17,20 @@ import { join } from 'node:path'
 import { NetError } from '@tickmesh/shared'
 import {
   hashLevel,
-  headRecord,
   isRoomId,
+  JOURNAL_VERSION,
   type JournalRecord,
   packRecords,
-  RECORD_KEYFRAME,
-  RECORD_SESSION,
   RECORD_TICK,
 } from '@tickmesh/shared/internal'
 import { describeDiskError } from '../../log/disk-error.ts'
-import { unpackHead } from '../../room/backup/keyframe-head.ts'
+import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
 import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
 import type { NoteEvent } from '../cluster-events.ts'
 import type { JournalStore, StoredJournal } from '../hosting/journal-store.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import type { CopyClaim } from '../ownership/api.ts'
-import { type RestartFile, readRestartFile } from './read-restart-file.ts'
+import { packRestartFile, type RestartFile, readRestartFile, withSession } from './restart-file.ts'
 
 const FLUSH_MS = 250
 /**
@@ -44,6 +43,10 @@ const ANEW_BYTES = 8 * 1024 * 1024
 const RETRY_MS = 10_000
 /** While rooms cannot be saved, the error is logged this often. */
 const SAY_AGAIN_MS = 60_000
+/** Output waits at most this long for a write. Then the disk counts as failed. */
+const SYNC_MS = 1_000
+/** With synced journals, an idle room gets a new file after this time. Only a file's head says how long the room idles. */
+const REST_MS = 750
 const ENDING = '.journal'
 /** A new file has this ending until it is complete. Then it replaces the old file. */
 const BESIDE = '.journal.new'
@@ -64,6 +67,8 @@ interface Writing {
   /** True if the file's keyframe lacks the room's level, or if a rest has begun or ended. No tick can follow it. */
   isOutdated?: boolean
   isResting?: boolean
+  /** Whether ticks follow the file's keyframe. */
+  hasTicks?: boolean
   /** Not written yet. */
   records: JournalRecord[]
   bytes: number
@@ -78,6 +83,7 @@ interface Writing {
 }
 
 export class RestartJournals implements JournalStore {
+  readonly sync: JournalStore['sync']
   readonly #dir: string
   readonly #note: NoteEvent
   readonly #found = new Map<string, RestartFile>()
@@ -94,7 +100,8 @@ export class RestartJournals implements JournalStore {
   #saidMs: number | undefined
 
   /** Reads the journals in the folder. Throws BAD_ARGUMENT if the folder cannot be created or read. */
-  constructor(dir: string, note: NoteEvent) {
+  constructor(dir: string, note: NoteEvent, isSynced = false) {
+    this.sync = isSynced ? (room) => this.#sync(room) : undefined
     this.#dir = dir
     this.#note = note
     const names = new Set(filesIn(dir))
@@ -178,10 +185,33 @@ export class RestartJournals implements JournalStore {
     // When the server stops, all players are disconnected. That must not get into the journal, or the players would be
     // missing after the restart.
     if (writing === undefined || writing.state === 'unsaved' || this.#isKept) return
-    writing.isOutdated ||= record.hasNewLevel === true || wasResting || writing.isResting === true
+    const touchesRest = wasResting || writing.isResting === true
+    writing.hasTicks = true
+    writing.isOutdated ||= record.hasNewLevel === true || (touchesRest && this.sync === undefined)
     if (writing.isOutdated) return
     writing.records.push(...withSession(RECORD_TICK, record))
     writing.bytes += record.journal.length + record.session.length
+  }
+
+  async #sync(room: string): Promise<void> {
+    // A keyframe needs the tick to be over.
+    await Promise.resolve()
+    const writing = this.#rooms.get(room)
+    if (writing?.state !== 'saved' || this.#isKept) return
+    if (writing.isOutdated === true) this.#beginAnew(writing, performance.now())
+    else this.#append(writing)
+    await new Promise<void>((resolve) => {
+      // Counts short timers, so that a stall of this process is not taken for one of the disk.
+      let waitedMs = 0
+      const watch = setInterval(() => {
+        waitedMs += FLUSH_MS
+        if (waitedMs < SYNC_MS) return
+        this.#failed(writing, new Error(`a write took more than ${SYNC_MS} ms`))
+        done()
+      }, FLUSH_MS)
+      const done = () => resolve(clearInterval(watch))
+      void writing.last.then(done)
+    })
   }
 
   ended(room: string): void {
@@ -195,14 +225,16 @@ export class RestartJournals implements JournalStore {
     })
   }
 
-  shelved(room: string): void {
+  async shelved(room: string, last?: MovingRoom): Promise<void> {
     const writing = this.#rooms.get(room)
     if (writing === undefined) return
     this.#append(writing)
+    if (last !== undefined) this.#beginAnew(writing, performance.now(), () => last)
     this.#rooms.delete(room)
     this.#finish(room, writing, async (path) => {
       if (writing.state !== 'unsaved' && !this.#rooms.has(room)) this.#read(room, path)
     })
+    await this.#endings.get(room)
   }
 
   /** How many rooms cannot be saved at the moment. */
@@ -223,12 +255,12 @@ export class RestartJournals implements JournalStore {
    * after a restart. Each file gets the room's present state, because another version of the game cannot compute ticks
    * that follow it.
    */
-  keep(): void {
+  keep(withWayBack = (keyframe: Keyframe): MovingRoom => keyframe): void {
     if (this.#isKept) return
     for (const writing of this.#rooms.values()) {
       // If the new file cannot be written, the old one still has all ticks.
       this.#append(writing)
-      this.#beginAnew(writing, performance.now())
+      this.#beginAnew(writing, performance.now(), () => withWayBack(writing.keyframe()))
     }
     this.#isKept = true
   }
@@ -248,8 +280,8 @@ export class RestartJournals implements JournalStore {
   flush(nowMs: number): void {
     for (const writing of this.#rooms.values()) {
       const ageMs = nowMs - writing.beganMs
-      const isOld =
-        (ageMs > ANEW_MS && writing.isResting !== true) || writing.bytes > ANEW_BYTES || writing.isOutdated === true
+      const isAged = writing.isResting === true ? writing.hasTicks === true && ageMs > REST_MS : ageMs > ANEW_MS
+      const isOld = isAged || writing.bytes > ANEW_BYTES || writing.isOutdated === true
       const isDue = writing.state === 'unsaved' ? ageMs > RETRY_MS : isOld
       if (isDue && !this.#isKept) this.#beginAnew(writing, nowMs)
       else this.#append(writing)
@@ -263,21 +295,22 @@ export class RestartJournals implements JournalStore {
   }
 
   /** Replaces the file by a new one that starts with the room's present state. */
-  #beginAnew(writing: Writing, nowMs: number): void {
+  #beginAnew(writing: Writing, nowMs: number, state = writing.keyframe): void {
     writing.beganMs = nowMs
     let file: Uint8Array
     let level: Uint8Array | undefined
     try {
-      const now = writing.keyframe()
+      const now = state()
       level = now.level
       if (level !== undefined) writing.levelHash ??= hashLevel(level)
-      file = fileOf(writing, now)
+      file = packRestartFile(writing, now, this.sync && JOURNAL_VERSION)
     } catch (error) {
       return this.#failed(writing, error)
     }
     writing.records = []
     writing.bytes = file.length
     writing.isOutdated = false
+    writing.hasTicks = false
     if (writing.state === 'unsaved') writing.state = 'retried'
     const beside = writing.path.slice(0, -ENDING.length) + BESIDE
     this.#then(writing, async () => {
@@ -320,7 +353,7 @@ export class RestartJournals implements JournalStore {
     const which = others > 0 ? `${writing.path} and ${others} more rooms` : writing.path
     this.#note(
       'journal-failed',
-      `cannot save ${which}: ${cause}. The matches continue, but a restart of all shards would lose what is not saved. ${remedy}`,
+      `cannot save ${which}: ${cause}. The matches continue, but a full restart would lose what is not saved. ${remedy}`,
     )
   }
 
@@ -333,18 +366,7 @@ export class RestartJournals implements JournalStore {
 }
 
 function tickOf({ journal: { keyframe, records } }: RestartFile): number {
-  return keyframe.tick + records.length
-}
-
-/** Returns a file with the room's present state. */
-function fileOf({ room, epoch: { generation, view, k }, levelHash }: Writing, now: Keyframe): Uint8Array {
-  const head = headRecord({ ...unpackHead(now.about), room, startedAt: '', epoch: [generation, view, k], levelHash })
-  return packRecords([head, ...withSession(RECORD_KEYFRAME, now)])
-}
-
-function withSession(kind: number, { journal, session }: Omit<TickRecord, 'tick'>): JournalRecord[] {
-  const record = { kind, content: journal }
-  return session.length === 0 ? [record] : [{ kind: RECORD_SESSION, content: session }, record]
+  return records.at(-1)?.tick ?? keyframe.tick
 }
 
 /** Returns the names of all files in the folder, which is created if it is missing. */

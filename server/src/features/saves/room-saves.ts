@@ -1,4 +1,5 @@
 /** Connects a room with its run, its characters and its lasting world. Only rooms of a game that saves have this part. */
+
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import type { RoomFeature, SavesService } from '../../room/extension/room-feature.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
@@ -15,6 +16,7 @@ import type { RowLoads } from './row-loads.ts'
 import { NO_ROOM, type Run } from './run.ts'
 import { savedFieldsOf } from './saved-fields.ts'
 import { Waking, type WakingRoom } from './waking.ts'
+import type { WorldClaims } from './world-claims.ts'
 
 export interface SavesParts extends WorldParts, WakingRoom {
   readonly handle: TickHandle
@@ -30,6 +32,8 @@ const LOST: CloseReason = {
 /** Pages of all releases join again after this code. */
 const EDITED: CloseReason = { code: 'ROOM_LOST', message: 'An operator changes your character. Join again.' }
 
+const PASSED_ON: CloseReason = { code: 'SERVER_STOPPING', message: 'This world moves to the next server. Join again.' }
+
 export class RoomSaves implements RoomFeature, RoomPart, SavesService {
   readonly state = RUN
   readonly run: Run
@@ -42,7 +46,8 @@ export class RoomSaves implements RoomFeature, RoomPart, SavesService {
   /** Spectators of the shard before come only after their delay. Until this tick, the world stays awake for them. */
   #awaitedTick = 0
 
-  constructor(run: Run, loads: RowLoads, parts: SavesParts, lasts: boolean) {
+  /** Only a persistent room gets `claims`. */
+  constructor(run: Run, loads: RowLoads, parts: SavesParts, claims: WorldClaims | undefined) {
     const { match, rules, handle, options, dismiss } = parts
     this.run = run
     this.#loads = loads
@@ -56,6 +61,14 @@ export class RoomSaves implements RoomFeature, RoomPart, SavesService {
       savedFields: rules.savedFields,
       beforeSave: () => this.characters?.belongings?.refreshAll(),
       onWanted: (key, isEdit) => {
+        if (key === this.#world?.key && claims?.yieldTo(isEdit) === true) {
+          log({
+            level: 'info',
+            event: 'world-passed-on',
+            message: 'the room saves and closes, because the next server asks for its world.',
+          })
+          return options.onEnd(PASSED_ON)
+        }
         // A player who leaves a ranked match may lose it, so the operator must wait.
         if (!isEdit || match.listing?.ranked === undefined) this.characters?.replace(key, isEdit ? EDITED : undefined)
       },
@@ -64,7 +77,7 @@ export class RoomSaves implements RoomFeature, RoomPart, SavesService {
         loads.goOn()
       },
     }
-    if (!lasts) return
+    if (claims === undefined) return
     this.#world = new LastingWorld(worldKey(match.game.id, options.id), parts, fields)
     this.#waking = new Waking(this.#world, run, loads)
     run.world = this.#world

@@ -8,6 +8,8 @@ export interface LoadHost extends RunHost {
   silentMs(): number | undefined
   /** Called when a row is busy. A room of this server then learns at once that it is wanted. */
   wants(key: string): void
+  /** Whether this server asks for worlds with an operator's priority, so that their server gives them up. */
+  insists?(): boolean
 }
 
 export interface RowRequest extends Pick<Take, 'key' | 'account' | 'name' | 'room'> {
@@ -84,7 +86,9 @@ export class RowLoads {
     if (run.id === undefined) return this.#open()
     load.isAsking = true
     this.#taking++
-    host.database.ask('take', { run: run.id, key, account, name, room, silentMs: host.silentMs() }, (answer) => {
+    const priority = account === undefined && host.insists?.() === true && { isEdit: true }
+    const take = { run: run.id, key, account, name, room, silentMs: host.silentMs(), ...priority }
+    host.database.ask('take', take, (answer) => {
       this.#taking--
       const taken = answer.ok ? answer.result : undefined
       if (run.state !== 'open') return

@@ -21,6 +21,7 @@ import { RoomSaves, type SavesParts } from './room-saves.ts'
 import { type LoadHost, RowLoads } from './row-loads.ts'
 import { Run } from './run.ts'
 import { type SavingGame, savedFieldsOf } from './saved-fields.ts'
+import { WorldClaims } from './world-claims.ts'
 
 export interface SavesOptions {
   readonly store: Store
@@ -30,6 +31,8 @@ export interface SavesOptions {
   readonly entropy: () => number
   /** On a shard: whether it has a lease. */
   readonly mayAct?: (() => boolean) | undefined
+  /** @internal True on a single server whose matches end with it. */
+  readonly passesWorlds?: boolean
 }
 
 /** The fractions of its multiples are spread evenly, however many there are. */
@@ -39,6 +42,8 @@ const LOOK_MS = 20
 export class Saves {
   readonly database: Database
   readonly boards: Boards
+  /** @internal */
+  readonly worlds: WorldClaims
   /** The host gets this from here, so that servers without a database do not load its code. */
   readonly ArrivingCharacters = ArrivingCharacters
   /** @deprecated Use `new saves.ArrivingCharacters(…)`. */
@@ -63,7 +68,9 @@ export class Saves {
     this.#options = options
     this.database = new Database(store, timer, log)
     this.boards = new Boards(this.database, timer)
+    this.worlds = new WorldClaims(options.passesWorlds === true)
     this.#host = {
+      insists: () => this.worlds.insists(timer.nowMs()),
       database: this.database,
       mayAct,
       nowMs: () => timer.nowMs(),
@@ -133,7 +140,7 @@ export class Saves {
     const run = new Run(this.#host, 1 - ((this.#runs.size * GOLDEN_RATIO) % 1))
     const loads = new RowLoads(run, this.#host)
     this.#runs.set(run, loads)
-    return new RoomSaves(run, loads, parts, lasts)
+    return new RoomSaves(run, loads, parts, lasts ? this.worlds : undefined)
   }
 
   /** Call this when all rooms have ended. Waits for their last saves, but at most `mostMs`. */
@@ -185,6 +192,7 @@ export class Saves {
   #renewed(byId: ReadonlyMap<string, Run>, { missing, wanted, othersHold }: Renewed): void {
     const nowMs = this.#host.nowMs()
     this.#contact.renewed(nowMs)
+    if (this.#watchUntilMs === undefined && othersHold === true) this.worlds.startedBesideAnother(nowMs)
     // The previous server may have crashed. So this server checks the silence of its runs now, and not at the first join.
     this.#watchUntilMs ??= nowMs + (othersHold === true ? SILENT_MS : 0)
     // A run may have retired since the request.

@@ -37,6 +37,8 @@ export interface RoomOptions {
   readonly idleMs: number
   /** How long a player keeps its seat after its connection is lost; 0: it leaves at once. */
   readonly graceMs: number
+  /** Set if the match survives a restart: how long clients wait for the next server. */
+  readonly restartMs?: number | undefined
   /** In a cluster: the number of the room's owner. It also grows if a move fails and the room stays here. */
   epoch?: EpochTriple | undefined
   /** Plain data that the client gave when it created the room in the lobby. A lasting room wakes with its saved data. */

@@ -23,7 +23,7 @@ export function welcomeOf(
   { attributes, tick, tickZeroMs, nowMs }: FirstView,
 ): Omit<WelcomeMessage, 'players'> {
   const { tickRate, maxPlayers } = world.game
-  const { messagesAhead: ahead, epoch, publicSeed: seed, maxRewindMs } = options
+  const { messagesAhead: ahead, epoch, publicSeed: seed, maxRewindMs, restartMs } = options
   const created = seat === 0 ? undefined : madeWith(options.created)
   return {
     t: 'welcome',
@@ -40,6 +40,7 @@ export function welcomeOf(
     maxPlayers,
     maxRewindMs,
     ...(epoch === undefined ? {} : { epoch }),
+    ...(restartMs === undefined ? {} : { restartMs }),
     ...(seat === 0 || ahead === undefined ? {} : { ahead }),
     ...(created === undefined ? {} : { created }),
     ...(seat !== 0 && offersInputs(world.game) && { sendsHeld: true }),

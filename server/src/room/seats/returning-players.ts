@@ -9,6 +9,8 @@ import type { ServerPlayer } from '../players/player.ts'
 const WAIT_MS = 300
 /** After an upgrade, pages must load the new version before they connect. */
 export const RELOAD_WAIT_MS = 4_000
+/** After a restart, clients dial less than a second apart. A newcomer to the room waits this long at most. */
+export const RESTART_WAIT_MS = 1_500
 /** When all players are back, the room waits at most this long for their inputs. */
 const INPUTS_MS = 150
 

@@ -167,6 +167,8 @@ export interface WelcomeMessage {
   readonly resumed?: boolean
   /** How long the seat is kept after the connection was lost. 0 if left out. */
   readonly graceMs?: number
+  /** Set if the match survives a restart of the server. The client then tries to reconnect for this much longer. */
+  readonly restartMs?: number
   readonly attributes: PlainObject
   /**
    * Seat and attributes of the players, including the receiver. If there are many, the rest follow in `attr` messages.

@@ -230,6 +230,7 @@ const WELCOME: Checks<WelcomeMessage> = {
   maxPlayers: whole(1, MAX_SEAT),
   resumed: optional(isBoolean),
   graceMs: optional(isDuration),
+  restartMs: optional(isDuration),
   maxRewindMs: optional(isDuration),
   epoch: optional(isEpochTriple),
   heard: optional(isCount),

@@ -1,20 +1,25 @@
 /**
- * Reads the file from which a room continues after a restart of the whole cluster. shared/src/journal/FORMAT.md has its
- * format.
+ * Writes and reads the file from which a room resumes after a restart. shared/src/journal/FORMAT.md has its format.
  */
+
 import { JournalError } from '@tickmesh/shared'
 import {
   crc32,
   decodeControl,
   hashLevel,
+  headRecord,
   isCount,
   isEpochTriple,
   isRecord,
+  type JournalRecord,
+  packRecords,
   RECORD_HEAD,
   RECORD_KEYFRAME,
   RECORD_SESSION,
   recordsOf,
 } from '@tickmesh/shared/internal'
+import { unpackHead } from '../../room/backup/keyframe-head.ts'
+import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
 import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
 import type { StoredJournal } from '../hosting/journal-store.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
@@ -31,6 +36,27 @@ const LIMITS = { maxBytes: MAX_BYTES, maxDepth: 16, maxElements: 65_536, maxStri
 const NO_HEAD: Readonly<Record<string, unknown>> = {}
 const NOTHING = new Uint8Array(0)
 
+interface FileHead {
+  readonly room: string
+  readonly epoch: RoomEpoch
+  readonly levelHash?: number | undefined
+}
+
+/** Returns a file with the room's present state, without its level. Ticks can be appended. */
+export function packRestartFile({ room, epoch, levelHash }: FileHead, now: MovingRoom, version?: number): Uint8Array {
+  const { generation, view, k } = epoch
+  const { about, back } = now
+  const own = { room, startedAt: '', epoch: [generation, view, k], levelHash, ...(back && { hasBack: true }) }
+  const wayBack = back === undefined ? [] : [{ kind: RECORD_SESSION, content: back }]
+  const head = headRecord({ ...unpackHead(about), ...own })
+  return packRecords([head, ...wayBack, ...withSession(RECORD_KEYFRAME, now)], version)
+}
+
+export function withSession(kind: number, { journal, session }: Omit<TickRecord, 'tick'>): JournalRecord[] {
+  const record = { kind, content: journal }
+  return session.length === 0 ? [record] : [{ kind: RECORD_SESSION, content: session }, record]
+}
+
 /** Reads a file up to the first damage. Returns undefined if the room's state at the start cannot be read. `level` is the content of the room's level file, if there is one. */
 export function readRestartFile(file: Uint8Array, level?: Uint8Array): RestartFile | undefined {
   const view = new DataView(file.buffer, file.byteOffset, file.byteLength)
@@ -40,18 +66,24 @@ export function readRestartFile(file: Uint8Array, level?: Uint8Array): RestartFi
 
 function readRecords(file: Uint8Array, level: Uint8Array | undefined): RestartFile | undefined {
   let about: Uint8Array = NOTHING
-  let keyframe: Keyframe | undefined
+  let head = NO_HEAD
+  let back: Uint8Array | undefined
+  let keyframe: MovingRoom | undefined
   let session: Uint8Array = NOTHING
   let readBytes = 0
   const records: TickRecord[] = []
   try {
-    for (const { kind, tick, offset, length } of recordsOf(file)) {
+    for (const { kind, tick, offset, length, stillTicks } of recordsOf(file)) {
       const content = file.subarray(offset, offset + length)
-      if (kind === RECORD_HEAD) about = content
+      if (kind === RECORD_HEAD) {
+        about = content
+        const decoded = decodeControl(about, LIMITS)
+        if (decoded.ok && isRecord(decoded.value)) head = decoded.value
+      } else if (head.hasBack === true && back === undefined) back = content
       else if (kind === RECORD_SESSION) session = content
       else {
-        if (kind === RECORD_KEYFRAME) keyframe = { tick, about, journal: content, session }
-        else records.push({ tick, journal: content, session })
+        if (kind === RECORD_KEYFRAME) keyframe = { tick, about, journal: content, session, ...(back && { back }) }
+        else records.push({ tick, journal: content, session, ...(stillTicks && { stillTicks }) })
         session = NOTHING
         readBytes = offset + length + 4
       }
@@ -59,8 +91,7 @@ function readRecords(file: Uint8Array, level: Uint8Array | undefined): RestartFi
   } catch (error) {
     if (!(error instanceof JournalError)) throw error
   }
-  const head = decodeControl(about, LIMITS)
-  const { epoch, levelHash } = head.ok && isRecord(head.value) ? head.value : NO_HEAD
+  const { epoch, levelHash } = head
   if (levelHash !== undefined && keyframe !== undefined) {
     if (level === undefined || hashLevel(level) !== levelHash) return undefined
     keyframe = { ...keyframe, level }

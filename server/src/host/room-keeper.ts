@@ -1,0 +1,19 @@
+/** What the host asks of the part that carries a single server's matches into the next process. */
+import type { EpochTriple, HelloMessage } from '@tickmesh/shared/internal'
+import type { ServerRoom } from '../features/server-room.ts'
+import type { StandbyStream } from '../room/match/standby-stream.ts'
+
+/** How long clients wait for the next server. A host may need more than a minute to start a container. */
+export const RESTART_MS = 180_000
+
+export interface RoomKeeper {
+  /** Resolves when the previous server's rooms run here, or rejects with NOT_READY. Undefined if they already do. */
+  ready(): Promise<void> | undefined
+  /** Throws RESUME_REFUSED with the reason if the client returns to a match that could not resume. */
+  refuseIfEnded(hello: HelloMessage): void
+  /** Gives a new room its journal. Throws NOT_READY while another server may run a room with this id. */
+  open(id: string, make: (kept: { epoch: EpochTriple; standby: StandbyStream }) => ServerRoom): ServerRoom
+  ended(id: string): void
+  /** Names the room whose code runs now, in case that crashes the process. */
+  running(id?: string): void
+}

@@ -1,0 +1,73 @@
+/** Sets up `keepMatches` on a single server, with the real disk, database and clock. */
+import { randomUUID } from 'node:crypto'
+import { NOT_MIGRATED } from '../database/requests.ts'
+import type { ServerDatabase } from '../database/server-database.ts'
+import type { HostOptions } from '../host/host-options.ts'
+import { RESTART_MS } from '../host/room-keeper.ts'
+import { describeDiskError } from '../log/disk-error.ts'
+import type { Log } from '../log/log-line.ts'
+import { Database, type Requests } from '../store/database.ts'
+import type { TickTimer } from '../tick/tick-timer.ts'
+import { Handover } from './handover.ts'
+import { openJournalFolder } from './journal-folder.ts'
+import type { KeepingHost } from './journaled-rooms.ts'
+import { MatchKeeper } from './match-keeper.ts'
+
+interface Setting {
+  readonly dir: string
+  /** Servers with the same name and database take each other's rooms. */
+  readonly name: string
+  readonly host: () => KeepingHost
+  readonly database: ServerDatabase | undefined
+  readonly timer: TickTimer
+  readonly log: Log
+}
+
+export interface KeptMatches {
+  readonly hostOptions: Pick<HostOptions, 'keeper' | 'restartMs' | 'clusterMs'>
+  /** Stores the rooms for the next server. Call this before the host closes. */
+  close(): Promise<void>
+}
+
+/** Returns undefined if neither the folder nor the database can keep matches. The server then drains as usual. */
+export async function keepMatches(setting: Setting): Promise<KeptMatches | undefined> {
+  const { dir, name, host, database, timer, log } = setting
+  const shared = await sharedDatabase(setting)
+  const folder = await openJournalFolder(dir, timer, log).catch((error: unknown) => {
+    const ends = shared === undefined ? 'A restart' : 'A crash'
+    const message = `cannot use ${dir} for journals: ${describeDiskError(error).cause}. ${ends} ends all matches. Give this server a writable folder of its own with --matches-dir.`
+    return void log({ level: 'error', event: 'journal-failed', message })
+  })
+  if (folder === undefined && shared === undefined) return undefined
+  const { volume = randomUUID(), journals, crashes } = folder ?? {}
+  const startedMs = Date.now()
+  // Clients keep their clock across the restart, so each process starts its own from the wall clock.
+  const offsetMs = startedMs - timer.nowMs()
+  const wallMs = () => timer.nowMs() + offsetMs
+  const handover = shared && new Handover(shared, timer, name, { volume, startedMs })
+  const keeper = new MatchKeeper({
+    host,
+    journals,
+    crashes,
+    handover,
+    database: database?.saves.database,
+    timer,
+    wallMs,
+    log,
+  })
+  return {
+    hostOptions: { keeper, restartMs: RESTART_MS, clusterMs: wallMs },
+    close: () => keeper.stop().finally(folder?.close),
+  }
+}
+
+async function sharedDatabase({ database, name, timer, log }: Setting): Promise<Requests | undefined> {
+  if (database?.shared === undefined) return undefined
+  // A missing procedure must not make the server take its database for away.
+  const apart = new Database(database.shared, timer, () => {})
+  await new Promise((resolve) => apart.ask('readHandover', { name, withRooms: false }, resolve))
+  if (apart.problem !== NOT_MIGRATED) return database.saves.database
+  const message = `only a server on this volume can resume the matches: ${NOT_MIGRATED}. Start once as the tables' owner.`
+  log({ level: 'warn', event: 'handover-failed', message })
+  return undefined
+}

@@ -1,0 +1,139 @@
+/** A host in virtual time. It starts, stops and kills single servers with `keepMatches`, and routes clients to them. */
+import { joinOver } from '@tickmesh/client'
+import { Impairment, NetError, SeededRandom } from '@tickmesh/shared'
+import { createLinkPair } from '@tickmesh/shared/internal'
+import { Lab } from 'tickmesh/testing/advanced'
+import { onTestFinished } from 'vitest'
+import { CoinCensus } from '../../bench/src/saves/coins/coin-census.ts'
+import { coinGame, coinRules } from '../../bench/src/saves/coins/coin-game.ts'
+import { JournalDisk } from '../../bench/src/simulate/play/journal-disk.ts'
+import { SimDatabase } from '../../bench/src/simulate/sim-database.ts'
+import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
+import { Saves } from '../../server/src/features/saves/saves.ts'
+import { RoomHost } from '../../server/src/host/room-host.ts'
+import { RESTART_MS } from '../../server/src/host/room-keeper.ts'
+import { CrashGuard } from '../../server/src/restart/crash-guard.ts'
+import { Handover } from '../../server/src/restart/handover.ts'
+import { MatchKeeper } from '../../server/src/restart/match-keeper.ts'
+
+const sqlite = await loadSqlite()
+
+export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, keepsMatches = true } = {}) {
+  const lab = new Lab({ seed, game: coinGame, rules: coinRules() })
+  const time = lab.scheduler
+  const random = new SeededRandom(seed)
+  const entropy = () => random.uint32()
+  const [violations, lines, servers] = [[], [], []]
+  const log = (line) => void lines.push(line)
+  const invariants = { accuse: (...what) => violations.push(what.join(': ')) }
+  const around = { time, invariants, trace: { add() {} }, rules: { saves: { store: (store) => store } } }
+  const database = new SimDatabase(sqlite, new CoinCensus(5), around, random)
+  onTestFinished(() => database.close())
+  const volumes = []
+
+  function start({ game = coinGame, rules = coinRules(), ...options } = {}) {
+    const index = servers.length
+    volumes.push({ id: `v${index}`, files: new Map(), note: { crashes: 0 } })
+    const disk = volumes[hasVolume ? 0 : index]
+    const startedMs = time.now()
+    const alive = (run) => server.isAlive && run()
+    // Each process has a clock of its own.
+    const timer = {
+      nowMs: () => time.now() - startedMs,
+      wakeAt: (ms, run) => time.at(ms + startedMs + 1e-6, () => alive(run)),
+    }
+    const linked = database.link({ index, accept: alive })
+    const store = { ask: (...asked) => alive(() => linked.ask(...asked)) }
+    const saves = new Saves({ store, timer, log, entropy, passesWorlds: !keepsMatches })
+    const wallMs = () => time.now()
+    const keeper = new MatchKeeper({
+      ...{ timer, log, wallMs, host: () => host, database: saves.database },
+      journals: new JournalDisk(disk.files, timer, entropy, true),
+      crashes: new CrashGuard(disk.note, (note) => alive(() => Object.assign(disk, { note })), timer),
+      handover: sharesDatabase
+        ? new Handover(saves.database, timer, 'game', { volume: disk.id, startedMs })
+        : undefined,
+    })
+    const kept = keepsMatches && { keeper, restartMs: RESTART_MS, clusterMs: wallMs }
+    const host = new RoomHost(game, rules, {
+      timer,
+      log,
+      entropy,
+      saves,
+      authenticate: ({ auth }) => auth,
+      ...kept,
+      ...options,
+    })
+    const server = {
+      index,
+      host,
+      links: [],
+      isAlive: true,
+      kill() {
+        server.isAlive = false
+        for (const link of server.links) link.close({ code: 'CONNECTION_LOST', message: '' })
+      },
+      /** Returns how long the server took. */
+      async stop() {
+        const fromMs = time.now()
+        await rig.finish(keeper.stop())
+        host.close()
+        await rig.finish(host.finished())
+        server.kill()
+        return time.now() - fromMs
+      },
+    }
+    servers.push(server)
+    return server
+  }
+
+  async function dial() {
+    const server = rig.route()
+    if (!server.isAlive) throw new NetError('CONNECT_FAILED', 'no server listens.')
+    const [near, far] = createLinkPair(time, new Impairment({ delayMs: 20 }), new Impairment({ delayMs: 20 }), {
+      ordered: true,
+    })
+    server.links.push(far)
+    server.host.accept(far)
+    return near
+  }
+
+  const rig = {
+    ...{ time, random, database, violations, lines, start },
+    route: () => servers.at(-1),
+    events: () => lines.map(({ event }) => event),
+    /** Rooms that two servers run at this moment. */
+    doubled() {
+      const ids = servers.flatMap(({ host, isAlive }) => (isAlive ? [...host.runner.rooms.keys()] : []))
+      return ids.filter((id, at) => ids.indexOf(id) !== at)
+    },
+    /** Returns how long it took. */
+    async run(mostMs, isDone = () => false) {
+      const fromMs = time.now()
+      while (time.now() < fromMs + mostMs && !isDone()) {
+        time.runUntil(time.now() + 10)
+        for (let turn = 0; turn < 10; turn++) await Promise.resolve()
+        if (keepsMatches && rig.doubled().length > 0) violations.push(`${rig.doubled()} runs twice`)
+      }
+      return time.now() - fromMs
+    },
+    async finish(promise) {
+      let isDone = false
+      void Promise.allSettled([promise]).then(() => {
+        isDone = true
+      })
+      await rig.run(60_000, () => isDone)
+      if (!isDone) throw new Error('this did not finish within a minute')
+      return promise
+    },
+    enter: async (auth, room, game = coinGame, options = {}) =>
+      joinOver(
+        game,
+        await dial(),
+        { ...lab.clientHost(), random: () => random.next() },
+        { auth, room, redial: dial, ...options },
+      ),
+    join: (...given) => rig.finish(rig.enter(...given)),
+  }
+  return rig
+}

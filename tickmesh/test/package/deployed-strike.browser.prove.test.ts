@@ -1,0 +1,3 @@
+import { deployedSuite } from './deployed-suite.ts'
+
+deployedSuite('strike', ['compose', 'fly', 'fly --postgres'])
