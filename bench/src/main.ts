@@ -6,6 +6,7 @@ import { styleText } from 'node:util'
 import { problemText } from './problem-text.ts'
 
 const commands: Readonly<Record<string, () => Promise<{ run(args: readonly string[]): Promise<void> }>>> = {
+  bots: () => import('./bots/bots.ts'),
   codec: () => import('./codec/main.ts'),
   cores: () => import('./cores/cores.ts'),
   gossip: () => import('./gossip/gossip.ts'),

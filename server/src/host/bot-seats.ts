@@ -1,9 +1,11 @@
-/** Bots are clients in the server's own process. If a room is full, a bot gives its seat to a person. */
+/** Bots are players in the server's own process. If a room is full, a bot gives its seat to a person. */
 import type { CloseReason } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import type { Room } from '../room/api/rules-api.ts'
+import type { DirectInput } from '../room/inputs/direct-input.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import type { Seats } from '../room/seats/seats.ts'
+import { BotView } from '../room/snapshots/bot-view.ts'
 import type { RoomRunner } from './room-runner.ts'
 
 type Rooms = Pick<RoomRunner, 'rooms' | 'state'>
@@ -34,6 +36,11 @@ export interface BotDoor {
    * of a pair, such as from `createLinkPair`; the bot's client has the other end.
    */
   accept(link: Link): void
+  /**
+   * Replaces a bot's snapshots and input messages by direct calls. Call this when its welcome arrives.
+   * @internal
+   */
+  control(room: string, seat: number, inputFor: (view: BotView) => DirectInput): void
   /** The console's functions that add a bot to a room, by the id of the game. Each returns false if the bot has to wait. */
   readonly adders?: Map<string, (room: string) => boolean>
 }
@@ -65,6 +72,15 @@ export class Bots implements BotDoor {
 
   find(room: string): Room | undefined {
     return this.runner.rooms.get(room)?.forRules
+  }
+
+  control(id: string, seat: number, inputFor: (view: BotView) => DirectInput): void {
+    const room = this.runner.rooms.get(id)
+    const bot = room?.seats.players.find((one) => one.seat === seat && one.seated && one.who.isBot === true)
+    if (room === undefined || bot === undefined) return
+    bot.connection.client.level = undefined
+    bot.input.hasPlayed = true
+    bot.input.direct = inputFor(new BotView(room.match, bot, room.parts.interest))
   }
 
   gameOf(room: string): string | undefined {

@@ -5,6 +5,8 @@
 export type { Log, LogLine } from '../log/log-line.ts'
 export { needsDatabase } from '../room/api/rules.ts'
 export type { Player, Room, Rules } from '../room/api/rules-api.ts'
+export type { DirectInput } from '../room/inputs/direct-input.ts'
+export type { BotView } from '../room/snapshots/bot-view.ts'
 export type { TickTimer } from '../tick/tick-timer.ts'
 export type { BotDoor, Headcount } from './bot-seats.ts'
 export { continueRecording } from './continue-recording.ts'

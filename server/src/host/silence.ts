@@ -55,8 +55,8 @@ export class Silence {
     if (phase.name === 'early') return phase.inputs.isOver(nowMs - this.lateMs) ? NOT_MOVED : undefined
     if (phase.name === 'new' || phase.name === 'checked')
       return nowMs - this.lateMs - this.openedMs > handshakeMs ? endHandshake(phase, handshakeMs) : undefined
-    // A client sends nothing before it gets its welcome.
-    if (player?.connection.welcome === 'missing') this.heardMs = nowMs
+    // A client sends nothing before it gets its welcome, and a bot sends no input messages.
+    if (player?.connection.welcome === 'missing' || player?.input.direct !== undefined) this.heardMs = nowMs
     // A resting client gets no frames to acknowledge. So its answers to beats must come within the limit for
     // acknowledgements.
     const rests = player !== undefined && player.snapshots.rest.tick >= 0

@@ -191,6 +191,8 @@ export class CoreRoom implements TickedRoom {
     match.inTick = false
     output.endTick(tick)
     this.runEffects()
+    // Bots think after the snapshots have left, so that people do not wait for them.
+    for (let i = 0; i < seats.players.length; i++) seats.players[i]?.input.direct?.decide()
     groups.endTick(tick, wasSlow)
     rest.beginIfStill()
     if (!rest.isOn) arrived.open()

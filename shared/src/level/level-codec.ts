@@ -1,6 +1,6 @@
 /**
  * Packs a level as compressed JSON. The server, too, plays with what it unpacks, so all sides have exactly the same values.
- * Rooms, standbys and bots of one process that have equal levels share one copy.
+ * Rooms, standbys and clients of one process that have equal levels share one copy.
  */
 import { deflateSync, inflateSync, strFromU8, strToU8 } from 'fflate'
 import { NetError } from '../error.ts'

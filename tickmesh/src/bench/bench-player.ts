@@ -26,6 +26,8 @@ export interface GameFacts {
   readonly game: string
   readonly playedBy: 'bots' | 'random players'
   readonly roomSize: number
+  /** True if the game has bots, and rooms of this size leave seats for them. Undefined if it has none. */
+  readonly needsBots?: boolean
   readonly tickRate: number
   readonly snapshotRate: number
 }
@@ -38,10 +40,13 @@ const OPENING_EVERY_MS = 4
 const LATER_EVERY_MS = 100
 
 export function factsOf({ game, bots }: GameModule, { roomSize, isRandom }: PlayChoices): GameFacts {
+  const fill = Math.floor(bots?.fill || USUAL_ROOM_SIZE)
+  const size = Math.min(game.maxPlayers, roomSize ?? Math.max(2, fill))
   return {
     game: game.id,
     playedBy: bots === undefined || isRandom ? 'random players' : 'bots',
-    roomSize: Math.min(game.maxPlayers, roomSize ?? Math.max(2, Math.floor(bots?.fill || USUAL_ROOM_SIZE))),
+    roomSize: size,
+    ...(bots !== undefined && bots.fill > 1 && { needsBots: size < Math.min(game.maxPlayers, fill) }),
     tickRate: game.tickRate,
     snapshotRate: game.snapshotRate,
   }

@@ -1,5 +1,5 @@
-/** Plays for one client: calls the game's `play` once per tick, and gives its inputs to the client. */
-import type { Room } from '@tickmesh/client'
+/** Calls the game's `play` once per tick: for a server bot, or for a client of a bench or a check. */
+import type { FrameView, Room } from '@tickmesh/client'
 import { type Game, type InputSample, NetError, type Shape } from '@tickmesh/shared/authors'
 import type { BotSetting } from './bot-setting.ts'
 import type { BotPlayer, Bots } from './define-bots.ts'
@@ -37,28 +37,36 @@ export class BotHands<S extends Shape> {
     return this.#played
   }
 
-  /** Begins to play. Pass `sample` to the client when it joins. */
+  /** Begins to play as a client. Pass `sample` to the client when it joins. */
   play(room: Room<S>): void {
     room.onFrame((view) => {
-      this.#player ??= new LiveBotPlayer(this.#game, room, view, this.index, this.#setting)
-      this.#player.view = view
-      this.#see(this.#player)
+      const player = this.#player ?? this.#playerOf(room, view)
+      player.view = view
+      // Without a display, a client draws after each tick, and sometimes twice.
+      if (room.tick === this.#playedTick) return
+      this.#playedTick = room.tick
+      this.#input = this.decide(player)
     })
   }
 
-  /** Decides on the input of the next tick. Without a display, a client draws after each tick, and sometimes twice. */
-  #see(player: LiveBotPlayer<S>): void {
-    const { tick } = player.room
-    if (tick === this.#playedTick) return
-    this.#playedTick = tick
+  #playerOf(room: Room<S>, view: FrameView<S>): LiveBotPlayer<S> {
+    const { scheduler } = this.#setting
+    const joinedMs = scheduler.now()
+    const seconds = () => (scheduler.now() - joinedMs) / 1000
+    this.#player = new LiveBotPlayer(this.#game, room, view, this.index, this.#setting, seconds)
+    return this.#player
+  }
+
+  /** Returns the input of the next tick. It is neutral if `play` throws. */
+  decide(player: LiveBotPlayer<S>): InputSample<S['inputs']> {
+    this.#player = player
     try {
-      this.#input = atOnce(this.#bots.play(player)) ?? {}
-      this.#played = this.#input
+      this.#played = atOnce(this.#bots.play(player)) ?? {}
     } catch (error) {
-      this.#input = {}
       this.#played = {}
       this.#setting.report(error)
     }
+    return this.#played
   }
 
   /** The client samples more than once a tick. Buttons stay down, but each press counts once. */

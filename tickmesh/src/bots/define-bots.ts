@@ -21,7 +21,7 @@ export interface BotPlayer<S extends Shape> {
   readonly seat: Seat
   /** A number that differs between the bots of a room, from 0. */
   readonly index: number
-  /** Seconds since the bot joined. */
+  /** Seconds of play since the bot joined. */
   readonly seconds: number
   /** A random number from 0 to below 1. */
   random(): number

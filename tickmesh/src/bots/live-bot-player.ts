@@ -16,6 +16,9 @@ import type { BotPlayer } from './define-bots.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
+export type PlayedRoom<S extends Shape> = BotPlayer<S>['room'] &
+  Pick<Room<S>, 'seat' | 'send' | 'request' | 'onMessage'>
+
 const MAX_MESSAGES_KEPT = 64
 /** A bot may send this many messages within `SENT_WITHIN_MS`. A bot that sends more does so in each tick, by mistake. */
 const MAX_SENT = 50
@@ -24,24 +27,31 @@ const SENT_WITHIN_MS = 5_000
 const MISTAKES: readonly NetErrorCode[] = ['BAD_ARGUMENT', 'OUT_OF_RANGE', 'TOO_LARGE']
 
 export class LiveBotPlayer<S extends Shape> implements BotPlayer<S> {
-  readonly room: Room<S>
+  readonly room: PlayedRoom<S>
   readonly index: number
   view: FrameView<S>
   readonly #game: Game<S>
   readonly #setting: BotSetting
-  readonly #joinedMs: number
+  readonly #seconds: () => number
   readonly #messages = new Map<string, Values[]>()
   #sent = 0
   #countsFromMs = Number.NEGATIVE_INFINITY
   #isReported = false
 
-  constructor(game: Game<S>, room: Room<S>, view: FrameView<S>, index: number, setting: BotSetting) {
+  constructor(
+    game: Game<S>,
+    room: PlayedRoom<S>,
+    view: FrameView<S>,
+    index: number,
+    setting: BotSetting,
+    seconds: () => number,
+  ) {
     this.#game = game
     this.room = room
     this.index = index
     this.view = view
     this.#setting = setting
-    this.#joinedMs = setting.scheduler.now()
+    this.#seconds = seconds
     for (const { name } of game.toClient) {
       const kept: Values[] = []
       this.#messages.set(name, kept)
@@ -61,7 +71,7 @@ export class LiveBotPlayer<S extends Shape> implements BotPlayer<S> {
   }
 
   get seconds(): number {
-    return (this.#setting.scheduler.now() - this.#joinedMs) / 1000
+    return this.#seconds()
   }
 
   // Games take these functions out of the object: `play({ random, send })`.

@@ -24,6 +24,7 @@ export const BENCH_HELP = `  tickmesh bench [options]
     --metrics-token-file FILE     lets the bench read the CPU time of that server
     --seconds 5                   time measured per step
     --max-seconds 180             time limit for the whole load test
+    --room-size 1                 one player per room; the server's bots fill the other seats
 
   For both:
     --room-size 8                 players per room; by default the bots' \`fill\`, or 8

@@ -25,6 +25,12 @@ it('bench --players loads the built server, and reads its CPU time', SLOWLY, asy
   expect(Math.max(...steps.map(({ players }) => players))).toBe(5)
 })
 
+it("bench --room-size 1 gives each player a room with the server's bots", SLOWLY, async () => {
+  const { needsBots, steps } = await bench('--players', '2', '--room-size', '1')
+  expect(needsBots).toBe(true)
+  expect(steps[0]).toMatchObject({ players: 2, rooms: 2, serverCpuPct: expect.any(Number) })
+})
+
 it.each([
   ['--connections-per-address', '2'],
   ['--connections-per-address', '7'],

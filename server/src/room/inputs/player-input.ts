@@ -3,6 +3,7 @@ import type { CompiledGame, FrameHead, InputMessageHead, Simulation } from '@tic
 import type { ClientSnapshots } from '../connection/client-snapshots.ts'
 import type { WireTools } from '../connection/wire-tools.ts'
 import type { ViewWindow } from '../match/match.ts'
+import type { DirectInput } from './direct-input.ts'
 import { IdleTime } from './idle-time.ts'
 import { InputBuffer, type InputBufferOptions } from './input-buffer.ts'
 import { ACK_IMPOSSIBLE, DELAY_TOO_LONG, INPUT_CONTRADICTS, INPUT_IGNORED, Plausibility } from './plausibility.ts'
@@ -35,6 +36,8 @@ export class PlayerInput {
   hasPlayed = false
   /** True if the page has confirmed a pause, and so has sent its last input. */
   hasStopped = false
+  /** Set for a server bot, whose inputs bypass the buffer. */
+  direct: DirectInput | undefined = undefined
   private readonly snapshots: ClientSnapshots
   /** The newest tick in the client's last input message; -1: none. */
   private receivedTick = -1
@@ -127,6 +130,11 @@ export class PlayerInput {
 
   /** Returns the tick of the input by whose view this tick is judged. */
   resolve(tick: number, seat: number, sim: Simulation): number {
+    if (this.direct !== undefined) {
+      this.direct.apply(sim)
+      this.idle.update(sim, seat, false)
+      return tick
+    }
     this.plausibility.startTick(tick)
     const inputTick = this.buffer.resolve(tick, seat, sim, this.stamps, this.timing)
     this.idle.update(sim, seat, this.buffer.neutral)

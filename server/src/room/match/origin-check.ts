@@ -57,6 +57,11 @@ function groupsOf({ fields, hitbox }: CompiledEntity): number[][] {
   return [position, ...indexes.filter((index) => !position.includes(index)).map((index) => [index])]
 }
 
+/** Computes an origin only if a step needs it. */
+export interface OriginSource {
+  origin(): Origin | undefined
+}
+
 interface CheckedMatch {
   readonly game: CompiledGame
   readonly sim: Simulation
@@ -69,7 +74,7 @@ export class OriginCheck {
   /** How many ticks before its input's tick an honest screen can have its newest predicted tick. */
   private readonly ticksBack: number
   /** For each seat: the origin of the input that this tick uses, and the tick of that input. */
-  private readonly claims: (Origin | undefined)[] = []
+  private readonly claims: (Origin | OriginSource | undefined)[] = []
   private readonly claimTicks: Int32Array
   private readonly believed: number[] = []
 
@@ -91,9 +96,9 @@ export class OriginCheck {
   }
 
   /** `inputTick` is earlier than the running tick if a press has come late. */
-  claim(seat: number, ring: InputRing, inputTick: number): void {
+  claim(seat: number, ring: InputRing, inputTick: number, source?: OriginSource): void {
     const slot = ring.find(inputTick)
-    const origin = slot < 0 ? undefined : ring.origins[slot]
+    const origin = slot < 0 ? source : ring.origins[slot]
     if (origin === undefined) return
     this.claims[seat] = origin
     this.claimTicks[seat] = inputTick
@@ -109,7 +114,7 @@ export class OriginCheck {
     const key = originKey(type, ints, row)
     let isChecked = false
     for (let at = 0; at < believed.length; at += 2) isChecked ||= type.fields[(believed[at] ?? 0) - key] !== undefined
-    if (!isChecked) this.believe(type, entity, claim, key)
+    if (!isChecked) this.believe(type, entity, 'origin' in claim ? (claim.origin() ?? []) : claim, key)
     for (let at = 0; at < believed.length; at += 2) {
       const field = type.fields[(believed[at] ?? 0) - key]
       // Journals have no origins, so standbys and recordings get the result of this tick.

@@ -20,6 +20,7 @@ export class LastInputs {
     const isDone = ({ seated, connection, input }: ServerPlayer) =>
       !seated ||
       !connection.isOpen ||
+      input.direct !== undefined ||
       (input.hasStopped && (connection.link.ordered || waitedMs >= input.timing.rttMs + REPEAT_MS))
     return waitedMs >= MAX_WAIT_MS || players.every(isDone)
   }

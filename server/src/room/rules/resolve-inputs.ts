@@ -15,7 +15,7 @@ export function resolveInputs(players: readonly ServerPlayer[], { sim, tick, ori
     const player = players[i]
     if (player === undefined || !player.seated) continue
     const inputTick = player.input.resolve(tick, player.seat, sim)
-    origins.claim(player.seat, player.input.buffer.ring, inputTick)
+    origins.claim(player.seat, player.input.buffer.ring, inputTick, player.input.direct)
     if (player.input.plausibility.raised !== 0) raiseSuspicions(hooks, player, tick)
   }
 }

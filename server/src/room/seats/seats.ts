@@ -112,7 +112,8 @@ export class Seats {
       ...this.options,
       tick,
       window,
-      commit,
+      // A bot ends with this process, so it may know what a failover would undo.
+      commit: who.isBot === true ? undefined : commit,
       lateCalls: hooks.lateCalls,
       teams: this.parts.teams,
       watches: this.parts.features.services.watches,

@@ -207,7 +207,8 @@ export class Replication {
     this.someLosePackets = false
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
-      if (player === undefined) continue
+      // A bot reads the room's history. It needs a turn only so that interest management finds what it sees.
+      if (player === undefined || (player.input.direct !== undefined && this.interest === undefined)) continue
       const { snapshots, connection } = player
       if (snapshots.pieces !== undefined) this.sendPieces(player, nowMs)
       if (!connection.link.ordered && snapshots.path.lossy) this.someLosePackets = true
@@ -276,8 +277,14 @@ export class Replication {
     const { nextBaseline: baselineTick, plainTypes: own } = snapshots
     const { bytesSent } = connection
     const viewer = interest.viewer(player.seat, player.forRules, snapshots.sent.newest < 0)
-    interest.fill(viewer, baselineTick, nowMs, own !== undefined && !equalTypes(own, this.plainTypes))
+    const isBot = player.input.direct !== undefined
+    interest.fill(viewer, baselineTick, nowMs, isBot || (own !== undefined && !equalTypes(own, this.plainTypes)))
     snapshots.nextBaseline = NO_FRAME
+    if (isBot) {
+      snapshots.frameSent(body.tick, nowMs, baselineTick)
+      snapshots.ackTick = body.tick
+      return interest.sent(viewer, 0)
+    }
     body.baseline = baselineTick === FULL ? undefined : interest.baseline
     body.baselineTick = baselineTick === FULL ? body.tick : baselineTick
     body.current = interest.visible

@@ -59,7 +59,15 @@ export const LOAD_FIGURES: readonly Figure<LoadResult>[] = [
   { ...COUNT, id: 'playersHeld', name: 'Players held', read: ({ playersHeld }) => playersHeld },
 ]
 
-export function verdictOf({ playersHeld, playersPerCore, isEstimate }: LoadResult): string {
+export function verdictOf(result: LoadResult): string {
+  if (result.needsBots === undefined || result.playersHeld === 0) return capacityOf(result)
+  const bots = result.needsBots
+    ? "That counts only people, and includes the cost of the server's bots."
+    : "Emptier rooms cost more per player, because the server's bots fill them: measure that with --room-size 1."
+  return `${capacityOf(result)} ${bots}`
+}
+
+function capacityOf({ playersHeld, playersPerCore, isEstimate }: LoadResult): string {
   if (playersHeld === 0) return 'No step was held.'
   const held = `The server held ${playersHeld} players.`
   if (playersPerCore === null)

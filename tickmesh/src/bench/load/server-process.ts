@@ -5,7 +5,7 @@ import { serverNeedsDatabase } from '@tickmesh/server/internal'
 import { gamesOf } from '../../project/game-module.ts'
 import { serveGame } from '../../project/serve-game.ts'
 import { answerTasks, gameErrors } from '../answer-tasks.ts'
-import type { PlayChoices } from '../bench-player.ts'
+import { factsOf, type PlayChoices } from '../bench-player.ts'
 import { gameCopy } from '../game-copy.ts'
 
 export interface ServerTasks {
@@ -46,7 +46,9 @@ answerTasks<ServerTasks>({
       ...(maxRewindMs !== undefined && { maxRewindMs }),
       ...(authenticate && choices.auth !== undefined && { authenticate }),
     }
-    return (await serveGame({ ...module, bots: undefined, onServer: undefined, options }, {})).url
+    // In rooms that the players fill, bots would only come and go while the players join.
+    const bots = factsOf(module, choices).needsBots ? module.bots : undefined
+    return (await serveGame({ ...module, bots, onServer: undefined, options }, {})).url
   },
   check: async () => {},
 })
