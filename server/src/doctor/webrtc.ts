@@ -4,7 +4,7 @@ import { PRIVATE_ADDRESSES, parseAddress } from '../connections/address.ts'
 import { addCommand } from '../platform/installer.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
 import { loadRtcNative } from '../transport/rtc-native.ts'
-import { boundTo, type WebRtcOptions } from '../transport/rtc-options.ts'
+import { boundTo, type WebRtcOptions, withResolvedBind } from '../transport/rtc-options.ts'
 import { namedAddresses, ownAddresses } from '../transport/rtc-reach.ts'
 import { tryToBind } from '../transport/udp-problem.ts'
 import { type Finding, ok, problem, warning } from './finding.ts'
@@ -22,7 +22,9 @@ const MAX_TRIES = 64
 const BY_WEBSOCKET = 'Players connect by WebSocket instead, where each lost packet delays all later ones.'
 
 export async function lookAtWebRtc({ webrtc, host = '0.0.0.0' }: ServeOptions, isRunning: boolean): Promise<Finding> {
-  const options = boundTo(host, webrtc ?? true)
+  const given = boundTo(host, webrtc ?? true)
+  // A name without an address shows as a fault of the port.
+  const options = await withResolvedBind(given).catch(() => given)
   const libraryFault = await loadRtcNative().then((native) => native.release(), messageOf)
   // A running server may have taken all ports itself.
   const portFault = isRunning ? undefined : await findPortFault(options)

@@ -32,6 +32,8 @@ export interface InnerOptions extends ServeOptions, Pick<DatabaseOptions, 'share
   readonly isUnderDev?: boolean
   /** Replaces `host` for WebRTC. Under `tickmesh dev --host`, Vite forwards only TCP to the loopback port. */
   readonly udpHost?: string
+  /** The game has `webrtc: 'auto'`, which flags for ports or addresses may have replaced by an object. */
+  readonly isRtcOptional?: boolean
   /** Runs as the last step of `close` and `drain`. */
   readonly onClosed?: () => Promise<void>
 }
@@ -44,6 +46,7 @@ export const NOT_THE_AUTHORS: Record<Exclude<keyof InnerOptions, keyof ServeOpti
   needsDatabase: undefined,
   isUnderDev: undefined,
   udpHost: undefined,
+  isRtcOptional: undefined,
   onClosed: undefined,
   shareDatabase: undefined,
   supervisorFolder: undefined,

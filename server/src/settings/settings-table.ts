@@ -176,8 +176,8 @@ const webrtc = {
   ),
   'webrtc.bindAddress': setting(
     'webrtc-bind-address',
-    text('IP'),
-    'the local address to bind for UDP; by default --host',
+    text('ADDRESS'),
+    'the local address or host name to bind for UDP; by default --host',
   ),
   'webrtc.iceServers': setting(
     'webrtc-ice-servers',

@@ -10,6 +10,7 @@ export interface RtcOptions {
   readonly webrtc?: true | 'auto' | WebRtcOptions
   readonly host?: string
   readonly udpHost?: string
+  readonly isRtcOptional?: boolean
 }
 
 export interface RtcSettings extends Omit<RtcRouteOptions, 'bodyTimeoutMs' | 'transport'> {
@@ -24,7 +25,7 @@ export async function setUpRtc(options: RtcOptions, settings: RtcSettings): Prom
   const { limits, onDefect, log } = settings
   if (typeof webrtc === 'string' && webrtc !== 'auto')
     throw new NetError('BAD_ARGUMENT', `webrtc is "${webrtc}", which is not valid.`, 'Use true, "auto" or an object.')
-  const isOptional = webrtc === 'auto'
+  const isOptional = webrtc === 'auto' || (typeof webrtc === 'object' && options.isRtcOptional === true)
   const warn = (message: string) => log({ level: 'warn', event: 'webrtc-failed', message })
   const transport =
     webrtc === undefined

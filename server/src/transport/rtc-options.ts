@@ -1,4 +1,5 @@
 /** The option `webrtc` of `serve`: what it may contain, and how `node-datachannel` is configured by it. */
+import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import { NetError } from '@tickmesh/shared'
 import { type IceServersOption, MAX_CHANNEL_MESSAGE_BYTES, type NativeIceServer } from '@tickmesh/shared/internal'
@@ -28,9 +29,9 @@ export interface WebRtcOptions {
    */
   readonly publicPort?: number
   /**
-   * The local IP address for the UDP ports. Default: the address in the server option `host`, or all addresses except
-   * loopback if `host` is not set. If `host` is 127.0.0.1 because a proxy runs on this machine, set this to the
-   * machine's own address.
+   * The local IP address for the UDP ports, or a host name, which is resolved to IPv4 at the start. Default: the address
+   * in the server option `host`, or all addresses except loopback if `host` is not set. If `host` is 127.0.0.1 because
+   * a proxy runs on this machine, set this to 0.0.0.0.
    */
   readonly bindAddress?: string
   /** The most peers at a time, open or not; 1,000 by default. Further players connect by WebSocket. */
@@ -41,6 +42,17 @@ export interface WebRtcOptions {
 export function boundTo(host: string, webrtc: true | 'auto' | WebRtcOptions): WebRtcOptions {
   const bound = isIP(host) === 0 || host === '0.0.0.0' || host === '::' ? {} : { bindAddress: host }
   return { ...bound, ...(typeof webrtc === 'object' ? webrtc : {}) }
+}
+
+/** Replaces a host name in `bindAddress` by its address. Rejects with BAD_ARGUMENT if it has none. */
+export async function withResolvedBind(options: WebRtcOptions): Promise<WebRtcOptions> {
+  const { bindAddress } = options
+  if (bindAddress === undefined || isIP(bindAddress) !== 0) return options
+  const { address } = await lookup(bindAddress, 4).catch(() => {
+    const problem = `webrtc.bindAddress is "${bindAddress}", but that name has no IPv4 address.`
+    throw new NetError('BAD_ARGUMENT', problem, 'Use an IP address or a host name of this machine.')
+  })
+  return { ...options, bindAddress: address }
 }
 
 /** Throws BAD_ARGUMENT for options that cannot work. */
@@ -56,8 +68,8 @@ export function checkRtcOptions(options: WebRtcOptions): void {
   const addresses = publicAddresses(options)
   if (!addresses.every((address) => isIP(address) !== 0))
     throw wrong('publicAddress', options.publicAddress, 'Use an IP address; host names are not supported.')
-  if (bindAddress !== undefined && isIP(bindAddress) === 0)
-    throw wrong('bindAddress', bindAddress, 'Use an IP address; host names are not supported.')
+  if (bindAddress !== undefined && isIP(bindAddress) === 0 && !/^[\w.-]+$/.test(bindAddress))
+    throw wrong('bindAddress', bindAddress, 'Use an IP address or a host name, without a port.')
   if (publicPort !== undefined) {
     if (!isPort(publicPort)) throw wrong('publicPort', publicPort, 'Use a port from 1 to 65,535.')
     if (addresses.length === 0 || portRange === undefined || portRange.begin !== portRange.end) {

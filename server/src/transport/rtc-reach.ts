@@ -11,8 +11,9 @@ import { publicAddresses, type WebRtcOptions } from './rtc-options.ts'
 export function namedAddresses(options: WebRtcOptions, own?: readonly string[]): readonly string[] {
   const chosen = publicAddresses(options)
   if (chosen.length > 0) return chosen
-  if (options.bindAddress !== undefined) return [options.bindAddress]
-  return own ?? ownAddresses(false)
+  const { bindAddress = '::' } = options
+  if (bindAddress !== '::' && bindAddress !== '0.0.0.0') return [bindAddress]
+  return (own ?? ownAddresses(false)).filter((address) => bindAddress === '::' || !address.includes(':'))
 }
 
 /** Empty if the system does not tell them, as with `RestrictAddressFamilies` of systemd. Node throws in that case. */

@@ -10,7 +10,7 @@ import { hasCandidates, withPublicAddresses } from './rtc-answer.ts'
 import { RtcIceServers } from './rtc-ice-servers.ts'
 import { loadRtcNative, type RtcNative } from './rtc-native.ts'
 import { PROBE_OFFER, readOffer, writeOffer } from './rtc-offer.ts'
-import { checkRtcOptions, nativeConfig, publicAddresses, type WebRtcOptions } from './rtc-options.ts'
+import { checkRtcOptions, nativeConfig, publicAddresses, type WebRtcOptions, withResolvedBind } from './rtc-options.ts'
 import { RtcPeer } from './rtc-peer.ts'
 import { canReach, namedAddresses } from './rtc-reach.ts'
 import { udpProblem } from './udp-problem.ts'
@@ -87,8 +87,9 @@ export class RtcTransport {
    * Rejects with BAD_STATE if the native library cannot be loaded, and with BAD_ARGUMENT for options that cannot work. If
    * there is no UDP port for players at the moment, only `onTrouble` is called, because there may be one later.
    */
-  static async load(options: RtcTransportOptions): Promise<RtcTransport> {
-    checkRtcOptions(options.webrtc)
+  static async load(given: RtcTransportOptions): Promise<RtcTransport> {
+    checkRtcOptions(given.webrtc)
+    const options = { ...given, webrtc: await withResolvedBind(given.webrtc) }
     const native = await loadRtcNative()
     const transport = new RtcTransport(native, options)
     await transport.refreshIceServers()

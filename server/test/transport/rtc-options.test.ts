@@ -7,6 +7,8 @@ vi.mock('node-datachannel', () => {
   throw new Error('no binary for this machine')
 })
 
+vi.mock('node:dns/promises', () => ({ lookup: () => Promise.reject(new Error('ENOTFOUND')) }))
+
 const load = (webrtc: WebRtcOptions) =>
   RtcTransport.load({
     webrtc,
@@ -28,6 +30,7 @@ it.each<[string, WebRtcOptions]>([
   ['publicPort', { publicPort: 30_478, publicAddress: '203.0.113.7', portRange: { begin: 40_000, end: 40_001 } }],
   ['publicPort', { publicPort: 70_000, publicAddress: '203.0.113.7', portRange: { begin: 40_000, end: 40_000 } }],
   ['bindAddress', { bindAddress: 'eth0' }],
+  ['bindAddress', { bindAddress: 'localhost:40000' }],
   ['portRange', { portRange: { begin: 5_000, end: 4_000 } }],
   ['portRange', { portRange: { begin: 0, end: 70_000 } }],
   ['iceServers', { iceServers: ['stun.game.example'] }],

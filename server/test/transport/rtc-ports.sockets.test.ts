@@ -34,6 +34,13 @@ async function takePort(): Promise<number> {
 
 const connect = (server: RtcServer) => connectWebRtc(server.url(), { scheduler })
 
+it('a server binds to a host name, and names its address to players', async () => {
+  const server = await start({ bindAddress: 'localhost' })
+  const link = await connect(server)
+  link.close({ code: 'LEFT', message: '' })
+  expect(server.transport.isOpenTo('203.0.113.7')).toBe(false)
+})
+
 describe('a server without a free UDP port', () => {
   it('says at its start who has the port, refuses WebRTC, and accepts it once the port is free', async () => {
     const port = await takePort()

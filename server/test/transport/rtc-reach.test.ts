@@ -20,6 +20,7 @@ it.each<[string, string[], string, boolean]>([
 
 it('players get the public addresses, else the one of the option, else those of the machine', () => {
   expect(namedAddresses({ publicAddress: '203.0.113.5', bindAddress: '10.0.0.7' })).toEqual(['203.0.113.5'])
+  expect(namedAddresses({ bindAddress: '0.0.0.0' }, ['10.0.0.7', '2001:db8::7'])).toEqual(['10.0.0.7'])
   expect(namedAddresses({ bindAddress: '10.0.0.7' })).toEqual(['10.0.0.7'])
   expect(namedAddresses({})).not.toContain('127.0.0.1')
 })

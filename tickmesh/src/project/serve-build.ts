@@ -38,5 +38,6 @@ export function serveWithPage(module: GameModule, options: InnerOptions, folder:
     console.warn(
       '--frame-ancestors has no effect, because your own handleRequest serves the page. Send the header there.',
     )
-  return serveGame({ ...module, options }, { handleRequest: options.handleRequest ?? servePage(folder, page) })
+  const all: InnerOptions = { ...options, isRtcOptional: module.options.webrtc === 'auto' }
+  return serveGame({ ...module, options: all }, { handleRequest: options.handleRequest ?? servePage(folder, page) })
 }
