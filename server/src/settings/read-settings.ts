@@ -139,7 +139,7 @@ function shown(text: string): string {
 }
 
 /** Returns the texts of each given flag, by its name. A flag may be given several times. */
-function readFlags(args: readonly string[], unknownFlags: UnknownFlags): Map<string, string[]> {
+export function readFlags(args: readonly string[], unknownFlags: UnknownFlags): Map<string, string[]> {
   /** What the value of each flag looks like. Empty for flags without a value. */
   const shapes = new Map<string, string>()
   for (const { flag, kind, file } of SETTINGS.values()) {

@@ -23,7 +23,7 @@ export async function run(given: readonly string[]): Promise<number> {
     return 0
   }
   process.env.NODE_ENV ??= 'production'
-  const { shards, args } = takeShards(given)
+  const { shards, args } = await takeShards(given)
   const isOneMachine = shards !== undefined
   const module = await loadBuiltGame()
   const allRules = gamesOf(module).map(({ rules }) => rules)

@@ -16,6 +16,7 @@ const HELP = `  tickmesh start [flags]
     --share                       prints a public URL, via a cloudflared or ngrok tunnel
     --shards auto|N               runs one process per core, or N, behind one port. Matches fail over between
                                   processes, and SIGHUP starts a rolling update to a new build
+    --shards fit|off              fit is auto if the machine has more than two cores and the game allows it, or else off
     --shard-url URL               with --shards: clients connect to their shard's own port, as uWebSockets.js requires.
                                   Give the first port's URL, such as ws://game.example:9001. Open two ports per shard
 
@@ -28,7 +29,7 @@ export async function run(given: readonly string[]): Promise<number> {
     return 0
   }
   if (process.env[SUPERVISED] !== undefined) return (await import('../shards/supervised.ts')).runSupervised(given)
-  const { shards, args } = takeShards(given)
+  const { shards, args } = await takeShards(given)
   const share = args.includes(SHARE) ? await startSharing() : undefined
   if (shards !== undefined) {
     const { serveOnAllCores } = await import('../shards/all-cores.ts')

@@ -33,16 +33,11 @@ export function sharingOptions(own: ServeOptions, given: readonly string[], vari
     variables,
   )
   const options = startOptions({ ...own, cluster: { cluster: CLUSTER, ...own.cluster } }, args, variables)
-  const { cluster = {}, webrtc, agones } = options
+  const { cluster = {}, agones } = options
   const [, flag] = Object.entries(FOR_MACHINES).find(([name]) => name in cluster) ?? []
   if (flag !== undefined || agones)
     throw new ProjectError(
       `--${flag ?? 'agones'} does not work with --shards, which makes a cluster of this machine alone. Leave one of them out.`,
-    )
-  const range = typeof webrtc === 'object' ? webrtc.portRange : undefined
-  if (range !== undefined && range.begin === range.end)
-    throw new ProjectError(
-      `Shards cannot share the UDP port ${range.begin}. With --shards, give WebRTC a range with a port for each player.`,
     )
   return { ...(given.includes(SHARE) ? behindTunnel(options, shardUrl && '--shard-url') : options), shardUrl }
 }
@@ -92,6 +87,7 @@ export async function sharePort(
   return {
     ...options,
     ...(shardUrl && { origins: withOwnPage(options.origins, shardUrl, sharedPort.port) }),
+    ...withOwnUdpPort(options, number),
     sharedPort,
     cluster: {
       ...cluster,
@@ -104,4 +100,14 @@ export async function sharePort(
       standby: { ...standby, ...(journalDir && { journalDir: journalFolder(journalDir, number) }) },
     },
   }
+}
+
+/** Processes cannot share a UDP port. So if WebRTC has a single port, each further shard takes the next one. */
+function withOwnUdpPort({ webrtc }: ServeOptions, number: number): Pick<ServeOptions, 'webrtc'> {
+  if (typeof webrtc !== 'object') return {}
+  const { portRange, publicPort } = webrtc
+  if (portRange === undefined || portRange.begin !== portRange.end) return {}
+  const port = portRange.begin + number - 1
+  const mapped = publicPort === undefined ? {} : { publicPort: publicPort + number - 1 }
+  return { webrtc: { ...webrtc, portRange: { begin: port, end: port }, ...mapped } }
 }

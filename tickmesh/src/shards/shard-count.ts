@@ -1,20 +1,65 @@
 /** Reads `--shards` and `TICKMESH_SHARDS`, for `tickmesh start` and `tickmesh doctor`. */
-import { availableParallelism } from 'node:os'
+import { availableParallelism, totalmem } from 'node:os'
+import { setImmediate } from 'node:timers/promises'
 import { takeFlags } from '@tickmesh/server/advanced'
-import { requireNode } from '@tickmesh/server/internal'
-import { builtFolders } from '../project/built-game.ts'
+import { loadEnvFiles, type ServeOptions } from '@tickmesh/server/authors'
+import { examineSettings, otherRuntime, requireNode } from '@tickmesh/server/internal'
+import { builtFolders, loadBuiltGame } from '../project/built-game.ts'
 import { builtVariable } from '../project/env-files.ts'
+import type { GameModule } from '../project/game-module.ts'
 import { ProjectError } from '../project/project-error.ts'
 
 /** During a release, twice as many run. */
-const MAX_SHARDS = 24
+export const MAX_SHARDS = 24
+/** `fit` allows this much memory for a shard, with its rooms, its standbys and its share of the supervisor. */
+const SHARD_BYTES = 400 * 2 ** 20
 
 /** `shards` is undefined for a single server. `args` are the other flags. */
-export function takeShards(given: readonly string[]): { shards: number | undefined; args: readonly string[] } {
+export async function takeShards(
+  given: readonly string[],
+): Promise<{ shards: number | undefined; args: readonly string[] }> {
   const { values, rest: args } = takeFlag(given)
-  const text = values.shards || builtVariable(builtFolders().server, 'TICKMESH_SHARDS')
-  if (text) requireNode('--shards')
-  return { shards: text ? countOf(text, values.shards ? '--shards' : 'The variable TICKMESH_SHARDS') : undefined, args }
+  const text = values.shards || builtVariable(builtFolders().server, 'TICKMESH_SHARDS') || 'off'
+  if (text.toLowerCase() === 'off') return { shards: undefined, args }
+  if (text.toLowerCase() === 'fit') return { shards: await fittingShards(args), args }
+  requireNode('--shards')
+  return { shards: countOf(text, values.shards ? '--shards' : 'The variable TICKMESH_SHARDS'), args }
+}
+
+/** Undefined for a machine that holds no more players with shards: standbys about double the cost of a player. */
+export function shardsForMachine(cores: number, bytes: number): number | undefined {
+  const count = Math.min(MAX_SHARDS, cores, Math.floor(bytes / SHARD_BYTES))
+  return count > 2 ? count : undefined
+}
+
+/** Says why a game that was tested as one process might not work as several. */
+export function whyOneProcess({ onServer }: Pick<GameModule, 'onServer'>, options: ServeOptions): string | undefined {
+  if (options.cluster !== undefined || options.agones) return 'the server belongs to a cluster or fleet'
+  if (onServer !== undefined) return 'each shard would run onServer'
+  if (options.handleRequest !== undefined) return 'handleRequest would see the variables of only one shard'
+  if (options.transport === 'uWebSockets.js') return 'uWebSockets.js cannot share a port'
+  return options.tls === undefined ? undefined : 'shards with TLS would proxy players to each other'
+}
+
+async function fittingShards(args: readonly string[]): Promise<number | undefined> {
+  const bytes = Math.min(totalmem(), process.constrainedMemory?.() || totalmem())
+  const count = shardsForMachine(availableParallelism(), bytes)
+  if (count === undefined || process.platform === 'win32' || otherRuntime() !== undefined) return undefined
+  // A single server goes on with this copy of the game, so it is loaded as `startBuilt` would load it.
+  process.env.NODE_ENV ??= 'production'
+  process.setSourceMapsEnabled(true)
+  const module = await loadBuiltGame()
+  await setImmediate()
+  const why = process.getActiveResourcesInfo().includes('TCPServerWrap')
+    ? "the game's code listens on a port of its own"
+    : whyOneProcess(module, examineSettings(args, process.env, module.options, 'skip').merged)
+  if (why !== undefined) {
+    console.warn(`One process runs, because ${why}.`)
+    return undefined
+  }
+  // Each shard reads the files anew.
+  loadEnvFiles([])
+  return count
 }
 
 function takeFlag(given: readonly string[]) {
@@ -29,5 +74,5 @@ function countOf(text: string, from: string): number {
   // A single shard would have no standby.
   if (text.toLowerCase() === 'auto') return Math.max(2, Math.min(MAX_SHARDS, availableParallelism()))
   if (/^[1-9]\d*$/.test(text) && Number(text) <= MAX_SHARDS) return Number(text)
-  throw new ProjectError(`${from} is "${text}", but must be auto, or a whole number from 1 to ${MAX_SHARDS}.`)
+  throw new ProjectError(`${from} is "${text}", but must be auto, fit, off, or a whole number from 1 to ${MAX_SHARDS}.`)
 }

@@ -3,6 +3,7 @@ import { RoomAddresses } from '../../../client-sdk/src/session/room-addresses.ts
 import { MemoryAuthority } from '../../src/shards/memory-authority.ts'
 import { mergedMetrics } from '../../src/shards/merged-metrics.ts'
 import { sharingOptions } from '../../src/shards/port-sharing.ts'
+import { shardsForMachine, whyOneProcess } from '../../src/shards/shard-count.ts'
 import { portOfShard, withOwnPage } from '../../src/shards/shard-url.ts'
 
 it.each([
@@ -52,7 +53,19 @@ it('the supervisor lets only one of two shards replace the same record', () => {
 it('shards of one machine take the flags for standbys, and refuse those for other machines', () => {
   expect(sharingOptions({}, ['--standby', '2'], {}).cluster?.standby?.holders).toBe(2)
   expect(() => sharingOptions({}, [], { TICKMESH_JOIN: 'other' })).toThrow('--join does not work with --shards')
-  expect(() => sharingOptions({ webrtc: { portRange: { begin: 9, end: 9 } } }, [], {})).toThrow('UDP port 9')
+})
+
+it('--shards fit takes shards only with more than two cores, and no more than the memory holds', () => {
+  expect([2, 3, 64].map((cores) => shardsForMachine(cores, 64e9))).toEqual([undefined, 3, 24])
+  expect([0.5e9, 1e9, 2e9].map((bytes) => shardsForMachine(16, bytes))).toEqual([undefined, undefined, 4])
+})
+
+it('--shards fit keeps one process for a game that shards would change', () => {
+  expect(whyOneProcess({}, { webrtc: true, lobby: true })).toBeUndefined()
+  expect(whyOneProcess({ onServer() {} }, {})).toContain('onServer')
+  expect(whyOneProcess({}, { handleRequest() {} })).toContain('handleRequest')
+  expect(whyOneProcess({}, { cluster: { cluster: 'boats' } })).toContain('cluster')
+  expect(whyOneProcess({}, { agones: true })).toContain('fleet')
 })
 
 it('--shard-url gives each shard the next port, and lets in the page of the shared one', () => {
