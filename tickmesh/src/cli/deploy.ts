@@ -6,6 +6,7 @@ import { compose, fly, railway, render } from '../deploy/hosts.ts'
 import { zipPage } from '../deploy/page-zip.ts'
 import { planOf } from '../deploy/plan.ts'
 import { readProject } from '../deploy/project.ts'
+import { startVariables } from '../deploy/start-script.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { FLAG, readArguments, TEXT } from './command-line.ts'
 
@@ -28,16 +29,20 @@ export async function run(args: readonly string[]): Promise<number> {
   const project = await readProject()
   if (host === undefined) {
     const { file, steps } = await zipPage(project, values)
-    return report([file], steps)
+    report([file], steps)
+    return 0
   }
-  const { files, steps } = host(planOf(project, values))
+  const { files, steps, table } = host(planOf(project, values))
   const all = { '.dockerignore': DOCKERIGNORE, ...files }
   writeFiles(all, values.force === true)
-  if (/^(?!.*tickmesh start)/.test(project.packageFile.scripts?.start ?? 'tickmesh start'))
+  if (startVariables(project.packageFile.scripts?.start) === undefined)
     console.warn(
       'The Dockerfile runs "tickmesh start", not your script "start". For your own server, change its last line.',
     )
-  return report(Object.keys(all), steps)
+  report(Object.keys(all), steps)
+  const rows = table.map(([subject, text]) => `  ${subject.padEnd(11)}${text.replaceAll('\n', `\n${' '.repeat(13)}`)}`)
+  console.log(`What this deployment gets:\n\n${rows.join('\n')}\n`)
+  return 0
 }
 
 /** Writes all files or none. */
@@ -55,8 +60,7 @@ function writeFiles(files: Readonly<Record<string, string>>, mayReplace: boolean
   }
 }
 
-function report(files: readonly string[], steps: readonly string[]): number {
+function report(files: readonly string[], steps: readonly string[]): void {
   const numbered = steps.filter((step) => step !== '').map((step, at) => `  ${at + 1}. ${step}`)
   console.log(`Wrote ${files.join(', ')}. What remains to do:\n\n${numbered.join('\n')}\n`)
-  return 0
 }

@@ -16,17 +16,15 @@ dist
 
 /** pnpm makes a shell script of `.bin/tickmesh`. */
 const TICKMESH = 'node_modules/tickmesh/bin/tickmesh.js'
-const START = ['node', '--min-semi-space-size=4', TICKMESH, 'start']
-const AS_NODE = `USER node
-ENTRYPOINT ${JSON.stringify(START)}`
-const FROM_ROOT = `# The host's volume may belong to root. So root gives it to the user "node", who then runs the game.
-ENTRYPOINT ["sh", "-c", "chown -R 1000:1000 data && exec setpriv --reuid=1000 --regid=1000 --clear-groups ${START.join(' ')} \\"$@\\"", "sh"]`
+const START = `node --min-semi-space-size=4 ${TICKMESH} start "$@"`
+const FROM_ROOT = 'chown -R 1000:1000 data && exec setpriv --reuid=1000 --regid=1000 --clear-groups'
 
-export function dockerfile({ folder, packageFile, publicValues }: Project, hasVolumeOfRoot: boolean): string {
+export function dockerfile({ folder, packageFile, publicValues, settings }: Project, hasVolumeOfRoot: boolean): string {
   checkDependencies(packageFile)
   const [program, install, prune] = installer(folder, packageFile)
   // The page that the server serves joins that server.
   const values = Object.entries(publicValues).filter(([name]) => name !== 'VITE_SERVER_URL')
+  const carried = Object.entries(settings.carried).map(envLine).join('')
   return `FROM node:24-trixie AS build
 WORKDIR /game
 ENV CI=true${program.includes('yarn') ? ' YARN_NODE_LINKER=node-modules' : ''}
@@ -44,8 +42,19 @@ COPY --from=build /game/dist dist
 RUN install -d -o node -g node /data data
 # Little memory for new objects. On a large machine with many players, set 16.
 ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=4 MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=131072
-${hasVolumeOfRoot ? FROM_ROOT : AS_NODE}
+${carried && `# Your settings, from the .env files and the script "start". Variables on the host override them.\n${carried}`}${entrypoint(hasVolumeOfRoot, settings.carried.TICKMESH_DATABASE)}
 `
+}
+
+/** Only the container can tell whether its `.env` is a copy from development, or names the real database. */
+function entrypoint(hasVolumeOfRoot: boolean, database = ''): string {
+  const guard = `if [ "$TICKMESH_DATABASE" = memory ]; then echo 'TICKMESH_DATABASE=memory is for development, so this image ignores it.' >&2; TICKMESH_DATABASE=${database}; fi; `
+  const line = `${database === 'memory' ? '' : guard}${hasVolumeOfRoot ? FROM_ROOT : 'exec'} ${START}`
+  const user = hasVolumeOfRoot
+    ? `# The host's volume may belong to root. So root gives it to the user "node", who then runs the game.`
+    : 'USER node'
+  // Debian's sh would drop variables with a dot or a dash in their name.
+  return `${user}\nENTRYPOINT ${JSON.stringify(['bash', '-c', line, 'bash'])}`
 }
 
 function envLine([name, value]: readonly [string, string]): string {

@@ -5,13 +5,16 @@
 
 import { addCommand } from '@tickmesh/server/internal'
 import { ProjectError } from '../project/project-error.ts'
+import { MAX_SHARDS } from '../shards/shard-count.ts'
 import { dockerfile } from './dockerfile.ts'
 import type { Plan } from './plan.ts'
+import { CONSOLE_TOKENS, type Row, summary } from './summary.ts'
 
 export interface HostFiles {
   readonly files: Readonly<Record<string, string>>
   /** Empty ones are left out. */
   readonly steps: readonly string[]
+  readonly table: readonly Row[]
 }
 
 /** What a server needs to end after its drain: see docs/operations/stopping.md. */
@@ -22,6 +25,12 @@ const FLY_PROXIES = 'private,66.241.124.0/22,2a09:8280::/32'
 const RENDER_PROXIES =
   'loopback,private,173.245.48.0/20,103.21.244.0/22,103.22.200.0/22,103.31.4.0/22,141.101.64.0/18,108.162.192.0/18,190.93.240.0/20,188.114.96.0/20,197.234.240.0/22,198.41.128.0/17,162.158.0.0/15,104.16.0.0/13,104.24.0.0/14,172.64.0.0/13,131.0.72.0/22'
 const REACHABLE = { PORT: '8080', TICKMESH_HOST: '0.0.0.0' }
+/** All players of a process share one UDP port. Further shards take the next ports. */
+const UDP_PORT = 40_000
+/** The cores of Fly's largest machine. */
+const FLY_MOST_CORES = 16
+/** The version with which the tests check the file for Railway. */
+const RAILWAY_SDK = 'railway@3.16.0'
 
 /** A text in JSON is also a valid text in YAML, TOML and TypeScript. */
 const quoted = (text: string): string => JSON.stringify(text)
@@ -35,9 +44,41 @@ function settings(plan: Plan, own: Readonly<Record<string, string>>, mostSeconds
   const drain = Math.ceil(drainMs / 1000)
   return {
     variables: Object.entries({ ...own, ...plan.variables, TICKMESH_DRAIN_MS: `${drainMs}` }),
+    secrets: plan.secrets.filter((key) => !(key in own)),
     seconds: drain + SECONDS_TO_END,
-    release: `Running matches then end within ${drain} s${only(drainMs < plan.drainMs, ', because this host waits no longer')}.`,
+    release: `Running matches end within ${drain} s${only(drainMs < plan.drainMs, ', because this host waits no longer')}.`,
   }
+}
+
+/** The host's proxies, and those that the author has put in front of them. */
+function proxies({ project }: Plan, ofHost: string): string {
+  return [...new Set([...ofHost.split(','), ...(project.options.trustedProxies ?? [])])].join()
+}
+
+function allCores({ project }: Plan): Record<string, string> {
+  return 'TICKMESH_SHARDS' in project.settings.carried ? {} : { TICKMESH_SHARDS: 'fit' }
+}
+
+/** The variables for WebRTC that the author has not set, and the ports to open. */
+function composeUdp({ project, hasWebRtc }: Plan): { usual: Record<string, string>; ports: string } {
+  const { webrtc } = project.options
+  const own = typeof webrtc === 'object' ? webrtc : undefined
+  const { begin, end } = own?.portRange ?? { begin: UDP_PORT, end: UDP_PORT }
+  const usual = {
+    ...(own?.portRange === undefined && { TICKMESH_WEBRTC_PORT_RANGE: `${UDP_PORT}` }),
+    // Otherwise UDP would follow TICKMESH_HOST, which only Caddy can reach.
+    ...(own?.bindAddress === undefined && { TICKMESH_WEBRTC_BIND_ADDRESS: '0.0.0.0' }),
+  }
+  return { usual: hasWebRtc ? usual : {}, ports: `${begin} to ${begin === end ? begin + MAX_SHARDS - 1 : end}` }
+}
+
+/** Without UDP, each client would try in vain to connect. A TURN server needs no open port. */
+function withoutUdp({ project }: Plan): Record<string, string> {
+  const { webrtc } = project.options
+  const mayRelay =
+    (typeof webrtc === 'object' && webrtc.iceServers !== undefined) ||
+    project.settings.asked.includes('TICKMESH_WEBRTC_ICE_SERVERS')
+  return webrtc === undefined || mayRelay ? {} : { TICKMESH_WEBRTC: 'false' }
 }
 
 export function compose(plan: Plan): HostFiles {
@@ -46,15 +87,27 @@ export function compose(plan: Plan): HostFiles {
     throw new ProjectError(
       'Caddy needs the name of the machine, to get a certificate. Add it: --domain game.example.com',
     )
-  const own = { TICKMESH_HOST: '127.0.0.1', TICKMESH_PORT: '8080', TICKMESH_TRUSTED_PROXIES: 'loopback' }
+  const { usual, ports } = composeUdp(plan)
+  const literal = (text: string) => text.split('$').join('$$')
+  const own = {
+    NODE_ENV: 'production',
+    ...Object.fromEntries([
+      ...Object.entries(project.settings.overEnvFiles).map(([key, value]) => [key, literal(value)] as const),
+      ...Object.entries({ ...allCores(plan), ...usual }).map(([key, value]) => [key, `\${${key}:-${value}}`] as const),
+    ]),
+    TICKMESH_HOST: '127.0.0.1',
+    TICKMESH_PORT: '8080',
+    TICKMESH_TRUSTED_PROXIES: proxies(plan, 'loopback'),
+  }
   const { variables, seconds, release } = settings(plan, own)
-  const envFiles = project.envFiles.map((path) => `{ path: ${quoted(path.split('$').join('$$'))}, required: false }`)
+  const envFiles = project.envFiles.map((path) => `{ path: ${quoted(literal(path))}, required: false }`)
   const yaml = `services:
   game:
     build: .
     image: ${name}:\${VERSION:-1}
     # The machine's own network, so the server sees the addresses of its players.
     network_mode: host${only(envFiles.length, `\n    env_file:${lines(envFiles, (file) => `      - ${file}`)}`)}
+    # These override the .env files. An empty value turns a setting from development off.
     environment:${lines(variables, ([key, value]) => `      ${key}: ${quoted(value)}`)}
     restart: unless-stopped
     volumes: ["saves:/game/data"]
@@ -97,21 +150,40 @@ volumes:
     steps: [
       `Get a Linux machine with Docker and Compose 2.24 or newer. Open its ports 80 and 443, and point ${domain} at it.`,
       'Copy this folder there, without node_modules and data.',
+      only(
+        plan.hasWebRtc,
+        `For WebRTC, open the UDP ports ${ports}. If the machine has only a private address, as on AWS, write its public one into .env there: TICKMESH_WEBRTC_PUBLIC_ADDRESS=...`,
+      ),
       only(secrets.length, `Write these into the file .env there: ${secrets.join(', ')}`),
       'Run there: docker compose up --build --detach --wait',
-      `Play at https://${domain}. To release a new version, copy and run again. ${release}`,
+      `Play at https://${domain}. To release a new version, copy and run again.`,
     ],
+    table: summary(plan, {
+      site: domain,
+      setWhere: 'in .env on the machine, and run Compose again',
+      udp: `on the UDP ports ${ports}`,
+      release,
+    }),
   }
 }
 
 export function fly(plan: Plan): HostFiles {
-  const { name, domain, postgres, secrets } = plan
-  const { variables, seconds, release } = settings(plan, { ...REACHABLE, TICKMESH_TRUSTED_PROXIES: FLY_PROXIES }, 300)
+  const { name, domain, postgres, hasWebRtc } = plan
+  const trusted = proxies(plan, FLY_PROXIES)
+  const udp = { TICKMESH_WEBRTC_PORT_RANGE: `${UDP_PORT}`, TICKMESH_WEBRTC_BIND_ADDRESS: 'fly-global-services' }
+  const own = { ...REACHABLE, TICKMESH_TRUSTED_PROXIES: trusted, ...allCores(plan), ...(hasWebRtc && udp) }
+  const { variables, secrets, seconds, release } = settings(plan, own, 300)
+  const ports = Array.from({ length: FLY_MOST_CORES }, (_, shard) => UDP_PORT + shard)
+  const services = `
+# WebRTC takes one UDP port per process. These are enough for Fly's largest machine.
+services = [${lines(ports, (port) => `  { protocol = "udp", internal_port = ${port}, ports = [{ port = ${port} }] },`)}
+]
+`
   const toml = `app = "${name}"
 primary_region = "iad"
 kill_signal = "SIGTERM"
 kill_timeout = ${seconds}
-
+${only(hasWebRtc, services)}
 # If you buy an IPv4 address of your own, add it to the trusted proxies.
 [env]${lines(variables, ([key, value]) => `${key} = ${quoted(value)}`)}
 
@@ -129,10 +201,10 @@ grace_period = "30s"
 interval = "15s"
 timeout = "5s"
 ${only(!postgres, '\n[mounts]\nsource = "saves"\ndestination = "/game/data"\ninitial_size = "1gb"\n')}
-# Fly slows a shared CPU down if it stays busy. For many players, take "performance-1x" with "2gb".
+# "shared-cpu-2x" with "1gb" costs less, but Fly throttles it to an eighth of a core if it stays busy. Matches then stutter.
 [[vm]]
-size = "shared-cpu-2x"
-memory = "1gb"
+size = "performance-1x"
+memory = "2gb"
 `
   return {
     files: { Dockerfile: dockerfile(plan.project, false), 'fly.toml': toml },
@@ -143,23 +215,49 @@ memory = "1gb"
       only(postgres, 'Create a PostgreSQL in that region. Its URL is DATABASE_URL.'),
       only(secrets.length, `Run, with your values: fly secrets set ${secrets.map((key) => `${key}=...`).join(' ')}`),
       'Run: fly deploy --ha=false    (without this flag, Fly may start two machines, and friends would not meet)',
+      only(
+        hasWebRtc,
+        `For WebRTC, rent a dedicated IPv4 address, unless "fly ips list" shows one: fly ips allocate-v4\n     Then run, with that address for both IP: fly secrets set TICKMESH_WEBRTC_PUBLIC_ADDRESS=IP "TICKMESH_TRUSTED_PROXIES=${trusted},IP"`,
+      ),
       only(domain, `Run: fly certs add ${domain}`),
-      `Play at https://${domain ?? `${name}.fly.dev`}. To release a new version, deploy again. ${release}`,
+      `Play at https://${domain ?? `${name}.fly.dev`}. To release a new version, deploy again.`,
     ],
+    table: summary(plan, {
+      site: domain ?? `${name}.fly.dev`,
+      setWhere: 'with "fly secrets set"',
+      udp: 'once the app has a dedicated IPv4 address',
+      cpu: 'One performance core. A shared CPU costs less, but Fly throttles it: see fly.toml.',
+      release,
+    }),
   }
 }
 
 export function railway(plan: Plan): HostFiles {
   const { name, domain, postgres } = plan
-  const { variables, seconds, release } = settings(plan, {
+  const {
+    variables,
+    secrets: asked,
+    seconds,
+    release,
+  } = settings(plan, {
     ...REACHABLE,
     TICKMESH_TRUSTED_PROXIES: '0.0.0.0/0,::/0',
     TICKMESH_TRUST_REAL_IP: 'true',
+    ...withoutUdp(plan),
   })
-  const secrets = plan.secrets.filter((key) => !postgres || key !== 'DATABASE_URL')
+  const secrets = asked.filter((key) => !postgres || key !== 'DATABASE_URL')
+  const { carried, leftOut } = plan.project.settings
+  const mayBeSet = new Set([
+    ...secrets,
+    ...Object.keys({ ...carried, ...leftOut }),
+    'TICKMESH_DATABASE',
+    'TICKMESH_SHARDS',
+    CONSOLE_TOKENS,
+  ])
+  for (const [key] of variables) mayBeSet.delete(key)
   const values = [
     ...variables.map(([key, value]) => `${key}: ${quoted(value)}`),
-    ...secrets.map((key) => `${quoted(key)}: railway.preserve()`),
+    ...[...mayBeSet].map((key) => `${quoted(key)}: railway.preserve()`),
     ...(postgres ? ['DATABASE_URL: saves.env.DATABASE_URL'] : []),
   ]
   const script = `import * as railway from "railway/iac"
@@ -182,22 +280,33 @@ export default railway.defineRailway(() => {
   return {
     files: { Dockerfile: dockerfile(plan.project, !postgres), '.railway/railway.ts': script },
     steps: [
-      `Install Railway's CLI, and its SDK, which needs Node 22: ${addCommand('-D railway')}`,
+      `Install Railway's CLI, and its SDK, which needs Node 22: ${addCommand(`-D -E ${RAILWAY_SDK}`)}`,
       `Run, one after the other: "railway login", "railway init --name ${name}", "railway config apply"`,
       only(secrets.length, `In Railway's dashboard, give the service "game" these variables: ${secrets.join(', ')}`),
       'Run: railway up --service game',
       `Run: railway domain ${only(domain, `${domain} `)}--service game`,
-      `Play at that address. To release a new version, run "railway up" again. ${release}`,
+      `Play at that address. To release a new version, run "railway up" again.`,
     ],
+    table: summary(plan, {
+      site: domain,
+      setWhere: "in Railway's dashboard",
+      whyOneProcess: 'Railway bills the memory and CPU of each idle shard',
+      release,
+    }),
   }
 }
 
 export function render(plan: Plan): HostFiles {
   const { name, domain, postgres } = plan
   // Render refuses `maxShutdownDelaySeconds` for a service with a disk, and waits 30 s.
-  const own = { ...REACHABLE, TICKMESH_TRUSTED_PROXIES: RENDER_PROXIES }
-  const { variables, seconds, release } = settings(plan, own, postgres ? 300 : 30)
-  const secrets = plan.secrets.filter((key) => !postgres || key !== 'DATABASE_URL')
+  const own = {
+    ...REACHABLE,
+    TICKMESH_TRUSTED_PROXIES: proxies(plan, RENDER_PROXIES),
+    ...allCores(plan),
+    ...withoutUdp(plan),
+  }
+  const { variables, secrets: asked, seconds, release } = settings(plan, own, postgres ? 300 : 30)
+  const secrets = asked.filter((key) => !postgres || key !== 'DATABASE_URL')
   const values = [
     ...variables.map(([key, value]) => `key: ${key}, value: ${quoted(value)}`),
     ...secrets.map((key) => `key: ${quoted(key)}, sync: false`),
@@ -221,7 +330,13 @@ ${only(postgres, `databases:\n  - { name: "${name}-saves", region: oregon, plan:
       'In render.yaml, set each region to one near your players, such as frankfurt. You cannot change it later.',
       'Push this folder as a Git repository to GitHub or GitLab, with its lock file and any packed Tickmesh (.tgz).',
       `In Render's dashboard, choose New, Blueprint, and that repository.${only(secrets.length, ` It asks for: ${secrets.join(', ')}`)}`,
-      `Play at the address that it shows. Each push releases a new version. ${release}`,
+      `Play at the address that it shows. Each push releases a new version.`,
     ],
+    table: summary(plan, {
+      site: domain,
+      setWhere: "in Render's dashboard",
+      cpu: 'Half a core. If "tickmesh bench" shows that you need more, change the plan in render.yaml.',
+      release,
+    }),
   }
 }

@@ -28,6 +28,7 @@ export async function zipPage(project: Project, flags: Flags): Promise<{ file: s
   return {
     file,
     steps: [
+      ...beyondItchLimits(files),
       ...absolute.map(
         (top) => `The page names "/${top}", which a portal will not find. Write "./${top}", and zip again.`,
       ),
@@ -36,6 +37,20 @@ export async function zipPage(project: Project, flags: Flags): Promise<{ file: s
       `Upload ${file}. On itch.io, choose the kind "HTML", and "This file will be played in the browser".`,
     ],
   }
+}
+
+/** The limits are those of https://itch.io/docs/creators/html5. Other portals have others, so the zip is still written. */
+export function beyondItchLimits(files: ReadonlyMap<string, { readonly length: number }>): string[] {
+  const sizes = [...files].map(([name, { length }]) => ({ name, mb: length / 1e6 }))
+  const totalMb = sizes.reduce((sum, { mb }) => sum + mb, 0)
+  const large = sizes.find(({ mb }) => mb > 200)
+  const long = sizes.find(({ name }) => name.length > 240)
+  return [
+    files.size > 1_000 && `1,000 files, but the zip has ${files.size}. Combine some, such as images into an atlas`,
+    totalMb > 500 && `500 MB unpacked, but the zip has ${Math.ceil(totalMb)} MB. Shrink or remove files`,
+    large && `200 MB per file, but ${large.name} has ${Math.ceil(large.mb)} MB. Shrink or split it`,
+    long && `240 characters per path, but ${long.name} has ${long.name.length}. Rename it`,
+  ].flatMap((problem) => (problem ? `itch.io allows ${problem}, and zip again.` : []))
 }
 
 /** Returns the files of a page that joins this server, by their paths in the zip. */

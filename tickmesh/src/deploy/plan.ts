@@ -1,8 +1,8 @@
 /** Decides what one server of the game needs on any host, from the project and the flags of `tickmesh deploy`. */
-import { posix } from 'node:path'
 import { readSettings } from '@tickmesh/server/authors'
 import { addCommand } from '@tickmesh/server/internal'
 import { ProjectError } from '../project/project-error.ts'
+import { isLostFile, USUAL_DATABASE } from './author-settings.ts'
 import type { Project } from './project.ts'
 
 export interface Flags {
@@ -19,6 +19,9 @@ export interface Plan {
   readonly domain: string | undefined
   /** If false, the game saves on a volume. */
   readonly postgres: boolean
+  readonly database: string
+  /** The game has turned WebRTC on, and the image gets its package. */
+  readonly hasWebRtc: boolean
   readonly drainMs: number
   readonly variables: Readonly<Record<string, string>>
   /** The variables whose values the author must give to the host. */
@@ -26,17 +29,14 @@ export interface Plan {
 }
 
 const USUAL_DRAIN_MS = 30_000
-/** The files for a host decide these variables, whatever the `.env` files say. */
-const OF_THE_HOST = /^(?:NODE_ENV|PORT|TICKMESH_(?:PORT|HOST|TRUSTED_PROXIES|DRAIN_MS))$/
 
 export function planOf(project: Project, flags: Flags): Plan {
   const { postgres = false } = flags
   const { options, packageFile } = project
   if (postgres && packageFile.dependencies?.pg === undefined)
     throw new ProjectError(`--postgres needs the package "pg" in the dependencies of the game: ${addCommand('pg')}`)
-  const database = postgres ? 'env://DATABASE_URL' : (options.database ?? 'memory')
-  const isKept = /^(?:memory$|env:|postgres(?:ql)?:|(?:\/game\/)?data\/)/.test(posix.normalize(database))
-  if (!isKept)
+  const database = postgres ? 'env://DATABASE_URL' : (options.database ?? USUAL_DATABASE)
+  if (isLostFile(database))
     throw new ProjectError(
       'The game names a database file outside of the folder "data", so each release would lose it. Name a file such as data/game.db, or add --postgres.',
     )
@@ -44,15 +44,19 @@ export function planOf(project: Project, flags: Flags): Plan {
     ...(postgres && { TICKMESH_DATABASE: database }),
     ...(flags.origins !== undefined && { TICKMESH_ORIGINS: readOrigins(flags.origins, options.origins) }),
   }
-  const names = new Set([...project.secretNames, ...(/(?<=^env:\/\/)\w+$/.exec(database) ?? [])])
+  const names = new Set([...project.settings.asked, ...(/(?<=^env:\/\/)\w+$/.exec(database) ?? [])])
   return {
     project,
     name: readName(flags.name, project),
     domain: flags.domain === undefined ? undefined : readDomain(flags.domain),
     postgres,
+    database,
+    hasWebRtc:
+      options.webrtc !== undefined &&
+      'node-datachannel' in { ...packageFile.dependencies, ...packageFile.optionalDependencies },
     drainMs: options.ops?.drainMs ?? USUAL_DRAIN_MS,
     variables,
-    secrets: [...names].filter((name) => !OF_THE_HOST.test(name) && !(name in variables)),
+    secrets: [...names].filter((name) => !(name in variables)),
   }
 }
 

@@ -5,8 +5,11 @@ import { namesInEnvFiles } from '@tickmesh/server/internal'
 import { resolveConfig } from 'vite'
 import { findGameFile } from '../project/game-module.ts'
 import { ProjectError } from '../project/project-error.ts'
+import { whyOneProcess } from '../shards/shard-count.ts'
 import { envFilesOf } from '../vite/env-and-settings.ts'
 import { loadGame } from '../vite/load-game.ts'
+import { type AuthorSettings, sortSettings } from './author-settings.ts'
+import { startVariables } from './start-script.ts'
 
 type Texts = Readonly<Record<string, string>>
 
@@ -15,20 +18,22 @@ export interface PackageFile {
   readonly packageManager?: string
   readonly scripts?: Texts
   readonly dependencies?: Texts
+  readonly optionalDependencies?: Texts
   readonly devDependencies?: Texts
 }
 
 export interface Project {
   readonly folder: string
   readonly packageFile: PackageFile
-  /** The options of the game's code, with the settings of `envFiles` on top. */
+  /** The options of the game's code, with the author's settings for production on top. */
   readonly options: ServeOptions
   /** The `.env` files for production, also those that do not exist. */
   readonly envFiles: readonly string[]
   /** The variables of these files that the build puts into the page. */
   readonly publicValues: Texts
-  /** The names of all their other variables. */
-  readonly secretNames: readonly string[]
+  /** All their other variables, and those of the script `start`. */
+  readonly settings: AuthorSettings
+  readonly whyOneProcess?: string | undefined
 }
 
 export async function readProject(): Promise<Project> {
@@ -37,22 +42,23 @@ export async function readProject(): Promise<Project> {
   if (!existsSync('package.json')) throw new ProjectError('The game has no package.json. Create one: npm init')
   // This also makes NODE_ENV production, if it is not set. A dev server that came first would make it development.
   const config = await resolveConfig({ logLevel: 'silent' }, 'build', 'production', 'production')
-  const game = await loadGame(folder)
+  const game = await loadGame(folder, 'production')
   await game.close()
   const envFiles = envFilesOf(config, '.')
   for (const warning of loadEnvFiles(envFiles)) console.warn(warning)
   const names = namesInEnvFiles(envFiles)
   const isPublic = (name: string) => [config.envPrefix ?? 'VITE_'].flat().some((prefix) => name.startsWith(prefix))
   const valuesOf = (some: string[]) => Object.fromEntries(some.map((name) => [name, process.env[name] ?? '']))
-  const project = {
-    folder,
-    // Some editors of Windows begin a file with a byte order mark.
-    packageFile: JSON.parse(readFileSync('package.json', 'utf8').trimStart()),
-    options: readSettings([], valuesOf(names), game.options),
-    envFiles,
-    publicValues: valuesOf(names.filter(isPublic)),
-    secretNames: names.filter((name) => !isPublic(name)),
-  }
+  // Some editors of Windows begin a file with a byte order mark.
+  const packageFile: PackageFile = JSON.parse(readFileSync('package.json', 'utf8').trimStart())
+  const settings = sortSettings({
+    ofFiles: valuesOf(names.filter((name) => !isPublic(name))),
+    forProduction: namesInEnvFiles(envFiles.filter((file) => /\.production(?:\.local)?$/.test(file))),
+    ofScript: startVariables(packageFile.scripts?.start) ?? {},
+    ownDatabase: game.options.database,
+  })
+  const options = readSettings([], settings.effective, game.options)
+  const publicValues = valuesOf(names.filter(isPublic))
   loadEnvFiles([])
-  return project
+  return { folder, packageFile, options, envFiles, publicValues, settings, whyOneProcess: whyOneProcess(game, options) }
 }

@@ -22,9 +22,10 @@ export interface LoadedGame extends GameModule {
  * Loads the game of the project in the folder `root`, with the project's Vite configuration, but starts no server.
  * Throws what the game's code throws, and a `ProjectError` if a file or an export is missing.
  */
-export async function loadGame(root: string): Promise<LoadedGame> {
+export async function loadGame(root: string, mode?: 'production'): Promise<LoadedGame> {
   const vite = await createServer({
     root,
+    ...(mode && { mode }),
     plugins: [tickmesh()],
     server: { middlewareMode: true, watch: null, ws: false },
     optimizeDeps: { noDiscovery: true },

@@ -1,4 +1,5 @@
 /** The files for hosts, read as their formats. package/deploying.browser.prove.test.ts runs them. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -8,15 +9,25 @@ import { afterAll, expect, it } from 'vitest'
 import { parse as parseYaml } from 'yaml'
 import { parseDockerfile } from '../../../scripts/carried-out-dockerfile.ts'
 import { AddressSet, originalAddress, withTrustedHeader } from '../../../server/src/connections/address.ts'
+import { sortSettings } from '../../src/deploy/author-settings.ts'
 import { dockerfile } from '../../src/deploy/dockerfile.ts'
 import { compose, fly, railway, render } from '../../src/deploy/hosts.ts'
+import { beyondItchLimits } from '../../src/deploy/page-zip.ts'
 import { type Flags, planOf } from '../../src/deploy/plan.ts'
 import type { Project } from '../../src/deploy/project.ts'
+import { startVariables } from '../../src/deploy/start-script.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'tickmesh-hosts-'))
 afterAll(() => rmSync(root, { recursive: true }))
 
-const dependencies = { tickmesh: 'file:tickmesh-0.1.0.tgz', pg: '^8' }
+const dependencies = { tickmesh: 'file:tickmesh-0.1.0.tgz', pg: '^8', 'node-datachannel': '*' }
+const SITE = { domain: 'game.example.com' }
+
+/** The part of a project that follows from its `.env` files and the flags of its script `start`. */
+function having(ofFiles: Record<string, string>, flags = '', forProduction: string[] = []) {
+  const settings = sortSettings({ ofFiles, forProduction, ofScript: startVariables(`tickmesh start ${flags}`) ?? {} })
+  return { settings, options: readSettings([], settings.effective) }
+}
 
 function project(given: Partial<Project> = {}, files: Record<string, string> = { 'package-lock.json': '' }): Project {
   const folder = mkdtempSync(join(root, 'game-'))
@@ -25,12 +36,14 @@ function project(given: Partial<Project> = {}, files: Record<string, string> = {
     writeFileSync(join(folder, name), text)
   }
   const packageFile = { name: 'boats', dependencies }
-  return { folder, packageFile, options: {}, envFiles: ['.env'], publicValues: {}, secretNames: [], ...given }
+  return { folder, packageFile, envFiles: ['.env'], publicValues: {}, ...having({}), ...given }
 }
 
 const plan = (flags: Flags = {}, given: Partial<Project> = {}) => planOf(project(given), flags)
 const flyFile = (...args: Parameters<typeof plan>) =>
   JSON.parse(JSON.stringify(parseToml(fly(plan(...args)).files['fly.toml'] ?? '')))
+const composeVariables = (given: Partial<Project>) =>
+  parseYaml(compose(plan(SITE, given)).files['compose.yaml'] ?? '').services.game.environment
 const renderFile = (...args: Parameters<typeof plan>) => parseYaml(render(plan(...args)).files['render.yaml'] ?? '')
 
 it('Fly keeps its machine running, with a volume, and waits for the drain', () => {
@@ -54,7 +67,10 @@ it('Render gets a disk or a longer time to stop, because it refuses both togethe
   expect(withDisk).toMatchObject({ runtime: 'docker', numInstances: 1, disk: { mountPath: '/game/data' } })
   expect(withDisk.maxShutdownDelaySeconds).toBeUndefined()
   expect(withDisk.envVars).toContainEqual({ key: 'TICKMESH_DRAIN_MS', value: '15000' })
-  const { services, databases } = renderFile({ postgres: true }, { secretNames: ['SHOP_KEY', 'PORT', 'DATABASE_URL'] })
+  const { services, databases } = renderFile(
+    { postgres: true },
+    having({ SHOP_KEY: 'a', PORT: '1', DATABASE_URL: 'b' }),
+  )
   expect(services[0].maxShutdownDelaySeconds).toBe(45)
   expect(services[0].disk).toBeUndefined()
   expect(services[0].envVars.filter((one: object) => !('value' in one))).toEqual([
@@ -146,4 +162,94 @@ it('packages that the image would lack are named', () => {
       'only this folder',
     )
   expect(() => dockerfile(project({ packageFile: { devDependencies: dependencies } }), false)).toThrow('"dependencies"')
+})
+
+it('the script "start" is read as a shell would read it', () => {
+  const script = `A=1 npm run build && cross-env B="x y" npx tickmesh start --origins 'https://a' --origins=https://b --no-lobby --share --shards 3 | tee --path x`
+  expect(startVariables(script)).toEqual({
+    B: 'x y',
+    TICKMESH_ORIGINS: 'https://a,https://b',
+    TICKMESH_LOBBY: 'false',
+    TICKMESH_SHARDS: '3',
+  })
+  for (const other of ['node server.js', 'tickmesh start --port']) expect(startVariables(other)).toBeUndefined()
+})
+
+it.each([compose, fly, railway, render])(
+  "the author's settings reach %o, and no secret is written or printed",
+  (host) => {
+    const given = having(
+      { TICKMESH_MAX_ROOMS: '2', TICKMESH_GRACE_MS: '9', TICKMESH_METRICS_TOKEN: 'hush', SHOP_KEY: 'hush' },
+      '--max-rooms 50 --port $PORT --drain-ms 5000 --database postgres://a:hush@db/a --console-read-tokens-file t --path $P',
+    )
+    const written = host(plan(SITE, given))
+    expect(written.files.Dockerfile).toContain('ENV TICKMESH_MAX_ROOMS="50"\nENV TICKMESH_GRACE_MS="9"\n')
+    expect(JSON.stringify(written)).not.toContain('hush')
+    expect(Object.values(written.files).join()).toMatch(/TICKMESH_DRAIN_MS[^"]*"5000"/)
+    for (const name of ['SHOP_KEY', 'METRICS_TOKEN', 'TICKMESH_DATABASE', 'READ_TOKENS', 'TICKMESH_PATH'])
+      expect(written.steps.join()).toContain(name)
+    expect(composeVariables(given).TICKMESH_MAX_ROOMS).toBe('50')
+    expect(new Map(written.table).get('Console')).toContain('https://game.example.com/dashboard')
+  },
+)
+
+it("settings from development stay out, and the host's own database stays in", () => {
+  const ofFiles = {
+    TICKMESH_DATABASE: 'memory',
+    TICKMESH_DEVELOPMENT: 'true',
+    TICKMESH_RECORD: 'recordings',
+    TICKMESH_TLS_KEY_FILE: 'a.key',
+    TICKMESH_MAX_ROOMS: 'many',
+  }
+  const given = having(ofFiles)
+  expect(Object.keys(given.settings.leftOut)).toEqual(Object.keys(ofFiles))
+  expect([given.settings.carried, given.settings.asked]).toEqual([{}, []])
+  expect(composeVariables(given)).toMatchObject({
+    NODE_ENV: 'production',
+    TICKMESH_DEVELOPMENT: '',
+    TICKMESH_RECORD: '',
+  })
+  for (const one of [given, having(ofFiles, '--database data/a.db')]) {
+    expect(composeVariables(one)).not.toHaveProperty('TICKMESH_DATABASE')
+    expect(railway(plan({}, one)).files['.railway/railway.ts']).toContain('"TICKMESH_DATABASE": railway.preserve()')
+  }
+  expect(having({ TICKMESH_DATABASE: 'data/dev.db', TICKMESH_ORIGINS: '*' }).settings.carried).toEqual({})
+  const meant = fly(plan({}, having(ofFiles, '', ['TICKMESH_DATABASE'])))
+  expect(meant.files.Dockerfile).not.toContain('ignores it')
+  expect(new Map(meant.table).get('Saves')).toContain('loses all saves')
+})
+
+it('flags that cannot work in the container are named, and not refused', () => {
+  const { table } = fly(plan({}, having({}, '--database saves.db --cluster a --standby 2')))
+  expect(table.filter(([subject]) => subject === 'Left out')).toHaveLength(3)
+})
+
+it("the author's shards and proxies are kept", () => {
+  expect(flyFile().env.TICKMESH_SHARDS).toBe('fit')
+  const { env } = flyFile({}, having({}, '--shards off --trusted-proxies 203.0.113.7'))
+  expect(env.TICKMESH_SHARDS).toBeUndefined()
+  expect(env.TICKMESH_TRUSTED_PROXIES).toMatch(/^private,.*,203\.0\.113\.7$/)
+})
+
+it('a game with WebRTC gets UDP where the host has it, and is told where not', () => {
+  const given = having({}, '--webrtc')
+  const { env, services } = flyFile({}, given)
+  expect(readSettings([], env).webrtc).toEqual({
+    bindAddress: 'fly-global-services',
+    portRange: { begin: 40_000, end: 40_000 },
+  })
+  expect(services[1]).toEqual({ protocol: 'udp', internal_port: 40_001, ports: [{ port: 40_001 }] })
+  expect(composeVariables(given).TICKMESH_WEBRTC_BIND_ADDRESS).toContain(':-0.0.0.0')
+  expect(compose(plan(SITE, having({}, '--webrtc-port-range 5000-5100'))).steps.join()).toContain('5000 to 5100')
+  for (const host of [railway, render])
+    expect(new Map(host(plan({}, given)).table).get('Transport')).toContain('no UDP')
+  expect(JSON.stringify([flyFile(), composeVariables({})])).not.toMatch(/udp|webrtc/i)
+})
+
+it("a zip beyond itch.io's limits is reported", () => {
+  const files = (count: number, length: number, name = '') =>
+    new Map(Array.from({ length: count }, (_, at) => [`${name}${at}`, { length }] as const))
+  expect(beyondItchLimits(files(1_000, 500_000))).toEqual([])
+  for (const beyond of [files(1_001, 1), files(3, 200e6), files(1, 201e6), files(1, 1, 'a'.repeat(240))])
+    expect(beyondItchLimits(beyond)).toHaveLength(1)
 })

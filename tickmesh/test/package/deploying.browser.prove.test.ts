@@ -23,6 +23,7 @@ import { PackedPackage } from './packed-package.ts'
 const SLOW = 900_000
 const MACHINES = ['a', 'b', 'c']
 const TITLE = 'Bo"at$s \\ ö'
+const TOKEN = '0123456789abcdef'
 const COMPOSE = ['compose', '--domain', 'game.example.com', '--origins']
 
 vi.setConfig({ testTimeout: SLOW })
@@ -93,7 +94,11 @@ async function expectToPlay(open: (page: Page) => Promise<unknown>): Promise<voi
 /** Starts the image and Caddy as the Compose file does, and returns Caddy's host. Caddy gets a certificate, so it asks for none. */
 async function startBehindCaddy(): Promise<string> {
   const port = await freeRow()
-  start({ ...variablesOf(await read('compose.yaml')), TICKMESH_PORT: `${port}` })
+  start({
+    ...variablesOf(await read('compose.yaml')),
+    TICKMESH_PORT: `${port}`,
+    TICKMESH_CONSOLE_CHANGE_TOKENS: `admin:${TOKEN}`,
+  })
   await ready(port)
   const block = (await read('Caddyfile'))
     .replace('{$SITE} {', 'game.example {\n\tbind 127.0.0.1')
@@ -135,6 +140,8 @@ it.skipIf(!findServer('caddy'))('the image plays behind Caddy, with the public v
   const host = await startBehindCaddy()
   await expectToPlay(async (page) => {
     expect((await page.request.get(`https://${host}/metrics`)).status()).toBe(404)
+    const asAdmin = { data: {}, headers: { Authorization: `Bearer ${TOKEN}` } }
+    expect((await page.request.post(`https://${host}/dashboard/api/overview`, asAdmin)).status()).toBe(200)
     await page.goto(`https://${host}`)
     expect(await page.title()).toBe(TITLE)
   })
@@ -221,7 +228,7 @@ it("Railway's SDK accepts its file, with a volume and with PostgreSQL", async ()
   await writeFile(join(folder, '.env'), 'SHOP_KEY=hush-hush')
   await run(folder, ['npm', 'install', 'pg', 'railway@3.16.0'])
   const resources = async (...flags: string[]) => {
-    await deploy(['railway', '--force', ...flags], folder)
+    expect(await deploy(['railway', '--force', ...flags], folder)).toContain('railway@3.16.0')
     const checks = ['--ignoreConfig', '--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext']
     await run(folder, ['npx', 'tsc', ...checks, '.railway/railway.ts'])
     await writeFile(join(folder, 'railway.mjs'), await read('.railway/railway.ts', folder))

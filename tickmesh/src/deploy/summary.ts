@@ -1,0 +1,70 @@
+/** The table with which `tickmesh deploy` ends: what this deployment gets. */
+import { addCommand } from '@tickmesh/server/internal'
+import type { Plan } from './plan.ts'
+
+export const CONSOLE_TOKENS = 'TICKMESH_CONSOLE_CHANGE_TOKENS'
+
+export interface HostFacts {
+  /** The game's host name, if it is known before the first release. */
+  readonly site: string | undefined
+  /** Completes "Set A=b …". */
+  readonly setWhere: string
+  /** Completes "WebRTC …". Undefined if the host forwards no UDP. */
+  readonly udp?: string
+  readonly cpu?: string
+  /** Why this host should not run a shard per core. */
+  readonly whyOneProcess?: string
+  readonly release: string
+}
+
+export type Row = readonly [subject: string, text: string]
+
+export function summary(plan: Plan, host: HostFacts): readonly Row[] {
+  const { carried, leftOut } = plan.project.settings
+  const rows: Row[] = [
+    ['Saves', saves(plan)],
+    ['A release', host.release],
+    ['A crash', 'Running matches end.'],
+    ['Transport', transport(plan, host)],
+    ['CPU', `${host.cpu ?? ''}\n${processes(plan, host)}`.trim()],
+    ['Settings', Object.keys(carried).join(', ')],
+    ...Object.entries(leftOut).map(([name, why]): Row => ['Left out', `${name}, because ${why}.`]),
+    [
+      'Console',
+      `Make a token: openssl rand -hex 16
+Set ${CONSOLE_TOKENS}=admin:TOKEN ${host.setWhere}.
+Open https://${host.site ?? 'YOUR-ADDRESS'}/dashboard, and enter the token.`,
+    ],
+  ]
+  return rows.filter(([, text]) => text !== '')
+}
+
+function saves({ database, postgres, secrets }: Plan): string {
+  if (postgres) return 'In PostgreSQL, at DATABASE_URL.'
+  if (secrets.includes('TICKMESH_DATABASE')) return 'In the database that you name in TICKMESH_DATABASE on the host.'
+  if (database === 'memory') return 'In memory, as the game asks. Each restart loses all saves.'
+  if (database.startsWith('env:'))
+    return `In the database that you name in ${database.replace(/^env:\/*/, '')} on the host.`
+  // A URL may have a password.
+  const place = database.startsWith('postgres') ? 'PostgreSQL' : `${database} on the volume`
+  return `In ${place}, unless TICKMESH_DATABASE on the host names another database.`
+}
+
+function transport({ project, hasWebRtc }: Plan, { udp }: HostFacts): string {
+  const { webrtc } = project.options
+  if (webrtc === undefined) return 'WebSocket. The game has not turned WebRTC on.'
+  if (udp === undefined)
+    return 'WebSocket. This host forwards no UDP, so WebRTC would need a TURN server. The targets compose and fly have UDP.'
+  if (!hasWebRtc)
+    return `${webrtc === 'auto' ? 'WebSocket only' : 'The server may not start'}, because WebRTC needs a package in "dependencies": ${addCommand('node-datachannel')}`
+  return `WebRTC ${udp}, and WebSocket as the fallback.`
+}
+
+function processes({ project }: Plan, host: HostFacts): string {
+  const chosen = project.settings.carried.TICKMESH_SHARDS
+  if (chosen !== undefined) return `As you have set: --shards ${chosen}`
+  const why = project.whyOneProcess ?? host.whyOneProcess
+  if (why !== undefined) return `One process, because ${why}. For several, set TICKMESH_SHARDS to their number.`
+  return `One process, or one per core on a machine with more than two cores.
+If rooms share variables in your server code, add "--shards off" to the script "start", and run this command again.`
+}
