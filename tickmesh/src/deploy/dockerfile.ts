@@ -11,6 +11,7 @@ export const DOCKERIGNORE = `.git
 **/*.key
 **/node_modules
 data/*.db*
+data/journals
 dist
 `
 

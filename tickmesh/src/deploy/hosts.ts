@@ -200,7 +200,12 @@ path = "/healthz"
 grace_period = "30s"
 interval = "15s"
 timeout = "5s"
-${only(!postgres, '\n[mounts]\nsource = "saves"\ndestination = "/game/data"\ninitial_size = "1gb"\n')}
+
+[mounts]
+source = "saves"
+destination = "/game/data"
+initial_size = "1gb"
+
 # "shared-cpu-2x" with "1gb" costs less, but Fly throttles it to an eighth of a core if it stays busy. Matches then stutter.
 [[vm]]
 size = "performance-1x"
@@ -290,6 +295,7 @@ export default railway.defineRailway(() => {
     table: summary(plan, {
       site: domain,
       setWhere: "in Railway's dashboard",
+      lacksVolume: postgres,
       whyOneProcess: 'Railway bills the memory and CPU of each idle shard',
       release,
     }),
@@ -335,6 +341,7 @@ ${only(postgres, `databases:\n  - { name: "${name}-saves", region: oregon, plan:
     table: summary(plan, {
       site: domain,
       setWhere: "in Render's dashboard",
+      lacksVolume: postgres,
       cpu: 'Half a core. If "tickmesh bench" shows that you need more, change the plan in render.yaml.',
       release,
     }),

@@ -22,6 +22,8 @@ export interface Plan {
   readonly database: string
   /** The game has turned WebRTC on, and the image gets its package. */
   readonly hasWebRtc: boolean
+  /** False if the author has turned it off, or if a cluster or fleet looks after the matches. */
+  readonly keepsMatches: boolean
   readonly drainMs: number
   readonly variables: Readonly<Record<string, string>>
   /** The variables whose values the author must give to the host. */
@@ -40,7 +42,10 @@ export function planOf(project: Project, flags: Flags): Plan {
     throw new ProjectError(
       'The game names a database file outside of the folder "data", so each release would lose it. Name a file such as data/game.db, or add --postgres.',
     )
+  const isTurnedOff = 'keepMatches' in options && options.keepMatches === false
+  const keepsMatches = !isTurnedOff && options.cluster === undefined && !options.agones
   const variables = {
+    ...(keepsMatches && { TICKMESH_KEEP_MATCHES: 'true' }),
     ...(postgres && { TICKMESH_DATABASE: database }),
     ...(flags.origins !== undefined && { TICKMESH_ORIGINS: readOrigins(flags.origins, options.origins) }),
   }
@@ -54,6 +59,7 @@ export function planOf(project: Project, flags: Flags): Plan {
     hasWebRtc:
       options.webrtc !== undefined &&
       'node-datachannel' in { ...packageFile.dependencies, ...packageFile.optionalDependencies },
+    keepsMatches,
     drainMs: options.ops?.drainMs ?? USUAL_DRAIN_MS,
     variables,
     secrets: [...names].filter((name) => !(name in variables)),

@@ -14,7 +14,10 @@ export interface HostFacts {
   readonly cpu?: string
   /** Why this host should not run a shard per core. */
   readonly whyOneProcess?: string
+  /** What a release does to matches that are not kept. */
   readonly release: string
+  /** Old and new containers overlap, and share only PostgreSQL. */
+  readonly lacksVolume?: boolean
 }
 
 export type Row = readonly [subject: string, text: string]
@@ -23,8 +26,8 @@ export function summary(plan: Plan, host: HostFacts): readonly Row[] {
   const { carried, leftOut } = plan.project.settings
   const rows: Row[] = [
     ['Saves', saves(plan)],
-    ['A release', host.release],
-    ['A crash', 'Running matches end.'],
+    ['A release', release(plan, host)],
+    ['A crash', crash(plan, host)],
     ['Transport', transport(plan, host)],
     ['CPU', `${host.cpu ?? ''}\n${processes(plan, host)}`.trim()],
     ['Settings', Object.keys(carried).join(', ')],
@@ -37,6 +40,18 @@ Open https://${host.site ?? 'YOUR-ADDRESS'}/dashboard, and enter the token.`,
     ],
   ]
   return rows.filter(([, text]) => text !== '')
+}
+
+function release({ keepsMatches }: Plan, host: HostFacts): string {
+  if (!keepsMatches) return host.release
+  const how = host.lacksVolume ? 'move to the new container through PostgreSQL' : 'pause until the new container is up'
+  return `Matches ${how}, and continue.\nIf the new version cannot continue them, they end. "tickmesh diff" tells you beforehand.`
+}
+
+function crash({ keepsMatches }: Plan, { lacksVolume }: HostFacts): string {
+  if (!keepsMatches) return 'Running matches end, unless a standby takes over.'
+  if (lacksVolume) return 'Running matches end, because there is no volume. What the game has saved is kept.'
+  return 'The host restarts the server, and matches continue from data/journals on the volume.'
 }
 
 function saves({ database, postgres, secrets }: Plan): string {

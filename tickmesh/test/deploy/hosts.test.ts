@@ -59,7 +59,7 @@ it('Fly keeps its machine running, with a volume, and waits for the drain', () =
     kill_timeout: 300,
     env: { TICKMESH_DRAIN_MS: '285000', TICKMESH_DATABASE: 'env://DATABASE_URL' },
   })
-  expect(long.mounts).toBeUndefined()
+  expect(long.mounts.destination).toBe('/game/data')
 })
 
 it('Render gets a disk or a longer time to stop, because it refuses both together', () => {
@@ -253,3 +253,20 @@ it("a zip beyond itch.io's limits is reported", () => {
   for (const beyond of [files(1_001, 1), files(3, 200e6), files(1, 201e6), files(1, 1, 'a'.repeat(240))])
     expect(beyondItchLimits(beyond)).toHaveLength(1)
 })
+
+it.each([compose, fly, railway, render])(
+  '%o keeps matches, and promises that after a crash only with a volume',
+  (host) => {
+    for (const postgres of [false, true]) {
+      const { files, table } = host(plan({ ...SITE, postgres }))
+      const text = Object.values(files).join()
+      const hasVolume = !postgres || host === compose || host === fly
+      expect(text).toMatch(/TICKMESH_KEEP_MATCHES[^"]*"true"/)
+      expect(text.includes('/game/data')).toBe(hasVolume)
+      expect(new Map(table).get('A crash')).toContain(hasVolume ? 'continue' : 'end')
+    }
+    expect(JSON.stringify(host(plan(SITE, { options: { cluster: { cluster: 'boats' } } })))).not.toContain(
+      'KEEP_MATCHES',
+    )
+  },
+)
