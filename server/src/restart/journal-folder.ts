@@ -1,4 +1,5 @@
 /** Opens a single server's journal folder. Its file `server` has the volume's id and the crash note, and is the lock. */
+import { gatherJournals } from './shard-folders.ts'
 import { randomUUID } from 'node:crypto'
 import { closeSync, constants, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
@@ -39,6 +40,7 @@ export async function openJournalFolder(dir: string, timer: TickTimer, log: Log)
     }
     const found = { crashes: Number(crashes), room }
     write(found)
+    gatherJournals(dir, 0)
     const note: NoteEvent = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
     const journals = new RestartJournals(dir, note, true)
     return {

@@ -304,11 +304,12 @@ export default railway.defineRailway(() => {
 
 export function render(plan: Plan): HostFiles {
   const { name, domain, postgres } = plan
+  const handsOver = postgres && plan.keepsMatches
   // Render refuses `maxShutdownDelaySeconds` for a service with a disk, and waits 30 s.
   const own = {
     ...REACHABLE,
     TICKMESH_TRUSTED_PROXIES: proxies(plan, RENDER_PROXIES),
-    ...allCores(plan),
+    ...(!handsOver && allCores(plan)),
     ...withoutUdp(plan),
   }
   const { variables, secrets: asked, seconds, release } = settings(plan, own, postgres ? 300 : 30)
@@ -342,6 +343,7 @@ ${only(postgres, `databases:\n  - { name: "${name}-saves", region: oregon, plan:
       site: domain,
       setWhere: "in Render's dashboard",
       lacksVolume: postgres,
+      ...(handsOver && { whyOneProcess: 'shards cannot hand matches to the next container' }),
       cpu: 'Half a core. If "tickmesh bench" shows that you need more, change the plan in render.yaml.',
       release,
     }),

@@ -42,18 +42,20 @@ export function planOf(project: Project, flags: Flags): Plan {
     throw new ProjectError(
       'The game names a database file outside of the folder "data", so each release would lose it. Name a file such as data/game.db, or add --postgres.',
     )
-  const isTurnedOff = 'keepMatches' in options && options.keepMatches === false
-  const keepsMatches = !isTurnedOff && options.cluster === undefined && !options.agones
+  const keepsMatches = options.keepMatches !== false && options.cluster === undefined && !options.agones
+  const name = readName(flags.name, project)
+  const domain = flags.domain === undefined ? undefined : readDomain(flags.domain)
   const variables = {
     ...(keepsMatches && { TICKMESH_KEEP_MATCHES: 'true' }),
+    ...(keepsMatches && options.deployment === undefined && { TICKMESH_DEPLOYMENT: domain ?? name }),
     ...(postgres && { TICKMESH_DATABASE: database }),
     ...(flags.origins !== undefined && { TICKMESH_ORIGINS: readOrigins(flags.origins, options.origins) }),
   }
   const names = new Set([...project.settings.asked, ...(/(?<=^env:\/\/)\w+$/.exec(database) ?? [])])
   return {
     project,
-    name: readName(flags.name, project),
-    domain: flags.domain === undefined ? undefined : readDomain(flags.domain),
+    name,
+    domain,
     postgres,
     database,
     hasWebRtc:
@@ -62,7 +64,7 @@ export function planOf(project: Project, flags: Flags): Plan {
     keepsMatches,
     drainMs: options.ops?.drainMs ?? USUAL_DRAIN_MS,
     variables,
-    secrets: [...names].filter((name) => !(name in variables)),
+    secrets: [...names].filter((key) => !(key in variables)),
   }
 }
 

@@ -42,10 +42,12 @@ Open https://${host.site ?? 'YOUR-ADDRESS'}/dashboard, and enter the token.`,
   return rows.filter(([, text]) => text !== '')
 }
 
-function release({ keepsMatches }: Plan, host: HostFacts): string {
+function release({ keepsMatches, project }: Plan, host: HostFacts): string {
   if (!keepsMatches) return host.release
+  if (host.lacksVolume && (project.settings.carried.TICKMESH_SHARDS ?? 'off') !== 'off')
+    return 'Running matches end, because shards keep them only on a volume.'
   const how = host.lacksVolume ? 'move to the new container through PostgreSQL' : 'pause until the new container is up'
-  return `Matches ${how}, and continue.\nIf the new version cannot continue them, they end. "tickmesh diff" tells you beforehand.`
+  return `Matches ${how}, and continue.\nIf the new version cannot continue them, they end. "tickmesh diff" tells you beforehand.\nCallbacks of room.after and room.every are lost, so use room.schedule.`
 }
 
 function crash({ keepsMatches }: Plan, { lacksVolume }: HostFacts): string {

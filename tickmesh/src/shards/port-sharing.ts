@@ -8,7 +8,7 @@ import { ProjectError } from '../project/project-error.ts'
 import { behindTunnel, SHARE } from '../share/share.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
 import type { Calls } from './calls.ts'
-import { journalFolder } from './journal-folders.ts'
+import { journalFolder } from '@tickmesh/server/internal'
 import type { ShardCalls, ShardRole, SupervisorCalls, SupervisorMessage } from './messages.ts'
 import { portOfShard, takeShardUrl, withOwnPage } from './shard-url.ts'
 

@@ -1,3 +1,3 @@
 import { deployedSuite } from './deployed-suite.ts'
 
-deployedSuite('quest', ['railway', 'render', 'render --postgres'])
+deployedSuite('quest', ['railway', 'render', 'render --postgres'], 'render')

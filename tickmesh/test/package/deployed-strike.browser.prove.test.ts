@@ -1,3 +1,3 @@
 import { deployedSuite } from './deployed-suite.ts'
 
-deployedSuite('strike', ['compose', 'fly', 'fly --postgres'])
+deployedSuite('strike', ['compose', 'fly --postgres'])

@@ -1,0 +1,173 @@
+/**
+ * Carries out what `tickmesh deploy` writes for a host, behind Caddy, and replaces the container in that host's order.
+ * A player in Chromium must keep its seat. No Docker is needed, and no host is contacted.
+ */
+import { once } from 'node:events'
+import { chmod, cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { connect, createServer } from 'node:net'
+import { join } from 'node:path'
+import type { Browser } from 'playwright-core'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { type CarriedOutImage, carryOut, parseDockerfile } from '../../../scripts/carried-out-dockerfile.ts'
+import { freePort } from '../../../scripts/free-ports.ts'
+import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { findServer } from '../../../scripts/servers.mjs'
+import { skipWebGl } from '../../../scripts/skip-webgl.ts'
+import { Certificate, RealProxy } from '../../../test/proxies/real-proxy.ts'
+import { startPostgres } from '../../../test/stores/postgres-process.ts'
+import { repository, run } from './commands.ts'
+import { PackedPackage } from './packed-package.ts'
+
+const SLOW = 900_000
+const PATIENT = { timeout: 90_000 }
+const FILES: Readonly<Record<string, string>> = { compose: 'compose.yaml', fly: 'fly.toml', railway: '.railway/railway.ts', render: 'render.yaml' }
+/** What differs on this machine. It is also busy with other tests. */
+const HERE = { TICKMESH_HOST: '127.0.0.1', TICKMESH_WEBRTC_BIND_ADDRESS: '', TICKMESH_WEBRTC_PORT_RANGE: '', TICKMESH_MAX_BUSY_SHARE: '1' }
+
+let packed: PackedPackage
+let game: string
+let image: CarriedOutImage
+let browser: Browser
+
+const read = (name: string) => readFile(join(game, name), 'utf8')
+const tickmesh = (...args: string[]) => run(game, ['node', 'node_modules/tickmesh/bin/tickmesh.js', ...args])
+const deploy = (target: string) => tickmesh('deploy', ...target.split(' '), '--domain', 'game.example.com', '--force')
+
+async function newFolder(): Promise<string> {
+  const folder = await mkdtemp(join(packed.folder, 'host-'))
+  await chmod(folder, 0o777)
+  return folder
+}
+
+/** Builds the image, and then a changed game into the project's own `dist`. */
+async function prepare(starter: string): Promise<void> {
+  packed = await PackedPackage.install('deployed-')
+  await chmod(packed.folder, 0o755)
+  game = join(await newFolder(), 'boats')
+  await run(packed.folder, ['npx', 'tickmesh', 'new', game, '--starter', starter])
+  await run(game, ['npm', 'install', '--prefer-offline', 'pg'])
+  await deploy('compose')
+  const registry = (await run(game, ['npm', 'config', 'get', 'registry'])).trim()
+  image = await carryOut(game, 'Dockerfile', await newFolder(), { npm_config_registry: registry })
+  await writeFile(join(game, 'src/game.ts'), (await read('src/game.ts')).replace('events: {', 'events: { added: {},'))
+  await tickmesh('build')
+  browser = skipWebGl(await launchChromium())
+}
+
+/** Caddy, and behind it the host's switch, which sends new connections to `port`. */
+async function startProxy() {
+  const proxy = { port: 0, url: '' }
+  const router = createServer((client) => {
+    const server = connect(proxy.port, '127.0.0.1').on('error', () => client.destroy())
+    client.on('error', () => server.destroy()).pipe(server).pipe(client)
+  })
+  const routerPort = await freePort()
+  await once(router.listen(routerPort, '127.0.0.1'), 'listening')
+  const block = (await read('Caddyfile'))
+    .replace('{$SITE} {', 'game.example {\n\tbind 127.0.0.1')
+    .replace('127.0.0.1:8080 {', `127.0.0.1:${routerPort} {\ntransport http {\nkeepalive off\n}`)
+  const certificate = new Certificate()
+  const caddy = new RealProxy('caddy', certificate.dir, await freePort(), [], block)
+  onTestFinished(async () => {
+    await caddy.stop()
+    certificate.remove()
+    router.close()
+  })
+  await caddy.ready(async () => caddy.printed.includes('serving initial configuration'))
+  return Object.assign(proxy, { url: `https://localhost:${caddy.port}` })
+}
+
+async function newDatabase(): Promise<string> {
+  const postgres = await startPostgres([])
+  onTestFinished(() => postgres.end())
+  await postgres.sql(`CREATE USER game PASSWORD 'secret'`)
+  await postgres.sql('CREATE DATABASE game OWNER game')
+  return `postgres://game:secret@127.0.0.1:${postgres.port}/game`
+}
+
+async function startHost(target: string, own: Readonly<Record<string, string>>) {
+  await deploy(target)
+  const file = (await read(FILES[target.split(' ')[0] ?? ''] ?? '')).replaceAll(/\$\{\w+:-([^}]*)\}/g, '$1')
+  const written = [...file.matchAll(/(TICKMESH_\w+)(?:, value:|:| =) "([^"]*)"/g)].map(([, name, value]) => [name, value])
+  const database = target.includes('--postgres') && { DATABASE_URL: await newDatabase() }
+  const entrypoint = JSON.parse(parseDockerfile(await read('Dockerfile')).at(-1)?.text ?? '')
+  const [proxy, volume] = [await startProxy(), await newFolder()]
+  const host = { url: proxy.url, hasVolume: file.includes('/game/data'), printed: '', start }
+
+  async function start(version: 'old' | 'new') {
+    const [folder, port] = [host.hasVolume ? volume : await newFolder(), await freePort()]
+    const inImage = join(image.root, 'game')
+    for (const name of ['dist', 'node_modules']) await rm(join(folder, name), { recursive: true, force: true })
+    await cp(join(version === 'old' ? inImage : game, 'dist'), join(folder, 'dist'), { recursive: true })
+    for (const name of ['package.json', 'data']) await cp(join(inImage, name), join(folder, name), { recursive: true })
+    await symlink(join(inImage, 'node_modules'), join(folder, 'node_modules'))
+    const variables = { ...Object.fromEntries(written), ...database, ...HERE, ...own, TICKMESH_PORT: `${port}` }
+    const child = image.start([], variables, { root: folder, workdir: '/', entrypoint })
+    const exit = once(child, 'exit')
+    onTestFinished(() => void child.kill('SIGKILL'))
+    for (const stream of [child.stdout, child.stderr]) stream?.on('data', (bytes) => (host.printed += bytes))
+    const health = () => fetch(`http://127.0.0.1:${port}/healthz`).then(({ ok }) => ok, () => host.printed)
+    await expect.poll(health, PATIENT).toBe(true)
+    proxy.port = port
+    return (signal: NodeJS.Signals) => child.kill(signal) && exit
+  }
+  return host
+}
+
+async function openPlayer(url: string) {
+  const page = await browser.newPage({ ignoreHTTPSErrors: true })
+  onTestFinished(() => page.close())
+  /** The player's id in each welcome. */
+  const ids: string[] = []
+  page.on('websocket', (socket) =>
+    socket.on('framereceived', ({ payload }) => void ids.push(...(/(?<=playerId.)[\da-f]{8}/.exec(payload.toString('latin1')) ?? []))),
+  )
+  await page.goto(url, PATIENT)
+  const status = () => page.locator('tickmesh-status span').textContent(PATIENT)
+  return { page, ids, status }
+}
+
+async function playThrough(starter: string, target: string, own: Readonly<Record<string, string>> = {}): Promise<void> {
+  const host = await startHost(target, own)
+  let stop = await host.start('old')
+  const { page, ids, status } = await openPlayer(host.url)
+  const playsOn = async (welcomes: number): Promise<void> => {
+    await expect.poll(() => ids.length > welcomes || host.printed, PATIENT).toBe(true)
+    await page.keyboard.press('KeyW', { delay: 3_000 })
+    await expect.poll(status, PATIENT).toBe('')
+    expect([...new Set(ids)], host.printed).toHaveLength(1)
+  }
+  await playsOn(0)
+  for (const version of ['new', 'old'] as const) {
+    const welcomes = ids.length
+    const beside = host.hasVolume ? undefined : await host.start(version)
+    expect(await stop('SIGTERM'), host.printed).toEqual([0, null])
+    if (host.hasVolume) await expect.poll(status, PATIENT).toBe('Updating …')
+    stop = beside ?? (await host.start(version))
+    await playsOn(welcomes)
+  }
+  if (host.hasVolume) {
+    await stop('SIGKILL')
+    const welcomes = ids.length
+    await host.start('old')
+    await playsOn(welcomes)
+  }
+  await page.screenshot({ path: join(repository, `test-output/deployed-${starter}.png`), ...PATIENT })
+}
+
+export function deployedSuite(starter: string, targets: readonly string[], withShards?: string): void {
+  vi.setConfig({ testTimeout: SLOW })
+  beforeAll(() => prepare(starter), SLOW)
+  afterAll(async () => {
+    await browser?.close()
+    await packed?.remove()
+  }, SLOW)
+  for (const target of targets) {
+    // The images for Railway and Render begin as root.
+    const lacksRoot = /railway|render/.test(target) && process.getuid?.() !== 0
+    const test = it.skipIf(lacksRoot || !findServer('caddy') || (target.includes('postgres') && !findServer('postgres')))
+    const name = `on ${target} a player of ${starter} keeps its seat through a deploy, a rollback and, with a volume, a kill`
+    test(name, () => playThrough(starter, target))
+    if (target === withShards) test(`${name} of two shards`, () => playThrough(starter, target, { TICKMESH_SHARDS: '2' }))
+  }
+}
