@@ -35,7 +35,11 @@ export class CarriedOutImage {
   }
 
   /** Starts the image's program, as `docker run` does. `variables` are those of `--env`. `other` replaces its folder or entry point. */
-  start(args: readonly string[], variables: Readonly<Record<string, string>>, other: Partial<Stage> = {}): ChildProcess {
+  start(
+    args: readonly string[],
+    variables: Readonly<Record<string, string>>,
+    other: Partial<Stage> = {},
+  ): ChildProcess {
     const { entrypoint, command, root, workdir } = { ...this.stage, ...other }
     const [program = '', ...first] = [...entrypoint, ...(args.length === 0 ? command : args)]
     const cwd = join(root, workdir)

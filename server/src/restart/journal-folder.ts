@@ -1,5 +1,5 @@
 /** Opens a single server's journal folder. Its file `server` has the volume's id and the crash note, and is the lock. */
-import { gatherJournals } from './shard-folders.ts'
+
 import { randomUUID } from 'node:crypto'
 import { closeSync, constants, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
@@ -9,6 +9,7 @@ import { ownFile } from '../database/file-socket.ts'
 import type { Log } from '../log/log-line.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { CrashGuard, type CrashNote } from './crash-guard.ts'
+import { gatherJournals } from './shard-folders.ts'
 
 export interface JournalFolder {
   readonly volume: string

@@ -14,7 +14,9 @@ export function gatherJournals(dir: string, shards: number): void {
   if (!existsSync(dir)) return
   const numbers = readdirSync(dir).map((name) => Number(/^shard-(\d+)$/.exec(name)?.[1] ?? 0))
   const heirOf = (number: number) => (shards === 0 ? dir : journalFolder(dir, ((number - 1) % shards) + 1))
-  const moves = numbers.filter((number) => number > shards).map((number) => ({ folder: journalFolder(dir, number), heir: heirOf(number) }))
+  const moves = numbers
+    .filter((number) => number > shards)
+    .map((number) => ({ folder: journalFolder(dir, number), heir: heirOf(number) }))
   if (shards > 0) moves.push({ folder: dir, heir: heirOf(1) })
   for (const { folder, heir } of moves) {
     for (const file of readdirSync(folder).filter((name) => /\.(journal|level)\b/.test(name))) {

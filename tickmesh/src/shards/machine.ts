@@ -1,11 +1,11 @@
 /** The shards of `tickmesh start --shards` as one server: one port, one log, one state of health, one set of metrics. */
 import { type Log, pinoLog } from '@tickmesh/server/authors'
+import { gatherJournals } from '@tickmesh/server/internal'
 import { ProjectError } from '../project/project-error.ts'
 import type { BuiltPage } from '../share/share.ts'
 import type { PageOptions } from '../static-page/page-headers.ts'
 import { type Build, foldersOf } from './builds.ts'
 import { FrontDoor } from './front-door.ts'
-import { gatherJournals } from '@tickmesh/server/internal'
 import { mergedMetrics } from './merged-metrics.ts'
 import type { MachineSettings } from './messages.ts'
 import type { ShardProcess } from './shard-process.ts'

@@ -20,9 +20,19 @@ import { PackedPackage } from './packed-package.ts'
 
 const SLOW = 900_000
 const PATIENT = { timeout: 90_000 }
-const FILES: Readonly<Record<string, string>> = { compose: 'compose.yaml', fly: 'fly.toml', railway: '.railway/railway.ts', render: 'render.yaml' }
+const FILES: Readonly<Record<string, string>> = {
+  compose: 'compose.yaml',
+  fly: 'fly.toml',
+  railway: '.railway/railway.ts',
+  render: 'render.yaml',
+}
 /** What differs on this machine. It is also busy with other tests. */
-const HERE = { TICKMESH_HOST: '127.0.0.1', TICKMESH_WEBRTC_BIND_ADDRESS: '', TICKMESH_WEBRTC_PORT_RANGE: '', TICKMESH_MAX_BUSY_SHARE: '1' }
+const HERE = {
+  TICKMESH_HOST: '127.0.0.1',
+  TICKMESH_WEBRTC_BIND_ADDRESS: '',
+  TICKMESH_WEBRTC_PORT_RANGE: '',
+  TICKMESH_MAX_BUSY_SHARE: '1',
+}
 
 let packed: PackedPackage
 let game: string
@@ -59,7 +69,10 @@ async function startProxy() {
   const proxy = { port: 0, url: '' }
   const router = createServer((client) => {
     const server = connect(proxy.port, '127.0.0.1').on('error', () => client.destroy())
-    client.on('error', () => server.destroy()).pipe(server).pipe(client)
+    client
+      .on('error', () => server.destroy())
+      .pipe(server)
+      .pipe(client)
   })
   const routerPort = await freePort()
   await once(router.listen(routerPort, '127.0.0.1'), 'listening')
@@ -88,7 +101,10 @@ async function newDatabase(): Promise<string> {
 async function startHost(target: string, own: Readonly<Record<string, string>>) {
   await deploy(target)
   const file = (await read(FILES[target.split(' ')[0] ?? ''] ?? '')).replaceAll(/\$\{\w+:-([^}]*)\}/g, '$1')
-  const written = [...file.matchAll(/(TICKMESH_\w+)(?:, value:|:| =) "([^"]*)"/g)].map(([, name, value]) => [name, value])
+  const written = [...file.matchAll(/(TICKMESH_\w+)(?:, value:|:| =) "([^"]*)"/g)].map(([, name, value]) => [
+    name,
+    value,
+  ])
   const database = target.includes('--postgres') && { DATABASE_URL: await newDatabase() }
   const entrypoint = JSON.parse(parseDockerfile(await read('Dockerfile')).at(-1)?.text ?? '')
   const [proxy, volume] = [await startProxy(), await newFolder()]
@@ -106,7 +122,11 @@ async function startHost(target: string, own: Readonly<Record<string, string>>) 
     const exit = once(child, 'exit')
     onTestFinished(() => void child.kill('SIGKILL'))
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', (bytes) => (host.printed += bytes))
-    const health = () => fetch(`http://127.0.0.1:${port}/healthz`).then(({ ok }) => ok, () => host.printed)
+    const health = () =>
+      fetch(`http://127.0.0.1:${port}/healthz`).then(
+        ({ ok }) => ok,
+        () => host.printed,
+      )
     await expect.poll(health, PATIENT).toBe(true)
     proxy.port = port
     return (signal: NodeJS.Signals) => child.kill(signal) && exit
@@ -120,7 +140,10 @@ async function openPlayer(url: string) {
   /** The player's id in each welcome. */
   const ids: string[] = []
   page.on('websocket', (socket) =>
-    socket.on('framereceived', ({ payload }) => void ids.push(...(/(?<=playerId.)[\da-f]{8}/.exec(payload.toString('latin1')) ?? []))),
+    socket.on(
+      'framereceived',
+      ({ payload }) => void ids.push(...(/(?<=playerId.)[\da-f]{8}/.exec(payload.toString('latin1')) ?? [])),
+    ),
   )
   await page.goto(url, PATIENT)
   const status = () => page.locator('tickmesh-status span').textContent(PATIENT)
@@ -165,9 +188,12 @@ export function deployedSuite(starter: string, targets: readonly string[], withS
   for (const target of targets) {
     // The images for Railway and Render begin as root.
     const lacksRoot = /railway|render/.test(target) && process.getuid?.() !== 0
-    const test = it.skipIf(lacksRoot || !findServer('caddy') || (target.includes('postgres') && !findServer('postgres')))
+    const test = it.skipIf(
+      lacksRoot || !findServer('caddy') || (target.includes('postgres') && !findServer('postgres')),
+    )
     const name = `on ${target} a player of ${starter} keeps its seat through a deploy, a rollback and, with a volume, a kill`
     test(name, () => playThrough(starter, target))
-    if (target === withShards) test(`${name} of two shards`, () => playThrough(starter, target, { TICKMESH_SHARDS: '2' }))
+    if (target === withShards)
+      test(`${name} of two shards`, () => playThrough(starter, target, { TICKMESH_SHARDS: '2' }))
   }
 }
