@@ -76,6 +76,8 @@ it('a deploy loses no press, keeps a private room private, and lets spectators w
   const next = await start()
   expect(await ann.request('earn')).toEqual({ gold: 2 })
   await soon(() => depthIn(next, ann.id)).toBe(2)
+  ann.press('dig')
+  await soon(() => depthIn(next, ann.id)).toBe(3)
   await soon(() => [fan.stats.reconnects > 0, fan.open]).toEqual([true, true])
   const again = await lobby(game, next.url)
   onTestFinished(() => again.close())

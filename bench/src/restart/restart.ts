@@ -13,7 +13,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
 import { join, type Room } from '@tickmesh/client'
-import type { Game, Shape } from '@tickmesh/shared'
+import type { Game, InputSample, Shape } from '@tickmesh/shared'
 import { randomPlayer } from '../../../tickmesh/src/testing/random-player.ts'
 import { type ServerChild, startServerChild } from '../child.ts'
 import { median, round } from '../figures.ts'
@@ -22,6 +22,7 @@ import { figuresTable, finish, heading } from '../report.ts'
 import type { RestartServer } from './server-process.ts'
 import { loadStarter, STARTERS } from './starter.ts'
 
+type Sample = () => InputSample<Shape['inputs']>
 type Start = (name: string, hasBots: boolean, options?: object) => Promise<ServerChild<RestartServer>>
 
 const SCRIPT = new URL('./server-process.ts', import.meta.url)
@@ -56,7 +57,7 @@ export async function run(args: readonly string[]): Promise<void> {
 }
 
 function crowd(game: Game, url: string, room: string, length: number): Promise<Room<Shape>[]> {
-  const one = (at: number) => join(game, url, { room, sample: randomPlayer(game, at + 1), retryMs: 30_000 })
+  const one = (at: number) => join(game, url, { room, sample: randomPlayer(game, at + 1) as Sample, retryMs: 30_000 })
   return Promise.all(Array.from({ length }, (_, at) => one(at)))
 }
 

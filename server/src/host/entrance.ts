@@ -98,7 +98,10 @@ export class Entrance {
     const abort = new AbortController()
     this.session.phase = { name: 'checked', abort }
     this.orRefuse(() => {
-      const run = () => (abort.signal.aborted ? {} : check(() => abort.signal))
+      const run = () => {
+        if (this.session.closing) throw new NetError('LEFT', 'the client left while it waited for the rooms.')
+        return check(() => abort.signal)
+      }
       const checked = this.host.keeper?.ready()?.then(run) ?? run()
       if (!(checked instanceof Promise)) return enter(checked)
       checked.then(

@@ -121,6 +121,7 @@ export class RoomHost<S extends Shape = Shape> {
       newcomers,
     })
     if (options.saves !== undefined) this.bans.follow(options.saves.readBans())
+    options.keeper?.attach((reason) => this.vacate(reason))
     this.door = {
       games,
       travels,
@@ -216,8 +217,8 @@ export class RoomHost<S extends Shape = Shape> {
     for (const { news } of [...runner.rooms.values()]) news.serverStops(ms)
   }
 
-  /** @internal Drops all rooms and clients without calling the rules, because another process resumes the matches. */
-  vacate(reason: CloseReason): void {
+  /** Drops all rooms and clients without calling the rules, because another process resumes the matches. */
+  private vacate(reason: CloseReason): void {
     for (const id of [...this.runner.rooms.keys()]) {
       this.runner.dropRoom(id, reason)
       this.options.onRoomEnded?.(id)

@@ -1,4 +1,5 @@
 /** What the host asks of the part that carries a single server's matches into the next process. */
+import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple, HelloMessage } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { StandbyStream } from '../room/match/standby-stream.ts'
@@ -6,7 +7,11 @@ import type { StandbyStream } from '../room/match/standby-stream.ts'
 /** How long clients wait for the next server. A host may need more than a minute to start a container. */
 export const RESTART_MS = 180_000
 
+/** Drops all rooms and clients of the host, without calling the rules. */
+export type Vacate = (reason: CloseReason) => void
+
 export interface RoomKeeper {
+  attach(vacate: Vacate): void
   /** Resolves when the previous server's rooms run here, or rejects with NOT_READY. Undefined if they already do. */
   ready(): Promise<void> | undefined
   /** Throws RESUME_REFUSED with the reason if the client returns to a match that could not resume. */

@@ -6,7 +6,7 @@ import { RoomStandbyStream } from '../cluster/hosting/standby-stream.ts'
 import type { RoomEpoch } from '../cluster/membership/membership.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { RoomHost } from '../host/room-host.ts'
-import type { RoomKeeper } from '../host/room-keeper.ts'
+import type { RoomKeeper, Vacate } from '../host/room-keeper.ts'
 import { UPDATING } from '../host/settle-rooms.ts'
 import type { Log } from '../log/log-line.ts'
 import { Ledger } from '../room/backup/ledger.ts'
@@ -17,7 +17,7 @@ import type { Store } from '../store/store-api.ts'
 import type { CrashGuard } from './crash-guard.ts'
 import type { StoppedRoom } from './packed-rooms.ts'
 
-export type KeepingHost = Pick<RoomHost, 'runner' | 'games' | 'vacate' | 'stats'>
+export type KeepingHost = Pick<RoomHost, 'runner' | 'games' | 'stats'>
 
 export interface JournalParts {
   readonly host: () => KeepingHost
@@ -75,12 +75,12 @@ export class JournaledRooms {
   }
 
   /** Stops all rooms, and tells all clients to reconnect. Resolves when the journals are written. */
-  async stopAll(): Promise<StoppedRoom[]> {
-    const { host, journals, crashes } = this.#parts
+  async stopAll(vacate: Vacate): Promise<StoppedRoom[]> {
+    const { journals, crashes } = this.#parts
     const stopped = [...this.#rooms].flatMap(([id, { epoch }]) => this.#stop(id, epoch) ?? [])
     const writes = stopped.map(({ id, journal }) => journals?.shelved(id, journal.keyframe))
     this.#rooms.clear()
-    host().vacate(UPDATING)
+    vacate(UPDATING)
     crashes?.stop()
     await Promise.all(writes)
     return stopped

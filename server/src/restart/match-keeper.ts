@@ -6,7 +6,7 @@
 import { NetError } from '@tickmesh/shared'
 import { type HelloMessage, messageOf } from '@tickmesh/shared/internal'
 import { DEFAULT_ROOM } from '../host/default-room.ts'
-import { RESTART_MS, type RoomKeeper } from '../host/room-keeper.ts'
+import { RESTART_MS, type RoomKeeper, type Vacate } from '../host/room-keeper.ts'
 import { pause, settleRooms } from '../host/settle-rooms.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { Handover } from './handover.ts'
@@ -32,6 +32,7 @@ export class MatchKeeper implements RoomKeeper {
   #change = Promise.resolve()
   #isStopped = false
   #usedMs = 0
+  #vacate: Vacate = () => {}
   #cancel: () => void
 
   constructor(parts: KeeperParts) {
@@ -40,6 +41,10 @@ export class MatchKeeper implements RoomKeeper {
     this.#rooms = new JournaledRooms(parts)
     // If no client comes back, the rooms still have to end, and to finish their effects.
     this.#cancel = timer.wakeAt(timer.nowMs() + RESTART_MS, () => this.#arriveIfIdle(false))
+  }
+
+  attach(vacate: Vacate): void {
+    this.#vacate = vacate
   }
 
   ready(): Promise<void> | undefined {
@@ -134,7 +139,7 @@ export class MatchKeeper implements RoomKeeper {
     const { host, handover, timer, log } = this.#parts
     this.#state = 'leaving'
     await settleRooms(host().runner.rooms.values(), timer)
-    const stopped = await this.#rooms.stopAll()
+    const stopped = await this.#rooms.stopAll(this.#vacate)
     const isReleased = handover !== undefined && (await this.#release(handover, () => packRooms(stopped)))
     if (isReleased) this.#rooms.dropStored()
     const [count, place] = isReleased ? [stopped.length, 'in the database'] : [this.#rooms.stored.length, 'on disk']
@@ -162,7 +167,7 @@ export class MatchKeeper implements RoomKeeper {
     this.#failed(
       'another server has taken over while this one was frozen or cut off from the database. Its matches end, and players go back to their last save.',
     )
-    await this.#rooms.stopAll()
+    await this.#rooms.stopAll(this.#vacate)
     this.#rooms.dropStored()
     this.#state = 'idle'
   }
