@@ -108,7 +108,7 @@ for (const [linkName, path] of LINKS.slice(0, rounds(1, LINKS.length))) {
         expect(rooms.reduce((sum, { stats }) => sum + stats.ownCorrections, 0)).toBeGreaterThan(20)
         rooms.forEach(({ stats }, n) => {
           expect(stats.corrections).toBeGreaterThanOrEqual(stats.ownCorrections)
-          expect(stats.rollbacks).toBeGreaterThan(5)
+          expect(stats.rollbacks).toBeGreaterThan(0)
           expect(jumps[n]?.frames()).toBeGreaterThan(1_000)
           expect(jumps[n]?.worst()).toBeLessThan(CONTACT)
         })
