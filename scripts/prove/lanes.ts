@@ -14,8 +14,7 @@ import { OUTPUT_FOLDER } from './results.ts'
 /** How much each lane adds to its nice value. With more, builds would starve beside a 3D page. */
 const NICENESS = { sockets: 0, browser: 0, computing: 5, alone: 0 }
 /** These measure ticks or delays in real time, or allow no missed probe, so they run after all others. */
-const ALONE =
-  /\/(hostile|latency|overload|rooms|press-to-frame|failover|processes|serf|rolling-restart)\.\w+\.prove\./
+const ALONE = /\/(hostile|latency|overload|rooms|press-to-frame|failover|processes|serf|rolling-restart)\.\w+\.prove\./
 
 type Lane = keyof typeof NICENESS
 

@@ -129,19 +129,9 @@ describe('beside the old server', () => {
 })
 
 describe('without keepMatches, a persistent world', () => {
-  it('goes to a server that has just started, and stays there', async () => {
-    const { rig, old, closed } = await playing({ keepsMatches: false })
-    rig.start()
-    const bob = await rig.join('trader-1', 'town')
-    rig.route = () => old
-    await expect(rig.join('trader-0', 'town')).rejects.toMatchObject({ code: 'NOT_READY' })
-    expect([closed[0].code, bob.open]).toEqual(['SERVER_STOPPING', true])
-  })
-
-  it('goes to any other server only during a drain', async () => {
+  it('goes to another server only during a drain', async () => {
     const { rig, old } = await playing({ keepsMatches: false })
     rig.start()
-    await rig.run(121_000)
     await expect(rig.join('trader-1', 'town')).rejects.toMatchObject({ code: 'NOT_READY' })
     old.host.drain(30_000)
     expect((await rig.join('trader-1', 'town')).open).toBe(true)

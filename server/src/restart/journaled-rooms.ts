@@ -11,7 +11,7 @@ import { UPDATING } from '../host/settle-rooms.ts'
 import type { Log } from '../log/log-line.ts'
 import { Ledger } from '../room/backup/ledger.ts'
 import { unpackNotes } from '../room/backup/pack-notes.ts'
-import type { RoomReplica } from '../room/backup/room-replica.ts'
+import type { Upgraded } from '../room/backup/upgrade-room.ts'
 import { RUN } from '../room/state/run-state.ts'
 import type { Store } from '../store/store-api.ts'
 import type { CrashGuard } from './crash-guard.ts'
@@ -123,14 +123,15 @@ export class JournaledRooms {
     const refusal = this.#parts.crashes?.refusalOf(id)
     if (refusal !== undefined) throw new Error(refusal)
     const replica = this.#replay(journal)
+    const diverged = replica.diverged ?? replica.divergedBeforeUpgrade
     // The replay may have left an item in the world that a player has already saved elsewhere.
-    if (replica.diverged !== undefined && replica.head.saves !== undefined)
-      throw new Error(`its replay differs from tick ${replica.diverged} on, so it may not fit the saves`)
+    if (diverged !== undefined && replica.head.saves !== undefined)
+      throw new Error(`its replay differs from tick ${diverged} on, so it may not fit the saves`)
     const about = { created: replica.head.created, isRestarted: true }
     this.open(id, (kept) => this.#parts.host().runner.restoreRoom(id, { ...kept, ...about }, replica), epoch)
   }
 
-  #replay({ keyframe, records }: StoredJournal): RoomReplica {
+  #replay({ keyframe, records }: StoredJournal): Upgraded {
     const { runner, games } = this.#parts.host()
     if (games.upgrader.isNeeded(keyframe)) return games.upgrader.upgrade(keyframe, records)
     const replica = runner.openReplica(keyframe)

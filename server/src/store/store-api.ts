@@ -69,7 +69,7 @@ export interface Take {
   readonly room?: string | undefined
   /** If the row's run was not renewed for this long, that run is deleted first, which frees all its rows. */
   readonly silentMs?: number | undefined
-  /** An operator asks, or for a world the next server. If the row is busy, joins do not get it for `EDIT_WAIT_MS`, or its player would be back first. */
+  /** An operator asks. If the row is busy, joins do not get it for `EDIT_WAIT_MS`, or its player would be back first. */
   readonly isEdit?: boolean | undefined
 }
 

@@ -61,7 +61,7 @@ export class RoomSaves implements RoomFeature, RoomPart, SavesService {
       savedFields: rules.savedFields,
       beforeSave: () => this.characters?.belongings?.refreshAll(),
       onWanted: (key, isEdit) => {
-        if (key === this.#world?.key && claims?.yieldTo(isEdit) === true) {
+        if (key === this.#world?.key && claims?.yields === true) {
           log({
             level: 'info',
             event: 'world-passed-on',

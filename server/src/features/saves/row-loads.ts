@@ -8,8 +8,6 @@ export interface LoadHost extends RunHost {
   silentMs(): number | undefined
   /** Called when a row is busy. A room of this server then learns at once that it is wanted. */
   wants(key: string): void
-  /** Whether this server asks for worlds with an operator's priority, so that their server gives them up. */
-  insists?(): boolean
 }
 
 export interface RowRequest extends Pick<Take, 'key' | 'account' | 'name' | 'room'> {
@@ -86,9 +84,7 @@ export class RowLoads {
     if (run.id === undefined) return this.#open()
     load.isAsking = true
     this.#taking++
-    const priority = account === undefined && host.insists?.() === true && { isEdit: true }
-    const take = { run: run.id, key, account, name, room, silentMs: host.silentMs(), ...priority }
-    host.database.ask('take', take, (answer) => {
+    host.database.ask('take', { run: run.id, key, account, name, room, silentMs: host.silentMs() }, (answer) => {
       this.#taking--
       const taken = answer.ok ? answer.result : undefined
       if (run.state !== 'open') return

@@ -70,7 +70,6 @@ export class Saves {
     this.boards = new Boards(this.database, timer)
     this.worlds = new WorldClaims(options.passesWorlds === true)
     this.#host = {
-      insists: () => this.worlds.insists(timer.nowMs()),
       database: this.database,
       mayAct,
       nowMs: () => timer.nowMs(),
@@ -192,7 +191,6 @@ export class Saves {
   #renewed(byId: ReadonlyMap<string, Run>, { missing, wanted, othersHold }: Renewed): void {
     const nowMs = this.#host.nowMs()
     this.#contact.renewed(nowMs)
-    if (this.#watchUntilMs === undefined && othersHold === true) this.worlds.startedBesideAnother(nowMs)
     // The previous server may have crashed. So this server checks the silence of its runs now, and not at the first join.
     this.#watchUntilMs ??= nowMs + (othersHold === true ? SILENT_MS : 0)
     // A run may have retired since the request.

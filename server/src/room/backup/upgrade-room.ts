@@ -77,8 +77,11 @@ export interface Upgrader {
    * The keyframe's head must have the description of its game. `records` are the ticks after it. Throws UpgradeRefusal if
    * the match does not fit, and another error if the copy is damaged.
    */
-  upgrade(keyframe: MovingRoom, records?: readonly TickRecord[]): RoomReplica
+  upgrade(keyframe: MovingRoom, records?: readonly TickRecord[]): Upgraded
 }
+
+/** `divergedBeforeUpgrade` is the first tick whose replay with the new steps differed from the journal. */
+export type Upgraded = RoomReplica & { readonly divergedBeforeUpgrade?: number | undefined }
 
 /** Returns why the match of a copy cannot go on under this version, or undefined. */
 export function refusalOf(
@@ -157,7 +160,7 @@ function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly 
     if (old.isDamaged || (old.diverged !== undefined && !usesNewSteps))
       throw new UpgradeRefusal(`its ticks from ${old.diverged} on can only be computed with the code of its version`)
   }
-  return atOnce(upgradeReplica(next, origin, old))
+  return Object.assign(atOnce(upgradeReplica(next, origin, old)), { divergedBeforeUpgrade: old.diverged })
 }
 
 /** Converts a match that is in memory. The result takes over the ledger of `old`. Throws UpgradeRefusal. */

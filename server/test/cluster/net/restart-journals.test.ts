@@ -183,7 +183,7 @@ describe('journals on disk', () => {
     const folder = opened()
     folder.began('den', EPOCH, () => keyframe(10))
     folder.record('den', record(11))
-    folder.shelved('den')
+    void folder.shelved('den')
     folder.record('den', record(12))
     folder.ended('den')
     expect(folder.found).toEqual([])
