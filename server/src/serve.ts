@@ -224,7 +224,7 @@ async function closeRooms<S extends Shape>(
   effectsMs: number | undefined,
 ): Promise<void> {
   const storing = kept?.close() ?? cluster?.stopping()
-  // If no room is stored, they all end before `server.close()` returns.
+  // Await only if there are rooms to store: otherwise `server.close()` must end all rooms synchronously.
   if (storing !== undefined) await storing
   ownLobby?.close()
   host.close()

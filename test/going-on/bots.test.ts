@@ -21,7 +21,7 @@ const rules = defineRules(game, {
   keepEntities: true,
   onJoin: (room, { seat }) => void room.spawn('miner', { owner: seat }),
 })
-const bots = defineBots(game, { fill: 3, play: () => ({ dig: { depth: 2 } }) })
+const bots = defineBots(game, { fill: 3, direct: true, play: () => ({ dig: { depth: 2 } }) })
 
 it('after a migration and a failover, new bots play, and what the old ones did remains', async () => {
   const cluster = new WatchedCluster(game, Array(3).fill({ game, rules, rebalance: false }))

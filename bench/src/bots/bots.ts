@@ -37,7 +37,7 @@ async function open({ game, rules }: GameModule, bots: Bots<Shape>, kind: (typeo
   const host = lab.clientHost(0, 0, tapTimer)
   const numbers = new SeededRandom(seed)
   const settingOf = (scheduler: Scheduler) => ({ scheduler, random: () => numbers.next(), report })
-  const timed: Bots<Shape> = { ...bots, play: (bot) => cpu.as('client', () => bots.play(bot)) }
+  const timed: Bots<Shape> = { ...bots, direct: true, play: (bot) => cpu.as('client', () => bots.play(bot)) }
   for (let index = 0; index < (kind === 'people' ? bots.fill : 1); index++) {
     const hands = new BotHands(game, bots, index, settingOf(lab.scheduler))
     const { sample, options } = hands

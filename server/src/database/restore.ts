@@ -77,8 +77,8 @@ async function replace(target: Target, copy: SqliteCopy, present: string, replac
     throw new Error(
       `The database has other players than the backup. Check that both are of the same game. ${TO_REPLACE}`,
     )
-  // An idle server may outlast the restore. A new revision makes it read the bans again.
   copy.store.query(FORGET_HANDOVERS)
+  // An idle server may outlast the restore. A new revision makes it read the bans again.
   copy.store.query(`UPDATE tickmesh_meta SET value = ? WHERE name = 'ban_revision'`, [randomUUID()])
   const [{ characters, worlds } = {}] = copy.store.query(COUNT)
   const kept = `${target.prefix}-before-${new Date().toISOString().replace(/[:.]/g, '-')}.db`

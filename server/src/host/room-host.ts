@@ -32,7 +32,7 @@ import { TravelSeats } from './travel-seats.ts'
 import { Travels } from './travels.ts'
 import { MIN_WAIT_MS } from './unfinished-rooms.ts'
 
-export const STOPPING: CloseReason = {
+const STOPPING: CloseReason = {
   code: 'SERVER_STOPPING',
   message: 'The server is stopping. Connect again in a minute.',
 }

@@ -1,10 +1,11 @@
 /** Sets up `keepMatches` on a single server, with the real disk, database and clock. */
+
 import { randomUUID } from 'node:crypto'
+import { messageOf } from '@tickmesh/shared/internal'
 import { NOT_MIGRATED } from '../database/requests.ts'
 import type { ServerDatabase } from '../database/server-database.ts'
 import type { HostOptions } from '../host/host-options.ts'
 import { RESTART_MS } from '../host/room-keeper.ts'
-import { describeDiskError } from '../log/disk-error.ts'
 import type { Log } from '../log/log-line.ts'
 import { Database, type Requests } from '../store/database.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
@@ -35,7 +36,7 @@ export async function keepMatches(setting: Setting): Promise<KeptMatches | undef
   const shared = await sharedDatabase(setting)
   const folder = await openJournalFolder(dir, timer, log).catch((error: unknown) => {
     const ends = shared === undefined ? 'A restart' : 'A crash'
-    const message = `cannot use ${dir} for journals: ${describeDiskError(error).cause}. ${ends} ends all matches. Give this server a writable folder of its own with --matches-dir.`
+    const message = `cannot use ${dir} for journals: ${messageOf(error)}. ${ends} ends all matches. Give this server a writable folder of its own with --matches-dir.`
     return void log({ level: 'error', event: 'journal-failed', message })
   })
   if (folder === undefined && shared === undefined) return undefined
@@ -63,7 +64,7 @@ export async function keepMatches(setting: Setting): Promise<KeptMatches | undef
 
 async function sharedDatabase({ database, name, timer, log }: Setting): Promise<Requests | undefined> {
   if (database?.shared === undefined) return undefined
-  // A missing procedure must not make the server take its database for away.
+  // The probe has its own client, so that a missing procedure does not mark the server's database as unavailable.
   const apart = new Database(database.shared, timer, () => {})
   await new Promise((resolve) => apart.ask('readHandover', { name, withRooms: false }, resolve))
   if (apart.problem !== NOT_MIGRATED) return database.saves.database

@@ -150,9 +150,11 @@ export class MatchKeeper implements RoomKeeper {
 
   async #release(handover: Handover, pack: () => string): Promise<boolean> {
     const { timer } = this.#parts
+    let packed: string | undefined
     for (const untilMs = timer.nowMs() + RELEASE_MS; ; await pause(timer, LOOK_MS)) {
       try {
-        await handover.release(pack())
+        packed ??= pack()
+        await handover.release(packed)
         return true
       } catch (error) {
         if (timer.nowMs() < untilMs) continue

@@ -7,8 +7,8 @@ export function journalFolder(dir: string, number: number): string {
 }
 
 /**
- * Gives the journals of all other processes to the shards 1 to `shards`, which are about to start, or with 0 to a single
- * server. Their number changes with a release, or with the machine. Of two files for one room, the newer file stays.
+ * Moves journals into the folders of the shards that are about to start, because the previous run may have had a different
+ * shard count. Pass 0 for a single server. If two folders hold a file for the same room, this keeps the newer one.
  */
 export function gatherJournals(dir: string, shards: number): void {
   if (!existsSync(dir)) return

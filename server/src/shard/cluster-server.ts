@@ -28,7 +28,7 @@ import { directUrl, type Listening } from '../connections/direct-url.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { HostOptions } from '../host/host-options.ts'
 import type { ReservedSeats } from '../host/reservations.ts'
-import { type RoomHost, STOPPING } from '../host/room-host.ts'
+import type { RoomHost } from '../host/room-host.ts'
 import { RESTART_MS } from '../host/room-keeper.ts'
 import { settleRooms, UPDATING } from '../host/settle-rooms.ts'
 import type { LobbyOptions } from '../lobby/lobby-options.ts'
@@ -269,7 +269,7 @@ export class ClusterServer {
       () => performance.now(),
     )
     const { standby = {}, rebalance = true, onRoomLost } = this.#options
-    const { journalDir = standby.journalDir, keepMatches } = this.#parts
+    const { journalDir, keepMatches } = this.#parts
     if (journalDir !== undefined) this.#journals = new RestartJournals(journalDir, note, keepMatches)
     const games = host.games.all
     const rooms = new HostedRooms({
@@ -421,13 +421,12 @@ export class ClusterServer {
     if (journals === undefined || host === undefined) return undefined
     const { keepMatches, timer } = this.#parts
     const keep = () => journals.keep(host.games.upgrader.withWayBack)
-    // A room that ends frees its saved rows, after which the database would refuse the resumed room.
-    const resuming = () =>
-      [...host.runner.rooms.values()].filter(({ saves }) => keepMatches === true || saves !== undefined)
-    if (this.isLastOfVersion || resuming().length === 0) return void keep()
-    return settleRooms(resuming(), timer).then(() => {
+    const { rooms } = host.runner
+    if (keepMatches !== true || this.isLastOfVersion || rooms.size === 0) return void keep()
+    return settleRooms(rooms.values(), timer).then(() => {
       keep()
-      for (const { id } of resuming()) host.runner.dropRoom(id, keepMatches === true ? UPDATING : STOPPING)
+      // Ending a room would free its saved rows, and the database would then refuse the resumed room.
+      for (const id of [...rooms.keys()]) host.runner.dropRoom(id, UPDATING)
     })
   }
 

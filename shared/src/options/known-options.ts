@@ -28,7 +28,7 @@ export const KNOWN_OPTIONS = {
   'controls>buttons>*': 'gamepad keys label mouse touch',
   'controls>keys': 'down left right up',
   'ctx.raycast': 'immune maxDistance origin skip stopAt types',
-  'defineBots': 'fill mayChange options play',
+  'defineBots': 'direct fill mayChange options play',
   'defineCharacter': 'boards initial migrations name',
   'defineGame': 'attributes build commands entities events grids id input inputDelayTicks level maxPlayers messages opaque predict prior snapshotRate step tickRate up watch',
   'defineGame>attributes': 'player room',

@@ -55,6 +55,11 @@ export interface Bots<S extends Shape> {
    * seats, the person's `onJoin` runs first, and a bot leaves within a quarter of a second.
    */
   readonly fill: number
+  /**
+   * If true, bots read the room directly instead of each running a client, which saves CPU. `play` then counts towards
+   * the room's tick, the room does not go idle, and bots have no input delay. False by default.
+   */
+  readonly direct?: boolean
   /** Plain data for `onJoin`, where it is `player.options`; `{ name: 'Bot 1', bot: true }` by default. */
   readonly options?: (index: number) => Readonly<Record<string, unknown>>
   /**

@@ -3,18 +3,22 @@
  * their place, as soon as the game lets them. If a room is full, the server itself removes a bot for each person who
  * joins.
  */
+
 import type { BotDoor, Room } from '@tickmesh/server/host'
 import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
 import { Bot } from './bot.ts'
 import type { BotSetting } from './bot-setting.ts'
 import type { Bots } from './define-bots.ts'
+import { DirectBot } from './direct-bot.ts'
 
 const LOOK_EVERY_MS = 250
 /** After a bot could not join a room, the next one tries after this time. */
 const REFUSED_MS = 5_000
 
+type AnyBot<S extends Shape> = Bot<S> | DirectBot<S>
+
 interface RoomBots<S extends Shape> {
-  readonly bots: Bot<S>[]
+  readonly bots: AnyBot<S>[]
   /** No bot joins before this time. */
   notBeforeMs: number
   /**
@@ -34,7 +38,7 @@ export interface BotKeeper {
 /** A keeper whose bots can be looked at, for tests. */
 export interface WatchedKeeper<S extends Shape> extends BotKeeper {
   /** The bots of a room, also those that are just joining. */
-  in(room: string): readonly Bot<S>[]
+  in(room: string): readonly AnyBot<S>[]
 }
 
 export function keepBots<S extends Shape>(
@@ -87,7 +91,7 @@ class Keeper<S extends Shape> implements WatchedKeeper<S> {
     this.cancelLook = scheduler.at(scheduler.now() + LOOK_EVERY_MS, () => this.look())
   }
 
-  in(room: string): readonly Bot<S>[] {
+  in(room: string): readonly AnyBot<S>[] {
     return this.rooms.get(room)?.bots ?? []
   }
 
@@ -128,7 +132,8 @@ class Keeper<S extends Shape> implements WatchedKeeper<S> {
   private send(id: string, room: RoomBots<S>): void {
     let index = 0
     while (room.bots.some((bot) => bot.index === index)) index++
-    const bot = new Bot(this.game, this.bots, index, this.setting)
+    const Kind = this.bots.direct === true ? DirectBot : Bot
+    const bot = new Kind(this.game, this.bots, index, this.setting)
     room.bots.push(bot)
     const forget = (): void => {
       const at = room.bots.indexOf(bot)

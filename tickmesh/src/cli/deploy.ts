@@ -10,7 +10,14 @@ import { startVariables } from '../deploy/start-script.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { FLAG, readArguments, TEXT } from './command-line.ts'
 
-const HOSTS = new Map(Object.entries({ compose, fly, railway, render }))
+const HOSTS = new Map(
+  Object.entries({
+    compose: { write: compose, file: 'compose.yaml' },
+    fly: { write: fly, file: 'fly.toml' },
+    railway: { write: railway, file: '.railway/railway.ts' },
+    render: { write: render, file: 'render.yaml' },
+  }),
+)
 const FLAGS = { domain: TEXT, name: TEXT, origins: TEXT, postgres: FLAG, force: FLAG }
 const TARGETS = `Name one of these, as in "npx tickmesh deploy fly":
   compose   a Linux machine with Docker Compose and Caddy
@@ -32,7 +39,8 @@ export async function run(args: readonly string[]): Promise<number> {
     report([file], steps)
     return 0
   }
-  const { files, steps, table } = host(planOf(project, values))
+  const existing = existsSync(host.file) ? readFileSync(host.file, 'utf8') : undefined
+  const { files, steps, table } = host.write(planOf(project, values, existing))
   const all = { '.dockerignore': DOCKERIGNORE, ...files }
   writeFiles(all, values.force === true)
   if (startVariables(project.packageFile.scripts?.start) === undefined)

@@ -1,5 +1,7 @@
 /** Decides which of the author's variables and flags reach the deployed server, and how. */
+
 import { posix } from 'node:path'
+import { DEFAULT_DATABASE } from '@tickmesh/server/database'
 import { SETTINGS, variableFor } from '@tickmesh/server/internal'
 
 type Texts = Readonly<Record<string, string>>
@@ -28,7 +30,6 @@ export interface AuthorSettings {
   readonly effective: Texts
 }
 
-export const USUAL_DATABASE = 'data/tickmesh.db'
 const DATABASE = 'TICKMESH_DATABASE'
 /** The files for a host set these variables. */
 const OF_THE_HOST = /^(?:NODE_ENV|PORT|TICKMESH_(?:PORT|HOST|TRUSTED_PROXIES|DRAIN_MS))$/
@@ -72,8 +73,8 @@ export function sortSettings(given: GivenSettings): AuthorSettings {
     else asked.add(plainName)
   }
   // Leaving the variable out must not uncover a file that the server cannot write.
-  if (DATABASE in leftOut && isLostFile(given.ownDatabase ?? USUAL_DATABASE))
-    for (const values of [carried, effective]) values[DATABASE] = USUAL_DATABASE
+  if (DATABASE in leftOut && isLostFile(given.ownDatabase ?? DEFAULT_DATABASE))
+    for (const values of [carried, effective]) values[DATABASE] = DEFAULT_DATABASE
   const beaten = Object.keys(ofFiles).filter((name) =>
     name in ofScript ? name in carried : name in leftOut && !OF_THE_HOST.test(name),
   )
@@ -96,7 +97,7 @@ function whyNoPlace(name: string, { ofFiles, ofScript }: GivenSettings): string 
 function whyNotValue(name: string, value: string, given: GivenSettings): string | undefined {
   const { kind, file } = settingOf(name) ?? {}
   if (kind === undefined) return undefined
-  // A wrong secret is a placeholder for the one that the host has.
+  // Secrets are not validated here, because the server gets their real values from the host.
   if (file === undefined && kind.read(value) === undefined) return `it must be ${kind.allowed}`
   if (!isForProduction(name, given)) {
     if (name === DATABASE && value === 'memory') return '"memory" would lose all saves at each restart'

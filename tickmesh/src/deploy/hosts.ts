@@ -55,8 +55,8 @@ function proxies({ project }: Plan, ofHost: string): string {
   return [...new Set([...ofHost.split(','), ...(project.options.trustedProxies ?? [])])].join()
 }
 
-function allCores({ project }: Plan): Record<string, string> {
-  return 'TICKMESH_SHARDS' in project.settings.carried ? {} : { TICKMESH_SHARDS: 'fit' }
+function allCores({ project, mayShard }: Plan): Record<string, string> {
+  return !mayShard || 'TICKMESH_SHARDS' in project.settings.carried ? {} : { TICKMESH_SHARDS: 'fit' }
 }
 
 /** The variables for WebRTC that the author has not set, and the ports to open. */
@@ -168,7 +168,7 @@ volumes:
 }
 
 export function fly(plan: Plan): HostFiles {
-  const { name, domain, postgres, hasWebRtc } = plan
+  const { name, domain, postgres, hasWebRtc, hasDedicatedCpu } = plan
   const trusted = proxies(plan, FLY_PROXIES)
   const udp = { TICKMESH_WEBRTC_PORT_RANGE: `${UDP_PORT}`, TICKMESH_WEBRTC_BIND_ADDRESS: 'fly-global-services' }
   const own = { ...REACHABLE, TICKMESH_TRUSTED_PROXIES: trusted, ...allCores(plan), ...(hasWebRtc && udp) }
@@ -200,16 +200,10 @@ path = "/healthz"
 grace_period = "30s"
 interval = "15s"
 timeout = "5s"
-
-[mounts]
-source = "saves"
-destination = "/game/data"
-initial_size = "1gb"
-
+${only(!postgres || plan.keepsMatches, '\n[mounts]\nsource = "saves"\ndestination = "/game/data"\ninitial_size = "1gb"\n')}
 # "shared-cpu-2x" with "1gb" costs less, but Fly throttles it to an eighth of a core if it stays busy. Matches then stutter.
 [[vm]]
-size = "performance-1x"
-memory = "2gb"
+${hasDedicatedCpu ? 'size = "performance-1x"\nmemory = "2gb"' : 'size = "shared-cpu-2x"\nmemory = "1gb"'}
 `
   return {
     files: { Dockerfile: dockerfile(plan.project, false), 'fly.toml': toml },
@@ -231,7 +225,9 @@ memory = "2gb"
       site: domain ?? `${name}.fly.dev`,
       setWhere: 'with "fly secrets set"',
       udp: 'once the app has a dedicated IPv4 address',
-      cpu: 'One performance core. A shared CPU costs less, but Fly throttles it: see fly.toml.',
+      cpu: hasDedicatedCpu
+        ? 'One performance core. A shared CPU costs less, but Fly throttles it: see fly.toml.'
+        : 'A shared CPU, which Fly throttles. For many players, write "performance-1x" and "2gb" into fly.toml.',
       release,
     }),
   }

@@ -1,8 +1,10 @@
 /** Decides what one server of the game needs on any host, from the project and the flags of `tickmesh deploy`. */
+
 import { readSettings } from '@tickmesh/server/authors'
+import { DEFAULT_DATABASE } from '@tickmesh/server/database'
 import { addCommand } from '@tickmesh/server/internal'
 import { ProjectError } from '../project/project-error.ts'
-import { isLostFile, USUAL_DATABASE } from './author-settings.ts'
+import { isLostFile } from './author-settings.ts'
 import type { Project } from './project.ts'
 
 export interface Flags {
@@ -22,8 +24,11 @@ export interface Plan {
   readonly database: string
   /** The game has turned WebRTC on, and the image gets its package. */
   readonly hasWebRtc: boolean
-  /** False if the author has turned it off, or if a cluster or fleet looks after the matches. */
+  /** Always false if a cluster or fleet looks after the matches. */
   readonly keepsMatches: boolean
+  readonly mayShard: boolean
+  /** Only Fly offers this choice. */
+  readonly hasDedicatedCpu: boolean
   readonly drainMs: number
   readonly variables: Readonly<Record<string, string>>
   /** The variables whose values the author must give to the host. */
@@ -32,17 +37,20 @@ export interface Plan {
 
 const USUAL_DRAIN_MS = 30_000
 
-export function planOf(project: Project, flags: Flags): Plan {
+/** `existing` is the host's file from an earlier run. A deployed game gets none of the defaults that this file lacks. */
+export function planOf(project: Project, flags: Flags, existing?: string): Plan {
+  const isDefault = (text: string) => existing?.includes(text) ?? true
   const { postgres = false } = flags
   const { options, packageFile } = project
   if (postgres && packageFile.dependencies?.pg === undefined)
     throw new ProjectError(`--postgres needs the package "pg" in the dependencies of the game: ${addCommand('pg')}`)
-  const database = postgres ? 'env://DATABASE_URL' : (options.database ?? USUAL_DATABASE)
+  const database = postgres ? 'env://DATABASE_URL' : (options.database ?? DEFAULT_DATABASE)
   if (isLostFile(database))
     throw new ProjectError(
       'The game names a database file outside of the folder "data", so each release would lose it. Name a file such as data/game.db, or add --postgres.',
     )
-  const keepsMatches = options.keepMatches !== false && options.cluster === undefined && !options.agones
+  const keepsMatches =
+    (options.keepMatches ?? isDefault('TICKMESH_KEEP_MATCHES')) && options.cluster === undefined && !options.agones
   const name = readName(flags.name, project)
   const domain = flags.domain === undefined ? undefined : readDomain(flags.domain)
   const variables = {
@@ -62,6 +70,8 @@ export function planOf(project: Project, flags: Flags): Plan {
       options.webrtc !== undefined &&
       'node-datachannel' in { ...packageFile.dependencies, ...packageFile.optionalDependencies },
     keepsMatches,
+    mayShard: isDefault('TICKMESH_SHARDS'),
+    hasDedicatedCpu: isDefault('size = "performance-'),
     drainMs: options.ops?.drainMs ?? USUAL_DRAIN_MS,
     variables,
     secrets: [...names].filter((key) => !(key in variables)),

@@ -77,10 +77,10 @@ function transport({ project, hasWebRtc }: Plan, { udp }: HostFacts): string {
   return `WebRTC ${udp}, and WebSocket as the fallback.`
 }
 
-function processes({ project }: Plan, host: HostFacts): string {
+function processes({ project, mayShard }: Plan, host: HostFacts): string {
   const chosen = project.settings.carried.TICKMESH_SHARDS
   if (chosen !== undefined) return `As you have set: --shards ${chosen}`
-  const why = project.whyOneProcess ?? host.whyOneProcess
+  const why = project.whyOneProcess ?? host.whyOneProcess ?? (mayShard ? undefined : 'your earlier files ran one')
   if (why !== undefined) return `One process, because ${why}. For several, set TICKMESH_SHARDS to their number.`
   return `One process, or one per core on a machine with more than two cores.
 If rooms share variables in your server code, add "--shards off" to the script "start", and run this command again.`

@@ -69,6 +69,7 @@ describe.each([
     })
     const attributeLags: number[] = []
     const bots = defineBots(game, {
+      direct: true,
       fill: 8,
       play({ room }) {
         attributeLags.push(room.tick - room.attributes.tick)
@@ -97,7 +98,7 @@ describe.each([
   })
 
   it('a bot sees no more than a person in its seat, and others a little in the past', async () => {
-    const match = testMatch(game, rules, { bots: defineBots(game, { fill: 4, play: () => ({}) }) })
+    const match = testMatch(game, rules, { bots: defineBots(game, { direct: true, fill: 4, play: () => ({}) }) })
     await match.join()
     await match.run(1_000)
     const seen = match.bots[0]?.state('runner') ?? []
@@ -114,6 +115,7 @@ describe.each([
   it('a running bot hits the small running target that it aims at, and reads no server-only field', async () => {
     const lucks = new Set<unknown>()
     const bots = defineBots(game, {
+      direct: true,
       fill: 2,
       play({ view, seat, room }) {
         const [me, target] = [view.runner.ownedBy(seat), view.runner.ownedBy(1)]

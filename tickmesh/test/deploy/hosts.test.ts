@@ -270,3 +270,18 @@ it.each([compose, fly, railway, render])(
     )
   },
 )
+
+it.each([
+  ['compose.yaml', compose],
+  ['fly.toml', fly],
+  ['.railway/railway.ts', railway],
+  ['render.yaml', render],
+])('an existing %s gets new defaults only if the author asks for them', (file, host) => {
+  const over = (existing?: string, flags = '') =>
+    host(planOf(project(having({}, flags)), { ...SITE, postgres: true }, existing)).files[file]
+  const earlier = over('TICKMESH_DRAIN_MS')
+  expect(earlier).not.toMatch(/KEEP_MATCHES|\bfit\b|\[mounts]|size = "performance/)
+  expect(over(earlier)).toBe(earlier)
+  expect(over(earlier, '--keep-matches')).toContain('TICKMESH_KEEP_MATCHES')
+  expect(over(over())).toBe(over())
+})

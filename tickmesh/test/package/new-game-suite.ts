@@ -159,7 +159,9 @@ async function playThroughKills(game: string): Promise<void> {
   expect(await metric('resumes_refused_total')).toBe(0)
   await keepScreenshot(page, 'starter-strike-after-kills')
   // A kill also cuts off a WebRTC offer that is under way.
-  expect(problems.filter((problem) => !/WebSocket connection|net::ERR_/.test(problem))).toEqual([])
+  expect(
+    problems.filter((problem) => !/WebSocket connection|net::ERR_(EMPTY_RESPONSE|CONNECTION_RESET)/.test(problem)),
+  ).toEqual([])
 }
 
 beforeAll(async () => {

@@ -1,0 +1,104 @@
+/**
+ * A bot with `direct`. It joins and exchanges messages like a client. But it reads the world from the room, and plays at the end
+ * of each of the room's ticks, so it needs no snapshots, prediction, clock or timer.
+ */
+import type { FrameView } from '@tickmesh/client'
+import { drawnOrigin } from '@tickmesh/client/internal'
+import type { BotDoor, BotView, DirectInput } from '@tickmesh/server/host'
+import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
+import { PROTOCOL_VERSION, packControl } from '@tickmesh/shared/internal'
+import { BotHands } from './bot-hands.ts'
+import { BotInput } from './bot-input.ts'
+import { BotLink } from './bot-link.ts'
+import { BotRoom, type Welcome } from './bot-room.ts'
+import type { BotSetting } from './bot-setting.ts'
+import type { Bots } from './define-bots.ts'
+import { LiveBotPlayer, type PlayedRoom } from './live-bot-player.ts'
+
+export class DirectBot<S extends Shape> {
+  readonly index: number
+  readonly hands: BotHands<S>
+  readonly #game: Game<S>
+  readonly #setting: BotSetting
+  #link: BotLink | undefined
+  #room: BotRoom | undefined
+
+  constructor(game: Game<S>, bots: Bots<S>, index: number, setting: BotSetting) {
+    this.#game = game
+    this.index = index
+    this.hands = new BotHands(game, bots, index, setting)
+    this.#setting = setting
+  }
+
+  /** Joins the room and plays. Resolves when the bot has left it. Rejects if the bot could not join. */
+  playIn(id: string, door: BotDoor): Promise<void> {
+    const { scheduler } = this.#setting
+    return new Promise((resolve, reject) => {
+      const hello = this.#helloFor(id)
+      const link: BotLink = new BotLink(scheduler, {
+        onMessage: (message) => {
+          if (message.t === 'welcome') door.control(id, message.seat, (view) => this.#begin(message, view, link))
+          else this.#room?.receive(message)
+        },
+        onClose: (reason) => {
+          if (this.#room === undefined) return reject(new NetError(reason.code, reason.message))
+          this.#room.end(reason)
+          resolve()
+        },
+      })
+      this.#link = link
+      door.accept(link)
+      scheduler.at(scheduler.now(), () => link.sendToServer(hello))
+    })
+  }
+
+  leave(): void {
+    this.#link?.close({ code: 'LEFT', message: 'The player left.' })
+  }
+
+  #helloFor(room: string): Uint8Array {
+    const { id, schemaHash, build, watch } = this.#game
+    return packControl({
+      t: 'hello',
+      protocol: PROTOCOL_VERSION,
+      game: id,
+      schema: schemaHash >>> 0,
+      build,
+      room,
+      create: true,
+      countsOn: true,
+      ...(watch && { takesWatch: true }),
+      options: this.hands.options,
+    })
+  }
+
+  #begin(welcome: Welcome, view: BotView, link: BotLink): DirectInput {
+    const { world, stamp } = view
+    const { seat } = welcome
+    const room = new BotRoom(welcome, view, this.#setting)
+    const input = new BotInput(world.game)
+    const frame = { ...world.byName, find: (id: number) => world.find(id) } as unknown as FrameView<S>
+    // The ticks of a group run at the same time, so the clock would stand still and then jump.
+    const seconds = () => (world.tick - welcome.tick - 1) / welcome.tickRate
+    const played = room as unknown as PlayedRoom<S>
+    const player = new LiveBotPlayer(this.#game, played, frame, this.index, this.#setting, seconds)
+    this.#room = room
+    return {
+      decide: () => {
+        // The game's `predict`, or a wrong input, may throw. That must not end the room.
+        try {
+          if (link.isOpen && view.update()) input.take(this.hands.decide(player))
+        } catch (error) {
+          input.take({})
+          this.#setting.report(error)
+        }
+        room.endTick(link)
+      },
+      apply(sim) {
+        input.apply(sim, seat)
+        sim.inputs.setStamp(seat, stamp.older, stamp.newer, stamp.fraction)
+      },
+      origin: () => drawnOrigin(world, seat, world.ints, world.ints),
+    }
+  }
+}
