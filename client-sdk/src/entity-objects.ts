@@ -36,8 +36,9 @@ export interface EntityObjects<Entity, Drawn> {
 }
 
 /**
- * Keeps one object per entity: a Phaser sprite, a three.js mesh, an element of the page. An object lives as long as its
- * entity. Each type of entity needs an `entityObjects` of its own. In another room, all objects are made anew.
+ * Keeps one object per entity: a Phaser sprite, a three.js mesh or a DOM element. An object lives as long as its
+ * entity. Use a separate `entityObjects` for each entity type. When the client changes rooms, all objects are
+ * recreated.
  *
  *     // Phaser
  *     type Ball = EntityOf<typeof game, 'ball'>
@@ -66,8 +67,7 @@ export interface EntityObjects<Entity, Drawn> {
  *       remove: (element) => element.remove(),
  *     })
  *
- * It also serves lists of players: `names.show(room.players.values(), frame)`. Each player has an object of its own, which
- * `get(seat)` returns.
+ * It also works for players: `names.show(room.players.values(), frame)`. `get(seat)` then returns a player's object.
  */
 export function entityObjects<Entity, Drawn>(
   options: EntityObjectsOptions<Entity, Drawn>,

@@ -27,9 +27,9 @@ export interface JoinOptions<S extends Shape> {
   /** Cancels joining: `join` then rejects with LEFT. */
   readonly signal?: AbortSignal
   /**
-   * Checks the game's code for mistakes: values out of range throw, and so do steps that are not deterministic. It costs
-   * time, because each tick is computed twice. By default it is on in pages of a dev server, such as Vite's, and off in
-   * builds and in Node.
+   * Enables development checks: out-of-range values and non-deterministic steps throw. This costs CPU time, because the
+   * client simulates each tick twice. By default it is on under a dev server, such as Vite's, and off in builds and in
+   * Node.
    */
   readonly development?: boolean
   /** Wraps each connection before it is used. For tools, such as the simulated bad network of `badNetwork`. */

@@ -40,9 +40,10 @@ const MOMENT_MS = 1_000
 
 /**
  * Joins a room at a server's URL, or takes a seat that the lobby reserved. A URL without a host, such as `/tickmesh`,
- * means the page's own server. Resolves once there is something to draw. Rejects with a NetError, such as
+ * refers to the server that served the page. Resolves once there is something to draw. Rejects with a NetError, such as
  * CONNECT_FAILED, ROOM_FULL or SCHEMA_MISMATCH; `retryOf(error.code)` of `tickmesh` says whether to try again. With
- * `retryMs`, `join` does so by itself. You can reuse a lobby reservation, but it guarantees a seat only the first time.
+ * `retryMs`, `join` retries automatically. You can reuse a lobby reservation, but it guarantees a seat only the first
+ * time.
  *
  *     const room = await join(game, '/tickmesh', { room: 'final', sample: () => ({ move }) })
  *     room.onFrame((view) => draw(view))

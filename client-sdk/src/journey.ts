@@ -13,7 +13,7 @@ import { isOtherVersion } from './session/other-version.ts'
 import { standIn } from './stand-in.ts'
 
 /**
- * The URL of a server, a place that the lobby reserved, or a function that joins, such as
+ * The URL of a server, a seat reservation from the lobby, or a function that joins, such as
  * `(options) => playLocally(game, rules, options)`.
  */
 export type PlayTarget<S extends Shape> = string | LobbyPlace | ((options: JoinOptions<S>) => Promise<Room<S>>)

@@ -127,8 +127,8 @@ export interface Room<S extends Shape> {
   /** True once the server has said that there is a new version, and that this match ends on the old one: see `autoReload`. */
   readonly outdated: boolean
   /**
-   * Whether the room is connected. The SDK reconnects by itself, to the same seat; this object and its listeners stay
-   * valid.
+   * Whether the room is connected. The SDK reconnects automatically, to the same seat; this object and its listeners
+   * stay valid.
    */
   readonly connection: ConnectionState
   /**
@@ -269,23 +269,23 @@ export interface Room<S extends Shape> {
    */
   leave(): Promise<void>
   /**
-   * Joins the same room again after it has ended, with the same options, as a new player. Keeps trying for two minutes,
-   * as the server may be starting again. Resolves to a new room; this one stays closed.
+   * Joins the same room again after it has ended, with the same options, as a new player. Retries for two minutes,
+   * because the server may be restarting. Resolves to a new room; this one stays closed.
    *
    *     room.onClose(({ code }) => {
    *       if (retryOf(code) !== 'never') room.joinAgain().then(play, showError)
    *     })
    *
-   * It tries every address at which the room or its lobby was, and waits as long as a busy server asks. It rejects at
-   * once if `retryOf` says 'never', as for SCHEMA_MISMATCH after a deploy: reload the page then. A lobby reservation
-   * needs no new ticket, but its seat may be taken by now (ROOM_FULL).
+   * It tries every known address of the room and its lobby, and waits as long as a busy server asks. It rejects at once
+   * if `retryOf` says 'never', as for SCHEMA_MISMATCH after a deploy: reload the page then. A lobby reservation needs
+   * no new ticket, but its seat may be taken by now (ROOM_FULL).
    */
   joinAgain(options?: JoinAgainOptions): Promise<Room<S>>
   /** Where the rules have sent the player, once the room has ended with TRAVEL. `game` is the id of a game. */
   readonly destination: { readonly game: string; readonly room: string } | undefined
   /**
-   * Joins the `destination`, as the same person. Rejects like `join`; `joinAgain` then leads back. `keepPlaying` and
-   * React's hooks do this by themselves.
+   * Joins the `destination` with the same identity. Rejects like `join`; `joinAgain` then returns to this room.
+   * `keepPlaying` and the React hooks do this automatically.
    *
    *     room.onClose(() => {
    *       if (room.destination?.game === cave.id) room.joinDestination(cave, { sample }).then(playCave, showError)

@@ -8,7 +8,7 @@ import type { RoomClient } from './play/room-client.ts'
 import type { Session } from './session/session.ts'
 
 export interface RoomStats {
-  /** What carries the messages now: a WebSocket, WebRTC, or a link of your own. */
+  /** The current transport: WebSocket, WebRTC, or a custom one. */
   readonly link: CarrierKind
   /** How often the client replaced a lost connection, or followed its room. A switch to WebRTC does not count. */
   readonly reconnects: number
@@ -45,7 +45,8 @@ export interface RoomStats {
    */
   readonly marginMs: number
   /**
-   * Inputs that reached the server after it had computed their tick. Unchanged ones that were not sent never count.
+   * Inputs that reached the server after it had simulated their tick. Unchanged inputs that the client omitted never
+   * count.
    *
    * The server then repeats the keys held before, and applies a press one tick later.
    */
@@ -53,8 +54,8 @@ export interface RoomStats {
   /** Presses that reached the server too late to be applied. */
   readonly refusedPresses: number
   /**
-   * Presses that were never sent: one tick can have at most 8 presses of the same button, and while play stands still,
-   * presses are dropped after half a second.
+   * Presses that were never sent. A tick holds at most 8 presses of one button, and during a stall, presses expire
+   * after half a second.
    */
   readonly droppedPresses: number
   /** Snapshots in which an entity that this client predicts differed from the prediction. */
@@ -95,11 +96,11 @@ export interface RoomStats {
    */
   readonly checkFailures: number
   /**
-   * How often this client skipped ticks because it was too far behind, such as after the page was frozen. It sends no
-   * inputs for skipped ticks.
+   * How often this client skipped ticks because it was too far behind, for example after the browser froze the tab. It
+   * sends no inputs for skipped ticks.
    */
   readonly stalls: number
-  /** How often play continued after it had stood still (`room.onStall`). */
+  /** How often play resumed after a stall (`room.onStall`). */
   readonly resyncs: number
   /**
    * Bytes of messages received since joining, without the headers of the transport. `bytesOut` counts those sent, and
@@ -116,8 +117,8 @@ export interface RoomStats {
   readonly eventsPredicted: number
   readonly eventsWithdrawn: number
   /**
-   * Events that were dropped because they were too old, such as after the page had been hidden, or because too many
-   * were waiting.
+   * Events that were dropped because too many were queued, or because they were too old, for example after the tab was
+   * hidden.
    */
   readonly eventsStale: number
   /**
@@ -132,7 +133,7 @@ export interface RoomStats {
   /**
    * How late the newest snapshot arrived, in ms after its tick was due. NaN if this is not known.
    *
-   * If it is 200 ms or more now and then, an ordered link stalls.
+   * Spikes of 200 ms or more are a sign of head-of-line blocking on a WebSocket.
    */
   readonly snapshotLatenessMs: number
 }

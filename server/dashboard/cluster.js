@@ -75,7 +75,7 @@ function badges({ cluster, hidesSecrets }) {
     cluster.gossip.awareness > 0 ? [`gossip slow: level ${cluster.gossip.awareness}`, 'warn'] : ['gossip healthy', ''],
     [`lobby hash ${cluster.lobby.root.slice(0, 8)}`, cluster.lobby.alarms > 0 ? 'bad' : 'dim'],
   ]
-  if (hidesSecrets) all.push(['ids of private rooms and texts of events need --dashboard-token', 'dim'])
+  if (hidesSecrets) all.push(['private room ids and event messages need --dashboard-token', 'dim'])
   return all.map(([words, style]) => html`<span class="badge ${style}">${text(words)}</span>`)
 }
 

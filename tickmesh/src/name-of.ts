@@ -2,7 +2,7 @@ import type { Player } from '@tickmesh/server/authors'
 import { checkOptions, MAX_CHARACTERS_OF_LETTER, safeLetters } from '@tickmesh/shared/internal'
 
 export interface NameOptions {
-  /** What the player typed. By default the `name` that its page passed to `join` in `options`. */
+  /** What the player typed. By default the `name` that the client passed to `join` in `options`. */
   readonly given?: unknown
   /** For players without a name: `Player` by default, which makes "Player 3". */
   readonly fallback?: string
@@ -13,7 +13,7 @@ export interface NameOptions {
 }
 
 /**
- * A name that is safe to show, whatever the player's page sent.
+ * Returns a sanitized display name, whatever the client sent.
  *
  *     onJoin: (room, player) => player.setAttributes({ name: nameOf(player) })
  */

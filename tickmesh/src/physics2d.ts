@@ -47,7 +47,7 @@ export interface Physics2 {
   force(entity: BodyEntity2, x: number, y: number, point?: Vector2): void
   /** Turns the body for one tick. */
   torque(entity: BodyEntity2, torque: number): void
-  /** Calls `visit` for each body and each piece of scenery that this body touches now, even while at rest. */
+  /** Calls `visit` for each body and each piece of scenery that this body touches now, even while the body sleeps. */
   contacts(entity: BodyEntity2, visit: (contact: Contact) => void): void
   /**
    * Finds the nearest body or scenery that a ray hits. It never hits `from`. The direction can have any length.
@@ -60,7 +60,7 @@ export interface Physics2 {
     dy: number,
     options?: BodyRayOptions<Vector2>,
   ): BodyHit | undefined
-  /** True if the body has come to rest. It then costs no time and no bytes, until something disturbs it. */
+  /** True if the body is sleeping. It then costs no CPU time or bandwidth until something disturbs it. */
   isResting(entity: BodyEntity2): boolean
 }
 

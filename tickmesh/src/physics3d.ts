@@ -48,7 +48,7 @@ export interface Physics3 {
   force(entity: BodyEntity3, x: number, y: number, z: number, point?: Vector3): void
   /** Turns the body for one tick. */
   torque(entity: BodyEntity3, x: number, y: number, z: number): void
-  /** Calls `visit` for each body and each piece of scenery that this body touches now, even while at rest. */
+  /** Calls `visit` for each body and each piece of scenery that this body touches now, even while the body sleeps. */
   contacts(entity: BodyEntity3, visit: (contact: Contact) => void): void
   /**
    * Finds the nearest body or scenery that a ray hits. It never hits `from`. The direction can have any length.
@@ -62,7 +62,7 @@ export interface Physics3 {
     dz: number,
     options?: BodyRayOptions<Vector3>,
   ): BodyHit | undefined
-  /** True if the body has come to rest. It then costs no time and no bytes, until something disturbs it. */
+  /** True if the body is sleeping. It then costs no CPU time or bandwidth until something disturbs it. */
   isResting(entity: BodyEntity3): boolean
 }
 

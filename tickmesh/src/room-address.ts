@@ -3,7 +3,7 @@ import { type LobbyPlace, NetError } from '@tickmesh/shared/authors'
 import { checkOptions, isRoomId } from '@tickmesh/shared/internal'
 
 export interface RoomAddressOptions {
-  /** Where rooms are that a link names: the URL of a server, `/tickmesh` by default. */
+  /** The URL of the server for rooms that an invite link names; `/tickmesh` by default. */
   readonly url?: string
   /** With `parameter: 'room'`, links look like `/?room=kitten`. By default they look like `/#kitten`. */
   readonly parameter?: string
@@ -12,7 +12,7 @@ export interface RoomAddressOptions {
 export interface RoomAddress {
   /** The room that the address names now: pass it to `join`. Undefined if the address names none. */
   readonly place: LobbyPlace | undefined
-  /** Goes to a room: to a place from the lobby, or to the room with this id. The Back button then leads back here. */
+  /** Navigates to a room, given a lobby reservation or a room id. The Back button then returns here. */
   enter(room: LobbyPlace | string): void
   /** Goes to the address without a room. */
   leave(): void
@@ -24,8 +24,8 @@ export interface RoomAddress {
 }
 
 /**
- * Keeps the room in the page's address. All who open the same address join the same room, so `location.href` is the
- * invitation, and `<a href="#kitten">` leads to a room as well as `enter('kitten')`. With React, use `useRoomAddress`.
+ * Keeps the room id in the URL. Players who open the same URL join the same room, so `location.href` is an invite link.
+ * `<a href="#kitten">` enters a room just as `enter('kitten')` does. With React, use `useRoomAddress`.
  *
  *     const address = roomAddress()
  *     address.follow(async (place, signal) => {

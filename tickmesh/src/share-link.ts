@@ -1,11 +1,14 @@
 /** `shareLink`: hands a link to the player in the best way that the page is allowed to use. */
 
-/** `cancelled`: the player has closed the menu for sharing. `refused`: the browser allows no way, so show the link as text. */
+/**
+ * `cancelled`: the player closed the share sheet. `refused`: the browser blocks both sharing and copying, so show the
+ * link as text.
+ */
 export type ShareResult = 'shared' | 'copied' | 'cancelled' | 'refused'
 
 /**
- * Opens the device's menu for sharing, or else copies the link. Call it in a click. It never rejects, and also works
- * without https and in an iframe that may use neither `navigator.share` nor `navigator.clipboard`.
+ * Opens the device's share sheet, or else copies the link. Call it from a click handler. It never rejects, and also
+ * works without https and in an iframe that may use neither `navigator.share` nor `navigator.clipboard`.
  *
  *     invite.onclick = async () => {
  *       const result = await shareLink(location.href)

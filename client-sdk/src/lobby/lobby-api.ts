@@ -95,7 +95,7 @@ export interface Lobby {
   /** Totals of the whole cluster, whatever the filter. */
   readonly counts: { readonly rooms: number; readonly players: number }
   /**
-   * The people connected to the lobby. Most clients close that connection when they join a room.
+   * The players who are connected to the lobby. Most clients close that connection when they join a room.
    *
    * At most 200. To show who plays where, let the rules list their players: `room.list({ attributes: { people } })`.
    */
@@ -110,10 +110,11 @@ export interface Lobby {
   setFilter(filter: LobbyFilter): void
   /**
    * Creates a room and reserves a seat in it. Rejects with a NetError, such as NOT_READY while the cluster cannot place
-   * rooms. `join(game, place)` takes the seat, which is kept for 30 s. Later it joins the same room if a seat is free.
+   * rooms. `join(game, place)` takes the seat, which is kept for 30 s. After that, `join` enters the same room only if
+   * a seat is free.
    *
    * A private room waits five minutes for players who have lost the connection. When a server runs `maxRooms` rooms,
-   * new rooms replace those that only wait, the oldest first.
+   * each new room replaces the oldest room that is only waiting for players.
    */
   create(options?: CreateOptions): Promise<LobbyPlace>
   /**

@@ -29,7 +29,7 @@ export interface NetGraphOptions {
 }
 
 export interface NetGraph {
-  /** The graph's element on the page. */
+  /** The graph's DOM element. */
   readonly element: HTMLElement
   readonly shown: boolean
   show(): void

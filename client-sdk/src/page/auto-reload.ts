@@ -15,13 +15,14 @@ export type ReloadedRoom = Pick<Room<Shape>, 'id' | 'url' | 'outdated' | 'onAttr
 type ReloadedLobby = Pick<Lobby, 'outdated' | 'onOutdated' | 'onClose'>
 
 /**
- * When a page leaves a match that ends on the old version, to load the new one:
+ * When a client leaves a match that runs an outdated version, to load the new version:
  * - `'now'`: at once
  * - a function: as soon as it returns true, such as `(room) => room.attributes.phase === 'over'`
  * - `'ended'`: when the room ends
  * - `'asked'`: only when the player asks for it
  *
- * With all but `'asked'`, a page that is in no room reloads at once. So does a page whose match moves on to the new version.
+ * Except with `'asked'`, a client that is not in a room reloads immediately. So does a client whose match is upgraded
+ * to the new version.
  */
 export type ReloadWhen<Joined> = 'now' | 'ended' | 'asked' | ((room: Joined) => boolean)
 
@@ -31,23 +32,22 @@ export interface AutoReloadOptions<Joined> {
   /** @internal For tests: the clock, and the page with its storage. */
   readonly host?: ClientHost
   /**
-   * Loads the page anew; `location.reload()` by default. A replacement for tests must call the listeners of
-   * `page.onHide`.
+   * Reloads the page; `location.reload()` by default. A replacement for tests must call the listeners of `page.onHide`.
    */
   readonly reload?: () => void
 }
 
 /**
- * `current`: no new version is known. `waiting`: for the moment of `reloadWhen`. `reloading`: the page is about to go.
- * `asking`: show the player a button that calls `reload`, because the page does not reload by itself, or has tried in vain.
+ * `current`: no new version is known. `waiting`: the client is waiting for `reloadWhen`. `reloading`: the page is about
+ * to reload. `asking`: automatic reloading is off or has failed, so show the player a button that calls `reload`.
  */
 export type ReloadState = 'current' | 'waiting' | 'reloading' | 'asking'
 
 export interface AutoReload<Joined extends ReloadedRoom = ReloadedRoom> {
   readonly state: ReloadState
   /**
-   * Watches a room, or a `join` that is under way, and settles as that does. Pass the lobby's `place`, too: if it refuses
-   * this page, the next one gets it from `placeBeforeReload`.
+   * Watches a room or a pending `join`, and settles with the same result. Also pass the lobby's reservation (`place`):
+   * if its room rejects this version, the reloaded client gets the reservation from `placeBeforeReload`.
    */
   room<Own extends Joined>(joining: Own | Promise<Own>, place?: LobbyPlace): Promise<Own>
   /** Watches a lobby, or a call of `lobby` that is under way, and settles as that does. */
@@ -72,7 +72,8 @@ const LOOK_MS = 250
 
 /**
  * Reloads the page when there is a new version of the game. The player stays in the party, and keeps the seat if the
- * match moves on to the new version. `keepPlaying`, `statusLine` and `useStatusLine` do this by their option `reloadWhen`.
+ * match is upgraded to the new version. `keepPlaying`, `statusLine` and `useStatusLine` do this according to their
+ * `reloadWhen` option.
  *
  *     const reloads = autoReload({ reloadWhen: 'ended' })
  *     const visit = await reloads.lobby(lobby(game, '/tickmesh'))

@@ -15,8 +15,8 @@ export interface KeepPlayingOptions<S extends Shape> extends JoinOptions<S> {
   /** Other words for the player, or another language. */
   readonly texts?: Partial<StatusTexts>
   /**
-   * When the page loads a new version by itself: `'now'`, when the room has `'ended'`, or when a function returns true.
-   * The default is `'asked'`: the page shows a button, and reloads when the player presses it.
+   * When the client reloads automatically for a new version: `'now'`, when the room has `'ended'`, or when a function
+   * returns true. With the default, `'asked'`, the client shows a button, and reloads when the player presses it.
    */
   readonly reloadWhen?: ReloadWhen<Room<S>>
 }
@@ -26,7 +26,7 @@ const UNKNOWN = { code: 'INTERNAL', message: 'This page has an error.' } as cons
 
 /**
  * Joins a room, and calls `play` with it. After a server restart or `room.travel`, the player joins a new room, and
- * `play` is called again. Remove listeners of the controls or the page in `room.onClose`.
+ * `play` is called again. Remove your input and DOM listeners in `room.onClose`.
  *
  * A status line above the game shows when the client joins or reconnects, when all seats are taken, when the server
  * restarts, and when there is a new version, with a button that loads it: see `reloadWhen`.

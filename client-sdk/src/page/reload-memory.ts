@@ -36,8 +36,9 @@ export function keepPlace(page: ClientPage | undefined, place: LobbyPlace | unde
 }
 
 /**
- * The room that refused this tab's last page, because it runs a new version. Join it, and the player has its seat again.
- * Undefined if there is none. Pages that always join the same room, or have it in their address, do not need this.
+ * Returns the room that rejected this tab before it reloaded for a new version, or undefined. Join that room to give
+ * the player its seat back. You do not need this if your client always joins the same room, or keeps the room id in the
+ * URL.
  *
  *     const place = placeBeforeReload() ?? (await visit.quickMatch())
  */

@@ -11,9 +11,9 @@ export interface SafeStorage {
 const refused = { local: new Map<string, string | null>(), session: new Map<string, string | null>() }
 
 /**
- * Returns `localStorage`, or with `'session'` the `sessionStorage`, in a form that never throws. Browsers may block both
- * in an iframe of another site, and both can be full. A value that the browser refuses lasts until the page is closed or
- * reloaded.
+ * Returns `localStorage`, or with `'session'` the `sessionStorage`, wrapped so that it never throws. Browsers may block
+ * both in a cross-site iframe, and both can be full. A value that the browser rejects is kept in memory until the page
+ * is closed or reloaded.
  *
  *     const storage = safeStorage()
  *     const name = storage.getItem('name') ?? ''

@@ -21,25 +21,33 @@ export interface StatusLineOptions<Joined = FollowedRoom> extends Partial<Status
 export interface StatusLine<Joined extends FollowedRoom = FollowedRoom> {
   /** A `<tickmesh-status>`, which the page's CSS can move. */
   readonly element: HTMLElement
-  /** Loads new versions for this line. Give it the page's lobby, too: `line.reloads.lobby(visit)`. */
+  /**
+   * The status line's automatic reloading for new versions. If you use a lobby, register it too:
+   * `line.reloads.lobby(visit)`.
+   */
   readonly reloads: AutoReload<Joined>
-  /** The page joins, or joins again. Players read that only if it takes longer than half a second. */
+  /**
+   * Shows that the client is joining or rejoining. The message appears only if that takes longer than half a second.
+   */
   joining(): void
   reconnecting(): void
   /** An attempt to join has failed, and another one follows. Pass the error's `code` and `text`. */
   waiting(code: NetErrorCode, message?: string): void
   /** The player is in this room: shows when it reconnects, is paused, warns, stops, or is outdated. */
   follow(room: Joined): void
-  /** The player is out. Offers to call `joinAgain`, or to reload the page if it is of another version than the server. */
+  /**
+   * Shows why the player is out of the room, with a button that calls `joinAgain`. If client and server have different
+   * versions, the button reloads the page instead.
+   */
   ended(reason: CloseReason, joinAgain: () => void): void
   hide(): void
-  /** Removes the line from the page, and stops to follow the room. */
+  /** Removes the status line, and stops following the room. */
   remove(): void
 }
 
 /**
- * Adds a status line to the page. `keepPlaying` and `useStatusLine` do so by themselves; this is for pages that join in
- * another way.
+ * Adds a status line to the page. `keepPlaying` and `useStatusLine` already do this, so call it only if you have your
+ * own join logic.
  *
  *     const line = statusLine()
  *     line.joining()

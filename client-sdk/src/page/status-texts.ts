@@ -3,23 +3,23 @@ import type { NetErrorCode } from '@tickmesh/shared'
 import { ROOM_OF_OTHER_VERSION } from '@tickmesh/shared/internal'
 
 /**
- * Beside the texts below, there may be a text for each error code, such as `KICKED: 'Du bist raus.'`. For other codes,
- * players read what the server says.
+ * The status line's strings. You can also add one for any error code, such as `KICKED: 'Du bist raus.'`. For other
+ * codes, players see the server's message.
  */
 export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, string>>> {
   readonly joining: string
   readonly reconnecting: string
   /** Replaces `reconnecting` while a deploy moves the match to the next server. */
   readonly updating?: string
-  /** Follows the text for an error, while the page keeps trying. */
+  /** Appended to an error message while the client keeps retrying. */
   readonly waiting: string
   /** Called each second before the server stops. */
   readonly stopping: (seconds: number) => string
-  /** The match stands still, because the server has lost the rest of its cluster. */
+  /** The match is paused, because its shard has lost contact with the rest of the cluster. */
   readonly paused: string
-  /** Stands for `ROOM_FULL` during a release, if the room runs another version than the page. */
+  /** Replaces the string for `ROOM_FULL` during a deploy, if the room and the client have different versions. */
   readonly otherVersion?: string
-  /** Two buttons: one loads the new version of the page, the other joins again. */
+  /** Two button labels: `reload` loads the new version, and `joinAgain` rejoins. */
   readonly reload: string
   readonly joinAgain: string
 }

@@ -9,7 +9,7 @@ export type Outlet = Pick<Link, 'ordered' | 'send'> & {
   readonly also?: Link | undefined
 }
 
-/** What carries a room's messages. `other`: a link of a test or a tool. */
+/** A room's transport. `other` is a custom one, as in a test or a tool. */
 export type CarrierKind = 'websocket' | 'webrtc' | 'other'
 
 export function kindOf(link: (Link & { readonly kind?: CarrierKind }) | undefined): CarrierKind {

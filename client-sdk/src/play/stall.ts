@@ -13,7 +13,7 @@ export type Stall =
   | {
       /** Play continues from the server's state. */
       readonly kind: 'resynced'
-      /** How long play stood still, in ms; 0 if only the page was suspended. */
+      /** How long play was stalled, in ms; 0 if only the client was suspended. */
       readonly waitedMs: number
       /** Ticks for which this player sent no input. */
       readonly skippedTicks: number

@@ -7,7 +7,7 @@ import type { Identity } from '../store/identities.ts'
 
 /** What the `authenticate` hook learns about a client that wants to enter. */
 export interface AuthRequest {
-  /** The credential that the page passed to `join`, such as a session id. Not checked yet. */
+  /** The unverified credential that the client passed to `join`, such as a session id. */
   readonly auth: string | undefined
   /** The room that the client wants to join. Empty if it opens the lobby. */
   readonly room: string

@@ -44,11 +44,13 @@ export interface JwtProvider extends AnyProvider {
 
 /** Gives tokens of any kind, which your function checks. */
 export interface OwnProvider extends AnyProvider {
-  /** A name of your choice, such as `poki`. The page passes `poki:TOKEN`; with only one provider, `TOKEN` is enough. */
+  /**
+   * A name of your choice, such as `poki`. The client passes `poki:TOKEN`; with only one provider, `TOKEN` is enough.
+   */
   readonly issuer: string
   /**
-   * Returns the token's user, or nothing if the token is bad. Throw if you cannot tell: the page then tries again.
-   * `signal` aborts after 70 % of `limits.handshakeMs`.
+   * Returns the token's user, or nothing if the token is invalid. Throw if you cannot verify it now: the client then
+   * retries. `signal` aborts after 70 % of `limits.handshakeMs`.
    *
    * A token may be verified twice.
    */

@@ -6,9 +6,9 @@
 import { NetError } from '@tickmesh/shared'
 
 /**
- * The web pages that may connect: `'*'` for all, or a list of origins such as `https://game.example`.
- * `https://*.game.example` stands for all subdomains. Pages from the server's own host and from localhost are always
- * accepted; in development also from other ports of its host.
+ * The origins that may connect: `'*'` for all, or a list of origins such as `https://game.example`.
+ * `https://*.game.example` matches all subdomains. The server always accepts its own host and localhost, and in
+ * development also other ports of its host.
  */
 export type AllowedOrigins = '*' | readonly string[]
 

@@ -37,7 +37,9 @@ export interface Accounts extends Leaderboards, CharacterEdits {
   as(operator: string): Accounts
   /** Finds at most 50 accounts: by their id, by a login's id at its provider, or by the beginning of a name. */
   find(text: string): Promise<readonly FoundAccount[]>
-  /** Like `export`, but has the player's present rooms in place of the earlier states, and leaves no record. */
+  /**
+   * Like `export`, but returns the player's current rooms instead of the save history, and writes no audit log entry.
+   */
   get(account: string): Promise<Omit<AccountExport, 'earlier'> & { readonly rooms: readonly string[] }>
   /** Returns all that is saved about an account, as JSON. */
   export(account: string): Promise<AccountExport>

@@ -53,8 +53,8 @@ export interface HostOptions {
    */
   readonly development?: boolean
   /**
-   * Computes each tick twice and compares the results. A difference closes the room, and the log names the field. Off
-   * by default.
+   * Simulates each tick twice, to check determinism. A difference closes the room, and the log names the field. Off by
+   * default.
    */
   readonly syncTest?: boolean
   /**

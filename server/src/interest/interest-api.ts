@@ -55,17 +55,17 @@ export interface InterestOf<S extends Shape, Room, Player> {
   /**
    * Players see what is near them: `{ radius: 900, around: ['hero'] }`. Set `grid`, `visible`, or both.
    *
-   * Entities without a place are seen only by their owners, unless `always` or `extents` lists their type. If such a type
-   * has `max: 1` and its entity has no owner, a player also gets it once a step on its page would predict wrongly without it.
+   * An entity without a position is visible only to its owner, unless `always` or `extents` lists its type. There is
+   * one exception: an unowned entity of a type with `max: 1` is sent to any client that would mispredict without it.
    *
-   * That entity must have no hitbox, and `visible` must not refuse it. The player then gets its public fields until it
-   * leaves, or until the room moves to another shard.
+   * That entity must have no hitbox, and `visible` must not reject it. The player then gets its public fields until it
+   * leaves, or until the room migrates to another shard.
    */
   readonly grid?: {
     /**
-     * The entity types that see: a player sees around the first 64 of them that it owns. Give this or `center` if
-     * several types have a place. Only a grid that names both `x` and `y` may have neither: then all that a player owns
-     * sees, also its bullets.
+     * The entity types that give their owner vision. A player sees around the first 64 such entities that it owns. Set
+     * this or `center` if several types have a position. You may omit both only if the grid names `x` and `y`. Every
+     * owned entity then gives vision, including bullets.
      */
     readonly around?: readonly EntityName<S>[]
     /** The numeric field with an entity's first coordinate on the ground. Default: `x`. */
@@ -150,7 +150,7 @@ export interface InterestOf<S extends Shape, Room, Player> {
    * not fit have to wait, and the most important ones go first. Some are sent even if they exceed the budget, such as
    * updates of the player's own entities, changes of owner, and updates that have waited for `maxStalenessMs`.
    *
-   * The default is 4,000. That default does not delay the entities that a page predicts, so it sets no limit with
+   * The default is 4,000. That default does not delay the entities that a client predicts, so it sets no limit with
    * `predict: 'all'` or `'near'`.
    */
   readonly budgetBytesPerSecond?: number

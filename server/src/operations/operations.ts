@@ -24,8 +24,8 @@ export interface OpsOptions {
    */
   readonly metrics?: boolean | { readonly token?: string }
   /**
-   * How long players may continue to play when the server is stopped, in ms; 30,000 by default. In a release, the matches of
-   * the old version have this long to end. The `timeoutMs` of `drain` or `stopOnSignals` overrides it.
+   * The drain timeout: how long matches may continue during a graceful shutdown, in ms; 30,000 by default. In a deploy,
+   * the old version's matches have this long to end. The `timeoutMs` of `drain` or `stopOnSignals` overrides it.
    */
   readonly drainMs?: number
 }

@@ -103,10 +103,10 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
    */
   readonly trustRealIp?: boolean
   /**
-   * The origins whose web pages may connect. By default only pages from the server's own host and from localhost. With
-   * `development`, pages from other ports of its host may connect, too.
+   * The origins that may connect. By default, only the server's own host and localhost may. With `development`, other
+   * ports of its host may connect, too.
    *
-   * A page that one shard of a cluster has served may connect to all shards. Its origin stays allowed for two days
+   * A client that was served by one shard of a cluster may connect to all shards. Its origin stays allowed for two days
    * after its shard has left, but not on shards that joined later, or that restarted without `--data-dir`.
    */
   readonly origins?: AllowedOrigins
@@ -146,7 +146,7 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
    */
   readonly development?: boolean
   /**
-   * Computes each tick twice and compares the results. A difference closes the room, and the log names the field. By
+   * Simulates each tick twice, to check determinism. A difference closes the room, and the log names the field. By
    * default the same as `development`.
    */
   readonly syncTest?: boolean

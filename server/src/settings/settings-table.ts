@@ -248,18 +248,18 @@ const operations = {
   'console.readTokens': setting(
     'console-read-tokens',
     namedTokens,
-    'open the console at /dashboard, to look; each has at least 16 characters',
+    'tokens for read-only access to the console at /dashboard; at least 16 characters each',
     { file: 'console-read-tokens-file' },
   ),
   'console.changeTokens': setting(
     'console-change-tokens',
     namedTokens,
-    'the same, also to kick, ban and change saves',
+    'console tokens that may also kick, ban and edit saves',
     {
       file: 'console-change-tokens-file',
     },
   ),
-  'console.past': setting('console-past', onOrOff, 'rooms keep their last 30 s also while no console shows them'),
+  'console.past': setting('console-past', onOrOff, 'records a 30 s replay buffer in every room, inspected or not'),
   'ops.drainMs': setting('drain-ms', ms(86_400_000), 'how long matches may run during a graceful shutdown', {
     usual: 30_000,
   }),

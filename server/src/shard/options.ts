@@ -26,9 +26,10 @@ export interface ServeClusterOptions extends ClusterOptions {
    */
   readonly url?: string
   /**
-   * What happens to a client whose room runs on another shard. `redirect`, the default: the client is told that shard's
-   * address, and connects to it. `proxy`: this shard passes the client's messages on, over the cluster port. Choose it if
-   * clients can reach only one address, such as that of a load balancer. It adds some delay, and traffic on this shard.
+   * What happens to a client whose room runs on another shard. `redirect`, the default: this shard sends the client the
+   * other shard's address, and the client connects there. `proxy`: this shard forwards the client's messages over the
+   * cluster port. Choose it if clients can reach only one address, such as that of a load balancer. It adds some delay,
+   * and traffic on this shard.
    */
   readonly ingress?: 'redirect' | 'proxy'
   /**
@@ -53,11 +54,11 @@ export interface StandbyOptions {
   readonly holders?: 0 | 1 | 2
   /**
    * What other shards get for each tick of a room, to keep their copies up to date.
-   * - `inputs`, the default: the players' inputs and everything else that went into the tick. The other shard computes
-   * the tick again.
-   * - `states`: the result of the tick. Choose it if the game is not deterministic, or takes too much time to compute
-   * twice. After a takeover, state that the game keeps outside of its entities (its `opaque` option) may then be up to
-   * a second old.
+   * - `inputs`, the default: the players' inputs and everything else that went into the tick. The standby resimulates
+   *   the tick.
+   * - `states`: the result of the tick. Choose it if the game is not deterministic, or is too expensive to simulate
+   *   twice. After a takeover, state that the game keeps outside of its entities (its `opaque` option) may then be up
+   *   to a second old.
    */
   readonly mode?: StandbyMode
   /**

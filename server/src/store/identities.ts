@@ -13,7 +13,7 @@ export interface Identity {
   readonly isGuest: boolean
   /** With a token: the claims that the option `logins.claims` names, or that `logins.verify` returns. */
   readonly claims?: Readonly<Record<string, unknown>>
-  /** Only for an anonymous user of a provider whose account an earlier release has saved as a login. */
+  /** Set only for a provider's anonymous user whose account an earlier Tickmesh release saved as a login. */
   readonly hasLogin?: true
 }
 

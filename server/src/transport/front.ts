@@ -17,9 +17,9 @@ export interface TlsFiles {
 export type RequestHandler = (request: IncomingMessage, response: ServerResponse) => unknown
 
 /**
- * Answers requests for the game's page. On a shard of a cluster it also gets `next`, and calls it if it has no such file.
- * Then the server looks for the file on the other shards, which may have another build of the page. Express and most
- * other HTTP libraries do so by themselves.
+ * Answers requests for the game's page. On a shard of a cluster it also gets `next`, and calls it if it has no such
+ * file. Then the server looks for the file on the other shards, which may have another build of the page. Express and
+ * most other HTTP libraries call `next` automatically.
  */
 export interface PageHandler {
   (request: IncomingMessage, response: ServerResponse, next?: (error?: unknown) => void): unknown

@@ -61,7 +61,7 @@ export interface ReadonlyGrid<Cell> {
   readonly cellSize: number
   /** The value of a cell. Where `has` is false, this is the initial value. */
   get(x: number, y: number): Cell
-  /** False outside of the grid, and on a page where interest management hides the cell. */
+  /** False outside the grid, and on a client for a cell that interest management hides. */
   has(x: number, y: number): boolean
 }
 

@@ -52,7 +52,7 @@ function partsOf(fields: object): ItemPart[] {
  *       bag: ownerOnly(list(record({ kind: int(0, 500), count: int(1, 99) }), 40)),
  *     }
  *
- * In a message, a list is a plain array, and its items can be texts, bytes and other lists, too.
+ * In a message, a list is a plain array, and its items can be strings, bytes and other lists, too.
  */
 export function list<const Item extends { readonly kind: string }>(item: Item, max: number): ListField<Item> {
   const { kind, fields }: { kind?: string; fields?: object } = item ?? {}

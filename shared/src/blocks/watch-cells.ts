@@ -25,9 +25,9 @@ export interface CellWatch<Cell> {
 }
 
 /**
- * Lets a page redraw only the cells that have changed, by the server, by prediction or by a rollback. Cells that interest
- * management hides again stay as they were drawn. The grid of another room is reported anew: what was drawn
- * of the old room and is hidden in the new room gets the grid's initial value.
+ * Lets a client redraw only the cells that the server, a prediction or a rollback has changed. Cells that interest
+ * management hides again stay as they were drawn. After a change of room, all cells are reported again: a cell that was
+ * drawn in the old room, and is hidden in the new one, gets the grid's initial value.
  *
  *     const ground = watchCells<number>({ cell: (x, y, owner) => paint(x, y, COLOURS[owner]) })
  *     room.onFrame((view) => ground.show(view.ground))

@@ -86,7 +86,7 @@ export interface CompiledEntity {
 /** What `placeIndex` returns. It brings its own code, so that games without an index do not load that code. */
 export interface PlaceIndex {
   readonly cell: number
-  /** The names of the two fields that give an entity's place. */
+  /** The names of an entity's two position fields. */
   readonly x: string
   readonly y: string
   /**

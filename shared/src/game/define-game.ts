@@ -91,8 +91,8 @@ export interface EntityDefinition<Name extends string, F extends Fields, S exten
    */
   readonly body?: Body<keyof F & string>
   /**
-   * Called after the bodies have moved, for each thing that this body pushed or was pushed by in this tick. A body at
-   * rest gets no calls. A sensor gets a call in each tick for each body in it.
+   * Called after the bodies have moved, for each thing that this body pushed or was pushed by in this tick. A sleeping
+   * body gets no calls. A sensor gets a call in each tick for each body in it.
    */
   onContact?(entity: EntityView<Name, F>, contact: Contact, ctx: StepContext<S>): void
 }
@@ -103,7 +103,7 @@ export interface EntityDefinition<Name extends string, F extends Fields, S exten
  *
  * - `'own'` (default without bodies): the entities that the player owns. This is the cheapest, and shots hit what the
  * player saw.
- * - `'near'` (default with bodies, and only for them): the client computes everything, as with `'all'`. It draws the
+ * - `'near'` (default with bodies, and only for them): the client simulates everything, as with `'all'`. It draws the
  *   player's own entities and the bodies that it can reach soon in the present, distant bodies in the past, and the
  *   others in between. So a ball responds immediately, and does not jump when others kick it. `ctx.seenBy` follows the
  *   same rule.
@@ -112,10 +112,11 @@ export interface EntityDefinition<Name extends string, F extends Fields, S exten
  *   present, because the screen shows it, so shots can miss a player who has just turned. After each snapshot, the
  *   client must roll back and resimulate the whole world for every tick since, unless its prediction was right. In this
  *   mode and with `'near'`, the game's own `step` also runs on clients.
- * - a function `(entity, seat, world, level) => boolean`, for example for the own entities and the ball. It must depend
- *   on its arguments only, and be fast, because it runs for each entity in each tick. When its answer changes, the
- *   entity slides to its new position within a quarter of a second. If several entities without an owner emit events or
- *   spawn others, predict either all of these entities or none.
+ * - a function `(entity, seat, world, level) => boolean`, for example to predict the player's entities and the ball.
+ *   `world` has the client's entities, read-only, for a result that depends on another entity. The function runs for
+ *   each entity in each tick, so it must be fast, and depend only on its arguments. When its result changes, the entity
+ *   slides to its new position within a quarter of a second. If several unowned entities emit events or spawn others,
+ *   predict all of them or none.
  */
 export type Predict<S extends Shape = Shape> =
   | 'own'
@@ -187,7 +188,7 @@ export interface GameDefinition<
   /** Lets the rules show one player the screen of another, live or as a kill cam: `watchable({ maxMsAgo: 3_000 })`. */
   readonly watch?: WatchDeclaration
   /**
-   * Computes what is not part of any entity's `step`, such as the rules of a round. It runs after the steps of the
+   * Simulates whatever is not part of any entity's `step`, such as the rules of a round. It runs after the steps of the
    * entities: on the server, and with `predict: 'near'` or `'all'` also on clients.
    */
   step?(world: WorldView<S>, ctx: StepContext<S>): void
@@ -199,7 +200,7 @@ export interface GameDefinition<
   readonly prior?: string
   /**
    * State that is not in the fields of entities. For physics, give entities a `body` instead. A rollback does not
-   * restore this state. So the steps that it predicts must compute this state again from the entities' fields.
+   * restore this state. So predicted steps must rebuild it from the entities' fields.
    */
   readonly opaque?: OpaqueState<O>
 }

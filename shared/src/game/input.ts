@@ -27,7 +27,7 @@ export interface Press {
 
 type PressFields = Readonly<Record<string, Field<unknown, 'public'>>>
 
-/** A press that carries values, such as the place of a click. A step reads false, or the values of one press. */
+/** A press that carries values, such as the position of a click. A step reads false, or the values of one press. */
 export interface PressWithValues<Values extends PressFields = PressFields> extends Press {
   readonly values: Values
 }
@@ -110,11 +110,12 @@ export function button(): Level<boolean, false> {
  *
  *     input: { kick: press() }
  *
- *     room.press('kick')   // in the page
+ *     room.press('kick')   // on the client
  *
  *     if (input.kick) ctx.emit('shot', { by: hero.owner })   // in a step
  *
- * A late press is applied in a later tick, with the held inputs of its own, unless it repeats in every tick.
+ * The server applies a late press in a later tick, with the held inputs of the press's original tick. That does not
+ * apply to a press that repeats in every tick.
  */
 export function press(): Press
 /**
@@ -124,7 +125,7 @@ export function press(): Press
  *
  *     input: { go: press({ x: int(0, 800), y: int(0, 600) }) }
  *
- *     room.press('go', { x: 120, y: 40 })     // in the page
+ *     room.press('go', { x: 120, y: 40 })     // on the client
  *
  *     if (input.go) hero.goalX = input.go.x   // in a step
  *

@@ -21,7 +21,7 @@ type Sent<F> = F extends { readonly kind: 'list'; readonly item: infer Item }
       ? Uint8Array
       : ValueOf<F>
 
-/** The values of a message as they arrive: numbers, texts, arrays, plain objects and Uint8Arrays. */
+/** The values of a message as they arrive: numbers, strings, arrays, plain objects and Uint8Arrays. */
 export type ReceivedValues<M> = string extends keyof M
   ? Record<string, unknown>
   : { -readonly [K in keyof M as Exclude<K, '#'>]: Received<M[K]> }
@@ -39,7 +39,7 @@ export type RequestName<S extends Shape> = string extends keyof S['toServer']
 
 type AnswerFields<M> = M extends { readonly '#': RequestField<infer Answer> } ? Answer : Record<string, never>
 
-/** The answer to a request, as the page gets it: `AnswerOf<ShapeOf<typeof game>, 'buy'>`. */
+/** A request's response, as the client receives it: `AnswerOf<ShapeOf<typeof game>, 'buy'>`. */
 export type AnswerOf<S extends Shape, Name extends keyof S['toServer']> = ReceivedValues<
   AnswerFields<S['toServer'][Name]>
 >

@@ -5,7 +5,7 @@ import { wrong } from './checks.ts'
 import type { Bytes, Text } from './message-field.ts'
 
 /**
- * A text in a message, with at most `maxLength` UTF-16 code units (1 to 4,096). An entity takes `textField`.
+ * A string in a message, with at most `maxLength` UTF-16 code units (1 to 4,096). In an entity, use `textField`.
  *
  *     messages: { toServer: { chat: { line: text(200) } } }
  */

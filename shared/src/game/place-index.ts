@@ -6,15 +6,15 @@ import type { PlaceIndex } from './compiled.ts'
 import { groundOf } from './up.ts'
 
 /**
- * Makes `within` quick for an entity type, by sorting its entities into square cells. Take the usual radius of your
- * queries as `cell`. The index changes no result, and no byte on the wire.
+ * Adds a spatial index to an entity type, which speeds up `within` by sorting the entities into square cells. Use your
+ * typical query radius as `cell`. The index changes neither the results nor the snapshots.
  *
  *     food: { fields: { x, y }, max: 10_000, index: placeIndex(5) }
  *     ctx.world.food.within(hero.x, hero.y, 5, (food) => ctx.despawn(food))
  *
- * The place of an entity is in its fields `x` and `y`, or `x` and `z` in a game with `up: 'y'`, unless you name others.
+ * An entity's position is in its fields `x` and `y`, or `x` and `z` in a game with `up: 'y'`, unless you name others.
  *
- * The index also makes `ctx.seenBy(entity).within` quick, if the hitbox has the same position fields.
+ * The index also speeds up `ctx.seenBy(entity).within` if the hitbox has the same position fields.
  */
 export function placeIndex(cell: number, fields: { readonly x?: string; readonly y?: string } = {}): PlaceIndex {
   checkOptions('placeIndex', fields)

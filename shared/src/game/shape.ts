@@ -206,8 +206,8 @@ export interface SeenWorld<S extends Shape, Self = EntityBase> {
    * values.
    *
    * This works for the player's first entity with a `step`, and its further ones with a hitbox, for 12 fields in all. A
-   * shooter that slides after a push may be drawn further away than the server believes, and miss. A ray starts at the
-   * current position if:
+   * shooter that slides after a push may be rendered further from its server position than the server accepts, so its
+   * shot can miss. A ray starts at the current position if:
    *
    * - a step has spawned the entity, as with a bullet;
    * - the client has chosen a longer `inputDelayTicks` than the game;
@@ -308,7 +308,7 @@ export interface RayHit<S extends Shape = Shape> {
 
 /** What a step can use besides the entity and its input. */
 export interface StepContext<S extends Shape> {
-  /** The tick that is being computed. Ticks are counted from the start of the room. */
+  /** The tick that is being simulated. Ticks are counted from the start of the room. */
   readonly tick: number
   /** Duration of a tick in seconds. */
   readonly dt: number
@@ -343,8 +343,8 @@ export interface StepContext<S extends Shape> {
    */
   command<Name extends keyof S['commands'] & string>(name: Name, fields?: InitOf<S['commands'][Name]>): void
   /**
-   * Creates an entity, whose first step is in the next tick. Fields that you leave out get their initial values. The
-   * owner is by default that of the entity being stepped, and nobody in the game's own `step`.
+   * Creates an entity, whose first step is in the next tick. Fields that you leave out get their initial values. By
+   * default it has the owner of the entity being stepped, and no owner if the game's own `step` spawns it.
    *
    * To find the entity in a later step, store its `id` in an `entityRef()` field. If there are `max` entities of
    * this type already, none is created, and writing to the object has no effect. Clients predict the first 16 spawns

@@ -77,8 +77,8 @@ export class Replay {
   }
 
   /**
-   * Goes to a tick of the match. If the journal does not contain it, goes to the first or last tick instead. Computes
-   * at most ten seconds of the match, from the nearest earlier keyframe.
+   * Goes to a tick of the match. If the journal does not contain it, goes to the first or last tick instead.
+   * Resimulates at most ten seconds of the match, from the nearest earlier keyframe.
    */
   seek(tick: number): void {
     const wanted = Math.min(this.lastTick, Math.max(this.firstTick, Math.floor(tick)))
@@ -93,7 +93,7 @@ export class Replay {
     }
   }
 
-  /** Computes the next tick. Returns false at the end of the journal. */
+  /** Simulates the next tick. Returns false at the end of the journal. */
   step(): boolean {
     if (this.failure !== undefined) throw this.failure
     if (this.tick === this.lastTick) return false

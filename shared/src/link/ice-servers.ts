@@ -12,7 +12,7 @@ export interface IceServer {
   readonly credential?: string
 }
 
-/** STUN and TURN servers. In a text, `turn:user:password@host:port` also has the credentials. */
+/** STUN and TURN servers. A string can include the credentials: `turn:user:password@host:port`. */
 export type IceServers = readonly (string | IceServer)[]
 
 /** A function is called again for each connection, because credentials expire. */

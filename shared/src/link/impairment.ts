@@ -47,7 +47,7 @@ export interface ImpairmentOptions {
    */
   readonly retransmitMs?: number
   /**
-   * Mean time between two freezes of the network, in ms. By default, it does not freeze by itself. During a freeze,
+   * Mean time between two freezes of the network, in ms. By default, there are no random freezes. During a freeze,
    * packets wait. If more than `queueBytes` wait, further datagrams are lost.
    */
   readonly freezeEveryMs?: number

@@ -8,8 +8,8 @@ import type { NetErrorCode } from '../error.ts'
 export type Lane = 'reliable' | 'datagram'
 
 /**
- * Why a link ended. Programs compare `code`; `message` is for people. A WebSocket sends at most 120 bytes of the two to
- * the peer.
+ * Why a connection ended. Branch on `code`; `message` is for display. A WebSocket sends the peer at most 120 bytes of
+ * both together.
  */
 export interface CloseReason {
   readonly code: NetErrorCode

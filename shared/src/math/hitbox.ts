@@ -38,7 +38,7 @@ export interface Placement2 {
   readonly y?: string
   /** The name of a field with the angle in radians, from +x towards +y. */
   readonly angle?: string
-  /** Only within `parts`: the way from the entity's position to the centre of the shape. */
+  /** Only within `parts`: the offset from the entity's position to the centre of the shape. */
   readonly at?: Omit<Offset, 'z'>
 }
 
@@ -55,7 +55,7 @@ export interface Placement3 {
    * three.js. With `up: 'z'`, it turns about z, from +x towards +y.
    */
   readonly angle?: string
-  /** Only within `parts`: the way from the entity's position to the centre of the shape. */
+  /** Only within `parts`: the offset from the entity's position to the centre of the shape. */
   readonly at?: Offset
 }
 

@@ -30,8 +30,8 @@ export interface LineWall {
 export type Wall = BoxWall | RoundWall | LineWall
 
 /**
- * Pushes a circle out of a wall by the shortest way, so that it slides along. The circle is anything with `x` and `y`,
- * such as an entity. Returns whether it was in the wall.
+ * Pushes a circle out of a wall by the shortest distance, so that it slides along the wall. The circle is anything with
+ * `x` and `y`, such as an entity. Returns whether it was in the wall.
  *
  *     const walls = [{ x: 400, y: 300, width: 40, height: 200 }, { x: 700, y: 300, radius: 50 }]
  *
@@ -41,9 +41,9 @@ export type Wall = BoxWall | RoundWall | LineWall
  *       for (const wall of walls) keepOut(player, 20, wall)
  *     }
  *
- * Entities with a `radius`, or with `width` and `height`, can be walls, too. What moves further than its own radius in a
- * tick can jump over a thin wall: test the way of a bullet with `rayBox`, `rayCircle` or `raySegment`. For a long list
- * of walls, use `keepOutOfWalls`.
+ * Entities with a `radius`, or with `width` and `height`, can be walls, too. A circle that moves further than its
+ * radius in one tick can tunnel through a thin wall, so test a bullet's path with `rayBox`, `rayCircle` or
+ * `raySegment`. For a long list of walls, use `keepOutOfWalls`.
  */
 export function keepOut(circle: { x: number; y: number }, radius: number, wall: Wall): boolean {
   if (FULL_TEXTS) refuseYUp('keepOut', circle)

@@ -1,7 +1,7 @@
 /** The triangles of a level in 3D as plain data, and the paths of its platforms. y is up. */
 import { NetError } from '../error.ts'
 
-/** Triangles that stand still, and platforms that move. It is plain data, so it can be a room's level. */
+/** A collision mesh: static triangles and moving platforms. It is plain data, so it can be a room's level. */
 export interface LevelMesh {
   /** x, y and z of each point. */
   readonly points: readonly number[]
@@ -13,7 +13,10 @@ export interface LevelMesh {
 /** A part of a level that moves along a path again and again, such as a lift. */
 export interface Platform {
   readonly points: readonly number[]
-  /** Only the outside is solid, from which the corners run counter-clockwise. So a platform never shuts a walker in. */
+  /**
+   * Triangles are one-sided: the solid side is the one from which the corners run counter-clockwise. So a platform
+   * never traps a character inside it.
+   */
   readonly triangles: readonly number[]
   /**
    * Four numbers for each stop: its time in seconds, and the offset along x, y and z. The last offset equals the first.
@@ -47,7 +50,7 @@ export function followPath(path: readonly number[]): void {
 }
 
 /**
- * How far a platform has moved from where its points are. A page draws it at the time of its own player:
+ * Returns a platform's offset from its original points. Render it at the local player's time:
  *
  *     lift.position.copy(platformAt(platform, frame.tick / game.tickRate))
  */

@@ -5,7 +5,7 @@
 import type { FieldDescription, GameDescription, NamedField } from './description.ts'
 import { partsOf } from './raw-value.ts'
 
-/** `rules.upgrade.renamedFrom`: for places of a version, their earlier names. */
+/** `rules.upgrade.renamedFrom`: maps paths in this version, such as `box.coins`, to their earlier names. */
 export type RenamedFrom = Readonly<Record<string, string | readonly string[] | undefined>>
 
 type Functions = Readonly<Partial<Record<'timers' | 'effects', object>>>

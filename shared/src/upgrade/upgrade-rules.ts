@@ -16,8 +16,8 @@ export interface UpgradeSource {
 type Values = Readonly<Record<string, unknown>>
 
 /**
- * Sets in `next` what does not carry over by itself. `old` has the values of the other version, by their names in that
- * version. `next` already has all values that carry over, and the initial values of what was added.
+ * Sets in `next` the values that do not carry over automatically. `old` has the values of the other version, by their
+ * names in that version. `next` already has all values that carry over, and the initial values of what was added.
  */
 type Convert<Next, More extends unknown[] = []> = (old: Values, next: Next, from: UpgradeSource, ...more: More) => void
 
@@ -30,17 +30,20 @@ type EntityValues<S extends Shape, Name extends EntityName<S>> = WithArrays<Reco
 interface EntityFate<Types = Record<string, Values>> {
   /** Deletes the entity. */
   drop(): void
-  /** Puts an entity of this type in its place, with the same id and owner. Fields that are left out are initial. */
+  /** Replaces the entity with one of this type, with the same id and owner. Omitted fields get their initial values. */
   replace<Name extends keyof Types & string>(type: Name, values?: Partial<Types[Name]>): void
 }
 
 type TypesOf<S extends Shape> = { [Name in EntityName<S>]: WithArrays<RecordOf<S['entities'][Name]>> }
 type CellOf<S extends Shape, Name extends GridName<S>> = S['grids'][Name] extends Grid<infer Cell> ? Cell : never
 
-/** Returns the value of a cell in this version, or undefined if it carries over by itself. */
+/** Returns the value of a cell in this version, or undefined if it carries over automatically. */
 type ConvertCell<Cell> = (old: unknown, x: number, y: number, from: UpgradeSource) => Cell | undefined
 
-/** Sets in `earlier`, by the earlier build's names, the values that would not carry back by themselves. It begins empty. */
+/**
+ * Sets the values that would not carry back automatically. Write them to `earlier`, which starts empty, under the
+ * earlier build's names.
+ */
 type ConvertBack<Now, More extends unknown[] = []> = (
   now: Readonly<Now>,
   earlier: Record<string, unknown>,
@@ -61,7 +64,7 @@ interface WayBack<S extends Shape> {
   /** The name of the earlier build, as `tickmesh diff` shows it. The functions have no effect on moves to other builds. */
   readonly to: string
   readonly entities?: { readonly [Name in EntityName<S>]?: ConvertBack<EntityValues<S, Name>, [entity: EntityFate]> }
-  /** Returns what a value of a cell is in the earlier build, or undefined if it carries back by itself. */
+  /** Returns what a value of a cell is in the earlier build, or undefined if it carries back automatically. */
   readonly grids?: { readonly [Name in GridName<S>]?: (cell: CellOf<S, Name>) => unknown }
   readonly roomAttributes?: ConvertBack<S['roomAttributes']>
   readonly playerAttributes?: ConvertBack<S['playerAttributes']>
@@ -75,26 +78,27 @@ interface WayBack<S extends Shape> {
 export interface UpgradeFunctions<S extends Shape = Shape> {
   /**
    * The earlier names of entity types, fields, parts, flags, values, grids, attributes, timers and effects. A rollback
-   * undoes these renames by itself.
+   * undoes these renames automatically.
    *
    *     renamedFrom: { box: 'chest', 'box.coins': 'gold', 'ground.soil': ['dirt', 'mud'], 'timers.chime': 'ring' }
    */
   readonly renamedFrom?: RenamedFrom
   /**
-   * What this version cannot hold of these places is deleted, and not set aside: `['ghost', 'box.weight']`.
+   * Paths whose data is deleted, instead of set aside, if this version cannot hold it: `['ghost', 'box.weight']`.
    *
-   * What a lasting room has set aside returns at the first waking or upgrade that can hold it:
+   * A persistent room (`lasting`) restores set-aside data when it wakes in, or is upgraded to, a version that can hold
+   * it:
    *
-   * - A value, cell or attribute returns only to a place that still has its initial value. A part of a list's item
-   *   returns to an item whose other parts are the same.
-   * - Your functions convert returning entities and cells, but not single values and attributes. So do not change what
+   * - A value, cell or attribute is restored only if its target still has the initial value. A field of a list item is
+   *   restored to an item whose other fields match.
+   * - Your functions convert restored entities and cells, but not single values and attributes. So do not change what
    *   these values and attributes mean.
-   * - The values of a removed field end with their entity. Values that your function reads count as converted, and are
-   *   not set aside. `{ ...old }` reads them all.
+   * - The values of a removed field are deleted with their entity. Values that your function reads count as converted,
+   *   and are not set aside. `{ ...old }` reads them all.
    * - If the entity of a player in the room does not fit, the room stays on its version until it sleeps. If its type
    *   was removed, it is deleted, unless you set `keepEntities`.
-   * - An entity that goes aside in a rollback with `back` does not return under that build.
-   * - Timers and effects also return when the room moves to rules that have their function.
+   * - An entity that is set aside while rolling back with `back` is not restored under that build.
+   * - Timers and effects are also restored when the room migrates to rules that have their handler.
    */
   readonly dropped?: readonly string[]
   readonly entities?: {

@@ -26,8 +26,8 @@ export interface BotPlayer<S extends Shape> {
   /** A random number from 0 to below 1. */
   random(): number
   /**
-   * Sends a message to the game's rules: `send('vote', { seat: 3 })`. `play` runs in each tick, so look first whether
-   * the message is still due. Of more than 50 messages in five seconds, the rest is dropped, and an error reports it.
+   * Sends a message to the game's rules: `send('vote', { seat: 3 })`. `play` runs in each tick, so check first that the
+   * message is still needed. Messages beyond 50 in five seconds are dropped with an error.
    */
   send<Name extends keyof S['toServer'] & string>(name: Name, values?: Partial<SentValues<S['toServer'][Name]>>): void
   /**
@@ -46,13 +46,13 @@ export interface BotPlayer<S extends Shape> {
   messages<Name extends keyof S['toClient'] & string>(name: Name): readonly ReceivedValues<S['toClient'][Name]>[]
 }
 
-/** Players that the server controls. They join like people, with the same rules. */
+/** Server-controlled players. They join like human players, through the same rules. */
 export interface Bots<S extends Shape> {
   /**
-   * Bots join until a room with people has this many players, and leave when people take their place.
+   * Bots fill each room that has a human player up to this many players, and leave as humans join.
    *
-   * In a full room, the bot's `onLeave` runs before the person's `onJoin`, and its entities are gone by then. With free
-   * seats, the person's `onJoin` runs first, and a bot leaves within a quarter of a second.
+   * In a full room, the bot's `onLeave` runs before the human's `onJoin`, and its entities are gone by then. With free
+   * seats, the human's `onJoin` runs first, and a bot leaves within a quarter of a second.
    */
   readonly fill: number
   /**
@@ -63,11 +63,12 @@ export interface Bots<S extends Shape> {
   /** Plain data for `onJoin`, where it is `player.options`; `{ name: 'Bot 1', bot: true }` by default. */
   readonly options?: (index: number) => Readonly<Record<string, unknown>>
   /**
-   * Says whether bots may come and go now; always by default. In a game of rounds, let them stay until the round is over:
+   * Returns whether bots may join or leave now. By default they always may. In a game of rounds, let them stay until
+   * the round is over:
    *
    *     mayChange: (room) => room.attributes.phase !== 'round'
    *
-   * People can join at any time. If the room is full, a bot gives its seat to them at once.
+   * Humans can join at any time. If the room is full, a bot gives its seat to them at once.
    */
   readonly mayChange?: (room: RulesRoom<S>) => boolean
   /** Called once per tick for each bot. Returns its inputs, like a client's `sample`, or nothing. */

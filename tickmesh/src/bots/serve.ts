@@ -11,7 +11,7 @@ import { gamesWithBots, type ServedGame } from './served-game.ts'
  *
  *     const server = await serve(game, rules, { port: 8080, bots })
  *
- * `bots` come from `defineBots`, and play in each room with people.
+ * `bots` come from `defineBots`, and play in each room with a human player.
  */
 export function serve<S extends Shape>(
   game: Game<S>,

@@ -43,8 +43,8 @@ const HELP = `Tickmesh is a netcode framework for multiplayer browser games.
       [--room-options '{"map":"desert"}']   sets room.options for the test rooms
   tickmesh synctest                         tests determinism: clients and the server must compute the same state
   tickmesh bench [--players N] [--url URL]  measures the game on bad networks, or under load; see "tickmesh bench --help"
-  tickmesh diff OLD [--recordings folder]   says what a release means for players; OLD is a folder or a git revision
-      [--saves] [--database FILE|URL]       also tries the new build on the game's database, and only reads it
+  tickmesh diff OLD [--recordings folder]   reports how a deploy affects players; OLD is a folder or a git revision
+      [--saves] [--database FILE|URL]       also does a read-only dry run of the new build on the game's database
   tickmesh replay FILE [--check] [--json]   verifies a recording, or a folder's newest, and plays it in the client
       [--allow-truncated] [--seat 1] [--game folder] [--rank kills,-deaths] [--port 5180] [--host ip] [--no-open]
   tickmesh build [--base ./]                builds the client and the server into dist
@@ -54,19 +54,19 @@ const HELP = `Tickmesh is a netcode framework for multiplayer browser games.
       [--name name] [--origins URL,...] [--postgres] [--force]
   tickmesh cluster [--shards 3] [--bots 12] runs a local cluster to test failover; see "tickmesh cluster --help"
   tickmesh doctor [--json] [flags]          diagnoses deployment problems; takes the same flags as start
-  tickmesh account find TEXT                finds players by id, login, or the beginning of a name
-  tickmesh account show|export|delete ID    prints or deletes all that is saved about a player
-  tickmesh account history ID               shows a character, and its earlier saves
-  tickmesh account change ID PROPERTY       changes it: --add VALUE, --remove ITEM, or --from OLD --to NEW [--force] [--strict]
-  tickmesh account go-back ID SAVE [--yes]  shows what going back to an earlier save would do, or does it
-      [--character NAME] [--id TEXT]        one of several characters; changes with the same id count once
+  tickmesh account find TEXT                finds players by id, login, or name prefix
+  tickmesh account show|export|delete ID    prints or deletes all of a player's saved data
+  tickmesh account history ID               shows a character and its save history
+  tickmesh account change ID PROPERTY       edits a character: --add VALUE, --remove ITEM, or --from OLD --to NEW [--force] [--strict]
+  tickmesh account go-back ID SAVE [--yes]  previews restoring an earlier save; --yes restores it
+      [--character NAME] [--id TEXT]        selects one of several characters; --id is an idempotency key
   tickmesh account board NAME               lists the accounts in a leaderboard
-  tickmesh account ban|unban ID             bans a player, for ever or with [--hours 24] [--reason text]
-  tickmesh account remove-score NAME ID     hides an entry of a leaderboard, until restore-score NAME ID
-  tickmesh account new-season NAME [--gain] empties a leaderboard, and keeps its entries as NAME@1, NAME@2 and so on
+  tickmesh account ban|unban ID             bans a player permanently, or for [--hours 24] [--reason text]
+  tickmesh account remove-score NAME ID     hides a leaderboard entry until restore-score NAME ID
+  tickmesh account new-season NAME [--gain] resets a leaderboard, and archives its entries as NAME@1, NAME@2 and so on
   tickmesh account bans|boards              lists the bans, or the leaderboards
-  tickmesh account record [ID] [--skip 100] lists what operators have done
-  tickmesh undo [NAME] [--yes]              lists the conversions of saves, shows what undoing one would do, or does it
+  tickmesh account record [ID] [--skip 100] prints the audit log
+  tickmesh undo [NAME] [--yes]              lists the conversions of saves, or previews undoing one; --yes undoes it
       [--account ID] [--world ROOM] [--before 2030-01-31T18:00Z] [--reset]
   tickmesh backup FILE                      copies the game's database into an SQLite file, even while the server runs
   tickmesh restore FILE [--replace]         replaces the game's database with a backup

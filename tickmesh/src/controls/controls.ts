@@ -46,7 +46,10 @@ export interface ControlsOptions<Name extends string> {
    * If your game shows one element in full screen, pass that element as `element`: a browser hides everything else.
    */
   readonly element?: HTMLElement
-  /** For a first-person game: what `mouseLook()` returns. The mouse, a finger and the right stick then turn it. */
+  /**
+   * For a first-person game: the result of `mouseLook()`. The mouse, touch drags and the right stick then turn the
+   * camera.
+   */
   readonly look?: Look
 }
 
@@ -89,7 +92,7 @@ export interface Controls<Name extends string> {
    * outlive a room, so in the callback of `keepPlaying` write `room.onClose(input.onPress('kick', () => room.press('kick')))`.
    */
   onPress(name: Name, run: () => void): () => void
-  /** Removes everything from the page. */
+  /** Removes all listeners and on-screen controls. */
   close(): void
 }
 
@@ -104,7 +107,7 @@ const LAST_FACE_BUTTON = 3
  *     input.onPress('kick', () => room.press('kick'))
  *
  * The page's buttons, links and scrolling lists keep working. The browser handles a key with Ctrl, Alt or Cmd, unless
- * that modifier is itself a key of your game. Browsers never give up Ctrl+W.
+ * that modifier is itself a key of your game. A game cannot intercept Ctrl+W.
  *
  * The touch controls keep clear of a phone's notch. Their element is hidden without a touch screen, so CSS can make
  * room for them with `body:has(.tickmesh-controls:not([hidden]))`.

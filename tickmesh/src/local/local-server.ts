@@ -19,8 +19,8 @@ export interface LocalServer<S extends Shape> {
 }
 
 /**
- * Runs a game's server in the page, for several players in one page. For one player, `playLocally` is shorter. While
- * the page is hidden, the game stands still.
+ * Runs a game's server in the browser, for local multiplayer in one tab. For one player, `playLocally` is shorter. The
+ * game pauses while the tab is hidden.
  *
  *     const server = localServer(game, rules)
  *     const left = await server.join({ sample: readLeftKeys })

@@ -1,6 +1,6 @@
 import { Impairment } from '@tickmesh/shared/authors'
 
-/** The simulated network between the players and the server of a page. By default it is perfect. */
+/** The simulated network between the players and the in-browser server. By default it has no latency or loss. */
 export interface LocalNetwork {
   /** Round trip time in ms, without jitter. */
   readonly rttMs?: number

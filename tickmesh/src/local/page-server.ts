@@ -20,8 +20,8 @@ export interface LocalServerOptions<S extends Shape> {
   /** Makes the connection of all players worse, such as `{ rttMs: 100, loss: 0.02 }`. */
   readonly network?: LocalNetwork | undefined
   /**
-   * Checks the game's code for mistakes. It costs time, because each tick is computed twice. By default it is on in
-   * pages of a dev server, such as Vite's, and off in builds and in Node.
+   * Enables development checks. They cost CPU time, because each tick is simulated twice. By default they are on under
+   * a dev server, such as Vite's, and off in builds and in Node.
    */
   readonly development?: boolean | undefined
 }

@@ -5,16 +5,16 @@ import { checkOptions } from '@tickmesh/shared/internal'
 import { localServer } from './local-server.ts'
 import type { LocalServerOptions } from './page-server.ts'
 
-/** The options of `join`, and those of the server in the page. */
+/** The options of `join`, and those of the in-browser server. */
 export interface PlayLocallyOptions<S extends Shape>
   extends Omit<JoinOptions<S>, 'development'>,
     LocalServerOptions<S> {}
 
 /**
- * Plays a game offline: its rules run in the browser. Resolves to the same room as `join`, so moving on to a real
+ * Plays a game offline: its rules run in the browser. Resolves to the same room as `join`, so switching to a real
  * server changes one line. The local server stops when the player leaves the room.
  *
- *     const room = await playLocally(game, rules, { sample })        // in the page
+ *     const room = await playLocally(game, rules, { sample })        // in the browser
  *     const room = await join(game, '/tickmesh', { sample })         // on a server
  */
 export async function playLocally<S extends Shape>(

@@ -171,10 +171,11 @@ export interface BodyOptions<S, J, Turns, While extends string = string> extends
   /** False if no push turns the body, as for a player who stays upright. In 3D, 'y' or 'z' lets it turn about that axis only. */
   readonly turns?: Turns
   /**
-   * False if the body never comes to rest, however slow it is.
+   * `false` keeps the body from sleeping, however slowly it moves.
    *
-   * A body that is still falling or drifting never rests, nor does a body that your code holds up. Where gravity is below
-   * 1.2 m/s², it must be slower in proportion. Without gravity, it rests only if its drag would stop it within 25 cm.
+   * A body never sleeps while it falls or drifts, or while your code holds it up. If gravity is below 1.2 m/s², the
+   * speed threshold for sleeping is lower in proportion. Without gravity, a body sleeps only if its drag would stop it
+   * within 25 cm.
    */
   readonly sleeps?: boolean
   /** More groups that it passes through while a field is true or not 0: `{ flying: ['player'] }`. */

@@ -50,8 +50,8 @@ export class EngineLoader {
 }
 
 /**
- * Resolves when Rapier has loaded, or at once if no physics is imported. `join`, `playLocally` and `serve` wait by themselves.
- * Call this in a page before you compute a match in another way.
+ * Resolves when Rapier has loaded, or at once if no physics is imported. `join`, `playLocally` and `serve` already wait
+ * for it. Call it in a client before you simulate a match in any other way, as with `Replay`.
  *
  *     await physicsReady()
  *     const replay = new Replay(openJournal(bytes, game))

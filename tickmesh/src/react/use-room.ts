@@ -45,7 +45,7 @@ export type JoinedRoom<S extends Shape> = (
 const RETRY_MS = 120_000
 
 /**
- * Joins a room on mount, and leaves it on unmount. Switches rooms when the URL, the lobby place or `options.room`
+ * Joins a room on mount, and leaves it on unmount. Switches rooms when the URL, the lobby reservation or `options.room`
  * changes. `options.sample` sees the component's latest props and state. The hook retries automatically while the
  * server is restarting or full, and follows `room.travel` to other rooms of the same game.
  *

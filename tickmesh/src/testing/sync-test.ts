@@ -33,7 +33,7 @@ export interface SyncTestOptions<S extends Shape = Shape> {
 
 export interface SyncTestResult {
   readonly seconds: number
-  /** Ticks that the server computed twice. */
+  /** Ticks that the server simulated twice. */
   readonly serverTicks: number
   /** Ticks that clients simulated again only to compare the results. */
   readonly repeatedTicks: number
@@ -56,8 +56,8 @@ const PATHS: readonly Path[] = [
 ]
 
 /**
- * Checks that a game is deterministic: that the server and all browsers compute the same from the same inputs. Plays a
- * match with random players and the game's bots, and computes each tick at least twice.
+ * Checks that a game is deterministic: the server and all clients must reach the same state from the same inputs. Plays
+ * a match with random players and the game's bots, and simulates each tick at least twice.
  *
  *     const { difference } = await syncTest(game, rules, { bots, seconds: 20 })
  *     expect(difference).toBeUndefined()

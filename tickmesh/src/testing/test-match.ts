@@ -31,7 +31,7 @@ export interface TestMatchOptions<S extends Shape> {
   /** The network of players that join without one of their own. `'lte'` is short for `{ profile: 'lte' }`. */
   readonly network?: TestNetwork | string
   readonly bots?: Bots<S>
-  /** Further games, as `src/server.ts` exports them. Players follow `room.travel` by themselves. */
+  /** Further games, as `src/server.ts` exports them. Players follow `room.travel` automatically. */
   readonly games?: readonly ServedGame[]
   /** What the rules get as `room.options`, as if the lobby had made the room: `{ map: 'desert' }`. */
   readonly roomOptions?: Readonly<Record<string, unknown>> | undefined

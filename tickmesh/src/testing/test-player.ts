@@ -54,7 +54,7 @@ export class TestPlayer<S extends Shape> {
     return this.#person.visitOf(this.#game)
   }
 
-  /** The room as the player's page has it. After a travel, it is the player's newest room of this game. */
+  /** The player's client-side room. After `room.travel`, it is the player's latest room of this game. */
   get room(): Room<S> {
     return this.#visit.room
   }
@@ -79,7 +79,7 @@ export class TestPlayer<S extends Shape> {
     return this.room.seat
   }
 
-  /** This player's own attributes, as its page knows them. Those of the room are `room.attributes`. */
+  /** This player's own attributes, as its client knows them. Those of the room are `room.attributes`. */
   get attributes(): Readonly<S['playerAttributes']> {
     return this.room.players.get(this.seat)?.attributes ?? (this.#game.playerAttributes as S['playerAttributes'])
   }
@@ -111,8 +111,8 @@ export class TestPlayer<S extends Shape> {
   }
 
   /**
-   * Makes a request, and runs the match until the player has the answer and its own entities show the effect. Rejects like
-   * `room.request` of a page.
+   * Makes a request, and runs the match until the player has the answer and its own entities show the effect. Rejects
+   * like a client's `room.request`.
    *
    *     expect(await ann.request('buy', { item: 'sword' })).toEqual({ coinsLeft: 3 })
    */
@@ -158,7 +158,7 @@ export class TestPlayer<S extends Shape> {
     return listOf(this.#visit.messages, 'message to clients', name) as readonly ReceivedValues<S['toClient'][Name]>[]
   }
 
-  /** Cuts the connection. The page tries to reconnect, which fails until you call `reconnect()`. */
+  /** Cuts the connection. The client tries to reconnect, which fails until you call `reconnect()`. */
   disconnect(): void {
     this.#path.cut()
   }

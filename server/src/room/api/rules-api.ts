@@ -149,9 +149,9 @@ export interface Suspicion {
   /** How often this player has done this in total. */
   readonly count: number
   /**
-   * Which share of what the player sent in the last 5 seconds was suspicious, from 0 to 1. If the player sent fewer
-   * than ten inputs or presses, the share is computed as if there were ten. What a bad network can explain, such as
-   * late presses, is not counted.
+   * The suspicious fraction of what the player sent in the last 5 seconds, from 0 to 1. If the player sent fewer than
+   * ten inputs or presses, the share is computed as if there were ten. What a bad network can explain, such as late
+   * presses, is not counted.
    *
    * For stamp-clamped, the share among shots alone counts if it is larger.
    */
@@ -334,8 +334,8 @@ export interface Room<S extends Shape = Shape> {
   setSeats(count: number): void
   /**
    * Creates an entity. It takes part in all steps that run after this call. If there are already as many entities of
-   * this type as its `max` allows, you get an object that no client will ever see, and the log says so once in a room.
-   * You may keep the object: it always stands for this entity, and `alive` is false once it is despawned.
+   * this type as its `max` allows, you get an object that no client will ever see, and the server logs a warning once
+   * per room. You may keep the object: it always refers to this entity, and `alive` is false once it is despawned.
    */
   spawn<Name extends EntityName<S>>(
     type: Name,
@@ -399,17 +399,17 @@ export interface Room<S extends Shape = Shape> {
    */
   unschedule(name: string, data?: unknown): boolean
   /**
-   * Does something outside of the match, such as saving a score. Runs `rules.effects[name]` with `data` as soon as this
-   * tick is final, so that not even the death of a shard can undo it. The function runs at least once, even if another
-   * shard takes the room over. `data` is plain data of at most 64 kB, packed. Throws BAD_STATE while 4,000 effects of
-   * this room are unfinished.
+   * Queues a side effect outside the match, such as saving a score. Runs `rules.effects[name]` with `data` as soon as
+   * this tick is final, so that no failover can undo it. The function runs at least once, even if another shard takes
+   * the room over. `data` is plain data of at most 64 kB, packed. Throws BAD_STATE while 4,000 effects of this room are
+   * unfinished.
    *
    * Pass a `key` to save a whole value, such as all that a player owns:
    *
    *     room.effect('save', { user, coins }, { key: user })
    *
-   * On one server, effects with the same name and key run one after the other. A newer effect takes the place of those
-   * that still wait, so the newest value is the last one saved.
+   * On one server, effects with the same name and key run one after the other. A newer effect replaces the queued ones,
+   * so the newest value is the last one saved.
    */
   effect(name: string, data?: unknown, options?: { readonly key?: string | undefined }): void
   /**
@@ -419,8 +419,8 @@ export interface Room<S extends Shape = Shape> {
    */
   effectsDone(key: string): Promise<void>
   /**
-   * Saves now, and resolves when the database has all changes so far. Rooms also save by themselves, so wait for this
-   * only before you confirm something such as a payment. It rejects if the room migrates or is lost first.
+   * Saves now, and resolves when the database has all changes so far. Rooms also save automatically, so await this only
+   * before you confirm something such as a payment. It rejects if the room migrates or is lost first.
    *
    * The code is NOT_READY if the room migrates, and ROOM_LOST if the database refuses the room. While the database is
    * unreachable, the promise stays pending.
@@ -442,8 +442,9 @@ export interface Room<S extends Shape = Shape> {
    */
   readonly ranked: Ranked | undefined
   /**
-   * Gives a ranked match its result: the place of each team. `[2, 1]` means that team 2 has won, and `[1, 1]` is a draw.
-   * Players who have left lose. Returns false, and does nothing, unless a ranked match is being played.
+   * Reports a ranked match's result, as each team's finishing position. `[2, 1]` means that team 2 has won, and
+   * `[1, 1]` is a draw. Players who have left lose. Does nothing and returns false unless a ranked match is in
+   * progress.
    */
   rate(places: readonly number[]): boolean
   /** Returns a random number, at least 0 and below 1, from the room's secret seed. */

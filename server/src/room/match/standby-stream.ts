@@ -37,8 +37,8 @@ export interface Keyframe {
 export type KeyframeUse = 'for-standby' | 'for-restart' | 'for-upgrade'
 
 /**
- * What standbys get. `inputs`: the inputs of each tick, so that they can compute it again. `states`: the result of each
- * tick. That takes more bytes, but works for games that are not deterministic.
+ * What standbys receive. `inputs`: each tick's inputs, which they resimulate. `states`: each tick's result, which takes
+ * more bandwidth, but works for games that are not deterministic.
  */
 export type StandbyMode = 'inputs' | 'states'
 

@@ -8,7 +8,7 @@ import { accept, given, isText, isWhole, type Parsed, refuse, refuseType } from 
 import { isRoomId } from './parse-control.ts'
 import { isObject, isPlainKey, MAX_PLAIN_DEPTH, plainProblem } from './plain-data.ts'
 
-/** Attributes that the room list shows and filters: texts, numbers and booleans, without nesting. */
+/** Attributes that the room list shows and filters: strings, numbers and booleans, without nesting. */
 export type LobbyAttributes = Readonly<Record<string, string | number | boolean>>
 
 export type LobbyRoomState = 'open' | 'full' | 'closed' | 'recovering' | 'lost'
@@ -22,9 +22,7 @@ export type LobbyRoomState = 'open' | 'full' | 'closed' | 'recovering' | 'lost'
 export interface LobbyFilter {
   /** Attributes that must have exactly these values. */
   readonly attributes?: LobbyAttributes
-  /**
-   * Text attributes that must begin with these texts, in upper or lower case. The name `id` stands for the room's id.
-   */
+  /** Case-insensitive prefixes that string attributes must begin with. The key `id` matches the room id. */
   readonly prefixes?: Readonly<Record<string, string>>
   /** Shows only open rooms with at least this many free seats. */
   readonly freeSeats?: number
@@ -116,7 +114,7 @@ export interface LobbyPlace {
 
 export interface LobbyLine {
   readonly id: string
-  /** The name of the person who wrote the line. */
+  /** The sender's name. */
   readonly from: string
   readonly text: string
   /** When the line was written, in milliseconds since 1970. */
@@ -135,8 +133,8 @@ export interface LobbyParty {
   readonly code: string
   readonly leader: string
   /**
-   * `away`: this member has lost the connection, and has half a minute to come back. `outdated`: this member must load a
-   * new version of the page.
+   * `away`: this member is disconnected, and has 30 s to reconnect. `outdated`: this member's client must reload for a
+   * new version.
    */
   readonly members: readonly {
     readonly id: string

@@ -17,6 +17,6 @@ export interface Authority {
    * The revision must change with each write, also if the text stays the same.
    */
   replace(before: Stored, value: string, signal: AbortSignal): Promise<boolean>
-  /** Closes connections. The server calls this when it stops, but only if it has made the authority from a URL. */
+  /** Closes connections. The server calls this when it stops, but only if it created the tie-breaker from a URL. */
   close?(): Promise<void>
 }
