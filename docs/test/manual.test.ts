@@ -43,6 +43,7 @@ test.each([
   ['rules', 'What `room` offers', RULES, 'Room'],
   ['rules', 'What `player` offers', RULES, 'Player'],
   ['joining', 'Options of `join`', 'client-sdk/src/join-options.ts', 'JoinOptions'],
+  ['lobby', 'Options of `lobby`', 'client-sdk/src/lobby/lobby-api.ts', 'LobbyOptions'],
 ])('%s.md, "%s", has all members in %s of %s', (page, heading, path, type) => {
   expect(missing(membersOf(path, type), page, heading)).toEqual([])
 })
@@ -57,6 +58,14 @@ test.each([
 ])('definition.md, "%s", has all public functions of %s', (heading, path) => {
   const functions = namesIn(read(`shared/src/${path}`), /^export function (\w+)/gm).filter((name) => name in tickmesh)
   expect(missing(functions, 'definition', heading)).toEqual([])
+})
+
+test.each([
+  ['client-sdk/src/room.ts', 'Room'],
+  ['client-sdk/src/room.ts', 'FrameInfo'],
+  ['client-sdk/src/play/event-tracker.ts', 'EventInfo'],
+])('client.md has all members in %s of %s', (path, type) => {
+  expect(missing(membersOf(path, type), 'client')).toEqual([])
 })
 
 test('errors.md has each error code once, with what retryOf says', () => {
