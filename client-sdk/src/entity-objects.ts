@@ -9,7 +9,7 @@ export type EntityOf<G extends Game, Name extends EntityName<ShapeOf<G>>> = Read
 /** The type of a game's room: `function showScores(room: RoomOf<typeof game>)`. */
 export type RoomOf<G extends Game> = Room<ShapeOf<G>>
 
-/** What tells one thing in a list from the others: the `id` of an entity, or the `seat` of a player. */
+/** What identifies an item: an entity's `id`, or a player's `seat`. */
 export type Identified = { readonly id: number | string } | { readonly seat: number }
 
 export interface EntityObjectsOptions<Entity, Drawn> {

@@ -108,8 +108,8 @@ export interface JoinOptions<S extends Shape> {
 }
 
 /**
- * Options for taking a seat that the lobby reserved. `room` and `ticket` are missing, because the lobby's answer
- * contains them, and `overflow`, because the seat is there.
+ * Options for joining with a lobby reservation. The reservation supplies `room` and `ticket`, and makes `overflow`
+ * unnecessary.
  */
 export type PlaceOptions<S extends Shape> = Omit<JoinOptions<S>, 'room' | 'ticket' | 'overflow'>
 

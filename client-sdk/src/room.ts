@@ -31,8 +31,8 @@ import type { RoomStats } from './stats.ts'
 export type Unsubscribe = () => void
 
 /**
- * Which moments a display frame shows. The player's own entities are shown at another moment than those of others: see
- * `tick` and `viewTick`.
+ * The render times of a display frame. Predicted and interpolated entities are rendered at different times: see `tick`
+ * and `viewTick`.
  */
 export interface FrameInfo {
   /** Local time of the frame in ms, by `performance.now()`. Events that were reported before it have no later time. */
@@ -46,7 +46,9 @@ export interface FrameInfo {
   readonly viewTick: number
   /** The seat whose screen this is: the player's own, 0 for a spectator, or the one that the player is `watching`. */
   readonly own: Seat
-  /** Set while the rules show this player the screen of another, by `player.watch`. `msAgo` is 0 if it is live. */
+  /**
+   * Set while the rules show this player another player's screen, through `player.watch`. `msAgo` is 0 if it is live.
+   */
   readonly watching?: { readonly seat: Seat; readonly msAgo: number }
 }
 
@@ -60,7 +62,7 @@ export interface RoomPlayer<A = Attributes> {
   readonly seat: Seat
   /** The same as `player.id` on the server. It is never reused, so key per-player data by this id, not by seat. */
   readonly id: string
-  /** False while the player has lost the connection and its seat is kept, as after a closed tab. */
+  /** False while the player is disconnected and its seat is kept, for example after closing the tab. */
   readonly connected: boolean
   readonly attributes: Readonly<A>
 }

@@ -13,7 +13,7 @@ export interface RoomStats {
   /** How often the client replaced a lost connection, or followed its room. A switch to WebRTC does not count. */
   readonly reconnects: number
   /**
-   * How many of the reconnects followed a planned move of the room. `failovers` counts those that followed a takeover
+   * How many of the reconnects followed a live migration of the room. `failovers` counts those that followed a takeover
    * by another server. Both count only if the client reaches the new server at another URL.
    */
   readonly moves: number

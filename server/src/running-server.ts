@@ -63,7 +63,7 @@ export interface Server<S extends Shape = Shape> {
    *     app.use('/play', server.answerPage)
    */
   readonly answerPage: (request: IncomingMessage, response: ServerResponse, next?: (error?: unknown) => void) => void
-  /** Finds, exports, erases and bans players, and looks after leaderboards. Undefined if the server has no database. */
+  /** Finds, exports, erases and bans players, and manages leaderboards. Undefined if the server has no database. */
   readonly accounts: Accounts | undefined
   /** The WebSocket implementation in use. */
   readonly transport: FrontName
@@ -72,9 +72,9 @@ export interface Server<S extends Shape = Shape> {
   /** The lobby's rooms, chat, settings and bans, for operators. Undefined if there is none. */
   readonly lobby: LobbyApi | undefined
   /**
-   * Stops the server gently. It refuses new rooms and new players, notifies players and the game (`onDrain`), and calls
-   * `close` when all players have left or the time is over. A shard of a cluster first moves its rooms to other shards.
-   * Players who lost their connection may still come back. Further calls return the same promise.
+   * Shuts the server down gracefully. It refuses new rooms and new players, notifies players and the game (`onDrain`),
+   * and calls `close` when all players have left or the time is over. A shard of a cluster first migrates its rooms to
+   * other shards. Disconnected players may still reconnect. Further calls return the same promise.
    */
   drain(options?: DrainOptions): Promise<void>
   /** How long `drain` lets players continue by default, in ms: the option `ops.drainMs`. */

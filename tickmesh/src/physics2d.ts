@@ -9,7 +9,7 @@ import { loader } from './physics/rapier2d.ts'
 
 export type { Body, BodyHit, BodyOptions, BodyRayOptions, Contact, Joint2, Line2, PhysicsOptions, Shape2, Vector2 }
 
-/** A part of a 2D world that never moves: ground, walls, goals. */
+/** A static collider in a 2D world: ground, walls, goals. */
 export type Scenery2 = Scenery<Shape2 | Line2>
 
 type FieldName = 'x' | 'y' | 'angle' | 'vx' | 'vy' | 'spin' | 'calm'
@@ -29,14 +29,17 @@ export interface Physics2 {
    * Positions have steps of 1/4,096 m, and velocities of 1/1,024 m/s. Smaller changes add up, to within 1 %, if they
    * come from forces, torques, impulses, gravity, drag or a body's own speed. In a pile of twelve or more loose bodies
    * under gravity, only the first three add up. Rapier limits the spin of a dynamic body to an eighth of a turn in a
-   * tick: 47 radians a second at 60 Hz. In slices, it allows more.
+   * tick: 47 radians a second at 60 Hz. With substeps for fast bodies, it allows more.
    */
   readonly fields: { readonly [Name in FieldName]: Field<number, 'public'> }
   /** The `body` of an entity type. */
   body<const To extends string = never, const While extends string = never>(
     options: BodyOptions<Shape2, Joint2<To>, boolean, While>,
   ): Body<FieldName | NoInfer<To | While>>
-  /** A kick: the velocity changes at once, by the impulse divided by the mass. At a `point` of the world, it also turns the body. */
+  /**
+   * Changes the velocity instantly, by the impulse divided by the mass. Applied at a `point` in world space, it also
+   * adds spin.
+   */
   impulse(entity: BodyEntity2, x: number, y: number, point?: Vector2): void
   /**
    * Pushes the body for one tick. Call it in each tick for as long as the force acts.

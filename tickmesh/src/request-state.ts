@@ -2,7 +2,7 @@
 import { NetError } from '@tickmesh/shared/authors'
 import { messageOf } from '@tickmesh/shared/internal'
 
-/** What has become of a request. When it does not wait any more, it has an `answer` or an `error`. */
+/** A request's state. Once it is no longer waiting, it has an `answer` or an `error`. */
 export interface RequestState<Answer> {
   readonly isWaiting: boolean
   readonly answer: Answer | undefined

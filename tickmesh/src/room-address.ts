@@ -10,15 +10,15 @@ export interface RoomAddressOptions {
 }
 
 export interface RoomAddress {
-  /** The room that the address names now: pass it to `join`. Undefined if the address names none. */
+  /** The room in the current URL, to pass to `join`. Undefined if the URL names none. */
   readonly place: LobbyPlace | undefined
   /** Navigates to a room, given a lobby reservation or a room id. The Back button then returns here. */
   enter(room: LobbyPlace | string): void
   /** Goes to the address without a room. */
   leave(): void
   /**
-   * Calls `show` now, and each time when the address names another room or none. `signal` aborts when the player goes
-   * elsewhere: pass it to `join`, and leave the room. Returns a function that ends this.
+   * Calls `show` now, and whenever the room in the URL changes. `signal` aborts when the player goes elsewhere: pass it
+   * to `join`, and leave the room. Returns an unsubscribe function.
    */
   follow(show: (place: LobbyPlace | undefined, signal: AbortSignal) => unknown): () => void
 }

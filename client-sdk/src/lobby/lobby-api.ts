@@ -166,7 +166,7 @@ export interface Lobby {
    * The newest 200 lines of a channel. The first call subscribes to the channel, so it returns an empty list; `onChat`
    * tells when lines arrive. At most 16 channels.
    *
-   * An answer never stands before its question.
+   * Lines are in causal order, so a reply never appears before the line that it answers.
    */
   lines(channel: string): readonly LobbyLine[]
   onRooms(listener: (rooms: readonly LobbyRoom[]) => void): Unsubscribe
@@ -179,13 +179,14 @@ export interface Lobby {
    * The leader of your party found a match. `place` is your own seat: pass it to `join`. If that happens before you add a
    * listener, or while the lobby reconnects, the listener is called as soon as possible.
    *
-   * A member who is `away` gets its seat, and is called when it is back. A member that plays already is called like the
-   * others. So is a member that joins the party when the match is full: its `join` then rejects with ROOM_FULL.
+   * A disconnected member (`away`) also gets a seat, and its listener runs when it reconnects. The listener also runs
+   * for a member who is already playing. For a member who joins the party after the match has filled, it runs too, but
+   * `join` rejects with ROOM_FULL.
    */
   onCalled(listener: (place: LobbyPlace) => void): Unsubscribe
   onConnection(listener: (connected: boolean) => void): Unsubscribe
   onOutdated(listener: (outdated: boolean) => void): Unsubscribe
-  /** Called once when the lobby ends: after `close`, or when the server refused this client for good. */
+  /** Called once when the lobby ends: after `close`, or when the server rejects this client permanently. */
   onClose(listener: (reason: CloseReason) => void): Unsubscribe
   close(): void
 }

@@ -42,8 +42,7 @@ export interface BadNetwork {
  *     const room = await join(game, url, { wrapLink: network.wrapLink })
  *     network.change({ profile: 'lte', device: 'slow' })
  *
- * Its values count for each direction, and `jitterMs` is the mean of the added delay. In `testMatch` and `--jitter`, it
- * is the greatest added delay.
+ * `jitterMs` is the mean added delay. In `testMatch` and `--jitter`, jitter is the maximum added delay.
  */
 export function badNetwork(options: ImpairmentOptions & Presets = {}): BadNetwork {
   return new ChangeableNetwork(options)

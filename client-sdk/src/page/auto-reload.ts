@@ -50,9 +50,9 @@ export interface AutoReload<Joined extends ReloadedRoom = ReloadedRoom> {
    * if its room rejects this version, the reloaded client gets the reservation from `placeBeforeReload`.
    */
   room<Own extends Joined>(joining: Own | Promise<Own>, place?: LobbyPlace): Promise<Own>
-  /** Watches a lobby, or a call of `lobby` that is under way, and settles as that does. */
+  /** Watches a lobby or a pending `lobby` call, and settles with the same result. */
   lobby<Own extends ReloadedLobby>(opening: Own | Promise<Own>): Promise<Own>
-  /** Reports a refusal that neither `room` nor `lobby` has seen. Only refusals for another version count. */
+  /** Reports a rejection that neither `room` nor `lobby` has seen. Only a version mismatch triggers a reload. */
   refused(reason: Pick<CloseReason, 'code'>): void
   /** Reloads now. For the player's button. */
   reload(): void

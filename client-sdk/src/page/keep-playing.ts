@@ -12,7 +12,7 @@ import type { StatusTexts } from './status-texts.ts'
 export interface KeepPlayingOptions<S extends Shape> extends JoinOptions<S> {
   /** The other games into which the rules may send the player, each from `otherGame`. */
   readonly games?: readonly OtherGame[]
-  /** Other words for the player, or another language. */
+  /** Replaces the status line's strings, for example to translate them. */
   readonly texts?: Partial<StatusTexts>
   /**
    * When the client reloads automatically for a new version: `'now'`, when the room has `'ended'`, or when a function

@@ -12,7 +12,7 @@ import { ENGLISH, problemText, type StatusTexts } from './status-texts.ts'
 /** What the line listens to in a room of any game. */
 export type FollowedRoom = Pick<Room<Shape>, 'onConnection' | 'onStall' | 'onNotice'> & ReloadedRoom
 
-/** Other words for the player, and when to load a new version. */
+/** The status line's strings, and when to load a new version. */
 export interface StatusLineOptions<Joined = FollowedRoom> extends Partial<StatusTexts> {
   /** `'asked'` by default: the line has a button. */
   readonly reloadWhen?: ReloadWhen<Joined> | undefined
@@ -33,7 +33,7 @@ export interface StatusLine<Joined extends FollowedRoom = FollowedRoom> {
   reconnecting(): void
   /** An attempt to join has failed, and another one follows. Pass the error's `code` and `text`. */
   waiting(code: NetErrorCode, message?: string): void
-  /** The player is in this room: shows when it reconnects, is paused, warns, stops, or is outdated. */
+  /** Follows this room, and shows when it reconnects, pauses, sends a warning, shuts down or is outdated. */
   follow(room: Joined): void
   /**
    * Shows why the player is out of the room, with a button that calls `joinAgain`. If client and server have different

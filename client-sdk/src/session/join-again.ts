@@ -11,7 +11,7 @@ export interface JoinAgainOptions {
   readonly signal?: AbortSignal
   /** A new ticket, if the server needs one. The ticket of the first join is used up. */
   readonly ticket?: string
-  /** How long to keep trying while the server cannot be reached or lets no one in, in ms; 120,000 by default. */
+  /** How long to keep trying while the server cannot be reached or rejects new players, in ms; 120,000 by default. */
   readonly timeoutMs?: number
   /** Called when an attempt has failed and another one follows. If it is left out, the `onRetry` of the first `join` is called. */
   readonly onRetry?: (error: NetError) => void

@@ -6,7 +6,7 @@ export type OwnerChange = 'same' | 'moved' | 'other'
 
 export class Reconnects {
   count = 0
-  /** How many of the reconnects followed a planned move of the room. */
+  /** How many of the reconnects followed a live migration of the room. */
   moves = 0
   /** How many of them followed a takeover by another server. */
   failovers = 0

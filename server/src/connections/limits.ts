@@ -89,8 +89,9 @@ export interface Limits {
    */
   readonly pendingAuthentications: number
   /**
-   * The share of the time in which the process may be busy; 0.8 by default. Above it, new players are refused, so that
-   * those inside play on. With 1, they never are, and never wait in line. Error: TOO_MANY_CONNECTIONS.
+   * The threshold for admission control, as the share of time in which the process is busy; 0.8 by default. Above it,
+   * the server rejects new players to protect running matches. 1 disables admission control. Error:
+   * TOO_MANY_CONNECTIONS.
    */
   readonly maxBusyShare: number
   /** Full snapshots that one client may request per second; 4 by default. Above that, requests wait. */

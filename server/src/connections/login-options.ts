@@ -16,7 +16,8 @@ interface AnyProvider {
 }
 
 /**
- * Gives JSON Web Tokens. Without `secret`, `publicKey` or `jwksUrl`, OIDC discovery finds the issuer's keys.
+ * A provider that issues JSON Web Tokens (JWT). Without `secret`, `publicKey` or `jwksUrl`, OIDC discovery finds the
+ * issuer's keys.
  *
  * Discovery needs HTTPS, or an issuer on this machine. A JSON Web Token needs `sub` and `exp`, and the clocks may
  * differ by 30 s.
@@ -42,7 +43,7 @@ export interface JwtProvider extends AnyProvider {
   readonly anonymousAsGuests?: boolean
 }
 
-/** Gives tokens of any kind, which your function checks. */
+/** A provider that issues any other kind of token, which your `verify` function checks. */
 export interface OwnProvider extends AnyProvider {
   /**
    * A name of your choice, such as `poki`. The client passes `poki:TOKEN`; with only one provider, `TOKEN` is enough.

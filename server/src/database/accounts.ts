@@ -27,30 +27,34 @@ export interface AccountExport extends Omit<AccountData, 'characters' | 'earlier
 }
 
 /**
- * All functions reject with NOT_READY while the database is away. Each change and each export leaves an entry in the record.
+ * All functions reject with NOT_READY while the database is unreachable. Every change and export adds an entry to the
+ * audit log.
  *
  *     const [found] = await server.accounts.find('Ann')
  *     await server.accounts.as('support bot').ban(found.account, { reason: 'Spam' })
  */
 export interface Accounts extends Leaderboards, CharacterEdits {
-  /** Returns the same functions, whose actions stand in the record under this name. */
+  /** Returns the same functions, but the audit log attributes their actions to this name. */
   as(operator: string): Accounts
-  /** Finds at most 50 accounts: by their id, by a login's id at its provider, or by the beginning of a name. */
+  /** Finds at most 50 accounts: by their id, by a login's id at its provider, or by a name prefix. */
   find(text: string): Promise<readonly FoundAccount[]>
   /**
    * Like `export`, but returns the player's current rooms instead of the save history, and writes no audit log entry.
    */
   get(account: string): Promise<Omit<AccountExport, 'earlier'> & { readonly rooms: readonly string[] }>
-  /** Returns all that is saved about an account, as JSON. */
+  /** Returns all of an account's saved data, as JSON. */
   export(account: string): Promise<AccountExport>
-  /** Deletes the account's characters with their earlier states, its names, scores and logins. A ban stays. If its character is in a room, the player is removed first. */
+  /**
+   * Deletes the account's characters with their save history, its names, scores and logins. A ban stays. If its
+   * character is in a room, the player is removed first.
+   */
   delete(account: string): Promise<void>
   /** As `server.ban` and `server.unban`. */
   ban(subject: unknown, options?: BanOptions): Promise<void>
   unban(subject: unknown): Promise<void>
   /** The bans that have not expired. The bans of `server.lobby` are not among them. */
   bans(): Promise<readonly Ban[]>
-  /** Returns 100 entries of the record, the newest first. It keeps the newest 10,000. */
+  /** Returns 100 audit log entries, newest first. The log keeps the latest 10,000. */
   record(options?: {
     readonly account?: string | undefined
     readonly skip?: number | undefined

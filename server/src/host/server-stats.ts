@@ -1,11 +1,11 @@
 /** Figures of a whole server at one moment. */
 export interface ServerStats {
   readonly rooms: number
-  /** Rooms that run no ticks, because these would change nothing. */
+  /** Idle rooms, which have stopped ticking. */
   readonly resting?: number
   /** Connections of clients. The bots of this server have none. */
   readonly connections: number
-  /** Players with a seat, including those who are away. */
+  /** Players with a seat, including those who are disconnected. */
   readonly players: number
   /** The seats of all rooms, taken or free. */
   readonly seats: number
@@ -18,9 +18,9 @@ export interface ServerStats {
    * Checks of new players that are running: of their tickets or credentials, or in a cluster of where their room runs.
    */
   readonly authenticating: number
-  /** Players who came back to their seat since the start. */
+  /** Players who reconnected to their seat since the start. */
   readonly resumes: number
-  /** Refused attempts to come back to a seat since the start. */
+  /** Rejected attempts to reconnect to a seat since the start. */
   readonly resumesRefused: number
   /**
    * Clients refused or dropped since the start, for example because a room was full, or because of a limit or a
@@ -29,10 +29,10 @@ export interface ServerStats {
   readonly peersDropped: number
   /** Ticks run in all rooms since the start or the last `resetLateness`. */
   readonly ticks: number
-  /** How late ticks of played rooms began, in ms: the median since the start or the last `resetLateness`. */
+  /** Tick lateness in occupied rooms, in ms: the median since the start or the last `resetLateness`. */
   readonly tickLatenessP50Ms: number
-  /** How late ticks of played rooms began, in ms: the 99th percentile since the start or the last `resetLateness`. */
+  /** Tick lateness in occupied rooms, in ms: the 99th percentile since the start or the last `resetLateness`. */
   readonly tickLatenessP99Ms: number
-  /** How late ticks of played rooms began, in ms: the greatest value since the start or the last `resetLateness`. */
+  /** Tick lateness in occupied rooms, in ms: the greatest value since the start or the last `resetLateness`. */
   readonly tickLatenessMaxMs: number
 }

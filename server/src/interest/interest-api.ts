@@ -104,7 +104,7 @@ export interface InterestOf<S extends Shape, Room, Player> {
       | ExtentSize<keyof S['entities'][Name] & string>
       | ExtentFunction<ReadonlyViewOf<S, Name>>
   }
-  /** Entity types and grids that everybody sees, wherever they are. */
+  /** Entity types and grids that are visible to every player, at any distance. */
   readonly always?: readonly (EntityName<S> | GridName<S>)[]
   /**
    * Returns the point around which a player sees, or a list of up to 64, instead of `grid.around`. A point has

@@ -1,6 +1,6 @@
 /**
- * Stops a game server gently on SIGTERM and SIGINT. A second signal exits at once. If stopping takes too long, a
- * separate thread kills the process, even when the game's code blocks the event loop.
+ * Shuts a game server down gracefully on SIGTERM and SIGINT. A second signal exits at once. If stopping takes too long,
+ * a separate thread kills the process, even when the game's code blocks the event loop.
  */
 
 import { Worker } from 'node:worker_threads'
@@ -19,8 +19,8 @@ export interface StopOptions {
    */
   readonly timeoutMs?: number
   /**
-   * Called at the first signal. Use it to stop what keeps rooms busy, such as bots. If it fails, the error is printed, the
-   * server still stops gently, and the exit code is 1.
+   * Called at the first signal. Use it to stop what keeps rooms busy, such as bots. If it fails, the error is printed,
+   * the server still shuts down gracefully, and the exit code is 1.
    */
   readonly onStopping?: () => unknown
   /**

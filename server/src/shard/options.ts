@@ -37,12 +37,12 @@ export interface ServeClusterOptions extends ClusterOptions {
    * everyone who has it. The rest of the console needs the option `console`.
    */
   readonly dashboard?: DashboardOptions
-  /** How rooms are copied to other shards, which continue them if this one dies. */
+  /** How rooms are replicated to standby shards, which resume them if this shard dies. */
   readonly standby?: StandbyOptions
-  /** Whether this shard moves rooms to less busy shards now and then, while they are played. True by default. */
+  /** Whether this shard occasionally migrates running rooms to less busy shards. True by default. */
   readonly rebalance?: boolean
   /**
-   * Called when a room was lost, because its shard has died and no other shard could continue it. This is called on one
+   * Called when a room was lost, because its shard has died and no other shard could resume it. This is called on one
    * shard of the cluster. In rare cases, a second shard reports the same room again.
    */
   readonly onRoomLost?: (room: string) => unknown
@@ -50,7 +50,7 @@ export interface ServeClusterOptions extends ClusterOptions {
 
 /** How rooms are copied to other shards. */
 export interface StandbyOptions {
-  /** How many other shards keep a live copy of each room, in other zones if possible: 0 to 2, 1 by default. */
+  /** How many other shards keep a live replica of each room, in other zones if possible: 0 to 2, 1 by default. */
   readonly holders?: 0 | 1 | 2
   /**
    * What other shards get for each tick of a room, to keep their copies up to date.
@@ -96,7 +96,7 @@ export interface ServerCluster {
   endProven(shardId: ShardId): void
   /** @internal Data for the dashboard's picture of the hash ring, which distributes the rooms over the shards. */
   sampleRing(): RingSample
-  /** Moves a room from this shard to another shard, while it is played. */
+  /** Migrates a running room from this shard to another (live migration). */
   move(room: string, to: ShardId): Promise<MoveOutcome>
   /** @internal Counts of what happened to rooms on this shard, such as takeovers. */
   readonly hosting: HostingCounts

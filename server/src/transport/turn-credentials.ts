@@ -18,7 +18,8 @@ const DEFAULT_TTL_SECONDS = 3_600
 
 /**
  * Returns credentials for the option `iceServers`. The user name is the time at which they expire, and the password is
- * its signature. Give them only to your players, because who has them can send any traffic through your TURN server.
+ * its signature. Give them only to your players, because anyone who has them can relay any traffic through your TURN
+ * server.
  */
 export function turnCredentials(options: TurnCredentialsOptions, nowMs: number = Date.now()): readonly IceServer[] {
   checkOptions('turnCredentials', options)

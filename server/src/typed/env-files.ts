@@ -17,7 +17,7 @@ const loaded = new Map<string, string>()
  * A file may be UTF-8 or UTF-16, with any line ends. A line may begin with `export`.
  *
  * - Without quotes, a `#` ends the value. In double quotes, `\n` and real line ends are line ends.
- * - `A=${B}`, `A=$B` and `A=${B:-else}` give the value of `B`. If there is no `B`, they give an empty text, `$B`, and
+ * - `A=${B}`, `A=$B` and `A=${B:-else}` give the value of `B`. If there is no `B`, they give an empty string, `$B`, and
  *   `else`.
  * - `A='$B'` and `A=\$B` give `$B`.
  */

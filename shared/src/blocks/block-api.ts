@@ -31,7 +31,8 @@ export interface ReadonlyList<Item> extends Iterable<Item> {
  *   b.hand] = [b.hand, a.hand]` swaps. Records and flags do the same.
  * - In JavaScript, `hand[0]`, `length = 0` and the methods of arrays work, too, but they are slower. `Array.isArray`
  *   and `Object.keys` need `toArray()`.
- * - In production, a value out of range is clamped. The log names a list or text that lost a write (`write-not-whole`).
+ * - In production, a value out of range is clamped. The server logs `write-not-whole` if a write to a list or string is
+ *   lost.
  */
 export interface List<Item> extends ReadonlyList<Item> {
   /** Adds items at the end. Returns false, and adds none, if they do not all fit. */
@@ -49,7 +50,10 @@ export interface List<Item> extends ReadonlyList<Item> {
   /** Removes the first item, and returns it. */
   shift(): Item | undefined
   clear(): void
-  /** Replaces all items: `hero.path.assign([4, 5, 6])`. Too many throw in development, and are cut in production. */
+  /**
+   * Replaces all items: `hero.path.assign([4, 5, 6])`. Passing too many items throws in development, and truncates the
+   * list in production.
+   */
   assign(items: Iterable<ItemInit<Item>>): void
 }
 

@@ -35,7 +35,7 @@ export interface Character<Data extends object> {
   of(player: Seated): Frozen<Data>
   /**
    * Changes the data of a player, or of several in one room. `edit` gets copies, and must not be `async`. If it throws,
-   * nothing changes. No failure saves only a part of a change.
+   * nothing changes. A change is saved atomically.
    *
    *     hero.change([ann, bob], (a, b) => { a.gold -= 5; b.gold += 5 })
    *

@@ -70,7 +70,7 @@ export interface EntityDefinition<Name extends string, F extends Fields, S exten
   readonly fields: F
   /**
    * The maximum number of entities of this type at the same time: 1 to 16,384, 256 by default. Memory for all of them
-   * is allocated at the start.
+   * is reserved at the start.
    */
   readonly max?: number
   /**
@@ -150,8 +150,8 @@ export interface GameDefinition<
   /**
    * Snapshots per second that the server sends. Must divide `tickRate`. The default is 20, or the next lower divisor.
    *
-   * At most 32 ticks may lie between two snapshots. If an entity lives only between two, players get one more, unless
-   * the server is overloaded.
+   * At most 32 ticks may lie between two snapshots. If an entity spawns and despawns between two snapshots, the server
+   * sends an extra one, unless the server is overloaded.
    */
   readonly snapshotRate?: number
   /** The maximum number of players in a room: 1 to 1,000, 16 by default. */

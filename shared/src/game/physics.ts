@@ -46,7 +46,7 @@ export interface Contact {
   readonly normalX: number
   readonly normalY: number
   readonly normalZ: number
-  /** How fast the two met, in units per second. Near 0 if they lie on each other, and below 0 if they move apart. */
+  /** The impact speed, in units per second. Near 0 for a resting contact, and negative if the two move apart. */
   readonly speed: number
 }
 

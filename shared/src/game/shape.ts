@@ -216,7 +216,7 @@ export interface SeenWorld<S extends Shape, Self = EntityBase> {
   readonly self: Readonly<Self>
   /**
    * The time that the client rendered, in fractional ticks: its `frame.viewTick`. A counter in `world` jumps from one
-   * snapshot to the next. So keep the tick of a blow in a field, and compare it with this.
+   * snapshot to the next. So store the tick of an attack in a field, and compare it with this.
    */
   readonly tick: number
   /**
@@ -279,10 +279,11 @@ export interface RayOptions<S extends Shape, Name extends EntityName<S> = Entity
   /** The ray goes through an entity for which this is true, such as a teammate. It gets the entity as it was seen. */
   skip?(entity: Seen<S, NoInfer<Name>>): boolean
   /**
-   * A defence that counts at once: `immune: (other) => other.dodging`. The ray goes through an entity for which this is
-   * true as it was seen, or in the present. So the shooter's client may predict a hit that the server then withdraws.
+   * Invincibility frames that apply immediately: `immune: (other) => other.dodging`. The ray goes through an entity for
+   * which this is true as it was seen, or in the present. So the shooter's client may predict a hit that the server
+   * then withdraws.
    *
-   * The present has the defences of this tick only for entities whose step has already run.
+   * In the present, only entities whose step has already run show this tick's values.
    */
   immune?(entity: Seen<S, NoInfer<Name>>): boolean
 }

@@ -108,8 +108,8 @@ export interface TeamField {
 
 /**
  * Hides an entity's field from all players but the entity's owner and its teammates: `health: teamOnly(int(0, 100))`.
- * The rules make teams: `player.team = 2`. On other screens, the field has its initial value. If an entity has no owner,
- * no player gets the field.
+ * The rules make teams: `player.team = 2`. On other clients, the field has its initial value. If an entity has no
+ * owner, no player gets the field.
  */
 export function teamOnly<Value>(field: Field<Value, 'public'>): Field<Value, 'team'> {
   const hidden: Field<Value, 'team'> & TeamField = { ...field, visibility: 'team', Teams }

@@ -34,7 +34,7 @@ export interface HitboxParts<Name extends string = string> extends Findable {
  * `placement` names the fields of the entity's position, and an `angle` that turns the offsets and the shapes. A shape
  * with an `angle` of its own, such as a turret, turns by that angle.
  *
- * A `bool` counts as 0 or 1. A part of size 0 is absent.
+ * A `bool` field counts as 0 or 1.
  */
 export function parts<Name extends string>(
   shapes: { readonly [Key in Name]: Part },

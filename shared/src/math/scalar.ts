@@ -55,7 +55,9 @@ export function wrapAngle(angle: number): number {
   return wrapped < -Math.PI ? wrapped + TWO_PI : wrapped
 }
 
-/** How far to turn from one angle to another by the shorter way, in radians: from -pi up to, but not including, pi. */
+/**
+ * How far to turn from one angle to another along the shortest arc, in radians: from -pi up to, but not including, pi.
+ */
 export function angleDelta(from: number, to: number): number {
   return wrapAngle(to - from)
 }

@@ -51,8 +51,8 @@ const stride = /* @__PURE__ */ new Stride()
 const slopes = /* @__PURE__ */ new Float64Array(2)
 
 /**
- * Moves an entity by its velocity for one tick. It falls, slides along walls, climbs stairs and slopes, and rides on
- * platforms. To steer, to jump or to knock it back, change its velocity.
+ * A kinematic character controller: moves an entity by its velocity for one tick. The entity falls, slides along walls,
+ * climbs stairs and slopes, and rides on platforms. To steer, to jump or to knock it back, change its velocity.
  *
  *     motion(player, { move }, dt, level) {
  *       player.vx = move.x * 6

@@ -57,11 +57,14 @@ type ConvertBack<Now, More extends unknown[] = []> = (
  *   name, and `upgrade` in its rules.
  * - If a function throws, or sets a field or value that the old version lacks, the match stays on the new version. The
  *   match also stays if the values exceed 512 kB.
- * - The shard that drains runs the functions, also in moves to other builds, which ignore the result. They must do
+ * - The shard that drains runs the functions, also in migrations to other builds, which ignore the result. They must do
  *   nothing but set values.
  */
 interface WayBack<S extends Shape> {
-  /** The name of the earlier build, as `tickmesh diff` shows it. The functions have no effect on moves to other builds. */
+  /**
+   * The name of the earlier build, as `tickmesh diff` shows it. The functions have no effect on migrations to other
+   * builds.
+   */
   readonly to: string
   readonly entities?: { readonly [Name in EntityName<S>]?: ConvertBack<EntityValues<S, Name>, [entity: EntityFate]> }
   /** Returns what a value of a cell is in the earlier build, or undefined if it carries back automatically. */

@@ -4,8 +4,8 @@ import type { WatchDeclaration } from './watch-declaration.ts'
 import { WatchedScreen } from './watched-screen.ts'
 
 /**
- * Lets the rules show one player the screen of another, by `player.watch`. For a kill cam, set `maxMsAgo`: each room then
- * keeps this much of its past, at most 10,000 ms.
+ * Lets the rules show one player another player's screen, through `player.watch`. For a kill cam, set `maxMsAgo`: each
+ * room then keeps a replay buffer of this length, at most 10,000 ms.
  *
  *     const game = defineGame({ watch: watchable({ maxMsAgo: 3_000 }), … })
  */

@@ -19,14 +19,14 @@ export interface ButtonOptions {
   /** What the button says on touch screens; its name by default. */
   readonly label?: string
   /**
-   * On touch screens it is a `'button'` by default. With `'tap'` a touch of the game presses it, where `pointer` then
-   * is. With `'aim'` the right stick holds it while it is pulled, so `onPress` runs once for each pull. `'none'`: touch
-   * screens do not have this button.
+   * How the button is pressed on a touch screen. `'button'`, the default: an on-screen button. `'tap'`: touching the
+   * game area, with the position in `pointer`. `'aim'`: pushing the right stick, so `onPress` runs once per push.
+   * `'none'`: not available.
    */
   readonly touch?: 'button' | 'tap' | 'aim' | 'none'
   /**
-   * Number of the gamepad's button in the standard mapping: 0 is the lowest of the four right ones. By default the
-   * first of your buttons has 0, the second 1, and so on.
+   * The gamepad button's index in the standard mapping, where 0 is the bottom face button. By default your first button
+   * gets 0, the second 1, and so on.
    */
   readonly gamepad?: number
 }
@@ -54,7 +54,7 @@ export interface ControlsOptions<Name extends string> {
 }
 
 export interface Controls<Name extends string> {
-  /** Where the player wants to go: `x` to the right and `y` down, together at most 1 long. */
+  /** The movement direction, with a length of at most 1. `x` points right, and `y` down. */
   readonly move: Readonly<Direction>
   /** The same for the right stick of a touch screen (with `stick: 'both'`) or of a gamepad. */
   readonly aim: Readonly<Direction>
@@ -88,8 +88,9 @@ export interface Controls<Name extends string> {
   /** Whether the button is down now. */
   held(name: Name): boolean
   /**
-   * Calls `run` at each press, within the DOM event, as `room.press` needs it. Returns a function that ends it. The controls
-   * outlive a room, so in the callback of `keepPlaying` write `room.onClose(input.onPress('kick', () => room.press('kick')))`.
+   * Calls `run` at each press, within the DOM event, as `room.press` needs it. Returns an unsubscribe function. The
+   * controls outlive a room, so in the callback of `keepPlaying` write
+   * `room.onClose(input.onPress('kick', () => room.press('kick')))`.
    */
   onPress(name: Name, run: () => void): () => void
   /** Removes all listeners and on-screen controls. */

@@ -1,4 +1,4 @@
-/** A direction with a strength: `x` to the right and `y` down, together at most 1 long. */
+/** A direction with a length of at most 1. `x` points right, and `y` down. */
 export interface Direction {
   x: number
   y: number

@@ -5,7 +5,7 @@ import { beforeEachFrame } from './frame-start.ts'
 import { PointerLock } from './pointer-lock.ts'
 
 export interface LookOptions {
-  /** How fast mouse, finger and stick turn; 1 by default. */
+  /** The look sensitivity for mouse, touch and stick; 1 by default. */
   readonly sensitivity?: number
   /** If true, moving up looks down. */
   readonly invertY?: boolean
@@ -22,13 +22,13 @@ export interface Look {
   sensitivity: number
   invertY: boolean
   maxPitch: number
-  /** True while the game has the mouse. Escape gives it back. */
+  /** True while pointer lock is active. Escape releases it. */
   readonly locked: boolean
-  /** True while the player must click before the mouse turns. Show "Click to play" then. */
+  /** True while the player must click before mouse look works. Show "Click to play" then. */
   readonly needsClick: boolean
-  /** Takes the mouse, as a click on the game does. Browsers allow that only in a click or a key event. */
+  /** Requests pointer lock, as a click on the game does. Browsers allow that only in a click or key handler. */
   lock(): void
-  /** Calls `run` when `locked` or `needsClick` has changed. Returns a function that ends it. */
+  /** Calls `run` when `locked` or `needsClick` has changed. Returns an unsubscribe function. */
   onChange(run: () => void): () => void
 }
 

@@ -37,7 +37,7 @@ interface Upright<Kind> extends Round<Kind> {
   readonly height: number
 }
 
-/** The smallest shape without dents that contains all points. */
+/** The convex hull of the points. */
 interface Hull<V> {
   readonly kind: 'hull'
   readonly points: readonly V[]
@@ -92,11 +92,11 @@ export interface Surface {
 }
 
 /**
- * A part of the world that never moves, and is not sent: ground, walls, goals.
+ * A static collider that is not replicated, such as the ground, a wall or a goal.
  *
- * Bodies pass the seams between scenery, fixed and kinematic bodies, in any mix, and each part keeps its own surface. A
- * part that stands out by more than 2 mm is a step, and stops a box. One long box costs less CPU time than many tiles.
- * Dynamic bodies form no such floor.
+ * Bodies cross the seams between scenery, fixed bodies and kinematic bodies without ghost collisions, and each part
+ * keeps its own surface. A part that stands out by more than 2 mm is a step, and stops a box. One long box costs less
+ * CPU time than many tiles. Seams between dynamic bodies get no such treatment.
  */
 export interface Scenery<S> extends Surface {
   readonly shape: S
@@ -131,7 +131,7 @@ type AnyJoint<V> =
   | { readonly kind: 'rope'; readonly length: number }
   | { readonly kind: 'spring'; readonly length: number; readonly stiffness: number; readonly damping?: number }
 
-/** Ties a body to another. The two pass through each other, unless the joint is a rope or a spring. */
+/** A joint between two bodies. The two pass through each other, unless the joint is a rope or a spring. */
 export type Joint2<To extends string = string> = Anchored<Vector2, To> &
   (AnyJoint<Vector2> | { readonly kind: 'hinge'; readonly limits?: Limits })
 
@@ -168,7 +168,9 @@ export interface BodyOptions<S, J, Turns, While extends string = string> extends
   readonly spinDrag?: number
   /** Gravity is multiplied by this; 1 by default. */
   readonly gravity?: number
-  /** False if no push turns the body, as for a player who stays upright. In 3D, 'y' or 'z' lets it turn about that axis only. */
+  /**
+   * `false` locks rotation, as for a player who stays upright. In 3D, 'y' or 'z' allows rotation around that axis only.
+   */
   readonly turns?: Turns
   /**
    * `false` keeps the body from sleeping, however slowly it moves.
@@ -184,7 +186,9 @@ export interface BodyOptions<S, J, Turns, While extends string = string> extends
 }
 
 export interface PhysicsOptions<V, S, L = never> {
-  /** In units per second squared. By default there is none in 2D, and that of the earth in 3D, against the game's `up`. */
+  /**
+   * In units per second squared. By default there is none in 2D, and Earth's gravity in 3D, against the game's `up`.
+   */
   readonly gravity?: V
   /** How many of the game's units are a metre: 100 for centimetres, about 50 for pixels. 1 by default. */
   readonly unitsPerMetre?: number

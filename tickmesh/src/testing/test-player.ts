@@ -21,7 +21,7 @@ export type HeldInputs<S extends Shape> = Omit<InputSample<S['inputs']>, PressKe
 
 export interface TestPlayerOptions<S extends Shape>
   extends Pick<JoinOptions<S>, 'room' | 'options' | 'auth' | 'guest' | 'ticket' | 'inputDelayTicks'> {
-  /** Called at least once per tick, for inputs that follow from what happens. What the test holds comes on top. */
+  /** Returns the player's inputs, at least once per tick. Inputs that the test sets with `hold` override them. */
   readonly sample?: () => InputSample<S['inputs']>
 }
 
@@ -89,7 +89,7 @@ export class TestPlayer<S extends Shape> {
     this.#person.held = { ...this.#person.held, ...inputs }
   }
 
-  /** Lets go of everything that the player holds. */
+  /** Releases all of the player's held inputs. */
   release(): void {
     this.#person.held = {}
   }
@@ -137,7 +137,7 @@ export class TestPlayer<S extends Shape> {
 
   /**
    * All entities of a type as this player sees them now: its own after the newest tick, those of others a little in the
-   * past, as on a screen. The server's truth is `match.state(...)`.
+   * past, as on a screen. For the authoritative state, use `match.state(...)`.
    */
   state<Name extends EntityName<S>>(type: Name): EntityState<S, Name>[] {
     return this.#visit.view === undefined ? [] : entityStates(this.#game, this.#visit.view, type, 'client')
@@ -148,7 +148,7 @@ export class TestPlayer<S extends Shape> {
     return ownState(this.state(type), this.seat, type)
   }
 
-  /** All events of this name that the player has seen since it joined, without those that were taken back. */
+  /** All events of this name that the player has seen since it joined, except for withdrawn ones. */
   events<Name extends keyof S['events'] & string>(name: Name): readonly RecordOf<S['events'][Name]>[] {
     return listOf(this.#visit.events, 'event', name) as readonly RecordOf<S['events'][Name]>[]
   }
@@ -163,7 +163,10 @@ export class TestPlayer<S extends Shape> {
     this.#path.cut()
   }
 
-  /** Mends the connection, and runs the match until the player is back. Throws if it may not come back. */
+  /**
+   * Restores the connection, and runs the match until the player has reconnected. Throws if the server rejects the
+   * player.
+   */
   async reconnect(): Promise<void> {
     this.#path.mend()
     const isDone = ({ room, end }: Visit<Shape>) =>

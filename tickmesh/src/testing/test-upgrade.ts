@@ -39,7 +39,7 @@ export interface UpgradeFailure {
   /**
    * - `replay`: the old version cannot read or replay the recording
    * - `upgrade`: the match does not fit, so it would stay on the old version
-   * - `play`: the match has moved on, and then the new version threw an error
+   * - `play`: the match was upgraded, and then the new version threw an error
    */
   readonly during: 'replay' | 'upgrade' | 'play'
   readonly message: string

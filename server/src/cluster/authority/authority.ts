@@ -3,11 +3,11 @@
  * vote. All that shards rely on is compare-and-set: they never use the store's clock, or its leases.
  */
 
-/** The text in the store, as it was at one moment. */
+/** The stored string, as read at one moment. */
 export interface Stored {
   /** Undefined if nothing is stored. */
   readonly value: string | undefined
-  /** Differs after each write, also if that wrote the same text. Only the store knows what it means. */
+  /** Changes with every write, even one that stores the same string. Only the store interprets it. */
   readonly revision: string
 }
 

@@ -115,7 +115,7 @@ export interface PlayerStats {
   readonly clampedStamps: number
   /** Presses that were refused, because they came too late, or too many came at once. */
   readonly refusedPresses: number
-  /** Presses that came faster than a hand can press. They still count. */
+  /** Presses that came faster than a human can press. They still count. */
   readonly fastPresses: number
   /** Input messages in which the client claimed an impossibly long interpolation delay. */
   readonly excessDelays: number
@@ -139,7 +139,7 @@ export interface Suspicion {
    * - stamp-clamped: the client claimed that its screen showed a moment of the match that it cannot have shown.
    * - press-refused: a press came too late, or too many came at once.
    * - input-ignored: an input was for a tick too far ahead or too long past.
-   * - press-too-fast: a button was pressed more than 20 times a second. No hand does that, but a mouse wheel may.
+   * - press-too-fast: a button was pressed more than 20 times a second. A human cannot do that, but a mouse wheel can.
    * - delay-too-long: the client says that it draws other players with a longer delay than its connection needs.
    * - ack-impossible: the client acknowledged a snapshot that was never sent to it.
    * - input-contradicts: the client sent an input again with different content.
@@ -222,7 +222,7 @@ export interface Player<S extends Shape = Shape> {
    */
   readonly isBot: boolean
   /**
-   * True once the player has left for good, from `onLeave` on. Check it after each `await` and in timers: calls for
+   * True once the player has left permanently, from `onLeave` on. Check it after each `await` and in timers: calls for
    * this player then have no effect, and `player.seat` may belong to another player.
    */
   readonly hasLeft: boolean
@@ -232,9 +232,8 @@ export interface Player<S extends Shape = Shape> {
    */
   readonly connected: boolean
   /**
-   * For how many ms the player has been away: its connection is lost, and its seat is kept. It is 0 while the player is
-   * connected, also in `onReconnect`. It starts at 0 in `onDisconnect`, has its last value in `onLeave`, and is 0 after
-   * that.
+   * How long the player has been disconnected while its seat is kept, in ms. It is 0 while the player is connected,
+   * also in `onReconnect`. It starts at 0 in `onDisconnect`, has its last value in `onLeave`, and is 0 after that.
    *
    * It counts ticks, so it stops while the room is paused or waits for a failover. It resumes on the room's next shard.
    *
@@ -271,7 +270,7 @@ export interface Ranked {
   readonly teams: number
   /** How many players each team has. */
   readonly size: number
-  /** `waiting` until all players are there, and `over` once the match is rated or called off. */
+  /** `waiting` until all players have joined, and `over` once the match is rated or cancelled. */
   readonly state: 'waiting' | 'playing' | 'over'
 }
 
@@ -520,8 +519,8 @@ export type Rules<S extends Shape = Shape> = {
    */
   onJoin?(room: Room<S>, player: Player<S>): unknown
   /**
-   * The player has left for good. After this function, the server removes the player's entities (unless `keepEntities`
-   * is set) and frees its seat. So `room.players` and `room.world` still have them here.
+   * The player has left permanently. After this function, the server removes the player's entities (unless
+   * `keepEntities` is set) and frees its seat. So `room.players` and `room.world` still have them here.
    */
   onLeave?(room: Room<S>, player: Player<S>, reason: CloseReason): unknown
   /**

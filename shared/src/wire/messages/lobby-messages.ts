@@ -100,7 +100,7 @@ export interface LobbyRoom {
   readonly attributes: LobbyAttributes
 }
 
-/** Where to play. Pass it to `join(game, place)`. */
+/** A seat reservation, with the room's address. Pass it to `join(game, place)`. */
 export interface LobbyPlace {
   readonly room: string
   readonly url: string
@@ -108,7 +108,7 @@ export interface LobbyPlace {
    * The ticket for a seat that is reserved for about half a minute. Left out if the cluster has no key to sign tickets.
    */
   readonly ticket?: string
-  /** Where the lobby was reached. It knows where the room is when `url` does not answer any more. */
+  /** The lobby's URL. If `url` stops responding, the client finds the room through it. */
   readonly lobby?: string
 }
 

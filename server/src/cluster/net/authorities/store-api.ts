@@ -14,7 +14,7 @@ export interface Authority {
    * Stores `value`, but only if the revision is still that of `before`. Returns false if it is not. Of all calls with
    * the same `before`, at most one may return true, and only once the write would survive a crash of the store. If this
    * rejects, the write may have happened or not. If you do not know whether it has, reject, and do not send it again.
-   * The revision must change with each write, also if the text stays the same.
+   * The revision must change with each write, even if the value stays the same.
    */
   replace(before: Stored, value: string, signal: AbortSignal): Promise<boolean>
   /** Closes connections. The server calls this when it stops, but only if it created the tie-breaker from a URL. */
