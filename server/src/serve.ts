@@ -191,7 +191,7 @@ async function openRooms<S extends Shape>(
   const loginCheck = database && (await loginsWith?.(database.issuers))
   const ranks = database && (await ranksOf(options, games, database))
   const ofLobby = { log, ranks, onBan: record.addLobbyBan }
-  const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, ofLobby))
+  const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, ofLobby, database))
   shardMayAct = cluster?.hostOptions.mayAct
   const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, ofLobby, options) : undefined
   const files = recording === undefined ? undefined : new JournalFiles(recording.dir, log)
@@ -365,6 +365,7 @@ async function shardOf(
   server: InnerOptions,
   limits: Limits,
   parts: LobbyParts,
+  database: ServerDatabase | undefined,
 ): Promise<ClusterServer> {
   const { ClusterServer: ShardCluster } = await import('./shard/cluster-server.ts')
   const { sharedPort, lobby, keepMatches } = server
@@ -372,6 +373,7 @@ async function shardOf(
   return new ShardCluster(options, {
     journalDir,
     keepMatches,
+    database: database?.saves.database,
     chat: chatOf(lobby),
     ...parts,
     handshakeMs: limits.handshakeMs,

@@ -156,6 +156,8 @@ export interface HostOptions {
   readonly onRoomEnded?: (room: string) => void
   /** @internal On a single server with `keepMatches`. */
   readonly keeper?: RoomKeeper | undefined
+  /** @internal On a shard with `keepMatches`. */
+  readonly crashes?: Pick<RoomKeeper, 'running'> | undefined
   /** @internal With `keepMatches`: how long clients wait for the next server. */
   readonly restartMs?: number | undefined
 }

@@ -82,7 +82,7 @@ export class RoomRunner {
   private readonly settings: ReturnType<typeof roomSettings>
 
   constructor(parts: RunnerParts, options: HostOptions) {
-    const { timer, mayAct, keeper } = options
+    const { timer, mayAct, keeper, crashes = keeper } = options
     this.parts = parts
     this.options = options
     this.maxRooms = options.maxRooms ?? DEFAULT_MAX_ROOMS
@@ -93,7 +93,7 @@ export class RoomRunner {
       onFailure: (room, error) => {
         if (room instanceof ServerRoom) this.fail(room, error)
       },
-      onRunning: keeper && ((room) => keeper.running(room instanceof ServerRoom ? room.id : undefined)),
+      onRunning: crashes && ((room) => crashes.running(room instanceof ServerRoom ? room.id : undefined)),
       onLongTick: (room, ms) => {
         if (room instanceof ServerRoom) this.stalls.tickRan(room.id, ms)
       },
@@ -284,6 +284,7 @@ export class RoomRunner {
       this.loop.addPaused(made, hosted.game.tickRate, timeline),
     )
     room.restore(replica, late)
+    room.end.isAwaited ||= replica.head.isVacated === true
     this.keep(room)
     const goesOn = late !== undefined && (room.seats.returning.missing.size === 0 || this.parts.early.count(id) > 0)
     const waitMs = cluster.isRestarted === true ? RESTART_WAIT_MS : undefined

@@ -1,7 +1,14 @@
 /** Gives each room of a single server a journal, stops all rooms, and resumes stopped ones. */
 import { NetError } from '@tickmesh/shared'
-import { messageOf, UpgradeRefusal } from '@tickmesh/shared/internal'
-import type { JournalStore, StoredJournal } from '../cluster/hosting/journal-store.ts'
+import { messageOf, UpgradeRefusal, type Work } from '@tickmesh/shared/internal'
+import type { JournalStore } from '../cluster/hosting/journal-store.ts'
+import {
+  abandonMatch,
+  blaming,
+  ledgerOf,
+  type ResumeOptions,
+  replayJournal,
+} from '../cluster/hosting/resume-journal.ts'
 import { RoomStandbyStream } from '../cluster/hosting/standby-stream.ts'
 import type { RoomEpoch } from '../cluster/membership/membership.ts'
 import type { ServerRoom } from '../features/server-room.ts'
@@ -9,11 +16,10 @@ import type { RoomHost } from '../host/room-host.ts'
 import type { RoomKeeper, Vacate } from '../host/room-keeper.ts'
 import { UPDATING } from '../host/settle-rooms.ts'
 import type { Log } from '../log/log-line.ts'
-import { Ledger } from '../room/backup/ledger.ts'
-import { unpackNotes } from '../room/backup/pack-notes.ts'
-import type { Upgraded } from '../room/backup/upgrade-room.ts'
-import { RUN } from '../room/state/run-state.ts'
+import { RELOAD_WAIT_MS, RESTART_WAIT_MS } from '../room/seats/returning-players.ts'
 import type { Store } from '../store/store-api.ts'
+import { LongWork } from '../tick/long-work.ts'
+import type { TickTimer } from '../tick/tick-timer.ts'
 import type { CrashGuard } from './crash-guard.ts'
 import type { StoppedRoom } from './packed-rooms.ts'
 
@@ -25,9 +31,13 @@ export interface JournalParts {
   readonly journals?: JournalStore | undefined
   readonly crashes?: CrashGuard | undefined
   readonly database?: Store | undefined
+  readonly timer: TickTimer
   readonly wallMs: () => number
   readonly log: Log
 }
+
+/** Building a room costs about as much as handling this many values in other long work. */
+const ROOM_VALUES = 65_536
 
 export class JournaledRooms {
   /** Why matches did not resume, in words for their players. */
@@ -102,48 +112,45 @@ export class JournaledRooms {
     }
   }
 
-  resumeAll(stopped: readonly StoppedRoom[]): void {
-    const { crashes, log } = this.#parts
+  /** Works in slices, so that the process keeps answering health checks. Admit no client until this resolves. */
+  resumeAll(stopped: readonly StoppedRoom[]): Promise<void> {
+    return new Promise((resolve, reject) => {
+      new LongWork(this.#parts.timer).start(this.#resumeAll(stopped), (job) => {
+        Promise.resolve().then(job.result).then(resolve, reject)
+      })
+    })
+  }
+
+  *#resumeAll(stopped: readonly StoppedRoom[]): Work {
+    const { host, crashes, database, log } = this.#parts
+    const { runner, games } = host()
+    const options = { host: runner, upgrader: games.upgrader, log, keeping: { crashes, database } }
+    const waits = new Map<ServerRoom, number>()
     this.ended.clear()
     crashes?.start()
-    for (const room of stopped) {
-      crashes?.running(room.id)
+    for (const stored of stopped) {
+      const { id, epoch, journal } = stored
       try {
-        this.#resume(room)
+        const replica = yield* replayJournal(options, id, journal)
+        const about = { created: replica.head.created, isRestarted: true }
+        const room = blaming(crashes, id, () =>
+          this.open(id, (kept) => runner.restoreRoom(id, { ...kept, ...about }, replica), epoch),
+        )
+        // Its players cannot connect before the last room is back, so the wait for them begins only then.
+        room.seats.returning.cancel()
+        waits.set(room, replica.isUpgraded ? RELOAD_WAIT_MS : RESTART_WAIT_MS)
       } catch (error) {
-        this.#giveUp(room, error)
+        this.#giveUp(options, stored, error)
       }
+      yield ROOM_VALUES
     }
-    crashes?.running(undefined)
-    const message = `${stopped.length - this.ended.size} of ${stopped.length} matches of the previous server resume.`
+    for (const [{ time, lifecycle }, ms] of waits) if (time.state === 'waiting') lifecycle.waitForPlayers(ms)
+    const message = `${waits.size} of ${stopped.length} matches of the previous server resume.`
     if (stopped.length > 0) log({ level: 'info', event: 'matches-resumed', message })
   }
 
-  #resume({ id, epoch, journal }: StoppedRoom): void {
-    const refusal = this.#parts.crashes?.refusalOf(id)
-    if (refusal !== undefined) throw new Error(refusal)
-    const replica = this.#replay(journal)
-    const diverged = replica.diverged ?? replica.divergedBeforeUpgrade
-    // The replay may have left an item in the world that a player has already saved elsewhere.
-    if (diverged !== undefined && replica.head.saves !== undefined)
-      throw new Error(`its replay differs from tick ${diverged} on, so it may not fit the saves`)
-    const about = { created: replica.head.created, isRestarted: true }
-    this.open(id, (kept) => this.#parts.host().runner.restoreRoom(id, { ...kept, ...about }, replica), epoch)
-  }
-
-  #replay({ keyframe, records }: StoredJournal): Upgraded {
-    const { runner, games } = this.#parts.host()
-    if (games.upgrader.isNeeded(keyframe)) return games.upgrader.upgrade(keyframe, records)
-    const replica = runner.openReplica(keyframe)
-    for (const record of records) {
-      replica.append(record)
-      replica.replay(Number.POSITIVE_INFINITY)
-    }
-    return replica
-  }
-
-  #giveUp({ id, journal }: StoppedRoom, error: unknown): void {
-    const { journals, database, log } = this.#parts
+  #giveUp(options: ResumeOptions, { id, journal }: StoppedRoom, error: unknown): void {
+    const { journals, log } = this.#parts
     const isVersion = error instanceof UpgradeRefusal || (error instanceof NetError && error.code.endsWith('_MISMATCH'))
     const why = isVersion
       ? 'the new version of the game cannot continue it'
@@ -152,14 +159,6 @@ export class JournaledRooms {
     const kept = journals?.load(id) === undefined ? '' : ` Its journal stays on disk as ${journals.setAside(id)}.`
     const message = `the match ends, because ${why}: ${messageOf(error).replace(/\.$/, '')}.${kept}`
     log({ level: isVersion ? 'warn' : 'error', event: 'match-not-resumed', message, room: id })
-    // Otherwise its characters and its world would stay locked for 15 s.
-    for (const { id: run, known } of runsOf(journal))
-      for (const save of known) database?.ask('endRun', { run, save }, () => {})
+    abandonMatch(options, id, ledgerOf(journal))
   }
-}
-
-function runsOf({ keyframe, records }: StoredJournal) {
-  const ledger = new Ledger()
-  for (const { session } of [keyframe, ...records]) ledger.apply(unpackNotes(session) ?? [])
-  return ledger.rowsOf(RUN)
 }

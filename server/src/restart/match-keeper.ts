@@ -107,7 +107,7 @@ export class MatchKeeper implements RoomKeeper {
         return
       }
       if (got?.rooms !== undefined) this.#rooms.dropStored()
-      this.#rooms.resumeAll(got?.rooms === undefined ? this.#rooms.stored : unpackRooms(got.rooms))
+      await this.#rooms.resumeAll(got?.rooms === undefined ? this.#rooms.stored : unpackRooms(got.rooms))
       this.#state = 'running'
       this.#usedMs = timer.nowMs()
       if (handover !== undefined) this.#lookSoon(handover)

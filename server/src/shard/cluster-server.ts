@@ -6,7 +6,7 @@
 
 import { NetError } from '@tickmesh/shared'
 import { versionText } from '@tickmesh/shared/internal'
-import { CLUSTER_EVENTS } from '../cluster/cluster-events.ts'
+import { CLUSTER_EVENTS, type NoteEvent } from '../cluster/cluster-events.ts'
 import { NO_HOSTING } from '../cluster/hosting/api.ts'
 import { HostedRooms } from '../cluster/hosting/hosted-rooms.ts'
 import { RoomGate } from '../cluster/hosting/room-directory.ts'
@@ -37,9 +37,13 @@ import { LobbyService } from '../lobby/lobby-service.ts'
 import { callGuarded } from '../log/call-guarded.ts'
 import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
+import type { CrashGuard } from '../restart/crash-guard.ts'
+import { ServerFile } from '../restart/server-file.ts'
+import type { Store } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { PageHandler, RequestHandler } from '../transport/front.ts'
 import { guardedHandler } from '../transport/guarded-handler.ts'
+import { keepAsClosed } from './closed-room.ts'
 import { figuresOf, hasCalmOthers } from './cluster-figures.ts'
 import { ClusterRuntime } from './cluster-runtime.ts'
 import { Ingress } from './ingress.ts'
@@ -58,6 +62,7 @@ export interface ClusterServerParts {
   readonly handshakeMs: number
   readonly journalDir?: string | undefined
   readonly keepMatches?: boolean | undefined
+  readonly database?: Store | undefined
   /** On a port that shards share: the query that leads to this shard. It stands in place of the shard's URL. */
   readonly query?: string | undefined
   /** Whether a supervisor knows that no shard with a match is missing. */
@@ -111,6 +116,10 @@ export class ClusterServer {
   #host: RoomHost | undefined
   #rooms: HostedRooms | undefined
   #journals: RestartJournals | undefined
+  #serverFile: ServerFile | undefined
+  #crashes: CrashGuard | undefined
+  /** Resolve when the journals of the rooms that closed with this shard are final. */
+  readonly #lastJournals: Promise<void>[] = []
   #runtime: ClusterRuntime | undefined
   #listing: NodeJS.Timeout | undefined
   /** What happens to the rooms. Undefined unless this shard drains. */
@@ -190,6 +199,7 @@ export class ClusterServer {
     HostOptions,
     | 'banned'
     | 'clusterMs'
+    | 'crashes'
     | 'directory'
     | 'holdSeats'
     | 'lobby'
@@ -209,6 +219,7 @@ export class ClusterServer {
     return {
       directory: this.#gate,
       restartMs: this.#parts.keepMatches === true ? RESTART_MS : undefined,
+      crashes: this.#parts.keepMatches === true ? { running: (id) => this.#crashes?.running(id) } : undefined,
       holdSeats: (...asked) => this.#lobbyService.holdSeats(...asked),
       ...(this.#parts.hasLobby !== false && { lobby: this.#lobby }),
       banned: () => this.operator.lobby?.banned(),
@@ -269,8 +280,7 @@ export class ClusterServer {
       () => performance.now(),
     )
     const { standby = {}, rebalance = true, onRoomLost } = this.#options
-    const { journalDir, keepMatches } = this.#parts
-    if (journalDir !== undefined) this.#journals = new RestartJournals(journalDir, note, keepMatches)
+    this.#openJournals(note)
     const games = host.games.all
     const rooms = new HostedRooms({
       hasSeveralGames: games.length > 1,
@@ -289,6 +299,8 @@ export class ClusterServer {
       wake: () => this.#runtime?.wake(),
       onOpened: (room) => this.#gate.opened(room),
       note,
+      log,
+      keeping: this.#crashes && { crashes: this.#crashes, database: this.#parts.database },
       ...(this.#journals === undefined ? {} : { store: this.#journals }),
       ...(onRoomLost === undefined ? {} : { onLost: (room: string) => this.#report(room, onRoomLost) }),
     })
@@ -340,6 +352,14 @@ export class ClusterServer {
       rooms.list()
       this.#runtime?.wake()
     }, LIST_EVERY_MS)
+  }
+
+  #openJournals(note: NoteEvent): void {
+    const { journalDir, keepMatches, timer } = this.#parts
+    if (journalDir === undefined) return
+    this.#journals = new RestartJournals(journalDir, note, keepMatches)
+    if (keepMatches === true) this.#serverFile = new ServerFile(journalDir)
+    this.#crashes = this.#serverFile?.read(timer).crashes
   }
 
   async #keepSeats(room: string, identities: readonly unknown[]): Promise<ReservedSeats> {
@@ -420,9 +440,17 @@ export class ClusterServer {
     const [journals, host] = [this.#journals, this.#host]
     if (journals === undefined || host === undefined) return undefined
     const { keepMatches, timer } = this.#parts
-    const keep = () => journals.keep(host.games.upgrader.withWayBack)
+    const { withWayBack } = host.games.upgrader
+    const keep = () => journals.keep(withWayBack)
     const { rooms } = host.runner
-    if (keepMatches !== true || this.isLastOfVersion || rooms.size === 0) return void keep()
+    if (keepMatches !== true || this.isLastOfVersion || rooms.size === 0) {
+      keep()
+      for (const [id, epoch] of this.#rooms?.closing() ?? []) {
+        const room = rooms.get(id)
+        if (room !== undefined) this.#lastJournals.push(keepAsClosed(room, { journals, epoch, withWayBack }))
+      }
+      return undefined
+    }
     return settleRooms(rooms.values(), timer).then(() => {
       keep()
       // Ending a room would free its saved rows, and the database would then refuse the resumed room.
@@ -434,8 +462,11 @@ export class ClusterServer {
   async close(): Promise<void> {
     clearInterval(this.#listing)
     this.#lobby.close()
+    await Promise.all(this.#lastJournals)
     await this.#journals?.close()
     await this.#runtime?.close()
+    this.#crashes?.stop()
+    this.#serverFile?.close()
     this.#finder.left()
   }
 }

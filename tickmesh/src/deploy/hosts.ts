@@ -7,7 +7,7 @@ import { addCommand } from '@tickmesh/server/internal'
 import { ProjectError } from '../project/project-error.ts'
 import { MAX_SHARDS } from '../shards/shard-count.ts'
 import { dockerfile } from './dockerfile.ts'
-import type { Plan } from './plan.ts'
+import { type Plan, withoutVolume } from './plan.ts'
 import { CONSOLE_TOKENS, type Row, summary } from './summary.ts'
 
 export interface HostFiles {
@@ -233,7 +233,8 @@ ${hasDedicatedCpu ? 'size = "performance-1x"\nmemory = "2gb"' : 'size = "shared-
   }
 }
 
-export function railway(plan: Plan): HostFiles {
+export function railway(given: Plan): HostFiles {
+  const plan = withoutVolume(given)
   const { name, domain, postgres } = plan
   const {
     variables,
@@ -298,7 +299,8 @@ export default railway.defineRailway(() => {
   }
 }
 
-export function render(plan: Plan): HostFiles {
+export function render(given: Plan): HostFiles {
+  const plan = withoutVolume(given)
   const { name, domain, postgres } = plan
   const handsOver = postgres && plan.keepsMatches
   // Render refuses `maxShutdownDelaySeconds` for a service with a disk, and waits 30 s.
@@ -339,7 +341,6 @@ ${only(postgres, `databases:\n  - { name: "${name}-saves", region: oregon, plan:
       site: domain,
       setWhere: "in Render's dashboard",
       lacksVolume: postgres,
-      ...(handsOver && { whyOneProcess: 'shards cannot hand matches to the next container' }),
       cpu: 'Half a core. If "tickmesh bench" shows that you need more, change the plan in render.yaml.',
       release,
     }),

@@ -78,6 +78,19 @@ export function planOf(project: Project, flags: Flags, existing?: string): Plan 
   }
 }
 
+/** For a host that gives a service with PostgreSQL no volume. Shards keep matches only on a volume, so they drain there. */
+export function withoutVolume(plan: Plan): Plan {
+  const { settings, options } = plan.project
+  const shards = settings.carried.TICKMESH_SHARDS || 'off'
+  if (!plan.postgres || !plan.keepsMatches || shards.toLowerCase() === 'off') return plan
+  if (options.keepMatches === true)
+    throw new ProjectError(
+      `With --postgres, this host has no volume, so --shards ${shards} cannot keep matches. Remove --shards or --keep-matches from the game's settings.`,
+    )
+  const { TICKMESH_KEEP_MATCHES: _keeps, TICKMESH_DEPLOYMENT: _deployment, ...variables } = plan.variables
+  return { ...plan, keepsMatches: false, variables }
+}
+
 export function readName(given: string | undefined, { packageFile }: Project): string {
   const words = `${packageFile.name ?? ''}`.toLowerCase().match(/[a-z][a-z\d]*|(?<=[a-z].*)\d+/g) ?? ['game']
   const name = given ?? words.join('-').slice(0, 30).replace(/-$/, '')

@@ -42,10 +42,8 @@ Open https://${host.site ?? 'YOUR-ADDRESS'}/dashboard, and enter the token.`,
   return rows.filter(([, text]) => text !== '')
 }
 
-function release({ keepsMatches, project }: Plan, host: HostFacts): string {
+function release({ keepsMatches }: Plan, host: HostFacts): string {
   if (!keepsMatches) return host.release
-  if (host.lacksVolume && (project.settings.carried.TICKMESH_SHARDS ?? 'off') !== 'off')
-    return 'Running matches end, because shards keep them only on a volume.'
   const how = host.lacksVolume ? 'move to the new container through PostgreSQL' : 'pause until the new container is up'
   return `Matches ${how}, and continue.\nIf the new version cannot continue them, they end. "tickmesh diff" tells you beforehand.\nCallbacks of room.after and room.every are lost, so use room.schedule.`
 }
@@ -77,9 +75,11 @@ function transport({ project, hasWebRtc }: Plan, { udp }: HostFacts): string {
   return `WebRTC ${udp}, and WebSocket as the fallback.`
 }
 
-function processes({ project, mayShard }: Plan, host: HostFacts): string {
+function processes({ project, mayShard, keepsMatches }: Plan, host: HostFacts): string {
   const chosen = project.settings.carried.TICKMESH_SHARDS
   if (chosen !== undefined) return `As you have set: --shards ${chosen}`
+  if (keepsMatches && host.lacksVolume)
+    return 'One process, because shards cannot hand matches to the next container. Do not set TICKMESH_SHARDS on the host.'
   const why = project.whyOneProcess ?? host.whyOneProcess ?? (mayShard ? undefined : 'your earlier files ran one')
   if (why !== undefined) return `One process, because ${why}. For several, set TICKMESH_SHARDS to their number.`
   return `One process, or one per core on a machine with more than two cores.

@@ -271,6 +271,21 @@ it.each([compose, fly, railway, render])(
   },
 )
 
+it.each([railway, render])('without a volume, a deployment has shards or keeps matches, never both', (host) => {
+  const withFlags = (flags: string) => host(plan({ postgres: true }, having({}, flags)))
+  for (const shards of ['1', '3', 'auto', 'fit']) {
+    const { files, table } = withFlags(`--shards ${shards}`)
+    expect(Object.values(files).join()).not.toContain('KEEP_MATCHES')
+    expect(new Map(table).get('A release')).toMatch(/^Running matches end within/)
+  }
+  for (const { files, table } of [withFlags(''), withFlags('--shards OFF')]) {
+    expect(Object.values(files).join()).not.toMatch(/\bfit\b/)
+    expect(new Map(table).get('A release')).toContain('through PostgreSQL')
+    expect(new Map(table).get('CPU')).not.toContain('For several')
+  }
+  expect(() => withFlags('--shards 3 --keep-matches')).toThrow('cannot keep matches')
+})
+
 it.each([
   ['compose.yaml', compose],
   ['fly.toml', fly],

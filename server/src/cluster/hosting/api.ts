@@ -3,7 +3,6 @@ import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../../features/server-room.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
-import type { Upgrader } from '../../room/backup/upgrade-room.ts'
 import type { Keyframe, StandbyMode, StandbyStream } from '../../room/match/standby-stream.ts'
 import type { NoteEvent } from '../cluster-events.ts'
 import type { LobbyApi } from '../lobby/lobby-api.ts'
@@ -13,6 +12,7 @@ import type { OwnershipCallbacks } from '../ownership/api.ts'
 import type { StandbyApi } from '../standby/standby.ts'
 import type { StandbyCallbacks } from '../standby/standby-api.ts'
 import type { JournalStore } from './journal-store.ts'
+import type { ResumeOptions } from './resume-journal.ts'
 
 export interface HostedRoom {
   /** The version that the players of a new room have. */
@@ -55,10 +55,8 @@ export interface HostingNode {
   readonly view: Membership | undefined
 }
 
-export interface HostingOptions {
+export interface HostingOptions extends ResumeOptions {
   readonly host: KeptHost
-  /** Without an upgrader, this shard takes no matches of other versions of the game. */
-  readonly upgrader?: Upgrader
   /** Returns this shard's node in the cluster, or undefined while the shard is not in the cluster. */
   readonly life: () => HostingNode | undefined
   /** Must be the clock that the cluster node uses. */

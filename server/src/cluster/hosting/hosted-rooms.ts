@@ -19,6 +19,7 @@ import {
   NO_HOSTING,
   type ShardCallbacks,
 } from './api.ts'
+import { abandonMatch, blaming, replayRefusal } from './resume-journal.ts'
 import { RoomLister } from './room-lister.ts'
 import { RoomUpgrades } from './room-upgrades.ts'
 import { NOT_YET, RoomStandbyStream } from './standby-stream.ts'
@@ -109,6 +110,12 @@ export class HostedRooms {
     this.#lister.clear()
   }
 
+  /** Call this before the server stops and closes its rooms. Returns their epochs. */
+  closing(): Map<string, RoomEpoch> {
+    for (const id of this.#rooms.keys()) this.#stored.closed.add(id)
+    return new Map([...this.#rooms].map(([id, { epoch }]) => [id, epoch]))
+  }
+
   /** Takes no new rooms from now on. The lobby lists its rooms as closed, unless their matches play on here. */
   drain(playsOn = false, withinMs = Number.POSITIVE_INFINITY): void {
     this.#drainsUntilMs = Math.min(this.#drainsUntilMs, this.#options.nowMs() + withinMs)
@@ -139,7 +146,9 @@ export class HostedRooms {
     prepare: (id, maxMs) => {
       if (maxMs > 0) this.#begin(id)
       const copy = this.#node?.standby.replicaOf(id)
-      return copy instanceof RoomReplica ? copy.catchUp(maxMs) : this.#stored.prepare(id, maxMs)
+      if (!(copy instanceof RoomReplica)) return this.#stored.prepare(id, maxMs)
+      const crashes = this.#options.keeping?.crashes
+      return crashes?.resumes(id, true) !== undefined || blaming(crashes, id, () => copy.catchUp(maxMs))
     },
     takeOver: (id, epoch) => this.#takeOver(id, epoch),
     continued: (id) => this.#stored.continued(id),
@@ -268,8 +277,10 @@ export class HostedRooms {
     const { note, nowMs } = this.#options
     const from = this.#begin(id)
     this.#begun = undefined
-    const replica = this.#node?.standby.takeOver(id, epoch, nowMs()) ?? this.#stored.take(id)
-    if (!(replica instanceof RoomReplica) || !this.#restore(id, epoch, replica)) return false
+    const copy = this.#node?.standby.takeOver(id, epoch, nowMs())
+    const replica = copy ?? this.#stored.take(id)
+    if (!(replica instanceof RoomReplica) || this.#refuses(id, replica, copy !== undefined)) return false
+    if (!blaming(this.#options.keeping?.crashes, id, () => this.#restore(id, epoch, replica))) return false
     const ms = nowMs() - from.ms
     const ticks = replica.tick - (from.tick ?? replica.tick)
     const { counts } = this
@@ -281,6 +292,20 @@ export class HostedRooms {
       'room-taken-over',
       `this shard has taken over the room "${id}" after tick ${replica.tick}, and computed ${ticks} ticks again for it`,
     )
+    return true
+  }
+
+  /** With `keepMatches`, the copy of a standby has to pass the same checks as a journal. */
+  #refuses(id: string, replica: RoomReplica, hasCrashed: boolean): boolean {
+    const { keeping, note } = this.#options
+    if (keeping === undefined) return false
+    let why = keeping.crashes?.resumes(id, hasCrashed)
+    if (why === undefined) blaming(keeping.crashes, id, () => replica.replay(Number.POSITIVE_INFINITY))
+    why ??= replayRefusal(this.#options, replica)
+    if (why === undefined) return false
+    note('room-not-restored', `the match in the room "${id}" does not resume from this shard's copy: ${why}`)
+    // Another standby may still resume the match, so its rows stay locked.
+    abandonMatch({ ...this.#options, keeping: undefined }, id, replica.ledger)
     return true
   }
 
@@ -358,6 +383,7 @@ export class HostedRooms {
       if (this.#node?.standby.append(id, record, nowMs()) === true) wake()
       store?.record(id, record)
     })
+    this.#options.keeping?.crashes?.start()
     const hosted: Hosted = { epoch, stream, stoppedAfter: undefined }
     this.#rooms.set(id, hosted)
     try {

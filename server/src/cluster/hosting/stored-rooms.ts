@@ -3,7 +3,7 @@
  * journals on disk. If the cluster was started anew, because too many shards had died, their matches can continue from
  * here. If it was not, the other shards have continued the rooms, and the kept rooms are dropped.
  */
-import { UpgradeRefusal } from '@tickmesh/shared/internal'
+import { UpgradeRefusal, type Work } from '@tickmesh/shared/internal'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { Keyframe, StandbyReplica } from '../../room/match/standby-stream.ts'
 import { compareEpochs, type RoomEpoch } from '../membership/membership.ts'
@@ -11,6 +11,7 @@ import type { CopyClaim } from '../ownership/api.ts'
 import type { CopiedRoom } from '../standby/standby-api.ts'
 import type { HostingOptions } from './api.ts'
 import type { StoredJournal } from './journal-store.ts'
+import { abandonMatch, ledgerOf, type ResumeOptions, replayJournal, UnsafeMatch } from './resume-journal.ts'
 
 /** After the cluster was started anew, this shard offers it the rooms that it has kept for this long. */
 const STORED_MS = 60_000
@@ -20,19 +21,23 @@ const MAX_KEPT = 20_000
 /** A room that ran here, or a copy of another shard's room. */
 type KeptRoom = Keyframe | RoomReplica
 
+type StoredOptions = ResumeOptions & Pick<HostingOptions, 'nowMs' | 'note' | 'store'>
+
 export class StoredRooms {
-  readonly #options: Pick<HostingOptions, 'host' | 'upgrader' | 'nowMs' | 'note' | 'store'>
+  readonly #options: StoredOptions
   readonly #kept = new Map<string, { readonly claim: CopyClaim; readonly room: KeptRoom }>()
   /** The room whose journal is being computed. Only one at a time. */
-  #restored: { readonly journal: StoredJournal; readonly replica: RoomReplica } | undefined
+  #restored: { readonly journal: StoredJournal; readonly work: Work<RoomReplica>; replica?: RoomReplica } | undefined
   /** Rooms that other shards continue. */
   readonly #continued = new Set<string>()
   /** Rooms that ran here when this shard lost its place, and of which no other shard had a complete copy. */
   readonly #onlyHere = new Set<string>()
+  /** Rooms that close with this shard. Their journals are for the next process, so this one neither offers nor drops them. */
+  readonly closed = new Set<string>()
   /** When to drop the rooms that no shard has continued. */
   #untilMs: number | undefined
 
-  constructor(options: Pick<HostingOptions, 'host' | 'upgrader' | 'nowMs' | 'note' | 'store'>) {
+  constructor(options: StoredOptions) {
     this.#options = options
   }
 
@@ -72,14 +77,15 @@ export class StoredRooms {
     this.#untilMs ??= nowMs() + STORED_MS
     const isOver = nowMs() > this.#untilMs
     const isContinued = ({ id, epoch }: CopyClaim) => epoch.generation >= generation || this.#continued.has(id)
-    for (const claim of store?.found ?? []) {
+    const found = () => store?.found.filter(({ id }) => !this.closed.has(id)) ?? []
+    for (const claim of found()) {
       if (claim.epoch.generation >= generation && this.#onlyHere.has(claim.id))
         this.gaveUp(claim.id, 'the others removed this shard before one of them had a copy')
       else if (isOver && !isContinued(claim)) this.gaveUp(claim.id, 'no shard has asked for it within a minute')
       else if (isOver || claim.epoch.generation >= generation) store?.drop(claim.id)
     }
     for (const [id, { claim }] of this.#kept) if (isOver || claim.epoch.generation >= generation) this.#forget(id)
-    return [...(store?.found ?? []), ...[...this.#kept.values()].map(({ claim }) => claim)]
+    return [...found(), ...[...this.#kept.values()].map(({ claim }) => claim)]
   }
 
   /** Call this a few times a second. Drops the rooms when their time is over. */
@@ -98,12 +104,14 @@ export class StoredRooms {
   gaveUp(id: string, why: string): void {
     const { store, note } = this.#options
     this.#onlyHere.delete(id)
-    if (store?.load(id) === undefined) return
+    const journal = store?.load(id)
+    if (store === undefined || journal === undefined) return
     if (this.#continued.has(id)) return store.drop(id)
     note(
       'room-not-restored',
       `the saved match in the room "${id}" does not come back from here: ${why}. Its journal stays on disk as ${store.setAside(id)}`,
     )
+    abandonMatch(this.#options, id, ledgerOf(journal))
   }
 
   /** The tick after which this shard must compute the room again. */
@@ -150,39 +158,37 @@ export class StoredRooms {
 
   /** Computes ticks since the journal's keyframe for up to `maxMs`. Returns 'later' if there are more. */
   #fromJournal(id: string, maxMs: number): RoomReplica | 'later' | undefined {
-    const { store, note, host, upgrader, nowMs } = this.#options
+    const { store, note, nowMs } = this.#options
     const journal = store?.load(id)
     if (store === undefined || journal === undefined) return undefined
     const untilMs = nowMs() + maxMs
+    if (this.#restored?.journal !== journal) {
+      if (maxMs <= 0) return 'later'
+      this.#restored = { journal, work: replayJournal(this.#options, id, journal) }
+    }
+    const restored = this.#restored
     try {
-      if (this.#restored?.journal !== journal) {
-        if (maxMs <= 0) return 'later'
-        const { keyframe, records } = journal
-        const upgraded = upgrader?.isNeeded(keyframe) === true ? upgrader.upgrade(keyframe, records) : undefined
-        this.#restored = { journal, replica: upgraded ?? host.openReplica(keyframe) }
-      }
-      const { replica } = this.#restored
-      for (const record of journal.records.filter(({ tick }) => tick > replica.tick)) {
+      while (restored.replica === undefined) {
         if (nowMs() >= untilMs) return 'later'
-        replica.append(record)
-        replica.replay(Number.POSITIVE_INFINITY)
+        const step = restored.work.next()
+        if (step.done === true) restored.replica = step.value
       }
-      return replica
+      return restored.replica
     } catch (error) {
       this.#restored = undefined
-      if (error instanceof UpgradeRefusal) {
-        const kept = `Its journal stays on disk as ${store.setAside(id)}`
+      if (error instanceof UnsafeMatch) return void this.gaveUp(id, error.message)
+      const aside = store.setAside(id)
+      if (error instanceof UpgradeRefusal)
         note(
           'room-not-restored',
-          `the saved match in the room "${id}" is of another version of the game, and this one cannot take it: ${error.message}. ${kept}`,
+          `the saved match in the room "${id}" is of another version of the game, and this one cannot take it: ${error.message}. Its journal stays on disk as ${aside}`,
         )
-        return undefined
-      }
-      note(
-        'journal-unreadable',
-        `cannot restore the room "${id}" from its journal, which stays on disk as ${store.setAside(id)}. Another shard continues the room if it has a copy. The cause: ${String(error)}`,
-      )
-      return undefined
+      else
+        note(
+          'journal-unreadable',
+          `cannot restore the room "${id}" from its journal, which stays on disk as ${aside}. Another shard continues the room if it has a copy. The cause: ${String(error)}`,
+        )
+      return void abandonMatch(this.#options, id, ledgerOf(journal))
     }
   }
 

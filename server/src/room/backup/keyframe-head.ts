@@ -4,6 +4,7 @@ import {
   decodeControl,
   describeGame,
   encodeControl,
+  flag,
   GAME_DESCRIPTION,
   type GameDescription,
   is,
@@ -53,6 +54,8 @@ export interface StandbyHead {
   readonly restsUntil?: number
   /** Only if the room saves. */
   readonly saves?: SavesHead
+  /** True if its server's stop has removed all players. The room then waits for one, like a room made in the lobby. */
+  readonly isVacated?: boolean
 }
 
 export function headOf(
@@ -112,5 +115,6 @@ const readHead = readerOf(
     mixesKeys: optional(is((value): value is boolean => typeof value === 'boolean')),
     restsUntil: optional(COUNT),
     saves: optional(SAVES_HEAD),
+    isVacated: optional(flag),
   }),
 )

@@ -49,7 +49,8 @@ export class RoomEnd {
   private emptyTicks = 0
   /** The number of ticks for which the room is sure to stay open while it is empty. A rest must end by then. */
   ticksLeft = NEVER
-  private isAwaited: boolean
+  /** True while the room waits for players, although it is empty. */
+  isAwaited: boolean
 
   constructor(options: RoomOptions) {
     this.options = options

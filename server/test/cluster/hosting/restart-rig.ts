@@ -4,6 +4,7 @@
  */
 import type { Game, Shape } from '@tickmesh/shared'
 import { versionText } from '@tickmesh/shared/internal'
+import type { HostingOptions } from '../../../src/cluster/hosting/api.ts'
 import { HostedRooms } from '../../../src/cluster/hosting/hosted-rooms.ts'
 import type { JournalStore, StoredJournal } from '../../../src/cluster/hosting/journal-store.ts'
 import type { RoomEpoch } from '../../../src/cluster/membership/membership.ts'
@@ -87,6 +88,7 @@ export interface Version {
   /** With false, only the test moves rooms. */
   readonly rebalance?: boolean
   readonly options?: (shard: RestartedShard) => Partial<HostOptions>
+  readonly hosting?: (shard: RestartedShard) => Partial<HostingOptions>
 }
 
 export class RestartedShard extends RigNode {
@@ -148,6 +150,7 @@ export class RestartedShard extends RigNode {
       wake: () => this.wake(),
       note: (event, message) => this.note(event, message),
       store: this.journals,
+      ...version.hosting?.(this),
     })
     const { schemaHash, build } = game
     const versions = { schema: versionText(schemaHash), version: versionText(schemaHash, build) }

@@ -1,0 +1,96 @@
+/** Turns a stored journal into the copy from which its room resumes. A single server and a shard do this alike. */
+import type { Work } from '@tickmesh/shared/internal'
+import type { Log } from '../../log/log-line.ts'
+import { Ledger } from '../../room/backup/ledger.ts'
+import { unpackNotes } from '../../room/backup/pack-notes.ts'
+import type { Upgraded, Upgrader } from '../../room/backup/upgrade-room.ts'
+import { givenUpLine } from '../../room/effects/effect-problems.ts'
+import { EFFECTS } from '../../room/effects/effects-state.ts'
+import type { Keyframe } from '../../room/match/standby-stream.ts'
+import { RUN } from '../../room/state/run-state.ts'
+import type { Store } from '../../store/store-api.ts'
+import type { StoredJournal } from './journal-store.ts'
+
+/** Finds the room that crashes a process again and again. */
+export interface CrashWatch {
+  /** Call this before a room opens. */
+  start(): void
+  /** Call this before a room resumes. `hasCrashed`: its last shard has died. Returns why it must not, or undefined. */
+  resumes(id: string, hasCrashed?: boolean): string | undefined
+  /** Names the room whose code runs now. */
+  running(id?: string): void
+}
+
+export interface ResumeOptions {
+  readonly host: { openReplica(keyframe: Keyframe): Upgraded }
+  /** Without an upgrader, the server takes no matches of other versions of the game. */
+  readonly upgrader?: Upgrader
+  /** Gets the effects of matches that do not resume. */
+  readonly log?: Log
+  /** Only with `keepMatches`. Otherwise a match resumes even if its replay differs. */
+  readonly keeping?: { readonly crashes?: CrashWatch | undefined; readonly database?: Store | undefined } | undefined
+}
+
+/** The copy is readable, but resuming it could crash the server or duplicate an item. */
+export class UnsafeMatch extends Error {}
+
+/** Each step computes one tick. Throws UnsafeMatch, UpgradeRefusal, or another error if the journal is unreadable. */
+export function* replayJournal(options: ResumeOptions, id: string, journal: StoredJournal): Work<Upgraded> {
+  const crashes = options.keeping?.crashes
+  const refusal = crashes?.resumes(id)
+  if (refusal !== undefined) throw new UnsafeMatch(refusal)
+  const steps = replay(options, journal)
+  for (;;) {
+    // Other rooms tick between two steps.
+    const step = blaming(crashes, id, () => steps.next())
+    if (step.done === true) return step.value
+    yield step.value
+  }
+}
+
+function* replay(options: ResumeOptions, { keyframe, records }: StoredJournal): Work<Upgraded> {
+  const { host, upgrader } = options
+  const isUpgrade = upgrader?.isNeeded(keyframe) === true
+  const replica = isUpgrade ? upgrader.upgrade(keyframe, records) : host.openReplica(keyframe)
+  if (!isUpgrade) yield* replica.reading
+  for (const record of isUpgrade ? [] : records) {
+    yield replica.game.worldInts
+    replica.append(record)
+    replica.replay(Number.POSITIVE_INFINITY)
+  }
+  const refusal = replayRefusal(options, replica)
+  if (refusal !== undefined) throw new UnsafeMatch(refusal)
+  return replica
+}
+
+/** If `run` crashes the process, the next process knows the room. */
+export function blaming<Result>(crashes: CrashWatch | undefined, id: string, run: () => Result): Result {
+  crashes?.running(id)
+  try {
+    return run()
+  } finally {
+    crashes?.running()
+  }
+}
+
+/** A replay that differs may leave an item in the world that a player has already saved elsewhere. */
+export function replayRefusal({ keeping }: ResumeOptions, replica: Upgraded): string | undefined {
+  const diverged = replica.diverged ?? replica.divergedBeforeUpgrade
+  if (keeping === undefined || diverged === undefined || replica.head.saves === undefined) return undefined
+  return `its replay differs from tick ${diverged} on, so it may not fit the saves`
+}
+
+/** Reads a room's players, effects and so on. This runs no code of the game. */
+export function ledgerOf({ keyframe, records }: StoredJournal): Ledger {
+  const ledger = new Ledger()
+  for (const { session } of [keyframe, ...records]) ledger.apply(unpackNotes(session) ?? [])
+  return ledger
+}
+
+/** Call this for a match that does not resume. Its effects do not run: their code may be gone, or may be what crashes. */
+export function abandonMatch({ log, keeping }: ResumeOptions, id: string, ledger: Ledger): void {
+  for (const effect of ledger.rowsOf(EFFECTS)) log?.(givenUpLine(id, effect, 'its match does not resume here'))
+  // Otherwise its characters and its world would stay locked for 15 s.
+  for (const { id: run, known } of ledger.rowsOf(RUN))
+    for (const save of known) keeping?.database?.ask('endRun', { run, save }, () => {})
+}

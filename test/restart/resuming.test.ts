@@ -1,0 +1,255 @@
+/** Which stored matches resume, on a single server and on shards, and what happens to the others. */
+import { defineCharacter, defineGame, int } from 'tickmesh'
+import { describe, expect, it } from 'vitest'
+import { purse } from '../../bench/src/saves/coins/coin-game.ts'
+import { CrashGuard } from '../../server/src/restart/crash-guard.ts'
+import { keepAsClosed } from '../../server/src/shard/closed-room.ts'
+import { MemoryStore } from '../../server/src/store/memory-store.ts'
+import { RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
+import { hostsRig } from './hosts-rig.ts'
+
+/** With another `drift.by`, the same version of the game computes other ticks. */
+function drifting({ saves = true } = {}) {
+  const drift = { by: 1 }
+  const step = (raft) => void Object.assign(raft, { x: (raft.x + drift.by) % 1_000 })
+  const game = defineGame({
+    id: 'raft',
+    tickRate: 10,
+    input: {},
+    entities: { raft: { fields: { x: int(0, 999) }, step } },
+  })
+  const rules = {
+    ...(saves && { character: purse }),
+    effects: { pay: () => new Promise(() => {}) },
+    onCreate(room) {
+      room.spawn('raft', { x: 0 })
+      room.effect('pay', { gold: 7 })
+    },
+  }
+  return { drift, game, rules }
+}
+
+const givenUp = (lines) => lines.filter(({ event }) => event === 'effects-given-up').map(({ message }) => message)
+const PAY = [expect.stringMatching(/rules\.effects\.pay .* does not resume.*\{"gold":7\}/)]
+
+describe('a single server', () => {
+  it.each([
+    { saves: true, by: 1, resumes: true },
+    { saves: true, by: 2, resumes: false },
+    { saves: false, by: 2, resumes: true },
+  ])('refuses a replay only if it differs and the game saves: %o', async ({ saves, by, resumes }) => {
+    const { drift, ...version } = drifting({ saves })
+    const rig = hostsRig()
+    const old = rig.start(version)
+    const ann = await rig.join('ann', 'lake', version.game)
+    await rig.run(1_000)
+    old.kill()
+    drift.by = by
+    rig.start(version)
+    await rig.run(3_000)
+    expect([ann.open, givenUp(rig.lines)]).toEqual([resumes, resumes ? [] : PAY])
+  })
+
+  it('resumes many rooms in slices, and each waits for its players only from the last slice on', async () => {
+    const { game, rules } = drifting({ saves: false })
+    const version = { game, rules: { onCreate: () => {} } }
+    const rig = hostsRig()
+    const old = rig.start(version)
+    const players = await rig.finish(Promise.all([...'abcdefghijkl'].map((id) => rig.enter(id, id, game))))
+    await old.stop()
+    const disconnected = []
+    const next = rig.start({ game, rules: { ...rules, onDisconnect: ({ id }) => disconnected.push(id) } })
+    const { runner } = next.host
+    const restoredAt = new Set()
+    const restore = runner.restoreRoom.bind(runner)
+    runner.restoreRoom = (...given) => {
+      restoredAt.add(rig.time.now())
+      const room = restore(...given)
+      // The process is slow: the last room comes 2 s after the first.
+      if (runner.rooms.size === players.length - 1) rig.time.runUntil(rig.time.now() + 2_000)
+      return room
+    }
+    await rig.run(6_000)
+    expect(restoredAt.size).toBeGreaterThan(2)
+    expect([players.filter(({ connection }) => connection.state !== 'connected'), disconnected]).toEqual([[], []])
+  })
+})
+
+describe('shards', () => {
+  function shards(
+    { game, rules },
+    { keeps = true, found = () => ({ crashes: 0 }), store = new MemoryStore(() => 0) } = {},
+  ) {
+    const [lines, notes] = [[], []]
+    const guards = new Map()
+    const guardOf = (shard) => {
+      const timer = { nowMs: () => shard.nowMs, wakeAt: (ms, run) => shard.at(ms, run) }
+      const write = (note) => Object.assign(notes, { [shard.index]: note })
+      return guards.get(shard) ?? guards.set(shard, new CrashGuard(found(shard.index), write, timer)).get(shard)
+    }
+    const version = {
+      ...{ game, rules, store },
+      options: (shard) => ({ crashes: guardOf(shard) }),
+      hosting: (shard) => ({
+        log: (line) => lines.push(line),
+        keeping: keeps ? { crashes: guardOf(shard) } : undefined,
+      }),
+    }
+    const rig = new RestartRig(0, [version, version, version])
+    const owner = () => rig.shards.find(({ rooms }) => rooms.epochOf('lake') !== undefined)
+    async function enter() {
+      rig.run(4_000)
+      rig.ask(0, 'lake', [])
+      rig.run(300)
+      const { server } = owner()
+      const client = server.connect()
+      client.hello({ room: 'lake', auth: 'ann' })
+      rig.run(5)
+      await new Promise(setImmediate)
+      rig.run(600)
+      server.play([client], 5)
+      return server.host.runner.roomNamed('lake')
+    }
+    return { rig, lines, notes, owner, enter }
+  }
+
+  function journalOf(version) {
+    const { rig, owner } = shards(version)
+    const records = []
+    rig.run(3_000)
+    rig.ask(0, 'lake', [])
+    rig.run(300)
+    const keyframe = structuredClone(owner().server.host.runner.roomNamed('lake').backup.keyframe('for-restart'))
+    owner().journals.record = (_, record) => void records.push(structuredClone(record))
+    rig.run(500)
+    return { keyframe, records }
+  }
+
+  it.each([
+    { by: 1, keeps: true, note: { crashes: 1 }, resumes: true },
+    { by: 2, keeps: true, note: { crashes: 1 }, resumes: false },
+    { by: 2, keeps: false, note: { crashes: 1 }, resumes: true },
+    { by: 1, keeps: true, note: { crashes: 2, room: 'lake' }, resumes: false },
+    { by: 1, keeps: true, note: { crashes: 2, room: 'other' }, resumes: true },
+    { by: 1, keeps: true, note: { crashes: 5 }, resumes: false },
+  ])('check a journal as a single server does: %j', ({ by, keeps, note, resumes }) => {
+    const version = drifting()
+    const journal = journalOf(version)
+    version.drift.by = by
+    const { rig, lines } = shards(version, { keeps, found: () => note })
+    const [shard] = rig.shards
+    shard.journals.put('lake', journal)
+    rig.run(4_000)
+    const outcome = [shard.notes.join().includes('room-taken-over'), shard.journals.unused, givenUp(lines)]
+    expect(outcome).toEqual(resumes ? [true, [], []] : [false, ['lake'], PAY])
+  })
+
+  async function failOver(version, options, before = () => {}) {
+    const cluster = shards(version, options)
+    const { rig, owner, enter } = cluster
+    await enter()
+    const first = owner()
+    before(rig)
+    first.kill()
+    rig.run(5_000)
+    const others = rig.shards.filter((shard) => shard !== first)
+    return { ...cluster, heir: others.find(({ notes }) => notes.join().includes('room-taken-over')) }
+  }
+
+  it('a shard that takes a room over notes when that room runs', async () => {
+    const version = drifting()
+    let onTick = () => {}
+    const seeing = { ...version.rules, onTick: () => onTick() }
+    const { heir, notes, rig } = await failOver({ game: version.game, rules: seeing })
+    expect(notes[heir.index]).toEqual({ crashes: 2 })
+    const blamed = []
+    onTick = () => void blamed.push(notes[heir.index])
+    rig.run(500)
+    expect(blamed[0]).toEqual({ crashes: 2, room: 'lake' })
+    expect(new Set(blamed).size).toBe(1)
+    rig.run(10_000)
+    expect(notes[heir.index]).toEqual({ crashes: 1 })
+  })
+
+  it('a shard takes no copy of the room that crashed it', async () => {
+    const { heir, lines } = await failOver(drifting(), { found: () => ({ crashes: 2, room: 'lake' }) })
+    expect([heir, givenUp(lines)]).toEqual([undefined, PAY])
+  })
+
+  it('a shard takes no copy whose replay differs', async () => {
+    const version = drifting()
+    const { heir, lines } = await failOver(version, {}, (rig) => {
+      for (const shard of rig.shards) Object.assign(shard.node.standby.replicaOf('lake') ?? {}, { diverged: 5 })
+    })
+    expect([heir, givenUp(lines)]).toEqual([undefined, PAY])
+  })
+
+  describe('after a clean stop without keepMatches', () => {
+    const bag = defineCharacter({ initial: { gems: 0, gold: 5 } })
+    const entities = { chest: { fields: { gems: int(0, 9) } }, hero: { fields: { gold: int(0, 9) } } }
+    const game = defineGame({ id: 'chests', tickRate: 10, input: {}, entities })
+
+    /** Ann takes two of the chest's three gems: one when she joins, and one when the server stops. */
+    async function restarted(more = {}, { isSaved = true } = {}) {
+      const calls = []
+      const take = (room, player) => {
+        const [chest] = room.world.chest
+        if (chest.gems > 0) bag.change(player, (own) => own.gems++)
+        chest.gems = Math.max(0, chest.gems - 1)
+      }
+      const rules = {
+        ...{ character: bag, savedFields: { hero: ['gold'] }, ...more },
+        effects: { bye: () => void calls.push('bye') },
+        onCreate: (room) => void room.spawn('chest', { gems: 3 }),
+        onJoin(room, player) {
+          room.spawn('hero', { owner: player.seat })
+          take(room, player)
+        },
+        onLeave(room, player) {
+          calls.push('onLeave')
+          take(room, player)
+          room.effect('bye')
+        },
+        onDispose: () => void calls.push('onDispose'),
+      }
+      const memory = new MemoryStore(() => 0)
+      let later = (answer) => answer()
+      const store = { ask: (...asked) => later(() => memory.ask(...asked)) }
+      const old = shards({ game, rules }, { keeps: false, store })
+      const room = await old.enter()
+      const { journals, rooms, server } = old.owner()
+      const put = (keyframe) => journals.put('lake', { keyframe: structuredClone(keyframe), records: [] })
+      put(room.backup.keyframe('for-restart'))
+      Object.assign(journals, { shelved() {}, began: (_id, _epoch, keyframe) => put(keyframe()) })
+      const epoch = rooms.closing().get('lake')
+      const kept = keepAsClosed(room, { journals, epoch, withWayBack: (keyframe) => keyframe })
+      later = (answer) => isSaved && old.rig.time.at(old.rig.time.now() + 5, answer)
+      server.host.close()
+      void server.host.finished()
+      for (let turn = 0; turn < 50; turn++) await old.rig.run(100)
+      await kept
+      later = (answer) => answer()
+      rooms.callbacks.holds()
+      const next = shards({ game, rules }, { keeps: false, store })
+      if (journals.load('lake') !== undefined) next.rig.shards[0].journals.put('lake', journals.load('lake'))
+      next.rig.run(10_000)
+      const { world, players } = (await next.enter()).forRules
+      const own = [...players.values()].map((player) => bag.of(player))
+      return { calls, own, chest: [...world.chest][0].gems, gold: [...world.hero].map(({ gold }) => gold).sort() }
+    }
+
+    it.each([
+      ['a room with characters', {}, [5]],
+      ['a room that keeps entities, but not their saved fields,', { keepEntities: true }, [0, 5]],
+      ['a persistent world', { lasting: true }, [5]],
+    ])('%s comes back as its hooks left it, and they run once', async (_, more, gold) => {
+      const calls = ['onLeave', 'onDispose', 'bye']
+      expect(await restarted(more)).toEqual({ calls, own: [{ gems: 3, gold: 5 }], chest: 0, gold })
+    })
+
+    it('a room whose last save fails comes back as it was before, so no gem is lost or doubled', async () => {
+      const { own, chest } = await restarted({}, { isSaved: false })
+      expect(own.at(-1).gems + chest).toBe(3)
+    })
+  })
+})
