@@ -27,6 +27,7 @@ const commands: Readonly<Record<string, () => Promise<{ run(args: readonly strin
   release: () => import('./release/release.ts'),
   report: () => import('./report-page/command.ts'),
   restart: () => import('./restart/restart.ts'),
+  resume: () => import('./restart/resume.ts'),
   rollback: () => import('./rollback/rollback.ts'),
   rooms: () => import('./rooms/rooms.ts'),
   saves: () => import('./saves/saves.ts'),

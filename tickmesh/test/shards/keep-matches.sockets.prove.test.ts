@@ -4,7 +4,9 @@ import { builtProject, PATIENCE, startMachine } from './machine-rig.ts'
 
 it('a room that crashes each shard that runs it is dropped, and the crashes end', { timeout: 180_000 }, async () => {
   const project = await builtProject()
-  const crash = "room.id === 'poison' && room.tick > 120 && process.kill(process.pid, 'SIGKILL')"
+  // By then, the shard that crashed before is back as a standby. Otherwise the room would simply be lost.
+  const isDue = 'Date.now() - (globalThis.since ??= Date.now()) > 8_000'
+  const crash = `room.id === 'poison' && ${isDue} && process.kill(process.pid, 'SIGKILL')`
   project.change('src/game.ts', 'rests: false,', `rests: false, onTick: (room) => void (${crash}),`)
   expect(await project.run('build').exited).toBe(0)
   const { command, play, whole, text } = await startMachine(project, '--keep-matches', '--shards=3')

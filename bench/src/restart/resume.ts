@@ -1,0 +1,85 @@
+/**
+ * `npm run bench -- resume` measures how a server with `keepMatches` resumes many rooms, on real sockets and files.
+ *   --starter strike   --rooms 500   --json
+ *
+ * Eight players with random inputs play one room. Its journal is copied `--rooms` times: once as a crash leaves it, with
+ * about a second of ticks, and once as a deploy does. A server starts on the copies, and a client connects.
+ * `longestStallMs` is the longest time in which the process could answer nothing until all rooms are back.
+ */
+import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { setTimeout as wait } from 'node:timers/promises'
+import { join } from '@tickmesh/client'
+import type { InputSample, Shape } from '@tickmesh/shared'
+import { type ServeOptions, serve } from 'tickmesh/server'
+import { randomPlayer } from '../../../tickmesh/src/testing/random-player.ts'
+import { cpuMicros } from '../cpu-time.ts'
+import { round } from '../figures.ts'
+import { option, readOptions } from '../options.ts'
+import { figuresTable, finish, heading } from '../report.ts'
+import { loadStarter } from './starter.ts'
+
+/** A journal begins anew after about 5 s. */
+const PLAY_MS = 6_000
+
+export async function run(args: readonly string[]): Promise<void> {
+  const { starter, rooms } = readOptions(args, {
+    starter: option.choice(['strike', 'crates'] as const),
+    rooms: option.number(500, 1, 5_000),
+  })
+  const { game, rules } = await loadStarter(starter)
+  const folder = mkdtempSync(`${tmpdir()}/tickmesh-resume-`)
+  const start = (name: string, log: NonNullable<ServeOptions['log']>) =>
+    serve(game, rules, {
+      ...{ host: '127.0.0.1', port: 0, database: 'memory', development: false, limits: { maxBusyShare: 1 } },
+      ...{ keepMatches: true, matchesDir: `${folder}/${name}`, maxRooms: rooms + 1, log },
+    })
+  const multiply = (name: string): void => {
+    for (const file of readdirSync(`${folder}/played`).filter((one) => /^main\.(journal|level)$/.test(one)))
+      for (let at = 0; at < rooms; at++) cpSync(`${folder}/played/${file}`, `${folder}/${name}/${at}-${file}`)
+  }
+
+  async function measure(name: string) {
+    let resumed = () => {}
+    const server = await start(name, ({ event }) => void (event === 'matches-resumed' && resumed()))
+    const [fromMs, fromMicros] = [performance.now(), cpuMicros()]
+    let [lastMs, stallMs] = [fromMs, 0]
+    const look = (): void => {
+      stallMs = Math.max(stallMs, performance.now() - lastMs)
+      lastMs = performance.now()
+    }
+    const looking = setInterval(look, 1)
+    const joining = join(game, server.url, { room: 'newcomer', retryMs: 120_000 })
+    await new Promise<void>((resolve) => {
+      resumed = resolve
+    })
+    look()
+    clearInterval(looking)
+    const figures = {
+      rooms: server.rooms.size,
+      resumeMs: round(lastMs - fromMs, 0),
+      cpuMs: round((cpuMicros() - fromMicros) / 1000, 0),
+      longestStallMs: round(stallMs, 0),
+    }
+    await Promise.allSettled([joining.then((room) => room.leave()), server.close()])
+    return figures
+  }
+
+  try {
+    const server = await start('played', () => {})
+    const play = (seed: number) =>
+      join(game, server.url, { sample: randomPlayer(game, seed) as () => InputSample<Shape['inputs']> })
+    const players = await Promise.all(Array.from({ length: Math.min(8, game.maxPlayers) }, (_, at) => play(at + 1)))
+    await wait(PLAY_MS)
+    multiply('crash')
+    await server.close()
+    multiply('deploy')
+    await Promise.all(players.map((player) => player.leave()))
+    heading(`${rooms} rooms of ${starter}`)
+    const figures = { deploy: await measure('deploy'), crash: await measure('crash') }
+    figuresTable(figures)
+    finish(args, { kind: 'resume', starter, ...figures })
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+}
