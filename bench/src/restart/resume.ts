@@ -6,12 +6,13 @@
  * about a second of ticks, and once as a deploy does. A server starts on the copies, and a client connects.
  * `longestStallMs` is the longest time in which the process could answer nothing until all rooms are back.
  */
-import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
 import { join } from '@tickmesh/client'
 import type { InputSample, Shape } from '@tickmesh/shared'
 import { type ServeOptions, serve } from 'tickmesh/server'
+import { RestartJournals } from '../../../server/src/cluster/net/restart-journals.ts'
 import { randomPlayer } from '../../../tickmesh/src/testing/random-player.ts'
 import { cpuMicros } from '../cpu-time.ts'
 import { round } from '../figures.ts'
@@ -34,14 +35,12 @@ export async function run(args: readonly string[]): Promise<void> {
       ...{ host: '127.0.0.1', port: 0, database: 'memory', development: false, limits: { maxBusyShare: 1 } },
       ...{ keepMatches: true, matchesDir: `${folder}/${name}`, maxRooms: rooms + 1, log },
     })
-  const multiply = (name: string): void => {
-    for (const file of readdirSync(`${folder}/played`).filter((one) => /^main\.(journal|level)$/.test(one)))
-      for (let at = 0; at < rooms; at++) cpSync(`${folder}/played/${file}`, `${folder}/${name}/${at}-${file}`)
-  }
-
   async function measure(name: string) {
     let resumed = () => {}
-    const server = await start(name, ({ event }) => void (event === 'matches-resumed' && resumed()))
+    const server = await start(name, ({ event, message }) => {
+      if (event === 'match-not-resumed') console.error(message)
+      if (event === 'matches-resumed') resumed()
+    })
     const [fromMs, fromMicros] = [performance.now(), cpuMicros()]
     let [lastMs, stallMs] = [fromMs, 0]
     const look = (): void => {
@@ -49,7 +48,8 @@ export async function run(args: readonly string[]): Promise<void> {
       lastMs = performance.now()
     }
     const looking = setInterval(look, 1)
-    const joining = join(game, server.url, { room: 'newcomer', retryMs: 120_000 })
+    // The rooms resume when the first client arrives. That client may give up meanwhile.
+    const joining = join(game, server.url, { room: 'newcomer', retryMs: 0 }).catch(() => undefined)
     await new Promise<void>((resolve) => {
       resumed = resolve
     })
@@ -61,7 +61,7 @@ export async function run(args: readonly string[]): Promise<void> {
       cpuMs: round((cpuMicros() - fromMicros) / 1000, 0),
       longestStallMs: round(stallMs, 0),
     }
-    await Promise.allSettled([joining.then((room) => room.leave()), server.close()])
+    await Promise.all([joining.then((room) => room?.leave()), server.close()])
     return figures
   }
 
@@ -71,9 +71,14 @@ export async function run(args: readonly string[]): Promise<void> {
       join(game, server.url, { sample: randomPlayer(game, seed) as () => InputSample<Shape['inputs']> })
     const players = await Promise.all(Array.from({ length: Math.min(8, game.maxPlayers) }, (_, at) => play(at + 1)))
     await wait(PLAY_MS)
-    multiply('crash')
+    const ids = [...(server.rooms.get('main')?.players.values() ?? [])].map(({ id }) => id)
+    cpSync(`${folder}/played`, `${folder}/crash`, {
+      recursive: true,
+      filter: (path) => !/(server|\.sock|\.new)$/.test(path),
+    })
     await server.close()
-    multiply('deploy')
+    renameSync(`${folder}/played`, `${folder}/deploy`)
+    for (const name of ['crash', 'deploy']) await multiply(`${folder}/${name}`, rooms, ids)
     await Promise.all(players.map((player) => player.leave()))
     heading(`${rooms} rooms of ${starter}`)
     const figures = { deploy: await measure('deploy'), crash: await measure('crash') }
@@ -82,4 +87,27 @@ export async function run(args: readonly string[]): Promise<void> {
   } finally {
     rmSync(folder, { recursive: true })
   }
+}
+
+/** A server refuses a player id that it has already, so each copy gets its own. */
+async function multiply(dir: string, rooms: number, ids: readonly string[]): Promise<void> {
+  const journals = new RestartJournals(dir, (_, message) => console.error(message), true)
+  const [{ epoch } = {}, journal] = [journals.found[0], journals.load('main')]
+  if (epoch === undefined || journal === undefined) throw new Error('The room has left no journal.')
+  for (let at = 1; at < rooms; at++) {
+    const renamed = (bytes: Uint8Array): Uint8Array => {
+      const own = (text: string, id: string, seat: number) =>
+        text.replaceAll(id, `${at}x${seat}`.padStart(id.length, '0'))
+      return new Uint8Array(Buffer.from(ids.reduce(own, Buffer.from(bytes).toString('latin1')), 'latin1'))
+    }
+    const [id, { keyframe, records }] = [`copy-${at}`, journal]
+    journals.began(id, epoch, () => ({
+      ...keyframe,
+      journal: renamed(keyframe.journal),
+      session: renamed(keyframe.session),
+    }))
+    for (const record of records) journals.record(id, record)
+    await journals.shelved(id)
+  }
+  await journals.close()
 }
