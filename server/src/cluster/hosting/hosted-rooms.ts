@@ -110,7 +110,7 @@ export class HostedRooms {
     this.#lister.clear()
   }
 
-  /** Call this before the server stops and closes its rooms. Returns their epochs. */
+  /** @internal Call this before the server stops and closes its rooms. Returns their epochs. */
   closing(): Map<string, RoomEpoch> {
     for (const id of this.#rooms.keys()) this.#stored.closed.add(id)
     return new Map([...this.#rooms].map(([id, { epoch }]) => [id, epoch]))
