@@ -50,3 +50,16 @@ test('characters and a lasting world allocate nothing in the ticks between their
   // One boxed number takes 16 bytes.
   expect(saving.bytesPerTick - plain.bytesPerTick).toBeLessThan(16)
 })
+
+// `standby` makes the same records and drops them. The allowance for a sync is for Node's own `writeSync`.
+test.each([
+  ['an ordinary tick', [], 'plain', 16],
+  ['a tick that waits for it', ['synced'], 'standby', 96],
+])('the journal of `keepMatches` allocates next to nothing for %s', (_, args, without, mostBytes) => {
+  const script = new URL('../src/restart/garbage-process.ts', import.meta.url)
+  const measure = (mode: string) =>
+    measureScript<{ bytesPerTick: number; frames: number; saved: number }>(script, [mode, ...args])
+  const [base, kept] = [measure(without), measure('journal')]
+  expect(Math.min(base.frames, kept.frames, kept.saved)).toBeGreaterThan(15_000)
+  expect(kept.bytesPerTick - base.bytesPerTick).toBeLessThan(mostBytes)
+})

@@ -91,11 +91,13 @@ export {
   type JournalRecord,
   packRecords,
   packRecordsInSteps,
+  RECORD_FRAME_BYTES,
   RECORD_HEAD,
   RECORD_KEYFRAME,
   RECORD_LEVEL,
   RECORD_SESSION,
   RECORD_TICK,
+  writeRecord,
 } from './journal/format.ts'
 export { continueFrom, copySnapshots } from './journal/go-on.ts'
 export { JournalCheck } from './journal/journal-check.ts'

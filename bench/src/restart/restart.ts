@@ -1,16 +1,21 @@
 /**
  * `npm run bench -- restart` measures what `keepMatches` gives and costs, on real sockets and files.
- *   --starter strike   --restarts 20   --rooms 2   --seconds 30   --json
+ *   --starter strike   --restarts 20   --hosts volume,overlap   --rooms 2   --seconds 30   --json
  *
- * Two players with random inputs play a starter, with its bots. Its server gets SIGTERM and SIGKILL in turn, `--restarts`
- * times each, and starts again on the same folder. A player is back when it gets a new tick in its old seat. The
- * time that a host takes to start the next process adds to the pause.
+ * Two players with random inputs play a starter, with its bots. A player is back when it gets a new tick in its old seat.
+ *
+ * - `volume`: the server gets SIGTERM and SIGKILL in turn, `--restarts` times each, and starts again on the same folder.
+ *   `backMs` counts from when it is ready. The time that a host takes to start the process adds to the pause.
+ * - `overlap`: the next server starts beside the old one, and shares only a real PostgreSQL with it. A proxy switches to
+ *   it, a newcomer joins, and the old server gets SIGTERM. `backMs` and `newcomerMs` count from the switch.
  *
  * Then two servers run side by side, with and without journals, each with `--rooms` rooms of eight players and no bots.
  * Their CPU time, with all threads, is compared in three parts of `--seconds`.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
+import { type AddressInfo, connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
+import { pipeline } from 'node:stream'
 import { setTimeout as wait } from 'node:timers/promises'
 import { join, type Room } from '@tickmesh/client'
 import type { Game, InputSample, Shape } from '@tickmesh/shared'
@@ -19,6 +24,7 @@ import { type ServerChild, startServerChild } from '../child.ts'
 import { median, round } from '../figures.ts'
 import { option, readOptions } from '../options.ts'
 import { figuresTable, finish, heading } from '../report.ts'
+import { postgresDatabase } from '../saves/databases.ts'
 import type { RestartServer } from './server-process.ts'
 import { loadStarter, STARTERS } from './starter.ts'
 
@@ -30,9 +36,10 @@ const PLAY_MS = 1_500
 const WARM_UP_MS = 45_000
 
 export async function run(args: readonly string[]): Promise<void> {
-  const { starter, restarts, rooms, seconds } = readOptions(args, {
+  const { starter, restarts, hosts, rooms, seconds } = readOptions(args, {
     starter: option.choice(STARTERS),
     restarts: option.number(20, 0, 1_000),
+    hosts: option.list(['volume', 'overlap']),
     rooms: option.number(2, 1, 100),
     seconds: option.number(30, 0, 600),
   })
@@ -47,7 +54,10 @@ export async function run(args: readonly string[]): Promise<void> {
     return server
   }
   try {
-    const pauses = restarts === 0 ? undefined : await measurePauses(game, start, restarts)
+    const pauses = {
+      ...(restarts > 0 && hosts.includes('volume') && (await measureVolume(game, start, restarts))),
+      ...(restarts > 0 && hosts.includes('overlap') && (await measureOverlap(game, start, restarts))),
+    }
     const cpu = seconds === 0 ? undefined : await measureCpu(game, start, rooms, seconds)
     finish(args, { kind: 'restart', starter, pauses, cpu })
   } finally {
@@ -61,8 +71,8 @@ function crowd(game: Game, url: string, room: string, length: number): Promise<R
   return Promise.all(Array.from({ length }, (_, at) => one(at)))
 }
 
-async function measurePauses(game: Game, start: Start, restarts: number) {
-  heading(`${restarts} deploys and ${restarts} kills`)
+async function measureVolume(game: Game, start: Start, restarts: number) {
+  heading(`${restarts} deploys and ${restarts} kills on a volume`)
   let server = await start('restarted', true)
   const players = await crowd(game, server.url, 'main', 2)
   const rows: { signal: string; stopMs: number; backMs: number; undoneMs: number }[] = []
@@ -88,19 +98,71 @@ async function measurePauses(game: Game, start: Start, restarts: number) {
   }
   await Promise.all(players.map((player) => player.leave()))
   await server.stop()
-  const figuresOf = (signal: string) =>
-    Object.fromEntries(
-      (['stopMs', 'backMs', 'undoneMs'] as const).flatMap((name) => {
-        const values = rows.filter((row) => row.signal === signal).map((row) => row[name])
-        return Object.entries({
-          [`${name}Median`]: round(median(values), 0),
-          [`${name}Max`]: round(Math.max(...values), 0),
-        })
-      }),
+  const of = (signal: string) =>
+    figuresOf(
+      rows.filter((row) => row.signal === signal),
+      ['stopMs', 'backMs', 'undoneMs'],
     )
-  const figures = { deploy: figuresOf('SIGTERM'), kill: figuresOf('SIGKILL') }
+  const figures = { deploy: of('SIGTERM'), kill: of('SIGKILL') }
   figuresTable(figures)
   return figures
+}
+
+async function measureOverlap(game: Game, start: Start, restarts: number) {
+  heading(`${restarts} deploys beside the old server`)
+  const postgres = await postgresDatabase(['fsync=on'])
+  const startNext = (at: number) => start(`overlap-${at}`, true, { database: postgres.where })
+  const rows: { stopMs: number; backMs: number; newcomerMs: number }[] = []
+  let port = 0
+  // A failed connection closes both sockets, and the client dials again.
+  const proxy = createServer({ noDelay: true }, (near) =>
+    pipeline(near, connect({ host: '127.0.0.1', port, noDelay: true }), near, () => {}),
+  )
+  try {
+    let server = await startNext(0)
+    port = server.port
+    await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve))
+    const url = server.url.replace(`:${port}`, `:${(proxy.address() as AddressInfo).port}`)
+    const players = await crowd(game, url, 'main', 2)
+    for (let at = 1; at <= restarts; at++) {
+      const [next] = await Promise.all([startNext(at), wait(PLAY_MS * (1 + Math.random()))])
+      port = next.port
+      const switchedAt = Date.now()
+      const enter = async () => {
+        const newcomers = await crowd(game, url, 'main', 1)
+        const ms = Date.now() - switchedAt
+        await Promise.all(newcomers.map((newcomer) => newcomer.leave()))
+        return ms
+      }
+      const [newcomerMs, ...back] = await Promise.all([enter(), ...players.map(whenBack)])
+      const fromMs = performance.now()
+      server.signal('SIGTERM')
+      await server.gone
+      const stopMs = performance.now() - fromMs
+      for (const { backAt } of back) rows.push({ stopMs, backMs: backAt - switchedAt, newcomerMs })
+      server = next
+    }
+    await Promise.all(players.map((player) => player.leave()))
+    await server.stop()
+  } finally {
+    proxy.close()
+    await postgres.end()
+  }
+  const figures = { overlap: figuresOf(rows, ['stopMs', 'backMs', 'newcomerMs']) }
+  figuresTable(figures)
+  return figures
+}
+
+function figuresOf<Name extends string>(rows: readonly Record<Name, number>[], names: readonly Name[]) {
+  return Object.fromEntries(
+    names.flatMap((name) => {
+      const values = rows.map((row) => row[name])
+      return [
+        [`${name}Median`, round(median(values), 0)],
+        [`${name}Max`, round(Math.max(...values), 0)],
+      ]
+    }),
+  )
 }
 
 /** `seen` is the last tick that the player got from the previous server. */

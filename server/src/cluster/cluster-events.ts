@@ -51,6 +51,7 @@ export const CLUSTER_EVENTS = {
   'journal-damaged': 'error',
   'journal-unreadable': 'error',
   'journal-failed': 'error',
+  'journal-replaced': 'warn',
   'journal-saved': 'info',
 } as const satisfies Readonly<Record<string, LogLine['level']>>
 

@@ -10,6 +10,7 @@ import {
   replayJournal,
 } from '../cluster/hosting/resume-journal.ts'
 import { RoomStandbyStream } from '../cluster/hosting/standby-stream.ts'
+import { whenFinished } from '../cluster/hosting/when-finished.ts'
 import type { RoomEpoch } from '../cluster/membership/membership.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { RoomHost } from '../host/room-host.ts'
@@ -57,6 +58,7 @@ export class JournaledRooms {
     const stream = new RoomStandbyStream('inputs', (record) => journals?.record(id, record))
     stream.standbyTick = Number.POSITIVE_INFINITY
     stream.mayRest = true
+    stream.isJournalOnly = true
     const room = make({ epoch: [generation, epoch.view, 0], standby: stream })
     stream.room = room
     this.#rooms.set(id, { epoch, stream })
@@ -65,9 +67,10 @@ export class JournaledRooms {
   }
 
   close(id: string): void {
-    this.#rooms.get(id)?.stream.ended()
+    const { stream } = this.#rooms.get(id) ?? {}
+    stream?.ended()
     this.#rooms.delete(id)
-    this.#parts.journals?.ended(id)
+    this.#parts.journals?.ended(id, stream?.room && whenFinished(stream.room))
   }
 
   /** The rooms on disk that do not run. */

@@ -118,6 +118,7 @@ export class CoreRoom implements TickedRoom {
     this.rest.end(tick - 1)
     if (this.end.isDue) return this.end.endOnceCommitted(tick, this.match.game.tickRate)
     const first = this.lifecycle.firstTick(tick) ?? tick + 1
+    if (first <= tick && this.end.endAgain(this.match)) return
     if (first <= tick && this.match.tick === 0 && !this.isPacked()) return this.time.handle.renumber(0)
     for (let earlier = first; earlier < tick; earlier++) this.tick(earlier, 0)
     if (first <= tick && !this.match.isOver && !this.end.isDue) this.run(tick, lateMs)

@@ -8,7 +8,12 @@ const TABLE = Int32Array.from({ length: 256 }, (_, byte) => {
 
 /** The CRC-32 of the bytes from `from` up to, but not including, `to`, as an unsigned number. `before` is that of earlier bytes. */
 export function crc32(bytes: Uint8Array, from: number, to: number, before = 0): number {
+  return signedCrc32(bytes, from, to, before) >>> 0
+}
+
+/** The same bits as a signed number, which V8 need not allocate. */
+export function signedCrc32(bytes: Uint8Array, from: number, to: number, before: number): number {
   let crc = ~before
   for (let at = from; at < to; at++) crc = (crc >>> 8) ^ (TABLE[(crc ^ (bytes[at] ?? 0)) & 255] ?? 0)
-  return ~crc >>> 0
+  return ~crc
 }

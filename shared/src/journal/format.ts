@@ -9,7 +9,7 @@ import { atOnce, type Work } from '../time/work.ts'
 import { ByteWriter } from '../wire/bytes/byte-writer.ts'
 import { encodeControl } from '../wire/messages/control-codec.ts'
 import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-scan.ts'
-import { crc32 } from './crc32.ts'
+import { crc32, signedCrc32 } from './crc32.ts'
 
 /**
  * The first bytes of every journal file. No UTF-8 text begins with the first byte, and the next three are the name
@@ -32,7 +32,7 @@ export const RECORD_SESSION = 5
 export const RECORD_LEVEL = 6
 
 /** Kind, length and checksum. */
-const MAX_FRAME_BYTES = 10
+export const RECORD_FRAME_BYTES = 10
 const STEP_BYTES = 65_536
 
 export interface JournalRecord {
@@ -63,6 +63,21 @@ export function headRecord(head: object): JournalRecord {
   return { kind: RECORD_HEAD, content: encodeControl(head, SERVER_CONTROL_LIMITS) }
 }
 
+/** Writes the first `length` bytes of `content` as one record, and allocates nothing. `writer` must write into `bytes`. */
+export function writeRecord(
+  writer: ByteWriter,
+  bytes: Uint8Array,
+  kind: number,
+  content: Uint8Array,
+  length: number,
+): void {
+  const start = writer.position
+  writer.u8(kind)
+  writer.varint(length)
+  writer.raw(content, 0, length)
+  writer.u32(signedCrc32(bytes, start, writer.position, 0))
+}
+
 /** Returns the next bytes of a file. The head is the first record of a file, so the magic is written before it. */
 export function packRecords(records: readonly JournalRecord[], version = VERSION_WITHOUT_RESTS): Uint8Array {
   return atOnce(packRecordsInSteps(records, version))
@@ -71,7 +86,7 @@ export function packRecords(records: readonly JournalRecord[], version = VERSION
 /** Like `packRecords`, for a long file. */
 export function* packRecordsInSteps(records: readonly JournalRecord[], version = JOURNAL_VERSION): Work<Uint8Array> {
   let most = JOURNAL_MAGIC.length + 2
-  for (const { content } of records) most += content.length + MAX_FRAME_BYTES
+  for (const { content } of records) most += content.length + RECORD_FRAME_BYTES
   const bytes = new Uint8Array(most)
   const writer = new ByteWriter().start(bytes)
   for (const { kind, content } of records) {

@@ -16,7 +16,7 @@ import type { SnapshotRing } from '../world/history.ts'
 import { saveWorld } from '../world/live-rows.ts'
 import { progressWidth, saveProgress } from './go-on.ts'
 import { type JournalNote, packNote } from './journal-note.ts'
-import { hashTick, settleAll, writeDifference } from './world-difference.ts'
+import { hashTickSigned, settleAll, writeDifference } from './world-difference.ts'
 
 /**
  * What the records of the stream contain. With `inputs`, they have the inputs of each tick, and standbys compute the
@@ -32,6 +32,7 @@ export const STREAM_STILL = 3
 
 const FIRST_BYTES = 16_384
 const MAX_BYTES = 2 ** 30
+const NO_BLOBS: readonly Uint8Array[] = []
 
 export class JournalStream {
   private readonly game: CompiledGame
@@ -45,13 +46,16 @@ export class JournalStream {
   private endedTick = 0
   private readonly progress: Int32Array
   private stepEvents = 0
+  /** False if `before` and `after` were left out in this tick, because its record has only the result. */
+  private watchesSteps = true
   /**
    * True if the newest `opaque` state of the game was not sent to the standbys yet. In the mode `states`, it is sent
    * only once a second.
    */
   private opaqueIsOld = false
   private readonly writer = new ByteWriter()
-  private bytes = new Uint8Array(FIRST_BYTES)
+  /** Has the record that `writeTick` wrote, until the next call of any method. */
+  bytes = new Uint8Array(FIRST_BYTES)
 
   /** Create this object between two ticks of the simulation. */
   constructor(sim: Simulation, history: SnapshotRing) {
@@ -76,16 +80,17 @@ export class JournalStream {
     saveProgress(context, this.progress)
   }
 
-  /** Call this after joins, messages, timers and inputs were applied, just before the steps run. */
-  beforeStep(): void {
+  /** Call this after joins, messages, timers and inputs were applied, just before the steps run. `wanted` is as for `tick`. */
+  beforeStep(wanted: StreamMode = 'inputs'): void {
     this.sim.settle()
-    saveWorld(this.sim.world, this.before)
+    this.watchesSteps = wanted === 'inputs'
+    if (this.watchesSteps) saveWorld(this.sim.world, this.before)
   }
 
   /** Call this right after the steps, before the game's server code changes the world again. */
   afterStep(): void {
     const { world, events } = this.sim
-    saveWorld(world, this.after)
+    if (this.watchesSteps) saveWorld(world, this.after)
     this.stepEvents = events.count(world.tick)
   }
 
@@ -95,19 +100,26 @@ export class JournalStream {
    * `inputs` can still contain the resulting world: standbys first need the newest `opaque` state of the game.
    */
   tick(notes: readonly JournalNote[], wanted: StreamMode): Uint8Array {
-    const { game, sim, ended, before, after } = this
+    const length = this.writeTick(notes, wanted)
+    return this.bytes.slice(0, length)
+  }
+
+  /** Like `tick`, but leaves the record in `bytes`, and returns its length. An ordinary tick allocates nothing. */
+  writeTick(notes: readonly JournalNote[], wanted: StreamMode): number {
+    const { game, sim, ended, before, after, writer } = this
     const { tick, ints } = sim.world
-    const mode = sim.inputs.isRepeatable ? wanted : 'states'
+    const mode = sim.inputs.isRepeatable && this.watchesSteps ? wanted : 'states'
     const hasInputs = mode === 'inputs' && !this.opaqueIsOld
     const hasOpaque = !hasInputs && game.opaque !== undefined && (mode === 'inputs' || tick % game.tickRate === 0)
     if (!hasInputs) this.opaqueIsOld = game.opaque !== undefined && !hasOpaque
-    const opaque = hasOpaque ? this.saveOpaque() : undefined
-    const packed = notes.map(packNote)
-    const hash = hashTick(sim, tick)
-    settleAll(game, after)
+    const opaque = hasOpaque ? [this.saveOpaque()] : NO_BLOBS
+    const packed = notes.length === 0 ? NO_BLOBS : notes.map(packNote)
+    const hash = hashTickSigned(sim, tick)
+    if (hasInputs) settleAll(game, after)
     saveProgress(sim.context, this.progress)
     this.endedTick = tick
-    const record = this.pack((writer) => {
+    do {
+      writer.start(this.bytes)
       writer.u8(hasInputs ? STREAM_INPUTS : STREAM_STATES)
       writer.varint(tick)
       if (hasInputs) this.writeWorld(writer, ended, before)
@@ -116,11 +128,11 @@ export class JournalStream {
       this.writeEvents(writer, tick, hasInputs ? this.stepEvents : 0)
       writeBlobs(writer, packed)
       writer.u32(hash)
-      if (!hasInputs) writeBlobs(writer, opaque === undefined ? [] : [opaque])
+      if (!hasInputs) writeBlobs(writer, opaque)
       this.writeProgress(writer)
-    })
+    } while (this.growIfFull())
     saveWorld(sim.world, ended)
-    return record
+    return writer.position
   }
 
   /**
@@ -199,18 +211,21 @@ export class JournalStream {
   /** Returns what `fill` writes. If the memory is too small, it grows and `fill` is called again. */
   private pack(fill: (writer: ByteWriter) => void): Uint8Array {
     const { writer } = this
-    fill(writer.start(this.bytes))
-    while (!writer.ok) {
-      if (this.bytes.length >= MAX_BYTES)
-        throw new NetError(
-          'TOO_LARGE',
-          `a record of the journal needs more than ${MAX_BYTES} bytes.`,
-          'Lower `max` of the entities.',
-        )
-      this.bytes = new Uint8Array(this.bytes.length * 2)
-      fill(writer.start(this.bytes))
-    }
+    do fill(writer.start(this.bytes))
+    while (this.growIfFull())
     return this.bytes.slice(0, writer.position)
+  }
+
+  private growIfFull(): boolean {
+    if (this.writer.ok) return false
+    if (this.bytes.length >= MAX_BYTES)
+      throw new NetError(
+        'TOO_LARGE',
+        `a record of the journal needs more than ${MAX_BYTES} bytes.`,
+        'Lower `max` of the entities.',
+      )
+    this.bytes = new Uint8Array(this.bytes.length * 2)
+    return true
   }
 
   private saveOpaque(): Uint8Array {
@@ -300,5 +315,5 @@ function writeBlob(writer: ByteWriter, blob: Uint8Array): void {
 
 function writeBlobs(writer: ByteWriter, blobs: readonly Uint8Array[]): void {
   writer.varint(blobs.length)
-  for (const blob of blobs) writeBlob(writer, blob)
+  for (let i = 0; i < blobs.length; i++) writeBlob(writer, blobs[i] as Uint8Array)
 }

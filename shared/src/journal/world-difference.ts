@@ -22,7 +22,7 @@ import type { Simulation } from '../sim/simulation.ts'
 import type { Work } from '../time/work.ts'
 import type { ByteReader } from '../wire/bytes/byte-reader.ts'
 import type { ByteWriter } from '../wire/bytes/byte-writer.ts'
-import { hashFinish, hashInts, hashStep, hashSteps } from '../wire/bytes/hash.ts'
+import { hashFinishSigned, hashStep, hashSteps } from '../wire/bytes/hash.ts'
 import { tablesBase } from '../world/live-rows.ts'
 import { settleTable } from '../world/settle.ts'
 import { BlockReader, writeBlocks } from './block-difference.ts'
@@ -176,10 +176,15 @@ export function settleAll(game: CompiledGame, ints: Int32Array): void {
 }
 
 /** Returns the hash of a tick. It covers all events of the tick, and the world at its end. */
-export function hashTick({ game, world, events }: Simulation, tick: number): number {
+export function hashTick(sim: Simulation, tick: number): number {
+  return hashTickSigned(sim, tick) >>> 0
+}
+
+/** The same bits as a signed number, which V8 can return without allocating memory. */
+export function hashTickSigned({ game, world, events }: Simulation, tick: number): number {
   const from = events.at(tick, 0)
-  const made = hashInts(events.ints, from, from + events.count(tick) * events.stride, 0)
-  return hashWorld(game, world, made)
+  const length = events.count(tick) * events.stride
+  return hashWorld(game, world, hashFinishSigned(hashSteps(0, events.ints, from, from + length), length * 4))
 }
 
 function hashWorld(game: CompiledGame, { ints, blocks }: Simulation['world'], seed: number): number {
@@ -200,5 +205,5 @@ function hashWorld(game: CompiledGame, { ints, blocks }: Simulation['world'], se
     }
     count += rows * type.columns
   }
-  return hashFinish(hash, count * 4)
+  return hashFinishSigned(hash, count * 4)
 }

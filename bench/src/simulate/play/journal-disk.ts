@@ -32,6 +32,8 @@ export class JournalDisk implements JournalStore {
   readonly sync: JournalStore['sync']
   readonly #files: Map<string, JournalFile>
   readonly #rooms = new Map<string, Writing>()
+  /** The files of rooms that have ended in this process. Only the next process finds them. */
+  readonly #ended = new WeakSet<JournalFile>()
 
   constructor(files: Map<string, JournalFile>, timer: TickTimer, entropy: () => number, isSynced = false) {
     const sync = async (room: string): Promise<void> => {
@@ -51,8 +53,10 @@ export class JournalDisk implements JournalStore {
   }
 
   get found(): JournalStore['found'] {
-    return [...this.#files].flatMap(([id, { epoch, keyframe, records }]) =>
-      this.#rooms.has(id) ? [] : { id, epoch, tick: keyframe.tick + records.length },
+    return [...this.#files].flatMap(([id, file]) =>
+      this.#rooms.has(id) || this.#ended.has(file)
+        ? []
+        : { id, epoch: file.epoch, tick: file.keyframe.tick + file.records.length },
     )
   }
 
@@ -70,8 +74,12 @@ export class JournalDisk implements JournalStore {
     if (!writing.isOutdated) writing.waiting.push({ tick, journal: journal.slice(), session: session.slice() })
   }
 
-  ended(room: string): void {
-    if (this.#rooms.delete(room)) this.#files.delete(room)
+  ended(room: string, finished?: Promise<void>): void {
+    if (!this.#rooms.delete(room)) return
+    if (finished === undefined) return void this.#files.delete(room)
+    const file = this.#files.get(room)
+    if (file !== undefined) this.#ended.add(file)
+    void finished.then(() => this.#files.get(room) === file && this.#files.delete(room))
   }
 
   shelved(room: string, last?: Keyframe): void {

@@ -25,7 +25,10 @@ export interface HostedRoom {
 }
 
 /** What the cluster uses of a room. */
-export type KeptRoom = Pick<ServerRoom, 'match' | 'seats' | 'news' | 'backup' | 'lifecycle' | 'committed' | 'saves'>
+export type KeptRoom = Pick<
+  ServerRoom,
+  'match' | 'seats' | 'news' | 'backup' | 'lifecycle' | 'committed' | 'saves' | 'parts'
+>
 
 /** The room host of this server, which creates, restores and closes rooms. */
 export interface KeptHost {

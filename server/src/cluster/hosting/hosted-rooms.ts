@@ -24,6 +24,7 @@ import { RoomLister } from './room-lister.ts'
 import { RoomUpgrades } from './room-upgrades.ts'
 import { NOT_YET, RoomStandbyStream } from './standby-stream.ts'
 import { StoredRooms } from './stored-rooms.ts'
+import { whenFinished } from './when-finished.ts'
 
 /** Tells clients why they are disconnected. They connect again, and are sent to the shard that runs the room. */
 const NOT_OURS: CloseReason = {
@@ -447,8 +448,10 @@ export class HostedRooms {
 
   /** Returns false if the room was not hosted here. */
   #forget(id: string, why: 'ended' | 'moved'): boolean {
+    const { store } = this.#options
+    const room = why === 'ended' && store?.sync !== undefined ? this.#rooms.get(id)?.stream.room : undefined
     if (!this.#rooms.delete(id)) return false
-    this.#options.store?.ended(id)
+    store?.ended(id, room && whenFinished(room))
     this.#node?.standby.unprotect(id, why, this.#options.nowMs())
     return true
   }

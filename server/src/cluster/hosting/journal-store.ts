@@ -20,13 +20,18 @@ export interface JournalStore {
    */
   began(room: string, epoch: RoomEpoch, keyframe: () => Keyframe): void
   record(room: string, record: TickRecord): void
+  /** Like `record` for a tick without a rest or a new level. Copies the first `length` bytes of `journal`. */
+  copy?(room: string, journal: Uint8Array, length: number, session: Uint8Array): void
   /**
-   * Set if output waits for the journal. Resolves between two ticks, when the room's records so far would survive a crash
-   * of the process, or when the disk has failed.
+   * Set if output waits for the journal. Returns undefined if the room's records so far would already survive a crash of
+   * the process. Otherwise it resolves between two ticks, when they would, or when the disk has failed.
    */
-  readonly sync?: ((room: string) => Promise<void>) | undefined
-  /** Call this when the room has ended, or when another shard runs it. */
-  ended(room: string): void
+  readonly sync?: ((room: string) => Promise<void> | undefined) | undefined
+  /**
+   * Call this when the room has ended, or when another shard runs it. The journal stays until `finished` resolves, so
+   * that the next process can finish the room's effects and its last save.
+   */
+  ended(room: string, finished?: Promise<void>): void
   /**
    * Call this when the room is closed because this shard has left the cluster. Its journal is kept: if all shards were
    * restarted, the room continues from it. `last` is its final state, which replaces the journal's ticks.

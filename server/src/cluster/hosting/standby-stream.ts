@@ -12,7 +12,7 @@ import type { JournalSource } from '../standby/standby-api.ts'
 import type { JournalStore } from './journal-store.ts'
 
 /** A room whose ticks are sent to standbys. */
-export type StreamedRoom = Pick<ServerRoom, 'match' | 'backup' | 'news' | 'committed'>
+export type StreamedRoom = Pick<ServerRoom, 'match' | 'backup' | 'news' | 'committed' | 'parts' | 'saves'>
 
 /** The value of `heldTick` if no tick has reached all standbys yet. */
 export const NOT_YET = -1
@@ -25,8 +25,12 @@ export class RoomStandbyStream implements StandbyStream, JournalSource {
   urls: readonly string[] = []
   standbys: readonly ShardId[] = []
   room: StreamedRoom | undefined
+  /** True on a single server, where only the journal gets the ticks. */
+  isJournalOnly = false
   readonly #send: (record: TickRecord) => void
-  #sync: (() => Promise<void>) | undefined
+  #store: JournalStore | undefined
+  #id = ''
+  #sync: JournalStore['sync']
   #newestTick = 0
   /** The first tick that waits for the running write, and the first one that needs another write. */
   #syncingTick: number | undefined
@@ -44,10 +48,11 @@ export class RoomStandbyStream implements StandbyStream, JournalSource {
 
   /** Starts the room's journal. Call this once `room` is set. */
   writeTo(store: JournalStore, id: string, epoch: RoomEpoch): void {
-    const { sync } = store
     store.began(id, epoch, () => this.keyframe('for-restart'))
     this.#newestTick = this.room?.match.tick ?? 0
-    this.#sync = sync && (() => sync(id))
+    this.#store = store
+    this.#id = id
+    this.#sync = store.sync
   }
 
   /** The room has ended. Its last effects do not wait for the journal. */
@@ -57,20 +62,33 @@ export class RoomStandbyStream implements StandbyStream, JournalSource {
 
   append(record: TickRecord): void {
     this.#send(record)
-    this.#newestTick = record.tick
-    if (this.#sync === undefined || record.session.length === 0) return
-    this.#queuedTick ??= record.tick
+    this.#appended(record.tick, record.session)
+  }
+
+  copy(tick: number, journal: Uint8Array, length: number, session: Uint8Array): boolean {
+    if (!this.isJournalOnly || this.#store?.copy === undefined) return false
+    this.#store.copy(this.#id, journal, length, session)
+    this.#appended(tick, session)
+    return true
+  }
+
+  #appended(tick: number, session: Uint8Array): void {
+    this.#newestTick = tick
+    if (this.#sync === undefined || session.length === 0) return
+    this.#queuedTick ??= tick
     if (this.#syncingTick === undefined) this.#syncQueued()
   }
 
   #syncQueued(): void {
-    this.#syncingTick = this.#queuedTick
+    const written = this.#queuedTick === undefined ? undefined : this.#sync?.(this.#id)
+    this.#syncingTick = written && this.#queuedTick
     this.#queuedTick = undefined
-    if (this.#syncingTick === undefined) return
-    void this.#sync?.().then(() => {
-      this.#syncQueued()
-      this.room?.committed()
-    })
+    void written?.then(this.#synced)
+  }
+
+  readonly #synced = (): void => {
+    this.#syncQueued()
+    this.room?.committed()
   }
 
   keyframe(use?: KeyframeUse): Keyframe {

@@ -52,7 +52,7 @@ export function packRestartFile({ room, epoch, levelHash }: FileHead, now: Movin
   return packRecords([head, ...wayBack, ...withSession(RECORD_KEYFRAME, now)], version)
 }
 
-export function withSession(kind: number, { journal, session }: Omit<TickRecord, 'tick'>): JournalRecord[] {
+function withSession(kind: number, { journal, session }: Omit<TickRecord, 'tick'>): JournalRecord[] {
   const record = { kind, content: journal }
   return session.length === 0 ? [record] : [{ kind: RECORD_SESSION, content: session }, record]
 }

@@ -9,20 +9,14 @@
  * for the journal, rests are appended instead, because a new file for each message would cost too much.
  *
  * If part of a file is damaged, the rest of the file is ignored and this is logged. If a file cannot be written, the
- * match continues, and the room is saved as soon as the disk works again.
+ * match continues, and the room is saved as soon as the disk works again. If output waits for the journal, the outdated
+ * file is emptied meanwhile: players have seen what it lacks, so the match must not resume from it.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
-import { appendFile, rename, rm, writeFile } from 'node:fs/promises'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, truncateSync } from 'node:fs'
+import { rm, truncate } from 'node:fs/promises'
 import { join } from 'node:path'
 import { NetError } from '@tickmesh/shared'
-import {
-  hashLevel,
-  isRoomId,
-  JOURNAL_VERSION,
-  type JournalRecord,
-  packRecords,
-  RECORD_TICK,
-} from '@tickmesh/shared/internal'
+import { hashLevel, isRoomId, JOURNAL_VERSION } from '@tickmesh/shared/internal'
 import { describeDiskError } from '../../log/disk-error.ts'
 import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
 import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
@@ -30,7 +24,8 @@ import type { NoteEvent } from '../cluster-events.ts'
 import type { JournalStore, StoredJournal } from '../hosting/journal-store.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import type { CopyClaim } from '../ownership/api.ts'
-import { packRestartFile, type RestartFile, readRestartFile, withSession } from './restart-file.ts'
+import { packRestartFile, type RestartFile, readRestartFile } from './restart-file.ts'
+import { BESIDE, type Disk, ENDING, LEVEL, RestartWriter } from './restart-writer.ts'
 
 const FLUSH_MS = 250
 /**
@@ -47,39 +42,43 @@ const SAY_AGAIN_MS = 60_000
 const SYNC_MS = 1_000
 /** With synced journals, an idle room gets a new file after this time. Only a file's head says how long the room idles. */
 const REST_MS = 750
-const ENDING = '.journal'
-/** A new file has this ending until it is complete. Then it replaces the old file. */
-const BESIDE = '.journal.new'
+/** A new room's journal waits this long for an ended room with the same id to finish. Less than `SYNC_MS`. */
+const MAKE_WAY_MS = 700
+/** A server that stops waits this long for ended rooms to finish. After that, it leaves them to the next one. */
+const CLOSE_MS = 200
 /** The journal of a match that did not come back. Only the newest ones are kept, and one of each room. */
 const ASIDE = '.journal.lost'
 const MAX_ASIDE = 100
-const LEVEL = '.level'
 const LEVEL_ASIDE = '.level.lost'
 
 interface Writing {
   readonly room: string
   readonly epoch: RoomEpoch
   readonly keyframe: () => Keyframe
-  readonly path: string
+  readonly file: RestartWriter
   /** The hash of the room's level, once the room has a level. */
   levelHash?: number
-  isLevelSaved?: boolean
   /** True if the file's keyframe lacks the room's level, or if a rest has begun or ended. No tick can follow it. */
   isOutdated?: boolean
   isResting?: boolean
   /** Whether ticks follow the file's keyframe. */
   hasTicks?: boolean
-  /** Not written yet. */
-  records: JournalRecord[]
   bytes: number
   beganMs: number
-  /** Resolves when the latest write to this file is done. The next write waits for it. */
-  last: Promise<void>
+  /** True once the file has the room's last tick on this server. It stays valid if a later write fails. */
+  isComplete?: boolean
   /**
    * After an error the room is `unsaved`, and its ticks are not recorded. Then it is `retried` with its present state,
    * until that is on the disk.
    */
   state: 'saved' | 'unsaved' | 'retried'
+}
+
+/** A room that has stopped here, and whose file is still in use. */
+interface Ending {
+  readonly done: Promise<void>
+  /** Stops waiting for the effects and the last save of an ended room. */
+  readonly stopWaiting: (why: 'replaced' | 'closed') => void
 }
 
 export class RestartJournals implements JournalStore {
@@ -89,12 +88,9 @@ export class RestartJournals implements JournalStore {
   readonly #found = new Map<string, RestartFile>()
   readonly #rooms = new Map<string, Writing>()
   readonly #timer: NodeJS.Timeout
-  readonly #writes = new Set<Promise<void>>()
-  /**
-   * For each room that has stopped here: the last write to its file. If the room starts again, its first write waits
-   * for that write.
-   */
-  readonly #endings = new Map<string, Promise<void>>()
+  readonly #disk: Disk
+  /** If one of these rooms starts again, its first write waits until the old file is out of use. */
+  readonly #endings = new Map<string, Ending>()
   #isKept = false
   /** When the log last said that rooms cannot be saved; undefined if all rooms are saved. */
   #saidMs: number | undefined
@@ -102,6 +98,7 @@ export class RestartJournals implements JournalStore {
   /** Reads the journals in the folder. Throws BAD_ARGUMENT if the folder cannot be created or read. */
   constructor(dir: string, note: NoteEvent, isSynced = false) {
     this.sync = isSynced ? (room) => this.#sync(room) : undefined
+    this.#disk = { isSynced, wasSlow: false, slowUntilMs: 0 }
     this.#dir = dir
     this.#note = note
     const names = new Set(filesIn(dir))
@@ -109,7 +106,7 @@ export class RestartJournals implements JournalStore {
       // The shard died between writing or deleting a level and its journal.
       const isOrphan = name.endsWith(LEVEL) && !names.has(name.slice(0, -LEVEL.length) + ENDING)
       // The shard died before this file was complete, so delete it. If the room has an older file, the older file remains.
-      if (name.endsWith(BESIDE) || isOrphan) rmSync(join(dir, name), { force: true, recursive: true })
+      if (name.endsWith(BESIDE) || isOrphan) this.#delete(join(dir, name))
       else if (name.endsWith(ENDING)) this.#read(name.slice(0, -ENDING.length), join(dir, name))
     }
     this.#timer = setInterval(() => this.flush(performance.now()), FLUSH_MS)
@@ -117,7 +114,17 @@ export class RestartJournals implements JournalStore {
   }
 
   #read(room: string, path: string): void {
-    const found = isRoomId(room) ? readRestartFile(contentOf(path), contentOf(this.#path(room, LEVEL))) : undefined
+    let found: RestartFile | undefined
+    try {
+      const content = new Uint8Array(readFileSync(path))
+      if (content.length === 0 && this.#disk.isSynced) return this.#dropEmpty(room)
+      const levelPath = this.#path(room, LEVEL)
+      const level = existsSync(levelPath) ? new Uint8Array(readFileSync(levelPath)) : undefined
+      found = isRoomId(room) ? readRestartFile(content, level) : undefined
+    } catch (error) {
+      const { cause, remedy } = describeDiskError(error)
+      return this.#note('journal-damaged', `cannot restore a room from ${path}: ${cause}. ${remedy}`)
+    }
     if (found === undefined)
       return this.#note(
         'journal-damaged',
@@ -131,6 +138,34 @@ export class RestartJournals implements JournalStore {
       )
   }
 
+  #dropEmpty(room: string): void {
+    this.#note(
+      'journal-damaged',
+      `the match in the room "${room}" does not resume: ${this.#path(room)} is empty, because the disk was full or had failed. Its players keep their last save`,
+    )
+    for (const ending of [ENDING, LEVEL]) this.#delete(this.#path(room, ending))
+  }
+
+  /** If the folder refuses that, the file is at least emptied, so that no match resumes from it. */
+  #delete(path: string): void {
+    try {
+      rmSync(path, { force: true, recursive: true })
+    } catch (error) {
+      this.#notDeleted(path, error)
+    }
+  }
+
+  #notDeleted(path: string, error: unknown): void {
+    const { cause, remedy } = describeDiskError(error)
+    let harm = ''
+    try {
+      if (path.endsWith(ENDING)) truncateSync(path)
+    } catch {
+      harm = ' Delete it before the next start, or its match resumes from an old state.'
+    }
+    this.#note('journal-failed', `cannot delete ${path}: ${cause}.${harm} ${remedy}`)
+  }
+
   get found(): readonly CopyClaim[] {
     return [...this.#found].map(([id, found]) => ({ id, epoch: found.epoch, tick: tickOf(found) }))
   }
@@ -141,7 +176,7 @@ export class RestartJournals implements JournalStore {
 
   drop(room: string): void {
     if (!this.#found.delete(room) || this.#rooms.has(room)) return
-    for (const ending of [ENDING, LEVEL]) rmSync(this.#path(room, ending), { force: true })
+    for (const ending of [ENDING, LEVEL]) this.#delete(this.#path(room, ending))
   }
 
   setAside(room: string): string {
@@ -152,7 +187,9 @@ export class RestartJournals implements JournalStore {
         if (existsSync(this.#path(room, LEVEL))) renameSync(this.#path(room, LEVEL), this.#path(room, LEVEL_ASIDE))
         this.#deleteOldestAside()
       } catch (error) {
-        return `${this.#path(room)}, because it cannot be renamed (${describeDiskError(error).cause})`
+        const { cause, remedy } = describeDiskError(error)
+        this.#note('journal-failed', `cannot set ${this.#path(room)} aside: ${cause}. ${remedy}`)
+        if (!existsSync(aside)) return `${this.#path(room)}, because it cannot be renamed (${cause})`
       }
     return aside
   }
@@ -164,43 +201,74 @@ export class RestartJournals implements JournalStore {
     if (paths.length <= MAX_ASIDE) return
     const ages = new Map(paths.map((path) => [path, statSync(path).mtimeMs]))
     const [oldest = ''] = paths.sort((a, b) => (ages.get(a) ?? 0) - (ages.get(b) ?? 0))
-    for (const path of [oldest, oldest.slice(0, -ASIDE.length) + LEVEL_ASIDE]) rmSync(path, { force: true })
+    for (const path of [oldest, oldest.slice(0, -ASIDE.length) + LEVEL_ASIDE]) this.#delete(path)
   }
 
   began(room: string, epoch: RoomEpoch, keyframe: () => Keyframe): void {
-    const last = this.#rooms.get(room)?.last ?? this.#endings.get(room) ?? Promise.resolve()
+    const before = this.#rooms.get(room)
+    if (before !== undefined) this.#finish(before)
     this.#found.delete(room)
-    const path = this.#path(room)
-    const writing: Writing = { room, epoch, keyframe, path, records: [], bytes: 0, beganMs: 0, last, state: 'saved' }
+    const file = new RestartWriter(this.#path(room, ''), this.#disk, (error) => this.#failed(writing, error))
+    const writing: Writing = { room, epoch, keyframe, file, bytes: 0, beganMs: 0, state: 'saved' }
+    const ending = this.#endings.get(room)
+    if (ending !== undefined) {
+      const timer = setTimeout(ending.stopWaiting, MAKE_WAY_MS, 'replaced')
+      file.queue(() => ending.done.then(() => clearTimeout(timer)))
+    }
     this.#rooms.set(room, writing)
     this.#beginAnew(writing, performance.now())
     // Rooms that begin together begin their next files at different times, because each snapshot delays the ticks.
     writing.beganMs -= (this.#rooms.size * FLUSH_MS) % ANEW_MS
   }
 
-  record(room: string, record: TickRecord): void {
-    const writing = this.#rooms.get(room)
-    const wasResting = writing?.isResting === true
-    if (writing !== undefined) writing.isResting = record.restsUntil !== undefined
-    // When the server stops, all players are disconnected. That must not get into the journal, or the players would be
-    // missing after the restart.
-    if (writing === undefined || writing.state === 'unsaved' || this.#isKept) return
-    const touchesRest = wasResting || writing.isResting === true
-    writing.hasTicks = true
-    writing.isOutdated ||= record.hasNewLevel === true || (touchesRest && this.sync === undefined)
-    if (writing.isOutdated) return
-    writing.records.push(...withSession(RECORD_TICK, record))
-    writing.bytes += record.journal.length + record.session.length
+  record(room: string, { journal, session, restsUntil, hasNewLevel }: TickRecord): void {
+    this.#add(room, journal, journal.length, session, restsUntil !== undefined, hasNewLevel === true)
   }
 
-  async #sync(room: string): Promise<void> {
+  copy(room: string, journal: Uint8Array, length: number, session: Uint8Array): void {
+    this.#add(room, journal, length, session, false, false)
+  }
+
+  #add(
+    room: string,
+    journal: Uint8Array,
+    length: number,
+    session: Uint8Array,
+    rests: boolean,
+    hasNewLevel: boolean,
+  ): void {
+    const writing = this.#rooms.get(room)
+    if (writing === undefined) return
+    const touchesRest = rests || writing.isResting === true
+    writing.isResting = rests
+    // When the server stops, all players are disconnected. That must not get into the journal, or the players would be
+    // missing after the restart.
+    if (writing.state === 'unsaved' || this.#isKept) return
+    writing.hasTicks = true
+    writing.isOutdated ||= hasNewLevel || (touchesRest && this.sync === undefined)
+    if (writing.isOutdated) return
+    writing.file.add(journal, length, session)
+    writing.bytes += length + session.length
+  }
+
+  #sync(room: string): Promise<void> | undefined {
+    const writing = this.#rooms.get(room)
+    if (writing === undefined || writing.state === 'unsaved' || this.#isKept) return undefined
+    writing.file.flush()
+    return writing.file.jobs === 0 && writing.isOutdated !== true ? undefined : this.#syncLater(writing)
+  }
+
+  async #syncLater(writing: Writing): Promise<void> {
     // A keyframe needs the tick to be over.
     await Promise.resolve()
-    const writing = this.#rooms.get(room)
-    if (writing?.state !== 'saved' || this.#isKept) return
-    if (writing.isOutdated === true) this.#beginAnew(writing, performance.now())
-    else this.#append(writing)
-    await new Promise<void>((resolve) => {
+    if (writing.isOutdated === true && this.#rooms.get(writing.room) === writing && !this.#isKept)
+      this.#beginAnew(writing, performance.now())
+    await this.#written(writing)
+  }
+
+  /** Resolves when the file's jobs so far are done, or when the disk counts as failed. */
+  #written(writing: Writing): Promise<void> {
+    return new Promise((resolve) => {
       // Counts short timers, so that a stall of this process is not taken for one of the disk.
       let waitedMs = 0
       const watch = setInterval(() => {
@@ -210,31 +278,52 @@ export class RestartJournals implements JournalStore {
         done()
       }, FLUSH_MS)
       const done = () => resolve(clearInterval(watch))
-      void writing.last.then(done)
+      // After a failure, one more job empties the file.
+      void writing.file.last.then(() => (writing.state === 'unsaved' ? writing.file.last : undefined)).then(done)
     })
   }
 
-  ended(room: string): void {
+  ended(room: string, finished?: Promise<void>): void {
     const writing = this.#rooms.get(room)
     if (writing === undefined) return
     this.#rooms.delete(room)
-    if (this.#isKept) return
-    this.#finish(room, writing, async (path) => {
-      await rm(path, { force: true })
-      if (writing.levelHash !== undefined) await rm(this.#path(room, LEVEL), { force: true })
+    if (this.#isKept) return this.#finish(writing)
+    if (finished !== undefined) writing.file.flush()
+    this.#finish(writing, async (stopped) => {
+      const why = await Promise.race([finished, stopped])
+      if (why === 'closed') return
+      if (why === 'replaced')
+        this.#note(
+          'journal-replaced',
+          `a new match needs the journal of the room "${room}", but the last one has not finished its effects or its last save. They continue, but a crash would now lose them`,
+        )
+      for (const ending of writing.levelHash === undefined ? [ENDING] : [ENDING, LEVEL]) {
+        const path = this.#path(room, ending)
+        await rm(path, { force: true }).catch((error: unknown) => this.#notDeleted(path, error))
+      }
     })
   }
 
   async shelved(room: string, last?: MovingRoom): Promise<void> {
     const writing = this.#rooms.get(room)
     if (writing === undefined) return
-    this.#append(writing)
-    if (last !== undefined) this.#beginAnew(writing, performance.now(), () => last)
+    this.#complete(writing, last && (() => last))
     this.#rooms.delete(room)
-    this.#finish(room, writing, async (path) => {
-      if (writing.state !== 'unsaved' && !this.#rooms.has(room)) this.#read(room, path)
+    this.#finish(writing, () => {
+      const isValid = writing.state !== 'unsaved' || writing.isComplete === true
+      if (isValid && !this.#rooms.has(room)) this.#read(room, this.#path(room))
     })
-    await this.#endings.get(room)
+    await writing.file.last
+  }
+
+  /** Writes the room's last ticks, and then its last state. If the new file cannot be written, the old one has all ticks. */
+  #complete(writing: Writing, state: (() => MovingRoom) | undefined): void {
+    const isCurrent = writing.isOutdated !== true
+    writing.file.flush()
+    writing.file.queue(() => {
+      writing.isComplete = isCurrent && writing.state === 'saved'
+    })
+    if (state !== undefined) this.#beginAnew(writing, performance.now(), state)
   }
 
   /** How many rooms cannot be saved at the moment. */
@@ -244,10 +333,22 @@ export class RestartJournals implements JournalStore {
     return count
   }
 
-  #finish(room: string, { last, path }: Writing, run: (path: string) => Promise<void>): void {
-    const done = this.#written(last.then(() => run(path)).catch(() => {}))
-    this.#endings.set(room, done)
-    void done.then(() => this.#endings.get(room) === done && this.#endings.delete(room))
+  /** Closes the file, and then runs its last job. */
+  #finish({ room, file }: Writing, job?: (stopped: Promise<'replaced' | 'closed'>) => unknown): void {
+    const before = this.#endings.get(room)
+    let stop: Ending['stopWaiting'] = () => {}
+    const stopped = new Promise<'replaced' | 'closed'>((resolve) => {
+      stop = resolve
+    })
+    file.close()
+    file.queue(() => job?.(stopped))
+    const stopWaiting: Ending['stopWaiting'] = (why) => {
+      before?.stopWaiting(why)
+      stop(why)
+    }
+    const ending = { done: file.last, stopWaiting }
+    this.#endings.set(room, ending)
+    void ending.done.then(() => this.#endings.get(room) === ending && this.#endings.delete(room))
   }
 
   /**
@@ -257,19 +358,23 @@ export class RestartJournals implements JournalStore {
    */
   keep(withWayBack = (keyframe: Keyframe): MovingRoom => keyframe): void {
     if (this.#isKept) return
-    for (const writing of this.#rooms.values()) {
-      // If the new file cannot be written, the old one still has all ticks.
-      this.#append(writing)
-      this.#beginAnew(writing, performance.now(), () => withWayBack(writing.keyframe()))
-    }
+    for (const writing of this.#rooms.values()) this.#complete(writing, () => withWayBack(writing.keyframe()))
     this.#isKept = true
   }
 
-  /** Writes the data that is still waiting. The files of running rooms are kept. */
+  /** Writes the data that is still waiting. The files of running rooms are kept, and those of unfinished ones. */
   async close(): Promise<void> {
     clearInterval(this.#timer)
     this.flush(performance.now())
-    await Promise.all(this.#writes)
+    const running = [...this.#rooms.values()]
+    for (const writing of running) this.#finish(writing)
+    const endings = [...this.#endings.values()]
+    const timer = setTimeout(() => {
+      for (const { stopWaiting } of endings) stopWaiting('closed')
+    }, CLOSE_MS)
+    await Promise.all(endings.map(({ done }) => done))
+    clearTimeout(timer)
+    await Promise.all(running.map(({ file }) => file.last))
   }
 
   #path(room: string, ending = ENDING): string {
@@ -282,79 +387,57 @@ export class RestartJournals implements JournalStore {
       const ageMs = nowMs - writing.beganMs
       const isAged = writing.isResting === true ? writing.hasTicks === true && ageMs > REST_MS : ageMs > ANEW_MS
       const isOld = isAged || writing.bytes > ANEW_BYTES || writing.isOutdated === true
-      const isDue = writing.state === 'unsaved' ? ageMs > RETRY_MS : isOld
+      const isDue = writing.state === 'unsaved' ? ageMs > RETRY_MS && writing.file.jobs === 0 : isOld
       if (isDue && !this.#isKept) this.#beginAnew(writing, nowMs)
-      else this.#append(writing)
+      else writing.file.flush()
     }
   }
 
-  #append(writing: Writing): void {
-    if (writing.records.length === 0) return
-    const bytes = packRecords(writing.records.splice(0))
-    this.#then(writing, () => appendFile(writing.path, bytes))
-  }
-
   /** Replaces the file by a new one that starts with the room's present state. */
-  #beginAnew(writing: Writing, nowMs: number, state = writing.keyframe): void {
+  #beginAnew(writing: Writing, nowMs: number, last?: () => MovingRoom): void {
     writing.beganMs = nowMs
     let file: Uint8Array
     let level: Uint8Array | undefined
     try {
-      const now = state()
+      const now: MovingRoom = (last ?? writing.keyframe)()
       level = now.level
       if (level !== undefined) writing.levelHash ??= hashLevel(level)
       file = packRestartFile(writing, now, this.sync && JOURNAL_VERSION)
     } catch (error) {
       return this.#failed(writing, error)
     }
-    writing.records = []
     writing.bytes = file.length
     writing.isOutdated = false
     writing.hasTicks = false
     if (writing.state === 'unsaved') writing.state = 'retried'
-    const beside = writing.path.slice(0, -ENDING.length) + BESIDE
-    this.#then(writing, async () => {
-      try {
-        if (level !== undefined && writing.isLevelSaved !== true) {
-          await writeFile(beside, level, { mode: 0o600 })
-          await rename(beside, this.#path(writing.room, LEVEL))
-          writing.isLevelSaved = true
-        }
-        await writeFile(beside, file, { mode: 0o600 })
-        await rename(beside, writing.path)
-      } catch (error) {
-        // Half a file would only take up space, of which there may be too little.
-        await rm(beside, { force: true }).catch(() => {})
-        throw error
-      }
+    writing.file.replace(file, level, () => {
+      if (last !== undefined) writing.isComplete = true
       if (writing.state === 'retried') this.#savedAgain(writing)
     })
   }
 
-  #then(writing: Writing, write: () => Promise<void>): void {
-    writing.last = this.#written(writing.last.then(write).catch((error: unknown) => this.#failed(writing, error)))
-  }
-
-  #written(write: Promise<void>): Promise<void> {
-    this.#writes.add(write)
-    void write.finally(() => this.#writes.delete(write))
-    return write
-  }
-
   #failed(writing: Writing, error: unknown): void {
+    const path = this.#path(writing.room)
+    if (this.#disk.isSynced && writing.state !== 'unsaved')
+      writing.file.queue(() => (writing.isComplete === true ? undefined : this.#empty(path)))
     writing.state = 'unsaved'
-    writing.isLevelSaved = false
-    writing.records = []
     const nowMs = performance.now()
     if (this.#saidMs !== undefined && nowMs - this.#saidMs < SAY_AGAIN_MS) return
     this.#saidMs = nowMs
     const { cause, remedy } = describeDiskError(error)
     const others = this.unsaved - 1
-    const which = others > 0 ? `${writing.path} and ${others} more rooms` : writing.path
-    this.#note(
-      'journal-failed',
-      `cannot save ${which}: ${cause}. The matches continue, but a full restart would lose what is not saved. ${remedy}`,
-    )
+    const which = others > 0 ? `${path} and ${others} more rooms` : path
+    const risk = this.#disk.isSynced ? 'a crash would end them' : 'a full restart would lose what is not saved'
+    this.#note('journal-failed', `cannot save ${which}: ${cause}. The matches continue, but ${risk}. ${remedy}`)
+  }
+
+  /** This needs no space on the disk, and the next process can still say which match is lost. */
+  async #empty(path: string): Promise<void> {
+    try {
+      await truncate(path)
+    } catch {
+      await rm(path, { force: true }).catch((error: unknown) => this.#notDeleted(path, error))
+    }
   }
 
   #savedAgain(writing: Writing): void {
@@ -381,13 +464,5 @@ function filesIn(dir: string): string[] {
       `the folder ${dir}, in which this shard should save its rooms, cannot be used: ${cause}.`,
       `${remedy} Or set \`standby.journalDir\` to another folder.`,
     )
-  }
-}
-
-function contentOf(path: string): Uint8Array {
-  try {
-    return new Uint8Array(readFileSync(path))
-  } catch {
-    return new Uint8Array()
   }
 }

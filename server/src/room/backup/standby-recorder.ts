@@ -26,7 +26,6 @@ export interface CopiedParts extends NotedParts {
  * oldest snapshots are left out. They serve only to judge shots in the next half second.
  */
 const MAX_WORLDS_BYTES = 56 * 1024 * 1024
-const NOTHING = new Uint8Array(0)
 
 export class StandbyRecorder implements Stepper {
   private readonly parts: CopiedParts
@@ -57,7 +56,7 @@ export class StandbyRecorder implements Stepper {
 
   step(tick: number): void {
     if (!this.isCopied) return this.inner.step(tick)
-    this.stream.beforeStep()
+    this.stream.beforeStep(this.mode)
     this.inner.step(tick)
     this.stream.afterStep()
   }
@@ -68,11 +67,15 @@ export class StandbyRecorder implements Stepper {
     this.taker.look()
     this.notes.length = 0
     this.parts.kept.noteChanges(this.notes)
-    if (!this.isCopied) this.stream.begin()
-    const journal = this.isCopied ? this.stream.tick(this.taker.notes, this.mode) : NOTHING
-    const record = { tick, journal, session: packNotes(this.notes), restsUntil, mayWait: this.mayWait(tick) }
+    const { stream, standbyStream } = this
+    if (!this.isCopied) stream.begin()
+    const length = this.isCopied ? stream.writeTick(this.taker.notes, this.mode) : 0
+    const session = packNotes(this.notes)
     const { level } = this.parts.match.sim.world
-    this.standbyStream.append(level === this.level ? record : { ...record, hasNewLevel: true })
+    const isOrdinary = restsUntil === undefined && level === this.level
+    if (isOrdinary && standbyStream.copy?.(tick, stream.bytes, length, session) === true) return
+    const record = { tick, journal: stream.bytes.slice(0, length), session, restsUntil, mayWait: this.mayWait(tick) }
+    standbyStream.append(level === this.level ? record : { ...record, hasNewLevel: true })
     this.level = level
   }
 

@@ -12,14 +12,14 @@ export const CLOSING = table<{ message: string }>({
   most: 1,
 })
 
-export function keptClosing(end: Pick<RoomEnd, 'reason'>): RoomPart {
+export function keptClosing(end: Pick<RoomEnd, 'reason' | 'adopt'>): RoomPart {
   return {
     state: CLOSING,
     note(notes) {
       if (end.reason !== undefined) notes.push(CLOSING.noteOf({ message: end.reason.message.slice(0, 1000) }))
     },
-    adopt({ ledger }) {
-      for (const { message } of ledger.rowsOf(CLOSING)) end.reason = { code: 'ROOM_CLOSED', message }
+    adopt({ ledger, match }) {
+      for (const { message } of ledger.rowsOf(CLOSING)) end.adopt({ code: 'ROOM_CLOSED', message }, match.tick)
     },
   }
 }

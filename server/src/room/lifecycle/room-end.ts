@@ -46,6 +46,8 @@ export class RoomEnd {
   private readonly options: RoomOptions
   /** The last tick of the match. -1: the room does not end. */
   private lastTick = -1
+  /** The tick in which the previous process ended the match, or -1. */
+  private endedTick = -1
   private emptyTicks = 0
   /** The number of ticks for which the room is sure to stay open while it is empty. A rest must end by then. */
   ticksLeft = NEVER
@@ -60,6 +62,24 @@ export class RoomEnd {
   /** True once the last tick has run. */
   get isDue(): boolean {
     return this.lastTick >= 0
+  }
+
+  /** The copy from which this room continues had ended with `tick`. */
+  adopt(reason: CloseReason, tick: number): void {
+    this.reason = reason
+    if (this.options.isRestarted === true && tick > 0) this.endedTick = tick
+  }
+
+  /**
+   * Ends a restarted room in the tick in which it had ended, so that the effects of `onLeave` and `onDispose` get the
+   * same ids again. Returns false for any other room.
+   */
+  endAgain(match: { tick: number }): boolean {
+    if (this.endedTick < 0) return false
+    match.tick = this.endedTick
+    this.lastTick = this.endedTick
+    this.endOnceCommitted()
+    return true
   }
 
   /** Whether the room is empty, and runs only because it waits for players. */

@@ -63,10 +63,9 @@ export class KeptRandom implements RoomPart {
   }
 
   note(notes: Note[], which: 'all' | 'changes'): void {
+    if (which === 'changes' && this.#noted !== undefined && this.#random.isAt(this.#noted)) return
     const now = this.#random.state()
-    const before = this.#noted
-    const isSame = now[0] === before?.[0] && now[1] === before[1] && now[2] === before[2] && now[3] === before[3]
-    if (which === 'all' || !isSame) notes.push(['random', ...now])
+    notes.push(['random', ...now])
     if (which === 'changes') this.#noted = now
   }
 

@@ -49,6 +49,8 @@ export interface RoomOptions {
   readonly clusterOffsetMs?: number | undefined
   /** Sends each tick to the room's standbys. Undefined: the room has no standbys. */
   readonly standby?: StandbyStream | undefined
+  /** True if the match resumes in the next process of a server with `keepMatches`. */
+  readonly isRestarted?: boolean
   /** Identifies the game's code. Standbys with another build get the result of each tick, not its inputs. */
   readonly build?: string | undefined
   /** Tries failed effects again after the room's end. Without it, they get one last attempt. */

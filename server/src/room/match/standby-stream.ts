@@ -51,6 +51,11 @@ export interface StandbyStream {
   /** True if all standbys can follow a room that rests. */
   readonly mayRest?: boolean
   append(record: TickRecord): void
+  /**
+   * Takes an ordinary tick in place of `append`, so that it needs no record. Only the first `length` bytes of `journal`
+   * count, and the next tick overwrites them. Returns false if the stream needs a record after all.
+   */
+  copy?(tick: number, journal: Uint8Array, length: number, session: Uint8Array): boolean
 }
 
 /** A room's copy on a standby, which computes the same ticks as the owner. */

@@ -1,0 +1,231 @@
+/** Journals that output waits for (`keepMatches`), on real files. The tests make single file operations fail. */
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { RestartJournals } from '../../../src/cluster/net/restart-journals.ts'
+import { packHead } from '../../../src/room/backup/keyframe-head.ts'
+
+/** The error code with which each function fails. */
+const faults = vi.hoisted(() => new Map<string, string>())
+const failing = vi.hoisted(() => (module: Record<string, unknown>, names: readonly string[], isAsync: boolean) => {
+  const wrap =
+    (name: string) =>
+    (...given: unknown[]) => {
+      const code = faults.get(name)
+      if (code === undefined) return (module[name] as (...all: unknown[]) => unknown)(...given)
+      const error = Object.assign(new Error(`${code}: ${name}`), { code })
+      if (isAsync) return Promise.reject(error)
+      throw error
+    }
+  return { ...module, ...Object.fromEntries(names.map((name) => [name, wrap(name)])) }
+})
+vi.mock('node:fs', async (real) => failing(await real(), ['writeSync', 'rmSync', 'renameSync', 'truncateSync'], false))
+vi.mock('node:fs/promises', async (real) =>
+  failing(await real(), ['open', 'appendFile', 'writeFile', 'rename', 'rm', 'truncate'], true),
+)
+
+const EPOCH = { generation: 7, view: 3, k: 2 }
+const SIZES = { schema: 1, tickRate: 60, worldInts: 9, historyTicks: 5, secretSeed: 3, publicSeed: 4 }
+const about = packHead({ game: 'dens', build: '', created: {}, ...SIZES })
+const session = Uint8Array.of(0)
+// A reader of the file looks only at the first bytes of a record, which have its tick.
+const keyframe = { tick: 10, about, journal: Uint8Array.of(10, 0, 0, 0, 0, 0), session }
+const records = [11, 12, 13].map((tick) => ({ tick, journal: Uint8Array.of(1, tick, 0, 0, 0, 0, 0), session }))
+const FULL = ['writeSync', 'appendFile', 'writeFile', 'open']
+
+let dir: string
+let notes: string[]
+const folders: RestartJournals[] = []
+
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), 'journals-'))
+  notes = []
+})
+
+afterEach(async () => {
+  faults.clear()
+  for (const folder of folders.splice(0)) await folder.close()
+  await rm(dir, { recursive: true, force: true })
+})
+
+function fail(code: string, ...names: string[]): void {
+  for (const name of names) faults.set(name, code)
+}
+
+/** Opening the folder again without closing it shows what a crash would leave. */
+function opened(): RestartJournals {
+  const folder = new RestartJournals(dir, (event, message) => notes.push(`${event}: ${message}`), true)
+  folders.push(folder)
+  return folder
+}
+
+async function running() {
+  const folder = opened()
+  folder.began('den', EPOCH, () => keyframe)
+  await folder.sync?.('den')
+  const left = [...records]
+  const tick = () => {
+    for (const record of left.splice(0, 1)) folder.record('den', record)
+    return folder.sync?.('den')
+  }
+  return { folder, tick }
+}
+
+const ticksFound = () => opened().found.map(({ tick }) => tick - keyframe.tick)
+
+describe('a sync', () => {
+  it('has put the tick into the file when it returns', async () => {
+    const { tick } = await running()
+    expect([tick(), tick(), ticksFound()]).toEqual([undefined, undefined, [2]])
+  })
+
+  it('leaves the main thread after two slow writes in a row', async () => {
+    const { tick } = await running()
+    let nowMs = performance.now()
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 50))
+    const waits = [tick(), tick(), tick()]
+    clock.mockRestore()
+    expect(waits).toEqual([undefined, undefined, expect.any(Promise)])
+    await waits[2]
+    expect(ticksFound()).toEqual([3])
+  })
+
+  it('waits while the file is being replaced', async () => {
+    const { folder, tick } = await running()
+    folder.flush(performance.now() + 60_000)
+    await tick()
+    expect([tick(), ticksFound()]).toEqual([undefined, [2]])
+  })
+})
+
+describe('a full disk', () => {
+  it('leaves no journal from which the match would jump back, and both servers say so', async () => {
+    const { tick } = await running()
+    fail('ENOSPC', ...FULL)
+    await tick()
+    expect(ticksFound()).toEqual([])
+    expect(notes).toEqual([
+      expect.stringMatching(/^journal-failed: .*ENOSPC.*a crash would end them\. The disk is full/),
+      expect.stringMatching(/^journal-damaged: the match in the room "den" does not resume/),
+    ])
+    expect(readdirSync(dir)).toEqual([])
+  })
+
+  it.each(['open', 'rename'])('does the same if `%s` fails for the next file', async (name) => {
+    const { folder, tick } = await running()
+    fail('ENOSPC', name)
+    folder.flush(performance.now() + 60_000)
+    await tick()
+    expect([ticksFound(), readdirSync(dir)]).toEqual([[], []])
+  })
+
+  it('lets output wait for the journal again from the first retry on', async () => {
+    const { folder, tick } = await running()
+    fail('ENOSPC', ...FULL)
+    folder.flush(performance.now() + 60_000)
+    await folder.sync?.('den')
+    faults.clear()
+    folder.flush(performance.now() + 120_000)
+    await tick()
+    expect([ticksFound(), folder.unsaved]).toEqual([[1], 0])
+  })
+
+  it('at a stop keeps the old file, if that has all ticks', async () => {
+    const { folder, tick } = await running()
+    await tick()
+    fail('ENOSPC', 'open', 'writeFile')
+    await folder.shelved('den', keyframe)
+    await folder.close()
+    expect([folder.found.length, ticksFound()]).toEqual([1, [1]])
+  })
+})
+
+describe('a folder that', () => {
+  it('has become read-only makes the log name the outdated file', async () => {
+    const { tick } = await running()
+    fail('EROFS', ...FULL, 'truncate', 'truncateSync', 'rm')
+    await tick()
+    expect(notes[1]).toMatch(/cannot delete .*den\.journal: EROFS.*Delete it before the next start/)
+  })
+
+  it('has vanished is logged, and used again once it is back', async () => {
+    const { folder } = await running()
+    await rm(dir, { recursive: true })
+    folder.flush(performance.now() + 60_000)
+    await folder.sync?.('den')
+    expect(notes).toEqual([expect.stringMatching(/ENOENT.*The folder is gone/)])
+    mkdirSync(dir)
+    folder.flush(performance.now() + 120_000)
+    await folder.sync?.('den')
+    expect(ticksFound()).toEqual([0])
+  })
+
+  it.each(['drop', 'ended'] as const)('refuses to delete a journal is logged, and `%s` empties it', async (how) => {
+    let { folder } = await running()
+    if (how === 'drop') folder = opened()
+    fail('EACCES', 'rmSync', 'rm')
+    folder[how]('den')
+    await folder.close()
+    expect(notes[0]).toMatch(/^journal-failed: cannot delete .*den\.journal: EACCES.*write access/)
+    expect(ticksFound()).toEqual([])
+  })
+
+  it('refuses to delete leftovers, or to rename, still opens, and is logged', async () => {
+    await running()
+    writeFileSync(join(dir, 'pit.journal.new'), 'x')
+    fail('EROFS', 'rmSync', 'renameSync')
+    expect(opened().setAside('den')).toMatch(/cannot be renamed/)
+    expect(notes).toEqual([expect.stringMatching(/cannot delete .*pit/), expect.stringMatching(/cannot set .* aside/)])
+  })
+
+  it('has a journal that cannot be read logs the cause', async () => {
+    await running()
+    renameSync(join(dir, 'den.journal'), join(dir, 'pit.journal'))
+    mkdirSync(join(dir, 'den.journal'))
+    expect([ticksFound(), notes]).toEqual([[0], [expect.stringMatching(/^journal-damaged: .*den\.journal: EISDIR/)]])
+  })
+})
+
+describe("an ended room's journal", () => {
+  async function ended() {
+    const { folder } = await running()
+    let finish = () => {}
+    const finished = new Promise<void>((resolve) => {
+      finish = resolve
+    })
+    folder.ended('den', finished)
+    return { folder, finish }
+  }
+
+  it('stays until its work is done', async () => {
+    const { folder, finish } = await ended()
+    folder.began('pit', EPOCH, () => keyframe)
+    await folder.sync?.('pit')
+    expect(ticksFound()).toEqual([0, 0])
+    finish()
+    await folder.close()
+    expect(readdirSync(dir)).toEqual(['pit.journal'])
+  })
+
+  it('is left to the next server if this one stops first', async () => {
+    await (await ended()).folder.close()
+    expect(ticksFound()).toEqual([0])
+  })
+
+  it.each([true, false])('makes way for a new match, which is logged unless it finishes: %s', async (finishes) => {
+    const { folder, finish } = await ended()
+    const old = readFileSync(join(dir, 'den.journal'))
+    folder.began('den', { ...EPOCH, k: 9 }, () => keyframe)
+    folder.began('pit', EPOCH, () => keyframe)
+    await folder.sync?.('pit')
+    expect(readFileSync(join(dir, 'den.journal'))).toEqual(old)
+    if (finishes) finish()
+    await folder.sync?.('den')
+    finish()
+    await folder.close()
+    expect(opened().found.find(({ id }) => id === 'den')?.epoch.k).toBe(9)
+    expect(notes).toEqual(finishes ? [] : [expect.stringMatching(/^journal-replaced/)])
+  })
+})
