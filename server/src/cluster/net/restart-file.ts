@@ -36,6 +36,9 @@ const LIMITS = { maxBytes: MAX_BYTES, maxDepth: 16, maxElements: 65_536, maxStri
 const NO_HEAD: Readonly<Record<string, unknown>> = {}
 const NOTHING = new Uint8Array(0)
 
+/** A running room passes the same `about` for each new file, so its head is packed only once. */
+const heads = new WeakMap<Uint8Array, { readonly key: string; readonly head: JournalRecord }>()
+
 interface FileHead {
   readonly room: string
   readonly epoch: RoomEpoch
@@ -48,7 +51,9 @@ export function packRestartFile({ room, epoch, levelHash }: FileHead, now: Movin
   const { about, back } = now
   const own = { room, startedAt: '', epoch: [generation, view, k], levelHash, ...(back && { hasBack: true }) }
   const wayBack = back === undefined ? [] : [{ kind: RECORD_SESSION, content: back }]
-  const head = headRecord({ ...unpackHead(about), ...own })
+  const [key, known] = [JSON.stringify(own), heads.get(about)]
+  const head = known?.key === key ? known.head : headRecord({ ...unpackHead(about), ...own })
+  heads.set(about, { key, head })
   return packRecords([head, ...wayBack, ...withSession(RECORD_KEYFRAME, now)], version)
 }
 

@@ -1,6 +1,6 @@
 /** Sends each tick to the room's standbys. Some changes may be sent twice, which does no harm. */
 
-import { JournalStream, packedLevelOf } from '@tickmesh/shared/internal'
+import { JournalStream, packedLevelOf, revisionNote } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/rules.ts'
 import type { Features } from '../extension/features.ts'
 import type { Stepper } from '../match/match.ts'
@@ -21,6 +21,12 @@ export interface CopiedParts extends NotedParts {
   readonly features: Features
 }
 
+interface PackedHead {
+  readonly key: string
+  readonly about: Uint8Array
+  readonly historyTicks: number
+}
+
 /**
  * The level, the world and its past snapshots take at most this much of a keyframe, because standbys accept 64 MiB. The
  * oldest snapshots are left out. They serve only to judge shots in the next half second.
@@ -34,6 +40,7 @@ export class StandbyRecorder implements Stepper {
   private readonly stream: JournalStream
   private readonly taker: NoteTaker
   private readonly notes: Note[] = []
+  private head: PackedHead | undefined
   private level: object | undefined
   /** While the room rests: the next tick that is sure to run. */
   private restsUntil: number | undefined
@@ -109,20 +116,28 @@ export class StandbyRecorder implements Stepper {
 
   /** Returns everything that a new standby needs to continue after the newest tick. Call this between two ticks. */
   keyframe(use: KeyframeUse): Keyframe {
-    const { options, match, hooks, kept, features } = this.parts
-    const { saves } = features.services
+    const { match, kept } = this.parts
     this.isCopied = true
-    const head = headOf(match, hooks.rules, options, use)
-    const { historyTicks } = head
-    const about = packHead({
-      ...head,
-      ...(this.restsUntil !== undefined && { restsUntil: this.restsUntil }),
-      ...(saves && { saves: saves.head }),
-    })
+    const { about, historyTicks } = this.headFor(use)
     // Before the first tick, the level may not be packed yet. That tick leads to a new keyframe.
     const level = match.tick > 0 ? packedLevelOf(match.sim.world)?.bytes : undefined
     const journal = this.stream.keyframe(this.taker.state(), historyTicks, MAX_WORLDS_BYTES - (level?.length ?? 0))
     return { tick: match.tick, about, journal, session: packNotes(kept.notes('session')), ...(level && { level }) }
+  }
+
+  /** The head describes the whole game, and a journal asks for it every few seconds. So it is packed only when it changes. */
+  private headFor(use: KeyframeUse): PackedHead {
+    const { options, match, hooks, features } = this.parts
+    const { saves } = features.services
+    const changing = {
+      ...(this.restsUntil !== undefined && { restsUntil: this.restsUntil }),
+      ...(saves && { saves: saves.head }),
+    }
+    const key = JSON.stringify([use, changing, revisionNote(match.sim.world)])
+    if (this.head?.key === key) return this.head
+    const head = headOf(match, hooks.rules, options, use)
+    this.head = { key, about: packHead({ ...head, ...changing }), historyTicks: head.historyTicks }
+    return this.head
   }
 
   stateAt(tick: number): Uint8Array | undefined {
