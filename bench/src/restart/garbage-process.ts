@@ -50,9 +50,8 @@ await journals.sync?.('room-0')
 room.run(game.tickRate)
 // The first full collection makes V8 drop optimized code, so it comes before the warm-up.
 globalThis.gc?.()
-room.run(15_000)
-
-const stretches = Array.from({ length: 300 }, () => bytesOfStretch(room)?.ticks ?? 0)
+// The warm-up takes the measured path, so that V8 optimizes the same functions.
+const stretches = Array.from({ length: 5_500 }, () => bytesOfStretch(room)?.ticks ?? 0).slice(-300)
 await journals.close()
 const saved = new RestartJournals(dir, () => {}).found[0]?.tick ?? 0
 rmSync(dir, { recursive: true })

@@ -54,7 +54,7 @@ export class JournalStream {
    */
   private opaqueIsOld = false
   private readonly writer = new ByteWriter()
-  /** Has the record that `writeTick` wrote, until the next call of any method. */
+  /** Has the record that `writeTick` wrote, until the next call of any method. @internal */
   bytes = new Uint8Array(FIRST_BYTES)
 
   /** Create this object between two ticks of the simulation. */
@@ -104,7 +104,7 @@ export class JournalStream {
     return this.bytes.slice(0, length)
   }
 
-  /** Like `tick`, but leaves the record in `bytes`, and returns its length. An ordinary tick allocates nothing. */
+  /** Like `tick`, but leaves the record in `bytes`, and returns its length. An ordinary tick allocates nothing. @internal */
   writeTick(notes: readonly JournalNote[], wanted: StreamMode): number {
     const { game, sim, ended, before, after, writer } = this
     const { tick, ints } = sim.world

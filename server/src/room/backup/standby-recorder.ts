@@ -133,7 +133,7 @@ export class StandbyRecorder implements Stepper {
       ...(this.restsUntil !== undefined && { restsUntil: this.restsUntil }),
       ...(saves && { saves: saves.head }),
     }
-    const key = JSON.stringify([use, changing, revisionNote(match.sim.world)])
+    const key = JSON.stringify([use, changing, options.created, revisionNote(match.sim.world)])
     if (this.head?.key === key) return this.head
     const head = headOf(match, hooks.rules, options, use)
     this.head = { key, about: packHead({ ...head, ...changing }), historyTicks: head.historyTicks }

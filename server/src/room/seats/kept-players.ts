@@ -32,8 +32,8 @@ interface Parts {
 interface Noted {
   readonly player: ServerPlayer
   secretChanges: number
-  /** Until when the player's seat is kept, on the room's clock; NaN: the player is connected. */
-  awayUntilMs: number
+  /** Until when the player's seat is kept, on the room's clock; undefined: the player is connected. */
+  awayUntilMs: number | undefined
   played: boolean
   applied: number
   said: number
@@ -81,7 +81,7 @@ export class KeptPlayers implements RoomPart {
 
   #introduce(notes: Note[], player: ServerPlayer): Noted {
     notes.push(['who', player.seat, whoIs(player, this.#options.log)])
-    return { player, secretChanges: 0, awayUntilMs: Number.NaN, played: false, applied: 0, said: 0 }
+    return { player, secretChanges: 0, awayUntilMs: undefined, played: false, applied: 0, said: 0 }
   }
 
   /** Adds notes about what `known` lacks, and updates it. */
@@ -95,9 +95,8 @@ export class KeptPlayers implements RoomPart {
       notes.push(['secrets', seat, secrets.known, secrets.newest])
     }
     const absence = this.#parts.seats.absences.of(player)
-    const untilMs = absence?.untilMs ?? Number.NaN
-    if (!Object.is(untilMs, known.awayUntilMs)) {
-      known.awayUntilMs = untilMs
+    if (absence?.untilMs !== known.awayUntilMs) {
+      known.awayUntilMs = absence?.untilMs
       notes.push(['away', seat, absence === undefined ? null : this.#awayNote(absence)])
     }
     const reason = player.leaveReason ?? connection.endReason

@@ -84,7 +84,7 @@ export class KeptRows<Row extends object, Kept extends Row = Row> implements Roo
   }
 
   delete(key: unknown): boolean {
-    if (!this.#rows.delete(key)) return false
+    if (this.#rows.size === 0 || !this.#rows.delete(key)) return false
     this.revision++
     this.touch(key)
     return true
