@@ -13,6 +13,7 @@ const commands: Readonly<Record<string, () => Promise<{ run(args: readonly strin
   failover: () => import('./failover/failover.ts'),
   fights: () => import('./fights/fights.ts'),
   interest: () => import('./interest/interest.ts'),
+  handover: () => import('./restart/handover.ts'),
   hostile: () => import('./hostile/hostile.ts'),
   latency: () => import('./latency/latency.ts'),
   levels: () => import('./levels/levels.ts'),

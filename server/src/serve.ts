@@ -134,7 +134,7 @@ async function assemble<S extends Shape>(
   /** These routes are tried in this order, before the game's own request handler. */
   const routes = [...operations.routes, rtc.take, originRoute(path, guard), new VisitRoute(path, options).take]
   const lobby = () => cluster?.operator.lobby ?? ownLobby?.lobby
-  const shown = { log, lines, database, bans, accounts, record, lobby, chores }
+  const shown = { log, lines, database, bans, accounts, record, lobby, chores, keeper: kept?.hostOptions.keeper }
   routes.push(dashboard.open({ ...shown, host: host as unknown as RoomHost, shard: cluster, url: () => url() }))
   const knock = (visit: Visit) => guard.knock(visit, performance.now())
   let carrier = 'other'
@@ -215,7 +215,7 @@ async function openRooms<S extends Shape>(
   })
   const bans = await ServerBans.start(host.bans, options, log, record)
   opened.push(bans)
-  const accounts = database?.openAccounts(host, record)
+  const accounts = database?.openAccounts(host, record, kept?.hostOptions.keeper)
   return { host, cluster, kept, ownLobby, database, bans, files, accounts, record }
 }
 

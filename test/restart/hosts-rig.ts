@@ -31,7 +31,8 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
   onTestFinished(() => database.close())
   const volumes = []
 
-  function start({ game = coinGame, rules = coinRules(), ...options } = {}) {
+  /** `line` wraps the server's connection to the database. */
+  function start({ game = coinGame, rules = coinRules(), line = (store) => store, ...options } = {}) {
     const index = servers.length
     volumes.push({ id: `v${index}`, files: new Map(), note: { crashes: 0 } })
     const disk = volumes[hasVolume ? 0 : index]
@@ -42,13 +43,14 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
       nowMs: () => time.now() - startedMs,
       wakeAt: (ms, run) => time.at(ms + startedMs + 1e-6, () => alive(run)),
     }
-    const linked = database.link({ index, accept: alive })
+    const linked = line(database.link({ index, accept: alive }))
     const store = { ask: (...asked) => alive(() => linked.ask(...asked)) }
     const saves = new Saves({ store, timer, log, entropy, passesWorlds: !keepsMatches })
     const wallMs = () => time.now()
+    const journals = new JournalDisk(disk.files, timer, entropy, true)
     const keeper = new MatchKeeper({
       ...{ timer, log, wallMs, host: () => host, database: saves.database },
-      journals: new JournalDisk(disk.files, timer, entropy, true),
+      journals,
       crashes: new CrashGuard(disk.note, (note) => alive(() => Object.assign(disk, { note })), timer),
       handover: sharesDatabase
         ? new Handover(saves.database, timer, 'game', { volume: disk.id, startedMs })
@@ -67,6 +69,8 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
     const server = {
       index,
       host,
+      keeper,
+      journals,
       links: [],
       isAlive: true,
       kill() {

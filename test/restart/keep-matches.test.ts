@@ -110,7 +110,6 @@ describe('beside the old server', () => {
     const { rig, old } = await playing(RENDER)
     const heal = rig.database.line.takeAway(false, old.index)
     rig.start()
-    await expect(rig.join('trader-1', 'cave-1')).rejects.toThrow()
     await rig.join('trader-1', 'cave-1')
     heal()
     await rig.run(4_000)

@@ -1,5 +1,7 @@
 /** Real servers with `keepMatches` follow each other on one port, with real files and a real PostgreSQL. */
-import { cpSync, mkdirSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, statSync, truncateSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { defineCharacter, defineGame, int, press, request } from 'tickmesh'
 import { join, lobby, spectate } from 'tickmesh/client'
@@ -10,6 +12,7 @@ import { findServer } from '../../scripts/servers.mjs'
 import { startPostgres } from '../stores/postgres-process.ts'
 
 const LONG = { tags: ['long'] }
+const TOKEN = 'the-token-of-an-operator-0123456789'
 const soon = (read) => expect.poll(read, { timeout: 30_000, interval: 20 })
 const gameOf = (build) =>
   defineGame({
@@ -52,6 +55,14 @@ async function machine(common = {}) {
       return server
     },
   }
+}
+
+async function postgresUrl() {
+  const postgres = await startPostgres([])
+  onTestFinished(() => postgres.end())
+  await postgres.sql(`CREATE USER game PASSWORD 'secret'`)
+  await postgres.sql('CREATE DATABASE game OWNER game')
+  return `postgres://game:secret@127.0.0.1:${postgres.port}/game`
 }
 
 async function play(where, options = {}, version = game) {
@@ -176,11 +187,7 @@ it.skipIf(findServer('postgres') === undefined)(
   'rooms go through PostgreSQL, only within their deployment',
   LONG,
   async () => {
-    const postgres = await startPostgres([])
-    onTestFinished(() => postgres.end())
-    await postgres.sql(`CREATE USER game PASSWORD 'secret'`)
-    await postgres.sql('CREATE DATABASE game OWNER game')
-    const database = `postgres://game:secret@127.0.0.1:${postgres.port}/game`
+    const database = await postgresUrl()
     const start = async (options) => (await machine({ database })).start(options)
     const old = await start()
     const ann = await play(old.url)
@@ -193,3 +200,64 @@ it.skipIf(findServer('postgres') === undefined)(
     expect(await ann.request('earn')).toEqual({ gold: 2 })
   },
 )
+
+it.each([
+  ['changes a character', (server) => server.accounts.change('ann', [{ path: 'gold', add: 10 }])],
+  ['deletes an account', (server) => server.accounts.delete('ann')],
+  [
+    'closes a room in the console',
+    async ({ port }) => {
+      const request = {
+        method: 'POST',
+        headers: { authorization: `Bearer ${TOKEN}`, 'content-type': 'application/json' },
+      }
+      const url = `http://127.0.0.1:${port}/dashboard/api/room.close`
+      // The action is refused while the resumed room waits for its players.
+      const status = async () => (await fetch(url, { ...request, body: '{"room":"main"}' })).status
+      await expect.poll(status, { timeout: 30_000, interval: 500 }).toBe(200)
+    },
+  ],
+])('an operator who %s before the first client reaches the stored match', LONG, async (_, act) => {
+  const { start, events } = await machine({
+    port: 0,
+    authenticate: ({ auth }) => ({ id: auth }),
+    console: { changeTokens: [{ name: 'op', token: TOKEN }] },
+  })
+  const old = await start()
+  await (await play(old.url, { auth: 'ann' })).request('earn')
+  await old.drain()
+  const next = await start()
+  await act(next)
+  await soon(() => next.stats.players).toBe(0)
+  expect(events()).toContain('matches-resumed')
+  expect(events()).not.toContain('run-lost')
+})
+
+it.skipIf(findServer('postgres') === undefined).each([
+  ['with keepMatches', true],
+  ['while a plain server drains', false],
+])('a newcomer gets into the persistent world of the old server %s', LONG, async (_, keepMatches) => {
+  const database = await postgresUrl()
+  const start = async () => (await machine({ database, keepMatches })).start({}, game, { ...rules, lasting: true })
+  const old = await start()
+  const ann = await play(old.url)
+  await ann.request('earn')
+  const next = await start()
+  if (!keepMatches) void old.drain({ timeoutMs: 600_000 })
+  await play(next.url)
+  expect([next.rooms.get('main').players.size, old.rooms.size]).toEqual([keepMatches ? 2 : 1, 0])
+})
+
+it.skipIf(process.platform === 'win32')('a server stops although a write to its disk hangs', LONG, async () => {
+  const { start, matchesDir, events } = await machine()
+  const server = await start()
+  await (await play(server.url)).request('earn')
+  // Opening a pipe for writing blocks until it has a reader.
+  const pipe = `${matchesDir}/main.journal.new`
+  await soon(() => spawnSync('mkfifo', [pipe]).status).toBe(0)
+  await server.drain()
+  expect(events()).toContain('matches-stored')
+  // Ends the write. Under its old name, the pipe would become the journal.
+  renameSync(pipe, `${pipe}.aside`)
+  await readFile(`${pipe}.aside`)
+})

@@ -20,6 +20,8 @@ export interface AccountParts {
    * account's character.
    */
   roomsOf?(account: string): readonly string[]
+  /** Called before a character changes. A stored match cannot give up its characters until it runs again. */
+  resumeStored?(): Promise<void> | undefined
   /** Called when the answers that the server keeps of leaderboards are out of date. */
   onScores?(): void
 }

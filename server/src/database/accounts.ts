@@ -99,8 +99,10 @@ export function accountsFor(parts: AccountParts, by: string): Accounts {
       return readRecord(database, options)
     },
     async delete(account) {
+      checked(account)
+      await parts.resumeStored?.()
       const attempt = async (silentMs?: number) =>
-        (await database.request('deleteAccount', { account: checked(account), silentMs })) === 'deleted'
+        (await database.request('deleteAccount', { account, silentMs })) === 'deleted'
       if (await retryWhileHeld(timer, RETRY_MS, attempt)) {
         parts.onScores?.()
         // An id may be a mail address, so the database forgets it.

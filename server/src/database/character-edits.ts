@@ -66,7 +66,7 @@ export interface CharacterEdits {
   goBack(account: string, serial: number, options?: EditOptions): Promise<EditResult>
 }
 
-type Parts = Pick<AccountParts, 'database' | 'timer' | 'games' | 'onScores'> & {
+type Parts = Pick<AccountParts, 'database' | 'timer' | 'games' | 'onScores' | 'resumeStored'> & {
   readonly record: Pick<ActionRecord, 'add'>
 }
 
@@ -75,7 +75,7 @@ const LONG_TEXT = 4_096
 /** A new list item is compared with those in this many earlier saves. */
 const EXAMPLE_SAVES = 5
 
-export function characterEdits({ database, timer, games, record, onScores }: Parts, by: string): CharacterEdits {
+export function characterEdits({ database, timer, games, record, ...parts }: Parts, by: string): CharacterEdits {
   async function find(account: string, name: string | undefined) {
     const kind = new CharacterKind(await games(), name)
     const key = characterKey(kind.definition, checked(account)) ?? ''
@@ -111,6 +111,7 @@ export function characterEdits({ database, timer, games, record, onScores }: Par
     // Check first, so that a bad change removes no player from its room. `contentOf` checks again while it holds the row.
     let result = await look()
     if (dryRun === true || result.isRepeated) return result
+    await parts.resumeStored?.()
     const note = (outcome: string) => {
       const names = new Set(result.differences.map(({ path }) => path[0]))
       const entry = { by, action, account, detail: `${outcome}id ${id}: ${[...names].join(', ')}` }
@@ -130,8 +131,7 @@ export function characterEdits({ database, timer, games, record, onScores }: Par
     }).catch(async (error: unknown) => {
       if (!isSent) throw error
       await note('not confirmed, ')
-      const remedy = `It was saved whole or not at all. Repeat it with the id "${id}".`
-      throw new NetError('NOT_READY', 'the database has not confirmed the change.', remedy)
+      throw notConfirmed(id)
     })
     if (held.length > 0)
       throw new NetError(
@@ -139,7 +139,7 @@ export function characterEdits({ database, timer, games, record, onScores }: Par
         `a room keeps the character of "${account}", so nothing has changed.`,
         'A ranked match does that until it ends. Try again later.',
       )
-    onScores?.()
+    parts.onScores?.()
     if (!result.isRepeated) await note('')
     return result
   }
@@ -175,4 +175,9 @@ export function characterEdits({ database, timer, games, record, onScores }: Par
       })
     },
   }
+}
+
+function notConfirmed(id: string): NetError {
+  const remedy = `It was saved whole or not at all. Repeat it with the id "${id}".`
+  return new NetError('NOT_READY', 'the database has not confirmed the change.', remedy)
 }

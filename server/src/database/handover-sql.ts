@@ -1,34 +1,50 @@
-/** The SQL for handing rooms to the next server. It uses two rows of `tickmesh_meta`, which earlier releases ignore. */
+/** The SQL for handing rooms to the next server. It uses rows of `tickmesh_meta`, which earlier releases ignore. */
 import type { HandoverOperations } from '../store/store-api.ts'
-import type { Transactions } from './transaction.ts'
+import type { Found, Transactions } from './transaction.ts'
 
 /** The matches in a backup do not fit the restored saves. */
 export const FORGET_HANDOVERS = `DELETE FROM tickmesh_meta WHERE name LIKE 'handover %'`
 
-const keysOf = (name: string) => ({ recordKey: `handover of ${name}`, roomsKey: `handover rooms of ${name}` })
-const valueAt = (key: string) => `COALESCE((SELECT value FROM tickmesh_meta WHERE name = ${key}), '')`
+/** With the quotes, no deployment's prefix begins with another's. */
+const prefixOf = (name: string) => `handover part of ${JSON.stringify(name)} `
+const keyOf = ({ name, part }: { readonly name: string; readonly part?: string | undefined }) =>
+  part === undefined ? `handover of ${name}` : prefixOf(name) + part
+const READ = { as: 'rows', sql: 'SELECT value FROM tickmesh_meta WHERE name = :key' }
+const valueIn = ({ rows }: Found) => String(rows?.[0]?.value ?? '')
 
 export const HANDOVER_SQL: Transactions<keyof HandoverOperations> = {
   readHandover: {
-    parameters: { recordKey: 'text', roomsKey: 'text' },
-    derive: ({ name, withRooms }) => ({ ...keysOf(name), ...(!withRooms && { roomsKey: null }) }),
+    parameters: { key: 'text' },
+    derive: (given) => ({ key: keyOf(given) }),
     isDurable: false,
-    steps: [{ as: 'rows', sql: `SELECT ${valueAt(':recordKey')} AS record, ${valueAt(':roomsKey')} AS rooms` }],
-    result: ({ rows }) => ({ record: String(rows?.[0]?.record), rooms: String(rows?.[0]?.rooms) }),
+    steps: [READ],
+    result: valueIn,
+  },
+  writeHandover: {
+    parameters: { key: 'text', text: 'text' },
+    derive: (given) => ({ key: keyOf(given) }),
+    // The swap that names the part is durable.
+    isDurable: false,
+    steps: ['INSERT INTO tickmesh_meta VALUES (:key, :text) ON CONFLICT DO NOTHING'],
+    result: () => null,
   },
   swapHandover: {
-    parameters: { recordKey: 'text', roomsKey: 'text', before: 'text', record: 'text', rooms: 'text' },
-    derive: ({ name }) => keysOf(name),
+    parameters: { key: 'text', prefix: 'text', before: 'text', record: 'text' },
+    derive: ({ name, dropsParts }) => ({ key: keyOf({ name }), prefix: dropsParts ? prefixOf(name) : null }),
     isDurable: true,
     steps: [
-      `INSERT INTO tickmesh_meta VALUES (:recordKey, ''), (:roomsKey, '') ON CONFLICT DO NOTHING`,
+      `INSERT INTO tickmesh_meta VALUES (:key, '') ON CONFLICT DO NOTHING`,
       {
         as: 'swapped',
-        sql: 'UPDATE tickmesh_meta SET value = :record WHERE name = :recordKey AND value IN (:before, :record) RETURNING name',
-        endsIf: 'none',
+        sql: 'UPDATE tickmesh_meta SET value = :record WHERE name = :key AND value = :before RETURNING name',
       },
-      'UPDATE tickmesh_meta SET value = :rooms WHERE name = :roomsKey AND :rooms IS NOT NULL',
+      {
+        as: 'dropped',
+        needs: 'swapped',
+        sql: 'DELETE FROM tickmesh_meta WHERE substr(name, 1, length(:prefix)) = :prefix RETURNING name',
+      },
+      READ,
     ],
-    result: ({ swapped }) => swapped?.length === 1,
+    result: valueIn,
   },
 }

@@ -115,8 +115,9 @@ class PostgresStore implements Backend {
       if (performance.now() > untilMs) done(failure(`all ${CONNECTIONS} connections were busy for ${ANSWER_MS} ms`))
       else done(await this.#ask(name, given as Given<Operation>).catch(failure))
     }
-    // Behind too many saves, a renewal would never run, and other servers would delete this server's runs.
-    if (name === 'renew') this.#queue.unshift(job)
+    // Behind too many saves, a renewal would never run, and other servers would delete this server's runs. A handover
+    // has the same problem.
+    if (name === 'renew' || name.endsWith('Handover')) this.#queue.unshift(job)
     else this.#queue.push(job)
     if (this.#running < CONNECTIONS) void this.#work()
   }

@@ -3,6 +3,7 @@ import { NetError } from '@tickmesh/shared'
 import type { ReadIssuers } from '../connections/login-issuers.ts'
 import { Saves, type SavesOptions } from '../features/saves/saves.ts'
 import type { RoomHost } from '../host/room-host.ts'
+import type { RoomKeeper } from '../host/room-keeper.ts'
 import { roomsOfAccount } from '../host/rooms-of.ts'
 import { type ActionRecord, SERVER_CODE } from '../store/action-record.ts'
 import { Database } from '../store/database.ts'
@@ -27,7 +28,7 @@ export interface ServerDatabase {
   /** Only with PostgreSQL, which other servers can reach, too. */
   readonly shared: Store | undefined
   /** Call this once. From then on, the record is kept in this database. */
-  openAccounts(host: Pick<RoomHost, 'bans' | 'runner'>, record: ActionRecord): Accounts
+  openAccounts(host: Pick<RoomHost, 'bans' | 'runner'>, record: ActionRecord, keeper?: RoomKeeper): Accounts
   readonly issuers: ReadIssuers
   /** Call this after the last saves. */
   close(): Promise<void>
@@ -49,7 +50,7 @@ export async function openDatabase(
   return {
     saves,
     shared: isUrl(where) ? store : undefined,
-    openAccounts({ bans, runner }, record) {
+    openAccounts({ bans, runner }, record, keeper) {
       const { timer } = parts
       const database = operatorRequests(store, timer)
       record.database = database
@@ -63,6 +64,7 @@ export async function openDatabase(
           writeBan: async (ban) => bans.stored?.write(ban),
           roomsOf,
           onScores,
+          resumeStored: () => keeper?.resumeStored(),
           games: () => saves.games,
         },
         SERVER_CODE,

@@ -14,6 +14,11 @@ export interface RoomKeeper {
   attach(vacate: Vacate): void
   /** Resolves when the previous server's rooms run here, or rejects with NOT_READY. Undefined if they already do. */
   ready(): Promise<void> | undefined
+  /**
+   * Call this before an operator changes a room or its saved rows. Resumes the rooms that no server runs, but takes none
+   * from another server, because the host may not route players here. Rejects with NOT_READY if that takes too long.
+   */
+  resumeStored(): Promise<void>
   /** Throws RESUME_REFUSED with the reason if the client returns to a match that could not resume. */
   refuseIfEnded(hello: HelloMessage): void
   /** Gives a new room its journal. Throws NOT_READY while another server may run a room with this id. */

@@ -18,9 +18,9 @@ const RETRY_MS = 20
 export class SleepingRooms {
   readonly #games: HostedGames
   readonly #runner: Rooms
-  readonly #options: Pick<HostOptions, 'saves' | 'timer'>
+  readonly #options: Pick<HostOptions, 'keeper' | 'saves' | 'timer'>
 
-  constructor(games: HostedGames, runner: Rooms, options: Pick<HostOptions, 'saves' | 'timer'>) {
+  constructor(games: HostedGames, runner: Rooms, options: Pick<HostOptions, 'keeper' | 'saves' | 'timer'>) {
     this.#games = games
     this.#runner = runner
     this.#options = options
@@ -37,13 +37,14 @@ export class SleepingRooms {
   /** See `server.deleteWorld`. */
   async delete(id: string, gameId?: string): Promise<void> {
     const runner = this.#runner
-    const { saves, timer } = this.#options
+    const { keeper, saves, timer } = this.#options
     if (saves === undefined)
       throw new NetError('BAD_STATE', 'this server saves no worlds.', 'Give the rules `lasting`.')
     checkRoomId(id)
     const { game } = gameId === undefined ? (this.#games.ownerOf(id) ?? this.#games.first) : this.#games.need(gameId)
     const key = worldKey(game.id, id)
     for (const untilMs = timer.nowMs() + DELETE_MS; timer.nowMs() < untilMs; ) {
+      if (keeper !== undefined) await keeper.resumeStored()
       // The caller may be a function of this very room, so the room does not close before the first `await`.
       if ((await saves.database.request('deleteWorld', { key, silentMs: saves.silentMs })) === 'deleted') return
       if (runner.roomNamed(id)?.match.game === game)
@@ -51,6 +52,10 @@ export class SleepingRooms {
       else saves.wants(key)
       await new Promise<void>((resolve) => timer.wakeAt(timer.nowMs() + RETRY_MS, resolve))
     }
-    throw new NetError('NOT_READY', `another shard runs the room "${id}".`, 'Call this there, or when the room sleeps.')
+    throw new NetError(
+      'NOT_READY',
+      `another ${keeper === undefined ? 'shard' : 'server'} runs the room "${id}".`,
+      'Call this there, or when the room sleeps.',
+    )
   }
 }

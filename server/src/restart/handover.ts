@@ -3,7 +3,8 @@
  * that server, the holder, and changes only by compare and swap.
  *
  * The rooms follow the clients. A server asks for them when a client reaches it, and not when it starts, because the
- * host may not route to it yet, or ever. The holder then stops its rooms, and stores them with the asker's name.
+ * host may not route to it yet, or ever. The holder acknowledges at once, stops its rooms, stores them in parts, and
+ * makes the asker the holder. A holder that does not acknowledge counts as dead.
  */
 import { isRecord, parseJson } from '@tickmesh/shared/internal'
 import { pause } from '../host/settle-rooms.ts'
@@ -20,16 +21,33 @@ interface HandoverRecord {
   /** Grows with each change, so that a late request never matches. */
   readonly serial: number
   readonly holder: ServerName
-  readonly isFree?: boolean
-  readonly hasRooms?: boolean
   readonly wantedBy?: ServerName | undefined
+  /** A holder that is `leaving` stores its rooms now. Once it is `free`, any server may take them. */
+  readonly state?: 'leaving' | 'free' | undefined
+  /** The id of the latest stored rooms. Their server learns from it that a swap without an answer has worked. */
+  readonly stored?: string | undefined
+  /** How many parts wait for the holder. It is set, if only to 0, whenever the holder's own journals are out of date. */
+  readonly parts?: number | undefined
 }
 
-type Read = Partial<HandoverRecord> & { readonly text: string; readonly rooms: string }
+type Read = Partial<HandoverRecord> & { readonly text: string }
 
-/** A holder that ignores a request for this long counts as dead. A living one may need 3 s to save, and 3 s to store. */
+/** The holder looks at the record four times a second, so it has this long to acknowledge on a quick database. */
+const ACKNOWLEDGE_MS = 2_000
+/** On a slow one, it also gets this many times the asker's slowest request. */
+const ROUND_TRIPS = 6
+/** The most that an asker waits for a sign of life, such as after an acknowledgement. */
 const SILENT_MS = 8_000
+const SIGN_OF_LIFE_MS = 2_000
 const ASK_MS = 50
+const RETRY_MS = 250
+/** Each request has 3 s, so a part must be small enough for a slow connection. */
+const PART_LENGTH = 65_536
+/** One of the four connections stays free for the record. */
+const PARTS_AT_ONCE = 3
+
+/** Whether to repeat a request that has failed. */
+export type Persists = () => boolean
 
 /** All methods reject with NOT_READY while the database is away, and may then be called again. */
 export class Handover {
@@ -37,8 +55,11 @@ export class Handover {
   readonly #timer: TickTimer
   readonly #name: string
   readonly #own: ServerName
-  /** What `acquire` has read. It stays until the swap is confirmed, because that swap deletes it from the database. */
+  /** What `fetch` has read. It stays until the swap is confirmed, because that swap deletes it from the database. */
   #arrived: string | undefined
+  #releases = 0
+  #failedMs = Number.NEGATIVE_INFINITY
+  #acknowledgedMs = Number.NEGATIVE_INFINITY
 
   constructor(database: Requests, timer: TickTimer, name: string, own: ServerName) {
     this.#database = database
@@ -48,62 +69,151 @@ export class Handover {
   }
 
   /**
-   * Makes this server the holder, unless the present one refuses. `rooms` are the packed rooms, and empty if there are
-   * none. They are undefined if no other server came in between, so that the journals on this volume are current.
+   * Makes this server the holder. It waits for the present holder only while it `mayAsk`. The rooms are `seized` if that
+   * holder counts as dead, and has stored none.
    */
-  async acquire(mayAsk: boolean): Promise<{ readonly rooms: string | undefined } | 'refused'> {
+  async acquire(mayAsk: () => boolean): Promise<'acquired' | 'seized' | 'refused'> {
+    const timer = this.#timer
     let asked: { readonly text: string; readonly ms: number } | undefined
-    for (;;) {
-      const read = await this.#read(true)
-      const { holder = this.#own, wantedBy, text, hasRooms = false } = read
+    let slowestMs = 0
+    const timed = async (request: Promise<Read>): Promise<Read> => {
+      const fromMs = timer.nowMs()
+      const answer = await request
+      slowestMs = Math.max(slowestMs, timer.nowMs() - fromMs)
+      return answer
+    }
+    for (let read = await timed(this.#read()); ; ) {
+      const { holder = this.#own, wantedBy, state, text } = read
+      if (this.#holds(read) && wantedBy === undefined && state === undefined) return 'acquired'
       const isOwn = holder.volume === this.#own.volume
-      const isSilent = asked?.text === text && this.#timer.nowMs() - asked.ms >= SILENT_MS
-      if (isOwn || isSilent || read.isFree === true) {
-        if (hasRooms || !isOwn) this.#arrived = read.rooms
-        if (!(await this.#swap(read, { holder: this.#own }, ''))) continue
-        const rooms = this.#arrived
-        this.#arrived = undefined
-        return { rooms }
+      const isSilent = asked?.text === text && timer.nowMs() >= this.#deadline(read, asked.ms, slowestMs)
+      if (isOwn || isSilent || state === 'free') {
+        const parts = read.parts ?? (isOwn ? undefined : 0)
+        const next = await this.#swap(read, { holder: this.#own, wantedBy: undefined, state: undefined, parts })
+        if (this.#holds(next)) return isSilent && read.parts === undefined ? 'seized' : 'acquired'
+        read = next
+      } else if (!mayAsk() || (asked !== undefined && wantedBy === undefined)) return 'refused'
+      else if (wantedBy === undefined) {
+        read = await timed(this.#swap(read, { wantedBy: this.#own }))
+        if (read.wantedBy !== undefined) asked = { text: read.text, ms: timer.nowMs() }
+      } else {
+        if (asked?.text !== text) asked = { text, ms: timer.nowMs() }
+        await pause(timer, ASK_MS)
+        read = await timed(this.#read())
       }
-      if (!mayAsk || (asked !== undefined && wantedBy === undefined)) return 'refused'
-      if (wantedBy === undefined && !(await this.#swap(read, { holder, hasRooms, wantedBy: this.#own }))) continue
-      if (asked?.text !== text) asked = { text, ms: this.#timer.nowMs() }
-      await pause(this.#timer, ASK_MS)
     }
   }
 
-  /** For the holder. While it `hasClients`, it refuses an older server, so the rooms never go back and forth. */
-  async look(hasClients: () => boolean): Promise<'held' | 'wanted' | 'lost'> {
-    const read = await this.#read(false)
+  /** When a holder counts as dead that has not changed the record since `sinceMs`. */
+  #deadline({ holder = this.#own, state }: Read, sinceMs: number, slowestMs: number): number {
+    // A newer holder may be busy with the rooms that it has just got, and a stray client is no reason to end them.
+    const isBusy = state === 'leaving' || holder.startedMs > this.#own.startedMs
+    const quickMs = isBusy ? SILENT_MS : ACKNOWLEDGE_MS + ROUND_TRIPS * slowestMs
+    // After an outage, the holder may find its way back later than this server.
+    return Math.max(sinceMs + Math.min(quickMs, SILENT_MS), this.#failedMs + SILENT_MS)
+  }
+
+  /**
+   * For a new holder: returns the packed rooms, and deletes them from the database. They are empty if there are none,
+   * and undefined if no other server came in between, so that the journals on this volume are current. Otherwise it calls
+   * `dropJournals` first.
+   */
+  async fetch(persists: Persists, dropJournals: () => void): Promise<{ readonly rooms: string | undefined } | 'lost'> {
+    let read = await this.#repeat(persists, () => this.#read())
+    if (this.#holds(read) && read.parts !== undefined) {
+      const { stored } = read
+      const parts = await this.#eachPart(read.parts, persists, (at) =>
+        this.#database.request('readHandover', { name: this.#name, part: `${stored} ${at}` }),
+      )
+      this.#arrived = parts.join('')
+      dropJournals()
+    }
+    while (this.#holds(read) && read.parts !== undefined)
+      read = await this.#repeat(persists, () => this.#swap(read, { parts: undefined }, true))
+    const rooms = this.#arrived
+    this.#arrived = undefined
+    return this.#holds(read) ? { rooms } : 'lost'
+  }
+
+  /**
+   * For the holder, which must call this all the time. While it `hasClients`, it refuses an older server, so the rooms
+   * never go back and forth. If it `isLeaving`, it says so before any server asks, because storing may stall the process.
+   */
+  async look(hasClients: () => boolean, isLeaving: boolean): Promise<'held' | 'wanted' | 'lost'> {
+    const read = await this.#read()
+    const { wantedBy, state } = read
     if (!this.#holds(read)) return 'lost'
-    if (read.wantedBy === undefined) return 'held'
-    if (read.wantedBy.startedMs > this.#own.startedMs || !hasClients()) return 'wanted'
-    await this.#swap(read, { holder: this.#own })
-    return 'held'
+    if (state === undefined && !isLeaving) {
+      if (wantedBy === undefined) return 'held'
+      if (wantedBy.startedMs <= this.#own.startedMs && hasClients()) {
+        await this.#swap(read, { wantedBy: undefined })
+        return 'held'
+      }
+    }
+    if (state === 'leaving' && this.#timer.nowMs() < this.#acknowledgedMs + SIGN_OF_LIFE_MS) return 'wanted'
+    this.#acknowledgedMs = this.#timer.nowMs()
+    return this.#holds(await this.#swap(read, { state: 'leaving' })) ? 'wanted' : 'lost'
   }
 
-  /** Stores the stopped rooms for the server that has asked, or else for any. */
-  async release(rooms: string): Promise<void> {
-    for (;;) {
-      const read = await this.#read(false)
+  /** Stores the stopped rooms for the server that has asked, or else for any. False if another server has seized them. */
+  async release(rooms: string, persists: Persists): Promise<boolean> {
+    const stored = `${this.#own.volume} ${this.#own.startedMs} ${++this.#releases}`
+    const parts = Math.ceil(rooms.length / PART_LENGTH)
+    const write = (at: number) => {
+      const text = rooms.slice(at * PART_LENGTH, (at + 1) * PART_LENGTH)
+      return this.#database.request('writeHandover', { name: this.#name, part: `${stored} ${at}`, text })
+    }
+    let [read] = await Promise.all([this.#repeat(persists, () => this.#read()), this.#eachPart(parts, persists, write)])
+    while (read.stored !== stored && this.#holds(read)) {
       const { wantedBy } = read
-      const next = { holder: wantedBy ?? this.#own, isFree: wantedBy === undefined, hasRooms: true }
-      if (!this.#holds(read) || (await this.#swap(read, next, rooms))) return
+      const state = wantedBy === undefined ? 'free' : undefined
+      const change = { holder: wantedBy ?? this.#own, wantedBy: undefined, state, stored, parts } as const
+      read = await this.#repeat(persists, () => this.#swap(read, change))
+    }
+    return read.stored === stored
+  }
+
+  #holds({ holder, state }: Read): boolean {
+    return holder?.volume === this.#own.volume && holder.startedMs === this.#own.startedMs && state !== 'free'
+  }
+
+  async #eachPart<Result>(count: number, persists: Persists, ask: (at: number) => Promise<Result>): Promise<Result[]> {
+    const results: Result[] = []
+    let next = 0
+    const work = async (): Promise<void> => {
+      for (let at = next++; at < count; at = next++) results[at] = await this.#repeat(persists, () => ask(at))
+    }
+    await Promise.all(Array.from({ length: PARTS_AT_ONCE }, work))
+    return results
+  }
+
+  async #repeat<Result>(persists: Persists, ask: () => Promise<Result>): Promise<Result> {
+    for (; ; await pause(this.#timer, RETRY_MS)) {
+      try {
+        return await ask()
+      } catch (error) {
+        if (!persists()) throw error
+      }
     }
   }
 
-  #holds({ holder, hasRooms }: Read): boolean {
-    return holder?.volume === this.#own.volume && holder.startedMs === this.#own.startedMs && hasRooms !== true
+  #read(): Promise<Read> {
+    return this.#parsed(this.#database.request('readHandover', { name: this.#name }))
   }
 
-  async #read(withRooms: boolean): Promise<Read> {
-    const { record: text, rooms } = await this.#database.request('readHandover', { name: this.#name, withRooms })
+  /** Returns the record as it is afterwards, also if it was not `read` any more. */
+  #swap(read: Read, change: Partial<HandoverRecord>, dropsParts = false): Promise<Read> {
+    const { text: before, serial = 0, ...rest } = read
+    const record = JSON.stringify({ serial: serial + 1, ...rest, ...change })
+    return this.#parsed(this.#database.request('swapHandover', { name: this.#name, before, record, dropsParts }))
+  }
+
+  async #parsed(request: Promise<string>): Promise<Read> {
+    const text = await request.catch((error: unknown) => {
+      this.#failedMs = this.#timer.nowMs()
+      throw error
+    })
     const record = parseJson(text)
-    return { ...(isRecord(record) && record), text, rooms }
-  }
-
-  #swap({ text: before, serial = 0 }: Read, next: Omit<HandoverRecord, 'serial'>, rooms?: string): Promise<boolean> {
-    const record = JSON.stringify({ serial: serial + 1, ...next })
-    return this.#database.request('swapHandover', { name: this.#name, before, record, rooms })
+    return { ...(isRecord(record) && record), text }
   }
 }

@@ -87,16 +87,15 @@ export class JournaledRooms {
     for (const { id } of this.stored) this.#parts.journals?.drop(id)
   }
 
-  /** Stops all rooms, and tells all clients to reconnect. Resolves when the journals are written. */
-  async stopAll(vacate: Vacate): Promise<StoppedRoom[]> {
+  /** Stops all rooms, and tells all clients to reconnect. Each of `writes` resolves when a journal is written. */
+  stopAll(vacate: Vacate): { readonly stopped: StoppedRoom[]; readonly writes: unknown[] } {
     const { journals, crashes } = this.#parts
     const stopped = [...this.#rooms].flatMap(([id, { epoch }]) => this.#stop(id, epoch) ?? [])
     const writes = stopped.map(({ id, journal }) => journals?.shelved(id, journal.keyframe))
     this.#rooms.clear()
     vacate(UPDATING)
     crashes?.stop()
-    await Promise.all(writes)
-    return stopped
+    return { stopped, writes }
   }
 
   #stop(id: string, epoch: RoomEpoch): StoppedRoom | undefined {

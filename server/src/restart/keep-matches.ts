@@ -13,6 +13,7 @@ import { Handover } from './handover.ts'
 import { openJournalFolder } from './journal-folder.ts'
 import type { KeepingHost } from './journaled-rooms.ts'
 import { MatchKeeper } from './match-keeper.ts'
+import { within } from './time-limits.ts'
 
 interface Setting {
   readonly dir: string
@@ -29,6 +30,9 @@ export interface KeptMatches {
   /** Stores the rooms for the next server. Call this before the host closes. */
   close(): Promise<void>
 }
+
+/** The keeper has waited for the disk already. If a write hangs, the folder stays locked until the process ends. */
+const CLOSE_MS = 200
 
 /** Returns undefined if neither the folder nor the database can keep matches. The server then drains as usual. */
 export async function keepMatches(setting: Setting): Promise<KeptMatches | undefined> {
@@ -58,7 +62,13 @@ export async function keepMatches(setting: Setting): Promise<KeptMatches | undef
   })
   return {
     hostOptions: { keeper, restartMs: RESTART_MS, clusterMs: wallMs },
-    close: () => keeper.stop().finally(folder?.close),
+    async close() {
+      try {
+        await keeper.stop()
+      } finally {
+        await within(timer, CLOSE_MS, folder?.close())
+      }
+    },
   }
 }
 
@@ -66,7 +76,7 @@ async function sharedDatabase({ database, name, timer, log }: Setting): Promise<
   if (database?.shared === undefined) return undefined
   // The probe has its own client, so that a missing procedure does not mark the server's database as unavailable.
   const apart = new Database(database.shared, timer, () => {})
-  await new Promise((resolve) => apart.ask('readHandover', { name, withRooms: false }, resolve))
+  await new Promise((resolve) => apart.ask('readHandover', { name }, resolve))
   if (apart.problem !== NOT_MIGRATED) return database.saves.database
   const message = `only a server on this volume can resume the matches: ${NOT_MIGRATED}. Start once as the tables' owner.`
   log({ level: 'warn', event: 'handover-failed', message })

@@ -7,22 +7,30 @@ import { NetError } from '@tickmesh/shared'
 import { type HelloMessage, messageOf } from '@tickmesh/shared/internal'
 import { DEFAULT_ROOM } from '../host/default-room.ts'
 import { RESTART_MS, type RoomKeeper, type Vacate } from '../host/room-keeper.ts'
-import { pause, settleRooms } from '../host/settle-rooms.ts'
-import type { TickTimer } from '../tick/tick-timer.ts'
-import type { Handover } from './handover.ts'
+import { settleRooms } from '../host/settle-rooms.ts'
+import type { Handover, Persists } from './handover.ts'
 import { JournaledRooms, type JournalParts } from './journaled-rooms.ts'
-import { packRooms, unpackRooms } from './packed-rooms.ts'
+import { packRooms, type StoppedRoom, type UnpackedRooms, unpackRooms } from './packed-rooms.ts'
+import { whileProgressing, within } from './time-limits.ts'
 
 interface KeeperParts extends JournalParts {
-  readonly timer: TickTimer
   /** Only with a database that other servers can reach. */
   readonly handover?: Handover | undefined
 }
 
 const LOOK_MS = 250
+/** A lost request must not silence the holder, so it looks again after this long without an answer. */
+const LOOK_AGAIN_MS = 750
 /** After this long without rooms and clients, the server stops polling, so that a serverless database can sleep. */
 const UNUSED_MS = 5_000
-const RELEASE_MS = 4_000
+/** A client that has waited this long gets NOT_READY, and tries again. Otherwise its handshake would time out. */
+const WAIT_MS = 3_000
+/** Changes that a slow database has not saved by then travel with their room, and the next server saves them. */
+const SETTLE_MS = 1_100
+/** How long failed requests for the rooms are repeated. A stopping server gives up sooner, before its host kills it. */
+const PERSIST_MS = { running: 30_000, stopping: 4_000 }
+/** The disk counts as hung if no journal is finished for this long. All are written side by side, so many take longer. */
+const DISK_MS = { least: 600, perRoom: 5 }
 
 export class MatchKeeper implements RoomKeeper {
   readonly #parts: KeeperParts
@@ -30,17 +38,24 @@ export class MatchKeeper implements RoomKeeper {
   #state: 'idle' | 'arriving' | 'running' | 'leaving' = 'idle'
   /** Resolves when the state is `idle` or `running` again. */
   #change = Promise.resolve()
+  /** Counts how often this server has become idle, so that late answers from an earlier term do nothing. */
+  #term = 0
+  /** Resolves when the journals of released rooms are deleted, or the disk has had its time. */
+  #tidied: Promise<unknown> = Promise.resolve()
+  /** False while the journals on disk may be the only copy of their rooms. */
+  #areReleased = false
   #isStopped = false
   #usedMs = 0
   #vacate: Vacate = () => {}
-  #cancel: () => void
+  #cancelLook = () => {}
+  readonly #cancelResume: () => void
 
   constructor(parts: KeeperParts) {
     const { timer } = parts
     this.#parts = parts
     this.#rooms = new JournaledRooms(parts)
     // If no client comes back, the rooms still have to end, and to finish their effects.
-    this.#cancel = timer.wakeAt(timer.nowMs() + RESTART_MS, () => this.#arriveIfIdle(false))
+    this.#cancelResume = timer.wakeAt(timer.nowMs() + RESTART_MS, () => void this.#arriveWhenIdle(false))
   }
 
   attach(vacate: Vacate): void {
@@ -48,7 +63,14 @@ export class MatchKeeper implements RoomKeeper {
   }
 
   ready(): Promise<void> | undefined {
-    return this.#state === 'running' ? undefined : this.#whenRunning()
+    if (this.#state === 'running') return undefined
+    if (this.#isStopped) return Promise.reject(notRunning())
+    return within(this.#parts.timer, WAIT_MS, this.#arriveWhenIdle(true)).then(() => this.#refuseUnlessRunning())
+  }
+
+  async resumeStored(): Promise<void> {
+    if (this.#state === 'running' || this.#isStopped) return
+    if (!(await within(this.#parts.timer, WAIT_MS, this.#arriveWhenIdle(false)))) throw notRunning()
   }
 
   refuseIfEnded({ room = DEFAULT_ROOM }: HelloMessage): void {
@@ -72,109 +94,174 @@ export class MatchKeeper implements RoomKeeper {
   /** Stores all rooms for the next server. */
   async stop(): Promise<void> {
     this.#isStopped = true
+    this.#cancelResume()
     await this.#change
-    this.#cancel()
     if (this.#state === 'running') this.#change = this.#leave()
     await this.#change
-  }
-
-  async #whenRunning(): Promise<void> {
-    if (this.#state === 'leaving' && !this.#isStopped) await this.#change
-    this.#arriveIfIdle(true)
-    if (this.#state === 'arriving') await this.#change
-    this.#refuseUnlessRunning()
+    await this.#tidied
   }
 
   #refuseUnlessRunning(): void {
-    if (this.#state !== 'running')
-      throw new NetError('NOT_READY', 'this server does not run the matches at the moment.', 'Try again in a second.')
+    if (this.#state !== 'running') throw notRunning()
   }
 
-  #arriveIfIdle(mayAsk: boolean): void {
+  async #arriveWhenIdle(mayAsk: boolean): Promise<void> {
+    // An arrival that is under way may be one that does not ask.
+    if (this.#state !== 'idle') await this.#change
     if (this.#state === 'idle' && !this.#isStopped) this.#change = this.#arrive(mayAsk)
+    await this.#change
   }
 
   async #arrive(mayAsk: boolean): Promise<void> {
-    const { handover, timer, log } = this.#parts
+    const { handover, timer } = this.#parts
     this.#state = 'arriving'
-    this.#cancel()
     try {
-      const got = await handover?.acquire(mayAsk)
-      if (got === 'refused') {
-        const message =
-          'a newer server with this database runs the matches, so this one refuses its clients. That is normal during a deploy. If both are meant to run, give each its own --deployment.'
-        if (mayAsk) log({ level: 'warn', event: 'matches-elsewhere', message })
-        return
-      }
-      if (got?.rooms !== undefined) this.#rooms.dropStored()
-      await this.#rooms.resumeAll(got?.rooms === undefined ? this.#rooms.stored : unpackRooms(got.rooms))
+      const got = handover === undefined ? 'on-disk' : await this.#receive(handover, mayAsk)
+      if (got === 'refused') return
+      this.#areReleased = false
+      await this.#rooms.resumeAll(got === 'on-disk' ? this.#rooms.stored : got.rooms)
+      if (got !== 'on-disk') this.#reportUnreadable(got)
       this.#state = 'running'
       this.#usedMs = timer.nowMs()
-      if (handover !== undefined) this.#lookSoon(handover)
+      this.#cancelResume()
     } catch (error) {
       this.#failed(`cannot get the previous server's matches, so clients have to wait: ${messageOf(error)}`)
     } finally {
-      if (this.#state === 'arriving') this.#state = 'idle'
+      if (this.#state === 'arriving') this.#becomeIdle()
     }
   }
 
-  #lookSoon(handover: Handover): void {
-    const { timer } = this.#parts
-    this.#cancel = timer.wakeAt(timer.nowMs() + LOOK_MS, () => void this.#look(handover), false, true)
+  async #receive(handover: Handover, mayAsk: boolean): Promise<UnpackedRooms | 'on-disk' | 'refused'> {
+    const asks = () => mayAsk && !this.#isStopped
+    const acquired = await handover.acquire(asks)
+    if (acquired === 'seized') {
+      const message = 'the previous server does not answer, so this one takes over without its matches.'
+      this.#parts.log({ level: 'warn', event: 'handover-unanswered', message })
+    }
+    if (acquired !== 'refused') this.#lookIn(LOOK_MS, handover)
+    const got = acquired === 'refused' ? 'lost' : await handover.fetch(this.#persists(), () => this.#rooms.dropStored())
+    if (got === 'lost') {
+      const message =
+        'a newer server with this database runs the matches, so this one refuses its clients. That is normal during a deploy. If both are meant to run, give each its own --deployment.'
+      if (asks()) this.#parts.log({ level: 'warn', event: 'matches-elsewhere', message })
+      return 'refused'
+    }
+    try {
+      return got.rooms === undefined ? 'on-disk' : unpackRooms(got.rooms)
+    } catch (error) {
+      this.#failed(`the previous server's matches end, because they are damaged in the database: ${messageOf(error)}`)
+      return { rooms: [], unreadable: [] }
+    }
   }
 
+  #reportUnreadable({ unreadable }: UnpackedRooms): void {
+    for (const { id, problem } of unreadable) {
+      this.#rooms.ended.set(id, 'it could not be restored after a restart')
+      const message = `the match ends, because ${problem}`
+      this.#parts.log({ level: 'error', event: 'match-not-resumed', message, room: id })
+    }
+  }
+
+  #lookIn(ms: number, handover: Handover): void {
+    const { timer } = this.#parts
+    this.#cancelLook()
+    this.#cancelLook = timer.wakeAt(timer.nowMs() + ms, () => void this.#look(handover), false, true)
+  }
+
+  /** This also runs while rooms arrive and leave, because a silent holder counts as dead. */
   async #look(handover: Handover): Promise<void> {
     const { host, timer } = this.#parts
-    const hasClients = () => host().stats.connections > 0
+    const term = this.#term
+    const hasClients = () => this.#state === 'arriving' || host().stats.connections > 0
+    this.#lookIn(LOOK_AGAIN_MS, handover)
     // Matches continue while the database is away, which the database logs.
-    const found = await handover.look(hasClients).catch(() => 'unknown')
-    if (this.#isStopped) return
+    const found = await handover.look(hasClients, this.#state === 'leaving').catch(() => 'unknown')
+    if (term !== this.#term) return
+    this.#lookIn(LOOK_MS, handover)
+    if (this.#state !== 'running' || this.#isStopped) return
     if (found === 'unknown' || host().runner.rooms.size > 0 || hasClients()) this.#usedMs = timer.nowMs()
-    if (found === 'lost') this.#change = this.#abandon()
+    if (found === 'lost') this.#abandon()
     else if (found === 'wanted' || timer.nowMs() - this.#usedMs > UNUSED_MS) this.#change = this.#leave()
-    else this.#lookSoon(handover)
   }
 
   async #leave(): Promise<void> {
-    const { host, handover, timer, log } = this.#parts
+    const { host, handover, timer } = this.#parts
     this.#state = 'leaving'
-    await settleRooms(host().runner.rooms.values(), timer)
-    const stopped = await this.#rooms.stopAll(this.#vacate)
-    const isReleased = handover !== undefined && (await this.#release(handover, () => packRooms(stopped)))
-    if (isReleased) this.#rooms.dropStored()
-    const [count, place] = isReleased ? [stopped.length, 'in the database'] : [this.#rooms.stored.length, 'on disk']
-    const message = `${count} of ${stopped.length} matches are stored ${place} for the next server.`
-    if (stopped.length > 0) log({ level: count < stopped.length ? 'error' : 'info', event: 'matches-stored', message })
-    this.#state = 'idle'
+    const settled = settleRooms(host().runner.rooms.values(), timer)
+    await within(timer, SETTLE_MS, Promise.all([settled, handover && this.#look(handover)]))
+    const { stopped, writes } = this.#rooms.stopAll(this.#vacate)
+    const stoppedMs = timer.nowMs()
+    const outcome = handover === undefined ? 'on-disk' : await this.#release(handover, stopped)
+    if (outcome === 'on-disk') {
+      await whileProgressing(timer, DISK_MS.least + DISK_MS.perRoom * writes.length, writes)
+      this.#reportStored(this.#rooms.stored.length, stopped.length, 'on disk')
+    } else {
+      if (outcome === 'released') this.#reportStored(stopped.length, stopped.length, 'in the database')
+      else if (stopped.length > 0) this.#reportSeized()
+      this.#tidied = within(timer, stoppedMs + DISK_MS.least - timer.nowMs(), this.#dropJournals(writes))
+    }
+    this.#becomeIdle()
   }
 
-  async #release(handover: Handover, pack: () => string): Promise<boolean> {
-    const { timer } = this.#parts
-    let packed: string | undefined
-    for (const untilMs = timer.nowMs() + RELEASE_MS; ; await pause(timer, LOOK_MS)) {
-      try {
-        packed ??= pack()
-        await handover.release(packed)
-        return true
-      } catch (error) {
-        if (timer.nowMs() < untilMs) continue
-        this.#failed(`only a server on this volume can resume the matches: ${messageOf(error)}`)
-        return false
-      }
+  async #release(handover: Handover, stopped: readonly StoppedRoom[]): Promise<'released' | 'seized' | 'on-disk'> {
+    try {
+      return (await handover.release(packRooms(stopped), this.#persists())) ? 'released' : 'seized'
+    } catch (error) {
+      this.#failed(`only a server on this volume can resume the matches: ${messageOf(error)}`)
+      return 'on-disk'
     }
   }
 
-  async #abandon(): Promise<void> {
+  #abandon(): void {
     this.#state = 'leaving'
+    this.#reportSeized()
+    void this.#dropJournals(this.#rooms.stopAll(this.#vacate).writes)
+    this.#becomeIdle()
+  }
+
+  /** Nothing has to wait for this: the record in the database says that these journals are out of date. */
+  async #dropJournals(writes: readonly unknown[]): Promise<void> {
+    this.#areReleased = true
+    await Promise.all(writes)
+    try {
+      if (this.#areReleased) this.#rooms.dropStored()
+    } catch (error) {
+      const message = `cannot delete the journals of matches that another server runs now: ${messageOf(error)}`
+      this.#parts.log({ level: 'error', event: 'journal-failed', message })
+    }
+  }
+
+  #becomeIdle(): void {
+    this.#cancelLook()
+    this.#term++
+    this.#state = 'idle'
+  }
+
+  #persists(): Persists {
+    const { timer } = this.#parts
+    const fromMs = timer.nowMs()
+    return () => timer.nowMs() < fromMs + PERSIST_MS[this.#isStopped ? 'stopping' : 'running']
+  }
+
+  #reportStored(count: number, all: number, place: string): void {
+    if (all === 0) return
+    const others =
+      count < all ? ' The disk has failed or hangs, so the others resume from an older journal, or end.' : ''
+    const message = `${count} of ${all} matches are stored ${place} for the next server.${others}`
+    this.#parts.log({ level: count < all ? 'error' : 'info', event: 'matches-stored', message })
+  }
+
+  #reportSeized(): void {
     this.#failed(
       'another server has taken over while this one was frozen or cut off from the database. Its matches end, and players go back to their last save.',
     )
-    await this.#rooms.stopAll(this.#vacate)
-    this.#rooms.dropStored()
-    this.#state = 'idle'
   }
 
   #failed(message: string): void {
     this.#parts.log({ level: 'error', event: 'handover-failed', message })
   }
+}
+
+function notRunning(): NetError {
+  return new NetError('NOT_READY', 'this server does not run the matches at the moment.', 'Try again in a second.')
 }

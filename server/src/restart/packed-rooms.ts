@@ -1,5 +1,9 @@
-/** Packs stopped rooms for the database: JSON with the restart file of each room, and each level once, in base64. */
-import { hashLevel } from '@tickmesh/shared/internal'
+/**
+ * Packs stopped rooms for the database: a line of JSON that lists them, each level once, and the restart file of each
+ * room. All that is compressed as one stream, because the rooms of a game are much alike, and written in base64.
+ */
+import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib'
+import { hashLevel, messageOf } from '@tickmesh/shared/internal'
 import type { StoredJournal } from '../cluster/hosting/journal-store.ts'
 import type { RoomEpoch } from '../cluster/membership/membership.ts'
 import { packRestartFile, readRestartFile } from '../cluster/net/restart-file.ts'
@@ -10,33 +14,70 @@ export interface StoppedRoom {
   readonly journal: StoredJournal
 }
 
-interface Packed {
-  readonly rooms: { readonly id: string; readonly file: string; readonly level: number }[]
-  readonly levels: string[]
+export interface UnpackedRooms {
+  readonly rooms: StoppedRoom[]
+  readonly unreadable: { readonly id: string; readonly problem: string }[]
 }
 
-const textOf = (bytes: Uint8Array = new Uint8Array()) => Buffer.from(bytes).toString('base64')
-const bytesOf = (text = '') => new Uint8Array(Buffer.from(text, 'base64'))
+/** Where a file is, counted from the end of the first line. */
+type Span = readonly [start: number, end: number]
+
+interface Listed {
+  readonly id: string
+  readonly file?: Span
+  readonly level?: Span | undefined
+  /** Why the room has no file. */
+  readonly problem?: string
+}
+
+/** The asynchronous functions of zlib would wait for the thread pool, which a hung disk fills. */
+const FAST = { params: { [constants.BROTLI_PARAM_QUALITY]: 3, [constants.BROTLI_PARAM_LGWIN]: 24 } }
 
 export function packRooms(stopped: readonly StoppedRoom[]): string {
-  const { rooms, levels }: Packed = { rooms: [], levels: [] }
-  for (const { id, epoch, journal } of stopped) {
-    const { level } = journal.keyframe
-    const file = packRestartFile({ room: id, epoch, levelHash: level && hashLevel(level) }, journal.keyframe)
-    const text = textOf(level)
-    if (!levels.includes(text)) levels.push(text)
-    rooms.push({ id, file: textOf(file), level: levels.indexOf(text) })
+  if (stopped.length === 0) return ''
+  const files: Uint8Array[] = []
+  let end = 0
+  const add = (bytes: Uint8Array): Span => {
+    files.push(bytes)
+    end += bytes.length
+    return [end - bytes.length, end]
   }
-  return JSON.stringify({ rooms, levels })
+  // Rooms with equal levels share the bytes.
+  const levels = new Map<Uint8Array | undefined, { readonly span: Span; readonly hash: number }>()
+  const listed = stopped.map(({ id, epoch, journal: { keyframe } }): Listed => {
+    const { level: bytes } = keyframe
+    if (bytes !== undefined && !levels.has(bytes)) levels.set(bytes, { span: add(bytes), hash: hashLevel(bytes) })
+    const level = levels.get(bytes)
+    try {
+      const file = packRestartFile({ room: id, epoch, levelHash: level?.hash }, keyframe)
+      return { id, file: add(file), level: level?.span }
+    } catch (error) {
+      return { id, problem: `the previous server could not store it: ${messageOf(error)}` }
+    }
+  })
+  const all = Buffer.concat([Buffer.from(`${JSON.stringify(listed)}\n`), ...files])
+  return brotliCompressSync(all, FAST).toString('base64')
 }
 
-/** Throws if the text is damaged. */
-export function unpackRooms(text: string): StoppedRoom[] {
-  if (text === '') return []
-  const { rooms, levels }: Packed = JSON.parse(text)
-  return rooms.map(({ id, file, level }) => {
-    const read = readRestartFile(bytesOf(file), bytesOf(levels[level]))
-    if (read === undefined) throw new Error(`the room "${id}" cannot be read`)
-    return { id, ...read }
-  })
+/** Throws only if the text as a whole is damaged. */
+export function unpackRooms(text: string): UnpackedRooms {
+  const { rooms, unreadable }: UnpackedRooms = { rooms: [], unreadable: [] }
+  if (text === '') return { rooms, unreadable }
+  const all = brotliDecompressSync(Buffer.from(text, 'base64'))
+  const from = all.indexOf('\n') + 1
+  const listed: Listed[] = JSON.parse(all.toString('utf8', 0, from))
+  // Each file is copied, so that no room keeps the bytes of all others alive.
+  const bytesAt = ([start, end]: Span) => new Uint8Array(all.subarray(from + start, from + end))
+  const levels = new Map<number | undefined, Uint8Array>()
+  for (const { id, file, level, problem = 'its stored state cannot be read' } of listed) {
+    try {
+      if (level !== undefined && !levels.has(level[0])) levels.set(level[0], bytesAt(level))
+      const read = file && readRestartFile(bytesAt(file), levels.get(level?.[0]))
+      if (read === undefined) unreadable.push({ id, problem })
+      else rooms.push({ id, ...read })
+    } catch (error) {
+      unreadable.push({ id, problem: `${problem}: ${messageOf(error)}` })
+    }
+  }
+  return { rooms, unreadable }
 }

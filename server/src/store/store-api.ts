@@ -124,18 +124,17 @@ export interface WorldOperations {
 
 /** A small record that says which server runs a deployment's rooms, and the packed rooms on their way to the next one. */
 export interface HandoverOperations {
-  /** Both are empty at first. `rooms` is also empty without `withRooms`. */
-  readHandover(given: { readonly name: string; readonly withRooms: boolean }): {
-    readonly record: string
-    readonly rooms: string
-  }
-  /** Compare and swap. Returns whether the record is `record` now. Without `rooms`, the stored rooms stay. */
+  /** Returns the record, or a part of the rooms. What is missing is empty. */
+  readHandover(given: { readonly name: string; readonly part?: string }): string
+  /** A part never changes. */
+  writeHandover(given: { readonly name: string; readonly part: string; readonly text: string }): null
+  /** Compare and swap. Returns the record as it is now. With `dropsParts`, a swap also deletes all parts. */
   swapHandover(given: {
     readonly name: string
     readonly before: string
     readonly record: string
-    readonly rooms?: string | undefined
-  }): boolean
+    readonly dropsParts: boolean
+  }): string
 }
 
 /** A row keeps its states before this many conversions and edits. A database on disk deletes states after this many days. */

@@ -5,6 +5,7 @@ import type { Accounts } from '../../database/accounts.ts'
 import type { ServerDatabase } from '../../database/server-database.ts'
 import type { ServerRoom } from '../../features/server-room.ts'
 import type { RoomHost } from '../../host/room-host.ts'
+import type { RoomKeeper } from '../../host/room-keeper.ts'
 import type { Log } from '../../log/log-line.ts'
 import type { ActionRecord } from '../../store/action-record.ts'
 import type { BanOptions } from '../../store/stored-bans.ts'
@@ -22,6 +23,8 @@ export interface ConsoleParts {
   /** What has gone wrong on this server lately. `events` are the newest warnings and errors of its log. */
   health(): Troubles & { seconds: number; events: readonly EventEntry[]; outsideCluster: boolean }
   readonly host: RoomHost
+  /** Only on a single server with `keepMatches`. */
+  readonly keeper?: RoomKeeper | undefined
   readonly log: Log
   /** Runs work of a few ms in a gap between two ticks. */
   readonly chores: BackgroundWork
