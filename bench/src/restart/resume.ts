@@ -31,7 +31,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const { game, rules } = await loadStarter(starter)
   const folder = mkdtempSync(`${tmpdir()}/tickmesh-resume-`)
   const start = (name: string, log: NonNullable<ServeOptions['log']>) =>
-    serve(game, rules, {
+    serve([{ game, rules }], {
       ...{ host: '127.0.0.1', port: 0, database: 'memory', development: false, limits: { maxBusyShare: 1 } },
       ...{ keepMatches: true, matchesDir: `${folder}/${name}`, maxRooms: rooms + 1, log },
     })
