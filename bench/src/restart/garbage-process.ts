@@ -31,7 +31,8 @@ const game = defineGame({
 
 const dir = mkdtempSync(`${tmpdir()}/tickmesh-garbage-`)
 const journals = new RestartJournals(dir, (_, message) => process.stderr.write(message), true)
-const rooms = new JournaledRooms({ host: (): KeepingHost => room.host, journals, wallMs: () => 0, log() {} })
+const timer = { nowMs: () => 0, wakeAt: () => () => {} }
+const rooms = new JournaledRooms({ host: (): KeepingHost => room.host, journals, timer, wallMs: () => 0, log() {} })
 const nowhere = { mode: 'inputs', heldTick: 2 ** 29, urls: [], append() {}, copy: () => true } as const
 const open: RoomKeeper['open'] = (id, make) => {
   // The players of `ServerRoom` cannot read snapshots with an epoch.
@@ -41,7 +42,15 @@ const open: RoomKeeper['open'] = (id, make) => {
   made.backup.keyframe()
   return made
 }
-const keeper = { open, attach() {}, ready: () => undefined, refuseIfEnded() {}, ended() {}, running() {} }
+const keeper = {
+  open,
+  attach() {},
+  async resumeStored() {},
+  ready: () => undefined,
+  refuseIfEnded() {},
+  ended() {},
+  running() {},
+}
 // A drawn number changes the room's session, as a message does.
 const rules = { rests: false, onTick: (own: Room) => void (isSynced && own.random()) }
 const room: ServerRoom = new ServerRoom(game, 4, 2, 1, rules, mode === 'plain' ? {} : { keeper })
