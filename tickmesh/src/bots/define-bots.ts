@@ -80,6 +80,7 @@ export interface Bots<S extends Shape> {
  *
  *     export const bots = defineBots(game, {
  *       fill: 4,
+ *       direct: true,
  *       play: ({ seconds }) => ({ move: { x: Math.sin(seconds), y: Math.cos(seconds) } }),
  *     })
  *

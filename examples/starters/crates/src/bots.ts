@@ -8,6 +8,7 @@ const NAMES = ['Boxer', 'Pallet', 'Dolly', 'Jenga', 'Cargo']
 
 export const bots = defineBots(game, {
   fill: 4,
+  direct: true,
   options: (index) => ({ name: NAMES[index % NAMES.length], bot: true }),
   play({ view, seat, index, seconds, random }) {
     const me = view.player.ownedBy(seat)

@@ -105,6 +105,7 @@ function eat(room: Room, eater: Dot, food: Dot): void {
 /** Bots fill the room up to six players. `play` returns their inputs: each bot wanders in curves of its own. */
 export const bots = defineBots(game, {
   fill: 6,
+  direct: true,
   play({ seat, seconds }) {
     const x = Math.sin(seconds + seat)
     const y = Math.cos(0.7 * seconds + 2 * seat)
