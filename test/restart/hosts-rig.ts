@@ -103,7 +103,8 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
   }
 
   const rig = {
-    ...{ time, random, database, violations, lines, start },
+    ...{ time, random, database, violations, lines, start, dial },
+    clientHost: () => ({ ...lab.clientHost(), random: () => random.next() }),
     route: () => servers.at(-1),
     events: () => lines.map(({ event }) => event),
     /** Rooms that two servers run at this moment. */
@@ -131,12 +132,7 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
       return promise
     },
     enter: async (auth, room, game = coinGame, options = {}) =>
-      joinOver(
-        game,
-        await dial(),
-        { ...lab.clientHost(), random: () => random.next() },
-        { auth, room, redial: dial, ...options },
-      ),
+      joinOver(game, await dial(), rig.clientHost(), { auth, room, redial: dial, ...options }),
     join: (...given) => rig.finish(rig.enter(...given)),
   }
   return rig

@@ -211,12 +211,19 @@ export class Session {
 
   /** What a reloaded page needs to continue as this player. Undefined if this seat cannot be resumed. */
   get resumable(): { readonly secret: string; readonly graceMs: number } | undefined {
-    return this.#secret === '' || this.#graceMs === 0 ? undefined : { secret: this.#secret, graceMs: this.#graceMs }
+    // Without a grace period, a server that is running frees the seat as soon as the page has gone.
+    const graceMs = this.#graceMs === 0 && this.isLinked ? 0 : this.#keptMs
+    return this.#secret === '' || graceMs === 0 ? undefined : { secret: this.#secret, graceMs }
   }
 
-  /** Without a grace period, the token serves only to switch the transport. */
+  /** How long the seat may be kept. The grace period does not run while the server restarts. */
+  get #keptMs(): number {
+    return this.#graceMs + this.where.restartMs
+  }
+
+  /** If no seat is kept, the token serves only to switch the transport. */
   get #canRetry(): boolean {
-    return this.#canDial && (this.#watches || this.#graceMs > 0)
+    return this.#canDial && (this.#watches || this.#keptMs > 0)
   }
 
   get #canDial(): boolean {
@@ -527,6 +534,6 @@ export class Session {
 }
 
 /** The resume token from now on. If a player resumes, an empty token in the welcome means that the old token stays. */
-function secretAfter({ resume, resumed, graceMs = 0 }: Welcome, shown: string): string {
-  return resume === '' && resumed === true && graceMs > 0 ? shown : resume
+function secretAfter({ resume, resumed, graceMs = 0, restartMs = 0 }: Welcome, shown: string): string {
+  return resume === '' && resumed === true && graceMs + restartMs > 0 ? shown : resume
 }

@@ -9,6 +9,7 @@ export interface Grant {
   readonly ticket?: Ticket
   /** True for a bot of this process. It gives its seat to a person if the room is full. */
   readonly isBot?: boolean
+  readonly botIndex?: number | undefined
   /** True if the client would create no room, but its room sleeps in the database. */
   readonly wakes?: boolean
   /** Set if another shard runs the client's room. The client gets no seat on this shard then. */

@@ -25,7 +25,7 @@ import type { Participant } from '../room/seats/participant.ts'
 import { PlayerParticipant } from '../room/seats/player-participant.ts'
 import { switchLink } from '../room/seats/switch-link.ts'
 import type { Bans } from './bans.ts'
-import { takeSeatOfBot } from './bot-seats.ts'
+import { awaitedBots, takeSeatOfBot } from './bot-seats.ts'
 import { DEFAULT_ROOM, noRoom } from './default-room.ts'
 import type { EarlyConnection, EarlyConnections } from './early-connections.ts'
 import type { HostOptions, TicketSettings } from './host-options.ts'
@@ -288,6 +288,12 @@ export class Admission {
     // In a cluster, clients get here only if the room runs on this shard. So it has just ended or moved.
     if (known === undefined && this.finder !== undefined) throw this.roomGone(id)
     const room = known ?? this.open(id, hello, budget)
+    const awaited = isBot ? awaitedBots(room.seats).find(({ who }) => who.botIndex === grant.botIndex) : undefined
+    if (awaited !== undefined) {
+      awaited.connection.client = this.clientOf(hello, room.match.game)
+      room.seats.resume(awaited, link)
+      return new PlayerParticipant(room.parts, awaited, room.id, false)
+    }
     room.ranked?.admit(grant.identity)
     const characters = isBot ? undefined : room.saves?.characters
     characters?.checkAccount(grant.identity)
@@ -362,13 +368,14 @@ export class Admission {
     return () => budget?.returnRoom()
   }
 
-  private newcomer(options: unknown, { identity, ticket, isBot = false }: Grant, claim: SeatClaim): Newcomer {
+  private newcomer(options: unknown, { identity, ticket, isBot = false, botIndex }: Grant, claim: SeatClaim): Newcomer {
     const id = this.playerId()
     const onGone = (hadSat: boolean): void => {
       if (!hadSat && ticket !== undefined) this.used.giveBack(ticket.id)
     }
     const of = ticket === undefined ? {} : { ticketId: ticket.id, wantedSeat: ticket.seat ?? 0 }
-    return { id, identity, ...withPass(options), isBot, pass: this.resumeTokens.passFor(id, claim, onGone), ...of }
+    const pass = this.resumeTokens.passFor(id, claim, onGone)
+    return { id, identity, ...withPass(options), isBot, botIndex, pass, ...of }
   }
 
   /** Returns a function that registers the players of a room from another shard. Their old resume tokens stay valid. */

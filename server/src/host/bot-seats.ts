@@ -33,9 +33,14 @@ export interface BotDoor {
   find(room: string): Room | undefined
   /**
    * Lets a bot in. It needs no ticket, and is not authenticated, but can only join rooms that exist. `link` is one end
-   * of a pair, such as from `createLinkPair`; the bot's client has the other end.
+   * of a pair, such as from `createLinkPair`; the bot's client has the other end. A bot with an awaited `index` gets that seat.
    */
-  accept(link: Link): void
+  accept(link: Link, index?: number): void
+  /**
+   * The indexes of the previous server's bots, for which a room waits after a restart.
+   * @internal
+   */
+  awaited(room: string): number[]
   /**
    * Replaces a bot's snapshots and input messages by direct calls. Call this when its welcome arrives.
    * @internal
@@ -51,12 +56,12 @@ const NOBODY: Headcount = { people: 0, bots: 0, reserved: 0 }
 
 /** Lets bots into the rooms, counts them, and removes them when the server stops. */
 export class Bots implements BotDoor {
-  readonly accept: (link: Link) => void
+  readonly accept: BotDoor['accept']
   readonly adders = new Map<string, (room: string) => boolean>()
   private readonly runner: Rooms
   private areSentAway = false
 
-  constructor(runner: Rooms, accept: (link: Link) => void) {
+  constructor(runner: Rooms, accept: BotDoor['accept']) {
     this.runner = runner
     this.accept = accept
   }
@@ -81,6 +86,11 @@ export class Bots implements BotDoor {
     bot.connection.client.level = undefined
     bot.input.hasPlayed = true
     bot.input.direct = inputFor(new BotView(room.match, bot, room.parts.interest))
+  }
+
+  awaited(id: string): number[] {
+    const room = this.runner.rooms.get(id)
+    return room === undefined ? [] : awaitedBots(room.seats).flatMap(({ who }) => who.botIndex ?? [])
   }
 
   gameOf(room: string): string | undefined {
@@ -117,6 +127,10 @@ export class Bots implements BotDoor {
     for (const { seats } of this.runner.rooms.values())
       for (const player of [...seats.players]) if (player.who.isBot === true) remove(seats, player, STOPPING)
   }
+}
+
+export function awaitedBots({ returning }: Seats): ServerPlayer[] {
+  return [...returning.missing].filter(({ who, leaveReason }) => who.isBot === true && leaveReason === undefined)
 }
 
 /** Removes bots, if needed, until a seat is free. Returns false, and removes none, if people have all seats. */

@@ -36,8 +36,6 @@ interface Session {
 
 export const BAD_INPUT = 'an input cannot be decoded. Build client and server from the same game, or see PROTOCOL.md.'
 
-const BOT: Grant = { isBot: true }
-
 export class Entrance {
   private readonly session: Session
   private readonly host: SessionHost
@@ -67,7 +65,7 @@ export class Entrance {
   }
 
   private checkHello(message: HelloMessage): void {
-    if (this.info.isBot === true) return this.enter(message, BOT)
+    if (this.info.isBot === true) return this.enter(message, { isBot: true, botIndex: this.info.botIndex })
     if (this.sentAfterTravel(message)) return
     if (message.resume === undefined && this.refusedAsNew()) return
     if (message.prepare === true) return this.prepare(message)

@@ -96,7 +96,9 @@ export class RoomHost<S extends Shape = Shape> {
     this.longWork = new LongWork(timer)
     const parts = { games, early, travels, forRules, log, entropy, tokensOf, connectionLoad }
     this.runner = new RoomRunner({ ...parts, longWork: this.longWork, announcement: this.announcement }, options)
-    this.bots = new Bots(this.runner, (link) => this.accept(link, { isBot: true, transport: 'memory' }))
+    this.bots = new Bots(this.runner, (link, botIndex) =>
+      this.accept(link, { isBot: true, botIndex, transport: 'memory' }),
+    )
     const spectators = spectatorLimits(options.spectators)
     const wallMs = options.wallMs ?? (() => timer.nowMs())
     this.sleeping = new SleepingRooms(games, this.runner, options)

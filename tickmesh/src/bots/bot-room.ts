@@ -30,8 +30,8 @@ export class BotRoom {
     this.#view = view
     this.#setting = setting
     this.#attributes = new RoomAttributes(welcome)
-    this.#messages = new GameMessages(view.world.game, 0)
-    this.#kept = new MessagesToServer(welcome.tickRate, 0, welcome.ahead)
+    this.#messages = new GameMessages(view.world.game, welcome.said ?? 0)
+    this.#kept = new MessagesToServer(welcome.tickRate, welcome.heard ?? 0, welcome.ahead)
   }
 
   get tick(): number {

@@ -27,7 +27,7 @@ export class Bot<S extends Shape> {
     const { hands } = this
     const host = hostOf(this.setting)
     const [near, far] = createLinkPair(host)
-    door.accept(far)
+    door.accept(far, this.index)
     const { options, sample } = hands
     const room = await joinOver(this.game, near, host, { room: id, options, sample, signal: this.joining.signal })
     this.room = room

@@ -47,7 +47,7 @@ export class DirectBot<S extends Shape> {
         },
       })
       this.#link = link
-      door.accept(link)
+      door.accept(link, this.index)
       scheduler.at(scheduler.now(), () => link.sendToServer(hello))
     })
   }

@@ -102,6 +102,8 @@ class Keeper<S extends Shape> implements WatchedKeeper<S> {
   }
 
   private fill(id: string, room: RoomBots<S>): void {
+    // After a restart, the room waits for its bots. They only return to their seats, so `mayChange` does not apply.
+    for (const index of this.door.awaited(id)) if (!hasIndex(room, index)) this.send(id, room, index)
     const { people, bots: seated, reserved } = this.door.count(id)
     if (people === 0) room.areSentAway ||= seated > 0
     else if (!room.areSentAway && !this.mayChange(id)) return
@@ -129,9 +131,7 @@ class Keeper<S extends Shape> implements WatchedKeeper<S> {
     }
   }
 
-  private send(id: string, room: RoomBots<S>): void {
-    let index = 0
-    while (room.bots.some((bot) => bot.index === index)) index++
+  private send(id: string, room: RoomBots<S>, index = freeIndex(room)): void {
     const Kind = this.bots.direct === true ? DirectBot : Bot
     const bot = new Kind(this.game, this.bots, index, this.setting)
     room.bots.push(bot)
@@ -147,4 +147,14 @@ class Keeper<S extends Shape> implements WatchedKeeper<S> {
       if (!(error instanceof NetError)) this.setting.report(error)
     })
   }
+}
+
+function hasIndex<S extends Shape>({ bots }: RoomBots<S>, index: number): boolean {
+  return bots.some((bot) => bot.index === index)
+}
+
+function freeIndex<S extends Shape>(room: RoomBots<S>): number {
+  let index = 0
+  while (hasIndex(room, index)) index++
+  return index
 }

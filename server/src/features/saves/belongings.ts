@@ -47,6 +47,17 @@ export class Belongings {
     for (const holding of this.#holdingsOf(seat)) this.#handovers.follow(holding)
   }
 
+  /** Like `add`, but the character gets the values of the seat's entities, and not the other way round. */
+  adopt(seat: number, owner: Owner): void {
+    const values: Record<string, unknown> = {}
+    for (const { type, name } of this.#fields) {
+      const entity = this.#sim.world.byName[type.name]?.ownedBy(seat)
+      if (entity !== undefined) values[name] = toPlain(Reflect.get(entity, name))
+    }
+    owner.take(values)
+    this.add(seat, owner)
+  }
+
   /** The character gets the last values. With `empties`, an entity that stays loses them. */
   remove(seat: number, empties: boolean): void {
     this.refresh(seat)

@@ -171,6 +171,10 @@ export class Characters implements CharacterAccess, RoomFeature {
       if (rows.get(key ?? '')?.isLeft === false) {
         const slot = this.#give(player, key, characters.get(key ?? ''))
         this.belongings?.add(player.seat, slot)
+      } else if (player.who.isBot && player.leaveReason === undefined) {
+        // A copy has no characters of bots, so only their saved fields remain.
+        const slot = this.#give(player)
+        this.belongings?.adopt(player.seat, slot)
       } else {
         // This character begins anew, and its player leaves soon. Until then, the entity keeps its values.
         this.#give(player)

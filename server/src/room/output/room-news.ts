@@ -71,14 +71,15 @@ export class RoomNews {
   /** Sends the welcome. `tick` is the next tick. `back` is given if the player has come back to its seat. */
   greet(player: ServerPlayer, tick: number, back?: Return): void {
     const { match, time } = this.parts
-    const { graceMs, standby } = this.options
+    const { graceMs, restartMs, standby } = this.options
     const urls = standby?.urls ?? []
     const { connection, who, messages } = player
     const roster = this.changes.roster(tick, player)
     const keeps = back?.keepsToken === true
     if (keeps) who.pass?.keepSecret()
     const { maySwitch = false } = connection.client
-    const resume = (graceMs > 0 || maySwitch) && !keeps ? (who.pass?.nextSecret() ?? '') : ''
+    const mayReturn = graceMs > 0 || restartMs !== undefined
+    const resume = (mayReturn || maySwitch) && !keeps ? (who.pass?.nextSecret() ?? '') : ''
     const welcome: WelcomeMessage = {
       ...welcomeOf(this.options, match.sim.world, player, {
         attributes: match.attributes.known,

@@ -50,4 +50,6 @@ export interface Newcomer {
   readonly travelId?: string
   /** True if the client is a bot of this process. */
   readonly isBot?: boolean
+  /** The bot's `index`. After a restart, the bot with the same index takes its seat. */
+  readonly botIndex?: number | undefined
 }

@@ -13,6 +13,7 @@ export interface WhoNote {
   readonly travelId?: string
   /** True for a bot of the room's shard. Older shards do not say it. */
   readonly isBot?: boolean
+  readonly botIndex?: number
   /** The tick in which it got its seat. Older shards do not say it. */
   readonly firstTick?: number
 }
@@ -126,8 +127,8 @@ function keepSaid(session: KeptSession, count: number, bytes: Uint8Array): void 
 
 function isWho(value: unknown): boolean {
   if (!isRecord(value)) return false
-  const { id, ticketId = '', travelId = '', firstTick = 0 } = value
-  return isName(id) && isName(ticketId) && isName(travelId) && isCount(firstTick)
+  const { id, ticketId = '', travelId = '', firstTick = 0, botIndex = 0 } = value
+  return isName(id) && isName(ticketId) && isName(travelId) && isCount(firstTick) && isCount(botIndex)
 }
 
 function isAway(value: unknown): boolean {

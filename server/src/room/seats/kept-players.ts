@@ -179,7 +179,7 @@ export class KeptPlayers implements RoomPart {
 
 /** Data that cannot be packed are left out, and are lost if another shard takes the room over. */
 function whoIs({ id, who, snapshots }: ServerPlayer, log: Log): WhoNote {
-  const { identity, options, ticketId, travelId, isBot } = who
+  const { identity, options, ticketId, travelId, isBot, botIndex } = who
   const isTold = isPackable([identity ?? null])
   if (!isTold) {
     const message =
@@ -194,6 +194,7 @@ function whoIs({ id, who, snapshots }: ServerPlayer, log: Log): WhoNote {
     ...(ticketId === undefined ? {} : { ticketId }),
     ...(travelId === undefined ? {} : { travelId }),
     ...(isBot === true ? { isBot } : {}),
+    ...(botIndex === undefined ? {} : { botIndex }),
   }
 }
 

@@ -40,7 +40,7 @@ export class ReturningPlayers {
 
   /** Call this when one of the missing players has connected and got its welcome. */
   connected(player: ServerPlayer): void {
-    this.silent.add(player)
+    if (player.who.isBot !== true) this.silent.add(player)
     this.check()
   }
 

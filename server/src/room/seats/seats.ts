@@ -37,6 +37,9 @@ import { addPlayer } from './room-counts.ts'
  */
 export const UNPLAYED_MS = 1_000
 
+/** After a restart, a player has at least this long to come back, even without a grace period. */
+const AFTER_RESTART_MS = 15_000
+
 /** If a room is postponed by this much, presses have piled up in the pages. */
 const STALL_MS = 200
 
@@ -140,7 +143,8 @@ export class Seats {
     if (player.leaveReason !== undefined || player.away || this.parts.match.isOver) return
     // The player's client connects to the room's new shard. A client that was still joining has to join again.
     if (this.parts.time.state === 'stopped' && player.seated) return
-    const { graceMs } = this.options
+    const isLate = reason === NOT_BACK && this.options.isRestarted === true
+    const graceMs = Math.max(this.options.graceMs, isLate ? AFTER_RESTART_MS : 0)
     if (!player.seated || who.isBot === true || graceMs === 0 || !MAY_COME_BACK.has(why.code))
       return this.leaveNextTick(player, why)
     who.pass?.away(true)
@@ -195,14 +199,15 @@ export class Seats {
   /**
    * Adds a player of a room that another shard ran. `absence` says why the player is away. If it is undefined, the
    * player was connected to the other shard, and should soon connect to this shard. Bots ran in the other shard's process
-   * and cannot come, so they leave.
+   * and cannot come, so they leave. But after a restart, the bots of this process take their seats.
    */
   restore(seat: number, who: Newcomer, of: KeptSession, absence: Absence | undefined): ServerPlayer {
     const player = this.add(seat, who, NO_LINK)
     player.restore(of, this.parts.time.nowMs())
     this.hasPlayed ||= of.played
     this.seated.set(seat, player.forRules)
-    if (who.isBot === true) this.leaveNextTick(player, BOT_GONE)
+    const isReplaced = who.botIndex !== undefined && this.options.isRestarted === true
+    if (who.isBot === true && !isReplaced) this.leaveNextTick(player, BOT_GONE)
     else if (absence === undefined) this.returning.missing.add(player)
     else this.absences.restore(player, absence)
     return player
@@ -231,7 +236,8 @@ export class Seats {
   /** Players who are not back after a move or a takeover count as away from now on. */
   endReturn(): void {
     this.excuseLostTime()
-    for (const player of this.returning.takeMissing()) this.leave(player, NOT_BACK, true)
+    for (const player of this.returning.takeMissing())
+      this.leave(player, player.who.isBot === true ? BOT_GONE : NOT_BACK, true)
   }
 
   /** The time for which the room has stood still, whatever the reason, does not count against its players. */
