@@ -3,7 +3,8 @@
  * cluster in virtual time, causes faults, and checks that its guarantees hold. `-- --runs 1000` plays that many seeds
  * on up to 16 processors. If a guarantee is violated, the exit code is 1 and the output says how to repeat the run.
  * With `--authority`, the cluster has a simulated store as one more vote. The seed chooses the features of the game,
- * unless `--features` names them. `--versions` and `--saves` each add one.
+ * unless `--features` names them. `--versions` and `--saves` each add one. `--single` runs a single server with
+ * `keepMatches`, which its host deploys and kills.
  */
 import { parseArgs, styleText } from 'node:util'
 import { round, sum, sumEach } from '../figures.ts'
@@ -15,7 +16,8 @@ import { foldHashes, type Played, playSeeds } from './many-runs.ts'
 import { pairsOf, showPairs } from './pairs.ts'
 import { PLAY_COUNTS, type PlayCounts } from './play/play-counts.ts'
 import { type RunResult, type RunSettings, runSimulation, type VersionCounts } from './run.ts'
-import { type Choice, replayCommand, settingsOf } from './seeds.ts'
+import { type Choice, replayCommand, settingsOf, settingsOfMany } from './seeds.ts'
+import { hostOf } from './single/single-run.ts'
 import { STEPS, stepName } from './step-faults.ts'
 
 const MAX_SHARDS = 60
@@ -44,9 +46,8 @@ function showViolations(settings: RunSettings, result: RunResult): void {
 
 async function playOne(settings: RunSettings, json: boolean): Promise<void> {
   const { seed, shards, minutes } = settings
-  heading(
-    `Simulation: seed ${seed}, ${shards} shards, ${minutes} minutes, faults ${settings.faults.join(', ') || 'none'}`,
-  )
+  const servers = settings.isSingle === true ? `a single server with ${hostOf(seed).name}` : `${shards} shards`
+  heading(`Simulation: seed ${seed}, ${servers}, ${minutes} minutes, faults ${settings.faults.join(', ') || 'none'}`)
   const startMs = performance.now()
   const result = await runSimulation(settings)
   const seconds = (performance.now() - startMs) / 1000
@@ -75,6 +76,7 @@ async function playOne(settings: RunSettings, json: boolean): Promise<void> {
   console.log(`  features: ${counts.met.features.join(', ') || 'none'}`)
   showMatches(counts)
   if (counts.saves !== undefined) figuresTable({ count: counts.saves })
+  if (counts.single !== undefined) figuresTable({ count: counts.single })
   showVersions(counts.versions)
   console.log(
     `  ${round(counts.virtualSeconds)} virtual seconds in ${round(seconds, 2)} s, ${round(counts.events / seconds)} events/s, trace ${counts.traceHash}`,
@@ -118,10 +120,10 @@ function showMatches(counts: PlayCounts): void {
 async function playMany(runs: number, firstSeed: number, choice: Choice, json: boolean): Promise<void> {
   heading(`Simulation: ${runs} seeds from ${firstSeed}, faults ${choice.faults.join(', ') || 'none'}`)
   const startMs = performance.now()
-  const all = Array.from({ length: runs }, (_, index) => settingsOf(firstSeed + index, choice))
+  const all = settingsOfMany(firstSeed, runs, choice)
   const played = await playSeeds(all, ({ settings, result }, done) => {
     if (result.violations.length > 0) showViolations(settings, result)
-    if (done % 50 === 0) progress(`${done} of ${runs}, ${round((performance.now() - startMs) / 1000)} s`)
+    if (done % 50 === 0) progress(`${done} of ${all.length}, ${round((performance.now() - startMs) / 1000)} s`)
   })
   const seconds = (performance.now() - startMs) / 1000
   finishMany(played, seconds, json)
@@ -134,8 +136,9 @@ function finishMany(played: readonly Played[], seconds: number, json: boolean): 
   showVersions(versionCounts(played).versions)
   const ofFeatures = featureCounts(played)
   for (const [name, counts] of Object.entries(ofFeatures)) figuresTable({ [name]: counts })
-  const pairs = pairsOf(played.map(({ result }) => result.met))
-  showPairs(pairs)
+  const clusters = played.filter(({ settings }) => settings.isSingle !== true)
+  const pairs = pairsOf(clusters.map(({ result }) => result.met))
+  if (clusters.length > 0) showPairs(pairs)
   const colour = violations === 0 ? 'green' : 'red'
   const virtualHours = round(sum(played.map(({ result }) => result.virtualSeconds)) / 3600, 1)
   console.log(
@@ -169,7 +172,7 @@ function finishMany(played: readonly Played[], seconds: number, json: boolean): 
 
 function featureCounts(played: readonly Played[]): Record<string, Record<string, number>> {
   return Object.fromEntries(
-    (['saves', 'ranked', 'requests', 'operator'] as const).flatMap((name) => {
+    (['saves', 'ranked', 'requests', 'operator', 'single'] as const).flatMap((name) => {
       const all = played.map(({ result }) => result[name]).filter((counts) => counts !== undefined)
       return all.length === 0 ? [] : [[name, sumEach(all)]]
     }),
@@ -238,17 +241,21 @@ async function main(): Promise<void> {
       features: { type: 'string' },
       runs: { type: 'string' },
       authority: { type: 'boolean', default: false },
+      single: { type: 'boolean', default: false },
       versions: { type: 'boolean', default: false },
       saves: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
     },
   })
+  if (values.single && (values.authority || values.shards !== undefined))
+    throw new Error('--single runs no cluster, so leave out --shards and --authority.')
   const choice: Choice = {
     shards: numberOf('shards', values.shards, 1, MAX_SHARDS),
     minutes: numberOf('minutes', values.minutes, 0.1, MAX_MINUTES, false),
     faults: parseFaults(values.faults),
     features: values.features === undefined ? undefined : parseNames('features', FEATURES, values.features),
     hasAuthority: values.authority,
+    isSingle: values.single,
     hasVersions: values.versions,
     hasSaves: values.saves,
   }

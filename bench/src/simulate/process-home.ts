@@ -1,18 +1,13 @@
 import type { ClusterNode, ClusterNodeOptions, PeerLane, SavedMembership } from '@tickmesh/server/cluster'
 import type { Endpoint } from '../../../shared/test/network/simulated-network.ts'
-import type { BuildName } from './game/builds.ts'
-import type { MachineClock } from './machine-clock.ts'
 import type { JournalFile } from './play/journal-disk.ts'
+import type { ServerHome } from './play/play-ground.ts'
 
 /** What a simulated machine offers to its own process and to other machines. */
-export interface ProcessHome extends Endpoint {
-  readonly index: number
+export interface ProcessHome extends Endpoint, ServerHome {
   /** What the shard tells the cluster about itself. */
   readonly self: ClusterNodeOptions['self']
-  readonly clock: MachineClock
   readonly hung: boolean
-  /** The version of the game with which the next process starts. Undefined in a run without releases. */
-  readonly build: BuildName | undefined
   disk: SavedMembership | undefined
   /** The journals on its disk, by room. */
   readonly journals: Map<string, JournalFile>

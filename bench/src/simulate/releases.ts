@@ -4,10 +4,11 @@
  */
 import type { SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
-import { BUILDS, type BuildName, buildOf, FIRST_BUILD, FULL_BUILD, locksOut } from './game/builds.ts'
+import { type BuildName, FULL_BUILD } from './game/builds.ts'
 import type { Invariants } from './invariants.ts'
 import type { Machine } from './machine.ts'
 import type { Process } from './process.ts'
+import { ReleaseHistory } from './release-history.ts'
 import type { Trace } from './trace.ts'
 
 export interface ReleaseField {
@@ -33,50 +34,33 @@ const READY_MS = 4_000
 const MOVING_SHARE = 0.6
 /** Without faults, matches must have left a draining shard after this time, if the other version takes them. */
 const MOVED_ON_MS = 4_000
-const BACK_SHARE = 0.3
 /** This share of the releases is rolled back before it has reached all machines. */
 const TURNED_SHARE = 0.25
 
 export class Releases {
-  readonly counts = { releases: 0, rollbacks: 0, rollbacksMidway: 0 }
+  readonly history: ReleaseHistory
   isUnderWay = false
   readonly #field: ReleaseField
   readonly #random: SeededRandom
-  #build: BuildName = FIRST_BUILD
-  #before: BuildName | undefined
-  readonly #released = new Set<BuildName>()
 
   constructor(field: ReleaseField, random: SeededRandom) {
     this.#field = field
     this.#random = random
+    this.history = new ReleaseHistory(field.hasSaves)
   }
 
   /** Begins one release after the other, until `untilMs`. The last one may end later, and lets all players in again. */
   start(untilMs: number): void {
     const { time } = this.#field
     const atMs = time.now() + MAX_GAP_MS * this.#random.next()
-    if (atMs < untilMs) time.at(atMs, () => this.#release(this.#drawBuild(), () => this.start(untilMs)))
-    else if (this.#locksOut) this.#release(FULL_BUILD, () => {}, false)
-  }
-
-  get #locksOut(): boolean {
-    return this.#field.hasSaves && [...this.#released].some((other) => locksOut(this.#build, other))
-  }
-
-  #drawBuild(): BuildName {
-    const others = BUILDS.filter((build) => build !== this.#build)
-    const back = this.#random.next() < BACK_SHARE ? this.#before : undefined
-    return back ?? others[this.#random.int(0, others.length - 1)] ?? this.#build
+    if (atMs < untilMs) time.at(atMs, () => this.#release(this.history.draw(this.#random), () => this.start(untilMs)))
+    else if (this.history.locksOut) this.#release(FULL_BUILD, () => {}, false)
   }
 
   #release(build: BuildName, done: () => void, mayTurn = true): void {
     const { machines, time, trace } = this.#field
-    const before = this.#build
-    this.counts.releases++
-    if (build === this.#before) this.counts.rollbacks++
-    this.#before = this.#build
-    this.#build = build
-    this.#released.add(build)
+    const before = this.history.build
+    this.history.add(build)
     this.isUnderWay = true
     trace.add(time.now(), 'fault: release', -1, build)
     const running = machines.filter(({ process }) => process !== undefined)
@@ -87,7 +71,7 @@ export class Releases {
         this.isUnderWay = false
         done()
       } else if (machine === turnAt) {
-        this.counts.rollbacksMidway++
+        this.history.counts.rollbacksMidway++
         this.#release(before, done, false)
       } else if (machine.build === build) roll(rest)
       else this.#replace(machine, () => roll(rest))
@@ -98,7 +82,7 @@ export class Releases {
   #replace(machine: Machine, done: () => void): void {
     const { time, isSpared } = this.#field
     const { process } = machine
-    machine.build = this.#build
+    machine.build = this.history.build
     if (process === undefined) return done()
     const startMs = time.now()
     const drainMs = DRAIN_MS.least + (DRAIN_MS.most - DRAIN_MS.least) * this.#random.next()
@@ -121,8 +105,7 @@ export class Releases {
     light.endAll()
     played.drain()
     node.drain(nowMs, MOVING_SHARE * drainMs)
-    const takesAll = buildOf(this.#build).takes === 'all' && !this.#locksOut
-    const mustHaveLeft = !hasFaults && sinceMs > MOVED_ON_MS && takesAll
+    const mustHaveLeft = !hasFaults && sinceMs > MOVED_ON_MS && this.history.takesAll
     if (mustHaveLeft && played.running.size > 0 && (node.view?.members.length ?? 0) > 1)
       invariants.accuse('match did not move on', `shard ${index} still runs ${[...played.running.keys()]}`)
     const isMoving = played.mayMove && sinceMs < MOVING_SHARE * drainMs

@@ -13,40 +13,35 @@ import { SimStore } from './authority/sim-store.ts'
 import { runTrials, type Trial } from './authority/trials.ts'
 import { SimClient } from './client.ts'
 import { ClientGate } from './client-gate.ts'
-import type { FaultName } from './fault-names.ts'
 import { Faults } from './faults.ts'
 import { FIRST_BUILD } from './game/builds.ts'
 import { merge } from './game/feature.ts'
-import { type FeatureChoice, type FeatureName, featuresOf } from './game/feature-names.ts'
+import { type FeatureName, featuresOf } from './game/feature-names.ts'
 import { whatIsWrong } from './healed.ts'
 import { Invariants, type Violation } from './invariants.ts'
 import { Machine } from './machine.ts'
 import { MachineClock } from './machine-clock.ts'
 import type { Met } from './pairs.ts'
+import { passUntil } from './pass-time.ts'
 import { Play } from './play/play.ts'
 import { countsOf, type PlayCounts, waysOf } from './play/play-counts.ts'
-import { GRACE_MS } from './play/played-rooms.ts'
-import { waitingForSeats, wrongInPlay } from './play/recovered.ts'
+import { awaitRecovery, CHECK_EVERY_MS } from './recovery.ts'
+import type { ReleaseHistory } from './release-history.ts'
 import { Releases } from './releases.ts'
 import type { OpenSqlite } from './sim-database.ts'
 import { type SimRules, TRUE_RULES } from './sim-rules.ts'
+import { SingleRun, type SingleSettings } from './single/single-run.ts'
 import { AUTHORITY_FAULTS, DATABASE_FAULTS, StoreFaults } from './store-faults.ts'
 import type { Surroundings } from './surroundings.ts'
 import { Trace } from './trace.ts'
 import { type Secrets, Twin } from './twin.ts'
 
-export interface RunSettings extends FeatureChoice {
-  readonly seed: number
+export interface RunSettings extends SingleSettings {
   readonly shards: number
-  /**
-   * Approximate length of the run in virtual time. The faults stop 10 seconds before that. Then the run ends when the
-   * cluster has recovered.
-   */
-  readonly minutes: number
-  readonly faults: readonly FaultName[]
   /** Whether the cluster has an authority. Unless `faults` is empty, that has faults of its own. */
   readonly hasAuthority?: boolean
-  readonly rules?: SimRules
+  /** Runs a single server with `keepMatches` instead of a cluster. Of the named faults, it has only `crash`. */
+  readonly isSingle?: boolean
   /**
    * On how many other shards each room with a real match has a live copy. If left out, the number depends on the seed.
    */
@@ -85,6 +80,8 @@ export interface RunResult extends PlayCounts {
   readonly ranked?: Readonly<Record<string, number>>
   readonly requests?: Readonly<Record<string, number>>
   readonly operator?: Readonly<Record<string, number>>
+  /** What the host of a single server did, and what became of the matches. */
+  readonly single?: Readonly<Record<string, number>>
   readonly met: Met
   /** How many pairs of twins were compared. */
   readonly twins: number
@@ -133,25 +130,8 @@ const TWIN_EVERY = 4
 const QUIET = { shards: 1, minutes: 0.4, faults: [], isQuiet: true } as const
 const NOT_QUIET: ReadonlySet<FeatureName> = new Set(['versions', 'saves', 'ranked', 'journals'])
 const CALM_MS = 2_500
-/**
- * The cluster must recover within this time after the faults. All shards must find each other again, and those that
- * were removed must become members again.
- */
-const HEAL_MS = 45_000
-/** A player who waited for a seat must have joined this long after the seat became free. */
-const REJOIN_MS = 5_000
 /** A release that is under way when the faults end must be over within this time. */
 const RELEASE_MS = 180_000
-const CHECK_EVERY_MS = 500
-/** After it has recovered, the cluster must stay healthy for this long. */
-const STAYS_MS = 2_000
-/** Virtual time advances in steps of 5 ms. Between two steps, the callbacks of resolved promises run. */
-const STEP_MS = 5
-/**
- * How often the callbacks of promises get to run between two steps. Once is not enough, because a callback may resolve
- * another promise.
- */
-const PROMISE_TURNS = 8
 
 class Run {
   readonly settings: RunSettings
@@ -246,11 +226,11 @@ class Run {
     for (const client of this.clients) client.start()
     for (const faults of this.faults.isGentle ? [] : storeFaults)
       faults.start(STORE_FAULT_GAPS_MS[this.#random.int(0, 2)] ?? 0, faultsEndMs)
-    await this.#passUntil(CALM_MS)
+    await passUntil(this.time, CALM_MS)
     this.faults.start()
     this.settings.script?.(this)
     this.releases?.start(faultsEndMs)
-    await this.#passUntil(faultsEndMs)
+    await passUntil(this.time, faultsEndMs)
     if (this.settings.isQuiet === true) return
     this.faults.heal()
     for (const faults of storeFaults) faults.heal()
@@ -258,7 +238,7 @@ class Run {
     for (const client of this.clients) client.stop()
     this.#isCalm = true
     this.play.stage.isResting = true
-    await this.#awaitHealth(this.time.now())
+    await this.#awaitHealth()
     await this.#tryAuthority()
     this.play.finish()
   }
@@ -266,27 +246,19 @@ class Run {
   async #finishRelease(): Promise<void> {
     const { time, releases } = this
     const untilMs = time.now() + RELEASE_MS
-    while (releases?.isUnderWay === true && time.now() < untilMs) await this.#passUntil(time.now() + CHECK_EVERY_MS)
+    while (releases?.isUnderWay === true && time.now() < untilMs)
+      await passUntil(this.time, time.now() + CHECK_EVERY_MS)
     if (releases?.isUnderWay === true) this.invariants.accuse('release did not end', `within ${RELEASE_MS} ms`)
   }
 
   async #tryAuthority(): Promise<void> {
     const { time, invariants, machines, play, authority, healedMs } = this
     if (authority === undefined || invariants.violations.length > 0) return
-    const passUntil = (timeMs: number) => this.#passUntil(timeMs)
-    const ground = { time, invariants, machines, play, storeFaults: authority.faults, passUntil }
+    const pass = (timeMs: number) => passUntil(time, timeMs)
+    const ground = { time, invariants, machines, play, storeFaults: authority.faults, passUntil: pass }
     this.trial = await runTrials(ground, this.settings.seed)
-    this.healedMs = undefined
-    await this.#awaitHealth(time.now())
+    await this.#awaitHealth()
     if (this.healedMs !== undefined) this.healedMs = healedMs
-  }
-
-  async #passUntil(timeMs: number): Promise<void> {
-    const { time } = this
-    while (time.now() < timeMs) {
-      time.runUntil(Math.min(timeMs, time.now() + STEP_MS))
-      for (let turn = 0; turn < PROMISE_TURNS; turn++) await undefined
-    }
   }
 
   #buildMachines(): void {
@@ -345,28 +317,16 @@ class Run {
     this.#newest = [...this.#newest, membership].sort((a, b) => compareMemberships(b, a)).slice(0, 2)
   }
 
-  async #awaitHealth(fromMs: number): Promise<void> {
-    let wrong: readonly string[] = []
-    let untilMs = fromMs + HEAL_MS
-    for (let atMs = fromMs + CHECK_EVERY_MS; atMs <= untilMs; atMs += CHECK_EVERY_MS) {
-      await this.#passUntil(atMs)
-      wrong = whatIsWrong({ machines: this.machines, network: this.network, wildClocks: this.faults.wildClocks })
-      if (wrong.length === 0) {
-        wrong = wrongInPlay(this.play)
-        // The grace time is longer than `HEAL_MS`. If only kept seats are in the way, the run waits until they are free.
-        const isOnlySeats = wrong.length > 0 && wrong.length === waitingForSeats(this.play)
-        if (isOnlySeats && atMs < fromMs + HEAL_MS + GRACE_MS) untilMs = Math.max(untilMs, atMs + REJOIN_MS)
-      }
-      if (wrong.length > 0) this.healedMs = undefined
-      else this.healedMs ??= atMs - fromMs
-      if (this.healedMs !== undefined && atMs - fromMs >= this.healedMs + STAYS_MS) return
-    }
+  async #awaitHealth(): Promise<void> {
+    const { machines, network, time, play, faults } = this
+    const wrongInCluster = () => whatIsWrong({ machines, network, wildClocks: faults.wildClocks })
+    const { healedMs, wrong } = await awaitRecovery(time, play, wrongInCluster)
+    this.healedMs = healedMs
     for (const what of wrong) this.invariants.accuse('cluster did not recover', what)
   }
 }
 
-async function play(settings: RunSettings, secrets: Secrets): Promise<Run> {
-  const run = new Run(settings, await loadSqlite(), secrets)
+async function play<Played extends Run | SingleRun>(run: Played): Promise<Played> {
   try {
     await run.run()
   } catch (error) {
@@ -380,7 +340,8 @@ async function play(settings: RunSettings, secrets: Secrets): Promise<Run> {
 async function playTwins({ settings, features, invariants, play: { stage } }: Run): Promise<number> {
   if (invariants.violations.length > 0) return 0
   const pairs: [Twin, Twin][] = []
-  const twinOf = async (of: RunSettings, secrets: Secrets) => (await play(of, secrets)).play.stage.twin
+  const twinOf = async (of: RunSettings, secrets: Secrets) =>
+    (await play(new Run(of, await loadSqlite(), secrets))).play.stage.twin
   if (settings.seed % TWIN_EVERY === 0 && features.some((name) => name === 'secrets' || name === 'interest'))
     pairs.push([stage.twin, await twinOf(settings, 'other')])
   if (features.includes('secrets') && features.includes('rest')) {
@@ -395,13 +356,42 @@ async function playTwins({ settings, features, invariants, play: { stage } }: Ru
 }
 
 export async function runSimulation(settings: RunSettings): Promise<RunResult> {
-  const run = await play(settings, 'usual')
+  if (settings.isSingle === true) return resultOfSingle(await play(new SingleRun(settings, await loadSqlite())))
+  const run = await play(new Run(settings, await loadSqlite(), 'usual'))
   const twins = await playTwins(run)
   const answers: Record<string, number> = {}
   for (const client of run.clients) {
     for (const [kind, count] of Object.entries(client.answers)) answers[kind] = (answers[kind] ?? 0) + count
   }
-  const { invariants, trace, time, network, authority, trial, releases, features } = run
+  const { authority, trial, releases, features, faults } = run
+  return {
+    ...resultOf(run),
+    faults: faults.count,
+    frames: sum(run.clients.map(({ frames }) => frames)),
+    framesRefused: sum(run.clients.map(({ refused }) => refused)),
+    answers,
+    stepsHit: faults.steps.hit,
+    ...(authority && { authority: { requests: authority.store.requests, faults: authority.faults.count, trial } }),
+    met: { features, faults: [...faults.struck], ...waysOf(run.play) },
+    twins,
+    ...(releases && { versions: versionCountsOf(run.play, releases.history, faults.upgradeSteps.hit.length) }),
+  }
+}
+
+function resultOfSingle(run: SingleRun): RunResult {
+  const { play, features, history, counts, kept } = run
+  return {
+    ...resultOf(run),
+    ...{ frames: 0, framesRefused: 0, answers: {}, stepsHit: [], twins: 0 },
+    faults: sum(Object.values(counts)),
+    single: { ...counts, ...kept.counts },
+    met: { features, faults: counts.kills > 0 ? ['crash'] : [], ...waysOf(play) },
+    ...(history && { versions: versionCountsOf(play, history, 0) }),
+  }
+}
+
+function resultOf(run: Run | SingleRun) {
+  const { settings, invariants, trace, time, network } = run
   const counts = countsOf(run.play)
   const [saves, ranked, requests, operator] = (['saves', 'ranked', 'requests', 'operator'] as const).map(
     (name) => merge(run.play.byName.get(name)?.map(({ counts }) => counts?.()) ?? []) as RunResult['saves'],
@@ -410,41 +400,32 @@ export async function runSimulation(settings: RunSettings): Promise<RunResult> {
   const databaseFaults = run.databaseFaults?.count ?? 0
   return {
     seed: settings.seed,
-    shards: settings.shards,
+    shards: 'shards' in settings ? settings.shards : 1,
     violations: invariants.violations,
     traceHash: trace.hash,
     events: trace.events,
     virtualSeconds: time.now() / 1000,
     healedMs: run.healedMs,
-    faults: run.faults.count,
     views: invariants.viewCount,
     roomsOpened: invariants.opens,
     roomTicks: invariants.acts,
     packets: network.packets,
-    frames: sum(run.clients.map(({ frames }) => frames)),
-    framesRefused: sum(run.clients.map(({ refused }) => refused)),
-    answers,
     ...counts,
-    stepsHit: run.faults.steps.hit,
     lastEvents: invariants.lastEvents,
-    ...(authority && { authority: { requests: authority.store.requests, faults: authority.faults.count, trial } }),
     ...(saves && { saves: { ...saves, joins, takeovers, moves, roomsLost, setBacks, databaseFaults } }),
     ...(ranked && { ranked }),
     ...(requests && { requests }),
     ...(operator && { operator }),
-    met: { features, faults: [...run.faults.struck], ...waysOf(run.play) },
-    twins,
-    ...(releases && { versions: versionCountsOf(run, releases) }),
   }
 }
 
-function versionCountsOf({ play, faults }: Run, { counts }: Releases): VersionCounts {
+function versionCountsOf(play: Play, { counts }: ReleaseHistory, upgradeFaults: number): VersionCounts {
   const { players, matches } = play.stage
   return {
     ...counts,
     upgrades: sum(matches.all.map(({ continued }) => continued.upgrade)),
     upgradesUndone: sum(matches.all.map(({ versions }) => versions.undone)),
-    upgradeFaults: faults.upgradeSteps.hit.length,
+    upgradeFaults,
     reloads: sum(players.map(({ reloads }) => reloads)),
     resumes: sum(players.map(({ resumes }) => resumes)),
   }

@@ -12,9 +12,11 @@ export interface Choice extends FeatureChoice {
   readonly minutes: number | undefined
   readonly faults: readonly FaultName[]
   readonly hasAuthority?: boolean
+  readonly isSingle?: boolean
 }
 
 const SHARDS = [3, 4, 5, 6, 7]
+const SINGLE_EVERY = 4
 const MINUTES = 0.65
 const SHARDS_WITH_AUTHORITY = [2, 2, 2, 1, 2, 2, 4, 2, 3, 2]
 /** For versions and saves. A release reaches the last shard of a version sooner, and a cut from the database an owner. */
@@ -24,11 +26,21 @@ const LONG = { every: 23, minutes: 2.6 } as const
 
 /** Without options a cluster has three to seven shards, depending on the seed. With an authority, it mostly has two. */
 export function settingsOf(seed: number, { shards, minutes, ...choice }: Choice): RunSettings {
+  if (choice.isSingle === true) return { seed, shards: 1, minutes: minutes ?? MINUTES, ...choice }
   const pick = (sizes: readonly number[]) => sizes[seed % sizes.length] ?? 2
   const isSmall = featuresOf(seed, choice).some((name) => name === 'versions' || name === 'saves')
   const usual = choice.hasAuthority === true ? SHARDS_WITH_AUTHORITY : isSmall ? FEW_SHARDS : SHARDS
   const isLong = choice.hasAuthority === true && seed % LONG.every === 0
   return { seed, shards: shards ?? pick(usual), minutes: minutes ?? (isLong ? LONG.minutes : MINUTES), ...choice }
+}
+
+/** Unless the choice describes a cluster, every fourth seed is also played on a single server. */
+export function settingsOfMany(firstSeed: number, runs: number, choice: Choice): RunSettings[] {
+  const isMixed = choice.shards === undefined && choice.hasAuthority !== true && choice.isSingle !== true
+  return Array.from({ length: runs }, (_, index) => firstSeed + index).flatMap((seed) => [
+    settingsOf(seed, choice),
+    ...(isMixed && seed % SINGLE_EVERY === 0 ? [settingsOf(seed, { ...choice, isSingle: true })] : []),
+  ])
 }
 
 export function replayCommand(settings: RunSettings): string {
@@ -40,6 +52,7 @@ export function replayCommand(settings: RunSettings): string {
     hasVersions && '--versions',
     hasSaves && '--saves',
   ]
-  const command = `npm run simulate -- --seed ${seed} --shards ${shards} --minutes ${minutes} --faults ${names}`
+  const servers = settings.isSingle === true ? '--single' : `--shards ${shards}`
+  const command = `npm run simulate -- --seed ${seed} ${servers} --minutes ${minutes} --faults ${names}`
   return [command, ...flags.filter(Boolean)].join(' ')
 }

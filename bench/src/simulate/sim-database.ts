@@ -5,7 +5,7 @@ import { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
 import { SILENT_MS } from '../../../server/src/features/saves/contact.ts'
 import type { Answer, Given, Operation, Store } from '../../../server/src/store/store-api.ts'
 import { type CoinCensus, READ_ROWS, type SavedRow } from '../saves/coins/coin-census.ts'
-import type { ProcessHome } from './process-home.ts'
+import type { ServerHome } from './play/play-ground.ts'
 import { StoreLine } from './store-line.ts'
 import type { Surroundings } from './surroundings.ts'
 
@@ -55,7 +55,7 @@ export class SimDatabase {
   }
 
   /** Connects the process that starts on this machine now. */
-  link(machine: ProcessHome): Store {
+  link(machine: ServerHome): Store {
     const { boot, index } = machine
     const store = this.#around.rules.saves.store(this.#sqlite, machine.build)
     return {

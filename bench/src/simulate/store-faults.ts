@@ -7,7 +7,6 @@
  */
 import type { SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
-import type { Machine } from './machine.ts'
 import type { StoreLine, StoreWeather } from './store-line.ts'
 import type { Trace } from './trace.ts'
 
@@ -41,7 +40,7 @@ const LONG_OUTAGE_MS = 120_000
 export interface StoreField {
   readonly time: VirtualScheduler
   readonly trace: Trace
-  readonly machines: readonly Machine[]
+  readonly machines: readonly object[]
   readonly store: { readonly line: StoreLine; readonly versions: readonly object[]; restore(version: object): void }
   /** A fault that is named twice happens twice as often. */
   readonly names: readonly StoreFault[]

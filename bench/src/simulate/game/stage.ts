@@ -1,19 +1,19 @@
 /** What the features of the simulated game know of their run. */
 import type { Room } from '@tickmesh/server'
 import type { SeededRandom } from '@tickmesh/shared'
-import type { Machine } from '../machine.ts'
 import type { Matches } from '../play/matches.ts'
 import type { Page, PageGround, Visitor } from '../play/page.ts'
+import type { PlayedMachine } from '../play/played-machine.ts'
 import type { SimDatabase } from '../sim-database.ts'
 import type { Twin } from '../twin.ts'
 import type { FeatureName } from './feature-names.ts'
 import type { Sim } from './schema.ts'
 
 export interface Stage extends PageGround {
-  readonly machines: readonly Machine[]
+  readonly machines: readonly PlayedMachine[]
   readonly matches: Matches
   readonly twin: Twin
-  /** Only a run with saves or ranked matches has one. */
+  /** Only a run with saves, ranked matches or a handover through PostgreSQL has one. */
   readonly database: SimDatabase | undefined
   /** True if the run has only faults that no player may notice, such as planned moves. */
   readonly isGentle: boolean

@@ -4,16 +4,16 @@
  */
 import type { TickTimer } from '@tickmesh/server/advanced'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
-import type { ProcessHome } from '../process-home.ts'
+import type { ServerHome } from './play-ground.ts'
 
 const LATE_MS = 0.15
 
 export class MachineTimer implements TickTimer {
-  readonly #machine: ProcessHome
+  readonly #machine: ServerHome
   readonly #time: VirtualScheduler
   readonly #boot: number
 
-  constructor(machine: ProcessHome, time: VirtualScheduler) {
+  constructor(machine: ServerHome, time: VirtualScheduler) {
     this.#machine = machine
     this.#time = time
     this.#boot = machine.boot

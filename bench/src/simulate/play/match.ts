@@ -12,8 +12,9 @@ import { type Beginning, MatchVersions, type TickOutcome } from './match-version
  * `failover`: the match's shard died, and another one continued the match. `move`: the match was moved to another
  * shard. `return`: a move failed, and the old shard continued. `upgrade`: it moved on to another version.
  * `restart`: it came back from a journal on disk. `wake`: it came back from the database.
+ * `deploy`: a single server stopped it, and the next one continued it.
  */
-export type Continued = 'failover' | 'move' | 'return' | 'upgrade' | 'restart' | 'wake'
+export type Continued = 'failover' | 'move' | 'return' | 'upgrade' | 'restart' | 'wake' | 'deploy'
 
 /** One tick, or all ticks that a resting room has skipped. `tick` is then the last of them. */
 interface Recorded extends Partial<TickOutcome> {
@@ -35,7 +36,15 @@ export class Match {
   committedTick = -1
   /** Identifies the match's owner. Each new owner gets a greater epoch than the one before. */
   epoch: RoomEpoch
-  readonly continued: Record<Continued, number> = { failover: 0, move: 0, return: 0, upgrade: 0, restart: 0, wake: 0 }
+  readonly continued: Record<Continued, number> = {
+    failover: 0,
+    move: 0,
+    return: 0,
+    upgrade: 0,
+    restart: 0,
+    wake: 0,
+    deploy: 0,
+  }
   /** How often the match lost ticks because its shard died and no other shard had a complete copy. */
   setBacks = 0
   /** How often the room has skipped ticks because it rested, how many, and how often a new owner has done that. */

@@ -1,9 +1,12 @@
 /** What simulated shards and faults need of the game that players play with the real client SDK. */
 import type { RoomHost } from '@tickmesh/server/advanced'
 import type { HostedRoom, KeptHost, MoveOutcome, RoomEpoch } from '@tickmesh/server/cluster'
+import type { Saves } from '../../../../server/src/features/saves/saves.ts'
 import type { HostOptions } from '../../../../server/src/host/host-options.ts'
+import type { RoomKeeper } from '../../../../server/src/host/room-keeper.ts'
+import type { BuildName } from '../game/builds.ts'
 import type { FeatureName } from '../game/feature-names.ts'
-import type { ProcessHome } from '../process-home.ts'
+import type { MachineClock } from '../machine-clock.ts'
 
 export type KeptRoom = ReturnType<RoomHost['runner']['openRoom']>
 export type TickRecord = Parameters<HostedRoom['standby']['append']>[0]
@@ -12,10 +15,23 @@ export type PlayedHost = Pick<RoomHost, 'runner' | 'accept' | 'playOn' | 'holdSe
   readonly rooms: ReadonlyMap<string, { readonly tick: number }>
 }
 
+/** What a server's process knows of its machine. */
+export interface ServerHome {
+  readonly index: number
+  /** Grows with each start of a process. */
+  readonly boot: number
+  readonly clock: MachineClock
+  /** The version of the game with which the next process starts. Undefined in a run without releases. */
+  readonly build: BuildName | undefined
+  accept(what: () => void): void
+}
+
 export interface HostGround {
-  readonly machine: ProcessHome
+  readonly machine: ServerHome
   /** They connect the host with its shard. */
   readonly options: HostOptions & Required<Pick<HostOptions, 'entropy' | 'log'>>
+  /** Only a single server has a keeper. */
+  keeperFor?(saves: Saves | undefined): RoomKeeper
   /** The rules must call this in each tick. */
   onTick(room: string): void
   roomNamed(id: string): KeptRoom | undefined
@@ -24,7 +40,7 @@ export interface HostGround {
 export interface Restoring {
   readonly epoch: RoomEpoch
   readonly replica: Parameters<KeptHost['restoreRoom']>[2]
-  readonly how: 'move' | 'failover' | 'restart'
+  readonly how: 'move' | 'failover' | 'restart' | 'deploy'
 }
 
 /** Learns of each tick and each change of owner. */

@@ -20,6 +20,7 @@ import { matchWitness } from './match-witness.ts'
 import { isLeftBehind, ownerOf } from './owners.ts'
 import type { Page, Visitor } from './page.ts'
 import type { HostGround, PlayGround, RoomWitness } from './play-ground.ts'
+import type { PlayedMachine } from './played-machine.ts'
 import { type PlayerGround, type PlayerOptions, SimPlayer } from './player.ts'
 import { RunStage, type StageOptions } from './run-stage.ts'
 
@@ -28,6 +29,10 @@ export interface PlayOptions extends StageOptions, PlayerOptions, Pick<Surroundi
   readonly isPlayed: boolean
   /** True if the machines' clocks run several percent too fast or too slow. */
   readonly wildClocks: boolean
+  /** Adds a database even if the game saves nothing. */
+  readonly needsDatabase?: boolean
+  /** Chooses the machine for a new connection, as a host's proxy does. By default, the URL names it. */
+  route?(): PlayedMachine
 }
 
 const PLAYERS = 4
@@ -55,14 +60,14 @@ export class Play implements PlayGround, PlayerGround {
     this.lines = new ClientConnections({
       network,
       time,
-      machineAt: (url) => machines.find(({ self }) => self.url === url),
+      machineAt: (url) => options.route?.() ?? machines.find(({ self }) => self.url === url),
       onSend: (to, bytes) => twin.sends(time.now(), to, bytes),
     })
     const census = new CoinCensus(PLAYERS, () => ({
       game: this.gameOf(this.has('versions') ? FULL_BUILD : undefined),
       rules: { ...this.#rules, upgrade: true } as object,
     }))
-    if (this.has('saves') || this.has('ranked'))
+    if (this.has('saves') || this.has('ranked') || options.needsDatabase === true)
       this.stage.database = new SimDatabase(options.openSqlite, census, options, this.stage.fork())
     const homes = this.has('saves') ? [TOWN] : random.next() < 0.4 ? ['match-1', 'match-2'] : ['match-1']
     if (options.isPlayed) this.rooms.push(...(this.has('saves') ? ROOMS : homes))
@@ -121,6 +126,7 @@ export class Play implements PlayGround, PlayerGround {
       this.options.rules.saves.started(saves)
       Object.assign(options, { saves, authenticate: ({ auth }: { readonly auth: unknown }) => auth })
     }
+    if (shard.keeperFor !== undefined) options.keeper = shard.keeperFor(options.saves)
     this.#rules = merge(this.stage.features.map((feature) => feature.rules?.(shard))) as Rules<Sim>
     return new RoomHost<Sim>(this.gameOf(machine.build), this.#rules, options)
   }

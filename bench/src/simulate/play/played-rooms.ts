@@ -23,6 +23,7 @@ import type { Surroundings } from '../surroundings.ts'
 import { isFromDisk, JournalDisk } from './journal-disk.ts'
 import { MachineTimer } from './machine-timer.ts'
 import type { HostGround, KeptRoom, PlayedHost, RoomWitness } from './play-ground.ts'
+import type { Attributes } from './played-machine.ts'
 
 type Upgrades = ReturnType<NonNullable<ShardCallbacks['upgrades']>>
 
@@ -34,7 +35,7 @@ const MAX_ROOMS = 20
 const LIST_EVERY_MS = 250
 const PATIENCE_MS = 3_500
 export const GRACE_MS = 120_000
-const ROOM_IDLE_MS = 5_000
+export const ROOM_IDLE_MS = 5_000
 
 export class PlayedRooms {
   readonly host: PlayedHost
@@ -117,6 +118,16 @@ export class PlayedRooms {
 
   takeClient(link: Link, address: string): void {
     this.host.accept(link, { address })
+  }
+
+  create(id: string, attributes: Attributes, onCreated: () => void): void {
+    const { node } = this.#shard
+    const nowMs = this.#timer.nowMs()
+    node.call(nowMs, () =>
+      node.rooms.create({ id, attributes }, nowMs, ({ kind }) => {
+        if (kind === 'here' || kind === 'there') onCreated()
+      }),
+    )
   }
 
   leaseChanged(held: boolean): void {

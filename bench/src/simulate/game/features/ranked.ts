@@ -42,16 +42,14 @@ export const ranked: MakeFeature = (stage) => {
     if (players.some(({ roomId }) => isRanked(roomId))) return
     const roster: Roster = { id: drawMatchId(() => random.uint32()), queue: 'duel', teams }
     stage.rooms.push(roster.id)
-    machines[random.int(0, machines.length - 1)]?.accept(({ node }, nowMs) =>
-      node.call(nowMs, () =>
-        node.rooms.create({ id: roster.id, attributes: { [ROSTER]: roster } }, nowMs, ({ kind }) => {
-          if (stage.isResting || (kind !== 'here' && kind !== 'there')) return
-          counts.called++
-          time.at(time.now(), () => {
-            for (const player of stage.players) player.goTo(roster.id)
-          })
-        }),
-      ),
+    machines[random.int(0, machines.length - 1)]?.accept(({ played }) =>
+      played.create(roster.id, { [ROSTER]: roster }, () => {
+        if (stage.isResting) return
+        counts.called++
+        time.at(time.now(), () => {
+          for (const player of stage.players) player.goTo(roster.id)
+        })
+      }),
     )
   }
   time.at(LOOK_MS, call)

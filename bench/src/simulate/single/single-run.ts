@@ -1,0 +1,208 @@
+/** Runs one simulation of a single server with `keepMatches`, which its host deploys, rolls back and kills. */
+import { hash32, SeededRandom } from '@tickmesh/shared'
+import type { VirtualScheduler } from '@tickmesh/shared/internal'
+import { SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
+import type { FaultName } from '../fault-names.ts'
+import { type BuildName, FULL_BUILD } from '../game/builds.ts'
+import { type FeatureChoice, type FeatureName, featuresOf } from '../game/feature-names.ts'
+import { Invariants } from '../invariants.ts'
+import { passUntil } from '../pass-time.ts'
+import { Play } from '../play/play.ts'
+import { awaitRecovery } from '../recovery.ts'
+import { ReleaseHistory } from '../release-history.ts'
+import type { OpenSqlite } from '../sim-database.ts'
+import { type SimRules, TRUE_RULES } from '../sim-rules.ts'
+import { DATABASE_FAULTS, StoreFaults } from '../store-faults.ts'
+import { Trace } from '../trace.ts'
+import { Twin } from '../twin.ts'
+import { Container } from './container.ts'
+import { KeptMatches } from './kept-matches.ts'
+import type { Volume } from './single-server.ts'
+
+export interface SingleSettings extends FeatureChoice {
+  readonly seed: number
+  /**
+   * Approximate length of the run in virtual time. The faults stop 10 seconds before that. Then the run ends when the
+   * servers have recovered.
+   */
+  readonly minutes: number
+  readonly faults: readonly FaultName[]
+  readonly rules?: SimRules
+}
+
+/** Seeds take these hosts in turn. One without a volume runs the new server beside the old one. */
+const HOSTS = [
+  { name: 'a volume', hasVolume: true, hasPostgres: false },
+  { name: 'a volume and PostgreSQL', hasVolume: true, hasPostgres: true },
+  { name: 'only PostgreSQL', hasVolume: false, hasPostgres: true },
+] as const
+
+export const hostOf = (seed: number) => HOSTS[seed % HOSTS.length] ?? HOSTS[0]
+
+/** A longer outage lets a server without a volume take over while the old one still runs, which `keepMatches` allows. */
+const BRIEF_FAULTS = ['doubled', 'restart'] as const
+const DATABASE_FAULT_GAP_MS = 6_000
+const PLAY_MS = { least: 1_000, most: 8_000 }
+const GAP_MS = { stop: 60_000, kill: 3_000, overlap: 3_000 }
+const KILL_SHARE = { withVolume: 0.5, without: 0.15 }
+/** After this share of the kills, the host starts another build. */
+const KILL_AND_RELEASE_SHARE = 0.3
+/** A server that waits for a dead predecessor without a volume finishes that wait of 8 s first. */
+const STOP_MS = { usual: 2_000, afterLostVolume: 10_000, withDatabaseFaults: 30_000 }
+/** One more counts as a crash loop, which ends all matches. */
+const MAX_CRASHES_IN_A_ROW = 4
+const LOOK_MS = 10
+
+export class SingleRun {
+  readonly settings: SingleSettings
+  readonly network: SimulatedNetwork
+  readonly time: VirtualScheduler
+  readonly trace = new Trace()
+  readonly invariants = new Invariants(this.trace, () => this.time.now())
+  readonly features: readonly FeatureName[]
+  readonly play: Play
+  readonly kept: KeptMatches
+  readonly databaseFaults: StoreFaults | undefined
+  readonly history: ReleaseHistory | undefined
+  readonly counts = { stops: 0, overlaps: 0, kills: 0 }
+  healedMs: number | undefined
+  readonly #random: SeededRandom
+  readonly #host: (typeof HOSTS)[number]
+  #current: Container
+  #spare: Container
+  /** The share of the new connections that reach the spare container. */
+  #spareShare = 0
+  #volume: Volume | undefined
+
+  constructor(settings: SingleSettings, openSqlite: OpenSqlite) {
+    const { seed, faults, rules = TRUE_RULES } = settings
+    this.settings = settings
+    this.features = featuresOf(seed, settings)
+    this.#random = new SeededRandom(hash32(seed, 1, 0x5eed, 1))
+    this.#host = hostOf(seed)
+    this.network = new SimulatedNetwork({ seed: this.#random.uint32(), maxPending: 500_000 })
+    this.time = this.network.time
+    const { time, trace, invariants, network, features } = this
+    const { hasPostgres, hasVolume } = this.#host
+    const fork = () => new SeededRandom(this.#random.uint32())
+    const ground = { time, trace, invariants, hasPostgres, play: () => this.play, kept: () => this.kept }
+    this.#current = new Container(0, ground, fork())
+    this.#spare = new Container(1, ground, fork())
+    const machines = [this.#current, this.#spare]
+    if (features.includes('versions')) this.history = new ReleaseHistory(features.includes('saves'))
+    for (const machine of machines) {
+      machine.build = this.history?.build
+      network.attach(machine)
+    }
+    const route = () => (this.#random.next() < this.#spareShare ? this.#spare : this.#current)
+    const around = { time, trace, network, invariants, machines, shards: 1, rules, openSqlite, twin: new Twin('usual') }
+    const how = { isPlayed: true, isQuiet: false, hasFaults: faults.length > 0, isGentle: false, wildClocks: false }
+    this.play = new Play({ ...around, ...how, features, route, needsDatabase: hasPostgres }, fork())
+    const store = this.play.stage.database
+    if (store !== undefined && hasPostgres && faults.length > 0 && this.#random.next() < 0.5) {
+      const names = hasVolume ? DATABASE_FAULTS : BRIEF_FAULTS
+      this.databaseFaults = new StoreFaults({ time, trace, machines, store, names }, fork())
+    }
+    this.kept = new KeptMatches(this.play, this.databaseFaults !== undefined)
+  }
+
+  async run(): Promise<void> {
+    const { history, play, time } = this
+    const random = this.#random
+    const killShare = KILL_SHARE[this.#host.hasVolume ? 'withVolume' : 'without']
+    this.#start(this.#current)
+    this.databaseFaults?.start(DATABASE_FAULT_GAP_MS, 0)
+    // Only the time with a server counts, so that long gaps do not shorten the play.
+    for (let leftMs = this.settings.minutes * 60_000 - 10_000; ; ) {
+      const playMs = PLAY_MS.least + (PLAY_MS.most - PLAY_MS.least) * random.next()
+      await this.#pass(playMs)
+      leftMs -= playMs
+      if (leftMs <= 0) break
+      const mayKill =
+        this.settings.faults.includes('crash') && (this.#volume?.note.crashes ?? 0) <= MAX_CRASHES_IN_A_ROW
+      if (mayKill && random.next() < killShare) await this.#killThenStart()
+      else await this.#deploy(history?.draw(random))
+    }
+    this.databaseFaults?.heal()
+    if (history?.locksOut === true) await this.#deploy(FULL_BUILD)
+    play.stage.isResting = true
+    const { healedMs, wrong } = await awaitRecovery(time, play)
+    this.healedMs = healedMs
+    for (const what of wrong) this.invariants.accuse('server did not recover', what)
+    this.kept.finish()
+    play.finish()
+  }
+
+  async #deploy(build: BuildName | undefined): Promise<void> {
+    this.#release(build)
+    if (!this.#host.hasVolume) return this.#overlap()
+    this.counts.stops++
+    await this.#stop(this.#current)
+    await this.#pass(GAP_MS.stop * this.#random.next() ** 3)
+    this.#start(this.#current)
+  }
+
+  /** Clients reach the old server, then either, then the new one. */
+  async #overlap(): Promise<void> {
+    const [old, next] = [this.#current, this.#spare]
+    this.counts.overlaps++
+    this.#start(next)
+    for (const share of [0, 0.5, 1]) {
+      this.#spareShare = share
+      await this.#pass(GAP_MS.overlap * this.#random.next())
+    }
+    await this.#stop(old)
+    this.#current = next
+    this.#spare = old
+    this.#spareShare = 0
+  }
+
+  async #killThenStart(): Promise<void> {
+    this.counts.kills++
+    if (!this.#host.hasVolume) this.kept.volumeLost(this.#current.process?.running.keys() ?? [])
+    this.#current.end('is killed')
+    if (this.history !== undefined && this.#random.next() < KILL_AND_RELEASE_SHARE) {
+      this.#release(this.history.draw(this.#random))
+      // The new build replays the last ticks with its own steps, so it may compute another state.
+      this.kept.mayRefuse = true
+    }
+    await this.#pass(GAP_MS.kill * this.#random.next())
+    this.#start(this.#current)
+  }
+
+  #release(build: BuildName | undefined): void {
+    if (build === undefined || this.history === undefined) return
+    this.history.add(build)
+    this.#current.build = build
+    this.#spare.build = build
+    this.kept.mayRefuse = !this.history.takesAll
+  }
+
+  #start(container: Container): void {
+    if (this.#volume === undefined || !this.#host.hasVolume)
+      this.#volume = { id: `volume-${container.index}-${container.boot}`, files: new Map(), note: { crashes: 0 } }
+    container.start(this.#volume)
+  }
+
+  async #stop(container: Container): Promise<void> {
+    const { time, trace, invariants } = this
+    const mayWait = !this.#host.hasVolume && this.counts.kills > 0
+    const limitMs = STOP_MS[this.databaseFaults ? 'withDatabaseFaults' : mayWait ? 'afterLostVolume' : 'usual']
+    const untilMs = time.now() + limitMs
+    let isDone = false
+    trace.add(time.now(), 'is asked to stop', container.index)
+    container.process?.stop().then(
+      () => {
+        isDone = true
+      },
+      (error: unknown) => invariants.accuse('threw', String(error)),
+    )
+    while (!isDone && time.now() < untilMs) await this.#pass(LOOK_MS)
+    if (!isDone) invariants.accuse('server did not stop', `within ${limitMs} ms`)
+    container.end('exits')
+  }
+
+  #pass(ms: number): Promise<void> {
+    return passUntil(this.time, this.time.now() + ms)
+  }
+}

@@ -1,0 +1,169 @@
+/** The process of a single server with `keepMatches`. It reports every tick, stop and resume to the simulation's checks. */
+import type { LogLine } from '@tickmesh/server'
+import type { RoomHost } from '@tickmesh/server/advanced'
+import type { RoomEpoch } from '@tickmesh/server/cluster'
+import { NetError } from '@tickmesh/shared'
+import type { Link } from '@tickmesh/shared/internal'
+import type { Saves } from '../../../../server/src/features/saves/saves.ts'
+import { RESTART_MS } from '../../../../server/src/host/room-keeper.ts'
+import { CrashGuard, type CrashNote } from '../../../../server/src/restart/crash-guard.ts'
+import { Handover } from '../../../../server/src/restart/handover.ts'
+import type { KeepingHost } from '../../../../server/src/restart/journaled-rooms.ts'
+import { MatchKeeper } from '../../../../server/src/restart/match-keeper.ts'
+import type { Sim } from '../game/schema.ts'
+import type { Accused } from '../invariants.ts'
+import { JournalDisk, type JournalFile } from '../play/journal-disk.ts'
+import { MachineTimer } from '../play/machine-timer.ts'
+import type { Play } from '../play/play.ts'
+import type { ServerHome } from '../play/play-ground.ts'
+import type { Attributes, PlayedProcess, PlayedServer } from '../play/played-machine.ts'
+import { GRACE_MS, ROOM_IDLE_MS } from '../play/played-rooms.ts'
+import { replacing } from '../seeded-bug.ts'
+import type { Surroundings } from '../surroundings.ts'
+import type { KeptMatches } from './kept-matches.ts'
+
+export interface Volume {
+  readonly id: string
+  readonly files: Map<string, JournalFile>
+  note: CrashNote
+}
+
+export interface ServerGround extends Pick<Surroundings, 'time' | 'trace' | 'invariants'> {
+  readonly hasPostgres: boolean
+  play(): Play
+  kept(): KeptMatches
+}
+
+export class SingleServer implements PlayedProcess, PlayedServer, Accused {
+  readonly index: number
+  readonly shardId: string
+  readonly host: RoomHost<Sim>
+  readonly running = new Map<string, RoomEpoch>()
+  readonly #ground: ServerGround
+  #keeper: MatchKeeper | undefined
+
+  constructor(machine: ServerHome, ground: ServerGround, volume: Volume, entropy: () => number) {
+    this.index = machine.index
+    this.shardId = `server-${machine.index}-${machine.boot}`
+    this.#ground = ground
+    const { time, trace, invariants } = ground
+    const { clock } = machine
+    const timer = new MachineTimer(machine, time)
+    const wallMs = () => clock.wallMs
+    const log = (line: LogLine): void => {
+      trace.add(time.now(), `${line.event}:`, this.index, line.message)
+      ground.kept().logged(line)
+    }
+    const journals = this.#witnessed(new JournalDisk(volume.files, timer, entropy, true))
+    const keeperFor = (saves: Saves | undefined): MatchKeeper => {
+      const database = saves?.database
+      const name = { volume: volume.id, startedMs: wallMs() }
+      this.#keeper = new MatchKeeper({
+        ...{ timer, log, wallMs, journals, database },
+        host: () => this.host as unknown as KeepingHost,
+        crashes: new CrashGuard(volume.note, (note) => Object.assign(volume, { note }), timer),
+        handover: ground.hasPostgres && database ? new Handover(database, timer, 'simulated', name) : undefined,
+      })
+      return this.#keeper
+    }
+    const times = { graceMs: GRACE_MS, roomIdleMs: ROOM_IDLE_MS, restartMs: RESTART_MS }
+    this.host = ground.play().openHost({
+      machine,
+      keeperFor,
+      options: { timer, entropy, log, wallMs, clusterMs: wallMs, ...times },
+      onTick: (id) => {
+        const epoch = this.running.get(id)
+        if (epoch !== undefined) invariants.acted(this, id, epoch)
+      },
+      roomNamed: (id) => this.host.runner.roomNamed(id),
+    })
+    this.#witnessRooms()
+  }
+
+  get played(): PlayedServer {
+    return this
+  }
+
+  /** A single server needs no lease, so no other process may ever run its rooms. */
+  readonly leaseEndTrueMs = () => Number.POSITIVE_INFINITY
+  readonly runsSingleton = () => false
+  readonly hasStopped = () => false
+
+  takeClient(link: Link, address: string): void {
+    this.host.accept(link, { address })
+  }
+
+  create(id: string, created: Attributes, onCreated: () => void): void {
+    try {
+      this.host.runner.openRoom(id, { created })
+    } catch (error) {
+      if (error instanceof NetError) return
+      throw error
+    }
+    onCreated()
+  }
+
+  /** Does what SIGTERM does. */
+  async stop(): Promise<void> {
+    await this.#keeper?.stop()
+    this.host.close()
+    await this.host.finished()
+  }
+
+  gone(): void {
+    this.#ground.invariants.gone(this, this.running.keys())
+    this.running.clear()
+  }
+
+  #witnessRooms(): void {
+    const { runner } = this.host
+    const { invariants, kept } = this.#ground
+    const runs = (id: string, [generation = 0, view = 0, k = 0]: readonly number[] = []): RoomEpoch => {
+      const epoch = { generation, view, k }
+      this.running.set(id, epoch)
+      invariants.opened(this, id, epoch)
+      return epoch
+    }
+    replacing(runner, 'restoreRoom', (real) => (id, room, replica) => {
+      const restored = () => real.call(runner, id, room, replica)
+      const [generation, view, k] = room.epoch
+      const core = kept().resume(id, { generation, view, k }, replica, restored)
+      runs(id, room.epoch)
+      return core
+    })()
+    const keeper = this.#keeper
+    if (keeper === undefined) return
+    replacing(
+      keeper,
+      'open',
+      (real) => (id, make) =>
+        real(id, (given) => {
+          const core = make(given)
+          kept().opened(core, runs(id, given.epoch))
+          return core
+        }),
+    )()
+  }
+
+  #witnessed(disk: JournalDisk): JournalDisk {
+    const { invariants, kept } = this.#ground
+    const stops = (id: string): boolean => {
+      invariants.closed(this, id)
+      return this.running.delete(id)
+    }
+    replacing(disk, 'record', (real) => (id, record) => {
+      const epoch = this.running.get(id)
+      if (epoch !== undefined) kept().recorded(id, epoch, record)
+      real.call(disk, id, record)
+    })()
+    replacing(disk, 'shelved', (real) => (id, last) => {
+      if (stops(id)) kept().stopped(id)
+      return real.call(disk, id, last)
+    })()
+    replacing(disk, 'ended', (real) => (id) => {
+      if (stops(id)) kept().ended(id)
+      real.call(disk, id)
+    })()
+    return disk
+  }
+}

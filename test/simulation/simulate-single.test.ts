@@ -1,0 +1,76 @@
+/** Tests the simulation of a single server. `npm run simulate -- --single --runs 1000` plays a thousand seeds. */
+import { describe, expect, it } from 'vitest'
+import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
+import { JournalDisk } from '../../bench/src/simulate/play/journal-disk.ts'
+import { runSimulation } from '../../bench/src/simulate/run.ts'
+import { replacing } from '../../bench/src/simulate/seeded-bug.ts'
+import { replayCommand, settingsOf, settingsOfMany } from '../../bench/src/simulate/seeds.ts'
+import { RoomStandbyStream } from '../../server/src/cluster/hosting/standby-stream.ts'
+import { Handover } from '../../server/src/restart/handover.ts'
+
+const usual = { shards: undefined, minutes: undefined, faults: FAULTS }
+const single = (seed: number, minutes = 0.4) =>
+  settingsOf(seed, { ...usual, minutes, features: ['saves'], isSingle: true })
+const LONG = { tags: ['long'] }
+
+describe('a simulated single server', () => {
+  it('keeps its matches through a deploy', async () => {
+    const { violations, single: counts } = await runSimulation({ ...single(3, 0.28), features: [], faults: [] })
+    expect(violations).toEqual([])
+    expect(counts?.resumedAfterStop).toBeGreaterThan(0)
+  })
+
+  it.each([3, 4, 5])('loses no coin and no answered act, and has the same trace for seed %i', LONG, async (seed) => {
+    const result = await runSimulation(single(seed))
+    expect(result.violations, result.lastEvents.join('\n')).toEqual([])
+    expect(result.saves?.actsAccepted).toBeGreaterThan(20)
+    expect(result.faults).toBeGreaterThan(0)
+    expect(await runSimulation(single(seed))).toEqual(result)
+  })
+
+  it.each([
+    {
+      name: 'a server takes the rooms without asking',
+      breaks: 'room runs on two shards',
+      firstSeed: 2,
+      plant: replacing(Handover.prototype, 'acquire', () => async () => ({ rooms: '' })),
+    },
+    {
+      name: 'answers and saves do not wait for the journal',
+      breaks: 'error in a room|accepted act lost',
+      firstSeed: 3,
+      plant: replacing(
+        RoomStandbyStream.prototype,
+        'writeTo',
+        (real) =>
+          function (this: RoomStandbyStream, store, ...rest) {
+            real.call(this, Object.assign(store, { sync: undefined }), ...rest)
+          },
+      ),
+    },
+    {
+      name: 'a stop leaves no journal',
+      breaks: 'match lost',
+      firstSeed: 3,
+      plant: replacing(JournalDisk.prototype, 'load', () => () => undefined),
+    },
+  ])('finds the seeded bug that $name', LONG, async ({ plant, breaks, firstSeed }) => {
+    const undo = plant()
+    let rules = ''
+    try {
+      for (let seed = firstSeed; seed < 60 && !rules.match(breaks); seed += 3)
+        rules = (await runSimulation(single(seed))).violations.map(({ rule }) => rule).join()
+    } finally {
+      undo()
+    }
+    expect(rules).toMatch(new RegExp(breaks))
+  })
+
+  it('is among many runs, unless they ask for a cluster, and prints the command that repeats it', () => {
+    const singles = (choice: object) => settingsOfMany(1, 8, { ...usual, ...choice }).filter(({ isSingle }) => isSingle)
+    expect(singles({}).map(replayCommand)).toEqual(
+      [4, 8].map((seed) => `npm run simulate -- --seed ${seed} --single --minutes 0.65 --faults all`),
+    )
+    expect([singles({ shards: 3 }), singles({ hasAuthority: true })]).toEqual([[], []])
+  })
+})
