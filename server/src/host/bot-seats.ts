@@ -33,7 +33,8 @@ export interface BotDoor {
   find(room: string): Room | undefined
   /**
    * Lets a bot in. It needs no ticket, and is not authenticated, but can only join rooms that exist. `link` is one end
-   * of a pair, such as from `createLinkPair`; the bot's client has the other end. A bot with an awaited `index` gets that seat.
+   * of a pair, such as from `createLinkPair`; the bot's client has the other end. After a restart, a bot gets the seat of
+   * the previous server's bot with the same `index`.
    */
   accept(link: Link, index?: number): void
   /**

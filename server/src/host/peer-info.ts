@@ -6,6 +6,7 @@ export interface PeerInfo extends Partial<Omit<Entry, 'left'>> {
   readonly transport?: string
   /** True for a bot of this process. It needs no authentication, but can only join rooms that exist. */
   readonly isBot?: boolean
+  /** @internal */
   readonly botIndex?: number | undefined
   /** If set, a client that wants to enter a room must connect to this URL instead. */
   readonly playsAt?: string | undefined
