@@ -115,6 +115,16 @@ it.each([0, 20, 40])('a request whose async handler ends %i ms later keeps its e
   expect(room().world.miner.ownedBy(1).bought).toBe(1)
 })
 
+it('a player who is still joining during a stop does not count as a lost save', async () => {
+  const character = defineCharacter({ initial: { gold: 0 } })
+  const { rig, start } = mine({ rules: () => ({ character, onJoin: () => new Promise(() => {}) }) })
+  start()
+  rig.enter('ann', 'main', game).catch(() => {})
+  await rig.run(500)
+  await rig.route().stop()
+  expect(rig.lines.filter(({ level }) => level === 'error')).toEqual([])
+})
+
 describe.each([true, false])('bots with direct: %s', (direct) => {
   async function inRound(options) {
     const { rig, calls, room, start } = mine(options)

@@ -95,7 +95,7 @@ export class Saves {
 
   /** How many rooms have changes that the database lacks. */
   get unsavedRooms(): number {
-    return [...this.#runs.keys()].filter(({ isUnsaved }) => isUnsaved).length
+    return [...this.#runs.keys()].filter(({ isUnsaved, state }) => isUnsaved && state !== 'over').length
   }
 
   /** The host gets this and the bans from here, so that servers without a database do not load their code. */
