@@ -125,6 +125,61 @@ it('a player who is still joining during a stop does not count as a lost save', 
   expect(rig.lines.filter(({ level }) => level === 'error')).toEqual([])
 })
 
+it('a room handles no message after its last save, while another room still settles', async () => {
+  const character = defineCharacter({ initial: { shouts: 0 } })
+  const messages = {
+    shout: ({ world }, { seat }) => void world.miner.ownedBy(seat).shouts++,
+    buy: () => new Promise(() => {}),
+  }
+  const { rig, room, start } = mine({ rules: () => ({ character, savedFields: { miner: ['shouts'] }, messages }) })
+  start()
+  const [ann, bob] = [await rig.join('ann', 'main', game), await rig.join('bob', 'slow', game)]
+  bob.request('buy').catch(() => {})
+  await rig.run(200)
+  rig.time.at(rig.time.now() + 400, () => ann.send('shout'))
+  const miner = room().world.miner.ownedBy(1)
+  let shouts
+  rig.time.at(rig.time.now() + 650, () => (shouts = miner.shouts))
+  await rig.route().stop()
+  start()
+  await rig.run(3_000)
+  expect([shouts, room().world.miner.ownedBy(1).shouts]).toEqual([0, 1])
+})
+
+it('a keyframe between two ticks has no answer whose changes it lacks', async () => {
+  let finish
+  const buy = () => new Promise((resolve) => (finish = resolve))
+  const { rig, start } = mine({ rules: () => ({ messages: { buy } }) })
+  const { host } = start()
+  const ann = await rig.join('ann', 'main', game)
+  ann.request('buy').catch(() => {})
+  await rig.run(200)
+  const session = () => host.runner.roomNamed('main').backup.keyframe('for-restart').session.length
+  const before = session()
+  finish()
+  for (let turn = 0; turn < 10; turn++) await Promise.resolve()
+  expect(session()).toBe(before)
+  await rig.run(100)
+  expect(session()).toBeGreaterThan(before)
+})
+
+it('a match survives a kill while the next server on its volume fetches it from PostgreSQL', async () => {
+  const { rig, start } = mine({ host: { sharesDatabase: true } })
+  start()
+  const ann = await rig.join('ann', 'main', game)
+  await rig.route().stop()
+  const next = start()
+  const { line } = rig.database
+  const { carry } = line
+  line.carry = (machine, serve, deliver) =>
+    carry.call(line, machine, serve, (answer) => (answer?.result === true ? next.kill() : deliver(answer)))
+  await rig.run(2_000, () => !next.isAlive)
+  line.carry = carry
+  start()
+  await rig.run(2_000)
+  expect([next.isAlive, ann.open, ann.connection.state]).toEqual([false, true, 'connected'])
+})
+
 describe.each([true, false])('bots with direct: %s', (direct) => {
   async function inRound(options) {
     const { rig, calls, room, start } = mine(options)

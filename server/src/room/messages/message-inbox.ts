@@ -50,6 +50,8 @@ const NO_MEMORY: CloseReason = {
 const MESSAGE_COST = 64
 
 export class MessageInbox {
+  /** True while the room saves before a restart. Its clients send the unhandled messages to the next server. */
+  isHeld = false
   /** How many messages of all players were applied. */
   applied = 0
   private readonly match: Match
@@ -111,6 +113,7 @@ export class MessageInbox {
   run(tick = Number.POSITIVE_INFINITY): void {
     if (this.dropping.length > 0)
       for (const { messages, connection } of this.dropping.splice(0)) if (messages.areDropped) connection.end(NO_MEMORY)
+    if (this.isHeld) return
     if (this.messages.length > 0) {
       const { messages } = this
       const later = messages.findIndex((message) => message.tick > tick)

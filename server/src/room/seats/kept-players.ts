@@ -57,10 +57,12 @@ export class KeptPlayers implements RoomPart {
   note(notes: Note[], which: 'all' | 'changes'): void {
     const noted = this.#noted
     if (which === 'all') {
-      for (const { player } of noted.filter((one) => one !== undefined)) {
+      for (const { player, said } of noted.filter((one) => one !== undefined)) {
         // -1, because the secrets of a player from another shard have not changed here, but belong into the copy.
         const known = { ...this.#introduce(notes, player), secretChanges: -1 }
-        this.#noteChanges(notes, { ...known, said: oldestNoted(player.connection.messages) })
+        // The keyframe's world lacks the changes of a function that has ended since the tick, so its answer waits, too.
+        const lastSaid = this.#parts.hooks.calls.hasEnded ? said : undefined
+        this.#noteChanges(notes, { ...known, said: oldestNoted(player.connection.messages) }, lastSaid)
       }
       return
     }
@@ -85,7 +87,7 @@ export class KeptPlayers implements RoomPart {
   }
 
   /** Adds notes about what `known` lacks, and updates it. */
-  #noteChanges(notes: Note[], known: Noted): void {
+  #noteChanges(notes: Note[], known: Noted, lastSaid = known.player.connection.messages.count): void {
     const { player } = known
     const { seat, who, input, messages, connection } = player
     const { pass } = who
@@ -106,7 +108,7 @@ export class KeptPlayers implements RoomPart {
     if (messages.applied !== known.applied) notes.push(['heard', seat, messages.applied])
     known.applied = messages.applied
     const { messages: sent } = connection
-    for (let n = Math.max(known.said, sent.forgotten) + 1; n <= sent.count; n++) {
+    for (let n = Math.max(known.said, sent.forgotten) + 1; n <= lastSaid; n++) {
       const message = sent.at(n)
       if (message !== undefined) notes.push(['said', seat, n, message])
     }
