@@ -138,7 +138,7 @@ it('a room handles no message after its last save, while another room still sett
   await rig.run(200)
   rig.time.at(rig.time.now() + 400, () => ann.send('shout'))
   const miner = room().world.miner.ownedBy(1)
-  let shouts
+  let shouts = -1
   rig.time.at(rig.time.now() + 650, () => (shouts = miner.shouts))
   await rig.route().stop()
   start()
@@ -147,7 +147,7 @@ it('a room handles no message after its last save, while another room still sett
 })
 
 it('a keyframe between two ticks has no answer whose changes it lacks', async () => {
-  let finish
+  let finish = () => {}
   const buy = () => new Promise((resolve) => (finish = resolve))
   const { rig, start } = mine({ rules: () => ({ messages: { buy } }) })
   const { host } = start()

@@ -31,7 +31,8 @@ export const requests: MakeFeature = (stage) => {
             counts.answered++
             if (answer.number === 0 || !room.open) return
             const asked = room.debug.server.hero.ownedBy(room.seat)?.asked ?? number
-            if (answer.number !== number || asked < number)
+            // After a set-back, the client's newest snapshot may be one of the lost ticks.
+            if (answer.number !== number || (asked < number && !page.counts.wasSetBack))
               page.accuse('wrong answer', `${answer.number} to request ${number}, with the effect of ${asked}`)
           },
           (error: unknown) => {
