@@ -31,6 +31,7 @@ export async function settleRooms(rooms: Iterable<ServerRoom>, timer: TickTimer)
   await Promise.all(
     all.map(async (room) => {
       await until(room, () => isQuiet(room, timer.nowMs()), QUIET_MS)
+      room.parts.inbox.isHeld = true
       const hasHooks = room.lifecycle.calls.running > 0
       const [isSaved] = await Promise.all([save(room, until), hasHooks && finishHooks(room, until)])
       if (!isSaved || (hasHooks && !(await save(room, until)))) reportSave(room)

@@ -160,9 +160,9 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
       if (stops(id)) kept().stopped(id)
       return real.call(disk, id, last)
     })()
-    replacing(disk, 'ended', (real) => (id) => {
+    replacing(disk, 'ended', (real) => (id, finished) => {
       if (stops(id)) kept().ended(id)
-      real.call(disk, id)
+      real.call(disk, id, finished)
     })()
     return disk
   }
