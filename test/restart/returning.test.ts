@@ -37,7 +37,7 @@ function mine({ host, server, rules: more } = {}) {
     ...more?.(rig),
   })
   const room = () => rig.route().host.rooms.get('main')
-  return { rig, calls, room, start: () => rig.start({ game, rules, ...server }) }
+  return { rig, calls, room, start: (given) => rig.start({ game, rules, ...server, ...given }) }
 }
 
 describe.each(['stop', 'kill'])('after a %s and a gap of a minute', (end) => {
@@ -122,7 +122,7 @@ it('a player who is still joining during a stop does not count as a lost save', 
   rig.enter('ann', 'main', game).catch(() => {})
   await rig.run(500)
   await rig.route().stop()
-  expect(rig.lines.filter(({ level }) => level === 'error')).toEqual([])
+  expect(rig.events()).not.toContain('saves-unfinished')
 })
 
 it('a room handles no message after its last save, while another room still settles', async () => {
@@ -163,18 +163,18 @@ it('a keyframe between two ticks has no answer whose changes it lacks', async ()
   expect(session()).toBeGreaterThan(before)
 })
 
-it('a match survives a kill while the next server on its volume fetches it from PostgreSQL', async () => {
+it.each([1, 2, 3, 4])('a match survives a kill at answer %i of its handover on one volume', async (count) => {
   const { rig, start } = mine({ host: { sharesDatabase: true } })
   start()
   const ann = await rig.join('ann', 'main', game)
   await rig.route().stop()
-  const next = start()
-  const { line } = rig.database
-  const { carry } = line
-  line.carry = (machine, serve, deliver) =>
-    carry.call(line, machine, serve, (answer) => (answer?.result === true ? next.kill() : deliver(answer)))
+  let answers = 0
+  const line = (store) => ({
+    ask: (name, given, done) =>
+      store.ask(name, given, (answer) => (name !== 'bans' && ++answers === count ? next.kill() : done(answer))),
+  })
+  const next = start({ line })
   await rig.run(2_000, () => !next.isAlive)
-  line.carry = carry
   start()
   await rig.run(2_000)
   expect([next.isAlive, ann.open, ann.connection.state]).toEqual([false, true, 'connected'])

@@ -39,8 +39,6 @@ export interface RoomOptions {
   readonly graceMs: number
   /** Set if the match survives a restart: how long clients wait for the next server. */
   readonly restartMs?: number | undefined
-  /** True if the room has resumed after such a restart. */
-  readonly isRestarted?: boolean
   /** In a cluster: the number of the room's owner. It also grows if a move fails and the room stays here. */
   epoch?: EpochTriple | undefined
   /** Plain data that the client gave when it created the room in the lobby. A lasting room wakes with its saved data. */
