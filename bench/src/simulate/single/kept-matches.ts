@@ -93,6 +93,7 @@ export class KeptMatches {
 
   #isExpected(event: string, level: LogLine['level']): boolean {
     if (DATABASE_EVENTS.includes(event)) return this.#hasDatabaseFaults
+    if (event === 'effects-given-up') return this.mayRefuse
     return event !== 'match-not-resumed' && (level !== 'error' || this.#play.expectedErrors.includes(event))
   }
 
