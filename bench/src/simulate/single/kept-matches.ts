@@ -12,7 +12,7 @@ import type { Play } from '../play/play.ts'
 import type { KeptRoom, Restoring, TickRecord } from '../play/play-ground.ts'
 
 const MAX_LOST_TICKS = TICK_RATE
-const DATABASE_EVENTS = ['run-lost', 'handover-failed', 'saves-unfinished']
+const DATABASE_EVENTS = ['run-lost', 'handover-failed', 'saves-unfinished', 'work-unfinished']
 
 export class KeptMatches {
   readonly counts = { resumedAfterStop: 0, resumedAfterKill: 0, refused: 0, lostWithVolume: 0 }
