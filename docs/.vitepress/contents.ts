@@ -187,6 +187,7 @@ export const parts: readonly Part[] = [
       page('operations/monitoring.md', 'Monitoring', 'health, metrics, logs'),
       page('operations/stopping.md', 'Graceful shutdown', 'draining a server or a shard, and how long to wait'),
       page('operations/keeping-matches.md', 'Keeping matches', 'one server whose matches survive deploys and crashes'),
+      page('operations/regions.md', 'Regions', 'servers near your players, with one account for all'),
       page('operations/releases.md', 'Deploys and rollbacks', 'versions, rolling updates, client reloads'),
       page('operations/proxies.md', 'Behind a proxy', 'nginx, HAProxy, Caddy, load balancers; securing a server'),
       page('operations/transports.md', 'Transports', 'WebRTC, TURN and uWebSockets.js on a server'),

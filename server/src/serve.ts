@@ -38,6 +38,7 @@ import type { KeptMatches } from './restart/keep-matches.ts'
 import type { Rules } from './room/api/rules-api.ts'
 import { type Made, type Server, serverOf } from './running-server.ts'
 import { ServerBans } from './server-bans.ts'
+import { checkRegion } from './settings/check-region.ts'
 import { journalDirOf } from './settings/matches-dir.ts'
 import { serverNeedsDatabase } from './settings/needs-database.ts'
 import { type InnerOptions, NOT_THE_AUTHORS, type ServeOptions } from './settings/serve-options.ts'
@@ -64,6 +65,7 @@ export async function serve<S extends Shape>(
   options: ServeOptions = {},
 ): Promise<Server<S>> {
   checkRuntime(options)
+  checkRegion(options.region)
   const opened: Opened = []
   return assemble(game, rules, options, opened).catch(async (error: unknown) => {
     for (const part of opened.reverse()) await part?.close()
@@ -346,7 +348,9 @@ async function keptOf(
   const dir = journalDirOf(options)
   if (dir === undefined || options.cluster !== undefined) return undefined
   const { keepMatches } = await import('./restart/keep-matches.ts')
-  return keepMatches({ ...parts, dir, name: `${id}/${options.deployment ?? ''}`, timer: outsideWorld().timer })
+  // Regions share a database, and must not take over each other's matches.
+  const name = `${id}/${options.deployment ?? ''}${options.region === undefined ? '' : `@${options.region}`}`
+  return keepMatches({ ...parts, dir, name, timer: outsideWorld().timer })
 }
 
 /** The code of queues and ratings is loaded only here. */

@@ -148,6 +148,7 @@ export type { Measure, Part } from './math/hitbox.ts'
 export { mistake } from './mistake.ts'
 export { nameWithSameWords, nearestName } from './nearest-name.ts'
 export { adviceForTimer } from './options/global-timer.ts'
+export { REGION_NAME, REGION_NAMES } from './region-name.ts'
 export {
   ANSWER_INDEX,
   ANSWERED,

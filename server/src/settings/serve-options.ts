@@ -141,6 +141,11 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
    */
   readonly deployment?: string
   /**
+   * The region that this server or cluster serves, such as `'eu'` or `'us-east'`: 2 to 16 lower-case letters, digits and
+   * hyphens. Use the same name in the client's list of regions. None by default.
+   */
+  readonly region?: string
+  /**
    * Runs extra checks that find mistakes in the game's code, such as values out of range and forbidden functions. They
    * cost time. On by default, unless NODE_ENV is `production`.
    */

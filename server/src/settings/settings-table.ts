@@ -2,6 +2,7 @@
  * All options of `serve` as flags and environment variables. The help texts and the programs that start servers go by
  * this table. An option that is missing here does not compile.
  */
+import { REGION_NAME, REGION_NAMES } from '@tickmesh/shared/internal'
 import type { Authority } from '../cluster/net/authorities/store-api.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import { DEFAULT_SPECTATORS } from '../features/spectators/spectator-limits.ts'
@@ -141,6 +142,11 @@ const rooms = {
   keepMatches: setting('keep-matches', onOrOff, 'matches resume in the next process after a deploy or a crash'),
   matchesDir: setting('matches-dir', folder, 'where --keep-matches writes its journals; by default data/journals'),
   deployment: setting('deployment', text('NAME'), 'with --keep-matches: keeps servers apart that share a PostgreSQL'),
+  region: setting(
+    'region',
+    textLike('NAME', REGION_NAME, REGION_NAMES),
+    "this server's or cluster's name in the client's list of regions, such as eu",
+  ),
   database: setting(
     'database',
     text('FILE|URL'),

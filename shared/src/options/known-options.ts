@@ -103,7 +103,7 @@ export const KNOWN_OPTIONS = {
   'roomAddress': 'parameter url',
   'sceneryOf': 'bounce friction group ignores name objects property scale sensor shapes tiles',
   'scrubber': 'marks seats',
-  'serve': 'agones args attachTo authenticate bots cluster console database deployment development frameAncestors graceMs handleRequest host keepMatches limits lobby log logLevel logins matchesDir maxRewindMs maxRooms ops origins path port record roomIdleMs spectators syncTest tickets tls transport trustRealIp trustedProxies webrtc wrapLink',
+  'serve': 'agones args attachTo authenticate bots cluster console database deployment development frameAncestors graceMs handleRequest host keepMatches limits lobby log logLevel logins matchesDir maxRewindMs maxRooms ops origins path port record region roomIdleMs spectators syncTest tickets tls transport trustRealIp trustedProxies webrtc wrapLink',
   'serve.games': 'bots game rules',
   'serve>agones': 'idleMs port',
   'serve>cluster': 'advertise authority capacity cluster dashboard dataDir found host ingress join keys name onRoomLost port rebalance standby url weight zone',
