@@ -61,7 +61,7 @@ export class NetError extends Error {
   readonly remedy: string
   /** The problem and what to do about it. `message` is the same text with the code in front. */
   readonly text: string
-  /** Set if a busy server has refused to let the client in, and has said after how many ms to try again. */
+  /** Set if a busy server has refused a join or a lobby request, and has said after how many ms to try again. */
   declare retryAfterMs?: number | undefined
 
   constructor(code: NetErrorCode, problem: string, remedy = '') {

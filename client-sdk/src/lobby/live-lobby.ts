@@ -52,6 +52,8 @@ export interface LiveLobbyOptions {
 
 interface Question {
   readonly ask: () => void
+  /** Asks again after at least this time. Returns false if that is more than `ANSWER_MS` after the first attempt. */
+  readonly askLater: (waitMs: number) => boolean
   /** Set for a place in a queue. Such a question has no time limit, and outlasts the connection. */
   readonly queued: QueueOptions | undefined
   readonly resolve: (message: Extract<LobbyServerMessage, { t: 'answer' }>) => void
@@ -329,11 +331,13 @@ export class LiveLobby implements Lobby {
     this.#onChat.call(channel, all)
   }
 
-  #answered({ q, code, message = '', ...answer }: Extract<LobbyServerMessage, { t: 'answer' }>): void {
+  #answered({ q, code, message = '', retryAfterMs, ...answer }: Extract<LobbyServerMessage, { t: 'answer' }>): void {
     const question = this.#questions.get(q)
     if (question === undefined) return
-    if (code === undefined) question.resolve({ q, ...answer })
-    else question.reject(new NetError(isErrorCode(code) ? code : 'INTERNAL', message, ''))
+    if (code === undefined) return question.resolve({ q, ...answer })
+    if (code === 'NOT_READY' && retryAfterMs && question.askLater(retryAfterMs)) return
+    const error = new NetError(isErrorCode(code) ? code : 'INTERNAL', message, '')
+    question.reject(Object.assign(error, retryAfterMs && { retryAfterMs }))
   }
 
   #welcomed({ you, resume = '' }: Extract<LobbyServerMessage, { t: 'lobby-welcome' }>): void {
@@ -428,11 +432,26 @@ export class LiveLobby implements Lobby {
       return Promise.reject(new NetError('CONNECTION_LOST', 'the lobby is not connected.', 'Try again in a moment.'))
     const q = ++this.#lastQuestion
     return new Promise((resolve, reject) => {
-      const cancel = queued
-        ? undefined
-        : host.at(host.now() + ANSWER_MS, () =>
-            fail(new NetError('TIMED_OUT', `the lobby did not answer within ${ANSWER_MS} ms.`, 'Try again.')),
-          )
+      const lastMs = host.now() + ANSWER_MS
+      const limit = () =>
+        host.at(host.now() + ANSWER_MS, () =>
+          fail(new NetError('TIMED_OUT', `the lobby did not answer within ${ANSWER_MS} ms.`, 'Try again.')),
+        )
+      let cancel = queued ? undefined : limit()
+      let isWaiting = false
+      const askLater = (waitMs: number): boolean => {
+        // The jitter keeps a refused crowd from coming back in a wave.
+        const atMs = host.now() + waitMs * (1 + host.random() / 2)
+        if (queued || atMs > lastMs) return false
+        cancel?.()
+        isWaiting = true
+        cancel = host.at(atMs, () => {
+          isWaiting = false
+          cancel = limit()
+          if (this.connected) ask()
+        })
+        return true
+      }
       const done = (): void => {
         cancel?.()
         queued?.signal?.removeEventListener('abort', leave)
@@ -448,7 +467,7 @@ export class LiveLobby implements Lobby {
       }
       const ask = (): void => {
         try {
-          this.#connection?.send({ ...message, q })
+          if (!isWaiting) this.#connection?.send({ ...message, q })
         } catch (error) {
           fail(error instanceof NetError ? error : new NetError('INTERNAL', String(error), ''))
         }
@@ -459,7 +478,7 @@ export class LiveLobby implements Lobby {
       }
       if (queued?.signal?.aborted === true) return leave()
       queued?.signal?.addEventListener('abort', leave)
-      this.#questions.set(q, { ask, queued, resolve: succeed, reject: fail })
+      this.#questions.set(q, { ask, askLater, queued, resolve: succeed, reject: fail })
       if (this.connected) ask()
     })
   }

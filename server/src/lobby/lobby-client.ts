@@ -191,7 +191,8 @@ export class LobbyClient implements ProxyConnection {
 
   /** Carries out a request unless there are too many, and sends the client the answer, or the NetError of `ask`. */
   answer(q: number, ask: () => Promise<LobbyAnswer>): void {
-    const refuse = (code: string, message: string): void => this.sendMessage({ t: 'answer', q, code, message })
+    const refuse = (code: string, message: string, retryAfterMs?: number): void =>
+      this.sendMessage({ t: 'answer', q, code, message, ...(retryAfterMs && { retryAfterMs }) })
     if (this.open >= MAX_OPEN_QUESTIONS || !this.asks.take(1, this.server.nowMs()))
       return refuse(
         'TOO_FAST',
@@ -209,7 +210,7 @@ export class LobbyClient implements ProxyConnection {
             ...(board && { board }),
           }),
         (error: unknown) => {
-          if (error instanceof NetError) return refuse(error.code, error.text)
+          if (error instanceof NetError) return refuse(error.code, error.text, error.retryAfterMs)
           this.server.failed(error)
           refuse('INTERNAL', 'The server has an error, so it could not do this. Try again in a minute.')
         },

@@ -276,6 +276,8 @@ export class LobbyService {
         return await ask()
       } catch (error) {
         if (!(error instanceof NetError) || error.code !== 'NOT_READY' || performance.now() > untilMs) throw error
+        // Under overload, the client does the waiting.
+        if ((error.retryAfterMs ?? 0) > ASK_AGAIN_MS) throw error
       }
       await sleep(ASK_AGAIN_MS, undefined, { ref: false })
     }
@@ -307,8 +309,9 @@ export class LobbyService {
   #asked(ask: (done: (answer: Answer) => void) => void): Promise<unknown> {
     return new Promise((resolve, reject) => {
       ask((answer) => {
-        if (answer.ok) resolve(answer.body)
-        else reject(new NetError(answer.code, answer.message, ''))
+        if (answer.ok) return resolve(answer.body)
+        const { code, message, retryAfterMs } = answer
+        reject(Object.assign(new NetError(code, message, ''), retryAfterMs && { retryAfterMs }))
       })
       this.#runtime()?.wake()
     })
@@ -345,7 +348,7 @@ async function answerOf(reserve: () => unknown): Promise<Answer> {
   try {
     return { ok: true, body: await reserve() }
   } catch (error) {
-    if (error instanceof NetError) return refusal(error.code, error.text)
+    if (error instanceof NetError) return refusal(error.code, error.text, error.retryAfterMs)
     return refusal('INTERNAL', 'an internal error prevented the shard from reserving a seat. Try again.')
   }
 }
@@ -361,8 +364,8 @@ function notInCluster(): NetError {
   return new NetError('NOT_READY', problem, 'Try again, or connect to another shard.')
 }
 
-function refusal(code: NetErrorCode, message: string): Answer {
-  return { ok: false, code, message }
+function refusal(code: NetErrorCode, message: string, retryAfterMs?: number): Answer {
+  return { ok: false, code, message, ...(retryAfterMs && { retryAfterMs }) }
 }
 
 function placeOf(room: string, url: string, ticket: string): LobbyPlace {

@@ -4,7 +4,7 @@
  */
 
 import { NetError } from '@tickmesh/shared'
-import { RoomLister } from '../cluster/hosting/room-lister.ts'
+import { type ListedAbout, RoomLister } from '../cluster/hosting/room-lister.ts'
 import { Lobby, type LobbyOptions } from '../cluster/lobby/lobby.ts'
 import { LOBBY_LIMITS, LOBBY_RULES } from '../cluster/lobby/lobby-rules.ts'
 import type { TextHash } from '../cluster/lobby/merkle.ts'
@@ -36,7 +36,7 @@ const LIST_EVERY_MS = 250
 const SEAT_MS = 30_000
 /** A cluster needs epochs to tell apart the owners of a room. Here there is only one. */
 const EPOCH = { generation: 1, view: 1, k: 1 }
-const ABOUT = { draining: false, standbys: [] }
+const NO_STANDBYS: readonly string[] = []
 
 export class OwnLobby implements LobbyRuntime {
   readonly node: NonNullable<LobbyRuntime['node']>
@@ -124,17 +124,22 @@ export class OwnLobby implements LobbyRuntime {
   }: CreateRequest): Promise<LocateAnswer> {
     const { runner } = this.#needHost()
     if (runner.roomNamed(id) === undefined) runner.openRoom(id, { created: attributes, version: versionIn(wanted) })
-    this.#list()
+    if (this.#cancelListing === undefined) this.#list()
+    else this.#lister.list(id, EPOCH, runner.roomNamed(id), this.#about)
     return { kind: 'here', id, epoch: EPOCH }
+  }
+
+  get #about(): ListedAbout {
+    return { draining: false, standbys: NO_STANDBYS, namesGame: this.#needHost().games.all.length > 1 }
   }
 
   /** Updates the list of rooms now, and again and again while there are clients in the lobby. */
   #list(): void {
     const { timer } = this.#options
-    const { runner, games } = this.#needHost()
-    const about = { ...ABOUT, namesGame: games.all.length > 1 }
-    for (const [id, room] of runner.rooms) this.#lister.list(id, EPOCH, room, about)
+    const about = this.#about
+    for (const [id, room] of this.#needHost().runner.rooms) this.#lister.list(id, EPOCH, room, about)
     this.lobby.tick(timer.nowMs())
+    this.node.services.tick(timer.nowMs())
     this.#cancelListing ??= timer.wakeAt(timer.nowMs() + LIST_EVERY_MS, () => {
       this.#cancelListing = undefined
       if (this.#server.size > 0) this.#list()

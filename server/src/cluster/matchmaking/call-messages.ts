@@ -10,8 +10,16 @@ export type CallMessage = Extract<CallsMessage, { readonly k: 'call' }>
 export type ReplyMessage = Extract<CallsMessage, { readonly k: 'reply' }>
 
 const MESSAGE = kindsOf('k', {
-  /** The sender chooses a different `id` for each request. A repeated request keeps its id. */
-  call: { id: COUNT, method: text(32), body: UNCHECKED },
+  call: {
+    /** Increases with each request of the sender. A repeated request keeps its id. */
+    id: COUNT,
+    method: text(32),
+    body: UNCHECKED,
+    /** The id of the sender's oldest open request to this receiver. Earlier releases do not send it. */
+    oldest: optional(COUNT),
+    /** How much longer the sender waits for the reply. Earlier releases do not send it. */
+    waitMs: optional(COUNT),
+  },
   reply: {
     id: COUNT,
     /** The error code; left out on success. */
@@ -20,6 +28,9 @@ const MESSAGE = kindsOf('k', {
     body: UNCHECKED,
     /** With an error: see `Answer`. Shards of earlier releases do not send it, and ignore it. */
     hasMadeRoom: optional(flag),
+    retryAfterMs: optional(COUNT),
+    /** True if the replying shard reads `oldest`. Earlier releases do not, and limit the rate of requests instead. */
+    forgets: optional(flag),
   },
 })
 

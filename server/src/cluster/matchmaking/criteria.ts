@@ -11,7 +11,6 @@ import {
   record,
   where,
 } from '@tickmesh/shared/internal'
-import { isPrivate } from '../lobby/filters.ts'
 import type { ListedRoom } from '../lobby/lobby-api.ts'
 import { FINITE, text, UNCHECKED } from '../message-fields.ts'
 
@@ -44,15 +43,9 @@ const MAX_PARTY = 64
 const MAX_TEXT = 64
 const DEFAULT_SKILL_RANGE = 300
 
-/**
- * How well a room suits the players: higher is better. Undefined if it does not suit at all. `taken` is the number of
- * seats that were given away, but that the room list still shows as free.
- */
-export function suitability(room: ListedRoom, seeker: Seeker, taken: number): number | undefined {
-  const free = room.maxPlayers - room.players - taken
-  if (room.state !== 'open' || free < seeker.players.length || isPrivate(room)) return undefined
-  for (const [name, value] of Object.entries(seeker.attributes)) if (room.attributes[name] !== value) return undefined
-  const fullness = (room.players + taken) / room.maxPlayers
+/** How well a room with the wanted attributes suits the players: higher is better. Undefined if the skills differ too much. */
+export function suitability(room: ListedRoom, seeker: Seeker): number | undefined {
+  const fullness = room.players / room.maxPlayers
   const { skill } = room.attributes
   if (seeker.skill === undefined || typeof skill !== 'number') return fullness
   const distance = Math.abs(skill - seeker.skill)

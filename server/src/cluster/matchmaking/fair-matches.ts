@@ -22,18 +22,21 @@ export function fairMatches<Player extends Candidate>(
 ): Player[][][] {
   const count = teams * size
   const sorted = waiting.toSorted((a, b) => b.skill - a.skill || a.sinceMs - b.sinceMs)
-  const groups = sorted.slice(count - 1).map((weakest, at) => {
-    const players = sorted.slice(at, at + count)
-    const sinceMs = Math.min(...players.map((player) => player.sinceMs))
-    return { players, sinceMs, spread: (players[0]?.skill ?? 0) - weakest.skill }
-  })
-  const taken = new Set<Player>()
+  /** Runs of neighbours in `sorted` whose skills are close enough. */
+  const groups: { readonly at: number; readonly sinceMs: number; readonly spread: number }[] = []
+  for (let at = 0; at + count <= sorted.length; at++) {
+    let sinceMs = Number.POSITIVE_INFINITY
+    for (let n = at; n < at + count; n++) sinceMs = Math.min(sinceMs, sorted[n]?.sinceMs ?? sinceMs)
+    const spread = (sorted[at]?.skill ?? 0) - (sorted[at + count - 1]?.skill ?? 0)
+    if (spread <= FIRST_RANGE + (RANGE_PER_SECOND * (nowMs - sinceMs)) / 1000) groups.push({ at, sinceMs, spread })
+  }
+  const taken = new Uint8Array(sorted.length)
   const matches: Player[][][] = []
-  for (const { players, sinceMs, spread } of groups.sort((a, b) => a.sinceMs - b.sinceMs || a.spread - b.spread)) {
-    const range = FIRST_RANGE + (RANGE_PER_SECOND * (nowMs - sinceMs)) / 1000
-    if (spread > range || players.some((player) => taken.has(player))) continue
-    for (const player of players) taken.add(player)
-    matches.push(evenTeams(players, teams))
+  for (const { at } of groups.sort((a, b) => a.sinceMs - b.sinceMs || a.spread - b.spread)) {
+    // All runs are equally long, so one that overlaps this run covers one of its ends.
+    if (taken[at] === 1 || taken[at + count - 1] === 1) continue
+    taken.fill(1, at, at + count)
+    matches.push(evenTeams(sorted.slice(at, at + count), teams))
   }
   return matches
 }

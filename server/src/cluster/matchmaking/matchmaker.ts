@@ -2,26 +2,34 @@
  * Quick match: fills open rooms first, and creates new ones when needed. Only one shard of the cluster makes the
  * matches: the one that has been a member for the longest time. If several did, two groups could each get a new room,
  * although one room would do. The shard that runs a room gives out the seats, and may refuse.
+ *
+ * Many rooms may be opening at once. Each has a line of the searches that will fit into it, so a crowd opens only as
+ * many rooms as it fills.
  */
 
 import { isCount } from '@tickmesh/shared/internal'
 import { remember } from '../bounded-map.ts'
-import type { ListedRoom, LobbyApi } from '../lobby/lobby-api.ts'
+import type { ListedRoom } from '../lobby/lobby-api.ts'
 import type { CreateRequest, LocateAnswer } from '../ownership/api.ts'
-import { isRoomOf, runsVersion, type VersionOf, versionFields, versionIn } from '../ownership/versions.ts'
+import { type VersionOf, versionFields, versionIn } from '../ownership/versions.ts'
 import type { ShardId } from '../shard-id.ts'
-import { parseSeeker, type Seeker, suitability } from './criteria.ts'
+import { parseSeeker, type Seeker } from './criteria.ts'
+import { OpenRooms, type RoomList } from './open-rooms.ts'
 import type { Answer, PeerCalls } from './peer-calls.ts'
+import { RoomIndex } from './room-index.ts'
+import { overloaded, SearchWindow } from './search-window.ts'
 
 export interface MatchHost {
   readonly shardId: ShardId
   readonly maxPlayers: number
   readonly calls: PeerCalls
-  readonly lobby: Pick<LobbyApi, 'rooms' | 'room'>
+  readonly lobby: RoomList
   /** Whether this shard makes the matches for the whole cluster, and has a valid lease. */
   isSingleton(nowMs: number): boolean
   /** The shard that makes the matches. Undefined if unknown. */
   singleton(): ShardId | undefined
+  /** How many shards the cluster has. */
+  shardCount(): number
   create(request: CreateRequest, nowMs: number, done: (answer: LocateAnswer) => void): void
   urlOf(shardId: ShardId): string | undefined
   readonly versionOf: VersionOf
@@ -35,50 +43,51 @@ const MATCH = 'match'
  */
 export const SEATS = 'seats'
 
-/** How long it takes at most until the room list shows that a seat was taken. */
-const SETTLE_MS = 3_000
+const MATCH_MS = 8_000
+/** A search is dropped this long before its caller gives up, because a seat that comes too late stays blocked. */
+const LAST_MS = 500
 const MAX_TRIES = 6
-const MAX_REMEMBERED = 1_000
-/** A placeholder for the epoch of rooms that are not in the room list yet. It is never compared. */
-const NO_EPOCH = { generation: 0, view: 0, k: 0 }
+const MAX_KINDS = 1_000
+/** The most searches that wait for opening rooms. Further ones that need a new room are refused. */
+const MAX_WAITING = 5_000
+/** What is known of a room that is not in the room list yet. The epoch is never compared. */
+const UNLISTED = { owner: '', url: '', epoch: { generation: 0, view: 0, k: 0 }, state: 'open', players: 0 } as const
 const MALFORMED = 'the match request is malformed. Check its players, attributes, skill and skillRange.'
 const TOO_MANY = 'no room fits, and your address creates too many. Try again in a minute.'
 const UNAVAILABLE = notReady('quick match is not available at the moment.')
-
-interface Promised {
-  /** The number of taken seats in the room, including those that the room list does not show yet. */
-  seats: number
-  /** How many players the room takes, if its shard has said so. Until then, a new room has a guess here. */
-  capacity: number | undefined
-  untilMs: number
-  /** Set if this matchmaker has created the room. It is used until the room list shows the room. */
-  readonly made: ListedRoom | undefined
-}
+const TOO_LATE = notReady('quick match found no seat in time.')
 
 /** A group of players that wants seats in a room, and where to send the answer. */
 interface Search {
   readonly seeker: Seeker
   readonly answer: (answer: Answer) => void
+  readonly isAwaited: (atMs: number) => boolean
+  /** The rooms that have refused these players. */
+  readonly refusals: string[]
 }
 
 export class Matchmaker {
   readonly #host: MatchHost
-  /**
-   * What the room list does not show yet, by room id: seats that this matchmaker has given away, and rooms that it has
-   * created.
-   */
-  readonly #promised = new Map<string, Promised>()
+  readonly #window: SearchWindow
+  readonly #open: OpenRooms
+  /** The rooms that are being created, under provisional ids. Their `players` are those who wait for them. */
+  readonly #opening: RoomIndex
+  /** For each opening room, the searches that wait for it, besides the one that it is created for. */
+  readonly #lines = new Map<string, Search[]>()
   /**
    * How many seats the last room had that was found for these attributes. The next new room probably has as many. Without
    * this guess, a crowd would wait for each new room's `onCreate`, only to learn that the room is too small.
    */
   readonly #usualSeats = new Map<string, number>()
-  readonly #waiting: Search[] = []
-  #isCreating = false
+  #waiting = 0
+  #openings = 0
 
   constructor(host: MatchHost) {
     this.#host = host
-    host.calls.handle(MATCH, (body, from, nowMs, answer) => {
+    this.#window = new SearchWindow(host)
+    this.#open = new OpenRooms(host.lobby, host.versionOf)
+    this.#opening = new RoomIndex(() => undefined)
+    host.calls.handle(MATCH, (body, from, nowMs, answer, isAwaited) => {
       const seeker = parseSeeker(body)
       const count = seeker?.players.length ?? 0
       if (seeker === undefined) answer({ ok: false, code: 'BAD_ARGUMENT', message: MALFORMED })
@@ -86,8 +95,11 @@ export class Matchmaker {
         const message = `${count} players want to stay together, but a room has ${host.maxPlayers} seats. Split the group.`
         answer({ ok: false, code: 'BAD_ARGUMENT', message })
       } else if (!host.isSingleton(nowMs)) answer(UNAVAILABLE)
-      // Shards of earlier releases do not say which version their players have. It is their own.
-      else this.#find({ seeker: { ...seeker, version: versionIn(seeker) ?? host.versionOf(from) }, answer }, nowMs)
+      else {
+        // Shards of earlier releases do not say which version their players have. It is their own.
+        const version = versionIn(seeker) ?? host.versionOf(from)
+        this.#find({ seeker: { ...seeker, version }, answer, isAwaited, refusals: [] }, nowMs)
+      }
     })
   }
 
@@ -96,127 +108,116 @@ export class Matchmaker {
    * player, in the same order, or an error. `isNew` is true if the room was created for these players.
    */
   seek(seeker: Seeker, nowMs: number, done: (answer: Answer) => void): void {
-    const to = this.#host.singleton()
-    if (to === undefined) done(UNAVAILABLE)
-    else this.#host.calls.ask(to, MATCH, { ...seeker, ...versionFields(versionIn(seeker)) }, nowMs, done, 8_000)
+    const send = (atMs: number, answer: (answer: Answer) => void): void => {
+      const to = this.#host.singleton()
+      if (to === undefined) answer(UNAVAILABLE)
+      else this.#host.calls.ask(to, MATCH, { ...seeker, ...versionFields(versionIn(seeker)) }, atMs, answer, MATCH_MS)
+    }
+    this.#window.add(send, nowMs, done)
   }
 
-  #find(search: Search, nowMs: number, refusals: readonly string[] = []): void {
-    for (const [id, { untilMs }] of this.#promised) if (untilMs <= nowMs) this.#promised.delete(id)
-    // The room list can be out of date, so a room may refuse. After several refusals, a new room is created.
-    const room = refusals.length < MAX_TRIES ? this.#best(search.seeker, refusals) : undefined
-    if (room === undefined) return this.#create(search, nowMs)
-    this.#takeSeats(room, search.seeker, nowMs, (taken) => {
-      if (taken.ok || taken.code === 'BAD_ARGUMENT') return search.answer(taken)
+  /** Call this a few times a second. */
+  tick(nowMs: number): void {
+    this.#window.advance(nowMs)
+    // In small steps, so that no search has a long backlog of changes to read.
+    if (this.#host.isSingleton(nowMs)) this.#open.update(nowMs)
+  }
+
+  #find(search: Search, nowMs: number): void {
+    const { seeker, answer, refusals } = search
+    if (!search.isAwaited(nowMs + LAST_MS)) return answer(TOO_LATE)
+    this.#open.update(nowMs)
+    // The room list can be out of date, so a room may refuse. After several refusals, only a new room will do.
+    const room = refusals.length < MAX_TRIES ? this.#open.best(seeker, refusals) : undefined
+    if (room === undefined) return this.#awaitNewRoom(search, nowMs)
+    this.#takeSeats(room, seeker, nowMs, (taken) => {
+      if (taken.ok || taken.code === 'BAD_ARGUMENT') return answer(taken)
       // The room is full or gone by now, or its shard did not answer. Try the next best room.
-      this.#find(search, this.#host.calls.nowMs, [...refusals, room.id])
+      refusals.push(room.id)
+      this.#find(search, this.#host.calls.nowMs)
     })
   }
 
-  #best(seeker: Seeker, refusals: readonly string[]): ListedRoom | undefined {
-    const { lobby, versionOf } = this.#host
-    let best: ListedRoom | undefined
-    let most = Number.NEGATIVE_INFINITY
-    const look = (room: ListedRoom): void => {
-      if (!isRoomOf(room, seeker.version)) return
-      const { seats = 0, capacity = room.maxPlayers } = this.#promised.get(room.id) ?? {}
-      const known = capacity < room.maxPlayers ? { ...room, maxPlayers: capacity } : room
-      const score = suitability(known, seeker, Math.max(0, seats - room.players))
-      if (score === undefined || refusals.includes(room.id) || !runsVersion(room.owner, seeker.version, versionOf))
-        return
-      // Of equally good rooms, always choose the one with the lowest id.
-      if (score < most || (score === most && best !== undefined && best.id < room.id)) return
-      most = score
-      best = room
-    }
-    for (const room of lobby.rooms()) look(room)
-    for (const [id, { made }] of this.#promised) if (made !== undefined && lobby.room(id) === undefined) look(made)
-    return best
+  #awaitNewRoom(search: Search, nowMs: number): void {
+    const { seeker, answer, refusals } = search
+    const room = this.#opening.best(seeker, [])
+    if (room === undefined && seeker.mayCreate === false)
+      return answer({ ok: false, code: 'TOO_FAST', message: TOO_MANY })
+    if (this.#waiting >= MAX_WAITING) return answer(overloaded(0))
+    this.#waiting++
+    if (room === undefined) return this.#create(search, nowMs)
+    // The search gets one more try, for the new room.
+    if (refusals.length >= MAX_TRIES) refusals.shift()
+    this.#lines.get(room.id)?.push(search)
+    this.#opening.put({ ...room, players: room.players + seeker.players.length })
   }
 
-  /**
-   * Creates a room, but only one at a time. Requests that arrive meanwhile wait, because they may find a seat in the
-   * new room.
-   */
   #create(search: Search, nowMs: number): void {
-    const { seeker, answer } = search
-    if (this.#isCreating) {
-      if (this.#waiting.length >= MAX_REMEMBERED) answer(UNAVAILABLE)
-      else this.#waiting.push(search)
-      return
-    }
-    if (seeker.mayCreate === false) return answer({ ok: false, code: 'TOO_FAST', message: TOO_MANY })
-    this.#isCreating = true
-    const { skill, version } = seeker
+    const { seeker } = search
+    const { skill, version, players } = seeker
     const attributes = skill === undefined ? seeker.attributes : { ...seeker.attributes, skill }
+    const id = `opening-${++this.#openings}`
+    const maxPlayers = this.#usualSeats.get(kindOf(seeker)) ?? this.#host.maxPlayers
+    const line: Search[] = []
+    this.#lines.set(id, line)
+    this.#opening.put({ ...UNLISTED, id, players: players.length, maxPlayers, attributes, schema: version })
     this.#host.create({ attributes, ...versionFields(version) }, nowMs, (created) => {
-      this.#isCreating = false
+      this.#opening.remove(id)
+      this.#lines.delete(id)
+      this.#waiting -= 1 + line.length
       this.#created(created, attributes, search)
-      for (const waiting of this.#waiting.splice(0)) this.#find(waiting, this.#host.calls.nowMs)
+      for (const waiting of line) this.#find(waiting, this.#host.calls.nowMs)
     })
   }
 
-  #created(created: LocateAnswer, attributes: ListedRoom['attributes'], { seeker, answer }: Search): void {
+  #created(created: LocateAnswer, attributes: ListedRoom['attributes'], { seeker, answer, isAwaited }: Search): void {
     const { shardId, maxPlayers, calls } = this.#host
     if (created.kind === 'unknown' && created.code !== undefined)
       return answer({ ok: false, code: created.code, message: `${created.why}. Reload the page.` })
     if (created.kind !== 'here' && created.kind !== 'there') return answer(notReady('no shard could create a room.'))
     const { id, owner } = created.kind === 'there' ? created.place : { id: created.id, owner: shardId }
-    const room = { id, owner, url: '', epoch: NO_EPOCH, state: 'open', players: 0, maxPlayers, attributes } as const
-    this.#takeSeats(
-      room,
-      seeker,
-      calls.nowMs,
-      (taken) => {
-        // If there was no seat, the room stays open for a while, and the next search finds it.
-        answer(taken.ok ? taken : { ...taken, hasMadeRoom: true })
-      },
-      { ...room, schema: versionFields(seeker.version).schema },
-    )
+    const room = { ...UNLISTED, id, owner, maxPlayers, attributes, schema: versionFields(seeker.version).schema }
+    this.#open.created(room, this.#usualSeats.get(kindOf(seeker)), calls.nowMs)
+    // If there is no seat, the room stays open for a while, and the next search finds it.
+    const done = (taken: Answer) => answer(taken.ok ? taken : { ...taken, hasMadeRoom: true })
+    if (isAwaited(calls.nowMs + LAST_MS)) this.#takeSeats(room, seeker, calls.nowMs, done, true)
+    else done(TOO_LATE)
   }
 
-  /**
-   * Asks the room's shard for seats. Until it answers, and for a while after that, they count as taken. `made` is the
-   * room again if this matchmaker has just created it.
-   */
+  /** Asks the room's shard for seats. Until it answers, and for a while after that, they count as taken. */
   #takeSeats(
-    { id: room, owner, players: listed }: ListedRoom,
-    { players, attributes, version }: Seeker,
+    { id: room, owner }: ListedRoom,
+    seeker: Seeker,
     nowMs: number,
     done: (answer: Answer) => void,
-    made?: ListedRoom,
+    isNew = false,
   ): void {
-    const kind = JSON.stringify([version, attributes])
-    const promised = this.#promise(room, listed, players.length, nowMs, made)
-    const needed = promised.seats
-    if (made !== undefined) promised.capacity = this.#usualSeats.get(kind)
+    const { players } = seeker
+    const url = this.#host.urlOf(owner)
+    if (url === undefined) return done(UNAVAILABLE)
+    const needed = this.#open.take(room, players.length, nowMs)
     const fail = (answer: Answer) => {
-      promised.seats = Math.max(0, promised.seats - players.length)
+      const code = answer.ok ? undefined : answer.code
+      this.#open.giveBack(room, players.length, code === 'ROOM_FULL' && players.length === 1)
       done(answer)
     }
-    const url = this.#host.urlOf(owner)
-    if (url === undefined) return fail(UNAVAILABLE)
     this.#host.calls.ask(owner, SEATS, { room, players }, nowMs, (answer) => {
       if (!answer.ok) return fail(answer)
       const { tickets, seats } = (answer.body ?? {}) as { readonly tickets?: unknown; readonly seats?: unknown }
       if (!Array.isArray(tickets) || tickets.length !== players.length) return fail(UNAVAILABLE)
       if (isCount(seats) && seats > 0) {
-        promised.capacity = seats
-        remember(this.#usualSeats, kind, seats, MAX_REMEMBERED)
+        this.#open.setCapacity(room, seats)
+        remember(this.#usualSeats, kindOf(seeker), seats, MAX_KINDS)
         // A cluster without keys reserves nothing, so the room's shard has not counted.
         if (tickets[0] === '' && needed > seats) return fail(tooFew(room, seats))
       }
-      done({ ok: true, body: { room, url, tickets: tickets.map(String), ...(made && { isNew: true }) } })
+      done({ ok: true, body: { room, url, tickets: tickets.map(String), ...(isNew && { isNew }) } })
     })
   }
+}
 
-  #promise(id: string, listed: number, seats: number, nowMs: number, made: ListedRoom | undefined): Promised {
-    const promised = this.#promised.get(id) ?? { seats: 0, capacity: undefined, untilMs: 0, made }
-    promised.seats = Math.max(promised.seats, listed) + seats
-    promised.untilMs = nowMs + SETTLE_MS
-    if (this.#promised.size < MAX_REMEMBERED) this.#promised.set(id, promised)
-    return promised
-  }
+function kindOf({ version, attributes }: Seeker): string {
+  return JSON.stringify([version, attributes])
 }
 
 function tooFew(room: string, seats: number): Answer {

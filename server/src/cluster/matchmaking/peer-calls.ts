@@ -1,12 +1,11 @@
 /**
  * Requests from shard to shard, used by matchmaking. Messages may be lost or arrive twice. So the sender repeats a
  * request until the answer arrives or the time is over. The receiver remembers its answers, and so carries out each
- * request only once.
+ * request only once. Each request names the sender's oldest open one, and the receiver forgets all earlier answers.
  */
 import type { NetErrorCode } from '@tickmesh/shared'
 import { isErrorCode } from '@tickmesh/shared/internal'
-import type { Protocol, ProtocolHost } from '../protocol.ts'
-import { firstDue } from '../retry.ts'
+import { type Protocol, type ProtocolHost, SLACK_MS } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { CallMessage, CallsMessage, ReplyMessage } from './call-messages.ts'
 
@@ -18,12 +17,21 @@ export type Answer =
       readonly message: string
       /** Set if the request has created a room before it failed. */
       readonly hasMadeRoom?: boolean
+      /** Set if the request was refused because of overload. */
+      readonly retryAfterMs?: number
     }
 
 /**
  * Carries out one kind of request. It must check `body` itself, and call `answer` exactly once, immediately or later.
+ * `isAwaited` tells whether the caller still waits for the answer at a given time.
  */
-export type CallHandler = (body: unknown, from: ShardId, nowMs: number, answer: (answer: Answer) => void) => void
+export type CallHandler = (
+  body: unknown,
+  from: ShardId,
+  nowMs: number,
+  answer: (answer: Answer) => void,
+  isAwaited: (atMs: number) => boolean,
+) => void
 
 export interface CallsOptions {
   readonly shardId: ShardId
@@ -33,35 +41,57 @@ export interface CallsOptions {
 
 const REPEAT_MS = 500
 const DEFAULT_TIMEOUT_MS = 5_000
-/** How long an answer is remembered. Senders give up sooner, so no repeated request can arrive after this time. */
+/** No request has a longer time limit in the releases that do not send `waitMs`. */
+const LONGEST_TIMEOUT_MS = 8_000
+/** How long an answer is remembered at most. Senders give up sooner, so no repeated request can arrive after this time. */
 const REMEMBER_MS = 30_000
-const MAX_OPEN = 10_000
-/** The most answers that are remembered for one sender, so that it does not block others. */
-const MAX_REMEMBERED = 2_000
+const FORGET_EVERY_MS = 1_000
+/** The least time between two passes over all open requests. */
+const PASS_MS = 20
+/** Both limits are for one other shard. Beyond them, a request is refused with a time to retry. */
+const MAX_OPEN = 20_000
+const MAX_REMEMBERED = 100_000
+const OVERLOAD_RETRY_MS = 2_000
+/** A receiver whose replies lack `forgets` silently drops the requests beyond this number within `REMEMBER_MS`. */
+const MAX_TO_EARLIER_RELEASE = 2_000
 
 interface Question {
-  readonly to: ShardId
-  readonly message: CallMessage
+  readonly id: number
+  readonly method: string
+  readonly body: unknown
   readonly untilMs: number
   readonly done: (answer: Answer) => void
   dueMs: number
 }
 
-interface Remembered {
-  /** The reply to the request. Undefined until it has been made. */
-  reply: ReplyMessage | undefined
-  readonly forgetMs: number
-  readonly from: ShardId
+/** A shard that this shard has sent requests to. */
+interface Callee {
+  /** By id, oldest first. */
+  readonly open: Map<number, Question>
+  /** Undefined until its first reply. */
+  forgets: boolean | undefined
+  /** When the latest requests were sent, oldest first. Not kept for a shard that forgets. */
+  readonly sentMs: number[]
+}
+
+/** A shard that has sent requests to this shard. */
+interface Caller {
+  /** By id, in the order of arrival. `reply` is undefined until it has been made. */
+  readonly received: Map<number, { reply: ReplyMessage | undefined; readonly forgetMs: number }>
+  /** The caller waits for no request with a lower id. */
+  oldest: number
 }
 
 export class PeerCalls implements Protocol<CallsMessage> {
   readonly shardId: ShardId
   readonly #host: ProtocolHost<CallsMessage>
   readonly #handlers = new Map<string, CallHandler>()
-  readonly #open = new Map<number, Question>()
-  /** Received requests by sender and request id, oldest first. */
-  readonly #answered = new Map<string, Remembered>()
-  readonly #answeredTo = new Map<ShardId, number>()
+  readonly #callees = new Map<ShardId, Callee>()
+  readonly #callers = new Map<ShardId, Caller>()
+  #openCount = 0
+  /** No open request is due before this time, give or take `PASS_MS`. */
+  #dueMs = Number.POSITIVE_INFINITY
+  #forgetMs = 0
   #lastId: number
   #nowMs = 0
 
@@ -93,12 +123,17 @@ export class PeerCalls implements Protocol<CallsMessage> {
     timeoutMs = DEFAULT_TIMEOUT_MS,
   ): void {
     this.#note(nowMs)
-    if (to === this.shardId) return this.#answer(method, body, to, nowMs, done)
-    if (this.#open.size >= MAX_OPEN) return done(late(method))
-    const message: CallMessage = { k: 'call', id: ++this.#lastId, method, body }
     const untilMs = nowMs + timeoutMs
-    this.#open.set(message.id, { to, message, untilMs, dueMs: Math.min(nowMs + REPEAT_MS, untilMs), done })
-    this.#host.send(to, message, 'stream')
+    if (to === this.shardId) return this.#handlerOf(method)(body, to, nowMs, done, (atMs) => atMs < untilMs)
+    const callee = this.#callees.get(to) ?? { open: new Map(), forgets: undefined, sentMs: [] }
+    this.#callees.set(to, callee)
+    const waitMs = callee.open.size >= MAX_OPEN ? OVERLOAD_RETRY_MS : takeTurn(callee, nowMs)
+    if (waitMs > 0) return done(busy(`the shard ${to} has too many requests from this shard.`, waitMs))
+    const question = { id: ++this.#lastId, method, body, untilMs, dueMs: untilMs, done }
+    callee.open.set(question.id, question)
+    this.#openCount++
+    this.#send(to, callee, question, nowMs)
+    this.#dueMs = Math.min(this.#dueMs, question.dueMs)
   }
 
   receive(from: ShardId, message: CallsMessage, nowMs: number): void {
@@ -109,85 +144,137 @@ export class PeerCalls implements Protocol<CallsMessage> {
 
   tick(nowMs: number): void {
     this.#note(nowMs)
-    for (const question of this.#open.values()) {
-      if (nowMs >= question.untilMs) this.#fail(question)
-      else if (nowMs >= question.dueMs) {
-        question.dueMs = Math.min(nowMs + REPEAT_MS, question.untilMs)
-        this.#host.send(question.to, question.message, 'stream')
-      }
-    }
-    for (const [key, { forgetMs, from }] of this.#answered) {
-      if (forgetMs > nowMs) break
-      this.#answered.delete(key)
-      this.#count(from, -1)
-    }
+    if (nowMs >= this.#dueMs) this.#repeat(nowMs)
+    if (nowMs >= this.#forgetMs) this.#forget(nowMs)
   }
 
   get nextMs(): number {
-    const [oldest] = this.#answered.values()
-    return Math.min(firstDue(this.#open), oldest?.forgetMs ?? Number.POSITIVE_INFINITY)
+    return this.#callers.size === 0 ? this.#dueMs : Math.min(this.#dueMs, this.#forgetMs + SLACK_MS)
   }
 
-  /** Fails all open requests to a removed shard. */
+  /** Fails all open requests to a removed shard. The answers to its own requests are no longer awaited. */
   shardRemoved(shardId: ShardId): void {
-    for (const question of this.#open.values()) if (question.to === shardId) this.#fail(question)
+    const caller = this.#callers.get(shardId)
+    if (caller !== undefined) caller.oldest = Number.POSITIVE_INFINITY
+    const callee = this.#callees.get(shardId)
+    if (callee === undefined) return
+    for (const question of callee.open.values()) this.#finish(callee, question, late(question.method))
+    this.#callees.delete(shardId)
   }
 
   #note(nowMs: number): void {
     this.#nowMs = Math.max(this.#nowMs, nowMs)
   }
 
-  #fail({ message, done }: Question): void {
-    this.#open.delete(message.id)
-    done(late(message.method))
+  #send(to: ShardId, { open }: Callee, question: Question, nowMs: number): void {
+    const { id, method, body, untilMs } = question
+    const [oldest = id] = open.keys()
+    question.dueMs = Math.min(nowMs + REPEAT_MS, untilMs)
+    this.#host.send(to, { k: 'call', id, method, body, oldest, waitMs: Math.ceil(untilMs - nowMs) }, 'stream')
   }
 
-  #replied(from: ShardId, { id, code, body, hasMadeRoom }: ReplyMessage): void {
-    const question = this.#open.get(id)
-    if (question?.to !== from) return
-    this.#open.delete(id)
-    if (code === undefined) return question.done({ ok: true, body })
-    const message = typeof body === 'string' ? body.slice(0, 500) : ''
-    const known = isErrorCode(code) ? code : 'INTERNAL'
-    question.done({ ok: false, code: known, message, ...(hasMadeRoom === true && { hasMadeRoom }) })
+  #repeat(nowMs: number): void {
+    // Callbacks may ask again, and so lower `#dueMs` during the pass.
+    this.#dueMs = Number.POSITIVE_INFINITY
+    for (const [to, callee] of this.#callees)
+      for (const question of callee.open.values()) {
+        if (nowMs >= question.untilMs) this.#finish(callee, question, late(question.method))
+        else {
+          if (nowMs >= question.dueMs) this.#send(to, callee, question, nowMs)
+          this.#dueMs = Math.min(this.#dueMs, Math.max(question.dueMs, nowMs + PASS_MS))
+        }
+      }
   }
 
-  #called(from: ShardId, { id, method, body }: CallMessage, nowMs: number): void {
-    const key = `${from} ${id}`
-    const known = this.#answered.get(key)
-    if (known !== undefined) {
-      if (known.reply !== undefined) this.#host.send(from, known.reply, 'stream')
-      return
+  #forget(nowMs: number): void {
+    this.#forgetMs = nowMs + FORGET_EVERY_MS
+    for (const [from, { received, oldest }] of this.#callers) {
+      // The newest request stays for `REMEMBER_MS`, and with it `oldest`, which keeps out late copies of earlier ones.
+      for (const [id, { forgetMs }] of received) {
+        if (forgetMs > nowMs && (id >= oldest || received.size === 1)) break
+        received.delete(id)
+      }
+      if (received.size === 0) this.#callers.delete(from)
     }
-    // The sender has too many requests. Drop this request: the sender will repeat it.
-    if ((this.#answeredTo.get(from) ?? 0) >= MAX_REMEMBERED) return
-    this.#count(from, 1)
-    const remembered: Remembered = { from, reply: undefined, forgetMs: nowMs + REMEMBER_MS }
-    this.#answered.set(key, remembered)
-    this.#answer(method, body, from, nowMs, (answer) => {
-      remembered.reply = replyOf(id, answer)
-      this.#host.send(from, remembered.reply, 'stream')
-    })
   }
 
-  #count(from: ShardId, change: number): void {
-    const count = (this.#answeredTo.get(from) ?? 0) + change
-    if (count > 0) this.#answeredTo.set(from, count)
-    else this.#answeredTo.delete(from)
+  #finish({ open }: Callee, { id, done }: Question, answer: Answer): void {
+    open.delete(id)
+    if (--this.#openCount === 0) this.#dueMs = Number.POSITIVE_INFINITY
+    done(answer)
   }
 
-  #answer(method: string, body: unknown, from: ShardId, nowMs: number, done: (answer: Answer) => void): void {
-    const handler = this.#handlers.get(method)
-    if (handler !== undefined) return handler(body, from, nowMs, done)
-    const message = `this shard does not know the request "${method}". Run the same version on all shards.`
-    done({ ok: false, code: 'BAD_ARGUMENT', message })
+  #replied(from: ShardId, reply: ReplyMessage): void {
+    const callee = this.#callees.get(from)
+    const question = callee?.open.get(reply.id)
+    if (callee === undefined || question === undefined) return
+    callee.forgets = reply.forgets === true
+    this.#finish(callee, question, answerOf(reply))
+  }
+
+  #called(from: ShardId, call: CallMessage, nowMs: number): void {
+    const { id, method, body, oldest = 0, waitMs = LONGEST_TIMEOUT_MS } = call
+    const caller: Caller = this.#callers.get(from) ?? { received: new Map(), oldest }
+    this.#callers.set(from, caller)
+    caller.oldest = Math.max(caller.oldest, oldest)
+    if (id < caller.oldest) return
+    const known = caller.received.get(id)
+    if (known !== undefined) return known.reply && this.#host.send(from, known.reply, 'stream')
+    if (caller.received.size >= MAX_REMEMBERED) {
+      const refusal = busy(`the shard ${this.shardId} has too many requests from this shard.`, OVERLOAD_RETRY_MS)
+      return this.#host.send(from, replyOf(id, refusal), 'stream')
+    }
+    const request = { reply: undefined as ReplyMessage | undefined, forgetMs: nowMs + REMEMBER_MS }
+    caller.received.set(id, request)
+    const answer = (given: Answer): void => {
+      request.reply = replyOf(id, given)
+      this.#host.send(from, request.reply, 'stream')
+    }
+    this.#handlerOf(method)(body, from, nowMs, answer, (atMs) => atMs < nowMs + waitMs && id >= caller.oldest)
+  }
+
+  #handlerOf(method: string): CallHandler {
+    const unknown: CallHandler = (_body, _from, _nowMs, answer) => {
+      const message = `this shard does not know the request "${method}". Run the same version on all shards.`
+      answer({ ok: false, code: 'BAD_ARGUMENT', message })
+    }
+    return this.#handlers.get(method) ?? unknown
   }
 }
 
+/** A refusal because of overload. */
+export function busy(problem: string, waitMs: number): Answer {
+  const message = `${problem} Try again in ${Math.ceil(waitMs / 1000)} s.`
+  return { ok: false, code: 'NOT_READY', message, retryAfterMs: Math.ceil(waitMs) }
+}
+
+/** Counts a request, and returns 0. If the shard would drop the request, returns how long it will do so, in ms. */
+function takeTurn({ forgets, sentMs }: Callee, nowMs: number): number {
+  if (forgets === true) return 0
+  if (sentMs.length >= MAX_TO_EARLIER_RELEASE) {
+    const waitMs = (sentMs[0] ?? 0) + REMEMBER_MS - nowMs
+    if (forgets === false && waitMs > 0) return waitMs
+    sentMs.shift()
+  }
+  sentMs.push(nowMs)
+  return 0
+}
+
 function replyOf(id: number, answer: Answer): ReplyMessage {
-  if (answer.ok) return { k: 'reply', id, body: answer.body }
-  const { code, message: body, hasMadeRoom } = answer
-  return { k: 'reply', id, code, body, ...(hasMadeRoom === true && { hasMadeRoom }) }
+  if (answer.ok) return { k: 'reply', id, body: answer.body, forgets: true }
+  const { ok: _ok, message: body, ...refusal } = answer
+  return { k: 'reply', id, body, ...refusal, forgets: true }
+}
+
+function answerOf({ code, body, hasMadeRoom, retryAfterMs }: ReplyMessage): Answer {
+  if (code === undefined) return { ok: true, body }
+  return {
+    ok: false,
+    code: isErrorCode(code) ? code : 'INTERNAL',
+    message: typeof body === 'string' ? body.slice(0, 500) : '',
+    ...(hasMadeRoom === true && { hasMadeRoom }),
+    ...(retryAfterMs !== undefined && { retryAfterMs }),
+  }
 }
 
 function late(method: string): Answer {

@@ -29,6 +29,7 @@ interface Call {
   readonly room: string
   readonly poolKey: string
   readonly atMs: number
+  readonly accounts: readonly string[]
   state: 'opening' | 'open' | 'listed' | 'failed'
 }
 
@@ -39,7 +40,8 @@ const SILENT_MS = 2_500
 const LISTED_MS = 10_000
 /** Further players get in when others have their match. */
 const MAX_ENTRIES = 10_000
-const MAX_OPENING = 32
+/** Further matches open as soon as these have opened. */
+const MAX_OPENING = 64
 /** After a match was called off, its players keep their waiting time if they queue again within this time. */
 const KEPT_MS = 120_000
 
@@ -51,11 +53,17 @@ export class RankedQueues {
    */
   readonly #entries = new Map<string, Entry>()
   readonly #calls = new Map<string, Call>()
+  /** The values of `#calls`, each once. */
+  readonly #awaited = new Set<Call>()
   /** Players whose opponent did not come, and who keep their waiting time. The key is the account, the oldest first. */
   readonly #stoodUp = new Map<string, StoodUp & { readonly untilMs: number }>()
   #pools = new Map<string, Entry[]>()
   #dueMs = Number.NEGATIVE_INFINITY
+  /** The matches of the last round that have no room yet, the most urgent last. */
+  #unopened: Entry[][][] = []
   #opening = 0
+  #isOpeningMore = false
+  #nowMs = 0
 
   constructor(host: QueuesHost) {
     this.#host = host
@@ -73,6 +81,7 @@ export class RankedQueues {
   }
 
   report(searches: readonly Search[], nowMs: number): SearchState[] {
+    this.#nowMs = nowMs
     for (const search of searches) this.#note(search, nowMs)
     for (const { account } of searches) this.#addKeptWait(account, nowMs)
     if (nowMs >= this.#dueMs) this.#match(nowMs)
@@ -111,23 +120,28 @@ export class RankedQueues {
     entry.sinceMs = entry.beganMs - kept.waitedMs
   }
 
-  /** Forgets the call if its match has begun or ended. */
   #callOf(account: string, nowMs: number): Call | undefined {
     const call = this.#calls.get(account)
-    if (call === undefined || call.state === 'opening') return call
+    if (call !== undefined) this.#forgetIfOver(call, nowMs)
+    return this.#calls.get(account)
+  }
+
+  /** Forgets the call if its match has begun or ended. */
+  #forgetIfOver(call: Call, nowMs: number): void {
+    if (call.state === 'opening') return
     const listed = this.#host.lobby.room(call.room)
     if (listed !== undefined && call.state === 'open') call.state = 'listed'
     const isAwaited = listed?.attributes.ranked === 'waiting' && listed.state !== 'lost'
     const lastsMs = call.state === 'open' ? LISTED_MS : call.state === 'listed' && isAwaited ? ARRIVAL_MS : 0
-    if (nowMs < call.atMs + lastsMs) return call
-    this.#calls.delete(account)
-    return undefined
+    if (nowMs < call.atMs + lastsMs) return
+    this.#awaited.delete(call)
+    for (const account of call.accounts) this.#calls.delete(account)
   }
 
   #match(nowMs: number): void {
     this.#dueMs = nowMs + MATCH_EVERY_MS
     this.#pools = new Map()
-    for (const account of this.#calls.keys()) this.#callOf(account, nowMs)
+    for (const call of this.#awaited) this.#forgetIfOver(call, nowMs)
     for (const [account, entry] of this.#entries) {
       if (nowMs - entry.heardMs > SILENT_MS) this.#entries.delete(account)
       else if (!this.#calls.has(account)) {
@@ -136,19 +150,32 @@ export class RankedQueues {
         this.#pools.set(entry.poolKey, waiting)
       }
     }
-    for (const waiting of this.#pools.values()) {
-      const [first] = waiting
-      if (first === undefined) continue
-      for (const teams of fairMatches(waiting, first.pool, nowMs))
-        if (this.#opening < MAX_OPENING) this.#open(teams, first, nowMs)
-    }
+    this.#unopened = [...this.#pools.values()]
+      .flatMap((waiting) => (waiting[0] === undefined ? [] : fairMatches(waiting, waiting[0].pool, nowMs)))
+      .reverse()
+    this.#openMore()
   }
 
-  #open(players: readonly Entry[][], { pool, poolKey }: Entry, atMs: number): void {
-    const call: Call = { room: this.#host.drawId(), poolKey, atMs, state: 'opening' }
+  #openMore(): void {
+    // A room may open during `open`. The loop below then opens the next one.
+    if (this.#isOpeningMore) return
+    this.#isOpeningMore = true
+    while (this.#opening < MAX_OPENING && this.#unopened.length > 0) this.#open(this.#unopened.pop() ?? [])
+    this.#isOpeningMore = false
+  }
+
+  #open(players: readonly Entry[][]): void {
+    const all = players.flat()
+    // If a player has left the queue since the round, the others wait for the next round.
+    if (all[0] === undefined || all.some((entry) => this.#entries.get(entry.account) !== entry)) return
+    const { pool, poolKey } = all[0]
+    const atMs = this.#nowMs
+    const accounts = all.map(({ account }) => account)
+    const call: Call = { room: this.#host.drawId(), poolKey, atMs, accounts, state: 'opening' }
     const member = ({ account, name, sinceMs }: Entry) => ({ account, name, waitedMs: Math.round(atMs - sinceMs) })
     const teams = players.map((team) => team.map(member))
-    for (const { account } of teams.flat()) {
+    this.#awaited.add(call)
+    for (const account of accounts) {
       this.#calls.set(account, call)
       this.#stoodUp.delete(account)
     }
@@ -156,6 +183,7 @@ export class RankedQueues {
     this.#host.open({ id: call.room, queue: pool.queue, teams }, pool, (isOpen) => {
       this.#opening--
       call.state = isOpen ? 'open' : 'failed'
+      this.#openMore()
     })
   }
 }

@@ -26,6 +26,7 @@ export class MatchmakingService implements Protocol<CallsMessage> {
   readonly matchmaker: Matchmaker
   readonly isSingleton: (nowMs: number) => boolean
   #membership: Membership | undefined
+  #singleton: ShardId | undefined
 
   constructor({ shardId, random, ...options }: MatchmakingServiceOptions, peers: ProtocolHost<CallsMessage>) {
     this.maxPlayers = options.maxPlayers
@@ -37,13 +38,14 @@ export class MatchmakingService implements Protocol<CallsMessage> {
       shardId,
       calls: this.calls,
       singleton: () => this.singleton,
+      shardCount: () => this.#membership?.members.length ?? 1,
       urlOf: (of) => (this.#membership === undefined ? undefined : memberOf(this.#membership, of)?.url),
     })
   }
 
   /** The shard that makes the matches. */
   get singleton(): ShardId | undefined {
-    return this.#membership && oldestOf(this.#membership)?.life
+    return this.#singleton
   }
 
   others(): ShardId[] {
@@ -53,6 +55,7 @@ export class MatchmakingService implements Protocol<CallsMessage> {
 
   viewInstalled(membership: Membership, before: Membership | undefined): void {
     this.#membership = membership
+    this.#singleton = oldestOf(membership)?.life
     for (const member of before?.members ?? [])
       if (memberOf(membership, member.life) === undefined) this.calls.shardRemoved(member.life)
   }
@@ -63,6 +66,7 @@ export class MatchmakingService implements Protocol<CallsMessage> {
 
   tick(nowMs: number): void {
     this.calls.tick(nowMs)
+    this.matchmaker.tick(nowMs)
   }
 
   get nextMs(): number {

@@ -63,9 +63,10 @@ export function parseLobbyServerMessage(value: unknown): Parsed<LobbyServerMessa
   }
 }
 
-function parseAnswer({ q, place, party, board, code, message }: Fields): Parsed<LobbyServerMessage> {
+function parseAnswer({ q, place, party, board, code, message, retryAfterMs }: Fields): Parsed<LobbyServerMessage> {
   if (typeof q !== 'number') return bad('answer')
-  if (code !== undefined) return good({ t: 'answer', q, code: String(code), message: String(message ?? '') })
+  const later = typeof retryAfterMs === 'number' && retryAfterMs > 0 && { retryAfterMs }
+  if (code !== undefined) return good({ t: 'answer', q, code: String(code), message: String(message ?? ''), ...later })
   if (isPlace(place)) return good({ t: 'answer', q, place })
   if (isParty(party)) return good({ t: 'answer', q, party })
   if (isBoard(board)) return good({ t: 'answer', q, board })

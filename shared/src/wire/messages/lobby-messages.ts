@@ -185,6 +185,8 @@ export type LobbyServerMessage =
       readonly board?: Board
       readonly code?: string
       readonly message?: string
+      /** With `code`: the server is overloaded, and the client should wait this long before it asks again. */
+      readonly retryAfterMs?: number
     }
   | { readonly t: 'guest'; readonly secret: string }
   /** The server's chat hook has refused this line of the client. */
