@@ -32,6 +32,7 @@ const commands: Readonly<Record<string, () => Promise<{ run(args: readonly strin
   rollback: () => import('./rollback/rollback.ts'),
   rooms: () => import('./rooms/rooms.ts'),
   saves: () => import('./saves/saves.ts'),
+  scale: () => import('./scale/scale.ts'),
   size: () => import('./size/size.ts'),
   soak: () => import('./soak/soak.ts'),
   train: () => import('./codec/train.ts'),

@@ -1,21 +1,16 @@
-/** Takes the sources of the last release from git, and starts peer.mjs on them or on today's. */
-import { execFileSync, fork, spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+/** Starts peer.mjs on the sources of the last release, or on today's. */
+import { fork } from 'node:child_process'
+import { cpSync, rmSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, onTestFinished } from 'vitest'
 import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
+import { extract, hasLastRelease, LAST_RELEASE, unpackRelease } from './release-sources.ts'
 
-/** After a release, write its commit here. */
-export const LAST_RELEASE = '22f92827a4a6b2ec9401b455c015e8f630fd9b3a'
+export { hasLastRelease, LAST_RELEASE }
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const today = fileURLToPath(new URL('peer.mjs', import.meta.url))
-const PACKAGES = { shared: 'shared', server: 'server', client: 'client-sdk' }
-
-/** False in a clone without history. */
-export const hasLastRelease = spawnSync('git', ['cat-file', '-e', LAST_RELEASE], { cwd: root }).status === 0
 
 /** The tests of a file share one folder for each release, because the sources in each new folder must be compiled anew. */
 const unpacked = new Map<string, string>()
@@ -25,7 +20,7 @@ afterAll(() => {
 })
 
 export function folderOfRelease(commit: string): string {
-  const folder = unpacked.get(commit) ?? unpack(commit)
+  const folder = unpacked.get(commit) ?? unpackRelease(commit)
   unpacked.set(commit, folder)
   return folder
 }
@@ -42,27 +37,6 @@ export function unpackPrograms(paths: readonly string[]): string {
   const release = extract(LAST_RELEASE, paths)
   unpacked.set(release, release)
   symlinkSync(join(root, 'node_modules'), join(release, 'node_modules'))
-  return release
-}
-
-function extract(commit: string, paths: readonly string[]): string {
-  const folder = mkdtempSync(join(tmpdir(), 'tickmesh-release-'))
-  const [release, archive] = [join(folder, 'release'), join(folder, 'release.tar')]
-  mkdirSync(release)
-  execFileSync('git', ['archive', '--output', archive, commit, ...paths, 'scripts', 'tsconfig.base.json'], {
-    cwd: root,
-  })
-  execFileSync('tar', ['-xf', archive, '-C', release])
-  return release
-}
-
-function unpack(commit: string): string {
-  const release = extract(commit, [...Object.values(PACKAGES), 'tickmesh'])
-  mkdirSync(join(release, 'node_modules/@tickmesh'), { recursive: true })
-  symlinkSync(join(root, 'node_modules'), join(release, '../node_modules'))
-  for (const [name, path] of Object.entries(PACKAGES))
-    symlinkSync(join(release, path), join(release, 'node_modules/@tickmesh', name))
-  symlinkSync(join(release, 'tickmesh'), join(release, 'node_modules/tickmesh'))
   return release
 }
 

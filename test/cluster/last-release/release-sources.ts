@@ -1,0 +1,38 @@
+/** Takes the sources of a release from git. */
+import { execFileSync, spawnSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, symlinkSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+
+/** After a release, write its commit here. */
+export const LAST_RELEASE = '22f92827a4a6b2ec9401b455c015e8f630fd9b3a'
+
+const root = fileURLToPath(new URL('../../..', import.meta.url))
+const PACKAGES = { shared: 'shared', server: 'server', client: 'client-sdk' }
+
+/** False in a clone without history. */
+export const hasLastRelease = spawnSync('git', ['cat-file', '-e', LAST_RELEASE], { cwd: root }).status === 0
+
+/** Returns a new folder with these paths of a commit. The caller deletes its parent folder. */
+export function extract(commit: string, paths: readonly string[]): string {
+  const folder = mkdtempSync(join(tmpdir(), 'tickmesh-release-'))
+  const [release, archive] = [join(folder, 'release'), join(folder, 'release.tar')]
+  mkdirSync(release)
+  execFileSync('git', ['archive', '--output', archive, commit, ...paths, 'scripts', 'tsconfig.base.json'], {
+    cwd: root,
+  })
+  execFileSync('tar', ['-xf', archive, '-C', release])
+  return release
+}
+
+/** Like `extract`, for the packages, which then import each other. */
+export function unpackRelease(commit: string): string {
+  const release = extract(commit, [...Object.values(PACKAGES), 'tickmesh'])
+  mkdirSync(join(release, 'node_modules/@tickmesh'), { recursive: true })
+  symlinkSync(join(root, 'node_modules'), join(release, '../node_modules'))
+  for (const [name, path] of Object.entries(PACKAGES))
+    symlinkSync(join(release, path), join(release, 'node_modules/@tickmesh', name))
+  symlinkSync(join(release, 'tickmesh'), join(release, 'node_modules/tickmesh'))
+  return release
+}
