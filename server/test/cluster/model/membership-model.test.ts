@@ -24,12 +24,36 @@ const replaced: ViewCase = {
 }
 const thenJoined: ViewCase = { ...base, lives: 4, views: [owner, [[1, 2]], [[1, 2, 3]]], homes: [0, 2, 3] }
 const wasRemoved: ViewCase = { ...base, lives: 3, views: [owner, [[1, 2]], owner], homes: [0, 1, 1] }
+const four = [[0, 1, 2, 3]]
+const swapped: ViewCase = {
+  ...base,
+  lives: 4,
+  views: [four, four, [[1, 2, 3]]],
+  voters: [
+    [0, 1, 2],
+    [0, 1, 3],
+    [1, 2, 3],
+  ],
+  homes: [0, 0, 1],
+}
+/** The voters change as given, while all three shards stay members. Then the owner is removed. */
+const withVoters = (...voters: readonly (readonly number[])[]): ViewCase => ({
+  ...base,
+  lives: 3,
+  views: [...voters.map(() => owner), [[1, 2]]],
+  voters: [...voters, [1, 2]],
+  homes: [...voters.map(() => 0), 1],
+})
 
 /**
  * Each entry has a description, a scenario, and a number of states. The model checker must find more states than that.
  * Otherwise the model lacks some steps.
  */
 const cases: readonly (readonly [string, ViewCase, number])[] = [
+  ['a voter is swapped for another member, and then the owner is removed', swapped, 200_000],
+  ['the owner stops being a voter, and is then removed', withVoters([0, 1], [1, 2]), 5_000],
+  ['a voter is dropped without a successor, and then the owner is removed', withVoters([0, 1, 2], [0, 1]), 20_000],
+  ['a voter is swapped out and in again, and then the owner is removed', withVoters([1], [2], [1]), 5_000],
   ['the owner dies, or is removed while it is alive', { ...ownerGoes, messages: 2, deaths: 1 }, 60_000],
   ['the owner is removed while it is alive, and its clock is slow', { ...ownerGoes, messages: 2, slow: [0] }, 90_000],
   ['the owner stalls and is removed', { ...ownerGoes, stalls: 1 }, 20_000],
@@ -86,6 +110,11 @@ const wrongRules: readonly (readonly [string, ViewCase, Partial<MembershipRules>
     },
   ],
   ['a new voter ignores leases from the membership before', replaced, { newestGrantMs: (lastGrantMs) => lastGrantMs }],
+  [
+    'a member that becomes a voter ignores earlier leases',
+    withVoters([1], [2]),
+    { newestGrantMs: (lastGrantMs) => lastGrantMs },
+  ],
   ['one grant is enough for a lease', ownerGoes, { leaseEndMs: (ends) => Math.max(Number.NEGATIVE_INFINITY, ...ends) }],
 ]
 
@@ -97,6 +126,8 @@ const wrongShards: readonly (readonly [Mistake, ViewCase])[] = [
   ['joiner-takes-over-at-once', thenJoined],
   ['word-of-an-older-view', { ...homeGoes, handOvers: 1 }],
   ['removed-life-returns', wasRemoved],
+  ['former-voter-grants', withVoters([1], [2])],
+  ['former-voter-votes', withVoters([1], [2])],
 ]
 
 function violationOf(viewCase: ViewCase): readonly string[] {

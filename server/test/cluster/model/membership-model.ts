@@ -6,6 +6,7 @@
  * The checker tries every order of these events:
  * - lease requests and grants, which can be lost, late or reordered
  * - votes for any removal that the test scenario proposes, even if the removed shard is alive
+ * - changes of the voters, also of a voter that stays a member
  * - installations of memberships, and reports to the coordinator
  * - messages from a coordinator to a new owner
  * - deaths, stalls, moves of the room, and slow clocks
@@ -31,6 +32,8 @@ export type Mistake =
   | 'joiner-takes-over-at-once'
   | 'word-of-an-older-view'
   | 'removed-life-returns'
+  | 'former-voter-grants'
+  | 'former-voter-votes'
 
 export interface ViewCase {
   readonly lives: number
@@ -39,6 +42,8 @@ export interface ViewCase {
    * at first.
    */
   readonly views: readonly (readonly (readonly number[])[])[]
+  /** For each membership: its voters. By default all members are voters. */
+  readonly voters?: readonly (readonly number[])[]
   /**
    * For each membership, the shard that coordinates the room. If this shard is not a member, the first member does it.
    */
@@ -242,6 +247,16 @@ export class ViewModel implements Model<State> {
     return this.#case.views[view - 1]?.[get(state, this.#at.chosen + view) - 1] ?? []
   }
 
+  #voters(state: State, view: number): readonly number[] {
+    return this.#case.voters?.[view - 1] ?? this.#members(state, view)
+  }
+
+  /** The shards that act as voters. With the given mistake, the voters of the membership before still do. */
+  #actingVoters(state: State, view: number, mistake: Mistake): readonly number[] {
+    const voters = this.#voters(state, view)
+    return this.#case.mistake === mistake ? [...new Set([...voters, ...this.#voters(state, view - 1)])] : voters
+  }
+
   #id(view: number): MembershipId {
     return this.#ids[view] ?? { generation: 0, number: 0 }
   }
@@ -257,7 +272,7 @@ export class ViewModel implements Model<State> {
       const grant = get(state, at.grants + shardId * at.lives + voter)
       if (grant !== 0 && this.#case.rules.grantCounts(this.#id(view), this.#id(grant >> 3))) ends.push(grant & 7)
     }
-    const end = this.#case.rules.leaseEndMs(ends, this.#members(state, view).length)
+    const end = this.#case.rules.leaseEndMs(ends, this.#voters(state, view).length)
     return this.#case.rules.mayAct(0, end)
   }
 
@@ -388,7 +403,7 @@ export class ViewModel implements Model<State> {
     const at = this.#at
     const view = get(state, at.view + holder)
     if (view === 0 || view === this.#last || get(state, at.runs + holder) === 0) return
-    for (const voter of this.#members(state, view)) {
+    for (const voter of this.#actingVoters(state, view, 'former-voter-grants')) {
       const next = state.slice()
       if (voter === holder) {
         const exempt = this.#case.mistake === 'self-grants-after-vote'
@@ -411,7 +426,8 @@ export class ViewModel implements Model<State> {
     const view = get(state, at.view + voter)
     const number = view + 1
     if (view === 0 || number > this.#last || get(state, at.voted + voter) >= number) return
-    if (!this.#members(state, view).includes(voter) || get(state, at.decided + number) !== 0) return
+    if (get(state, at.decided + number) !== 0) return
+    if (!this.#actingVoters(state, view, 'former-voter-votes').includes(voter)) return
     const chosen = get(state, at.chosen + number)
     for (const index of this.#case.views[view]?.keys() ?? []) {
       if (chosen !== 0 && chosen !== index + 1) continue
@@ -434,13 +450,12 @@ export class ViewModel implements Model<State> {
 
   #decide(state: State, number: number, removed: readonly number[], step: string, emit: Emit): void {
     const at = this.#at
-    const voters = this.#members(state, number - 1)
     const ages: number[] = []
-    for (const shardId of voters) {
+    for (let shardId = 0; shardId < at.lives; shardId++) {
       const vote = get(state, at.votes + shardId)
       if (vote !== 0) ages.push(vote - 1 >= this.#old ? Number.POSITIVE_INFINITY : vote - 1)
     }
-    if (ages.length < majorityOf(voters.length)) {
+    if (ages.length < majorityOf(this.#voters(state, number - 1).length)) {
       emit(state, step)
       return
     }
@@ -478,9 +493,11 @@ export class ViewModel implements Model<State> {
     next[at.wait + shardId] = Math.max(get(state, at.wait + shardId), wait)
     const claim = get(state, at.runs + shardId) !== 0 ? 2 : 1
     next[at.claims + number] = get(state, at.claims + number) | (claim << (2 * shardId))
+    // A shard that is no voter in a membership forgets its grants.
+    const remembers = this.#voters(state, view).includes(shardId)
     for (let other = 0; other < at.lives; other++) {
       const granted = at.granted + shardId * at.lives + other
-      const lastGrant = get(state, granted) >= this.#old ? Number.NEGATIVE_INFINITY : -get(state, granted)
+      const lastGrant = !remembers || get(state, granted) >= this.#old ? Number.NEGATIVE_INFINITY : -get(state, granted)
       next[granted] = Math.min(this.#old, -this.#case.rules.newestGrantMs(lastGrant, 0))
       const grant = at.grants + shardId * at.lives + other
       if (!this.#case.rules.grantCounts(this.#id(number), this.#id(get(state, grant) >> 3))) next[grant] = 0
