@@ -3,7 +3,8 @@
  *
  * A new standby first gets a keyframe (a full snapshot). A tick counts as committed (safe even if the owner dies) when
  * all standbys with complete copies have it. So each of them can continue the room without losing a committed tick. A
- * slow standby delays commits, but not the ticks themselves, and is replaced if there is a shard that is not slow.
+ * slow standby delays commits, but not the ticks themselves, and is replaced if there is a shard that is not slow. A
+ * standby in the owner's zone is replaced if another zone has a shard for it.
  */
 import type { StandbyMode, TickRecord } from '../../room/match/standby-stream.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
@@ -20,6 +21,8 @@ const MAX_LOG_MS = 5_000
 /** A standby that is further behind than this is slow, and may be replaced. */
 const SLOW_MS = 500
 const REPLACE_EVERY_MS = 2_000
+/** A standby leaves the owner's zone after this wait, in which the other shards of a new machine can join, too. */
+const LEAVE_ZONE_MS = 2_000
 /** A shard that could not keep a copy, or made no progress with it, is not chosen again for this long. */
 const AVOID_MS = 10_000
 /** A record that waits for the next tick is sent alone if none follows within this time. */
@@ -44,6 +47,8 @@ export class RoomStream {
   /** The first tick for which a standby had another result. From then on, standbys get states instead of inputs. */
   #diverged: { readonly tick: number; explainByMs: number } | undefined
   #replacedMs = Number.NEGATIVE_INFINITY
+  /** When to replace a standby that is in this shard's zone. Undefined if there is none, or no other zone. */
+  #leaveZoneMs: number | undefined
   /** Whether the choice of standbys must be checked, for example because one became slow. */
   #mustChoose = true
   #mustReport = false
@@ -103,6 +108,7 @@ export class RoomStream {
   /** Whether all standbys have all ticks, and `look` has nothing to do until the room or a standby changes. */
   get isQuiet(): boolean {
     if (this.#mustChoose || this.#avoided.size > 0 || this.#fence === 'out') return false
+    if (this.#leaveZoneMs !== undefined) return false
     if (this.#diverged !== undefined && this.#diverged.explainByMs !== Number.POSITIVE_INFINITY) return false
     for (const { state, isOpen, isKnowing, tick } of this.standbys.values())
       if (state !== 'holding' || !isOpen || !isKnowing || tick < this.#log.newest) return false
@@ -137,6 +143,7 @@ export class RoomStream {
   look(nowMs: number): void {
     for (const [shardId, untilMs] of this.#avoided)
       if (nowMs >= untilMs) this.#mustChoose = this.#avoided.delete(shardId)
+    if (this.#leaveZoneMs !== undefined && nowMs >= this.#leaveZoneMs) this.#mustChoose = true
     for (const standby of this.standbys.values()) {
       if (standby.lagMs(nowMs) > RECORD_WAITS_MS) standby.stream(nowMs)
       if (!standby.look(nowMs)) this.#avoid(standby, nowMs)
@@ -292,9 +299,10 @@ export class RoomStream {
     }
   }
 
-  /** The standby's lag in ms, plus a penalty if its shard should not be a standby any more, because it drains. */
+  /** The standby's lag in ms, plus a penalty if its shard drains, or a smaller one if it is in this shard's zone. */
   #badness(standby: StandbyShard, nowMs: number): number {
-    return standby.lagMs(nowMs) + (this.#eligible().includes(standby.shardId) ? 0 : SLOW_MS)
+    if (!this.#eligible().includes(standby.shardId)) return standby.lagMs(nowMs) + SLOW_MS
+    return standby.lagMs(nowMs) + (this.#context.zoneOf(standby.shardId) === 'same' ? SLOW_MS / 2 : 0)
   }
 
   #isSlow(standby: StandbyShard, nowMs: number): boolean {
@@ -323,6 +331,8 @@ export class RoomStream {
       return known === undefined || (!known.role.isCore && known.state !== 'leaving')
     })
     let missing = this.#wanted() - core.length
+    const elsewhere = this.#inOtherZone(core, others, nowMs)
+    if (missing === 0 && elsewhere !== undefined) return this.#makeCore(elsewhere, nowMs)
     // If this shard or the next standby is slow, too, a new copy would only add to the overload.
     if (missing <= 0 && core.every(({ shardId }) => eligible.includes(shardId)))
       others = others.filter((shardId) => this.#context.slackMs(shardId) === 0)
@@ -334,11 +344,25 @@ export class RoomStream {
       this.#replacedMs = nowMs
       missing = 1
     }
-    for (const shardId of others.slice(0, Math.max(0, missing))) {
-      const known = this.standbys.get(shardId)
-      if (known === undefined) this.#add(shardId, true, nowMs)
-      else known.role.isCore = true
-    }
+    for (const shardId of others.slice(0, Math.max(0, missing))) this.#makeCore(shardId, nowMs)
+  }
+
+  #makeCore(shardId: ShardId, nowMs: number): void {
+    const known = this.standbys.get(shardId)
+    if (known === undefined) this.#add(shardId, true, nowMs)
+    else known.role.isCore = true
+  }
+
+  /** Returns the shard in another zone that should now replace a standby in this shard's zone, if there is one. */
+  #inOtherZone(core: readonly StandbyShard[], others: readonly ShardId[], nowMs: number): ShardId | undefined {
+    const { zoneOf, slackMs } = this.#context
+    const sharesZone = core.some(({ shardId, role }) => !role.isPinned && zoneOf(shardId) === 'same')
+    const elsewhere = sharesZone ? others.filter((shardId) => zoneOf(shardId) === 'other') : []
+    if (elsewhere.length === 0) this.#leaveZoneMs = undefined
+    else this.#leaveZoneMs ??= nowMs + LEAVE_ZONE_MS
+    if (this.#leaveZoneMs === undefined || nowMs < this.#leaveZoneMs) return undefined
+    this.#leaveZoneMs = nowMs + LEAVE_ZONE_MS
+    return elsewhere.find((shardId) => slackMs(shardId) === 0)
   }
 
   /**

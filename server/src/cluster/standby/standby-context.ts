@@ -17,6 +17,8 @@ export interface StandbyContext {
   readonly keyframes: Map<ShardId, number>
   /** All members, including this shard. */
   readonly members: ReadonlySet<ShardId>
+  /** Whether a member is in this shard's zone. `unknown`: one of the two has an empty zone. */
+  zoneOf(shardId: ShardId): 'same' | 'other' | 'unknown'
   /**
    * All messages go over the stream, also acknowledgements. Node reads only 32 datagrams in a turn of its event loop, so
    * in a busy process, one datagram for each tick of each room would keep the leases waiting.

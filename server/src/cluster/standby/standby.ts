@@ -36,6 +36,7 @@ export class Standby implements Protocol<StandbyMessage> {
   readonly #taken = new Set<string>()
   #membership: Membership | undefined
   #members: ReadonlySet<ShardId> = new Set()
+  #zones: ReadonlyMap<ShardId, string> = new Map()
   /**
    * Rooms that were moved to another shard a short time ago. Their standbys must keep their copies, because the new
    * owner may not have contacted them yet.
@@ -63,6 +64,10 @@ export class Standby implements Protocol<StandbyMessage> {
       get members() {
         return members()
       },
+      zoneOf: (shardId) => {
+        const [ours, theirs] = [this.#zones.get(options.life), this.#zones.get(shardId)]
+        return !ours || !theirs ? 'unknown' : ours === theirs ? 'same' : 'other'
+      },
       send: (to, message) => {
         if (!this.#hasLeft) host.send(to, message, 'stream')
       },
@@ -89,6 +94,7 @@ export class Standby implements Protocol<StandbyMessage> {
     this.#nowMs = nowMs
     this.#membership = membership
     this.#members = new Set(membership.members.map((member) => member.life))
+    this.#zones = new Map(membership.members.map(({ life, zone }) => [life, zone]))
     this.#ackedMessages.viewInstalled()
     for (const id of this.#rooms.keys()) this.#watch(id, nowMs)?.viewInstalled(nowMs)
     this.#arm(nowMs)

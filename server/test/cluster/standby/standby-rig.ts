@@ -198,6 +198,8 @@ export class Rig extends SimulatedNetwork<Shard> {
   readonly violations: string[] = []
   view: Membership
   sent: StandbyMessage[] = []
+  /** The zone of each shard, from the next membership on. */
+  zones: readonly string[] = []
   readonly #called = new Map<string, Set<ShardId>>()
   readonly #taken = new Map<string, ToyReplica>()
 
@@ -219,7 +221,9 @@ export class Rig extends SimulatedNetwork<Shard> {
 
   install(members: readonly number[], by = members, draining: readonly number[] = []): void {
     const isFirst = this.view.members.length === 0
-    const about = members.map((number) => memberOf(number, { draining: draining.includes(number) }))
+    const about = members.map((number) =>
+      memberOf(number, { draining: draining.includes(number), zone: this.zones[number] ?? '' }),
+    )
     this.view = membershipOf(about, isFirst ? 1 : this.view.number + 1)
     for (const number of by) this.installAt(number)
   }

@@ -16,6 +16,7 @@ function standbyOf(keyframeBytes: number) {
     options: { life: 'aa', build: 'b', holders: 1, mode: 'inputs', candidates: () => [] },
     rules: STANDBY_RULES,
     callbacks: { heldTo() {}, holdersChanged() {}, openReplica: () => undefined, diverged() {} },
+    zoneOf: () => 'unknown',
     counts: { bytesSent: 0, bytesReceived: 0, replaced: 0, diverged: 0 },
     keyframes: new Map(),
     members: new Set(['aa', 'bb']),
