@@ -366,7 +366,7 @@ const cluster = {
     'whether to redirect or proxy a client whose room is on another shard',
     { usual: 'redirect' },
   ),
-  'cluster.zone': shard('zone', text('NAME'), 'the rack or availability zone; standbys go to other zones'),
+  'cluster.zone': shard('zone', text('NAME'), 'the machine, rack or availability zone; the host name by default'),
   'cluster.weight': shard('weight', wholeNumber(1, 100), 'how many rooms this shard gets, compared with others', {
     usual: 10,
   }),

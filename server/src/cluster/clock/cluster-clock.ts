@@ -6,8 +6,7 @@
  * ones. With several, one wrong clock does less harm.
  */
 import { ClockFilter, PeerClock } from '@tickmesh/shared/internal'
-import type { Membership } from '../membership/membership.ts'
-import { compareAges } from '../membership/next-membership.ts'
+import { compareAges, type Membership } from '../membership/membership.ts'
 import type { Protocol, ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import { type ClockAnswer, type ClockMessage, MAX_FOLLOWED, UNSYNCHRONISED } from './clock-message.ts'

@@ -10,15 +10,9 @@
  */
 import type { ShardId } from '../shard-id.ts'
 import type { FailureDetector } from './failure-detector.ts'
-import { idOf, type Membership, type MembershipId, majorityOf } from './membership.ts'
+import { compareShardIds, idOf, type Membership, type MembershipId, majorityOf } from './membership.ts'
 import type { Ballot, BallotMessage } from './messages.ts'
-import {
-  chooseChange,
-  compareShardIds,
-  type MemberChange,
-  type MembershipChange,
-  type NewMember,
-} from './next-membership.ts'
+import { chooseChange, type MemberChange, type MembershipChange, type NewMember } from './next-membership.ts'
 import type { PendingChanges } from './pending-changes.ts'
 
 type Promised = Extract<BallotMessage, { kind: 'promise' }>
@@ -59,7 +53,7 @@ export interface BallotHost {
  * Why a voter would start a ballot.
  * - `proof`: the process of a member has provably ended
  * - `evidence`: there is other evidence against a member, such as silence
- * - `wishes`: shards want to join, or members want another weight, zone or draining state
+ * - `wishes`: shards want to join, members want another weight, zone or draining state, or the voters are unevenly spread
  */
 export type Reason = 'none' | 'proof' | 'evidence' | 'wishes'
 
@@ -303,7 +297,11 @@ export class NextMembershipBallot {
     if (change === undefined) {
       const open = [...backing.values()].some((count) => count < this.#needed)
       if (open && promises.size < this.#membership.voters.length && nowMs - attempt.startedMs < GATHER_MS) return
-      change = chooseChange(this.#membership, { backing, joins, changes: [...changes.values()] })
+      change = chooseChange(
+        this.#membership,
+        { backing, joins, changes: [...changes.values()] },
+        this.#host.tieBreaker !== undefined,
+      )
     }
     if (change === undefined) return this.#fail(nowMs)
     attempt.change = change

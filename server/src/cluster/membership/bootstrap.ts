@@ -11,9 +11,10 @@
 import type { ShardId } from '../shard-id.ts'
 import type { KnownShard, MembershipConfig, SavedMembership } from './api.ts'
 import { compareBallots, MAX_ROUNDS_AHEAD, sameBallot } from './ballot.ts'
-import { blockingOf, type Membership, majorityOf, memberOf } from './membership.ts'
+import { chooseVoters } from './choose-voters.ts'
+import { blockingOf, compareShardIds, type Membership, majorityOf, memberOf } from './membership.ts'
 import type { Ballot, BootstrapMessage } from './messages.ts'
-import { chooseVoters, compareShardIds, type NewMember } from './next-membership.ts'
+import type { NewMember } from './next-membership.ts'
 import { rememberedQuorums, voterNames } from './saved-membership.ts'
 
 type Promised = Extract<BootstrapMessage, { kind: 'found-promise' }>
@@ -126,7 +127,9 @@ export class BootstrapProtocol {
   #mayPropose(): boolean {
     const isNamed = ({ name }: { readonly name: string }) => this.#names.includes(name)
     const others = this.#host.others().filter(isNamed).length
-    return isNamed(this.#host.self()) && others + 1 >= majorityOf(this.#names.length)
+    if (isNamed(this.#host.self())) return others + 1 >= majorityOf(this.#names.length)
+    // The names are the last voters. The only shard that may start a cluster need not have been one of them.
+    return this.#options.bootstrap.kind === 'alone' && others >= majorityOf(this.#names.length)
   }
 
   #prepare(from: ShardId, ballot: Ballot, nowMs: number): void {

@@ -73,6 +73,11 @@ export class FailureDetector {
     for (const shardId of members) if (!this.#seen.has(shardId)) this.#seen.set(shardId, this.#fresh(nowMs))
   }
 
+  /** Call this when this shard is no voter. Members stop asking it, so its observations would be out of date. */
+  forget(): void {
+    this.#seen.clear()
+  }
+
   /** Call this when this voter answers a member's request for a lease. `uncountedMs`: the time since the last call of `passed`. */
   asked(shardId: ShardId, { seq, gotSeq, leaselessMs }: AskMessage, nowMs: number, uncountedMs = 0): void {
     const seen = this.#seen.get(shardId)

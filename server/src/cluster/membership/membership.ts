@@ -11,7 +11,7 @@ export interface Member {
   readonly address: ClusterAddress
   /** The URL that clients connect to. */
   readonly url: string
-  /** Rack or availability zone, used to spread the voters; may be empty. */
+  /** What fails together: a machine, a rack or an availability zone. Empty if it is unknown. */
   readonly zone: string
   /** The member's share of the rooms to coordinate, relative to the weights of the other members: 1 to 100. */
   readonly weight: number
@@ -30,8 +30,8 @@ export interface Membership {
   /** Sorted by shard id. */
   readonly members: readonly Member[]
   /**
-   * The members that grant leases and vote on the next membership. Up to seven members are all voters. A larger cluster
-   * has seven voters. Sorted by shard id.
+   * The members that grant leases and vote on the next membership. There are at most seven, spread over the zones.
+   * Sorted by shard id.
    */
   readonly voters: readonly ShardId[]
 }
@@ -103,4 +103,13 @@ export function describeMembership({ generation, number, members, voters }: Memb
         ? 'two shards: if one fails, the other one pauses its rooms. Start a third, so that one can fail'
         : `up to ${survives} can fail at the same time`
   return `membership ${generation}.${number}: ${members.length} members, ${voters.length} voters; ${losses}`
+}
+
+/** Returns a negative number if `a` joined first. */
+export function compareAges(a: Member, b: Member): number {
+  return a.since - b.since || compareShardIds(a.life, b.life)
+}
+
+export function compareShardIds(a: ShardId, b: ShardId): number {
+  return a < b ? -1 : a > b ? 1 : 0
 }

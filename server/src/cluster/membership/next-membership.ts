@@ -3,7 +3,8 @@
  * functions, so that every shard gets the same result.
  */
 import type { ShardId } from '../shard-id.ts'
-import { MAX_VOTERS, type Member, type Membership, majorityOf } from './membership.ts'
+import { chooseVoters, spreadVoters } from './choose-voters.ts'
+import { compareShardIds, type Member, type Membership, majorityOf } from './membership.ts'
 
 export type NewMember = Omit<Member, 'since'>
 export type MemberChange = Pick<Member, 'life' | 'weight' | 'draining' | 'zone'>
@@ -45,10 +46,14 @@ export interface Wanted {
 
 /**
  * Chooses the change that this voter proposes: which members to remove, because a majority of the voters wants that,
- * which shards to add, and which members get a new weight, zone or draining state. Undefined if there is nothing to
- * change.
+ * which shards to add, and which members get a new weight, zone or draining state. If there is none of these, it
+ * spreads the voters by one step. Undefined if there is nothing to change.
  */
-export function chooseChange(membership: Membership, wanted: Wanted): MembershipChange | undefined {
+export function chooseChange(
+  membership: Membership,
+  wanted: Wanted,
+  hasAuthority = false,
+): MembershipChange | undefined {
   const enough = majorityOf(membership.voters.length)
   const removals = membership.members
     .map((member) => member.life)
@@ -65,10 +70,15 @@ export function chooseChange(membership: Membership, wanted: Wanted): Membership
     joins.push(join)
   }
   const changes = wanted.changes.filter((one) => differs(staying, one)).slice(0, MAX_CHANGES)
-  if (removals.length + joins.length + changes.length === 0 || staying.length + joins.length === 0) return undefined
+  if (staying.length + joins.length === 0) return undefined
+  if (removals.length + joins.length + changes.length === 0) {
+    // A suspected member may be dead, and must not take the place of a voter that runs.
+    const voters = wanted.backing.size === 0 ? spreadVoters(staying, membership.voters, hasAuthority) : undefined
+    return voters && { removals, joins, changes, voters }
+  }
   const since = membership.number + 1
   const members = [...staying, ...joins.map((join) => ({ ...join, since }))]
-  return { removals, joins, changes, voters: chooseVoters(members, membership.voters) }
+  return { removals, joins, changes, voters: chooseVoters(members, membership.voters, hasAuthority) }
 }
 
 function differs(members: readonly Member[], to: MemberChange): boolean {
@@ -76,38 +86,4 @@ function differs(members: readonly Member[], to: MemberChange): boolean {
   return (
     member !== undefined && (member.weight !== to.weight || member.draining !== to.draining || member.zone !== to.zone)
   )
-}
-
-/**
- * Chooses the voters, sorted by shard id. Up to seven members are all voters. With more members, current voters stay
- * voters. Free places go to members of the zones with the fewest voters, the oldest member first.
- */
-export function chooseVoters(members: readonly Member[], before: readonly ShardId[]): ShardId[] {
-  if (members.length <= MAX_VOTERS) return members.map((member) => member.life).sort(compareShardIds)
-  const kept = new Set(before)
-  const voters = members.filter((member) => kept.has(member.life)).slice(0, MAX_VOTERS)
-  const others = members.filter((member) => !kept.has(member.life))
-  others.sort(compareAges)
-  const inZone = new Map<string, number>()
-  for (const { zone } of voters) inZone.set(zone, (inZone.get(zone) ?? 0) + 1)
-  while (voters.length < MAX_VOTERS) {
-    let best = 0
-    for (const [index, { zone }] of others.entries()) {
-      if ((inZone.get(zone) ?? 0) < (inZone.get(others[best]?.zone ?? '') ?? 0)) best = index
-    }
-    const [chosen] = others.splice(best, 1)
-    if (chosen === undefined) break
-    voters.push(chosen)
-    inZone.set(chosen.zone, (inZone.get(chosen.zone) ?? 0) + 1)
-  }
-  return voters.map((member) => member.life).sort(compareShardIds)
-}
-
-/** Returns a negative number if `a` joined first. */
-export function compareAges(a: Member, b: Member): number {
-  return a.since - b.since || compareShardIds(a.life, b.life)
-}
-
-export function compareShardIds(a: ShardId, b: ShardId): number {
-  return a < b ? -1 : a > b ? 1 : 0
 }

@@ -514,7 +514,8 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
 
   #install(membership: Membership, before: Membership | undefined, restMs: number, nowMs: number): void {
     this.#members = new Set(membership.members.map((member) => member.life))
-    this.#slowness.keepOnly(this.#members)
+    // Members report their lateness only to voters.
+    this.#slowness.keepOnly(membership.voters.includes(this.#options.shardId) ? this.#members : new Set())
     if (restMs > 0) this.#takeoverFromMs = Math.max(this.#takeoverFromMs, nowMs + restMs)
     this.#events.remember(memoryOf(membership, undefined))
     this.#lease.installed(membership)

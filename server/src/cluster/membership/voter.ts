@@ -9,10 +9,11 @@
 import type { ShardId } from '../shard-id.ts'
 import type { MembershipConfig } from './api.ts'
 import { type BallotHost, type BallotVoter, NextMembershipBallot, type Reason } from './ballot.ts'
+import { spreadVoters } from './choose-voters.ts'
 import { FailureDetector } from './failure-detector.ts'
-import { idOf, type Membership, type MembershipId, memberOf } from './membership.ts'
+import { compareAges, idOf, type Membership, type MembershipId, memberOf } from './membership.ts'
 import type { AnswerMessage, AskMessage, BallotMessage } from './messages.ts'
-import { compareAges, type MembershipChange } from './next-membership.ts'
+import type { MembershipChange } from './next-membership.ts'
 import { PendingChanges } from './pending-changes.ts'
 import type { Slowness } from './slowness.ts'
 
@@ -52,6 +53,8 @@ export class Voter implements BallotVoter {
   #votedFor: MembershipId | undefined
   #ballot: NextMembershipBallot | undefined
   #busy = false
+  /** Whether the voters could be spread more evenly over the zones. */
+  #isUneven = false
   #voteDueUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(options: Options, host: VoterHost, slowness: Slowness) {
@@ -69,11 +72,15 @@ export class Voter implements BallotVoter {
     if (!membership.voters.includes(shardId)) {
       this.#membership = undefined
       this.#ballot = undefined
+      this.#busy = false
       this.#grants.clear()
+      this.failureDetector.forget()
       return
     }
     this.#membership = membership
     this.#id = idOf(membership)
+    this.#isUneven =
+      spreadVoters(membership.members, membership.voters, this.#host.tieBreaker !== undefined) !== undefined
     this.#ballot = new NextMembershipBallot(membership, this.#options, this, this.#host)
     this.failureDetector.follow(membership, nowMs)
     for (const granted of this.#grants.keys())
@@ -188,7 +195,8 @@ export class Voter implements BallotVoter {
   #reason(membership: Membership, backs: readonly ShardId[]): Reason {
     if (backs.some((shardId) => this.failureDetector.of(shardId) === 'proof')) return 'proof'
     if (backs.length > 0) return 'evidence'
-    return this.#wanted(membership, backs) ? 'wishes' : 'none'
+    const spreads = this.#isUneven && !this.failureDetector.unclear()
+    return spreads || this.#wanted(membership, backs) ? 'wishes' : 'none'
   }
 
   /**

@@ -1,6 +1,6 @@
 /** The options with which a shard joins a cluster, and their checks. Without keys, it may listen only at loopback. */
 import { isIP } from 'node:net'
-import { networkInterfaces } from 'node:os'
+import { hostname, networkInterfaces } from 'node:os'
 import { NetError } from '@tickmesh/shared'
 import type { Bootstrap } from '../membership/api.ts'
 import type { ClusterAddress } from '../shard-id.ts'
@@ -54,7 +54,11 @@ export interface ClusterOptions {
   readonly keys?: readonly string[]
   /** A folder in which the shard remembers the members of the cluster over restarts. */
   readonly dataDir?: string
-  /** The rack or availability zone. Standbys are chosen in other zones, if possible. */
+  /**
+   * What fails together with this shard: its machine, rack or availability zone. Voters are spread over the zones, and
+   * standbys are in other zones, if possible. By default the host name. A container has a host name of its own, so give
+   * it the name of its machine. An empty string means that the zone is unknown.
+   */
   readonly zone?: string
   /** How many rooms this shard gets, compared with other shards: 1 to 100, 10 by default. */
   readonly weight?: number
@@ -67,6 +71,7 @@ export interface ClusterOptions {
 
 export const CLUSTER_PORT = 7946
 const DEFAULT_WEIGHT = 10
+const MAX_ZONE_LENGTH = 64
 const ID = /^[A-Za-z0-9._-]{1,64}$/
 const NAME = /^[A-Za-z0-9._:[\]-]{1,128}$/
 
@@ -75,8 +80,8 @@ export type CheckedClusterOptions = Readonly<ReturnType<typeof checkClusterOptio
 
 /** Throws BAD_ARGUMENT if an option is invalid. */
 export function checkClusterOptions(options: ClusterOptions) {
-  const { cluster, name, host = '127.0.0.1', port = CLUSTER_PORT, join = [], keys = [], zone = '' } = options
-  const { weight = DEFAULT_WEIGHT, capacity } = options
+  const { cluster, name, host = '127.0.0.1', port = CLUSTER_PORT, join = [], keys = [] } = options
+  const { zone = hostname().slice(0, MAX_ZONE_LENGTH), weight = DEFAULT_WEIGHT, capacity } = options
   if (!ID.test(cluster))
     refuse(
       `cluster is "${cluster}", which is not a valid name.`,

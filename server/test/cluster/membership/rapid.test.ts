@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../../scripts/rounds.ts'
-import { chooseVoters } from '../../../src/cluster/membership/next-membership.ts'
+import { chooseVoters } from '../../../src/cluster/membership/choose-voters.ts'
 import { Machine, Rig } from './rig.ts'
 
 const SIZE = rounds(100, 1_000)

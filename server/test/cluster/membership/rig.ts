@@ -29,10 +29,12 @@ interface MachineOptions {
   readonly memory?: SavedMembership | undefined
   readonly offsetMs?: number
   readonly rate?: number
+  readonly zone?: string
 }
 
 export class Machine extends SimulatedProcess {
   readonly name: string
+  readonly zone: string
   readonly shardId: string
   readonly founding: Bootstrap
   readonly membership: MembershipProtocol
@@ -43,12 +45,18 @@ export class Machine extends SimulatedProcess {
   memory: SavedMembership | undefined
   readonly #rig: Rig
 
-  constructor(rig: Rig, name: string, founding: Bootstrap, { memory, offsetMs = 0, rate = 1 }: MachineOptions = {}) {
+  constructor(
+    rig: Rig,
+    name: string,
+    founding: Bootstrap,
+    { memory, offsetMs = 0, rate = 1, zone = '' }: MachineOptions = {},
+  ) {
     super(rig)
     const { rules = MEMBERSHIP_RULES, times = TIMES, askEveryMs = 100, evidenceMs = 2_000 } = rig.options
     const random = () => rig.random.uint32()
     this.#rig = rig
     this.name = name
+    this.zone = zone
     this.shardId = drawShardId(random)
     this.founding = founding
     this.memory = memory
@@ -60,7 +68,7 @@ export class Machine extends SimulatedProcess {
       {
         cluster: 'test',
         life: this.shardId,
-        self: { name, address: `${name}:7946`, url: `ws://${name}`, zone: '', weight: 10, draining: false },
+        self: { name, address: `${name}:7946`, url: `ws://${name}`, zone, weight: 10, draining: false },
         founding,
         authority: rig.authority?.(this),
         memory,
