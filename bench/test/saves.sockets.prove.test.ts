@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest'
 import { findServer } from '../../scripts/servers.mjs'
 import { measureCost } from '../src/saves/cost.ts'
+import { measureFar } from '../src/saves/far.ts'
 import { killServer, killShards } from '../src/saves/kills.ts'
 import { measureScale } from '../src/saves/scale.ts'
 import { buildSavingServers } from '../src/saves/single-server.ts'
@@ -31,6 +32,11 @@ it('the players of the cost part trade, and are saved', SLOW, async () => {
 it('the scale part finds the characters that it has saved', SLOW, async () => {
   const figures = await measureScale(built, 'sqlite', 2_000)
   for (const name of ['join', 'board', 'loadQuery', 'boardQuery']) expect(figures[`${name}Ratio`]).toBeGreaterThan(0)
+})
+
+it.skipIf(findServer('postgres') === undefined)('the far part joins and saves through its relay', SLOW, async () => {
+  const figures = await measureFar({ built, rooms: 2, roundTripMs: 250, connections: 4, joins: 2 })
+  expect(figures.savesPerSecond).toBeGreaterThan(0)
 })
 
 it('the stalls part wakes the level that it has saved', SLOW, async () => {

@@ -147,10 +147,10 @@ export function enterRoom<S extends Shape>(game: Game<S>, link: Link, host: Clie
       room?.protocol.end(reason)
       handshake.drop(reason)
     }
-    const onEnd = ({ code, message, retryAfterMs }: Refusal): void => {
+    const onEnd = ({ code, message, retryAfterMs, region }: Refusal): void => {
       if (isSettled) return
       settle()
-      reject(Object.assign(new NetError(code, message), { retryAfterMs }))
+      reject(Object.assign(new NetError(code, message), { retryAfterMs, region }))
     }
     const owner: HandshakeOwner = {
       onEnd,

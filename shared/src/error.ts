@@ -63,6 +63,8 @@ export class NetError extends Error {
   readonly text: string
   /** Set if a busy server has refused a join or a lobby request, and has said after how many ms to try again. */
   declare retryAfterMs?: number | undefined
+  /** Set with JOIN_REFUSED if the room is persistent, and runs in another region: the name of that region. */
+  declare region?: string | undefined
 
   constructor(code: NetErrorCode, problem: string, remedy = '') {
     const text = remedy === '' ? problem : `${problem} ${remedy}`

@@ -55,6 +55,38 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
     expect((await postgres.sql(`SELECT 1 FROM pg_stat_activity WHERE usename = 'game'`)).length).toBeLessThanOrEqual(12)
   })
 
+  it('a server keeps to its setting of connections, and batches the requests that must wait', async () => {
+    const url = await newDatabase('few')
+    await postgres.sql(`ALTER DATABASE few SET track_functions = 'pl'`)
+    const { visit, server } = await savingServer(url, { databaseConnections: 2 })
+    await Promise.all(['ann', 'bob', 'cy', 'di', 'ed', 'flo'].map((name) => visit(name)))
+    await Promise.all(Array.from({ length: 50 }, () => server.accounts?.export('ann')))
+    expect(await postgres.sql(`SELECT 1 FROM pg_stat_activity WHERE datname = 'few'`)).toHaveLength(2)
+    await expect(savingServer(url, { databaseConnections: 1 })).rejects.toThrow('from 2 to 100')
+    const store = await open(url)
+    await Promise.all(Array.from({ length: 50 }, askerOf(() => store).room))
+    await store.close()
+    const batches = `SELECT 1 FROM pg_stat_user_functions WHERE funcname ~ '^tickmesh_batch' AND calls > 0`
+    await vi.waitFor(async () => expect(await postgres.sql(batches, 'few')).toHaveLength(1), 10_000)
+  })
+
+  it('two regions share a character, a ban and the home of a world', async () => {
+    const url = await newDatabase('regions')
+    const [eu, us] = [await savingServer(url, { region: 'eu' }), await savingServer(url, { region: 'us' })]
+    const coins = async () => (await us.server.accounts?.export('ann'))?.characters[0]?.data
+    for (const region of [eu, us, eu]) await region.visit('ann')
+    expect(await coins()).toEqual({ coins: 3 })
+    const roomsAt = async ({ server }: typeof eu) => (await server.accounts?.get('ann'))?.rooms
+    expect([await roomsAt(eu), await roomsAt(us)]).toEqual([['main'], ['main (in eu)']])
+    await eu.enter('bob', 'town')
+    await expect(us.enter('cy', 'town')).rejects.toMatchObject({ code: 'JOIN_REFUSED', region: 'eu' })
+    await us.server.accounts?.ban('ann')
+    expect(await postgres.sql('SELECT detail FROM tickmesh_record', 'regions')).toContainEqual({
+      detail: 'for ever (in us)',
+    })
+    await vi.waitFor(() => expect(eu.server.rooms.get('main')?.players.size ?? 0).toBe(0), 10_000)
+  })
+
   it('of many rooms that take a new row at once, one gets it', async () => {
     const rooms = await Promise.all(Array.from({ length: 8 }, askerOf(anyStore).room))
     for (let round = 0; round < 30; round++) {

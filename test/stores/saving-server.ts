@@ -8,6 +8,7 @@ const purse = defineCharacter({ initial: { coins: 0 } })
 const game = defineGame({ id: 'mint', input: {}, entities: {} })
 const rules = defineRules(game, {
   character: purse,
+  lasting: (id) => id === 'town',
   onJoin: (_room, player) => void purse.change(player, (data) => data.coins++),
 })
 
@@ -19,6 +20,10 @@ export async function savingServer(database: string, more: ServeOptions = {}) {
     server,
     options: { ...options, port: server.port },
     get: async (path: string) => (await fetch(`http://127.0.0.1:${server.port}${path}`)).text(),
+    async enter(auth: string, room: string) {
+      const page = await join(game, server.url, { auth, room })
+      onTestFinished(() => page.leave())
+    },
     async visit(auth: string, name = '') {
       const page = await join(game, server.url, { auth, options: { name } })
       onTestFinished(() => page.leave())

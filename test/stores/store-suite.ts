@@ -35,6 +35,49 @@ export function written(row: RowChange, data: string, scores: Record<string, num
 export function storeSuite(store: () => Store): void {
   const { ask, room, saved } = askerOf(store)
 
+  it('the first region that gets a world stays its home, until the world is moved or deleted', async () => {
+    const key = 'room:quest:harbour'
+    async function visit(region?: string, movesHome?: boolean) {
+      const { run } = await room()
+      const taken = await ask('take', { run, key, region, movesHome })
+      await ask('endRun', { run, save: '' })
+      return taken.kind === 'elsewhere' ? taken.region : taken.kind
+    }
+    const { run } = await room()
+    await ask('take', { run, key })
+    expect(await visit('us')).toBe('busy')
+    await ask('take', { run, key, region: 'eu' })
+    expect([await ask('deleteWorld', { key }), await visit('us'), await visit('us', true)]).toEqual([
+      'busy',
+      'eu',
+      'busy',
+    ])
+    await ask('endRun', { run, save: '' })
+    expect([await visit(), await visit('us'), await visit('eu')]).toEqual(['taken', 'eu', 'taken'])
+    expect([await visit('us', true), await visit('eu')]).toEqual(['taken', 'us'])
+    await ask('deleteWorld', { key })
+    expect([await visit('eu'), await visit('us')]).toEqual(['taken', 'eu'])
+  })
+
+  it('many requests at once each get their own answer, also beside a save that the database refuses', async () => {
+    const one = store()
+    const { ask, room, saved } = askerOf(() => one)
+    const names = Array.from({ length: 40 }, (_, at) => `crowd ${at} "\\ü'`)
+    const play = async (account: string) => {
+      const { run, hold, save } = await room()
+      const row = written(await hold(account), JSON.stringify(account), { crowd: 0.1 + account.length })
+      // PostgreSQL has no such integer. The other stores may take it.
+      const content = { version: 2 ** 40, data: '' }
+      if (account === names[20]) await save('a', [''], { ...row, content }).catch(String)
+      const results = [await save('b', ['', 'a'], row), await save('c', ['x'], row), await saved(account)]
+      const { own } = await ask('board', { board: 'crowd', limit: 1, account })
+      return [...results, own?.score, (await ask('renew', { runs: [run, account] })).missing]
+    }
+    expect(await Promise.all(names.map(play))).toEqual(
+      names.map((name) => ['saved', 'lost', JSON.stringify(name), 0.1 + name.length, [name]]),
+    )
+  })
+
   it('a world exists once it is saved, and can be deleted when no run holds it', async () => {
     const { run, save } = await room()
     const key = 'room:quest:town'

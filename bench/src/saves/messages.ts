@@ -7,6 +7,9 @@ export interface ServerSetup {
   readonly port?: number
   /** With it, the server has the market at this tick rate. Otherwise it has the coin game. */
   readonly marketHz?: number
+  /** With it, the server is this region, and its players are guests. */
+  readonly guestsOf?: string
+  readonly connections?: number
 }
 
 /** All players come from one address. A player names its account, or gets a new one. */

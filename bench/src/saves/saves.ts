@@ -1,25 +1,28 @@
 /**
  * `npm run bench -- saves` checks with real processes that no kill doubles a coin, and measures what saving costs.
- *   --only kills,cost,stalls,scale   --databases postgres,sqlite   --json
+ *   --only kills,cost,stalls,scale,far   --databases postgres,sqlite   --json
  *   kills: --kills 100 --seed 1     cost: --players 1000 --seconds 6 --rounds 3     scale: --characters 1000000
+ *   far: --rooms 100 --round-trip-ms 250 --connections 4 --joins 20
  */
 import { option, readOptions } from '../options.ts'
 import { figuresTable, finish, heading } from '../report.ts'
 import { measureCost } from './cost.ts'
 import { DATABASES, type DatabaseKind } from './databases.ts'
+import { measureFar } from './far.ts'
 import { type KillPlan, type KillResult, killServer, killShards } from './kills.ts'
 import { WORLDS } from './large-worlds.ts'
 import { FEW, measureScale } from './scale.ts'
 import { buildSavingServers } from './single-server.ts'
 import { measureStalls, STALL_GOALS } from './stalls.ts'
 
-const PARTS = ['kills', 'cost', 'stalls', 'scale'] as const
+const PARTS = ['kills', 'cost', 'stalls', 'scale', 'far'] as const
 const GOALS = {
   ...{ coinsDoubled: 0, coinsMissing: 0, durableActsLost: 0 },
   ...{ latenessP50Ratio: 1.2, latenessP99Ratio: 1.2, joinLongerMs: 20 },
   ...STALL_GOALS,
   ...{ joinRatio: 2, boardRatio: 2, loadQueryRatio: 2, boardQueryRatio: 2 },
   ...{ findNameManyMs: 200, findCommonNameManyMs: 200 },
+  ...{ joinMaxMs: 2_000, newRoomJoinMaxMs: 2_000, crowdJoinMaxMs: 2_000 },
 }
 
 export async function run(args: readonly string[]): Promise<void> {
@@ -32,6 +35,10 @@ export async function run(args: readonly string[]): Promise<void> {
     seconds: option.number(6, 1, 120),
     rounds: option.number(3, 1, 20),
     characters: option.number(1_000_000, FEW, 10_000_000),
+    rooms: option.number(100, 1, 1_000),
+    roundTripMs: option.number(250, 0, 1_000),
+    connections: option.number(4, 2, 100),
+    joins: option.number(20, 1, 1_000),
   })
   const built = await buildSavingServers()
   const plan = { ...given, kinds: databases, characters: Math.round(given.characters), built }
@@ -47,6 +54,9 @@ export async function run(args: readonly string[]): Promise<void> {
     } else if (part === 'stalls') {
       heading('The longest stall that a world of nearly 4 MiB causes')
       for (const kind of WORLDS) columns[kind] = await measureStalls(plan.built, kind)
+    } else if (part === 'far') {
+      heading(`${plan.rooms} saving rooms, with PostgreSQL at a round trip of ${plan.roundTripMs} ms`)
+      if (plan.kinds.includes('postgres')) columns = { postgres: await measureFar(plan) }
     } else {
       heading(`Few (${FEW}) and many (${plan.characters}) saved characters`)
       for (const kind of plan.kinds) columns[kind] = await measureScale(plan.built, kind, plan.characters)

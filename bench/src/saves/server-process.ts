@@ -9,9 +9,12 @@ import { coinGame, coinRules } from './coins/coin-game.ts'
 import { market } from './market.ts'
 import { SERVING, type ServerSetup } from './messages.ts'
 
-const { database, port = 0, marketHz } = setupFromParent<ServerSetup>()
+const { database, port = 0, marketHz, guestsOf, connections } = setupFromParent<ServerSetup>()
+const { authenticate, ...serving } = SERVING
 const options: ServeOptions = {
-  ...SERVING,
+  ...serving,
+  ...(guestsOf === undefined ? { authenticate } : { region: guestsOf }),
+  ...(connections !== undefined && { databaseConnections: connections }),
   ...(database !== undefined && { database }),
   port,
   log: ({ level, message }) => void (level === 'error' && console.error(message)),

@@ -33,7 +33,7 @@ export function isSnapshot(kind: number | undefined): boolean {
 export type Welcome = Extract<ServerMessage, { t: 'welcome' }>
 
 /** Why a link has ended. A busy server also says after how many ms to try again. */
-export type Refusal = CloseReason & { readonly retryAfterMs?: number | undefined }
+export type Refusal = CloseReason & { readonly retryAfterMs?: number | undefined; readonly region?: string | undefined }
 
 export interface HandshakeOwner {
   /** The server accepted the client. The handler may set another owner, which then gets all later messages. */
@@ -152,9 +152,9 @@ export class Handshake implements LinkReceiver {
     this.#end(reason)
   }
 
-  #end({ code, message, retryAfterMs }: Refusal): void {
+  #end({ code, message, retryAfterMs, region }: Refusal): void {
     if (this.#ended) return
-    const reason = { code, message, ...(retryAfterMs && { retryAfterMs }) }
+    const reason = { code, message, ...(retryAfterMs && { retryAfterMs }), ...(region && { region }) }
     this.drop(reason)
     this.owner.onEnd(reason)
   }

@@ -9,6 +9,8 @@ import type { Ban } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 
 export interface AccountParts {
+  /** The rooms of this region are shown by their ids alone. */
+  readonly region?: string | undefined
   readonly database: Requests
   readonly timer: TickTimer
   readonly record: ActionRecord

@@ -6,7 +6,7 @@ import { subjectOf } from '../connections/address.ts'
 import { readStored } from '../features/saves/stored-character.ts'
 import type { Requests } from '../store/database.ts'
 import { type FoundAccount, folded, type RecordEntry } from '../store/operator-api.ts'
-import { splitKey } from '../store/row-key.ts'
+import { inRegion, splitKey } from '../store/row-key.ts'
 import type { AccountData, Ban } from '../store/store-api.ts'
 import { type BanOptions, checkedBan } from '../store/stored-bans.ts'
 import { type AccountParts, checked, readBans, readRecord } from './account-parts.ts'
@@ -81,7 +81,9 @@ export function accountsFor(parts: AccountParts, by: string): Accounts {
     find: (text) => findAccounts(database, text),
     async get(account) {
       const { earlier, rooms = [], ...rest } = await read(account, true)
-      return { ...rest, rooms: [...new Set([...rooms, ...(parts.roomsOf?.(account) ?? [])])] }
+      const here = inRegion('', parts.region)
+      const named = rooms.map((room) => (room.endsWith(here) ? room.slice(0, room.length - here.length) : room))
+      return { ...rest, rooms: [...new Set([...named, ...(parts.roomsOf?.(account) ?? [])])] }
     },
     async export(account) {
       const { earlier, rooms, ...rest } = await read(account)

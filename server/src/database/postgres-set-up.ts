@@ -1,14 +1,19 @@
 /** The statements with which each server brings PostgreSQL's tables and procedures up to date, in one transaction. */
 import { closeToPublic } from '../cluster/net/authorities/postgres-grants.ts'
 import { SWEEP, TRANSACTIONS } from './all-sql.ts'
-import { procedureOf, type StoredProcedure } from './procedures.ts'
+import { batchOf, procedureOf, type StoredProcedure } from './procedures.ts'
+import { BATCHED } from './request-queue.ts'
 import { ADDITIONS, CREATE_META, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './tables.ts'
 
 export const SET_UP_MS = 10_000
 
-export const PROCEDURES = new Map(
-  Object.entries({ ...TRANSACTIONS, sweep: SWEEP }).map(([name, statements]) => [name, procedureOf(name, statements)]),
-)
+const STATEMENTS = { ...TRANSACTIONS, sweep: SWEEP }
+
+export const BATCH_PROCEDURE = batchOf(BATCHED.map((name) => [name, STATEMENTS[name]]))
+export const PROCEDURES = new Map([
+  ...Object.entries(STATEMENTS).map(([name, statements]) => [name, procedureOf(name, statements)] as const),
+  ['batch', BATCH_PROCEDURE],
+])
 
 /** Saves lock their run first. So they wait here, before they hold a table that the set-up changes. */
 const STOP_SAVES = 'LOCK TABLE tickmesh_runs'

@@ -4,15 +4,21 @@ import { NetError } from '@tickmesh/shared'
 import { isLasting, postgresAt, postgresProblem, sqlStateOf } from '../cluster/net/authorities/postgres-url.ts'
 import type { Given, Operation } from '../store/store-api.ts'
 import { TRANSACTIONS } from './all-sql.ts'
-import { chooseProcedure, DENIED_TABLES, PROCEDURES, SET_UP, SET_UP_MS, STORED_PROCEDURES } from './postgres-set-up.ts'
-import { callOf, type StoredProcedure } from './procedures.ts'
+import {
+  BATCH_PROCEDURE,
+  chooseProcedure,
+  DENIED_TABLES,
+  PROCEDURES,
+  SET_UP,
+  SET_UP_MS,
+  STORED_PROCEDURES,
+} from './postgres-set-up.ts'
+import { batchCallOf, type Call, callOf, type StoredProcedure } from './procedures.ts'
+import { ANSWER_MS, DEFAULT_CONNECTIONS, type Queued, type QueueHost, RequestQueue } from './request-queue.ts'
 import { type Backend, failure, NOT_MIGRATED, type Opening, type Outcome, type Request, type Warn } from './requests.ts'
 import { CREATE_META, checkFormat, MIGRATIONS, READ_FORMAT } from './tables.ts'
-import { type Found, type Value, valuesOf } from './transaction.ts'
+import { type Found, type Transaction, type Value, valuesOf } from './transaction.ts'
 
-const CONNECTIONS = 4
-/** After this time, the server no longer waits for the answer. */
-const ANSWER_MS = 3_000
 const DEADLOCK = '40P01'
 const UNDEFINED_TABLE = '42P01'
 const NO_PRIVILEGE = '42501'
@@ -43,9 +49,10 @@ const TRY_WRITING = [
 type Postgres = Awaited<ReturnType<typeof postgresAt>>
 
 /** Throws if a setting is wrong. If PostgreSQL is only away, the server starts, and later requests set it up. */
-export async function openPostgresStore({ where, mustWrite }: Opening, warn?: Warn): Promise<Backend> {
-  const postgres = await connectionsTo(where)
-  const store = new PostgresStore(postgres, warn)
+export async function openPostgresStore(opening: Opening, warn?: Warn): Promise<Backend> {
+  const { where, mustWrite, connections = DEFAULT_CONNECTIONS } = opening
+  const postgres = await connectionsTo(where, connections)
+  const store = new PostgresStore(postgres, connections, warn)
   try {
     await store.setUp()
     if (mustWrite) await run(postgres, TRY_WRITING, ANSWER_MS)
@@ -73,15 +80,30 @@ export async function examinePostgres(url: string): Promise<{ readonly isUncheck
 
 class PostgresStore implements Backend {
   readonly #postgres: Postgres
-  /** The sender bounds how many requests can wait here. */
-  readonly #queue: (() => Promise<void>)[] = []
-  #running = 0
+  readonly #queue: RequestQueue
+  /** A batch calls the procedures of this release, so the user must be able to use all of them. */
+  #canBatch = false
   readonly #warn: Warn | undefined
   #setUp: Promise<readonly StoredProcedure[]> | undefined
 
-  constructor(postgres: Postgres, warn: Warn | undefined) {
+  constructor(postgres: Postgres, connections: number, warn: Warn | undefined) {
     this.#postgres = postgres
     this.#warn = warn
+    const host: QueueHost = {
+      nowMs: () => performance.now(),
+      connected: () => postgres.connections.connected,
+      connect: (done) =>
+        void this.#connect().then(
+          () => done(),
+          (error: unknown) => done(failure(error)),
+        ),
+      canBatch: () => this.#canBatch,
+      send: (requests, done) =>
+        void this.#send(requests).then(done, (error: unknown) =>
+          done({ ...failure(error), isRefused: error instanceof RequestError && error.state !== '' }),
+        ),
+    }
+    this.#queue = new RequestQueue(host, connections)
   }
 
   setUp(): Promise<readonly StoredProcedure[]> {
@@ -105,53 +127,63 @@ class PostgresStore implements Backend {
     if (refusal !== undefined && chooseProcedure('save', stored) === undefined) throw refusal
     if ([...PROCEDURES].some(([operation, { name }]) => chooseProcedure(operation, stored)?.name !== name))
       this.#warn?.(LIMITED)
+    else this.#canBatch = chooseProcedure('batch', stored)?.usable === true
     return stored
   }
 
   handle({ name, given }: Request, done: (outcome: Outcome) => void): void {
-    if (name === 'backUp') return done(failure('Only the owner of an SQLite file writes backups'))
-    const untilMs = performance.now() + ANSWER_MS
-    const job = async () => {
-      if (performance.now() > untilMs) done(failure(`all ${CONNECTIONS} connections were busy for ${ANSWER_MS} ms`))
-      else done(await this.#ask(name, given as Given<Operation>).catch(failure))
-    }
-    // Behind too many saves, a renewal would never run, and other servers would delete this server's runs. A handover
-    // has the same problem.
-    if (name === 'renew' || name.endsWith('Handover')) this.#queue.unshift(job)
-    else this.#queue.push(job)
-    if (this.#running < CONNECTIONS) void this.#work()
+    if (name === 'backUp') done(failure('Only the owner of an SQLite file writes backups'))
+    else this.#queue.add({ name, given }, done)
   }
 
-  async sweep(): Promise<void> {
-    await this.#call('sweep', {})
+  sweep(): Promise<void> {
+    return new Promise((resolve) => this.#queue.add({ name: 'sweep', given: null }, () => resolve()))
   }
 
   async close(): Promise<void> {
-    this.#queue.length = 0
+    this.#queue.clear()
     this.#postgres.connections.close()
   }
 
-  async #work(): Promise<void> {
-    this.#running++
-    while (this.#queue.length > 0) await this.#queue.shift()?.()
-    this.#running--
+  async #connect(): Promise<void> {
+    const { connections, at } = this.#postgres
+    const signal = AbortSignal.timeout(ANSWER_MS)
+    await connections.add(signal).catch((error: unknown) => Promise.reject(explained(at, error, signal)))
   }
 
-  async #ask<Name extends Operation>(name: Name, given: Given<Name>): Promise<Outcome> {
-    const transaction = TRANSACTIONS[name]
-    const values = valuesOf(transaction, given)
-    const found = await this.#call(name, values).catch((error: unknown) => {
-      if (error instanceof RequestError && error.state === DEADLOCK) return this.#call(name, values)
-      throw error
+  async #send(requests: readonly Queued[]): Promise<Outcome[]> {
+    const stored = await this.setUp()
+    const calls = requests.map(({ name, given }) => {
+      const procedure = chooseProcedure(name, stored)
+      if (procedure === undefined) throw new Error(NOT_MIGRATED)
+      const values = name === 'sweep' ? {} : valuesOf(transactionOf(name), given as Given<Operation>)
+      return callOf(procedure, { ...values, drawn: randomUUID() })
     })
-    return { ok: true, result: transaction.result(found, given) }
+    const [only] = calls
+    const found: Found[] =
+      only !== undefined && calls.length === 1
+        ? [await this.#call(only)]
+        : await this.#call(batchCallOf(BATCH_PROCEDURE, calls))
+    return requests.map((request, at) => outcomeOf(request, found[at] ?? {}))
   }
 
-  async #call(name: string, given: Readonly<Record<string, Value>>): Promise<Found> {
-    const procedure = chooseProcedure(name, await this.setUp())
-    if (procedure === undefined) throw new Error(NOT_MIGRATED)
-    const { sql, values } = callOf(procedure, { ...given, drawn: randomUUID() })
-    return (await run(this.#postgres, [sql], ANSWER_MS, values)).answer
+  /** The loser of a deadlock runs again. */
+  async #call({ sql, values }: Call) {
+    const call = () => run(this.#postgres, [sql], ANSWER_MS, values)
+    const row = await call().catch((error: RequestError) => (error.state === DEADLOCK ? call() : Promise.reject(error)))
+    return row.answer
+  }
+}
+
+function transactionOf<Name extends Operation>(name: Name): Transaction<Name> {
+  return TRANSACTIONS[name]
+}
+
+function outcomeOf({ name, given }: Queued, found: Found): Outcome {
+  try {
+    return { ok: true, result: name === 'sweep' ? null : transactionOf(name).result(found, given as Given<Operation>) }
+  } catch (error) {
+    return failure(error)
   }
 }
 
@@ -168,8 +200,8 @@ class RequestError extends Error {
   }
 }
 
-export async function connectionsTo(url: string): Promise<Postgres> {
-  return postgresAt(url, CONNECTIONS).catch((error: unknown) => {
+export async function connectionsTo(url: string, kept = DEFAULT_CONNECTIONS): Promise<Postgres> {
+  return postgresAt(url, kept).catch((error: unknown) => {
     throw error instanceof NetError ? new RequestError(error, error) : error
   })
 }

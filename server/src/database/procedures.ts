@@ -42,6 +42,38 @@ export function procedureOf(operation: string, { parameters, isDurable, steps }:
       END;
       COMMIT;
     END $body$`
+  return named(operation, definition)
+}
+
+/**
+ * A procedure that calls others in turn. `_calls` has an array for each call: the procedure's name, and its inputs as
+ * strings. The answer has their answers. Each call commits by itself, so after an error the earlier ones have happened.
+ */
+export function batchOf(operations: readonly (readonly [string, Statements])[]): Procedure {
+  const cases = operations.map(([operation, statements]) => {
+    const { name } = procedureOf(operation, statements)
+    const types = ['text', ...Object.values(statements.parameters).map((kind) => TYPES[kind])]
+    const inputs = types.map((type, at) => `CAST(one ->> ${at + 1} AS ${type})`)
+    return `WHEN '${name}' THEN CALL ${name}(${inputs.join(', ')}, returned);`
+  })
+  return named(
+    'batch',
+    `(_calls jsonb, INOUT answer jsonb) LANGUAGE plpgsql AS $body$
+    DECLARE
+      one jsonb;
+      returned jsonb;
+    BEGIN
+      FOR place IN 1 .. jsonb_array_length(_calls) LOOP
+        one = _calls -> (place - 1);
+        returned = '{}';
+        CASE one ->> 0 ${cases.join('\n')} END CASE;
+        answer = answer || returned;
+      END LOOP;
+    END $body$`,
+  )
+}
+
+function named(operation: string, definition: string): Procedure {
   // Shards of two releases may run side by side, each with its own procedures.
   const name = `tickmesh_${operation.toLowerCase()}_${createHash('sha256').update(definition).digest('hex').slice(0, 8)}`
   return { name, create: `CREATE PROCEDURE ${name}${definition}` }
@@ -55,11 +87,23 @@ export interface StoredProcedure {
   readonly usable: boolean
 }
 
+export interface Call {
+  readonly name: string
+  readonly sql: string
+  readonly values: Value[]
+}
+
 /** The call returns a `Found` in the column `answer`. `given` needs `drawn`. */
-export function callOf({ name, inputs }: StoredProcedure, given: Readonly<Record<string, Value>>) {
+export function callOf({ name, inputs }: StoredProcedure, given: Readonly<Record<string, Value>>): Call {
   const byInput = new Map(Object.entries(given).map(([key, value]) => [`_${key.toLowerCase()}`, value]))
   const sql = `CALL ${name}(${inputs.map((_, at) => `$${at + 1}`).join(', ')}, '{}')`
-  return { sql, values: inputs.map((input) => byInput.get(input) ?? null) }
+  return { name, sql, values: inputs.map((input) => byInput.get(input) ?? null) }
+}
+
+/** Joins calls into one, which returns an array of their answers. `batchOf` has made the procedure. */
+export function batchCallOf({ name }: Procedure, calls: readonly Call[]): Call {
+  const lists = calls.map((call) => [call.name, ...call.values.map((value) => (value === null ? null : String(value)))])
+  return { name, sql: `CALL ${name}($1, '[]')`, values: [JSON.stringify(lists)] }
 }
 
 function stepText(step: Statements['steps'][number]): string {

@@ -33,6 +33,8 @@ export interface Opening {
   readonly endsRuns: boolean
   /** For PostgreSQL: opening fails if it refuses writes. A command may want only to read. */
   readonly mustWrite?: boolean
+  /** For PostgreSQL: the most connections. */
+  readonly connections?: number | undefined
 }
 
 /** A database, as its thread has it. */

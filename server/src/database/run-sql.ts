@@ -54,6 +54,8 @@ const BASE = 'COALESCE((past.score + past.base) * seasons.counts_gain, 0)'
 const RUNS = '(SELECT value FROM jsonb_array_elements_text(:runs))'
 const HOLDER = '(SELECT run FROM tickmesh_saved WHERE key = :key)'
 const AWAITS_EDIT = `COALESCE(abs(:now - saved.edit_ms) < ${EDIT_WAIT_MS}, false)`
+/** A world's home region is a row of `tickmesh_meta`, because earlier releases refuse to back up a column that they do not know. */
+export const HOME = `'home of ' || :key`
 export const IS_SILENT = 'seen_ms <= :now - :silentMs'
 
 const holdOf = ({ key, hold }: Hold): Hold => ({ key, hold })
@@ -74,8 +76,10 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
       name: 'text',
       room: 'text',
       edits: 'number',
+      region: 'text',
+      moves: 'number',
     },
-    derive: ({ isEdit }) => ({ edits: isEdit ? 1 : 0 }),
+    derive: ({ isEdit, movesHome }) => ({ edits: isEdit ? 1 : 0, moves: movesHome ? 1 : 0 }),
     // A room outlives a crash of the database, and would then trade with a character that it does not hold.
     isDurable: true,
     steps: [
@@ -85,6 +89,11 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
               ORDER BY id FOR UPDATE`,
       },
       { as: 'own', sql: 'SELECT id FROM tickmesh_runs WHERE id = :run', endsIf: 'none' },
+      {
+        as: 'homes',
+        sql: `SELECT value FROM tickmesh_meta WHERE name = ${HOME} AND value <> :region AND :moves = 0`,
+        endsIf: 'some',
+      },
       `DELETE FROM tickmesh_runs WHERE id = ${HOLDER} AND id <> :run AND ${IS_SILENT}`,
       // This locks the row, even if it changes nothing.
       `INSERT INTO tickmesh_saved AS saved (key, account) VALUES (:key, :account)
@@ -103,13 +112,17 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
               RETURNING hold, version, data`,
         endsIf: 'none',
       },
+      `INSERT INTO tickmesh_meta SELECT ${HOME}, :region WHERE :region IS NOT NULL
+       ON CONFLICT (name) DO UPDATE SET value = excluded.value`,
       {
         as: 'scores',
         sql: `SELECT board, name, score + base AS score FROM tickmesh_saved AS saved CROSS JOIN tickmesh_scores AS scores
               WHERE saved.key = :key AND ${IS_OWN_SCORE}`,
       },
     ],
-    result({ rows, scores = [] }) {
+    result({ homes, rows, scores = [] }) {
+      const [home] = typed<{ value: string }>(homes)
+      if (home !== undefined) return { kind: 'elsewhere', region: home.value }
       const [row] = typed<Omit<Extract<Taken, { kind: 'taken' }>, 'kind'>>(rows)
       if (row === undefined) return { kind: rows === undefined ? 'lost' : 'busy' }
       return { kind: 'taken', ...row, ...(scores.length > 0 && { scores: typed<Score>(scores) }) }

@@ -19,6 +19,8 @@ import { isUrl, NOT_MIGRATED, UNKNOWN_OPERATION, type Warn } from './requests.ts
 export interface DatabaseOptions extends PlaceOptions {
   readonly cluster?: object
   readonly keepMatches?: boolean
+  readonly region?: string
+  readonly databaseConnections?: number
   /** On a shard with a supervisor: has the supervisor open the file for all its shards. Returns the file's path. */
   readonly shareDatabase?: (where: string) => Promise<string>
 }
@@ -46,7 +48,8 @@ export async function openDatabase(
   parts.log({ level: 'info', event: 'database', message: `the game saves in ${name}.` })
   if (doubt !== undefined)
     parts.log({ level: 'warn', event: 'database-url-unused', message: `${doubt.problem} ${doubt.remedy}` })
-  const saves = new Saves({ ...parts, store, passesWorlds: options.cluster === undefined && !options.keepMatches })
+  const passesWorlds = options.cluster === undefined && !options.keepMatches
+  const saves = new Saves({ ...parts, store, passesWorlds, region: options.region })
   return {
     saves,
     shared: isUrl(where) ? store : undefined,
@@ -54,6 +57,7 @@ export async function openDatabase(
       const { timer } = parts
       const database = operatorRequests(store, timer)
       record.database = database
+      record.region = options.region
       const roomsOf = (account: string) => roomsOfAccount(runner, account)
       const onScores = () => saves.boards.forget()
       return accountsFor(
@@ -63,6 +67,7 @@ export async function openDatabase(
           record,
           writeBan: async (ban) => bans.stored?.write(ban),
           roomsOf,
+          region: options.region,
           onScores,
           resumeStored: () => keeper?.resumeStored(),
           games: () => saves.games,
@@ -86,8 +91,10 @@ async function storeOf(
   options: DatabaseOptions,
   warn: Warn,
 ): Promise<Store & { close?(): Promise<void> }> {
-  const { cluster, shareDatabase } = options
-  if (isUrl(where)) return openStore(where, { endsRuns: false, mustWrite: true }, warn)
+  const { cluster, shareDatabase, databaseConnections: connections } = options
+  if (connections !== undefined && !(Number.isInteger(connections) && connections >= 2 && connections <= 100))
+    throw new NetError('BAD_ARGUMENT', `databaseConnections is ${connections}.`, 'Use a whole number from 2 to 100.')
+  if (isUrl(where)) return openStore(where, { endsRuns: false, mustWrite: true, connections }, warn)
   if (shareDatabase !== undefined) return dialStore(await shareDatabase(where))
   if (cluster !== undefined) throw clusterNeedsPostgres(where)
   if (where === 'memory') return new MemoryStore(Date.now, operatorsInMemory)

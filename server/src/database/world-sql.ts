@@ -1,6 +1,6 @@
 /** The SQL for worlds of lasting rooms that sleep. Rooms load and save them like any other row. */
 import type { WorldOperations } from '../store/store-api.ts'
-import { IS_SILENT } from './run-sql.ts'
+import { HOME, IS_SILENT } from './run-sql.ts'
 import type { Transactions } from './transaction.ts'
 
 const OWN_ROW = 'FROM tickmesh_saved WHERE key = :key'
@@ -21,6 +21,7 @@ export const WORLD_SQL: Transactions<keyof WorldOperations> = {
       // The row stays, so that its hold never repeats.
       'UPDATE tickmesh_saved SET version = 0, data = NULL WHERE key = :key AND run IS NULL',
       `DELETE FROM tickmesh_earlier WHERE key IN (SELECT key ${OWN_ROW} AND run IS NULL)`,
+      `DELETE FROM tickmesh_meta WHERE name = ${HOME} AND EXISTS (SELECT 1 ${OWN_ROW} AND run IS NULL)`,
     ],
     result: ({ worlds = [] }) => (worlds.every(({ run }) => run === null) ? 'deleted' : 'busy'),
   },

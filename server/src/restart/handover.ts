@@ -43,7 +43,7 @@ const ASK_MS = 50
 const RETRY_MS = 250
 /** Each request has 3 s, so a part must be small enough for a slow connection. */
 const PART_LENGTH = 65_536
-/** One of the four connections stays free for the record. */
+/** One of the usual four connections stays free for the record. */
 const PARTS_AT_ONCE = 3
 
 /** Whether to repeat a request that has failed. */

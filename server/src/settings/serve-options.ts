@@ -128,6 +128,8 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
    *   removed when the list arrives.
    */
   readonly database?: string
+  /** The most connections that this server or shard opens to PostgreSQL, from 2 to 100. The default is 4. */
+  readonly databaseConnections?: number
   /**
    * Lets matches survive a deploy or a crash. The server writes journals, stops without a drain, and the next server
    * resumes the matches: from the same folder, or through a shared PostgreSQL. Off by default.

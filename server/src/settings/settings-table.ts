@@ -153,6 +153,14 @@ const rooms = {
     'where the game saves: an SQLite file, a postgres:// URL, env://VARIABLE, or memory; by default data/tickmesh.db, if it saves',
     { file: 'database-url-file' },
   ),
+  databaseConnections: setting(
+    'database-connections',
+    wholeNumber(2, 100),
+    'connections to PostgreSQL for each shard',
+    {
+      usual: 4,
+    },
+  ),
   'record.dir': setting('record', folder, 'records each match to a file in this directory, for replays'),
   development: setting(
     'development',

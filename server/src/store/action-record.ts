@@ -2,6 +2,7 @@
 import type { Log } from '../log/log-line.ts'
 import type { Requests } from './database.ts'
 import { drawId } from './draw-id.ts'
+import { inRegion } from './row-key.ts'
 import type { Ban } from './store-api.ts'
 
 export const OPERATOR_ACTION = 'operator-action'
@@ -20,6 +21,8 @@ export interface OperatorAction {
 export class ActionRecord {
   /** Undefined while the server has none. */
   database: Requests | undefined
+  /** Stored with each action, because an action may name a room or a lobby. */
+  region: string | undefined
   readonly #log: Log
   readonly #entropy: () => number
   #count = 0
@@ -37,8 +40,9 @@ export class ActionRecord {
     this.#log({ level: 'info', event: OPERATOR_ACTION, message })
     const { by, action, account = null, detail } = stored
     const id = `${String(++this.#count).padStart(10, '0')}-${drawId(this.#entropy, 2)}`
+    const shown = this.region === undefined ? truncated(detail) : inRegion(truncated(detail), this.region).trimStart()
     try {
-      await this.database?.request('addRecord', { id, by, action, account, detail: truncated(detail) })
+      await this.database?.request('addRecord', { id, by, action, account, detail: shown })
     } catch (error) {
       const lacks = `the database's record may lack this action, so keep this line: ${message} The cause: ${error}`
       this.#log({ level: 'warn', event: OPERATOR_ACTION, message: lacks })

@@ -99,8 +99,10 @@ export class Identities {
   async #enterAnonymously(login: Login, shown: string | undefined, patience: Patience): Promise<Identified> {
     const allowsGuests = this.#parts.loginCheck?.allowsGuests
     const secret = allowsGuests ? await this.#validSecret(shown ?? '', patience) : shown
-    const id = await this.#accountFor(login, allowsGuests && secret ? this.#accountOf('guest', secret) : null, patience)
-    const hasLogin = await this.#isAdopted(id, patience)
+    const guest = allowsGuests && secret ? this.#accountOf('guest', secret) : null
+    const id = await this.#accountFor(login, guest, patience)
+    // No login has adopted the guest of a valid secret, so that question would only cost a round trip.
+    const hasLogin = id !== guest && (await this.#isAdopted(id, patience))
     if (!allowsGuests && !hasLogin) throw noGuests()
     const identity = { id, isGuest: true, claims: login.claims, ...(hasLogin && { hasLogin }) }
     return { identity, guest: shown === undefined ? undefined : secret }

@@ -34,6 +34,7 @@ interface Row {
   data: string | null
   name?: string | undefined
   room?: string | undefined
+  home?: string | undefined
   earlier?: readonly (EarlierState & Readonly<{ hold: number; data: string; scores: Score[]; edit: string }>)[]
 }
 
@@ -98,7 +99,7 @@ export class MemoryStore implements Store {
       this.#runs.set(run, { save: '', seenMs: this.#nowMs() })
       return run
     },
-    take: ({ run, key, account, silentMs, name, room, isEdit }) => {
+    take: ({ run, key, account, silentMs, name, room, isEdit, region, movesHome }) => {
       if (!this.#runs.has(run)) return { kind: 'lost' }
       const row: Row = this.#rows.get(key) ?? {
         account,
@@ -109,6 +110,8 @@ export class MemoryStore implements Store {
         data: null,
       }
       this.#rows.set(key, row)
+      if (region !== undefined && row.home !== undefined && row.home !== region && !movesHome)
+        return { kind: 'elsewhere', region: row.home }
       const isBusy = row.run !== run && !this.#claim(row, silentMs)
       if (isEdit) row.editMs = isBusy ? this.#nowMs() : undefined
       if (row.editMs !== undefined && Math.abs(this.#nowMs() - row.editMs) >= EDIT_WAIT_MS) row.editMs = undefined
@@ -119,6 +122,7 @@ export class MemoryStore implements Store {
       row.isWanted = false
       row.name = name ?? row.name
       row.room = room
+      row.home = region ?? row.home
       const scores = this.#scoresOf(row)
       return {
         kind: 'taken',
@@ -162,7 +166,7 @@ export class MemoryStore implements Store {
     deleteWorld: ({ key, silentMs }) => {
       const row = this.#rows.get(key)
       if (row !== undefined && !this.#claim(row, silentMs)) return 'busy'
-      if (row !== undefined) Object.assign(row, { version: 0, data: null, earlier: [] })
+      if (row !== undefined) Object.assign(row, { version: 0, data: null, earlier: [], home: undefined })
       return 'deleted'
     },
     history: ({ key }) => {

@@ -13,6 +13,11 @@ export function worldKey(game: string, room: string): string {
   return `${WORLD_PREFIX}${game}:${room}`
 }
 
+/** How operators see a room, or an action. Regions share the database, and their rooms may have the same ids. */
+export function inRegion(text: string, region: string | undefined): string {
+  return region === undefined ? text : `${text} (in ${region})`
+}
+
 export function isPlayerKey(key: string): boolean {
   return key.startsWith(CHARACTER_PREFIX)
 }

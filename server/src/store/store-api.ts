@@ -71,6 +71,10 @@ export interface Take {
   readonly silentMs?: number | undefined
   /** An operator asks. If the row is busy, joins do not get it for `EDIT_WAIT_MS`, or its player would be back first. */
   readonly isEdit?: boolean | undefined
+  /** Only for a world: the asking server's region. It becomes the world's home if the run gets the row. */
+  readonly region?: string | undefined
+  /** The run gets the row even if the world has had another home. */
+  readonly movesHome?: boolean | undefined
 }
 
 export type Taken =
@@ -84,6 +88,8 @@ export type Taken =
     }
   /** Another run holds the row, which is now marked as wanted. */
   | { readonly kind: 'busy' }
+  /** The world's home is another region. */
+  | { readonly kind: 'elsewhere'; readonly region: string }
   /** The asking run does not exist. */
   | { readonly kind: 'lost' }
 
@@ -118,7 +124,7 @@ export interface RunOperations {
 export interface WorldOperations {
   /** Whether a world was saved in this row. */
   hasWorld(given: { readonly key: string }): boolean
-  /** Empties the row, and deletes its earlier states, unless a run holds it. `silentMs` is as in `take`. */
+  /** Empties the row, and deletes its earlier states and its home, unless a run holds it. `silentMs` is as in `take`. */
   deleteWorld(given: { readonly key: string; readonly silentMs?: number | undefined }): 'deleted' | 'busy'
 }
 

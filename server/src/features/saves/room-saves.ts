@@ -41,17 +41,19 @@ export class RoomSaves implements RoomFeature, RoomPart, SavesService {
   keepsOpen = false
   readonly #loads: RowLoads
   readonly #parts: SavesParts
+  readonly #region: string | undefined
   #world: LastingWorld | undefined
   #waking: Waking | undefined
   /** Spectators of the shard before come only after their delay. Until this tick, the world stays awake for them. */
   #awaitedTick = 0
 
-  /** Only a persistent room gets `claims`. */
-  constructor(run: Run, loads: RowLoads, parts: SavesParts, claims: WorldClaims | undefined) {
+  /** Only a persistent room gets `claims`. `home` is the region that the rules name for it. */
+  constructor(run: Run, loads: RowLoads, parts: SavesParts, claims: WorldClaims | undefined, home?: string) {
     const { match, rules, handle, options, dismiss } = parts
     this.run = run
     this.#loads = loads
     this.#parts = parts
+    this.#region = claims?.region
     const log: RoomOptions['log'] = (line) => options.log({ ...line, room: options.id })
     const fields = savedFieldsOf({ game: match.game, rules })
     this.characters =
@@ -79,7 +81,7 @@ export class RoomSaves implements RoomFeature, RoomPart, SavesService {
     }
     if (claims === undefined) return
     this.#world = new LastingWorld(worldKey(match.game.id, options.id), parts, fields)
-    this.#waking = new Waking(this.#world, run, loads)
+    this.#waking = new Waking(this.#world, run, loads, { region: claims.region, home })
     run.world = this.#world
   }
 
@@ -157,6 +159,9 @@ export class RoomSaves implements RoomFeature, RoomPart, SavesService {
       )
     })
     this.characters?.restore(this.#parts.players, rows, characters)
+    // The world may have woken before its server had a region, and may never sleep again.
+    if (match.tick > 0 && this.#world !== undefined && this.#region !== undefined)
+      this.#loads.settle(this.#world.key, this.#region)
   }
 
   #inheritWorld(rows: ReadonlyMap<unknown, SavedRow>, conversion: Arrival['conversion']): void {

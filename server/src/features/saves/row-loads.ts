@@ -1,19 +1,25 @@
 /** Takes rows for a run. If another room holds a row, it asks again until that room has saved and freed it. */
 import { NetError } from '@tickmesh/shared'
+import { inRegion } from '../../store/row-key.ts'
 import { databaseAway, type Take, type Taken, type Wanted } from '../../store/store-api.ts'
 import type { Run, RunHost } from './run.ts'
 
 export interface LoadHost extends RunHost {
+  readonly region?: string | undefined
   /** After how much silence another run may be deleted. Undefined if this server cannot tell yet. */
   silentMs(): number | undefined
+  /** Returns the id of an empty run that the caller may keep, if one is ready. */
+  spareRun?(): string | undefined
   /** Called when a row is busy. A room of this server then learns at once that it is wanted. */
   wants(key: string): void
 }
 
-export interface RowRequest extends Pick<Take, 'key' | 'account' | 'name' | 'room'> {
+export interface RowRequest extends Pick<Take, 'key' | 'account' | 'name' | 'room' | 'region' | 'movesHome'> {
   /** Must add the row to the run. */
   taken(row: Extract<Taken, { kind: 'taken' }>): void
   failed(error: NetError): void
+  /** Only for a request with a `region`: the world's home is another one. */
+  elsewhere?(home: string): void
 }
 
 interface Load extends RowRequest {
@@ -26,6 +32,7 @@ interface Load extends RowRequest {
 const LOAD_MS = 4_000
 const FIRST_WAIT_MS = 10
 const MAX_WAIT_MS = 250
+const SETTLE_MS = 1_000
 
 export class RowLoads {
   readonly #run: Run
@@ -62,6 +69,15 @@ export class RowLoads {
     this.#loads.delete(key)
   }
 
+  /** Makes `region` the home of a world that the run holds already. Tries until the database has answered. */
+  settle(key: string, region: string): void {
+    const { id, state } = this.#run
+    const again = () => this.#host.after(SETTLE_MS, () => this.settle(key, region))
+    if (state === 'inherited') return again()
+    if (state !== 'open' || id === undefined) return
+    this.#host.database.ask('take', { run: id, key, region }, ({ ok }) => ok || again())
+  }
+
   /** Call this when a save is confirmed, because loads may wait for it. */
   goOn(): void {
     if (this.#loads.size > 0) for (const load of [...this.#loads.values()]) this.#ask(load)
@@ -78,17 +94,21 @@ export class RowLoads {
 
   #ask(load: Load): void {
     const [run, host] = [this.#run, this.#host]
-    const { key, account, name, room } = load
+    const { key, account, name, region, movesHome } = load
+    const room = load.room && inRegion(load.room, host.region)
     // A player who has just left gets its row from the database again, because another room may have had it since.
     if (!this.#isCurrent(load) || load.isAsking || run.state !== 'open' || run.has(key)) return
     if (run.id === undefined) return this.#open()
     load.isAsking = true
     this.#taking++
-    host.database.ask('take', { run: run.id, key, account, name, room, silentMs: host.silentMs() }, (answer) => {
+    const take = { run: run.id, key, account, name, room, region, movesHome, silentMs: host.silentMs() }
+    host.database.ask('take', take, (answer) => {
       this.#taking--
       const taken = answer.ok ? answer.result : undefined
       if (run.state !== 'open') return
       if (taken?.kind === 'lost') return run.stop('lost')
+      if (taken?.kind === 'elsewhere' && this.#isCurrent(load) && this.#loads.delete(key))
+        return load.elsewhere?.(taken.region)
       if (taken?.kind !== 'taken') return this.#askLater(load, taken !== undefined)
       if (this.#isCurrent(load) && this.#loads.delete(key)) load.taken(taken)
       else if (!run.has(key)) this.wanted({ key, hold: taken.hold })
@@ -107,6 +127,11 @@ export class RowLoads {
 
   #open(): void {
     if (this.#isOpening) return
+    const spare = this.#host.spareRun?.()
+    if (spare !== undefined) {
+      this.#run.opened(spare)
+      return this.goOn()
+    }
     this.#isOpening = true
     const goOn = (): void => {
       this.#isOpening = false

@@ -17,10 +17,12 @@ import type { Ranking } from '../ranked/ranking.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
 import { checkDefinition, type Definition, nameOf } from './character-data.ts'
 import { Contact, RENEW_MS, SILENT_MS } from './contact.ts'
+import { namedHome } from './home-region.ts'
 import { RoomSaves, type SavesParts } from './room-saves.ts'
 import { type LoadHost, RowLoads } from './row-loads.ts'
 import { Run } from './run.ts'
 import { type SavingGame, savedFieldsOf } from './saved-fields.ts'
+import { SpareRun } from './spare-run.ts'
 import { WorldClaims } from './world-claims.ts'
 
 export interface SavesOptions {
@@ -33,6 +35,8 @@ export interface SavesOptions {
   readonly mayAct?: (() => boolean) | undefined
   /** @internal True on a single server whose matches end with it. */
   readonly passesWorlds?: boolean
+  /** @internal */
+  readonly region?: string | undefined
 }
 
 /** The fractions of its multiples are spread evenly, however many there are. */
@@ -59,6 +63,8 @@ export class Saves {
   readonly #definitions = new Map<string, Definition>()
   /** The timers that have not run yet. Undefined once the server has stopped. */
   #timers: Set<() => void> | undefined = new Set()
+  /** Only a server with a region has one, because its database may be far away. */
+  #spare: SpareRun | undefined
   readonly #contact = new Contact()
   /** Until then, renewals go on without rows. Undefined before the first answer. */
   #watchUntilMs: number | undefined
@@ -68,14 +74,17 @@ export class Saves {
     this.#options = options
     this.database = new Database(store, timer, log)
     this.boards = new Boards(this.database, timer)
-    this.worlds = new WorldClaims(options.passesWorlds === true)
+    this.worlds = new WorldClaims(options.passesWorlds === true, options.region)
+    if (options.region !== undefined) this.#spare = new SpareRun(this.database)
     this.#host = {
       database: this.database,
+      region: options.region,
       mayAct,
       nowMs: () => timer.nowMs(),
       after: (ms, run) => this.#after(ms, run),
       drawId: () => `${entropy().toString(36)}-${entropy().toString(36)}`,
       silentMs: () => this.silentMs,
+      spareRun: () => this.#spare?.take(),
       wants: (key) => this.wants(key),
     }
     this.#after(0, () => this.#keepRenewing())
@@ -128,8 +137,10 @@ export class Saves {
   /** Returns undefined if the room's game saves nothing. */
   forRoom(parts: SavesParts): RoomSaves | undefined {
     let lasts: boolean
+    let home: string | undefined
     try {
       lasts = isLasting(parts.rules, parts.options.id)
+      if (lasts) home = namedHome(parts.rules, parts.options.id)
     } catch (error) {
       // The room is only half built, so it must never tick.
       parts.handle.remove()
@@ -139,13 +150,16 @@ export class Saves {
     const run = new Run(this.#host, 1 - ((this.#runs.size * GOLDEN_RATIO) % 1))
     const loads = new RowLoads(run, this.#host)
     this.#runs.set(run, loads)
-    return new RoomSaves(run, loads, parts, lasts ? this.worlds : undefined)
+    return new RoomSaves(run, loads, parts, lasts ? this.worlds : undefined, home)
   }
 
   /** Call this when all rooms have ended. Waits for their last saves, but at most `mostMs`. */
   async close(mostMs: number): Promise<void> {
     const untilMs = this.#host.nowMs() + mostMs
-    const isEnding = () => [...this.#runs.keys()].some(({ state }) => state === 'ending')
+    const spare = this.#spare
+    this.#spare = undefined
+    spare?.end()
+    const isEnding = () => spare?.isBusy === true || [...this.#runs.keys()].some(({ state }) => state === 'ending')
     while (isEnding() && this.#host.nowMs() < untilMs)
       await new Promise<void>((resolve) => this.#options.timer.wakeAt(this.#host.nowMs() + LOOK_MS, resolve))
     if (this.unsavedRooms > 0) {
@@ -174,8 +188,10 @@ export class Saves {
     for (const run of this.#runs.keys()) if (run.state === 'over' || run.state === 'lost') this.#runs.delete(run)
     const [nowMs, mayAct, isAway] = [this.#host.nowMs(), this.#host.mayAct(), this.database.problem !== undefined]
     if (isAway || !mayAct) this.#contact.cutOff(nowMs)
-    if (!mayAct) return
     const isIdle = [...this.#runs].every(([run, loads]) => run.isEmpty && loads.isIdle)
+    if (isIdle || isAway || !mayAct) this.#spare?.end()
+    else this.#spare?.keep()
+    if (!mayAct) return
     // Without requests, the server would not notice that the database is back.
     if (!isIdle || isAway || nowMs <= (this.#watchUntilMs ?? nowMs)) this.#renew([...this.#runs.keys()])
     else for (const run of this.#runs.keys()) run.retire()
@@ -183,8 +199,11 @@ export class Saves {
 
   #renew(runs: readonly Run[]): void {
     const byId = new Map(runs.flatMap((run) => (run.id === undefined ? [] : [[run.id, run]])))
-    this.database.ask('renew', { runs: [...byId.keys()] }, (answer) => {
-      if (answer.ok) this.#renewed(byId, answer.result)
+    const spare = this.#spare?.id
+    this.database.ask('renew', { runs: [...byId.keys(), ...(spare === undefined ? [] : [spare])] }, (answer) => {
+      if (!answer.ok) return
+      if (answer.result.missing.includes(this.#spare?.id ?? '')) this.#spare?.end()
+      this.#renewed(byId, answer.result)
     })
   }
 

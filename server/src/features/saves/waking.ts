@@ -3,7 +3,7 @@
  * until its row is here, and was read. Then it continues after the saved tick.
  */
 
-import { NetError } from '@tickmesh/shared'
+import { type CloseReason, NetError } from '@tickmesh/shared'
 import { optionsForRules } from '../../room/api/made-with.ts'
 import { continueRoom, type NewRoom } from '../../room/backup/continue-room.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
@@ -12,6 +12,7 @@ import type { Seats } from '../../room/seats/seats.ts'
 import type { Taken } from '../../store/store-api.ts'
 import type { Job } from '../../tick/long-work.ts'
 import type { SpectatorFeed } from '../spectators/spectator-feed.ts'
+import { livesElsewhere } from './home-region.ts'
 import type { LastingWorld } from './lasting-world.ts'
 import type { RowLoads } from './row-loads.ts'
 import { type Run, WORLD_ROW } from './run.ts'
@@ -27,7 +28,10 @@ type State =
   | { readonly name: 'new' | 'loading' }
   | { readonly name: 'loaded'; readonly row: Extract<Taken, { kind: 'taken' }> }
   | { readonly name: 'reading'; readonly job: Job<RoomReplica> }
-  | { readonly name: 'refused'; readonly error: NetError; readonly untilMs: number }
+  | { readonly name: 'refused'; readonly reason: CloseReason; readonly untilMs: number }
+
+/** This server's region, and the home that the rules name for the room. */
+type Regions = Readonly<Record<'region' | 'home', string | undefined>>
 
 /** A refused room stays this long, so that players who come by way of another shard learn the cause, too. */
 const REFUSED_MS = 2_000
@@ -39,9 +43,11 @@ export class Waking {
   readonly #world: LastingWorld
   readonly #run: Run
   readonly #loads: RowLoads
+  readonly #regions: Regions
   #state: State = { name: 'new' }
 
-  constructor(world: LastingWorld, run: Run, loads: RowLoads) {
+  constructor(world: LastingWorld, run: Run, loads: RowLoads, regions: Regions) {
+    this.#regions = regions
     this.#world = world
     this.#run = run
     this.#loads = loads
@@ -50,7 +56,7 @@ export class Waking {
   /** Call this in place of a tick. Returns true when the room can run. */
   look(parts: WakingRoom): boolean {
     const { match, hooks, seats, feed, options } = parts
-    if (this.#state.name === 'new') this.#load()
+    if (this.#state.name === 'new') this.#load(options)
     if (this.#state.name === 'loaded') {
       const { version, data } = this.#state.row
       if (data === null) return true
@@ -59,10 +65,10 @@ export class Waking {
     }
     if (this.#state.name === 'reading' && this.#state.job.isDone && this.#wake(parts, this.#state.job)) return true
     if (this.#state.name !== 'refused') return false
-    const { error, untilMs } = this.#state
-    seats.refuseJoining(error.reason)
-    feed?.abandon(error.reason)
-    if (options.clock.nowMs() >= untilMs) options.onEnd(error.reason)
+    const { reason, untilMs } = this.#state
+    seats.refuseJoining(reason)
+    feed?.abandon(reason)
+    if (options.clock.nowMs() >= untilMs) options.onEnd(reason)
     return false
   }
 
@@ -71,19 +77,30 @@ export class Waking {
     if (this.#state.name === 'reading') this.#state.job.cancel()
   }
 
-  #load(): void {
+  #load({ id, clock }: RoomOptions): void {
     const { key } = this.#world
+    const { region, home } = this.#regions
+    const elsewhere = (other: string) => this.#refuse(livesElsewhere(id, other), clock.nowMs())
+    if (region !== undefined && home !== undefined && home !== region) return elsewhere(home)
     this.#state = { name: 'loading' }
     this.#loads.start({
       key,
+      region,
+      movesHome: home !== undefined,
+      elsewhere,
       taken: (row) => {
         this.#run.add({ key, hold: row.hold }, WORLD_ROW)
         this.#state = { name: 'loaded', row }
       },
-      failed: (error) => {
-        this.#state = { name: 'refused', error, untilMs: Number.NEGATIVE_INFINITY }
+      failed: ({ reason }) => {
+        this.#state = { name: 'refused', reason, untilMs: Number.NEGATIVE_INFINITY }
       },
     })
+  }
+
+  #refuse(reason: CloseReason, nowMs: number): void {
+    this.#state = { name: 'refused', reason, untilMs: nowMs + REFUSED_MS }
+    this.#run.finish('dropping')
   }
 
   #wake(parts: WakingRoom, job: Job<RoomReplica>): boolean {
@@ -100,8 +117,7 @@ export class Waking {
     } catch (error) {
       if (!(error instanceof NetError) || error.code !== 'JOIN_REFUSED') throw error
       log({ level: 'error', event: 'world-refused', message: `${error.text} ${remedy}`, room })
-      this.#state = { name: 'refused', error, untilMs: clock.nowMs() + REFUSED_MS }
-      this.#run.finish('dropping')
+      this.#refuse(error.reason, clock.nowMs())
       return false
     }
     // Ticks repeat after a crash. With the new seed, their random numbers and the ids of their effects do not.

@@ -4,9 +4,12 @@
  */
 export class WorldClaims {
   yields = false
+  /** A server with a region wakes only the worlds that have their home there, or have none yet. */
+  readonly region: string | undefined
   readonly #isOn: boolean
 
-  constructor(isOn: boolean) {
+  constructor(isOn: boolean, region?: string) {
+    this.region = region
     this.#isOn = isOn
   }
 

@@ -636,6 +636,12 @@ export type Rules<S extends Shape = Shape> = {
    */
   readonly lasting?: boolean | ((room: string) => boolean)
   /**
+   * The region in which a persistent room runs, such as `(id) => (id === 'harbour' ? 'us' : 'eu')`. Servers of other
+   * regions send its players there. By default, and for `undefined`, the first region that wakes the room stays its home.
+   * A server without `region` ignores this.
+   */
+  readonly homeRegion?: string | ((room: string) => string | undefined)
+  /**
    * To save CPU time, a busy room batches the ticks between two snapshots. What the rules send, and their answers to
    * requests, then leave up to 35 ms later. By default a room does so while its players change their inputs all the
    * time and send few messages, but not in `testMatch` and `playLocally`. `true`: also there, and with many messages.

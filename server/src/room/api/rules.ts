@@ -42,6 +42,7 @@ export interface UntypedRules {
   readonly character?: { readonly definition: CharacterDefinition<object> }
   readonly savedFields?: SavedFieldNames
   readonly lasting?: boolean | ((room: string) => boolean)
+  readonly homeRegion?: string | ((room: string) => string | undefined)
   readonly rests?: boolean
   readonly keepEntities?: boolean
   readonly groupsTicks?: boolean

@@ -73,10 +73,11 @@ export function travelReason(to: Travel): CloseReason {
 }
 
 /** Tells a client why its connection ends, and closes it. A travel has the code KICKED, which older pages know. */
-export function sendEnd(link: Link, t: 'bye' | 'refused', reason: CloseReason): void {
+export function sendEnd(link: Link, t: 'bye' | 'refused', reason: CloseReason & { readonly region?: string }): void {
+  const { region } = reason
   const to = DESTINATIONS.get(reason)
   const told = { code: to === undefined ? reason.code : 'KICKED', message: reason.message } as const
-  link.send('reliable', packToClient({ t, ...told, ...(to && { to }) }))
+  link.send('reliable', packToClient({ t, ...told, ...(to && { to }), ...(region && { region }) }))
   link.close(told)
 }
 

@@ -294,6 +294,8 @@ export interface RefusedMessage {
   readonly t: 'refused'
   /** From a server that is too busy: the client should wait this many ms before it tries again. */
   readonly retryAfterMs?: number
+  /** The room is persistent, and runs in this other region. */
+  readonly region?: string
   readonly to?: Travel
   readonly code: NetErrorCode
   readonly message: string

@@ -253,6 +253,7 @@ const END: Checks<Omit<RefusedMessage, 't'> & ByeMessage> = {
   url: optional(text(MAX_URL_LENGTH)),
   to: optional(isTravel),
   retryAfterMs: optional(isDuration),
+  region: optional(text(16)),
   // `parseServerMessage` replaces any other text.
   code: text(64) as Check<NetErrorCode>,
   message: text(MAX_TEXT_LENGTH),

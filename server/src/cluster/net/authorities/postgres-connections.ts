@@ -38,6 +38,7 @@ const IDLE_MS = 10_000
 interface Connection {
   readonly client: Client
   readonly socket: Socket
+  isConnected?: boolean
   idleTimer?: NodeJS.Timeout
 }
 
@@ -83,6 +84,16 @@ export class PostgresConnections {
     }
   }
 
+  /** How many connections are idle or in use. */
+  get connected(): number {
+    return [...this.#open].filter(({ isConnected }) => isConnected).length
+  }
+
+  /** Opens another connection, and keeps it for a later request. */
+  async add(signal: AbortSignal): Promise<void> {
+    this.#keep(await this.#dial(signal))
+  }
+
   /** Gives a connection for a transaction of several messages. It ends with `close`. */
   async session(signal: AbortSignal): Promise<Client> {
     const { client, socket } = await this.#take(signal)
@@ -101,6 +112,10 @@ export class PostgresConnections {
     const [kept] = this.#idle
     clearTimeout(kept?.idleTimer)
     if (kept !== undefined && this.#idle.delete(kept)) return kept
+    return this.#dial(signal)
+  }
+
+  async #dial(signal: AbortSignal): Promise<Connection> {
     const tls = this.#tls
     if (tls === undefined) return this.#connect(false, signal)
     const unchecked = tls.mode === 'verify' ? {} : { rejectUnauthorized: false }
@@ -118,6 +133,7 @@ export class PostgresConnections {
     signal.addEventListener('abort', abort)
     try {
       await (this.#needsBinding ? connectBound(connection.client) : connection.client.connect())
+      connection.isConnected = true
       return connection
     } catch (error) {
       abort()
@@ -129,7 +145,7 @@ export class PostgresConnections {
 
   #create(config: ClientConfig): Connection {
     const socket = new Socket()
-    const connection = { socket, client: new this.#pg.Client({ ...config, stream: () => socket }) }
+    const connection: Connection = { socket, client: new this.#pg.Client({ ...config, stream: () => socket }) }
     // pg emits this if an idle connection breaks. Without a listener, that would end the process.
     connection.client.on('error', () => this.#drop(connection))
     this.#open.add(connection)

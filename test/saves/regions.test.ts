@@ -1,0 +1,119 @@
+import { expect, it } from 'vitest'
+import { regionsLab } from './regions-lab.ts'
+import { coinsIn, drop, purse, type TownRoom, town, townRules } from './town.ts'
+
+const goldIn = (room: TownRoom) => [...room.players.values()].map((player) => purse.of(player).gold)
+const spend = (room: TownRoom) => drop(room, 1)
+const homeIs = (region: string) => ({ code: 'JOIN_REFUSED', region })
+
+function twoRegions(rules = townRules) {
+  const { start, away, run, memory } = regionsLab(town, rules)
+  return { start, run, memory, eu: start('eu'), us: start('us', { store: away(250) }) }
+}
+
+it('a player who goes from region to region takes the character along, also between rooms with the same id', async () => {
+  const { eu, us, run } = twoRegions()
+  const ends: string[][] = []
+  for (const [turn, region] of [eu, us, eu, us].entries()) {
+    ends.push((await region.join('ann', 'match')).closed)
+    const players = [eu, us].map(({ lab }) => lab.host.rooms.get('match')?.players.size ?? 0)
+    expect([goldIn(region.room('match')), players.toSorted()]).toEqual([[10 - turn], [0, 1]])
+    spend(region.room('match'))
+  }
+  await run(1_000)
+  expect(ends).toEqual([['REPLACED'], ['REPLACED'], ['REPLACED'], []])
+})
+
+it.each([0, 200, 400, 600])('a player who joins two regions within %i ms never plays in both', async (gapMs) => {
+  const { eu, us, run } = twoRegions()
+  const playing = () => [eu, us].flatMap(({ lab }) => [...(lab.host.rooms.get('match')?.players.values() ?? [])])
+  const joins = [us.join('ann', 'match'), run(gapMs).then(() => eu.join('ann', 'match'))].map((one) =>
+    one.catch(String),
+  )
+  for (let ms = 0; ms < 5_000; ms += 10) {
+    await run(10)
+    expect(playing().length).toBeLessThan(2)
+  }
+  await Promise.all(joins)
+  expect(playing()).toHaveLength(1)
+})
+
+it('after a region has crashed, another one gets the last save', async () => {
+  const { eu, us, run } = twoRegions()
+  await eu.join('ann', 'match')
+  spend(eu.room('match'))
+  await run(2_500)
+  spend(eu.room('match'))
+  eu.crash()
+  await expect(us.join('ann', 'match')).rejects.toMatchObject({ code: 'NOT_READY' })
+  await run(11_000)
+  await us.join('ann', 'match')
+  expect(goldIn(us.room('match'))).toEqual([9])
+})
+
+it('a region that was cut off cannot save over what the player has done in another', async () => {
+  const { eu, us, run, memory } = twoRegions()
+  const { closed } = await eu.join('ann', 'match')
+  await us.join('bob', 'match')
+  eu.cutOff()
+  drop(eu.room('match'), 7)
+  await run(16_000)
+  await us.join('ann', 'other')
+  spend(us.room('other'))
+  await run(3_000)
+  eu.cutOff(false)
+  await run(5_000)
+  expect(closed).toEqual(['ROOM_LOST'])
+  const saved = await new Promise((resolve) => memory.ask('exportAccount', { account: 'ann' }, resolve))
+  expect(saved).toMatchObject({ result: { characters: [{ data: '{"gold":9}' }] } })
+})
+
+it('other regions name the home of a persistent room, whether it runs or sleeps, and keep no character', async () => {
+  const { eu, us, run } = twoRegions()
+  const { page } = await eu.join('ann')
+  drop(eu.room(), 3)
+  await expect(us.join('bob')).rejects.toMatchObject(homeIs('eu'))
+  const bob = await eu.join('bob')
+  expect(eu.room().players.size).toBe(2)
+  for (const one of [page, bob.page]) void one.leave()
+  await run(4_000)
+  expect([eu.lab.host.rooms.size, us.lab.host.rooms.size]).toEqual([0, 0])
+  await expect(us.join('cy', 'main', { spectateMs: 0 })).rejects.toMatchObject(homeIs('eu'))
+  await expect(us.join('bob')).rejects.toMatchObject(homeIs('eu'))
+  await eu.join('bob')
+  expect(coinsIn(eu.room())).toEqual([3])
+})
+
+it('of two regions that wake a new room at once, one becomes its home', async () => {
+  const { start } = regionsLab(town, townRules)
+  const joins = await Promise.allSettled([start('eu').join('ann'), start('us').join('bob')])
+  expect(joins).toMatchObject([{ status: 'fulfilled' }, { reason: homeIs('eu') }])
+})
+
+it('the rules can name the home, and so move a world out of a region that has crashed', async () => {
+  const { eu, start, run } = twoRegions({ ...townRules, homeRegion: () => undefined })
+  await eu.join('ann')
+  drop(eu.room(), 3)
+  await run(11_000)
+  eu.crash()
+  const rules = { ...townRules, homeRegion: 'us' }
+  await expect(start('asia', { rules }).join('ann')).rejects.toMatchObject(homeIs('us'))
+  const us = start('us', { rules })
+  await us.join('bob', 'match')
+  await run(15_000)
+  await us.join('ann')
+  expect([coinsIn(us.room()), goldIn(us.room())]).toEqual([[3], [7]])
+  await expect(start('eu').join('cy')).rejects.toMatchObject(homeIs('us'))
+})
+
+it('a server without a region ignores homes', async () => {
+  const { start } = regionsLab(town, { ...townRules, homeRegion: 'eu' })
+  const server = start(undefined)
+  await server.join('ann')
+  expect(goldIn(server.room())).toEqual([10])
+})
+
+it('a home that is no name of a region is an error', async () => {
+  const { eu } = twoRegions({ ...townRules, homeRegion: () => 'Europe' })
+  await expect(eu.join('ann')).rejects.toThrow('rules.homeRegion is "Europe"')
+})
